@@ -103,8 +103,10 @@ function daysPanel(
 ): Panel {
   const timed = rows.filter((row) => row.time("day") !== null);
   const startOf = (row: AnswerRow): number => Number((row.time("day") ?? 0n) / 1000n);
-  const { title, labelOf, labels } = timelineLabels("Visitors", timed.map(startOf));
-  const found = totalsBy(timed, (row) => labelOf(startOf(row)), isBot);
+  const starts = [...new Set(timed.map(startOf))];
+  const { title, labelOf, labels } = timelineLabels("Visitors", starts);
+  const days = new Map(starts.map((start) => [start, labelOf(start)]));
+  const found = totalsBy(timed, (row) => days.get(startOf(row)) ?? null, isBot);
   const shown = labels.map((label) => {
     const row = rowOf(label, found.get(label) ?? { hits: 0, bytes: 0n, visitors: 0, bots: 0 }, requests);
     const { bots: _, ...withoutBots } = row;

@@ -7,18 +7,16 @@ import { clock, IS_BOT, type Question } from "../report-queries.js";
 
 /** Directories by which the page filters, `/` among them. */
 export const MOST_SECTIONS = 24;
-/** The first digit of the status, 0 for none, times 2; plus 1 for bots. */
-const KINDS = 12;
 
 /** Where a cell belongs. */
 export interface CellPlace {
   /** When its slot begins, in seconds since 1970 in the zone of the report. */
   readonly startSeconds: number;
-  /** Below {@link PLACES}: see {@link kindOf} and {@link sectionOf}. */
+  /** See {@link kindOf} and {@link sectionOf}. */
   readonly place: number;
 }
 
-export const PLACES = KINDS * MOST_SECTIONS;
+/** The first digit of the status, 0 for none, times 2; plus 1 for bots. */
 export const kindOf = (place: number): number => Math.floor(place / MOST_SECTIONS);
 /** The number of the directory. */
 export const sectionOf = (place: number): number => place % MOST_SECTIONS;

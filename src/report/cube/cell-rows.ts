@@ -2,47 +2,56 @@
 
 import type { ResultTable, Value } from "../../job/result.js";
 import { timeOf } from "../answer-rows.js";
-import { placeOfCell } from "./cell-key.js";
+import { type CellPlace, placeOfCell } from "./cell-key.js";
 
-/** A column each, all of one length. */
+/** A column each, all of one length; and the labels. */
 export interface CellRows {
+  /** Each member once, as the query has it; empty for no member. */
+  readonly labels: readonly string[];
   /** When the slot begins, in seconds since 1970 in the zone of the report. */
   readonly starts: Float64Array;
   /** See `cell-key.ts`. */
-  readonly places: Uint16Array;
-  /** Empty for no member. */
-  readonly members: readonly string[];
+  readonly places: Uint32Array;
+  /** Places in `labels`. */
+  readonly members: Uint32Array;
   readonly hits: Float64Array;
   readonly bytes: Float64Array;
-  /** Of response times; absent where the query does not tell. */
-  readonly buckets?: Uint8Array;
+  /** Of response times; undefined where the query does not tell. */
+  readonly buckets: Uint32Array | undefined;
 }
 
 /** Of rows `cell, member, [bucket,] hits, bytes`; those without a time are left out. */
 export function cellRows({ columns, rows }: ResultTable): CellRows {
   const column = (name: string): number => columns.findIndex((one) => one.name === name);
-  const cell = column("cell");
+  const [cell, member, bucket] = [column("cell"), column("member"), column("bucket")];
+  const [hits, bytes] = [column("hits"), column("bytes")];
   const timed = rows.filter((row) => row[cell] !== null);
-  const numbers = (name: string): Float64Array => {
-    const at = column(name);
-    return Float64Array.from(timed, (row) => Number(row[at] ?? 0));
-  };
-  const starts = new Float64Array(timed.length);
-  const places = new Uint16Array(timed.length);
-  for (const [index, row] of timed.entries()) {
-    const found = placeOfCell(timeOf(row[cell] ?? null) ?? 0n);
-    starts[index] = found.startSeconds;
-    places[index] = found.place;
-  }
-  const member = column("member");
-  return {
-    starts,
-    places,
-    members: timed.map((row) => textOf(row[member])),
-    hits: numbers("hits"),
-    bytes: numbers("bytes"),
-    ...(column("bucket") < 0 ? {} : { buckets: Uint8Array.from(numbers("bucket")) }),
-  };
+  const found = emptyColumns(timed.length, bucket >= 0);
+  const members = new Map<Value | undefined, number>();
+  // Rows come in the order of their cells.
+  let [key, place]: [Value, CellPlace] = [null, placeOfCell(0n)];
+  timed.forEach((row, index) => {
+    if (row[cell] !== key) {
+      key = row[cell] ?? null;
+      place = placeOfCell(timeOf(key) ?? 0n);
+    }
+    const known = members.get(row[member]);
+    found.members[index] = known ?? members.size;
+    if (known === undefined) members.set(row[member], members.size);
+    found.starts[index] = place.startSeconds;
+    found.places[index] = place.place;
+    found.hits[index] = Number(row[hits] ?? 0);
+    found.bytes[index] = Number(row[bytes] ?? 0);
+    if (found.buckets !== undefined) found.buckets[index] = Number(row[bucket] ?? 0);
+  });
+  return { ...found, labels: [...members.keys()].map((value) => String(value ?? "")) };
 }
 
-const textOf = (value: Value | undefined): string => (typeof value === "string" ? value : String(value ?? ""));
+const emptyColumns = (length: number, hasBuckets: boolean): Omit<CellRows, "labels"> => ({
+  starts: new Float64Array(length),
+  places: new Uint32Array(length),
+  members: new Uint32Array(length),
+  hits: new Float64Array(length),
+  bytes: new Float64Array(length),
+  buckets: hasBuckets ? new Uint32Array(length) : undefined,
+});

@@ -1,8 +1,8 @@
 /** Makes a table of the cube from the cells that a query gave. */
 
-import { kindOf, PLACES, sectionOf } from "./cell-key.js";
+import { kindOf, sectionOf } from "./cell-key.js";
 import type { CellRows } from "./cell-rows.js";
-import { BUCKET_COUNT, type CubeTable } from "./cube.js";
+import type { CubeTable } from "./cube.js";
 
 export interface Grid {
   /** When the first slot begins, in seconds since 1970 in the zone of the report. */
@@ -24,61 +24,87 @@ export const slotOf = (startSeconds: number, { start, slotSeconds }: Grid): numb
 /** Its cells are in order, and each is there once: members without a name of their own are one. */
 export function tableOf(rows: CellRows, grid: Grid, rule: TableRule): Omit<CubeTable, "sql"> {
   const { known, distinct, most, nameOf } = rule;
-  const members = rows.members.map((member) => (member === "" ? "" : (nameOf?.(member) ?? member)));
-  const ranked = known ?? rankedNames(members, rows.hits);
+  const labels = rows.labels.map((label) => (label === "" ? "" : (nameOf?.(label) ?? label)));
+  const ranked = known ?? rankedNames(labels, rows);
   const names = ranked.slice(0, known === undefined ? most : ranked.length);
-  return { names, distinct: Math.max(names.length, distinct ?? ranked.length), ...cellsOf(rows, grid, members, names) };
+  const places = new Map(names.map((name, place) => [name, place]));
+  const placeOfLabel = labels.map((label) => places.get(label) ?? names.length);
+  const members = rows.members.map((label) => placeOfLabel[label] ?? 0);
+  return { names, distinct: Math.max(names.length, distinct ?? ranked.length), ...cellsOf(rows, grid, members) };
 }
 
-function cellsOf(
-  { starts, places, hits, bytes, buckets }: CellRows,
-  grid: Grid,
-  members: readonly string[],
-  names: readonly string[],
-): Omit<CubeTable, "sql" | "names" | "distinct"> {
-  const memberPlaces = new Map(names.map((name, place) => [name, place]));
-  const slots = starts.map((start) => slotOf(start, grid));
-  const slotCount = slots.reduce((most, slot) => Math.max(most, slot + 1), 0);
-  /** What each cell has, by its place in the order of cells. */
-  const cells = new Map<number, { hits: number; bytes: number }>();
-  for (const [index, slot] of slots.entries()) {
-    const member = memberPlaces.get(members[index] ?? "") ?? names.length;
-    const key = ((member * slotCount + slot) * PLACES + (places[index] ?? 0)) * BUCKET_COUNT + (buckets?.[index] ?? 0);
-    const cell = cells.get(key);
-    if (cell === undefined) cells.set(key, { hits: hits[index] ?? 0, bytes: bytes[index] ?? 0 });
-    else {
-      cell.hits += hits[index] ?? 0;
-      cell.bytes += bytes[index] ?? 0;
+/** `members`: of each row its place among the names. */
+function cellsOf(rows: CellRows, grid: Grid, members: Uint32Array): Omit<CubeTable, "sql" | "names" | "distinct"> {
+  const slots = new Uint32Array(rows.starts.map((start) => slotOf(start, grid)));
+  const keys = [members, slots, rows.places, ...(rows.buckets === undefined ? [] : [rows.buckets])];
+  /** Of each cell one of its rows, and the sums of all. */
+  const [firsts, hits, bytes]: [number[], number[], number[]] = [[], [], []];
+  orderBy(keys).forEach((row) => {
+    const last = firsts.length - 1;
+    if (last >= 0 && areEqual(keys, row, firsts[last] ?? 0)) {
+      hits[last] = (hits[last] ?? 0) + (rows.hits[row] ?? 0);
+      bytes[last] = (bytes[last] ?? 0) + (rows.bytes[row] ?? 0);
+      return;
     }
-  }
-  const keys = Float64Array.from(cells.keys()).sort();
-  const column = (of: (key: number) => number): readonly number[] => Array.from(keys, of);
-  const [perMember, perSlot] = [slotCount * PLACES * BUCKET_COUNT, PLACES * BUCKET_COUNT];
-  const placeOf = (key: number): number => Math.floor(key / BUCKET_COUNT) % PLACES;
-  const memberOf = (key: number): number => Math.floor(key / perMember);
-  const sent = column((key) => cells.get(key)?.bytes ?? 0);
+    firsts.push(row);
+    hits.push(rows.hits[row] ?? 0);
+    bytes.push(rows.bytes[row] ?? 0);
+  });
+  const column = (values: Uint32Array): readonly number[] => firsts.map((row) => values[row] ?? 0);
+  const places = column(rows.places);
   return {
-    members: column(memberOf).map((member, index, all) => member - (all[index - 1] ?? 0)),
-    slots: column((key) => Math.floor(key / perSlot) % slotCount),
-    kinds: column((key) => kindOf(placeOf(key))),
-    sections: column((key) => sectionOf(placeOf(key))),
-    hits: column((key) => cells.get(key)?.hits ?? 0),
-    ...(sent.some((count) => count > 0) ? { bytes: sent.map(roundedBytes) } : {}),
-    ...(buckets === undefined || keys.length === 0 ? {} : { buckets: column((key) => key % BUCKET_COUNT) }),
+    members: column(members).map((member, index, all) => (index === 0 ? member : member - (all[index - 1] ?? 0))),
+    slots: column(slots),
+    kinds: places.map(kindOf),
+    sections: places.map(sectionOf),
+    hits,
+    ...(bytes.some((count) => count > 0) ? { bytes: bytes.map(roundedBytes) } : {}),
+    ...(rows.buckets === undefined || firsts.length === 0 ? {} : { buckets: column(rows.buckets) }),
   };
 }
 
-function rankedNames(members: readonly string[], hits: Float64Array): readonly string[] {
+function areEqual(keys: readonly Uint32Array[], row: number, other: number): boolean {
+  for (const key of keys) if (key[row] !== key[other]) return false;
+  return true;
+}
+
+/** The numbers of the rows, ordered by columns of small integers: a radix sort, the last column first. */
+function orderBy(keys: readonly Uint32Array[]): Uint32Array {
+  const unordered: Uint32Array = new Uint32Array(keys[0]?.length ?? 0).map((_, row) => row);
+  return keys.reduceRight(countingSort, unordered);
+}
+
+/** Stable. */
+function countingSort(rows: Uint32Array, key: Uint32Array): Uint32Array {
+  const starts = new Uint32Array(2 + key.reduce((most, value) => Math.max(most, value), 0));
+  key.forEach((value) => {
+    starts[value + 1] = (starts[value + 1] ?? 0) + 1;
+  });
+  for (let value = 1; value < starts.length; value += 1)
+    starts[value] = (starts[value] ?? 0) + (starts[value - 1] ?? 0);
+  const sorted = new Uint32Array(rows.length);
+  rows.forEach((row) => {
+    const value = key[row] ?? 0;
+    const place = starts[value] ?? 0;
+    sorted[place] = row;
+    starts[value] = place + 1;
+  });
+  return sorted;
+}
+
+function rankedNames(labels: readonly string[], { members, hits }: CellRows): readonly string[] {
   const totals = new Map<string, number>();
-  for (const [index, member] of members.entries()) {
-    totals.set(member, (totals.get(member) ?? 0) + (hits[index] ?? 0));
-  }
+  members.forEach((member, row) => {
+    const label = labels[member] ?? "";
+    totals.set(label, (totals.get(label) ?? 0) + (hits[row] ?? 0));
+  });
   totals.delete("");
   return [...totals].sort(([, one], [, other]) => other - one).map(([name]) => name);
 }
 
 /** To three digits. */
 function roundedBytes(bytes: number): number {
-  const unit = 10 ** Math.max(0, Math.floor(Math.log10(Math.max(1, bytes))) - 2);
+  let unit = 1;
+  while (bytes >= 1000 * unit && Number.isFinite(unit)) unit *= 10;
   return Math.round(bytes / unit) * unit;
 }

@@ -92,13 +92,12 @@ function visitorsOf(
   share: number,
 ): CubeVisitors {
   const numbers = new Map<string, number>();
-  const numbered = rows.map((placedRow) => {
-    const { row } = placedRow;
+  const numbered = rows.map(({ row, startSeconds, place }) => {
     const agent = row.has("agent") ? row.text("agent") : null;
     const visitor = `${row.text("day")} ${row.text("address") ?? ""} ${agent ?? ""}`;
     const number = numbers.get(visitor) ?? numbers.size;
     numbers.set(visitor, number);
-    return { ...placedRow, number };
+    return { row, startSeconds, place, number };
   });
   numbered.sort((one, other) => one.number - other.number);
   const counted = (Object.keys(tables) as TableName[]).filter(

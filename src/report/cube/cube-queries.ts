@@ -24,7 +24,7 @@ const NO_AGENT = "-";
 interface MemberRule {
   /** The member in SQL. */
   readonly sql: (asked: Asked) => string;
-  /** What the cells have in its place, where `nameOf` finds the member sooner than a query does. */
+  /** What the cells have in its place, where the member is named sooner in the answer than in the scan. */
   readonly cell?: string;
   readonly nameOf?: (cell: string) => string;
   /** A field without which the logs have no such table. */
@@ -52,7 +52,7 @@ export const MEMBERS: Readonly<Record<Exclude<TableName, "total">, MemberRule>> 
   },
   file: { sql: pathIn, where: isFile, most: 300, isOpen: true, countsVisitors: true },
   route: { sql: () => "url_route(url)", most: 300, isOpen: true },
-  status: { sql: () => "CAST(status AS text)", most: 60, countsVisitors: true },
+  status: { sql: () => "CAST(status AS text)", cell: "status", most: 60, countsVisitors: true },
   site: {
     sql: () => "url_host(referer)",
     needs: "referer",
