@@ -36,6 +36,17 @@ import { RangeScanner, type VertexRange } from "./range-scanner.js";
 import type { ScanEvents } from "./scan-events.js";
 import { type MemoryBudget, sharedBudget } from "./spill-space.js";
 
+/** The groups of one plan: an accumulator's, or those of a plan that shares its scan. */
+export type FoundGroups = Pick<VertexAccumulator, "rows" | "spilledGroups" | "counters">;
+
+/** Plans that are answered from the same tables, which no other plan needs. */
+export interface PlanFamily {
+  /** Places in the `also` of the plan. */
+  readonly plans: readonly number[];
+  /** As in {@link RowBlock}. */
+  readonly tables: readonly number[];
+}
+
 export class VertexAccumulator {
   readonly #plan: MapPlan;
   readonly #batch: Batch;
@@ -103,13 +114,28 @@ export class VertexAccumulator {
   }
 
   /** What the plans that share the scan found, in their order. */
-  get also(): readonly Pick<VertexAccumulator, "rows" | "spilledGroups" | "counters">[] {
+  get also(): readonly FoundGroups[] {
+    return this.foundBy([...this.#also.keys()]);
+  }
+
+  /** The same of some of these plans, by their places. */
+  foundBy(plans: readonly number[]): readonly FoundGroups[] {
     const { counters } = this;
-    this.#derived.fill();
-    return this.#also.map((grouping) => ({
+    const groupings = plans.flatMap((plan) => this.#also[plan] ?? []);
+    this.#derived.fill(groupings);
+    return groupings.map((grouping) => ({
       counters,
       rows: (share) => grouping.rows(share),
       spilledGroups: () => grouping.spilledGroups(),
+    }));
+  }
+
+  /** The plans that share the scan, by the tables that they are answered from. */
+  get families(): readonly PlanFamily[] {
+    const bases = this.#also.map((grouping) => this.#derived.baseOf(grouping));
+    return [...new Set(bases)].map((base) => ({
+      plans: bases.flatMap((one, plan) => (one === base ? [plan] : [])),
+      tables: this.#places.flatMap(({ grouping }, table) => (grouping === base ? [table] : [])),
     }));
   }
 
@@ -257,7 +283,7 @@ export class VertexAccumulator {
 
   /** The partial's bytes: the same for the same groups, counters and coverage, however they came about. */
   seal(): Uint8Array {
-    this.#derived.fill();
+    this.#derived.fill(this.#also);
     const tables = this.#groupings.flatMap((grouping) => grouping.rangedTables());
     // What is counted may depend on the rows that are left.
     return sealRanged(this.#head, tables);
@@ -266,7 +292,7 @@ export class VertexAccumulator {
   /** As {@link seal}, part by part, of groups that fit the memory. */
   sealTo(append: Append): Sealed {
     assert(this.spilledRuns() === undefined, "what was spilled is sealed as a whole");
-    this.#derived.fill(false);
+    this.#derived.fill(this.#also, false);
     return appendTables(this.#head, this.#prunedTables(), append);
   }
 

@@ -125,8 +125,7 @@ export class CountryTable {
     this.v4Countries = take(v4);
     this.#v6Countries = take(v6);
     // The kernels look nowhere else for a code.
-    const isKnown = (place: number): boolean => place < this.codes.length;
-    if (!this.v4Countries.every(isKnown) || !this.#v6Countries.every(isKnown)) throw noTable();
+    if (Math.max(largest(this.v4Countries), largest(this.#v6Countries)) >= this.codes.length) throw noTable();
   }
 
   /** An ISO 3166 code in capitals. */
@@ -150,6 +149,12 @@ export class CountryTable {
   #codeAt(countries: Uint8Array, ranges: number): string | null {
     return this.codes[countries[ranges - 1] ?? 0] ?? null;
   }
+}
+
+function largest(places: Uint8Array): number {
+  let most = 0;
+  for (let at = 0; at < places.length; at += 1) most = Math.max(most, places[at] ?? 0);
+  return most;
 }
 
 const noTable = (): ScalarError =>

@@ -5,7 +5,7 @@ import type { AnswerTable } from "../../job/result.js";
 import type { GroupReader, GroupRow } from "../partial/group-rows.js";
 import type { SpilledGroups } from "../partial/plan-groups.js";
 import type { QueryPlan } from "../plan.js";
-import type { VertexAccumulator } from "../vertex-accumulator.js";
+import type { FoundGroups } from "../vertex-accumulator.js";
 import { answerOfShown, firstRows, outputColumns, outputRows, rowsWanted, shownGroups } from "./finish-query.js";
 import { withinPlaces } from "./first-places.js";
 import { mergeSorted } from "./merge-sorted.js";
@@ -19,9 +19,6 @@ export interface Answer {
   /** Those of the table's rows, where they are in memory. */
   readonly shown?: ShownGroups;
 }
-
-/** The groups of one plan: an accumulator's, or those of a plan that shares its scan. */
-export type FoundGroups = Pick<VertexAccumulator, "rows" | "spilledGroups" | "counters">;
 
 /** The rows of the answer are good until the accumulator changes. Throws a SpillError. */
 export function answerOf(plan: QueryPlan, accumulator: FoundGroups): Answer {

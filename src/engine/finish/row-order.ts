@@ -40,9 +40,12 @@ export function fullSortKeys(plan: QueryPlan): readonly SortKey[] {
   const keys = plan.map.keys.map(({ type }, index) => ({ kind: "key", type, index }) as const);
   const implied = [...columns, ...keys].map((expression) => ({ expression, descending: false, nullsFirst: false }));
   const distinct = new Map<string, SortKey>();
+  const unsorted = new Set(plan.map.keys.keys());
   for (const key of [...plan.finish.orderBy, ...implied]) {
     const text = canonicalJson(key.expression);
     if (key.expression.kind !== "literal" && !distinct.has(text)) distinct.set(text, key);
+    // No two groups have all keys in common: nothing is left to decide.
+    if (key.expression.kind === "key" && unsorted.delete(key.expression.index) && unsorted.size === 0) break;
   }
   return [...distinct.values()];
 }

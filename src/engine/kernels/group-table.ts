@@ -171,11 +171,16 @@ export class GroupTable {
     return this.blocks().reduce((sum, block) => sum + block.end - block.start, 0);
   }
 
+  /** Memory of the blocks that hold rows. */
+  get arenaBytes(): number {
+    return this.#arenaBytes;
+  }
+
   /** Memory in use: rows, slots, those from before the table grew, and those it is about to get. */
   get heldBytes(): number {
     if (!this.#hasSlots) return this.#arenaBytes + this.rowCount * SORTED_ROW_BYTES;
     const isAboutToGrow = this.rowCount + BATCH_GROWTH_ROWS > this.#get(GROUP_TABLE.rowLimit);
-    return this.#arenaBytes + 2 ** (this.#slotBits + (isAboutToGrow ? 2 : 1)) * SLOT_BYTES;
+    return this.#arenaBytes + this.#get(GROUP_TABLE.slotCount) * (isAboutToGrow ? 4 : 2) * SLOT_BYTES;
   }
 
   /** To be called before the last rows come in: until the table grows after all, it may get fuller. */
@@ -277,7 +282,7 @@ export class GroupTable {
     }
     // A page that is read before it is written is mapped twice, the second time with an interrupt to the other cores.
     if (region.isFresh) this.#kernels.memory.touch(region);
-    else this.#kernels.memory.bytes.fill(0, region.address, region.address + sizeBytes);
+    else this.#kernels.call.clearMemory(region.address, sizeBytes);
     this.#slotBits = bits;
     this.#set(GROUP_TABLE.slots, region.address);
     this.#set(GROUP_TABLE.slotCount, 2 ** bits);

@@ -3,6 +3,7 @@
  * kernels. Returned addresses beyond 2 GiB come out negative: apply `>>> 0`.
  */
 
+import type { DictionaryKernels } from "./dictionary-kernels.js";
 import type {
   ChooseKernel,
   CompareKernel,
@@ -22,8 +23,10 @@ export type Address = number;
 /** Address of a column's descriptor. */
 export type VectorAddress = Address;
 
-export interface KernelExports extends LineKernels, RowKernels, TextKernels, UrlKernels {
+export interface KernelExports extends DictionaryKernels, LineKernels, RowKernels, TextKernels, UrlKernels {
   heapBase(): Address;
+  copyMemory(target: Address, source: Address, length: number): void;
+  clearMemory(target: Address, length: number): void;
 
   prepareInflation(inflation: Address): void;
   beginInflation(inflation: Address): void;
@@ -122,6 +125,9 @@ export interface KernelExports extends LineKernels, RowKernels, TextKernels, Url
   coalesceBools: PairKernel;
   chooseWide: ChooseKernel;
   chooseBools: ChooseKernel;
+  copyWide(column: VectorAddress, out: VectorAddress, rows: number): void;
+  gatherWide(column: VectorAddress, selection: Address, count: number, out: VectorAddress): void;
+  scatterWide(column: VectorAddress, selection: Address, count: number, out: VectorAddress, rows: number): void;
   nullUnless(condition: VectorAddress, column: VectorAddress, out: VectorAddress, rows: number): void;
   keepTrue(condition: VectorAddress, live: Address, rows: number): void;
   invertLive(live: Address, passed: Address, rows: number): void;

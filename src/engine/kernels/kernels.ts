@@ -39,7 +39,8 @@ export class Kernels {
   static instantiate(module: WebAssembly.Module = compileKernels(), shared?: WebAssembly.Memory): Kernels {
     const memory = new LinearMemory(shared);
     const instance = new WebAssembly.Instance(module, { env: { memory: memory.memory } });
-    const call = instance.exports as unknown as KernelExports;
+    // V8 searches an object with so many properties by hash at each call, unless it is a prototype.
+    const call: KernelExports = Object.create({ ...instance.exports });
     memory.startAt(call.heapBase() >>> 0);
     return new Kernels(call, memory);
   }

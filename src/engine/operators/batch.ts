@@ -70,6 +70,11 @@ export class Batch {
     return this.#describe(type, values, type === "bool" ? 1 : WIDE_BYTES, this.#never, 0);
   }
 
+  /** Room for a u32 of each row, and for one that kernels write behind the last. */
+  newList(): Address {
+    return this.#allocate(BATCH_ROWS * 4 + 4);
+  }
+
   /** Room for a batch of strings. */
   allocateSpans(): Address {
     return this.#allocate(BATCH_ROWS * SPAN_BYTES);

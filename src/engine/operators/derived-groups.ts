@@ -9,7 +9,7 @@ import type { PlanGroups } from "../partial/plan-groups.js";
 import type { Expression, FieldExpression, MapPlan } from "../plan.js";
 import type { Batch, Column } from "./batch.js";
 import { conjunctsOf, isHarmless } from "./conditions.js";
-import { fieldsOf } from "./dictionaries/single-field-calls.js";
+import { fieldsOf } from "./dictionaries/string-uses.js";
 import { expressionText } from "./expression-text.js";
 import { ExpressionCompiler } from "./expressions.js";
 import { compileGroupLookup, type GroupLookup } from "./group-lookup.js";
@@ -17,42 +17,50 @@ import { noFailures, type Step } from "./step.js";
 
 /** Those of all plans that share a scan. Nothing is scanned or merged for them. */
 export class DerivedGroups {
-  readonly #derivations: readonly Derivation[];
-  readonly #groupings: ReadonlySet<PlanGroups>;
-  #isFilled = false;
+  /** By what they make. */
+  readonly #derivations = new Map<PlanGroups, Derivation>();
+  readonly #filled = new Set<Derivation>();
 
   /** Finds as many of the groupings as follow from others. */
   constructor(batch: Batch, groupings: readonly PlanGroups[]) {
-    const taken = new Set<PlanGroups>();
     const bases = new Set<PlanGroups>();
-    this.#derivations = groupings.flatMap((base) => {
+    for (const base of groupings) {
       const [field] = base.plan.keys;
-      if (field?.kind !== "field" || taken.has(base)) return [];
+      if (field?.kind !== "field" || this.has(base)) continue;
       // What others follow from is scanned itself: it must be whole before they are made.
-      const free = groupings.filter((one) => one !== base && !taken.has(one) && !bases.has(one));
+      const free = groupings.filter((one) => one !== base && !this.has(one) && !bases.has(one));
       const derived = free.filter((one) => follows(one, base, field));
-      if (derived.length === 0) return [];
+      if (derived.length === 0) continue;
       bases.add(base);
-      for (const one of derived) taken.add(one);
-      return [new Derivation(batch, base, derived)];
-    });
-    this.#groupings = taken;
+      const derivation = new Derivation(batch, base, derived);
+      for (const one of derived) this.#derivations.set(one, derivation);
+    }
   }
 
   has(grouping: PlanGroups): boolean {
-    return this.#groupings.has(grouping);
+    return this.#derivations.has(grouping);
+  }
+
+  /** What is scanned for a grouping: the one that it follows from, or itself. */
+  baseOf(grouping: PlanGroups): PlanGroups {
+    return this.#derivations.get(grouping)?.base ?? grouping;
   }
 
   /** To be called when the groups that they follow from change. */
   expire(): void {
-    this.#isFilled = false;
+    this.#filled.clear();
   }
 
-  /** Makes them where they are not up to date. Those beyond the budget are put out of memory if `isBounded`. Throws a SpillError. */
-  fill(isBounded = true): void {
-    if (this.#isFilled) return;
-    for (const derivation of this.#derivations) derivation.fill(isBounded);
-    this.#isFilled = true;
+  /**
+   * Makes those of the `wanted` that are not up to date. Those beyond the budget are put out of memory if `isBounded`. Throws a
+   * SpillError.
+   */
+  fill(wanted: readonly PlanGroups[], isBounded = true): void {
+    for (const [grouping, derivation] of this.#derivations) {
+      if (this.#filled.has(derivation) || !wanted.includes(grouping)) continue;
+      derivation.fill(isBounded);
+      this.#filled.add(derivation);
+    }
   }
 }
 
@@ -66,22 +74,19 @@ interface DerivedPart {
 /** What follows from the groups of one plan. */
 class Derivation {
   readonly #batch: Batch;
-  readonly #base: PlanGroups;
+  readonly base: PlanGroups;
   readonly #parts: readonly DerivedPart[];
   readonly #steps: readonly Step[];
   readonly #field: Column;
-  readonly #mask: Column;
   readonly #entries: Address;
   readonly #selected: Address;
 
   constructor(batch: Batch, base: PlanGroups, derived: readonly PlanGroups[]) {
-    const newList = (): Address => batch.kernels.memory.allocate(BATCH_ROWS * 4 + 4).address;
     this.#batch = batch;
-    this.#base = base;
+    this.base = base;
     this.#field = batch.newColumn("string");
-    this.#mask = batch.newColumn("bool");
-    this.#entries = newList();
-    this.#selected = newList();
+    this.#entries = batch.newList();
+    this.#selected = batch.newList();
     const compiler = new ExpressionCompiler(batch, { column: () => this.#field });
     this.#parts = derived.map((grouping) => {
       const { plan, tables } = grouping;
@@ -96,14 +101,14 @@ class Derivation {
 
   fill(isBounded: boolean): void {
     for (const { grouping } of this.#parts) grouping.empty();
-    const spilled = this.#base.spilledGroups();
+    const spilled = this.base.spilledGroups();
     if (spilled === undefined) this.#takeAll(isBounded);
     else for (const _range of spilled.ranges()) this.#takeAll(isBounded);
   }
 
   #takeAll(isBounded: boolean): void {
     const { kernels, probe, sources } = this.#batch;
-    const [table] = this.#base.tables;
+    const [table] = this.base.tables;
     if (table === undefined) return;
     const { groups } = table;
     for (const { start, end } of groups.blocks()) {
@@ -120,10 +125,9 @@ class Derivation {
     const { kernels, live, selection, sources, groups } = this.#batch;
     const { call, memory } = kernels;
     // Steps use the batch's for themselves.
-    memory.bytes.copyWithin(this.#entries, sources, sources + count * 4);
+    call.copyMemory(this.#entries, sources, count * 4);
     memory.bytes.fill(1, live, live + count);
-    call.selectLive(live, count, selection);
-    call.recallStrings(this.#entries, accumulatorBytes, selection, count, this.#field.vector, count);
+    call.recallStrings(this.#entries, accumulatorBytes, this.#field.vector, count);
     for (const step of this.#steps) step(count, noFailures());
     for (const { grouping, conditions, lookUp } of this.#parts) {
       memory.bytes.fill(1, live, live + count);
@@ -131,7 +135,7 @@ class Derivation {
       const found = call.selectLive(live, count, selection);
       if (found === 0) continue;
       lookUp(found);
-      call.gatherGroups(this.#entries, selection, found, this.#selected, this.#mask.vector, count);
+      call.gatherGroups(this.#entries, selection, found, this.#selected);
       for (const { aggregate, offset } of grouping.schema.groups.accumulators) {
         aggregate.mergeKernel(call)(groups, this.#selected, found, offset);
       }

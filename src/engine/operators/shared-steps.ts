@@ -3,26 +3,25 @@
  * computed once.
  */
 
+import type { Address } from "../kernels/kernel-exports.js";
 import type { PlanGroups } from "../partial/plan-groups.js";
-import type { Expression, FieldExpression, MapPlan } from "../plan.js";
+import type { Expression, MapPlan } from "../plan.js";
 import { Batch, type Column } from "./batch.js";
-import { isHarmless } from "./conditions.js";
+import { conjunctsOf, isHarmless } from "./conditions.js";
 import { Dictionary } from "./dictionaries/dictionary.js";
 import { SharedKeys } from "./dictionaries/shared-keys.js";
-import { expressionsOf, fieldsOf, fieldUses } from "./dictionaries/single-field-calls.js";
+import { expressionsOf, fieldsOf, stringUses } from "./dictionaries/string-uses.js";
 import { expressionText } from "./expression-text.js";
 import { ExpressionCompiler } from "./expressions.js";
 import { type FieldSource, PlanSteps } from "./plan-steps.js";
 import type { ScanFailures, Step } from "./step.js";
 
-/** What dictionaries hold before they are emptied: strings that are seen again are seen soon. */
-const MOST_DICTIONARY_BYTES = 64 * 1024 * 1024;
-
 export class SharedSteps {
   readonly #batch: Batch;
+  /** Which rows are live before any filter. */
+  readonly #parsed: Address;
   readonly #common: readonly Step[];
   readonly #plans: readonly PlanSteps[];
-  readonly #dictionaries: readonly Dictionary[];
   readonly #sharedKeys: SharedKeys | undefined;
   /** Columns to fill with the places of the rows. */
   readonly positions: readonly Column[];
@@ -30,10 +29,10 @@ export class SharedSteps {
   /** Throws a `PlanError` for what the kernels cannot compute. */
   constructor(batch: Batch, groupings: readonly PlanGroups[], fields: FieldSource) {
     this.#batch = batch;
+    this.#parsed = batch.newList();
     const compiler = new ExpressionCompiler(batch, fields);
     const plans = groupings.map(({ plan }) => plan);
-    const defined = plans.length < 2 ? [] : defineDictionaries(compiler, fields, plans);
-    this.#dictionaries = defined.map(({ dictionary }) => dictionary);
+    const defined = plans.length < 2 ? [] : defineDictionaries(compiler, plans);
     const known = defined.flatMap(({ columns }) => columns);
     const common = commonExpressions(plans, new Set(known.map(({ expression }) => expressionText(expression)))).map(
       (expression) => ({ expression, column: compiler.compile(expression) }),
@@ -60,28 +59,18 @@ export class SharedSteps {
   /** Takes the live ones of the first `rows` rows into all tables; returns how many are part of the first plan's answer. */
   take(rows: number, failures: ScanFailures): number {
     const { kernels, live } = this.#batch;
+    const { call } = kernels;
     const [first, ...others] = this.#plans;
     if (others.length === 0) return first?.take(rows, failures) ?? 0;
-    this.#keepBounded();
+    this.#sharedKeys?.keepBounded();
     for (const step of this.#common) step(rows, failures);
-    const { bytes } = kernels.memory;
-    const parsed = bytes.slice(live, live + rows);
+    call.copyMemory(this.#parsed, live, rows);
     const answered = first?.take(rows, failures) ?? 0;
     for (const plan of others) {
-      kernels.memory.bytes.set(parsed, live);
+      call.copyMemory(live, this.#parsed, rows);
       plan.take(rows, failures);
     }
     return answered;
-  }
-
-  /** All at once, since what is known of keys goes by the places of strings. */
-  #keepBounded(): void {
-    const keys = this.#sharedKeys;
-    if (keys === undefined) return;
-    const heldBytes = this.#dictionaries.reduce((sum, { rowsBytes }) => sum + rowsBytes, keys.dictionaryBytes);
-    if (heldBytes < MOST_DICTIONARY_BYTES && !keys.isFull) return;
-    for (const dictionary of this.#dictionaries) dictionary.reset();
-    keys.reset();
   }
 }
 
@@ -91,47 +80,43 @@ interface DefinedDictionary {
 }
 
 /** Has the strings of fields that plans use again and again come from dictionaries, with all that follows from one alone. */
-function defineDictionaries(
-  compiler: ExpressionCompiler,
-  fields: FieldSource,
-  plans: readonly MapPlan[],
-): readonly DefinedDictionary[] {
+function defineDictionaries(compiler: ExpressionCompiler, plans: readonly MapPlan[]): readonly DefinedDictionary[] {
   const { batch } = compiler;
   let scratch: Batch | undefined;
   const scratchBatch = (): Batch => {
     scratch ??= new Batch(batch.kernels);
     return scratch;
   };
-  return fieldUses(plans, isHarmless).flatMap(({ field, calls }) => {
-    const source = fields.column(field.name, field.type);
+  return stringUses(plans).flatMap(({ subject, calls }) => {
+    const source = compiler.compile(subject);
     // The same in every row.
     if (source.isInterned === true) return [];
-    const texts = new Set([field, ...calls].map(expressionText));
+    const texts = new Set([subject, ...calls].map(expressionText));
     const owned = plans.filter(({ keys: [key, other] }) => {
       return key !== undefined && other === undefined && texts.has(expressionText(key));
     });
-    const pairs = plans.flatMap(({ aggregates }) => aggregates.filter(({ argument }) => isOfPair(argument, field)));
+    const pairs = plans.flatMap(({ aggregates }) => aggregates.filter(({ argument }) => isOfPair(argument, subject)));
     const notes = { ownGroups: owned.length, lastPairs: pairs.length };
-    const dictionary = new Dictionary(batch, source, calls, scratchBatch, notes);
+    const dictionary = new Dictionary(batch, source, { subject, calls, scratch: scratchBatch, ...notes });
     compiler.addStep((rows) => dictionary.fill(rows));
     const results = dictionary.results.map((column, index) => ({ expression: calls[index], column }));
-    const columns = [{ expression: field, column: dictionary.column }, ...results].flatMap(({ expression, column }) =>
-      expression === undefined ? [] : [{ expression, column }],
+    const columns = [{ expression: subject, column: dictionary.column }, ...results].flatMap(
+      ({ expression, column }) => (expression === undefined ? [] : [{ expression, column }]),
     );
     for (const { expression, column } of columns) compiler.define(expression, column);
     return [{ dictionary, columns }];
   });
 }
 
-/** Whether it follows from the field and one other. */
-function isOfPair(expression: Expression | null, field: FieldExpression): boolean {
+/** Whether it follows from the subject and one other field. */
+function isOfPair(expression: Expression | null, subject: Expression): boolean {
   const [first, second, third] = expression === null ? [] : fieldsOf(expression);
-  return first?.name === field.name && second !== undefined && third === undefined;
+  return subject.kind === "field" && first?.name === subject.name && second !== undefined && third === undefined;
 }
 
 /**
  * Calls that several of the plans make of each row, and that no row can make fail; the inner ones first. `known`: what is there
- * without them.
+ * without them. What only stands behind filters of single plans is left to these: most batches may have no row for them.
  */
 function commonExpressions(plans: readonly MapPlan[], known: ReadonlySet<string>): readonly Expression[] {
   if (plans.length < 2) return [];
@@ -145,8 +130,23 @@ function commonExpressions(plans: readonly MapPlan[], known: ReadonlySet<string>
     users.set(text, user);
     user.plans.add(plan);
   };
+  const filter = filterOfAll(plans);
+  for (const plan of plans) {
+    const isFiltered = conditionsOf(plan).length > filter.length;
+    for (const expression of isFiltered ? conditionsOf(plan) : expressionsOf(plan)) note(expression, plan);
+  }
+  const needed = new Set(users.values());
   for (const plan of plans) for (const expression of expressionsOf(plan)) note(expression, plan);
-  return [...users.values()]
+  return [...needed]
     .filter((use) => use.plans.size > 1 && isHarmless(use.expression))
     .map(({ expression }) => expression);
+}
+
+const conditionsOf = ({ filter }: MapPlan): readonly Expression[] => (filter === null ? [] : conjunctsOf(filter));
+
+/** The conditions that all plans have, such as those of `--where` and `--since`. */
+function filterOfAll(plans: readonly MapPlan[]): readonly Expression[] {
+  const [first = [], ...others] = plans.map(conditionsOf);
+  const texts = others.map((conditions) => new Set(conditions.map(expressionText)));
+  return first.filter((condition) => texts.every((known) => known.has(expressionText(condition))));
 }

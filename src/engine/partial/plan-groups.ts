@@ -81,7 +81,8 @@ export class PlanGroups {
     this.#groups = groups;
     this.tables = [groups, ...sides];
     this.#sides = sides.map((side, index) => {
-      const use = { isCounted: false, isOnlyCounted: isOnlyCounted(this.schema, index) };
+      const isUnordered = this.schema.sides[index]?.details.name === "registers";
+      const use = { isCounted: false, isOnlyCounted: isOnlyCounted(this.schema, index), isUnordered };
       return new SideIndex(kernels, groups, side, use);
     });
     this.#pruners = sides.map((side, index) => {

@@ -31,6 +31,8 @@ export interface SideUse {
   readonly isCounted: boolean;
   /** Whether the number of a group's rows is all that is asked for. */
   readonly isOnlyCounted: boolean;
+  /** Whether details may come in any order, as the registers of an estimate. */
+  readonly isUnordered?: boolean;
 }
 
 export class SideIndex {
@@ -75,7 +77,7 @@ export class SideIndex {
     for (const { start, end } of table.blocks()) {
       top = call.listDetails(table.address, start, end, valueOffset(schema, isText), top) >>> 0;
     }
-    if (isText === 0 && !this.use.isOnlyCounted) {
+    if (isText === 0 && !this.use.isOnlyCounted && this.use.isUnordered !== true) {
       call.sortByOrder(entries, this.#count, scratch, this.#counters, VALUE_DIGITS);
     }
     const groups = this.#groups.groups.address;

@@ -20,6 +20,8 @@ export const SUM: Aggregate = {
   },
   mergeKernel: (kernels) => kernels.mergeSums,
   value(memory, at) {
+    // Most sums fit the low half, and each operation on a bigint allocates.
+    if (signedNumber(memory, at + HIGH) === 1) return memory.getBigUint64(at, true);
     const high = memory.getBigInt64(at + HIGH, true);
     return (high & 1n) === 0n ? null : ((high >> 1n) << 64n) + memory.getBigUint64(at, true);
   },

@@ -27,9 +27,11 @@ export function countRows(groups: usize, count: u32, offset: u32): void {
 }
 
 export function countValues(groups: usize, selection: usize, count: u32, column: Vector, offset: u32): void {
+  const nulls = column.nulls;
+  const nullStride = column.nullStride;
   for (let at: u32 = 0; at < count; at++) {
     const place = accumulator(groups, at, offset);
-    store<u64>(place, load<u64>(place) + u64(1 - isNull(column, rowAt(selection, at))));
+    store<u64>(place, load<u64>(place) + u64(1 - load<u8>(nulls + rowAt(selection, at) * nullStride)));
   }
 }
 
@@ -40,9 +42,7 @@ export function sumValues(groups: usize, selection: usize, count: u32, column: V
   const nullStride = column.nullStride;
   for (let at: u32 = 0; at < count; at++) {
     const row = usize(rowAt(selection, at));
-    if (load<u8>(nulls + row * nullStride) != 0) continue;
-    const value = load<i64>(values + row * stride);
-    addToSum(accumulator(groups, at, offset), u64(value), (value >> 63) << 1, 1);
+    addValue(accumulator(groups, at, offset), load<i64>(values + row * stride), load<u8>(nulls + row * nullStride));
   }
 }
 
@@ -63,10 +63,15 @@ export function countAndSum(
     const row = usize(rowAt(selection, at));
     const group = usize(load<u32>(groups + (at << 2)));
     store<u64>(group + countOffset, load<u64>(group + countOffset) + 1);
-    if (load<u8>(nulls + row * nullStride) != 0) continue;
-    const value = load<i64>(values + row * stride);
-    addToSum(group + sumOffset, u64(value), (value >> 63) << 1, 1);
+    addValue(group + sumOffset, load<i64>(values + row * stride), load<u8>(nulls + row * nullStride));
   }
+}
+
+/** A NULL is added as 0: which requests sent no bytes cannot be guessed. */
+@inline
+function addValue(place: usize, value: i64, missing: i64): void {
+  const added = value & (missing - 1);
+  addToSum(place, u64(added), (added >> 63) << 1, missing ^ 1);
 }
 
 @inline

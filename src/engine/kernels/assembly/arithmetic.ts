@@ -3,7 +3,7 @@
  * that into an error. A remainder by an integer zero is NULL; doubles follow IEEE 754.
  */
 
-import { boolAt, copyNulls, f64At, i64At, isNull, setF64, setI64, setNull, spanAddress, spanLength, Vector } from "./vector";
+import { boolAt, copyNulls, f64At, i64At, isNull, joinNulls, pairAt, setF64, setI64, setNull, spanAddress, spanLength, Vector } from "./vector";
 
 const ADD: u32 = 0;
 const SUBTRACT: u32 = 1;
@@ -19,6 +19,7 @@ export function calculateIntegers(
   out: Vector,
   rows: u32,
 ): u32 {
+  if (operator <= MULTIPLY && calculateSmall(operator, left, right, out, rows)) return 0;
   let overflows: u32 = 0;
   for (let row: u32 = 0; row < rows; row++) {
     const a = i64At(left, row);
@@ -46,6 +47,30 @@ export function calculateIntegers(
     setNull(out, row, missing);
   }
   return overflows;
+}
+
+/**
+ * Adds, subtracts or multiplies two rows at a time. False if an operand is so large that a result may overflow: a sum has room for
+ * two of 62 bits and a sign, a product for two of 31 bits and a sign.
+ */
+function calculateSmall(operator: u32, left: Vector, right: Vector, out: Vector, rows: u32): bool {
+  const bits = operator == MULTIPLY ? 31 : 62;
+  const bias = i64x2.splat((<i64>1) << bits);
+  const a = left.values;
+  const aStride = left.stride;
+  const b = right.values;
+  const bStride = right.stride;
+  const results = out.values;
+  let biased = i64x2.splat(0);
+  for (let row: u32 = 0; row < rows; row += 2) {
+    const x = pairAt(a, aStride, row);
+    const y = pairAt(b, bStride, row);
+    biased = v128.or(biased, v128.or(i64x2.add(x, bias), i64x2.add(y, bias)));
+    const result = operator == ADD ? i64x2.add(x, y) : operator == SUBTRACT ? i64x2.sub(x, y) : i64x2.mul(x, y);
+    v128.store(results + (row << 3), result);
+  }
+  joinNulls(left, right, out, rows);
+  return !v128.any_true(i64x2.shr_u(biased, bits + 1));
 }
 
 /** `operator`: 0 add, 1 subtract, 2 multiply, 3 divide, 4 remainder with the sign of the dividend. */

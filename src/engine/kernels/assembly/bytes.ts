@@ -112,3 +112,13 @@ export function copyBytes(target: usize, source: usize, length: u32): void {
     offset++;
   }
 }
+
+/** {@link copyRun} for the host, which copies shared memory word by word. */
+export function copyMemory(target: usize, source: usize, length: u32): void {
+  copyRun(target, source, length);
+}
+
+/** Writes zeros, a multiple of 16: the host fills shared memory byte by byte. */
+export function clearMemory(target: usize, length: u32): void {
+  for (let offset: u32 = 0; offset < length; offset += 16) v128.store(target + offset, i8x16.splat(0));
+}

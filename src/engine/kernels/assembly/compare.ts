@@ -1,7 +1,7 @@
 /** Comparisons and NULL tests over columns. The result is a column of bools; a NULL operand gives NULL. */
 
 import { compareBytes, equalBytes } from "./bytes";
-import { boolAt, f64At, i64At, isNull, nullsAt, setBool, setNull, spanAddress, spanLength, Vector } from "./vector";
+import { boolAt, f64At, i64At, isNull, joinNulls, pairAt, setBool, setNull, spanAddress, spanLength, Vector } from "./vector";
 
 const EQUAL: u32 = 0;
 const NOT_EQUAL: u32 = 1;
@@ -19,28 +19,38 @@ function holds(operator: u32, order: i32): u32 {
   return u32(order >= 0);
 }
 
+/** Each operator is `=` or `>`, with its operands swapped or its result negated. */
 export function compareIntegers(operator: u32, left: Vector, right: Vector, out: Vector, rows: u32): void {
-  const outcomes = holds(operator, -1) | (holds(operator, 0) << 1) | (holds(operator, 1) << 2);
+  const isEquality = operator <= NOT_EQUAL;
+  const isSwapped = operator != GREATER && operator != LESS_OR_EQUAL;
+  const isNegated = operator != EQUAL && operator != LESS && operator != GREATER;
+  const negation = i8x16.splat(i8(isNegated));
   const values = out.values;
-  let a = left.values;
-  let b = right.values;
-  const aStride = left.stride;
-  const bStride = right.stride;
-  for (let row: usize = 0; row < usize(rows); row++) {
-    const x = load<i64>(a);
-    const y = load<i64>(b);
-    store<u8>(values + row, u8((outcomes >> (1 + u32(x > y) - u32(x < y))) & 1));
-    a += aStride;
-    b += bStride;
+  const a = isSwapped ? right.values : left.values;
+  const b = isSwapped ? left.values : right.values;
+  const aStride = isSwapped ? right.stride : left.stride;
+  const bStride = isSwapped ? left.stride : right.stride;
+  for (let row: u32 = 0; row < rows; row += 8) {
+    const eight = i16x8.narrow_i32x4_s(
+      compareFour(isEquality, a, aStride, b, bStride, row),
+      compareFour(isEquality, a, aStride, b, bStride, row + 4),
+    );
+    const bools = v128.xor(i8x16.abs(i8x16.narrow_i16x8_s(eight, eight)), negation);
+    store<i64>(values + row, i64x2.extract_lane(bools, 0));
   }
   joinNulls(left, right, out, rows);
 }
 
-/** NULL where an operand is. */
-function joinNulls(left: Vector, right: Vector, out: Vector, rows: u32): void {
-  for (let row: u32 = 0; row < rows; row += 16) {
-    v128.store(out.nulls + row, v128.or(nullsAt(left, row), nullsAt(right, row)));
-  }
+/** Four lanes of 32 bits: all ones where the left one of four rows is the greater one, or where both are equal. */
+@inline
+function compareFour(isEquality: bool, a: usize, aStride: usize, b: usize, bStride: usize, row: u32): v128 {
+  const x = pairAt(a, aStride, row);
+  const y = pairAt(b, bStride, row);
+  const nextX = pairAt(a, aStride, row + 2);
+  const nextY = pairAt(b, bStride, row + 2);
+  return isEquality
+    ? i16x8.narrow_i32x4_s(i64x2.eq(x, y), i64x2.eq(nextX, nextY))
+    : i16x8.narrow_i32x4_s(i64x2.gt_s(x, y), i64x2.gt_s(nextX, nextY));
 }
 
 /** NaN equals itself and is greater than every other value, as in DuckDB. */

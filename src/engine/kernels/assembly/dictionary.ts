@@ -1,15 +1,18 @@
 /**
- * Dictionaries of strings: each distinct one lies once in the key of a row of a group table. Its accumulators begin with what was
- * computed of it: the results, 8 bytes each, a byte that is 1 once they are there, and a byte for each that is NULL. Rows read all
- * of it again and again, so that it is kept small.
+ * Dictionaries of strings: each distinct one lies once in the key of a row of a group table, its entry. The accumulators hold what
+ * was computed of it. A result has a byte of flags, and 8 bytes more unless it is a bool. Offsets count from the accumulators.
  */
 
 import { ROW_HEADER_BYTES } from "./group-table";
-import { boolAt, i64At, isNull, setI64, setNull, spanOf, Vector } from "./vector";
+import { boolAt, i64At, isNull, nullsAt, spanOf, Vector } from "./vector";
 
-/** Lists the entries, each once, that have no results yet, and marks them as known; returns how many. */
-export function listNewStrings(entries: usize, count: u32, resultCount: u32, list: usize): u32 {
-  const known = ROW_HEADER_BYTES + (resultCount << 3);
+/** Flags of a result. A result without flags is NULL. */
+const IS_THERE: u8 = 1;
+const IS_TRUE: u8 = 2;
+
+/** Lists the entries, each once, whose byte at `offset` is 0, and makes it 1; returns how many. */
+export function listNewStrings(entries: usize, count: u32, offset: u32, list: usize): u32 {
+  const known = ROW_HEADER_BYTES + offset;
   let listed: usize = 0;
   for (let at: usize = 0; at < usize(count); at++) {
     const entry = load<u32>(entries + (at << 2));
@@ -21,54 +24,53 @@ export function listNewStrings(entries: usize, count: u32, resultCount: u32, lis
   return u32(listed >> 2);
 }
 
-/** Copies the keys' places to the selected rows of a column of strings, and NULL to its other `rows`. */
-export function recallStrings(
-  entries: usize,
-  accumulatorBytes: u32,
-  selection: usize,
-  count: u32,
-  out: Vector,
-  rows: u32,
-): void {
-  memory.fill(out.nulls, 1, rows);
-  for (let at: u32 = 0; at < count; at++) {
-    const entry = usize(load<u32>(entries + (at << 2)));
-    const row = load<u32>(selection + (at << 2));
-    setI64(out, row, spanOf(entry + ROW_HEADER_BYTES + accumulatorBytes, load<u32>(entry, 8)));
-    setNull(out, row, load<u32>(entry, 12) & 1);
+/** Writes one entry for each of `rows` rows, and for up to three more. */
+export function repeatEntry(entry: u32, entries: usize, rows: u32): void {
+  for (let row: u32 = 0; row < rows; row += 4) v128.store(entries + (row << 2), i32x4.splat(entry));
+}
+
+/** Whether the first `rows` rows are NULL. */
+export function areAllNull(column: Vector, rows: u32): bool {
+  for (let row: u32 = 0; row < rows; row += 16) {
+    const present = i8x16.bitmask(i8x16.eq(nullsAt(column, row), i8x16.splat(0)));
+    if (present != 0) return row + ctz(present) >= rows;
+  }
+  return true;
+}
+
+/** Copies the places of the entries' keys to a column of strings. */
+export function recallStrings(entries: usize, accumulatorBytes: u32, out: Vector, rows: u32): void {
+  const key = ROW_HEADER_BYTES + accumulatorBytes;
+  const values = out.values;
+  const nulls = out.nulls;
+  for (let row: usize = 0; row < usize(rows); row++) {
+    const entry = usize(load<u32>(entries + (row << 2)));
+    store<u64>(values + (row << 3), spanOf(entry + key, load<u32>(entry, 8)));
+    store<u8>(nulls + row, load<u8>(entry, 12));
   }
 }
 
-/**
- * Copies all results of the entries to the selected rows of columns, and NULL to their other `rows`. `columns` holds
- * {u32 vector, u32 isBool} for each result, in their order.
- */
-export function recallAllResults(
-  entries: usize,
-  columns: usize,
-  columnCount: u32,
-  selection: usize,
-  count: u32,
-  rows: u32,
-): void {
-  const columnsEnd = columns + (usize(columnCount) << 3);
-  const nulls = (usize(columnCount) << 3) + 1;
-  for (let column = columns; column < columnsEnd; column += 8) {
-    memory.fill(changetype<Vector>(usize(load<u32>(column))).nulls, 1, rows);
+/** Copies a result of the entries to an 8-byte column. */
+export function recallWide(entries: usize, flagsOffset: u32, valueOffset: u32, out: Vector, rows: u32): void {
+  const values = out.values;
+  const nulls = out.nulls;
+  for (let row: usize = 0; row < usize(rows); row++) {
+    const entry = usize(load<u32>(entries + (row << 2)));
+    store<u64>(values + (row << 3), load<u64>(entry + valueOffset, ROW_HEADER_BYTES));
+    store<u8>(nulls + row, load<u8>(entry + flagsOffset, ROW_HEADER_BYTES) ^ IS_THERE);
   }
-  for (let at: usize = 0; at < usize(count); at++) {
-    const row = usize(load<u32>(selection + (at << 2)));
-    let result = usize(load<u32>(entries + (at << 2))) + ROW_HEADER_BYTES;
-    let missing = result + nulls;
-    for (let column = columns; column < columnsEnd; column += 8) {
-      const out = changetype<Vector>(usize(load<u32>(column)));
-      const value = load<u64>(result);
-      if (load<u32>(column, 4) != 0) store<u8>(out.values + row, u8(value));
-      else store<u64>(out.values + (row << 3), value);
-      store<u8>(out.nulls + row, load<u8>(missing));
-      result += 8;
-      missing++;
-    }
+}
+
+/** Copies a result of the entries to a column of bools. */
+export function recallBools(entries: usize, flagsOffset: u32, out: Vector, rows: u32): void {
+  const values = out.values;
+  for (let row: usize = 0; row < usize(rows); row++) {
+    store<u8>(values + row, load<u8>(usize(load<u32>(entries + (row << 2))) + flagsOffset, ROW_HEADER_BYTES));
+  }
+  for (let row: usize = 0; row < usize(rows); row += 16) {
+    const flags = v128.load(values + row);
+    v128.store(values + row, i8x16.shr_u(flags, 1));
+    v128.store(out.nulls + row, v128.andnot(i8x16.splat(IS_THERE), flags));
   }
 }
 
@@ -151,20 +153,20 @@ export function keepOwnGroups(
   }
 }
 
-/** Keeps the first `count` values of a column as the result numbered `index` of the entries. */
-export function keepResults(
-  column: Vector,
-  isBool: u32,
-  entries: usize,
-  index: u32,
-  resultCount: u32,
-  count: u32,
-): void {
-  const nulls = (resultCount << 3) + 1 + index;
+/** Keeps the first `count` values of an 8-byte column as a result of the entries. */
+export function keepWide(entries: usize, flagsOffset: u32, valueOffset: u32, column: Vector, count: u32): void {
   for (let at: u32 = 0; at < count; at++) {
     const results = usize(load<u32>(entries + (at << 2))) + ROW_HEADER_BYTES;
     const missing = isNull(column, at);
-    store<u64>(results + (index << 3), missing != 0 ? 0 : isBool != 0 ? boolAt(column, at) : i64At(column, at));
-    store<u8>(results + nulls, missing);
+    store<i64>(results + valueOffset, i64At(column, at) & (i64(missing) - 1));
+    store<u8>(results + flagsOffset, missing ^ IS_THERE);
+  }
+}
+
+/** Keeps the first `count` values of a column of bools as a result of the entries. */
+export function keepBools(entries: usize, flagsOffset: u32, column: Vector, count: u32): void {
+  for (let at: u32 = 0; at < count; at++) {
+    const results = usize(load<u32>(entries + (at << 2))) + ROW_HEADER_BYTES;
+    store<u8>(results + flagsOffset, (IS_THERE | (boolAt(column, at) * IS_TRUE)) & (isNull(column, at) - 1));
   }
 }

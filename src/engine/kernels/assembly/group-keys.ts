@@ -191,10 +191,11 @@ export function composeKeys(
 
 /** 8-byte copies of a column of bools, for use as a key or an argument of min and max. */
 export function widenBools(column: Vector, out: Vector, rows: u32): void {
-  for (let row: u32 = 0; row < rows; row++) {
-    store<i64>(out.values + (row << 3), boolAt(column, row));
-    store<u8>(out.nulls + row, isNull(column, row));
-  }
+  const values = column.values;
+  const stride = column.stride;
+  const widened = out.values;
+  for (let row: usize = 0; row < usize(rows); row++) store<i64>(widened + (row << 3), load<u8>(values + row * stride));
+  copyNulls(column, out, rows);
 }
 
 /**

@@ -21,6 +21,7 @@ export { writeNetworks } from "./addresses";
 export * from "./aggregates";
 export * from "./arithmetic";
 export * from "./best-details";
+export { clearMemory, copyMemory } from "./bytes";
 export * from "./check-rows";
 export * from "./clf-time";
 export * from "./compare";
@@ -28,15 +29,7 @@ export * from "./csv";
 export * from "./derive";
 export * from "./detail-memo";
 export * from "./details";
-export {
-  keepOwnGroups,
-  keepResults,
-  listNewPairs,
-  listNewStrings,
-  recallAllResults,
-  recallOwnGroups,
-  recallStrings,
-} from "./dictionary";
+export * from "./dictionary";
 export { appendRows, dropBehind, enterRows, keepAhead } from "./first-rows";
 export * from "./group-keys";
 export * from "./group-table";

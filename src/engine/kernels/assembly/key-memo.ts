@@ -74,7 +74,7 @@ export function numberKeys(
   for (let at: usize = 0; at < usize(count); at++) {
     const row = usize(load<u32>(selection + (at << 2)));
     const missing = u32(load<u8>(nulls + row * nullStride));
-    const value = select<u64>(0, load<u64>(values + row * stride), missing);
+    const value = load<u64>(values + row * stride) & (u64(missing) - 1);
     const prior = (before != 0 ? load<u32>(before + (row << 2)) : 0) | (missing << 31);
     const place = placeOf(memo, value, prior);
     let found = recall(place, value, prior);
@@ -108,7 +108,7 @@ export function recallGroups(
   for (let at: usize = 0; at < usize(count); at++) {
     const row = usize(load<u32>(selection + (at << 2)));
     const missing = u32(load<u8>(nulls + row * nullStride));
-    const value = select<u64>(0, load<u64>(values + row * stride), missing);
+    const value = load<u64>(values + row * stride) & (u64(missing) - 1);
     const prior = (before != 0 ? load<u32>(before + (row << 2)) : 0) | (missing << 31);
     const found = recall(placeOf(memo, value, prior), value, prior);
     store<u32>(groups + (at << 2), found);
@@ -156,21 +156,11 @@ export function spreadGroups(selection: usize, groups: usize, count: u32, out: u
   }
 }
 
-/** Copies them back for some of the rows, which `mask` says of all then. */
-export function gatherGroups(
-  spread: usize,
-  selection: usize,
-  count: u32,
-  groups: usize,
-  mask: Vector,
-  rows: u32,
-): void {
-  memory.fill(mask.values, 0, rows);
-  memory.fill(mask.nulls, 0, rows);
+/** Copies them back for some of the rows. */
+export function gatherGroups(spread: usize, selection: usize, count: u32, groups: usize): void {
   for (let at: usize = 0; at < usize(count); at++) {
     const row = usize(load<u32>(selection + (at << 2)));
     store<u32>(groups + (at << 2), load<u32>(spread + (row << 2)));
-    store<u8>(mask.values + row, 1);
   }
 }
 

@@ -1,6 +1,6 @@
 /** SQL's three-valued logic, and what follows from it: the selection of rows. */
 
-import { boolAt, bytesAt, i64At, isNull, nullsAt, setBool, setI64, setNull, truthsAt, Vector } from "./vector";
+import { boolAt, bytesAt, copyNulls, i64At, isNull, nullsAt, pairAt, setBool, setI64, setNull, truthsAt, Vector } from "./vector";
 
 export function andBools(left: Vector, right: Vector, out: Vector, rows: u32): void {
   for (let row: u32 = 0; row < rows; row += 16) {
@@ -30,13 +30,30 @@ export function notBools(column: Vector, out: Vector, rows: u32): void {
   }
 }
 
+/** By two bits: masks of two rows of 8 bytes. */
+const PAIR_MASKS = memory.data<i64>([0, 0, -1, 0, 0, -1, -1, -1], 16);
+
+/** Copies 16 rows of 8 bytes from `first` on: those of `value` where a byte of `choices` is 1, else those of `otherwise`. */
+@inline
+function chooseSixteen(choices: v128, value: Vector, otherwise: Vector, out: Vector, first: u32): void {
+  const mask = i8x16.ne(choices, i8x16.splat(0));
+  const a = value.values;
+  const aStride = value.stride;
+  const b = otherwise.values;
+  const bStride = otherwise.stride;
+  const chosen = out.values;
+  v128.store(out.nulls + first, v128.bitselect(nullsAt(value, first), nullsAt(otherwise, first), mask));
+  let bits = u32(i8x16.bitmask(mask));
+  for (let row = first; row < first + 16; row += 2) {
+    const pairMask = v128.load(PAIR_MASKS + ((bits & 3) << 4));
+    v128.store(chosen + (row << 3), v128.bitselect(pairAt(a, aStride, row), pairAt(b, bStride, row), pairMask));
+    bits >>= 2;
+  }
+}
+
 /** The left value where it is there, else the right one; 8-byte columns. */
 export function coalesceWide(left: Vector, right: Vector, out: Vector, rows: u32): void {
-  for (let row: u32 = 0; row < rows; row++) {
-    const leftNull = isNull(left, row);
-    setI64(out, row, leftNull != 0 ? i64At(right, row) : i64At(left, row));
-    setNull(out, row, leftNull & isNull(right, row));
-  }
+  for (let row: u32 = 0; row < rows; row += 16) chooseSixteen(nullsAt(left, row), right, left, out, row);
 }
 
 export function coalesceBools(left: Vector, right: Vector, out: Vector, rows: u32): void {
@@ -47,12 +64,39 @@ export function coalesceBools(left: Vector, right: Vector, out: Vector, rows: u3
   }
 }
 
-/** Makes `out` NULL where the condition is not true: FILTER (WHERE …) as the aggregates see it. */
+/** Copies an 8-byte column. */
+export function copyWide(column: Vector, out: Vector, rows: u32): void {
+  const values = column.values;
+  const stride = column.stride;
+  const copies = out.values;
+  for (let row: u32 = 0; row < rows; row += 2) v128.store(copies + (row << 3), pairAt(values, stride, row));
+  copyNulls(column, out, rows);
+}
+
+/** Copies the selected rows of an 8-byte column to the first rows of another. */
+export function gatherWide(column: Vector, selection: usize, count: u32, out: Vector): void {
+  for (let at: u32 = 0; at < count; at++) {
+    const row = load<u32>(selection + (at << 2));
+    setI64(out, at, i64At(column, row));
+    setNull(out, at, isNull(column, row));
+  }
+}
+
+/** The way back from {@link gatherWide}: the others of the `rows` are NULL. */
+export function scatterWide(column: Vector, selection: usize, count: u32, out: Vector, rows: u32): void {
+  memory.fill(out.nulls, 1, rows);
+  for (let at: u32 = 0; at < count; at++) {
+    const row = load<u32>(selection + (at << 2));
+    setI64(out, row, i64At(column, at));
+    setNull(out, row, isNull(column, at));
+  }
+}
+
+/** Makes `out` NULL where the condition is not true: FILTER (WHERE …) as the aggregates see it; 8-byte columns. */
 export function nullUnless(condition: Vector, column: Vector, out: Vector, rows: u32): void {
-  for (let row: u32 = 0; row < rows; row++) {
-    const isTrue = boolAt(condition, row) & (1 - isNull(condition, row));
-    setI64(out, row, i64At(column, row));
-    setNull(out, row, isNull(column, row) | (1 - isTrue));
+  copyWide(column, out, rows);
+  for (let row: u32 = 0; row < rows; row += 16) {
+    v128.store(out.nulls + row, v128.or(nullsAt(column, row), v128.xor(truthsAt(condition, row), i8x16.splat(1))));
   }
 }
 
@@ -84,10 +128,11 @@ export function selectLive(live: usize, rows: u32, selection: usize): u32 {
       out += 64;
       row += 16;
     } else {
-      for (const end = row + 16; row < end; row++) {
-        store<u32>(out, row);
-        out += usize(load<u8>(live + row)) << 2;
+      for (let bits = i8x16.bitmask(i8x16.neg(v128.load(live + row))); bits != 0; bits &= bits - 1) {
+        store<u32>(out, row + ctz(bits));
+        out += 4;
       }
+      row += 16;
     }
   }
   for (; row < rows; row++) {
@@ -113,11 +158,7 @@ export function widenBounds(column: Vector, live: usize, bounds: usize, rows: u3
 
 /** One branch of CASE: the value where the condition is true, else what the branches behind it give; 8-byte columns. */
 export function chooseWide(condition: Vector, value: Vector, otherwise: Vector, out: Vector, rows: u32): void {
-  for (let row: u32 = 0; row < rows; row++) {
-    const isTrue = boolAt(condition, row) & (1 - isNull(condition, row));
-    setI64(out, row, isTrue != 0 ? i64At(value, row) : i64At(otherwise, row));
-    setNull(out, row, isTrue != 0 ? isNull(value, row) : isNull(otherwise, row));
-  }
+  for (let row: u32 = 0; row < rows; row += 16) chooseSixteen(truthsAt(condition, row), value, otherwise, out, row);
 }
 
 export function chooseBools(condition: Vector, value: Vector, otherwise: Vector, out: Vector, rows: u32): void {

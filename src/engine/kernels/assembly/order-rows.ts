@@ -168,6 +168,8 @@ function isBehind(order: RowOrder, table: GroupTable, left: usize, rank: u64, ro
   return leftRank != rank ? leftRank > rank : compareInOrder(order, table, usize(load<u64>(left, 8)), row) > 0;
 }
 
+const MOST_PIVOTS: i32 = 64;
+
 /**
  * Moves the first `wanted` of the entries in front of the others (Hoare's selection), and the last of them to place
  * `wanted - 1`. 0 < wanted < count.
@@ -178,9 +180,14 @@ export function selectInOrder(order: RowOrder, table: GroupTable, entries: usize
   const place = i32(wanted) - 1;
   let random: u32 = 0x9e3779b9;
   while (first < last) {
-    // No order of the input makes a pivot from a random place a bad one again and again.
-    random = random * 1664525 + 1013904223;
-    const pivot = entries + (usize(first + i32((u64(random) * u64(last - first + 1)) >> 32)) << 4);
+    // No order of the input makes a pivot from a random place a bad one again and again. Where few of many are wanted, the
+    // foremost of several leaves out most: long tails have one rank, and to compare their rows is slow.
+    let pivot: usize = 0;
+    for (let tries = min((last - first) / (place - first + 1) / 4, MOST_PIVOTS); tries >= 0; tries--) {
+      random = random * 1664525 + 1013904223;
+      const tried = entries + (usize(first + i32((u64(random) * u64(last - first + 1)) >> 32)) << 4);
+      if (pivot == 0 || load<u64>(tried) < load<u64>(pivot)) pivot = tried;
+    }
     const rank = load<u64>(pivot);
     const row = usize(load<u64>(pivot, 8));
     let left = first;

@@ -27,6 +27,28 @@ function isHex(byte: u32): bool {
   return isDigit(byte) || (byte | 0x20) - 0x61 < 6;
 }
 
+/** A bit for each of 16 bytes that is this one. */
+@inline
+function bitsOf(bytes: v128, byte: u32): u32 {
+  return u32(i8x16.bitmask(i8x16.eq(bytes, i8x16.splat(i8(byte)))));
+}
+
+/** The first of two bytes in [start, end), or `end`. */
+@inline
+function findEither(start: usize, end: usize, one: u32, other: u32): usize {
+  for (let at = start; at < end; at += 16) {
+    const found = bitsOf(v128.load(at), one) | bitsOf(v128.load(at), other);
+    if (found != 0) return min(at + ctz(found), end);
+  }
+  return end;
+}
+
+/** All ones for each byte that is one of `count` from `first` on. */
+@inline
+function within(bytes: v128, first: i8, count: i8): v128 {
+  return i8x16.lt_u(i8x16.sub(bytes, i8x16.splat(first)), i8x16.splat(count));
+}
+
 /** Behind `scheme://` or `//`; `start` where there is neither. */
 export function authorityOf(start: usize, end: usize): usize {
   let at = start;
@@ -77,6 +99,27 @@ function isId(start: usize, end: usize): bool {
   return digits == length || (hexes == length && length >= SHORTEST_DIGEST) || length >= SHORTEST_TOKEN;
 }
 
+/** `http://` and `https://` as words. */
+const HTTP: u64 = 0x2f2f3a70747468;
+const HTTPS: u64 = 0x2f2f3a7370747468;
+
+/** The span of a host that needs no change, as in `https://shop.example/`; 0 for any other URL. */
+@inline
+function usualHost(url: usize, behind: usize): u64 {
+  const word = load<u64>(url);
+  const start = url + 7 + usize(word == HTTPS);
+  if ((word != HTTPS && (word << 8) >> 8 != HTTP) || start >= behind) return 0;
+  const plain = u64(hostBits(v128.load(start)) | (hostBits(v128.load(start, 16)) << 16));
+  const end = min(start + usize(ctz(~plain)), behind);
+  return end > start && (end == behind || load<u8>(end) == SLASH) ? spanOf(start, u32(end - start)) : 0;
+}
+
+/** A bit for each small letter, digit, `-` and `.`. */
+@inline
+function hostBits(bytes: v128): u32 {
+  return u32(i8x16.bitmask(v128.or(within(bytes, 0x61, 26), v128.or(within(bytes, 0x30, 10), within(bytes, 0x2d, 2)))));
+}
+
 /**
  * Hosts without user and port, in lower case; NULL where there is none. `target` has room for the texts, which are UTF-8. Rows
  * whose hosts have letters beyond ASCII are listed; returns how many.
@@ -88,6 +131,12 @@ export function hostUrls(url: Vector, target: usize, out: Vector, others: usize,
     const missing = isNull(url, row);
     const span = missing != 0 ? 0 : u64(i64At(url, row));
     const behind = spanAddress(span) + spanLength(span);
+    const usual = usualHost(spanAddress(span), behind);
+    if (usual != 0 || missing != 0) {
+      setI64(out, row, usual);
+      setNull(out, row, missing);
+      continue;
+    }
     let start = authorityOf(spanAddress(span), behind);
     let end = start;
     if (start != spanAddress(span)) while (end < behind && !isEndOf(load<u8>(end), true)) end++;
@@ -122,6 +171,33 @@ export function hostUrls(url: Vector, target: usize, out: Vector, others: usize,
   return listed;
 }
 
+/**
+ * The span of a path that is its own route, as `/shoes/red-42` is; 0 where that is not sure, and for 64 bytes or more. An id has a
+ * digit among the letters and digits that it begins with, unless it is a UUID.
+ */
+@inline
+function pathWithoutIds(url: usize, length: u32): u64 {
+  if (length == 0 || load<u8>(url) != SLASH || load<u8>(url, 1) == SLASH) return 0;
+  let ends: u64 = length < 64 ? (<u64>1) << length : 0;
+  let slashes: u64 = 0;
+  let letters: u64 = 0;
+  let digits: u64 = 0;
+  let dashes: u64 = 0;
+  for (let at: u32 = 0; at < 64; at += 16) {
+    const bytes = v128.load(url + at);
+    ends |= u64(bitsOf(bytes, QUESTION) | bitsOf(bytes, HASH)) << at;
+    slashes |= u64(bitsOf(bytes, SLASH)) << at;
+    dashes |= u64(bitsOf(bytes, 0x2d)) << at;
+    letters |= u64(i8x16.bitmask(within(v128.or(bytes, i8x16.splat(0x20)), 0x61, 26))) << at;
+    digits |= u64(i8x16.bitmask(within(bytes, 0x30, 10))) << at;
+  }
+  const starts = slashes << 1;
+  // The carry runs through the first letters of each part, and stops on the byte behind them.
+  const numbered = (letters + starts) & digits;
+  const uuids = starts & (dashes >> 8) & (dashes >> 13) & (dashes >> 18);
+  return ends != 0 && ctz(numbered | uuids) >= ctz(ends) ? spanOf(url, u32(ctz(ends))) : 0;
+}
+
 /** `target` has room for three times the texts, which are UTF-8. */
 export function routeUrls(url: Vector, target: usize, out: Vector, rows: u32): void {
   let top = target;
@@ -129,19 +205,23 @@ export function routeUrls(url: Vector, target: usize, out: Vector, rows: u32): v
     const missing = isNull(url, row);
     const span = missing != 0 ? 0 : u64(i64At(url, row));
     const behind = spanAddress(span) + spanLength(span);
+    const path = pathWithoutIds(spanAddress(span), spanLength(span));
+    if (path != 0) {
+      setI64(out, row, path);
+      setNull(out, row, 0);
+      continue;
+    }
     const route = top;
     let at = authorityOf(spanAddress(span), behind);
     const isAbsolute = at != spanAddress(span);
     while (isAbsolute && at < behind && !isEndOf(load<u8>(at), true)) at++;
-    let end = at;
-    while (end < behind && !isEndOf(load<u8>(end), false)) end++;
+    const end = findEither(at, behind, QUESTION, HASH);
     if (isAbsolute && at == end) {
       store<u8>(top, SLASH);
       top++;
     }
     while (at < end) {
-      let next = at;
-      while (next < end && load<u8>(next) != SLASH) next++;
+      const next = findEither(at, end, SLASH, SLASH);
       const ending = endingOf(at, next);
       if (isId(at, ending)) {
         store<u8>(top, 0x3a);

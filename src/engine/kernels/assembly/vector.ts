@@ -40,6 +40,12 @@ export function bytesAt(first: usize, stride: usize, row: u32): v128 {
   return stride != 0 ? v128.load(first + row) : v128.load_splat<u8>(first);
 }
 
+/** Two rows of 8 bytes each, of which the first is even. */
+@inline
+export function pairAt(first: usize, stride: usize, row: u32): v128 {
+  return stride != 0 ? v128.load(first + (row << 3)) : v128.load_splat<u64>(first);
+}
+
 /** 16 bytes of 0 or 1: where a bool is true. The value beside a NULL may be any. */
 @inline
 export function truthsAt(column: Vector, row: u32): v128 {
@@ -57,6 +63,13 @@ export function nullsAt(column: Vector, row: u32): v128 {
 export function copyNulls(column: Vector, out: Vector, rows: u32): void {
   if (column.nullStride != 0) memory.copy(out.nulls, column.nulls, rows);
   else memory.fill(out.nulls, load<u8>(column.nulls), rows);
+}
+
+/** Makes NULL what is NULL in one of two columns. */
+export function joinNulls(left: Vector, right: Vector, out: Vector, rows: u32): void {
+  for (let row: u32 = 0; row < rows; row += 16) {
+    v128.store(out.nulls + row, v128.or(nullsAt(left, row), nullsAt(right, row)));
+  }
 }
 
 /** A string: its address in the low half, its length in bytes in the high half. */

@@ -37,8 +37,9 @@ export function repaired(compiler: Compilation, text: Column): Column {
   const out = batch.newColumn("string");
   const room = new BatchRoom(batch);
   compiler.addStep((rows) => {
-    const target = room.take(MOST_REPAIRED_BYTES * Number(call.illFormedBytes(text.vector, rows)));
-    call.repairStrings(text.vector, target, out.vector, rows);
+    const brokenBytes = Number(call.illFormedBytes(text.vector, rows));
+    if (brokenBytes === 0) call.copyWide(text.vector, out.vector, rows);
+    else call.repairStrings(text.vector, room.take(MOST_REPAIRED_BYTES * brokenBytes), out.vector, rows);
   });
   return out;
 }

@@ -6,12 +6,13 @@
 import { assert } from "../../../base/assert.js";
 import { GroupTable } from "../../kernels/group-table.js";
 import type { Address, VectorAddress } from "../../kernels/kernel-exports.js";
-import { BATCH_ROWS } from "../../kernels/layout.js";
-import type { Expression } from "../../plan.js";
+import { ROW } from "../../kernels/layout.js";
 import type { Batch, Column } from "../batch.js";
 import { ExpressionCompiler } from "../expressions.js";
 import type { GroupLookup } from "../group-lookup.js";
 import { noFailures, type Step } from "../step.js";
+import { type EntryLayout, entryLayout } from "./entry-layout.js";
+import type { StringUse } from "./string-uses.js";
 
 /** {u32 group, u32 age} */
 const OWN_GROUP_BYTES = 8;
@@ -19,8 +20,10 @@ const OWN_GROUP_BYTES = 8;
 const LAST_PAIR_BYTES = 16;
 const SLOT_SEED = 0x9e37_79b9_7f4a_7c15n;
 
-/** What is kept of each string besides results. */
-export interface StringNotes {
+/** What is kept of each string. */
+interface DictionaryUse extends StringUse {
+  /** Where the calls are computed. */
+  readonly scratch: () => Batch;
   /** How many plans group by a call of the string alone, or by the string. */
   readonly ownGroups: number;
   /** How many plans look at what it comes with. */
@@ -42,45 +45,33 @@ export class Dictionary {
   readonly #source: Column;
   readonly #table: GroupTable;
   readonly #newStrings: NewStrings | undefined;
-  readonly #entries: Address | undefined;
-  /** {u32 vector, u32 isBool} for each result. */
-  readonly #resultColumns: Address;
-  #freeAt: number;
+  /** By row. */
+  readonly #entries: Address;
+  /** The entry of rows that are not live: the string and all results are NULL. */
+  readonly #noEntry: Address;
+  readonly #layout: EntryLayout;
+  #freeAt = 0;
 
-  /**
-   * `calls` are of the field that the column holds, and cannot fail. `scratch`: where they are computed.
-   */
-  constructor(
-    batch: Batch,
-    source: Column,
-    calls: readonly Expression[] = [],
-    scratch?: () => Batch,
-    { ownGroups, lastPairs }: StringNotes = { ownGroups: 0, lastPairs: 0 },
-  ) {
+  /** Without a `use` it has the strings alone. */
+  constructor(batch: Batch, source: Column, use?: DictionaryUse) {
+    const { calls = [], ownGroups = 0, lastPairs = 0 } = use ?? {};
     this.#batch = batch;
     this.#source = source;
-    this.#freeAt = calls.length === 0 ? 0 : Math.ceil((calls.length * 9 + 1) / 8) * 8;
-    const noteBytes = ownGroups * OWN_GROUP_BYTES + lastPairs * LAST_PAIR_BYTES;
-    this.#table = new GroupTable(batch.kernels, this.#freeAt + noteBytes, SLOT_SEED);
-    this.#entries = noteBytes === 0 ? undefined : batch.kernels.memory.allocate(BATCH_ROWS * 4 + 4).address;
+    this.#layout = entryLayout(calls, ownGroups * OWN_GROUP_BYTES + lastPairs * LAST_PAIR_BYTES);
+    this.#table = new GroupTable(batch.kernels, this.#layout.sizeBytes, SLOT_SEED);
+    this.#entries = batch.newList();
+    this.#noEntry = batch.storeBytes(new Uint8Array(this.#table.rowBytes(0)).fill(1, ROW.nullMask, ROW.nullMask + 1));
     this.column = { ...batch.newColumn("string"), isInterned: true };
-    this.#newStrings =
-      scratch === undefined || calls.length === 0 ? undefined : new NewStrings(scratch(), this.#table, calls);
+    this.#newStrings = use === undefined || calls.length === 0 ? undefined : new NewStrings(this.#layout, use);
     this.results = calls.map(({ type }) => ({ ...batch.newColumn(type), isInterned: type === "string" }));
-    this.#resultColumns = batch.storeWords(
-      this.results.flatMap(({ vector, type }) => [vector, type === "bool" ? 1 : 0]),
-    );
   }
 
   /** Finds the groups of a table whose keys follow from the string alone; `lookUp` those of strings that are new to it. */
   ownGroups(table: GroupTable, selection: Address, compile: (selection: Address) => GroupLookup): GroupLookup {
     const { kernels, groups } = this.#batch;
-    const { call, memory } = kernels;
-    const [entries, offset] = [this.#entries, this.#freeAt];
-    assert(entries !== undefined, "a dictionary knows beforehand how many plans group by its strings");
-    this.#freeAt += OWN_GROUP_BYTES;
-    const newList = (): Address => memory.allocate(BATCH_ROWS * 4 + 4).address;
-    const [found, missedRows, missedPlaces] = [newList(), newList(), newList()];
+    const { call } = kernels;
+    const [entries, offset] = [this.#entries, this.#newNote(OWN_GROUP_BYTES)];
+    const [found, missedRows, missedPlaces] = [this.#batch.newList(), this.#batch.newList(), this.#batch.newList()];
     const lookUp = compile(missedRows);
     return (count) => {
       const age = table.emptiedTimes;
@@ -89,26 +80,32 @@ export class Dictionary {
         lookUp(missed);
         call.keepOwnGroups(entries, offset, age, found, missedRows, missedPlaces, groups, missed);
       }
-      memory.bytes.copyWithin(groups, found, found + count * 4);
+      call.copyMemory(groups, found, count * 4);
     };
   }
 
   /** For one of the plans that look at what strings come with. */
   newPairs(): NewPairs {
     const { kernels, selection } = this.#batch;
-    const [entries, offset] = [this.#entries, this.#freeAt];
-    assert(entries !== undefined, "a dictionary knows beforehand how many plans look at pairs");
-    this.#freeAt += LAST_PAIR_BYTES;
-    return ({ others, groups, age, count }, missed) =>
-      kernels.call.listNewPairs(
-        ...([entries, offset, age, others, groups, selection, count] as const),
-        missed.rows,
-        missed.places,
-      );
+    const [entries, offset] = [this.#entries, this.#newNote(LAST_PAIR_BYTES)];
+    return ({ others, groups, age, count }, { rows, places }) =>
+      kernels.call.listNewPairs(entries, offset, age, others, groups, selection, count, rows, places);
   }
 
-  get rowsBytes(): number {
-    return this.#table.rowsBytes + (this.#newStrings?.rowsBytes ?? 0);
+  #newNote(sizeBytes: number): number {
+    this.#freeAt += sizeBytes;
+    assert(this.#freeAt <= this.#layout.noteBytes, "a dictionary knows beforehand what plans note of its strings");
+    return this.#freeAt - sizeBytes;
+  }
+
+  /** Grows whenever the places of its strings become void. */
+  get emptiedTimes(): number {
+    return this.#table.emptiedTimes;
+  }
+
+  /** Memory of the entries, and of their results. */
+  get arenaBytes(): number {
+    return this.#table.arenaBytes + (this.#newStrings?.arenaBytes ?? 0);
   }
 
   reset(): void {
@@ -118,36 +115,52 @@ export class Dictionary {
 
   /** Fills the columns for the live ones of the first `rows` rows. */
   fill(rows: number): void {
+    const { call } = this.#batch.kernels;
+    const entries = this.#entries;
+    this.#findEntries(rows);
+    call.recallStrings(entries, this.#layout.sizeBytes, this.column.vector, rows);
+    this.#layout.results.forEach(({ flags, value }, index) => {
+      const { vector } = this.results[index] ?? this.column;
+      if (value === undefined) call.recallBools(entries, flags, vector, rows);
+      else call.recallWide(entries, flags, value, vector, rows);
+    });
+  }
+
+  #findEntries(rows: number): void {
     const { live, selection, groups, sources, probe, kernels } = this.#batch;
-    const { call } = kernels;
-    const { accumulatorBytes } = this.#table;
+    const { call, memory } = kernels;
     const count = call.selectLive(live, rows, selection);
-    call.probeStrings(this.#source.vector, selection, count, probe);
-    this.#table.lookup(probe, count);
-    if (this.#entries !== undefined) call.spreadGroups(selection, groups, count, this.#entries);
-    const unknown =
-      this.#newStrings === undefined ? 0 : call.listNewStrings(groups, count, this.results.length, sources);
-    if (unknown > 0) this.#newStrings?.compute(sources, unknown);
-    call.recallStrings(groups, accumulatorBytes, selection, count, this.column.vector, rows);
-    call.recallAllResults(groups, this.#resultColumns, this.results.length, selection, count, rows);
+    // A format may have a field that a log never has, such as the virtual host.
+    const searched = call.areAllNull(this.#source.vector, rows) === 0 ? count : Math.min(1, count);
+    call.probeStrings(this.#source.vector, selection, searched, probe);
+    this.#table.lookup(probe, searched);
+    if (searched < count) call.repeatEntry(memory.view.getUint32(groups, true), groups, count);
+    if (count < rows) call.repeatEntry(this.#noEntry, this.#entries, rows);
+    call.spreadGroups(selection, groups, count, this.#entries);
+    if (this.#newStrings === undefined || this.#table.rowCount === this.#newStrings.count) return;
+    this.#newStrings.compute(sources, call.listNewStrings(groups, searched, this.#layout.known, sources));
   }
 }
 
 /** Computes the calls of strings that a dictionary has not seen before, as if these were a batch of their own. */
 class NewStrings {
+  /** Entries that have their results. */
+  count = 0;
   readonly #batch: Batch;
-  readonly #table: GroupTable;
+  readonly #layout: EntryLayout;
   readonly #strings: Column;
   readonly #steps: readonly Step[];
   readonly #results: readonly Column[];
   /** For results that are strings, so that equal ones lie at one place too. */
   readonly #interned: Dictionary[] = [];
 
-  constructor(batch: Batch, table: GroupTable, calls: readonly Expression[]) {
+  constructor(layout: EntryLayout, { subject, calls, scratch }: DictionaryUse) {
+    const batch = scratch();
     this.#batch = batch;
-    this.#table = table;
+    this.#layout = layout;
     this.#strings = batch.newColumn("string");
     const compiler = new ExpressionCompiler(batch, { column: () => this.#strings });
+    compiler.define(subject, this.#strings);
     const computed = calls.map((call) => compiler.compile(call));
     this.#steps = compiler.takeSteps();
     this.#results = computed.map((column) => {
@@ -158,27 +171,29 @@ class NewStrings {
     });
   }
 
-  get rowsBytes(): number {
-    return this.#interned.reduce((sum, { rowsBytes }) => sum + rowsBytes, 0);
+  get arenaBytes(): number {
+    return this.#interned.reduce((sum, { arenaBytes }) => sum + arenaBytes, 0);
   }
 
   reset(): void {
+    this.count = 0;
     for (const dictionary of this.#interned) dictionary.reset();
   }
 
   /** `entries`: addresses of so many rows of the dictionary. */
   compute(entries: Address, count: number): void {
-    const { live, selection, kernels } = this.#batch;
+    const { live, kernels } = this.#batch;
     const { call, memory } = kernels;
-    const { accumulatorBytes } = this.#table;
     memory.bytes.fill(1, live, live + count);
-    call.selectLive(live, count, selection);
-    call.recallStrings(entries, accumulatorBytes, selection, count, this.#strings.vector, count);
+    call.recallStrings(entries, this.#layout.sizeBytes, this.#strings.vector, count);
     const failures = noFailures();
     for (const step of this.#steps) step(count, failures);
     for (const dictionary of this.#interned) dictionary.fill(count);
-    this.#results.forEach(({ vector, type }, index) => {
-      call.keepResults(vector, type === "bool" ? 1 : 0, entries, index, this.#results.length, count);
+    this.#layout.results.forEach(({ flags, value }, index) => {
+      const { vector } = this.#results[index] ?? this.#strings;
+      if (value === undefined) call.keepBools(entries, flags, vector, count);
+      else call.keepWide(entries, flags, value, vector, count);
     });
+    this.count += count;
   }
 }

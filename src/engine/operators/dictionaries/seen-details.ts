@@ -6,9 +6,8 @@
 import { assert } from "../../../base/assert.js";
 import type { GroupTable } from "../../kernels/group-table.js";
 import type { Address } from "../../kernels/kernel-exports.js";
-import { BATCH_ROWS } from "../../kernels/layout.js";
-import type { FieldExpression } from "../../plan.js";
-import type { Batch, Column } from "../batch.js";
+import type { Expression, FieldExpression } from "../../plan.js";
+import { Batch, type Column } from "../batch.js";
 import type { DetailSteps } from "../batch-details.js";
 import { ExpressionCompiler } from "../expressions.js";
 import { noFailures, type Step } from "../step.js";
@@ -16,11 +15,13 @@ import type { NewPairs } from "./dictionary.js";
 import type { KeyMemo } from "./key-memo.js";
 
 interface SeenFields {
+  /** What the details are of; no bool. */
+  readonly argument: Expression;
   readonly fields: readonly [FieldExpression, FieldExpression];
   /** Their strings, from dictionaries. */
   readonly columns: readonly [Column, Column];
-  /** Those of the groups and of the details: what was seen is void when one is emptied. */
-  readonly tables: readonly [GroupTable, GroupTable];
+  /** The tables of groups and details, and the second field's dictionary: what was seen is void when one is emptied. */
+  readonly sources: readonly Pick<GroupTable, "emptiedTimes">[];
   /** Of the first field's dictionary. Most strings come with the same other one again and again. */
   readonly newPairs: NewPairs | undefined;
 }
@@ -32,7 +33,7 @@ export class SeenDetails implements DetailSteps {
   readonly #pairs: Column;
   /** Those of the rows, a u32 for each. */
   readonly #groups: Address;
-  readonly #mask: Column;
+  readonly #compute: (count: number, rows: number) => void;
   readonly #steps: readonly Step[];
   readonly #details: DetailSteps;
   readonly #found: Address;
@@ -42,31 +43,21 @@ export class SeenDetails implements DetailSteps {
   #rows = 0;
   #emptiedTimes = -1;
 
-  /** `compile` makes the steps for the rows that are new, whose fields come from the compiler that it is given. */
+  /** `compile` makes the steps for the rows that are new, whose argument comes from the compiler that it is given. */
   constructor(batch: Batch, seen: SeenFields, memo: KeyMemo, compile: (compiler: ExpressionCompiler) => DetailSteps) {
-    const newList = (): Address => batch.kernels.memory.allocate(BATCH_ROWS * 4 + 4).address;
     this.#batch = batch;
     this.#seen = seen;
     this.#memo = memo;
     this.#pairs = batch.newColumn("i64");
-    this.#groups = newList();
-    this.#mask = batch.newColumn("bool");
-    this.#found = newList();
-    this.#missedRows = newList();
-    this.#missedPlaces = newList();
-    this.#selection = newList();
-    const masked = seen.columns.map(({ type }) => batch.newColumn(type));
-    const compiler = new ExpressionCompiler(batch, {
-      column: (name) => {
-        const column = masked[seen.fields.findIndex((field) => field.name === name)];
-        assert(column !== undefined, `the details are of the field ${name}`);
-        return column;
-      },
-    });
-    masked.forEach((column, index) => {
-      const { vector } = seen.columns[index] ?? column;
-      compiler.addStep((rows) => batch.kernels.call.nullUnless(this.#mask.vector, vector, column.vector, rows));
-    });
+    this.#groups = batch.newList();
+    this.#found = batch.newList();
+    this.#missedRows = batch.newList();
+    this.#missedPlaces = batch.newList();
+    this.#selection = batch.newList();
+    const argument = batch.newColumn(seen.argument.type);
+    this.#compute = compileOfSelected(batch, seen, argument);
+    const compiler = new ExpressionCompiler(batch, { column: () => argument });
+    compiler.define(seen.argument, argument);
     this.#details = compile(compiler);
     this.#steps = compiler.takeSteps();
   }
@@ -87,17 +78,17 @@ export class SeenDetails implements DetailSteps {
     const [found, missedRows, missedPlaces] = [this.#found, this.#missedRows, this.#missedPlaces];
     const missed = this.#listMissed(count);
     if (missed === 0) return;
-    memory.bytes.copyWithin(this.#selection, selection, selection + count * 4);
-    memory.bytes.copyWithin(selection, missedRows, missedRows + missed * 4);
-    call.gatherGroups(before, selection, missed, groups, this.#mask.vector, this.#rows);
+    call.copyMemory(this.#selection, selection, count * 4);
+    call.copyMemory(selection, missedRows, missed * 4);
+    call.gatherGroups(before, selection, missed, groups);
+    this.#compute(missed, this.#rows);
     for (const step of this.#steps) step(this.#rows, noFailures());
     this.#details.note(missed, this.#rows);
     this.#details.fill(missed);
     // Of the groups anything but 0 says that they were seen.
     memory.bytes.fill(1, groups, groups + missed * 4);
     call.keepGroups(address, before, vector, found, missedRows, missedPlaces, groups, missed);
-    this.#memo.expect(this.#seen.tables[1].rowCount);
-    memory.bytes.copyWithin(selection, this.#selection, this.#selection + count * 4);
+    call.copyMemory(selection, this.#selection, count * 4);
   }
 
   /** Lists the rows whose fields may be new to their groups; returns how many. */
@@ -120,8 +111,30 @@ export class SeenDetails implements DetailSteps {
   }
 
   #forgetIfVoid(): void {
-    const emptiedTimes = this.#seen.tables.reduce((sum, table) => sum + table.emptiedTimes, 0);
+    const emptiedTimes = this.#seen.sources.reduce((sum, source) => sum + source.emptiedTimes, 0);
     if (emptiedTimes !== this.#emptiedTimes) this.#memo.reset();
     this.#emptiedTimes = emptiedTimes;
   }
+}
+
+/** Fills `out` with the argument for `count` selected rows of `rows`, and NULL for the others. The few are a batch of their own. */
+function compileOfSelected(batch: Batch, seen: SeenFields, out: Column): (count: number, rows: number) => void {
+  const { call, memory } = batch.kernels;
+  const few = new Batch(batch.kernels);
+  const copies = seen.columns.map((from) => ({ from, to: few.newColumn(from.type) }));
+  const compiler = new ExpressionCompiler(few, {
+    column: (name) => {
+      const copy = copies[seen.fields.findIndex((field) => field.name === name)];
+      assert(copy !== undefined, `the details are of the field ${name}`);
+      return copy.to;
+    },
+  });
+  const computed = compiler.compile(seen.argument);
+  const steps = compiler.takeSteps();
+  return (count, rows) => {
+    for (const { from, to } of copies) call.gatherWide(from.vector, batch.selection, count, to.vector);
+    memory.bytes.fill(1, few.live, few.live + count);
+    for (const step of steps) step(count, noFailures());
+    call.scatterWide(computed.vector, batch.selection, count, out.vector, rows);
+  };
 }

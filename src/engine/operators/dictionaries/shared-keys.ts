@@ -5,7 +5,6 @@
 
 import type { GroupTable } from "../../kernels/group-table.js";
 import type { Address } from "../../kernels/kernel-exports.js";
-import { BATCH_ROWS } from "../../kernels/layout.js";
 import type { SideTable } from "../../partial/partial-schema.js";
 import type { Expression, MapPlan } from "../../plan.js";
 import type { Batch, Column } from "../batch.js";
@@ -17,7 +16,10 @@ import { compileGroupLookup, type GroupLookup, groupable } from "../group-lookup
 import { Dictionary } from "./dictionary.js";
 import { KeyMemo } from "./key-memo.js";
 import { SeenDetails } from "./seen-details.js";
-import { fieldsOf } from "./single-field-calls.js";
+import { fieldsOf } from "./string-uses.js";
+
+/** What a dictionary holds before it is emptied: strings that are seen again are seen soon, and a larger one is slower. */
+const MOST_DICTIONARY_BYTES = 12 * 1024 * 1024;
 
 /** Numbers are 31 bits wide; they begin anew long before the last. */
 const MOST_NUMBERS = 2 ** 30;
@@ -29,7 +31,7 @@ const textOf = (keys: readonly Expression[]): string => keys.map(expressionText)
 
 export class SharedKeys {
   readonly #batch: Batch;
-  readonly #dictionaries: Dictionary[] = [];
+  readonly #dictionaries: Dictionary[];
   readonly #memos: KeyMemo[] = [];
   /** By the first keys: their numbers, one u32 a row. */
   readonly #numbers = new Map<string, Address>();
@@ -42,6 +44,7 @@ export class SharedKeys {
   constructor(compiler: Compilation, plans: readonly MapPlan[], owners: ReadonlyMap<string, Dictionary>) {
     this.#batch = compiler.batch;
     this.#owners = owners;
+    this.#dictionaries = [...new Set(owners.values())];
     for (const key of plans.flatMap(({ keys }) => keys)) {
       const text = expressionText(key);
       this.#users.set(text, (this.#users.get(text) ?? 0) + 1);
@@ -58,17 +61,11 @@ export class SharedKeys {
     }
   }
 
-  get dictionaryBytes(): number {
-    return this.#dictionaries.reduce((sum, { rowsBytes }) => sum + rowsBytes, 0);
-  }
-
-  get isFull(): boolean {
-    return this.#memos.some(({ numbered }) => numbered > MOST_NUMBERS);
-  }
-
-  /** To be called when places of strings in dictionaries become void. */
-  reset(): void {
-    for (const dictionary of this.#dictionaries) dictionary.reset();
+  /** To be called between batches: empties the dictionaries that are full. Memos go by places of strings, and are void then. */
+  keepBounded(): void {
+    const full = this.#dictionaries.filter(({ arenaBytes }) => arenaBytes > MOST_DICTIONARY_BYTES);
+    if (full.length === 0 && this.#memos.every(({ numbered }) => numbered <= MOST_NUMBERS)) return;
+    for (const dictionary of full) dictionary.reset();
     for (const memo of this.#memos) memo.reset();
   }
 
@@ -87,7 +84,7 @@ export class SharedKeys {
       return compileGroupLookup(compiler, table, columns, selection);
     }
     const { batch } = compiler;
-    const { call, memory } = batch.kernels;
+    const { call } = batch.kernels;
     const keys = this.#ordered(written);
     const known = keys.findLastIndex((_, index) => this.#numbers.has(textOf(keys.slice(0, index))));
     const comparable = this.#withoutRepeats(keys, Math.max(0, known)).map((column) =>
@@ -97,9 +94,9 @@ export class SharedKeys {
     if (last === undefined) throw new Error("Broken invariant: there are keys");
     const start = known < 0 ? 0 : (this.#numbers.get(textOf(keys.slice(0, known))) ?? 0);
     const between = comparable.slice(0, -1).map((column) => ({ column, memo: this.#newMemo() }));
-    const numbers = between.length === 0 ? start : this.#newList();
+    const numbers = between.length === 0 ? start : this.#batch.newList();
     const memo = this.#newMemo();
-    const [found, missedRows, missedPlaces] = [this.#newList(), this.#newList(), this.#newList()];
+    const [found, missedRows, missedPlaces] = [this.#batch.newList(), this.#batch.newList(), this.#batch.newList()];
     const lookUp = compileGroupLookup(compiler, table, columns, missedRows);
     let emptiedTimes = table.emptiedTimes;
     return (count) => {
@@ -119,9 +116,8 @@ export class SharedKeys {
         lookUp(taken);
         call.keepGroups(address, before, vector, found, missedRows, missedPlaces, batch.groups, taken);
         missed = call.recallMissed(address, before, vector, found, missedRows, missedPlaces, taken, missed);
-        if (missed === 0) memo.expect(table.rowCount);
       }
-      memory.bytes.copyWithin(batch.groups, found, found + count * 4);
+      call.copyMemory(batch.groups, found, count * 4);
     };
   }
 
@@ -137,12 +133,19 @@ export class SharedKeys {
   ): DetailSteps | undefined {
     const isOnceEnough = side.details.name === "values" || side.details.name === "registers";
     const [first, second, ...others] = fieldsOf(side.argument);
-    if (!isOnceEnough || side.filter !== null || others.length > 0) return undefined;
+    if (!isOnceEnough || side.filter !== null || side.argument.type === "bool" || others.length > 0) return undefined;
     if (first?.type !== "string" || second?.type !== "string") return undefined;
     const [one, other] = [first, second].map((field) => this.#comparable(compiler, compiler.compile(field)));
     if (one === undefined || other === undefined) return undefined;
     const newPairs = this.#owners.get(expressionText(first))?.newPairs();
-    const seen = { fields: [first, second], columns: [one, other], tables, newPairs } as const;
+    const sources = [...tables, ...this.#dictionaries.filter(({ column }) => column === other)];
+    const seen = {
+      argument: side.argument,
+      fields: [first, second],
+      columns: [one, other],
+      sources,
+      newPairs,
+    } as const;
     return new SeenDetails(compiler.batch, seen, this.#newMemo(), compile);
   }
 
@@ -172,12 +175,11 @@ export class SharedKeys {
     const before = this.#number(compiler, keys.slice(0, -1));
     const column = this.#comparable(compiler, compiler.compile(last));
     const memo = this.#newMemo();
-    const numbers = this.#newList();
+    const numbers = this.#batch.newList();
     const { live, selection, kernels } = this.#batch;
     compiler.addStep((rows) => {
       const count = kernels.call.selectLive(live, rows, selection);
       kernels.call.numberKeys(memo.address, before, column.vector, selection, count, numbers);
-      memo.expect(memo.numbered);
     });
     this.#numbers.set(text, numbers);
     return numbers;
@@ -197,9 +199,5 @@ export class SharedKeys {
     const memo = new KeyMemo(this.#batch);
     this.#memos.push(memo);
     return memo;
-  }
-
-  #newList(): Address {
-    return this.#batch.kernels.memory.allocate(BATCH_ROWS * 4 + 4).address;
   }
 }

@@ -1,11 +1,13 @@
-/** Which calls several plans make of one string field alone: what a dictionary of the field computes once for each string. */
+/** Which calls several plans make of one string alone: what a dictionary computes once for each different string. */
 
 import type { Expression, FieldExpression, MapPlan } from "../../plan.js";
+import { isHarmless } from "../conditions.js";
 import { expressionText } from "../expression-text.js";
 
-export interface FieldUse {
-  readonly field: FieldExpression;
-  /** Different ones, each as large as can be. */
+export interface StringUse {
+  /** A field, or the host of a field. */
+  readonly subject: Expression;
+  /** Different ones, each as large as can be. None can fail. */
   readonly calls: readonly Expression[];
 }
 
@@ -15,47 +17,54 @@ export function expressionsOf({ filter, keys, aggregates }: MapPlan): readonly E
   return [filter, ...keys, ...ofAggregates].flatMap((expression) => expression ?? []);
 }
 
-/** `canCompute`: whether a call may be computed of any string. Fields that are used once are left out. */
-export function fieldUses(plans: readonly MapPlan[], canCompute: (call: Expression) => boolean): readonly FieldUse[] {
-  const uses = new Map<string, { field: FieldExpression; calls: Map<string, Expression>; count: number }>();
+/** Subjects that are used once are left out. */
+export function stringUses(plans: readonly MapPlan[]): readonly StringUse[] {
+  const uses = new Map<string, { subject: Expression; calls: Map<string, Expression>; count: number }>();
   const note = (expression: Expression): void => {
-    if (expression.kind === "field" && expression.type === "string") {
-      useOf(expression).count += 1;
-    } else if (expression.kind === "call") {
-      const field = onlyField(expression);
-      if (field === undefined || !canCompute(expression)) {
-        for (const argument of expression.arguments) note(argument);
-        return;
-      }
-      const use = useOf(field);
-      use.count += 1;
-      use.calls.set(expressionText(expression), expression);
+    if (isQuick(expression)) return;
+    const [subject, other] = partsOf(expression, isSubject);
+    if (subject?.type !== "string" || other !== undefined || !isHarmless(expression)) {
+      if (expression.kind === "call") for (const argument of expression.arguments) note(argument);
+      return;
     }
-  };
-  const useOf = (field: FieldExpression) => {
-    const use = uses.get(field.name) ?? { field, calls: new Map<string, Expression>(), count: 0 };
-    uses.set(field.name, use);
-    return use;
+    const use = uses.get(expressionText(subject)) ?? { subject, calls: new Map<string, Expression>(), count: 0 };
+    uses.set(expressionText(subject), use);
+    use.count += 1;
+    if (expression !== subject) use.calls.set(expressionText(expression), expression);
   };
   for (const plan of plans) for (const expression of expressionsOf(plan)) note(expression);
   return [...uses.values()]
     .filter(({ count }) => count > 1)
-    .map(({ field, calls }) => ({ field, calls: [...calls.values()] }));
+    .map(({ subject, calls }) => ({ subject, calls: [...calls.values()] }));
 }
 
-/** The one field that a call is of, if it is a string. */
-function onlyField(call: Expression): FieldExpression | undefined {
-  const [field, other] = fieldsOf(call);
-  return other === undefined && field?.type === "string" ? field : undefined;
-}
+/** A million referrers have a few hosts, and a kernel finds a host sooner than a dictionary finds a referrer. */
+const isSubject = (part: Expression): part is Expression =>
+  part.kind === "field" || (part.kind === "call" && part.function === "url_host" && part.arguments.every(isField));
+
+/** Not worth keeping: tests for NULL cost nothing, and paths are almost as many as URLs. */
+const QUICK: ReadonlySet<string> = new Set(["is_null", "not", "split_part", "url_path", "url_route"]);
+
+const isQuick = (expression: Expression): boolean =>
+  expression.kind === "call" &&
+  QUICK.has(expression.function) &&
+  expression.arguments.every((argument) => argument.kind !== "call" || isQuick(argument));
+
+const isField = (part: Expression): part is FieldExpression => part.kind === "field";
 
 /** Each field that an expression reads, once. */
-export function fieldsOf(expression: Expression): readonly FieldExpression[] {
-  const fields = new Map<string, FieldExpression>();
+export const fieldsOf = (expression: Expression): readonly FieldExpression[] => partsOf(expression, isField);
+
+/** The outermost parts that are wanted, each once. */
+function partsOf<Part extends Expression>(
+  expression: Expression,
+  isWanted: (part: Expression) => part is Part,
+): readonly Part[] {
+  const parts = new Map<string, Part>();
   const note = (part: Expression): void => {
-    if (part.kind === "field") fields.set(part.name, part);
+    if (isWanted(part)) parts.set(expressionText(part), part);
     else if (part.kind === "call") for (const argument of part.arguments) note(argument);
   };
   note(expression);
-  return [...fields.values()];
+  return [...parts.values()];
 }

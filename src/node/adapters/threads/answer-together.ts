@@ -16,7 +16,7 @@ import type { RowBlock } from "../../../engine/partial/plan-groups.js";
 import type { QueryPlan } from "../../../engine/plan.js";
 import type { VertexAccumulator } from "../../../engine/vertex-accumulator.js";
 import type { HelperThread } from "./helper-thread.js";
-import { receiveError, type ThreadReply } from "./protocol.js";
+import { receiveError, type ThreadReply, type ThreadRequest } from "./protocol.js";
 
 /** So many groups of one helper are worth another question to all: they take one thread 10 ms. */
 export const MIN_GROUPS_APART = 65_536;
@@ -32,7 +32,10 @@ export interface GroupsApart {
   readonly groups: number;
 }
 
-/** Whether it pays: few of the groups are shown, or the next step takes them, and any share of them fits a thread's memory. */
+/**
+ * Whether it pays: few of the groups are shown, or the next step takes them, or they are of several queries (answer-apart.ts). Any
+ * share of them must fit a thread's memory.
+ */
 export function isAnsweredTogether(
   plan: QueryPlan,
   accumulator: VertexAccumulator,
@@ -44,7 +47,7 @@ export function isAnsweredTogether(
   const rowsBytes = blocks.reduce((sum, { rows }) => sum + rows.length, 0);
   const groups = apart.reduce((sum, { groups: theirs }) => sum + theirs, accumulator.groupCount);
   if (rowsBytes * MOST_BLOCK_RATIO + groups * MOST_SLOT_BYTES > memoryBytes) return false;
-  if (isStepShared(plan)) return true;
+  if (plan.also !== undefined || isStepShared(plan)) return true;
   return accumulator.hasShares && rowsWanted(plan) * (1 + apart.length) <= MIN_GROUPS_APART;
 }
 
@@ -70,7 +73,9 @@ export async function answerTogether(
     others: tables.filter((_, table) => table !== index).flat(),
   });
   // This thread begins its share once all others were asked.
-  const asked = Promise.all(apart.map(({ helper }, index) => askHelper(helper, plan, partOf(1 + index))));
+  const asked = Promise.all(
+    apart.map(({ helper }, index) => askHelper(helper, { kind: "merge-share", task: 0, plan, ...partOf(1 + index) })),
+  );
   const answer = isStepShared(plan) ? answerStep : answerFirst;
   return await answer(plan, accumulator, partOf(0), asked, crew);
 }
@@ -81,14 +86,12 @@ interface Part {
   readonly others: readonly RowBlock[];
 }
 
-type ShareReply = Extract<ThreadReply, { readonly kind: "share" | "step" }>;
-
 /** Of the first groups of each share. */
 async function answerFirst(
   plan: QueryPlan,
   accumulator: VertexAccumulator,
   { share, others }: Part,
-  asked: Promise<readonly ShareReply[]>,
+  asked: Promise<readonly ThreadReply[]>,
   { rooms }: StepCrew,
 ): Promise<Answer> {
   const shareHere = async () => ({ kind: "share" as const, ...firstOfShare(plan, accumulator, others, share) });
@@ -109,7 +112,7 @@ async function answerStep(
   plan: QueryPlan,
   accumulator: VertexAccumulator,
   { share, others }: Part,
-  asked: Promise<readonly ShareReply[]>,
+  asked: Promise<readonly ThreadReply[]>,
   { rooms, absorbSpilled }: StepCrew,
 ): Promise<Answer> {
   const shareHere = async () => stepOfShare(plan, accumulator, others, share, rooms);
@@ -123,14 +126,14 @@ async function answerStep(
   return answerFed(plan.steps ?? [], own.step, countGroups([own, ...theirs]), rooms);
 }
 
-const countGroups = (shares: readonly { readonly groups: number }[]): number =>
-  shares.reduce((sum, { groups }) => sum + groups, 0);
+const countGroups = (shares: readonly (ThreadReply | { readonly groups: number })[]): number =>
+  shares.reduce((sum, share) => sum + ("groups" in share ? share.groups : 0), 0);
 
-async function askHelper(helper: HelperThread, plan: QueryPlan, part: Part): Promise<ShareReply> {
+/** The last request to a helper that has scanned. Throws its failure, and a {@link ThreadDied}. */
+export async function askHelper(helper: HelperThread, request: ThreadRequest): Promise<ThreadReply> {
   // It makes no steps that are counted: merging what fits the memory takes seconds at most.
-  const reply = await helper.run({ kind: "merge-share", task: 0, plan, ...part }, () => 0);
+  const reply = await helper.run(request, () => 0);
   if (reply instanceof Error) throw reply;
   if (reply.kind === "failed") throw receiveError(reply.error);
-  assert(reply.kind === "share" || reply.kind === "step", "a helper answers with its share");
   return reply;
 }

@@ -7,7 +7,8 @@ const NEXT_CHUNK = 0;
 const CANCELLED = 1;
 const SCANNED_MIB = 2;
 const THREAD_COUNT = 3;
-const THREADS = 4;
+const TAKES_RUNS = 4;
+const THREADS = 5;
 /** Slots of a thread: the chunk that it is at, counted from 1; how many steps it has made; 1 once it has answered. */
 const CURRENT = 0;
 const STEPS = 1;
@@ -19,6 +20,8 @@ export class ChunkLedger {
   readonly shared: Int32Array;
   readonly #chunks: number;
   readonly #threads: number;
+  /** By thread: chunks that it has claimed here, and not taken yet. */
+  readonly #runs = new Map<number, { next: number; readonly end: number }>();
 
   /** `shared` is of {@link newLedger}, the same in all threads. */
   constructor(shared: Int32Array) {
@@ -29,7 +32,7 @@ export class ChunkLedger {
 
   /** The next chunk for a thread, which it is at from now on; undefined when none is left. */
   take(thread: number): number | undefined {
-    const chunk = Atomics.add(this.shared, NEXT_CHUNK, 1);
+    const chunk = this.#next(thread);
     if (chunk >= this.#chunks) {
       this.rest(thread);
       return undefined;
@@ -37,6 +40,17 @@ export class ChunkLedger {
     Atomics.store(this.shared, this.#ownerSlot(chunk), 1 + thread);
     Atomics.store(this.shared, this.#slot(thread, CURRENT), 1 + chunk);
     return chunk;
+  }
+
+  /** Runs shrink with what is left, so that threads still end together: guided self-scheduling (Polychronopoulos and Kuck, 1987). */
+  #next(thread: number): number {
+    const run = this.#runs.get(thread);
+    if (run !== undefined && run.next < run.end) return run.next++;
+    const left = this.#chunks - Atomics.load(this.shared, NEXT_CHUNK);
+    const length = this.shared[TAKES_RUNS] === 0 ? 1 : Math.max(1, Math.floor(left / (2 * this.#threads)));
+    const first = Atomics.add(this.shared, NEXT_CHUNK, length);
+    this.#runs.set(thread, { next: first + 1, end: first + length });
+    return first;
   }
 
   /** The thread is at no chunk. */
@@ -74,7 +88,7 @@ export class ChunkLedger {
     return this.#ownedBy(1 + thread);
   }
 
-  /** Chunks that nobody took. */
+  /** Chunks that nobody took, such as the rest of the run of a thread that died. */
   get untaken(): readonly number[] {
     return this.#ownedBy(0);
   }
@@ -109,10 +123,11 @@ export class ChunkLedger {
   }
 }
 
-/** Memory for a ledger over `chunks` chunks of `threads` threads. */
-export function newLedger(chunks: number, threads: number): ChunkLedger {
+/** Memory for a ledger over `chunks` chunks of `threads` threads. With `takesRuns`, each thread takes runs of neighbouring chunks. */
+export function newLedger(chunks: number, threads: number, takesRuns = false): ChunkLedger {
   const slots = THREADS + threads * THREAD_SLOTS + chunks;
   const shared = new Int32Array(new SharedArrayBuffer(slots * Int32Array.BYTES_PER_ELEMENT));
   shared[THREAD_COUNT] = threads;
+  shared[TAKES_RUNS] = Number(takesRuns);
   return new ChunkLedger(shared);
 }

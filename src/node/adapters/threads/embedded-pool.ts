@@ -6,16 +6,15 @@
 
 import { closeSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { assert } from "../../../base/assert.js";
-import { type Answer, answerOf } from "../../../engine/finish/answer.js";
-import { answerSteps, type StepRooms } from "../../../engine/finish/answer-steps.js";
+import { type Answers, answerAll, type GroupedAnswer } from "../../../engine/finish/answer-also.js";
+import type { StepRooms } from "../../../engine/finish/answer-steps.js";
 import { Kernels, loadKernels } from "../../../engine/kernels/kernels.js";
 import type { UnparsedLine } from "../../../engine/operators/first-unparsed.js";
 import type { SpilledRuns } from "../../../engine/partial/partial-spill.js";
 import type { MapPlan, QueryPlan } from "../../../engine/plan.js";
 import type { SpillHandle } from "../../../engine/spill-space.js";
 import type { VertexAccumulator } from "../../../engine/vertex-accumulator.js";
-import { type AnswerTable, inMemory, type ResultTable } from "../../../job/result.js";
+import type { AnswerTable } from "../../../job/result.js";
 import type { Cancel } from "../../ports/clock.js";
 import type { MapPool, PartialHandle, ScanTask, TaskEvents } from "../../ports/map-pool.js";
 import type { PartialSource } from "../../ports/stored-partial.js";
@@ -66,13 +65,6 @@ export function scanShape<Source extends ScanSource>(
 export interface PoolObserver {
   onProgress(doneBytes: number): void;
   onFailed(error: Error): void;
-}
-
-/** The answer of a query that another one's scan answered too. */
-export interface GroupedAnswer {
-  readonly table: ResultTable;
-  /** Groups there are, before HAVING and LIMIT. */
-  readonly groups: number;
 }
 
 export class EmbeddedPool implements MapPool {
@@ -178,16 +170,7 @@ export class EmbeddedPool implements MapPool {
       );
       return () => {};
     }
-    return this.#answer(events, () => {
-      const groups = this.#groupsOf(root, plan.map);
-      this.also = groups.also.map((found, index) => {
-        const other = plan.also?.[index];
-        assert(other !== undefined, "a scan groups for the queries of its plan");
-        const table = inMemory(this.#shown(answerSteps(other, answerOf(other, found), this.#openRooms)));
-        return { table, groups: this.groups };
-      });
-      return this.#shown(answerSteps(plan, answerOf(plan, groups), this.#openRooms));
-    });
+    return this.#answer(events, () => this.#shown(answerAll(plan, this.#groupsOf(root, plan.map), this.#openRooms)));
   }
 
   observe(observer: PoolObserver): void {
@@ -227,7 +210,8 @@ export class EmbeddedPool implements MapPool {
     return this.#rooms;
   };
 
-  #shown({ table, groups }: Answer): AnswerTable {
+  #shown({ table, groups, also = [] }: Answers): AnswerTable {
+    this.also = also;
     this.groups = groups;
     return table;
   }

@@ -2,10 +2,10 @@
 
 import { assert } from "../../../base/assert.js";
 import { decodeResult, encodeWithin } from "../../../cluster/job/result-codec.js";
-import { answerOf, type FoundGroups } from "../../../engine/finish/answer.js";
+import { answerOf } from "../../../engine/finish/answer.js";
 import { answerSteps, type StepRooms } from "../../../engine/finish/answer-steps.js";
 import type { QueryPlan } from "../../../engine/plan.js";
-import type { VertexAccumulator } from "../../../engine/vertex-accumulator.js";
+import type { FoundGroups, VertexAccumulator } from "../../../engine/vertex-accumulator.js";
 import type { AnswerTable } from "../../../job/result.js";
 
 /** Undefined if they take more than `mostBytes` together. Throws what the functions of the plans throw, and a SpillError. */

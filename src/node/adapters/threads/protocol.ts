@@ -2,6 +2,7 @@
 
 import type { MessagePort } from "node:worker_threads";
 import type { VertexKey } from "../../../base/ids.js";
+import type { ByPlace, GroupedAnswer } from "../../../engine/finish/answer-also.js";
 import type { FirstOfShare } from "../../../engine/finish/first-of-share.js";
 import type { UnparsedLine } from "../../../engine/operators/first-unparsed.js";
 import type { GroupShare } from "../../../engine/partial/group-share.js";
@@ -79,6 +80,13 @@ export type ThreadRequest =
       readonly share: GroupShare;
       readonly others: readonly RowBlock[];
     }
+  /** Instead of that: merge the groups that other threads have for some of the scan's queries, and answer these. The thread then ends. */
+  | {
+      readonly kind: "answer-also";
+      readonly task: number;
+      readonly plans: ByPlace<QueryPlan>;
+      readonly others: readonly RowBlock[];
+    }
   | ({
       readonly kind: "merge";
       readonly task: number;
@@ -128,6 +136,8 @@ export type ThreadReply =
   | ({ readonly kind: "share"; readonly task: number } & FirstOfShare)
   /** `groups`: those in front of the step. */
   | ({ readonly kind: "step"; readonly task: number; readonly groups: number } & ThreadRows)
+  /** Their counters are this thread's alone. */
+  | { readonly kind: "also"; readonly task: number; readonly answers: ByPlace<GroupedAnswer> }
   /** Encoded: the event loop of a node takes bytes over, and no rows. */
   | { readonly kind: "answer"; readonly task: number; readonly answer: Uint8Array }
   | { readonly kind: "failed"; readonly task: number; readonly error: TransferredError };

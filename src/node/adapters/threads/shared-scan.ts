@@ -109,7 +109,10 @@ export class SharedScan {
   }
 
   #begin(chunks: readonly Chunk[], threads: number): Int32Array {
-    this.#ledger = newLedger(chunks.length, threads);
+    // Neighbouring chunks have the same hours and visitors, for which each thread of a report would make groups. Streams differ
+    // too much in size for runs.
+    const takesRuns = this.#task.map.also !== undefined && !chunks.some(isStream);
+    this.#ledger = newLedger(chunks.length, threads, takesRuns);
     if (this.#isCancelled) this.#ledger.cancel();
     return makeQuota(chunks.length);
   }
@@ -201,7 +204,7 @@ export class SharedScan {
     return { chunks: lost, suspect, error };
   }
 
-  /** What was left on the list because every thread died. */
+  /** What was left on the list because threads died. */
   #untaken(chunks: readonly Chunk[], loss: Loss | undefined): readonly Loss[] {
     const untaken = loss === undefined ? [] : this.#ledger.untaken;
     if (loss === undefined || untaken.length === 0) return [];

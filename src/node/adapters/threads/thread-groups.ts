@@ -4,7 +4,8 @@
  */
 
 import { assert } from "../../../base/assert.js";
-import { type Answer, answerOf } from "../../../engine/finish/answer.js";
+import { answerOf } from "../../../engine/finish/answer.js";
+import { type Answers, answerAll } from "../../../engine/finish/answer-also.js";
 import { answerSteps, type StepRooms } from "../../../engine/finish/answer-steps.js";
 import type { SpilledRuns } from "../../../engine/partial/partial-spill.js";
 import type { QueryPlan } from "../../../engine/plan.js";
@@ -13,6 +14,7 @@ import type { SkippedRange } from "../../../job/skipped.js";
 import type { PartialHandle } from "../../ports/map-pool.js";
 import { ThreadDied } from "../isolation/thread-died.js";
 import { monotonicMs } from "../process/clock.js";
+import { answerApart } from "./answer-apart.js";
 import { answerTogether, type GroupsApart, isAnsweredTogether, MIN_GROUPS_APART } from "./answer-together.js";
 import type { HelperThread } from "./helper-thread.js";
 import { receiveError, type ThreadReply } from "./protocol.js";
@@ -71,7 +73,8 @@ export class ThreadGroups implements PartialHandle {
     const { blocks, groups, spilled, counters, coverageBytes } = reply;
     this.#own.addCounters(counters, coverageBytes);
     this.#own.noteUnparsed(reply.firstUnparsed);
-    if (groups >= MIN_GROUPS_APART && spilled === undefined && this.#own.hasPartitions) {
+    const isDivisible = this.#own.hasPartitions || this.#own.families.length > 0;
+    if (groups >= MIN_GROUPS_APART && spilled === undefined && isDivisible) {
       this.#apart.push({ helper, blocks, groups });
       return;
     }
@@ -105,17 +108,21 @@ export class ThreadGroups implements PartialHandle {
   }
 
   /** Through all steps of the plan, which the calling thread takes in `rooms`. */
-  async answerTogether(plan: QueryPlan, rooms: () => StepRooms): Promise<Answer> {
+  async answerTogether(plan: QueryPlan, rooms: () => StepRooms): Promise<Answers> {
     const startedMs = monotonicMs();
     const apart = this.#apart.splice(0);
     try {
+      if (plan.also !== undefined) {
+        const also = await answerApart(plan.also, this.#own, apart, rooms);
+        return { ...answerSteps(plan, answerOf(plan, this.#own), rooms), also };
+      }
       return await answerTogether(plan, this.#own, apart, { rooms, absorbSpilled: this.#crew.absorbSpilled });
     } catch (error) {
       if (!(error instanceof ThreadDied)) throw error;
       // Tables that were merged by halves are of no use.
       this.#own = this.#crew.accumulator(false);
       await this.#findAgain(error);
-      return answerSteps(plan, answerOf(plan, this.merged()), rooms);
+      return answerAll(plan, this.merged(), rooms);
     } finally {
       for (const { helper } of apart) helper.close();
       this.#mergeMs += monotonicMs() - startedMs;

@@ -3,6 +3,7 @@
 import { parentPort } from "node:worker_threads";
 import { assert, unreachable } from "../../../base/assert.js";
 import { tooLargeMessage } from "../../../cluster/job/result-codec.js";
+import { answerAlso } from "../../../engine/finish/answer-also.js";
 import { firstOfShare } from "../../../engine/finish/first-of-share.js";
 import { isAnswered } from "../../../engine/finish/leaders.js";
 import { sealFirstRows } from "../../../engine/finish/seal-first-rows.js";
@@ -59,15 +60,17 @@ port.on("message", function begin(message: HeadOrder | ThreadStart) {
     try {
       if (request.kind === "finish") finish(request, accumulators.begin(request.plan.map), { kernels, memory });
       else if (request.kind === "merge-share") mergeShare(request, accumulators.current, { kernels, memory });
+      else if (request.kind === "answer-also") answerSome(request, accumulators.current, { kernels, memory });
       else serve(request, accumulators, writer);
     } catch (error) {
       // Anything else ends the thread: its pool starts another one, with fresh memory.
       if (!isOperatingError(error)) throw error;
       reply({ kind: "failed", task: request.task, error: transferError(error) });
     } finally {
-      if (request.kind === "merge-share") port.close();
+      if (request.kind === "merge-share" || request.kind === "answer-also") port.close();
       // Others merge the groups of a helper, which are in shared memory, and what it spilled.
-      else if (request.kind !== "scan-shared") space.clear();
+      if (request.kind === "answer-also") space.close();
+      else if (request.kind !== "scan-shared" && request.kind !== "merge-share") space.clear();
     }
   });
 });
@@ -77,7 +80,7 @@ function reply(message: ThreadReply, transfer: readonly ArrayBuffer[] = []): voi
 }
 
 function serve(
-  request: Exclude<ThreadRequest, { readonly kind: "finish" | "merge-share" }>,
+  request: Exclude<ThreadRequest, { readonly kind: "finish" | "merge-share" | "answer-also" }>,
   accumulators: ThreadAccumulator,
   writer: NoteWriter | undefined,
 ): void {
@@ -142,6 +145,20 @@ function mergeShare(
   const rooms = new ThreadStepRooms(kernels, { ...memory, bytes: Math.floor(memory.bytes / 2) });
   const { step, groups } = stepOfShare(plan, accumulator, others, share, () => rooms);
   reply({ kind: "step", task, groups, ...threadRowsOf(step) });
+}
+
+function answerSome(
+  { task, plans, others }: RequestOf<"answer-also">,
+  accumulator: VertexAccumulator,
+  { kernels, memory }: Pick<ThreadStart, "kernels" | "memory">,
+): void {
+  for (const block of others) accumulator.absorbRows(block);
+  const rooms = new ThreadStepRooms(kernels, memory);
+  try {
+    reply({ kind: "also", task, answers: answerAlso(plans, accumulator, () => rooms) });
+  } finally {
+    rooms.close();
+  }
 }
 
 function scan(
