@@ -17,6 +17,8 @@ export interface ReportedLogs {
   readonly logs: readonly InputFile[];
   /** The other files, and the format that each has. */
   readonly others: readonly { readonly path: string; readonly format: string }[];
+  /** The `--format` with which a query has the same fields; undefined where it needs none. */
+  readonly format: string | undefined;
   /** Names of the fields that any of the logs has. */
   readonly fields: ReadonlySet<string>;
 }
@@ -38,7 +40,14 @@ export function reportedLogs(inputs: readonly InputFile[], format: string | unde
     .map(({ input, format }) => ({ path: input.path, format }));
   const found = logs.map(({ input }) => input);
   const { fields } = plannerOver(found, format).fieldsOfInputs();
-  return { areAccessLogs, logs: found, others, fields: new Set(fields.map(({ name }) => name)) };
+  const named = logs.some((log) => log.format === TRAEFIK_JSON.name) ? TRAEFIK_JSON.name : undefined;
+  return {
+    areAccessLogs,
+    logs: found,
+    others,
+    format: format ?? named,
+    fields: new Set(fields.map(({ name }) => name)),
+  };
 }
 
 /** Keys of Traefik's JSON access log. */

@@ -19,8 +19,8 @@ export interface QueryAnswer {
   readonly groups: number;
 }
 
-/** Answers several queries over the same files, in their order. */
-export type QueryRunner = (queries: readonly string[]) => Promise<readonly QueryAnswer[]>;
+/** Answers several queries over the same files, in their order. With `isTimeless`, a report's range of time does not apply. */
+export type QueryRunner = (queries: readonly string[], isTimeless?: boolean) => Promise<readonly QueryAnswer[]>;
 
 export interface ReportOptions extends Question {
   /** The files, as the reader knows them. */

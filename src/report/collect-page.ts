@@ -4,7 +4,7 @@ import { collectWith, type QueryRunner, type ReportOptions } from "./access-repo
 import { rowsOf } from "./answer-rows.js";
 import { collectCube } from "./cube/collect-cube.js";
 import type { Cube } from "./cube/cube.js";
-import { memberQueries } from "./cube/cube-queries.js";
+import { rankingQueries } from "./cube/notable-members.js";
 import { foresee, type LogSample } from "./foresight.js";
 import type { AccessReport } from "./report-model.js";
 import { collectVerdict } from "./verdict/collect-verdict.js";
@@ -18,16 +18,16 @@ const MOST_UNPARSED_LINES = 20;
 export async function collectPage(
   run: QueryRunner,
   options: ReportOptions,
-  command: Pick<Cube, "arguments" | "from">,
+  command: Pick<Cube, "arguments" | "range" | "from">,
   sample?: LogSample,
 ): Promise<{ readonly report: AccessReport; readonly cube: Cube | undefined }> {
   const { run: answering, shape: foreseen } = await foresee(run, sample, options, true);
-  const { report, more } = await collectWith(answering, options, memberQueries(options));
+  const { report, more } = await collectWith(answering, options, rankingQueries(options));
   // A scan ends with the last line that it is asked for.
   const sql = `SELECT _raw FROM unparsed() LIMIT ${Math.min(MOST_UNPARSED_LINES, report.summary.unparsed)}`;
   // Nobody knows what is in such lines.
   const areLinesShown = report.summary.unparsed > 0 && options.isAnonymous !== true;
-  const [unparsed] = !areLinesShown ? [] : await run([sql]);
+  const [unparsed] = !areLinesShown ? [] : await run([sql], true);
   const unparsedLines = unparsed === undefined ? [] : rowsOf(unparsed.table).flatMap((row) => row.text("_raw") ?? []);
   const source = { question: options, summary: report.summary, members: more, unparsedLines, command, foreseen };
   const together = scanTogether(answering);

@@ -6,8 +6,8 @@
 
 import { collectWith, type QueryAnswer, type QueryRunner, type ReportOptions } from "./access-report.js";
 import type { CellShape } from "./cube/cube-queries.js";
-import { memberQueries } from "./cube/cube-queries.js";
 import { cubeQueries, shapeOf } from "./cube/cube-shape.js";
+import { rankingQueries } from "./cube/notable-members.js";
 import { verdictQueries } from "./verdict/collect-verdict.js";
 
 export interface LogSample {
@@ -34,7 +34,11 @@ export async function foresee(
   isPage: boolean,
 ): Promise<Foreseen> {
   if (sample === undefined) return { run };
-  const { report, more: members } = await collectWith(sample.run, options, isPage ? memberQueries(options) : new Map());
+  const { report, more: members } = await collectWith(
+    sample.run,
+    options,
+    isPage ? rankingQueries(options) : new Map(),
+  );
   const { summary } = report;
   if (summary.requests < FEWEST_REQUESTS) return { run };
   const source = { question: options, summary, members };

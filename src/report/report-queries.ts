@@ -40,8 +40,11 @@ export const BOT =
 const IS_PART_OF_PAGE = "ends_with(url, '.css') OR ends_with(url, '.js')";
 export const PARTS_OF_PAGES = `count_if(${IS_PART_OF_PAGE}) AS parts`;
 
+/** Of requests with a status of 400 or more. */
+export const ERROR_COUNTS = ["count_if(status < 500) AS client_errors", "count_if(status >= 500) AS server_errors"];
+
 /** Fewer requests tell nothing of how slow a URL is. */
-const FEWEST_TIMED_REQUESTS = 5;
+export const FEWEST_TIMED_REQUESTS = 5;
 
 export const sent = ({ fields }: Question): string => (fields.has("bytes") ? "bytes" : "0");
 
@@ -119,11 +122,7 @@ const QUERIES = {
         ])
       : undefined,
   methods: (question: Question) => (question.fields.has("method") ? ranking(question, "method") : undefined),
-  errors: (question: Question) =>
-    ranking(question, urlOf(question), "status >= 400", [
-      "count_if(status < 500) AS client_errors",
-      "count_if(status >= 500) AS server_errors",
-    ]),
+  errors: (question: Question) => ranking(question, urlOf(question), "status >= 400", ERROR_COUNTS),
   slowest: (question: Question) => {
     if (!question.fields.has("request_time")) return undefined;
     const columns = [

@@ -130,6 +130,30 @@ export class BrowserPage {
     await this.call("Input.dispatchKeyEvent", { type: "keyUp", key });
   }
 
+  async click(selector: string): Promise<void> {
+    await this.value(`document.querySelector(${JSON.stringify(selector)}).click()`);
+  }
+
+  /** An attribute of each element that fits. */
+  attributes(selector: string, name: string): Promise<string[]> {
+    return this.value(
+      `[...document.querySelectorAll(${JSON.stringify(selector)})].map((one) => one.getAttribute("${name}"))`,
+    );
+  }
+
+  /** Clicks a button that saves a file; returns the text of the file, which is written nowhere. */
+  saved(selector: string): Promise<string> {
+    return this.awaited(`new Promise((resolve) => {
+      const { createObjectURL } = URL;
+      const { click } = HTMLAnchorElement.prototype;
+      URL.createObjectURL = (blob) => (resolve(blob.text()), "");
+      HTMLAnchorElement.prototype.click = () => {};
+      document.querySelector(${JSON.stringify(selector)}).click();
+      URL.createObjectURL = createObjectURL;
+      HTMLAnchorElement.prototype.click = click;
+    })`);
+  }
+
   /** From one place to another one, in pixels of the window. */
   async drag(from: readonly [number, number], to: readonly [number, number]): Promise<void> {
     const event = (type: string, [x, y]: readonly [number, number]): Promise<Fields> =>

@@ -3,6 +3,7 @@
 import type { QueryRunner } from "../../report/access-report.js";
 import { isAccessLog } from "../access-logs.js";
 import { CommandError, EXIT } from "../exit-codes.js";
+import { type Peek, zoneOfLog } from "../options/log-zone.js";
 import { noteIncomplete } from "../output/note-incomplete.js";
 import { noteLeftOutOfCluster } from "../output/note-left-out.js";
 import { type ClusterAnswer, type ClusterQuery, runOnCluster } from "./cluster-client.js";
@@ -24,6 +25,7 @@ const MOST_TITLE = 72;
 
 interface ClusterSource {
   readonly run: QueryRunner;
+  readonly peek: Peek;
   /** Whether the report is one of requests; otherwise it is one of messages. */
   readonly areAccessLogs: boolean;
   readonly fields: ReadonlySet<string>;
@@ -38,20 +40,20 @@ export async function clusterSource(
 ): Promise<ClusterSource> {
   const { node, allowIncomplete, quiet, format } = flags;
   const title = `report of ${source.length > MOST_TITLE ? `${source.slice(0, MOST_TITLE)}…` : source}`;
-  const options = { node, title, allowIncomplete, quiet, ...range, ...(format === undefined ? {} : { format }) };
+  const options = { node, title, allowIncomplete, quiet, ...(format === undefined ? {} : { format }) };
   /** All jobs of a report read the files as the first one found them. */
   let last: Pick<ClusterQuery, "continues"> = {};
-  const ask = async ([sql = "", ...also]: readonly string[]): Promise<ClusterAnswer> => {
+  const ask = async ([sql = "", ...also]: readonly string[], isTimeless = false): Promise<ClusterAnswer> => {
     const queries = { sql: overSource(sql, source), ...(also.length === 0 ? {} : { also }) };
-    const answer = await runOnCluster({ ...options, ...queries, ...last });
+    const answer = await runOnCluster({ ...options, ...(isTimeless ? {} : range), ...queries, ...last });
     last = { continues: answer.status.id };
     return answer;
   };
   const { table, status } = await ask(["SELECT * FROM logs LIMIT 1"]);
   const fields = new Set(table.columns.map(({ name }) => name));
   let isFirst = true;
-  const run: QueryRunner = async (queries) => {
-    const answer = await ask(queries);
+  const run: QueryRunner = async (queries, isTimeless) => {
+    const answer = await ask(queries, isTimeless);
     const tables = [answer.table, ...(answer.table.also ?? [])];
     if (tables.length !== queries.length) throw new CommandError(EXIT.failed, olderNode(node));
     if (isFirst) {
@@ -61,7 +63,22 @@ export async function clusterSource(
     isFirst = false;
     return tables.map((found) => ({ table: found, groups: found.groups ?? 0 }));
   };
-  return { run, areAccessLogs: isAccessLog(fields), fields: new Set([...fields, "_node"]), bytes: status.bytesTotal };
+  return {
+    run,
+    peek: (sql) => ask([sql], true),
+    areAccessLogs: isAccessLog(fields),
+    fields: new Set([...fields, "_node"]),
+    bytes: status.bytesTotal,
+  };
+}
+
+/** What `--tz log` stands for. Throws a {@link CommandError}. */
+export function zoneOfSource(
+  source: string,
+  { node, allowIncomplete, quiet, format }: ClusterReportFlags,
+): Promise<string> {
+  const options = { node, allowIncomplete, quiet: true, ...(format === undefined ? {} : { format }) };
+  return zoneOfLog((sql) => runOnCluster({ ...options, sql }), source, quiet);
 }
 
 const olderNode = (node: string): string =>

@@ -24,8 +24,10 @@ import type { Report } from "../../report/report-texts.js";
 import { reportedLogs } from "../access-logs.js";
 import { CommandError, EXIT } from "../exit-codes.js";
 import { withCountries } from "../options/countries-option.js";
+import { offsetOfLog, type Peek, zoneOfLog } from "../options/log-zone.js";
 import { memoryOption } from "../options/memory-option.js";
 import type { AskedPanel } from "../options/panels-file.js";
+import { queryArguments } from "../options/query-arguments.js";
 import { type TimeFlags, timeOptions, timesOf } from "../options/time-options.js";
 import { wholeNumber } from "../options/whole-number.js";
 import { nodeOption } from "../output/listing.js";
@@ -35,7 +37,6 @@ import { ProgressBar } from "../output/progress-bar.js";
 import { formOfFile, REPORT_FORMS, type ReportForm } from "../output/report-forms.js";
 import { reportTerminal } from "../output/report-terminal.js";
 import { standardError, standardOutput } from "../output/standard-streams.js";
-import { shellWord } from "../shell-word.js";
 import { withSpooledInput } from "../spooled-input.js";
 
 interface ReportFlags extends TimeFlags {
@@ -103,7 +104,7 @@ export function reportCommand(): Command {
       if (flags.o === undefined) standardOutput().write(text);
       else writeOutputFile(flags.o, text);
     });
-  for (const option of timeOptions()) command.addOption(option);
+  for (const option of timeOptions("as in the log; UTC for --since and JSON")) command.addOption(option);
   return withCountries(command);
 }
 
@@ -124,11 +125,10 @@ async function askedPanels({ panels, anonymize }: ReportFlags): Promise<Pick<Rep
 }
 
 async function textOf(files: readonly string[], flags: ReportFlags, form: ReportForm): Promise<string> {
-  const isPage = form === "html";
   const { report, ...ofPage } =
     flags.node === undefined
-      ? await reportOn(files, flags, isPage)
-      : await reportOnCluster(files, { ...flags, node: flags.node }, isPage);
+      ? await reportOn(files, flags, form)
+      : await reportOnCluster(files, { ...flags, node: flags.node }, form);
   noteNothingFits(report, flags);
   const terminal = reportTerminal(flags.o === undefined ? standardOutput() : undefined);
   return REPORT_FORMS[form](report, { terminal, cube: undefined, ...ofPage });
@@ -175,8 +175,8 @@ interface Collected {
 
 interface Wanted {
   readonly areAccessLogs: boolean;
-  readonly isPage: boolean;
-  readonly command: Pick<Cube, "arguments" | "from">;
+  readonly form: ReportForm;
+  readonly command: Pick<Cube, "arguments" | "range" | "from">;
   readonly flags: ReportFlags;
   readonly sample?: LogSample | undefined;
 }
@@ -184,13 +184,13 @@ interface Wanted {
 async function collectWithPanels(
   run: QueryRunner,
   options: ReportOptions,
-  { areAccessLogs, isPage, command, flags, sample }: Wanted,
+  { areAccessLogs, form, command, flags, sample }: Wanted,
 ): Promise<Collected> {
   const collected: Collected = !areAccessLogs
-    ? isPage
+    ? form === "html"
       ? await collectLogPage(run, options)
       : { report: await collectLogReport(run, options) }
-    : isPage
+    : form === "html"
       ? await collectPage(run, options, command, sample)
       : { report: await collectReport(run, options, sample) };
   if (flags.askedPanels === undefined) return collected;
@@ -201,15 +201,15 @@ async function collectWithPanels(
 async function reportOnCluster(
   sources: readonly string[],
   flags: ReportFlags & { readonly node: string },
-  isPage: boolean,
+  form: ReportForm,
 ): Promise<Collected> {
   const [source, other] = sources;
   if (source === undefined || other !== undefined) {
     throw new CommandError(EXIT.usage, "with --node, name one source, such as 'web:access*'");
   }
-  const { clusterSource } = await import("../cluster/cluster-report.js");
-  const { timeZone, ...range } = await timesOfReport(sources, flags);
-  const { run, areAccessLogs, fields, bytes } = await clusterSource(source, flags, range);
+  const { clusterSource, zoneOfSource } = await import("../cluster/cluster-report.js");
+  const { timeZone, ...range } = timesOf(flags, flags.tz === "log" ? await zoneOfSource(source, flags) : undefined);
+  const { run, peek, areAccessLogs, fields, bytes } = await clusterSource(source, flags, range);
   const areVisitorsEstimated = bytes > MOST_BYTES_FOR_EXACT_VISITORS;
   const options = {
     files: [source],
@@ -217,18 +217,18 @@ async function reportOnCluster(
     top: flags.top,
     where: flags.where,
     isAnonymous: flags.anonymize,
-    timeZone,
+    timeZone: timeZone ?? (await usualZone(peek, form, fields)),
     areVisitorsEstimated,
   };
-  const command = { arguments: `--node ${shellWord(flags.node)}${ownCountries(flags)}`, from: source };
-  return await collectWithPanels(run, options, { areAccessLogs, isPage, command, flags });
+  const command = { ...queryArguments([], { ...flags, ...range }), from: source };
+  return await collectWithPanels(run, options, { areAccessLogs, form, command, flags });
 }
 
-async function reportOn(files: readonly string[], flags: ReportFlags, isPage: boolean): Promise<Collected> {
-  if (!files.includes(STDIN)) return await collect(files, files, flags, isPage);
+async function reportOn(files: readonly string[], flags: ReportFlags, form: ReportForm): Promise<Collected> {
+  if (!files.includes(STDIN)) return await collect(files, files, flags, form);
   return await withSpooledInput(async (spooled) => {
     const read = files.map((file) => (file === STDIN ? spooled : file));
-    return await collect(files, read, flags, isPage);
+    return await collect(files, read, flags, form);
   });
 }
 
@@ -236,8 +236,9 @@ async function collect(
   shown: readonly string[],
   read: readonly string[],
   flags: ReportFlags,
-  isPage: boolean,
+  form: ReportForm,
 ): Promise<Collected> {
+  const nameOfFile = (path: string): string => shown[read.indexOf(path)] ?? path;
   const threads = flags.threads ?? availableParallelism();
   const inputs = await inspectInputs(read, { format: flags.format, threads });
   if (flags.o !== undefined) {
@@ -246,9 +247,9 @@ async function collect(
       inputs.map(({ path }) => path),
     );
   }
-  const { areAccessLogs, logs, others, fields } = reportedLogs(inputs, flags.format);
+  const { areAccessLogs, logs, others, fields, format } = reportedLogs(inputs, flags.format);
   if (others.length > 0 && !flags.quiet) {
-    const names = others.map(({ path, format }) => `${shown[read.indexOf(path)] ?? path} (${shortName(format)})`);
+    const names = others.map(({ path, format }) => `${nameOfFile(path)} (${shortName(format)})`);
     const noun = others.length === 1 ? "file that is no access log" : "files that are no access logs";
     standardError().write(`logmr: the report leaves out ${others.length} ${noun}: ${safeText(nameList(names))}\n`);
   }
@@ -256,35 +257,37 @@ async function collect(
   const files = shown.filter((_, index) => !otherPaths.has(read[index] ?? ""));
   const onLeftOut = (leftOut: LeftOut): void => {
     const path = leftOut.first?.path ?? "";
-    const first = leftOut.first && { ...leftOut.first, path: shown[read.indexOf(path)] ?? path };
+    const first = leftOut.first && { ...leftOut.first, path: nameOfFile(path) };
     noteLeftOut({ ...leftOut, first }, { files, format: flags.format }, flags);
   };
   const logBytes = logs.reduce((sum, { size }) => sum + (size ?? 0), 0);
-  const { timeZone, ...range } = await timesOfReport(read, flags);
+  const peek = firstLogPeek(read, logs, flags);
+  const { timeZone, ...range } = timesOf(
+    flags,
+    flags.tz === "log" ? await zoneOfLog(peek, null, flags.quiet) : undefined,
+  );
   const run = embeddedRunner(read, logs, { ...flags, ...range }, onLeftOut);
   const options: ReportOptions = {
     files,
-    nameOfFile: (path) => shown[read.indexOf(path)] ?? path,
+    nameOfFile,
     fields,
     top: flags.top,
     where: flags.where,
     isAnonymous: flags.anonymize,
-    timeZone,
+    timeZone: timeZone ?? (await usualZone(peek, form, fields)),
     areVisitorsEstimated: logBytes > MOST_BYTES_FOR_EXACT_VISITORS,
   };
-  const command = { arguments: files.map(shellWord).join(" ") + ownCountries(flags) };
+  // A query would read the other logs of a folder too.
+  const named = others.every(({ path }) => read.includes(path)) ? files : logs.map(({ path }) => nameOfFile(path));
+  const command = queryArguments(named, { ...flags, ...range, format });
   const sampled = areAccessLogs ? sampleOf(logs, flags.format) : undefined;
   const quietly = { ...flags, ...range, quiet: true, threads: 1 };
   const sample = sampled && {
     run: embeddedRunner(read, sampled.inputs, quietly, () => undefined),
     share: sampled.share,
   };
-  return await collectWithPanels(run, options, { areAccessLogs, isPage, command, flags, sample });
+  return await collectWithPanels(run, options, { areAccessLogs, form, command, flags, sample });
 }
-
-/** Commands that the page shows are to know the same countries. */
-const ownCountries = ({ countries }: ReportFlags): string =>
-  countries === undefined ? "" : ` --countries ${shellWord(countries)}`;
 
 /** Answers all queries of a call by one scan of the files. What there is to note is noted at the first. */
 function embeddedRunner(
@@ -294,8 +297,8 @@ function embeddedRunner(
   onLeftOut: (leftOut: LeftOut) => void,
 ): QueryRunner {
   let isFirst = true;
-  return async ([sql = "", ...also]) => {
-    const { sinceMs, untilMs } = flags;
+  return async ([sql = "", ...also], isTimeless = false) => {
+    const { sinceMs, untilMs } = isTimeless ? {} : flags;
     const progress = new ProgressBar(standardError(), flags.quiet);
     try {
       const answer = await runEmbedded({
@@ -323,12 +326,14 @@ function embeddedRunner(
   };
 }
 
-/** Days begin in the zone by the queries themselves. */
-async function timesOfReport(files: readonly string[], flags: ReportFlags): Promise<ReturnType<typeof timesOf>> {
-  const isOfLog = flags.tz === "log" && flags.node === undefined && !files.includes(STDIN);
-  if (!isOfLog) return timesOf(flags);
-  const { zoneOfLog } = await import("../options/log-zone.js");
-  const format = flags.format === undefined ? {} : { format: flags.format };
-  const { runEmbedded } = await import("../../node/embedded/embedded.js");
-  return timesOf(flags, await zoneOfLog((sql) => runEmbedded({ sql, files, ...format }), null, flags.quiet));
+/** Asks the first log that is not empty. */
+function firstLogPeek(files: readonly string[], logs: readonly InputFile[], { format }: ReportFlags): Peek {
+  const first = logs.find(({ sample }) => sample.length > 0);
+  const inputs = first === undefined ? logs : [first];
+  return (sql) => runEmbedded({ sql, files, inputs, threads: 1, ...(format === undefined ? {} : { format }) });
+}
+
+/** The zone without `--tz`: people get the days of the log's own clock, programs that read JSON those of UTC. */
+async function usualZone(peek: Peek, form: ReportForm, fields: ReadonlySet<string>): Promise<string | undefined> {
+  return form === "json" || !fields.has("time") ? undefined : await offsetOfLog(peek);
 }

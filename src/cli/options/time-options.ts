@@ -18,12 +18,13 @@ interface Times {
   readonly timeZone?: string;
 }
 
-export const timeOptions = (): readonly Option[] => [
+/** `usualZone`: what the help names as the default of `--tz`. */
+export const timeOptions = (usualZone = "UTC"): readonly Option[] => [
   new Option("--since <time>", "only rows at or after: ISO 8601, epoch seconds, or how long ago (1h)"),
   new Option("--until <time>", "only rows before"),
   new Option(
     "--tz <zone>",
-    "time zone of days, of shown times and of --since: Europe/Berlin, +02:00, local, log (default: UTC)",
+    `time zone of days, of shown times and of --since: Europe/Berlin, +02:00, local, log (default: ${usualZone})`,
   ),
 ];
 

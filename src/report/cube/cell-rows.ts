@@ -20,7 +20,7 @@ export interface CellRows {
   readonly buckets: Uint32Array | undefined;
 }
 
-/** Of rows `cell, member, [bucket,] hits, bytes`; those without a time are left out. */
+/** Of rows `cell, member, [bucket,] hits[, bytes]`; those without a time are left out. */
 export function cellRows({ columns, rows }: ResultTable): CellRows {
   const column = (name: string): number => columns.findIndex((one) => one.name === name);
   const [cell, member, bucket] = [column("cell"), column("member"), column("bucket")];
@@ -41,7 +41,7 @@ export function cellRows({ columns, rows }: ResultTable): CellRows {
     found.starts[index] = place.startSeconds;
     found.places[index] = place.place;
     found.hits[index] = Number(row[hits] ?? 0);
-    found.bytes[index] = Number(row[bytes] ?? 0);
+    if (bytes >= 0) found.bytes[index] = Number(row[bytes] ?? 0);
     if (found.buckets !== undefined) found.buckets[index] = Number(row[bucket] ?? 0);
   });
   return { ...found, labels: [...members.keys()].map((value) => String(value ?? "")) };

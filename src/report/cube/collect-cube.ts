@@ -12,7 +12,7 @@ import { chosenShape, cubeQueries, type ShapeSource, shapeOf, tablesOf, timesOf 
 
 export interface CubeSource extends ShapeSource {
   readonly unparsedLines: readonly string[];
-  readonly command: Pick<Cube, "arguments" | "from">;
+  readonly command: Pick<Cube, "arguments" | "range" | "from">;
   /** What a sample of the log called for, if the runner knows the answers for that. */
   readonly foreseen?: CellShape | undefined;
 }

@@ -5,7 +5,7 @@ import { addressOf, BOT, clock, IS_BOT, PARTS_OF_PAGES, type Question, select, s
 import { botNameOf } from "../visitor-panels.js";
 import { cellKey } from "./cell-key.js";
 import type { TableName } from "./cube.js";
-import { BUCKET_COUNT, BUCKET_GROWTH, FILE_PATTERN, SHORTEST_SECONDS } from "./cube.js";
+import { BUCKET_COUNT, BUCKET_GROWTH, FILE_PATTERN, NO_BUCKET, SHORTEST_SECONDS } from "./cube.js";
 
 interface Asked extends Question {
   /** The path of a request in SQL, where it is not to be as people write it. */
@@ -153,17 +153,22 @@ function cellColumn(question: Question, { slotSeconds, sections }: CellShape): s
 const groupBy = (count: number): string =>
   `GROUP BY ${Array.from({ length: count }, (_, index) => index + 1).join(", ")}`;
 
-/** Rows `cell, member, [bucket,] hits, bytes` of a table. */
+/** Tables whose bytes the page shows; the totals come from that by status. Bytes take more of a page than any other column. */
+const WITH_BYTES: readonly MemberTable[] = ["page", "file", "status", "client", "host"];
+
+/** Rows `cell, member, [bucket,] hits[, bytes]` of a table. */
 export function cellQuery(question: Question, shape: CellShape, name: MemberTable): string {
   const isTimed = name === "route" && question.fields.has("request_time");
   const logarithm = `ln(greatest(request_time, ${SHORTEST_SECONDS}) / ${SHORTEST_SECONDS}) / ${Math.log(BUCKET_GROWTH)}`;
+  const bucket = `CAST(least(floor(${logarithm}), ${BUCKET_COUNT - 1}) AS bigint)`;
   const keys = [
     cellColumn(question, shape),
     `${member(question, shape, name)} AS member`,
-    ...(isTimed ? [`CAST(least(floor(${logarithm}), ${BUCKET_COUNT - 1}) AS bigint) AS bucket`] : []),
+    ...(isTimed ? [`CASE WHEN request_time IS NULL THEN ${NO_BUCKET} ELSE ${bucket} END AS bucket`] : []),
   ];
   const where = MEMBERS[name].where?.(asScanned(question), shape.ownSites);
-  return select(question, [...keys, "count(*) AS hits", `sum(${sent(question)}) AS bytes`], {
+  const bytes = WITH_BYTES.includes(name) ? [`sum(${sent(question)}) AS bytes`] : [];
+  return select(question, [...keys, "count(*) AS hits", ...bytes], {
     ...(where === undefined ? {} : { where }),
     tail: groupBy(keys.length),
   });

@@ -9,6 +9,7 @@ import { MOST_SECTIONS } from "./cell-key.js";
 import { slotSecondsOf } from "./cube.js";
 import { type CellShape, cellQuery, MEMBERS, type MemberTable, tablesFor, visitorQuery } from "./cube-queries.js";
 import { type Counted, fittingMembers, fittingSections, LEAST_MEMBERS, type Spread } from "./fit-cells.js";
+import { notableMembers, type Ranking, withNotable } from "./notable-members.js";
 
 const HOUR_SECONDS = 3600;
 const MICROS_PER_SECOND = 1_000_000;
@@ -22,8 +23,13 @@ const LEAST_SECTION_SHARE = 0.01;
 export interface ShapeSource {
   readonly question: Question;
   readonly summary: ReportSummary;
-  /** Answers of the member queries. */
-  readonly members: ReadonlyMap<MemberTable, QueryAnswer>;
+  /** Answers of the ranking queries. */
+  readonly members: ReadonlyMap<Ranking, QueryAnswer>;
+}
+
+interface CubeShape extends CellShape {
+  /** Those of the members that are named for their size, the largest first. */
+  readonly largest: CellShape["members"];
 }
 
 /** In seconds since 1970 in the zone of the report; undefined for a log without times. */
@@ -38,7 +44,7 @@ export function timesOf({ question, summary }: Omit<ShapeSource, "members">): re
  * What fits a page. Undefined for a log without times. `share`: the part of the log that the answers are of, 0 to 1. Of a part
  * more members are named than fit, so that those of the whole log are among them.
  */
-export function shapeOf(source: ShapeSource, share = 1): CellShape | undefined {
+export function shapeOf(source: ShapeSource, share = 1): CubeShape | undefined {
   const { summary, members } = source;
   const times = timesOf(source);
   if (times === undefined) return undefined;
@@ -46,7 +52,7 @@ export function shapeOf(source: ShapeSource, share = 1): CellShape | undefined {
   const requests = summary.requests / share;
   const slotSeconds = slotSecondsOf(lastTime - firstTime);
   const spread = spreadOf(summary, 1 + Math.floor((lastTime - firstTime) / slotSeconds));
-  const counted = new Map([...members].map(([name, answer]) => [name, countedOf(answer, summary.ownSites, share)]));
+  const counted = largestMembers(source, share);
   const sections = fittingSections(largeSections(sectionHits(counted), requests), requests, spread);
   const sectionShares = sharesOf(sections, requests);
   const names = [...counted].map(([name, all]) => {
@@ -58,7 +64,8 @@ export function shapeOf(source: ShapeSource, share = 1): CellShape | undefined {
   return {
     slotSeconds,
     sections: ["/", ...sections.map(({ name }) => name).sort()],
-    members: new Map(names),
+    largest: new Map(names),
+    members: new Map(names.map(([name, all]) => [name, withNotable(all, notableMembers(members, name, share < 1))])),
     ownSites: summary.ownSites,
     visitorStep: requests <= MOST_FOLLOWED_REQUESTS ? 1 : Math.ceil(requests / FOLLOWED_OF_MANY),
   };
@@ -97,25 +104,30 @@ export function cubeQueries(question: Question, shape: CellShape): readonly stri
 
 /**
  * The shape to ask for, where cells of a `foreseen` one were counted: that one, as far as it has what the whole log calls for.
- * `names`: the members to show, the largest first.
+ * `names`: the members to show.
  */
 export function chosenShape(
-  { members }: ShapeSource,
-  exact: CellShape,
+  source: ShapeSource,
+  exact: CubeShape,
   foreseen: CellShape | undefined,
 ): { readonly shape: CellShape; readonly names: CellShape["members"] } {
   const isOfOneKind =
     foreseen?.slotSeconds === exact.slotSeconds && foreseen.ownSites.join(" ") === exact.ownSites.join(" ");
-  const counted = new Map([...members].map(([name, answer]) => [name, countedOf(answer, exact.ownSites)]));
+  const counted = largestMembers(source, 1);
   if (foreseen === undefined || !isOfOneKind || !hasLargeSections(foreseen, exact, sectionHits(counted))) {
     return { shape: exact, names: exact.members };
   }
-  const found = [...exact.members].map(([name, wanted]) => {
+  const found = [...exact.largest].map(([name, wanted]) => {
     const known = new Set(foreseen.members.get(name));
     const missing = wanted.findIndex((member) => !known.has(member));
-    const isEnough = missing < 0 || missing >= neededMembers(wanted.length);
-    const asked = isEnough ? (foreseen.members.get(name) ?? []) : wanted;
-    return { name, asked, shown: isEnough && missing >= 0 ? wanted.slice(0, missing) : wanted };
+    const notable = notableMembers(source.members, name, false);
+    const lacksLarge = missing >= 0 && missing < neededMembers(wanted.length);
+    if (lacksLarge || notable.some((member) => member.isNeeded && !known.has(member.name))) {
+      const all = withNotable(wanted, notable);
+      return { name, asked: all, shown: all };
+    }
+    const shown = withNotable(missing < 0 ? wanted : wanted.slice(0, missing), notable);
+    return { name, asked: [...known], shown: shown.filter((member) => known.has(member)) };
   });
   return {
     shape: { ...foreseen, members: new Map(found.map(({ name, asked }) => [name, asked])) },
@@ -136,8 +148,20 @@ function hasLargeSections(foreseen: CellShape, exact: CellShape, hits: ReadonlyM
 
 const isOfPaths = (name: MemberTable): boolean => name === "page" || name === "file";
 
+const largestMembers = (
+  { question, summary, members }: ShapeSource,
+  share: number,
+): ReadonlyMap<MemberTable, readonly Counted[]> =>
+  new Map(
+    tablesFor(question, false).flatMap((name) => {
+      const answer = members.get(name);
+      const ownSites = name === "site" ? summary.ownSites : [];
+      return answer === undefined ? [] : [[name, countedOf(answer, ownSites, share)] as const];
+    }),
+  );
+
 /** Members with a name, the largest first. */
-const countedOf = ({ table }: QueryAnswer, ownSites: readonly string[], share = 1): readonly Counted[] =>
+const countedOf = ({ table }: QueryAnswer, ownSites: readonly string[], share: number): readonly Counted[] =>
   rowsOf(table).flatMap((row) => {
     const name = row.text("label");
     return name === null || name === "" || ownSites.includes(name) ? [] : [{ name, hits: row.number("hits") / share }];

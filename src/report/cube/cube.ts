@@ -10,7 +10,7 @@ export interface CubeTable {
   /** A member in SQL, and the condition for a request to be counted; for the commands that the page shows. */
   readonly sql: string;
   readonly where?: string;
-  /** The largest members; a cell of any other has the place behind the last of them. */
+  /** The largest and the notable members; a cell of any other has the place behind the last of them. */
   readonly names: readonly string[];
   /** Members that the log has in all. */
   readonly distinct: number;
@@ -22,7 +22,7 @@ export interface CubeTable {
   /** Places in {@link Cube.sections}. */
   readonly sections: readonly number[];
   readonly hits: readonly number[];
-  /** Bytes sent, to three digits; absent where the log does not tell. */
+  /** Bytes sent, to three digits; absent where the log does not tell, or the page does not show them. */
   readonly bytes?: readonly number[];
   /** Numbers of response time buckets; see {@link bucketSeconds}. */
   readonly buckets?: readonly number[];
@@ -83,6 +83,8 @@ export interface Cube {
   readonly areVisitorsEstimated: boolean;
   /** How the logs are named in a command, behind the query. */
   readonly arguments: string;
+  /** `--since` and `--until` in a command, each behind a space; lines that are no rows have no time. */
+  readonly range?: string;
   /** The source that the query names, where the logs are a cluster's. */
   readonly from?: string;
   /** A condition that all requests of the report fulfil. */
@@ -120,6 +122,8 @@ export const widerSlots = (seconds: number): number | undefined =>
 export const SHORTEST_SECONDS = 0.001;
 export const BUCKET_GROWTH = 1.1;
 export const BUCKET_COUNT = 128;
+/** Of requests without a response time. */
+export const NO_BUCKET = BUCKET_COUNT;
 export const bucketSeconds = (bucket: number): number => SHORTEST_SECONDS * BUCKET_GROWTH ** bucket;
 
 /** URLs of what pages are made of, by the ends of their paths. */

@@ -32,9 +32,10 @@ export const packed = (data: object): string => deflateRawSync(JSON.stringify(da
 const cellsOf = ({ tables, who }: Cube): number =>
   Object.values(tables).reduce((sum, { hits }) => sum + hits.length, who.visitors.length);
 
-/** Half as many names in each table, and half the visitors. */
+/** Half as many names in each table, and half the visitors. Hours and status codes are few, and none may be missing. */
 function halved(cube: Cube): Cube {
   const tables = mapTables(cube, (table) => {
+    if (table === cube.tables.hour || table === cube.tables.status) return table;
     const kept = Math.ceil(table.names.length / 2);
     const members = absolute(table.members).map((member) => Math.min(member, kept));
     return merged({ ...table, names: table.names.slice(0, kept) }, members, table.slots);

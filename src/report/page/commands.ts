@@ -1,11 +1,15 @@
 /** The commands behind what the page shows, with the filters in force. */
 
-import type { Cube } from "../cube/cube.js";
+import type { Cube, CubeTable } from "../cube/cube.js";
 import { clock, IS_BOT } from "../report-queries.js";
 import { sqlTime } from "../verdict/times.js";
 import { isWhole, type Selection } from "./selection.js";
 
 const quoted = (text: string): string => `'${text.replaceAll("'", "''")}'`;
+
+/** A command has one line, in which a comment would hide all that follows. */
+const oneLine = (sql: string): string =>
+  sql.replace(/('[^']*'|"[^"]*")|--.*|\/\*[\s\S]*?\*\/|\s+/g, (_, text?: string) => text ?? " ").trim();
 
 /** FROM for a cluster's source, and WHERE with the report's condition, the filters, and `own`; empty without any. */
 function where(cube: Cube, selection: Selection, own: readonly (string | undefined)[]): string {
@@ -13,7 +17,7 @@ function where(cube: Cube, selection: Selection, own: readonly (string | undefin
   const timeOf = (slot: number): string => quoted(sqlTime(cube.start + slot * cube.slotSeconds));
   const statuses = [...classes].sort().map((digit) => quoted(`${digit}xx`));
   const conditions = [
-    cube.where === undefined ? undefined : `(${cube.where})`,
+    cube.where === undefined ? undefined : `(${oneLine(cube.where)})`,
     isWhole(selection, cube) ? undefined : `${clock(cube)} >= ${timeOf(from)} AND ${clock(cube)} < ${timeOf(to)}`,
     statuses.length === 0 ? undefined : `status_class(status) IN (${statuses.join(", ")})`,
     who === "" ? undefined : who === "bots" ? IS_BOT : `NOT ${IS_BOT}`,
@@ -39,14 +43,19 @@ export interface Listing {
 export function listingSql(cube: Cube, selection: Selection, listing: Listing): string {
   const { label, sql, columns, having, orderBy, limit } = listing;
   const head = `SELECT ${[`${sql} AS ${label}`, ...columns].join(", ")}`;
-  const find = selection.find === "" ? undefined : `contains(lower(${sql}), ${quoted(selection.find)})`;
+  // A page lists no member without a name.
+  const find = selection.find === "" ? `${sql} <> ''` : `contains(lower(${sql}), ${quoted(selection.find)})`;
   const rest = `GROUP BY 1${having === undefined ? "" : ` HAVING ${having}`} ORDER BY ${orderBy} LIMIT ${limit}`;
   return `${head}${where(cube, selection, [listing.where, find])} ${rest}`;
 }
 
 /** The lines of one member. */
-export const linesSql = (cube: Cube, selection: Selection, sql: string, name: string): string =>
-  `SELECT _raw${where(cube, selection, [`${sql} = ${quoted(name)}`])} LIMIT 50`;
+export const linesSql = (
+  cube: Cube,
+  selection: Selection,
+  table: Pick<CubeTable, "sql" | "where">,
+  name: string,
+): string => `SELECT _raw${where(cube, selection, [table.where, `${table.sql} = ${quoted(name)}`])} LIMIT 50`;
 
 export const unparsedSql = ({ from }: Cube): string =>
   `SELECT _raw FROM unparsed(${from === undefined ? "" : quoted(from)}) LIMIT 20`;
@@ -55,9 +64,9 @@ export const unparsedSql = ({ from }: Cube): string =>
 export const hoursSql = (cube: Cube, selection: Selection): string =>
   `SELECT date_part('dow', ${clock(cube)}) AS weekday, date_part('hour', ${clock(cube)}) AS hour, count(*) AS requests${where(cube, selection, [])} GROUP BY ALL`;
 
-/** What to type into a shell. */
-export const commandOf = ({ arguments: files }: Cube, sql: string): string =>
-  `logmr query "${sql.replace(/[\\"$`]/g, "\\$&")}" ${files}`;
+/** What to type into a shell. Between double quotes, `!` would recall a command of its history. */
+export const commandOf = ({ arguments: files, range = "" }: Pick<Cube, "arguments" | "range">, sql: string): string =>
+  `logmr query "${sql.replace(/[\\"$`]/g, "\\$&").replaceAll("!", `"'!'"`)}" ${files}${range}`;
 
 /** A visitor has one day. */
 export const visitorsSql = (cube: Cube): string => {

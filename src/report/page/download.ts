@@ -11,8 +11,8 @@ type Cells = Readonly<Record<string, string | number | null>>;
 function rowsOf({ sums, view, cube, periods }: ReportPage, id: string): readonly Cells[] {
   if (id === "unparsed") return cube.unparsedLines.map((line) => ({ line }));
   if (id === "heat") {
-    return hoursOfWeek(sums).flatMap(({ weekday, hour, requests }) =>
-      requests === undefined ? [] : [{ weekday: WEEKDAYS[weekday] ?? "", hour, requests }],
+    return hoursOfWeek(sums).flatMap(({ weekday, hour, requests, total }) =>
+      requests === undefined ? [] : [{ weekday: WEEKDAYS[weekday] ?? "", hour, requests, total }],
     );
   }
   const panel = PANELS.find((one) => one.id === id);

@@ -1,5 +1,6 @@
 /** Requests by weekday and hour of the day, on average over the weeks of the selection. */
 
+import { type Cube, DAY } from "../cube/cube.js";
 import { html, type Markup } from "../markup.js";
 import { HOUR, hourOfDay, twoDigits, WEEKDAYS, weekdayOf } from "../verdict/times.js";
 import { commandOf, hoursSql } from "./commands.js";
@@ -18,7 +19,13 @@ export interface HourOfWeek {
   readonly hour: number;
   /** A hour, on average; undefined where the selection has no such hour. */
   readonly requests: number | undefined;
+  /** In all such hours together. */
+  readonly total: number;
 }
+
+/** Whether the log has more than a day, and its cells tell weekdays and hours: a slot of a week does not. */
+export const hasHeatMap = ({ firstTime, lastTime, slotSeconds, tables }: Cube): boolean =>
+  lastTime - firstTime > DAY && slotSeconds <= (tables.hour === undefined ? HOUR : DAY);
 
 export function hoursOfWeek(sums: CubeSums): readonly HourOfWeek[] {
   const { cube, selection } = sums;
@@ -35,14 +42,14 @@ export function hoursOfWeek(sums: CubeSums): readonly HourOfWeek[] {
     hits[place] = (hits[place] ?? 0) + (cells.hits[cell] ?? 0);
   });
   const first = Math.max(timeOf(selection.from), Math.floor(cube.firstTime / HOUR) * HOUR);
-  for (let time = first; time < Math.min(timeOf(selection.to), cube.lastTime); time += HOUR) {
+  for (let time = first; time < timeOf(selection.to) && time <= cube.lastTime; time += HOUR) {
     const place = weekdayOf(time) * HOURS + hourOfDay(time);
     counted[place] = (counted[place] ?? 0) + 1;
   }
   return hits.map((count, place) => {
     const hours = counted[place] ?? 0;
     const requests = hours === 0 ? undefined : count / hours;
-    return { weekday: Math.floor(place / HOURS), hour: place % HOURS, requests };
+    return { weekday: Math.floor(place / HOURS), hour: place % HOURS, requests, total: count };
   });
 }
 

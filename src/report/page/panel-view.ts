@@ -18,6 +18,8 @@ interface Listed {
   readonly columns: readonly Column[];
 }
 
+const byName = (one: Row, other: Row): number => ((one.name ?? "") < (other.name ?? "") ? -1 : 1);
+
 /** The rows that a panel has now, in its order. */
 export function listedIn(panel: Panel, sums: CubeSums, view: View, periods: Periods | undefined): Listed {
   const tab = panel.tabs[view.tabs.get(panel.id) ?? 0] ?? panel.tabs[0];
@@ -28,7 +30,7 @@ export function listedIn(panel: Panel, sums: CubeSums, view: View, periods: Peri
     .filter(({ name }) => find === "" || name?.toLowerCase().includes(find) === true);
   const direction = sorting.isDescending ? -1 : 1;
   const compare = (one: Row, other: Row): number => {
-    if (sorting.by === "name") return direction * ((one.name ?? "") < (other.name ?? "") ? -1 : 1);
+    if (sorting.by === "name") return direction * byName(one, other);
     return direction * (one.figures[sorting.by] - other.figures[sorting.by]) || other.figures.hits - one.figures.hits;
   };
   const columns = panel.columns.filter(({ figure }) => {
@@ -39,7 +41,7 @@ export function listedIn(panel: Panel, sums: CubeSums, view: View, periods: Peri
   return {
     panel,
     table: tab.table,
-    rows: [...rows].sort((one, other) => isLast(one) - isLast(other) || compare(one, other) || one.place - other.place),
+    rows: [...rows].sort((one, other) => isLast(one) - isLast(other) || compare(one, other) || byName(one, other)),
     sorting,
     columns,
   };
@@ -109,13 +111,14 @@ const SORT_SQL: Readonly<Partial<Record<Sorting["by"], string>>> = {
 function sqlOf({ panel, table, sorting, columns }: Listed, sums: CubeSums, limit: number): string {
   const { sql, where } = sums.cells(table);
   const direction = sorting.isDescending ? " DESC" : "";
+  const ties = sorting.by === "name" ? "" : sorting.by === "hits" ? ", 1" : ", count(*) DESC, 1";
   return listingSql(sums.cube, sums.selection, {
     label: panel.label,
     sql,
     where,
     columns: columns.flatMap((column) => column.sql?.(sums) ?? []),
     having: panel.having,
-    orderBy: `${SORT_SQL[sorting.by] ?? "count(*)"}${direction}, 1`,
+    orderBy: `${SORT_SQL[sorting.by] ?? "count(*)"}${direction}${ties}`,
     limit: Math.max(1, limit),
   });
 }
@@ -191,7 +194,7 @@ function detailView({ table, columns }: Listed, { name = "", place }: Row, sums:
     return html`<path d="${path.join("")}" class="${style}"/>`;
   };
   const ends = [cube.start, cube.start + cube.slotCount * cube.slotSeconds - 1].map(dayText).join(" \u2013 ");
-  const command = commandOf(cube, linesSql(cube, selection, sums.cells(table).sql, name));
+  const command = commandOf(cube, linesSql(cube, selection, sums.cells(table), name));
   const section = cube.sections.find((one) => one !== "/" && one === name.slice(0, name.lastIndexOf("/") + 1));
   return html`<tr class="det"><td colspan="${columns.length + 1}"><div class="detail"><bdi class="full">${name}</bdi>
 <svg viewBox="0 0 ${DETAIL_WIDTH} ${DETAIL_HEIGHT}" preserveAspectRatio="none" role="img" aria-label="Requests over time">

@@ -9,7 +9,7 @@ import { dayText, HOUR, lengthText, rangeText } from "../verdict/times.js";
 import type { Verdict } from "../verdict/verdict.js";
 import { commandOf, unparsedSql } from "./commands.js";
 import { figuresView } from "./figures-view.js";
-import { heatMapView } from "./heat-map.js";
+import { hasHeatMap, heatMapView } from "./heat-map.js";
 import { drawer, moreView, panelHead, panelView } from "./panel-view.js";
 import { panelsOf } from "./panels.js";
 import { addressOf, hasFilters, isFiltered, isWhole, type Selection, selectionOf } from "./selection.js";
@@ -229,7 +229,7 @@ function panelRows(page: ReportPage): readonly Markup[] {
     width: panel.width,
     content: panelView(panel, sums, view, periods),
   }));
-  const isLong = cube.lastTime - cube.firstTime > DAY;
+  const isLong = hasHeatMap(cube);
   const others = [
     ...(isLong ? [{ width: 7, content: heatMapView(sums, view) }] : []),
     { width: isLong ? 5 : 12, content: unparsedView(page) },
@@ -260,6 +260,6 @@ function unparsedView({ cube, view }: ReportPage): Markup {
       : html`<ol class="raw">${shown.map((line) => html`<li><bdi>${line}</bdi></li>`)}</ol>`;
   return html`<section class="card panel" id="panel-unparsed" aria-label="Unparsed lines">
 ${panelHead("unparsed", "Unparsed lines", remark, view)}
-${view.commands.has("unparsed") && drawer("unparsed", commandOf(cube, unparsedSql(cube)))}${content}
+${view.commands.has("unparsed") && drawer("unparsed", commandOf({ arguments: cube.arguments }, unparsedSql(cube)))}${content}
 ${moreView("unparsed", unparsedLines.length, shown.length, UNPARSED_ROWS)}</section>`;
 }

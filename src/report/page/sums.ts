@@ -1,6 +1,6 @@
 /** Adds up the cells of the cube for a selection. */
 
-import { BUCKET_COUNT, bucketSeconds, type Cube, type CubeTable, type TableName } from "../cube/cube.js";
+import { BUCKET_COUNT, bucketSeconds, type Cube, type CubeTable, NO_BUCKET, type TableName } from "../cube/cube.js";
 import type { SlotRange } from "../verdict/periods.js";
 import { hasFilters, isWhole, type Selection } from "./selection.js";
 
@@ -168,7 +168,7 @@ function addCell(sum: Sums, cells: Cells, cell: number): void {
   if (kind >> 1 === 4) sum.clientErrors += hits;
   if (kind >> 1 === 5) sum.serverErrors += hits;
   const bucket = cells.buckets?.[cell];
-  if (bucket !== undefined) sum.times[bucket] = (sum.times[bucket] ?? 0) + hits;
+  if (bucket !== undefined && bucket !== NO_BUCKET) sum.times[bucket] = (sum.times[bucket] ?? 0) + hits;
 }
 
 export function addSums(sums: readonly Sums[], [from, to]: SlotRange = [0, sums.length]): Sums {

@@ -1,0 +1,79 @@
+/**
+ * Members that a page names although they are not among the largest: those that fail most, and the slowest. In a large log, the
+ * pages that scanners ask for and an endpoint that broke are far from the busiest ones.
+ */
+
+import type { QueryAnswer } from "../access-report.js";
+import { rowsOf } from "../answer-rows.js";
+import { ERROR_COUNTS, FEWEST_TIMED_REQUESTS, type Question, select, sent } from "../report-queries.js";
+import { asScanned, MEMBERS, type MemberTable, memberQueries } from "./cube-queries.js";
+
+/** What a panel shows at first. */
+const SHOWN_ROWS = 10;
+/** Of a sample so many are taken, so that those of the whole log are among them. */
+const SAMPLED_ROWS = 40;
+/** Fewer errors are no finding, and not worth another scan. */
+const FEWEST_ERRORS = 20;
+
+const FAILING_TABLES = ["page", "file", "route"] as const;
+/** Columns to rank by. `hits` counts errors of both kinds. */
+const ERROR_RANKS = ["hits", "server_errors"] as const;
+const RANKS = [...ERROR_RANKS, "p95"] as const;
+
+/** The largest members of a table, or its first ones by a column. */
+export type Ranking = MemberTable | `${MemberTable} by ${(typeof RANKS)[number]}`;
+
+/** All that decides which members the tables have. Each gives rows with a `label`. */
+export function rankingQueries(question: Question): ReadonlyMap<Ranking, string> {
+  const asked = asScanned(question);
+  const queries = new Map<Ranking, string>(memberQueries(question));
+  const tailOf = (rank: string, having: string): string =>
+    `GROUP BY 1 HAVING ${having} ORDER BY ${rank} DESC, hits DESC, 1 LIMIT ${SAMPLED_ROWS}`;
+  for (const table of FAILING_TABLES) {
+    const { sql, where } = MEMBERS[table];
+    // The figures of the report's URLs with errors: a scan makes these groups from those.
+    const columns = [`${sql(asked)} AS label`, "count(*) AS hits", `sum(${sent(question)}) AS bytes`, ...ERROR_COUNTS];
+    const failed = where === undefined ? "status >= 400" : `status >= 400 AND ${where(asked, [])}`;
+    for (const rank of ERROR_RANKS) {
+      queries.set(
+        `${table} by ${rank}`,
+        select(question, columns, { where: failed, tail: tailOf(rank, `${rank} > 0`) }),
+      );
+    }
+  }
+  if (question.fields.has("request_time")) {
+    const columns = [`${MEMBERS.route.sql(asked)} AS label`, "count(*) AS hits", "p95(request_time) AS p95"];
+    const tail = tailOf("p95", `hits >= ${FEWEST_TIMED_REQUESTS} AND p95 IS NOT NULL`);
+    queries.set("route by p95", select(question, columns, { tail }));
+  }
+  return queries;
+}
+
+export interface NotableMember {
+  readonly name: string;
+  /** Whether its cells are worth another scan, if a sample did not foresee it. */
+  readonly isNeeded: boolean;
+}
+
+/** From the answers of {@link rankingQueries}; the first of all rankings come first. A member may be there several times. */
+export function notableMembers(
+  answers: ReadonlyMap<Ranking, QueryAnswer>,
+  table: MemberTable,
+  isSample: boolean,
+): readonly NotableMember[] {
+  const ranked = RANKS.flatMap((rank) => {
+    const answer = answers.get(`${table} by ${rank}`);
+    const named = (answer === undefined ? [] : rowsOf(answer.table)).filter((row) => (row.text("label") ?? "") !== "");
+    return named.slice(0, isSample ? SAMPLED_ROWS : SHOWN_ROWS).map((row, place) => ({
+      name: row.text("label") ?? "",
+      isNeeded: rank === "p95" || row.number(rank) >= FEWEST_ERRORS,
+      place,
+    }));
+  });
+  return ranked.sort((one, other) => one.place - other.place);
+}
+
+/** Each name once, in the order in which a page that is too large keeps them. */
+export const withNotable = (largest: readonly string[], notable: readonly NotableMember[]): readonly string[] => [
+  ...new Set([...largest.slice(0, SHOWN_ROWS), ...notable.map(({ name }) => name), ...largest]),
+];

@@ -1,0 +1,167 @@
+/** Each command that a page shows, run in a shell: it gives the rows and the counts of the page. */
+
+import { execFileSync } from "node:child_process";
+import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { SeededRandom } from "../../scripts/generate-log/random.js";
+import { builtFile, packageRoot } from "../../src/base/package-root.js";
+import { WEEKDAYS } from "../../src/report/verdict/times.js";
+import { BrowserPage, CHROMIUM } from "./chromium.js";
+
+type Row = Record<string, string | number>;
+
+const REAL_LOG = join(packageRoot(), "../shared/data/apache_combined_10k.log");
+const LOGMR = builtFile("bin/logmr.js");
+const FORMAT =
+  '$host|$remote_addr|[$time_local] "$request" $status $body_bytes_sent "$http_referer" "$http_user_agent" $request_time';
+const URLS = ["/it's/$HOME/`id`!!", "/blog/1", "/blog/a.css", "/cart?item=1", "/blog/two", "/app.js", "/", "/blog/7"];
+const AGENTS = [
+  "Mozilla/5.0 (X11; Linux x86_64; rv:125.0) Gecko/20100101 Firefox/125.0",
+  "Mozilla/5.0 (Windows NT 10.0; Win64; x64) AppleWebKit/537.36 (KHTML, like Gecko) Chrome/126.0.0.0 Safari/537.36",
+  "Mozilla/5.0 (X11; Linux x86_64) AppleWebKit/537.36 (KHTML, like Gecko) HeadlessChrome/126.0.0.0 Safari/537.36",
+  "Googlebot/2.1",
+  "sqlmap/1.7",
+  "-",
+];
+
+/** Ten days in India, with all fields that panels have. Any field may be missing. */
+function logText(): string {
+  const random = new SeededRandom(3);
+  const pick = <Value>(values: readonly Value[]) => values[random.below(1 + random.below(values.length))];
+  const lines = Array.from({ length: 2400 }, (_, index) => {
+    const time = new Date(Date.UTC(2026, 2, 2, 0, 6 * index)).toISOString();
+    const url = pick(URLS) ?? "";
+    const origin = `${pick(["a.example", "-", "b.example"])}|${pick(["8.8.8", "10.0.0", "193.99.144"])}.${random.below(9)}`;
+    const request = `"${random.chance(0.1) ? "-" : `GET ${url} HTTP/1.1`}" ${pick([200, 404, 500, 304])} ${random.below(900)}`;
+    const referrer = pick(["-", "https://a.example/", "none", "https://one.example/x", "https://two.example/"]);
+    const seconds = random.chance(0.2) ? "-" : 0.01 * 2 ** URLS.indexOf(url);
+    return `${origin}|[${time.slice(8, 10)}/Mar/2026:${time.slice(11, 19)} +0530] ${request} "${referrer}" "${pick(AGENTS)}" ${seconds}\n`;
+  });
+  return `${lines.join("")}no request\n`;
+}
+
+const directory = mkdtempSync(join(tmpdir(), "logmr-commands-"));
+afterAll(() => rmSync(directory, { recursive: true }));
+writeFileSync(join(directory, "my access.log"), logText());
+mkdirSync(join(directory, "nginx"));
+writeFileSync(join(directory, "nginx/access.log"), logText().replace(/^.*\|(.*)\|(.*) \S+$/gm, "$1 - - $2"));
+writeFileSync(
+  join(directory, "nginx/error.log"),
+  "2026/03/03 10:15:30 [error] 12#12: *1 open() failed, client: 8.8.8.1, server: a.example\n".repeat(50),
+);
+
+/** As a person's shell does it, which gives `!` a meaning. */
+function answerOf(command: string): Row[] {
+  const input = `set -o history -o histexpand\nlogmr() { "$NODE" "$LOGMR" "$@"; }\n${command} --output json --quiet\n`;
+  const env = { ...process.env, NODE: process.execPath, LOGMR, HISTFILE: "" };
+  return JSON.parse(execFileSync("bash", [], { input, env, cwd: directory, encoding: "utf8" }));
+}
+
+/** By how much a figure may differ: a page has bytes to three digits, and times in buckets that are a tenth wide. */
+const ROUNDING: Record<string, number> = { sent: 0.005, rate: 1e-5, average: 0.11, p95: 0.11, longest: 0.11 };
+
+async function checkPanel(page: BrowserPage, id: string, mostRows: number): Promise<void> {
+  const [command = ""] = await page.attributes(`#panel-${id} .drawer [data-copy]`, "data-copy");
+  const answer = answerOf(command);
+  const saved: Row[] = JSON.parse(await page.saved(`[data-save='${id}:json']`));
+  if (id === "heat") {
+    const hours = answer.map(({ weekday, hour, requests }) => `${WEEKDAYS[Number(weekday)]} ${hour} ${requests}`);
+    const shown = saved
+      .filter(({ total }) => total !== 0)
+      .map(({ weekday, hour, total }) => `${weekday} ${hour} ${total}`);
+    expect.soft(shown.sort(), command).toEqual(hours.sort());
+    return;
+  }
+  const names = await page.attributes(`#panel-${id} [data-open]`, "title");
+  const shown = saved.slice(0, id === "unparsed" ? mostRows : Math.min(mostRows, names.length)).map(Object.values);
+  const expected = answer.slice(0, mostRows).map((row, place) =>
+    Object.entries(row).map(([name, value], column) => {
+      const found = shown[place]?.[column];
+      return Math.abs(found - Number(value)) <= Number(value) * (ROUNDING[name] ?? Number.NaN) ? found : value;
+    }),
+  );
+  expect.soft(shown, command).toEqual(expected);
+}
+
+/** The command behind the first row finds as many lines as the row has requests. */
+async function checkLines(page: BrowserPage, id: string): Promise<void> {
+  const rows = await page.attributes(`#panel-${id} [data-open]`, "data-open");
+  const saved: Row[] = JSON.parse(await page.saved(`[data-save='${id}:json']`));
+  const { requests } = saved[0] ?? {};
+  if (rows.length === 0 || requests === undefined) return;
+  await page.click(`[data-open='${rows[0]}']`);
+  const [command = ""] = await page.attributes(`#panel-${id} .detail [data-copy]`, "data-copy");
+  expect
+    .soft(answerOf(command.replace(" LIMIT 50", "").replace("SELECT _raw", "SELECT 1")).length, command)
+    .toBe(requests);
+  await page.click(`[data-open='${rows[0]}']`);
+}
+
+const choose = (page: BrowserPage, filter: string, index: number) =>
+  page.value(`{
+    const list = document.querySelector("[data-filter=${filter}]");
+    list.selectedIndex = ${index};
+    list.dispatchEvent(new Event("change", { bubbles: true }));
+  }`);
+
+const REPORTS = [
+  {
+    name: "a log with a format, a time range and a condition",
+    args: ["my access.log", "--format", FORMAT, "--since", "2026-03-03", "--until", "2026-03-11T12:00:00Z"],
+    where: ["--where", "bytes != 7 -- why not"],
+    panels: 13,
+    rows: 10,
+  },
+  { name: "a folder with other logs", args: ["nginx"], where: [], panels: 11, rows: 10 },
+  // A page names the largest members alone: further down, rare ones are missing.
+  { name: "a real log", args: [REAL_LOG], where: [], panels: 11, rows: 3 },
+];
+
+for (const { name, args, where, panels, rows } of REPORTS) {
+  const lacks = CHROMIUM === undefined ? "chromium" : args[0] === REAL_LOG && !existsSync(REAL_LOG) ? "such log" : "";
+  const title = `the commands on the page of ${name}${lacks && ` (skipped: there is no ${lacks})`}`;
+  describe.skipIf(lacks !== "")(title, { timeout: 180_000 }, () => {
+    let page: BrowserPage;
+    let ids: string[];
+
+    beforeAll(async () => {
+      execFileSync(process.execPath, [LOGMR, "report", ...args, ...where, "--quiet", "-o", "page.html"], {
+        cwd: directory,
+      });
+      page = await BrowserPage.open(join(directory, "page.html"), 1400);
+      ids = await page.attributes("[data-command]", "data-command");
+      for (const id of ids) await page.click(`[data-command=${id}]`);
+    });
+    afterAll(() => page?.close());
+
+    it("give what each panel, tab and row shows", async () => {
+      expect(ids).toHaveLength(panels);
+      for (const id of ids) {
+        const tabs = await page.attributes(`#panel-${id} [data-tab]`, "data-tab");
+        for (const tab of tabs.length === 0 ? [undefined] : tabs.reverse()) {
+          if (tab !== undefined) await page.click(`[data-tab='${tab}']`);
+          await checkPanel(page, id, rows);
+          await checkLines(page, id);
+        }
+      }
+    });
+
+    it("follow the time and who asked", async () => {
+      await choose(page, "time", 1);
+      await page.press("p");
+      for (const id of ids) await checkPanel(page, id, rows);
+      await page.press("Escape");
+    });
+
+    if (args[0] === REAL_LOG) return;
+    it("follow the status, the directory and the order", async () => {
+      await choose(page, "section", 1);
+      await page.press("e");
+      for (const order of ["pages:visitors", "errors:errorShare", "clients:name"])
+        await page.click(`[data-sort='${order}']`);
+      for (const id of ids) await checkPanel(page, id, rows);
+    });
+  });
+}
