@@ -10,6 +10,7 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { formatByteSize } from "../src/base/byte-size.js";
 import { builtFile } from "../src/base/package-root.js";
+import { PEAK_HOOK, peakBytesOf } from "./bench/peak-memory.js";
 import { readFlags, wholeNumber } from "./command-line.js";
 
 const HELP = `Usage: npm run bench:memory -- [options]
@@ -25,9 +26,6 @@ const STRIDE = 2_654_435_761n;
 const TWICE_EVERY = 10;
 const MOST_BYTES = 5_000;
 const LINES_PER_WRITE = 20_000;
-/** Writes the peak of the resident set at the end of the main thread, in KiB. */
-const PEAK_HOOK =
-  'import{isMainThread}from"node:worker_threads";if(isMainThread)process.on("exit",()=>process.stderr.write("peak "+process.resourceUsage().maxRSS+"\\n"))';
 
 const values = readFlags(HELP, {
   groups: { type: "string", default: "10000000" },
@@ -141,11 +139,14 @@ function distinctGroups(): Check {
 }
 
 async function ask(log: string, { sql, row, end }: Check): Promise<string> {
-  const hook = `data:text/javascript,${encodeURIComponent(PEAK_HOOK)}`;
   const flags = ["--memory", values.memory, "--threads", values.threads, "--output", "csv", "--stats", "--quiet"];
-  const child = spawn(process.execPath, ["--import", hook, builtFile("bin/logmr.js"), "query", sql, log, ...flags], {
-    stdio: ["ignore", "pipe", "pipe"],
-  });
+  const child = spawn(
+    process.execPath,
+    ["--import", PEAK_HOOK, builtFile("bin/logmr.js"), "query", sql, log, ...flags],
+    {
+      stdio: ["ignore", "pipe", "pipe"],
+    },
+  );
   let stderr = "";
   child.stderr.on("data", (text) => {
     stderr += String(text);
@@ -158,11 +159,11 @@ async function ask(log: string, { sql, row, end }: Check): Promise<string> {
   }
   const code = await exited;
   const stats = /^\{.*\}$/m.exec(stderr)?.[0];
-  const peakKib = /^peak (\d+)$/m.exec(stderr)?.[1];
-  if (code !== 0 || stats === undefined || peakKib === undefined) throw new Error(`exit ${code}: ${stderr.trim()}`);
+  const peakBytes = peakBytesOf(stderr);
+  if (code !== 0 || stats === undefined || peakBytes === undefined) throw new Error(`exit ${code}: ${stderr.trim()}`);
   end();
   const { elapsedMs, spilledBytes } = JSON.parse(stats) as { elapsedMs: number; spilledBytes: number };
-  const peak = formatByteSize(Number(peakKib) * 1024);
+  const peak = formatByteSize(peakBytes);
   return `${(elapsedMs / 1000).toFixed(1)} s, peak ${peak}, spilled ${formatByteSize(spilledBytes)}: ${sql}`;
 }
 

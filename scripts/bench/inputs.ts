@@ -101,7 +101,8 @@ async function compressed(path: string): Promise<string> {
   return target;
 }
 
-function readThrough(path: string): void {
+/** Brings a file into the page cache. */
+export function readThrough(path: string): void {
   const block = Buffer.allocUnsafe(READ_BYTES);
   const descriptor = openSync(path, "r");
   while (readSync(descriptor, block) > 0);
