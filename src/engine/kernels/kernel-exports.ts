@@ -174,6 +174,7 @@ export interface KernelExports extends DictionaryKernels, LineKernels, RowKernel
   lookupSingleGroup(table: Address, groups: Address, count: number): number;
   probeStrings(column: VectorAddress, selection: Address, count: number, probe: Address): void;
   probeFixed(column: VectorAddress, selection: Address, count: number, probe: Address): void;
+  lookupShortStrings(table: Address, column: VectorAddress, selection: Address, groups: Address, count: number): number;
   lookupFixed(
     table: Address,
     column: VectorAddress,

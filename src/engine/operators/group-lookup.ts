@@ -5,7 +5,7 @@ import type { GroupTable } from "../kernels/group-table.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import { KEY_KIND, LOAD_SLACK_BYTES } from "../kernels/layout.js";
 import type { ValueType } from "../plan.js";
-import type { Column } from "./batch.js";
+import type { Batch, Column } from "./batch.js";
 import type { Compilation } from "./calls/call-compiler.js";
 
 /** Puts the rows of the groups of the first `count` rows of its selection at `batch.groups`. */
@@ -41,12 +41,7 @@ function lookupOf(compiler: Compilation, table: GroupTable, keys: readonly Colum
   if (keys.length > 1) return composedLookup(compiler, table, keys, selection);
   const column = groupable(compiler, only);
   const { call } = batch.kernels;
-  if (column.type === "string") {
-    return (count) => {
-      call.probeStrings(column.vector, selection, count, batch.probe);
-      table.lookup(batch.probe, count);
-    };
-  }
+  if (column.type === "string") return stringLookup(batch, table, column, selection);
   return (count) => {
     if (table.rowCount < LARGE_TABLE_ROWS && !table.isAppended) {
       table.lookupFixed(column.vector, selection, batch.groups, count);
@@ -54,6 +49,17 @@ function lookupOf(compiler: Compilation, table: GroupTable, keys: readonly Colum
       call.probeFixed(column.vector, selection, count, batch.probe);
       table.lookup(batch.probe, count);
     }
+  };
+}
+
+/** As {@link compileGroupLookup}, for a single key that is a string. */
+export function stringLookup(batch: Batch, table: GroupTable, { vector }: Column, selection: Address): GroupLookup {
+  const { call } = batch.kernels;
+  return (count) => {
+    const hasFew = table.rowCount < LARGE_TABLE_ROWS && !table.isAppended;
+    if (hasFew && call.lookupShortStrings(table.address, vector, selection, batch.groups, count) !== 0) return;
+    call.probeStrings(vector, selection, count, batch.probe);
+    table.lookup(batch.probe, count);
   };
 }
 

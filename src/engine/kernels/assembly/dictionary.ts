@@ -4,6 +4,7 @@
  */
 
 import { ROW_HEADER_BYTES } from "./group-table";
+import { listMissed } from "./key-memo";
 import { boolAt, i64At, isNull, nullsAt, spanOf, Vector } from "./vector";
 
 /** Flags of a result. A result without flags is NULL. */
@@ -90,16 +91,12 @@ export function recallOwnGroups(
   missedPlaces: usize,
 ): u32 {
   const place = ROW_HEADER_BYTES + offset;
-  let missed: usize = 0;
   for (let at: usize = 0; at < usize(count); at++) {
     const row = usize(load<u32>(selection + (at << 2)));
     const known = load<u64>(usize(load<u32>(entries + (row << 2))) + place);
-    store<u32>(groups + (at << 2), u32(known));
-    store<u32>(missedRows + missed, u32(row));
-    store<u32>(missedPlaces + missed, u32(at));
-    missed += usize(u32(known >> 32) != age) << 2;
+    store<u32>(groups + (at << 2), u32(known) & (0 - u32(u32(known >> 32) == age)));
   }
-  return u32(missed >> 2);
+  return listMissed(groups, selection, count, missedRows, missedPlaces);
 }
 
 /**

@@ -32,7 +32,7 @@ export class GroupTable {
   accumulatorBytes: u32;
   /** Bytes of the row that did not fit, when a lookup stopped for want of room. */
   wantedBytes: u32;
-  /** Rows of the single-integer keys 0 to DIRECT_KEYS - 1, 0 where not yet known. */
+  /** Rows of the single-integer keys 0 to DIRECT_KEYS - 1, 0 where not yet known; or the guesses of short-strings.ts. */
   direct: usize;
   /** Written so that nothing drops the loads that only bring rows into the cache. */
   touched: u32;

@@ -77,6 +77,7 @@ export { replaceMatches } from "./replace-matches";
 export * from "./request";
 export * from "./rewritten";
 export { numberRows, readAccumulators, readKeys, rowsAside, textBytesOf } from "./rows-in-order";
+export * from "./short-strings";
 export * from "./sieve-lines";
 export * from "./sort-rows";
 export { splitCsv } from "./split-csv";

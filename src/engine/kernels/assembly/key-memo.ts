@@ -8,21 +8,21 @@
 import { Vector } from "./vector";
 
 const ENTRY_BYTES: usize = 16;
+/** As in the host's key-memo.ts. */
+const PLACE_BITS: u64 = 11;
 const NULL_BIT: u32 = 0x80000000;
 
 @unmanaged
 class KeyMemo {
   entries: usize;
-  /** 64 - log2 of the number of places. */
-  shift: u32;
   /** What the next new pair is numbered; below {@link NULL_BIT}. */
   next: u32;
 }
 
 @inline
 function placeOf(memo: KeyMemo, value: u64, before: u32): usize {
-  const mixed = (value ^ (u64(before) * 0xff51afd7ed558ccd)) * 0x9e3779b97f4a7c15;
-  return memo.entries + usize(mixed >> memo.shift) * (2 * ENTRY_BYTES);
+  const mixed = (value ^ rotl(u64(before), 41)) * 0x9e3779b97f4a7c15;
+  return memo.entries + usize(mixed >> (64 - PLACE_BITS)) * (2 * ENTRY_BYTES);
 }
 
 /** The value of a row as a memo sees it. Loops over all rows of a batch have this and {@link priorAt} in one, with one look at NULL. */
@@ -42,7 +42,7 @@ function priorAt(before: usize, column: Vector, row: usize): u32 {
 /** What was found for the pair, or 0. */
 @inline
 function recall(place: usize, value: u64, before: u32): u32 {
-  if (load<u64>(place) == value && load<u32>(place, 8) == before) return load<u32>(place, 12);
+  if (((load<u64>(place) ^ value) | u64(load<u32>(place, 8) ^ before)) == 0) return load<u32>(place, 12);
   if (load<u64>(place, 16) == value && load<u32>(place, 24) == before) return load<u32>(place, 28);
   return 0;
 }
@@ -104,19 +104,37 @@ export function recallGroups(
   const stride = column.stride;
   const nulls = column.nulls;
   const nullStride = column.nullStride;
-  let missed: usize = 0;
   for (let at: usize = 0; at < usize(count); at++) {
     const row = usize(load<u32>(selection + (at << 2)));
     const missing = u32(load<u8>(nulls + row * nullStride));
     const value = load<u64>(values + row * stride) & (u64(missing) - 1);
     const prior = (before != 0 ? load<u32>(before + (row << 2)) : 0) | (missing << 31);
-    const found = recall(placeOf(memo, value, prior), value, prior);
-    store<u32>(groups + (at << 2), found);
-    store<u32>(missedRows + missed, u32(row));
-    store<u32>(missedPlaces + missed, u32(at));
-    missed += usize(found == 0) << 2;
+    const place = placeOf(memo, value, prior);
+    // The newer entry alone, and no branch: rows do not wait for each other's places to come from memory.
+    const differences = (load<u64>(place) ^ value) | u64(load<u32>(place, 8) ^ prior);
+    store<u32>(groups + (at << 2), load<u32>(place, 12) & (0 - u32(differences == 0)));
   }
-  return u32(missed >> 2);
+  const missed = listMissed(groups, selection, count, missedRows, missedPlaces);
+  return recallMissed(memo, before, column, groups, missedRows, missedPlaces, 0, missed);
+}
+
+/** Lists the selected rows whose group is 0, and their positions; returns how many. */
+export function listMissed(groups: usize, selection: usize, count: u32, missedRows: usize, missedPlaces: usize): u32 {
+  let missed: u32 = 0;
+  for (let first: u32 = 0; first < count; first += 32) {
+    let bits: u32 = 0;
+    for (let at: u32 = 0; at < 32; at += 4) {
+      bits |= i32x4.bitmask(i32x4.eq(v128.load(groups + ((first + at) << 2)), i32x4.splat(0))) << at;
+    }
+    for (; bits != 0; bits &= bits - 1) {
+      const at = first + ctz(bits);
+      if (at >= count) break;
+      store<u32>(missedRows + (missed << 2), load<u32>(selection + (at << 2)));
+      store<u32>(missedPlaces + (missed << 2), at);
+      missed++;
+    }
+  }
+  return missed;
 }
 
 /**

@@ -1,12 +1,14 @@
 /** Hosts of URLs, and routes: their paths with `:id` for parts that are numbers, UUIDs and other ids. */
 
-import { copyBytes } from "./bytes";
+import { copyBytes, copyRun } from "./bytes";
 import { i64At, isNull, setI64, setNull, spanAddress, spanLength, spanOf, Vector } from "./vector";
 
 const SLASH: u32 = 0x2f;
 const QUESTION: u32 = 0x3f;
 const HASH: u32 = 0x23;
 const DOT: u32 = 0x2e;
+/** `:id` as a word. */
+const ID: u32 = 0x64693a;
 const MOST_ENDING: usize = 6;
 const SHORTEST_DIGEST: usize = 8;
 const SHORTEST_TOKEN: usize = 20;
@@ -172,11 +174,11 @@ export function hostUrls(url: Vector, target: usize, out: Vector, others: usize,
 }
 
 /**
- * The span of a path that is its own route, as `/shoes/red-42` is; 0 where that is not sure, and for 64 bytes or more. An id has a
- * digit among the letters and digits that it begins with, unless it is a UUID.
+ * The span of the route of a path below 64 bytes; 0 for other URLs. A path without ids, such as `/shoes/red-42`, stays where it is,
+ * others are written to `top`. Only some parts can be ids: those with a digit behind their first letters, and UUIDs.
  */
 @inline
-function pathWithoutIds(url: usize, length: u32): u64 {
+function shortRoute(url: usize, length: u32, top: usize): u64 {
   if (length == 0 || load<u8>(url) != SLASH || load<u8>(url, 1) == SLASH) return 0;
   let ends: u64 = length < 64 ? (<u64>1) << length : 0;
   let slashes: u64 = 0;
@@ -191,22 +193,44 @@ function pathWithoutIds(url: usize, length: u32): u64 {
     letters |= u64(i8x16.bitmask(within(v128.or(bytes, i8x16.splat(0x20)), 0x61, 26))) << at;
     digits |= u64(i8x16.bitmask(within(bytes, 0x30, 10))) << at;
   }
+  if (ends == 0) return 0;
+  const end = url + usize(ctz(ends));
   const starts = slashes << 1;
   // The carry runs through the first letters of each part, and stops on the byte behind them.
   const numbered = (letters + starts) & digits;
-  const uuids = starts & (dashes >> 8) & (dashes >> 13) & (dashes >> 18);
-  return ends != 0 && ctz(numbered | uuids) >= ctz(ends) ? spanOf(url, u32(ctz(ends))) : 0;
+  const uuids = starts & (letters | digits) & (dashes >> 8) & (dashes >> 13) & (dashes >> 18);
+  let candidates = (numbered | uuids) & (ends - 1) & ~ends;
+  let from = url;
+  let to = top;
+  while (candidates != 0) {
+    const place = ctz(candidates);
+    const first = place - clz(starts << (63 - place));
+    const behind = place + ctz((slashes | ends) >> place);
+    candidates &= ~(<u64>0) << behind;
+    const part = url + usize(first);
+    const isNumber = first + ctz(~(digits >> first)) >= behind;
+    const ending = isNumber ? url + usize(behind) : endingOf(part, url + usize(behind));
+    if (!isNumber && !isId(part, ending)) continue;
+    copyRun(to, from, u32(part - from));
+    store<u32>(to + part - from, ID);
+    to += part - from + 3;
+    from = ending;
+  }
+  if (to == top) return spanOf(url, u32(end - url));
+  copyRun(to, from, u32(end - from));
+  return spanOf(top, u32(to - top + end - from));
 }
 
-/** `target` has room for three times the texts, which are UTF-8. */
+/** `target` has room for three times the texts, which are UTF-8, and 16 bytes more. */
 export function routeUrls(url: Vector, target: usize, out: Vector, rows: u32): void {
   let top = target;
   for (let row: u32 = 0; row < rows; row++) {
     const missing = isNull(url, row);
     const span = missing != 0 ? 0 : u64(i64At(url, row));
     const behind = spanAddress(span) + spanLength(span);
-    const path = pathWithoutIds(spanAddress(span), spanLength(span));
+    const path = shortRoute(spanAddress(span), spanLength(span), top);
     if (path != 0) {
+      if (spanAddress(path) == top) top += spanLength(path);
       setI64(out, row, path);
       setNull(out, row, 0);
       continue;
@@ -224,9 +248,7 @@ export function routeUrls(url: Vector, target: usize, out: Vector, rows: u32): v
       const next = findEither(at, end, SLASH, SLASH);
       const ending = endingOf(at, next);
       if (isId(at, ending)) {
-        store<u8>(top, 0x3a);
-        store<u8>(top, 0x69, 1);
-        store<u8>(top, 0x64, 2);
+        store<u32>(top, ID);
         top += 3;
         at = ending;
       }

@@ -1,7 +1,7 @@
 /** Parts of URLs, and hashes of texts. */
 
 import type { Address } from "../../kernels/kernel-exports.js";
-import { BATCH_ROWS, SPAN_BYTES, VECTOR } from "../../kernels/layout.js";
+import { BATCH_ROWS, LOAD_SLACK_BYTES, SPAN_BYTES, VECTOR } from "../../kernels/layout.js";
 import type { CallExpression } from "../../plan.js";
 import type { Batch, Column } from "../batch.js";
 import { BatchRoom } from "./batch-room.js";
@@ -15,7 +15,7 @@ const MOST_GROWTH = 3;
 function compileRoute(compiler: Compilation, call: CallExpression): Column {
   const { routeUrls } = compiler.batch.kernels.call;
   const url = compiler.compile(argumentOf(call, 0));
-  return rewrittenColumn(compiler, url, (bytes, rows) => MOST_GROWTH * bytes + rows, routeUrls);
+  return rewrittenColumn(compiler, url, (bytes, rows) => MOST_GROWTH * bytes + rows + LOAD_SLACK_BYTES, routeUrls);
 }
 
 function compilePath(compiler: Compilation, call: CallExpression): Column {

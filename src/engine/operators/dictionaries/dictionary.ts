@@ -9,7 +9,7 @@ import type { Address, VectorAddress } from "../../kernels/kernel-exports.js";
 import { ROW } from "../../kernels/layout.js";
 import type { Batch, Column } from "../batch.js";
 import { ExpressionCompiler } from "../expressions.js";
-import type { GroupLookup } from "../group-lookup.js";
+import { type GroupLookup, stringLookup } from "../group-lookup.js";
 import { noFailures, type Step } from "../step.js";
 import { type EntryLayout, entryLayout } from "./entry-layout.js";
 import type { StringUse } from "./string-uses.js";
@@ -44,6 +44,7 @@ export class Dictionary {
   readonly #batch: Batch;
   readonly #source: Column;
   readonly #table: GroupTable;
+  readonly #lookUp: GroupLookup;
   readonly #newStrings: NewStrings | undefined;
   /** By row. */
   readonly #entries: Address;
@@ -59,6 +60,7 @@ export class Dictionary {
     this.#source = source;
     this.#layout = entryLayout(calls, ownGroups * OWN_GROUP_BYTES + lastPairs * LAST_PAIR_BYTES);
     this.#table = new GroupTable(batch.kernels, this.#layout.sizeBytes, SLOT_SEED);
+    this.#lookUp = stringLookup(batch, this.#table, source, batch.selection);
     this.#entries = batch.newList();
     this.#noEntry = batch.storeBytes(new Uint8Array(this.#table.rowBytes(0)).fill(1, ROW.nullMask, ROW.nullMask + 1));
     this.column = { ...batch.newColumn("string"), isInterned: true };
@@ -127,13 +129,12 @@ export class Dictionary {
   }
 
   #findEntries(rows: number): void {
-    const { live, selection, groups, sources, probe, kernels } = this.#batch;
+    const { live, selection, groups, sources, kernels } = this.#batch;
     const { call, memory } = kernels;
     const count = call.selectLive(live, rows, selection);
     // A format may have a field that a log never has, such as the virtual host.
     const searched = call.areAllNull(this.#source.vector, rows) === 0 ? count : Math.min(1, count);
-    call.probeStrings(this.#source.vector, selection, searched, probe);
-    this.#table.lookup(probe, searched);
+    this.#lookUp(searched);
     if (searched < count) call.repeatEntry(memory.view.getUint32(groups, true), groups, count);
     if (count < rows) call.repeatEntry(this.#noEntry, this.#entries, rows);
     call.spreadGroups(selection, groups, count, this.#entries);

@@ -21,18 +21,18 @@ export class KeyMemo {
   constructor(batch: Batch) {
     this.#kernels = batch.kernels;
     this.#places = batch.kernels.memory.allocate(2 ** PLACE_BITS * PLACE_BYTES);
-    this.address = batch.storeWords([this.#places.address, 64 - PLACE_BITS, 0]);
+    this.address = batch.storeWords([this.#places.address, 0]);
     this.reset();
   }
 
   /** The next number of a pair; none is given twice until all are void. */
   get numbered(): number {
-    return this.#kernels.memory.view.getUint32(this.address + 8, true);
+    return this.#kernels.memory.view.getUint32(this.address + 4, true);
   }
 
   /** Forgets all, and begins with the first number. */
   reset(): void {
     this.#kernels.call.clearMemory(this.#places.address, this.#places.sizeBytes);
-    this.#kernels.memory.view.setUint32(this.address + 8, 1, true);
+    this.#kernels.memory.view.setUint32(this.address + 4, 1, true);
   }
 }

@@ -1,0 +1,74 @@
+/**
+ * Groups of a table with few keys, each a single string: methods, levels, sites. The row that a string had last is guessed from its
+ * first and last bytes, and compared without a branch on its length. The guesses lie in the table's `direct` rows.
+ */
+
+import { MASKS } from "./bytes";
+import { findOrInsert, GroupTable, ROW_HEADER_BYTES } from "./group-table";
+import { hashKey } from "./hash";
+import { i64At, isNull, spanAddress, spanLength, Vector } from "./vector";
+
+const LONGEST: u32 = 32;
+
+/** The first 16 bytes of a string, or all with zeros behind. */
+@inline
+function headOf(text: usize, length: u32): v128 {
+  return v128.and(v128.load(text), v128.load(MASKS + 16 - min(length, 16)));
+}
+
+/** Its last 16 bytes, or the same. */
+@inline
+function tailOf(text: usize, length: u32): v128 {
+  return headOf(text + length - min(length, 16), length);
+}
+
+/** The offset of one of 1024 guesses. */
+@inline
+function guessOf(head: v128, tail: v128): usize {
+  const ends = i64x2.add(head, i64x2.shl(tail, 1));
+  const word = u64(i64x2.extract_lane(ends, 0) ^ rotl(i64x2.extract_lane(ends, 1), 29));
+  return usize((word * 0x9e3779b97f4a7c15) >> 54) << 2;
+}
+
+/** Takes the rows that are guessed right, up to the first other one; returns its position, or `end`. It makes no call. */
+export function matchGuesses(table: GroupTable, column: Vector, selection: usize, groups: usize, from: u32, end: u32): u32 {
+  const keyOffset = usize(ROW_HEADER_BYTES + table.accumulatorBytes);
+  let at = from;
+  for (; at < end; at++) {
+    const row = load<u32>(selection + (at << 2));
+    const missing = u64(isNull(column, row));
+    const span = u64(i64At(column, row)) & (missing - 1);
+    const length = spanLength(span);
+    const head = headOf(spanAddress(span), length);
+    const tail = tailOf(spanAddress(span), length);
+    const group = usize(load<u32>(table.direct + guessOf(head, tail)));
+    if (group == 0) break;
+    if (load<u64>(group, 8) != (u64(length) | (missing << 32))) break;
+    const key = group + keyOffset;
+    if (v128.any_true(v128.or(v128.xor(head, headOf(key, length)), v128.xor(tail, tailOf(key, length))))) break;
+    store<u32>(groups + (at << 2), group);
+  }
+  return at;
+}
+
+/**
+ * Finds or makes the rows of the first `count` selected strings. False if it gave up: the table needs room, or more than an eighth
+ * of the guesses are wrong.
+ */
+export function lookupShortStrings(table: GroupTable, column: Vector, selection: usize, groups: usize, count: u32): bool {
+  let wrong: u32 = 0;
+  for (let at = matchGuesses(table, column, selection, groups, 0, count); at < count; ) {
+    const row = load<u32>(selection + (at << 2));
+    const missing = isNull(column, row);
+    const span = missing != 0 ? 0 : u64(i64At(column, row));
+    const text = spanAddress(span);
+    const length = spanLength(span);
+    const group = findOrInsert(table, hashKey(text, length, missing), text, length, missing);
+    if (group == 0 || ++wrong > 16 + (at >> 3)) return false;
+    // Both ends are all of a string up to this length.
+    if (length <= LONGEST) store<u32>(table.direct + guessOf(headOf(text, length), tailOf(text, length)), group);
+    store<u32>(groups + (at << 2), group);
+    at = matchGuesses(table, column, selection, groups, at + 1, count);
+  }
+  return true;
+}
