@@ -40,13 +40,15 @@ export function reportedLogs(inputs: readonly InputFile[], format: string | unde
     .map(({ input, format }) => ({ path: input.path, format }));
   const found = logs.map(({ input }) => input);
   const { fields } = plannerOver(found, format).fieldsOfInputs();
+  // Files of this machine have no node.
+  const names = fields.map(({ name }) => name).filter((name) => name !== "_node");
   const named = logs.some((log) => log.format === TRAEFIK_JSON.name) ? TRAEFIK_JSON.name : undefined;
   return {
     areAccessLogs,
     logs: found,
     others,
     format: format ?? named,
-    fields: new Set(fields.map(({ name }) => name)),
+    fields: new Set(names),
   };
 }
 

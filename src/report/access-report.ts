@@ -130,6 +130,8 @@ function statusPanel(statuses: readonly PanelRow[]): Panel {
 
 /** A site that refers to so many of the style sheets and scripts is one's own. */
 const OWN_SHARE = 0.25;
+/** As in the DNS (RFC 1035). Queries name the sites of one's own. */
+const LONGEST_HOST = 255;
 
 function referrers(
   answers: Answers,
@@ -138,7 +140,8 @@ function referrers(
   const answer = answers.get("referrers");
   if (answer === undefined) return { own: [], panels: [] };
   const sites = rowsOf(answer.table).filter((row) => row.text("label") !== null);
-  const isOwn = (row: AnswerRow): boolean => row.number("parts") > parts * OWN_SHARE;
+  const isOwn = (row: AnswerRow): boolean =>
+    row.number("parts") > parts * OWN_SHARE && (row.text("label") ?? "").length <= LONGEST_HOST;
   const others = sites.filter((row) => !isOwn(row));
   const rows = others.slice(0, top).map((row) => panelRow(row, requests));
   const distinct = answer.groups - (answer.table.rows.length - others.length);

@@ -36,6 +36,12 @@ export const BOT =
   "CASE WHEN user_agent IS NULL THEN 'No user agent' " +
   `ELSE coalesce(nullif(regexp_extract(user_agent, '(?i)${BOT_NAME}'), ''), 'Other') END`;
 
+/**
+ * What panels tell of a user agent, as one key: `Firefox/Linux` for a person, `/` and the whole user agent for a bot, NULL for none.
+ * Names of bots are found in the answer: there are fewer user agents than requests.
+ */
+const AGENT_KIND = `CASE WHEN ${IS_BOT} THEN '/' || user_agent ELSE ua_browser(user_agent) || '/' || ua_os(user_agent) END`;
+
 /** Pages ask for these with their own site as the referrer. */
 const IS_PART_OF_PAGE = "ends_with(url, '.css') OR ends_with(url, '.js')";
 export const PARTS_OF_PAGES = `count_if(${IS_PART_OF_PAGE}) AS parts`;
@@ -99,17 +105,10 @@ const QUERIES = {
    * and so one row.
    */
   visitors: (question: Question) => {
-    const agent = [
-      `${IS_BOT} AS is_bot`,
-      "ua_browser(user_agent) AS browser",
-      "ua_os(user_agent) AS system",
-      // Their names are found in the answer: there are fewer user agents than requests.
-      `CASE WHEN ${IS_BOT} THEN user_agent END AS bot`,
-    ];
     const keys = [
       `date_trunc('day', ${clock(question)}) AS day`,
       "country(remote_addr) AS country",
-      ...(question.fields.has("user_agent") ? agent : []),
+      ...(question.fields.has("user_agent") ? [`${AGENT_KIND} AS agent`] : []),
     ];
     const columns = [...keys, "count(*) AS hits", `sum(${sent(question)}) AS bytes`, visitors(question)];
     return select(question, columns, { tail: `GROUP BY ${keys.map((_, index) => index + 1).join(", ")}` });

@@ -20,22 +20,24 @@ export interface VisitorFigures {
 }
 
 /**
- * Of rows `day, country, is_bot, browser, system, bot, hits, bytes, visitors`, of which the four about user agents may be
- * missing. A visitor is in one of them, so that visitors add up.
+ * Of rows `day, country, [agent,] hits, bytes, visitors`; `AGENT_KIND` in report-queries.ts says what `agent` is.
+ * A visitor is in one of them, so that visitors add up.
  */
 export function visitorFigures(
   rows: readonly AnswerRow[],
   { top, requests, hasAgents }: { readonly top: number; readonly requests: number; readonly hasAgents: boolean },
 ): VisitorFigures {
-  const isBot = (row: AnswerRow): boolean => hasAgents && row.isTrue("is_bot");
+  const isBot = (row: AnswerRow): boolean => hasAgents && (row.text("agent")?.startsWith("/") ?? true);
   const people = hasAgents ? rows.filter((row) => !isBot(row)) : [];
   const bots = rows.filter(isBot);
   const ranked = (
     id: Panel["id"],
     title: string,
     of: readonly AnswerRow[],
-    labelOf: (row: AnswerRow) => string | null,
+    nameOf: (agent: string | null) => string | null,
   ): Panel => {
+    const names = new Map([...new Set(of.map((row) => row.text("agent")))].map((agent) => [agent, nameOf(agent)]));
+    const labelOf = (row: AnswerRow): string | null => names.get(row.text("agent")) ?? null;
     return { id, title, kind: "ranking", ...largest(totalsBy(of, labelOf, isBot), top, requests) };
   };
   const count = (of: readonly AnswerRow[]): number => of.reduce((sum, row) => sum + row.number("visitors"), 0);
@@ -46,9 +48,9 @@ export function visitorFigures(
       daysPanel(rows, isBot, requests, hasAgents),
       ...(hasAgents
         ? [
-            ranked("browsers", "Browsers of people", people, (row) => row.text("browser")),
-            ranked("systems", "Operating systems of people", people, (row) => row.text("system")),
-            ranked("bots", "Bots", bots, (row) => botNameOf(row.text("bot"))),
+            ranked("browsers", "Browsers of people", people, (agent) => agent?.split("/")[0] ?? null),
+            ranked("systems", "Operating systems of people", people, (agent) => agent?.split("/")[1] ?? null),
+            ranked("bots", "Bots", bots, (agent) => botNameOf(agent?.slice(1) ?? null)),
           ]
         : []),
       ...countriesPanels(rows, { top, requests }),

@@ -17,12 +17,14 @@ import { noFailures, type Step } from "./step.js";
 
 /** Those of all plans that share a scan. Nothing is scanned or merged for them. */
 export class DerivedGroups {
+  readonly #batch: Batch;
   /** By what they make. */
   readonly #derivations = new Map<PlanGroups, Derivation>();
   readonly #filled = new Set<Derivation>();
 
   /** Finds as many of the groupings as follow from others. */
   constructor(batch: Batch, groupings: readonly PlanGroups[]) {
+    this.#batch = batch;
     const bases = new Set<PlanGroups>();
     for (const base of groupings) {
       const [field] = base.plan.keys;
@@ -32,7 +34,7 @@ export class DerivedGroups {
       const derived = free.filter((one) => follows(one, base, field));
       if (derived.length === 0) continue;
       bases.add(base);
-      const derivation = new Derivation(batch, base, derived);
+      const derivation = { base, derived };
       for (const one of derived) this.#derivations.set(one, derivation);
     }
   }
@@ -58,7 +60,8 @@ export class DerivedGroups {
   fill(wanted: readonly PlanGroups[], isBounded = true): void {
     for (const [grouping, derivation] of this.#derivations) {
       if (this.#filled.has(derivation) || !wanted.includes(grouping)) continue;
-      derivation.fill(isBounded);
+      derivation.program ??= new DerivationProgram(this.#batch, derivation.base, derivation.derived);
+      derivation.program.fill(isBounded);
       this.#filled.add(derivation);
     }
   }
@@ -72,9 +75,16 @@ interface DerivedPart {
 }
 
 /** What follows from the groups of one plan. */
-class Derivation {
-  readonly #batch: Batch;
+interface Derivation {
   readonly base: PlanGroups;
+  readonly derived: readonly PlanGroups[];
+  /** Compiled by the one thread that needs it. */
+  program?: DerivationProgram;
+}
+
+class DerivationProgram {
+  readonly #batch: Batch;
+  readonly #base: PlanGroups;
   readonly #parts: readonly DerivedPart[];
   readonly #steps: readonly Step[];
   readonly #field: Column;
@@ -83,7 +93,7 @@ class Derivation {
 
   constructor(batch: Batch, base: PlanGroups, derived: readonly PlanGroups[]) {
     this.#batch = batch;
-    this.base = base;
+    this.#base = base;
     this.#field = batch.newColumn("string");
     this.#entries = batch.newList();
     this.#selected = batch.newList();
@@ -101,14 +111,14 @@ class Derivation {
 
   fill(isBounded: boolean): void {
     for (const { grouping } of this.#parts) grouping.empty();
-    const spilled = this.base.spilledGroups();
+    const spilled = this.#base.spilledGroups();
     if (spilled === undefined) this.#takeAll(isBounded);
     else for (const _range of spilled.ranges()) this.#takeAll(isBounded);
   }
 
   #takeAll(isBounded: boolean): void {
     const { kernels, probe, sources } = this.#batch;
-    const [table] = this.base.tables;
+    const [table] = this.#base.tables;
     if (table === undefined) return;
     const { groups } = table;
     for (const { start, end } of groups.blocks()) {

@@ -133,6 +133,22 @@ export interface CellShape {
 
 const quoted = (text: string): string => `'${text.replaceAll("'", "''")}'`;
 
+/** For each member that a table may name. One query has the names of all tables that count visitors, and 64 KiB at most. */
+const BYTES_PER_NAME = 36;
+/** Longer names are seldom anything but attacks, and would leave no room for others. */
+const LONGEST_NAME_BYTES = 1000;
+
+/** The first names that fit into a query. The others are counted together. */
+export function askableNames(table: MemberTable, names: readonly string[]): readonly string[] {
+  let leftBytes = MEMBERS[table].most * BYTES_PER_NAME;
+  return names.filter((name) => {
+    const bytes = new TextEncoder().encode(`${quoted(name)}, `).length;
+    if (bytes > Math.min(leftBytes, LONGEST_NAME_BYTES)) return false;
+    leftBytes -= bytes;
+    return true;
+  });
+}
+
 function member(question: Question, { members }: CellShape, name: MemberTable): string {
   const sql = MEMBERS[name].cell ?? MEMBERS[name].sql(asScanned(question));
   const known = members.get(name);

@@ -7,7 +7,15 @@ import type { ReportSummary } from "../report-model.js";
 import type { Question } from "../report-queries.js";
 import { MOST_SECTIONS } from "./cell-key.js";
 import { slotSecondsOf } from "./cube.js";
-import { type CellShape, cellQuery, MEMBERS, type MemberTable, tablesFor, visitorQuery } from "./cube-queries.js";
+import {
+  askableNames,
+  type CellShape,
+  cellQuery,
+  MEMBERS,
+  type MemberTable,
+  tablesFor,
+  visitorQuery,
+} from "./cube-queries.js";
 import { type Counted, fittingMembers, fittingSections, LEAST_MEMBERS, type Spread } from "./fit-cells.js";
 import { notableMembers, type Ranking, withNotable } from "./notable-members.js";
 
@@ -18,6 +26,8 @@ const MOST_FOLLOWED_REQUESTS = 24_000;
 /** About so many requests are of visitors who are followed in a larger log, whose tables need more of the page. */
 const FOLLOWED_OF_MANY = 12_000;
 const DEEPEST_SECTION = 3;
+/** Characters: each query names all directories. */
+const LONGEST_SECTION = 100;
 const LEAST_SECTION_SHARE = 0.01;
 
 export interface ShapeSource {
@@ -65,7 +75,12 @@ export function shapeOf(source: ShapeSource, share = 1): CubeShape | undefined {
     slotSeconds,
     sections: ["/", ...sections.map(({ name }) => name).sort()],
     largest: new Map(names),
-    members: new Map(names.map(([name, all]) => [name, withNotable(all, notableMembers(members, name, share < 1))])),
+    members: new Map(
+      names.map(([name, all]) => [
+        name,
+        askableNames(name, withNotable(all, notableMembers(members, name, share < 1))),
+      ]),
+    ),
     ownSites: summary.ownSites,
     visitorStep: requests <= MOST_FOLLOWED_REQUESTS ? 1 : Math.ceil(requests / FOLLOWED_OF_MANY),
   };
@@ -117,13 +132,14 @@ export function chosenShape(
   if (foreseen === undefined || !isOfOneKind || !hasLargeSections(foreseen, exact, sectionHits(counted))) {
     return { shape: exact, names: exact.members };
   }
-  const found = [...exact.largest].map(([name, wanted]) => {
+  const found = [...exact.largest].map(([name, largest]) => {
+    const all = exact.members.get(name) ?? [];
+    const wanted = largest.filter((member) => all.includes(member));
     const known = new Set(foreseen.members.get(name));
     const missing = wanted.findIndex((member) => !known.has(member));
-    const notable = notableMembers(source.members, name, false);
+    const notable = notableMembers(source.members, name, false).filter((member) => all.includes(member.name));
     const lacksLarge = missing >= 0 && missing < neededMembers(wanted.length);
     if (lacksLarge || notable.some((member) => member.isNeeded && !known.has(member.name))) {
-      const all = withNotable(wanted, notable);
       return { name, asked: all, shown: all };
     }
     const shown = withNotable(missing < 0 ? wanted : wanted.slice(0, missing), notable);
@@ -191,6 +207,7 @@ function sectionHits(counted: ReadonlyMap<MemberTable, readonly Counted[]>): Rea
 const largeSections = (hits: ReadonlyMap<string, number>, requests: number): readonly Counted[] =>
   [...hits]
     .filter(([section, count]) => count >= requests * LEAST_SECTION_SHARE && section !== "//")
+    .filter(([section]) => section.length <= LONGEST_SECTION)
     .sort(([, one], [, other]) => other - one)
     .slice(0, MOST_SECTIONS - 1)
     .map(([name, count]) => ({ name, hits: count }));

@@ -19,7 +19,7 @@ import { SeenDetails } from "./seen-details.js";
 import { fieldsOf } from "./string-uses.js";
 
 /** What a dictionary holds before it is emptied: strings that are seen again are seen soon, and a larger one is slower. */
-const MOST_DICTIONARY_BYTES = 12 * 1024 * 1024;
+const MOST_DICTIONARY_BYTES = 20 * 1024 * 1024;
 
 /** Numbers are 31 bits wide; they begin anew long before the last. */
 const MOST_NUMBERS = 2 ** 30;
