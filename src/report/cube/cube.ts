@@ -122,8 +122,8 @@ export const widerSlots = (seconds: number): number | undefined =>
 export const SHORTEST_SECONDS = 0.001;
 export const BUCKET_GROWTH = 1.1;
 export const BUCKET_COUNT = 128;
-/** Of requests without a response time. */
-export const NO_BUCKET = BUCKET_COUNT;
+/** Of requests without a response time: the number behind the last bucket. */
+export const NO_BUCKET = 128;
 export const bucketSeconds = (bucket: number): number => SHORTEST_SECONDS * BUCKET_GROWTH ** bucket;
 
 /** URLs of what pages are made of, by the ends of their paths. */
