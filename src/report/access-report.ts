@@ -25,6 +25,8 @@ export type QueryRunner = (queries: readonly string[], isTimeless?: boolean) => 
 export interface ReportOptions extends Question {
   /** The files, as the reader knows them. */
   readonly files: readonly string[];
+  /** Whether examples come without the lines around them, which take two scans to find. */
+  readonly areExamplesBare?: boolean;
   /** What the reader calls a file that a line is from; its path, if it is absent. */
   readonly nameOfFile?: (path: string) => string;
 }

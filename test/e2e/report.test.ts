@@ -235,39 +235,42 @@ describe("logmr report", () => {
     });
   });
 
-  it("follows logs that grow and are rotated, and leaves the last report behind", async () => {
-    const folder = mkdtempSync(join(directory, "live-"));
-    const [lines, file] = [text.split("\n").slice(0, 60), join(folder, "access.log")];
-    const write = (path: string, from: number, to: number): void =>
-      appendFileSync(
-        path,
-        lines
-          .slice(from, to)
-          .map((line) => `${line}\n`)
-          .join(""),
-        "latin1",
-      );
-    write(file, 0, 20);
-    const output = join(folder, "report.json");
-    const args = [builtFile("bin/logmr.js"), "report", join(folder, "access.log*"), "--live", "-o", output];
-    const child = spawn(process.execPath, args, { stdio: "ignore" });
-    const ended = new Promise((resolve) => child.once("exit", resolve));
-    const linesReported = async (count: number): Promise<void> => {
-      await eventually(async () => {
-        const seen = existsSync(output) ? JSON.parse(readFileSync(output, "utf8")).summary.lines : 0;
-        return seen === count ? { found: true, seen } : { seen };
-      });
-    };
-    await linesReported(20);
-    write(file, 20, 30);
-    await linesReported(30);
-    renameSync(file, `${file}.1`);
-    write(file, 30, 60);
-    await linesReported(60);
-    child.kill();
-    await ended;
-    expect(JSON.parse(readFileSync(output, "utf8")).summary.lines).toBe(60);
-  });
+  it.each(["access.log*", "access.log"])(
+    "follows %s over a rotation, and leaves the last report behind",
+    async (name) => {
+      const folder = mkdtempSync(join(directory, "live-"));
+      const [lines, file] = [text.split("\n").slice(0, 60), join(folder, "access.log")];
+      const write = (path: string, from: number, to: number): void =>
+        appendFileSync(
+          path,
+          lines
+            .slice(from, to)
+            .map((line) => `${line}\n`)
+            .join(""),
+          "latin1",
+        );
+      write(file, 0, 20);
+      const output = join(folder, "report.json");
+      const args = [builtFile("bin/logmr.js"), "report", join(folder, name), "--live", "-o", output];
+      const child = spawn(process.execPath, args, { stdio: "ignore" });
+      const ended = new Promise((resolve) => child.once("exit", resolve));
+      const linesReported = async (count: number): Promise<void> => {
+        await eventually(async () => {
+          const seen = existsSync(output) ? JSON.parse(readFileSync(output, "utf8")).summary.lines : 0;
+          return seen === count ? { found: true, seen } : { seen };
+        });
+      };
+      await linesReported(20);
+      write(file, 20, 30);
+      await linesReported(30);
+      renameSync(file, `${file}.1`);
+      write(file, 30, 60);
+      await linesReported(60);
+      child.kill();
+      await ended;
+      expect(JSON.parse(readFileSync(output, "utf8")).summary.lines).toBe(60);
+    },
+  );
 
   it.each([
     ["SIGHUP", 129],

@@ -10,6 +10,8 @@ export interface TimeFlags {
   readonly since?: string;
   readonly until?: string;
   readonly tz?: string;
+  /** The moment from which `1h` counts back; now if it is absent. */
+  readonly nowMs?: number;
 }
 
 interface Times {
@@ -29,8 +31,8 @@ export const timeOptions = (usualZone = "UTC"): readonly Option[] => [
 ];
 
 /** Throws a {@link CommandError} for what is no time and no zone. `logZone`: what `log` stands for; `dashes`: of the flags. */
-export function timesOf({ since, until, tz }: TimeFlags, logZone?: string, dashes = "--"): Times {
-  const nowMs = Date.now();
+export function timesOf(flags: TimeFlags, logZone?: string, dashes = "--"): Times {
+  const { since, until, tz, nowMs = Date.now() } = flags;
   const timeZone = tz === "local" ? Intl.DateTimeFormat().resolvedOptions().timeZone : tz === "log" ? logZone : tz;
   const zone = zoneOf(timeZone, tz);
   const sinceMs = since === undefined ? undefined : parseTime(since, nowMs, `${dashes}since`, zone);

@@ -30,6 +30,7 @@ import { EmbeddedPlanner, type LookupTables } from "./embedded-planner.js";
 import { GIVEN_FILES } from "./given-files.js";
 import { notesOn } from "./input-notes.js";
 import { type InputFile, scanSourceOf } from "./inputs.js";
+import type { KeptGroups } from "./kept-groups.js";
 import { LackingInputs } from "./lacking-inputs.js";
 import { type LeftOut, leftOutOf } from "./left-out.js";
 import { ownCountries } from "./own-countries.js";
@@ -44,6 +45,8 @@ export interface EmbeddedOptions {
   readonly files: readonly string[];
   /** What `files` mean, looked at before, where several queries are to read the same bytes. */
   readonly inputs?: readonly InputFile[];
+  /** For a query that is asked again and again while its files grow. */
+  readonly kept?: KeptGroups | undefined;
   /** Overrides detection. */
   readonly format?: string;
   readonly sinceMs?: number;
@@ -186,7 +189,8 @@ async function askOnce<Used>(
     const memoryBytes = options.memoryBytes ?? defaultMemoryBytes();
     const pool = new EmbeddedPool(options.threads ?? availableParallelism(), memoryBytes, STEPS.test(options.sql));
     try {
-      pool.expect(inputs, scanSourceOf);
+      pool.shelf = options.kept?.shelfFor(inputs);
+      if (pool.shelf === undefined) pool.expect(inputs, scanSourceOf);
       planner ??= new EmbeddedPlanner(SELF.id, nowMs, inputs, options.format, {
         also: options.also ?? [],
         lookups,

@@ -174,7 +174,7 @@ async function messagePanels(
   const lists = [errors, fresh, messages].map((list) => list.slice(0, options.top));
   const shown = [...new Set(lists.flat())];
   const areLinesShown = options.isAnonymous !== true;
-  const timed = (areLinesShown ? shown : []).flatMap((message) =>
+  const timed = (areLinesShown && options.areExamplesBare !== true ? shown : []).flatMap((message) =>
     message.lastTime === null ? [] : [{ ...message, time: message.lastTime }],
   );
   const contexts = await contextsOf(run, options, timed);

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { drawScreen, followLogs } from "../../../src/cli/output/live-report.js";
+import { drawScreen } from "../../../src/cli/output/live-screen.js";
+import { followLogs } from "../../../src/cli/report/follow-logs.js";
 import { InputError } from "../../../src/node/input-error.js";
 
 describe("followLogs", () => {
@@ -29,6 +30,23 @@ describe("followLogs", () => {
     expect(shown).toEqual(["a", "b, at first", "b", "c"]);
   });
 
+  it("says once that files stay unreadable, and shows the report again behind that", async () => {
+    const denied = new InputError("missing", "a.log", "gone");
+    const looks = ["a", ...Array.from({ length: 11 }, () => denied), "a"];
+    const events: string[] = [];
+    const followed = followLogs(
+      async () => {
+        const look = looks.shift() ?? new Error("the end");
+        if (typeof look !== "string") throw look;
+        return look;
+      },
+      async () => void events.push("shown"),
+      ({ message }) => events.push(message),
+    );
+    await expect(followed).rejects.toThrow("the end");
+    expect(events).toEqual(["shown", "gone", "shown"]);
+  });
+
   it("ends with the error of a first look", async () => {
     const missing = new InputError("missing", "a.log", "no such file");
     await expect(
@@ -41,9 +59,19 @@ describe("followLogs", () => {
 });
 
 describe("drawScreen", () => {
-  it("draws what a terminal has rows for", () => {
+  it.each([
+    { what: "all lines that fit", rows: 4, note: undefined, lines: ["one", "two", "three"] },
+    {
+      what: "how many do not",
+      rows: 3,
+      note: undefined,
+      lines: ["one", "2 more lines: enlarge the window, or lower --top"],
+    },
+    { what: "a note last", rows: 4, note: "stale", lines: ["one", "two", "stale"] },
+    { what: "a note of two rows", rows: 4, note: "x".repeat(81), lines: ["one", "x".repeat(81)] },
+  ])("draws $what", ({ rows, note, lines }) => {
     let drawn = "";
-    drawScreen({ rows: 3, write: (text) => (drawn += text) }, "one\ntwo\nthree\n");
-    expect(drawn).toBe("\u001b[Hone\u001b[K\ntwo\u001b[K\n\u001b[J");
+    drawScreen({ rows, write: (text) => (drawn += text) }, "one\ntwo\nthree\n", note);
+    expect(drawn).toBe(`\u001b[H${lines.map((line) => `${line}\u001b[K\n`).join("")}\u001b[J`);
   });
 });

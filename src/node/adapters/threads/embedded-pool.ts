@@ -25,6 +25,7 @@ import { STDIN } from "../files/stdin-reader.js";
 import type { SoloRuns } from "../isolation/solo-runs.js";
 import { monotonicMs } from "../process/clock.js";
 import { chunksOf, isStream, joinFiles, type ScanSource } from "./chunks.js";
+import { canGrow, type GroupsShelf, GrowingGroups } from "./growing-groups.js";
 import { HelperThread } from "./helper-thread.js";
 import type { ThreadMemory } from "./protocol.js";
 import type { RowOutputOrder } from "./row-output.js";
@@ -80,6 +81,9 @@ export class EmbeddedPool implements MapPool {
   scanMs = 0;
   /** Where the rows of the next scan are written as they come, for a plan that allows it. */
   output: RowOutputOrder | undefined;
+  /** Where the groups of an earlier scan may wait, and those of this one are put when the pool is closed. */
+  shelf: GroupsShelf | undefined;
+  #growing: { readonly map: MapPlan; readonly groups: GrowingGroups } | undefined;
   #lastFound: ThreadGroups | undefined;
   #observer: PoolObserver | undefined;
   readonly #kernels: WebAssembly.Module;
@@ -129,7 +133,7 @@ export class EmbeddedPool implements MapPool {
 
   /** The first line of the last scan that was no row. */
   get firstUnparsed(): UnparsedLine | undefined {
-    return this.#lastFound?.own.firstUnparsed;
+    return (this.#lastFound?.own ?? this.#growing?.groups.accumulator)?.firstUnparsed;
   }
 
   /** Bytes that were put out of memory. */
@@ -138,19 +142,46 @@ export class EmbeddedPool implements MapPool {
   }
 
   scan(task: ScanTask, events: TaskEvents<PartialHandle>): Cancel {
+    const { map } = task;
+    const grown = this.#grownFor(task);
+    if (grown !== undefined) return this.#answer(events, () => new MergedPartial(grown));
+    const keptRanges = this.shelf !== undefined && canGrow(task) ? task.ranges : undefined;
     const { threads, chunks } = scanShape(task.ranges, this.threads);
     this.threadsUsed = threads;
     const scan = new SharedScan(this.#crewFor(task, threads, events), task, joinFiles(chunks));
     const startedMs = monotonicMs();
-    scan.run(threads).then(
-      (groups) => {
-        this.scanMs = scan.scannedAtMs - startedMs;
-        this.#lastFound = groups;
-        events.onDone(groups);
-      },
-      (error: Error) => this.#fail(events, error),
-    );
+    scan
+      .run(threads)
+      .then((groups) => (keptRanges === undefined ? groups : this.#keep(map, keptRanges, groups)))
+      .then(
+        (groups) => {
+          this.scanMs = scan.scannedAtMs - startedMs;
+          this.#lastFound = groups;
+          events.onDone(groups);
+        },
+        (error: Error) => this.#fail(events, error),
+      );
     return () => scan.cancel();
+  }
+
+  /** The groups of the task, if those of the shelf can be brought up to date. */
+  #grownFor({ map, ranges }: ScanTask): VertexAccumulator | undefined {
+    const groups = this.shelf?.take(map);
+    if (groups?.grow(ranges) !== true) {
+      groups?.settle();
+      return undefined;
+    }
+    this.#growing = { map, groups };
+    return groups.accumulator;
+  }
+
+  /** Merges the groups of all threads, for the shelf. Throws a SpillError. */
+  #keep(map: MapPlan, ranges: ScanTask["ranges"], found: ThreadGroups): ThreadGroups {
+    if (found.skipped.length > 0) return found;
+    this.#growing = { map, groups: new GrowingGroups(found.merged(), this.#space, ranges) };
+    // The next accumulator would take over the memory of these kernels.
+    this.#accumulators = new ThreadAccumulator(Kernels.instantiate(this.#kernels));
+    return found;
   }
 
   merge(map: MapPlan, partials: readonly PartialSource[], events: TaskEvents<PartialHandle>): Cancel {
@@ -178,6 +209,8 @@ export class EmbeddedPool implements MapPool {
   }
 
   close(): void {
+    const growing = this.#growing;
+    if (growing?.groups.settle() === true && this.spilledBytes === 0) this.shelf?.put(growing.map, growing.groups);
     this.#solos?.close();
     this.#begun?.reader.close();
     for (const helper of this.#helpers) helper.close();
@@ -201,6 +234,8 @@ export class EmbeddedPool implements MapPool {
   }
 
   #fail(events: TaskEvents<never>, error: Error): void {
+    this.#growing?.groups.settle();
+    this.#growing = undefined;
     this.#observer?.onFailed(error);
     events.onFailed(error);
   }
