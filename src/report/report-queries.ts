@@ -28,13 +28,9 @@ const urlOf = ({ isAnonymous = false }: Question): string => (isAnonymous ? "url
 /** A request without a user agent comes from a program too. */
 export const IS_BOT = "coalesce(is_bot(user_agent), true)";
 
-/** Words by which programs go in their user agents. */
-export const BOT_NAME =
-  "[a-z0-9_.-]*(?:bot|crawl|spider|slurp|feed|reader|curl|wget|python|okhttp|http-client|axios|fetch|preview|facebook|" +
-  "monitor|scan|zgrab|probe|check|prometheus|exporter|uptime|pingdom|lighthouse|headless|claude|openai)[a-z0-9_-]*";
-export const BOT =
-  "CASE WHEN user_agent IS NULL THEN 'No user agent' " +
-  `ELSE coalesce(nullif(regexp_extract(user_agent, '(?i)${BOT_NAME}'), ''), 'Other') END`;
+export const NO_AGENT_NAME = "No user agent";
+/** The name of a bot. */
+export const BOT = `coalesce(ua_bot(user_agent), '${NO_AGENT_NAME}')`;
 
 /**
  * What panels tell of a user agent, as one key: `Firefox/Linux` for a person, `/` and the whole user agent for a bot, NULL for none.

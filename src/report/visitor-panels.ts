@@ -1,9 +1,10 @@
 /** Panels about who asked: visitors of each day, browsers and systems of people, bots, and countries. */
 
+import { programName } from "../engine/functions/scalar/program-name.js";
 import type { AnswerRow } from "./answer-rows.js";
 import { countryName } from "./country-names.js";
 import type { Panel, PanelRow } from "./report-model.js";
-import { BOT_NAME } from "./report-queries.js";
+import { NO_AGENT_NAME } from "./report-queries.js";
 import { timelineLabels } from "./timeline.js";
 
 interface Totals {
@@ -89,13 +90,8 @@ function largest(
   return { rows, distinct: labels.length };
 }
 
-const NAME = new RegExp(BOT_NAME, "i");
-/** A name stands near the front; the time for a search grows with the square of the length. */
-const LONGEST_SEARCHED = 1000;
-
 /** As the SQL in `report-queries.ts` says it. */
-export const botNameOf = (agent: string | null): string =>
-  agent === null ? "No user agent" : (NAME.exec(agent.slice(0, LONGEST_SEARCHED))?.[0] ?? "Other");
+export const botNameOf = (agent: string | null): string => (agent === null ? NO_AGENT_NAME : programName(agent));
 
 function daysPanel(
   rows: readonly AnswerRow[],

@@ -67,6 +67,7 @@ const KNOWN: ReadonlyMap<string, string> = new Map([
   ["An IPv4 client of a server that listens on IPv6.", "ip_prefix is ours"],
   ["Countries of addresses.", "country is ours"],
   ["User agents.", "is_bot is ours"],
+  ["Names of programs.", "ua_bot is ours"],
   ["A class of statuses.", "status_class is ours"],
   ["The whole line and its file.", "_raw and _file are ours"],
   [

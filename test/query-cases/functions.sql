@@ -174,6 +174,12 @@ true | Bot | Linux | 5
 true | curl | Linux | 1
 NULL | NULL | Linux | 2
 
+-- Names of programs.
+SELECT ua_bot('curl/8.5.0') AS tool, ua_bot('Mozilla/5.0 (X11; Linux x86_64) Gecko/20100101 Firefox/128.0') AS browser, ua_bot(NULL) AS nothing LIMIT 1
+----
+tool | browser | nothing
+curl | NULL | NULL
+
 -- A part of a text that begins before it or behind it takes what lies inside.
 SELECT substring('abc', -5, 3) AS a, substring('abc', -4, 2) AS b, substring('abc', 5, -2) AS c, substring('abc', 10, -8) AS d, substring('üxy', 0, 2) AS e, substring('abc', -1, -5) AS f LIMIT 1
 ----

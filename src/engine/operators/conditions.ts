@@ -10,7 +10,7 @@ export function mayFail(expression: Expression): boolean {
 }
 
 /** Functions that have a result for every text, though not always by a kernel. */
-const OF_ANY_TEXT: ReadonlySet<string> = new Set(["is_bot", "split_part", "ua_browser", "ua_os", "url_path"]);
+const OF_ANY_TEXT: ReadonlySet<string> = new Set(["is_bot", "split_part", "ua_bot", "ua_browser", "ua_os", "url_path"]);
 
 /** Whether it may be computed of rows that a plan leaves out. */
 export function isHarmless(expression: Expression): boolean {

@@ -6,6 +6,7 @@
 import type { ScalarFunction } from "../scalar-function.js";
 import { BOT_FORMS, BOT_STARTS, BOT_WORDS, HARMLESS } from "./bot-names.js";
 import { documented, onOneText } from "./lifted.js";
+import { programName } from "./program-name.js";
 
 type Rule = readonly [token: string, name: string];
 
@@ -88,6 +89,15 @@ export const USER_AGENTS: readonly ScalarFunction[] = [
   documented(
     ["is_bot(user_agent)", "Whether a user agent calls itself a program.", "is_bot('Googlebot/2.1')", "true"],
     onOneText("is_bot", "bool", isBot),
+  ),
+  documented(
+    [
+      "ua_bot(user_agent)",
+      "The name that a program gives itself; `Other` if it gives none, NULL for a browser.",
+      "ua_bot('Mozilla/5.0 (compatible; Googlebot/2.1)')",
+      "Googlebot",
+    ],
+    onOneText("ua_bot", "string", (agent) => (isBot(agent) ? programName(agent) : null)),
   ),
   documented(
     [

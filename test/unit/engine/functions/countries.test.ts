@@ -26,5 +26,5 @@ it.each([
 test("nodes of one semantics version have the same countries", () => {
   // With another table the same query has another answer: raise SEMANTICS_VERSION, once a release.
   const digest = digestOf(readFileSync(builtFile("countries.bin")));
-  expect({ SEMANTICS_VERSION, digest }).toEqual({ SEMANTICS_VERSION: 9, digest: "d7571287063a53b64047fd703cb53f6d" });
+  expect({ SEMANTICS_VERSION, digest }).toEqual({ SEMANTICS_VERSION: 10, digest: "d7571287063a53b64047fd703cb53f6d" });
 });

@@ -43,3 +43,29 @@ describe("is_bot", () => {
     }
   });
 });
+
+describe("ua_bot", () => {
+  const nameOf = (agent: string): unknown =>
+    scalarFunction("ua_bot")?.evaluate([agent], { arguments: ["string"], result: "string" });
+
+  it.each([
+    ["kube-probe/1.31", "kube-probe"],
+    ["Tiny Tiny RSS/1.11 (http://tt-rss.org/)", "Tiny Tiny RSS"],
+    ["Mozilla/5.0 (compatible; Ezooms/1.0; help@moz.com)", "Ezooms"],
+    [`Mozilla/5.0 ${WEBKIT}; compatible; GPTBot/1.2; +https://openai.com/gptbot)`, "GPTBot"],
+    ["DoCoMo/2.0 N905i(c100;TB;W24H16) (compatible; Googlebot-Mobile/2.1)", "Googlebot-Mobile"],
+    ["Feedly/1.0 (+http://www.feedly.com/fetcher.html; like FeedFetcher-Google)", "Feedly"],
+    [`Mozilla/5.0 (X11; Linux x86_64) ${WEBKIT} HeadlessChrome/126.0.0.0 Safari/537.36`, "HeadlessChrome"],
+    [`Mozilla/5.0 (Unknown; Linux x86_64) ${WEBKIT} PhantomJS/1.9.2 Safari/534.34`, "PhantomJS"],
+    ["binlar_2.6.3 (test@mgmt.mic)", "binlar"],
+    ["Mozilla/5.0 (+https://www.loc.gov/programs/web-archiving/)", "loc.gov"],
+    ["Mozilla/5.0 (+http://192.0.2.1/)", "Other"],
+    ["Mozilla/4.0 (compatible;)", "Other"],
+  ])("finds the name in %s", (agent, name) => expect(nameOf(agent)).toBe(name));
+
+  it("gives a short name, however long the text is", () => {
+    for (const part of ["a", "1.", "a@", "a b ", "www."]) {
+      expect(String(nameOf(`bot ${part.repeat(300_000)}!`)).length).toBeLessThanOrEqual(400);
+    }
+  });
+});
