@@ -9,6 +9,7 @@ import { DEFAULT_LOG_OPTIONS, generateLog } from "../../scripts/generate-log/log
 import type { JobId } from "../../src/base/ids.js";
 import { DEFAULT_DEADLINE_MS, DEFAULT_MAX_RESULT_BYTES, type JobRequest } from "../../src/job/request.js";
 import { NodeClient, type ResultOfJob } from "../../src/node/adapters/grpc/node-client.js";
+import type { Cube } from "../../src/report/cube/cube.js";
 import { eventually, type NodeProcess, Processes, runClient } from "./node-process.js";
 
 const processes = new Processes();
@@ -56,7 +57,7 @@ test("the logs of two nodes have the report that they have together", async () =
 });
 
 /** What a page follows a selection by, but for what names the files. */
-function cubeOf(page: string): object {
+function cubeOf(page: string): Omit<Cube, "name" | "fields" | "arguments" | "unparsedLines"> {
   const [, text = ""] = /id="cube">([^<]*)/.exec(readFileSync(page, "utf8")) ?? [];
   const {
     name,
@@ -76,7 +77,16 @@ test("a page of two nodes is that of one, and one line in the list of jobs, whic
   ];
   await runClient(["report", log, "-o", whole]);
   await runClient(["report", "--node", node, "web:access*", "-o", found]);
-  expect(cubeOf(found)).toEqual(cubeOf(whole));
+  const {
+    tables: { node: nodes, ...tables },
+    who,
+    ...cube
+  } = cubeOf(found);
+  const { node: _, ...members } = who.members;
+  expect({ ...cube, tables, who: { ...who, members } }).toEqual(cubeOf(whole));
+  const sum = (hits: readonly number[] = []) => hits.reduce((all, more) => all + more, 0);
+  expect(nodes?.names.toSorted()).toEqual(["web-1", "web-2"]);
+  expect(sum(nodes?.hits)).toBe(sum(tables.total?.hits));
   const { stdout } = await runClient(["jobs", "--node", node, "--output", "table"]);
   const reports = stdout.split("\n").filter((line) => line.includes("report of web:access*"));
   expect(reports).toHaveLength(2);

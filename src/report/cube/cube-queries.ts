@@ -88,6 +88,7 @@ export const MEMBERS: Readonly<Record<Exclude<TableName, "total">, MemberRule>> 
     countsVisitors: true,
   },
   host: { sql: () => "host", needs: "host", most: 100, isOpen: true, countsVisitors: true },
+  node: { sql: () => "_node", needs: "_node", most: 100, countsVisitors: true },
   country: {
     sql: () => `coalesce(country(remote_addr), '${NO_COUNTRY}')`,
     most: 250,
@@ -170,7 +171,7 @@ const groupBy = (count: number): string =>
   `GROUP BY ${Array.from({ length: count }, (_, index) => index + 1).join(", ")}`;
 
 /** Tables whose bytes the page shows; the totals come from that by status. Bytes take more of a page than any other column. */
-const WITH_BYTES: readonly MemberTable[] = ["page", "file", "status", "client", "host"];
+const WITH_BYTES: readonly MemberTable[] = ["page", "file", "status", "client", "host", "node"];
 
 /** Rows `cell, member, [bucket,] hits[, bytes]` of a table. */
 export function cellQuery(question: Question, shape: CellShape, name: MemberTable): string {

@@ -53,6 +53,7 @@ export type TableName =
   | "system"
   | "bot"
   | "host"
+  | "node"
   | "country"
   | "hour";
 

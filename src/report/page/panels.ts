@@ -125,6 +125,13 @@ function listing(id: string, title: string, table: TableName, label: string, res
   };
 }
 
+const ERRORS: Column = {
+  figure: "errors",
+  title: "Errors",
+  text: countOrDot,
+  sql: () => "count_if(status >= 400) AS errors",
+};
+
 const SECONDS = (figure: FigureName, title: string, sql: string): Column => ({
   figure,
   title,
@@ -191,6 +198,7 @@ export const PANELS: readonly Panel[] = [
     remark: `with ${FEWEST_TIMED} requests or more`,
     width: 12,
   }),
+  listing("nodes", "Nodes", "node", "node", { columns: [HITS, VISITORS, ERRORS, SENT, CHANGE], width: 12 }),
   listing("status", "Status codes", "status", "status"),
   listing("sites", "Referring sites", "site", "site", { empty: "No other site sent anyone." }),
   listing("countries", "Countries", "country", "country", { empty: "Nobody in this selection." }),
@@ -199,11 +207,7 @@ export const PANELS: readonly Panel[] = [
   listing("systems", "Operating systems", "system", "system", { remark: "people only", empty: NO_PEOPLE }),
   listing("bots", "Bots", "bot", "bot", { empty: "No bots in this selection." }),
   listing("clients", "Addresses", "client", "address", {
-    columns: [
-      HITS,
-      { figure: "errors", title: "Errors", text: countOrDot, sql: () => "count_if(status >= 400) AS errors" },
-      SENT,
-    ],
+    columns: [HITS, ERRORS, SENT],
   }),
 ];
 

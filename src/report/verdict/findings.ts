@@ -212,5 +212,6 @@ export const CHANGING = [
   { table: "site", panel: "sites", what: "referring site" },
   { table: "bot", panel: "bots", what: "bot" },
   { table: "host", panel: "hosts", what: "host" },
+  { table: "node", panel: "nodes", what: "node" },
   { table: "client", panel: "clients", what: "address" },
 ] as const;
