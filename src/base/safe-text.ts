@@ -16,6 +16,12 @@ export const safeText = (text: string): string =>
 /** {@link safeText} that keeps line breaks, for messages of several lines. */
 export const safeLines = (text: string): string => text.split("\n").map(safeText).join("\n");
 
+/** JSON of one line with the same value, in which such characters are escapes. */
+export const safeJson = (json: string): string =>
+  json.replace(UNSAFE, (found) =>
+    found.replace(/[\s\S]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`),
+  );
+
 const COMBINING = /\p{Mn}|\p{Me}/u;
 const WIDE =
   /[\u1100-\u115f\u2e80-\u303e\u3041-\u33ff\u3400-\u4dbf\u4e00-\u9fff\ua000-\ua4cf\uac00-\ud7a3\uf900-\ufaff\ufe30-\ufe4f\uff00-\uff60\uffe0-\uffe6\u{1f300}-\u{1f64f}\u{1f680}-\u{1f6ff}\u{1f900}-\u{1f9ff}\u{20000}-\u{3fffd}]/u;

@@ -1,5 +1,6 @@
 /** The report as JSON, for programs: figures unrounded, integers with all their digits, times in ISO 8601 UTC. */
 
+import { safeJson } from "../base/safe-text.js";
 import { isoTime } from "./figures.js";
 import { ownPanelData } from "./own-panels.js";
 import type { Report } from "./report-texts.js";
@@ -18,7 +19,7 @@ export function renderJson(report: Report): string {
 /** As `JSON.stringify` does, with bigints as numbers and lists of plain values on one line. */
 function jsonText(value: unknown, indent: string): string {
   if (typeof value === "bigint") return value.toString();
-  if (value === null || typeof value !== "object") return JSON.stringify(value);
+  if (value === null || typeof value !== "object") return safeJson(JSON.stringify(value) ?? "null");
   const deeper = `${indent}  `;
   if (Array.isArray(value)) {
     if (value.every((item) => item === null || typeof item !== "object")) {

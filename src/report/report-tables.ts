@@ -1,5 +1,6 @@
 /** The report as tables, for spreadsheets and documents. */
 
+import { safeText } from "../base/safe-text.js";
 import { NO_COUNTERS, type ResultTable, type Value } from "../job/result.js";
 import type { Panel, PanelRow } from "./report-model.js";
 import { figureColumns, labelText, type Report } from "./report-texts.js";
@@ -32,7 +33,7 @@ const REQUEST_FIGURES: readonly FigureOfRow[] = [
   { name: "longest_seconds", type: "f64", of: ({ longestSeconds }) => longestSeconds },
 ];
 
-/** Every row of every panel in one table, figures unrounded; NULL where a panel does not have a figure. */
+/** Every row of every panel in one table, labels printable, figures unrounded; NULL where a panel does not have a figure. */
 export function tableOfRows({ summary, panels }: Report): ResultTable {
   const figures = [...COMMON_FIGURES, ...("requests" in summary ? REQUEST_FIGURES : MESSAGE_FIGURES)];
   const columns = [
@@ -45,7 +46,11 @@ export function tableOfRows({ summary, panels }: Report): ResultTable {
     return value === null || type === "f64" ? (value as number | null) : BigInt(value);
   };
   const rows = panels.flatMap(({ id, rows: ofPanel }) =>
-    ofPanel.map((row): readonly Value[] => [id, row.label, ...figures.map((figure) => figureOf(row, figure))]),
+    ofPanel.map((row): readonly Value[] => [
+      id,
+      row.label && safeText(row.label),
+      ...figures.map((figure) => figureOf(row, figure)),
+    ]),
   );
   return { columns, rows, counters: NO_COUNTERS };
 }

@@ -5,6 +5,7 @@ import { builtFile } from "../../base/package-root.js";
 import { safeText } from "../../base/safe-text.js";
 import type { Cube } from "../../report/cube/cube.js";
 import { encodeCube, MOST_CHARACTERS, packed } from "../../report/cube/encode-cube.js";
+import { formatCount } from "../../report/figures.js";
 import { renderHtml } from "../../report/html-report.js";
 import { renderJson } from "../../report/json-report.js";
 import type { LogCells } from "../../report/logs/log-cells.js";
@@ -87,6 +88,11 @@ function renderMarkdown(report: Report): string {
   );
   const title = `# ${titleOf(report)}: \`${safeText(filesText(report)).replaceAll("`", "'")}\``;
   const found = verdict.findings.map(({ subject, text }) => `- ${markdownText(subject)} ${text}`);
+  const moved = verdict.changes.map(
+    ({ name, what, before, now }) =>
+      `- ${what} ${markdownText(name)}: ${formatCount(before)} \u2192 ${formatCount(now)}`,
+  );
+  const changes = moved.length === 0 ? [] : [`## What changed: ${verdict.compared}`, moved.join("\n")];
   const verdictText = [`**${verdict.headline}**`, ...(found.length === 0 ? [] : [found.join("\n")])];
-  return `${[title, ...(period === undefined ? [] : [period]), ...verdictText, figures.join("\n"), ...tables, ...own].join("\n\n").trimEnd()}\n`;
+  return `${[title, ...(period === undefined ? [] : [period]), ...verdictText, figures.join("\n"), ...changes, ...tables, ...own].join("\n\n").trimEnd()}\n`;
 }

@@ -1,0 +1,75 @@
+/** What a log says is text in every form of its report: no escape for a terminal, no formula for a spreadsheet, no markup. */
+
+import { execFileSync } from "node:child_process";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, describe, expect, it } from "vitest";
+import { builtFile } from "../../src/base/package-root.js";
+
+const HOSTILE = [
+  "\u001b[31mred\u001b]0;title\u0007",
+  "\u009b31m",
+  "\u202egpj.exe",
+  "tag\u{e0041}",
+  "=cmd|calc!A1",
+  "+1+1",
+  "-2+3",
+  "@SUM(A1)",
+  "\t=1",
+  "a\r\n=1",
+  "</script><img src=x onerror=alert(1)>",
+  "[link](javascript:1)",
+  "__proto__",
+];
+
+const LOGS = {
+  requests: (text: string, isLate: boolean) => ({
+    ...Object.fromEntries(["remote_addr", "url", "method", "user_agent", "host"].map((name) => [name, text])),
+    referer: `http://${text}`,
+    status: isLate ? 500 : 404,
+    bytes: 5,
+    request_time: 0.1,
+  }),
+  messages: (text: string, isLate: boolean) => ({ level: isLate ? "error" : text, msg: text, host: text, app: text }),
+};
+
+const directory = mkdtempSync(join(tmpdir(), "logmr-hostile-report-"));
+afterAll(() => rmSync(directory, { recursive: true }));
+
+describe.each(["requests", "messages"] as const)("the report of hostile %s", (kind) => {
+  const log = join(directory, `=${kind}\u001b[1m.json`);
+  const lines = Array.from({ length: 3000 }, (_, minute) => {
+    const isLate = minute > 2700;
+    const text = HOSTILE[isLate && minute % 2 === 0 ? 0 : minute % HOSTILE.length] ?? "";
+    return `${JSON.stringify({ time: new Date(Date.UTC(2026, 2, 2, 0, minute)), ...LOGS[kind](text, isLate) })}\n`;
+  });
+  writeFileSync(log, lines.join(""));
+  const report = (form: string) =>
+    execFileSync(process.execPath, [builtFile("bin/logmr.js"), "report", log, "--top", "30", "--output", form], {
+      encoding: "utf8",
+    });
+
+  it.each(["terminal", "csv", "md", "json"])("has only characters that print, as %s", (form) => {
+    const text = report(form);
+    expect(text).toContain("gpj.exe");
+    expect(text.replace(/\r?\n/g, "").match(/[\p{Cc}\p{Cf}]/gu)).toBeNull();
+  });
+
+  it("has no formula in its CSV", () => {
+    const text = report("csv");
+    expect(text).toContain("'=cmd|calc!A1");
+    expect(text.match(/(?:^|,)"?[=+@-].*/gm)).toBeNull();
+  });
+
+  it("has no link and no element in its Markdown, which says what changed", () => {
+    const text = report("md").replace(/^# .*/, "");
+    expect(text).toMatch(/## What changed: the last 24 hours.*\n\n(?:- .*\n)*- .*red.* \u2192 \d/);
+    expect(text.match(/(?<!\\)[<[]/g)).toBeNull();
+  });
+
+  it("has the texts as they are in its JSON", () => {
+    const hosts = JSON.parse(report("json")).panels.find(({ id }: { id: string }) => id === "hosts");
+    expect(hosts.rows.map(({ label }: { label: string }) => label).sort()).toEqual(HOSTILE.toSorted());
+  });
+});
