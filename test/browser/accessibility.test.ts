@@ -1,14 +1,9 @@
 /** The pages of reports held against axe-core: WCAG 2.2 A and AA, and what is good practice. */
 
-import { spawnSync } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import axe from "axe-core";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { beforeAll, describe, expect, it } from "vitest";
 import { DEFAULT_LOG_OPTIONS, generateLog } from "../../scripts/generate-log/log-generator.js";
-import { builtFile } from "../../src/base/package-root.js";
-import { BrowserPage, CHROMIUM } from "./chromium.js";
+import { describeInChromium, PHONE } from "./chromium.js";
 
 const RULES = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa", "best-practice"];
 /** Each finding with the places that have it. */
@@ -20,39 +15,28 @@ const MESSAGES = Array.from({ length: 60 }, (_, minute) => {
   return `2026-03-02 10:${String(minute).padStart(2, "0")}:00,000 [main] ${level} com.example.Shop - cart ${minute} ${level}\n`;
 }).join("");
 
-const title = CHROMIUM === undefined ? "axe-core (skipped: there is no chromium)" : "axe-core";
-
-describe.skipIf(CHROMIUM === undefined)(title, () => {
-  const directory = mkdtempSync(join(tmpdir(), "logmr-axe-"));
+describeInChromium("axe-core", ({ write, open }) => {
   const logs = {
     access: Buffer.concat([...generateLog({ ...DEFAULT_LOG_OPTIONS, days: 3, length: { lines: 5000 } })]),
     messages: MESSAGES,
   };
 
-  afterAll(() => rmSync(directory, { recursive: true }));
-
   describe.each(["access", "messages"] as const)("finds nothing in the report of %s", (name) => {
-    let page: BrowserPage;
+    let file: string;
 
-    beforeAll(async () => {
-      const [log, file] = [join(directory, `${name}.log`), join(directory, `${name}.html`)];
-      writeFileSync(log, logs[name]);
-      const args = [builtFile("bin/logmr.js"), "report", log, "-o", file, "--quiet"];
-      expect(spawnSync(process.execPath, args, { encoding: "utf8" })).toMatchObject({ status: 0, stderr: "" });
-      page = await BrowserPage.open(file, 1400);
-      await page.value(`${axe.source}; true`);
+    beforeAll(() => {
+      file = write(`${name}.log`, logs[name]);
     });
 
-    afterAll(() => page?.close());
-
     it.each([
-      { width: 1400, scheme: "light" },
-      { width: 1400, scheme: "dark" },
-      { width: 390, scheme: "light" },
-    ] as const)("at $width pixels, $scheme", async ({ width, scheme }) => {
-      await page.resize(width);
-      await page.setColorScheme(scheme);
-      expect(await page.awaited(FINDINGS)).toEqual([]);
+      { width: 1400, colorScheme: "light" },
+      { width: 1400, colorScheme: "dark" },
+      { width: 390, colorScheme: "light" },
+    ] as const)("at $width pixels, $colorScheme", async ({ width, colorScheme }) => {
+      const { page } = await open(file, { colorScheme, ...(width === 390 && PHONE) });
+      await page.evaluate(`${axe.source}; true`);
+      expect(await page.evaluate(FINDINGS)).toEqual([]);
+      await page.close();
     });
   });
 });

@@ -4,11 +4,12 @@ import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import type { Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { SeededRandom } from "../../scripts/generate-log/random.js";
 import { builtFile, packageRoot } from "../../src/base/package-root.js";
 import { WEEKDAYS } from "../../src/report/verdict/times.js";
-import { BrowserPage, CHROMIUM } from "./chromium.js";
+import { attributes, describeInChromium, downloaded } from "./chromium.js";
 
 type Row = Record<string, string | number>;
 
@@ -62,19 +63,20 @@ function answerOf(command: string): Row[] {
 /** By how much a figure may differ: a page has bytes to three digits, and times in buckets that are a tenth wide. */
 const ROUNDING: Record<string, number> = { sent: 0.005, rate: 1e-5, average: 0.11, p95: 0.11, longest: 0.11 };
 
-async function checkPanel(page: BrowserPage, id: string, mostRows: number): Promise<void> {
-  const [command = ""] = await page.attributes(`#panel-${id} .drawer [data-copy]`, "data-copy");
+/** Returns the rows that the panel saves. */
+async function checkPanel(page: Page, id: string, mostRows: number): Promise<Row[]> {
+  const [command = ""] = await attributes(page.locator(`#panel-${id} .drawer [data-copy]`), "data-copy");
   const answer = answerOf(command);
-  const saved: Row[] = JSON.parse(await page.saved(`[data-save='${id}:json']`));
+  const saved: Row[] = JSON.parse((await downloaded(page.locator(`[data-save='${id}:json']`))).text);
   if (id === "heat") {
     const hours = answer.map(({ weekday, hour, requests }) => `${WEEKDAYS[Number(weekday)]} ${hour} ${requests}`);
     const shown = saved
       .filter(({ total }) => total !== 0)
       .map(({ weekday, hour, total }) => `${weekday} ${hour} ${total}`);
     expect.soft(shown.sort(), command).toEqual(hours.sort());
-    return;
+    return saved;
   }
-  const names = await page.attributes(`#panel-${id} [data-open]`, "title");
+  const names = await attributes(page.locator(`#panel-${id} [data-open]`), "title");
   const shown = saved.slice(0, id === "unparsed" ? mostRows : Math.min(mostRows, names.length)).map(Object.values);
   const expected = answer.slice(0, mostRows).map((row, place) =>
     Object.entries(row).map(([name, value], column) => {
@@ -83,28 +85,25 @@ async function checkPanel(page: BrowserPage, id: string, mostRows: number): Prom
     }),
   );
   expect.soft(shown, command).toEqual(expected);
+  return saved;
 }
 
 /** The command behind the first row finds as many lines as the row has requests. */
-async function checkLines(page: BrowserPage, id: string): Promise<void> {
-  const rows = await page.attributes(`#panel-${id} [data-open]`, "data-open");
-  const saved: Row[] = JSON.parse(await page.saved(`[data-save='${id}:json']`));
+async function checkLines(page: Page, id: string, saved: readonly Row[]): Promise<void> {
+  const rows = await attributes(page.locator(`#panel-${id} [data-open]`), "data-open");
   const { requests } = saved[0] ?? {};
   if (rows.length === 0 || requests === undefined) return;
-  await page.click(`[data-open='${rows[0]}']`);
-  const [command = ""] = await page.attributes(`#panel-${id} .detail [data-copy]`, "data-copy");
+  await page.locator(`[data-open='${rows[0]}']`).dispatchEvent("click");
+  const [command = ""] = await attributes(page.locator(`#panel-${id} .detail [data-copy]`), "data-copy");
   expect
     .soft(answerOf(command.replace(" LIMIT 50", "").replace("SELECT _raw", "SELECT 1")).length, command)
     .toBe(requests);
-  await page.click(`[data-open='${rows[0]}']`);
+  await page.locator(`[data-open='${rows[0]}']`).dispatchEvent("click");
 }
 
-const choose = (page: BrowserPage, filter: string, index: number) =>
-  page.value(`{
-    const list = document.querySelector("[data-filter=${filter}]");
-    list.selectedIndex = ${index};
-    list.dispatchEvent(new Event("change", { bubbles: true }));
-  }`);
+async function choose(page: Page, filter: string, index: number): Promise<void> {
+  await page.locator(`[data-filter=${filter}]`).selectOption({ index });
+}
 
 const REPORTS = [
   {
@@ -119,49 +118,50 @@ const REPORTS = [
   { name: "a real log", args: [REAL_LOG], where: [], panels: 11, rows: 3 },
 ];
 
-for (const { name, args, where, panels, rows } of REPORTS) {
-  const lacks = CHROMIUM === undefined ? "chromium" : args[0] === REAL_LOG && !existsSync(REAL_LOG) ? "such log" : "";
-  const title = `the commands on the page of ${name}${lacks && ` (skipped: there is no ${lacks})`}`;
-  describe.skipIf(lacks !== "")(title, { timeout: 180_000 }, () => {
-    let page: BrowserPage;
-    let ids: string[];
+describeInChromium("the commands on the page", ({ open }) => {
+  for (const { name, args, where, panels, rows } of REPORTS) {
+    const lacksLog = args[0] === REAL_LOG && !existsSync(REAL_LOG);
+    const title = `of ${name}${lacksLog ? " (skipped: there is no such log)" : ""}`;
+    describe.skipIf(lacksLog)(title, { timeout: 180_000 }, () => {
+      let page: Page;
+      let ids: string[];
 
-    beforeAll(async () => {
-      execFileSync(process.execPath, [LOGMR, "report", ...args, ...where, "--quiet", "-o", "page.html"], {
-        cwd: directory,
+      beforeAll(async () => {
+        execFileSync(process.execPath, [LOGMR, "report", ...args, ...where, "--quiet", "-o", "page.html"], {
+          cwd: directory,
+        });
+        ({ page } = await open(join(directory, "page.html")));
+        ids = await attributes(page.locator("[data-command]"), "data-command");
+        for (const id of ids) await page.locator(`[data-command=${id}]`).dispatchEvent("click");
       });
-      page = await BrowserPage.open(join(directory, "page.html"), 1400);
-      ids = await page.attributes("[data-command]", "data-command");
-      for (const id of ids) await page.click(`[data-command=${id}]`);
-    });
-    afterAll(() => page?.close());
+      afterAll(() => page?.close());
 
-    it("give what each panel, tab and row shows", async () => {
-      expect(ids).toHaveLength(panels);
-      for (const id of ids) {
-        const tabs = await page.attributes(`#panel-${id} [data-tab]`, "data-tab");
-        for (const tab of tabs.length === 0 ? [undefined] : tabs.reverse()) {
-          if (tab !== undefined) await page.click(`[data-tab='${tab}']`);
-          await checkPanel(page, id, rows);
-          await checkLines(page, id);
+      it("give what each panel, tab and row shows", async () => {
+        expect(ids).toHaveLength(panels);
+        for (const id of ids) {
+          const tabs = await attributes(page.locator(`#panel-${id} [data-tab]`), "data-tab");
+          for (const tab of tabs.length === 0 ? [undefined] : tabs.reverse()) {
+            if (tab !== undefined) await page.locator(`[data-tab='${tab}']`).dispatchEvent("click");
+            await checkLines(page, id, await checkPanel(page, id, rows));
+          }
         }
-      }
-    });
+      });
 
-    it("follow the time and who asked", async () => {
-      await choose(page, "time", 1);
-      await page.press("p");
-      for (const id of ids) await checkPanel(page, id, rows);
-      await page.press("Escape");
-    });
+      it("follow the time and who asked", async () => {
+        await choose(page, "time", 1);
+        await page.keyboard.press("p");
+        for (const id of ids) await checkPanel(page, id, rows);
+        await page.keyboard.press("Escape");
+      });
 
-    if (args[0] === REAL_LOG) return;
-    it("follow the status, the directory and the order", async () => {
-      await choose(page, "section", 1);
-      await page.press("e");
-      for (const order of ["pages:visitors", "errors:errorShare", "clients:name"])
-        await page.click(`[data-sort='${order}']`);
-      for (const id of ids) await checkPanel(page, id, rows);
+      if (args[0] === REAL_LOG) return;
+      it("follow the status, the directory and the order", async () => {
+        await choose(page, "section", 1);
+        await page.keyboard.press("e");
+        for (const order of ["pages:visitors", "errors:errorShare", "clients:name"])
+          await page.locator(`[data-sort='${order}']`).dispatchEvent("click");
+        for (const id of ids) await checkPanel(page, id, rows);
+      });
     });
-  });
-}
+  }
+});

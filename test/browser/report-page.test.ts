@@ -1,12 +1,11 @@
 /** The report's page in a real browser: it follows one selection, loads nothing, and takes texts of a log for texts. */
 
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { dirname } from "node:path";
+import type { Page } from "playwright-core";
+import { beforeAll, expect, it } from "vitest";
 import { builtFile } from "../../src/base/package-root.js";
-import { BrowserPage, CHROMIUM } from "./chromium.js";
+import { boxOf, describeInChromium, drag, PHONE, type Tab, textOf } from "./chromium.js";
 
 const HOSTILE = "/<img/src=x/onerror=document.title=1>'</script><script>document.title=1</script>";
 const AGENTS = [
@@ -28,74 +27,67 @@ function logText(): string {
   return lines.join("");
 }
 
-const title = CHROMIUM === undefined ? "the report's page (skipped: there is no chromium)" : "the report's page";
-
-describe.skipIf(CHROMIUM === undefined)(title, () => {
-  const directory = mkdtempSync(join(tmpdir(), "logmr-page-"));
-  const file = join(directory, "report.html");
-  let page: BrowserPage;
+describeInChromium("the report's page", ({ write, open }) => {
+  let file: string;
+  let tab: Tab;
+  let page: Page;
 
   beforeAll(async () => {
-    writeFileSync(join(directory, "access.log"), logText());
-    const args = [builtFile("bin/logmr.js"), "report", join(directory, "access.log"), "-o", file];
-    expect(spawnSync(process.execPath, args, { encoding: "utf8" })).toMatchObject({ status: 0 });
-    page = await BrowserPage.open(file, 1400);
+    file = write("access.log", logText());
+    tab = await open(file);
+    page = tab.page;
   });
 
-  afterAll(async () => {
-    await page?.close();
-    rmSync(directory, { recursive: true });
-  });
-
-  const textOf = (selector: string): Promise<string> => page.value(`document.querySelector("${selector}").innerText`);
-  const requests = async (): Promise<number> => Number((await textOf("[data-metric=hits] .v")).replaceAll(",", ""));
+  const requests = async (): Promise<number> =>
+    Number((await textOf(page, "[data-metric=hits] .v")).replaceAll(",", ""));
 
   it("says first what is wrong", async () => {
-    expect(await textOf("h1")).toMatch(/need.* attention/);
-    expect(await textOf(".find-l")).toMatch(/\/cart failed in .* requests/);
+    expect(await textOf(page, "h1")).toMatch(/need.* attention/);
+    expect(await textOf(page, ".find-l")).toMatch(/\/cart failed in .* requests/);
     expect(await requests()).toBe(2 * 24 * 60);
   });
 
   it("follows a dragged time, keys and filters in all panels", async () => {
-    const { x, y, width } = await page.value<Readonly<Record<"x" | "y" | "width", number>>>(
-      "document.querySelector('.plot').getBoundingClientRect().toJSON()",
-    );
-    await page.drag([x + width / 2, y + 50], [x + (width * 3) / 4, y + 50]);
+    const { x, y, width } = await boxOf(page.locator(".plot"));
+    await drag(page, x + width / 2, x + (width * 3) / 4, y + 50);
     const selected = await requests();
     expect(selected).toBeGreaterThan(600);
     expect(selected).toBeLessThan(900);
-    await page.press("b");
+    await page.keyboard.press("b");
     // Two of three agents are no browsers.
     expect(Math.abs((await requests()) - (selected * 2) / 3)).toBeLessThan(2);
-    expect(await textOf("#panel-bots")).toContain("Googlebot");
-    await page.press("Escape");
-    await page.press("e");
-    expect(await textOf("#panel-status")).not.toContain("200");
-    expect(await page.value("location.hash")).toBe("#status=45");
-    await page.press("Escape");
+    expect(await textOf(page, "#panel-bots")).toContain("Googlebot");
+    await page.keyboard.press("Escape");
+    await page.keyboard.press("e");
+    expect(await textOf(page, "#panel-status")).not.toContain("200");
+    expect(await page.evaluate("location.hash")).toBe("#status=45");
+    await page.keyboard.press("Escape");
     expect(await requests()).toBe(2 * 24 * 60);
   });
 
   it("shows what a log says as text, runs none of it, and asks for nothing", async () => {
-    expect(await textOf("#panel-pages")).toContain("<img/src=x");
-    expect(await page.value("document.title")).toBe(`Access report: ${join(directory, "access.log")}`);
-    expect(await page.value("document.querySelectorAll('img, iframe, link').length")).toBe(0);
-    expect({ errors: page.errors, requests: page.requests }).toEqual({ errors: [], requests: [] });
+    expect(await textOf(page, "#panel-pages")).toContain("<img/src=x");
+    expect(await page.title()).toBe("Access report: access.log");
+    expect(await page.locator("img, iframe, link").count()).toBe(0);
+    expect(tab).toMatchObject({ errors: [], requests: [] });
   });
 
   it.each([390, 800, 1400])("fits a window of %i pixels", async (width) => {
-    await page.resize(width);
-    expect(await page.value("document.documentElement.scrollWidth")).toBeLessThanOrEqual(width);
-    await page.resize(1400);
+    const { page: sized } = await open(file, width === 390 ? PHONE : { viewport: { width, height: 900 } });
+    expect(await sized.evaluate("document.documentElement.scrollWidth")).toBeLessThanOrEqual(width);
+    await sized.close();
+    await page.setViewportSize({ width, height: 900 });
+    expect(await page.evaluate("document.documentElement.scrollWidth")).toBeLessThanOrEqual(width);
+    await page.setViewportSize({ width: 1400, height: 900 });
   });
 
   it("shows the command behind a panel, which gives the same", async () => {
-    await page.value("document.querySelector('[data-command=status]').click()");
-    const command = await page.value<string>("document.querySelector('#panel-status [data-copy]').dataset.copy");
+    await page.locator("[data-command=status]").click();
+    const command = (await page.locator("#panel-status [data-copy]").getAttribute("data-copy")) ?? "";
     const shell = command.replace(/^logmr /, `${process.execPath} ${builtFile("bin/logmr.js")} `);
-    const { stdout } = spawnSync("sh", ["-c", `${shell} --output csv`], { encoding: "utf8" });
+    const { stdout } = spawnSync("sh", ["-c", `${shell} --output csv`], { cwd: dirname(file), encoding: "utf8" });
     const rows = stdout.trim().split("\r\n").slice(1);
-    const shown = await page.value<string[][]>(
+    const shown = await page.evaluate<string[][]>(
       "[...document.querySelectorAll('#panel-status tbody tr')].map((row) => [row.querySelector('.st').innerText, ...[...row.querySelectorAll('td')].map((cell) => cell.innerText.replaceAll(',', ''))])",
     );
     expect(shown.map((cells) => cells.join(","))).toEqual(rows);
