@@ -90,7 +90,8 @@ async function open(browser: Browser, file: string, { hash = "", ...options }: O
   page.on("request", (request) => request.url().split("#")[0] !== address && requests.push(request.url()));
   await page.goto(`${address}${hash}`);
   // A page without a script of its own is ready when it is loaded.
-  await page.locator("html[data-ready=true], html:not(:has(script))").waitFor({ state: "attached" });
+  const ready = page.locator("html[data-ready=true], html:not(:has(script))");
+  if (options.javaScriptEnabled !== false) await ready.waitFor({ state: "attached" });
   return { page, errors, requests };
 }
 

@@ -1,0 +1,91 @@
+/** How the page looks: light and dark, on a phone, and on paper. */
+
+import type { Page } from "playwright-core";
+import { afterEach, beforeAll, describe, expect, it } from "vitest";
+import { boxOf, describeInChromium, PHONE, type Tab, textOf } from "./chromium.js";
+import { HOURS, requestsOf, STEADY_LOG } from "./steady-log.js";
+
+const LIGHT = { card: "rgb(255, 255, 255)", text: "rgb(25, 27, 31)" };
+const DARK = { card: "rgb(20, 23, 27)", text: "rgb(233, 235, 238)" };
+
+const coloursOf = (page: Page): Promise<unknown> =>
+  page.evaluate(`{
+    const style = getComputedStyle(document.querySelector(".card"));
+    ({ card: style.backgroundColor, text: style.color });
+  }`);
+
+describeInChromium("the page's appearance", ({ write, open }) => {
+  let file: string;
+  let tab: Tab;
+
+  beforeAll(() => {
+    file = write("access.log", STEADY_LOG);
+  });
+
+  afterEach(async () => {
+    await tab.page.close();
+    expect(tab).toMatchObject({ errors: [], requests: [] });
+  });
+
+  async function show(options: Parameters<typeof open>[1] = {}, path = file): Promise<Page> {
+    tab = await open(path, options);
+    return tab.page;
+  }
+
+  it.each([
+    { colorScheme: "light", first: LIGHT, other: DARK },
+    { colorScheme: "dark", first: DARK, other: LIGHT },
+  ] as const)("is $colorScheme like the system, until the reader changes it", async ({ colorScheme, first, other }) => {
+    const page = await show({ colorScheme });
+    expect(await coloursOf(page)).toEqual(first);
+    for (const colours of [other, first]) {
+      await page.getByRole("button", { name: "Light or dark" }).click();
+      expect(await coloursOf(page)).toEqual(colours);
+    }
+  });
+
+  describe("at 390 pixels", () => {
+    it("has one panel a row, and stays in the window with commands and rows open", async () => {
+      const page = await show(PHONE);
+      await page.locator("[data-command=pages]").tap();
+      await page.locator("#panel-pages [data-open]").first().tap();
+      expect(await page.locator("#panel-pages :is(.drawer, .detail)").count()).toBe(2);
+      expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(390);
+      const cards = await page.locator(".card").all();
+      expect(cards.length).toBeGreaterThan(8);
+      for (const card of cards) expect(await boxOf(card)).toMatchObject({ x: 12, width: 366 });
+    });
+
+    it("has filters that a finger reaches", async () => {
+      const page = await show(PHONE);
+      await page.locator("[data-who=bots]").tap();
+      expect(await requestsOf(page)).toBe(3 * HOURS);
+      await page.getByRole("button", { name: "Clear filters" }).tap();
+      expect(await requestsOf(page)).toBe(12 * HOURS);
+    });
+  });
+
+  describe("on paper", () => {
+    it("drops the controls, and names the filters", async () => {
+      const page = await show({ hash: "#time=24-48&status=24&who=people&path=%2Fblog%2F" });
+      await page.locator("[data-command=pages]").click();
+      const controls = [".filters", "[data-act=print]", "[data-act=theme]", "[data-command]", ".drawer", "kbd"];
+      const visible = (): Promise<boolean[]> =>
+        Promise.all(controls.map(async (control) => (await page.locator(`${control}:visible`).count()) > 0));
+      expect(await visible()).not.toContain(false);
+      expect(await textOf(page, ".say")).not.toContain("Only");
+      await page.emulateMedia({ media: "print" });
+      expect(await visible()).not.toContain(true);
+      expect(await textOf(page, ".say")).toContain("Tue 3 Mar");
+      expect(await textOf(page, ".say")).toContain("Only people; status 2xx, 4xx; paths under /blog/.");
+      expect(await textOf(page, "#panel-pages")).toContain("/blog/one");
+    });
+
+    it("is asked for by the Print button", async () => {
+      const page = await show();
+      await page.evaluate("void (window.print = () => (document.title = 'printed'))");
+      await page.getByRole("button", { name: "Print" }).click();
+      expect(await page.title()).toBe("printed");
+    });
+  });
+});

@@ -1,0 +1,43 @@
+/** A page stays small enough to mail, and still counts every request. */
+
+import { statSync } from "node:fs";
+import { expect, it } from "vitest";
+import { DEFAULT_LOG_OPTIONS, generateLog } from "../../scripts/generate-log/log-generator.js";
+import { SeededRandom } from "../../scripts/generate-log/random.js";
+import { describeInChromium } from "./chromium.js";
+import { requestsOf, stampOf } from "./steady-log.js";
+
+const MOST_BYTES = 1_000_000;
+
+/** Ten days of random names, which do not compress. Each field has `names` different ones. */
+function noiseLog(lines: number, names: number, nameLength: number): string {
+  const random = new SeededRandom(7);
+  const words = Array.from({ length: names }, () =>
+    Array.from({ length: nameLength }, () => String.fromCharCode(97 + random.below(26))).join(""),
+  );
+  const word = () => words[random.below(names)];
+  return Array.from({ length: lines }, (_, index) => {
+    const address = `8.8.${random.below(256)}.${random.below(256)}`;
+    const request = `"GET /${word()}${random.chance(0.3) ? ".css" : ""} HTTP/1.1" ${200 + 100 * random.below(4)}`;
+    const stamp = stampOf(Math.floor((index * 10 * 24 * 60) / lines));
+    return `${address} - - [${stamp}] ${request} ${random.below(1e6)} "https://${word()}.example/" "${word()}bot"\n`;
+  }).join("");
+}
+
+const usualLog = (lines: number): Buffer =>
+  Buffer.concat([...generateLog({ ...DEFAULT_LOG_OPTIONS, brokenRate: 0, days: 10, length: { lines } })]);
+
+describeInChromium("the page has 1 MB at most", ({ write, open }) => {
+  it.each([
+    { name: "a usual site", lines: 100_000, log: usualLog },
+    { name: "many random names", lines: 60_000, log: (lines: number) => noiseLog(lines, 2000, 30) },
+    { name: "very long names", lines: 2000, log: (lines: number) => noiseLog(lines, 700, 4000) },
+  ])("for $name", async ({ lines, log }) => {
+    const file = write("access.log", log(lines));
+    expect(statSync(file).size).toBeLessThanOrEqual(MOST_BYTES);
+    const tab = await open(file);
+    expect(await requestsOf(tab.page)).toBe(lines);
+    expect(tab).toMatchObject({ errors: [], requests: [] });
+    await tab.page.close();
+  });
+});

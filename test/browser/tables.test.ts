@@ -1,0 +1,79 @@
+/** The tables of the page: their order, finding names in them, and saving them. */
+
+import type { Page } from "playwright-core";
+import { afterEach, beforeAll, beforeEach, expect, it } from "vitest";
+import { describeInChromium, downloaded, type Tab, textOf } from "./chromium.js";
+import { HOURS, namesIn, requestsOf, STEADY_LOG } from "./steady-log.js";
+
+describeInChromium("the tables", ({ write, open }) => {
+  let file: string;
+  let tab: Tab;
+  let page: Page;
+
+  beforeAll(() => {
+    file = write("access.log", `${STEADY_LOG}${"no request\n".repeat(7)}`);
+  });
+
+  beforeEach(async () => {
+    tab = await open(file);
+    page = tab.page;
+  });
+
+  afterEach(async () => {
+    await page.close();
+    expect(tab).toMatchObject({ errors: [], requests: [] });
+  });
+
+  const button = (name: string) => page.locator("#panel-pages").getByRole("button", { name });
+
+  it("sort by the clicked heading, and the other way at a second click", async () => {
+    expect(await namesIn(page, "pages")).toEqual(["/cart", "/blog/one", "/about", "/blog/Two"]);
+    const steps = [
+      ["Requests", "ascending", ["/blog/Two", "/about", "/blog/one", "/cart"]],
+      ["Sent", "descending", ["/blog/one", "/blog/Two", "/cart", "/about"]],
+      ["Path", "ascending", ["/about", "/blog/Two", "/blog/one", "/cart"]],
+      ["Path", "descending", ["/cart", "/blog/one", "/blog/Two", "/about"]],
+    ] as const;
+    for (const [heading, order, names] of steps) {
+      await button(heading).click();
+      expect(await namesIn(page, "pages"), `${heading}, ${order}`).toEqual(names);
+      expect(await page.locator(`#panel-pages [aria-sort=${order}]`).allTextContents()).toEqual([heading]);
+    }
+    expect(await namesIn(page, "status")).toEqual(["200", "304", "404", "500"]);
+  });
+
+  it("keep the focus on a heading that sorts by Enter", async () => {
+    await button("Sent").press("Enter");
+    await page.keyboard.press("Enter");
+    expect(await namesIn(page, "pages")).toEqual(["/about", "/cart", "/blog/Two", "/blog/one"]);
+  });
+
+  it("list only names with the text to find, in either case", async () => {
+    await page.getByRole("searchbox").fill(" BLOG/t ");
+    await page.locator("#panel-status .empty").waitFor();
+    expect(await namesIn(page, "pages")).toEqual(["/blog/Two"]);
+    expect(await namesIn(page, "errors")).toEqual(["/blog/Two"]);
+    expect(await textOf(page, "#panel-status .empty")).toBe("Nothing here has \u201cblog/t\u201d in its name.");
+    expect(await requestsOf(page)).toBe(12 * HOURS);
+    await page.getByRole("searchbox").clear();
+    await page.locator("#panel-status table").waitFor();
+    expect(await namesIn(page, "pages")).toHaveLength(4);
+  });
+
+  it("are saved as CSV and JSON, with the filters and the order in force", async () => {
+    await page.keyboard.press("b");
+    await button("Sent").click();
+    await button("SQL").click();
+    expect(await downloaded(button("Download CSV"))).toEqual({
+      name: "pages.csv",
+      text: "path,requests,visitors,sent\r\n/cart,96,4,9600\r\n/about,192,8,1920\r\n",
+    });
+    expect(await textOf(page, ".toast")).toBe("pages.csv has 2 rows.");
+    const { name, text } = await downloaded(button("Download JSON"));
+    expect(name).toBe("pages.json");
+    expect(JSON.parse(text)).toEqual([
+      { path: "/cart", requests: 96, visitors: 4, sent: 9600 },
+      { path: "/about", requests: 192, visitors: 8, sent: 1920 },
+    ]);
+  });
+});
