@@ -87,5 +87,49 @@ describeInChromium("the page's appearance", ({ write, open }) => {
       await page.getByRole("button", { name: "Print" }).click();
       expect(await page.title()).toBe("printed");
     });
+
+    it("names the text to find, and the chosen tab", async () => {
+      const page = await show({ hash: "#find=app" });
+      await page.getByRole("button", { name: "Static files" }).click();
+      await page.emulateMedia({ media: "print" });
+      expect(await textOf(page, ".say")).toContain("Only rows with \u201capp\u201d in their name.");
+      expect(await page.locator("[data-tab]:visible").allTextContents()).toEqual(["Static files"]);
+    });
+
+    it.each(["dark", "light"] as const)("is light, though the screen is dark in a %s system", async (colorScheme) => {
+      const page = await show({ colorScheme });
+      if (colorScheme === "light") await page.getByRole("button", { name: "Light or dark" }).click();
+      await page.emulateMedia({ media: "print" });
+      expect(await coloursOf(page)).toEqual(LIGHT);
+    });
+
+    it("has the whole timeline, and the screen gets its own back", async () => {
+      const page = await show();
+      const onScreen = await page.locator(".plot").innerHTML();
+      await page.evaluate(
+        "addEventListener('beforeprint', () => (window.printed = document.querySelector('.plot').innerHTML))",
+      );
+      await page.pdf({ format: "A4" });
+      expect(await page.locator(".plot").innerHTML()).toBe(onScreen);
+      // Paper is laid out without scripts. So the printed drawing must fit a narrow sheet by itself.
+      await page.emulateMedia({ media: "print" });
+      const sheet = "<div class='plot' id='sheet' style='width: 500px'>";
+      await page.evaluate(`document.body.insertAdjacentHTML("beforeend", "${sheet}" + window.printed)`);
+      const [paper, bars, label] = await Promise.all([
+        boxOf(page.locator("#sheet")),
+        boxOf(page.locator("#sheet .f-a")),
+        boxOf(page.locator("#sheet .ax").first()),
+      ]);
+      expect(bars.x + bars.width).toBeCloseTo(paper.x + paper.width, -1);
+      expect(label.height).toBeGreaterThan(7);
+    });
+
+    it("has room for the names under What changed", async () => {
+      const log = STEADY_LOG.replace(/^10\.0\.0\.\d+(?=.*05\/Mar)/gm, "203.0.113.200");
+      const page = await show({ viewport: { width: 700, height: 900 } }, write("changed.log", log));
+      await page.emulateMedia({ media: "print" });
+      const name = page.locator(".moved .n1", { hasText: "203.0.113.200" });
+      expect(await name.evaluate((element) => element.scrollWidth - element.clientWidth)).toBe(0);
+    });
   });
 });

@@ -20,6 +20,8 @@ import { verdictView } from "./verdict-view.js";
 import { newView, type View } from "./view.js";
 
 const UNPARSED_ROWS = 5;
+/** The width of the timeline on A4 paper. Styles scale the drawing to other sheets. */
+const PAPER_PIXELS = 670;
 
 export class ReportPage {
   readonly root: HTMLElement;
@@ -45,6 +47,8 @@ export class ReportPage {
       if (now !== width) this.drawTimeline();
       width = now;
     }).observe(this.part(".plot"));
+    addEventListener("beforeprint", () => this.drawTimeline(PAPER_PIXELS));
+    addEventListener("afterprint", () => this.drawTimeline());
   }
 
   part<Part extends HTMLElement = HTMLElement>(selector: string): Part {
@@ -74,9 +78,8 @@ export class ReportPage {
     history.replaceState(null, "", addressOf(selection, cube));
   }
 
-  drawTimeline(): void {
+  drawTimeline(width = this.part(".plot").clientWidth): void {
     const plot = this.part(".plot");
-    const width = plot.clientWidth;
     if (width === 0) return;
     this.#fill(".plot", timelineView(this.sums, this.slots, this.periods, this.view, width));
     plot.setAttribute("aria-valuenow", String(this.selection.from));

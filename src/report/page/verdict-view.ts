@@ -8,7 +8,7 @@ import type { Periods, SlotRange } from "../verdict/periods.js";
 import { clockText, dayText, rangeText, yearOf } from "../verdict/times.js";
 import { headlineOf, noChangesText, toneOf } from "../verdict/verdict.js";
 import { nameView } from "./panel-view.js";
-import { hasFilters, isWhole } from "./selection.js";
+import { isWhole } from "./selection.js";
 import { addSums, type CubeSums, type Sums } from "./sums.js";
 
 const MOST_FINDINGS = 5;
@@ -23,9 +23,10 @@ export function verdictView(
   const { selection } = sums;
   const range: SlotRange = [selection.from, selection.to];
   const total = addSums(slots, range);
+  const filters = filterTexts(sums);
   return html`<div class="say"><h1><span class="dot ${toneOf(findings)}" aria-hidden="true"></span>${total.hits === 0 ? "No request matches these filters." : headlineOf(findings)}</h1>
 <p class="sub">${subject(sums, total, range)}</p>
-${hasFilters(selection) && html`<p class="pf">Only ${filterTexts(sums).join("; ")}.</p>`}
+${filters.length > 0 && html`<p class="pf">Only ${filters.join("; ")}.</p>`}
 ${findings.length === 0 ? calm(sums, total) : findingsView(findings)}</div>
 <div class="moved"><h2>What changed <span class="muted">${periods?.text}</span>${
     periods?.hasBoth === true &&
@@ -55,12 +56,13 @@ function logPeriod({ cube: { firstTime, lastTime } }: CubeSums): string {
   return `from ${dayText(firstTime)}${firstYear} ${clockText(firstTime)} to ${dayText(lastTime)} ${yearOf(lastTime)} ${clockText(lastTime)}`;
 }
 
-function filterTexts({ selection: { who, classes, section } }: CubeSums): readonly string[] {
+function filterTexts({ selection: { who, classes, section, find } }: CubeSums): readonly string[] {
   const statuses = [...classes].sort().map((digit) => `${digit}xx`);
   return [
     who,
     statuses.length === 0 ? "" : `status ${statuses.join(", ")}`,
     section === "" ? "" : `paths under ${section}`,
+    find === "" ? "" : `rows with \u201c${find}\u201d in their name`,
   ].filter((text) => text !== "");
 }
 
