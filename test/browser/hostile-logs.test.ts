@@ -102,6 +102,13 @@ describeInChromium("a hostile log", ({ write, open }) => {
     await expectInert(tab, title);
   });
 
+  it("has directories that can all be chosen", async () => {
+    const list = page.locator("[data-filter=section]");
+    await list.selectOption({ label: `/${SHOWN.at(-1)}/` });
+    expect(await requestsOf(page)).toBe(Math.floor((LINES - 100) / TEXTS.length));
+    expect(await list.locator(":checked").textContent()).toBe(`/${SHOWN.at(-1)}/`);
+  });
+
   describe("in saved files", () => {
     const saved = async (name: string): Promise<string> =>
       (await downloaded(page.locator(`[data-save='${name}']`))).text;

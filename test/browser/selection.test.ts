@@ -61,6 +61,16 @@ describeInChromium("the selection", ({ write, open }) => {
       await page.locator(".plot").click();
       expect(await state()).toEqual(["#who=bots", 3 * HOURS]);
     });
+
+    it("stays when a finger scrolls the page from there", async () => {
+      await brush(24.5, 47.5);
+      await page.locator(".plot").hover();
+      await page.mouse.down();
+      // A browser cancels the pointer when it takes a touch for scrolling.
+      await page.locator(".plot").dispatchEvent("pointercancel");
+      await page.mouse.up();
+      expect(await state()).toEqual(["#time=24-48", 12 * 24]);
+    });
   });
 
   describe("in the filters", () => {
@@ -113,6 +123,10 @@ describeInChromium("the selection", ({ write, open }) => {
       { keys: "[ [ [ [ [", hash: "#time=0-24", requests: 12 * 24 },
       { keys: "[ e b Escape", hash: "", requests: 12 * HOURS },
       { keys: "Control+b Alt+b Meta+[", hash: "", requests: 12 * HOURS },
+      { keys: "P E", hash: "#status=45&who=people", requests: HOURS },
+      { keys: "B", hash: "#who=bots", requests: 3 * HOURS },
+      // Many keyboards type a bracket with Option or AltGr. Windows reports AltGr as Control and Alt.
+      { keys: "Alt+[ Control+Alt+[", hash: "#time=48-72", requests: 12 * 24 },
     ])("follows $keys", async ({ keys, hash, requests }) => {
       for (const key of keys.split(" ")) await page.keyboard.press(key);
       expect(await state()).toEqual([hash, requests]);
@@ -163,6 +177,14 @@ describeInChromium("the selection", ({ write, open }) => {
       const other = await open(file, { hash: "#time=90-900&status=x9&who=__proto__&path=%2Fnone%2F&%" });
       expect([await hashOf(other.page), await requestsOf(other.page), other.errors]).toEqual(["", 12 * HOURS, []]);
       await other.page.close();
+    });
+
+    it("follows an address that is pasted into the open window", async () => {
+      await page.keyboard.press("b");
+      await page.evaluate("location.hash = '#time=24-48&status=4&find=Two'");
+      await page.locator("[data-class='4'][aria-pressed=true]").waitFor();
+      expect(await state()).toEqual(["#time=24-48&status=4&find=two", 24]);
+      expect(await namesIn(page, "pages")).toEqual(["/blog/Two"]);
     });
   });
 });

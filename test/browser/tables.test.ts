@@ -48,6 +48,27 @@ describeInChromium("the tables", ({ write, open }) => {
     expect(await namesIn(page, "pages")).toEqual(["/about", "/cart", "/blog/Two", "/blog/one"]);
   });
 
+  it("keep the focus when Show more becomes Show fewer", async () => {
+    await page.locator("[data-more=unparsed]").press("Enter");
+    expect(await page.locator("#panel-unparsed li").count()).toBe(7);
+    expect(await page.locator(":focus").allTextContents()).toEqual(["Show fewer"]);
+    await page.keyboard.press("Enter");
+    expect(await page.locator(":focus").allTextContents()).toEqual(["Show 2 more"]);
+  });
+
+  it("tell screen readers which buttons are off", async () => {
+    expect(await page.locator("[aria-pressed=''], [aria-expanded='']").count()).toBe(0);
+    expect(await button("Static files").getAttribute("aria-pressed")).toBe("false");
+    expect(await button("SQL").getAttribute("aria-expanded")).toBe("false");
+  });
+
+  it("say so if the browser offers no clipboard, as over plain HTTP", async () => {
+    await page.evaluate("delete Navigator.prototype.clipboard");
+    await button("SQL").click();
+    await button("Copy command").click();
+    expect(await textOf(page, ".toast")).toBe("The browser does not let the page copy.");
+  });
+
   it("list only names with the text to find, in either case", async () => {
     await page.getByRole("searchbox").fill(" BLOG/t ");
     await page.locator("#panel-status .empty").waitFor();

@@ -19,7 +19,7 @@ export function listenToClicks(page: ReportPage): void {
   });
   root.addEventListener("change", ({ target }) => {
     if (!(target instanceof HTMLSelectElement)) return;
-    if (target.dataset["filter"] === "section") page.selection.section = target.value;
+    if (target.dataset["filter"] === "section") selectSection(page, target.selectedIndex);
     if (target.dataset["filter"] === "time") selectSlots(page, target.value);
     page.draw();
   });
@@ -34,6 +34,11 @@ export function listenToClicks(page: ReportPage): void {
   });
 }
 
+/** Takes a place in `cube.sections`, since markup changes names with unprintable characters. Place 0 is all paths. */
+function selectSection({ selection, cube }: ReportPage, place: number): void {
+  selection.section = place === 0 ? "" : (cube.sections[place] ?? "");
+}
+
 /** `12-24`, or nothing for the whole log. */
 function selectSlots({ selection, cube }: ReportPage, value: string): void {
   const [from = 0, to = cube.slotCount] = value === "" ? [] : value.split("-").map(Number);
@@ -44,7 +49,10 @@ function selectSlots({ selection, cube }: ReportPage, value: string): void {
 const ACTIONS: Readonly<Record<string, (page: ReportPage, value: string) => void>> = {
   copy: (page, text) => {
     const done = (): void => toast(page, "Copied. Paste it into a terminal.");
-    navigator.clipboard.writeText(text).then(done, () => toast(page, "The browser does not let the page copy."));
+    const refused = (): void => toast(page, "The browser does not let the page copy.");
+    // A page that came over plain HTTP has no clipboard.
+    if (navigator.clipboard === undefined) refused();
+    else navigator.clipboard.writeText(text).then(done, refused);
   },
   save: (page, value) => {
     const [id = "", form = ""] = value.split(":");
@@ -98,8 +106,8 @@ const ACTIONS: Readonly<Record<string, (page: ReportPage, value: string) => void
     else page.view.open.set(id, Number(place));
     page.draw();
   },
-  section: (page, section) => {
-    page.selection.section = section;
+  section: (page, place) => {
+    selectSection(page, Number(place));
     page.draw();
   },
   goto: goTo,

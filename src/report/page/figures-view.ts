@@ -23,7 +23,7 @@ export function figuresView(sums: CubeSums, slots: readonly Sums[], periods: Per
   const items = figuresOf(sums, slots, periods).map(({ metric, title, text, note, compared, isBad, tone = "" }) => {
     const change = compared === undefined ? "" : changeText(...compared);
     const isWorse = isBad === true && compared !== undefined && isMuchMore(...compared);
-    return html`<button data-metric="${metric}" aria-pressed="${view.metric === metric}"><span class="l">${title}</span>
+    return html`<button data-metric="${metric}" aria-pressed="${String(view.metric === metric)}"><span class="l">${title}</span>
 <span class="v ${tone}">${text}${note !== undefined && html`<small>${note}</small>`}</span>
 <span class="s"><span class="dl ${isWorse ? "bad" : ""}">${change}</span></span></button>`;
   });

@@ -67,14 +67,14 @@ ${moreView(panel.id, rows.length, shown.length, panel.rows)}</section>`;
 
 export function panelHead(id: string, title: string, remark: string, view: View, tabs?: Markup): Markup {
   return html`<header><h2>${title}</h2><span class="note">${remark}</span><span class="grow"></span>${tabs}
-<button class="tool" data-command="${id}" aria-expanded="${view.commands.has(id)}" aria-label="SQL \u00b7 CSV: ${title}">SQL \u00b7 CSV</button></header>`;
+<button class="tool" data-command="${id}" aria-expanded="${String(view.commands.has(id))}" aria-label="SQL \u00b7 CSV: ${title}">SQL \u00b7 CSV</button></header>`;
 }
 
 function tabsView({ id, title, tabs }: Panel, view: View): Markup | undefined {
   if (tabs.length === 1) return undefined;
   const buttons = tabs.map((tab, index) => {
     const isPressed = (view.tabs.get(id) ?? 0) === index;
-    return html`<button data-tab="${id}:${index}" aria-pressed="${isPressed}">${tab.title}</button>`;
+    return html`<button data-tab="${id}:${index}" aria-pressed="${String(isPressed)}">${tab.title}</button>`;
   });
   return html`<span class="tabs" role="group" aria-label="${title}: what to list">${buttons}</span>`;
 }
@@ -156,7 +156,7 @@ function rowView(
   const label =
     row.name === undefined
       ? html`<span class="lab muted">${formatCount(row.others)} others, together</span>`
-      : html`<button class="lab" data-open="${panel.id}:${row.place}" aria-expanded="${isOpen}" title="${row.name}">${nameView(table, row.name)}</button>`;
+      : html`<button class="lab" data-open="${panel.id}:${row.place}" aria-expanded="${String(isOpen)}" title="${row.name}">${nameView(table, row.name)}</button>`;
   return html`<tr><th scope="row"><i class="bar ${tone}" style="width:${width.toFixed(1)}%"></i>${label}</th>${cells}</tr>`;
 }
 
@@ -207,5 +207,5 @@ ${bars(
 )}</svg>
 <span class="muted">${ends}; errors in red</span>
 <div class="acts"><button class="btn" data-copy="${command}">Copy the command that lists its lines</button>
-${section !== undefined && html`<button class="btn" data-section="${section}">Only ${section}</button>`}</div></div></td></tr>`;
+${section !== undefined && html`<button class="btn" data-section="${cube.sections.indexOf(section)}">Only ${section}</button>`}</div></div></td></tr>`;
 }

@@ -47,6 +47,11 @@ export class ReportPage {
       if (now !== width) this.drawTimeline();
       width = now;
     }).observe(this.part(".plot"));
+    addEventListener("hashchange", () => {
+      Object.assign(this.selection, selectionOf(location.hash, cube));
+      this.part<HTMLInputElement>("[data-filter=find]").value = this.selection.find;
+      this.draw();
+    });
     addEventListener("beforeprint", () => this.drawTimeline(PAPER_PIXELS));
     addEventListener("afterprint", () => this.drawTimeline());
   }
@@ -94,7 +99,7 @@ export class ReportPage {
     time.value = isWhole(selection, cube) ? "" : `${selection.from}-${selection.to}`;
     time.classList.toggle("on", time.value !== "");
     const section = this.part<HTMLSelectElement>("[data-filter=section]");
-    section.value = selection.section;
+    section.selectedIndex = Math.max(0, cube.sections.indexOf(selection.section));
     section.classList.toggle("on", selection.section !== "");
     const find = this.part<HTMLInputElement>("[data-filter=find]");
     if (document.activeElement !== find) find.value = selection.find;
@@ -129,6 +134,9 @@ export class ReportPage {
 function focusedIn(root: HTMLElement): string | undefined {
   const { activeElement: element } = document;
   if (element === null || !root.contains(element)) return undefined;
+  // "Show more" and "Show fewer" replace each other.
+  const panel = element.getAttribute("data-more") ?? element.getAttribute("data-fewer");
+  if (panel !== null) return `#panel-${panel} footer button`;
   const names = [...element.attributes].filter(({ name }) => name.startsWith("data-") && name !== "data-copy");
   return names.map(({ name, value }) => `[${name}="${CSS.escape(value)}"]`).join("") || undefined;
 }

@@ -41,7 +41,7 @@ export function selectionOf(address: string, cube: Cube): Selection {
     classes: new Set([...(parts.get("status") ?? "")].map(Number).filter((digit) => digit >= 1 && digit <= 5)),
     who: who === "people" || who === "bots" ? who : "",
     section: cube.sections.includes(section) ? section : "",
-    find: parts.get("find") ?? "",
+    find: (parts.get("find") ?? "").toLowerCase(),
   };
 }
 

@@ -37,9 +37,10 @@ export function listenToPointer(page: ReportPage): void {
     Object.assign(selection, { from: Math.min(drag.from, slot), to: Math.max(drag.from, slot) + 1 });
     page.drawTimeline();
   });
-  const end = (): void => {
+  const end = ({ type }: PointerEvent): void => {
     if (drag === undefined) return;
-    if (!drag.isMoved) Object.assign(selection, { from: 0, to: cube.slotCount });
+    // A browser cancels a touch that scrolls the page. That is no click.
+    if (!drag.isMoved && type === "pointerup") Object.assign(selection, { from: 0, to: cube.slotCount });
     drag = undefined;
     page.draw();
   };
@@ -95,13 +96,17 @@ export function listenToKeys(page: ReportPage): void {
       if (isTyping && target instanceof HTMLElement) target.blur();
       clear(page);
     }
-    if (event.ctrlKey || event.metaKey || event.altKey || isTyping) return;
-    const act = KEYS[event.key];
+    if (isShortcut(event) || isTyping) return;
+    const act = KEYS[event.key.toLowerCase()];
     if (act === undefined) return;
     event.preventDefault();
     act(page);
   });
 }
+
+/** Whether a key is meant for the browser. Many keyboards type brackets with Option, or with AltGr (Control and Alt). */
+const isShortcut = ({ key, altKey, ctrlKey, metaKey }: KeyboardEvent): boolean =>
+  metaKey || (altKey ? key !== "[" && key !== "]" : ctrlKey);
 
 const KEYS: Readonly<Record<string, (page: ReportPage) => void>> = {
   "/": (page) => page.part("[data-filter=find]").focus(),
