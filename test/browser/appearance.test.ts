@@ -44,6 +44,16 @@ describeInChromium("the page's appearance", ({ write, open }) => {
     }
   });
 
+  it("shades a slot only under the mouse, even if the log has one slot", async () => {
+    const page = await show({}, write("short.log", STEADY_LOG.slice(0, STEADY_LOG.indexOf("\n") + 1)));
+    const shade = page.locator(".plot .hov");
+    expect(await shade.isVisible()).toBe(false);
+    await page.locator(".plot").hover();
+    expect(await shade.isVisible()).toBe(true);
+    await page.locator("h1").hover();
+    expect(await shade.isVisible()).toBe(false);
+  });
+
   describe("at 390 pixels", () => {
     it("has one panel a row, and stays in the window with commands and rows open", async () => {
       const page = await show(PHONE);
@@ -62,6 +72,19 @@ describeInChromium("the page's appearance", ({ write, open }) => {
       expect(await requestsOf(page)).toBe(3 * HOURS);
       await page.getByRole("button", { name: "Clear filters" }).tap();
       expect(await requestsOf(page)).toBe(12 * HOURS);
+    });
+
+    it("leaves room between the figures of a row", async () => {
+      const page = await show(PHONE);
+      const rooms = await page.evaluate<
+        number[]
+      >(`[...document.querySelectorAll("#panel-pages td:not(.chg)")].map((cell) => {
+        const text = new Range();
+        text.selectNodeContents(cell);
+        return cell.clientWidth - text.getBoundingClientRect().width;
+      })`);
+      expect(await textOf(page, "#panel-pages")).toContain("843.8 KiB");
+      expect(Math.min(...rooms)).toBeGreaterThanOrEqual(6);
     });
   });
 

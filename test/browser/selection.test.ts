@@ -108,6 +108,13 @@ describeInChromium("the selection", ({ write, open }) => {
       expect(await state()).toEqual(["", 12 * HOURS]);
       await page.evaluate("scrollTo(0, 0)");
     });
+
+    it("does not make the heat map say that the log lacks the other hours", async () => {
+      expect(await textOf(page, "#panel-heat .scale")).toContain("not in the log");
+      await brush(24.5, 47.5);
+      expect(await textOf(page, "#panel-heat .scale")).toContain("not in the selection");
+      expect(await page.getByTitle("Mon 00:00").getAttribute("title")).toBe("Mon 00:00, not in the selection");
+    });
   });
 
   describe("by keys", () => {

@@ -5,6 +5,7 @@ import { html, type Markup } from "../markup.js";
 import { HOUR, hourOfDay, twoDigits, WEEKDAYS, weekdayOf } from "../verdict/times.js";
 import { commandOf, hoursSql } from "./commands.js";
 import { drawer, panelHead } from "./panel-view.js";
+import { isWhole } from "./selection.js";
 import type { CubeSums } from "./sums.js";
 import { shortCount } from "./timeline-view.js";
 import type { View } from "./view.js";
@@ -63,9 +64,10 @@ export function heatMapView(sums: CubeSums, view: View): Markup {
       : 1 + Math.min(LEVELS - 1, Math.floor((LEVELS * (requests - least)) / (most - least || 1)));
   const busiest = hours.find(({ requests }) => requests === most);
   const when = busiest === undefined ? "" : `${WEEKDAYS[busiest.weekday]} at ${twoDigits(busiest.hour)}:00`;
+  const absent = isWhole(sums.selection, sums.cube) ? "not in the log" : "not in the selection";
   const rows = ORDER.map((weekday) => {
     const cells = hours.slice(weekday * HOURS, (weekday + 1) * HOURS).map(({ hour, requests }) => {
-      const value = requests === undefined ? "not in the log" : `${shortCount(requests)} requests an hour`;
+      const value = requests === undefined ? absent : `${shortCount(requests)} requests an hour`;
       return html`<i class="h${levelOf(requests)}" title="${WEEKDAYS[weekday]} ${twoDigits(hour)}:00, ${value}"></i>`;
     });
     return html`<b>${WEEKDAYS[weekday]}</b>${cells}`;
@@ -76,5 +78,5 @@ export function heatMapView(sums: CubeSums, view: View): Markup {
 ${panelHead("heat", "Weekday \u00d7 hour", `requests an hour, on average; most on ${when}`, view)}
 ${view.commands.has("heat") && drawer("heat", commandOf(sums.cube, hoursSql(sums.cube, sums.selection)))}
 <div class="heat" role="img" aria-label="Requests by weekday and hour. Most on ${when}."><span></span>${heads}${rows}</div>
-<div class="scale muted"><span>${shortCount(least)}</span>${levels}<span>${shortCount(most)} an hour</span><i class="h0"></i><span>not in the log</span><span class="grow"></span><span>${sums.cube.timeZone ?? "UTC"}</span></div></section>`;
+<div class="scale muted"><span>${shortCount(least)}</span>${levels}<span>${shortCount(most)} an hour</span><i class="h0"></i><span>${absent}</span><span class="grow"></span><span>${sums.cube.timeZone ?? "UTC"}</span></div></section>`;
 }

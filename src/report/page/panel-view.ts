@@ -123,6 +123,8 @@ function sqlOf({ panel, table, sorting, columns }: Listed, sums: CubeSums, limit
   });
 }
 
+const HEADING_STYLES: Readonly<Partial<Record<Sorting["by"], string>>> = { change: "chg", bytes: "size" };
+
 function tableView(listed: Listed, shown: readonly Row[], sums: CubeSums, view: View): Markup {
   const { panel, columns, sorting } = listed;
   const heading = (by: Sorting["by"], title: string, style: string): Markup => {
@@ -130,7 +132,7 @@ function tableView(listed: Listed, shown: readonly Row[], sums: CubeSums, view: 
     return html`<th scope="col" class="${style}" aria-sort="${order}"><button data-sort="${panel.id}:${by}">${title}</button></th>`;
   };
   const label = `${panel.label.charAt(0).toUpperCase()}${panel.label.slice(1)}`;
-  const heads = columns.map(({ figure, title }) => heading(figure, title, figure === "change" ? "chg" : ""));
+  const heads = columns.map(({ figure, title }) => heading(figure, title, HEADING_STYLES[figure] ?? ""));
   const measure = sorting.by === "name" || sorting.by === "change" ? panel.sortBy : sorting.by;
   const highest = Math.max(...shown.map(({ figures }) => figures[measure]));
   const rows = shown.map((row) => {

@@ -48,7 +48,7 @@ export function listenToPointer(page: ReportPage): void {
   plot.addEventListener("pointercancel", end);
   plot.addEventListener("pointerleave", () => {
     page.part(".tip").hidden = true;
-    plot.querySelector(".hov")?.setAttribute("x", "-99");
+    plot.querySelector(".hov")?.setAttribute("visibility", "hidden");
   });
 }
 
@@ -66,10 +66,9 @@ function showSlot(page: ReportPage, slot: number, { clientX, clientY }: PointerE
   const sum = slots[slot];
   if (sum === undefined) return;
   const { left, slotWidth } = geometryOf(page.part(".plot").clientWidth, cube.slotCount);
-  page
-    .part(".plot")
-    .querySelector(".hov")
-    ?.setAttribute("x", String(left + slot * slotWidth));
+  const shade = page.part(".plot").querySelector(".hov");
+  shade?.setAttribute("x", String(left + slot * slotWidth));
+  shade?.setAttribute("visibility", "visible");
   const from = cube.start + slot * cube.slotSeconds;
   const errors = sum.clientErrors + sum.serverErrors;
   const tip = page.part(".tip");

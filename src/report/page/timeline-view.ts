@@ -102,7 +102,7 @@ export function timelineView(
   return html`<svg width="${width}" height="${bottom + AXIS_HEIGHT}" viewBox="0 0 ${width} ${bottom + AXIS_HEIGHT}" aria-hidden="true">${axis}${bars}
 ${periods !== undefined && view.metric !== "p95" && beforeLine(totals, periods, scale, height, geometry)}
 ${errorLane(sums, slots, geometry, { top: height, bottom, width })}${timeAxis(sums, geometry, { top: height, bottom, width })}
-${selectionView(sums, geometry, { bottom, width })}<rect class="hov" y="0" height="${bottom}" width="${Math.max(1, geometry.slotWidth)}" x="-99"/></svg>`;
+${selectionView(sums, geometry, { bottom, width })}<rect class="hov" y="0" height="${bottom}" width="${Math.max(1, geometry.slotWidth)}" visibility="hidden"/></svg>`;
 }
 
 /** Round values up to the highest: three or four. */
