@@ -98,8 +98,9 @@ export class CountryTable {
   readonly v4Planes: Uint8Array;
   /** Of each range the place of its country. */
   readonly v4Countries: Uint8Array;
-  readonly #v6Planes: readonly [high: Uint8Array, low: Uint8Array];
-  readonly #v6Countries: Uint8Array;
+  /** The same of IPv6: the planes of all high words, then those of the low ones. */
+  readonly v6Planes: Uint8Array;
+  readonly v6Countries: Uint8Array;
   #v4: Uint32Array | undefined;
   #v6: readonly [high: Uint32Array, low: Uint32Array] | undefined;
 
@@ -121,11 +122,11 @@ export class CountryTable {
         .match(/../g) ?? []),
     ];
     this.v4Planes = take(v4 * WORD_BYTES);
-    this.#v6Planes = [take(v6 * WORD_BYTES), take(v6 * WORD_BYTES)];
+    this.v6Planes = take(2 * v6 * WORD_BYTES);
     this.v4Countries = take(v4);
-    this.#v6Countries = take(v6);
+    this.v6Countries = take(v6);
     // The kernels look nowhere else for a code.
-    if (Math.max(largest(this.v4Countries), largest(this.#v6Countries)) >= this.codes.length) throw noTable();
+    if (Math.max(largest(this.v4Countries), largest(this.v6Countries)) >= this.codes.length) throw noTable();
   }
 
   /** An ISO 3166 code in capitals. */
@@ -136,13 +137,14 @@ export class CountryTable {
       const place = placesUpTo(starts.length, (range) => (starts[range] ?? 0) <= low);
       return this.#codeAt(this.v4Countries, place);
     }
-    this.#v6 ??= [wordsOf(this.#v6Planes[0]), wordsOf(this.#v6Planes[1])];
+    const half = this.v6Planes.length / 2;
+    this.#v6 ??= [wordsOf(this.v6Planes.subarray(0, half)), wordsOf(this.v6Planes.subarray(half))];
     const [highs, lows] = this.#v6;
     const isUpTo = (range: number): boolean => {
       const found = highs[range] ?? 0;
       return found < high || (found === high && (lows[range] ?? 0) <= low);
     };
-    return this.#codeAt(this.#v6Countries, placesUpTo(highs.length, isUpTo));
+    return this.#codeAt(this.v6Countries, placesUpTo(highs.length, isUpTo));
   }
 
   /** Of the last of so many ranges. */

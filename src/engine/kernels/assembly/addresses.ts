@@ -1,8 +1,9 @@
-/** Addresses of IPv4 as they are written mostly; others are left to the host. */
+/** Addresses as they are written mostly; others are left to the host. */
 
 import { copyNulls, i64At, isNull, setI64, setNull, spanAddress, spanLength, spanOf, Vector } from "./vector";
 
 const DOT: i8 = 0x2e;
+export const COLON: u8 = 0x3a;
 const SLASH: u8 = 0x2f;
 const ZEROS: u32 = 0x2e303030;
 const LONGEST: u32 = 15;
@@ -35,6 +36,41 @@ export function parseV4(start: usize, length: u32): u64 {
   const c = partOf(second + 1, third);
   const d = partOf(third + 1, start + length);
   return (a | b | c | d) > 255 ? NO_ADDRESS : u64((a << 24) | (b << 16) | (c << 8) | d);
+}
+
+/** The first 64 bits of an address of IPv6; {@link NO_ADDRESS} for other texts, and if it begins with `::` or ends in IPv4. */
+export function networkOfV6(start: usize, length: u32): u64 {
+  const end = start + length;
+  /** The groups before `::`, in their places; and the last eight behind it. */
+  let front: u64 = 0;
+  let high: u64 = 0;
+  let low: u64 = 0;
+  let groups: u32 = 0;
+  let hasGap = false;
+  let at = start;
+  while (at < end) {
+    const from = at;
+    let group: u64 = 0;
+    for (; at < end && load<u8>(at) != COLON; at++) {
+      const byte = u32(load<u8>(at));
+      if (!(u32(byte - 0x30 < 10) | u32((byte | 0x20) - 0x61 < 6))) return NO_ADDRESS;
+      group = (group << 4) | ((byte & 15) + 9 * (byte >> 6));
+    }
+    if (at == from || at - from > 4 || at + 1 == end) return NO_ADDRESS;
+    if (hasGap) {
+      high = (high << 16) | (low >> 48);
+      low = (low << 16) | group;
+    } else if (groups < 4) {
+      front |= group << (48 - 16 * groups);
+    }
+    groups++;
+    at++;
+    if (at >= end || load<u8>(at) != COLON) continue;
+    if (hasGap) return NO_ADDRESS;
+    hasGap = true;
+    at++;
+  }
+  return (hasGap ? groups < 8 : groups == 8) ? front | high : NO_ADDRESS;
 }
 
 /** Writes the lowest 8 bits and a dot, which 4 bytes hold; returns the address behind them. */

@@ -1,9 +1,7 @@
-/** Countries of addresses: of IPv4 as it is written mostly, others are left to the host. */
+/** Countries of addresses as they are written mostly; others are left to the host. */
 
-import { NO_ADDRESS, parseV4 } from "./addresses";
+import { COLON, networkOfV6, NO_ADDRESS, parseV4 } from "./addresses";
 import { i64At, isNull, setI64, setNull, spanAddress, spanLength, Vector } from "./vector";
-
-const COLON: u32 = 0x3a;
 
 @unmanaged
 export class Countries {
@@ -15,6 +13,11 @@ export class Countries {
   codes: usize;
   /** How many ranges begin before each of the 65536 prefixes of 16 bits, and in all: u32. */
   prefixes: usize;
+  /** The same of IPv6, whose starts are u64. These are filled from the planes at its first address; the planes are 0 then. */
+  v6Starts: usize;
+  v6Countries: usize;
+  v6Count: u32;
+  v6Planes: usize;
 }
 
 /**
@@ -22,17 +25,47 @@ export class Countries {
  * of all.
  */
 export function enterCountries(table: Countries, planes: usize, count: u32): void {
-  const step = usize(count);
   let start: u32 = 0;
   let prefix: u32 = 0;
   for (let range: u32 = 0; range < count; range++) {
-    const at = planes + range;
-    const low = u32(load<u8>(at)) | (u32(load<u8>(at + step)) << 8);
-    start += low | (u32(load<u8>(at + 2 * step)) << 16) | (u32(load<u8>(at + 3 * step)) << 24);
+    start += distanceAt(planes + range, count);
     store<u32>(table.starts + (usize(range) << 2), start);
     for (; prefix <= start >> 16; prefix++) store<u32>(table.prefixes + (usize(prefix) << 2), range);
   }
   for (; prefix <= 65536; prefix++) store<u32>(table.prefixes + (usize(prefix) << 2), count);
+}
+
+@inline
+function distanceAt(at: usize, count: u32): u32 {
+  const low = u32(load<u8>(at)) | (u32(load<u8>(at + count)) << 8);
+  return low | (u32(load<u8>(at + 2 * count)) << 16) | (u32(load<u8>(at + 3 * count)) << 24);
+}
+
+/** The planes of the high words come first. */
+function enterV6(table: Countries): void {
+  const count = table.v6Count;
+  let high: u32 = 0;
+  let low: u32 = 0;
+  for (let range: u32 = 0; range < count; range++) {
+    high += distanceAt(table.v6Planes + range, count);
+    low += distanceAt(table.v6Planes + 4 * count + range, count);
+    store<u64>(table.v6Starts + (usize(range) << 3), (u64(high) << 32) | low);
+  }
+  table.v6Planes = 0;
+}
+
+/** As {@link codeOf}, of the first 64 bits of IPv6. */
+function codeOfV6(table: Countries, network: u64): u64 {
+  if (table.v6Planes != 0) enterV6(table);
+  let from: u32 = 0;
+  let to = table.v6Count;
+  while (from < to) {
+    const middle = (from + to) >> 1;
+    if (load<u64>(table.v6Starts + (usize(middle) << 3)) <= network) from = middle + 1;
+    else to = middle;
+  }
+  const country: usize = from == 0 ? 0 : load<u8>(table.v6Countries + from - 1);
+  return load<u64>(table.codes + (country << 3));
 }
 
 function hasColon(start: usize, length: u32): bool {
@@ -56,7 +89,7 @@ function codeOf(table: Countries, address: u32): u64 {
   return load<u64>(table.codes + (country << 3));
 }
 
-/** NULL for what has none. Rows that may have an address of IPv6 are listed; returns how many. */
+/** NULL for what has none. Rows that may have an unusual address of IPv6 are listed; returns how many. */
 export function findCountries(address: Vector, table: Countries, out: Vector, others: usize, rows: u32): u32 {
   let listed: u32 = 0;
   for (let row: u32 = 0; row < rows; row++) {
@@ -67,8 +100,10 @@ export function findCountries(address: Vector, table: Countries, out: Vector, ot
       if (parsed != NO_ADDRESS) {
         code = codeOf(table, u32(parsed));
       } else if (hasColon(spanAddress(span), spanLength(span))) {
-        store<u32>(others + (usize(listed) << 2), row);
-        listed++;
+        const network = networkOfV6(spanAddress(span), spanLength(span));
+        // What begins with zeros may stand for an address of IPv4.
+        if (network != NO_ADDRESS && network >> 32 != 0) code = codeOfV6(table, network);
+        else store<u32>(others + (usize(listed++) << 2), row);
       }
     }
     setI64(out, row, i64(code));

@@ -32,7 +32,10 @@ function storeTable(batch: Batch, table: CountryTable): StoredTable {
   const codes = batch.storeSpans(table.codes.map((code) => Buffer.from(code ?? "")));
   const countries = batch.storeBytes(table.v4Countries);
   const [starts, prefixes] = [count, PREFIXES + 1].map((words) => memory.allocate(words * 4).address);
-  const found = { address: batch.storeWords([starts ?? 0, countries, codes, prefixes ?? 0]), codes };
+  const { v6Countries, v6Planes } = table;
+  const v6Starts = memory.allocate(v6Planes.length).address;
+  const v6 = [v6Starts, batch.storeBytes(v6Countries), v6Countries.length, batch.storeBytes(v6Planes)];
+  const found = { address: batch.storeWords([starts ?? 0, countries, codes, prefixes ?? 0, ...v6]), codes };
   const planes = memory.allocate(table.v4Planes.length);
   memory.bytes.set(table.v4Planes, planes.address);
   call.enterCountries(found.address, planes.address, count);
