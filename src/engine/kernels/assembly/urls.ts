@@ -123,8 +123,8 @@ function hostBits(bytes: v128): u32 {
 }
 
 /**
- * Hosts without user and port, in lower case; NULL where there is none. `target` has room for the texts, which are UTF-8. Rows
- * whose hosts have letters beyond ASCII are listed; returns how many.
+ * Hosts without user and port, in lower case; NULL where there is none. `target` has room for the texts. Rows
+ * whose hosts have bytes beyond ASCII are listed; returns how many.
  */
 export function hostUrls(url: Vector, target: usize, out: Vector, others: usize, rows: u32): u32 {
   let top = target;

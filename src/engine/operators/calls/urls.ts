@@ -54,7 +54,8 @@ const compileDigest: CallCompiler = (compiler, call) => {
 
 function compileHost(compiler: Compilation, call: CallExpression): Column {
   const { batch } = compiler;
-  const url = repaired(compiler, compiler.compile(argumentOf(call, 0)));
+  // Hosts that are no UTF-8 are repaired when they are lowered.
+  const url = compiler.compile(argumentOf(call, 0));
   const out = batch.newColumn("string");
   const [room, lowered] = [new BatchRoom(batch), new BatchRoom(batch)];
   const others = batch.storeWords(new Array<number>(BATCH_ROWS).fill(0));

@@ -15,7 +15,7 @@ import { askHelper, type GroupsApart } from "./answer-together.js";
 /** A helper sends its answers as a message: longer ones take more time to copy than to make. */
 const MOST_SENT_ROWS = 10_000;
 /** To make values of all rows of a table takes about so many times as long as to merge it. */
-const ALL_ROWS_COST = 6;
+const ALL_ROWS_COST = 5;
 
 /**
  * The answers of `plans`, the `also` of the scan, in their order. The accumulator, of the calling thread, has the counters of all;
