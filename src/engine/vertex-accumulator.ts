@@ -78,10 +78,10 @@ export class VertexAccumulator {
     const share = budget && sharedBudget(budget, 1 + also.length, heldBytes);
     const groupsOf = (one: MapPlan): PlanGroups => new PlanGroups(this.#batch, one, slotSeed, share);
     this.#groups = groupsOf(plan);
-    const distinct = new Map(also.map((one) => [canonicalJson(one), one]));
-    const found = new Map([...distinct].map(([text, one]) => [text, groupsOf(one)]));
+    const written = also.map((one) => [canonicalJson(one), one] as const);
+    const found = new Map([...new Map(written)].map(([text, one]) => [text, groupsOf(one)]));
     this.#groupings = [this.#groups, ...found.values()];
-    this.#also = also.flatMap((one) => found.get(canonicalJson(one)) ?? []);
+    this.#also = written.flatMap(([text]) => found.get(text) ?? []);
     this.#derived = new DerivedGroups(this.#batch, [...found.values()]);
     this.#scanner = new RangeScanner(this.#batch, this.#groupings, this.#derived, this);
     this.#places = this.#groupings.flatMap((grouping) => grouping.tables.map((_, table) => ({ grouping, table })));

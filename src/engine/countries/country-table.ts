@@ -126,7 +126,7 @@ export class CountryTable {
     this.v4Countries = take(v4);
     this.v6Countries = take(v6);
     // The kernels look nowhere else for a code.
-    if (Math.max(largest(this.v4Countries), largest(this.v6Countries)) >= this.codes.length) throw noTable();
+    if ([this.v4Countries, this.v6Countries].some((places) => hasFrom(places, this.codes.length))) throw noTable();
   }
 
   /** An ISO 3166 code in capitals. */
@@ -153,10 +153,11 @@ export class CountryTable {
   }
 }
 
-function largest(places: Uint8Array): number {
-  let most = 0;
-  for (let at = 0; at < places.length; at += 1) most = Math.max(most, places[at] ?? 0);
-  return most;
+/** Whether a byte is `least` or more. Few values are, and a native search for each is quicker than a loop that runs once. */
+function hasFrom(bytes: Uint8Array, least: number): boolean {
+  const searched = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+  for (let value = least; value < 256; value += 1) if (searched.includes(value)) return true;
+  return false;
 }
 
 const noTable = (): ScalarError =>
