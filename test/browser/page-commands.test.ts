@@ -17,7 +17,16 @@ const REAL_LOG = join(packageRoot(), "../shared/data/apache_combined_10k.log");
 const LOGMR = builtFile("bin/logmr.js");
 const FORMAT =
   '$host|$remote_addr|[$time_local] "$request" $status $body_bytes_sent "$http_referer" "$http_user_agent" $request_time';
-const URLS = ["/it's/$HOME/`id`!!", "/blog/1", "/blog/a.css", "/cart?item=1", "/blog/two", "/app.js", "/", "/blog/7"];
+const URLS = [
+  "/it's/$HOME/`id`!!\u202e",
+  "/blog/1",
+  "/blog/a.css",
+  "/cart?item=1",
+  "/blog/two",
+  "/app.js",
+  "/",
+  "/blog/7",
+];
 const AGENTS = [
   "Mozilla/5.0 (X11; Linux x86_64; rv:125.0) Gecko/20100101 Firefox/125.0",
   "Mozilla/5.0 (Windows NT 10.0; Win64; x64) AppleWebKit/537.36 (KHTML, like Gecko) Chrome/126.0.0.0 Safari/537.36",
@@ -151,6 +160,13 @@ describeInChromium("the commands on the page", ({ open }) => {
         await choose(page, "time", 1);
         await page.keyboard.press("p");
         for (const id of ids) await checkPanel(page, id, rows);
+        await page.keyboard.press("Escape");
+      });
+
+      it("follow a text that is found in the name of a country", async () => {
+        await page.getByRole("searchbox").fill("germ");
+        await page.locator("#panel-status .empty").waitFor();
+        expect(await checkPanel(page, "countries", rows)).toMatchObject([{ country: "DE" }]);
         await page.keyboard.press("Escape");
       });
 

@@ -69,6 +69,19 @@ describeInChromium("the tables", ({ write, open }) => {
     expect(await textOf(page, ".toast")).toBe("The browser does not let the page copy.");
   });
 
+  it("find a status by the words that stand behind it", async () => {
+    await page.getByRole("searchbox").fill("not f");
+    await page.locator("#panel-pages .empty").waitFor();
+    expect(await namesIn(page, "status")).toEqual(["404"]);
+  });
+
+  it("show the static files of a log without pages", async () => {
+    const files = await open(write("files.log", STEADY_LOG.replace(/^(?!.*app\.js).*\n/gm, "")));
+    expect(await namesIn(files.page, "pages")).toEqual(["/app.js"]);
+    expect(await textOf(files.page, "#panel-pages [aria-pressed=true]")).toBe("Static files");
+    await files.page.close();
+  });
+
   it("list only names with the text to find, in either case", async () => {
     await page.getByRole("searchbox").fill(" BLOG/t ");
     await page.locator("#panel-status .empty").waitFor();

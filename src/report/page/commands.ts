@@ -1,11 +1,18 @@
 /** The commands behind what the page shows, with the filters in force. */
 
+import { safeText } from "../../base/safe-text.js";
 import type { Cube, CubeTable } from "../cube/cube.js";
 import { clock, IS_BOT } from "../report-queries.js";
 import { sqlTime } from "../verdict/times.js";
 import { isWhole, type Selection } from "./selection.js";
 
-const quoted = (text: string): string => `'${text.replaceAll("'", "''")}'`;
+/** A text in SQL. A page shows characters that do not print as escapes, so these are written as calls. */
+function quoted(text: string): string {
+  const literal = `'${text.replaceAll("'", "''")}'`;
+  const isPrinted = (part: string): boolean => safeText(part) === part;
+  if (isPrinted(text)) return literal;
+  return `(${[...literal].map((one) => (isPrinted(one) ? one : `' || chr(${one.codePointAt(0)}) || '`)).join("")})`;
+}
 
 /** A command has one line, in which a comment would hide all that follows. */
 const oneLine = (sql: string): string =>
@@ -35,6 +42,8 @@ export interface Listing {
   readonly where: string | undefined;
   /** Further columns. */
   readonly columns: readonly string[];
+  /** Members in whose notes the text to find is, such as `DE` for `germ`. */
+  readonly alsoFound: readonly string[];
   readonly having?: string | undefined;
   readonly orderBy: string;
   readonly limit: number;
@@ -44,9 +53,14 @@ export function listingSql(cube: Cube, selection: Selection, listing: Listing): 
   const { label, sql, columns, having, orderBy, limit } = listing;
   const head = `SELECT ${[`${sql} AS ${label}`, ...columns].join(", ")}`;
   // A page lists no member without a name.
-  const find = selection.find === "" ? `${sql} <> ''` : `contains(lower(${sql}), ${quoted(selection.find)})`;
+  const find = selection.find === "" ? `${sql} <> ''` : foundSql(listing, selection.find);
   const rest = `GROUP BY 1${having === undefined ? "" : ` HAVING ${having}`} ORDER BY ${orderBy} LIMIT ${limit}`;
   return `${head}${where(cube, selection, [listing.where, find])} ${rest}`;
+}
+
+function foundSql({ sql, alsoFound }: Listing, find: string): string {
+  const inName = `contains(lower(${sql}), ${quoted(find)})`;
+  return alsoFound.length === 0 ? inName : `(${inName} OR ${sql} IN (${alsoFound.map(quoted).join(", ")}))`;
 }
 
 /** The lines of one member. */

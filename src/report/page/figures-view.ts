@@ -3,7 +3,9 @@
 import { formatBytes, formatCount, formatSeconds, formatShare } from "../figures.js";
 import { html, type Markup } from "../markup.js";
 import type { Periods } from "../verdict/periods.js";
+import { lengthText } from "../verdict/times.js";
 import { changeText } from "./panels.js";
+import { isWhole } from "./selection.js";
 import { addSums, averageTime, type CubeSums, quantile, type Sums } from "./sums.js";
 import type { Metric, View } from "./view.js";
 
@@ -20,12 +22,15 @@ interface Figure {
 }
 
 export function figuresView(sums: CubeSums, slots: readonly Sums[], periods: Periods | undefined, view: View): Markup {
+  const isOfEnd = periods !== undefined && isWhole(sums.selection, sums.cube);
+  // The figures are of the whole log then, and their changes only of its end.
+  const time = isOfEnd && ` in ${lengthText((periods.now[1] - periods.now[0]) * sums.cube.slotSeconds)}`;
   const items = figuresOf(sums, slots, periods).map(({ metric, title, text, note, compared, isBad, tone = "" }) => {
     const change = compared === undefined ? "" : changeText(...compared);
     const isWorse = isBad === true && compared !== undefined && isMuchMore(...compared);
     return html`<button data-metric="${metric}" aria-pressed="${String(view.metric === metric)}"><span class="l">${title}</span>
 <span class="v ${tone}">${text}${note !== undefined && html`<small>${note}</small>`}</span>
-<span class="s"><span class="dl ${isWorse ? "bad" : ""}">${change}</span></span></button>`;
+<span class="s"><span class="dl ${isWorse ? "bad" : ""}">${change}</span><span class="muted">${change !== "" && time}</span></span></button>`;
   });
   return html`${items}`;
 }

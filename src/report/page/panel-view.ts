@@ -6,28 +6,34 @@ import { html, type Markup } from "../markup.js";
 import type { Periods } from "../verdict/periods.js";
 import { dayText } from "../verdict/times.js";
 import { commandOf, linesSql, listingSql } from "./commands.js";
-import { type Column, noteOf, type Panel, type Row, rowsOf } from "./panels.js";
+import { type Column, firstTabOf, noteOf, type Panel, type Row, rowsOf } from "./panels.js";
 import type { CubeSums } from "./sums.js";
 import type { Sorting, View } from "./view.js";
 
 interface Listed {
   readonly panel: Panel;
+  /** The place of the tab, and its table. */
+  readonly tab: number;
   readonly table: TableName;
   readonly rows: readonly Row[];
   readonly sorting: Sorting;
   readonly columns: readonly Column[];
 }
 
+/** `find` is in lower case. */
+const has = (text: string, find: string): boolean => text.toLowerCase().includes(find);
+
 const byName = (one: Row, other: Row): number => ((one.name ?? "") < (other.name ?? "") ? -1 : 1);
 
 /** The rows that a panel has now, in its order. */
 export function listedIn(panel: Panel, sums: CubeSums, view: View, periods: Periods | undefined): Listed {
-  const tab = panel.tabs[view.tabs.get(panel.id) ?? 0] ?? panel.tabs[0];
+  const tab = view.tabs.get(panel.id) ?? Math.max(0, firstTabOf(panel, sums));
+  const { table } = panel.tabs[tab] ?? panel.tabs[0];
   const sorting = view.sorting.get(panel.id) ?? { by: panel.sortBy, isDescending: true };
   const { find } = sums.selection;
-  const rows = rowsOf(sums, tab.table, periods)
+  const rows = rowsOf(sums, table, periods)
     .filter((row) => panel.keeps?.(row) ?? true)
-    .filter(({ name }) => find === "" || name?.toLowerCase().includes(find) === true);
+    .filter(({ name }) => find === "" || (name !== undefined && (has(name, find) || has(noteOf(table, name), find))));
   const direction = sorting.isDescending ? -1 : 1;
   const compare = (one: Row, other: Row): number => {
     if (sorting.by === "name") return direction * byName(one, other);
@@ -40,7 +46,8 @@ export function listedIn(panel: Panel, sums: CubeSums, view: View, periods: Peri
   const isLast = ({ name }: Row): number => (name === undefined ? 1 : 0);
   return {
     panel,
-    table: tab.table,
+    tab,
+    table,
     rows: [...rows].sort((one, other) => isLast(one) - isLast(other) || compare(one, other) || byName(one, other)),
     sorting,
     columns,
@@ -59,7 +66,7 @@ export function panelView(panel: Panel, sums: CubeSums, view: View, periods: Per
   const { find } = sums.selection;
   const empty = find === "" ? panel.empty : `Nothing here has \u201c${find}\u201d in its name.`;
   return html`<section class="card panel" id="panel-${panel.id}" aria-label="${panel.title}">
-${panelHead(panel.id, panel.title, rows.length === 0 ? "" : remark.join(", "), view, tabsView(panel, view))}
+${panelHead(panel.id, panel.title, rows.length === 0 ? "" : remark.join(", "), view, tabsView(listed))}
 ${view.commands.has(panel.id) && drawer(panel.id, commandOf(sums.cube, sqlOf(listed, sums, shown.length)))}
 ${rows.length === 0 ? html`<p class="empty">${empty}</p>` : tableView(listed, shown, sums, view)}
 ${moreView(panel.id, rows.length, shown.length, panel.rows)}</section>`;
@@ -70,10 +77,10 @@ export function panelHead(id: string, title: string, remark: string, view: View,
 <button class="tool" data-command="${id}" aria-expanded="${String(view.commands.has(id))}" aria-label="SQL \u00b7 CSV: ${title}">SQL \u00b7 CSV</button></header>`;
 }
 
-function tabsView({ id, title, tabs }: Panel, view: View): Markup | undefined {
+function tabsView({ panel: { id, title, tabs }, tab: pressed }: Listed): Markup | undefined {
   if (tabs.length === 1) return undefined;
   const buttons = tabs.map((tab, index) => {
-    const isPressed = (view.tabs.get(id) ?? 0) === index;
+    const isPressed = pressed === index;
     return html`<button data-tab="${id}:${index}" aria-pressed="${String(isPressed)}">${tab.title}</button>`;
   });
   return html`<span class="tabs" role="group" aria-label="${title}: what to list">${buttons}</span>`;
@@ -109,7 +116,7 @@ const SORT_SQL: Readonly<Partial<Record<Sorting["by"], string>>> = {
 };
 
 function sqlOf({ panel, table, sorting, columns }: Listed, sums: CubeSums, limit: number): string {
-  const { sql, where } = sums.cells(table);
+  const { sql, where, names } = sums.cells(table);
   const direction = sorting.isDescending ? " DESC" : "";
   const ties = sorting.by === "name" ? "" : sorting.by === "hits" ? ", 1" : ", count(*) DESC, 1";
   return listingSql(sums.cube, sums.selection, {
@@ -117,6 +124,7 @@ function sqlOf({ panel, table, sorting, columns }: Listed, sums: CubeSums, limit
     sql,
     where,
     columns: columns.flatMap((column) => column.sql?.(sums) ?? []),
+    alsoFound: names.filter((name) => has(noteOf(table, name), sums.selection.find)),
     having: panel.having,
     orderBy: `${SORT_SQL[sorting.by] ?? "count(*)"}${direction}${ties}`,
     limit: Math.max(1, limit),

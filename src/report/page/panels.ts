@@ -211,13 +211,15 @@ export const PANELS: readonly Panel[] = [
   }),
 ];
 
+/** The first tab that the log has something for; -1 for none. A table without names has no field in this log. */
+export const firstTabOf = ({ tabs }: Panel, sums: CubeSums): number =>
+  tabs.findIndex(({ table }) => sums.cells(table).names.some((name) => name !== NO_COUNTRY));
+
 /** Panels that the log has something for. */
 export const panelsOf = (sums: CubeSums): readonly Panel[] =>
-  PANELS.filter(({ id, tabs: [{ table }] }) => {
-    if (id === "slowest") return sums.cells("route").buckets !== undefined;
-    // A table whose members have no names has no field in this log.
-    const names = sums.cells(table).names.filter((name) => name !== NO_COUNTRY);
-    return sums.has(table) && (names.length > 0 || table === "site");
+  PANELS.filter((panel) => {
+    if (panel.id === "slowest") return sums.cells("route").buckets !== undefined;
+    return panel.id === "sites" ? sums.has("site") : firstTabOf(panel, sums) >= 0;
   });
 
 /** All members of the table that the selection has, in no order. */

@@ -224,13 +224,14 @@ const METRIC_TITLES = {
   p95: "Response time, p95,",
 } as const;
 
-function legendView({ view, cube, periods }: ReportPage): Markup {
+function legendView({ view, cube, periods, selection }: ReportPage): Markup {
   const key = (style: string, text: string): Markup => html`<span><i class="${style}"></i>${text}</span>`;
   const isSplit = view.metric === "hits" && cube.fields.includes("user_agent");
   return html`<span class="muted">${METRIC_TITLES[view.metric]} ${slotText(cube.slotSeconds)}</span>
 ${isSplit && [key("f-a", "by people"), key("f-b", "by bots")]}
 ${periods !== undefined && view.metric !== "p95" && key("ln", periods.isWeekBefore ? "a week before" : "the time before")}
-${key("f-4", "refused, not found")}${key("f-5", "server errors")}`;
+${key("f-4", "refused, not found")}${key("f-5", "server errors")}
+${isWhole(selection, cube) && html`<span class="grow"></span><span class="hint muted">Drag to select a time</span>`}`;
 }
 
 /** Panels side by side, as wide as they are meant to be. */
