@@ -1,6 +1,6 @@
 /**
  * Measures the page of an access log beside that of GoAccess: whole processes over the same generated log. logmr runs before and
- * after each run of GoAccess, which takes long enough for a shared machine to change its speed.
+ * after each run of GoAccess, which takes long enough for a shared machine to change its speed. Then how soon `--live` shows a line.
  *
  *     npm run bench:report -- --size 256MiB
  */
@@ -12,6 +12,7 @@ import { formatByteSize } from "../src/base/byte-size.js";
 import { builtFile, packageRoot } from "../src/base/package-root.js";
 import { isPresent } from "./bench/contenders.js";
 import { Inputs, readThrough } from "./bench/inputs.js";
+import { liveDelays } from "./bench/live-delay.js";
 import { median, type Run, runOnce } from "./bench/measure.js";
 import { PEAK_HOOK, peakBytesOf } from "./bench/peak-memory.js";
 import { textTable } from "./bench/text-table.js";
@@ -61,6 +62,11 @@ await run("bench:report", async () => {
   const directory = mkdtempSync(join(tmpdir(), "logmr-bench-report-"));
   try {
     process.stdout.write(measure(log, directory, rounds));
+    const delays = await liveDelays(log, directory);
+    const [usual, longest] = [median(delays), Math.max(...delays)].map((seconds) => seconds.toFixed(2));
+    process.stdout.write(
+      `--live shows a new line after ${usual} s (median of ${delays.length}), ${longest} s at most.\n`,
+    );
   } finally {
     rmSync(directory, { recursive: true });
   }
