@@ -21,7 +21,7 @@ export function rowsOf({ columns, rows }: ResultTable): readonly AnswerRow[] {
 }
 
 /** As {@link AnswerRow.time}. */
-export function timeOf(value: Value): bigint | null {
+function timeOf(value: Value): bigint | null {
   // Local times are texts, such as 2026-03-02T10:00:00.
   if (typeof value === "string") return BigInt(Date.parse(`${value}Z`)) * 1000n;
   return typeof value === "bigint" ? value : null;

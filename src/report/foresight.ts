@@ -36,7 +36,7 @@ export async function foresee(
   if (sample === undefined) return { run };
   const { report, more: members } = await collectWith(
     sample.run,
-    options,
+    { ...options, isSample: true },
     isPage ? rankingQueries(options) : new Map(),
   );
   const { summary } = report;

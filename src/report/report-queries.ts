@@ -14,11 +14,16 @@ export interface Question {
   readonly areVisitorsEstimated: boolean;
   /** Whether the report is to name no person: addresses are cut to their networks, and URLs have no query. */
   readonly isAnonymous?: boolean;
+  /** Whether the logs are a sample, of which nobody sees panels: its visitors have no days and no countries. */
+  readonly isSample?: boolean;
 }
 
 /** The time of a request as a clock shows it there. */
 export const clock = ({ timeZone }: Pick<Question, "timeZone">): string =>
   timeZone === undefined ? "time" : `(time AT TIME ZONE '${timeZone}')`;
+
+/** When the day of a request begins there, in microseconds since 1970. */
+export const dayOf = (question: Question): string => `epoch_us(date_trunc('day', ${clock(question)}))`;
 
 /** What the report shows of an address, and of a URL. */
 export const addressOf = ({ isAnonymous = false }: Pick<Question, "isAnonymous">): string =>
@@ -95,15 +100,16 @@ const QUERIES = {
   allUrls: (question: Question) => (question.isAnonymous ? ranking({ ...question, top: 1 }, "url") : undefined),
   allHosts: (question: Question) =>
     question.isAnonymous ? ranking({ ...question, top: 1 }, "remote_addr") : undefined,
-  notFound: (question: Question) => ranking(question, urlOf(question), "status = 404"),
+  notFound: (question: Question) =>
+    question.isSample ? undefined : ranking(question, urlOf(question), "status = 404"),
   /**
    * What is said of visitors, their browsers, systems and countries, and of bots. A visitor has one day, address and user agent,
    * and so one row.
    */
   visitors: (question: Question) => {
     const keys = [
-      `date_trunc('day', ${clock(question)}) AS day`,
-      "country(remote_addr) AS country",
+      `${question.isSample ? "0" : dayOf(question)} AS day`,
+      `${question.isSample ? "CAST(NULL AS text)" : "country(remote_addr)"} AS country`,
       ...(question.fields.has("user_agent") ? [`${AGENT_KIND} AS agent`] : []),
     ];
     const columns = [...keys, "count(*) AS hits", `sum(${sent(question)}) AS bytes`, visitors(question)];

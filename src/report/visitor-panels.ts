@@ -99,8 +99,8 @@ function daysPanel(
   requests: number,
   hasAgents: boolean,
 ): Panel {
-  const timed = rows.filter((row) => row.time("day") !== null);
-  const startOf = (row: AnswerRow): number => Number((row.time("day") ?? 0n) / 1000n);
+  const timed = rows.filter((row) => row.integer("day") !== null);
+  const startOf = (row: AnswerRow): number => Number((row.integer("day") ?? 0n) / 1000n);
   const starts = [...new Set(timed.map(startOf))];
   const { title, labelOf, labels } = timelineLabels("Visitors", starts);
   const days = new Map(starts.map((start) => [start, labelOf(start)]));

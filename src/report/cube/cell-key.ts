@@ -1,5 +1,5 @@
 /**
- * What all cells are told apart by, as one key: the time at which the slot begins, and behind it as milliseconds the status
+ * What all cells are told apart by, as one key: the time at which the slot begins, and behind it as microseconds the status
  * class, whether a program asked, and the directory. A scan finds groups by one key sooner than by four.
  */
 
@@ -21,6 +21,7 @@ export const kindOf = (place: number): number => Math.floor(place / MOST_SECTION
 /** The number of the directory. */
 export const sectionOf = (place: number): number => place % MOST_SECTIONS;
 
+const MICROS_PER_SECOND = 1_000_000n;
 const BOT = MOST_SECTIONS;
 const CLASS = 2 * MOST_SECTIONS;
 
@@ -30,17 +31,17 @@ const STATUS_CLASS = [
   `ELSE ${5 * CLASS} END`,
 ].join(" ");
 
-/** The key in SQL. `section`: the number of the directory, in SQL. */
+/** The key in SQL: an integer, since an answer has local times as texts, which take long to make. `section`: the number of the directory, in SQL. */
 export function cellKey(question: Question, slotSeconds: number, section: string): string {
   const parts = [STATUS_CLASS, section];
   if (question.fields.has("user_agent")) parts.push(`CASE WHEN ${IS_BOT} THEN ${BOT} ELSE 0 END`);
   const slot = `time_bucket('${slotSeconds} seconds', ${clock(question)})`;
-  return `${slot} + INTERVAL '1 millisecond' * (${parts.join(" + ")})`;
+  return `epoch_us(${slot}) + (${parts.join(" + ")})`;
 }
 
 /** Of the key in an answer. */
 export function placeOfCell(cell: bigint): CellPlace {
-  const milliseconds = Number(cell) / 1000;
-  const startSeconds = Math.floor(milliseconds / 1000);
-  return { startSeconds, place: milliseconds - startSeconds * 1000 };
+  // Slots before 1970 are negative.
+  const place = ((cell % MICROS_PER_SECOND) + MICROS_PER_SECOND) % MICROS_PER_SECOND;
+  return { startSeconds: Number((cell - place) / MICROS_PER_SECOND), place: Number(place) };
 }

@@ -1,7 +1,6 @@
 /** Cells as a query gives them. There may be hundreds of thousands: they are columns of numbers, and no objects. */
 
 import type { ResultTable, Value } from "../../job/result.js";
-import { timeOf } from "../answer-rows.js";
 import { type CellPlace, placeOfCell } from "./cell-key.js";
 
 /** A column each, all of one length; and the labels. */
@@ -33,7 +32,7 @@ export function cellRows({ columns, rows }: ResultTable): CellRows {
   timed.forEach((row, index) => {
     if (row[cell] !== key) {
       key = row[cell] ?? null;
-      place = placeOfCell(timeOf(key) ?? 0n);
+      place = placeOfCell(BigInt(key ?? 0));
     }
     const known = members.get(row[member]);
     found.members[index] = known ?? members.size;

@@ -81,7 +81,7 @@ interface PlacedRow extends CellPlace {
 
 const placed = (answer: QueryAnswer | undefined): readonly PlacedRow[] =>
   (answer === undefined ? [] : rowsOf(answer.table)).flatMap((row) => {
-    const cell = row.time("cell");
+    const cell = row.integer("cell");
     return cell === null ? [] : [{ row, ...placeOfCell(cell) }];
   });
 

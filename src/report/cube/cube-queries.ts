@@ -1,7 +1,17 @@
 /** The queries of the cube: first which members the tables have, then the cells of these. */
 
 import { NO_COUNTRY } from "../country-names.js";
-import { addressOf, BOT, clock, IS_BOT, PARTS_OF_PAGES, type Question, select, sent } from "../report-queries.js";
+import {
+  addressOf,
+  BOT,
+  clock,
+  dayOf,
+  IS_BOT,
+  PARTS_OF_PAGES,
+  type Question,
+  select,
+  sent,
+} from "../report-queries.js";
 import { botNameOf } from "../visitor-panels.js";
 import { cellKey } from "./cell-key.js";
 import type { TableName } from "./cube.js";
@@ -201,7 +211,7 @@ export function visitorQuery(question: Question, shape: CellShape, tables: reado
     cellColumn(question, shape),
     "remote_addr AS address",
     ...(question.fields.has("user_agent") ? ["user_agent AS agent"] : []),
-    `date_trunc('day', ${clock(question)}) AS day`,
+    `${dayOf(question)} AS day`,
     // The same that other queries of the scan ask for.
     ...counted.flatMap((name) => {
       const where = MEMBERS[name].where?.(asScanned(question), shape.ownSites);

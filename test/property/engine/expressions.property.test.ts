@@ -169,6 +169,7 @@ const EXPRESSIONS: readonly (readonly [string, Expression])[] = [
     (format) => [`strftime ${format}`, call("string", "strftime", TIME, text(format))] as const,
   ),
   ["dayname", call("string", "dayname", TIME)],
+  ["epoch_us", call("i64", "epoch_us", TIME)],
   ["last_day", call("timestamp", "last_day", TIME)],
   ["cast of integer to text", call("string", "cast", BYTES)],
   ["cast of time to text", call("string", "cast", TIME)],

@@ -112,10 +112,10 @@ export const TIME_PARTS: readonly ScalarFunction[] = [
       typeof time === "bigint" ? time / 1000n : null,
     ),
   ),
-  documented(
-    ["epoch_us(time)", "Microseconds since 1970.", "epoch_us(TIMESTAMP '1970-01-01 00:00:01.5')", "1500000"],
-    onPresent("epoch_us", ["timestamp"], "i64", (time) => time),
-  ),
+  documented(["epoch_us(time)", "Microseconds since 1970.", "epoch_us(TIMESTAMP '1970-01-01 00:00:01.5')", "1500000"], {
+    ...onPresent("epoch_us", ["timestamp"], "i64", (time) => time),
+    inKernels: true,
+  }),
   documented(
     [
       "to_timestamp(seconds)",

@@ -169,6 +169,7 @@ export const TIME: Readonly<Record<string, CallCompiler>> = {
   date_trunc: compileTruncation,
   date_part: compilePart,
   dayname: ofDay,
+  epoch_us: (compiler, call) => ({ ...compiler.compile(argumentOf(call, 0)), type: "i64" }),
   monthname: ofDay,
   last_day: ofDay,
   strftime: compileTimeText,
