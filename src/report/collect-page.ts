@@ -1,5 +1,6 @@
 /** Everything that a page shows: the report, and the cube by which its panels follow a selection. */
 
+import { fitWidth } from "../base/safe-text.js";
 import { collectWith, type QueryRunner, type ReportOptions } from "./access-report.js";
 import { rowsOf } from "./answer-rows.js";
 import { collectCube } from "./cube/collect-cube.js";
@@ -10,6 +11,8 @@ import type { AccessReport } from "./report-model.js";
 import { collectVerdict } from "./verdict/collect-verdict.js";
 
 const MOST_UNPARSED_LINES = 20;
+/** Binary files have lines of megabytes. */
+const LONGEST_UNPARSED_LINE = 2000;
 
 /**
  * One scan where a `sample` foresees all questions, otherwise two; and a short one for lines that are no rows. No cube for a log
@@ -28,7 +31,10 @@ export async function collectPage(
   // Nobody knows what is in such lines.
   const areLinesShown = report.summary.unparsed > 0 && options.isAnonymous !== true;
   const [unparsed] = !areLinesShown ? [] : await run([sql], true);
-  const unparsedLines = unparsed === undefined ? [] : rowsOf(unparsed.table).flatMap((row) => row.text("_raw") ?? []);
+  const unparsedLines =
+    unparsed === undefined
+      ? []
+      : rowsOf(unparsed.table).map((row) => fitWidth(row.text("_raw") ?? "", LONGEST_UNPARSED_LINE));
   const source = { question: options, summary: report.summary, members: more, unparsedLines, command, foreseen };
   const together = scanTogether(answering);
   const [verdict, cube] = await Promise.all([

@@ -4,14 +4,15 @@
  */
 
 import { createHash } from "node:crypto";
+import { fitWidth } from "../base/safe-text.js";
 import { isNumeric } from "../engine/finish/cell-text.js";
 import { formatCount } from "./figures.js";
 import { PAGE_STYLE } from "./html-style.js";
 import { escaped } from "./markup.js";
 import { type OwnPanel, ownRows } from "./own-panels.js";
 import { bar, panelSection, summaryList } from "./plain-panels.js";
+import type { Panel } from "./report-model.js";
 import { filesText, periodText, type Report, titleOf } from "./report-texts.js";
-
 import { noChangesText, type Verdict } from "./verdict/verdict.js";
 
 /** What a page needs to follow the reader's selection. */
@@ -40,9 +41,12 @@ function policyFor(parts: { readonly script: string } | undefined): string {
 export function renderHtml(report: Report, parts?: PageParts, log?: LogPageParts): string {
   const files = filesText(report);
   const period = periodText(report.summary);
-  const sections = report.panels
-    .filter((panel) => panel.rows.length > 0)
-    .map((panel) => panelSection(panel, report.summary));
+  const panels = report.panels.filter((panel) => panel.rows.length > 0);
+  const sectionsOf = (shown: readonly Panel[]): string =>
+    shown.map((panel) => panelSection(panel, report.summary)).join("\n");
+  const whole = sectionsOf(panels);
+  const sections =
+    parts !== undefined && whole.length > MOST_FALLBACK_CHARACTERS ? sectionsOf(panels.map(shortened)) : whole;
   const own = ownSections(report.ownPanels ?? []);
   return `<!doctype html>
 <html lang="en">
@@ -64,13 +68,31 @@ ${verdict(report.verdict)}
 ${summaryList(report.summary)}
 </dl>
 <div class="panels">
-${sections.join("\n")}
+${sections}
 </div>
 ${parts === undefined ? own : ""}</main>${parts === undefined ? "" : `\n</noscript>\n${own}`}${log === undefined ? "" : `\n${dataAndScript("cells", log.cells, log.script)}`}
 </body>
 </html>
 `;
 }
+
+/** Of the tables for readers without scripts: the cube needs the room. The hours of three months take twice as much. */
+const MOST_FALLBACK_CHARACTERS = 150_000;
+const MOST_FALLBACK_ROWS = 25;
+
+/** Without hours, with fewer rows and shorter names. */
+function shortened(panel: Panel): Panel {
+  const rows = panel.kind === "ranking" ? panel.rows.slice(0, MOST_FALLBACK_ROWS) : panel.rows;
+  const title = panel.title.replace(" and hour", "");
+  return {
+    ...panel,
+    title,
+    rows: rows.map(({ hours: _, label, ...row }) => ({ ...row, label: label && shortName(label) })),
+  };
+}
+
+const LONGEST_NAME = 200;
+const shortName = (name: string): string => fitWidth(name, LONGEST_NAME);
 
 /** They are about the whole log, whatever is selected. */
 function ownSections(panels: readonly OwnPanel[]): string {
@@ -101,10 +123,10 @@ const dataAndScript = (id: string, data: string, script: string): string =>
 function verdict({ tone, headline, findings, compared, changes }: Verdict): string {
   const list = (items: readonly string[]): string =>
     items.length === 0 ? "" : `<ul>\n${items.map((item) => `<li>${item}</li>\n`).join("")}</ul>\n`;
-  const found = findings.map(({ subject, text }) => `<strong>${escaped(subject)}</strong> ${escaped(text)}`);
+  const found = findings.map(({ subject, text }) => `<strong>${escaped(shortName(subject))}</strong> ${escaped(text)}`);
   const moved = changes.map(({ what, name, before, now }) => {
     const counts = `${formatCount(before)} \u2192 ${formatCount(now)}`;
-    return `<strong>${escaped(name)}</strong> <span>${what}</span> ${counts}`;
+    return `<strong>${escaped(shortName(name))}</strong> <span>${what}</span> ${counts}`;
   });
   const title = compared === null ? "" : ` <small>${compared}</small>`;
   return `<div class="hero ${tone}">

@@ -24,16 +24,30 @@ function noiseLog(lines: number, names: number, nameLength: number): string {
   }).join("");
 }
 
-const usualLog = (lines: number): Buffer =>
-  Buffer.concat([...generateLog({ ...DEFAULT_LOG_OPTIONS, brokenRate: 0, days: 10, length: { lines } })]);
+/** The last lines come again, without their beginnings. */
+const withUnread = (log: string): string =>
+  `${log}${log
+    .split("\n")
+    .slice(-30)
+    .map((line) => line.slice(50))
+    .join("\n")}`;
+
+const usualLog = (lines: number, days = 10): Buffer =>
+  Buffer.concat([...generateLog({ ...DEFAULT_LOG_OPTIONS, brokenRate: 0, days, length: { lines } })]);
 
 describeInChromium("the page has 1 MB at most", ({ write, open }) => {
   it.each([
     { name: "a usual site", lines: 100_000, log: usualLog },
+    { name: "three months", lines: 400_000, log: (lines: number) => usualLog(lines, 90), flags: ["--top", "5000"] },
     { name: "many random names", lines: 60_000, log: (lines: number) => noiseLog(lines, 2000, 30) },
     { name: "very long names", lines: 2000, log: (lines: number) => noiseLog(lines, 700, 4000) },
-  ])("for $name", async ({ lines, log }) => {
-    const file = write("access.log", log(lines));
+    {
+      name: "names and unread lines of 100 kB",
+      lines: 200,
+      log: (lines: number) => withUnread(noiseLog(lines, 60, 100_000)),
+    },
+  ])("for $name", async ({ lines, log, flags = [] }) => {
+    const file = write("access.log", log(lines), "--format", "combined", ...flags);
     expect(statSync(file).size).toBeLessThanOrEqual(MOST_BYTES);
     const tab = await open(file);
     expect(await requestsOf(tab.page)).toBe(lines);

@@ -61,6 +61,8 @@ export function formOfFile(path: string): ReportForm | undefined {
   return ENDINGS.get(ending);
 }
 
+const MOST_PAGE_BYTES = 1_000_000;
+
 const builtText = (name: string): string => readFileSync(builtFile(`bin/${name}`), "utf8").trim();
 
 function renderPage(report: Report, { cube, cells }: Surroundings): string {
@@ -73,7 +75,10 @@ function renderPage(report: Report, { cube, cells }: Surroundings): string {
   }
   if (cube === undefined) return renderHtml(report);
   const [script = "", style = ""] = ["report-page.js", "report-page.css"].map(builtText);
-  return renderHtml(report, { cube: encodeCube(cube), script, style });
+  const roomBytes = MOST_PAGE_BYTES - Buffer.byteLength(renderHtml(report, { cube: "", script, style }));
+  // Long panels of one's own make the page larger, and leave the cube half of its room.
+  const characters = Math.min(MOST_CHARACTERS, Math.max(MOST_CHARACTERS / 2, roomBytes));
+  return renderHtml(report, { cube: encodeCube(cube, characters), script, style });
 }
 
 function renderMarkdown(report: Report): string {
