@@ -35,7 +35,15 @@ export async function collectPage(
     unparsed === undefined
       ? []
       : rowsOf(unparsed.table).map((row) => fitWidth(row.text("_raw") ?? "", LONGEST_UNPARSED_LINE));
-  const source = { question: options, summary: report.summary, members: more, unparsedLines, command, foreseen };
+  const source = {
+    question: options,
+    summary: report.summary,
+    panels: report.panels,
+    members: more,
+    unparsedLines,
+    command,
+    foreseen,
+  };
   const together = scanTogether(answering);
   const [verdict, cube] = await Promise.all([
     collectVerdict(together, options, report.summary),

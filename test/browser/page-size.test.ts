@@ -36,6 +36,15 @@ const usualLog = (lines: number, days = 10): Buffer =>
   Buffer.concat([...generateLog({ ...DEFAULT_LOG_OPTIONS, brokenRate: 0, days, length: { lines } })]);
 
 describeInChromium("the page has 1 MB at most", ({ write, open }) => {
+  it("and shows counted visitors for the whole log, rounded estimates for a selection", async () => {
+    const { page } = await open(write("sampled.log", usualLog(40_000)));
+    const visitors = page.locator("#panel-browsers tbody td:last-child").first();
+    expect(await visitors.textContent()).toMatch(/^[\d,]+$/);
+    await page.keyboard.press("p");
+    expect(await visitors.textContent()).toMatch(/^\u2248\s\d,?\d[0,]*$/);
+    await page.close();
+  });
+
   it.each([
     { name: "a usual site", lines: 100_000, log: usualLog },
     { name: "three months", lines: 400_000, log: (lines: number) => usualLog(lines, 90), flags: ["--top", "5000"] },

@@ -3,6 +3,8 @@
 import { assert } from "../../base/assert.js";
 import type { QueryAnswer, QueryRunner } from "../access-report.js";
 import { type AnswerRow, rowsOf } from "../answer-rows.js";
+import { NO_COUNTRY } from "../country-names.js";
+import type { Panel } from "../report-model.js";
 import { type CellPlace, kindOf, placeOfCell, sectionOf } from "./cell-key.js";
 import { cellRows } from "./cell-rows.js";
 import { type Grid, slotOf, tableOf } from "./cell-table.js";
@@ -11,6 +13,7 @@ import { type CellShape, MEMBERS } from "./cube-queries.js";
 import { chosenShape, cubeQueries, type ShapeSource, shapeOf, tablesOf, timesOf } from "./cube-shape.js";
 
 export interface CubeSource extends ShapeSource {
+  readonly panels: readonly Panel[];
   readonly unparsedLines: readonly string[];
   readonly command: Pick<Cube, "arguments" | "range" | "from">;
   /** What a sample of the log called for, if the runner knows the answers for that. */
@@ -45,7 +48,12 @@ export async function collectCube(run: QueryRunner, source: CubeSource): Promise
     const condition = where?.(question, ownSites);
     return [
       name,
-      { ...tableOf(cells, grid, rule), sql: sql(question), ...(condition === undefined ? {} : { where: condition }) },
+      {
+        ...tableOf(cells, grid, rule),
+        ...countedVisitors(name, source.panels),
+        sql: sql(question),
+        ...(condition === undefined ? {} : { where: condition }),
+      },
     ] as const;
   });
   const cells = { total: { ...total, sql: "" }, ...Object.fromEntries(found) } as Readonly<
@@ -74,6 +82,20 @@ export async function collectCube(run: QueryRunner, source: CubeSource): Promise
     who: visitorsOf(placed(answers.at(-1)), grid, cells, 1 / shape.visitorStep),
   };
 }
+
+const PANELS_WITH_VISITORS: Readonly<Partial<Record<TableName, Panel["id"]>>> = {
+  browser: "browsers",
+  system: "systems",
+  bot: "bots",
+  country: "countries",
+};
+
+function countedVisitors(table: TableName, panels: readonly Panel[]): Pick<CubeTable, "visitors"> {
+  const rows = panels.find(({ id }) => id === PANELS_WITH_VISITORS[table])?.rows.slice(0, MOST_COUNTED);
+  return rows === undefined ? {} : { visitors: rows.map(({ label, visitors = 0 }) => [label ?? NO_COUNTRY, visitors]) };
+}
+
+const MOST_COUNTED = 100;
 
 interface PlacedRow extends CellPlace {
   readonly row: AnswerRow;

@@ -138,7 +138,7 @@ export interface CellShape {
   /** Members of open tables; all others are one. */
   readonly members: ReadonlyMap<MemberTable, readonly string[]>;
   readonly ownSites: readonly string[];
-  /** One of so many addresses is followed as a visitor. */
+  /** One of so many visitors is followed. */
   readonly visitorStep: number;
 }
 
@@ -219,6 +219,8 @@ export function visitorQuery(question: Question, shape: CellShape, tables: reado
       return where === undefined ? [column] : [column, `(${where}) AS is_in_${name}`];
     }),
   ];
-  const where = shape.visitorStep === 1 ? {} : { where: `hash(remote_addr) % ${shape.visitorStep} = 0` };
+  // Each day has other addresses: one that comes every day would stand for thousands that do.
+  const step = shape.visitorStep;
+  const where = step === 1 ? {} : { where: `(hash(remote_addr) % ${step} + ${dayOf(question)}) % ${step} = 0` };
   return select(question, [...keys, "count(*) AS hits"], { ...where, tail: groupBy(keys.length) });
 }

@@ -82,8 +82,15 @@ export function shapeOf(source: ShapeSource, share = 1): CubeShape | undefined {
       ]),
     ),
     ownSites: summary.ownSites,
-    visitorStep: requests <= MOST_FOLLOWED_REQUESTS ? 1 : Math.ceil(requests / FOLLOWED_OF_MANY),
+    visitorStep: requests <= MOST_FOLLOWED_REQUESTS ? 1 : stepFrom(Math.ceil(requests / FOLLOWED_OF_MANY)),
   };
+}
+
+/** Microseconds of a day are a multiple of 2, 3 and 5: with such a step, few days would differ. Small steps leave enough visitors. */
+function stepFrom(least: number): number {
+  let step = least;
+  while (step > 7 && [2, 3, 5].some((factor) => step % factor === 0)) step += 1;
+  return step;
 }
 
 /** Of so many members that fit, the page is not to miss these. */

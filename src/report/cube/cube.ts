@@ -14,6 +14,8 @@ export interface CubeTable {
   readonly names: readonly string[];
   /** Members that the log has in all. */
   readonly distinct: number;
+  /** Visitors of the largest members in the whole log, where the report has counted them. */
+  readonly visitors?: readonly (readonly [name: string, visitors: number])[];
   /** Places in `names`, ascending, each as its distance from the one before. */
   readonly members: readonly number[];
   readonly slots: readonly number[];

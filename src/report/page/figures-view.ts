@@ -39,6 +39,10 @@ export function figuresView(sums: CubeSums, slots: readonly Sums[], periods: Per
 const isMuchMore = (now: number, before: number): boolean =>
   now > before * 1.1 && now - before > 2 * Math.sqrt(now + before);
 
+/** Whether two numbers of visitors, estimated from a `share` of them, differ by more than the choice of these explains. */
+const isTelling = (now: number, before: number, share: number): boolean =>
+  share === 1 || Math.abs(now - before) > 2 * Math.sqrt(((now + before) * (1 - share)) / share);
+
 function figuresOf(sums: CubeSums, slots: readonly Sums[], periods: Periods | undefined): readonly Figure[] {
   const { cube, selection } = sums;
   const range = [selection.from, selection.to] as const;
@@ -53,7 +57,9 @@ function figuresOf(sums: CubeSums, slots: readonly Sums[], periods: Periods | un
     metric,
     title,
     text: `${visitors.isEstimate && visitors[metric] > 0 ? "\u2248 " : ""}${formatCount(Math.round(visitors[metric]))}`,
-    ...(who === undefined || whoBefore === undefined ? {} : { compared: [who[metric], whoBefore[metric]] }),
+    ...(who && whoBefore && isTelling(who[metric], whoBefore[metric], cube.who.share)
+      ? { compared: [who[metric], whoBefore[metric]] }
+      : {}),
   });
   const errorShare = (errors: number): string => (errors === 0 ? "" : formatShare(errors / total.hits));
   const hasAgents = cube.fields.includes("user_agent");

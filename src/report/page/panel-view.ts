@@ -133,14 +133,32 @@ function sqlOf({ panel, table, sorting, columns }: Listed, sums: CubeSums, limit
 
 const HEADING_STYLES: Readonly<Partial<Record<Sorting["by"], string>>> = { change: "chg", bytes: "size" };
 
+/** Columns have room for `999,999`. */
+const USUAL_DIGITS = 7;
+const DIGIT_PIXELS = 8;
+
+/** An attribute for a column whose figures have more characters than is `usual`. */
+export function widthFor(texts: readonly string[], usual: number): Markup | undefined {
+  const longest = Math.max(0, ...texts.map(({ length }) => length));
+  return longest > usual ? html` style="width:${(longest + 2) * DIGIT_PIXELS}px"` : undefined;
+}
+
 function tableView(listed: Listed, shown: readonly Row[], sums: CubeSums, view: View): Markup {
   const { panel, columns, sorting } = listed;
-  const heading = (by: Sorting["by"], title: string, style: string): Markup => {
+  const heading = (by: Sorting["by"], title: string, style: string, width?: Markup): Markup => {
     const order = sorting.by !== by ? "none" : sorting.isDescending ? "descending" : "ascending";
-    return html`<th scope="col" class="${style}" aria-sort="${order}"><button data-sort="${panel.id}:${by}">${title}</button></th>`;
+    return html`<th scope="col" class="${style}"${width} aria-sort="${order}"><button data-sort="${panel.id}:${by}">${title}</button></th>`;
   };
   const label = `${panel.label.charAt(0).toUpperCase()}${panel.label.slice(1)}`;
-  const heads = columns.map(({ figure, title }) => heading(figure, title, HEADING_STYLES[figure] ?? ""));
+  const heads = columns.map(({ figure, title, text }) => {
+    const texts = shown.map((row) => text(row.figures[figure], row, sums));
+    return heading(
+      figure,
+      title,
+      HEADING_STYLES[figure] ?? "",
+      figure === "bytes" ? undefined : widthFor(texts, USUAL_DIGITS),
+    );
+  });
   const measure = sorting.by === "name" || sorting.by === "change" ? panel.sortBy : sorting.by;
   const highest = Math.max(...shown.map(({ figures }) => figures[measure]));
   const rows = shown.map((row) => {

@@ -6,6 +6,7 @@ import { formatBytes, formatCount, formatSeconds, formatShare } from "../figures
 import { statusName } from "../status-names.js";
 import type { Periods } from "../verdict/periods.js";
 import { visitorsSql } from "./commands.js";
+import { hasFilters, isWhole } from "./selection.js";
 import { averageTime, type CubeSums, longestTime, quantile, type Sums } from "./sums.js";
 
 /** One row, with whatever figures its panel may show. */
@@ -14,6 +15,8 @@ export interface Row {
   /** Undefined for all others together, of which there are `others`. */
   readonly name: string | undefined;
   readonly others: number;
+  /** Whether its visitors were counted for the report, and do not come from those that the cube follows. */
+  readonly isCounted: boolean;
   readonly figures: Readonly<Record<FigureName, number>>;
 }
 
@@ -48,7 +51,8 @@ const HITS: Column = { figure: "hits", title: "Requests", text: count, sql: () =
 const VISITORS: Column = {
   figure: "visitors",
   title: "Visitors",
-  text: (value, _, sums) => (sums.areVisitorsEstimated ? estimateText(value, sums) : count(value)),
+  text: (value, { isCounted }, sums) =>
+    (isCounted ? sums.cube.areVisitorsEstimated : sums.areVisitorsEstimated) ? estimateText(value, sums) : count(value),
   sql: ({ cube }) => visitorsSql(cube),
 };
 const SENT: Column = {
@@ -63,9 +67,12 @@ const CHANGE: Column = {
   text: (_, { figures }) => changeText(figures.now, figures.before),
 };
 
+/** An estimate has no more digits than it knows. */
+const rounded = (value: number): string => count(Number(value.toPrecision(2)));
+
 function estimateText(value: number, { cube }: CubeSums): string {
-  if (value === 0 && cube.who.share < 1) return `<${count(1 / cube.who.share)}`;
-  return `\u2248\u2009${count(value)}`;
+  if (value === 0 && cube.who.share < 1) return `<${rounded(1 / cube.who.share)}`;
+  return `\u2248\u2009${rounded(value)}`;
 }
 
 /** Fewer requests in both times say nothing of a change. */
@@ -226,7 +233,8 @@ export const panelsOf = (sums: CubeSums): readonly Panel[] =>
 export function rowsOf(sums: CubeSums, table: TableName, periods: Periods | undefined): readonly Row[] {
   const { selection } = sums;
   const range = [selection.from, selection.to] as const;
-  const { names, distinct } = sums.cells(table);
+  const { names, distinct, visitors: ofLog } = sums.cells(table);
+  const counted = new Map(isWhole(selection, sums.cube) && !hasFilters(selection) ? ofLog : []);
   const found = sums.byMember(table, range);
   const visitors = sums.visitorsByMember(table, range);
   const now = periods === undefined ? undefined : sums.byMember(table, periods.now);
@@ -236,8 +244,9 @@ export function rowsOf(sums: CubeSums, table: TableName, periods: Periods | unde
     const others = name === undefined ? distinct - names.length : 0;
     if (sum.hits === 0 || (name === undefined && others <= 0)) return [];
     const compared = { now: now?.[place]?.hits ?? 0, before: before?.[place]?.hits ?? 0 };
-    const figures = figuresOf(sum, Math.min(sum.hits, visitors?.[place] ?? 0), compared);
-    return [{ place, name, others, figures }];
+    const known = name === undefined ? undefined : counted.get(name);
+    const figures = figuresOf(sum, Math.min(sum.hits, known ?? visitors?.[place] ?? 0), compared);
+    return [{ place, name, others, isCounted: known !== undefined, figures }];
   });
 }
 

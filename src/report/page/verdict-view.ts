@@ -7,7 +7,7 @@ import { CHANGING, type Finding, type Move } from "../verdict/findings.js";
 import type { Periods, SlotRange } from "../verdict/periods.js";
 import { clockText, dayText, rangeText, yearOf } from "../verdict/times.js";
 import { headlineOf, noChangesText, toneOf } from "../verdict/verdict.js";
-import { nameView } from "./panel-view.js";
+import { nameView, widthFor } from "./panel-view.js";
 import { isWhole } from "./selection.js";
 import { addSums, type CubeSums, type Sums } from "./sums.js";
 
@@ -90,11 +90,15 @@ function changesView(sums: CubeSums, changes: readonly Move[], periods: Periods 
     return html`<p class="muted">${reason}</p>`;
   }
   if (changes.length === 0) return html`<p class="muted">${noChangesText(periods.text)}</p>`;
+  const width = widthFor(
+    changes.flatMap(({ before, now }) => [before, now].map(formatCount)),
+    "9,999".length,
+  );
   const rows = changes.map(({ panel, name, what, before, now }) => {
     const table: TableName = CHANGING.find((changing) => changing.panel === panel)?.table ?? "page";
     return html`<tr><td class="ar" aria-hidden="true">${now > before ? "\u2191" : "\u2193"}</td>
 <th scope="row"><button data-goto="${panel}" title="${name}"><span class="lab">${nameView(table, name)}</span></button></th>
-<td class="muted w">${what}</td><td>${formatCount(before)}</td><td class="muted">\u2192</td><td><b>${formatCount(now)}</b></td></tr>`;
+<td class="muted w">${what}</td><td${width}>${formatCount(before)}</td><td class="muted">\u2192</td><td${width}><b>${formatCount(now)}</b></td></tr>`;
   });
   return html`<table><tbody>${rows}</tbody></table>`;
 }

@@ -83,3 +83,21 @@ describe("the cube of a report", () => {
     expect(thinned.who.share).toBe(1 / 8);
   });
 });
+
+describe("the visitors that the cube of a large log follows", () => {
+  it("are other addresses each day, and tell the number of all", async () => {
+    const [days, addresses] = [25, 4000];
+    const lines = Array.from({ length: days * addresses }, (_, index) => {
+      const [day, address] = [1 + Math.floor(index / addresses), index % addresses];
+      const time = `${String(day).padStart(2, "0")}/Mar/2026:12:00:00 +0000`;
+      return `8.8.${address >> 8}.${address & 255} - - [${time}] "GET / HTTP/1.1" 200 1 "-" "curl/8"\n`;
+    });
+    const { who, tables } = (await pageOf(lines.join(""))).cube as Cube;
+    const perSlot = new Map<number, number>();
+    for (const slot of who.slots) perSlot.set(slot, (perSlot.get(slot) ?? 0) + 1);
+    expect(who.share).toBe(1 / 11);
+    expect(new Set(perSlot.values()).size).toBeGreaterThan(5);
+    expect(new Set(who.visitors).size / who.share / (days * addresses)).toBeCloseTo(1, 1);
+    expect(tables.bot?.visitors).toEqual([["curl", days * addresses]]);
+  });
+});
