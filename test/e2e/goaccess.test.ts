@@ -118,16 +118,16 @@ describe.skipIf(reasons.length > 0)(title, () => {
     { what: "referring sites", ours: "referrers", theirs: ["referring_sites"] },
   ])("on $what", ({ ours: id, theirs: panels }) => {
     const [mine, others] = [oursByName(id), theirsByName(...panels)];
-    const both = [...others].filter(([name]) => mine.has(name));
-    expect(both.length).toBeGreaterThan(50);
-    for (const [name, figures] of both) expect({ name, figures: mine.get(name) }).toEqual({ name, figures });
+    if (id === "referrers")
+      for (const site of ["www.semicomplete.com", "semicomplete.com"]) expect(others.delete(site)).toBe(true);
+    expect(others.size).toBeGreaterThan(50);
+    expect(mine).toEqual(others);
   });
 });
 
+/** Byte by byte, as GoAccess does: not all URLs are UTF-8. */
 function decoded(url: string | null): string {
-  try {
-    return decodeURIComponent(url ?? "").trim();
-  } catch {
-    return url ?? "";
-  }
+  const bytes = Buffer.from(url ?? "").toString("latin1");
+  const plain = bytes.replace(/%([0-9a-f]{2})/gi, (_, hex) => String.fromCharCode(Number.parseInt(hex, 16)));
+  return Buffer.from(plain, "latin1").toString().trim();
 }
