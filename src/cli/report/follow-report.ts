@@ -20,7 +20,7 @@ const CLUSTER_MS = 5000;
 /** How often `--since 1h` moves on: each time, all of the logs is read. */
 const RANGE_MS = 60_000;
 
-/** Throws what a report throws; after the first one, files that cannot be read are noted and tried again. */
+/** Throws what a report throws; after the first one, missing files and nodes are noted and tried again. */
 export async function followReport(names: readonly string[], flags: ReportFlags, form: ReportForm): Promise<never> {
   const { o, node, since, until } = flags;
   const screen = standardOutput();
@@ -32,7 +32,7 @@ export async function followReport(names: readonly string[], flags: ReportFlags,
   let [files, nowMs, text] = [names, 0, ""];
   const look = async (): Promise<string> => {
     if (Date.now() - nowMs >= RANGE_MS) nowMs = Date.now();
-    if (node === undefined) files = await logs.files();
+    if (node === undefined) files = logs.files();
     const state = node === undefined ? await stateOfInputs(files) : Math.floor(Date.now() / CLUSTER_MS);
     const range = since === undefined && until === undefined ? undefined : timesOf({ ...flags, nowMs }, "UTC");
     return JSON.stringify([state, range, screen.columns, screen.rows]);

@@ -1,22 +1,11 @@
 /**
- * Follows logs over rotations. When `access.log` is renamed, or copied and cut, its lines are found again in a file beside it, such
- * as `access.log.1` and later `access.log.2.gz`: by the first bytes of their text.
+ * Follows logs over rotations. Once `access.log` was renamed, or copied and cut, its earlier lines are in files beside it, such as
+ * `access.log.1` and later `access.log.2.gz`. Renaming and packing keep the time of a file: older ones were never part of the log.
  */
 
-import { closeSync, fstatSync, openSync, readdirSync, readSync, type Stats, statSync } from "node:fs";
-import { basename, dirname, resolve } from "node:path";
-import { sampleText } from "../adapters/files/encodings.js";
-import { HEAD_BYTES, SAMPLE_BYTES } from "../adapters/files/file-heads.js";
-
-/** What a name meant at one moment. */
-interface Generation extends Pick<Stats, "ino" | "size" | "mtimeMs"> {
-  readonly path: string;
-  /** The first {@link HEAD_BYTES} of its text, or all of it. */
-  readonly head: Buffer;
-}
-
-/** A copy by rsync is a new file each time, and leaves none behind. */
-const MOST_ROTATIONS = 1000;
+import { closeSync, lstatSync, openSync, readdirSync, readSync, realpathSync, type Stats, statSync } from "node:fs";
+import { basename, dirname, extname, join, resolve } from "node:path";
+import { HEAD_BYTES } from "../adapters/files/file-heads.js";
 
 export class FollowedLogs {
   readonly #logs: readonly FollowedLog[];
@@ -27,103 +16,144 @@ export class FollowedLogs {
   }
 
   /** The names, each behind the files that have its earlier lines. A file that is gone is left out, unless all are. */
-  async files(): Promise<readonly string[]> {
-    const files = new Map<string, string>();
-    for (const log of this.#logs) for (const path of await log.files()) files.set(resolve(path), path);
+  files(): readonly string[] {
+    const listings = new Map<string, readonly string[]>();
+    const list = (directory: string): readonly string[] => {
+      const names = listings.get(directory) ?? namesIn(directory);
+      listings.set(directory, names);
+      return names;
+    };
+    const files = new Map(this.#logs.flatMap((log) => log.files(list)).map((path) => [resolve(path), path]));
     return files.size > 0 ? [...files.values()] : this.#logs.map(({ name }) => name);
   }
 }
 
+/** The names in a directory. */
+type List = (directory: string) => readonly string[];
+
+interface SeenFile {
+  readonly path: string;
+  readonly info: Stats;
+}
+
+const SECOND_MS = 1000;
+
 class FollowedLog {
   readonly name: string;
-  #current: Generation | undefined;
-  /** The oldest first. */
-  #earlier: readonly Generation[] = [];
-  /** Where these were found, and which files there were then. */
-  #found: { readonly among: string; readonly paths: readonly string[] } | undefined;
+  /** What the name meant at the last look, and the first {@link HEAD_BYTES} of that. */
+  #current: (SeenFile & { readonly head: Buffer }) | undefined;
+  #wasRotated = false;
+  /** Of the first look: the time of the log, and the identities of the files beside it. */
+  #start: { readonly mtimeMs: number; readonly others: ReadonlySet<string> } | undefined;
+  /** Of all files that the name has meant. */
+  readonly #identities = new Set<string>();
 
   constructor(name: string) {
     this.name = name;
   }
 
-  async files(): Promise<readonly string[]> {
+  files(list: List): readonly string[] {
+    const info = statOf(this.name);
+    if (info !== undefined) this.#note(info, list);
+    else if (this.#current === undefined) return [this.name];
+    else this.#wasRotated = true;
+    return [...(this.#wasRotated ? this.#rotated(list, info) : []), ...(info === undefined ? [] : [this.name])];
+  }
+
+  #note(info: Stats, list: List): void {
     const before = this.#current;
-    const now = statOf(this.name);
-    const isSame = now?.ino === before?.ino && now?.size === before?.size && now?.mtimeMs === before?.mtimeMs;
-    if (!isSame) {
-      const current = now && (await generationAt(this.name));
-      // What cannot be read now may be the same file later.
-      if (now !== undefined && current === undefined) return [...(await this.#rotated()), this.name];
-      if (before !== undefined && before.head.length > 0 && !isGrown(current, before)) {
-        this.#earlier = [...this.#earlier, before].slice(-MOST_ROTATIONS);
-        this.#found = undefined;
-      }
-      this.#current = current;
-    }
-    const isGone = now === undefined && this.#earlier.length > 0;
-    return [...(await this.#rotated()), ...(isGone ? [] : [this.name])];
+    const isSameFile = before !== undefined && identityOf(before.info) === identityOf(info);
+    if (isSameFile && before.info.size === info.size && before.info.mtimeMs === info.mtimeMs) return;
+    const head = headOf(this.name);
+    const isGrown =
+      isSameFile && info.size >= before.info.size && before.head.equals(head.subarray(0, before.head.length));
+    this.#wasRotated ||= before !== undefined && !isGrown;
+    this.#current = { path: targetOf(this.name), info, head };
+    this.#identities.add(identityOf(info));
+    this.#start ??= {
+      // Some programs keep whole seconds alone.
+      mtimeMs: Math.floor(info.mtimeMs / SECOND_MS) * SECOND_MS,
+      others: new Set(siblingsOf(this.#current.path, list).map((other) => identityOf(other.info))),
+    };
   }
 
-  async #rotated(): Promise<readonly string[]> {
-    if (this.#earlier.length === 0) return [];
-    const siblings = siblingsOf(this.name);
-    const among = JSON.stringify(siblings.map((path) => [path, statOf(path)?.ino]));
-    if (among === this.#found?.among) return this.#found.paths;
-    const files: Generation[] = [];
-    for (const path of siblings) files.push(...[await generationAt(path)].filter((file) => file !== undefined));
-    // While a file is packed, its packed copy is not whole, and is the smaller one.
-    files.sort((one, other) => other.size - one.size);
-    const paths = this.#earlier.flatMap((earlier) => {
-      const alike = files.filter((file) => beginsWith(file, earlier));
-      return (alike.find(({ ino }) => ino === earlier.ino) ?? alike[0])?.path ?? [];
+  /** The oldest first. */
+  #rotated(list: List, now: Stats | undefined): readonly string[] {
+    const [start, path] = [this.#start, this.#current?.path];
+    if (start === undefined || path === undefined) return [];
+    const found = siblingsOf(path, list).filter((file) => {
+      const identity = identityOf(file.info);
+      if (this.#identities.has(identity)) return now === undefined || identity !== identityOf(now);
+      return !start.others.has(identity) && file.info.mtimeMs >= start.mtimeMs && isRotatedName(file.path, path);
     });
-    this.#found = { among, paths };
-    return paths;
+    const paths = new Set(found.map((file) => file.path));
+    // While a file is packed, its packed copy is not whole.
+    const whole = found.filter((file) => !(PACKED.test(file.path) && paths.has(file.path.replace(PACKED, ""))));
+    return whole.sort((one, other) => one.info.mtimeMs - other.info.mtimeMs).map((file) => file.path);
   }
 }
 
-const beginsWith = ({ head }: Generation, earlier: Generation): boolean =>
-  head.subarray(0, earlier.head.length).equals(earlier.head);
+/** Numbers of inodes are used again. */
+const identityOf = ({ ino, birthtimeMs }: Stats): string => `${ino} ${birthtimeMs}`;
 
-const isGrown = (now: Generation | undefined, before: Generation): boolean =>
-  now?.ino === before.ino && now.size >= before.size && beginsWith(now, before);
+const PACKED = /[.](?:gz|bz2|xz|zst)$/;
+/** `access.log.1`, `access.log-20260302` */
+const BEHIND_NAME = /^[._-]\d[\d._T:-]*$/;
+/** `access.1.log`, `access-2026-03-02.log`; but `access-2.log` is the log of another process. */
+const BEFORE_ENDING = /^(?:[.]\d|[_-]\d{4}-?\d\d)[\d._T:-]*$/;
 
-/** The other files of its directory whose names begin alike: `access.log.1`, `access.log-20260302`, `access-2.log`. */
-function siblingsOf(path: string): readonly string[] {
+function isRotatedName(path: string, log: string): boolean {
+  const [name, own, ending] = [basename(path).replace(PACKED, ""), basename(log), extname(log)];
+  if (name.startsWith(own)) return BEHIND_NAME.test(name.slice(own.length));
+  const stem = basename(log, ending);
+  return (
+    name.startsWith(stem) && name.endsWith(ending) && BEFORE_ENDING.test(basename(name, ending).slice(stem.length))
+  );
+}
+
+/** The other files of its directory whose names begin with the same word. */
+function siblingsOf(path: string, list: List): readonly SeenFile[] {
   const name = basename(path);
-  const [stem = name] = name.split(/(?<=.)[.]/);
+  const [word = name] = /^.[^\d.]*/.exec(name) ?? [];
+  return list(dirname(path))
+    .filter((other) => other !== name && other.startsWith(word))
+    .flatMap((other) => {
+      const sibling = join(dirname(path), other);
+      const info = statOf(sibling);
+      return info === undefined ? [] : [{ path: sibling, info }];
+    });
+}
+
+/** What cannot be read here is named by the query over it. */
+function orElse<Value>(read: () => Value, otherwise: Value): Value {
   try {
-    const names = readdirSync(dirname(path)).filter((other) => other !== name && other.startsWith(stem));
-    return names.map((other) => `${path.slice(0, -name.length)}${other}`);
+    return read();
   } catch {
-    return [];
+    return otherwise;
   }
 }
+
+const namesIn = (directory: string): readonly string[] => orElse(() => readdirSync(directory), []);
+
+/** Where a link leads; other paths stay as they were written. */
+const targetOf = (path: string): string =>
+  orElse(() => (lstatSync(path).isSymbolicLink() ? realpathSync(path) : path), path);
 
 /** Undefined for what is no regular file. */
 function statOf(path: string): Stats | undefined {
-  try {
-    const info = statSync(path);
-    return info.isFile() ? info : undefined;
-  } catch {
-    return undefined;
-  }
+  const info = orElse<Stats | undefined>(() => statSync(path), undefined);
+  return info?.isFile() === true ? info : undefined;
 }
 
-/** Undefined for what cannot be read: the query over it says why. */
-async function generationAt(path: string): Promise<Generation | undefined> {
-  if (statOf(path) === undefined) return undefined;
-  let descriptor: number | undefined;
-  try {
-    descriptor = openSync(path, "r");
-    const { ino, size, mtimeMs } = fstatSync(descriptor);
-    const room = Buffer.allocUnsafe(Math.min(SAMPLE_BYTES, size));
-    const first = room.subarray(0, readSync(descriptor, room, 0, room.length, 0));
-    const { bytes } = await sampleText(path, descriptor, first, { size, sampleBytes: HEAD_BYTES, readsJson: false });
-    return { path, ino, size, mtimeMs, head: Buffer.from(bytes.subarray(0, HEAD_BYTES)) };
-  } catch {
-    return undefined;
-  } finally {
-    if (descriptor !== undefined) closeSync(descriptor);
-  }
+function headOf(path: string): Buffer {
+  const room = Buffer.alloc(HEAD_BYTES);
+  const read = (): number => {
+    const descriptor = openSync(path, "r");
+    try {
+      return readSync(descriptor, room, 0, HEAD_BYTES, 0);
+    } finally {
+      closeSync(descriptor);
+    }
+  };
+  return room.subarray(0, orElse(read, 0));
 }

@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { CommandError, EXIT } from "../../../src/cli/exit-codes.js";
 import { drawScreen } from "../../../src/cli/output/live-screen.js";
 import { followLogs } from "../../../src/cli/report/follow-logs.js";
 import { InputError } from "../../../src/node/input-error.js";
@@ -30,21 +31,24 @@ describe("followLogs", () => {
     expect(shown).toEqual(["a", "b, at first", "b", "c"]);
   });
 
-  it("says once that files stay unreadable, and shows the report again behind that", async () => {
-    const denied = new InputError("missing", "a.log", "gone");
-    const looks = ["a", ...Array.from({ length: 11 }, () => denied), "a"];
+  it.each([
+    new InputError("missing", "a.log", "a file is gone"),
+    new CommandError(EXIT.failed, "a node is away"),
+    new CommandError(EXIT.usage, "a panel lacks a field", Object.assign(new Error(), { name: "QueryError" })),
+  ])("says once that $message, and shows the report again behind that", async (error) => {
     const events: string[] = [];
+    let failuresBehindNote = 0;
     const followed = followLogs(
       async () => {
-        const look = looks.shift() ?? new Error("the end");
-        if (typeof look !== "string") throw look;
-        return look;
+        if (events.length === 3) throw new Error("the end");
+        if (events.length === 1 || (events.length === 2 && failuresBehindNote++ === 0)) throw error;
+        return "a";
       },
       async () => void events.push("shown"),
       ({ message }) => events.push(message),
     );
     await expect(followed).rejects.toThrow("the end");
-    expect(events).toEqual(["shown", "gone", "shown"]);
+    expect(events).toEqual(["shown", error.message, "shown"]);
   });
 
   it("ends with the error of a first look", async () => {

@@ -1,4 +1,14 @@
-import { appendFileSync, copyFileSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import {
+  appendFileSync,
+  copyFileSync,
+  mkdtempSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+  utimesSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { gzipSync } from "node:zlib";
@@ -18,56 +28,97 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(directory, { recursive: true }));
 
-const namesOf = async (logs: FollowedLogs) => (await logs.files()).map((path) => basename(path));
+const namesOf = (logs: FollowedLogs) => logs.files().map((path) => basename(path));
 
 describe("a followed log", () => {
-  it("is itself while it grows", async () => {
+  it("is itself while it grows", () => {
     const logs = new FollowedLogs([log]);
-    await logs.files();
+    logs.files();
     appendFileSync(log, "noon\n");
-    expect(await namesOf(logs)).toEqual(["access.log"]);
+    expect(namesOf(logs)).toEqual(["access.log"]);
   });
 
-  it("is found again when it is renamed, packed, and until it is removed", async () => {
+  it("is found again when it is renamed, packed, and until it is removed", () => {
     const logs = new FollowedLogs([log]);
-    await logs.files();
+    logs.files();
     renameSync(log, `${log}.1`);
-    expect(await namesOf(logs)).toEqual(["access.log.1"]);
+    expect(namesOf(logs)).toEqual(["access.log.1"]);
     writeFileSync(log, "tuesday\n");
-    expect(await namesOf(logs)).toEqual(["access.log.1", "access.log"]);
-    writeFileSync(`${log}.2.gz`, gzipSync(readFileSync(`${log}.1`)));
-    expect(await namesOf(logs)).toEqual(["access.log.1", "access.log"]);
+    expect(namesOf(logs)).toEqual(["access.log.1", "access.log"]);
+    writeFileSync(`${log}.1.gz`, gzipSync(readFileSync(`${log}.1`)));
+    expect(namesOf(logs)).toEqual(["access.log.1", "access.log"]);
+    renameSync(`${log}.1.gz`, `${log}.2.gz`);
     renameSync(log, `${log}.1`);
     writeFileSync(log, "");
-    expect(await namesOf(logs)).toEqual(["access.log.2.gz", "access.log.1", "access.log"]);
+    expect(namesOf(logs).sort()).toEqual(["access.log", "access.log.1", "access.log.2.gz"]);
     rmSync(`${log}.2.gz`);
-    expect(await namesOf(logs)).toEqual(["access.log.1", "access.log"]);
+    expect(namesOf(logs)).toEqual(["access.log.1", "access.log"]);
   });
 
-  it("is found in its copy when it is cut, also if it has grown past its old size", async () => {
+  it("is found in its copy when it is cut, also if it has grown past its old size", () => {
     const logs = new FollowedLogs([log]);
-    await logs.files();
+    logs.files();
     copyFileSync(log, `${log}-20260302`);
     writeFileSync(log, "tuesday, at length\n");
-    expect(await namesOf(logs)).toEqual(["access.log-20260302", "access.log"]);
+    expect(namesOf(logs)).toEqual(["access.log-20260302", "access.log"]);
   });
 
-  it("is there once if its predecessor was named too", async () => {
+  it("is there once if its predecessor was named too", () => {
     writeFileSync(`${log}.1`, "sunday\n");
     const logs = new FollowedLogs([log, `${log}.1`]);
-    await logs.files();
+    logs.files();
     renameSync(`${log}.1`, `${log}.2`);
     renameSync(log, `${log}.1`);
     writeFileSync(log, "tuesday\n");
-    expect((await namesOf(logs)).sort()).toEqual(["access.log", "access.log.1", "access.log.2"]);
+    expect(namesOf(logs).sort()).toEqual(["access.log", "access.log.1", "access.log.2"]);
   });
 
-  it("keeps a name that means no file, and a glob", async () => {
+  it("is found if it was empty, and if nobody looked between two rotations", () => {
+    writeFileSync(log, "");
     const logs = new FollowedLogs([log]);
-    await logs.files();
+    logs.files();
+    renameSync(log, `${log}.2`);
+    appendFileSync(`${log}.2`, "monday\n");
+    writeFileSync(`${log}.1`, "tuesday\n");
+    writeFileSync(log, "wednesday\n");
+    expect(namesOf(logs).sort()).toEqual(["access.log", "access.log.1", "access.log.2"]);
+  });
+
+  it("is found beside the target of a link, and under any name that it is moved to", () => {
+    symlinkSync(log, join(directory, "current"));
+    const logs = new FollowedLogs([join(directory, "current")]);
+    logs.files();
+    renameSync(log, `${log}.old`);
+    writeFileSync(log, "tuesday\n");
+    expect(namesOf(logs)).toEqual(["access.log.old", "current"]);
+  });
+
+  it("takes no backup, no other log and no older file for a part of itself", () => {
+    const logs = new FollowedLogs([log]);
+    logs.files();
+    for (const name of ["access.log.bak", "access.log.tmp", "access-2.log", "access-other.log", "access.log.8.gz"]) {
+      copyFileSync(log, join(directory, name));
+    }
+    utimesSync(`${log}.8.gz`, new Date(2020, 0), new Date(2020, 0));
+    writeFileSync(join(directory, "new"), "monday\nnoon\n");
+    renameSync(join(directory, "new"), log);
+    expect(namesOf(logs)).toEqual(["access.log"]);
+  });
+
+  it("goes on without a named file that is removed", () => {
+    writeFileSync(`${log}.1`, "");
+    const logs = new FollowedLogs([log, `${log}.1`]);
+    logs.files();
+    rmSync(`${log}.1`);
+    expect(namesOf(logs)).toEqual(["access.log"]);
+  });
+
+  it("keeps a name that means no file, and a glob", () => {
+    const logs = new FollowedLogs([log]);
+    logs.files();
     rmSync(log);
-    expect(await namesOf(logs)).toEqual(["access.log"]);
-    expect(await namesOf(new FollowedLogs([`${log}*`, join(directory, "typo")]))).toEqual(["access.log*", "typo"]);
+    expect(namesOf(logs)).toEqual(["access.log"]);
+    expect(namesOf(new FollowedLogs([`${log}*`, join(directory, "typo")]))).toEqual(["access.log*", "typo"]);
   });
 });
 
