@@ -11,7 +11,6 @@ import type { LeftOut } from "../../node/embedded/left-out.js";
 import { sampleOf } from "../../node/embedded/sampled-inputs.js";
 import { LARGE_LIVE_BYTES, withWholeLines } from "../../node/embedded/whole-lines.js";
 import type { QueryRunner, ReportOptions } from "../../report/access-report.js";
-import { reportedLogs } from "../access-logs.js";
 import { type Peek, zoneOfLog } from "../options/log-zone.js";
 import { queryArguments } from "../options/query-arguments.js";
 import { timesOf } from "../options/time-options.js";
@@ -21,6 +20,7 @@ import { ProgressBar } from "../output/progress-bar.js";
 import type { ReportForm } from "../output/report-forms.js";
 import { standardError } from "../output/standard-streams.js";
 import { withSpooledInput } from "../spooled-input.js";
+import { reportedLogs } from "./access-logs.js";
 import { type Collected, collectWithPanels, MOST_BYTES_FOR_EXACT_VISITORS, usualZone } from "./collect-panels.js";
 import type { ReportFlags } from "./report-flags.js";
 
@@ -46,7 +46,7 @@ async function collect(
   const nameOfFile = (path: string): string => shown[read.indexOf(path)] ?? path;
   const threads = flags.threads ?? availableParallelism();
   const found = await inspectInputs(read, { format: flags.format, threads });
-  const inputs = flags.kept === undefined ? found : withWholeLines(found, Date.now());
+  const inputs = flags.live ? withWholeLines(found, Date.now()) : found;
   if (flags.o !== undefined) {
     checkNotRead(
       flags.o,
@@ -88,7 +88,7 @@ async function collect(
   const named = others.every(({ path }) => read.includes(path)) ? files : logs.map(({ path }) => nameOfFile(path));
   const command = queryArguments(named, { ...flags, ...range, format });
   // What a sample foresees changes as the log grows, and with it the plan for which groups are kept.
-  const sampled = areAccessLogs && flags.kept === undefined ? sampleOf(logs, flags.format) : undefined;
+  const sampled = areAccessLogs && !flags.live ? sampleOf(logs, flags.format) : undefined;
   const quietly = { ...flags, ...range, quiet: true, threads: 1 };
   const sample = sampled && {
     run: embeddedRunner(read, sampled.inputs, quietly, () => undefined),

@@ -47,7 +47,7 @@ async function reportOfCluster(
   if (source === undefined || other !== undefined) {
     throw new CommandError(EXIT.usage, "with --node, name one source, such as 'web:access*'");
   }
-  const { clusterSource, zoneOfSource } = await import("../cluster/cluster-report.js");
+  const { clusterSource, zoneOfSource } = await import("./cluster-source.js");
   const { timeZone, ...range } = timesOf(flags, flags.tz === "log" ? await zoneOfSource(source, flags) : undefined);
   const { run, peek, areAccessLogs, fields, bytes } = await clusterSource(source, flags, range);
   const areVisitorsEstimated = bytes > MOST_BYTES_FOR_EXACT_VISITORS;

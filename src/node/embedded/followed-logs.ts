@@ -6,6 +6,7 @@
 import { closeSync, lstatSync, openSync, readdirSync, readSync, realpathSync, type Stats, statSync } from "node:fs";
 import { basename, dirname, extname, join, resolve } from "node:path";
 import { HEAD_BYTES } from "../adapters/files/file-heads.js";
+import { identityOf } from "../adapters/files/file-identity.js";
 
 export class FollowedLogs {
   readonly #logs: readonly FollowedLog[];
@@ -62,18 +63,18 @@ class FollowedLog {
 
   #note(info: Stats, list: List): void {
     const before = this.#current;
-    const isSameFile = before !== undefined && identityOf(before.info) === identityOf(info);
+    const isSameFile = before !== undefined && lastingIdentityOf(before.info) === lastingIdentityOf(info);
     if (isSameFile && before.info.size === info.size && before.info.mtimeMs === info.mtimeMs) return;
     const head = headOf(this.name);
     const isGrown =
       isSameFile && info.size >= before.info.size && before.head.equals(head.subarray(0, before.head.length));
     this.#wasRotated ||= before !== undefined && !isGrown;
     this.#current = { path: targetOf(this.name), info, head };
-    this.#identities.add(identityOf(info));
+    this.#identities.add(lastingIdentityOf(info));
     this.#start ??= {
       // Some programs keep whole seconds alone.
       mtimeMs: Math.floor(info.mtimeMs / SECOND_MS) * SECOND_MS,
-      others: new Set(siblingsOf(this.#current.path, list).map((other) => identityOf(other.info))),
+      others: new Set(siblingsOf(this.#current.path, list).map((other) => lastingIdentityOf(other.info))),
     };
   }
 
@@ -82,8 +83,8 @@ class FollowedLog {
     const [start, path] = [this.#start, this.#current?.path];
     if (start === undefined || path === undefined) return [];
     const found = siblingsOf(path, list).filter((file) => {
-      const identity = identityOf(file.info);
-      if (this.#identities.has(identity)) return now === undefined || identity !== identityOf(now);
+      const identity = lastingIdentityOf(file.info);
+      if (this.#identities.has(identity)) return now === undefined || identity !== lastingIdentityOf(now);
       return !start.others.has(identity) && file.info.mtimeMs >= start.mtimeMs && isRotatedName(file.path, path);
     });
     const paths = new Set(found.map((file) => file.path));
@@ -93,8 +94,8 @@ class FollowedLog {
   }
 }
 
-/** Numbers of inodes are used again. */
-const identityOf = ({ ino, birthtimeMs }: Stats): string => `${ino} ${birthtimeMs}`;
+/** An identity that no later file has: numbers of inodes are used again. */
+const lastingIdentityOf = (info: Stats): string => `${identityOf(info)} ${info.birthtimeMs}`;
 
 const PACKED = /[.](?:gz|bz2|xz|zst)$/;
 /** `access.log.1`, `access.log-20260302` */

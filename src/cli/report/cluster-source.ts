@@ -1,12 +1,12 @@
 /** `logmr report --node`: the report of a cluster's source, whose logs stay on their machines. */
 
 import type { QueryRunner } from "../../report/access-report.js";
-import { isAccessLog } from "../access-logs.js";
+import { type ClusterAnswer, type ClusterQuery, runOnCluster } from "../cluster/cluster-client.js";
 import { CommandError, EXIT } from "../exit-codes.js";
 import { type Peek, zoneOfLog } from "../options/log-zone.js";
 import { noteIncomplete } from "../output/note-incomplete.js";
 import { noteLeftOutOfCluster } from "../output/note-left-out.js";
-import { type ClusterAnswer, type ClusterQuery, runOnCluster } from "./cluster-client.js";
+import { isAccessLog } from "./access-logs.js";
 
 interface ClusterReportFlags {
   readonly node: string;

@@ -2,8 +2,8 @@
 
 import { afterEach, beforeEach, expect, test } from "vitest";
 import type { JobId } from "../../../src/base/ids.js";
-import { clusterSource } from "../../../src/cli/cluster/cluster-report.js";
 import { withoutContinued } from "../../../src/cli/cluster/job-listing.js";
+import { clusterSource } from "../../../src/cli/report/cluster-source.js";
 import type { JobRequest } from "../../../src/job/request.js";
 import { NO_COUNTERS, type ResultTable } from "../../../src/job/result.js";
 import type { JobStatus } from "../../../src/job/status.js";

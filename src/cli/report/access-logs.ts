@@ -1,12 +1,12 @@
 /** Which of the files that a command names a report is about: a directory of access logs has others too. */
 
-import { nodeId } from "../base/ids.js";
-import { TRAEFIK_JSON } from "../engine/formats/known/proxy-logs.js";
-import { EmbeddedPlanner } from "../node/embedded/embedded-planner.js";
-import { noteFormat } from "../node/embedded/input-format.js";
-import type { InputFile } from "../node/embedded/inputs.js";
-import { isEmptyInput } from "../node/embedded/plain-input.js";
-import { fieldsOfFormats } from "../node/planning/format-fields.js";
+import { nodeId } from "../../base/ids.js";
+import { TRAEFIK_JSON } from "../../engine/formats/known/proxy-logs.js";
+import { EmbeddedPlanner } from "../../node/embedded/embedded-planner.js";
+import { noteFormat } from "../../node/embedded/input-format.js";
+import type { InputFile } from "../../node/embedded/inputs.js";
+import { isEmptyInput } from "../../node/embedded/plain-input.js";
+import { fieldsOfFormats } from "../../node/planning/format-fields.js";
 
 /** Of the fields of access logs, those that every panel of a report is about. */
 const NEEDED_FIELDS = ["time", "remote_addr", "url", "status"] as const;
