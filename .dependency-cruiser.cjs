@@ -48,27 +48,27 @@ module.exports = {
     {
       name: "ports-know-no-adapters",
       severity: "error",
-      from: { path: "^src/node/ports/" },
-      to: { path: "^src/(node/(?!ports/)|report/|cli/|dashboard/)" },
+      from: { path: "^src/ports/" },
+      to: { path: "^src/(?!base/|job/|engine/|cluster/|ports/)" },
     },
     {
       name: "driver-knows-no-adapters",
       severity: "error",
       from: { path: "^src/node/driver/" },
-      to: { path: "^src/(node/adapters/|report/|cli/|dashboard/|engine/(?!plan))" },
+      to: { path: "^src/(node/adapters/|report/|cli/|engine/(?!plan))" },
     },
     {
       name: "only-adapters-do-io",
       comment: "The CLI's client of a cluster is the other end of the gRPC adapter, and uses it.",
       severity: "error",
-      from: { path: "^src/", pathNot: "^src/(node/adapters/|generated/)" },
+      from: { path: "^src/", pathNot: "^src/(node/adapters/|node/security/|client/remote/|generated/)" },
       to: { path: IO_PACKAGES },
     },
     {
       name: "node-knows-no-face",
       severity: "error",
       from: { path: "^src/node/" },
-      to: { path: "^src/(report|cli|dashboard)/" },
+      to: { path: "^src/(report|cli)/" },
     },
     {
       name: "report-knows-no-command",

@@ -24,7 +24,7 @@ const HELP = `Usage: npm run bench:memory -- [options]
 const STRIDE = 2_654_435_761n;
 /** One group in so many has two lines. */
 const TWICE_EVERY = 10;
-const MOST_BYTES = 5_000;
+const MAX_BYTES = 5_000;
 const LINES_PER_WRITE = 20_000;
 
 const values = readFlags(HELP, {
@@ -37,7 +37,7 @@ const groups = wholeNumber("--groups", values.groups, 1);
 const urlOf = (group: number): string => `/item/${group.toString(36)}/view`;
 const groupOf = (url: string): number => Number.parseInt(url.slice("/item/".length, -"/view".length), 36);
 const linesOf = (group: number): number => (group % TWICE_EVERY === 0 ? 2 : 1);
-const bytesOf = (group: number): number => group % MOST_BYTES;
+const bytesOf = (group: number): number => group % MAX_BYTES;
 const total = (of: (group: number) => number): number => {
   let sum = 0;
   for (let group = 0; group < groups; group += 1) sum += of(group);

@@ -82,10 +82,10 @@ const product = {
   answer: "src/cli/launch/answer.ts",
   "keep-code": "src/cli/launch/keep-code.ts",
   "keep-kernels": "src/cli/launch/keep-kernels.ts",
-  worker: "src/node/adapters/threads/worker.ts",
-  decoder: "src/node/adapters/files/decoder.ts",
-  inspector: "src/node/adapters/files/inspector.ts",
-  solo: "src/node/adapters/isolation/solo.ts",
+  worker: "src/executor/worker.ts",
+  decoder: "src/sources/decoder.ts",
+  inspector: "src/sources/catalog/inspector.ts",
+  solo: "src/executor/isolation/solo.ts",
 };
 /**
  * To look up the thousand modules of libp2p takes Node most of a second. Its lines stay as they are, for the traces in a

@@ -26,7 +26,7 @@ const CANARY: Readonly<Record<string, { readonly file: string; readonly source: 
   "cluster-knows-no-engine": { file: "src/cluster/canary.ts", source: 'import "../engine/target.js";' },
   "cores-import-no-packages": { file: "src/cluster/npm-canary.ts", source: 'import "lmdb";' },
   "cores-import-no-node-modules": { file: "src/cluster/fs-canary.ts", source: 'import "node:fs";' },
-  "ports-know-no-adapters": { file: "src/node/ports/canary.ts", source: 'import "../adapters/target.js";' },
+  "ports-know-no-adapters": { file: "src/ports/canary.ts", source: 'import "../node/adapters/target.js";' },
   "driver-knows-no-adapters": { file: "src/node/driver/canary.ts", source: 'import "../adapters/target.js";' },
   "only-adapters-do-io": { file: "src/report/canary.ts", source: 'import "lmdb";' },
   "node-knows-no-face": { file: "src/node/canary.ts", source: 'import "../cli/target.js";' },

@@ -33,8 +33,8 @@ const HELP = `Usage: npm run load -- [options]
 `;
 
 const WARM_UP_MS = 60_000;
-const MOST_GROWTH = 1.1;
-const MOST_STATUS_MS = 500;
+const MAX_GROWTH = 1.1;
+const MAX_STATUS_MS = 500;
 /** Within which every node answers again after too many jobs. */
 const RECOVERY_MS = 30_000;
 const SAY_EVERY_MS = 10_000;
@@ -148,17 +148,17 @@ function barsOf({ tally, memory, burst, alive }: Outcome, { nodes }: Options): r
     { name: "errors but admission", bar: "none", figure: `${errors}`, holds: errors === 0 },
     {
       name: "99 of 100 calls of GetStatus take",
-      bar: `≤ ${MOST_STATUS_MS} ms`,
+      bar: `≤ ${MAX_STATUS_MS} ms`,
       figure: `${statusMs.toFixed(0)} ms`,
-      holds: statusMs <= MOST_STATUS_MS,
+      holds: statusMs <= MAX_STATUS_MS,
     },
     {
       name: "memory of the node that grew most, over that after a minute",
-      bar: `≤ ${MOST_GROWTH}`,
+      bar: `≤ ${MAX_GROWTH}`,
       figure: Number.isNaN(growth)
         ? "too short to say"
         : `${growth.toFixed(2)} (${memory.residentGrowthSince(WARM_UP_MS).toFixed(2)} with pages of files)`,
-      holds: Number.isNaN(growth) || growth <= MOST_GROWTH,
+      holds: Number.isNaN(growth) || growth <= MAX_GROWTH,
     },
     {
       name: "jobs beyond what a node takes are refused, nothing else fails",

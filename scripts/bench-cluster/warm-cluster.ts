@@ -4,8 +4,8 @@ import { randomUUID } from "node:crypto";
 import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
+import { NodeClient, type ResultOfJob } from "../../src/client/remote/node-client.js";
 import { DEFAULT_DEADLINE_MS, DEFAULT_MAX_RESULT_BYTES, type JobRequest } from "../../src/job/request.js";
-import { NodeClient, type ResultOfJob } from "../../src/node/adapters/grpc/node-client.js";
 import { type LocalNode, startNode } from "../demo/commands.js";
 import type { Workspace } from "../demo/workspace.js";
 

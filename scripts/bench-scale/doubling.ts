@@ -16,12 +16,12 @@ const UNDER_WAY_MS = 3_000;
 const WINDOW_MS = 4_000;
 const IN_TIME_MS = 10_000;
 /** Each takes two minutes, most of it to warm new nodes. */
-const MOST_TRIALS = 3;
+const MAX_TRIALS = 3;
 
 export async function doubling({ machine, files, trials, say }: Inputs): Promise<Outcome> {
   say(`${FIRST_NODES} nodes become ${NODES} in mid-job`);
   const gains: number[] = [];
-  for (let trial = 0; trial < Math.min(trials, MOST_TRIALS); trial += 1) {
+  for (let trial = 0; trial < Math.min(trials, MAX_TRIALS); trial += 1) {
     const gain = await gainInMidJob(machine, files);
     if (gain === undefined) {
       say("the job ended before its rate with all nodes was known: a larger --size shows it");

@@ -5,9 +5,9 @@
 
 import { randomUUID } from "node:crypto";
 import { setTimeout as pause } from "node:timers/promises";
+import { NodeClient, NodeClientError, type ResultOfJob } from "../../src/client/remote/node-client.js";
+import { RoamingClient } from "../../src/client/remote/roaming-client.js";
 import { DEFAULT_DEADLINE_MS, DEFAULT_MAX_RESULT_BYTES, type JobRequest } from "../../src/job/request.js";
-import { NodeClient, NodeClientError, type ResultOfJob } from "../../src/node/adapters/grpc/node-client.js";
-import { RoamingClient } from "../../src/node/adapters/grpc/roaming-client.js";
 import { BenchError } from "../bench/measure.js";
 import { bytesReadBy } from "../bench-cluster/warm-cluster.js";
 import { type LocalNode, startNode } from "../demo/commands.js";

@@ -2,9 +2,9 @@
 
 import { mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { adminSocket } from "../../src/node/adapters/files/admin-socket.js";
+import { NodeClient } from "../../src/client/remote/node-client.js";
 import { socketAddress } from "../../src/node/adapters/grpc/node-address.js";
-import { NodeClient } from "../../src/node/adapters/grpc/node-client.js";
+import { adminSocket } from "../../src/node/data-dir/admin-socket.js";
 import { ChaosNode } from "./chaos-node.js";
 import { type ArenaCredentials, CHAOS_USER } from "./credentials.js";
 import type { Inputs } from "./inputs.js";

@@ -1,9 +1,9 @@
 /** One question of a schedule, from the first submit to the end of its job, as a client sees it. */
 
 import type { JobId } from "../../src/base/ids.js";
+import { NodeClientError } from "../../src/client/remote/node-client.js";
 import { DEFAULT_DEADLINE_MS, DEFAULT_MAX_RESULT_BYTES, type JobRequest, jobIdOf } from "../../src/job/request.js";
 import { isTerminal, type JobStatus } from "../../src/job/status.js";
-import { NodeClientError } from "../../src/node/adapters/grpc/node-client.js";
 import type { Arena } from "./arena.js";
 import type { ChaosNode } from "./chaos-node.js";
 import { textOf } from "./oracle.js";

@@ -2,9 +2,9 @@
 
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { runEmbedded } from "../../src/client/local/embedded.js";
 import { encodeResult } from "../../src/cluster/job/result-codec.js";
 import { type AnswerTable, NO_COUNTERS } from "../../src/job/result.js";
-import { runEmbedded } from "../../src/node/embedded/embedded.js";
 import type { Question } from "./questions.js";
 
 /** An answer as bytes: rows and columns, and what was seen on the way where that is the same for everyone. */

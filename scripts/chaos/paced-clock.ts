@@ -8,7 +8,7 @@ import { setTimeout as pause } from "node:timers/promises";
 
 const TICK_MS = 100;
 /** However busy the machine is, this share of the elapsed time counts: a wait ends. */
-const LEAST_SHARE = 1 / 20;
+const MIN_SHARE = 1 / 20;
 const POLL_MS = 100;
 
 /** Time that a process's main thread has waited for a processor so far; 0 where the kernel does not say. */
@@ -22,7 +22,7 @@ function waitedMsOf(pid: number): number {
 
 /** What of `elapsedMs` counts when the processes waited so long in it. */
 export function countedMs(elapsedMs: number, waitedMs: readonly number[]): number {
-  return Math.max(elapsedMs * LEAST_SHARE, elapsedMs - Math.max(0, ...waitedMs));
+  return Math.max(elapsedMs * MIN_SHARE, elapsedMs - Math.max(0, ...waitedMs));
 }
 
 export class PacedClock {

@@ -10,12 +10,9 @@ import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { CommanderError } from "commander";
 import { parse as parseYaml } from "yaml";
-import { RetiredError } from "../node/adapters/files/retired-node.js";
 import { type LevelledLog, openStderrLog } from "../node/adapters/log/stderr-log.js";
-import { compileAtOnce } from "../node/adapters/process/baseline-code.js";
-import { limitHeapGrowth } from "../node/adapters/process/heap-growth.js";
-import type { Trust } from "../node/adapters/trust/trust.js";
-import type { Log } from "../node/ports/log.js";
+import { RetiredError } from "../node/data-dir/retired-node.js";
+import type { Trust } from "../node/security/trust.js";
 import { changedForRestart } from "../node/settings/changed-settings.js";
 import {
   ConfigError,
@@ -28,6 +25,9 @@ import {
 import { type Listeners, resolveListeners } from "../node/settings/listeners.js";
 import { seedsOf } from "../node/settings/seeds.js";
 import type { RunningNode } from "../node/start-node.js";
+import type { Log } from "../ports/log.js";
+import { compileAtOnce } from "../runtime/baseline-code.js";
+import { limitHeapGrowth } from "../runtime/heap-growth.js";
 import { unreachableNote } from "./cluster/others-reach.js";
 import { EXIT } from "./exit-codes.js";
 import { nodeCommand } from "./program/node-command.js";

@@ -184,12 +184,12 @@ function callText(call: CallExpression, map: MapPlan, inner: InnerTexts): string
 }
 
 /** Tables that go with a query are texts of many characters. */
-const MOST_SHOWN_CHARACTERS = 1000;
+const MAX_SHOWN_CHARACTERS = 1000;
 
 function literalText({ type, value }: LiteralExpression): string {
   if (value === null) return "NULL";
   if (type !== "string") return String(value);
   const text = String(value);
-  const shown = text.length <= MOST_SHOWN_CHARACTERS ? text : `${text.slice(0, MOST_SHOWN_CHARACTERS / 10)}…`;
+  const shown = text.length <= MAX_SHOWN_CHARACTERS ? text : `${text.slice(0, MAX_SHOWN_CHARACTERS / 10)}…`;
   return `'${shown.replaceAll("'", "''")}'`;
 }

@@ -1,5 +1,5 @@
 import { REMEMBERED_MEMBERS } from "../cluster/membership/remembered.js";
-import type { Store } from "./ports/store.js";
+import type { Store } from "../ports/store.js";
 
 /** The store's name for whether others have got through to this node. */
 const REACHED = "reached";

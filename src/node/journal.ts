@@ -6,9 +6,9 @@
 import type { NodeId } from "../base/ids.js";
 import type { Member, MemberState, View } from "../cluster/member.js";
 import { isTerminal, type JobStatus } from "../job/status.js";
+import type { Cancel } from "../ports/clock.js";
+import type { Log } from "../ports/log.js";
 import type { NodeService } from "./node-service.js";
-import type { Cancel } from "./ports/clock.js";
-import type { Log } from "./ports/log.js";
 
 export interface DiskSpace {
   readonly freeBytes: number;

@@ -1,5 +1,5 @@
-import type { Log } from "./ports/log.js";
-import type { PeerNetwork } from "./ports/peer-network.js";
+import type { Log } from "../ports/log.js";
+import type { PeerNetwork } from "../ports/peer-network.js";
 
 /** The same network, with addresses at which nobody answers written to the log. `onRefused` hears of them before. */
 export function loggingPeerNetwork(

@@ -10,7 +10,7 @@ import type { View } from "../cluster/member.js";
 import type { JobRequest } from "../job/request.js";
 import type { AnswerTable } from "../job/result.js";
 import type { JobState, JobStatus } from "../job/status.js";
-import type { Cancel } from "./ports/clock.js";
+import type { Cancel } from "../ports/clock.js";
 
 export interface Submitted {
   readonly jobId: JobId;

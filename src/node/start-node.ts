@@ -6,13 +6,18 @@ import type { JobId } from "../base/ids.js";
 import { packageVersion } from "../base/package-root.js";
 import { type NodeDescription, PROTOCOL_VERSION, type Retirement, type SourceOffer } from "../cluster/member.js";
 import { type Protocol, protocolWith } from "../cluster/protocol.js";
+import { openThreadPool } from "../executor/open-thread-pool.js";
 import { SEMANTICS_VERSION } from "../job/manifest.js";
-import { AuditLog } from "./adapters/files/audit-log.js";
-import { lockDataDir } from "./adapters/files/data-dir-lock.js";
-import { keptName } from "./adapters/files/node-name.js";
-import { forgetIdentity, keepRetirement, refuseRetired } from "./adapters/files/retired-node.js";
-import { DirectoryCatalog } from "./adapters/files/source-catalog.js";
-import { removeStaleSpills } from "./adapters/files/spill-file.js";
+import { SourcePlanner } from "../planner/planner.js";
+import { watchSharedSources } from "../planner/shared-source-watch.js";
+import { SourceFinder } from "../planner/source-files.js";
+import type { Log } from "../ports/log.js";
+import type { Store } from "../ports/store.js";
+import { processClock, processRandom } from "../runtime/clock.js";
+import { defaultMemoryBytes, threadMemoryBytes } from "../runtime/memory-size.js";
+import { fewOpenFiles } from "../runtime/open-files.js";
+import { removeStaleSpills } from "../runtime/spill-file.js";
+import { DirectoryCatalog } from "../sources/catalog/source-catalog.js";
 import { openAdminServer } from "./adapters/grpc/admin-server.js";
 import { adminService } from "./adapters/grpc/admin-service.js";
 import type { Audit } from "./adapters/grpc/audit-calls.js";
@@ -25,28 +30,23 @@ import { LACKS_CREDENTIALS } from "./adapters/libp2p/dial-problem.js";
 import { type Identity, loadIdentity, nextIncarnation } from "./adapters/libp2p/identity.js";
 import { openPeerNetwork } from "./adapters/libp2p/peer-network.js";
 import { type OpenedStore, openLmdbStore } from "./adapters/lmdb/store.js";
-import { meteredExchange, meteredMapPool } from "./adapters/metrics/metered-ports.js";
+import { meteredExchange, meteredExecutor } from "./adapters/metrics/metered-ports.js";
 import { NodeMetrics } from "./adapters/metrics/node-metrics.js";
-import { processClock, processRandom } from "./adapters/process/clock.js";
-import { fewOpenFiles } from "./adapters/process/open-files.js";
-import { openThreadPool } from "./adapters/threads/open-thread-pool.js";
-import { epochOf } from "./adapters/trust/cluster-file.js";
-import type { Trust } from "./adapters/trust/trust.js";
-import { beginEpoch } from "./begin-epoch.js";
+import { AuditLog } from "./data-dir/audit-log.js";
+import { lockDataDir } from "./data-dir/data-dir-lock.js";
+import { keptName } from "./data-dir/node-name.js";
+import { forgetIdentity, keepRetirement, refuseRetired } from "./data-dir/retired-node.js";
 import { NodeDriver } from "./driver/node-driver.js";
 import { FirstCall } from "./first-call.js";
-import { type GainedTrust, gainTrust } from "./gain-trust.js";
 import { Journal, keepJournal } from "./journal.js";
 import { loggingPeerNetwork } from "./logging-peer-network.js";
-import { SourcePlanner } from "./planning/planner.js";
-import { watchSharedSources } from "./planning/shared-source-watch.js";
-import { SourceFinder } from "./planning/source-files.js";
-import type { Log } from "./ports/log.js";
-import type { Store } from "./ports/store.js";
-import { Revocations } from "./revocations.js";
+import { beginEpoch } from "./security/begin-epoch.js";
+import { epochOf } from "./security/cluster-file.js";
+import { type GainedTrust, gainTrust } from "./security/gain-trust.js";
+import { Revocations } from "./security/revocations.js";
+import type { Trust } from "./security/trust.js";
 import { ConfigError, type NodeConfig } from "./settings/config.js";
 import { advertised, type Listeners } from "./settings/listeners.js";
-import { defaultMemoryBytes, threadMemoryBytes } from "./settings/memory-size.js";
 import { refuseNetworkDisk } from "./settings/network-disk.js";
 import { partLimits } from "./settings/part-size.js";
 import { resultLimit } from "./settings/result-cap.js";
@@ -139,9 +139,9 @@ async function assemble(
   const catalog = new DirectoryCatalog(config.sources, processClock, config.dataDir, config.followLinks);
   closers.push(() => catalog.close());
   removeStaleSpills(config.dataDir);
-  const mapPool = openThreadPool(threads, memoryOf(config, threads), config.dataDir, log);
-  closers.push(() => mapPool.close());
-  await warmThreads(mapPool, config.dataDir);
+  const executor = openThreadPool(threads, memoryOf(config, threads), config.dataDir, log);
+  closers.push(() => executor.close());
+  await warmThreads(executor, config.dataDir);
   const metrics = new NodeMetrics(packageVersion(), () => store.diskUse());
   const seeds = seedsOf(config);
   const firstCall = new FirstCall(store, seeds.length > 0, () => driver.restate({ isUntried: false }));
@@ -158,7 +158,7 @@ async function assemble(
     ...{ clock: processClock, random: processRandom, peerNetwork, store, catalog, planner },
     exchange: meteredExchange(watched, metrics),
     ...{ memberCheck: new MemberCheckOverTcp(trust), log },
-    mapPool: meteredMapPool(mapPool, metrics),
+    executor: meteredExecutor(executor, metrics),
   };
   const settings = {
     self: firstCall.isUntried ? { ...self, isUntried: true } : self,

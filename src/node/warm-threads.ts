@@ -7,8 +7,8 @@
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { compileQuery } from "../engine/sql/compile-query.js";
-import { fieldsOfFormats } from "./planning/format-fields.js";
-import { type MapPool, REHEARSAL, type ScanTask } from "./ports/map-pool.js";
+import { type Executor, REHEARSAL, type ScanTask } from "../ports/executor.js";
+import { fieldsOfFormats } from "../sources/format-fields.js";
 
 const FORMAT = "combined";
 const LINES = 2_000;
@@ -18,7 +18,7 @@ const QUERY = `SELECT status, url, count(*), sum(bytes), p99(bytes), max(length(
 const FILE = "warm-up.log";
 
 /** Done when each thread has scanned. Never throws: a node whose disk is full starts as well, and is slow at first. */
-export async function warmThreads(pool: MapPool, directory: string): Promise<void> {
+export async function warmThreads(pool: Executor, directory: string): Promise<void> {
   const path = join(directory, FILE);
   try {
     const lines = warmUpLines();
@@ -48,7 +48,7 @@ function taskOf(realPath: string, size: number): ScanTask {
   return { work: REHEARSAL, map, ranges: [{ ...range, fileName: FILE, nodeName: null, fileIndex: 0 }] };
 }
 
-const scanned = (pool: MapPool, task: ScanTask): Promise<void> =>
+const scanned = (pool: Executor, task: ScanTask): Promise<void> =>
   new Promise((resolve, reject) => {
     pool.scan(task, { onDone: () => resolve(), onFailed: reject });
   });

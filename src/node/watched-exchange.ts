@@ -1,5 +1,5 @@
 import type { Member } from "../cluster/member.js";
-import type { Exchange, ExchangeHandlers } from "./ports/exchange.js";
+import type { Exchange, ExchangeHandlers } from "../ports/exchange.js";
 
 interface Watch {
   /** A call to the member did not get through. */

@@ -10,7 +10,7 @@ import { foresee, type LogSample } from "./foresight.js";
 import type { AccessReport } from "./report-model.js";
 import { collectVerdict } from "./verdict/collect-verdict.js";
 
-const MOST_UNPARSED_LINES = 20;
+const MAX_UNPARSED_LINES = 20;
 /** Binary files have lines of megabytes. */
 const LONGEST_UNPARSED_LINE = 2000;
 
@@ -27,7 +27,7 @@ export async function collectPage(
   const { run: answering, shape: foreseen } = await foresee(run, sample, options, true);
   const { report, more } = await collectWith(answering, options, rankingQueries(options));
   // A scan ends with the last line that it is asked for.
-  const sql = `SELECT _raw FROM unparsed() LIMIT ${Math.min(MOST_UNPARSED_LINES, report.summary.unparsed)}`;
+  const sql = `SELECT _raw FROM unparsed() LIMIT ${Math.min(MAX_UNPARSED_LINES, report.summary.unparsed)}`;
   // Nobody knows what is in such lines.
   const areLinesShown = report.summary.unparsed > 0 && options.isAnonymous !== true;
   const [unparsed] = !areLinesShown ? [] : await run([sql], true);

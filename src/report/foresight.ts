@@ -24,7 +24,7 @@ interface Foreseen {
 }
 
 /** Fewer say too little of the others. */
-const FEWEST_REQUESTS = 5000;
+const MIN_REQUESTS = 5000;
 
 /** `isPage`: whether the cells of a cube will be asked for too. Throws what the runners throw. */
 export async function foresee(
@@ -40,7 +40,7 @@ export async function foresee(
     isPage ? rankingQueries(options) : new Map(),
   );
   const { summary } = report;
-  if (summary.requests < FEWEST_REQUESTS) return { run };
+  if (summary.requests < MIN_REQUESTS) return { run };
   const source = { question: options, summary, members };
   const shape = isPage ? shapeOf(source, sample.share) : undefined;
   const queries = [...verdictQueries(options, summary), ...(shape === undefined ? [] : cubeQueries(options, shape))];

@@ -46,7 +46,7 @@ export function renderHtml(report: Report, parts?: PageParts, log?: LogPageParts
     shown.map((panel) => panelSection(panel, report.summary)).join("\n");
   const whole = sectionsOf(panels);
   const sections =
-    parts !== undefined && whole.length > MOST_FALLBACK_CHARACTERS ? sectionsOf(panels.map(shortened)) : whole;
+    parts !== undefined && whole.length > MAX_FALLBACK_CHARACTERS ? sectionsOf(panels.map(shortened)) : whole;
   const own = ownSections(report.ownPanels ?? []);
   return `<!doctype html>
 <html lang="en">
@@ -77,12 +77,12 @@ ${parts === undefined ? own : ""}</main>${parts === undefined ? "" : `\n</noscri
 }
 
 /** Of the tables for readers without scripts: the cube needs the room. The hours of three months take twice as much. */
-const MOST_FALLBACK_CHARACTERS = 150_000;
-const MOST_FALLBACK_ROWS = 25;
+const MAX_FALLBACK_CHARACTERS = 150_000;
+const MAX_FALLBACK_ROWS = 25;
 
 /** Without hours, with fewer rows and shorter names. */
 function shortened(panel: Panel): Panel {
-  const rows = panel.kind === "ranking" ? panel.rows.slice(0, MOST_FALLBACK_ROWS) : panel.rows;
+  const rows = panel.kind === "ranking" ? panel.rows.slice(0, MAX_FALLBACK_ROWS) : panel.rows;
   const title = panel.title.replace(" and hour", "");
   return {
     ...panel,

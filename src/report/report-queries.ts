@@ -51,7 +51,7 @@ export const PARTS_OF_PAGES = `count_if(${IS_PART_OF_PAGE}) AS parts`;
 export const ERROR_COUNTS = ["count_if(status < 500) AS client_errors", "count_if(status >= 500) AS server_errors"];
 
 /** Fewer requests tell nothing of how slow a URL is. */
-export const FEWEST_TIMED_REQUESTS = 5;
+export const MIN_TIMED_REQUESTS = 5;
 
 export const sent = ({ fields }: Question): string => (fields.has("bytes") ? "bytes" : "0");
 
@@ -118,7 +118,7 @@ const QUERIES = {
   referrers: (question: Question) =>
     question.fields.has("referer")
       ? // Sites of one's own are left out later.
-        ranking({ ...question, top: question.top + MOST_OWN_SITES }, "url_host(referer)", "referer IS NOT NULL", [
+        ranking({ ...question, top: question.top + MAX_OWN_SITES }, "url_host(referer)", "referer IS NOT NULL", [
           PARTS_OF_PAGES,
         ])
       : undefined,
@@ -134,7 +134,7 @@ const QUERIES = {
       "p95(request_time) AS p95",
       "max(request_time) AS longest",
     ];
-    const tail = `GROUP BY 1 HAVING hits >= ${FEWEST_TIMED_REQUESTS} ORDER BY p95 DESC, 1 LIMIT ${question.top}`;
+    const tail = `GROUP BY 1 HAVING hits >= ${MIN_TIMED_REQUESTS} ORDER BY p95 DESC, 1 LIMIT ${question.top}`;
     return select(question, columns, { where: "request_time IS NOT NULL", tail });
   },
   nodes: (question: Question) => (question.fields.has("_node") ? ranking(question, "_node") : undefined),
@@ -142,7 +142,7 @@ const QUERIES = {
 } as const;
 
 /** Names under which a site may refer to itself. */
-const MOST_OWN_SITES = 20;
+const MAX_OWN_SITES = 20;
 
 export type QueryName = keyof typeof QUERIES;
 

@@ -17,15 +17,15 @@ const HOURS_PER_DAY = 24;
 const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
 /** The most rows of the panel: two days of hours, a quarter of days. */
-const MOST_HOURS = 48;
-const MOST_DAYS = 92;
+const MAX_HOURS = 48;
+const MAX_DAYS = 92;
 /** Beyond it a gap is no pause but a wrong clock somewhere: only what has requests is listed. */
-const MOST_MONTHS = 120;
+const MAX_MONTHS = 120;
 
 /** `hours` in time order. Hours, days and months without requests between the first and the last are listed with 0. */
 export function timelinePanel(hours: readonly HourOfTraffic[], requests: number): Panel {
   const spanMs = (hours.at(-1)?.startMs ?? 0) - (hours[0]?.startMs ?? 0);
-  if (spanMs < MOST_HOURS * HOUR_MS) {
+  if (spanMs < MAX_HOURS * HOUR_MS) {
     return panelOf(
       "Requests per hour",
       requests,
@@ -33,7 +33,7 @@ export function timelinePanel(hours: readonly HourOfTraffic[], requests: number)
     );
   }
   const emptyDay = (): number[] => new Array<number>(24).fill(0);
-  if (spanMs < MOST_DAYS * DAY_MS) {
+  if (spanMs < MAX_DAYS * DAY_MS) {
     return panelOf("Requests per day and hour", requests, bucketsOf(hours, DAY_MS, dayLabel, emptyDay));
   }
   return panelOf("Requests per month", requests, monthsOf(hours));
@@ -67,13 +67,13 @@ export function timelineLabels(
     times.reduce((a, b) => Math.min(a, b), Number.POSITIVE_INFINITY),
     times.reduce((a, b) => Math.max(a, b), 0),
   ];
-  const isShort = last - first < MOST_DAYS * DAY_MS;
+  const isShort = last - first < MAX_DAYS * DAY_MS;
   const labelOf = isShort ? dayLabel : (startMs: number): string => monthLabel(monthOf(startMs));
   const steps = isShort ? (last - first) / DAY_MS : monthOf(last) - monthOf(first);
   const labelAt = (step: number): string =>
     isShort ? dayLabel(first + step * DAY_MS) : monthLabel(monthOf(first) + step);
   const labels =
-    steps < MOST_MONTHS
+    steps < MAX_MONTHS
       ? Array.from({ length: times.length === 0 ? 0 : steps + 1 }, (_, step) => labelAt(step))
       : [...new Set(times.map(labelOf))].sort();
   return { title: `${subject} per ${isShort ? "day" : "month"}`, labelOf, labels };
@@ -121,7 +121,7 @@ function monthsOf(hours: readonly HourOfTraffic[]): readonly Bucket[] {
   };
   const first = monthOf(hours[0]?.startMs ?? 0);
   const last = monthOf(hours.at(-1)?.startMs ?? 0);
-  if (last - first < MOST_MONTHS) for (let month = first; month <= last; month += 1) open(month);
+  if (last - first < MAX_MONTHS) for (let month = first; month <= last; month += 1) open(month);
   for (const hour of hours) add(open(monthOf(hour.startMs)), hour);
   return [...buckets.values()];
 }

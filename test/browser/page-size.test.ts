@@ -7,7 +7,7 @@ import { SeededRandom } from "../../scripts/generate-log/random.js";
 import { describeInChromium } from "./chromium.js";
 import { requestsOf, stampOf } from "./steady-log.js";
 
-const MOST_BYTES = 1_000_000;
+const MAX_BYTES = 1_000_000;
 
 /** Ten days of random names, which do not compress. Each field has `names` different ones. */
 function noiseLog(lines: number, names: number, nameLength: number): string {
@@ -57,7 +57,7 @@ describeInChromium("the page has 1 MB at most", ({ write, open }) => {
     },
   ])("for $name", async ({ lines, log, flags = [] }) => {
     const file = write("access.log", log(lines), "--format", "combined", ...flags);
-    expect(statSync(file).size).toBeLessThanOrEqual(MOST_BYTES);
+    expect(statSync(file).size).toBeLessThanOrEqual(MAX_BYTES);
     const tab = await open(file);
     expect(await requestsOf(tab.page)).toBe(lines);
     expect(tab).toMatchObject({ errors: [], requests: [] });

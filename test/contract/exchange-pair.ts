@@ -2,13 +2,7 @@
 
 import type { JobId, NodeId } from "../../src/base/ids.js";
 import type { Member } from "../../src/cluster/member.js";
-import type {
-  Exchange,
-  ExchangeHandlers,
-  PartialOrigin,
-  PullProgress,
-  PullRequest,
-} from "../../src/node/ports/exchange.js";
+import type { Exchange, ExchangeHandlers, PartialOrigin, PullProgress, PullRequest } from "../../src/ports/exchange.js";
 
 /** Two nodes of one cluster: `caller` asks, `server` answers at `member`. */
 export interface ExchangePair {

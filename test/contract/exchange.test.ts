@@ -4,7 +4,7 @@ import { nodeId } from "../../src/base/ids.js";
 import { GrpcExchange } from "../../src/node/adapters/grpc/exchange.js";
 import { type GrpcServer, openGrpcServer } from "../../src/node/adapters/grpc/server.js";
 import { MemoryExchanges } from "../../src/node/adapters/memory/exchange.js";
-import { makeCluster } from "../../src/node/adapters/trust/cluster-file.js";
+import { makeCluster } from "../../src/node/security/cluster-file.js";
 import { removeTrusts, trustOf } from "../unit/node/rights/secured-node.js";
 import { exchangeContract } from "./exchange.js";
 import { memberAt, SLICE_REQUEST } from "./exchange-pair.js";

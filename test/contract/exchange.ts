@@ -3,8 +3,8 @@
 import { afterEach, describe, expect, test } from "vitest";
 import type { Digest, JobId, NodeId } from "../../src/base/ids.js";
 import type { FinishedVertex } from "../../src/job/hash-part.js";
-import type { ExchangeHandlers, PullProgress, PullResponder } from "../../src/node/ports/exchange.js";
-import type { FileDescription } from "../../src/node/ports/source-catalog.js";
+import type { ExchangeHandlers, PullProgress, PullResponder } from "../../src/ports/exchange.js";
+import type { FileDescription } from "../../src/ports/source-catalog.js";
 import {
   type ExchangePair,
   JOB,

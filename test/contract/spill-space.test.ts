@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { SpillError } from "../../src/engine/spill-space.js";
-import { removeStaleSpills, SpillFile } from "../../src/node/adapters/files/spill-file.js";
+import { removeStaleSpills, SpillFile } from "../../src/runtime/spill-file.js";
 import { memorySpace } from "../unit/engine/memory-space.js";
 import { spillSpaceContract } from "./spill-space.js";
 

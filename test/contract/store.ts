@@ -2,7 +2,7 @@
 
 import { afterEach, describe, expect, test } from "vitest";
 import type { JobId, VertexKey } from "../../src/base/ids.js";
-import type { Store } from "../../src/node/ports/store.js";
+import type { Store } from "../../src/ports/store.js";
 
 export interface StoreUnderTest {
   readonly store: Store;

@@ -2,7 +2,7 @@
 
 import type { Cell } from "./generated-log.js";
 
-const LEAST_ESTIMATED = 1e-300;
+const MIN_ESTIMATED = 1e-300;
 
 type Table = readonly (readonly Cell[])[];
 
@@ -32,6 +32,6 @@ function isClose(ours: Cell, theirs: Cell, tolerance: number): boolean {
   }
   if (tolerance === 0) return false;
   // Of a few values two may fall together, or an integer be rounded; what is next to nothing is estimated as 0.
-  const slack = typeof ours === "bigint" ? 1 : LEAST_ESTIMATED;
+  const slack = typeof ours === "bigint" ? 1 : MIN_ESTIMATED;
   return Math.abs(Number(ours) - Number(theirs)) <= tolerance * Math.abs(Number(theirs)) + slack;
 }

@@ -6,7 +6,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { runEmbedded } from "../../src/node/embedded/embedded.js";
+import { runEmbedded } from "../../src/client/local/embedded.js";
 import { RandomStream } from "../sim/random-stream.js";
 import { differenceOf } from "./compare-tables.js";
 import type { DuckDb } from "./duckdb.js";

@@ -7,7 +7,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { packageRoot } from "../../src/base/package-root.js";
-import { runEmbedded } from "../../src/node/embedded/embedded.js";
+import { runEmbedded } from "../../src/client/local/embedded.js";
 import { differenceOf } from "./compare-tables.js";
 import { DuckDb, installedDuckDb } from "./duckdb.js";
 import type { Cell } from "./generated-log.js";

@@ -5,11 +5,11 @@ import { Client, credentials, type ServiceError, status } from "@grpc/grpc-js";
 import { open } from "lmdb";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { JobId } from "../../src/base/ids.js";
+import { NodeClient } from "../../src/client/remote/node-client.js";
 import { runningRecord } from "../../src/cluster/job/job-record.js";
 import { encodeRecord } from "../../src/cluster/job/record-codec.js";
 import { manifestDigest } from "../../src/job/manifest.js";
 import { GrpcExchange } from "../../src/node/adapters/grpc/exchange.js";
-import { NodeClient } from "../../src/node/adapters/grpc/node-client.js";
 import { manifestOf, memberOf } from "../unit/cluster/cluster-cores.js";
 import { type NodeProcess, Processes, runClient, runNode } from "./node-process.js";
 

@@ -2,12 +2,12 @@ import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { DEFAULT_LOG_OPTIONS, generateLog } from "../../scripts/generate-log/log-generator.js";
+import { runEmbedded } from "../../src/client/local/embedded.js";
+import { NodeClient, NodeClientError } from "../../src/client/remote/node-client.js";
 import { encodeResult } from "../../src/cluster/job/result-codec.js";
 import { tokenize } from "../../src/engine/sql/parsing/tokens.js";
 import { DEFAULT_DEADLINE_MS, DEFAULT_MAX_RESULT_BYTES, type JobRequest } from "../../src/job/request.js";
 import { NO_COUNTERS, type ResultTable } from "../../src/job/result.js";
-import { NodeClient, NodeClientError } from "../../src/node/adapters/grpc/node-client.js";
-import { runEmbedded } from "../../src/node/embedded/embedded.js";
 import { caseFiles } from "../query-cases/read-cases.js";
 import { eventually, type NodeProcess, Processes } from "./node-process.js";
 

@@ -14,7 +14,7 @@ import { type Manifest, manifestDigest } from "../../src/job/manifest.js";
 import { jobIdOf } from "../../src/job/request.js";
 import type { Submitter } from "../../src/job/submitter.js";
 import { GrpcExchange } from "../../src/node/adapters/grpc/exchange.js";
-import { readClusterFile } from "../../src/node/adapters/trust/trust.js";
+import { readClusterFile } from "../../src/node/security/trust.js";
 import { memberAt } from "../contract/exchange-pair.js";
 import { removeTrusts, trustOf } from "../unit/node/rights/secured-node.js";
 import { eventually, type NodeProcess, Processes, runClient } from "./node-process.js";

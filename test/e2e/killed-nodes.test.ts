@@ -2,13 +2,13 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { DEFAULT_LOG_OPTIONS, generateLog } from "../../scripts/generate-log/log-generator.js";
+import { runEmbedded } from "../../src/client/local/embedded.js";
+import { NodeClient } from "../../src/client/remote/node-client.js";
+import { RoamingClient } from "../../src/client/remote/roaming-client.js";
 import { encodeResult } from "../../src/cluster/job/result-codec.js";
 import { DEFAULT_DEADLINE_MS, DEFAULT_MAX_RESULT_BYTES, type JobRequest } from "../../src/job/request.js";
 import { type AnswerTable, NO_COUNTERS } from "../../src/job/result.js";
 import { isTerminal, type JobStatus } from "../../src/job/status.js";
-import { NodeClient } from "../../src/node/adapters/grpc/node-client.js";
-import { RoamingClient } from "../../src/node/adapters/grpc/roaming-client.js";
-import { runEmbedded } from "../../src/node/embedded/embedded.js";
 import { eventually, type NodeProcess, Processes } from "./node-process.js";
 
 const BYTES = 10_000_000;

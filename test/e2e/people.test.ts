@@ -3,7 +3,7 @@
 import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import type { AuditEntry } from "../../src/node/adapters/files/audit-log.js";
+import type { AuditEntry } from "../../src/node/data-dir/audit-log.js";
 import { eventually, type Finished, type NodeProcess, Processes, runClient } from "./node-process.js";
 
 const processes = new Processes();

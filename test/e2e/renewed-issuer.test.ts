@@ -4,9 +4,9 @@ import { randomUUID } from "node:crypto";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
+import { NodeClient } from "../../src/client/remote/node-client.js";
 import { DEFAULT_DEADLINE_MS, DEFAULT_MAX_RESULT_BYTES } from "../../src/job/request.js";
 import { socketAddress } from "../../src/node/adapters/grpc/node-address.js";
-import { NodeClient } from "../../src/node/adapters/grpc/node-client.js";
 import { eventually, Processes, runClient } from "./node-process.js";
 
 const NODES = 3;

@@ -17,9 +17,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { runEmbedded } from "../../src/client/local/embedded.js";
+import { NodeClient } from "../../src/client/remote/node-client.js";
 import { DEFAULT_DEADLINE_MS, DEFAULT_MAX_RESULT_BYTES } from "../../src/job/request.js";
-import { NodeClient } from "../../src/node/adapters/grpc/node-client.js";
-import { runEmbedded } from "../../src/node/embedded/embedded.js";
 import { type NodeProcess, Processes } from "./node-process.js";
 
 /** Rotations of each kind: `LOGMR_ROTATIONS=50` for a long run. */

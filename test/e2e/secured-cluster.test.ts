@@ -4,7 +4,7 @@ import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { jobIdOf } from "../../src/job/request.js";
-import { makeCluster } from "../../src/node/adapters/trust/cluster-file.js";
+import { makeCluster } from "../../src/node/security/cluster-file.js";
 import { eventually, type NodeProcess, Processes, runClient, runNode } from "./node-process.js";
 
 const processes = new Processes();

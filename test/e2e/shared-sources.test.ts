@@ -3,7 +3,7 @@ import { dirname, join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import type { NodeId } from "../../src/base/ids.js";
 import type { Member } from "../../src/cluster/member.js";
-import { firstHolders } from "../../src/node/planning/ask-holders.js";
+import { firstHolders } from "../../src/planner/ask-holders.js";
 import { eventually, type NodeProcess, Processes, runClient } from "./node-process.js";
 
 const processes = new Processes();

@@ -3,9 +3,9 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
+import { runEmbedded } from "../../src/client/local/embedded.js";
+import { NodeClient } from "../../src/client/remote/node-client.js";
 import { DEFAULT_DEADLINE_MS, DEFAULT_MAX_RESULT_BYTES } from "../../src/job/request.js";
-import { NodeClient } from "../../src/node/adapters/grpc/node-client.js";
-import { runEmbedded } from "../../src/node/embedded/embedded.js";
 import { mmdbFile } from "../mmdb-file.js";
 import { eventually, type NodeProcess, Processes, runClient } from "./node-process.js";
 

@@ -2,10 +2,10 @@
 
 import { detectFormat } from "../../src/engine/formats/detect-format.js";
 import { formatByName } from "../../src/engine/formats/formats.js";
+import { parseTime } from "../../src/engine/formats/interpreter/time-layouts.js";
 import { CALLABLE_FUNCTIONS, scalarFunction } from "../../src/engine/functions/catalogue.js";
 import { isoTimestamp } from "../../src/engine/functions/scalar/calendar.js";
 import { castValue } from "../../src/engine/functions/scalar/cast.js";
-import { parseTime } from "../../src/engine/kernels/twins/time-layouts.js";
 import type { ValueType } from "../../src/engine/plan.js";
 import type { Value } from "../../src/job/result.js";
 import type { RandomStream } from "../sim/random-stream.js";

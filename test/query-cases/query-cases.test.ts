@@ -1,10 +1,10 @@
 /** Runs every case of the `*.sql` files here, embedded, on the kernels; `read-cases.ts` says what they look like. */
 
 import { describe, expect, it } from "vitest";
+import { runEmbedded } from "../../src/client/local/embedded.js";
 import { plainText } from "../../src/engine/finish/cell-text.js";
 import { QueryError } from "../../src/engine/sql/query-error.js";
 import type { ResultTable } from "../../src/job/result.js";
-import { runEmbedded } from "../../src/node/embedded/embedded.js";
 import { caseFiles } from "./read-cases.js";
 
 function tableText({ columns, rows }: ResultTable): string {

@@ -17,7 +17,7 @@ import { SimulatedTime } from "./simulated-time.js";
 import { Tally } from "./tally.js";
 import { Trace } from "./trace.js";
 
-const MOST_NODES = 4;
+const MAX_NODES = 4;
 /** Nodes of one cluster are started within this time, and are grown after the next. */
 const START_MS = 20_000;
 const GROWN_MS = 120_000;
@@ -77,7 +77,7 @@ export class ClusterMeetings {
     this.#random = new RandomStream(seed, "meetings");
     this.#network = new SimulatedNetwork(this.#time, seed, NO_NUISANCE, this.#trace, new Tally());
     this.#groups = ["a", "b"].map((name) => {
-      const ids = Array.from({ length: this.#random.integer(1, MOST_NODES) }, (_, index) => nodeId(`${name}${index}`));
+      const ids = Array.from({ length: this.#random.integer(1, MAX_NODES) }, (_, index) => nodeId(`${name}${index}`));
       const remembered = this.#random.chance(UPGRADED_SHARE) ? ids.map(releasedMember) : [];
       return { name, nodes: ids.map((id, index) => this.#node(id, ids.slice(0, index), remembered)) };
     });

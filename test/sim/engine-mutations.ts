@@ -7,7 +7,7 @@ import { Cover } from "../../src/cluster/reduction/cover.js";
 import { VertexFetch } from "../../src/cluster/reduction/fetching/vertex-fetch.js";
 import { vertexName } from "../../src/job/tree.js";
 import { VertexKeys } from "../../src/job/vertex-key.js";
-import type { OpenOutcome } from "../../src/node/ports/source-catalog.js";
+import type { OpenOutcome } from "../../src/ports/source-catalog.js";
 import { type NamedMutation, replaceGetter, replaceMethod, replacing } from "./mutation.js";
 import { ONE_GREY_LINK } from "./record-mutations.js";
 import { CALM, type SimOptions } from "./sim-options.js";
@@ -73,8 +73,8 @@ export const ENGINE_MUTATIONS: { readonly [name: string]: NamedMutation } = {
   "a child merged twice": {
     decorate: (ports) => ({
       ...ports,
-      mapPool: replacing(ports.mapPool, {
-        merge: (map, partials, events) => ports.mapPool.merge(map, [...partials, ...partials.slice(0, 1)], events),
+      executor: replacing(ports.executor, {
+        merge: (map, partials, events) => ports.executor.merge(map, [...partials, ...partials.slice(0, 1)], events),
       }),
     }),
     options: PEACE,
@@ -84,10 +84,10 @@ export const ENGINE_MUTATIONS: { readonly [name: string]: NamedMutation } = {
   "a slice counted twice in a part": {
     decorate: (ports) => ({
       ...ports,
-      mapPool: replacing(ports.mapPool, {
+      executor: replacing(ports.executor, {
         merge: (map, partials, events, first) => {
           const twice = first === undefined ? partials : [...partials, ...partials.slice(0, 1)];
-          return ports.mapPool.merge(map, twice, events, first);
+          return ports.executor.merge(map, twice, events, first);
         },
       }),
     }),
@@ -114,8 +114,8 @@ export const ENGINE_MUTATIONS: { readonly [name: string]: NamedMutation } = {
   "a child left out": {
     decorate: (ports) => ({
       ...ports,
-      mapPool: replacing(ports.mapPool, {
-        merge: (map, partials, events) => ports.mapPool.merge(map, partials.slice(1), events),
+      executor: replacing(ports.executor, {
+        merge: (map, partials, events) => ports.executor.merge(map, partials.slice(1), events),
       }),
     }),
     options: PEACE,
@@ -125,10 +125,10 @@ export const ENGINE_MUTATIONS: { readonly [name: string]: NamedMutation } = {
   "a line at a range border counted twice": {
     decorate: (ports) => ({
       ...ports,
-      mapPool: replacing(ports.mapPool, {
+      executor: replacing(ports.executor, {
         scan: ({ work, map, ranges }, events) => {
           const longer = ranges.map((range) => (range.end < range.scanSize ? { ...range, end: range.end + 1 } : range));
-          return ports.mapPool.scan({ work, map, ranges: longer }, events);
+          return ports.executor.scan({ work, map, ranges: longer }, events);
         },
       }),
     }),

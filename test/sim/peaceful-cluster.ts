@@ -62,15 +62,15 @@ export class PeacefulCluster {
       threads: 2,
       decorate: (ports) => ({
         ...ports,
-        mapPool: {
-          threads: ports.mapPool.threads,
-          slices: ports.mapPool.slices,
-          merge: (...given) => ports.mapPool.merge(...given),
-          finish: (...given) => ports.mapPool.finish(...given),
+        executor: {
+          threads: ports.executor.threads,
+          slices: ports.executor.slices,
+          merge: (...given) => ports.executor.merge(...given),
+          finish: (...given) => ports.executor.finish(...given),
           scan: (task, events) => {
             const range = task.ranges.map(({ fileName, start }) => `${fileName}@${start}`).join();
             const atMs = this.time.nowMs;
-            const cancel = ports.mapPool.scan(task, {
+            const cancel = ports.executor.scan(task, {
               ...events,
               onDone: (partial) => {
                 this.scans.push({ node: name, range, atMs });

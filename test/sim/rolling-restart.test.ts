@@ -3,7 +3,7 @@ import { RollingRestart } from "./rolling-restart.js";
 
 const SEEDS = 4;
 /** After the node is back for which a query waits. */
-const MOST_MS = 2000;
+const MAX_MS = 2000;
 
 test("A rolling restart of five nodes: no answer lacks a log, none is refused, and who waits goes on within 2 s", () => {
   const waitedMs: number[] = [];
@@ -15,5 +15,5 @@ test("A rolling restart of five nodes: no answer lacks a log, none is refused, a
     waitedMs.push(...restart.waitedMs);
   }
   expect(waitedMs.length).toBeGreaterThan(SEEDS);
-  expect(Math.max(...waitedMs)).toBeLessThanOrEqual(MOST_MS);
+  expect(Math.max(...waitedMs)).toBeLessThanOrEqual(MAX_MS);
 });

@@ -130,7 +130,7 @@ export interface JobAtScale {
 }
 
 const SLOWNESS = 10;
-const MOST_MS = 600_000;
+const MAX_MS = 600_000;
 const TRAFFIC_MS = 5000;
 
 /** A job whose scans would fill every thread of the cluster for `seconds`, and what befalls a tenth of its nodes. */
@@ -150,7 +150,7 @@ export function jobAtScale(nodes: number, seconds: number, trouble: Trouble, see
   const traffic = cluster.traffic(TRAFFIC_MS);
   cluster.time.runUntil(beganMs + (seconds * 1000) / 2);
   if (trouble === "a tenth killed") for (const node of struck) node.crash();
-  if (cluster.until(() => answer() !== undefined, MOST_MS) === undefined) throw new Error("the job has no end");
+  if (cluster.until(() => answer() !== undefined, MAX_MS) === undefined) throw new Error("the job has no end");
   const elapsedMs = cluster.time.nowMs - beganMs;
   const state = answer()?.status.state ?? "unknown";
   return { elapsedMs, work: cluster.scannedLeaves / leaves, state, traffic };

@@ -9,8 +9,8 @@ import { VertexFetch } from "../../src/cluster/reduction/fetching/vertex-fetch.j
 import { VertexFetches } from "../../src/cluster/reduction/fetching/vertex-fetches.js";
 import { ScanLooks } from "../../src/node/driver/scan-looks.js";
 import { VertexWorker } from "../../src/node/driver/vertex-worker.js";
-import type { Exchange } from "../../src/node/ports/exchange.js";
-import type { Store } from "../../src/node/ports/store.js";
+import type { Exchange } from "../../src/ports/exchange.js";
+import type { Store } from "../../src/ports/store.js";
 import { type NamedMutation, replaceMethod, replacing } from "./mutation.js";
 import { CALM } from "./sim-options.js";
 

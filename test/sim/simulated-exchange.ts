@@ -1,8 +1,8 @@
 /** The exchange over the simulated network: each call is messages, so each can be lost. */
 
 import type { NodeId } from "../../src/base/ids.js";
-import type { Cancel } from "../../src/node/ports/clock.js";
-import type { Exchange, ExchangeHandlers, PullEvents, PullRequest } from "../../src/node/ports/exchange.js";
+import type { Cancel } from "../../src/ports/clock.js";
+import type { Exchange, ExchangeHandlers, PullEvents, PullRequest } from "../../src/ports/exchange.js";
 import type { SimulatedNetwork } from "./simulated-network.js";
 import type { SimulatedProcess } from "./simulated-process.js";
 import type { SimulatedTime } from "./simulated-time.js";

@@ -14,7 +14,7 @@ import type { SimulatedNetwork } from "./simulated-network.js";
 import { SimulatedProcess } from "./simulated-process.js";
 import type { SimulatedDisk } from "./simulated-store.js";
 import type { SimulatedTime } from "./simulated-time.js";
-import { ToyCatalog, ToyMapPool, type ToyOptions, ToyPlanner } from "./toy-engine.js";
+import { ToyCatalog, ToyExecutor, type ToyOptions, ToyPlanner } from "./toy-engine.js";
 
 export interface NodeSetup {
   readonly id: NodeId;
@@ -122,7 +122,7 @@ export class SimulatedNode {
       peerNetwork: network.peerNetwork(id),
       exchange: this.#exchange,
       store: disk.open(this.process),
-      mapPool: new ToyMapPool(toy),
+      executor: new ToyExecutor(toy),
       catalog: new ToyCatalog(toy),
       planner: new ToyPlanner(toy),
     };

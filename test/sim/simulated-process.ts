@@ -3,7 +3,7 @@
  * its open timers are counted, so that a leak shows.
  */
 
-import type { Cancel, Clock } from "../../src/node/ports/clock.js";
+import type { Cancel, Clock } from "../../src/ports/clock.js";
 import type { RandomStream } from "./random-stream.js";
 import type { SimulatedTime } from "./simulated-time.js";
 

@@ -1,6 +1,6 @@
 /** Simulated time: a heap of (time, sequence), so that equal seeds run the same events in the same order. */
 
-import type { Cancel } from "../../src/node/ports/clock.js";
+import type { Cancel } from "../../src/ports/clock.js";
 
 interface Event {
   readonly atMs: number;

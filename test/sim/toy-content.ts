@@ -8,7 +8,7 @@ import type { HashPart } from "../../src/job/hash-part.js";
 import { SEMANTICS_VERSION } from "../../src/job/manifest.js";
 import { addCounters, NO_COUNTERS, type ResultTable, type ScanCounters } from "../../src/job/result.js";
 import { LEAF_BYTES } from "../../src/job/tree.js";
-import type { PartialSlices } from "../../src/node/ports/map-pool.js";
+import type { PartialSlices } from "../../src/ports/executor.js";
 
 /** A file as its bytes are: `generation` says which content it has, by the place of each leaf. */
 export interface ToyContent {

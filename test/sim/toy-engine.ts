@@ -14,11 +14,11 @@ import type { JobRequest } from "../../src/job/request.js";
 import type { ResultTable } from "../../src/job/result.js";
 import { LEAF_BYTES, type SpanLevel } from "../../src/job/tree.js";
 import { foldDigests, spanRangeLevel } from "../../src/job/vertex-key.js";
-import type { Cancel, Clock } from "../../src/node/ports/clock.js";
-import type { MapPool, MergeOptions, PartialHandle, ScanRange, TaskEvents } from "../../src/node/ports/map-pool.js";
-import type { Planner } from "../../src/node/ports/planner.js";
-import type { FileDescription, OpenOutcome, SourceCatalog } from "../../src/node/ports/source-catalog.js";
-import type { PartialSource } from "../../src/node/ports/stored-partial.js";
+import type { Cancel, Clock } from "../../src/ports/clock.js";
+import type { Executor, MergeOptions, PartialHandle, ScanRange, TaskEvents } from "../../src/ports/executor.js";
+import type { Planner } from "../../src/ports/planner.js";
+import type { FileDescription, OpenOutcome, SourceCatalog } from "../../src/ports/source-catalog.js";
+import type { PartialSource } from "../../src/ports/stored-partial.js";
 import {
   countRange,
   decodeCounts,
@@ -222,7 +222,7 @@ function countsOf(partial: PartialSource): ToyCounts {
   return decodeCounts(partial);
 }
 
-export class ToyMapPool implements MapPool {
+export class ToyExecutor implements Executor {
   readonly threads = 2;
   readonly slices = TOY_SLICES;
   readonly #options: ToyOptions;

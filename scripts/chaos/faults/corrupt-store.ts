@@ -8,7 +8,7 @@ import type { FaultKind } from "../fault.js";
 /** Of a directory, its first file. */
 const STORE_FILES = ["store.lmdb", "vertices.lmdb", "vertices"] as const;
 const PAGE_BYTES = 4096;
-const MOST_FLIPS = 40;
+const MAX_FLIPS = 40;
 const MILLIONTHS = 1_000_000;
 
 /** Places are parts per million of the file, whose size only the fault itself meets. */
@@ -45,7 +45,7 @@ function drawDamage(random: SeededRandom): Damage {
   const millionth = random.below(MILLIONTHS);
   switch (random.below(3)) {
     case 0: {
-      const places = Array.from({ length: random.between(1, MOST_FLIPS) }, () => {
+      const places = Array.from({ length: random.between(1, MAX_FLIPS) }, () => {
         return [random.below(MILLIONTHS), random.below(8)] as const;
       });
       return { kind: "bits", places };

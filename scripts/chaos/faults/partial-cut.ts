@@ -3,7 +3,7 @@
 import type { FaultKind } from "../fault.js";
 import { bothWays, type Cut, cutAll, cutsText } from "./cut-links.js";
 
-const MOST_PAIRS = 3;
+const MAX_PAIRS = 3;
 
 export const partialCut: FaultKind = {
   kind: "partial cut",
@@ -11,7 +11,7 @@ export const partialCut: FaultKind = {
   isOnce: false,
   draw: (random, nodes) => {
     const pairs = new Map<string, readonly Cut[]>();
-    const count = random.between(1, MOST_PAIRS);
+    const count = random.between(1, MAX_PAIRS);
     for (let draw = 0; draw < count; draw += 1) {
       const one = random.below(nodes);
       const other = (one + random.between(1, nodes - 1)) % nodes;

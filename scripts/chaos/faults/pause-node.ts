@@ -5,7 +5,7 @@ import { drawVictim, type FaultKind, victimOf, victimText } from "../fault.js";
 
 const PAUSES_MS = [50, 2_500] as const;
 const RUNS_MS = [20, 400] as const;
-const MOST_BURSTS = 6;
+const MAX_BURSTS = 6;
 
 export const pauseNode: FaultKind = {
   kind: "SIGSTOP",
@@ -13,7 +13,7 @@ export const pauseNode: FaultKind = {
   isOnce: false,
   draw: (random, nodes) => {
     const victim = drawVictim(random, nodes);
-    const bursts = Array.from({ length: random.between(1, MOST_BURSTS) }, () => ({
+    const bursts = Array.from({ length: random.between(1, MAX_BURSTS) }, () => ({
       pausedMs: random.between(...PAUSES_MS),
       runningMs: random.between(...RUNS_MS),
     }));

@@ -7,6 +7,9 @@ import { setTimeout } from "node:timers/promises";
 import { isHostPort } from "../../base/host-port.js";
 import type { JobId } from "../../base/ids.js";
 import { safeText } from "../../base/safe-text.js";
+import { noNodeAnswers } from "../../client/remote/find-node.js";
+import { NodeClientError, type NodeRefusal, type SubmittedJob } from "../../client/remote/node-client.js";
+import { RoamingClient } from "../../client/remote/roaming-client.js";
 import {
   DEFAULT_DEADLINE_MS,
   DEFAULT_MAX_RESULT_BYTES,
@@ -16,10 +19,7 @@ import {
 } from "../../job/request.js";
 import type { ResultTable } from "../../job/result.js";
 import { isTerminal, type JobStatus } from "../../job/status.js";
-import { noNodeAnswers } from "../../node/adapters/grpc/find-node.js";
 import { isSocketAddress } from "../../node/adapters/grpc/node-address.js";
-import { NodeClientError, type NodeRefusal, type SubmittedJob } from "../../node/adapters/grpc/node-client.js";
-import { RoamingClient } from "../../node/adapters/grpc/roaming-client.js";
 import type { AbsentMember } from "../../node/node-service.js";
 import { CommandError, EXIT, type ExitCode } from "../exit-codes.js";
 import { lookupsOf } from "../options/joined-files.js";

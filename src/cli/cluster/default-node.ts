@@ -4,10 +4,10 @@ import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import type { Command } from "commander";
 import { nameList } from "../../base/name-list.js";
-import { adminSocket } from "../../node/adapters/files/admin-socket.js";
 import { socketAddress } from "../../node/adapters/grpc/node-address.js";
-import { isLikeSource } from "../../node/input-error.js";
+import { adminSocket } from "../../node/data-dir/admin-socket.js";
 import { defaultDataDir } from "../../node/settings/default-data-dir.js";
+import { isLikeSource } from "../../sources/input-error.js";
 import { CommandError, EXIT } from "../exit-codes.js";
 import { allSignedIn } from "./signed-in.js";
 

@@ -1,8 +1,8 @@
 /** `--explain` of a cluster's sources: what one of its nodes lists decides, and no job is made. */
 
 import type { ResultTable } from "../../job/result.js";
-import type { Question } from "../../node/planning/compile-request.js";
-import { explainSources } from "../../node/planning/explain-sources.js";
+import type { Question } from "../../planner/compile-request.js";
+import { explainSources } from "../../planner/explain-sources.js";
 import { CommandError, EXIT } from "../exit-codes.js";
 import { lookupsOf } from "../options/joined-files.js";
 import { noteUnreachable, withNode } from "./cluster-client.js";

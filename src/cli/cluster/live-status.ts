@@ -3,8 +3,8 @@
  * is asked beside the node that is watched.
  */
 
+import type { NodeClient } from "../../client/remote/node-client.js";
 import { isTerminal, type JobStatus, type NodeProgress } from "../../job/status.js";
-import type { NodeClient } from "../../node/adapters/grpc/node-client.js";
 import { RedrawnLines } from "../output/redrawn-lines.js";
 import type { OutputStream } from "../output/standard-streams.js";
 import { terminalColumns } from "../output/terminal-columns.js";

@@ -1,5 +1,5 @@
 import { Option } from "commander";
-import { LocalAdmin } from "../../node/adapters/grpc/admin-client.js";
+import { LocalAdmin } from "../../client/remote/admin-client.js";
 import { defaultDataDir } from "../../node/settings/default-data-dir.js";
 import { CommandError, EXIT } from "../exit-codes.js";
 import { DATA_DIR_TEXT, localNode } from "./default-node.js";

@@ -1,13 +1,13 @@
 /** Reaches nodes with the credential of their cluster, or in plain text where a cluster has none. */
 
-import { findNode } from "../../node/adapters/grpc/find-node.js";
+import { findNode } from "../../client/remote/find-node.js";
+import { NodeClient } from "../../client/remote/node-client.js";
+import type { NodeAccess } from "../../client/remote/roaming-client.js";
 import { isSocketAddress } from "../../node/adapters/grpc/node-address.js";
-import { NodeClient } from "../../node/adapters/grpc/node-client.js";
 import { nodeProblem, wantsCertificate } from "../../node/adapters/grpc/node-problem.js";
-import type { NodeAccess } from "../../node/adapters/grpc/roaming-client.js";
 import { greetSecurely } from "../../node/adapters/grpc/secure-greeting.js";
 import type { ListedMember } from "../../node/adapters/grpc/wire-cluster.js";
-import { ENDS_SOON_MS, endedText } from "../../node/rights/callers.js";
+import { ENDS_SOON_MS, endedText } from "../../node/security/callers.js";
 import { standardError } from "../output/standard-streams.js";
 import { hasOwnNode } from "./default-node.js";
 import { allSignedIn, keepNodes, type SignedIn } from "./signed-in.js";

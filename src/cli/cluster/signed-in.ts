@@ -7,8 +7,8 @@ import { X509Certificate } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
-import { replaceFile } from "../../node/adapters/files/replace-file.js";
-import { type Credential, holderOf } from "../../node/adapters/trust/certificates.js";
+import { type Credential, holderOf } from "../../node/security/certificates.js";
+import { replaceFile } from "../../runtime/replace-file.js";
 import { CommandError, EXIT } from "../exit-codes.js";
 
 export interface SignedIn extends Credential {

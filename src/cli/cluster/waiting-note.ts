@@ -1,8 +1,8 @@
 /** Says on stderr for whom a query waits: redrawn each second on a terminal, one line each time elsewhere. */
 
 import { safeText } from "../../base/safe-text.js";
-import { monotonicMs } from "../../node/adapters/process/clock.js";
 import type { AbsentMember } from "../../node/node-service.js";
+import { monotonicMs } from "../../runtime/clock.js";
 import type { OutputStream } from "../output/standard-streams.js";
 
 const REDRAW_MS = 1_000;

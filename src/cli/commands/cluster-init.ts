@@ -2,8 +2,8 @@
 
 import { existsSync } from "node:fs";
 import { Command } from "commander";
-import { replaceFile } from "../../node/adapters/files/replace-file.js";
-import { encodeClusterFile, makeCluster } from "../../node/adapters/trust/cluster-file.js";
+import { encodeClusterFile, makeCluster } from "../../node/security/cluster-file.js";
+import { replaceFile } from "../../runtime/replace-file.js";
 import { CommandError, EXIT } from "../exit-codes.js";
 import { standardOutput } from "../output/standard-streams.js";
 

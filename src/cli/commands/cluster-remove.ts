@@ -6,7 +6,7 @@ import { setTimeout } from "node:timers/promises";
 import { Command } from "commander";
 import { nameList } from "../../base/name-list.js";
 import { safeText } from "../../base/safe-text.js";
-import type { ListedCluster } from "../../node/adapters/grpc/node-client.js";
+import type { ListedCluster } from "../../client/remote/node-client.js";
 import type { ListedMember } from "../../node/adapters/grpc/wire-cluster.js";
 import { defaultDataDir } from "../../node/settings/default-data-dir.js";
 import { withNode } from "../cluster/cluster-client.js";
@@ -29,7 +29,7 @@ interface Choice {
 }
 
 const LOOK_AGAIN_MS = 200;
-const MOST_LOOKS = 50;
+const MAX_LOOKS = 50;
 
 export function removeCommand(): Command {
   return new Command("remove")
@@ -115,7 +115,7 @@ async function untilChanged(
   for (let looks = 0; ; looks += 1) {
     const { members } = await list();
     const changed = new Set(members.filter(({ incarnation }) => incarnation > 0).map(({ id }) => id));
-    if (looks === MOST_LOOKS || expected.every(({ id }) => changed.has(id))) {
+    if (looks === MAX_LOOKS || expected.every(({ id }) => changed.has(id))) {
       return stays.filter(({ id }) => !changed.has(id));
     }
     await setTimeout(LOOK_AGAIN_MS);

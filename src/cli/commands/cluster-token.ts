@@ -19,8 +19,8 @@ interface TokenFlags {
   readonly maxJobs?: number;
 }
 
-const MOST_USES = 1_000;
-const MOST_JOBS = 1_000;
+const MAX_USES = 1_000;
+const MAX_JOBS = 1_000;
 const names = (text: string): readonly string[] => text.split(",").map((name) => name.trim());
 
 const option = <Value>(flag: string, text: string, parse: (text: string) => Value, value: string): Option =>
@@ -30,7 +30,7 @@ export function tokenCommand(): Command {
   return new Command("token")
     .description("make a token, with which a machine joins or, with --user, a person or program signs in")
     .addOption(dataDirOption())
-    .addOption(option("--uses <count>", "how often the token may be used", wholeNumber(1, MOST_USES), "1"))
+    .addOption(option("--uses <count>", "how often the token may be used", wholeNumber(1, MAX_USES), "1"))
     .addOption(option("--for <time>", "how long the token may be used, while the node runs", parseDuration, "30m"))
     .option("--user <name>", "the person or program that signs in")
     .addOption(option("--roles <roles>", "what NAME may do: metrics, read, submit, admin", names, "read,submit"))
@@ -40,7 +40,7 @@ export function tokenCommand(): Command {
       new Option(
         "--max-jobs <count>",
         "how many unfinished jobs NAME may have at a time (default: as the nodes' --max-jobs says)",
-      ).argParser(wholeNumber(1, MOST_JOBS)),
+      ).argParser(wholeNumber(1, MAX_JOBS)),
     )
     .action(async (flags: TokenFlags) => {
       const user = flags.user === undefined ? undefined : userOf(flags.user, flags);

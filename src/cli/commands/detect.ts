@@ -2,10 +2,10 @@
 
 import { Command, InvalidArgumentError } from "commander";
 import { fitWidth, safeText } from "../../base/safe-text.js";
+import type { LeftOut } from "../../client/local/left-out.js";
 import { jsonText, plainText } from "../../engine/finish/cell-text.js";
 import type { FieldExample } from "../../engine/formats/field-examples.js";
 import { NO_COUNTERS, type ResultTable } from "../../job/result.js";
-import type { LeftOut } from "../../node/embedded/left-out.js";
 import { noteLeftOut } from "../output/note-left-out.js";
 import { printTable } from "../output/print-table.js";
 import { standardOutput } from "../output/standard-streams.js";
@@ -25,7 +25,7 @@ interface Detected {
 }
 
 /** A table has no more of an example; JSON has all of it. */
-const MOST_EXAMPLE_COLUMNS = 60;
+const MAX_EXAMPLE_COLUMNS = 60;
 
 interface DetectFlags {
   readonly output: DetectOutput;
@@ -55,8 +55,8 @@ function detectOutput(text: string): DetectOutput {
 
 /** The format is judged by the beginning of a file; the counts are of the whole file, which is scanned once. */
 async function detect(files: readonly string[], among: string | undefined): Promise<readonly Detected[]> {
-  const { inspectInputs } = await import("../../node/embedded/inputs.js");
-  const { runEmbedded } = await import("../../node/embedded/embedded.js");
+  const { inspectInputs } = await import("../../sources/local/inputs.js");
+  const { runEmbedded } = await import("../../client/local/embedded.js");
   const { formatByName, shortName } = await import("../../engine/formats/formats.js");
   const { sampleLines } = await import("../../engine/formats/detect-format.js");
   const { fieldExamples } = await import("../../engine/formats/field-examples.js");
@@ -134,7 +134,7 @@ const filesTable = (detected: readonly Detected[]): ResultTable => ({
 const columnsTable = ({ columns }: Detected): ResultTable => ({
   columns: ["column", "type", "example"].map((name) => ({ name, type: "string" })),
   rows: columns.map(({ name, type, example }) => {
-    const text = example === null ? null : fitWidth(safeText(plainText(example, type)), MOST_EXAMPLE_COLUMNS);
+    const text = example === null ? null : fitWidth(safeText(plainText(example, type)), MAX_EXAMPLE_COLUMNS);
     return [name, type, text];
   }),
   counters: NO_COUNTERS,

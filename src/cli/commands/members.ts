@@ -2,8 +2,8 @@
 
 import { Command, InvalidArgumentError } from "commander";
 import { safeText } from "../../base/safe-text.js";
+import type { ListedCluster } from "../../client/remote/node-client.js";
 import { blockedText } from "../../cluster/reachability/blocked-port.js";
-import type { ListedCluster } from "../../node/adapters/grpc/node-client.js";
 import type { ListedMember } from "../../node/adapters/grpc/wire-cluster.js";
 import { withNode } from "../cluster/cluster-client.js";
 import { memberLines } from "../cluster/member-lines.js";

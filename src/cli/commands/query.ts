@@ -4,11 +4,11 @@ import { existsSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { Command, InvalidArgumentError } from "commander";
 import { safeText } from "../../base/safe-text.js";
+import type { EmbeddedOptions } from "../../client/local/embedded.js";
 import type { JobPriority } from "../../job/request.js";
 import type { ResultTable, ScanCounters } from "../../job/result.js";
-import { monotonicMs } from "../../node/adapters/process/clock.js";
-import type { EmbeddedOptions } from "../../node/embedded/embedded.js";
-import { isLikeSource } from "../../node/input-error.js";
+import { monotonicMs } from "../../runtime/clock.js";
+import { isLikeSource } from "../../sources/input-error.js";
 import { durabilityOption, expectHoldersOption, priorityOption } from "../cluster/job-options.js";
 import { CommandError, EXIT } from "../exit-codes.js";
 import { withCountries } from "../options/countries-option.js";
@@ -155,7 +155,7 @@ async function timesOfQuery(
   const [from = null] = sourcesOfQuery(sql);
   const format = flags.format === undefined ? {} : { format: flags.format };
   if (node === undefined) {
-    const { runEmbedded } = await import("../../node/embedded/embedded.js");
+    const { runEmbedded } = await import("../../client/local/embedded.js");
     return timesOf(
       flags,
       await zoneOfLog((question) => runEmbedded({ sql: question, files, ...format }), from, flags.quiet),
@@ -191,13 +191,13 @@ async function explain(
     const { explainOnCluster } = await import("../cluster/explain-on-cluster.js");
     return explainOnCluster(node, question);
   }
-  const { explainEmbedded } = await import("../../node/embedded/explain.js");
+  const { explainEmbedded } = await import("../../client/local/explain.js");
   return explainEmbedded({ ...question, files, threads: flags.threads ?? availableParallelism() });
 }
 
 async function askFiles(sql: string, files: readonly string[], flags: QueryFlags, times: Times): Promise<RunStats> {
-  const { askEmbedded } = await import("../../node/embedded/embedded.js");
-  const { inputPatterns } = await import("../../node/embedded/query-inputs.js");
+  const { askEmbedded } = await import("../../client/local/embedded.js");
+  const { inputPatterns } = await import("../../planner/local/query-inputs.js");
   const progress = new ProgressBar(standardError(), flags.quiet);
   const options = {
     sql,

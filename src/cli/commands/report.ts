@@ -2,7 +2,7 @@
 
 import { Command, Option } from "commander";
 import { checkCondition } from "../../engine/sql/parsing/parse-query.js";
-import { isLikeSource } from "../../node/input-error.js";
+import { isLikeSource } from "../../sources/input-error.js";
 import { CommandError, EXIT } from "../exit-codes.js";
 import { withCountries } from "../options/countries-option.js";
 import { memoryOption } from "../options/memory-option.js";

@@ -1,8 +1,8 @@
 /** `logmr status`: how far a job is, once or until its end; without a job, all that the node remembers. */
 
 import { Command } from "commander";
+import type { RoamingClient } from "../../client/remote/roaming-client.js";
 import type { JobStatus } from "../../job/status.js";
-import type { RoamingClient } from "../../node/adapters/grpc/roaming-client.js";
 import { withNode } from "../cluster/cluster-client.js";
 import { JOB_COLUMNS } from "../cluster/job-listing.js";
 import { LiveStatus } from "../cluster/live-status.js";

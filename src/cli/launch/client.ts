@@ -1,9 +1,9 @@
 /** What `dist/bin/client.js` is bundled from: the client, without its scanning threads. */
 
-import { keepAhead, type ThreadsAhead } from "../../node/adapters/threads/thread-ahead.js";
+import { keepAhead, type ThreadsAhead } from "../../runtime/thread-ahead.js";
 import { runClient } from "../logmr.js";
 
-export { runEmbedded } from "../../node/embedded/embedded.js";
+export { runEmbedded } from "../../client/local/embedded.js";
 export { answerCaller } from "../library/answer-caller.js";
 export { keepAhead };
 

@@ -18,11 +18,11 @@ import { nodeId } from "../../base/ids.js";
 import { builtFile } from "../../base/package-root.js";
 import { compileKernels } from "../../engine/kernels/kernels.js";
 import type { QueryPlan } from "../../engine/plan.js";
-import { newLedger } from "../../node/adapters/threads/chunk-ledger.js";
-import type { ThreadReply, ThreadRequest, ThreadStart } from "../../node/adapters/threads/protocol.js";
-import { makeQuota } from "../../node/adapters/threads/row-quota.js";
-import { EmbeddedPlanner } from "../../node/embedded/embedded-planner.js";
-import { inspectInputs } from "../../node/embedded/inputs.js";
+import { newLedger } from "../../executor/chunk-ledger.js";
+import type { ThreadReply, ThreadRequest, ThreadStart } from "../../executor/protocol.js";
+import { makeQuota } from "../../executor/row-quota.js";
+import { EmbeddedPlanner } from "../../planner/local/embedded-planner.js";
+import { inspectInputs } from "../../sources/local/inputs.js";
 import { loadBundle, runBundle } from "./bundle-script.js";
 import type * as client from "./client.js";
 

@@ -7,19 +7,14 @@ import { statSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { Worker } from "node:worker_threads";
-import {
-  type AheadKind,
-  HELPER_OPTIONS,
-  MIN_BYTES_PER_THREAD,
-  type ThreadsAhead,
-} from "../../node/adapters/threads/thread-ahead.js";
+import { type AheadKind, HELPER_OPTIONS, MIN_BYTES_PER_THREAD, type ThreadsAhead } from "../../runtime/thread-ahead.js";
 
 /** Commands that scan files of this machine. */
 const SCANNING = ["query", "report"];
 /** Of these one thread reads a file alone, and another decompresses it. */
 const COMPRESSED = /\.(?:gz|tgz|zst|xz|bz2)$/;
 /** Of more arguments, so many stand for all. */
-const MOST_LOOKS = 100;
+const MAX_LOOKS = 100;
 /** What scans nothing, or elsewhere. */
 const UNREAD = /^--(?:explain|node|help)$/;
 
@@ -38,7 +33,7 @@ export function startAhead(arguments_: readonly string[], directory: string): Th
 export function isHelped([command = "", ...rest]: readonly string[]): boolean {
   if (!isScanning(command, rest) || rest.includes("--threads=1")) return false;
   if (rest[rest.indexOf("--threads") + 1] === "1") return false;
-  const step = Math.ceil(rest.length / MOST_LOOKS);
+  const step = Math.ceil(rest.length / MAX_LOOKS);
   const bytes = rest.map((argument, at) => (at % step > 0 || COMPRESSED.test(argument) ? 0 : fileBytes(argument)));
   return step * bytes.reduce((sum, size) => sum + size, 0) >= 2 * MIN_BYTES_PER_THREAD;
 }

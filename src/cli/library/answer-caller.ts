@@ -1,11 +1,11 @@
 /** The other end of `answering-process.ts`: answers the one question that the parent process sends, a block of rows at a time. */
 
 import { once } from "node:events";
+import { useCountriesOf } from "../../client/local/own-countries.js";
 import { isoTimestamp } from "../../engine/functions/scalar/calendar.js";
 import type { AnswerTable, Value as InnerValue, ResultColumn } from "../../job/result.js";
 import type { JobStatus } from "../../job/status.js";
-import { useCountriesOf } from "../../node/embedded/own-countries.js";
-import { MEMORY_SIZE_HINT, parseMemorySize } from "../../node/settings/memory-size.js";
+import { MEMORY_SIZE_HINT, parseMemorySize } from "../../runtime/memory-size.js";
 import { CommandError, EXIT, exitCodeOf } from "../exit-codes.js";
 import { timesOf as flagsToTimes } from "../options/time-options.js";
 import type { Question, Reply } from "./messages.js";
@@ -55,7 +55,7 @@ async function answer({ sql, options }: Question): Promise<Summary> {
     const { table, status } = await runOnCluster({ ...asked, node: options.node, quiet: true });
     return await deliver(table, status, []);
   }
-  const { askEmbedded } = await import("../../node/embedded/embedded.js");
+  const { askEmbedded } = await import("../../client/local/embedded.js");
   return await askEmbedded({ ...asked, files, ...sizesOf(options) }, ({ table, status, notes }) =>
     deliver(table, status, notes),
   );

@@ -1,7 +1,7 @@
 /** `--countries FILE`, for all commands that ask questions: what `country()` knows. */
 
 import type { Command } from "commander";
-import { useCountriesOf } from "../../node/embedded/own-countries.js";
+import { useCountriesOf } from "../../client/local/own-countries.js";
 
 export const withCountries = (command: Command): Command =>
   command

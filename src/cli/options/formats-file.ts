@@ -8,9 +8,9 @@ import { resolveFormat } from "../../engine/formats/detect-format.js";
 import { fieldNamed } from "../../engine/formats/format.js";
 import { FormatError } from "../../engine/formats/format-error.js";
 import { formatByName } from "../../engine/formats/formats.js";
+import { runFieldProgram } from "../../engine/formats/interpreter/field-program.js";
+import type { FieldValue } from "../../engine/formats/interpreter/values.js";
 import { type FieldSource, isTimeUnit, OWN_NAME, ownText, TIME_UNITS } from "../../engine/formats/own-formats.js";
-import { runFieldProgram } from "../../engine/kernels/twins/field-program.js";
-import type { FieldValue } from "../../engine/kernels/twins/values.js";
 import { YamlFile } from "./yaml-file.js";
 
 export interface NamedFormat {

@@ -1,5 +1,5 @@
 import { InvalidArgumentError, Option } from "commander";
-import { MEMORY_SIZE_HINT, parseMemorySize } from "../../node/settings/memory-size.js";
+import { MEMORY_SIZE_HINT, parseMemorySize } from "../../runtime/memory-size.js";
 
 /** The `--memory` option of what computes here; its value is in bytes. */
 export const memoryOption = (): Option =>

@@ -3,16 +3,16 @@
 import { Option } from "commander";
 import { nameList } from "../../base/name-list.js";
 import { safeText } from "../../base/safe-text.js";
+import type { FirstLeftOut, LeftOut } from "../../client/local/left-out.js";
 import type { ScanCounters } from "../../job/result.js";
 import type { JobStatus } from "../../job/status.js";
-import type { FirstLeftOut, LeftOut } from "../../node/embedded/left-out.js";
 import { EXIT } from "../exit-codes.js";
 import { shellWord } from "../shell-word.js";
 import { standardError } from "./standard-streams.js";
 
 const STDIN = "-";
 /** More files than these are not repeated: the command shows the lines of the first one that has any. */
-const MOST_FILES = 4;
+const MAX_FILES = 4;
 /** A broken log can have millions of such lines, and a cluster many logs. */
 const SHOWN_OF_CLUSTER = 10;
 
@@ -91,14 +91,14 @@ const formatFlag = (format: string | null | undefined): string =>
   format === undefined || format === null ? "" : ` --format ${shellWord(format)}`;
 
 function showCommand({ files, format }: ReadFiles, firstPath: string | undefined): string {
-  const shown = files.length > MOST_FILES && firstPath !== undefined ? [firstPath] : files;
+  const shown = files.length > MAX_FILES && firstPath !== undefined ? [firstPath] : files;
   const columns = shown.length === 1 && !/[*?[{]/.test(shown[0] ?? "") ? "_raw" : "_file, _raw";
   const command = `logmr query "SELECT ${columns} FROM unparsed()"${formatFlag(format)} ${shown.map(fileWord).join(" ")}`;
   return shown.includes(STDIN) ? `See them: send the same input to ${command}` : `See them: ${command}`;
 }
 
 const detectCommand = ({ files }: ReadFiles): string =>
-  `See what the files are: logmr detect ${files.slice(0, MOST_FILES).map(fileWord).join(" ")}`;
+  `See what the files are: logmr detect ${files.slice(0, MAX_FILES).map(fileWord).join(" ")}`;
 
 /** A name that begins with a dash would be taken for a flag. */
 const fileWord = (path: string): string => shellWord(path !== STDIN && path.startsWith("-") ? `./${path}` : path);

@@ -2,7 +2,7 @@
 
 import { accessSync, constants, realpathSync, type Stats, statSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
-import { replaceFile } from "../../node/adapters/files/replace-file.js";
+import { replaceFile } from "../../runtime/replace-file.js";
 import { CommandError, EXIT } from "../exit-codes.js";
 
 const FILE_MODE = 0o644;

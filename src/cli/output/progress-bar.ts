@@ -1,6 +1,6 @@
 /** A line on a terminal's stderr that shows how far a scan is; nothing anywhere else. */
 
-import { monotonicMs } from "../../node/adapters/process/clock.js";
+import { monotonicMs } from "../../runtime/clock.js";
 import type { OutputStream } from "./standard-streams.js";
 
 const BAR_CELLS = 30;

@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { builtFile } from "../../base/package-root.js";
 import { safeText } from "../../base/safe-text.js";
 import type { Cube } from "../../report/cube/cube.js";
-import { encodeCube, MOST_CHARACTERS, packed } from "../../report/cube/encode-cube.js";
+import { encodeCube, MAX_CHARACTERS, packed } from "../../report/cube/encode-cube.js";
 import { formatCount } from "../../report/figures.js";
 import { renderHtml } from "../../report/html-report.js";
 import { renderJson } from "../../report/json-report.js";
@@ -61,7 +61,7 @@ export function formOfFile(path: string): ReportForm | undefined {
   return ENDINGS.get(ending);
 }
 
-const MOST_PAGE_BYTES = 1_000_000;
+const MAX_PAGE_BYTES = 1_000_000;
 
 const builtText = (name: string): string => readFileSync(builtFile(`bin/${name}`), "utf8").trim();
 
@@ -69,15 +69,15 @@ function renderPage(report: Report, { cube, cells }: Surroundings): string {
   if (cells !== undefined) {
     const data = packed(cells);
     // A log of very many kinds of messages has tables alone: a page is mailed, and opened on phones.
-    if (data.length <= MOST_CHARACTERS) {
+    if (data.length <= MAX_CHARACTERS) {
       return renderHtml(report, undefined, { cells: data, script: builtText("log-page.js") });
     }
   }
   if (cube === undefined) return renderHtml(report);
   const [script = "", style = ""] = ["report-page.js", "report-page.css"].map(builtText);
-  const roomBytes = MOST_PAGE_BYTES - Buffer.byteLength(renderHtml(report, { cube: "", script, style }));
+  const roomBytes = MAX_PAGE_BYTES - Buffer.byteLength(renderHtml(report, { cube: "", script, style }));
   // Long panels of one's own make the page larger, and leave the cube half of its room.
-  const characters = Math.min(MOST_CHARACTERS, Math.max(MOST_CHARACTERS / 2, roomBytes));
+  const characters = Math.min(MAX_CHARACTERS, Math.max(MAX_CHARACTERS / 2, roomBytes));
   return renderHtml(report, { cube: encodeCube(cube, characters), script, style });
 }
 

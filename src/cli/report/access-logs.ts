@@ -2,11 +2,11 @@
 
 import { nodeId } from "../../base/ids.js";
 import { TRAEFIK_JSON } from "../../engine/formats/known/proxy-logs.js";
-import { EmbeddedPlanner } from "../../node/embedded/embedded-planner.js";
-import { noteFormat } from "../../node/embedded/input-format.js";
-import type { InputFile } from "../../node/embedded/inputs.js";
-import { isEmptyInput } from "../../node/embedded/plain-input.js";
-import { fieldsOfFormats } from "../../node/planning/format-fields.js";
+import { EmbeddedPlanner } from "../../planner/local/embedded-planner.js";
+import { fieldsOfFormats } from "../../sources/format-fields.js";
+import { noteFormat } from "../../sources/local/input-format.js";
+import type { InputFile } from "../../sources/local/inputs.js";
+import { isEmptyInput } from "../../sources/local/plain-input.js";
 
 /** Of the fields of access logs, those that every panel of a report is about. */
 const NEEDED_FIELDS = ["time", "remote_addr", "url", "status"] as const;

@@ -21,7 +21,7 @@ type TimeRange = { readonly sinceMs?: number; readonly untilMs?: number };
 const quoted = (text: string): string => `'${text.replaceAll("'", "''")}'`;
 
 /** Characters of a source in the title of its jobs, for which nodes take 256 bytes. */
-const MOST_TITLE = 72;
+const MAX_TITLE = 72;
 
 interface ClusterSource {
   readonly run: QueryRunner;
@@ -39,7 +39,7 @@ export async function clusterSource(
   range: TimeRange,
 ): Promise<ClusterSource> {
   const { node, allowIncomplete, quiet, format } = flags;
-  const title = `report of ${source.length > MOST_TITLE ? `${source.slice(0, MOST_TITLE)}…` : source}`;
+  const title = `report of ${source.length > MAX_TITLE ? `${source.slice(0, MAX_TITLE)}…` : source}`;
   const options = { node, title, allowIncomplete, quiet, ...(format === undefined ? {} : { format }) };
   /** All jobs of a report read the files as the first one found them. */
   let last: Pick<ClusterQuery, "continues"> = {};

@@ -14,7 +14,7 @@ import type { ReportForm } from "../output/report-forms.js";
 import type { ReportFlags } from "./report-flags.js";
 
 /** Beyond it, to know each visitor takes more memory than an estimate is worth. */
-export const MOST_BYTES_FOR_EXACT_VISITORS = 1024 ** 3;
+export const MAX_BYTES_FOR_EXACT_VISITORS = 1024 ** 3;
 
 export interface Collected {
   readonly report: Report;

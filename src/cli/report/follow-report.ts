@@ -1,10 +1,10 @@
 /** `logmr report --live`: the report again whenever its logs have changed, until somebody ends it. */
 
 import { safeText } from "../../base/safe-text.js";
-import { STDIN } from "../../node/adapters/files/stdin-reader.js";
-import { FollowedLogs } from "../../node/embedded/followed-logs.js";
-import { stateOfInputs } from "../../node/embedded/inputs.js";
-import { KeptGroups } from "../../node/embedded/kept-groups.js";
+import { KeptGroups } from "../../client/local/kept-groups.js";
+import { FollowedLogs } from "../../sources/local/followed-logs.js";
+import { stateOfInputs } from "../../sources/local/inputs.js";
+import { STDIN } from "../../sources/stdin-reader.js";
 import { CommandError, EXIT } from "../exit-codes.js";
 import { timesOf } from "../options/time-options.js";
 import { drawScreen } from "../output/live-screen.js";

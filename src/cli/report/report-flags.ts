@@ -1,6 +1,6 @@
 /** What `logmr report` was asked for. */
 
-import type { KeptGroups } from "../../node/embedded/kept-groups.js";
+import type { KeptGroups } from "../../client/local/kept-groups.js";
 import type { AskedPanel } from "../options/panels-file.js";
 import type { TimeFlags } from "../options/time-options.js";
 import type { ReportForm } from "../output/report-forms.js";

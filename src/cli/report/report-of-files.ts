@@ -3,14 +3,14 @@
 import { availableParallelism } from "node:os";
 import { nameList } from "../../base/name-list.js";
 import { safeText } from "../../base/safe-text.js";
+import { runEmbedded } from "../../client/local/embedded.js";
+import type { LeftOut } from "../../client/local/left-out.js";
 import { shortName } from "../../engine/formats/formats.js";
-import { STDIN } from "../../node/adapters/files/stdin-reader.js";
-import { runEmbedded } from "../../node/embedded/embedded.js";
-import { type InputFile, inspectInputs } from "../../node/embedded/inputs.js";
-import type { LeftOut } from "../../node/embedded/left-out.js";
-import { sampleOf } from "../../node/embedded/sampled-inputs.js";
-import { LARGE_LIVE_BYTES, withWholeLines } from "../../node/embedded/whole-lines.js";
 import type { QueryRunner, ReportOptions } from "../../report/access-report.js";
+import { type InputFile, inspectInputs } from "../../sources/local/inputs.js";
+import { sampleOf } from "../../sources/local/sampled-inputs.js";
+import { LARGE_LIVE_BYTES, withWholeLines } from "../../sources/local/whole-lines.js";
+import { STDIN } from "../../sources/stdin-reader.js";
 import { type Peek, zoneOfLog } from "../options/log-zone.js";
 import { queryArguments } from "../options/query-arguments.js";
 import { timesOf } from "../options/time-options.js";
@@ -21,7 +21,7 @@ import type { ReportForm } from "../output/report-forms.js";
 import { standardError } from "../output/standard-streams.js";
 import { withSpooledInput } from "../spooled-input.js";
 import { reportedLogs } from "./access-logs.js";
-import { type Collected, collectWithPanels, MOST_BYTES_FOR_EXACT_VISITORS, usualZone } from "./collect-panels.js";
+import { type Collected, collectWithPanels, MAX_BYTES_FOR_EXACT_VISITORS, usualZone } from "./collect-panels.js";
 import type { ReportFlags } from "./report-flags.js";
 
 /** `-` is standard input. Throws what queries over files throw. */
@@ -82,7 +82,7 @@ async function collect(
     isAnonymous: flags.anonymize,
     timeZone: timeZone ?? (await usualZone(peek, form, fields)),
     areExamplesBare: flags.live && logBytes >= LARGE_LIVE_BYTES,
-    areVisitorsEstimated: logBytes > MOST_BYTES_FOR_EXACT_VISITORS,
+    areVisitorsEstimated: logBytes > MAX_BYTES_FOR_EXACT_VISITORS,
   };
   // A query would read the other logs of a folder too.
   const named = others.every(({ path }) => read.includes(path)) ? files : logs.map(({ path }) => nameOfFile(path));

@@ -10,7 +10,7 @@ import { timesOf } from "../options/time-options.js";
 import { REPORT_FORMS, type ReportForm } from "../output/report-forms.js";
 import { reportTerminal } from "../output/report-terminal.js";
 import { standardError, standardOutput } from "../output/standard-streams.js";
-import { type Collected, collectWithPanels, MOST_BYTES_FOR_EXACT_VISITORS, usualZone } from "./collect-panels.js";
+import { type Collected, collectWithPanels, MAX_BYTES_FOR_EXACT_VISITORS, usualZone } from "./collect-panels.js";
 import type { ReportFlags } from "./report-flags.js";
 import { reportOfFiles } from "./report-of-files.js";
 
@@ -50,7 +50,7 @@ async function reportOfCluster(
   const { clusterSource, zoneOfSource } = await import("./cluster-source.js");
   const { timeZone, ...range } = timesOf(flags, flags.tz === "log" ? await zoneOfSource(source, flags) : undefined);
   const { run, peek, areAccessLogs, fields, bytes } = await clusterSource(source, flags, range);
-  const areVisitorsEstimated = bytes > MOST_BYTES_FOR_EXACT_VISITORS;
+  const areVisitorsEstimated = bytes > MAX_BYTES_FOR_EXACT_VISITORS;
   const options = {
     files: [source],
     fields,

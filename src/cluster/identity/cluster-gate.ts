@@ -42,7 +42,7 @@ interface Peer {
 }
 
 /** More from a peer that is not let in yet is dropped: all of it is said again. */
-const MOST_HELD = 64;
+const MAX_HELD = 64;
 const PING_NUMBER = 0;
 
 export class ClusterGate {
@@ -169,7 +169,7 @@ export class ClusterGate {
       this.#pass(isReleased ? { ...input, message: this.#withoutStrangers(input.message) } : input);
       return;
     }
-    if (peer !== undefined && peer.held.length < MOST_HELD) peer.held.push(input);
+    if (peer !== undefined && peer.held.length < MAX_HELD) peer.held.push(input);
   }
 
   /** Who was retired is no member any more. */

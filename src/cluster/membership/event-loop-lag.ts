@@ -6,7 +6,7 @@ import type { Protocol } from "../protocol.js";
 const FORGIVEN_SHARE = 0.5;
 
 /** Of what makes a node ill: a collection, or a large value that is stored, takes a node with little of a processor as long. */
-const MOST_OF_ONE_PAUSE = 0.75;
+const MAX_OF_ONE_PAUSE = 0.75;
 
 export class EventLoopLag {
   readonly #protocol: Protocol;
@@ -20,7 +20,7 @@ export class EventLoopLag {
 
   /** Whether the node is ill by now. */
   noted(nowMs: number, lateMs: number): boolean {
-    const countedMs = Math.min(lateMs, MOST_OF_ONE_PAUSE * this.#protocol.illMs);
+    const countedMs = Math.min(lateMs, MAX_OF_ONE_PAUSE * this.#protocol.illMs);
     this.#lateMs = Math.max(0, this.#lateMs - FORGIVEN_SHARE * (nowMs - this.#atMs)) + countedMs;
     this.#atMs = nowMs;
     return this.#lateMs >= this.#protocol.illMs;

@@ -8,7 +8,7 @@ import type { Member } from "../member.js";
 import type { Sending } from "./prober.js";
 
 /** Peers that a node tells of a newcomer. */
-const MOST_INTRODUCTIONS = 8;
+const MAX_INTRODUCTIONS = 8;
 
 export class Introductions {
   /** The peer that introduces this node to the others; undefined while none was asked to. */
@@ -30,8 +30,8 @@ export class Introductions {
     random: number,
   ): { readonly sendings: readonly Sending[]; readonly isAll: boolean } {
     const first = Math.floor(random * peers.length);
-    const told = [...peers.slice(first), ...peers.slice(0, first)].slice(0, MOST_INTRODUCTIONS);
+    const told = [...peers.slice(first), ...peers.slice(0, first)].slice(0, MAX_INTRODUCTIONS);
     const sendings = told.map((to): Sending => ({ to, message: { kind: "news", members } }));
-    return { sendings, isAll: peers.length <= MOST_INTRODUCTIONS };
+    return { sendings, isAll: peers.length <= MAX_INTRODUCTIONS };
   }
 }

@@ -24,7 +24,7 @@ import type { Sending } from "./prober.js";
 /** Members of a bucket, about. */
 const BUCKET_MEMBERS = 4;
 /** Buckets that are coarser than this for the receiver are answered with finer ones. */
-const MOST_COARSE = 4;
+const MAX_COARSE = 4;
 
 export class ListExchange {
   readonly #self: NodeId;
@@ -83,7 +83,7 @@ export class ListExchange {
       .flatMap((digest, bucket) => (digest === theirs[bucket] ? [] : [bucket]));
     if (differing.length === 0) return { isSame: true, sendings: [syncTo(from, [])] };
     const wanted = bucketsFor(this.#table.size);
-    if (wanted <= count * MOST_COARSE) return { isSame: false, sendings: this.#accountsOf(from, count, differing) };
+    if (wanted <= count * MAX_COARSE) return { isSame: false, sendings: this.#accountsOf(from, count, differing) };
     return {
       isSame: false,
       sendings: [{ to: from, message: { kind: "compare", digests: this.#table.digests(wanted).join("") } }],

@@ -16,7 +16,7 @@ const CONFIRMING_VERSION = 3;
 /** Besides this node: two lost disks lose nothing. */
 const OTHER_COPIES = 2;
 /** Members that are told at once: some may not answer. */
-const MOST_TOLD = 8;
+const MAX_TOLD = 8;
 
 interface Retirement {
   readonly input: RetireInput;
@@ -91,7 +91,7 @@ export class Retirements {
     retirement.saidAtMs ??= nowMs;
     const isKept = confirmed.has(this.#self) && confirmed.size > Math.min(OTHER_COPIES, others.length);
     if (isKept || nowMs - retirement.saidAtMs >= this.#protocol.durabilityMs) return this.#end(retirement);
-    const fresh = others.filter((id) => !told.has(id)).slice(0, MOST_TOLD - told.size);
+    const fresh = others.filter((id) => !told.has(id)).slice(0, MAX_TOLD - told.size);
     for (const id of fresh) told.add(id);
     const effects: MembershipEffect[] = isNew ? [this.remember({ to: this.#self, number })] : [];
     if (account === undefined) return effects;

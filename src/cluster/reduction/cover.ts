@@ -8,7 +8,7 @@ import { childrenOf, filesOf, spansOf, type Vertex } from "../../job/tree.js";
 import type { Attempt } from "./fetching/attempt.js";
 import { VertexFetch } from "./fetching/vertex-fetch.js";
 import type { JobContext } from "./job-context.js";
-import { MOST_LOSSES, refetched } from "./lost-values.js";
+import { MAX_LOSSES, refetched } from "./lost-values.js";
 import type { ReductionState } from "./reduction-state.js";
 
 export class Cover {
@@ -48,7 +48,7 @@ export class Cover {
   /** Fetches lost values again, with a new deadline. Returns the old fetches, which the caller has to end. */
   refetch(lost: readonly VertexKey[]): readonly VertexFetch[] | "too-often" {
     this.#losses += 1;
-    if (this.#losses > MOST_LOSSES) return "too-often";
+    if (this.#losses > MAX_LOSSES) return "too-often";
     const ended = this.#fetches.filter((fetch) => lost.includes(fetch.key));
     this.#fetches = this.#timed(refetched(this.#fetches, lost));
     this.isOver = false;

@@ -8,7 +8,7 @@ import type { View } from "../member.js";
 import { type Placement, placementOf } from "../placement/placement.js";
 
 /** Above so many spans a vertex is merged by a node of its own. */
-const MOST_SPANS_OF_SMALL = 4;
+const MAX_SPANS_OF_SMALL = 4;
 
 export class JobContext {
   readonly manifest: Manifest;
@@ -57,6 +57,6 @@ export class JobContext {
   #isSmall(vertex: Vertex, placement: Placement): boolean {
     if (this.isSpan(vertex)) return false;
     const spans = spansOf(this.shape, vertex);
-    return spans.length <= MOST_SPANS_OF_SMALL && new Set(spans.map((span) => placement.ownerOf(span))).size > 1;
+    return spans.length <= MAX_SPANS_OF_SMALL && new Set(spans.map((span) => placement.ownerOf(span))).size > 1;
   }
 }

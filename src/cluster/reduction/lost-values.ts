@@ -7,10 +7,10 @@ import type { VertexKey } from "../../base/ids.js";
 import type { VertexFetch } from "./fetching/vertex-fetch.js";
 
 /** A vertex may lose values this often. After one more the store counts as broken, and the vertex fails. */
-export const MOST_LOSSES = 3;
+export const MAX_LOSSES = 3;
 
 export const lostDetail = (keys: readonly VertexKey[]): string =>
-  `the store lost the value of vertex ${keys.join(", ")} ${MOST_LOSSES + 1} times; see to the disk of this node's data directory`;
+  `the store lost the value of vertex ${keys.join(", ")} ${MAX_LOSSES + 1} times; see to the disk of this node's data directory`;
 
 /** The same fetches, but new ones for the lost values. */
 export const refetched = (fetches: readonly VertexFetch[], lost: readonly VertexKey[]): readonly VertexFetch[] =>

@@ -13,7 +13,7 @@ import {
 } from "../../job/hash-part.js";
 
 /** To read as many small pieces of each partial takes as long as to read it whole. */
-const MOST_PREFIXES = 48;
+const MAX_PREFIXES = 48;
 
 /** Sums of doubles are that exact, and far better. */
 const EXACTNESS = 1e-9;
@@ -53,7 +53,7 @@ export function shortlistOf(finished: readonly FinishedVertex[], { by, rows }: L
     few.add(group);
     only.add(Math.floor(group / 2 ** (LEADER_BITS - MAX_PART_BITS)));
   }
-  return only.size > MOST_PREFIXES ? undefined : { only: [...only], least, partials: partialsWith(few, finished) };
+  return only.size > MAX_PREFIXES ? undefined : { only: [...only], least, partials: partialsWith(few, finished) };
 }
 
 /**

@@ -12,7 +12,7 @@ const CODE_CHARACTERS = 2;
 /** In front: the number of codes, and of the ranges of IPv4 and IPv6. */
 const HEAD_BYTES = 12;
 /** Several times as many as the largest databases have: a small text may be deflated from more than fits the memory. */
-const MOST_BYTES = 64 * 1024 * 1024;
+const MAX_BYTES = 64 * 1024 * 1024;
 
 /** Gathers ranges in the order of their addresses, those of IPv4 first. Each ends where the next one begins. */
 export class CountryRanges {
@@ -166,7 +166,7 @@ const noTable = (): ScalarError =>
 function inflated(stored: Uint8Array): Buffer {
   let bytes: Buffer;
   try {
-    bytes = inflateRawSync(stored, { maxOutputLength: MOST_BYTES });
+    bytes = inflateRawSync(stored, { maxOutputLength: MAX_BYTES });
   } catch {
     throw noTable();
   }

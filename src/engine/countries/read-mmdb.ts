@@ -15,7 +15,7 @@ const V4_DEPTH = 96;
 /** A network is told apart by so many bits: what is smaller belongs to one customer. */
 const V6_DEPTH = 64;
 /** How often a fork is passed on average, at most: several prefixes may lead to one. */
-const MOST_VISITS = 100;
+const MAX_VISITS = 100;
 
 /** Why a file is no database of countries, in words that go on after "FILE: ". */
 export class MmdbError extends Error {
@@ -99,7 +99,7 @@ class Tree {
   /** Throws where there are more ways than a tree has. */
   #next(node: number, bit: 0 | 1): number {
     this.#visits += 1;
-    if (this.#visits > MOST_VISITS * this.#nodes) throw damaged();
+    if (this.#visits > MAX_VISITS * this.#nodes) throw damaged();
     return this.#forks[node * 2 + bit] ?? 0;
   }
 
@@ -156,7 +156,7 @@ const NUMBERS: readonly number[] = [5, 6, 9, 10];
 const POINTER_STARTS = [0, 2048, 526_336, 0] as const;
 /** What sizes of 1 to 3 bytes of their own count from. */
 const LONG_SIZES = [29, 285, 65_821] as const;
-const MOST_DEPTH = 32;
+const MAX_DEPTH = 32;
 
 class Records {
   readonly #bytes: Buffer;
@@ -173,7 +173,7 @@ class Records {
   }
 
   #next(depth: number): unknown {
-    if (depth > MOST_DEPTH) throw damaged();
+    if (depth > MAX_DEPTH) throw damaged();
     const control = this.#number(1);
     const short = control >>> 5;
     if (short === TYPE.pointer) return this.#pointed(control, depth);

@@ -15,13 +15,13 @@ import { firstRows, rowsWanted } from "./finish-query.js";
 const LEADERS = 128;
 
 /** For an answer of more rows the last leader has too much. */
-const MOST_ROWS = 64;
+const MAX_ROWS = 64;
 
 /** So many times as many leaders as the answer has rows come with their rows: the first of all are mostly among those. */
 const ROWS_RATIO = 4;
 
 /** More would take longer to send than to ask for. */
-const MOST_ROWS_BYTES = 8 * 1024;
+const MAX_ROWS_BYTES = 8 * 1024;
 
 /** All partials together have of a group what each of them has, added up. */
 const ADDED: ReadonlySet<string | undefined> = new Set(["count", "sum"]);
@@ -34,7 +34,7 @@ export function leadingOrder(plan: QueryPlan): LeadingOrder | undefined {
   if (first?.expression.kind !== "aggregate" || !first.descending || first.nullsFirst) return undefined;
   const by = first.expression.index;
   const isAdded = ADDED.has(map.aggregates[by]?.function) && first.expression.type === "i64";
-  return isAdded && finish.having === null && rows > 0 && rows <= MOST_ROWS ? { by, rows } : undefined;
+  return isAdded && finish.having === null && rows > 0 && rows <= MAX_ROWS ? { by, rows } : undefined;
 }
 
 /** The groups that have most of an aggregate; undefined for groups with details, and for those that did not fit the memory. */
@@ -56,7 +56,7 @@ export function leadersOf(
   const all = [shown, others].flatMap((rows) => inOrder(accumulator.copyRows(rows).rows, map, by) ?? []);
   const leaders = { by, groups: all.map(({ group }) => group), values: all.map(({ value }) => value) };
   const partial = accumulator.sealRows(shown);
-  return partial.length > MOST_ROWS_BYTES ? leaders : { ...leaders, rows: { count, partial } };
+  return partial.length > MAX_ROWS_BYTES ? leaders : { ...leaders, rows: { count, partial } };
 }
 
 /** The same of a sealed partial, by a look at every group: for small ones. Throws a {@link PartialError} for other bytes. */

@@ -1,7 +1,6 @@
 /** Which format a file has, judged by the lines of a sample from its beginning. */
 
 import { markBytes } from "../byte-order-mark.js";
-import { splitLines } from "../kernels/twins/lines.js";
 import { withChanges } from "./changing-format.js";
 import { detectionAmong, preferOwn } from "./detect-own.js";
 import type { Format } from "./format.js";
@@ -9,6 +8,7 @@ import { FormatError } from "./format-error.js";
 import { allFits, bestFit, type Fit, fitOf, HOPELESS_LINES, readsHalf } from "./format-fit.js";
 import { FORMATS, formatByName, SAMPLED_FORMATS, shortName, wrapperByName } from "./formats.js";
 import { flowText, zeekText } from "./headed-logs.js";
+import { splitLines } from "./interpreter/lines.js";
 import { ACCESS_LOGS, accessLogsOf, COMBINED, TRAEFIK, usualLines, validLines } from "./known/access-log.js";
 import { CONTAINER_WRAPPERS, TIMESTAMPS } from "./known/container-logs.js";
 import { NGINX_LOGS, nginxLogsOf } from "./known/nginx-logs.js";

@@ -1,9 +1,9 @@
 /** Detection among formats of one's own: they come first, since who wrote them knows the files. */
 
-import { runFieldProgram } from "../kernels/twins/field-program.js";
 import type { DetectedFormat } from "./detect-format.js";
 import { FormatError } from "./format-error.js";
 import { formatByName, wrapperByName } from "./formats.js";
+import { runFieldProgram } from "./interpreter/field-program.js";
 import { isOwn, ownSources } from "./own-formats.js";
 import { unwrapLines, wrappedText } from "./wrappers.js";
 

@@ -2,9 +2,9 @@
 
 import { assert } from "../../base/assert.js";
 import type { ResultColumn, Value } from "../../job/result.js";
-import { runFieldProgram } from "../kernels/twins/field-program.js";
-import type { FieldValue } from "../kernels/twins/values.js";
 import { COMMON_FIELDS, type FieldSpec, type Format } from "./format.js";
+import { runFieldProgram } from "./interpreter/field-program.js";
+import type { FieldValue } from "./interpreter/values.js";
 
 /** A value that a field has in the first line that has one; null where none has. */
 export interface FieldExample extends FieldSpec {

@@ -1,10 +1,10 @@
 /** How well a format reads the lines of a sample, and which of several reads them best. */
 
 import { segmentsOf } from "../../job/format-segments.js";
-import { type ParsedLine, readLine } from "../kernels/twins/field-program.js";
-import { readRecord, recordsOfLines } from "../kernels/twins/join-records.js";
 import type { Format } from "./format.js";
 import { formatByName } from "./formats.js";
+import { type ParsedLine, readLine } from "./interpreter/field-program.js";
+import { readRecord, recordsOfLines } from "./interpreter/join-records.js";
 import { beginsRecord } from "./record-shapes.js";
 
 export interface Fit {

@@ -16,7 +16,7 @@ export interface FieldSpec {
   readonly isHidden?: boolean;
 }
 
-/** How a time is written; see `kernels/twins/time-layouts.ts`. */
+/** How a time is written; see `formats/interpreter/time-layouts.ts`. */
 export type TimeLayout =
   | "clf"
   | "clf-local"
@@ -117,7 +117,7 @@ export type FieldOperation =
   | { readonly kind: "literal"; readonly text: string }
   /**
    * What stands before the time of an access log's line, and the bracket that opens it: a client or a list of them, and a
-   * user, perhaps with a virtual host. `kernels/twins/access-head.ts` says how they are told apart.
+   * user, perhaps with a virtual host. `formats/interpreter/access-head.ts` says how they are told apart.
    */
   | { readonly kind: "access-head"; readonly host: string; readonly client: string; readonly user: string }
   /** `dd/Mon/yyyy:hh:mm:ss +hhmm`. */

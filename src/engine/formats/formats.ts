@@ -1,6 +1,6 @@
 /**
  * The known formats. A format is data, a field program and the names and types of its fields; the kernels run it, and a
- * plain twin in `kernels/twins/` says what it means. Formats that depend on a file are made from text that says all.
+ * plain twin in `formats/interpreter/` says what it means. Formats that depend on a file are made from text that says all.
  *
  * `known/` has the formats that are the same for every file, `templates/` makes one of what a server was told to log, and
  * `records/` finds the columns of JSON, logfmt and CSV.

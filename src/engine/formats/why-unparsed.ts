@@ -1,8 +1,8 @@
 /** Says to a person why a line is no row of its format. */
 
 import { fitWidth, safeText } from "../../base/safe-text.js";
-import { failedStepOf } from "../kernels/twins/field-program.js";
 import { type Derivation, type FieldOperation, type Format, recordFieldsOf } from "./format.js";
+import { failedStepOf } from "./interpreter/field-program.js";
 
 /** Columns of the text that is quoted. */
 const QUOTED_COLUMNS = 60;

@@ -3,7 +3,6 @@
  * containers, by syslog. A text such as `docker:combined` names the wrapper, then the format of what is inside.
  */
 
-import { textsInside } from "../kernels/twins/join-texts.js";
 import {
   COMMON_FIELDS,
   type Derivation,
@@ -15,6 +14,7 @@ import {
   type RecordJoin,
 } from "./format.js";
 import { FormatError } from "./format-error.js";
+import { textsInside } from "./interpreter/join-texts.js";
 import { isOwn } from "./own-formats.js";
 import { PLAIN } from "./plain.js";
 import { synonymsOf } from "./synonyms.js";
@@ -112,14 +112,14 @@ export function wrapFormat(wrapper: Wrapper, wrapped: Format): Format {
   };
 }
 
-const MOST_STREAM_FIELDS = 4;
+const MAX_STREAM_FIELDS = 4;
 
 /** Within wrappers in wrappers all of them are taken off before lines are joined. */
 function joinOf(wrapper: Wrapper, inner: Format): RecordJoin | undefined {
   const { operations, streams, part } = wrapper;
   const within = inner.joins;
   if (within !== undefined) {
-    const all = [...within.streams, ...streams].slice(0, MOST_STREAM_FIELDS);
+    const all = [...within.streams, ...streams].slice(0, MAX_STREAM_FIELDS);
     return { ...within, wrapper: [...operations, ...within.wrapper], streams: all };
   }
   if (part === undefined && inner.begins === undefined) return undefined;

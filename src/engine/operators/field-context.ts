@@ -2,9 +2,9 @@
 
 import { assert } from "../../base/assert.js";
 import type { TimeLayout } from "../formats/format.js";
+import { patternBytes } from "../formats/interpreter/written-times.js";
 import type { Address, VectorAddress } from "../kernels/kernel-exports.js";
 import { BATCH_ROWS, TIME_LAYOUT } from "../kernels/layout.js";
-import { patternBytes } from "../kernels/twins/written-times.js";
 import type { ValueType } from "../plan.js";
 import type { Batch, Column } from "./batch.js";
 

@@ -3,7 +3,7 @@
  * Each belongs to the range in which its first byte lies, so that any split of a file gives it to exactly one range.
  */
 
-import { MOST_MARK_BYTES, markBytes } from "../byte-order-mark.js";
+import { MAX_MARK_BYTES, markBytes } from "../byte-order-mark.js";
 import type { ByteReader } from "../byte-reader.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import type { Kernels } from "../kernels/kernels.js";
@@ -100,7 +100,7 @@ export class LineReader {
         // The whole range lies in a line that begins before it.
         if (isInsideLine && position >= end) isLastText = true;
       }
-      if (isMarkPossible && (isLastText || filled - text.lineStart >= MOST_MARK_BYTES)) {
+      if (isMarkPossible && (isLastText || filled - text.lineStart >= MAX_MARK_BYTES)) {
         isMarkPossible = false;
         const mark = markBytes(this.#kernels.memory.bytes.subarray(text.lineStart, filled));
         beginAt(text, text.lineStart + mark);

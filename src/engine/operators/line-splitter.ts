@@ -83,9 +83,9 @@ export interface SplitText {
 
 const MAX_ADDRESS = 0xffff_ffff;
 /** See assembly/join-texts.ts. */
-const MOST_JOINED_LINE_BYTES = 1024 * 1024;
+const MAX_JOINED_LINE_BYTES = 1024 * 1024;
 /** See assembly/split-csv.ts. */
-const MOST_TRIED_BYTES = 4 * 1024 * 1024;
+const MAX_TRIED_BYTES = 4 * 1024 * 1024;
 
 export class LineSplitter {
   readonly #kernels: Kernels;
@@ -103,7 +103,7 @@ export class LineSplitter {
 
   /** To be called before the first text of a range. */
   begin(): void {
-    this.#kernels.memory.view.setUint32(this.#split + LINE_SPLIT.triable, MOST_TRIED_BYTES, true);
+    this.#kernels.memory.view.setUint32(this.#split + LINE_SPLIT.triable, MAX_TRIED_BYTES, true);
   }
 
   /** Hands over all whole rows. */
@@ -135,7 +135,7 @@ export class LineSplitter {
       const rows = this.#kernels.call.splitLines(this.#split, this.#lines, BATCH_ROWS, BATCH_TEXT_BYTES);
       const next = this.#word(LINE_SPLIT.lineStart);
       if (rows === 0) break;
-      const isLineLong = text.textEnd - next > MOST_JOINED_LINE_BYTES;
+      const isLineLong = text.textEnd - next > MAX_JOINED_LINE_BYTES;
       const joined = joiner.join(rows, {
         rangeStart: text.rangeStart,
         // Standard input and packed files have no end yet.

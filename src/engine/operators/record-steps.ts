@@ -2,9 +2,9 @@
 
 import type { KeyedField, RecordField, RecordOperation } from "../formats/format.js";
 import { recordFieldsOf } from "../formats/format.js";
+import { hasBlanks } from "../formats/interpreter/records.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import { BATCH_ROWS, RECORD_NONE, SHAPES } from "../kernels/layout.js";
-import { hasBlanks } from "../kernels/twins/records.js";
 import type { Column } from "./batch.js";
 import { conversionStep } from "./conversion-step.js";
 import { asciiCodes, type FieldContext } from "./field-context.js";

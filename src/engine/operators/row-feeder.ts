@@ -15,7 +15,7 @@ import { type FieldSource, fieldsRead, PlanSteps } from "./plan-steps.js";
 import { noFailures } from "./step.js";
 
 /** Bytes that a character of a JavaScript string takes in UTF-8, at most. */
-const MOST_CHARACTER_BYTES = 3;
+const MAX_CHARACTER_BYTES = 3;
 const I64_BITS = 64;
 
 /** Rows that lie in a thread's memory, which give their values column by column. They are gone through once. */
@@ -152,7 +152,7 @@ export class RowFeeder implements FieldSource {
       const value = row[place];
       if (typeof value === "string") characters += value.length;
     }
-    return characters * MOST_CHARACTER_BYTES;
+    return characters * MAX_CHARACTER_BYTES;
   }
 
   #write({ column, values, nulls, name }: FedColumn, row: number, value: Value): void {

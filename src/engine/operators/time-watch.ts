@@ -6,7 +6,7 @@ import type { Batch, Column } from "./batch.js";
 
 const NO_LEAST = 2n ** 63n - 1n;
 const NO_MOST = -(2n ** 63n);
-const MOST_OFFSET = 8;
+const MAX_OFFSET = 8;
 
 export class TimeWatch {
   readonly #batch: Batch;
@@ -27,7 +27,7 @@ export class TimeWatch {
     this.#isOn = isWanted;
     const { view } = this.#batch.kernels.memory;
     view.setBigInt64(this.#bounds, NO_LEAST, true);
-    view.setBigInt64(this.#bounds + MOST_OFFSET, NO_MOST, true);
+    view.setBigInt64(this.#bounds + MAX_OFFSET, NO_MOST, true);
     this.malformedFields = 0;
   }
 
@@ -42,7 +42,7 @@ export class TimeWatch {
   get times(): TimeSpan | null {
     const { view } = this.#batch.kernels.memory;
     const least = view.getBigInt64(this.#bounds, true);
-    const most = view.getBigInt64(this.#bounds + MOST_OFFSET, true);
+    const most = view.getBigInt64(this.#bounds + MAX_OFFSET, true);
     return least > most ? null : { least, most };
   }
 }

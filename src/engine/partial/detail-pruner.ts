@@ -18,7 +18,7 @@ import { longestBlockBytes } from "./side-index.js";
 const BEST_BYTES = 16;
 /** Details that come in before it is worth looking, at least. */
 const SLACK_ROWS = 65_536;
-const LEAST_GATHER_BYTES = 512 * 1024;
+const MIN_GATHER_BYTES = 512 * 1024;
 
 /** The rules by which details of a side table are kept; none where all of them matter. */
 export function rulesOfSide({ results }: PartialSchema, side: number): readonly number[] {
@@ -128,7 +128,7 @@ export class DetailPruner {
   #gather(count: number): readonly Uint8Array[] {
     const { call, memory } = this.#kernels;
     const { groups: table } = this.#side;
-    const roomBytes = Math.max(LEAST_GATHER_BYTES, longestBlockBytes(table));
+    const roomBytes = Math.max(MIN_GATHER_BYTES, longestBlockBytes(table));
     if (this.#gathered === undefined || this.#gathered.sizeBytes < roomBytes) {
       this.#gathered = memory.allocate(roomBytes + 4);
     }

@@ -9,7 +9,7 @@ import { singleHeaderOf } from "./partial-format.js";
 import { FIXED_KEY_BYTES, STRING_LENGTH_BYTES } from "./row-schema.js";
 
 /** Rows end at a multiple of 8. */
-const MOST_PADDING = 7;
+const MAX_PADDING = 7;
 
 /**
  * Bytes that the rows of a partial take in the answer's JSON, or more; 0 where the answer need not have them all. Throws a
@@ -23,7 +23,7 @@ export function leastAnswerBytes({ map, finish, steps = [] }: QueryPlan, partial
   const strings = map.keys.filter(({ type }) => type === "string").length;
   const fixedKeys = map.keys.length - strings;
   const otherBytes = ROW.accumulators + accumulatorBytes + fixedKeys * FIXED_KEY_BYTES + strings * STRING_LENGTH_BYTES;
-  const stringBytes = rowsBytes - rowCount * (otherBytes + MOST_PADDING);
+  const stringBytes = rowsBytes - rowCount * (otherBytes + MAX_PADDING);
   return rowCount * marks + (areStringsShown({ map, finish }) ? Math.max(0, stringBytes) : 0);
 }
 

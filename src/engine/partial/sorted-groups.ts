@@ -14,8 +14,8 @@ const WRITTEN_ROWS = 4096;
 const WRITTEN_BYTES = 512 * 1024;
 /** For reading all runs together, unless they are very many. */
 const READ_BYTES = 16 * 1024 * 1024;
-const LEAST_READ_BYTES = 16 * 1024;
-const MOST_READ_BYTES = 1024 * 1024;
+const MIN_READ_BYTES = 16 * 1024;
+const MAX_READ_BYTES = 1024 * 1024;
 /** Of the entries that the kernels list, the word that is the row's address. */
 const ROW_WORD = 2;
 
@@ -65,7 +65,7 @@ export class SortedGroups {
   open(): readonly RunReader[] {
     const { memory } = this.#kernels;
     const shareBytes = Math.floor(READ_BYTES / Math.max(1, this.#runs.length));
-    const blockBytes = Math.min(MOST_READ_BYTES, Math.max(LEAST_READ_BYTES, shareBytes));
+    const blockBytes = Math.min(MAX_READ_BYTES, Math.max(MIN_READ_BYTES, shareBytes));
     const sizeBytes = Math.max(blockBytes, this.#longestRowBytes);
     return this.#runs.map(
       (run) => new RunReader(this.#kernels, this.#space, this.#groups, run, memory.allocate(sizeBytes)),

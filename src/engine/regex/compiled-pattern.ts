@@ -29,12 +29,12 @@ export function compilePattern(pattern: string): CompiledPattern {
 }
 
 /** Of a unit of a JavaScript string, in UTF-8. */
-const MOST_UNIT_BYTES = 3;
+const MAX_UNIT_BYTES = 3;
 let room = Buffer.alloc(4096);
 
 /** Writes a text where it can be matched; returns how many bytes of {@link room} it has. */
 function write(text: string): number {
-  const most = text.length * MOST_UNIT_BYTES;
+  const most = text.length * MAX_UNIT_BYTES;
   if (most > room.length) room = Buffer.alloc(2 * most);
   return room.write(text, 0, most, "utf8");
 }

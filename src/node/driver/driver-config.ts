@@ -4,15 +4,15 @@ import type { JobId } from "../../base/ids.js";
 import type { NodeDescription, Retirement } from "../../cluster/member.js";
 import type { Epoch } from "../../cluster/membership/epoch.js";
 import type { Protocol } from "../../cluster/protocol.js";
-import type { Clock, Random } from "../ports/clock.js";
-import type { Exchange } from "../ports/exchange.js";
-import type { Log } from "../ports/log.js";
-import type { MapPool } from "../ports/map-pool.js";
-import type { MemberCheck } from "../ports/member-check.js";
-import type { PeerNetwork } from "../ports/peer-network.js";
-import type { Planner } from "../ports/planner.js";
-import type { SourceCatalog } from "../ports/source-catalog.js";
-import type { Store } from "../ports/store.js";
+import type { Clock, Random } from "../../ports/clock.js";
+import type { Exchange } from "../../ports/exchange.js";
+import type { Executor } from "../../ports/executor.js";
+import type { Log } from "../../ports/log.js";
+import type { MemberCheck } from "../../ports/member-check.js";
+import type { PeerNetwork } from "../../ports/peer-network.js";
+import type { Planner } from "../../ports/planner.js";
+import type { SourceCatalog } from "../../ports/source-catalog.js";
+import type { Store } from "../../ports/store.js";
 
 export interface DriverPorts {
   readonly clock: Clock;
@@ -23,7 +23,7 @@ export interface DriverPorts {
   /** Absent where nobody checks whether members can be reached. */
   readonly memberCheck?: MemberCheck;
   readonly store: Store;
-  readonly mapPool: MapPool;
+  readonly executor: Executor;
   readonly catalog: SourceCatalog;
   readonly planner: Planner;
   /** What operators should know. Absent where there is none. */

@@ -11,8 +11,8 @@ import { callableMember, type Member, type View } from "../../cluster/member.js"
 import type { Manifest } from "../../job/manifest.js";
 import type { JobStatus } from "../../job/status.js";
 import { forbiddenReading } from "../../job/submitter.js";
+import { counted } from "../../planner/explanation.js";
 import type { SubmitRefusal, Submitted, Told } from "../node-service.js";
-import { counted } from "../planning/explanation.js";
 import type { DriverConfig, DriverPorts } from "./driver-config.js";
 import type { Inbox } from "./inbox.js";
 import { encodeControl } from "./wire.js";
@@ -37,7 +37,7 @@ export interface Callers {
 }
 
 /** A larger record is fetched by whoever needs it: gossip has a cap of 64 KiB. */
-const MOST_ANNOUNCED_BYTES = 16 * 1024;
+const MAX_ANNOUNCED_BYTES = 16 * 1024;
 
 /** What is known of the members. */
 interface Surroundings {
@@ -149,7 +149,7 @@ export class JobEffects {
 
   #withRecord(message: JobMessage, record: JobRecord | undefined): JobMessage {
     const bytes = record && this.encode(record);
-    if (message.kind !== "announce" || bytes === undefined || bytes.length > MOST_ANNOUNCED_BYTES) return message;
+    if (message.kind !== "announce" || bytes === undefined || bytes.length > MAX_ANNOUNCED_BYTES) return message;
     return { ...message, record: Buffer.from(bytes).toString("base64") };
   }
 

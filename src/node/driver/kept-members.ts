@@ -11,7 +11,7 @@ import {
   REMEMBERED_ABSENCES,
   REMEMBERED_MEMBERS,
 } from "../../cluster/membership/remembered.js";
-import type { Store } from "../ports/store.js";
+import type { Store } from "../../ports/store.js";
 
 /** The store's name for the issuer in whose epoch the members were written down. */
 const REMEMBERED_EPOCH = "issuer";

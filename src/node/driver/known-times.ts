@@ -12,8 +12,8 @@ import { type Manifest, treeShapeOf } from "../../job/manifest.js";
 import { addCounters, NO_COUNTERS } from "../../job/result.js";
 import { type RangeVertex, scanRangesOf, topLevelOf, type Vertex } from "../../job/tree.js";
 import { VertexKeys } from "../../job/vertex-key.js";
-import type { PassedOver, ScanRange, SeenPiece } from "../ports/map-pool.js";
-import type { Store } from "../ports/store.js";
+import type { PassedOver, ScanRange, SeenPiece } from "../../ports/executor.js";
+import type { Store } from "../../ports/store.js";
 import { decodeKnownRange, encodeKnownRange, type KnownRange } from "./known-range.js";
 
 /** What is left to read of some ranges, and what is known of the rest. */

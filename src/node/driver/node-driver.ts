@@ -17,6 +17,7 @@ import type { MembershipEffect, OwnChanges } from "../../cluster/membership/memb
 import { ReductionCore } from "../../cluster/reduction/reduction-core.js";
 import type { JobRequest } from "../../job/request.js";
 import { isTerminal, type JobState, type JobStatus } from "../../job/status.js";
+import type { Cancel } from "../../ports/clock.js";
 import type {
   AbsentMember,
   Backlog,
@@ -27,7 +28,6 @@ import type {
   Submitted,
   Told,
 } from "../node-service.js";
-import type { Cancel } from "../ports/clock.js";
 import { ClientCalls } from "./client-calls.js";
 import { ClusterDoor } from "./cluster-door.js";
 import type { DriverConfig, DriverPorts } from "./driver-config.js";

@@ -1,7 +1,7 @@
 /** Partials that a piece of work reads. Those in files stay where they are until they are given back. */
 
 import type { VertexKey } from "../../base/ids.js";
-import type { PartialSource, VertexFiles } from "../ports/stored-partial.js";
+import type { PartialSource, VertexFiles } from "../../ports/stored-partial.js";
 
 export class PartialLoan {
   readonly sources: PartialSource[] = [];

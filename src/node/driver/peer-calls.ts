@@ -2,9 +2,9 @@
 
 import { decodeRecord } from "../../cluster/job/record-codec.js";
 import { includesSource } from "../../job/submitter.js";
-import type { Cancel } from "../ports/clock.js";
-import type { ExchangeHandlers, PullRequest, PullResponder } from "../ports/exchange.js";
-import type { SourceCatalog } from "../ports/source-catalog.js";
+import type { Cancel } from "../../ports/clock.js";
+import type { ExchangeHandlers, PullRequest, PullResponder } from "../../ports/exchange.js";
+import type { SourceCatalog } from "../../ports/source-catalog.js";
 import type { DriverParts } from "./driver-parts.js";
 import { checkPull } from "./pull-check.js";
 

@@ -1,6 +1,6 @@
 /** What other nodes say, and what becomes of connections with them: each goes to the core that it is for. */
 
-import type { PeerNetworkHandlers } from "../ports/peer-network.js";
+import type { PeerNetworkHandlers } from "../../ports/peer-network.js";
 import type { Inbox } from "./inbox.js";
 import type { ReachCalls } from "./reach-calls.js";
 import { decodeControl } from "./wire.js";

@@ -4,7 +4,7 @@ import type { JobRecord } from "../../cluster/job/job-record.js";
 import type { Manifest } from "../../job/manifest.js";
 import { forbiddenReading } from "../../job/submitter.js";
 import { parseVertexName, type Vertex } from "../../job/tree.js";
-import type { PullFailure, PullRequest } from "../ports/exchange.js";
+import type { PullFailure, PullRequest } from "../../ports/exchange.js";
 import { isAskable } from "./askable.js";
 
 export type CheckedPull =

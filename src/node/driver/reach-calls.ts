@@ -6,7 +6,7 @@ import type { Member } from "../../cluster/member.js";
 import type { BlockedPort } from "../../cluster/reachability/blocked-port.js";
 import type { ReachMessage } from "../../cluster/reachability/reach-messages.js";
 import { Reachability, type ReachInput } from "../../cluster/reachability/reachability.js";
-import type { MemberCheck } from "../ports/member-check.js";
+import type { MemberCheck } from "../../ports/member-check.js";
 import type { DriverConfig, DriverPorts } from "./driver-config.js";
 import { encodeControl } from "./wire.js";
 

@@ -3,7 +3,7 @@
  * what is read of a file that was cut is read in vain.
  */
 
-import type { Clock } from "../ports/clock.js";
+import type { Clock } from "../../ports/clock.js";
 
 /** The first look at a scan that takes so long; each further one after twice the pause. */
 const FIRST_LOOK_MS = 1000;

@@ -5,8 +5,8 @@ import type { VertexFailure } from "../../cluster/reduction/reduction-events.js"
 import { fileName } from "../../job/lacking.js";
 import { type Manifest, type ManifestFile, treeShapeOf } from "../../job/manifest.js";
 import { eachScanRange, type Vertex } from "../../job/tree.js";
-import type { ScanRange } from "../ports/map-pool.js";
-import type { OpenedFile, SourceCatalog } from "../ports/source-catalog.js";
+import type { ScanRange } from "../../ports/executor.js";
+import type { OpenedFile, SourceCatalog } from "../../ports/source-catalog.js";
 
 export interface FileProblem {
   readonly failure: VertexFailure;

@@ -4,8 +4,8 @@ import type { VertexKey } from "../../base/ids.js";
 import type { VertexFailure } from "../../cluster/reduction/reduction-events.js";
 import type { AnswerTable } from "../../job/result.js";
 import type { SkippedRange } from "../../job/skipped.js";
-import type { Cancel } from "../ports/clock.js";
-import type { PartialHandle, TaskEvents } from "../ports/map-pool.js";
+import type { Cancel } from "../../ports/clock.js";
+import type { PartialHandle, TaskEvents } from "../../ports/executor.js";
 
 export interface WorkEvents {
   onProgress(doneBytes: number): void;

@@ -3,9 +3,9 @@
 import type { VertexKey } from "../../base/ids.js";
 import type { Manifest } from "../../job/manifest.js";
 import { NOTHING_SKIPPED, renumberSkipped, type SkippedRange } from "../../job/skipped.js";
-import type { PartialHandle } from "../ports/map-pool.js";
-import type { Store } from "../ports/store.js";
-import type { PartialDraft, PartialSource, StoredPartial } from "../ports/stored-partial.js";
+import type { PartialHandle } from "../../ports/executor.js";
+import type { Store } from "../../ports/store.js";
+import type { PartialDraft, PartialSource, StoredPartial } from "../../ports/stored-partial.js";
 import { PartialLoan } from "./partial-loan.js";
 
 /** A loan: what the vertex is made of, to be merged by whoever needs it. */

@@ -8,8 +8,8 @@ import type { HashPart, LeadingOrder, PartialSize } from "../../job/hash-part.js
 import type { Manifest } from "../../job/manifest.js";
 import { joinSkipped, NOTHING_SKIPPED, type SkippedRange } from "../../job/skipped.js";
 import type { Vertex } from "../../job/tree.js";
-import type { PartialHandle, ScanRange, TaskEvents } from "../ports/map-pool.js";
-import { lostKeysOf, type PartialDraft } from "../ports/stored-partial.js";
+import type { PartialHandle, ScanRange, TaskEvents } from "../../ports/executor.js";
+import { lostKeysOf, type PartialDraft } from "../../ports/stored-partial.js";
 import type { DriverConfig, DriverPorts } from "./driver-config.js";
 import { KnownTimes } from "./known-times.js";
 import type { PartialLoan } from "./partial-loan.js";
@@ -31,18 +31,18 @@ interface BorrowEvents<Result> extends TaskEvents<Result> {
 export type MergeKind = "whole" | HashPart | "when needed" | "when needed if large";
 
 /** Partials that a vertex may consist of unmerged: the spans of 4 GiB. */
-const MOST_UNMERGED = 256;
+const MAX_UNMERGED = 256;
 
 /** What of them may be in memory, as it came from other nodes. */
-const MOST_UNMERGED_BYTES = 256 * 1024 * 1024;
+const MAX_UNMERGED_BYTES = 256 * 1024 * 1024;
 
-const LEAST_UNMERGED_BYTES = 1024 * 1024;
+const MIN_UNMERGED_BYTES = 1024 * 1024;
 
 /** So many times as large as others are parts with details. */
 const DETAILED_PARTS = 4;
 
 /** The threads tell the leaders of larger partials: to look for them here would keep others waiting. */
-const MOST_SEARCHED_BYTES = 320 * 1024;
+const MAX_SEARCHED_BYTES = 320 * 1024;
 
 /** Values whose sizes are remembered; they are found out again. */
 const MAX_SIZES = 4096;
@@ -81,7 +81,7 @@ export class VertexWorker {
     const plan = this.#planOf(manifest);
     // Only rows without a LIMIT are all in the answer: of anything else the value need not be read.
     const bytes = this.#config.isDurable && plan.map.rows?.limit === null ? this.values.bytesOf(key) : undefined;
-    return bytes === undefined ? 0 : (this.#cut(() => this.#ports.mapPool.slices.leastAnswerBytes(plan, bytes)) ?? 0);
+    return bytes === undefined ? 0 : (this.#cut(() => this.#ports.executor.slices.leastAnswerBytes(plan, bytes)) ?? 0);
   }
 
   /** A value that a peer computed for a job. */
@@ -95,7 +95,7 @@ export class VertexWorker {
     const known = this.#finishes.get(manifest);
     if (known !== undefined) return known.digest;
     const { map, finish } = this.#planOf(manifest);
-    const digest = this.#ports.mapPool.slices.isSliceable(map) ? digestOf(canonicalJson(finish)) : undefined;
+    const digest = this.#ports.executor.slices.isSliceable(map) ? digestOf(canonicalJson(finish)) : undefined;
     this.#finishes.set(manifest, { digest });
     return digest;
   }
@@ -103,12 +103,12 @@ export class VertexWorker {
   /** See `ReductionOptions`. A group takes more where it has details, and a part costs several requests however large it is. */
   partBytesOf(manifest: Manifest): number {
     const { partBytes } = this.#config.protocol;
-    return this.#ports.mapPool.slices.hasDetails(this.#planOf(manifest).map) ? DETAILED_PARTS * partBytes : partBytes;
+    return this.#ports.executor.slices.hasDetails(this.#planOf(manifest).map) ? DETAILED_PARTS * partBytes : partBytes;
   }
 
   /** See `ReductionOptions`. */
   leadingOrderOf(manifest: Manifest): LeadingOrder | undefined {
-    return this.#ports.mapPool.slices.leadingOrder(this.#planOf(manifest));
+    return this.#ports.executor.slices.leadingOrder(this.#planOf(manifest));
   }
 
   /** How many of the first rows of the input make the job's answer; undefined where the whole input does. */
@@ -121,10 +121,10 @@ export class VertexWorker {
     const size = this.#sizeOf(key);
     const by = manifest && this.leadingOrderOf(manifest)?.by;
     if (manifest === undefined || by === undefined || size === undefined) return size;
-    if (size.leaders?.by === by || size.bytes > MOST_SEARCHED_BYTES) return size;
+    if (size.leaders?.by === by || size.bytes > MAX_SEARCHED_BYTES) return size;
     const bytes = this.values.bytesOf(key);
     const { map } = this.#planOf(manifest);
-    const leaders = bytes && this.#cut(() => this.#ports.mapPool.slices.leadersOf(bytes, map, by));
+    const leaders = bytes && this.#cut(() => this.#ports.executor.slices.leadersOf(bytes, map, by));
     return leaders === undefined ? size : { ...size, leaders };
   }
 
@@ -134,7 +134,7 @@ export class VertexWorker {
     const known = this.values.has(key) ? this.#sizes.get(key) : undefined;
     if (known !== undefined) return known;
     const bytes = this.values.bytesOf(key);
-    const size = bytes && this.#cut(() => this.#ports.mapPool.slices.sizeOf(bytes));
+    const size = bytes && this.#cut(() => this.#ports.executor.slices.sizeOf(bytes));
     if (size === undefined) return undefined;
     if (this.#sizes.size >= MAX_SIZES) this.#sizes.clear();
     this.#sizes.set(key, size);
@@ -149,7 +149,7 @@ export class VertexWorker {
       onLost: () => events.onLost(),
     };
     this.#borrow(keys, cut, (sources, ended) => {
-      this.#ports.mapPool.merge(this.#planOf(manifest).map, sources, ended, { part });
+      this.#ports.executor.merge(this.#planOf(manifest).map, sources, ended, { part });
     });
   }
 
@@ -212,7 +212,7 @@ export class VertexWorker {
       // Of many files the ranges take much memory: what outlives the call of the pool must not refer to them.
       const scannedBytes = ranges.reduce((sum, { start, end }) => sum + end - start, 0);
       const name = onlyFileOf(opened);
-      run.cancel = this.#ports.mapPool.scan(
+      run.cancel = this.#ports.executor.scan(
         {
           ...{ work: key, map, ranges },
           ...(passedOver === undefined ? {} : { passedOver }),
@@ -284,9 +284,9 @@ export class VertexWorker {
     }
     const plan = this.#planOf(manifest);
     const skipped = joinSkipped(children.map((child) => this.values.skippedOf(child, manifest)));
-    const isPutOff = how === "when needed" || (how === "when needed if large" && loan.bytes >= LEAST_UNMERGED_BYTES);
-    if (isPutOff && plan.map.rows === undefined && loan.memoryBytes <= MOST_UNMERGED_BYTES) {
-      if (loan.sources.length <= MOST_UNMERGED) {
+    const isPutOff = how === "when needed" || (how === "when needed if large" && loan.bytes >= MIN_UNMERGED_BYTES);
+    if (isPutOff && plan.map.rows === undefined && loan.memoryBytes <= MAX_UNMERGED_BYTES) {
+      if (loan.sources.length <= MAX_UNMERGED) {
         this.#set(key, loan, { manifest, ranges: skipped });
         events.onDone();
       } else {
@@ -305,7 +305,7 @@ export class VertexWorker {
         if (run.end()) events.onLost(vertices);
       },
     };
-    run.cancel = this.#ports.mapPool.merge(plan.map, loan.sources, ended, {
+    run.cancel = this.#ports.executor.merge(plan.map, loan.sources, ended, {
       ...(typeof how === "object" ? { first: plan, part: how } : this.#draftFor(key, manifest)),
     });
   }
@@ -352,7 +352,7 @@ export class VertexWorker {
     const handle = this.values.handleOf(key);
     this.#borrow(handle === undefined ? [key] : [], events, (sources, ended) => {
       const { maxResultBytes } = manifest.request;
-      this.#ports.mapPool.finish(this.#planOf(manifest), handle ?? sources, ended, maxResultBytes);
+      this.#ports.executor.finish(this.#planOf(manifest), handle ?? sources, ended, maxResultBytes);
     });
   }
 

@@ -18,7 +18,7 @@ const JOB = 2;
 /** Released nodes ignore those that follow. */
 const REACH = 3;
 const HELLO = 4;
-// 5: src/node/revocations.ts
+// 5: src/node/security/revocations.ts
 
 export type ControlMessage =
   | { readonly core: "membership"; readonly message: MembershipMessage }

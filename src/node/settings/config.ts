@@ -7,9 +7,9 @@ import { resolve } from "node:path";
 import { durationMs } from "../../base/duration.js";
 import { isHost, isHostPort } from "../../base/host-port.js";
 import { nearestName } from "../../engine/sql/nearest-name.js";
-import { LOG_FORMATS, LOG_LEVELS, type LogFormat, type LogLevel } from "../ports/log.js";
+import { LOG_FORMATS, LOG_LEVELS, type LogFormat, type LogLevel } from "../../ports/log.js";
+import { MEMORY_SIZE_HINT, parseMemorySize } from "../../runtime/memory-size.js";
 import { defaultDataDir } from "./default-data-dir.js";
-import { MEMORY_SIZE_HINT, parseMemorySize } from "./memory-size.js";
 import { PART_SIZE_HINT, parsePartSize } from "./part-size.js";
 import { parseResultCap, RESULT_CAP_HINT } from "./result-cap.js";
 

@@ -2,7 +2,7 @@
 
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { hasClusterFile } from "../adapters/trust/trust.js";
+import { hasClusterFile } from "../security/trust.js";
 import { ConfigError, type NodeConfig } from "./config.js";
 
 /** The cluster's file that a node is given by hand: the one of `--trust`, or what `logmr cluster init` left in DIR. */

@@ -1,7 +1,7 @@
 /** The nodes that a node is told to join: by flags, and by a file that may change. */
 
-import { readPeersFile, watchPeersFile } from "../adapters/files/peers-file.js";
-import type { Log } from "../ports/log.js";
+import type { Log } from "../../ports/log.js";
+import { readPeersFile, watchPeersFile } from "../data-dir/peers-file.js";
 import type { NodeConfig } from "./config.js";
 
 type SeedConfig = Pick<NodeConfig, "join" | "peersFile">;

@@ -6,7 +6,7 @@
 import { clock, IS_BOT, type Question } from "../report-queries.js";
 
 /** Directories by which the page filters, `/` among them. */
-export const MOST_SECTIONS = 24;
+export const MAX_SECTIONS = 24;
 
 /** Where a cell belongs. */
 export interface CellPlace {
@@ -17,13 +17,13 @@ export interface CellPlace {
 }
 
 /** The first digit of the status, 0 for none, times 2; plus 1 for bots. */
-export const kindOf = (place: number): number => Math.floor(place / MOST_SECTIONS);
+export const kindOf = (place: number): number => Math.floor(place / MAX_SECTIONS);
 /** The number of the directory. */
-export const sectionOf = (place: number): number => place % MOST_SECTIONS;
+export const sectionOf = (place: number): number => place % MAX_SECTIONS;
 
 const MICROS_PER_SECOND = 1_000_000n;
-const BOT = MOST_SECTIONS;
-const CLASS = 2 * MOST_SECTIONS;
+const BOT = MAX_SECTIONS;
+const CLASS = 2 * MAX_SECTIONS;
 
 const STATUS_CLASS = [
   "CASE WHEN coalesce(status, 0) NOT BETWEEN 100 AND 599 THEN 0",

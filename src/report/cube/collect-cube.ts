@@ -91,11 +91,11 @@ const PANELS_WITH_VISITORS: Readonly<Partial<Record<TableName, Panel["id"]>>> = 
 };
 
 function countedVisitors(table: TableName, panels: readonly Panel[]): Pick<CubeTable, "visitors"> {
-  const rows = panels.find(({ id }) => id === PANELS_WITH_VISITORS[table])?.rows.slice(0, MOST_COUNTED);
+  const rows = panels.find(({ id }) => id === PANELS_WITH_VISITORS[table])?.rows.slice(0, MAX_COUNTED);
   return rows === undefined ? {} : { visitors: rows.map(({ label, visitors = 0 }) => [label ?? NO_COUNTRY, visitors]) };
 }
 
-const MOST_COUNTED = 100;
+const MAX_COUNTED = 100;
 
 interface PlacedRow extends CellPlace {
   readonly row: AnswerRow;

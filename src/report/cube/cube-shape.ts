@@ -5,7 +5,7 @@ import { rowsOf } from "../answer-rows.js";
 import { localTime } from "../local-time.js";
 import type { ReportSummary } from "../report-model.js";
 import type { Question } from "../report-queries.js";
-import { MOST_SECTIONS } from "./cell-key.js";
+import { MAX_SECTIONS } from "./cell-key.js";
 import { slotSecondsOf } from "./cube.js";
 import {
   askableNames,
@@ -16,19 +16,19 @@ import {
   tablesFor,
   visitorQuery,
 } from "./cube-queries.js";
-import { type Counted, fittingMembers, fittingSections, LEAST_MEMBERS, type Spread } from "./fit-cells.js";
+import { type Counted, fittingMembers, fittingSections, MIN_MEMBERS, type Spread } from "./fit-cells.js";
 import { notableMembers, type Ranking, withNotable } from "./notable-members.js";
 
 const HOUR_SECONDS = 3600;
 const MICROS_PER_SECOND = 1_000_000;
 /** Up to so many requests every visitor is followed. */
-const MOST_FOLLOWED_REQUESTS = 24_000;
+const MAX_FOLLOWED_REQUESTS = 24_000;
 /** About so many requests are of visitors who are followed in a larger log, whose tables need more of the page. */
 const FOLLOWED_OF_MANY = 12_000;
 const DEEPEST_SECTION = 3;
 /** Characters: each query names all directories. */
 const LONGEST_SECTION = 100;
-const LEAST_SECTION_SHARE = 0.01;
+const MIN_SECTION_SHARE = 0.01;
 
 export interface ShapeSource {
   readonly question: Question;
@@ -82,7 +82,7 @@ export function shapeOf(source: ShapeSource, share = 1): CubeShape | undefined {
       ]),
     ),
     ownSites: summary.ownSites,
-    visitorStep: requests <= MOST_FOLLOWED_REQUESTS ? 1 : stepFrom(Math.ceil(requests / FOLLOWED_OF_MANY)),
+    visitorStep: requests <= MAX_FOLLOWED_REQUESTS ? 1 : stepFrom(Math.ceil(requests / FOLLOWED_OF_MANY)),
   };
 }
 
@@ -94,10 +94,10 @@ function stepFrom(least: number): number {
 }
 
 /** Of so many members that fit, the page is not to miss these. */
-const neededMembers = (fitting: number): number => Math.max(LEAST_MEMBERS, Math.ceil(fitting / 2));
+const neededMembers = (fitting: number): number => Math.max(MIN_MEMBERS, Math.ceil(fitting / 2));
 
 /** Chance makes a member of a sample smaller by more than so many standard deviations once in 700 times. */
-const MOST_DEVIATIONS = 3;
+const MAX_DEVIATIONS = 3;
 /** The last of those that fit may be missing, but most are not to be. */
 const MORE_MEMBERS = 1.5;
 
@@ -106,7 +106,7 @@ function likelyMembers(all: readonly Counted[], fitting: number, share: number):
   const last = all[neededMembers(fitting) - 1];
   if (last === undefined) return all.length;
   const sampled = last.hits * share;
-  const least = (sampled - MOST_DEVIATIONS * Math.sqrt(sampled)) / share;
+  const least = (sampled - MAX_DEVIATIONS * Math.sqrt(sampled)) / share;
   const smaller = all.findIndex(({ hits }) => hits < least);
   return Math.max(smaller < 0 ? all.length : smaller, Math.ceil(MORE_MEMBERS * fitting));
 }
@@ -159,14 +159,14 @@ export function chosenShape(
 }
 
 /** A directory that is missing may be a little larger than one that is there. */
-const MOST_MISSING_SECTION = 1.5;
+const MAX_MISSING_SECTION = 1.5;
 
 function hasLargeSections(foreseen: CellShape, exact: CellShape, hits: ReadonlyMap<string, number>): boolean {
   const sizesOf = (sections: readonly string[]): readonly number[] =>
     sections.filter((section) => section !== "/").map((section) => hits.get(section) ?? 0);
   const missing = exact.sections.filter((section) => !foreseen.sections.includes(section));
   const least = Math.min(...sizesOf(foreseen.sections));
-  return sizesOf(missing).every((size) => size <= MOST_MISSING_SECTION * least);
+  return sizesOf(missing).every((size) => size <= MAX_MISSING_SECTION * least);
 }
 
 const isOfPaths = (name: MemberTable): boolean => name === "page" || name === "file";
@@ -213,10 +213,10 @@ function sectionHits(counted: ReadonlyMap<MemberTable, readonly Counted[]>): Rea
 /** Those that hold enough of the requests; the largest first. */
 const largeSections = (hits: ReadonlyMap<string, number>, requests: number): readonly Counted[] =>
   [...hits]
-    .filter(([section, count]) => count >= requests * LEAST_SECTION_SHARE && section !== "//")
+    .filter(([section, count]) => count >= requests * MIN_SECTION_SHARE && section !== "//")
     .filter(([section]) => section.length <= LONGEST_SECTION)
     .sort(([, one], [, other]) => other - one)
-    .slice(0, MOST_SECTIONS - 1)
+    .slice(0, MAX_SECTIONS - 1)
     .map(([name, count]) => ({ name, hits: count }));
 
 /** Parts of the requests in each directory, what is in none first. */

@@ -4,18 +4,18 @@ import { constants, deflateRawSync } from "node:zlib";
 import { type Cube, type CubeTable, type CubeVisitors, type TableName, widerSlots } from "./cube.js";
 
 /** A report is mailed, and opened on phones. */
-export const MOST_CHARACTERS = 700_000;
+export const MAX_CHARACTERS = 700_000;
 /** More cells than these are surely too large, which is known without packing them. */
-const MOST_CELLS = 400_000;
+const MAX_CELLS = 400_000;
 /** How often members and visitors are halved before the slots become wider. */
 const HALVINGS = 3;
 
 /** JSON, deflated, in base64. What is too large is thinned until it fits: what is left out is still counted, as others. */
-export function encodeCube(cube: Cube, mostCharacters = MOST_CHARACTERS): string {
+export function encodeCube(cube: Cube, mostCharacters = MAX_CHARACTERS): string {
   let thinned = cube;
   for (let step = 0; ; step += 1) {
     const next = step < HALVINGS ? halved : withWiderSlots;
-    const text = cellsOf(thinned) > MOST_CELLS ? undefined : packed(thinned);
+    const text = cellsOf(thinned) > MAX_CELLS ? undefined : packed(thinned);
     if (text !== undefined && text.length <= mostCharacters) return text;
     const smaller = next(thinned);
     if (smaller === undefined) return text ?? packed(thinned);

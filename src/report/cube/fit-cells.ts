@@ -4,10 +4,10 @@
  */
 
 /** Of the table without members; those of few members have about twice as many. */
-const MOST_TOTAL_CELLS = 4000;
-const MOST_TABLE_CELLS = 16_000;
+const MAX_TOTAL_CELLS = 4000;
+const MAX_TABLE_CELLS = 16_000;
 /** Whatever they take: panels show about so many. */
-export const LEAST_MEMBERS = 30;
+export const MIN_MEMBERS = 30;
 
 /** How the requests of a log are spread. */
 export interface Spread {
@@ -31,7 +31,7 @@ export function fittingSections<Section extends Counted>(
   requests: number,
   spread: Spread,
 ): readonly Section[] {
-  return firstWithin(sections, MOST_TOTAL_CELLS - cellsOf(requests, spread), 0, ({ hits }) => cellsOf(hits, spread));
+  return firstWithin(sections, MAX_TOTAL_CELLS - cellsOf(requests, spread), 0, ({ hits }) => cellsOf(hits, spread));
 }
 
 /** The largest members. `sections`: requests of each directory that a member may be asked for in; 1 for a path. */
@@ -42,7 +42,7 @@ export function fittingMembers(
 ): readonly string[] {
   const cells = ({ hits }: Counted): number =>
     sectionShares.reduce((sum, share) => sum + cellsOf(hits * share, spread), 0);
-  return firstWithin(members, MOST_TABLE_CELLS, LEAST_MEMBERS, cells).map(({ name }) => name);
+  return firstWithin(members, MAX_TABLE_CELLS, MIN_MEMBERS, cells).map(({ name }) => name);
 }
 
 /** The first ones whose sizes fit together, `least` of them in any case. */

@@ -5,7 +5,7 @@
 
 import type { QueryAnswer } from "../access-report.js";
 import { rowsOf } from "../answer-rows.js";
-import { ERROR_COUNTS, FEWEST_TIMED_REQUESTS, type Question, select, sent } from "../report-queries.js";
+import { ERROR_COUNTS, MIN_TIMED_REQUESTS, type Question, select, sent } from "../report-queries.js";
 import { asScanned, MEMBERS, type MemberTable, memberQueries } from "./cube-queries.js";
 
 /** What a panel shows at first. */
@@ -13,7 +13,7 @@ const SHOWN_ROWS = 10;
 /** Of a sample so many are taken, so that those of the whole log are among them. */
 const SAMPLED_ROWS = 40;
 /** Fewer errors are no finding, and not worth another scan. */
-const FEWEST_ERRORS = 20;
+const MIN_ERRORS = 20;
 
 const FAILING_TABLES = ["page", "file", "route"] as const;
 /** Columns to rank by. `hits` counts errors of both kinds. */
@@ -43,7 +43,7 @@ export function rankingQueries(question: Question): ReadonlyMap<Ranking, string>
   }
   if (question.fields.has("request_time")) {
     const columns = [`${MEMBERS.route.sql(asked)} AS label`, "count(*) AS hits", "p95(request_time) AS p95"];
-    const tail = tailOf("p95", `hits >= ${FEWEST_TIMED_REQUESTS} AND p95 IS NOT NULL`);
+    const tail = tailOf("p95", `hits >= ${MIN_TIMED_REQUESTS} AND p95 IS NOT NULL`);
     queries.set("route by p95", select(question, columns, { tail }));
   }
   return queries;
@@ -66,7 +66,7 @@ export function notableMembers(
     const named = (answer === undefined ? [] : rowsOf(answer.table)).filter((row) => (row.text("label") ?? "") !== "");
     return named.slice(0, isSample ? SAMPLED_ROWS : SHOWN_ROWS).map((row, place) => ({
       name: row.text("label") ?? "",
-      isNeeded: rank === "p95" || row.number(rank) >= FEWEST_ERRORS,
+      isNeeded: rank === "p95" || row.number(rank) >= MIN_ERRORS,
       place,
     }));
   });

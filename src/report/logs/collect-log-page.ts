@@ -10,10 +10,10 @@ import { levelBars } from "./levels-panel.js";
 import { type CellMember, type CellTable, type CellTableName, LEVELS, type LogCells } from "./log-cells.js";
 import { isNew } from "./log-findings.js";
 import type { LogReport } from "./log-model.js";
-import { cellsQuery, type LogFields, levelsQuery, MOST_CELLS } from "./log-queries.js";
+import { cellsQuery, type LogFields, levelsQuery, MAX_CELLS } from "./log-queries.js";
 
 /** So many kinds of messages show their latest line, besides those that the report lists. */
-const MOST_LINES = 300;
+const MAX_LINES = 300;
 
 /**
  * Cells are undefined for a log that has too many kinds of messages at different times for a page. Throws what the runner
@@ -25,7 +25,7 @@ export async function collectLogPage(
 ): Promise<{ readonly report: LogReport; readonly cells: LogCells | undefined }> {
   const answers = await collectLogWith(run, options, (fields, grid) => cellQueries(options, fields, grid));
   const { report, more } = answers;
-  const isWhole = [...more.values()].every(({ table }) => table.rows.length < MOST_CELLS);
+  const isWhole = [...more.values()].every(({ table }) => table.rows.length < MAX_CELLS);
   return { report, cells: isWhole ? cellsOf(answers, options) : undefined };
 }
 
@@ -114,7 +114,7 @@ function membersOf(
   return messages.map((message, place): CellMember => {
     const { template, line, file } = message;
     const example = { file: nameOfFile(file), line, before: [], after: [] };
-    const { firstSeen, example: found = isAnonymous || place >= MOST_LINES ? undefined : example } =
+    const { firstSeen, example: found = isAnonymous || place >= MAX_LINES ? undefined : example } =
       shown.get(keyOf(message)) ?? {};
     return {
       label: template,

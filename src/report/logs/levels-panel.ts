@@ -9,7 +9,7 @@ import { countLevels } from "./level-classes.js";
 
 /** A row is that much of time, in seconds: each a multiple of the one before. */
 const WIDTHS = [60, 300, 900, 3600, DAY / 4, DAY, 7 * DAY, 28 * DAY, 364 * DAY] as const;
-const MOST_ROWS = 40;
+const MAX_ROWS = 40;
 /** In 1970. */
 const FIRST_MONDAY = 4 * DAY;
 
@@ -19,7 +19,7 @@ export function levelBars(grid: SlotGrid): {
   readonly placeOf: (seconds: number) => number;
 } {
   const span = grid.slotCount * grid.slotSeconds;
-  const width = WIDTHS.find((seconds) => seconds >= grid.slotSeconds && span / seconds <= MOST_ROWS) ?? 364 * DAY;
+  const width = WIDTHS.find((seconds) => seconds >= grid.slotSeconds && span / seconds <= MAX_ROWS) ?? 364 * DAY;
   const first = Math.floor((grid.start - FIRST_MONDAY) / width);
   const placeOf = (seconds: number): number => Math.floor((seconds - FIRST_MONDAY) / width) - first;
   const labels = Array.from({ length: placeOf(grid.lastTime) + 1 }, (_, index) =>

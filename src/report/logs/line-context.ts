@@ -20,9 +20,9 @@ export interface LineContext {
   readonly after: readonly string[];
 }
 
-const MOST_AROUND = 2;
+const MAX_AROUND = 2;
 /** Of more lines, those around are not looked for: each takes time in both scans. */
-const MOST_LINES = 30;
+const MAX_LINES = 30;
 
 const quoted = (text: string): string => `'${text.replaceAll("'", "''")}'`;
 const isIn = ({ file, node }: FoundLine): string =>
@@ -39,7 +39,7 @@ export async function contextsOf(
   question: Question,
   wanted: readonly FoundLine[],
 ): Promise<readonly (LineContext | undefined)[]> {
-  const lines = wanted.slice(0, MOST_LINES);
+  const lines = wanted.slice(0, MAX_LINES);
   if (lines.length === 0) return [];
   const neighbours = lines.flatMap((line, index) => [
     `max(time) FILTER (WHERE ${isIn(line)} AND time < ${moment(line.time)}) AS before_${index}`,
@@ -62,8 +62,8 @@ export async function contextsOf(
     const place = near.lastIndexOf(line);
     if (place < 0) return undefined;
     return {
-      before: near.slice(Math.max(0, place - MOST_AROUND), place),
-      after: near.slice(place + 1, place + 1 + MOST_AROUND),
+      before: near.slice(Math.max(0, place - MAX_AROUND), place),
+      after: near.slice(place + 1, place + 1 + MAX_AROUND),
     };
   });
 }

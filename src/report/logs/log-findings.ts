@@ -22,15 +22,15 @@ export interface LogState {
   readonly unparsed: number;
 }
 
-const FEWEST_ERRORS = 10;
+const MIN_ERRORS = 10;
 const MUCH_ERROR_SHARE = 0.01;
 const MUCH_WARNING_SHARE = 0.1;
 /** A log with more errors than this is a log of errors, and their share says nothing; so it is with warnings. */
 const ONE_LEVEL_SHARE = 0.9;
 const MUCH_MORE = 1.5;
 /** In standard deviations. */
-const LEAST_DISTANCE = 2.6;
-const MOST_LISTED = 3;
+const MIN_DISTANCE = 2.6;
+const MAX_LISTED = 3;
 /** A new error that is seen less often may be an accident. */
 const SEVERAL = 3;
 
@@ -56,8 +56,8 @@ function errorsOf({ messages, periods }: LogState): readonly Finding[] {
     const text = `are ${formatShare(share)} of the messages`;
     return share < MUCH_ERROR_SHARE ? [] : [{ tone: "warn", subject: "Errors", text, panel: "levels" }];
   }
-  if (now < FEWEST_ERRORS) return [];
-  const hasRisen = now > before * MUCH_MORE && now - before > LEAST_DISTANCE * Math.sqrt(now + before + 1);
+  if (now < MIN_ERRORS) return [];
+  const hasRisen = now > before * MUCH_MORE && now - before > MIN_DISTANCE * Math.sqrt(now + before + 1);
   if (hasRisen) {
     const text = `rose from ${formatCount(before)} to ${formatCount(now)}`;
     return [{ tone: "bad", subject: "Errors", text, panel: "levels" }];
@@ -75,13 +75,13 @@ function warningsOf({ messages, periods }: LogState): readonly Finding[] {
     time,
   );
   const share = warnings / Math.max(1, count(messages, time));
-  if (warnings < FEWEST_ERRORS || share < MUCH_WARNING_SHARE || share > ONE_LEVEL_SHARE) return [];
+  if (warnings < MIN_ERRORS || share < MUCH_WARNING_SHARE || share > ONE_LEVEL_SHARE) return [];
   return [{ tone: "warn", subject: "Warnings", text: `are ${formatShare(share)} of the messages`, panel: "levels" }];
 }
 
 function newErrors({ messages, periods }: LogState): readonly Finding[] {
   const found = messages.filter((message) => message.level === "error" && isNew(message, periods));
-  if (found.length > MOST_LISTED) {
+  if (found.length > MAX_LISTED) {
     const text = "are there for the first time";
     const tone = found.some(({ now }) => now >= SEVERAL) ? "bad" : "warn";
     return [{ tone, subject: `${found.length} kinds of errors`, text, panel: "new-messages" }];

@@ -73,7 +73,7 @@ export function levelsQuery(question: Question, fields: LogFields, grid: SlotGri
 }
 
 /** Kinds of messages that are looked at; most logs have some hundreds. */
-const MOST_TEMPLATES = 10_000;
+const MAX_TEMPLATES = 10_000;
 
 /** `now` and `before`: conditions for the compared times. Rows of each template and level, the most frequent first. */
 export function templatesQuery(question: Question, fields: LogFields, now: string, before: string): string {
@@ -88,7 +88,7 @@ export function templatesQuery(question: Question, fields: LogFields, now: strin
     ...(question.fields.has("_node") ? ["last(_node) AS node"] : []),
     ...(fields.hasTimes ? ["min(time) AS first_time", "max(time) AS last_time"] : []),
   ];
-  return select(question, columns, { tail: `GROUP BY 1, 2 ORDER BY 3 DESC, 1 LIMIT ${MOST_TEMPLATES}` });
+  return select(question, columns, { tail: `GROUP BY 1, 2 ORDER BY 3 DESC, 1 LIMIT ${MAX_TEMPLATES}` });
 }
 
 /** Rows `label, level, hits` of a field. */
@@ -98,7 +98,7 @@ export const writersQuery = (question: Question, fields: LogFields, field: strin
   });
 
 /** Of a table for a page; one that has as many may lack some. */
-export const MOST_CELLS = 200_000;
+export const MAX_CELLS = 200_000;
 
 /** Rows `slot, label, level, hits` of a field, or of the templates of messages. */
 export function cellsQuery(question: Question, fields: LogFields, grid: SlotGrid | undefined, field?: string): string {
@@ -109,5 +109,5 @@ export function cellsQuery(question: Question, fields: LogFields, grid: SlotGrid
     `${levelOf(fields)} AS level`,
     "count(*) AS hits",
   ];
-  return select(question, columns, { tail: `GROUP BY 1, 2, 3 LIMIT ${MOST_CELLS}` });
+  return select(question, columns, { tail: `GROUP BY 1, 2, 3 LIMIT ${MAX_CELLS}` });
 }

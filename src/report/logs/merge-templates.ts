@@ -5,9 +5,9 @@
  */
 
 /** Of the words of a template, so many are to be equal. */
-const LEAST_EQUAL = 0.7;
+const MIN_EQUAL = 0.7;
 /** So many different words at a place are still no names. */
-const MOST_KINDS = 3;
+const MAX_KINDS = 3;
 const ANY = "<*>";
 /** A word of letters alone, in brackets or with punctuation. */
 const WORD = /^["'([]*[A-Za-z_]+["')\].,:;]*$/;
@@ -43,7 +43,7 @@ export function mergeTemplates(templates: readonly string[]): ReadonlyMap<string
 function nearestOf(groups: readonly Group[], words: readonly string[]): Group | undefined {
   let nearest: Group | undefined;
   /** So many words may differ; less than of the nearest group so far. */
-  let most = Math.floor(words.length * (1 - LEAST_EQUAL) + ROUNDING);
+  let most = Math.floor(words.length * (1 - MIN_EQUAL) + ROUNDING);
   for (const group of groups) {
     const different = differences(group.words, words, most);
     if (different > most) continue;
@@ -68,7 +68,7 @@ function differences(words: readonly string[], others: readonly string[], most: 
 function kindsOf(members: readonly (readonly string[])[]): readonly (readonly [string, string])[] {
   const values = (members[0] ?? []).map((_, place) => new Set(members.map((words) => words[place] ?? "")));
   const telling = values.findIndex(
-    (words) => words.size > 1 && words.size <= MOST_KINDS && [...words].every((word) => WORD.test(word)),
+    (words) => words.size > 1 && words.size <= MAX_KINDS && [...words].every((word) => WORD.test(word)),
   );
   if (telling >= 0) {
     return [...(values[telling] ?? [])].flatMap((word) => kindsOf(members.filter((words) => words[telling] === word)));

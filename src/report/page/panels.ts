@@ -76,11 +76,11 @@ function estimateText(value: number, { cube }: CubeSums): string {
 }
 
 /** Fewer requests in both times say nothing of a change. */
-const FEWEST_COMPARED = 8;
+const MIN_COMPARED = 8;
 
 /** Such as `+12 %`, `\u00d73.5`, `new`. */
 export function changeText(now: number, before: number): string {
-  if (now + before < FEWEST_COMPARED) return "";
+  if (now + before < MIN_COMPARED) return "";
   if (before === 0) return "new";
   if (now === 0) return "gone";
   const ratio = now / before;
@@ -115,7 +115,7 @@ export interface Panel {
 
 const NOTHING = "Nothing in this selection.";
 const NO_PEOPLE = "No people in this selection.";
-const FEWEST_TIMED = 5;
+const MIN_TIMED = 5;
 
 function listing(id: string, title: string, table: TableName, label: string, rest: Partial<Panel> = {}): Panel {
   return {
@@ -200,9 +200,9 @@ export const PANELS: readonly Panel[] = [
       SECONDS("longest", "Longest", "max(request_time) AS longest"),
     ],
     sortBy: "p95",
-    keeps: ({ name, figures }) => name !== undefined && figures.hits >= FEWEST_TIMED,
-    having: `count(*) >= ${FEWEST_TIMED}`,
-    remark: `with ${FEWEST_TIMED} requests or more`,
+    keeps: ({ name, figures }) => name !== undefined && figures.hits >= MIN_TIMED,
+    having: `count(*) >= ${MIN_TIMED}`,
+    remark: `with ${MIN_TIMED} requests or more`,
     width: 12,
   }),
   listing("nodes", "Nodes", "node", "node", { columns: [HITS, VISITORS, ERRORS, SENT, CHANGE], width: 12 }),

@@ -199,9 +199,9 @@ function timeOptions({ cube, selection }: ReportPage): readonly (readonly [value
     const isUseful = Number.isInteger(slots) && slots >= 1 && slots < slotCount * 0.75;
     if (isUseful) options.push([`${slotCount - slots}-${slotCount}`, `Last ${lengthText(seconds)}`]);
   }
-  const MOST_DAYS = 16;
+  const MAX_DAYS = 16;
   const length = slotCount * slotSeconds;
-  if (slotSeconds <= HOUR && length > DAY && length < MOST_DAYS * DAY) {
+  if (slotSeconds <= HOUR && length > DAY && length < MAX_DAYS * DAY) {
     for (let day = Math.floor(start / DAY) * DAY; day < start + length; day += DAY) {
       const slots = [day, day + DAY].map((time) => Math.min(slotCount, Math.max(0, (time - start) / slotSeconds)));
       options.push([slots.join("-"), dayText(day)]);

@@ -9,7 +9,7 @@ import { isWhole } from "./selection.js";
 import { geometryOf } from "./timeline-view.js";
 
 /** A shorter move is a click. */
-const LEAST_DRAG = 4;
+const MIN_DRAG = 4;
 /** How near to an end of the selection a drag takes that end, in pixels. */
 const GRIP_REACH = 7;
 
@@ -32,7 +32,7 @@ export function listenToPointer(page: ReportPage): void {
     const x = placeOf(event);
     const slot = slotOf(x);
     showSlot(page, slot, event);
-    if (drag === undefined || (!drag.isMoved && Math.abs(x - drag.x) < LEAST_DRAG)) return;
+    if (drag === undefined || (!drag.isMoved && Math.abs(x - drag.x) < MIN_DRAG)) return;
     drag.isMoved = true;
     Object.assign(selection, { from: Math.min(drag.from, slot), to: Math.max(drag.from, slot) + 1 });
     page.drawTimeline();

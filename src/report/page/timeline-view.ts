@@ -117,7 +117,7 @@ function marksUpTo(highest: number, metric: Metric): readonly number[] {
   return Array.from({ length: Math.ceil(highest / step) }, (_, index) => (index + 1) * step);
 }
 
-const LEAST_HEIGHT = 0.8;
+const MIN_HEIGHT = 0.8;
 
 function barsPath(
   values: readonly number[],
@@ -131,7 +131,7 @@ function barsPath(
   return values
     .map((value, slot) => {
       if (value === 0) return "";
-      const height = Math.max(scale(value), LEAST_HEIGHT).toFixed(2);
+      const height = Math.max(scale(value), MIN_HEIGHT).toFixed(2);
       const [x, y] = [left + slot * slotWidth + gap / 2, bottom - scale(below[slot] ?? 0)];
       return `M${x.toFixed(2)} ${y.toFixed(2)}h${width}v-${height}h-${width}z`;
     })

@@ -11,7 +11,7 @@ import { nameView, widthFor } from "./panel-view.js";
 import { isWhole } from "./selection.js";
 import { addSums, type CubeSums, type Sums } from "./sums.js";
 
-const MOST_FINDINGS = 5;
+const MAX_FINDINGS = 5;
 
 export function verdictView(
   sums: CubeSums,
@@ -67,7 +67,7 @@ function filterTexts({ selection: { who, classes, section, find } }: CubeSums): 
 }
 
 function findingsView(findings: readonly Finding[]): Markup {
-  const items = findings.slice(0, MOST_FINDINGS).map(({ tone, subject: name, text }, index) => {
+  const items = findings.slice(0, MAX_FINDINGS).map(({ tone, subject: name, text }, index) => {
     return html`<li class="${tone}"><button data-finding="${index}"><b><bdi>${name}</bdi></b> ${text}</button></li>`;
   });
   return html`<ul class="find-l">${items}</ul>`;

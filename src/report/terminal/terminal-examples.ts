@@ -5,15 +5,15 @@ import type { Panel, PanelRow } from "../report-model.js";
 import { type Paint, rule } from "./terminal-style.js";
 import { wrapped } from "./terminal-verdict.js";
 
-const MOST_EXAMPLES = 3;
+const MAX_EXAMPLES = 3;
 /** Of a stack trace, or of a statement over several lines. */
-const MOST_LINES = 6;
+const MAX_LINES = 6;
 
 /** The first kinds of messages that have one, errors before others. */
 export function examplesOf(panels: readonly Panel[]): readonly PanelRow[] {
   const rows = panels.flatMap((panel) => panel.rows).filter(({ example }) => example !== undefined);
   const lines = new Map(rows.map((row) => [row.example?.line, row]));
-  return [...lines.values()].slice(0, MOST_EXAMPLES);
+  return [...lines.values()].slice(0, MAX_EXAMPLES);
 }
 
 export function exampleLines({ label, example }: PanelRow, width: number, paint: Paint): readonly string[] {
@@ -24,7 +24,7 @@ export function exampleLines({ label, example }: PanelRow, width: number, paint:
   return [
     rule("Example", safeText(label ?? ""), width, paint),
     ...around(example.before),
-    ...found.slice(0, MOST_LINES).map((line, index) => `${index === 0 ? ">" : " "} ${line}`),
+    ...found.slice(0, MAX_LINES).map((line, index) => `${index === 0 ? ">" : " "} ${line}`),
     ...around(example.after),
   ];
 }

@@ -132,14 +132,14 @@ function rowLine(panel: Panel, row: PanelRow, columns: Columns, paint: Paint): s
   return `${start}  ${paint(style, label)}  ${paint(style, graph)}`;
 }
 
-const MOST_MESSAGE_LINES = 3;
+const MAX_MESSAGE_LINES = 3;
 const LEVEL_SIGNS = { error: SIGNS.bad, warning: SIGNS.warn, other: [" ", "dim"] } as const;
 
 /** Messages say most in their words: these take all the room, over several lines. */
 function messageLines(row: PanelRow, { figures }: Columns, width: number, paint: Paint): readonly string[] {
   const start = figures.map((figure) => rightAligned(figure.text(row), figure.width)).join("  ");
   const [sign, tone] = LEVEL_SIGNS[row.level ?? "other"];
-  const [first = "", ...rest] = wrapped(printedLabel(row), width - displayWidth(start) - 4, MOST_MESSAGE_LINES);
+  const [first = "", ...rest] = wrapped(printedLabel(row), width - displayWidth(start) - 4, MAX_MESSAGE_LINES);
   const indent = " ".repeat(displayWidth(start) + 4);
   return [`${start}  ${paint(tone, sign)} ${first}`, ...rest.map((line) => indent + line)];
 }

@@ -25,10 +25,10 @@ const MICROS_PER_SECOND = 1_000_000;
 /** A Monday, from which SQL's `time_bucket` counts. */
 const FIRST_BUCKET = Date.UTC(2000, 0, 3) / 1000;
 /** Members of a table whose numbers moved most; more are not told of. */
-const MOST_MOVES = 1000;
+const MAX_MOVES = 1000;
 /** Endpoints with fewer errors are no finding. */
-const FEWEST_ERRORS = 20;
-const MOST_ROUTES = 100;
+const MIN_ERRORS = 20;
+const MAX_ROUTES = 100;
 
 /** `summary`: that of the same report. Throws what the runner throws. */
 export async function collectVerdict(run: QueryRunner, question: Question, summary: ReportSummary): Promise<Verdict> {
@@ -168,7 +168,7 @@ function errorsQuery(question: Question, { slotSeconds }: SlotGrid, now: string)
 
 function failingQuery(question: Question, now: string): string {
   const columns = [`${route(question)} AS label`, "count(*) AS hits", "count_if(status >= 500) AS errors"];
-  const tail = `GROUP BY 1 HAVING errors >= ${FEWEST_ERRORS} ORDER BY errors DESC, 1 LIMIT ${MOST_ROUTES}`;
+  const tail = `GROUP BY 1 HAVING errors >= ${MIN_ERRORS} ORDER BY errors DESC, 1 LIMIT ${MAX_ROUTES}`;
   return select(question, columns, { where: now, tail });
 }
 
@@ -188,8 +188,7 @@ function movesQueries(
   const columns = [`${cell ?? sql(asked)} AS label`, "count(*) AS hits", moved];
   const conditions = [`((${now}) OR (${before}))`, ...(where === undefined ? [] : [where(asked, summary.ownSites)])];
   // Cells have to be added up by their names first.
-  const tails =
-    cell === undefined ? ["DESC", "ASC"].map((order) => `ORDER BY 3 ${order}, 1 LIMIT ${MOST_MOVES}`) : [""];
+  const tails = cell === undefined ? ["DESC", "ASC"].map((order) => `ORDER BY 3 ${order}, 1 LIMIT ${MAX_MOVES}`) : [""];
   return tails.map((tail) =>
     select(question, columns, { where: conditions.join(" AND "), tail: `GROUP BY 1 ${tail}` }),
   );

@@ -47,20 +47,20 @@ export interface Traffic {
 }
 
 /** Below these numbers of requests a share says little. */
-const FEWEST_SERVER_ERRORS = 10;
-const FEWEST_OTHER_ERRORS = 20;
-const MOST_SERVER_ERROR_SHARE = 0.01;
-const MOST_CLIENT_ERROR_SHARE = 0.05;
-const MOST_ROUTE_ERROR_SHARE = 0.1;
-const MOST_UNPARSED_SHARE = 0.01;
+const MIN_SERVER_ERRORS = 10;
+const MIN_OTHER_ERRORS = 20;
+const MAX_SERVER_ERROR_SHARE = 0.01;
+const MAX_CLIENT_ERROR_SHARE = 0.05;
+const MAX_ROUTE_ERROR_SHARE = 0.1;
+const MAX_UNPARSED_SHARE = 0.01;
 /** A compared time with less than one in so many requests tells nothing of the log. */
-const FEWEST_SHARES = 100;
+const MIN_SHARES = 100;
 /** Growth of a share, and of the response time, that is worth a look. */
 const MUCH_MORE = 1.5;
 const MUCH_SLOWER = 1.4;
 const NEVER_SLOW_SECONDS = 0.1;
 /** More failing endpoints than these become one finding. */
-const MOST_LISTED_ROUTES = 3;
+const MAX_LISTED_ROUTES = 3;
 /** Errors of an endpoint in a slot that are no accident. */
 const SEVERAL = 3;
 
@@ -77,7 +77,7 @@ const share = (part: number, { hits }: Pick<Totals, "hits">): number => (hits ==
 
 function serverErrors({ now, before }: Traffic): readonly Finding[] {
   const rate = share(now.serverErrors, now);
-  if (rate < MOST_SERVER_ERROR_SHARE || now.serverErrors < FEWEST_SERVER_ERRORS) return [];
+  if (rate < MAX_SERVER_ERROR_SHARE || now.serverErrors < MIN_SERVER_ERRORS) return [];
   const past = before === undefined ? undefined : share(before.serverErrors, before);
   const text =
     past !== undefined && rate > past * MUCH_MORE
@@ -89,7 +89,7 @@ function serverErrors({ now, before }: Traffic): readonly Finding[] {
 function clientErrors({ now, before }: Traffic): readonly Finding[] {
   const rate = share(now.clientErrors, now);
   const past = before === undefined ? 0 : share(before.clientErrors, before);
-  const isMuch = rate >= MOST_CLIENT_ERROR_SHARE && now.clientErrors >= FEWEST_OTHER_ERRORS && rate > past * MUCH_MORE;
+  const isMuch = rate >= MAX_CLIENT_ERROR_SHARE && now.clientErrors >= MIN_OTHER_ERRORS && rate > past * MUCH_MORE;
   if (!isMuch) return [];
   const text =
     before === undefined ? `are ${formatShare(rate)} of all` : `rose from ${formatShare(past)} to ${formatShare(rate)}`;
@@ -106,7 +106,7 @@ function slowness({ now, before }: Traffic): readonly Finding[] {
 
 /** A compared time with nearly nothing of the log: a line has a date far behind the others, or the others have stopped. */
 export function strayEnd(now: number, all: number | undefined = 0, panel: string): readonly Finding[] {
-  if (now >= FEWEST_OTHER_ERRORS || now * FEWEST_SHARES >= all) return [];
+  if (now >= MIN_OTHER_ERRORS || now * MIN_SHARES >= all) return [];
   const lines = `${formatCount(now)} of ${formatCount(all)} lines`;
   const text = `has only ${lines}: if a date is wrong there, leave it out with --until`;
   return [{ tone: "warn", subject: "The end of the log", text, panel }];
@@ -115,17 +115,17 @@ export function strayEnd(now: number, all: number | undefined = 0, panel: string
 /** Of lines that are in no format. */
 export function unparsedLines({ lines, unparsed }: Pick<Traffic, "lines" | "unparsed">): readonly Finding[] {
   const part = lines === 0 ? 0 : unparsed / lines;
-  if (part <= MOST_UNPARSED_SHARE) return [];
+  if (part <= MAX_UNPARSED_SHARE) return [];
   return [{ tone: "warn", subject: `${formatShare(part)} of the lines`, text: "could not be read", panel: "unparsed" }];
 }
 
 function failingRoutes({ routes, grid }: Traffic): readonly Finding[] {
   const failing = routes
     .filter((route) => {
-      return route.serverErrors >= FEWEST_OTHER_ERRORS && share(route.serverErrors, route) >= MOST_ROUTE_ERROR_SHARE;
+      return route.serverErrors >= MIN_OTHER_ERRORS && share(route.serverErrors, route) >= MAX_ROUTE_ERROR_SHARE;
     })
     .sort((one, other) => other.serverErrors - one.serverErrors || (one.name < other.name ? -1 : 1));
-  if (failing.length > MOST_LISTED_ROUTES) {
+  if (failing.length > MAX_LISTED_ROUTES) {
     const slots = around(failing.flatMap((route) => route.slots ?? []));
     const text = `failed in a tenth of their requests or more${whenText(grid, slots)}`;
     return [{ tone: "bad", subject: `${failing.length} endpoints`, text, panel: "errors", ...timeOf(grid, slots) }];
@@ -175,10 +175,10 @@ export interface Move {
   readonly now: number;
 }
 
-const FEWEST_COMPARED = 12;
-const LEAST_DISTANCE = 2.6;
-const MOST_CHANGES = 5;
-const MOST_OF_A_PANEL = 2;
+const MIN_COMPARED = 12;
+const MIN_DISTANCE = 2.6;
+const MAX_CHANGES = 5;
+const MAX_OF_A_PANEL = 2;
 
 /** The largest moves beyond chance, given how much all moved. */
 export function changesOf<Found extends Move>(
@@ -189,13 +189,13 @@ export function changesOf<Found extends Move>(
   const distanceOf = (move: Move): number => distance(move, growth);
   const taken = new Map<string, number>();
   return moves
-    .filter((move) => move.now + move.before >= FEWEST_COMPARED && distanceOf(move) > LEAST_DISTANCE)
+    .filter((move) => move.now + move.before >= MIN_COMPARED && distanceOf(move) > MIN_DISTANCE)
     .sort((one, other) => distanceOf(other) - distanceOf(one))
     .filter(({ panel }) => {
       taken.set(panel, (taken.get(panel) ?? 0) + 1);
-      return (taken.get(panel) ?? 0) <= MOST_OF_A_PANEL;
+      return (taken.get(panel) ?? 0) <= MAX_OF_A_PANEL;
     })
-    .slice(0, MOST_CHANGES);
+    .slice(0, MAX_CHANGES);
 }
 
 /** In standard deviations: how far it is from what it was, and from what it was to be as all moved; the smaller of both. */

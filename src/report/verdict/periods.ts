@@ -22,7 +22,7 @@ export interface Periods {
 const WEEK = 7 * DAY;
 const LENGTHS = [28 * DAY, WEEK, DAY, 6 * HOUR, HOUR, HOUR / 2, HOUR / 4, HOUR / 12];
 /** A last slot that ends so much later than the log, as a part of the period, is left out. */
-const MOST_MISSING = 0.05;
+const MAX_MISSING = 0.05;
 
 /**
  * Undefined where the log is too short. `selected`: a part of the log that the reader has chosen. `isNear`: the reader wants the
@@ -33,7 +33,7 @@ export function periodsOf(grid: SlotGrid, selected?: SlotRange, isNear = false):
   if (selected !== undefined) return against(grid, selected, isNear, "the selection");
   for (const seconds of LENGTHS) {
     const slots = seconds / slotSeconds;
-    const isCutOff = start + slotCount * slotSeconds - lastTime > MOST_MISSING * seconds;
+    const isCutOff = start + slotCount * slotSeconds - lastTime > MAX_MISSING * seconds;
     const end = isCutOff ? slotCount - 1 : slotCount;
     if (!Number.isInteger(slots) || slots * 2 > end) continue;
     return against(grid, [end - slots, end], isNear, `the last ${lengthText(seconds)}`);

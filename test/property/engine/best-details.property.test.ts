@@ -5,13 +5,13 @@ import { describe, expect, test } from "vitest";
 import { GroupTable } from "../../../src/engine/kernels/group-table.js";
 import { Kernels } from "../../../src/engine/kernels/kernels.js";
 import { BEST_DETAIL, SORT_ENTRY_BYTES } from "../../../src/engine/kernels/layout.js";
-import { bestDetail, type Candidate } from "../../../src/engine/kernels/twins/details.js";
-import { hashKey } from "../../../src/engine/kernels/twins/hash.js";
 import { Batch } from "../../../src/engine/operators/batch.js";
 import { openPartial } from "../../../src/engine/partial/partial-format.js";
 import { partialSchemaOf } from "../../../src/engine/partial/partial-schema.js";
 import { mapPlanDigest } from "../../../src/engine/plan.js";
 import { aggregate, bytesOf, field, plan, STATUS, scanned } from "../../unit/engine/plans.js";
+import { bestDetail, type Candidate } from "./reference-details.js";
+import { hashKey } from "./reference-hash.js";
 
 const PLACE_BYTES = 32;
 const KEY_AT = 16 + PLACE_BYTES;

@@ -6,14 +6,8 @@ import { nearestDouble } from "../../../src/engine/functions/aggregates/exact-pa
 import type { VectorAddress } from "../../../src/engine/kernels/kernel-exports.js";
 import { Kernels } from "../../../src/engine/kernels/kernels.js";
 import { VECTOR } from "../../../src/engine/kernels/layout.js";
-import {
-  binOfDouble,
-  fractionOf,
-  partOfDouble,
-  partOfSquare,
-  rankOfBytes,
-} from "../../../src/engine/kernels/twins/details.js";
 import { Batch, type Column } from "../../../src/engine/operators/batch.js";
+import { binOfDouble, fractionOf, partOfDouble, partOfSquare, rankOfBytes } from "./reference-details.js";
 
 const kernels = Kernels.instantiate();
 const batch = new Batch(kernels);

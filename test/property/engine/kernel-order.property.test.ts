@@ -34,12 +34,12 @@ const sortKeys = fc
   );
 
 const ROWS = 6000;
-const MOST_REPEATS = 300;
+const MAX_REPEATS = 300;
 
 /** Texts that differ behind many equal bytes, or only in their length. */
 const logOfLongTexts = (): Uint8Array => {
   const lines = Array.from({ length: ROWS }, (_, index) => {
-    const url = `/${"a".repeat((index * 7919) % MOST_REPEATS)}${index % 3 === 0 ? "b" : ""}`;
+    const url = `/${"a".repeat((index * 7919) % MAX_REPEATS)}${index % 3 === 0 ? "b" : ""}`;
     const user = index % 2 === 0 ? "-" : `user-number-${index % 5}`;
     return `10.0.0.1 - ${user} [01/Nov/2026:00:00:00 +0000] "GET ${url} HTTP/1.1" 200 ${(index * 31) % 97} "-" "-"\n`;
   });

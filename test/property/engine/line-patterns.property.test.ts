@@ -3,7 +3,7 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { formatByName } from "../../../src/engine/formats/formats.js";
-import { runFieldProgram } from "../../../src/engine/kernels/twins/field-program.js";
+import { runFieldProgram } from "../../../src/engine/formats/interpreter/field-program.js";
 import { compileLinePattern } from "../../../src/engine/regex/line-pattern.js";
 import type { PatternProgram } from "../../../src/engine/regex/pattern-program.js";
 import { findMatch } from "../../../src/engine/regex/simulate.js";

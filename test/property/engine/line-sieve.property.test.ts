@@ -1,9 +1,9 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { formatByName } from "../../../src/engine/formats/formats.js";
+import { splitLines } from "../../../src/engine/formats/interpreter/lines.js";
 import { Kernels } from "../../../src/engine/kernels/kernels.js";
 import { BATCH_ROWS } from "../../../src/engine/kernels/layout.js";
-import { splitLines } from "../../../src/engine/kernels/twins/lines.js";
 import { sieveOf } from "../../../src/engine/operators/line-sieve.js";
 import type { Expression } from "../../../src/engine/plan.js";
 import { VertexAccumulator } from "../../../src/engine/vertex-accumulator.js";

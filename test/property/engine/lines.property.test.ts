@@ -1,8 +1,8 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { splitLines } from "../../../src/engine/formats/interpreter/lines.js";
 import { Kernels } from "../../../src/engine/kernels/kernels.js";
 import { BATCH_ROWS, LINE_BYTES, LINE_SPLIT } from "../../../src/engine/kernels/layout.js";
-import { splitLines } from "../../../src/engine/kernels/twins/lines.js";
 import { VertexAccumulator } from "../../../src/engine/vertex-accumulator.js";
 import { BYTES, field, memoryReader, plan, STATUS, TIME, tableOf, wholeRange } from "../../unit/engine/plans.js";
 import { naiveTable } from "./naive-map.js";

@@ -1,8 +1,8 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { joinRecords } from "../../../src/engine/formats/interpreter/join-records.js";
+import { splitLines } from "../../../src/engine/formats/interpreter/lines.js";
 import { Kernels } from "../../../src/engine/kernels/kernels.js";
-import { joinRecords } from "../../../src/engine/kernels/twins/join-records.js";
-import { splitLines } from "../../../src/engine/kernels/twins/lines.js";
 import { Batch } from "../../../src/engine/operators/batch.js";
 import { recordRule } from "../../../src/engine/operators/record-rule.js";
 import { VertexAccumulator } from "../../../src/engine/vertex-accumulator.js";

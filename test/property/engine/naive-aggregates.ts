@@ -3,9 +3,9 @@
 import { estimateDistinct, REGISTER_BITS } from "../../../src/engine/functions/aggregates/approximate-distinct.js";
 import { nearestDouble } from "../../../src/engine/functions/aggregates/exact-parts.js";
 import { compareValues } from "../../../src/engine/functions/scalar/compare-values.js";
-import { binOfDouble, fractionOf, rankOfBytes } from "../../../src/engine/kernels/twins/details.js";
 import type { AggregateCall, MapPlan, ValueType } from "../../../src/engine/plan.js";
 import type { Value } from "../../../src/job/result.js";
+import { binOfDouble, fractionOf, rankOfBytes } from "./reference-details.js";
 
 type Known = Exclude<Value, null>;
 

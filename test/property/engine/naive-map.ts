@@ -1,9 +1,9 @@
 /** The map half of a query, computed line by line from the twins of the kernels and the catalogue of functions. */
 
 import { formatByName } from "../../../src/engine/formats/formats.js";
+import { type LogRecord, readRecord, recordsOf } from "../../../src/engine/formats/interpreter/join-records.js";
+import type { FieldValue } from "../../../src/engine/formats/interpreter/values.js";
 import { scalarFunction } from "../../../src/engine/functions/catalogue.js";
-import { type LogRecord, readRecord, recordsOf } from "../../../src/engine/kernels/twins/join-records.js";
-import type { FieldValue } from "../../../src/engine/kernels/twins/values.js";
 import type { AggregateCall, Expression, MapPlan } from "../../../src/engine/plan.js";
 import type { Value } from "../../../src/job/result.js";
 import { rowText, sortedTable } from "../../unit/engine/plans.js";

@@ -2,9 +2,9 @@
 
 import fc from "fast-check";
 import { expect } from "vitest";
+import type { LogRecord } from "../../../src/engine/formats/interpreter/join-records.js";
+import { splitLines } from "../../../src/engine/formats/interpreter/lines.js";
 import type { Kernels } from "../../../src/engine/kernels/kernels.js";
-import type { LogRecord } from "../../../src/engine/kernels/twins/join-records.js";
-import { splitLines } from "../../../src/engine/kernels/twins/lines.js";
 import type { Batch } from "../../../src/engine/operators/batch.js";
 import { LineReader } from "../../../src/engine/operators/line-reader.js";
 import type { RowKind } from "../../../src/engine/operators/line-splitter.js";

@@ -11,12 +11,12 @@ import {
   SORT_COUNTER_BYTES,
   SORT_ENTRY_BYTES,
 } from "../../../src/engine/kernels/layout.js";
-import { groupKeyOfDetail } from "../../../src/engine/kernels/twins/details.js";
-import { hashKey } from "../../../src/engine/kernels/twins/hash.js";
 import { Batch } from "../../../src/engine/operators/batch.js";
 import { RowMerger } from "../../../src/engine/partial/row-merger.js";
 import { rowSchema } from "../../../src/engine/partial/row-schema.js";
 import type { ValueType } from "../../../src/engine/plan.js";
+import { groupKeyOfDetail } from "./reference-details.js";
+import { hashKey } from "./reference-hash.js";
 
 interface Detail {
   readonly key: Uint8Array;

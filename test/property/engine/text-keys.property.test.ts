@@ -2,9 +2,9 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { Kernels } from "../../../src/engine/kernels/kernels.js";
 import { ROW } from "../../../src/engine/kernels/layout.js";
-import { hashKey } from "../../../src/engine/kernels/twins/hash.js";
 import { VertexAccumulator } from "../../../src/engine/vertex-accumulator.js";
 import { field, memoryReader, plan, wholeRange } from "../../unit/engine/plans.js";
+import { hashKey } from "./reference-hash.js";
 
 /** Keys as many bytes long as any border of what is hashed and compared at once, and others that differ from them in one byte. */
 const keys = fc

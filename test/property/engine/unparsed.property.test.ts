@@ -1,10 +1,10 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { finishQuery } from "../../../src/engine/finish/finish-query.js";
+import { readLine } from "../../../src/engine/formats/interpreter/field-program.js";
+import { splitLines } from "../../../src/engine/formats/interpreter/lines.js";
 import { COMBINED } from "../../../src/engine/formats/known/access-log.js";
 import { Kernels } from "../../../src/engine/kernels/kernels.js";
-import { readLine } from "../../../src/engine/kernels/twins/field-program.js";
-import { splitLines } from "../../../src/engine/kernels/twins/lines.js";
 import { compileQuery } from "../../../src/engine/sql/compile-query.js";
 import { VertexAccumulator } from "../../../src/engine/vertex-accumulator.js";
 import { memoryReader, wholeRange } from "../../unit/engine/plans.js";

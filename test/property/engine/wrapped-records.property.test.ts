@@ -1,8 +1,8 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { formatByName } from "../../../src/engine/formats/formats.js";
+import { joinWrapped } from "../../../src/engine/formats/interpreter/join-texts.js";
 import { Kernels } from "../../../src/engine/kernels/kernels.js";
-import { joinWrapped } from "../../../src/engine/kernels/twins/join-texts.js";
 import { Batch } from "../../../src/engine/operators/batch.js";
 import { TextJoiner } from "../../../src/engine/operators/text-joiner.js";
 import { VertexAccumulator } from "../../../src/engine/vertex-accumulator.js";

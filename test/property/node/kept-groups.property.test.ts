@@ -7,8 +7,8 @@ import { gzipSync } from "node:zlib";
 import fc from "fast-check";
 import { afterAll, describe, expect, it } from "vitest";
 import { DEFAULT_LOG_OPTIONS, generateLog } from "../../../scripts/generate-log/log-generator.js";
-import { type EmbeddedOptions, runEmbedded } from "../../../src/node/embedded/embedded.js";
-import { KeptGroups } from "../../../src/node/embedded/kept-groups.js";
+import { type EmbeddedOptions, runEmbedded } from "../../../src/client/local/embedded.js";
+import { KeptGroups } from "../../../src/client/local/kept-groups.js";
 
 const directory = mkdtempSync(join(tmpdir(), "logmr-kept-"));
 afterAll(() => rmSync(directory, { recursive: true }));

@@ -13,7 +13,7 @@ import type { Manifest } from "../../../src/job/manifest.js";
 import { treeShapeOf } from "../../../src/job/manifest.js";
 import { rootOf } from "../../../src/job/tree.js";
 import { KnownTimes } from "../../../src/node/driver/known-times.js";
-import type { ScanRange } from "../../../src/node/ports/map-pool.js";
+import type { ScanRange } from "../../../src/ports/executor.js";
 import { manifestOf } from "../../unit/cluster/cluster-cores.js";
 import { aggregate, BYTES, call, field, literal, memoryReader, plan, STATUS, TIME } from "../../unit/engine/plans.js";
 import { logText } from "../engine/log-text.js";

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { CommandError, EXIT } from "../../../src/cli/exit-codes.js";
 import { drawScreen } from "../../../src/cli/output/live-screen.js";
 import { followLogs } from "../../../src/cli/report/follow-logs.js";
-import { InputError } from "../../../src/node/input-error.js";
+import { InputError } from "../../../src/sources/input-error.js";
 
 describe("followLogs", () => {
   it("makes the report once for each change, and again after a file was missing", async () => {

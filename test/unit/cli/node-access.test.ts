@@ -9,7 +9,7 @@ import { SignedAccess } from "../../../src/cli/cluster/node-access.js";
 import { keepSignedIn } from "../../../src/cli/cluster/signed-in.js";
 import { GrpcExchange } from "../../../src/node/adapters/grpc/exchange.js";
 import { openGrpcServer } from "../../../src/node/adapters/grpc/server.js";
-import { type ClusterFile, makeCluster, renewCluster } from "../../../src/node/adapters/trust/cluster-file.js";
+import { type ClusterFile, makeCluster, renewCluster } from "../../../src/node/security/cluster-file.js";
 import { answerWith } from "../node/answering-node.js";
 import { credentialOf, removeTrusts, trustOf } from "../node/rights/secured-node.js";
 

@@ -6,11 +6,11 @@ import { DEFAULT_MAX_RESULT_BYTES, type JobRequest, jobIdOf } from "../../../src
 import { LEAF_BYTES, wholeJobSpan } from "../../../src/job/tree.js";
 import { NodeDriver } from "../../../src/node/driver/node-driver.js";
 import type { FinishedJob, SubmitRefusal, Submitted } from "../../../src/node/node-service.js";
-import type { Clock } from "../../../src/node/ports/clock.js";
-import type { Exchange, ExchangeHandlers } from "../../../src/node/ports/exchange.js";
-import type { Store } from "../../../src/node/ports/store.js";
+import type { Clock } from "../../../src/ports/clock.js";
+import type { Exchange, ExchangeHandlers } from "../../../src/ports/exchange.js";
+import type { Store } from "../../../src/ports/store.js";
 import { oracleTable } from "../../sim/oracle.js";
-import { ToyCatalog, type ToyFile, ToyMapPool, type ToyOptions, ToyPlanner } from "../../sim/toy-engine.js";
+import { ToyCatalog, ToyExecutor, type ToyFile, type ToyOptions, ToyPlanner } from "../../sim/toy-engine.js";
 
 /** A clock that never moves: whatever needs a timer never happens. */
 const frozenClock = (timers: { count: number }): Clock => ({
@@ -62,7 +62,7 @@ function embedded(files: readonly ToyFile[] = FILES) {
   const clock = frozenClock(timers);
   const spanLevel = wholeJobSpan(files.map(({ sizeBytes }) => sizeBytes));
   const options: ToyOptions = { clock, self: nodeId("me"), files, spanLevel, taskMs: () => 0 };
-  const mapPool = new ToyMapPool(options);
+  const executor = new ToyExecutor(options);
   const catalog = new ToyCatalog(options);
   let peers: ExchangeHandlers | undefined;
   const exchange: Exchange = {
@@ -78,7 +78,7 @@ function embedded(files: readonly ToyFile[] = FILES) {
       peerNetwork: null,
       exchange,
       store: forbiddenStore,
-      mapPool,
+      executor,
       catalog,
       planner: new ToyPlanner(options),
     },
@@ -106,20 +106,20 @@ function embedded(files: readonly ToyFile[] = FILES) {
   const submitted: (Submitted | SubmitRefusal)[] = [];
   const finished: (FinishedJob | undefined)[] = [];
   if (peers === undefined) throw new Error("the node serves no peers");
-  return { driver, mapPool, catalog, timers, submitted, finished, peers };
+  return { driver, executor, catalog, timers, submitted, finished, peers };
 }
 
 describe("A node on its own", () => {
   it("answers within the call when its ports do, without a timer, without encoding a partial, without a store", () => {
-    const { driver, mapPool, submitted, finished } = embedded();
+    const { driver, executor, submitted, finished } = embedded();
     driver.submit("key", REQUEST, (outcome) => submitted.push(outcome));
     driver.result(jobIdOf("key"), (job) => finished.push(job));
     expect(submitted).toEqual([{ jobId: jobIdOf("key"), copies: 1 }]);
     expect(finished).toHaveLength(1);
     expect(finished[0]?.table).toEqual(oracleTable(FILES));
     expect(finished[0]?.status).toMatchObject({ state: "COMPLETED", coverage: 1, chunksDone: 1, chunksTotal: 1 });
-    expect(mapPool.encodings).toBe(0);
-    expect([...mapPool.scans.values()]).toEqual([1, 1]);
+    expect(executor.encodings).toBe(0);
+    expect([...executor.scans.values()]).toEqual([1, 1]);
   });
 
   it("leaves no timer behind when its jobs have ended", () => {
@@ -171,8 +171,8 @@ describe("A node on its own", () => {
   });
 
   it("fails at once when the scan does, with its message", () => {
-    const { driver, mapPool, finished } = embedded();
-    mapPool.broken = "the scanner broke";
+    const { driver, executor, finished } = embedded();
+    executor.broken = "the scanner broke";
     driver.submit("key", REQUEST, () => undefined);
     driver.result(jobIdOf("key"), (job) => finished.push(job));
     expect(finished[0]?.status).toMatchObject({ state: "FAILED", error: "the scanner broke" });
@@ -185,14 +185,14 @@ describe("A node that works for a job whose submitter may not read its source", 
   const reason = "ada may not ask about app (may: web)";
 
   it("fails the job instead of reading or finding anything, though another job has left the answer", () => {
-    const { driver, mapPool, finished, peers } = embedded(files);
+    const { driver, executor, finished, peers } = embedded(files);
     driver.submit("key", REQUEST, () => undefined);
-    const scans = [...mapPool.scans.values()];
+    const scans = [...executor.scans.values()];
     driver.submit("key", { ...REQUEST, submitter }, () => undefined);
     const jobId = jobIdOf("key", "ada");
     driver.result(jobId, (job) => finished.push(job));
     expect(finished[0]?.status).toMatchObject({ state: "FAILED", error: reason, submitter: "ada", sources: ["app"] });
-    expect([...mapPool.scans.values()]).toEqual(scans);
+    expect([...executor.scans.values()]).toEqual(scans);
     const { manifestDigest } = finished[0]?.status ?? expect.fail("no job");
     const failures: unknown[] = [];
     const ignored = { progress: () => undefined, partial: expect.fail, places: expect.fail };

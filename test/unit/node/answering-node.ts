@@ -3,9 +3,9 @@
 import type { NodeId } from "../../../src/base/ids.js";
 import type { GrpcServer } from "../../../src/node/adapters/grpc/server.js";
 import { MemoryExchanges } from "../../../src/node/adapters/memory/exchange.js";
-import { processClock } from "../../../src/node/adapters/process/clock.js";
 import type { NodeService } from "../../../src/node/node-service.js";
-import { SourceFinder } from "../../../src/node/planning/source-files.js";
+import { SourceFinder } from "../../../src/planner/source-files.js";
+import { processClock } from "../../../src/runtime/clock.js";
 
 const notAsked = (): never => {
   throw new Error("this test does not ask for that");

@@ -3,11 +3,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterAll, describe, expect, test } from "vitest";
+import { runEmbedded } from "../../../src/client/local/embedded.js";
 import type { ManifestFile } from "../../../src/job/manifest.js";
-import { isTar, tarMembers } from "../../../src/node/adapters/files/archives/tar.js";
-import { DirectoryCatalog } from "../../../src/node/adapters/files/source-catalog.js";
-import { runEmbedded } from "../../../src/node/embedded/embedded.js";
-import type { FileDescription, OpenOutcome } from "../../../src/node/ports/source-catalog.js";
+import type { FileDescription, OpenOutcome } from "../../../src/ports/source-catalog.js";
+import { isTar, tarMembers } from "../../../src/sources/archives/tar.js";
+import { DirectoryCatalog } from "../../../src/sources/catalog/source-catalog.js";
 import { tarOf } from "./tar-archive.js";
 
 const directory = mkdtempSync(join(tmpdir(), "logmr-archives-"));

@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { type AuditEntry, AuditLog } from "../../../src/node/adapters/files/audit-log.js";
+import { type AuditEntry, AuditLog } from "../../../src/node/data-dir/audit-log.js";
 
 let directory: string;
 beforeEach(() => {

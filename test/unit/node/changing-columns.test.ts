@@ -5,8 +5,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterAll, describe, expect, test } from "vitest";
-import { KnownDirectives } from "../../../src/node/adapters/files/known-directives.js";
-import { runEmbedded } from "../../../src/node/embedded/embedded.js";
+import { runEmbedded } from "../../../src/client/local/embedded.js";
+import { KnownDirectives } from "../../../src/sources/catalog/known-directives.js";
 
 const directory = mkdtempSync(join(tmpdir(), "logmr-columns-"));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));

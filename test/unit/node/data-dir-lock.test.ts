@@ -3,7 +3,7 @@ import { existsSync, lstatSync, mkdtempSync, rmSync, symlinkSync, writeFileSync 
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { DataDirLockedError, lockDataDir } from "../../../src/node/adapters/files/data-dir-lock.js";
+import { DataDirLockedError, lockDataDir } from "../../../src/node/data-dir/data-dir-lock.js";
 
 let parent = "";
 beforeEach(() => {

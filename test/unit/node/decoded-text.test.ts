@@ -2,7 +2,7 @@ import { setImmediate } from "node:timers/promises";
 import { gzipSync } from "node:zlib";
 import { describe, expect, test } from "vitest";
 import type { Encoding } from "../../../src/job/manifest.js";
-import { decodedText } from "../../../src/node/adapters/files/decoding/decoded-text.js";
+import { decodedText } from "../../../src/sources/decoding/decoded-text.js";
 import { PACKED, PACKED_TEXT } from "./packed-text.js";
 
 async function* inParts(bytes: Uint8Array, partBytes: number): AsyncGenerator<Uint8Array> {

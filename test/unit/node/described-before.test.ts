@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import type { Digest } from "../../../src/base/ids.js";
-import { DescribedBefore } from "../../../src/node/adapters/files/described-before.js";
-import type { FileDescription } from "../../../src/node/ports/source-catalog.js";
+import type { FileDescription } from "../../../src/ports/source-catalog.js";
+import { DescribedBefore } from "../../../src/sources/catalog/described-before.js";
 
 const NOW_MS = 1_700_000_000_000;
 const SEEN = { size: 5, mtimeMs: NOW_MS - 20_000, ctimeMs: NOW_MS - 20_000, ino: 7 };

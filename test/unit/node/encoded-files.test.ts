@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterAll, describe, expect, it } from "vitest";
 import { builtFile } from "../../../src/base/package-root.js";
+import { runEmbedded } from "../../../src/client/local/embedded.js";
 import type { ResultTable } from "../../../src/job/result.js";
-import { runEmbedded } from "../../../src/node/embedded/embedded.js";
 import { PACKED, PACKED_TEXT } from "./packed-text.js";
 
 const directory = mkdtempSync(join(tmpdir(), "logmr-compressed-"));

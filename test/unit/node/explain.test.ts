@@ -1,7 +1,7 @@
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
-import { explainEmbedded } from "../../../src/node/embedded/explain.js";
+import { explainEmbedded } from "../../../src/client/local/explain.js";
 
 const shop = join(dirname(fileURLToPath(import.meta.url)), "../../query-cases/inputs/shop.log");
 

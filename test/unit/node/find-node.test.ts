@@ -1,13 +1,13 @@
 import { createServer as createHttpServer } from "node:http";
 import { type AddressInfo, createServer, type Server } from "node:net";
 import { afterEach, describe, expect, test } from "vitest";
+import { findNode } from "../../../src/client/remote/find-node.js";
 import { GrpcExchange } from "../../../src/node/adapters/grpc/exchange.js";
-import { findNode } from "../../../src/node/adapters/grpc/find-node.js";
 import { nodeProblem, tokenProblem } from "../../../src/node/adapters/grpc/node-problem.js";
 import { openGrpcServer } from "../../../src/node/adapters/grpc/server.js";
 import { temporaryIdentity } from "../../../src/node/adapters/libp2p/identity.js";
 import { openPeerNetwork } from "../../../src/node/adapters/libp2p/peer-network.js";
-import { makeCluster } from "../../../src/node/adapters/trust/cluster-file.js";
+import { makeCluster } from "../../../src/node/security/cluster-file.js";
 import { removeTrusts, trustOf } from "./rights/secured-node.js";
 
 const closers: (() => unknown)[] = [];

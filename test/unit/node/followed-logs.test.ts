@@ -13,9 +13,9 @@ import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { FollowedLogs } from "../../../src/node/embedded/followed-logs.js";
-import { inspectInputs } from "../../../src/node/embedded/inputs.js";
-import { withWholeLines } from "../../../src/node/embedded/whole-lines.js";
+import { FollowedLogs } from "../../../src/sources/local/followed-logs.js";
+import { inspectInputs } from "../../../src/sources/local/inputs.js";
+import { withWholeLines } from "../../../src/sources/local/whole-lines.js";
 
 let directory: string;
 let log: string;

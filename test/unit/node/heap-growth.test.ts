@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { growthPercent } from "../../../src/node/adapters/process/heap-growth.js";
+import { growthPercent } from "../../../src/runtime/heap-growth.js";
 
 const MIB = 1024 * 1024;
 

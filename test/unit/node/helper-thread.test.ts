@@ -4,11 +4,11 @@ import { FORMATS } from "../../../src/engine/formats/formats.js";
 import { compileKernels } from "../../../src/engine/kernels/kernels.js";
 import type { QueryPlan } from "../../../src/engine/plan.js";
 import { compileQuery } from "../../../src/engine/sql/compile-query.js";
-import { newLedger } from "../../../src/node/adapters/threads/chunk-ledger.js";
-import { HelperThread } from "../../../src/node/adapters/threads/helper-thread.js";
-import { makeQuota } from "../../../src/node/adapters/threads/row-quota.js";
-import { THREAD_PROGRAM } from "../../../src/node/adapters/threads/thread-program.js";
-import { fieldsOfFormats } from "../../../src/node/planning/format-fields.js";
+import { newLedger } from "../../../src/executor/chunk-ledger.js";
+import { HelperThread } from "../../../src/executor/helper-thread.js";
+import { makeQuota } from "../../../src/executor/row-quota.js";
+import { THREAD_PROGRAM } from "../../../src/executor/thread-program.js";
+import { fieldsOfFormats } from "../../../src/sources/format-fields.js";
 
 const plan: QueryPlan = compileQuery("SELECT url, count(*) AS hits GROUP BY url ORDER BY hits DESC LIMIT 1", {
   nowMs: 0,

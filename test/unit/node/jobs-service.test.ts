@@ -1,13 +1,13 @@
 import { credentials, Metadata, type ServiceError } from "@grpc/grpc-js";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import type { JobId, NodeId } from "../../../src/base/ids.js";
+import { NodeClient, type NodeClientError } from "../../../src/client/remote/node-client.js";
 import { JobsClient } from "../../../src/generated/logmr/v1/jobs.js";
 import { DEFAULT_DEADLINE_MS, DEFAULT_MAX_RESULT_BYTES, type JobRequest } from "../../../src/job/request.js";
 import type { ResultTable, Value } from "../../../src/job/result.js";
 import type { JobStatus } from "../../../src/job/status.js";
 import { errorInfoOf } from "../../../src/node/adapters/grpc/error-details.js";
 import { GrpcExchange } from "../../../src/node/adapters/grpc/exchange.js";
-import { NodeClient, type NodeClientError } from "../../../src/node/adapters/grpc/node-client.js";
 import { type GrpcServer, openGrpcServer } from "../../../src/node/adapters/grpc/server.js";
 import type { NodeService, SubmitRefusal } from "../../../src/node/node-service.js";
 import { answerWith } from "./answering-node.js";

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { jsonFormOf } from "../../../src/node/adapters/files/decoding/json-form.js";
-import { jsonLines, type RecordPlace } from "../../../src/node/adapters/files/decoding/json-lines.js";
+import { jsonFormOf } from "../../../src/sources/decoding/json-form.js";
+import { jsonLines, type RecordPlace } from "../../../src/sources/decoding/json-lines.js";
 
 async function* inParts(bytes: Uint8Array, partBytes: number): AsyncGenerator<Uint8Array> {
   for (let at = 0; at < bytes.length; at += partBytes) yield bytes.subarray(at, at + partBytes);

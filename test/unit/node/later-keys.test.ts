@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterAll, describe, expect, test } from "vitest";
-import { runEmbedded } from "../../../src/node/embedded/embedded.js";
+import { runEmbedded } from "../../../src/client/local/embedded.js";
 
 const directory = mkdtempSync(join(tmpdir(), "logmr-keys-"));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));

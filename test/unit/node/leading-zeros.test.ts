@@ -4,7 +4,7 @@ import { closeSync, mkdtempSync, openSync, rmSync, writeFileSync, writeSync } fr
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { runEmbedded } from "../../../src/node/embedded/embedded.js";
+import { runEmbedded } from "../../../src/client/local/embedded.js";
 
 const directory = mkdtempSync(join(tmpdir(), "logmr-zeros-"));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));

@@ -1,14 +1,14 @@
 /** The ports of a node that neither keeps anything nor knows anybody: whatever else is asked of them fails the test. */
 
 import type { DriverPorts } from "../../../src/node/driver/driver-config.js";
-import type { MapPool } from "../../../src/node/ports/map-pool.js";
+import type { Executor } from "../../../src/ports/executor.js";
 import { ToyCatalog, type ToyOptions, ToyPlanner } from "../../sim/toy-engine.js";
 
 export const forbidden = (): never => {
   throw new Error("nobody has business here");
 };
 
-export function lonelyPorts(options: ToyOptions, mapPool: MapPool): DriverPorts & { readonly catalog: ToyCatalog } {
+export function lonelyPorts(options: ToyOptions, executor: Executor): DriverPorts & { readonly catalog: ToyCatalog } {
   return {
     clock: options.clock,
     random: { next: forbidden },
@@ -18,7 +18,7 @@ export function lonelyPorts(options: ToyOptions, mapPool: MapPool): DriverPorts 
       ...{ loadRecords: forbidden, putRecord: forbidden, deleteRecord: forbidden, getState: forbidden },
       ...{ putState: forbidden, getVertex: () => undefined, hasVertex: forbidden, putVertex: forbidden },
     },
-    mapPool,
+    executor,
     catalog: new ToyCatalog(options),
     planner: new ToyPlanner(options),
   };

@@ -5,7 +5,7 @@ import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { detectFormat } from "../../../src/engine/formats/detect-format.js";
-import { inspectInputs } from "../../../src/node/embedded/inputs.js";
+import { inspectInputs } from "../../../src/sources/local/inputs.js";
 
 setFlagsFromString("--expose-gc");
 const collect = runInNewContext("gc") as (options?: { readonly type: "minor" }) => void;

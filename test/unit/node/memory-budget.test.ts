@@ -6,14 +6,14 @@ import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterAll, afterEach, describe, expect, test, vi } from "vitest";
 import { digestOf } from "../../../src/base/digest.js";
+import { askEmbedded, runEmbedded } from "../../../src/client/local/embedded.js";
 import { encodeResult } from "../../../src/cluster/job/result-codec.js";
 import { COMBINED } from "../../../src/engine/formats/known/access-log.js";
 import { compileQuery } from "../../../src/engine/sql/compile-query.js";
+import { ThreadPool } from "../../../src/executor/thread-pool.js";
 import type { AnswerTable } from "../../../src/job/result.js";
-import { ThreadPool } from "../../../src/node/adapters/threads/thread-pool.js";
-import { askEmbedded, runEmbedded } from "../../../src/node/embedded/embedded.js";
-import type { PartialHandle, TaskEvents } from "../../../src/node/ports/map-pool.js";
-import { defaultMemoryBytes, parseMemorySize, threadMemoryBytes } from "../../../src/node/settings/memory-size.js";
+import type { PartialHandle, TaskEvents } from "../../../src/ports/executor.js";
+import { defaultMemoryBytes, parseMemorySize, threadMemoryBytes } from "../../../src/runtime/memory-size.js";
 
 const directory = mkdtempSync(join(tmpdir(), "logmr-budget-"));
 afterAll(() => rmSync(directory, { recursive: true }));

@@ -1,8 +1,8 @@
 import { status as code, Server, ServerCredentials, type sendUnaryData } from "@grpc/grpc-js";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { NodeClient } from "../../../src/client/remote/node-client.js";
 import { ClusterService } from "../../../src/generated/logmr/v1/cluster.js";
 import { GrpcExchange } from "../../../src/node/adapters/grpc/exchange.js";
-import { NodeClient } from "../../../src/node/adapters/grpc/node-client.js";
 import { type GrpcServer, openGrpcServer } from "../../../src/node/adapters/grpc/server.js";
 import { answerWith } from "./answering-node.js";
 

@@ -1,8 +1,8 @@
 import { beforeEach, describe, expect, test } from "vitest";
-import { meteredExchange, meteredMapPool } from "../../../src/node/adapters/metrics/metered-ports.js";
+import { meteredExchange, meteredExecutor } from "../../../src/node/adapters/metrics/metered-ports.js";
 import { NodeMetrics } from "../../../src/node/adapters/metrics/node-metrics.js";
-import type { Exchange, ExchangeHandlers, PullEvents, PullResponder } from "../../../src/node/ports/exchange.js";
-import type { MapPool } from "../../../src/node/ports/map-pool.js";
+import type { Exchange, ExchangeHandlers, PullEvents, PullResponder } from "../../../src/ports/exchange.js";
+import type { Executor } from "../../../src/ports/executor.js";
 
 const DISK = { freeBytes: 25, totalBytes: 100, storeBytes: { records: 3, vertices: 4 } };
 const HEADER_BYTES = 64;
@@ -41,7 +41,7 @@ describe("The metrics of a node", () => {
       scan: (_task: unknown, events: { onDone(result: unknown): void }) => events.onDone(handle),
     };
     const results: unknown[] = [];
-    meteredMapPool(pool as unknown as MapPool, metrics).scan({} as never, {
+    meteredExecutor(pool as unknown as Executor, metrics).scan({} as never, {
       onDone: (result) => results.push(result),
       onFailed: () => expect.unreachable(),
     });

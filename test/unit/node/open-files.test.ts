@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { fewOpenFiles } from "../../../src/node/adapters/process/open-files.js";
+import { fewOpenFiles } from "../../../src/runtime/open-files.js";
 
 const limits = (soft: string): string =>
   `Limit                     Soft Limit           Hard Limit           Units

@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { setFlagsFromString } from "node:v8";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { OptimizerPause } from "../../../src/node/adapters/threads/optimizer-pause.js";
+import { OptimizerPause } from "../../../src/executor/optimizer-pause.js";
 
 vi.mock("node:v8", () => ({ setFlagsFromString: vi.fn() }));
 

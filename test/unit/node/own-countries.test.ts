@@ -4,8 +4,8 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { runEmbedded } from "../../../src/node/embedded/embedded.js";
-import { useCountriesOf } from "../../../src/node/embedded/own-countries.js";
+import { runEmbedded } from "../../../src/client/local/embedded.js";
+import { useCountriesOf } from "../../../src/client/local/own-countries.js";
 import { mmdbFile } from "../../mmdb-file.js";
 
 let directory: string;

@@ -3,8 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { constants, gzipSync } from "node:zlib";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { PackedCopies, type PackedVerdict } from "../../../src/node/adapters/files/copies/packed-copies.js";
-import { runEmbedded } from "../../../src/node/embedded/embedded.js";
+import { runEmbedded } from "../../../src/client/local/embedded.js";
+import { PackedCopies, type PackedVerdict } from "../../../src/sources/copies/packed-copies.js";
 import { PACKED, PACKED_TEXT } from "./packed-text.js";
 
 let directory = "";

@@ -2,8 +2,8 @@ import { mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { keptName } from "../../../src/node/adapters/files/node-name.js";
-import { readPeersFile, watchPeersFile } from "../../../src/node/adapters/files/peers-file.js";
+import { keptName } from "../../../src/node/data-dir/node-name.js";
+import { readPeersFile, watchPeersFile } from "../../../src/node/data-dir/peers-file.js";
 import { ConfigError } from "../../../src/node/settings/config.js";
 
 let directory = "";

@@ -8,10 +8,10 @@ import { type Manifest, SEMANTICS_VERSION } from "../../../src/job/manifest.js";
 import type { JobRequest } from "../../../src/job/request.js";
 import { LEAF_BYTES } from "../../../src/job/tree.js";
 import { MemoryExchanges } from "../../../src/node/adapters/memory/exchange.js";
-import { SourcePlanner } from "../../../src/node/planning/planner.js";
-import { SourceFinder } from "../../../src/node/planning/source-files.js";
-import type { PlanJob } from "../../../src/node/ports/planner.js";
-import type { FileDescription, FileQuestion } from "../../../src/node/ports/source-catalog.js";
+import { SourcePlanner } from "../../../src/planner/planner.js";
+import { SourceFinder } from "../../../src/planner/source-files.js";
+import type { PlanJob } from "../../../src/ports/planner.js";
+import type { FileDescription, FileQuestion } from "../../../src/ports/source-catalog.js";
 
 export const NOW_MS = 1_700_000_000_000;
 

@@ -8,7 +8,7 @@ import type { JobRequest } from "../../../src/job/request.js";
 import { NO_COUNTERS, type ResultTable, type Value } from "../../../src/job/result.js";
 import { LEAF_BYTES, rootOf, spansOf, vertexName } from "../../../src/job/tree.js";
 import { foldDigests, VertexKeys } from "../../../src/job/vertex-key.js";
-import type { FileDescription } from "../../../src/node/ports/source-catalog.js";
+import type { FileDescription } from "../../../src/ports/source-catalog.js";
 import { COUNT, COUNT_ALL, clusterOf, expectManifest, type FakeNode, file, NOW_MS } from "./planned-cluster.js";
 
 describe("a plan over a shared source", () => {

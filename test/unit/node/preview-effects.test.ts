@@ -5,7 +5,7 @@ import { protocolWith } from "../../../src/cluster/protocol.js";
 import { Inbox } from "../../../src/node/driver/inbox.js";
 import { type PreviewAsker, PreviewEffects } from "../../../src/node/driver/preview-effects.js";
 import { VertexWorker } from "../../../src/node/driver/vertex-worker.js";
-import { ToyMapPool, type ToyOptions } from "../../sim/toy-engine.js";
+import { ToyExecutor, type ToyOptions } from "../../sim/toy-engine.js";
 import { manifestOf, memberOf, viewOf } from "../cluster/cluster-cores.js";
 import { vertexNamed } from "../cluster/reduction-node.js";
 import { forbidden, lonelyPorts } from "./lonely-ports.js";
@@ -20,7 +20,7 @@ function previews() {
     clock: { nowMs: () => 0, wallMs: () => 0, setTimer: forbidden },
     ...{ self: nodeId("a"), files: [], spanLevel: manifest.spanLevel, taskMs: () => 0 },
   };
-  const pool = new ToyMapPool(options);
+  const pool = new ToyExecutor(options);
   const ports = lonelyPorts(options, {
     ...{ threads: 1, slices: pool.slices, scan: forbidden, finish: forbidden },
     merge: (_map, partials) => {

@@ -2,8 +2,8 @@ import { mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync, writeFileSync 
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { QuietDirectories } from "../../../src/node/adapters/files/copies/quiet-directories.js";
-import { walkFiles } from "../../../src/node/adapters/files/walk-files.js";
+import { QuietDirectories } from "../../../src/sources/copies/quiet-directories.js";
+import { walkFiles } from "../../../src/sources/walk-files.js";
 
 const LATER_MS = 60_000;
 let root = "";

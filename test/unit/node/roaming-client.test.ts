@@ -1,10 +1,10 @@
 import { status } from "@grpc/grpc-js";
 import { describe, expect, test } from "vitest";
 import { nodeId } from "../../../src/base/ids.js";
+import { NodeClientError } from "../../../src/client/remote/node-client.js";
+import { type NodeCalls, RoamingClient } from "../../../src/client/remote/roaming-client.js";
 import type { MemberState } from "../../../src/cluster/member.js";
 import { type ErrorInfo, refusal } from "../../../src/node/adapters/grpc/error-details.js";
-import { NodeClientError } from "../../../src/node/adapters/grpc/node-client.js";
-import { type NodeCalls, RoamingClient } from "../../../src/node/adapters/grpc/roaming-client.js";
 import type { ListedMember } from "../../../src/node/adapters/grpc/wire-cluster.js";
 
 const memberAt = (grpc: string, state: MemberState = "alive"): ListedMember => ({

@@ -19,10 +19,10 @@ import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { runEmbedded } from "../../../src/client/local/embedded.js";
 import type { ManifestFile } from "../../../src/job/manifest.js";
-import { DirectoryCatalog } from "../../../src/node/adapters/files/source-catalog.js";
-import { runEmbedded } from "../../../src/node/embedded/embedded.js";
-import type { FileDescription, OpenOutcome } from "../../../src/node/ports/source-catalog.js";
+import type { FileDescription, OpenOutcome } from "../../../src/ports/source-catalog.js";
+import { DirectoryCatalog } from "../../../src/sources/catalog/source-catalog.js";
 
 const directory = mkdtempSync(join(tmpdir(), "logmr-rotated-"));
 const at = (name: string): string => join(directory, name);

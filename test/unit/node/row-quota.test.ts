@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { makeQuota, RowQuota } from "../../../src/node/adapters/threads/row-quota.js";
+import { makeQuota, RowQuota } from "../../../src/executor/row-quota.js";
 
 describe("the quota of rows that threads share", () => {
   it("is filled by one chunk that has them all", () => {

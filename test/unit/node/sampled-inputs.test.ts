@@ -2,9 +2,9 @@ import { mkdirSync, mkdtempSync, rmSync, truncateSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { runEmbedded } from "../../../src/node/embedded/embedded.js";
-import { inspectInputs } from "../../../src/node/embedded/inputs.js";
-import { sampleOf } from "../../../src/node/embedded/sampled-inputs.js";
+import { runEmbedded } from "../../../src/client/local/embedded.js";
+import { inspectInputs } from "../../../src/sources/local/inputs.js";
+import { sampleOf } from "../../../src/sources/local/sampled-inputs.js";
 
 const MIB = 1024 * 1024;
 const line = (second: number): string =>

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import type { VertexKey } from "../../../src/base/ids.js";
 import type { GroupShare } from "../../../src/engine/partial/group-share.js";
-import { finishTogether, sharesFor } from "../../../src/node/adapters/threads/shared-finish.js";
-import type { PartialSource } from "../../../src/node/ports/stored-partial.js";
+import { finishTogether, sharesFor } from "../../../src/executor/shared-finish.js";
+import type { PartialSource } from "../../../src/ports/stored-partial.js";
 
 const MIB = 1024 * 1024;
 const stored = (mib: number): PartialSource => ({ key: `${mib}` as VertexKey, path: "file", bytes: mib * MIB });

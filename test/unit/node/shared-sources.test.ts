@@ -4,8 +4,8 @@ import { describe, expect, test } from "vitest";
 import { digestOf } from "../../../src/base/digest.js";
 import { nodeId } from "../../../src/base/ids.js";
 import { LEAF_BYTES } from "../../../src/job/tree.js";
-import { type HolderAnswer, mergeHolders } from "../../../src/node/planning/merge-holders.js";
-import type { FileDescription } from "../../../src/node/ports/source-catalog.js";
+import { type HolderAnswer, mergeHolders } from "../../../src/planner/merge-holders.js";
+import type { FileDescription } from "../../../src/ports/source-catalog.js";
 
 /** A file whose sampled pages are told by letters. */
 const file = (path: string, pages: string, change: Partial<FileDescription> = {}): FileDescription => {

@@ -23,8 +23,8 @@ import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import type { ManifestFile } from "../../../src/job/manifest.js";
 import { LEAF_BYTES } from "../../../src/job/tree.js";
 import { foldDigests, spanRangeLevel } from "../../../src/job/vertex-key.js";
-import { DirectoryCatalog } from "../../../src/node/adapters/files/source-catalog.js";
-import type { FileDescription, FileQuestion, OpenOutcome } from "../../../src/node/ports/source-catalog.js";
+import type { FileDescription, FileQuestion, OpenOutcome } from "../../../src/ports/source-catalog.js";
+import { DirectoryCatalog } from "../../../src/sources/catalog/source-catalog.js";
 
 let parent = "";
 let logs = "";

@@ -11,9 +11,9 @@ import { hasDetails, isSliceable } from "../../../src/engine/partial/partial-siz
 import { answeredTogether, type MapPlan } from "../../../src/engine/plan.js";
 import { compileQuery } from "../../../src/engine/sql/compile-query.js";
 import { VertexAccumulator } from "../../../src/engine/vertex-accumulator.js";
+import { absorbAll, absorbPart, writePartial } from "../../../src/executor/stored-partials.js";
 import { ALL_PARTS } from "../../../src/job/hash-part.js";
-import { absorbAll, absorbPart, writePartial } from "../../../src/node/adapters/threads/stored-partials.js";
-import type { WrittenPartial } from "../../../src/node/ports/stored-partial.js";
+import type { WrittenPartial } from "../../../src/ports/stored-partial.js";
 import { aggregate, BYTES, field, memoryReader, plan, STATUS, wholeRange } from "../engine/plans.js";
 
 const directory = mkdtempSync(join(tmpdir(), "logmr-stored-"));

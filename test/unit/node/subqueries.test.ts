@@ -2,9 +2,9 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
+import { runEmbedded } from "../../../src/client/local/embedded.js";
+import { explainEmbedded } from "../../../src/client/local/explain.js";
 import type { Value } from "../../../src/job/result.js";
-import { runEmbedded } from "../../../src/node/embedded/embedded.js";
-import { explainEmbedded } from "../../../src/node/embedded/explain.js";
 
 const directory = mkdtempSync(join(tmpdir(), "logmr-subqueries-"));
 afterAll(() => rmSync(directory, { recursive: true }));

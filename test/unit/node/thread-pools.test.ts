@@ -7,11 +7,11 @@ import { packageRoot } from "../../../src/base/package-root.js";
 import { FORMATS } from "../../../src/engine/formats/formats.js";
 import type { MapPlan } from "../../../src/engine/plan.js";
 import { compileQuery } from "../../../src/engine/sql/compile-query.js";
-import { EmbeddedPool } from "../../../src/node/adapters/threads/embedded-pool.js";
-import { ThreadPool } from "../../../src/node/adapters/threads/thread-pool.js";
-import { THREAD_PROGRAM } from "../../../src/node/adapters/threads/thread-program.js";
-import { fieldsOfFormats } from "../../../src/node/planning/format-fields.js";
-import type { MapPool, PartialHandle, ScanRange } from "../../../src/node/ports/map-pool.js";
+import { EmbeddedPool } from "../../../src/executor/embedded-pool.js";
+import { ThreadPool } from "../../../src/executor/thread-pool.js";
+import { THREAD_PROGRAM } from "../../../src/executor/thread-program.js";
+import type { Executor, PartialHandle, ScanRange } from "../../../src/ports/executor.js";
+import { fieldsOfFormats } from "../../../src/sources/format-fields.js";
 
 const FAULTS = join(packageRoot(), "test/faults/deadly-reads.cjs");
 /** Far more than a step takes, also on a busy machine, and short enough to wait for four times. */
@@ -51,7 +51,7 @@ const range: ScanRange = {
   fileIndex: 0,
 };
 
-const scan = (pool: MapPool, ranges = [range]): Promise<PartialHandle> =>
+const scan = (pool: Executor, ranges = [range]): Promise<PartialHandle> =>
   new Promise((resolve, reject) => {
     pool.scan({ work: "vertex", map, ranges }, { onDone: resolve, onFailed: reject });
   });
@@ -74,7 +74,7 @@ const harm = (how: string, times?: number): void => {
 const openNodePool = (): ThreadPool =>
   new ThreadPool(1, { bytes: MEMORY_BYTES, directory, wayOut: "" }, { program: PROGRAM });
 
-const POOLS: readonly (readonly [string, () => MapPool & { close(): unknown }])[] = [
+const POOLS: readonly (readonly [string, () => Executor & { close(): unknown }])[] = [
   ["a node", openNodePool],
   ["a process that scans itself", () => new EmbeddedPool(1, MEMORY_BYTES, false, PROGRAM)],
 ];

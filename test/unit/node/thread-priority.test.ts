@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { getPriority, tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { ThreadPool } from "../../../src/node/adapters/threads/thread-pool.js";
+import { ThreadPool } from "../../../src/executor/thread-pool.js";
 import { warmThreads } from "../../../src/node/warm-threads.js";
 
 const directory = mkdtempSync(join(tmpdir(), "logmr-priority-"));

@@ -5,9 +5,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { runEmbedded } from "../../../src/client/local/embedded.js";
 import { scalarFunction } from "../../../src/engine/functions/catalogue.js";
 import { timeZoneNamed } from "../../../src/engine/functions/scalar/time-zone.js";
-import { runEmbedded } from "../../../src/node/embedded/embedded.js";
 
 /** Half an hour of summer time, none, none any more, and of the south. */
 const ZONES = ["Europe/Berlin", "Australia/Lord_Howe", "Asia/Kolkata", "America/Sao_Paulo", "America/St_Johns"];

@@ -2,8 +2,8 @@ import { appendFileSync, mkdtempSync, renameSync, rmSync, truncateSync, utimesSy
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
-import { runEmbedded } from "../../../src/node/embedded/embedded.js";
-import { inspectInputs } from "../../../src/node/embedded/inputs.js";
+import { runEmbedded } from "../../../src/client/local/embedded.js";
+import { inspectInputs } from "../../../src/sources/local/inputs.js";
 
 const line = (second: number, status: number): string =>
   `10.0.0.1 - - [10/Oct/2024:13:00:${second} +0000] "GET / HTTP/1.1" ${status} 7 "-" "-"\n`;

@@ -6,7 +6,7 @@ import type { VertexKey } from "../../../src/base/ids.js";
 import { sealValue } from "../../../src/node/adapters/lmdb/sealed-value.js";
 import { type OpenedStore, openLmdbStore } from "../../../src/node/adapters/lmdb/store.js";
 import type { VertexCacheOptions } from "../../../src/node/adapters/lmdb/vertex-cache.js";
-import type { StoredPartial } from "../../../src/node/ports/stored-partial.js";
+import type { StoredPartial } from "../../../src/ports/stored-partial.js";
 
 const PARTIAL = Buffer.alloc(100_000, "a large partial ");
 const key = (name: string): VertexKey => name as VertexKey;

@@ -5,9 +5,9 @@ import type { Manifest } from "../../../src/job/manifest.js";
 import { jobIdOf } from "../../../src/job/request.js";
 import { LEAF_BYTES } from "../../../src/job/tree.js";
 import { VertexWorker } from "../../../src/node/driver/vertex-worker.js";
-import type { MapPool, ScanTask } from "../../../src/node/ports/map-pool.js";
-import type { VertexFiles } from "../../../src/node/ports/stored-partial.js";
-import { type ToyCatalog, type ToyFile, ToyMapPool, type ToyOptions } from "../../sim/toy-engine.js";
+import type { Executor, ScanTask } from "../../../src/ports/executor.js";
+import type { VertexFiles } from "../../../src/ports/stored-partial.js";
+import { type ToyCatalog, ToyExecutor, type ToyFile, type ToyOptions } from "../../sim/toy-engine.js";
 import { manifestOf, memberOf } from "../cluster/cluster-cores.js";
 import { keyOf, vertexNamed } from "../cluster/reduction-node.js";
 import { forbidden, lonelyPorts } from "./lonely-ports.js";
@@ -29,7 +29,7 @@ interface Workshop {
 
 /** `scanIn`: how the worker's map pool scans, given one that scans at once. `files`: those of its store. */
 function workshop(
-  scanIn: (pool: ToyMapPool) => MapPool["scan"],
+  scanIn: (pool: ToyExecutor) => Executor["scan"],
   files?: VertexFiles,
   onMerge: (partials: number) => void = () => undefined,
 ): Workshop {
@@ -41,8 +41,8 @@ function workshop(
     spanLevel: both.spanLevel,
     taskMs: () => 0,
   };
-  const pool = new ToyMapPool(options);
-  const mapPool: MapPool = {
+  const pool = new ToyExecutor(options);
+  const executor: Executor = {
     threads: pool.threads,
     slices: { ...pool.slices, leadingOrder: () => ({ by: 3, rows: 10 }) },
     merge: (map, partials, events) => {
@@ -52,7 +52,7 @@ function workshop(
     finish: (plan, root, events) => pool.finish(plan, root, events),
     scan: scanIn(pool),
   };
-  const ports = lonelyPorts(options, mapPool);
+  const ports = lonelyPorts(options, executor);
   const isDurable = files !== undefined;
   const store = isDurable ? { ...ports.store, files, hasVertex: () => false, putVertex: () => undefined } : ports.store;
   const config = { self: memberOf("a"), seeds: [], protocol: protocolWith(), scanSlots: 1, isDurable };
@@ -182,7 +182,7 @@ describe("A draft that a scan has written", () => {
       draft: () => ({ key, path: "draft", mostBytes: 9 }),
       ...{ keep: forbidden, discard: forbidden, hold: forbidden, release: forbidden, drop: forbidden },
     };
-    const begin: MapPool["scan"] = ({ draft }) => {
+    const begin: Executor["scan"] = ({ draft }) => {
       drafts.push(draft);
       return () => undefined;
     };

@@ -2,17 +2,17 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "n
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { AttemptNotes } from "../../../src/node/adapters/isolation/attempt-notes.js";
-import { ThreadPool } from "../../../src/node/adapters/threads/thread-pool.js";
-import type { MapPool, PartialHandle, ScanTask } from "../../../src/node/ports/map-pool.js";
+import { AttemptNotes } from "../../../src/executor/isolation/attempt-notes.js";
+import { ThreadPool } from "../../../src/executor/thread-pool.js";
 import { warmThreads, warmUpLines } from "../../../src/node/warm-threads.js";
+import type { Executor, PartialHandle, ScanTask } from "../../../src/ports/executor.js";
 
 const directory = mkdtempSync(join(tmpdir(), "logmr-warm-"));
 afterAll(() => rmSync(directory, { recursive: true }));
 
 /** A pool whose scans are given to `scan`. */
-function poolOf(threads: number, scan: (task: ScanTask) => Error | undefined): MapPool {
-  const events: MapPool["scan"] = (task, { onDone, onFailed }) => {
+function poolOf(threads: number, scan: (task: ScanTask) => Error | undefined): Executor {
+  const events: Executor["scan"] = (task, { onDone, onFailed }) => {
     const error = scan(task);
     if (error === undefined) onDone({ encoded: () => new Uint8Array() } satisfies PartialHandle);
     else onFailed(error);

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { runEmbedded } from "../../../src/node/embedded/embedded.js";
+import { runEmbedded } from "../../../src/client/local/embedded.js";
 
 const directory = mkdtempSync(join(tmpdir(), "logmr-wide-"));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));

@@ -4,9 +4,9 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
+import { runEmbedded } from "../../../src/client/local/embedded.js";
 import { exceedsEncoded } from "../../../src/cluster/job/result-codec.js";
 import type { Value } from "../../../src/job/result.js";
-import { runEmbedded } from "../../../src/node/embedded/embedded.js";
 
 const directory = mkdtempSync(join(tmpdir(), "logmr-wider-"));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));

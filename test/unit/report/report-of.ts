@@ -3,10 +3,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { runEmbedded } from "../../../src/node/embedded/embedded.js";
-import { inspectInputs } from "../../../src/node/embedded/inputs.js";
-import { sampleOf } from "../../../src/node/embedded/sampled-inputs.js";
-import { fieldsOfFormats } from "../../../src/node/planning/format-fields.js";
+import { runEmbedded } from "../../../src/client/local/embedded.js";
 import type { QueryRunner, ReportOptions } from "../../../src/report/access-report.js";
 import { collectPage } from "../../../src/report/collect-page.js";
 import { collectReport } from "../../../src/report/collect-report.js";
@@ -15,6 +12,9 @@ import { collectLogPage } from "../../../src/report/logs/collect-log-page.js";
 import { collectLogReport } from "../../../src/report/logs/collect-log-report.js";
 import type { LogReport } from "../../../src/report/logs/log-model.js";
 import type { AccessReport } from "../../../src/report/report-model.js";
+import { fieldsOfFormats } from "../../../src/sources/format-fields.js";
+import { inspectInputs } from "../../../src/sources/local/inputs.js";
+import { sampleOf } from "../../../src/sources/local/sampled-inputs.js";
 
 const FORMAT = "combined";
 

@@ -64,7 +64,7 @@ describe("phases", () => {
     ["node:fs", "readSync", "read"],
     ["file:///x/dist/src/engine/sql/parsing/parse-select.js", "parseSelect", "compile"],
     ["file:///x/dist/src/engine/operators/calls/like.js", "like", "sequence kernels"],
-    ["file:///x/dist/src/node/adapters/threads/worker.js", "run", "coordinate threads"],
+    ["file:///x/dist/src/executor/worker.js", "run", "coordinate threads"],
     ["file:///x/dist/src/node/driver/node-driver.js", "submit", "plan and run the job"],
     ["node:internal/modules/esm/loader", "load", "start Node, load modules"],
     ["", "(garbage collector)", "collect garbage"],

@@ -6,8 +6,8 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { functionPage, REQUESTS, SECTIONS } from "../../../scripts/function-page/page-text.js";
 import { packageRoot } from "../../../src/base/package-root.js";
+import { runEmbedded } from "../../../src/client/local/embedded.js";
 import { plainText } from "../../../src/engine/finish/cell-text.js";
-import { runEmbedded } from "../../../src/node/embedded/embedded.js";
 
 let folder = "";
 beforeAll(() => {

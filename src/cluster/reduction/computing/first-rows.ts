@@ -9,10 +9,10 @@ import type { VertexFetch } from "../fetching/vertex-fetch.js";
 
 /** Asked for at first. Then one more for each that is done, so that about twice as much as needed is read at most. */
 const SPANS_AT_FIRST = 4;
-const MOST_OPEN_SPANS = 256;
+const MAX_OPEN_SPANS = 256;
 /** With a large LIMIT: as many as a vertex has children, since each may hold as many rows as the LIMIT. */
-const LEAST_OPEN_SPANS = 16;
-const MOST_OPEN_ROWS = 2 ** 22;
+const MIN_OPEN_SPANS = 16;
+const MAX_OPEN_ROWS = 2 ** 22;
 
 export class FirstRows {
   readonly #limit: number;
@@ -33,7 +33,7 @@ export class FirstRows {
   /** Spans to ask for now. */
   wanted(spans: readonly VertexFetch[]): readonly VertexFetch[] {
     const open = spans.filter((span) => !span.isDone);
-    const most = Math.max(LEAST_OPEN_SPANS, Math.min(MOST_OPEN_SPANS, Math.floor(MOST_OPEN_ROWS / this.#limit)));
+    const most = Math.max(MIN_OPEN_SPANS, Math.min(MAX_OPEN_SPANS, Math.floor(MAX_OPEN_ROWS / this.#limit)));
     return open.slice(0, Math.min(most, spans.length - open.length + SPANS_AT_FIRST));
   }
 

@@ -42,7 +42,7 @@ export type TaskState = "queued" | "gathering" | "working";
  * would scan its spans again.
  */
 const OPEN_SLICE_BYTES = 16 * 1024 * 1024;
-const LEAST_OPEN_SLICES = 16;
+const MIN_OPEN_SLICES = 16;
 
 export class VertexTask {
   readonly context: JobContext;
@@ -178,5 +178,5 @@ function slicesOfNodes({ part, finished }: Extract<VertexWant, { kind: "part" }>
 
 function openSlices({ part, finished }: Extract<VertexWant, { kind: "part" }>): number {
   const bytes = finished.reduce((sum, each) => sum + each.bytes, 0) / 2 ** part.bits;
-  return Math.max(LEAST_OPEN_SLICES, Math.ceil((finished.length * OPEN_SLICE_BYTES) / Math.max(1, bytes)));
+  return Math.max(MIN_OPEN_SLICES, Math.ceil((finished.length * OPEN_SLICE_BYTES) / Math.max(1, bytes)));
 }

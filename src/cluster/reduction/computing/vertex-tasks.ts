@@ -11,7 +11,7 @@ import { type Vertex, vertexName } from "../../../job/tree.js";
 import type { Attempt } from "../fetching/attempt.js";
 import type { VertexFetch } from "../fetching/vertex-fetch.js";
 import type { JobContext } from "../job-context.js";
-import { lostDetail, MOST_LOSSES } from "../lost-values.js";
+import { lostDetail, MAX_LOSSES } from "../lost-values.js";
 import type { Puller, VertexFailure, VertexProgress } from "../reduction-events.js";
 import type { ReductionState } from "../reduction-state.js";
 import { queuedBytesOf } from "../root-progress.js";
@@ -27,12 +27,12 @@ const MAX_FINISHED = 4096;
 /** Pieces that one message can list with their leaders, which take 2 KiB each. */
 const MAX_LED = 1024;
 /** What the rows of all leaders may add to that. */
-const MOST_ROWS_BYTES = 1024 * 1024;
+const MAX_ROWS_BYTES = 1024 * 1024;
 
 function listed(pieces: readonly FinishedVertex[]): readonly FinishedVertex[] {
   if (pieces.length > MAX_LED) return pieces.map(({ leaders: _, ...piece }) => piece);
   const rowsBytes = pieces.reduce((sum, { leaders }) => sum + (leaders?.rows?.partial.length ?? 0), 0);
-  return rowsBytes > MOST_ROWS_BYTES ? pieces.map(withoutRows) : pieces;
+  return rowsBytes > MAX_ROWS_BYTES ? pieces.map(withoutRows) : pieces;
 }
 
 function withoutRows(piece: FinishedVertex): FinishedVertex {
@@ -263,12 +263,12 @@ export class VertexTasks {
     this.#state.forgetUnheld(key);
   }
 
-  /** The store has lost values of children: fetches them again, up to {@link MOST_LOSSES} times. */
+  /** The store has lost values of children: fetches them again, up to {@link MAX_LOSSES} times. */
   childrenLost(key: VertexKey, lost: readonly VertexKey[]): void {
     const task = this.#state.tasks.get(key);
     if (task === undefined) return;
     task.losses += 1;
-    if (task.losses > MOST_LOSSES) {
+    if (task.losses > MAX_LOSSES) {
       this.failed(key, "failed", lostDetail(lost));
       return;
     }

@@ -10,13 +10,13 @@ import { PaceWindow } from "./pace-window.js";
 const BUSY_MS = 2000;
 
 /** The pace of a node is known once it has reported a queue for so long. */
-const LEAST_MS = 2000;
+const MIN_MS = 2000;
 
 /** A slow node counts as slow for so long, since it gets less work to be measured by. */
 const SLOW_MS = 30_000;
 
 /** With fewer other nodes to compare with, none counts as slow. */
-const LEAST_OTHERS = 3;
+const MIN_OTHERS = 3;
 
 interface Queue {
   readonly queuedBytes: number;
@@ -56,7 +56,7 @@ export class MemberLoads {
     const known = last !== undefined && nowMs - last.heardAtMs < BUSY_MS ? last : undefined;
     // A report that was overtaken by a later one; or the node has started anew, and counts as unknown in a moment.
     if (known !== undefined && scannedBytes < known.scannedBytes) return;
-    const window = known?.window ?? new PaceWindow(nowMs, LEAST_MS, scannedBytes);
+    const window = known?.window ?? new PaceWindow(nowMs, MIN_MS, scannedBytes);
     window.heard(nowMs, scannedBytes);
     this.#queues.set(node, { queuedBytes, scannedBytes, heardAtMs: nowMs, window });
     const pace = window.pace(nowMs, scannedBytes);
@@ -93,7 +93,7 @@ export class MemberLoads {
       const known = this.#paces.get(id);
       return known === undefined || nowMs - known.atMs >= SLOW_MS ? [] : [{ id, pace: known.pace / threads }];
     });
-    if (paces.length <= LEAST_OTHERS) return { slow: new Set(lagging), well: new Set() };
+    if (paces.length <= MIN_OTHERS) return { slow: new Set(lagging), well: new Set() };
     const leastPace = VERY_SLOW_SHARE * medianOf(paces.map(({ pace }) => pace));
     const slow = new Set([...lagging, ...paces.flatMap(({ id, pace }) => (pace < leastPace ? [id] : []))]);
     return { slow, well: new Set(paces.flatMap(({ id }) => (slow.has(id) ? [] : [id]))) };

@@ -10,10 +10,10 @@ import { medianOf, VERY_SLOW_SHARE } from "./pace.js";
 const SLOW_MS = 30_000;
 
 /** Shorter scans are not judged: at first a node's code is not compiled yet. */
-const LEAST_MS = 3000;
+const MIN_MS = 3000;
 
 /** With fewer other nodes to compare with, none counts as slow. */
-const LEAST_OTHERS = 3;
+const MIN_OTHERS = 3;
 
 export class OwnSlowness {
   #untilMs = Number.NEGATIVE_INFINITY;
@@ -24,10 +24,10 @@ export class OwnSlowness {
       if (!isSpan || state !== "working") continue;
       const work = context.workOf(vertex);
       const others = paces.ofThose(work, (node) => node !== view.self);
-      if (others.length < LEAST_OTHERS) continue;
+      if (others.length < MIN_OTHERS) continue;
       const leastPace = VERY_SLOW_SHARE * medianOf(others);
       const elapsedMs = nowMs - begunAtMs;
-      if (elapsedMs >= LEAST_MS && scannedBytes / elapsedMs < leastPace) this.#untilMs = nowMs + SLOW_MS;
+      if (elapsedMs >= MIN_MS && scannedBytes / elapsedMs < leastPace) this.#untilMs = nowMs + SLOW_MS;
       else if ((paces.at(work, view.self) ?? 0) >= leastPace) this.#untilMs = Number.NEGATIVE_INFINITY;
     }
   }

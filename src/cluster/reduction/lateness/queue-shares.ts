@@ -11,7 +11,7 @@ import type { ReductionState } from "../reduction-state.js";
 import { otherPlaces } from "./span-places.js";
 
 /** With fewer queues none is usual. */
-const LEAST_QUEUES = 3;
+const MIN_QUEUES = 3;
 
 /** A queue that takes so many times as long as the usual one, and so much longer, is too long. */
 const LONG_FACTOR = 2;
@@ -57,7 +57,7 @@ export class QueueShares {
       return queue === undefined ? [] : [{ node, ...queue }];
     });
     const kept = new Map<NodeId, number>();
-    if (queues.length < LEAST_QUEUES) return kept;
+    if (queues.length < MIN_QUEUES) return kept;
     const usualMs = sumOf(queues, ({ bytes }) => bytes) / sumOf(queues, ({ pace }) => pace);
     for (const { node, bytes, pace } of queues) {
       const isLong = bytes > pace * Math.max(LONG_FACTOR * usualMs, usualMs + LONG_MS);

@@ -4,9 +4,9 @@
  * and an agent. The formats of the family differ in one thing: which fields `SELECT *` shows.
  */
 
-import { runFieldProgram } from "../../kernels/twins/field-program.js";
-import type { FieldValue } from "../../kernels/twins/values.js";
 import { type Derivation, type FieldOperation, type Format, fieldNamed, fieldsNamed } from "../format.js";
+import { runFieldProgram } from "../interpreter/field-program.js";
+import type { FieldValue } from "../interpreter/values.js";
 
 const THROUGH_BYTES: readonly FieldOperation[] = [
   { kind: "access-head", host: "host", client: "remote_addr", user: "remote_user" },

@@ -2,7 +2,7 @@
 
 import { quantityOf } from "../../functions/scalar/quantity.js";
 import { isAmbiguousDate, parseSpelledTime } from "../../functions/scalar/spelled-times.js";
-import type { RecordToken } from "../../kernels/twins/records.js";
+import type { RecordToken } from "../interpreter/records.js";
 import { classOfToken, TOKEN_CLASS, typeOfClasses } from "./guessed-types.js";
 import type { RecordColumn } from "./record-formats.js";
 

@@ -3,7 +3,7 @@
  * the delimiter, titles, blank lines.
  */
 
-import { csvTokens } from "../../kernels/twins/records.js";
+import { csvTokens } from "../interpreter/records.js";
 import { latin1Of, unicodeOf } from "./column-types.js";
 
 /** Lines that are looked at. */

@@ -5,9 +5,9 @@
  * The classes of a column's values are bits of a number. The join of two columns is the type of the bits of both.
  */
 
-import type { RecordToken } from "../../kernels/twins/records.js";
-import { convertToken } from "../../kernels/twins/values.js";
 import type { TextContent, ValueType } from "../../plan.js";
+import type { RecordToken } from "../interpreter/records.js";
+import { convertToken } from "../interpreter/values.js";
 
 /** Classes of values, as assembly/token-classes.ts has them. */
 export const TOKEN_CLASS = {

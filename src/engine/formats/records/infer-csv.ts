@@ -1,7 +1,7 @@
 /** The fields of CSV, and their types, as a sample of lines has them. */
 
-import { csvTokensOf, type RecordToken } from "../../kernels/twins/records.js";
-import { joinCsvLines } from "../../kernels/twins/split-csv.js";
+import { csvTokensOf, type RecordToken } from "../interpreter/records.js";
+import { joinCsvLines } from "../interpreter/split-csv.js";
 import { ColumnTypes, latin1Of, unicodeOf } from "./column-types.js";
 import { csvHead } from "./csv-head.js";
 import { TOKEN_CLASS, typeOfClasses, valueTypeOf } from "./guessed-types.js";

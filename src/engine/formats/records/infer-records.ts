@@ -1,6 +1,6 @@
 /** The fields of JSON lines and logfmt, and their types, as a sample of lines has them. For CSV see infer-csv.ts. */
 
-import { jsonTokens, logfmtTokens, type RecordTokens } from "../../kernels/twins/records.js";
+import { jsonTokens, logfmtTokens, type RecordTokens } from "../interpreter/records.js";
 import { ColumnTypes, latin1Of } from "./column-types.js";
 import { PlainJson } from "./plain-json.js";
 import type { RecordSpec } from "./record-formats.js";

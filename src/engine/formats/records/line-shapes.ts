@@ -3,7 +3,7 @@
  * that it takes to parse a line. Programs write thousands of lines of a few shapes.
  */
 
-import { pathKey } from "../../kernels/twins/records.js";
+import { pathKey } from "../interpreter/records.js";
 import { isPlainTime, TOKEN_CLASS } from "./guessed-types.js";
 
 /** A value that a line has, by the JSON of its path. Its class, or its text where that tells the class. */
@@ -16,8 +16,8 @@ interface LineShape {
 }
 
 /** Every one is tried on lines of another shape. */
-const MOST_SHAPES = 16;
-const MOST_VALUES = 100;
+const MAX_SHAPES = 16;
+const MAX_VALUES = 100;
 
 const TIME = '"\\d{4}-(?:0[1-9]|1[0-2])-(?:0[1-9]|1\\d|2[0-8])T(?:[01]\\d|2[0-3]):[0-5]\\d:[0-5]\\d(?:\\.\\d{1,9})?Z"';
 const TEXT = '"([^"\\\\\\x00-\\x1f]*)"';
@@ -52,10 +52,10 @@ export class LineShapes {
 
   /** Learns the shape of a line, of which `object` is the value, if it has one. */
   learn(object: object): void {
-    if (this.#shapes.length === MOST_SHAPES) return;
+    if (this.#shapes.length === MAX_SHAPES) return;
     const values: LineShape["values"][number][] = [];
     const pattern = patternOf(object, [], values);
-    if (pattern === undefined || values.length > MOST_VALUES) return;
+    if (pattern === undefined || values.length > MAX_VALUES) return;
     this.#shapes = [{ pattern: new RegExp(`^${pattern}$`), values }, ...this.#shapes];
   }
 }

@@ -3,8 +3,8 @@
  * built-in functions do by themselves is ten times as fast as a walk. Any other line is left to the twin of the kernel.
  */
 
-import type { RecordToken } from "../../kernels/twins/records.js";
-import { pathKey } from "../../kernels/twins/records.js";
+import type { RecordToken } from "../interpreter/records.js";
+import { pathKey } from "../interpreter/records.js";
 import { isPlainTime, TOKEN_CLASS } from "./guessed-types.js";
 import { LineShapes } from "./line-shapes.js";
 
@@ -21,11 +21,11 @@ interface TokenSink {
 }
 
 /** Pieces between so many opening brackets: these may nest too deep, for an object or for the built-in functions. */
-const MOST_PIECES = 64;
+const MAX_PIECES = 64;
 
 const BRACKETS = ["{", "["];
 const mayBeDeep = (line: string): boolean =>
-  BRACKETS.some((bracket) => line.split(bracket, MOST_PIECES).length === MOST_PIECES);
+  BRACKETS.some((bracket) => line.split(bracket, MAX_PIECES).length === MAX_PIECES);
 
 /** The zeros that end a fraction: what is before them is the same number, written as `JSON.stringify` does. */
 const FRACTION_ZEROS = /(\.\d*[1-9])0+(?=[,}])/g;

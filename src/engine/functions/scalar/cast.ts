@@ -11,7 +11,7 @@ import { parseSpelledTime } from "./spelled-times.js";
 
 const I64_BITS = 64;
 /** Of the largest integers. */
-const MOST_DIGITS = 19;
+const MAX_DIGITS = 19;
 const fitsI64 = (value: bigint): boolean => BigInt.asIntN(I64_BITS, value) === value;
 
 /** Rounds half to even, as DuckDB converts a DOUBLE. */
@@ -41,7 +41,7 @@ function integerOfText(text: string): bigint | null {
   const kept = whole.length + Number(exponent);
   const significant = digits.replace(/^0+/, "");
   // What is left of the point has more digits than fit, whatever they are.
-  if (significant !== "" && kept - (digits.length - significant.length) > MOST_DIGITS) return null;
+  if (significant !== "" && kept - (digits.length - significant.length) > MAX_DIGITS) return null;
   const rounded = kept < 0 || significant === "" ? 0n : BigInt(`0${digits.padEnd(kept, "0").slice(0, kept)}`);
   const parsed = rounded + (kept >= 0 && (digits[kept] ?? "0") >= "5" ? 1n : 0n);
   const value = sign === "-" ? -parsed : parsed;

@@ -11,12 +11,12 @@ type Entries = ReadonlyMap<string, string>;
 
 /** Tables that were read, of which a query has few. */
 const known = new Map<string, Entries>();
-const MOST_KNOWN = 8;
+const MAX_KNOWN = 8;
 
 function entriesOf(text: string): Entries {
   const found = known.get(text);
   if (found !== undefined) return found;
-  if (known.size >= MOST_KNOWN) known.clear();
+  if (known.size >= MAX_KNOWN) known.clear();
   const entries: Entries = new Map(JSON.parse(text) as readonly (readonly [string, string])[]);
   known.set(text, entries);
   return entries;

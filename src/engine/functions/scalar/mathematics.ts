@@ -6,12 +6,12 @@ import type { ScalarFunction } from "../scalar-function.js";
 import { documented, onPresent } from "./lifted.js";
 
 /** Of the largest double. */
-const MOST_DIGITS = 308;
-const MOST_INTEGER_DIGITS = 19n;
+const MAX_DIGITS = 308;
+const MAX_INTEGER_DIGITS = 19n;
 
 /** Half away from zero, as DuckDB rounds; never -0. */
 function roundTo(value: number, digits: number): number {
-  const bounded = Math.max(-MOST_DIGITS, Math.min(MOST_DIGITS, digits));
+  const bounded = Math.max(-MAX_DIGITS, Math.min(MAX_DIGITS, digits));
   // `10 ** n` is not always the nearest double.
   const scale = Number(`1e${Math.abs(bounded)}`);
   const scaled = bounded < 0 ? value / scale : value * scale;
@@ -23,7 +23,7 @@ function roundTo(value: number, digits: number): number {
 /** Half away from zero, to a multiple of ten, a hundred, …; behind the point an integer has nothing to round. */
 function roundInteger(value: bigint, digits: bigint): bigint {
   if (digits >= 0n) return value;
-  if (digits < -MOST_INTEGER_DIGITS) return 0n;
+  if (digits < -MAX_INTEGER_DIGITS) return 0n;
   const unit = 10n ** -digits;
   const half = value < 0n ? -unit / 2n : unit / 2n;
   const rounded = ((value + half) / unit) * unit;
@@ -49,11 +49,11 @@ function leastMultiple(left: bigint, right: bigint): bigint {
 }
 
 /** Of the largest factorial that is an integer of 64 bits. */
-const MOST_FACTORS = 20n;
+const MAX_FACTORS = 20n;
 
 function factorial(count: bigint): bigint | null {
   if (count < 0n) return null;
-  if (count > MOST_FACTORS) throw new ScalarError("overflow", `factorial(${count}) does not fit into a 64-bit integer`);
+  if (count > MAX_FACTORS) throw new ScalarError("overflow", `factorial(${count}) does not fit into a 64-bit integer`);
   let product = 1n;
   for (let factor = 2n; factor <= count; factor += 1n) product *= factor;
   return product;
@@ -76,7 +76,7 @@ const onNumber = (
     ...synonyms,
   );
 
-const LEAST_I64 = -(2n ** 63n);
+const MIN_I64 = -(2n ** 63n);
 
 const absolute: ScalarFunction = {
   name: "abs",
@@ -85,7 +85,7 @@ const absolute: ScalarFunction = {
   evaluate: ([value = null]) => {
     if (typeof value === "number") return Math.abs(value);
     if (typeof value !== "bigint") return null;
-    if (value === LEAST_I64) throw new ScalarError("overflow", `abs(${value}) does not fit into a 64-bit integer`);
+    if (value === MIN_I64) throw new ScalarError("overflow", `abs(${value}) does not fit into a 64-bit integer`);
     return value < 0n ? -value : value;
   },
   inKernels: false,

@@ -15,7 +15,7 @@ const VERSION = /[-_ ]v?\d+\.\d.*$/i;
 const PROGRAM_WORDS = "bot|crawl|spider|feed|fetch|preview|monitor|scan|probe|check|agent|pingdom|lighthouse|headless";
 const PROGRAM_WORD = new RegExp(PROGRAM_WORDS, "i");
 /** `Bot` or `crawler` alone tells nothing. */
-const MOST_UNTELLING = "crawler".length;
+const MAX_UNTELLING = "crawler".length;
 
 /** What browsers say, and programs that pass for one. Two letters are a language. */
 const BROWSER_WORDS = [
@@ -40,7 +40,7 @@ export function programName(agent: string): string {
   const name =
     leadingName(text.split(/compatible[;,]/i)[1]) ??
     leadingName(text) ??
-    words.find((word) => word.length > MOST_UNTELLING && PROGRAM_WORD.test(word)) ??
+    words.find((word) => word.length > MAX_UNTELLING && PROGRAM_WORD.test(word)) ??
     words.findLast((word) => text.includes(`${word}/`)) ??
     CONTACT.exec(whole)?.[1] ??
     words.at(-1);

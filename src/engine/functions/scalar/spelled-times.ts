@@ -3,7 +3,7 @@
  * month comes second everywhere; behind slashes it depends on the country, so `03/04/2026` is no time here.
  */
 
-import { parseWrittenTime, WRITTEN_LETTERS } from "../../kernels/twins/written-times.js";
+import { parseWrittenTime, WRITTEN_LETTERS } from "../../formats/interpreter/written-times.js";
 
 /** Patterns of strftime. `%z` takes an offset or nothing, `%T` also a fraction. */
 const PATTERNS = [

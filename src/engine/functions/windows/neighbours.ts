@@ -7,7 +7,7 @@ import { type ArgumentValues, eachRow, type PartitionValues, type WindowFunction
 const ofArgument = (argument: ValueType): ValueType => argument;
 
 /** How far `lag` can look back into the runs before. */
-export const MOST_KEPT_ROWS = 4096;
+export const MAX_KEPT_ROWS = 4096;
 
 /** `lag` looks back, `lead` ahead: by one row unless told, and NULL beyond the partition unless told. */
 function shifted(direction: 1 | -1): PartitionValues {
@@ -15,7 +15,7 @@ function shifted(direction: 1 | -1): PartitionValues {
   return ({ length }, values = [], offsets, otherwise) => {
     const known = [...before, ...values];
     const first = before.length;
-    before = known.slice(-MOST_KEPT_ROWS);
+    before = known.slice(-MAX_KEPT_ROWS);
     return eachRow(length, (row) => {
       const offset = offsets === undefined ? 1n : (offsets[row] ?? null);
       if (offset === null) return null;

@@ -137,7 +137,7 @@ export function stringsToIntegers(column: Vector, live: usize, out: Vector, rows
 /** What {@link readInteger} found. */
 let readValue: i64 = 0;
 
-const MOST_TENTHS: u64 = 922337203685477580;
+const MAX_TENTHS: u64 = 922337203685477580;
 
 /** Whether all of `at` to `end` is one number that fits. */
 function readInteger(start: usize, stop: usize): bool {
@@ -170,7 +170,7 @@ function isDigit(byte: u8): bool {
 }
 
 /** Beyond this, every number but 0 is too large or rounds to 0. */
-const MOST_EXPONENT: i32 = 100_000_000;
+const MAX_EXPONENT: i32 = 100_000_000;
 let exponent: i32 = 0;
 
 /** Reads a sign and digits up to `end` into {@link exponent}; 0 if they are none. */
@@ -182,7 +182,7 @@ function readExponent(start: usize, end: usize): usize {
   let value: i32 = 0;
   while (at < end) {
     if (!isDigit(load<u8>(at))) return 0;
-    if (value < MOST_EXPONENT) value = value * 10 + i32(load<u8>(at) - 0x30);
+    if (value < MAX_EXPONENT) value = value * 10 + i32(load<u8>(at) - 0x30);
     at++;
   }
   exponent = isNegative ? -value : value;
@@ -198,7 +198,7 @@ function roundDigits(whole: usize, point: usize, fraction: usize, end: usize, is
   for (let index: i64 = 0; index < kept; index++) {
     if (index >= digits && value == 0) break;
     const digit = index < digits ? digitAt(whole, wholeDigits, fraction, index) : 0;
-    if (value > MOST_TENTHS) return false;
+    if (value > MAX_TENTHS) return false;
     value = value * 10 + digit;
   }
   if (kept >= 0 && kept < digits) value += u64(digitAt(whole, wholeDigits, fraction, kept) >= 5);

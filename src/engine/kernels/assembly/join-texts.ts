@@ -8,13 +8,13 @@ import { beginsRecord, RecordShapes } from "./join-records";
 import { isNull, i64At, spanAddress, spanLength, spanOf, Vector } from "./vector";
 
 const FAILED: u32 = 0xffffffff;
-const MOST_ROWS = 2048;
-const MOST_STREAMS: u32 = 64;
-const MOST_KEYS: u32 = 4;
+const MAX_ROWS = 2048;
+const MAX_STREAMS: u32 = 64;
+const MAX_KEYS: u32 = 4;
 /** Of one record: a batch must have room for it, with the lines of other streams between them. */
-const MOST_LINES: u32 = 1000;
+const MAX_LINES: u32 = 1000;
 /** A longer line goes on with no record. The host knows it too, for lines that it has not read to their end. */
-const MOST_LINE_BYTES: u32 = 1024 * 1024;
+const MAX_LINE_BYTES: u32 = 1024 * 1024;
 /** Docker writes a longer line in parts of so many bytes, of which the last has a line end. A cut character may be missing. */
 const DOCKER_PART_BYTES: u32 = 16 * 1024 - 4;
 
@@ -29,7 +29,7 @@ class TextJoin {
   raw: usize;
   /** {u32 start, u32 end} of the text inside; the start is FAILED where there is none. */
   inner: usize;
-  /** Columns of strings that tell streams apart, up to MOST_KEYS; 0 for none. */
+  /** Columns of strings that tell streams apart, up to MAX_KEYS; 0 for none. */
   key0: usize;
   key1: usize;
   key2: usize;
@@ -63,8 +63,8 @@ class TextJoin {
 }
 
 /** The row that a row's record begins with, and the row that goes on with it; 0 for none. */
-const OWNERS = memory.data(MOST_ROWS * 2, 16);
-const FOLLOWERS = memory.data(MOST_ROWS * 2, 16);
+const OWNERS = memory.data(MAX_ROWS * 2, 16);
+const FOLLOWERS = memory.data(MAX_ROWS * 2, 16);
 /** Of each stream, the latest first: {u64 hash, u32 first row, u32 last row, u32 lines, u32 state}. */
 const STREAMS = memory.data(64 * 24, 16);
 const STREAM_BYTES: usize = 24;
@@ -138,8 +138,8 @@ function linkRows(join: TextJoin, rows: u32): u32 {
     const isPart = u32(isPartOfLine(join, row)) * IS_PART;
     let stream = streamOf(hash, streams);
     if (stream == 0) {
-      stream = STREAMS + usize(min(streams, MOST_STREAMS - 1)) * STREAM_BYTES;
-      if (streams < MOST_STREAMS) streams++;
+      stream = STREAMS + usize(min(streams, MAX_STREAMS - 1)) * STREAM_BYTES;
+      if (streams < MAX_STREAMS) streams++;
       store<u64>(stream, hash);
       store<u32>(stream, 0, 20);
     }
@@ -149,8 +149,8 @@ function linkRows(join: TextJoin, rows: u32): u32 {
     const goesOn =
       ((state & IS_PART) != 0 || ((state & IS_OPEN) != 0 && !isFirst)) &&
       startOf(join, row) - startOf(join, first) <= usize(join.reach) &&
-      load<u32>(join.raw + (usize(row) << 3), 4) - u32(startOf(join, row)) <= MOST_LINE_BYTES &&
-      count < MOST_LINES;
+      load<u32>(join.raw + (usize(row) << 3), 4) - u32(startOf(join, row)) <= MAX_LINE_BYTES &&
+      count < MAX_LINES;
     if (goesOn) {
       store<u16>(OWNERS + (usize(row) << 1), u16(first));
       store<u16>(FOLLOWERS + (usize(load<u32>(stream, 12)) << 1), u16(row));
@@ -172,7 +172,7 @@ function cutBefore(join: TextJoin, rows: u32, streams: u32): u32 {
   for (let index: u32 = 0; index < streams; index++) {
     const stream = STREAMS + usize(index) * STREAM_BYTES;
     const first = load<u32>(stream, 8);
-    const mayGoOn = load<u32>(stream, 20) != 0 && load<u32>(stream, 16) < MOST_LINES;
+    const mayGoOn = load<u32>(stream, 20) != 0 && load<u32>(stream, 16) < MAX_LINES;
     if (mayGoOn && join.next - startOf(join, first) <= usize(join.reach)) cut = min(cut, first);
   }
   // No record of another stream may lie on both sides.

@@ -31,7 +31,7 @@ const COUNTERS = memory.data(8192);
 const PART_BYTES: u32 = 7;
 const LONGER: u32 = 16;
 /** Texts that agree in as many parts are compared as a whole. */
-const MOST_PARTS: u32 = 32;
+const MAX_PARTS: u32 = 32;
 
 @unmanaged
 export class RowOrder {
@@ -168,7 +168,7 @@ function isBehind(order: RowOrder, table: GroupTable, left: usize, rank: u64, ro
   return leftRank != rank ? leftRank > rank : compareInOrder(order, table, usize(load<u64>(left, 8)), row) > 0;
 }
 
-const MOST_PIVOTS: i32 = 64;
+const MAX_PIVOTS: i32 = 64;
 
 /**
  * Moves the first `wanted` of the entries in front of the others (Hoare's selection), and the last of them to place
@@ -183,7 +183,7 @@ export function selectInOrder(order: RowOrder, table: GroupTable, entries: usize
     // No order of the input makes a pivot from a random place a bad one again and again. Where few of many are wanted, the
     // foremost of several leaves out most: long tails have one rank, and to compare their rows is slow.
     let pivot: usize = 0;
-    for (let tries = min((last - first) / (place - first + 1) / 4, MOST_PIVOTS); tries >= 0; tries--) {
+    for (let tries = min((last - first) / (place - first + 1) / 4, MAX_PIVOTS); tries >= 0; tries--) {
       random = random * 1664525 + 1013904223;
       const tried = entries + (usize(first + i32((u64(random) * u64(last - first + 1)) >> 32)) << 4);
       if (pivot == 0 || load<u64>(tried) < load<u64>(pivot)) pivot = tried;
@@ -267,7 +267,7 @@ function sortEqual(order: RowOrder, table: GroupTable, entries: usize, count: u3
     for (let entry = entries; entry < end; entry += 16) missing += u32(isMissing(usize(load<u64>(entry, 8)), order.keys));
   }
   const isRead = isText && missing == 0 && !(part > 0 && isTextRead(order, rank));
-  if ((isOutermost && missing < count && !isRead) || (isRead && part == MOST_PARTS)) {
+  if ((isOutermost && missing < count && !isRead) || (isRead && part == MAX_PARTS)) {
     sortEntries(order, table, entries, count, scratch);
     return;
   }

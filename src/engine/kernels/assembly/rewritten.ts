@@ -125,7 +125,7 @@ export function localPaths(text: Vector, out: Vector, rows: u32): void {
 
 const ISO: u32 = 2;
 const DATE_BYTES: u32 = 10;
-const MOST_CLOCK_BYTES: u32 = 32;
+const MAX_CLOCK_BYTES: u32 = 32;
 const WHOLE_TIME = memory.data(64);
 
 /** Times of dates and clocks that stand apart. Returns for how many live rows the two are none. */
@@ -137,7 +137,7 @@ export function joinTimes(date: Vector, clock: Vector, live: usize, out: Vector,
     const clockSpan = isMissing ? 0 : u64(i64At(clock, row));
     const length = spanLength(clockSpan);
     let time = i64.MIN_VALUE;
-    if (spanLength(dateSpan) == DATE_BYTES && length <= MOST_CLOCK_BYTES) {
+    if (spanLength(dateSpan) == DATE_BYTES && length <= MAX_CLOCK_BYTES) {
       copyBytes(WHOLE_TIME, spanAddress(dateSpan), DATE_BYTES);
       store<u8>(WHOLE_TIME, BLANK, DATE_BYTES);
       copyBytes(WHOLE_TIME + DATE_BYTES + 1, spanAddress(clockSpan), length);
@@ -214,7 +214,7 @@ function hexOf(byte: u32): u32 {
 const MICROS: i64 = 1000000;
 /** Numbers from here on are no seconds and no sizes; as many micros still fit. */
 const MOST: i64 = 1000000000000;
-const MOST_MICROS: i64 = MOST * MICROS;
+const MAX_MICROS: i64 = MOST * MICROS;
 
 /**
  * Adds up the numbers of lists. With `isWhole` they are integers, else fractions, which count to the microsecond. Returns for
@@ -238,7 +238,7 @@ export function addLists(text: Vector, isWhole: u32, live: usize, out: Vector, r
       if (end - start == 1 && load<u8>(start) == DASH) continue;
       const taken = microsOf(start, end, isWhole);
       count++;
-      micros = taken < 0 || micros > MOST_MICROS ? -1 : micros + taken;
+      micros = taken < 0 || micros > MAX_MICROS ? -1 : micros + taken;
     }
     failures += u32(micros < 0) & (live == 0 ? 0 : u32(load<u8>(live + row)));
     if (isWhole != 0) setI64(out, row, micros / MICROS);

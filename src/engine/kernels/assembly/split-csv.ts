@@ -6,12 +6,12 @@
 import { findNewline, LineSplit, splitLines, storeLine } from "./lines";
 
 /** A record of several lines is no longer. */
-const MOST_RECORD_BYTES: usize = 64 * 1024;
+const MAX_RECORD_BYTES: usize = 64 * 1024;
 /**
  * Bytes that tries may read which fail: so many at once, and four times as many as the text has. With quotes that never close in
  * all lines, each try would read as far as a record may reach.
  */
-const MOST_TRIED_BYTES: u32 = 4 * 1024 * 1024;
+const MAX_TRIED_BYTES: u32 = 4 * 1024 * 1024;
 
 const NONE: usize = 0;
 const MORE_TEXT: usize = 1;
@@ -48,9 +48,9 @@ export function splitCsv(
     store<u64>(records + (usize(rows) << 3), u64(1) << 32);
     const out = lines + (usize(rows) << 3);
     store<u64>(out, line);
-    const mayTry = min(split.triable + (u32(end - start) << 2), MOST_TRIED_BYTES);
-    if (mayTry >= u32(MOST_RECORD_BYTES) && hasOddQuotes(start, end)) {
-      const limit = min(start + MOST_RECORD_BYTES, textEnd);
+    const mayTry = min(split.triable + (u32(end - start) << 2), MAX_TRIED_BYTES);
+    if (mayTry >= u32(MAX_RECORD_BYTES) && hasOddQuotes(start, end)) {
+      const limit = min(start + MAX_RECORD_BYTES, textEnd);
       const recordEnd = endOfRecord(start, limit, delimiter, columns, limit == textEnd, split.isLastText != 0);
       if (recordEnd == MORE_TEXT) {
         split.lineStart = start;

@@ -9,7 +9,7 @@ const HASH: u32 = 0x23;
 const DOT: u32 = 0x2e;
 /** `:id` as a word. */
 const ID: u32 = 0x64693a;
-const MOST_ENDING: usize = 6;
+const MAX_ENDING: usize = 6;
 const SHORTEST_DIGEST: usize = 8;
 const SHORTEST_TOKEN: usize = 20;
 const UUID_LENGTH: usize = 36;
@@ -68,7 +68,7 @@ export function authorityOf(start: usize, end: usize): usize {
 
 /** Where the ending of a file's name begins, such as `.json`; `end` without one. */
 function endingOf(start: usize, end: usize): usize {
-  for (let at = end; at > start && end - at < MOST_ENDING; ) {
+  for (let at = end; at > start && end - at < MAX_ENDING; ) {
     at--;
     const byte = u32(load<u8>(at));
     if (byte == DOT) return end - at > 1 && isLetter(load<u8>(at, 1)) ? at : end;

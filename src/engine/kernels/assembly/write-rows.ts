@@ -16,14 +16,14 @@ const COLUMN_BYTES: usize = 24;
 /** A number, a time, or a value that is not there takes no more; nor does the end of a row. */
 const SHORT_BYTES: u32 = 40;
 /** What a byte of text becomes at most: `\u0001`. */
-const MOST_ESCAPED: u32 = 6;
+const MAX_ESCAPED: u32 = 6;
 
 const MICROS_PER_SECOND: i64 = 1000000;
 const SECONDS_PER_DAY: i64 = 86400;
 /** Of 0000-01-01 and 10000-01-01: what is beyond has years of other lengths. */
 const FIRST_SECOND: i64 = -62167219200;
 const LAST_SECOND: i64 = 253402300800;
-const MOST_EXACT: f64 = 1e15;
+const MAX_EXACT: f64 = 1e15;
 
 const QUOTE: u32 = 0x22;
 const BACKSLASH: u32 = 0x5c;
@@ -57,7 +57,7 @@ export function writeRows(
   let row = from;
   while (row < end) {
     const keyLength = load<u32>(row, 8);
-    const most = keyLength * MOST_ESCAPED + labels + (columnCount + 1) * SHORT_BYTES;
+    const most = keyLength * MAX_ESCAPED + labels + (columnCount + 1) * SHORT_BYTES;
     if (target.end - target.top < usize(most)) {
       target.wantedBytes = most;
       return row;
@@ -152,7 +152,7 @@ function writeDigits(top: usize, value: u64): usize {
 /** Doubles of up to 15 digits, six of them behind the point: no shorter decimal stands for the same double. */
 function writeDouble(top: usize, value: f64): usize {
   const size = abs(value);
-  if (!(size < MOST_EXACT)) return 0;
+  if (!(size < MAX_EXACT)) return 0;
   let scale: f64 = 1;
   let places: u32 = 0;
   let scaled = size;
@@ -161,7 +161,7 @@ function writeDouble(top: usize, value: f64): usize {
     places++;
     scale *= 10;
     scaled = size * scale;
-    if (!(scaled < MOST_EXACT)) return 0;
+    if (!(scaled < MAX_EXACT)) return 0;
   }
   let at = top;
   if (value < 0) store<u8>(at++, 0x2d);

@@ -9,7 +9,7 @@ import { compileRemembered } from "./remembered.js";
 const V4_BITS = 32;
 const USUAL_V4_BITS = 24;
 /** Of a network of IPv4, as the kernel writes it. */
-const MOST_NETWORK_BYTES = 20;
+const MAX_NETWORK_BYTES = 20;
 
 function compileNetwork(compiler: Compilation, call: CallExpression): Column {
   const [address, written] = call.arguments;
@@ -23,7 +23,7 @@ function compileNetwork(compiler: Compilation, call: CallExpression): Column {
   const room = new BatchRoom(batch);
   let otherRows = 0;
   compiler.addStep((rows) => {
-    const target = room.take((rows + 1) * MOST_NETWORK_BYTES);
+    const target = room.take((rows + 1) * MAX_NETWORK_BYTES);
     otherRows = kernels.writeNetworks(text.vector, batch.live, bits, target, out.vector, others.vector, rows);
   });
   const rest = compileRemembered(

@@ -13,13 +13,13 @@ import { clockOf, dayOf } from "./time.js";
 const isInteger = (type: string): boolean => type === "i64" || type === "timestamp" || type === "interval";
 
 /** The digits of the smallest i64, and its sign. */
-const MOST_INTEGER_BYTES = 20;
+const MAX_INTEGER_BYTES = 20;
 
 function writeIntegers(compiler: Compilation, integers: Column): Column {
   const out = compiler.batch.newColumn("string");
   const room = new BatchRoom(compiler.batch);
   compiler.addStep((rows) => {
-    const target = room.take(BATCH_ROWS * MOST_INTEGER_BYTES);
+    const target = room.take(BATCH_ROWS * MAX_INTEGER_BYTES);
     compiler.batch.kernels.call.writeIntegers(integers.vector, target, out.vector, rows);
   });
   return out;

@@ -3,13 +3,13 @@
  * more than a result that is never asked for again: there is little of it until remembering pays.
  */
 
-const LEAST_RESULTS = 1 << 12;
-const MOST_RESULTS = 1 << 17;
+const MIN_RESULTS = 1 << 12;
+const MAX_RESULTS = 1 << 17;
 /** Of the rows, how many have to find their result for the most room to be worth it. */
 const WORTHWHILE_SHARE = 1 / 4;
 
 export class RememberedLimit {
-  #results = LEAST_RESULTS;
+  #results = MIN_RESULTS;
   /** Since the room last changed, or was emptied. */
   #rows = 0;
   #found = 0;
@@ -30,10 +30,10 @@ export class RememberedLimit {
    * room finds twice as many, so a few that are found in little room tell what the most would be worth.
    */
   grow(): boolean {
-    const foundWithMost = (this.#found * MOST_RESULTS) / this.#results;
+    const foundWithMost = (this.#found * MAX_RESULTS) / this.#results;
     const isWorthwhile = foundWithMost >= WORTHWHILE_SHARE * this.#rows;
     const before = this.#results;
-    this.#results = isWorthwhile ? Math.min(MOST_RESULTS, 2 * before) : LEAST_RESULTS;
+    this.#results = isWorthwhile ? Math.min(MAX_RESULTS, 2 * before) : MIN_RESULTS;
     this.#rows = 0;
     this.#found = 0;
     return this.#results > before;

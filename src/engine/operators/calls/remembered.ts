@@ -141,7 +141,7 @@ function isMalformed(conversion: string, value: Value | undefined): boolean {
 
 const ROOM_BYTES = 256 * 1024;
 /** Of a unit of a JavaScript string, in UTF-8. */
-const MOST_UNIT_BYTES = 3;
+const MAX_UNIT_BYTES = 3;
 
 /** Room for texts in the kernels' memory, taken back all at once. */
 class TextRoom {
@@ -156,7 +156,7 @@ class TextRoom {
   }
 
   store(text: string): { readonly address: number; readonly length: number } {
-    const most = text.length * MOST_UNIT_BYTES;
+    const most = text.length * MAX_UNIT_BYTES;
     const address = this.#reserve(most);
     const length = this.#memory.texts.write(text, address, most, "utf8");
     this.#used -= most - length;

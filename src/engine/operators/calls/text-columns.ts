@@ -28,7 +28,7 @@ export function sliceColumn(compiler: Compilation, text: Column, from: number, t
 }
 
 /** Of U+FFFD, where a byte is. */
-const MOST_REPAIRED_BYTES = 3;
+const MAX_REPAIRED_BYTES = 3;
 
 /** The texts as decoders have them, with U+FFFD for what is no UTF-8. */
 export function repaired(compiler: Compilation, text: Column): Column {
@@ -39,7 +39,7 @@ export function repaired(compiler: Compilation, text: Column): Column {
   compiler.addStep((rows) => {
     const brokenBytes = Number(call.illFormedBytes(text.vector, rows));
     if (brokenBytes === 0) call.copyWide(text.vector, out.vector, rows);
-    else call.repairStrings(text.vector, room.take(MOST_REPAIRED_BYTES * brokenBytes), out.vector, rows);
+    else call.repairStrings(text.vector, room.take(MAX_REPAIRED_BYTES * brokenBytes), out.vector, rows);
   });
   return out;
 }

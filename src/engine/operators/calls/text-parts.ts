@@ -9,7 +9,7 @@ import { END, repaired, rewrittenColumn, sliceColumn } from "./text-columns.js";
 
 const ASCII = 0x80;
 /** Of a code point that takes the place of a byte which is no UTF-8. */
-const MOST_REVERSED_BYTES = 3;
+const MAX_REVERSED_BYTES = 3;
 
 /** A constant that is no NULL; undefined for anything else. */
 function constantOf(expression: Expression | undefined): string | undefined {
@@ -145,7 +145,7 @@ function compileReverse(compiler: Compilation, call: CallExpression): Column {
   const { kernels } = compiler.batch;
   const room = new BatchRoom(compiler.batch);
   return addTextStep(compiler, call, (text, out, rows) => {
-    const target = room.take(MOST_REVERSED_BYTES * Number(kernels.call.stringBytes(text.vector, rows)));
+    const target = room.take(MAX_REVERSED_BYTES * Number(kernels.call.stringBytes(text.vector, rows)));
     kernels.call.reverseStrings(text.vector, target, out.vector, rows);
   });
 }

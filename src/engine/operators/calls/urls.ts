@@ -10,12 +10,12 @@ import { compileRemembered } from "./remembered.js";
 import { repaired, rewrittenColumn } from "./text-columns.js";
 
 /** `7` becomes `:id`. */
-const MOST_GROWTH = 3;
+const MAX_GROWTH = 3;
 
 function compileRoute(compiler: Compilation, call: CallExpression): Column {
   const { routeUrls } = compiler.batch.kernels.call;
   const url = compiler.compile(argumentOf(call, 0));
-  return rewrittenColumn(compiler, url, (bytes, rows) => MOST_GROWTH * bytes + rows + LOAD_SLACK_BYTES, routeUrls);
+  return rewrittenColumn(compiler, url, (bytes, rows) => MAX_GROWTH * bytes + rows + LOAD_SLACK_BYTES, routeUrls);
 }
 
 function compilePath(compiler: Compilation, call: CallExpression): Column {

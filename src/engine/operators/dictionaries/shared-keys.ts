@@ -19,10 +19,10 @@ import { SeenDetails } from "./seen-details.js";
 import { fieldsOf } from "./string-uses.js";
 
 /** What a dictionary holds before it is emptied: strings that are seen again are seen soon, and a larger one is slower. */
-const MOST_DICTIONARY_BYTES = 20 * 1024 * 1024;
+const MAX_DICTIONARY_BYTES = 20 * 1024 * 1024;
 
 /** Numbers are 31 bits wide; they begin anew long before the last. */
-const MOST_NUMBERS = 2 ** 30;
+const MAX_NUMBERS = 2 ** 30;
 
 /** Of the rows of a batch that a memo does not know, these are looked up first. */
 const FIRST_MISSED_ROWS = 64;
@@ -63,8 +63,8 @@ export class SharedKeys {
 
   /** To be called between batches: empties the dictionaries that are full. Memos go by places of strings, and are void then. */
   keepBounded(): void {
-    const full = this.#dictionaries.filter(({ arenaBytes }) => arenaBytes > MOST_DICTIONARY_BYTES);
-    if (full.length === 0 && this.#memos.every(({ numbered }) => numbered <= MOST_NUMBERS)) return;
+    const full = this.#dictionaries.filter(({ arenaBytes }) => arenaBytes > MAX_DICTIONARY_BYTES);
+    if (full.length === 0 && this.#memos.every(({ numbered }) => numbered <= MAX_NUMBERS)) return;
     for (const dictionary of full) dictionary.reset();
     for (const memo of this.#memos) memo.reset();
   }

@@ -119,7 +119,7 @@ export function bindInQuery(binder: ExpressionBinder, node: SyntaxNode<"in-query
 }
 
 /** Kernels compare with each value of a list; of a long one, each different value of the column is looked up once. */
-const MOST_COMPARED = 64;
+const MAX_COMPARED = 64;
 
 function withoutLongList(expression: Expression): Expression {
   if (expression.kind !== "call") return expression;
@@ -127,7 +127,7 @@ function withoutLongList(expression: Expression): Expression {
     return { ...expression, arguments: expression.arguments.map(withoutLongList) };
   }
   const [subject, ...constants] = expression.arguments;
-  if (expression.function !== "in" || subject === undefined || constants.length <= MOST_COMPARED) return expression;
+  if (expression.function !== "in" || subject === undefined || constants.length <= MAX_COMPARED) return expression;
   const keys = constants.filter(isLiteral).map((constant) => keyOfLookup([literalValue(constant)]));
   const table = literalOf("string", lookupText(new Map(keys.map((key) => [key, []]))));
   const isFound = negated(call("is_null", "bool", call("lookup", "string", table, subject)));

@@ -1,7 +1,7 @@
 /** Binds `f(…) OVER (…)`: its arguments, partitions, order and frame. Where it stands, a column of its own name does. */
 
 import { canonicalJson } from "../../../base/canonical-json.js";
-import { MOST_KEPT_ROWS } from "../../functions/windows/neighbours.js";
+import { MAX_KEPT_ROWS } from "../../functions/windows/neighbours.js";
 import type { WindowFunction } from "../../functions/windows/window-function.js";
 import { WINDOW_ONLY, windowFunction } from "../../functions/windows/windows.js";
 import {
@@ -155,7 +155,7 @@ function isWithinRuns({ isFramed }: WindowFunction, operands: readonly Expressio
     return order.length > 0 && frame.start.kind === "unbounded-preceding" && frame.end.kind === "current-row";
   }
   const [, offset] = operands;
-  return offset === undefined || (isLiteral(offset) && Math.abs(Number(offset.value)) <= MOST_KEPT_ROWS);
+  return offset === undefined || (isLiteral(offset) && Math.abs(Number(offset.value)) <= MAX_KEPT_ROWS);
 }
 
 const OF_NUMBERS: ReadonlySet<string> = new Set(["sum", "stddev"]);

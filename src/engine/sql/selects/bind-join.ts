@@ -27,7 +27,7 @@ export interface JoinedTable {
 const ON: Scope = { clause: "ON", aggregates: false, windows: false, aliases: "last", within: [] };
 const MIB = 2 ** 20;
 /** The table is a constant of the plan, which every thread and node has. */
-const MOST_TABLE_CHARACTERS = 4 * MIB;
+const MAX_TABLE_CHARACTERS = 4 * MIB;
 
 /** Throws a QueryError. */
 export function joinRelation(
@@ -222,8 +222,8 @@ function tableText(
     entries.set(key, row);
   }
   const text = lookupText(entries);
-  if (text.length <= MOST_TABLE_CHARACTERS) return text;
-  const problem = `the table of this JOIN takes more than ${MOST_TABLE_CHARACTERS / MIB} MiB`;
+  if (text.length <= MAX_TABLE_CHARACTERS) return text;
+  const problem = `the table of this JOIN takes more than ${MAX_TABLE_CHARACTERS / MIB} MiB`;
   throw new QueryError("too-long", sql, join.start, `${problem}; select fewer columns and rows in a subquery`);
 }
 

@@ -59,7 +59,7 @@ export function bindSelect(surroundings: Surroundings, select: SyntaxSelect, rel
     const stands = clauses.items[index]?.expression;
     return stands === undefined ? column : { ...column, stands };
   });
-  if (canonicalJson(named).length > MOST_VIEW_CHARACTERS) return { plan: whole, columns };
+  if (canonicalJson(named).length > MAX_VIEW_CHARACTERS) return { plan: whole, columns };
   const { plan: planOf } = relation;
   return {
     plan: whole,
@@ -69,7 +69,7 @@ export function bindSelect(surroundings: Surroundings, select: SyntaxSelect, rel
 }
 
 /** Expressions of a subquery are copied to where they are used, and copies of copies must not grow without bound. */
-const MOST_VIEW_CHARACTERS = 64 * 1024;
+const MAX_VIEW_CHARACTERS = 64 * 1024;
 
 /** Whether it only renames, computes and filters. */
 const isPlain = ({ distinct, orderBy, limit, offset }: SyntaxSelect): boolean =>

@@ -23,7 +23,7 @@ type Row = readonly Value[];
 
 const LEFT_MARK = innerName("left ");
 /** They are constants of the plan. */
-const MOST_ROWS = 1_000_000;
+const MAX_ROWS = 1_000_000;
 
 interface JoinedRows {
   /** Their rows, with columns of inner names. */
@@ -132,8 +132,8 @@ function matchesOf(
   const matched = new Set<number>();
   for (let row = 0; row < leftCount; row += 1) {
     const found = byKey.get(keyOf(leftKeys, row) ?? "") ?? [];
-    if (matches.length + found.length > MOST_ROWS) {
-      const problem = `this JOIN gives more than ${MOST_ROWS} rows`;
+    if (matches.length + found.length > MAX_ROWS) {
+      const problem = `this JOIN gives more than ${MAX_ROWS} rows`;
       throw new QueryError("too-long", sql, start, `${problem}; group or filter the tables in their subqueries`);
     }
     for (const other of found) {

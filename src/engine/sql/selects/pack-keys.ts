@@ -5,7 +5,7 @@ import { call } from "../canonical.js";
 import { literalOf } from "../literals.js";
 
 /** Keys that a row can tell NULL from a value. */
-const MOST_KEYS = 32;
+const MAX_KEYS = 32;
 
 export interface PackedKeys {
   readonly keys: readonly Expression[];
@@ -19,12 +19,12 @@ const keyAt = (type: ValueType, index: number): Expression => ({ kind: "key", ty
 
 /** `isSorted`: keys by which rows are compared. They stay as they are. */
 export function packKeys(keys: readonly Expression[], isSorted: (index: number) => boolean): PackedKeys {
-  const isWhole = (index: number): boolean => keys.length <= MOST_KEYS || isSorted(index);
+  const isWhole = (index: number): boolean => keys.length <= MAX_KEYS || isSorted(index);
   const kept = keys.filter((_, index) => isWhole(index));
   const shown = keys.flatMap((key, index) => (isWhole(index) ? [] : [{ key, index }]));
   // Packs of packs, until there is room for all of them.
   let packs: readonly Pack[] = shown.map(({ key, index }) => ({ key, leaves: [{ index, read: (text) => text }] }));
-  while (packs.length > 1 && kept.length + packs.length > MOST_KEYS) packs = packed(packs);
+  while (packs.length > 1 && kept.length + packs.length > MAX_KEYS) packs = packed(packs);
   const places = new Map<number, Expression>();
   for (const [place, index] of keys
     .map((_, index) => index)
@@ -50,8 +50,8 @@ interface Pack {
 
 function packed(parts: readonly Pack[]): readonly Pack[] {
   const packs: Pack[] = [];
-  for (let first = 0; first < parts.length; first += MOST_KEYS) {
-    const members = parts.slice(first, first + MOST_KEYS);
+  for (let first = 0; first < parts.length; first += MAX_KEYS) {
+    const members = parts.slice(first, first + MAX_KEYS);
     packs.push({
       key: call("pack", "string", ...members.map(({ key }) => key)),
       leaves: members.flatMap(({ key, leaves }, place) =>

@@ -6,8 +6,8 @@
 import { chmodSync, mkdirSync, rmSync } from "node:fs";
 import { Server, ServerCredentials } from "@grpc/grpc-js";
 import { type AdminServer, AdminService } from "../../../generated/logmr/v1/admin.js";
-import type { Log } from "../../ports/log.js";
-import { ADMIN_DIRECTORY_MODE, adminDirectory, adminSocket } from "../files/admin-socket.js";
+import type { Log } from "../../../ports/log.js";
+import { ADMIN_DIRECTORY_MODE, adminDirectory, adminSocket } from "../../data-dir/admin-socket.js";
 import type { Audit } from "./audit-calls.js";
 import { CallerCheck } from "./caller-check.js";
 import { SERVER_OPTIONS } from "./channel.js";

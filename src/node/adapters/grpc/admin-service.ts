@@ -11,10 +11,10 @@ import type {
   RenewResponse,
   UserGrant as WireGrant,
 } from "../../../generated/logmr/v1/admin.js";
-import { isRole, isUserName } from "../trust/certificates.js";
-import { renewCluster } from "../trust/cluster-file.js";
-import type { UserGrant } from "../trust/tokens.js";
-import type { Trust } from "../trust/trust.js";
+import { isRole, isUserName } from "../../security/certificates.js";
+import { renewCluster } from "../../security/cluster-file.js";
+import type { UserGrant } from "../../security/tokens.js";
+import type { Trust } from "../../security/trust.js";
 import { type Refusal, refusal } from "./error-details.js";
 
 /** For what only a cluster with credentials can do. */

@@ -1,10 +1,10 @@
 /** Writes down who reads logs, who changes something, and who is refused. */
 
 import { ServerInterceptingCall, type ServerInterceptor, status } from "@grpc/grpc-js";
-import type { Log } from "../../ports/log.js";
-import type { Callers } from "../../rights/callers.js";
-import { AUDITED } from "../../rights/rights.js";
-import type { AuditEntry, AuditLog } from "../files/audit-log.js";
+import type { Log } from "../../../ports/log.js";
+import type { AuditEntry, AuditLog } from "../../data-dir/audit-log.js";
+import type { Callers } from "../../security/callers.js";
+import { AUDITED } from "../../security/rights.js";
 import { callName } from "./call-name.js";
 
 /** What is told of requests and responses, where they have it. Nothing else is: some are secrets. */

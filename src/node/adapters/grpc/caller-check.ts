@@ -6,9 +6,9 @@ import {
   type ServerInterceptor,
   status,
 } from "@grpc/grpc-js";
-import { type Callers, callersOf, endedText, type PeerCertificate } from "../../rights/callers.js";
-import { type Caller, type Permit, permitFor } from "../../rights/rights.js";
-import type { Trust } from "../trust/trust.js";
+import { type Callers, callersOf, endedText, type PeerCertificate } from "../../security/callers.js";
+import { type Caller, type Permit, permitFor } from "../../security/rights.js";
+import type { Trust } from "../../security/trust.js";
 import { type Audit, auditing } from "./audit-calls.js";
 import { callName } from "./call-name.js";
 import { type Refusal, refusal } from "./error-details.js";

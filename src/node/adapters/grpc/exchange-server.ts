@@ -3,9 +3,9 @@
 import { type ServerWritableStream, status } from "@grpc/grpc-js";
 import type { JobId } from "../../../base/ids.js";
 import type { DescribeRequest, DescribeResponse, ExchangeServer } from "../../../generated/logmr/v1/exchange.js";
-import type { ExchangeHandlers } from "../../ports/exchange.js";
-import type { FileDescription } from "../../ports/source-catalog.js";
-import { monotonicMs } from "../process/clock.js";
+import type { ExchangeHandlers } from "../../../ports/exchange.js";
+import type { FileDescription } from "../../../ports/source-catalog.js";
+import { monotonicMs } from "../../../runtime/clock.js";
 import { allMessagesOf } from "./file-descriptions.js";
 import { FrameJoiner, framesOf, MAX_RECORD_BYTES, writeAll } from "./frames.js";
 import { OWN_START } from "./own-start.js";

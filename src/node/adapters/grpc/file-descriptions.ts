@@ -3,7 +3,7 @@
 import type { Digest } from "../../../base/ids.js";
 import type { FileDescription as WireDescription } from "../../../generated/logmr/v1/exchange.js";
 import { isEncoding } from "../../../job/manifest.js";
-import type { FileDescription } from "../../ports/source-catalog.js";
+import type { FileDescription } from "../../../ports/source-catalog.js";
 import { FRAME_BYTES } from "./frames.js";
 
 const DIGEST_BYTES = 16;

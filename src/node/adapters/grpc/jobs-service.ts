@@ -14,7 +14,7 @@ import type { JobRequest } from "../../../job/request.js";
 import type { AnswerTable } from "../../../job/result.js";
 import { isTerminal, type JobStatus } from "../../../job/status.js";
 import type { AbsentMember, NodeService, SubmitRefusal, Submitted } from "../../node-service.js";
-import type { Permit } from "../../rights/rights.js";
+import type { Permit } from "../../security/rights.js";
 import type { CallerCheck } from "./caller-check.js";
 import { type Refusal, refusal } from "./error-details.js";
 import { writeAll } from "./frames.js";

@@ -2,9 +2,9 @@
 
 import type { Member } from "../../../cluster/member.js";
 import type { PortProblem } from "../../../cluster/reachability/blocked-port.js";
-import type { MemberCheck } from "../../ports/member-check.js";
-import type { Credential } from "../trust/certificates.js";
-import type { Trust } from "../trust/trust.js";
+import type { MemberCheck } from "../../../ports/member-check.js";
+import type { Credential } from "../../security/certificates.js";
+import type { Trust } from "../../security/trust.js";
 import { greet, HTTP2_GREETING, PEER_GREETING } from "./greeting.js";
 import { whoAt } from "./who.js";
 

@@ -10,8 +10,8 @@ import {
   type PullRequest as WirePull,
 } from "../../../generated/logmr/v1/exchange.js";
 import type { FinishedVertex } from "../../../job/hash-part.js";
-import type { Cancel } from "../../ports/clock.js";
-import type { PullEvents, PullFailure, PullRequest } from "../../ports/exchange.js";
+import type { Cancel } from "../../../ports/clock.js";
+import type { PullEvents, PullFailure, PullRequest } from "../../../ports/exchange.js";
 import { FrameJoiner, MAX_RECORD_BYTES } from "./frames.js";
 import { pullFailureOf } from "./pull-codes.js";
 import { pullResponseFromBytes } from "./pull-messages.js";

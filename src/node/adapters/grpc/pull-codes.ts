@@ -1,7 +1,7 @@
 /** Failures of a pull on the wire. `unreachable` is not among them: it is what a caller says of a node it cannot hear. */
 
 import { PullFailureCode } from "../../../generated/logmr/v1/exchange.js";
-import type { PullFailure } from "../../ports/exchange.js";
+import type { PullFailure } from "../../../ports/exchange.js";
 
 const CODES = {
   "unknown-job": PullFailureCode.UNKNOWN_JOB,

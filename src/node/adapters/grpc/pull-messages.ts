@@ -21,7 +21,7 @@ const RESPONSE_TAG = (2 << 3) | 2;
 const END_TAG = (3 << 3) | 2;
 
 /** Below it nothing is gained. Tags and lengths take less, so that a longer message has all of them or is none. */
-const LEAST_BYTES = 1024;
+const MIN_BYTES = 1024;
 
 export function pullResponseToBytes(response: PullResponse): Buffer {
   const pieces = piecesOf(response);
@@ -41,7 +41,7 @@ export function pullManyResponseToBytes(message: PullManyResponse): Buffer {
 
 /** The heads and the bytes of a chunk; undefined for what is as well written by the generated code. */
 function piecesOf({ event }: PullResponse): readonly Uint8Array[] | undefined {
-  if (event?.$case !== "chunk" || event.value.data.length < LEAST_BYTES) return undefined;
+  if (event?.$case !== "chunk" || event.value.data.length < MIN_BYTES) return undefined;
   const { data } = event.value;
   const chunkHead = headOf(DATA_TAG, data.length);
   return [headOf(CHUNK_TAG, chunkHead.length + data.length), chunkHead, data];
@@ -51,7 +51,7 @@ const headOf = (tag: number, length: number): Uint8Array => new BinaryWriter().u
 
 /** The bytes of a chunk are a view of the message, which belongs to whoever reads it. */
 export function pullResponseFromBytes(message: Buffer): PullResponse {
-  const data = message.length < LEAST_BYTES ? undefined : dataOf(message);
+  const data = message.length < MIN_BYTES ? undefined : dataOf(message);
   return data === undefined
     ? ExchangeService.pull.responseDeserialize(message)
     : { event: { $case: "chunk", value: { data } } };
@@ -60,7 +60,7 @@ export function pullResponseFromBytes(message: Buffer): PullResponse {
 /** As {@link pullResponseFromBytes}, of one pull among many. */
 export function pullManyResponseFromBytes(message: Buffer): PullManyResponse {
   const reader = new BinaryReader(message);
-  if (message.length >= LEAST_BYTES && reader.uint32() === NUMBER_TAG) {
+  if (message.length >= MIN_BYTES && reader.uint32() === NUMBER_TAG) {
     const number = reader.int32();
     if (reader.uint32() === RESPONSE_TAG) {
       const length = reader.uint32();

@@ -4,9 +4,9 @@ import { X509Certificate } from "node:crypto";
 import { createSecureContext } from "node:tls";
 import { type ChannelCredentials, type ChannelOptions, credentials, ServerCredentials } from "@grpc/grpc-js";
 import type { NodeId } from "../../../base/ids.js";
-import { type Credential, holderOf } from "../trust/certificates.js";
-import { secureContextOf, serverCheck } from "../trust/secure-context.js";
-import type { Trust } from "../trust/trust.js";
+import { type Credential, holderOf } from "../../security/certificates.js";
+import { secureContextOf, serverCheck } from "../../security/secure-context.js";
+import type { Trust } from "../../security/trust.js";
 
 /** Strangers have no longer; Node's own limit is 120 s. */
 const HANDSHAKE_TIMEOUT_MS = 5_000;

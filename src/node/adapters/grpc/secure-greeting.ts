@@ -3,8 +3,8 @@
 import { X509Certificate } from "node:crypto";
 import { connect, type TLSSocket } from "node:tls";
 import { parseHostPort } from "../../../base/host-port.js";
-import { type Credential, holderOf } from "../trust/certificates.js";
-import { secureContextOf, serverCheck } from "../trust/secure-context.js";
+import { type Credential, holderOf } from "../../security/certificates.js";
+import { secureContextOf, serverCheck } from "../../security/secure-context.js";
 import { SETTINGS_FRAME } from "./greeting.js";
 
 /** As for a node that is asked in plain text. */

@@ -8,8 +8,8 @@ import type {
   PullRequest,
   PullResponse,
 } from "../../../generated/logmr/v1/exchange.js";
-import type { Cancel } from "../../ports/clock.js";
-import type { ExchangeHandlers } from "../../ports/exchange.js";
+import type { Cancel } from "../../../ports/clock.js";
+import type { ExchangeHandlers } from "../../../ports/exchange.js";
 import { FRAME_BYTES } from "./frames.js";
 import { type Answer, type ResponseSink, StreamResponder } from "./pull-responder.js";
 import { taskFromWire } from "./wire-wants.js";

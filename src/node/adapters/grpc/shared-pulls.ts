@@ -10,8 +10,8 @@ import {
   type PullManyRequest,
   type PullManyResponse,
 } from "../../../generated/logmr/v1/exchange.js";
-import type { Cancel } from "../../ports/clock.js";
-import type { PullEvents, PullRequest } from "../../ports/exchange.js";
+import type { Cancel } from "../../../ports/clock.js";
+import type { PullEvents, PullRequest } from "../../../ports/exchange.js";
 import { Pull, pullToWire } from "./pull-client.js";
 import { pullManyResponseFromBytes } from "./pull-messages.js";
 import { readStream } from "./read-stream.js";

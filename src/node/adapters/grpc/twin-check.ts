@@ -1,7 +1,7 @@
 /** Finds out that another process runs with this node's identity: its data directory, or that of the other, is a copy. */
 
-import { monotonicMs } from "../process/clock.js";
-import type { Trust } from "../trust/trust.js";
+import { monotonicMs } from "../../../runtime/clock.js";
+import type { Trust } from "../../security/trust.js";
 import { OWN_START } from "./own-start.js";
 import { whoAt } from "./who.js";
 

@@ -2,7 +2,7 @@
 
 import { Metadata, type ServiceError } from "@grpc/grpc-js";
 import { ExchangeClient, type WhoResponse } from "../../../generated/logmr/v1/exchange.js";
-import type { Credential } from "../trust/certificates.js";
+import type { Credential } from "../../security/certificates.js";
 import { CHANNEL_OPTIONS } from "./channel.js";
 import { channelSecurity } from "./secure-channel.js";
 

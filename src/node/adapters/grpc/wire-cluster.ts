@@ -9,7 +9,7 @@ import {
   type SourceFile as WireSourceFile,
   MemberState as WireState,
 } from "../../../generated/logmr/v1/cluster.js";
-import type { SourceFile } from "../../planning/source-files.js";
+import type { SourceFile } from "../../../planner/source-files.js";
 
 const STATES = {
   alive: WireState.ALIVE,

@@ -10,7 +10,7 @@ import type {
 } from "../../../generated/logmr/v1/exchange.js";
 import { type FinishedVertex, type HashPart, isHashPart, type Leaders } from "../../../job/hash-part.js";
 import { parseVertexName, vertexName } from "../../../job/tree.js";
-import type { PullRequest } from "../../ports/exchange.js";
+import type { PullRequest } from "../../../ports/exchange.js";
 
 /** The task of a pull, as far as its want is not the whole value. */
 export function taskToWire({ kind, vertex, want }: PullRequest): Pick<WireRequest, "task" | "inlineBytes"> {

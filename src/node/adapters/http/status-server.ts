@@ -7,11 +7,11 @@ import { formatHostPort, parseHostPort } from "../../../base/host-port.js";
 import type { View } from "../../../cluster/member.js";
 import { blockedText } from "../../../cluster/reachability/blocked-port.js";
 import type { NodeService } from "../../node-service.js";
-import { callersOf, type PeerCertificate } from "../../rights/callers.js";
-import { permitFor } from "../../rights/rights.js";
+import { callersOf, type PeerCertificate } from "../../security/callers.js";
+import { permitFor } from "../../security/rights.js";
+import { secureContextOf } from "../../security/secure-context.js";
+import type { Trust } from "../../security/trust.js";
 import type { NodeMetrics } from "../metrics/node-metrics.js";
-import { secureContextOf } from "../trust/secure-context.js";
-import type { Trust } from "../trust/trust.js";
 
 export interface StatusServer {
   /** Where it listens, with the port that it got. */

@@ -7,7 +7,7 @@ import type { PrivateKey } from "@libp2p/interface";
 import { peerIdFromPrivateKey } from "@libp2p/peer-id";
 import { type NodeId, nodeId } from "../../../base/ids.js";
 import { INCARNATIONS_PER_LIFE } from "../../../cluster/member.js";
-import { overwriteFile, replaceFile } from "../files/replace-file.js";
+import { overwriteFile, replaceFile } from "../../../runtime/replace-file.js";
 
 const KEY_FILE = "identity.key";
 const STARTS_FILE = "starts";

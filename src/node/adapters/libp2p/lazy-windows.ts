@@ -8,7 +8,7 @@ import type { MessageStream } from "@libp2p/interface";
 
 /** Bytes that a stream may send at first before it hears of more. */
 const WINDOW_BYTES = 256 * 1024;
-const MOST_HELD_BYTES = WINDOW_BYTES / 4;
+const MAX_HELD_BYTES = WINDOW_BYTES / 4;
 
 /** A frame without data, by yamux's specification: version, type, flags, stream, length; big-endian. */
 const HEADER_BYTES = 12;
@@ -28,7 +28,7 @@ export function withLazyWindows(connection: MessageStream): MessageStream {
     const stream = view.getUint32(HEADER.stream);
     const bytes = view.getUint32(HEADER.length) + (held.get(stream) ?? 0);
     const isPlain = view.getUint16(HEADER.flags) === 0;
-    if (isPlain && bytes < MOST_HELD_BYTES) {
+    if (isPlain && bytes < MAX_HELD_BYTES) {
       held.set(stream, bytes);
       return true;
     }

@@ -8,7 +8,7 @@ import { byteStream } from "@libp2p/utils";
 import { formatHostPort } from "../../../base/host-port.js";
 import { nodeId } from "../../../base/ids.js";
 import { decodeJson, encodeJson } from "../../../base/json-bytes.js";
-import type { Dialogue } from "../trust/admission.js";
+import type { Dialogue } from "../../security/admission.js";
 import { MEMBER_PROTOCOL } from "./dial-problem.js";
 import { encodeFrame, PREFIX_BYTES } from "./framing.js";
 import { type EncrypterFactory, noiseInWholeWrites } from "./whole-writes.js";

@@ -6,7 +6,7 @@
 import { existsSync, renameSync } from "node:fs";
 import { type Database, open, type RootDatabase } from "lmdb";
 import { safeText } from "../../../base/safe-text.js";
-import { replaceFile } from "../files/replace-file.js";
+import { replaceFile } from "../../../runtime/replace-file.js";
 import { FileRoom } from "./file-room.js";
 import { probeStore } from "./probe.js";
 import { openValue } from "./sealed-value.js";

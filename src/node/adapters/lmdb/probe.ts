@@ -10,7 +10,7 @@ import { packageRoot } from "../../../base/package-root.js";
 const PROBE_TIMEOUT_MS = 60_000;
 
 /** Values are read for so long at most: a large cache on a slow disk is not worth the wait. */
-const MOST_READING_MS = 20_000;
+const MAX_READING_MS = 20_000;
 
 /** More than lies free in one piece, and no more than a process has to spare. */
 const TRIED_BYTES = 4 * 1024 ** 2;
@@ -37,7 +37,7 @@ if (names.length > 0 && !tables.some((table) => names.includes(table))) {
   process.stderr.write(names.slice(0, 3).join(", "));
   process.exit(${FOREIGN});
 }
-const readUntilMs = Date.now() + ${MOST_READING_MS};
+const readUntilMs = Date.now() + ${MAX_READING_MS};
 for (const table of tables) {
   const database = environment.openDB(table, { encoding: "binary" });
   if (database === undefined) continue;

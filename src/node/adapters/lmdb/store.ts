@@ -5,9 +5,9 @@
 
 import { join } from "node:path";
 import type { JobId, VertexKey } from "../../../base/ids.js";
-import type { Store } from "../../ports/store.js";
-import type { VertexFiles as VertexFilesPort } from "../../ports/stored-partial.js";
-import { UnusableDataDirError } from "../files/data-dir-lock.js";
+import type { Store } from "../../../ports/store.js";
+import type { VertexFiles as VertexFilesPort } from "../../../ports/stored-partial.js";
+import { UnusableDataDirError } from "../../data-dir/data-dir-lock.js";
 import { type DiskUse, diskUseAt } from "./disk.js";
 import {
   clearDamaged,

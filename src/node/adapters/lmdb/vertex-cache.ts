@@ -5,7 +5,7 @@
  */
 
 import type { VertexKey } from "../../../base/ids.js";
-import type { PartialDraft, StoredPartial, VertexFiles as VertexFilesPort } from "../../ports/stored-partial.js";
+import type { PartialDraft, StoredPartial, VertexFiles as VertexFilesPort } from "../../../ports/stored-partial.js";
 import type { DiskUse } from "./disk.js";
 import { type Environment, readSealed, type Table } from "./environment.js";
 import type { FileRoom } from "./file-room.js";
@@ -19,7 +19,7 @@ const DEFAULT_QUOTA_BYTES = 16 * 1024 ** 3;
  * What vertices leave free, of a disk that others use too: a twentieth of it, or this where that is less. Records, which
  * are small, may use it.
  */
-const MOST_SPARED_BYTES = 1024 ** 3;
+const MAX_SPARED_BYTES = 1024 ** 3;
 const SPARED_SHARE = 1 / 20;
 const LOOK_AT_DISK_EVERY_MS = 1_000;
 
@@ -29,7 +29,7 @@ const USES_REMEMBERED = 20_000;
 const KEYS_AT_ONCE = 100;
 
 /** Larger values get memory of their own; for the others it is kept, as fresh memory costs pages and a collection. */
-const MOST_SEALING_BYTES = 16 * 1024 ** 2;
+const MAX_SEALING_BYTES = 16 * 1024 ** 2;
 
 export interface VertexCacheOptions {
   /** What vertices may take of the file. */
@@ -141,7 +141,7 @@ export class VertexCache implements VertexFilesPort {
 
   /** Memory for a value that is in the file when its put returns. */
   #memoryFor(bytes: number): Buffer {
-    if (bytes > MOST_SEALING_BYTES) return Buffer.allocUnsafe(bytes);
+    if (bytes > MAX_SEALING_BYTES) return Buffer.allocUnsafe(bytes);
     if (this.#sealed.length < bytes) this.#sealed = Buffer.allocUnsafeSlow(bytes);
     return this.#sealed.subarray(0, bytes);
   }
@@ -228,7 +228,7 @@ export class VertexCache implements VertexFilesPort {
     const nowMs = performance.now();
     if (this.#spareOnDisk === undefined || nowMs - this.#spareOnDisk.seenAtMs >= LOOK_AT_DISK_EVERY_MS) {
       const { freeBytes, totalBytes } = this.#disk();
-      const spared = Math.min(MOST_SPARED_BYTES, totalBytes * SPARED_SHARE);
+      const spared = Math.min(MAX_SPARED_BYTES, totalBytes * SPARED_SHARE);
       this.#spareOnDisk = { bytes: freeBytes - spared, seenAtMs: nowMs };
     }
     return this.#spareOnDisk;

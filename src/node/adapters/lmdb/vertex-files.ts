@@ -7,7 +7,7 @@ import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync } fr
 import { join } from "node:path";
 import type { VertexKey } from "../../../base/ids.js";
 import type { RowMarks } from "../../../engine/partial/row-marks.js";
-import type { StoredPartial } from "../../ports/stored-partial.js";
+import type { StoredPartial } from "../../../ports/stored-partial.js";
 import { CHECKSUM_BYTES, openValue } from "./sealed-value.js";
 
 const DRAFT = ".draft";

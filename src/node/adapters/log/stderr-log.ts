@@ -2,7 +2,7 @@
 
 import { destination, type LoggerOptions, pino, stdTimeFunctions } from "pino";
 import { safeText } from "../../../base/safe-text.js";
-import { LOG_LEVELS, type Log, type LogFormat, type LogLevel } from "../../ports/log.js";
+import { LOG_LEVELS, type Log, type LogFormat, type LogLevel } from "../../../ports/log.js";
 
 /** Of the Elastic Common Schema, which Elasticsearch and Splunk read without a mapping. */
 const ECS_VERSION = "8.11.0";

@@ -2,9 +2,9 @@
 
 import type { JobId } from "../../../base/ids.js";
 import type { Member } from "../../../cluster/member.js";
-import type { Cancel } from "../../ports/clock.js";
-import type { Exchange, ExchangeHandlers, PullEvents, PullRequest } from "../../ports/exchange.js";
-import type { FileDescription, FileQuestion } from "../../ports/source-catalog.js";
+import type { Cancel } from "../../../ports/clock.js";
+import type { Exchange, ExchangeHandlers, PullEvents, PullRequest } from "../../../ports/exchange.js";
+import type { FileDescription, FileQuestion } from "../../../ports/source-catalog.js";
 
 interface MemoryNode {
   readonly handlers: ExchangeHandlers;

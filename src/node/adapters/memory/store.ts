@@ -1,7 +1,7 @@
 /** A store that lives as long as the process: for embedded runs and tests. */
 
 import type { JobId, VertexKey } from "../../../base/ids.js";
-import type { Store } from "../../ports/store.js";
+import type { Store } from "../../../ports/store.js";
 
 export class MemoryStore implements Store {
   readonly #records = new Map<JobId, Uint8Array>();

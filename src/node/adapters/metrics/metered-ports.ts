@@ -1,11 +1,11 @@
 /** Ports of a node that count what passes through them; they do the same as those that they wrap. */
 
 import { scannedLinesOf } from "../../../engine/partial/partial-format.js";
-import type { Exchange, ExchangeHandlers, PullEvents, PullResponder } from "../../ports/exchange.js";
-import type { MapPool, TaskEvents } from "../../ports/map-pool.js";
+import type { Exchange, ExchangeHandlers, PullEvents, PullResponder } from "../../../ports/exchange.js";
+import type { Executor, TaskEvents } from "../../../ports/executor.js";
 import type { NodeMetrics, PullOutcome, Work } from "./node-metrics.js";
 
-export function meteredMapPool(pool: MapPool, metrics: NodeMetrics): MapPool {
+export function meteredExecutor(pool: Executor, metrics: NodeMetrics): Executor {
   const timed = <Result>(kind: Work, events: TaskEvents<Result>): TaskEvents<Result> => {
     const end = metrics.work.startTimer({ kind });
     return {

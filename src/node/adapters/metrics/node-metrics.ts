@@ -7,9 +7,9 @@ import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from "prom
 import { isRetired, type MemberState, PROTOCOL_VERSION } from "../../../cluster/member.js";
 import { SEMANTICS_VERSION } from "../../../job/manifest.js";
 import { JOB_STATES } from "../../../job/status.js";
+import type { PullFailure } from "../../../ports/exchange.js";
 import type { NodeService } from "../../node-service.js";
-import type { PullFailure } from "../../ports/exchange.js";
-import { type Callers, ENDS_SOON_MS } from "../../rights/callers.js";
+import { type Callers, ENDS_SOON_MS } from "../../security/callers.js";
 
 /** What a node is asked at each scrape. */
 type ObservedNode = Pick<NodeService, "view" | "jobCounts" | "backlog" | "scannedBytes">;

@@ -4,8 +4,8 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { runEmbedded } from "../../../../src/client/local/embedded.js";
 import type { Value } from "../../../../src/job/result.js";
-import { runEmbedded } from "../../../../src/node/embedded/embedded.js";
 
 const FILES = {
   "shop.log": "2026-03-02 10:15:30,123 - shop - WARNING - late\n",

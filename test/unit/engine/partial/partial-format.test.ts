@@ -5,11 +5,11 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { packageRoot } from "../../../../src/base/package-root.js";
 import { Kernels } from "../../../../src/engine/kernels/kernels.js";
-import { hashKey } from "../../../../src/engine/kernels/twins/hash.js";
 import { PartialError } from "../../../../src/engine/partial/partial-error.js";
 import { partialHeaderBytes } from "../../../../src/engine/partial/partial-format.js";
 import { type MapPlan, mapPlanDigest } from "../../../../src/engine/plan.js";
 import { VertexAccumulator } from "../../../../src/engine/vertex-accumulator.js";
+import { hashKey } from "../../../property/engine/reference-hash.js";
 import { aggregate, BY_STATUS, BYTES, bytesOf, field, plan, run, STATUS, scanned, tableOf } from "../plans.js";
 
 const line = (url: string, status: string, bytes: string): string =>

@@ -1,4 +1,4 @@
-import type { Role } from "../../../../src/node/adapters/trust/certificates.js";
+import type { Role } from "../../../../src/node/security/certificates.js";
 
 /** Who may use each call, for all others may not. */
 type Who = "local" | "node" | Role;

@@ -5,9 +5,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { type NodeId, nodeId } from "../../../../src/base/ids.js";
-import { EndedNames } from "../../../../src/node/adapters/trust/ended-names.js";
-import type { PeerNetwork, PeerNetworkHandlers } from "../../../../src/node/ports/peer-network.js";
-import { Revocations } from "../../../../src/node/revocations.js";
+import { EndedNames } from "../../../../src/node/security/ended-names.js";
+import { Revocations } from "../../../../src/node/security/revocations.js";
+import type { PeerNetwork, PeerNetworkHandlers } from "../../../../src/ports/peer-network.js";
 
 let directory: string;
 beforeEach(() => {

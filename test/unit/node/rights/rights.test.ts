@@ -9,8 +9,8 @@ import { ClusterService } from "../../../../src/generated/logmr/v1/cluster.js";
 import { ExchangeService } from "../../../../src/generated/logmr/v1/exchange.js";
 import { JobsService } from "../../../../src/generated/logmr/v1/jobs.js";
 import { addReflection } from "../../../../src/node/adapters/grpc/reflection.js";
-import type { Role } from "../../../../src/node/adapters/trust/certificates.js";
-import { type Caller, permitFor, RIGHTS } from "../../../../src/node/rights/rights.js";
+import type { Role } from "../../../../src/node/security/certificates.js";
+import { type Caller, permitFor, RIGHTS } from "../../../../src/node/security/rights.js";
 import { MATRIX } from "./matrix.js";
 
 const cluster = "c";

@@ -5,13 +5,9 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { nodeId } from "../../../../src/base/ids.js";
-import {
-  type Credential,
-  issueUserCertificate,
-  type UserHolder,
-} from "../../../../src/node/adapters/trust/certificates.js";
-import type { ClusterFile } from "../../../../src/node/adapters/trust/cluster-file.js";
-import { keepClusterFile, openTrust, type Trust } from "../../../../src/node/adapters/trust/trust.js";
+import { type Credential, issueUserCertificate, type UserHolder } from "../../../../src/node/security/certificates.js";
+import type { ClusterFile } from "../../../../src/node/security/cluster-file.js";
+import { keepClusterFile, openTrust, type Trust } from "../../../../src/node/security/trust.js";
 
 const directories: string[] = [];
 

@@ -9,8 +9,8 @@ import {
   type Libp2pPeerNetwork,
   openPeerNetwork,
 } from "../../../../src/node/adapters/libp2p/peer-network.js";
-import type { ClusterFile } from "../../../../src/node/adapters/trust/cluster-file.js";
-import { keepClusterFile, openTrust, type Trust } from "../../../../src/node/adapters/trust/trust.js";
+import type { ClusterFile } from "../../../../src/node/security/cluster-file.js";
+import { keepClusterFile, openTrust, type Trust } from "../../../../src/node/security/trust.js";
 
 const closers: (() => unknown)[] = [];
 

@@ -5,10 +5,10 @@ import { afterEach, beforeAll, describe, expect, it } from "vitest";
 import { nodeId } from "../../../../src/base/ids.js";
 import { join, signIn } from "../../../../src/node/adapters/libp2p/apply.js";
 import { type Identity, temporaryIdentity } from "../../../../src/node/adapters/libp2p/identity.js";
-import { AdmissionError, admit, applyWith, type Dialogue } from "../../../../src/node/adapters/trust/admission.js";
-import { holderOf } from "../../../../src/node/adapters/trust/certificates.js";
-import { type ClusterFile, makeCluster } from "../../../../src/node/adapters/trust/cluster-file.js";
-import { decodeToken, type NewToken, type Token, TokenBook } from "../../../../src/node/adapters/trust/tokens.js";
+import { AdmissionError, admit, applyWith, type Dialogue } from "../../../../src/node/security/admission.js";
+import { holderOf } from "../../../../src/node/security/certificates.js";
+import { type ClusterFile, makeCluster } from "../../../../src/node/security/cluster-file.js";
+import { decodeToken, type NewToken, type Token, TokenBook } from "../../../../src/node/security/tokens.js";
 import { closeAll, dataDirectory, type SecuredNode, securedNode } from "./secured-cluster.js";
 
 const MACHINES: NewToken = { uses: 1, redeemMs: 60_000 };

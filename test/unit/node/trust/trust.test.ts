@@ -3,8 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { nodeId } from "../../../../src/base/ids.js";
-import { makeCluster } from "../../../../src/node/adapters/trust/cluster-file.js";
-import { keepClusterFile, openTrust, type Trust } from "../../../../src/node/adapters/trust/trust.js";
+import { makeCluster } from "../../../../src/node/security/cluster-file.js";
+import { keepClusterFile, openTrust, type Trust } from "../../../../src/node/security/trust.js";
 
 let dataDir: string;
 beforeEach(() => {

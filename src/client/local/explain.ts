@@ -1,0 +1,42 @@
+/** What a query over files of this machine would do and read, without doing it. */
+
+import { formatByteSize } from "../../base/byte-size.js";
+import { nodeId } from "../../base/ids.js";
+import { tablesOfQuery } from "../../engine/sql/compile-query.js";
+import { scanShape } from "../../executor/embedded-pool.js";
+import type { ResultTable } from "../../job/result.js";
+import { counted, type ExplainedStep, explanation } from "../../planner/explanation.js";
+import { EmbeddedPlanner } from "../../planner/local/embedded-planner.js";
+import { inspectQuery } from "../../planner/local/query-inputs.js";
+import { processClock } from "../../runtime/clock.js";
+import { scanSourceOf } from "../../sources/local/inputs.js";
+import { type EmbeddedOptions, readLookups } from "./embedded.js";
+
+/** A table of steps. Reads the beginning of each file, to know its format. Throws what `runEmbedded` throws before it scans. */
+export async function explainEmbedded(options: EmbeddedOptions & { readonly threads: number }): Promise<ResultTable> {
+  const { inputs, sources: ofEach } = await inspectQuery(options, { format: options.format });
+  const lookups = await readLookups([options.sql], tablesOfQuery(options.sql));
+  const planner = new EmbeddedPlanner(nodeId("embedded"), processClock.wallMs(), inputs, options.format, {
+    lookups,
+    sources: ofEach,
+  });
+  const plan = planner.compile(options);
+  const sources = inputs.map(scanSourceOf);
+  const { threads, chunks } = scanShape(sources, options.threads);
+  const files = inputs.map(({ path, size, encoding }, index): ExplainedStep => {
+    const format = planner.formats[index] ?? "plain";
+    const amount = size === undefined ? "a stream" : formatByteSize(size);
+    return ["file", `${path}: ${format}, ${amount}${encoding === undefined ? "" : ` of ${encoding}`}`];
+  });
+  const isEndless = inputs.some((input) => input.size === undefined);
+  const totalBytes = sources.reduce((sum, { end }) => sum + end, 0);
+  const amount = isEndless ? "whatever the stream has" : formatByteSize(totalBytes);
+  return explanation(
+    [
+      ...files,
+      ["read", `${amount} of ${counted(inputs.length, "file")} at most`],
+      ["scan", `${counted(threads, "thread")}, ${counted(chunks.length, "range")}`],
+    ],
+    plan,
+  );
+}

@@ -1,0 +1,64 @@
+/** Files that were asked for and cannot be read, where an answer may lack them. */
+
+import { statSync } from "node:fs";
+import type { JobStatus } from "../../job/status.js";
+import { asInputError } from "../../sources/input-error.js";
+import type { InputFile } from "../../sources/local/inputs.js";
+
+type Status = Pick<JobStatus, "state" | "coverage" | "missing">;
+
+export class LackingInputs {
+  readonly #isAllowed: boolean;
+  readonly #errors = new Map<string, Error>();
+  #bytes = 0;
+
+  constructor(isAllowed: boolean) {
+    this.#isAllowed = isAllowed;
+  }
+
+  /** Why each cannot be read. */
+  get reasons(): readonly string[] {
+    return [...this.#errors.values()].map(({ message }) => message);
+  }
+
+  /** Takes over that a file cannot be read. Throws the error where nothing may be lacking. */
+  readonly add = (error: unknown, path: string): void => {
+    // Errors of other threads have the name, and are of no class.
+    const reason = error instanceof Error && error.name === "InputError" ? error : asInputError(error, path);
+    if (!this.#isAllowed || reason.name !== "InputError") throw reason;
+    this.#errors.set(path, reason);
+    this.#bytes += sizeOf(path);
+  };
+
+  /** The inputs without the one that an error of the scan is about. Throws the error if there is none, or no other. */
+  without(error: unknown, inputs: readonly InputFile[]): readonly InputFile[] {
+    const path = error instanceof Error && error.name === "InputError" && "path" in error ? error.path : undefined;
+    const rest = inputs.filter((input) => input.path !== path && input.versionPath !== path);
+    if (typeof path !== "string" || rest.length === inputs.length || rest.length === 0) throw error;
+    this.add(error, path);
+    return rest;
+  }
+
+  /** Throws the first error if nothing is left to read. */
+  check(inputs: readonly InputFile[]): void {
+    const [first] = this.#errors.values();
+    if (inputs.length === 0 && first !== undefined) throw first;
+  }
+
+  /** The status of an answer over `inputs`, with what it lacks. */
+  complete(status: Status, inputs: readonly InputFile[]): Status {
+    if (this.#errors.size === 0) return status;
+    const readBytes = inputs.reduce((sum, { size = 0 }) => sum + size, 0);
+    const share = readBytes / Math.max(1, readBytes + this.#bytes);
+    const missing = [...status.missing, ...this.#errors.keys()];
+    return { state: "INCOMPLETE", coverage: status.coverage * share, missing };
+  }
+}
+
+function sizeOf(path: string): number {
+  try {
+    return statSync(path).size;
+  } catch {
+    return 0;
+  }
+}

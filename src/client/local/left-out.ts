@@ -1,0 +1,67 @@
+/** What an answer over files of this machine left out: lines that are no rows, and where the first of them is. */
+
+import { closeSync, openSync, readSync } from "node:fs";
+import { formatByName, shortName } from "../../engine/formats/formats.js";
+import { whyUnparsed } from "../../engine/formats/why-unparsed.js";
+import type { UnparsedLine } from "../../engine/operators/first-unparsed.js";
+import { POSITION_FILE_BYTES } from "../../engine/plan.js";
+import type { ScanCounters } from "../../job/result.js";
+import type { InputFile } from "../../sources/local/inputs.js";
+
+export interface LeftOut extends Pick<ScanCounters, "lines" | "unparsed"> {
+  /** Undefined where only a child process could read it. */
+  readonly first: FirstLeftOut | undefined;
+}
+
+export interface FirstLeftOut {
+  readonly path: string;
+  /** Such as `line 7`. */
+  readonly place: string;
+  /** As `logmr detect` names it. */
+  readonly format: string;
+  /** Why the line is no row, for a person. */
+  readonly reason: string;
+}
+
+/** How far into a file lines are counted again to number one of them; a place further down is given in bytes. */
+const MAX_COUNTED_BYTES = 16 * 1024 * 1024;
+const NEWLINE = 0x0a;
+
+/** Undefined if every line was a row, or was meant to be none. */
+export function leftOutOf(
+  { lines, unparsed }: ScanCounters,
+  found: UnparsedLine | undefined,
+  inputs: readonly InputFile[],
+): LeftOut | undefined {
+  if (unparsed === 0) return undefined;
+  const file = BigInt(POSITION_FILE_BYTES);
+  const input = found === undefined ? undefined : inputs[Number(found.position / file)];
+  if (found === undefined || input === undefined) return { lines, unparsed, first: undefined };
+  const offset = Number(found.position % file);
+  const line = found.line ?? lineAt(input, offset);
+  const first = {
+    path: input.path,
+    place: line === undefined ? `byte ${offset}` : `line ${line}`,
+    format: shortName(found.format),
+    reason: whyUnparsed(formatByName(found.format), found.text),
+  };
+  return { lines, unparsed, first };
+}
+
+/** The number of the line that begins at a byte of a file; undefined far down, and where the file is gone. */
+function lineAt({ path, source }: InputFile, offset: number): number | undefined {
+  if (offset > MAX_COUNTED_BYTES) return undefined;
+  let descriptor: number | undefined;
+  try {
+    descriptor = openSync(path, "r");
+    const text = Buffer.alloc(offset);
+    if (readSync(descriptor, text, 0, offset, source?.within?.start ?? 0) < offset) return undefined;
+    let line = 1;
+    for (let at = text.indexOf(NEWLINE); at >= 0; at = text.indexOf(NEWLINE, at + 1)) line += 1;
+    return line;
+  } catch {
+    return undefined;
+  } finally {
+    if (descriptor !== undefined) closeSync(descriptor);
+  }
+}

@@ -1,0 +1,49 @@
+/** A client of `logmr.v1.Admin`: of a node of this machine, over its socket. */
+
+import { credentials, type ServiceError, status } from "@grpc/grpc-js";
+import {
+  AdminClient,
+  type CreateTokenRequest,
+  type CreateTokenResponse,
+  type FirstSeenResponse,
+} from "../../generated/logmr/v1/admin.js";
+import { CLIENT_CHANNEL_OPTIONS } from "../../node/adapters/grpc/channel.js";
+
+type Done<Response> = (error: ServiceError | null, response: Response) => void;
+
+export class LocalAdmin {
+  readonly #client: AdminClient;
+
+  /** `address`: of the form `unix:PATH`. */
+  constructor(address: string) {
+    this.#client = new AdminClient(address, credentials.createInsecure(), CLIENT_CHANNEL_OPTIONS);
+  }
+
+  createToken(request: CreateTokenRequest): Promise<CreateTokenResponse> {
+    return call((done) => this.#client.createToken(request, done));
+  }
+
+  async firstSeen(): Promise<ReadonlyMap<string, number>> {
+    const { firstSeenMs } = await call<FirstSeenResponse>((done) => this.#client.firstSeen({}, done));
+    return new Map(Object.entries(firstSeenMs).map(([id, ms]) => [id, Number(ms)]));
+  }
+
+  /** Everybody but the node and the members with these ids is put out. `recoveryKey`: in PEM. */
+  async renew(recoveryKey: string, stays: readonly string[]): Promise<void> {
+    await call((done) => this.#client.renew({ recoveryKey, stays: [...stays] }, done));
+  }
+
+  close(): void {
+    this.#client.close();
+  }
+}
+
+/** Rejects with an Error that says what the node says. */
+function call<Response>(start: (done: Done<Response>) => unknown): Promise<Response> {
+  return new Promise((resolve, reject) => {
+    start((error, response) => {
+      if (error === null) resolve(response);
+      else reject(new Error(error.code === status.UNAVAILABLE ? "the node does not answer" : error.details));
+    });
+  });
+}

@@ -1,0 +1,320 @@
+/** A client of any node: the services `Jobs` and `Cluster` as promises. */
+
+import { status as code, Metadata, type ServiceError } from "@grpc/grpc-js";
+import { ClusterClient, type RevokeResponse, type SourceFile } from "../../generated/logmr/v1/cluster.js";
+import {
+  type GetResultResponse,
+  JobsClient,
+  type ResultHeader,
+  type ResultRest,
+  type JobStatus as WireStatus,
+} from "../../generated/logmr/v1/jobs.js";
+import type { JobRequest } from "../../job/request.js";
+import type { ResultTable, Value } from "../../job/result.js";
+import type { JobStatus } from "../../job/status.js";
+import { CLIENT_CHANNEL_OPTIONS } from "../../node/adapters/grpc/channel.js";
+import { errorInfoOf } from "../../node/adapters/grpc/error-details.js";
+import { grpcTarget } from "../../node/adapters/grpc/node-address.js";
+import { readStream } from "../../node/adapters/grpc/read-stream.js";
+import { channelSecurity } from "../../node/adapters/grpc/secure-channel.js";
+import { waitingOf } from "../../node/adapters/grpc/waiting-metadata.js";
+import { type ListedMember, memberFromWire } from "../../node/adapters/grpc/wire-cluster.js";
+import {
+  columnTypeFromWire,
+  countersFromWire,
+  requestToWire,
+  statusFromWire,
+  valueFromWire,
+} from "../../node/adapters/grpc/wire-jobs.js";
+import type { AbsentMember } from "../../node/node-service.js";
+import type { Credential } from "../../node/security/certificates.js";
+
+/** How a node refused a call, by the meaning of its gRPC code; `unreachable`: it did not answer. */
+export type NodeRefusal =
+  | "unreachable"
+  | "unavailable"
+  | "invalid"
+  | "unknown"
+  | "conflict"
+  | "precondition"
+  | "limit"
+  | "forbidden"
+  | "internal";
+
+export class NodeClientError extends Error {
+  readonly code: NodeRefusal;
+  /** `HOST:PORT` of the node. */
+  readonly node: string;
+  /** The node's own reason, such as `LEAVING`: see proto/logmr/v1/jobs.proto. Undefined where no node gave one. */
+  readonly reason: string | undefined;
+  /** `HOST:PORT` of a node that can do what this one cannot, where the node names one. */
+  readonly elsewhere: string | undefined;
+
+  constructor(refusal: NodeRefusal, node: string, message: string, cause?: unknown) {
+    super(message, { cause });
+    const info = cause instanceof Error ? errorInfoOf((cause as Partial<ServiceError>).metadata) : undefined;
+    this.reason = info?.reason;
+    this.elsewhere = info?.metadata?.elsewhere;
+    this.name = "NodeClientError";
+    this.code = refusal;
+    this.node = node;
+  }
+}
+
+const REFUSALS: Partial<Record<code, NodeRefusal>> = {
+  [code.INVALID_ARGUMENT]: "invalid",
+  [code.NOT_FOUND]: "unknown",
+  [code.ALREADY_EXISTS]: "conflict",
+  [code.FAILED_PRECONDITION]: "precondition",
+  [code.RESOURCE_EXHAUSTED]: "limit",
+  [code.OUT_OF_RANGE]: "limit",
+  [code.PERMISSION_DENIED]: "forbidden",
+  [code.UNAUTHENTICATED]: "forbidden",
+};
+
+/** Nobody cancels on this side: such a call was cut off by a node that goes. */
+const UNANSWERED: readonly code[] = [code.UNAVAILABLE, code.DEADLINE_EXCEEDED, code.CANCELLED];
+
+/** Calls that should answer at once give up after this. */
+const CALL_TIMEOUT_MS = 30_000;
+
+/** The job's id, and how many durable copies it had when it was acknowledged. */
+export interface SubmittedJob {
+  readonly jobId: string;
+  readonly copies: number;
+}
+
+export interface SubmitOptions {
+  /** How long to wait for any node that is missing; by default only for those that restart. */
+  readonly waitMs?: number;
+  /** Called when the node says for whom it waits. */
+  readonly onWaiting?: (members: readonly AbsentMember[]) => void;
+}
+
+export interface ResultOfJob {
+  readonly status: JobStatus;
+  readonly table: ResultTable;
+}
+
+export interface ListedCluster {
+  /** Id of the node that was asked. */
+  readonly self: string;
+  readonly members: readonly ListedMember[];
+}
+
+export interface ListedSources {
+  readonly files: readonly SourceFile[];
+  /** Sources whose holders could not be asked. */
+  readonly unreachable: readonly string[];
+  /** Files beyond those that one answer takes. */
+  readonly omitted: number;
+  /** What to tell of the sources, such as that a node lacks files that others have. */
+  readonly notes: readonly string[];
+}
+
+export class NodeClient {
+  readonly address: string;
+  readonly #jobs: JobsClient;
+  readonly #cluster: ClusterClient;
+
+  /** In plain text without a credential. Throws a RangeError for what is no address. Nothing is connected before the first call. */
+  constructor(address: string, credential?: Credential) {
+    this.address = grpcTarget(address);
+    const { credentials, options } = channelSecurity(credential);
+    const clientOptions = { ...CLIENT_CHANNEL_OPTIONS, ...options };
+    this.#jobs = new JobsClient(this.address, credentials, clientOptions);
+    this.#cluster = new ClusterClient(this.address, credentials, clientOptions);
+  }
+
+  /** A node that answers late is given up, but not one that says that it waits for others. */
+  submit(clientKey: string, request: JobRequest, { waitMs, onWaiting }: SubmitOptions = {}): Promise<SubmittedJob> {
+    const message = {
+      clientKey,
+      request: requestToWire(request),
+      waitMs: waitMs === undefined ? undefined : BigInt(waitMs),
+    };
+    return this.#call((done) => {
+      const call = this.#jobs.submit(message, (error, response) => {
+        clearTimeout(timer);
+        done(error, response);
+      });
+      const timer = setTimeout(() => call.cancel(), CALL_TIMEOUT_MS);
+      call.on("metadata", (metadata) => {
+        const members = waitingOf(metadata);
+        if (members === undefined) return;
+        clearTimeout(timer);
+        onWaiting?.(members);
+      });
+    });
+  }
+
+  async status(jobId: string): Promise<JobStatus> {
+    const answer = await this.#call<{ status: WireStatus | undefined }>((done) =>
+      this.#jobs.getStatus({ jobId }, new Metadata(), withTimeout(), done),
+    );
+    return this.#statusOf(answer.status);
+  }
+
+  async cancel(jobId: string): Promise<JobStatus> {
+    const answer = await this.#call<{ status: WireStatus | undefined }>((done) =>
+      this.#jobs.cancel({ jobId }, new Metadata(), withTimeout(), done),
+    );
+    return this.#statusOf(answer.status);
+  }
+
+  async jobs(): Promise<readonly JobStatus[]> {
+    const answer = await this.#call<{ jobs: WireStatus[] }>((done) =>
+      this.#jobs.list({}, new Metadata(), withTimeout(), done),
+    );
+    return answer.jobs.map(statusFromWire);
+  }
+
+  /** Calls `onStatus` now and at every change; resolves after the terminal state. */
+  watch(jobId: string, onStatus: (status: JobStatus) => void): Promise<void> {
+    return new Promise((resolve, reject) => {
+      readStream(
+        this.#jobs.watchStatus({ jobId }),
+        (message) => onStatus(this.#statusOf(message.status)),
+        (error) => (error === null ? resolve() : reject(this.#errorOf(error))),
+      );
+    });
+  }
+
+  /** Waits for a running job; as a preview, gives what there is of its answer now. */
+  result(jobId: string, preview = false): Promise<ResultOfJob> {
+    const collected = new ResultCollector();
+    return new Promise((resolve, reject) => {
+      readStream(
+        this.#jobs.getResult({ jobId, preview, also: true }),
+        (message) => collected.push(message),
+        (error) => {
+          const result = collected.result;
+          if (error !== null) reject(this.#errorOf(error));
+          else if (result === undefined) reject(this.#error("internal", "the node sent a result without its header"));
+          else resolve(result);
+        },
+      );
+    });
+  }
+
+  /** The cluster's members as the node sees them, and its own id; with `all` also those that were retired. */
+  async cluster(all = false): Promise<ListedCluster> {
+    const answer = await this.#call<{ self: string; members: Parameters<typeof memberFromWire>[0][] }>((done) =>
+      this.#cluster.listMembers({ all }, new Metadata(), withTimeout(), done),
+    );
+    return { self: answer.self, members: answer.members.map(memberFromWire) };
+  }
+
+  async members(): Promise<readonly ListedMember[]> {
+    return (await this.cluster()).members;
+  }
+
+  /** Takes a member out for good; returns how many nodes have that on disk. */
+  async retire(id: string): Promise<number> {
+    const answer = await this.#call<{ copies: number }>((done) =>
+      this.#cluster.retireMember({ id }, new Metadata(), withTimeout(), done),
+    );
+    return answer.copies;
+  }
+
+  /** Ends all certificates of a person or program; returns who knows. */
+  async revoke(name: string): Promise<RevokeResponse> {
+    return await this.#call<RevokeResponse>((done) =>
+      this.#cluster.revoke({ name }, new Metadata(), withTimeout(), done),
+    );
+  }
+
+  async sources(): Promise<ListedSources> {
+    return await this.#call<ListedSources>((done) =>
+      this.#cluster.listSources({ name: "" }, new Metadata(), withTimeout(), done),
+    );
+  }
+
+  close(): void {
+    this.#jobs.close();
+    this.#cluster.close();
+  }
+
+  #call<Response>(
+    start: (done: (error: ServiceError | null, response: Response) => void) => unknown,
+  ): Promise<Response> {
+    return new Promise((resolve, reject) => {
+      start((error, response) => (error === null ? resolve(response) : reject(this.#errorOf(error))));
+    });
+  }
+
+  #statusOf(wire: WireStatus | undefined): JobStatus {
+    if (wire === undefined) throw this.#error("internal", "the node sent no status");
+    return statusFromWire(wire);
+  }
+
+  #error(refusal: NodeRefusal, message: string, cause?: unknown): NodeClientError {
+    return new NodeClientError(refusal, this.address, message, cause);
+  }
+
+  /** A node that is unavailable gives its reason. Without one, that is what gRPC says of a connection that failed. */
+  #errorOf(error: ServiceError): NodeClientError {
+    const refusal = REFUSALS[error.code];
+    if (refusal !== undefined) return this.#error(refusal, error.details, error);
+    if (error.code === code.UNIMPLEMENTED) {
+      const message = `what answers at ${this.address} is no logmr node, or one that starts; check that --node names its gRPC address`;
+      return this.#error("unreachable", message, error);
+    }
+    if (error.code === code.UNAVAILABLE && errorInfoOf(error.metadata) !== undefined) {
+      return this.#error("unavailable", error.details, error);
+    }
+    if (UNANSWERED.includes(error.code)) {
+      const message = `no node answers at ${this.address}; check that it runs and that --node names its gRPC address`;
+      return this.#error("unreachable", message, error);
+    }
+    return this.#error("internal", `the node at ${this.address} failed: ${error.details}`, error);
+  }
+}
+
+const withTimeout = () => ({ deadline: Date.now() + CALL_TIMEOUT_MS });
+
+/** Puts the messages of `GetResult` back into tables. */
+class ResultCollector {
+  #status: JobStatus | undefined;
+  readonly #tables: (Omit<ResultTable, "rows"> & { readonly rows: Value[][] })[] = [];
+
+  push({ part }: GetResultResponse): void {
+    switch (part?.$case) {
+      case "header":
+        this.#begin(part.value);
+        break;
+      case "page":
+        for (const { values } of part.value.rows) this.#tables.at(-1)?.rows.push(values.map(valueFromWire));
+        break;
+      case "rest":
+        this.#continue(part.value);
+        break;
+      case undefined:
+        break;
+    }
+  }
+
+  #begin({ status, columns, counters, groups }: ResultHeader): void {
+    if (status !== undefined) this.#status = statusFromWire(status);
+    this.#tables.push({
+      columns: columns.map(({ name, type }) => ({ name, type: columnTypeFromWire(type) })),
+      rows: [],
+      counters: countersFromWire(counters),
+      ...(groups === undefined ? {} : { groups: Number(groups) }),
+    });
+  }
+
+  #continue({ text, values }: ResultRest): void {
+    const row = this.#tables.at(-1)?.rows.at(-1) ?? [];
+    const last = row.length - 1;
+    const begun = row[last];
+    if (typeof begun === "string") row[last] = begun + text;
+    row.push(...values.map(valueFromWire));
+  }
+
+  get result(): ResultOfJob | undefined {
+    const [table, ...also] = this.#tables;
+    if (this.#status === undefined || table === undefined) return undefined;
+    return { status: this.#status, table: also.length === 0 ? table : { ...table, also } };
+  }
+}

@@ -1,0 +1,102 @@
+/** Twin of the kernels that make fields of others. Text has one character a byte. */
+
+import { unreachable } from "../../../base/assert.js";
+import type { Derivation } from "../format.js";
+import { FACILITIES, SEVERITIES } from "../syslog-names.js";
+import { deriveMessagePart } from "./message-derivations.js";
+import { splitRequest, splitUrl } from "./request.js";
+import { deriveText } from "./text-derivations.js";
+import { bytesOfLatin1, convertToken, type FieldValue } from "./values.js";
+
+type Values = Map<string, FieldValue>;
+
+const textIn = (values: Values, name: string): string | null => {
+  const value = values.get(name);
+  return value instanceof Uint8Array ? Buffer.from(value).toString("latin1") : null;
+};
+
+const put = (values: Values, name: string, text: string | null): void => {
+  values.set(name, text === null ? null : bytesOfLatin1(text));
+};
+
+/** Adds what a derivation fills to the values of a line. */
+export function derive(derivation: Derivation, values: Values): { readonly isMalformed: boolean } {
+  const text = textIn(values, derivation.from);
+  switch (derivation.kind) {
+    case "request": {
+      const parts = splitRequest(text);
+      put(values, derivation.method, parts.method);
+      put(values, derivation.url, parts.url);
+      put(values, derivation.protocol, parts.protocol);
+      return parts;
+    }
+    case "url": {
+      const { path, query } = splitUrl(text);
+      put(values, derivation.path, path);
+      put(values, derivation.query, query);
+      break;
+    }
+    case "split-last": {
+      const cut = text?.lastIndexOf(derivation.delimiter) ?? -1;
+      const isBehind = derivation.whole === "behind";
+      put(values, derivation.before, cut >= 0 ? (text?.slice(0, cut) ?? null) : isBehind ? null : text);
+      put(values, derivation.behind, cut >= 0 ? (text?.slice(cut + 1) ?? null) : isBehind ? text : null);
+      break;
+    }
+    case "join-url": {
+      const query = textIn(values, derivation.query);
+      put(values, derivation.url, text === null || query === null ? text : `${text}?${query}`);
+      break;
+    }
+    case "priority": {
+      const priority = text !== null && /^\d{1,3}$/.test(text) && Number(text) < 192 ? Number(text) : undefined;
+      put(values, derivation.severity, priority === undefined ? null : (SEVERITIES[priority % 8] ?? null));
+      put(values, derivation.facility, priority === undefined ? null : (FACILITIES[priority >> 3] ?? null));
+      break;
+    }
+    case "duration": {
+      const parts = [derivation.from, ...derivation.others].map((name) => values.get(name));
+      const seconds = parts.map((part) => (typeof part === "number" && part >= 0 ? part : Number.NaN));
+      const micros = Math.floor(seconds.reduce((sum, part) => sum + part, 0) * 1e6 + 0.5);
+      values.set(derivation.field, Number.isFinite(micros) ? micros / 1e6 : null);
+      break;
+    }
+    case "copy":
+      values.set(derivation.field, values.get(derivation.from) ?? null);
+      break;
+    case "first": {
+      const [, first] = /^\[ *"((?:[^"\\]|\\[\s\S])*)"/.exec(text ?? "") ?? [];
+      const token = first === undefined ? undefined : ({ kind: "escaped", text: first } as const);
+      const { value } = convertToken(token, { type: "string" }, false);
+      values.set(derivation.field, text?.startsWith("[") === true ? value : (values.get(derivation.from) ?? null));
+      break;
+    }
+    case "convert": {
+      const token = text === null ? undefined : ({ kind: "bare", text } as const);
+      const { value, isMalformed } = convertToken(token, derivation.conversion, false);
+      values.set(derivation.field, value);
+      return { isMalformed };
+    }
+    case "same":
+    case "either":
+    case "address":
+    case "without-port":
+    case "local-path":
+    case "blanks":
+    case "date-time":
+    case "total":
+    case "labelled":
+    case "positive": {
+      const { value, isMalformed } = deriveText(derivation, values);
+      values.set(derivation.field, value);
+      return { isMalformed };
+    }
+    case "named":
+    case "level-within":
+      put(values, derivation.field, deriveMessagePart(derivation, text));
+      break;
+    default:
+      return unreachable(derivation);
+  }
+  return { isMalformed: false };
+}

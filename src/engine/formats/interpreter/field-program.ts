@@ -1,0 +1,396 @@
+/** Twin of the tokenizer kernels: runs a format's field program over one line, byte by byte. */
+
+import { unreachable } from "../../../base/assert.js";
+import { compileLinePattern } from "../../regex/line-pattern.js";
+import {
+  type Derivation,
+  type FieldOperation,
+  type Format,
+  isRequired,
+  type KeyedField,
+  mayBeEmpty,
+  neededNames,
+  neededOptional,
+  outputsOf,
+  type PatternOperation,
+  type RecordField,
+  recordFieldsOf,
+} from "../format.js";
+import { readAccessHead } from "./access-head.js";
+import { derive } from "./derivations.js";
+import { csvTokensOf, jsonTokens, logfmtTokens, pathKey, type RecordToken, type RecordTokens } from "./records.js";
+import { parseTime } from "./time-layouts.js";
+import { bytesOfLatin1, convertToken, type FieldValue } from "./values.js";
+import { takeWord } from "./words.js";
+
+export interface ParsedLine {
+  /** Values by field name. A field that was not reached is absent, and one that nobody reads. */
+  readonly values: ReadonlyMap<string, FieldValue>;
+  /** Whether all optional operations succeeded. */
+  readonly isWhole: boolean;
+  /** Malformed fields in the eyes of a plan that reads the given names. */
+  readonly malformed: number;
+}
+
+interface Taken {
+  readonly next: number;
+  /** Of a string its text, which becomes bytes where somebody reads it. */
+  readonly value: FieldValue | string;
+}
+
+const MAX_I64 = 2n ** 63n - 1n;
+const NO_NAMES: ReadonlySet<string> = new Set();
+
+/** A line whose program runs. Text has one character a byte. */
+class LineRun {
+  readonly values = new Map<string, FieldValue>();
+  malformed = 0;
+  /** Whether the line is meant to be no row: an empty one, a comment, a header. */
+  isRemark = false;
+  #text: string;
+  #cursor = 0;
+  readonly #needed: ReadonlySet<string>;
+
+  readonly #joined: Uint8Array | undefined;
+
+  constructor(line: Uint8Array, needed: ReadonlySet<string>, joined: Uint8Array | undefined) {
+    this.#joined = joined;
+    this.#text = Buffer.from(line.buffer, line.byteOffset, line.length).toString("latin1");
+    this.#needed = needed;
+  }
+
+  /** What is left of the text, with one character a byte. */
+  get rest(): string {
+    return this.#text.slice(this.#cursor);
+  }
+
+  get isUsedUp(): boolean {
+    return this.#cursor === this.#text.length;
+  }
+
+  /** Whether the operation succeeded. */
+  run(operation: FieldOperation): boolean {
+    switch (operation.kind) {
+      case "json":
+      case "logfmt":
+      case "csv":
+        return this.#takeRecord(operation);
+      case "access-head":
+        return this.#takeHead(operation);
+      case "pattern":
+        return this.#takePattern(operation);
+      case "enter": {
+        const value = this.values.get(operation.field);
+        // A text that is NULL was a dash.
+        const text = value instanceof Uint8Array ? Buffer.from(value).toString("latin1") : "-";
+        this.#text = text.replace(/\n$/, "").replace(/\r$/, "");
+        this.#cursor = 0;
+        this.isRemark = this.#text === "" && operation.keepsEmpty !== true;
+        return !this.isRemark;
+      }
+      case "joined":
+        if (this.#joined !== undefined) {
+          this.#text = Buffer.from(this.#joined).toString("latin1");
+          this.#cursor = 0;
+        }
+        this.isRemark = this.#text === "";
+        return !this.isRemark;
+      default: {
+        const taken = take(operation, this.#text, this.#cursor);
+        if (taken === undefined) {
+          this.isRemark = operation.kind === "not" || operation.kind === "header";
+          return false;
+        }
+        this.#cursor = taken.next;
+        if ("field" in operation && operation.field !== null) this.#keep(operation.field, taken.value);
+        return true;
+      }
+    }
+  }
+
+  #takePattern({ pattern, groups }: PatternOperation): boolean {
+    const text = Buffer.from(this.#text.slice(this.#cursor), "latin1");
+    const marks = compileLinePattern(pattern).matcher.find(text);
+    if (marks === undefined) return false;
+    this.#cursor = this.#text.length;
+    for (const { field, index } of groups) {
+      const [start = -1, end = -1] = marks.slice(2 * index, 2 * index + 2);
+      const value = start < 0 ? null : token(text.toString("latin1", start, end));
+      if (this.#needed.has(field)) this.values.set(field, value === null ? null : bytesOfLatin1(value));
+    }
+    return true;
+  }
+
+  /** Whether the derivation leaves the line a row. */
+  derive(derivation: Derivation): boolean {
+    const { isMalformed } = derive(derivation, this.values);
+    if (isRequired(derivation)) return !isMalformed;
+    if (isMalformed) this.malformed += 1;
+    return true;
+  }
+
+  #takeHead({ host, client, user }: Extract<FieldOperation, { kind: "access-head" }>): boolean {
+    const head = readAccessHead(this.#text, this.#cursor);
+    if (head === undefined) return false;
+    this.#cursor = head.next;
+    this.#keep(host, head.host === null ? null : token(head.host));
+    this.#keep(client, token(head.client));
+    this.#keep(user, token(head.user));
+    return true;
+  }
+
+  #keep(field: string, value: FieldValue | string): void {
+    if (this.#needed.has(field)) this.values.set(field, typeof value === "string" ? bytesOfLatin1(value) : value);
+  }
+
+  #takeRecord(operation: Extract<FieldOperation, { kind: "json" | "logfmt" | "csv" }>): boolean {
+    const rest = this.#text.slice(this.#cursor);
+    this.isRemark =
+      operation.kind === "csv" &&
+      [operation.header, ...(operation.others ?? [])].some((text) => latin1OfUtf8(text) === rest);
+    if (this.isRemark) return false;
+    const tokenOf = recordReader(operation, rest);
+    if (tokenOf === undefined) return false;
+    this.#cursor = this.#text.length;
+    for (const field of recordFieldsOf(operation)) {
+      // What is required is needed; converting what nobody reads takes longer than the walk.
+      if (!this.#needed.has(field.field)) continue;
+      const { value, isMalformed } = convertToken(tokenOf(field), field.conversion, operation.kind === "csv");
+      if (field.isRequired === true && value === null) return false;
+      this.values.set(field.field, value);
+      if (isMalformed) this.malformed += 1;
+    }
+    return true;
+  }
+}
+
+type TokenReader = (field: RecordField) => RecordToken | undefined;
+
+function recordReader(
+  operation: Extract<FieldOperation, { kind: "json" | "logfmt" | "csv" }>,
+  text: string,
+): TokenReader | undefined {
+  if (operation.kind === "csv") {
+    const tokens = csvTokensOf(text, operation);
+    if (tokens?.length !== operation.columns.length) return undefined;
+    const { columns } = operation;
+    return (field) => tokens[columns.indexOf(field)];
+  }
+  const tokens = operation.kind === "json" ? jsonTokens(text) : logfmtTokens(text);
+  if (tokens === undefined) return undefined;
+  return (field) => ("path" in field ? lastToken(tokens, field as KeyedField) : undefined);
+}
+
+function lastToken(tokens: RecordTokens, { path, others = [] }: KeyedField): RecordToken | undefined {
+  const keys = [path, ...others].map((keys) => pathKey(keys.map(latin1OfUtf8)));
+  if (keys.length === 1) return tokens.get(keys[0] ?? "");
+  return [...tokens].findLast(([key]) => keys.includes(key))?.[1];
+}
+
+const latin1OfUtf8 = (text: string): string => Buffer.from(text).toString("latin1");
+
+/** What a plan that reads certain names wants of a format. */
+interface Wanted {
+  readonly format: Format;
+  readonly names: ReadonlySet<string>;
+  readonly needed: ReadonlySet<string>;
+  /** How many of the optional operations fill something of it. */
+  readonly optional: number;
+  readonly derivations: readonly Derivation[];
+}
+
+function wantedOf(format: Format, names: ReadonlySet<string>): Wanted {
+  const needed = neededNames(format, names);
+  const isWanted = (derivation: Derivation): boolean =>
+    !isRequired(derivation) && outputsOf(derivation).some((name) => needed.has(name));
+  const derivations = format.derivations.filter(isWanted);
+  return { format, names, needed, optional: neededOptional(format, needed), derivations };
+}
+
+/** Lines come in rows: it is worked out once for all of a format that are read for the same names. */
+let latest: Wanted | undefined;
+
+/** The fields of a line for a plan that reads `names`; undefined if it is no row of the format. */
+export function runFieldProgram(
+  format: Format,
+  line: Uint8Array,
+  names: ReadonlySet<string> = NO_NAMES,
+): ParsedLine | undefined {
+  const read = readLine(format, line, names);
+  return typeof read === "string" ? undefined : read;
+}
+
+/**
+ * As {@link runFieldProgram}, but tells a `remark`, which is meant to be no row, from a line that is `unparsed`. `joined`: what
+ * is inside, if that is put together from several lines.
+ */
+export function readLine(
+  format: Format,
+  line: Uint8Array,
+  names: ReadonlySet<string> = NO_NAMES,
+  joined?: Uint8Array,
+): ParsedLine | "remark" | "unparsed" {
+  if (line.length === 0 && mayBeEmpty(format)) return "remark";
+  const wanted = latest?.format === format && latest.names === names ? latest : wantedOf(format, names);
+  latest = wanted;
+  const run = new LineRun(line, wanted.needed, joined);
+  for (const operation of format.required) {
+    if (!run.run(operation)) return run.isRemark ? "remark" : "unparsed";
+  }
+  for (const derivation of format.derivations) {
+    if (isRequired(derivation) && !run.derive(derivation)) return "unparsed";
+  }
+  let isWhole = true;
+  for (const [index, operation] of format.optional.entries()) {
+    if (run.isUsedUp && operation.kind !== "rest") isWhole = false;
+    if (run.isUsedUp) break;
+    if (run.run(operation)) continue;
+    isWhole = false;
+    if (index < wanted.optional) run.malformed += 1;
+    break;
+  }
+  for (const derivation of wanted.derivations) run.derive(derivation);
+  return { values: run.values, isWhole, malformed: run.malformed };
+}
+
+/** Where a line stops being a row: the first required step that fails, and the text before it, one character a byte. */
+export function failedStepOf(
+  format: Format,
+  line: Uint8Array,
+): { readonly step: FieldOperation | Derivation; readonly rest: string } | undefined {
+  const run = new LineRun(line, neededNames(format, NO_NAMES), undefined);
+  for (const step of format.required) if (!run.run(step)) return { step, rest: run.rest };
+  for (const step of format.derivations) if (isRequired(step) && !run.derive(step)) return { step, rest: run.rest };
+  return undefined;
+}
+
+/** Takes one operation off a text at a place; undefined where it fails. */
+function take(operation: PlainOperation, text: string, cursor: number): Taken | undefined {
+  switch (operation.kind) {
+    case "until": {
+      const found = text.indexOf(operation.delimiter, cursor);
+      if (found >= 0) return { next: found + operation.delimiter.length, value: token(text.slice(cursor, found)) };
+      if (operation.mayEnd !== true || cursor === text.length) return undefined;
+      return { next: text.length, value: token(text.slice(cursor)) };
+    }
+    case "value":
+      return takeValue(text, cursor, operation);
+    case "bare-request": {
+      const protocol = text.indexOf(" HTTP/", cursor);
+      const { delimiter } = operation;
+      const found = text.indexOf(delimiter, protocol < 0 ? cursor : protocol + " HTTP/".length);
+      if (cursor === text.length || (found < 0 && operation.mayEnd !== true)) return undefined;
+      const end = found < 0 ? text.length : found;
+      return { next: found < 0 ? end : end + delimiter.length, value: token(text.slice(cursor, end)) };
+    }
+    case "until-any": {
+      let at = cursor;
+      while (at < text.length && !operation.delimiters.includes(text[at] ?? "")) at += 1;
+      return at === cursor ? undefined : { next: at, value: token(text.slice(cursor, at)) };
+    }
+    case "list": {
+      let at = cursor;
+      while (at < text.length) {
+        if (text[at] !== " " || (at > cursor && text[at - 1] === ",")) at += 1;
+        else if (text.startsWith(" : ", at)) at += 3;
+        else break;
+      }
+      return at === cursor ? undefined : { next: at, value: token(text.slice(cursor, at)) };
+    }
+    case "between": {
+      const start = cursor + operation.open.length;
+      const found = text.startsWith(operation.open, cursor) ? text.indexOf(operation.close, start) : -1;
+      if (found < 0) return { next: cursor, value: null };
+      return { next: found + operation.close.length, value: token(text.slice(start, found)) };
+    }
+    case "rest":
+      return { next: text.length, value: token(text.slice(cursor)) };
+    case "spaces": {
+      let at = cursor;
+      while (text[at] === " ") at += 1;
+      return { next: at, value: null };
+    }
+    case "skip":
+      return { next: cursor + (text.startsWith(operation.text, cursor) ? operation.text.length : 0), value: null };
+    case "literal":
+      return text.startsWith(operation.text, cursor)
+        ? { next: cursor + operation.text.length, value: null }
+        : undefined;
+    case "clf-time":
+      return takeTime("clf", text, cursor, false);
+    case "time":
+      return takeTime(operation.layout, text, cursor, true);
+    case "integer":
+      return takeInteger(text, cursor, operation.delimiter, operation.mayEnd);
+    case "quoted":
+      return takeMatch(/"((?:[^"\\]|\\[\s\S])*)"/y, text, cursor);
+    case "structured-data":
+      return takeMatch(/(-|(?:\[(?:[^\]\\]|\\[\s\S])*\])+)/y, text, cursor);
+    case "not":
+      return text[cursor] === operation.character ? undefined : { next: cursor, value: null };
+    case "header":
+      return text === operation.text ? undefined : { next: cursor, value: null };
+    case "same-directive":
+      return { next: cursor, value: null };
+    case "level":
+    case "bracketed":
+    case "host":
+    case "program":
+      return takeWord(operation, text, cursor);
+    default:
+      return unreachable(operation);
+  }
+}
+
+type PlainOperation = Exclude<
+  FieldOperation,
+  { kind: "json" | "logfmt" | "csv" | "enter" | "joined" | "access-head" | "pattern" }
+>;
+
+const token = (text: string): string | null => (text === "-" ? null : text);
+
+function takeMatch(pattern: RegExp, text: string, cursor: number): Taken | undefined {
+  pattern.lastIndex = cursor;
+  const match = pattern.exec(text);
+  return match === null ? undefined : { next: pattern.lastIndex, value: token(match[1] ?? "") };
+}
+
+function takeValue(
+  text: string,
+  cursor: number,
+  { delimiter, mayEnd }: Extract<FieldOperation, { kind: "value" }>,
+): Taken | undefined {
+  const isQuoted = text[cursor] === '"';
+  const isOver = (at: number): boolean => at === text.length || text[at] === delimiter;
+  let at = cursor + Number(isQuoted);
+  while (at < text.length && !(isQuoted ? text[at] === '"' && isOver(at + 1) : isOver(at))) {
+    at += isQuoted && (text[at] === "\\" || text.startsWith('""', at)) ? 2 : 1;
+  }
+  const behind = at + Number(isQuoted);
+  if (cursor === text.length || behind > text.length || (behind === text.length && mayEnd !== true)) return undefined;
+  return { next: Math.min(behind + 1, text.length), value: token(text.slice(cursor + Number(isQuoted), at)) };
+}
+
+function takeTime(
+  layout: Parameters<typeof parseTime>[0],
+  text: string,
+  cursor: number,
+  mayBeMissing: boolean,
+): Taken | undefined {
+  const time = parseTime(layout, text.slice(cursor));
+  if (time !== undefined) return { next: cursor + time.length, value: time.micros };
+  return mayBeMissing && text[cursor] === "-" ? { next: cursor + 1, value: null } : undefined;
+}
+
+const INTEGER = /-|\d+/y;
+
+function takeInteger(text: string, cursor: number, delimiter: string, mayEnd: boolean): Taken | undefined {
+  INTEGER.lastIndex = cursor;
+  const [digits] = INTEGER.exec(text) ?? [];
+  if (digits === undefined) return undefined;
+  const value = digits === "-" ? null : BigInt(digits);
+  if (value !== null && value > MAX_I64) return undefined;
+  const at = cursor + digits.length;
+  if (at === text.length) return mayEnd ? { next: at, value } : undefined;
+  return text[at] === delimiter ? { next: at + 1, value } : undefined;
+}

@@ -1,0 +1,106 @@
+/** Twin of the kernel that joins lines by what is inside a wrapper. */
+
+import { type Format, keepEmpty, type RecordJoin } from "../format.js";
+import { PLAIN } from "../plain.js";
+import { beginsRecord, WRAPPED_REACH_BYTES } from "../record-shapes.js";
+import { runFieldProgram } from "./field-program.js";
+import type { LogRecord } from "./join-records.js";
+
+const MAX_LINES = 1000;
+const MAX_LINE_BYTES = 1024 * 1024;
+const DOCKER_PART_BYTES = 16 * 1024 - 4;
+const WITHIN = "text within";
+const LINE_END = new Uint8Array([0x0a]);
+
+/** A record that is being put together; `texts` are those inside. */
+interface OpenRecord {
+  readonly lines: Uint8Array[];
+  readonly texts: { readonly text: Uint8Array; readonly isPart: boolean }[];
+  readonly isOpen: boolean;
+}
+
+/** The records of lines in the order in which they begin. */
+export const joinWrapped = (
+  join: RecordJoin,
+  lines: readonly Uint8Array[],
+  reachBytes = WRAPPED_REACH_BYTES,
+): readonly LogRecord[] => openRecords(join, lines, reachBytes).map(recordOf);
+
+/** What is inside each line, with parts of lines put together; nothing for lines that the wrapper does not read. */
+export const textsInside = ({ begins: _, ...join }: RecordJoin, lines: readonly Uint8Array[]): readonly Uint8Array[] =>
+  openRecords(join, lines, WRAPPED_REACH_BYTES).flatMap(({ texts }) =>
+    texts.length === 0 ? [] : [concatenated(texts.map(({ text }) => text))],
+  );
+
+function openRecords(join: RecordJoin, lines: readonly Uint8Array[], reachBytes: number): readonly OpenRecord[] {
+  const records: OpenRecord[] = [];
+  const streams = new Map<string, OpenRecord>();
+  const read = wrapperReader(join);
+  for (const line of lines) {
+    const row = read(line);
+    if (row === undefined) {
+      records.push({ lines: [line], texts: [], isOpen: false });
+      continue;
+    }
+    const isFirst = join.begins !== undefined && beginsRecord(row.text, join.begins);
+    const last = streams.get(row.stream);
+    const distance = last === undefined ? 0 : line.byteOffset - (last.lines[0]?.byteOffset ?? 0);
+    const mayGoOn = distance <= reachBytes && line.length <= MAX_LINE_BYTES;
+    const goesOn = last?.texts.at(-1)?.isPart === true || (last?.isOpen === true && !isFirst);
+    if (last !== undefined && goesOn && mayGoOn && last.lines.length < MAX_LINES) {
+      last.lines.push(line);
+      last.texts.push(row);
+    } else {
+      const record = { lines: [line], texts: [row], isOpen: isFirst };
+      records.push(record);
+      streams.set(row.stream, record);
+    }
+  }
+  return records;
+}
+
+function recordOf({ lines, texts }: OpenRecord): LogRecord {
+  const [first] = lines;
+  if (first === undefined || lines.length === 1) return { first: first ?? LINE_END, text: first ?? LINE_END, lines: 1 };
+  const text = concatenated(lines.flatMap((line, index) => (index === 0 ? [line] : [LINE_END, line])));
+  const firstEnd = texts.findIndex(({ isPart }) => !isPart) + 1 || texts.length;
+  const lastFull = texts.findLastIndex(({ text: part }) => part.length > 0);
+  const joined = texts.slice(0, lastFull + 1).flatMap(({ text: part, isPart }, index) => {
+    return isPart || index === lastFull ? [part] : [part, LINE_END];
+  });
+  const firstLength = texts.slice(0, firstEnd).reduce((sum, { text: part }) => sum + part.length, 0);
+  return { first, text, lines: lines.length, inner: { text: concatenated(joined), firstLength } };
+}
+
+const concatenated = (parts: readonly Uint8Array[]): Uint8Array => new Uint8Array(Buffer.concat(parts));
+
+interface WrappedLine {
+  readonly text: Uint8Array;
+  readonly stream: string;
+  readonly isPart: boolean;
+}
+
+function wrapperReader({ wrapper, streams, part }: RecordJoin): (line: Uint8Array) => WrappedLine | undefined {
+  const names = new Set([...streams, ...(part === undefined ? [] : [part.field]), WITHIN]);
+  const format: Format = {
+    ...PLAIN,
+    required: wrapper.map(keepEmpty),
+    optional: [{ kind: "rest", field: WITHIN }],
+  };
+  return (line) => {
+    if (line.length === 0) return undefined;
+    const row = runFieldProgram(format, line, names);
+    if (row === undefined) return undefined;
+    const within = row.values.get(WITHIN);
+    const tag = part === undefined ? undefined : row.values.get(part.field);
+    const text = within instanceof Uint8Array ? within : new Uint8Array(within === null ? [0x2d] : []);
+    const isPart =
+      tag instanceof Uint8Array &&
+      (part?.kind === "tag" ? tag[0] === 0x50 : tag.length >= DOCKER_PART_BYTES && tag.at(-1) !== 0x0a);
+    const stream = streams.map((name) => {
+      const value = row.values.get(name);
+      return value instanceof Uint8Array ? Buffer.from(value).toString("latin1") : "";
+    });
+    return { text, stream: stream.join("\0"), isPart };
+  };
+}

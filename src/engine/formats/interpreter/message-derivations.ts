@@ -1,0 +1,25 @@
+/** Twin of the kernels that make fields of logs of applications. Text has one character a byte. */
+
+import { LEVEL_NAMES } from "../level-names.js";
+import { LEVEL_REACH, type MessageDerivation } from "../message-derivations.js";
+
+const KNOWN = new Set(LEVEL_NAMES);
+const CLOSING: Readonly<Record<string, string>> = { "[": "]", "<": ">", "(": ")", "|": "|", "\t": "\t" };
+
+export function deriveMessagePart(derivation: MessageDerivation, text: string | null): string | null {
+  if (text === null) return null;
+  if (derivation.kind === "level-within") return levelWithin(text);
+  return Object.hasOwn(derivation.names, text) ? (derivation.names[text] ?? null) : text;
+}
+
+function levelWithin(text: string): string | null {
+  for (const { 0: word, index } of text.matchAll(/[A-Za-z0-9]+/g)) {
+    const end = index + word.length;
+    if (end > LEVEL_REACH) return null;
+    if (!KNOWN.has(word.toLowerCase())) continue;
+    const behind = text.slice(end).replace(/^ +/, "")[0];
+    const isEnclosed = index > 0 && behind !== undefined && CLOSING[text[index - 1] ?? ""] === behind;
+    if (isEnclosed || /^[A-Z0-9]+$/.test(word) || (index === 0 && text[end] === ":")) return word;
+  }
+  return null;
+}

@@ -1,0 +1,92 @@
+/** Twin of the kernels of rewritten.ts. Text has one character a byte. */
+
+import { unreachable } from "../../../base/assert.js";
+import type { TextDerivation } from "../text-derivation.js";
+import { parseTime } from "./time-layouts.js";
+import { bytesOfLatin1, type Converted, type FieldValue } from "./values.js";
+
+const NULL: Converted = { value: null, isMalformed: false };
+const MALFORMED: Converted = { value: null, isMalformed: true };
+
+/** The value that a derivation makes of others. */
+export function deriveText(derivation: TextDerivation, values: ReadonlyMap<string, FieldValue>): Converted {
+  const from = values.get(derivation.from) ?? null;
+  if (derivation.kind === "same") return good(from);
+  if (derivation.kind === "either") return good(from ?? values.get(derivation.other) ?? null);
+  if (derivation.kind === "positive") return typeof from === "bigint" && from > 0n ? good(from) : NULL;
+  if (!(from instanceof Uint8Array)) return NULL;
+  const text = Buffer.from(from).toString("latin1");
+  switch (derivation.kind) {
+    case "address":
+      return textual(plainAddress(text));
+    case "without-port":
+      return textual(withoutPort(text));
+    case "local-path":
+      return textual(text.replace(/^https?:\/\/[^/]*/, "") || (text === "" ? "" : "/"));
+    case "blanks":
+      return textual(withBlanks(text, derivation.plus));
+    case "date-time":
+      return timeOf(text, values.get(derivation.clock) ?? null);
+    case "total":
+      return totalOf(text, derivation.type);
+    case "labelled":
+      return textual(behindLabel(text, Buffer.from(derivation.label).toString("latin1")));
+    default:
+      return unreachable(derivation);
+  }
+}
+
+const good = (value: FieldValue): Converted => ({ value, isMalformed: false });
+const textual = (text: string | null): Converted => (text === null ? NULL : good(bytesOfLatin1(text)));
+
+function plainAddress(text: string): string | null {
+  const first = text.split(/[ ,]/).find((item) => item !== "" && item !== "-");
+  if (first === undefined) return null;
+  if (first.startsWith("[")) return /^\[([^\]]*)\]/.exec(first)?.[1] ?? first;
+  return /^([^:]+):\d+$/.exec(first)?.[1] ?? first;
+}
+
+function withoutPort(text: string): string {
+  const [, long, short] = /^(?:\[([^\],]*:[^\],]*)\](?::\d+)?|([^:,[][^:,]*):\d+)$/.exec(text) ?? [];
+  return long ?? short ?? text;
+}
+
+function withBlanks(text: string, hasPlus: boolean): string {
+  return text.replace(/%25([2-9a-f][0-9a-f])|%([2-9a-f][0-9a-f])|\+/gi, (all, twice?: string, once?: string) => {
+    const code = twice ?? once;
+    if (code !== undefined) return String.fromCharCode(Number.parseInt(code, 16));
+    return hasPlus ? " " : all;
+  });
+}
+
+function timeOf(date: string, clock: FieldValue): Converted {
+  if (!(clock instanceof Uint8Array)) return NULL;
+  const text = `${date} ${Buffer.from(clock).toString("latin1")}`;
+  const time = date.length === 10 && clock.length <= 32 ? parseTime("iso", text) : undefined;
+  return time?.length === text.length ? good(time.micros) : MALFORMED;
+}
+
+const MOST = 10n ** 12n;
+const MICROS = 1_000_000n;
+
+function totalOf(text: string, type: "i64" | "f64"): Converted {
+  const numbers = text.split(/[ ,:]/).filter((item) => item !== "" && item !== "-");
+  if (numbers.length === 0) return NULL;
+  let micros = 0n;
+  for (const number of numbers) {
+    const [all, whole = "", fraction = ""] = /^(\d+)(?:\.(\d+))?$/.exec(number) ?? [];
+    if (all === undefined || BigInt(whole) >= MOST || micros > MOST * MICROS) return MALFORMED;
+    if (type === "i64" && whole !== number) return MALFORMED;
+    micros += BigInt(whole) * MICROS + BigInt(fraction.slice(0, 6).padEnd(6, "0"));
+  }
+  return good(type === "i64" ? micros / MICROS : Number(micros) / Number(MICROS));
+}
+
+function behindLabel(text: string, label: string): string | null {
+  const at = text.indexOf(label);
+  if (at < 0) return null;
+  const behind = text.slice(at + label.length);
+  const [, quoted] = /^"([\s\S]*?)(?:"(?:, [\s\S]*)?)?$/.exec(behind) ?? [];
+  const value = quoted ?? behind.split(", ", 1)[0] ?? "";
+  return value === "-" ? null : value;
+}

@@ -1,0 +1,332 @@
+/**
+ * The map pool of a process that only answers its own question: the calling thread scans too, and helpers join it where
+ * the input is large enough to pay for starting them. Groups stay in the threads' shared memories and are merged block by
+ * block into the caller's; nothing is encoded unless someone asks.
+ */
+
+import { closeSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { type Answers, answerAll, type GroupedAnswer } from "../engine/finish/answer-also.js";
+import type { StepRooms } from "../engine/finish/answer-steps.js";
+import { Kernels, loadKernels } from "../engine/kernels/kernels.js";
+import type { UnparsedLine } from "../engine/operators/first-unparsed.js";
+import type { SpilledRuns } from "../engine/partial/partial-spill.js";
+import type { MapPlan, QueryPlan } from "../engine/plan.js";
+import type { SpillHandle } from "../engine/spill-space.js";
+import type { VertexAccumulator } from "../engine/vertex-accumulator.js";
+import type { AnswerTable } from "../job/result.js";
+import type { Cancel } from "../ports/clock.js";
+import type { Executor, PartialHandle, ScanTask, TaskEvents } from "../ports/executor.js";
+import type { PartialSource } from "../ports/stored-partial.js";
+import { monotonicMs } from "../runtime/clock.js";
+import { threadMemoryBytes } from "../runtime/memory-size.js";
+import { SpillFile } from "../runtime/spill-file.js";
+import { MIN_BYTES_PER_THREAD } from "../runtime/thread-ahead.js";
+import { EncodedReader } from "../sources/encoded-reader.js";
+import { STDIN } from "../sources/stdin-reader.js";
+import { chunksOf, isStream, joinFiles, type ScanSource } from "./chunks.js";
+import { canGrow, type GroupsShelf, GrowingGroups } from "./growing-groups.js";
+import { HelperThread } from "./helper-thread.js";
+import type { SoloRuns } from "./isolation/solo-runs.js";
+import { ParallelScan, type ParallelScanContext } from "./parallel-scan.js";
+import type { ThreadMemory } from "./protocol.js";
+import type { RowOutputOrder } from "./row-output.js";
+import { isSameFile, ThreadAccumulator, USUAL_RATIO } from "./scanning.js";
+import { SEALED_SLICES } from "./sealed-slices.js";
+import { ThreadStepRooms } from "./step-rooms.js";
+import { absorbAll } from "./stored-partials.js";
+import { ThreadGroups } from "./thread-groups.js";
+import { THREAD_PROGRAM, type ThreadProgram } from "./thread-program.js";
+
+const SPILL_WAY_OUT = "free some, name another directory with TMPDIR";
+
+class MergedPartial implements PartialHandle {
+  readonly accumulator: VertexAccumulator;
+  constructor(accumulator: VertexAccumulator) {
+    this.accumulator = accumulator;
+  }
+  encoded(): Uint8Array {
+    return this.accumulator.seal();
+  }
+}
+
+/** How many of `mostThreads` pay for a scan, and the pieces that they share, in order. */
+export function scanShape<Source extends ScanSource>(
+  ranges: readonly Source[],
+  mostThreads: number,
+): { readonly threads: number; readonly chunks: readonly Source[] } {
+  const helperCount = helpersFor(ranges, (range) => range, mostThreads);
+  return {
+    threads: 1 + helperCount,
+    chunks: chunksOf(ranges),
+  };
+}
+
+/** What the owner of the pool wants to hear of its scan, besides the one who asked for it. */
+export interface PoolObserver {
+  onProgress(doneBytes: number): void;
+  onFailed(error: Error): void;
+}
+
+export class EmbeddedPool implements Executor {
+  readonly threads: number;
+  readonly slices = SEALED_SLICES;
+  /** Threads of the last scan. */
+  threadsUsed = 1;
+  /** Groups of the last finished table. */
+  groups = 0;
+  /** Answers of the queries that came with the last finished one. */
+  also: readonly GroupedAnswer[] = [];
+  /** How long the last scan took. */
+  scanMs = 0;
+  /** Where the rows of the next scan are written as they come, for a plan that allows it. */
+  output: RowOutputOrder | undefined;
+  /** Where the groups of an earlier scan may wait, and those of this one are put when the pool is closed. */
+  shelf: GroupsShelf | undefined;
+  #growing: { readonly map: MapPlan; readonly groups: GrowingGroups } | undefined;
+  #lastFound: ThreadGroups | undefined;
+  #observer: PoolObserver | undefined;
+  readonly #kernels: WebAssembly.Module;
+  readonly #program: ThreadProgram;
+  readonly #helpers: HelperThread[] = [];
+  /** Those that were started and have no work yet. */
+  readonly #waiting: HelperThread[] = [];
+  /** The first file, where it is encoded: that takes longer than its scan. */
+  #begun: { readonly source: ScanSource; readonly reader: EncodedReader } | undefined;
+  #solos: SoloRuns | undefined;
+  #accumulators: ThreadAccumulator;
+  readonly #memoryBytes: number;
+  #rooms: ThreadStepRooms | undefined;
+  readonly #space: SpillFile;
+  /** Files of helpers, which are read when these may be gone. */
+  readonly #helperFiles = new Set<SpillHandle>();
+  #helperSpilledBytes = 0;
+
+  /** `memoryBytes`: for the groups of all threads together; half of it if the query `hasSteps`, which need the rest. */
+  constructor(threads: number, memoryBytes: number, hasSteps = false, program: ThreadProgram = THREAD_PROGRAM) {
+    this.threads = threads;
+    this.#program = program;
+    this.#memoryBytes = hasSteps ? Math.floor(memoryBytes / 2) : memoryBytes;
+    this.#kernels = loadKernels();
+    this.#space = new SpillFile(tmpdir(), SPILL_WAY_OUT);
+    this.#accumulators = new ThreadAccumulator(Kernels.instantiate(this.#kernels));
+  }
+
+  /** Starts the threads that a scan of such inputs will want, so that they are ready once it is planned. */
+  expect<Input>(inputs: readonly Input[], sourceOf: (input: Input) => ScanSource): void {
+    const [first] = inputs.slice(0, 1).map(sourceOf);
+    if (first?.encoding !== undefined) {
+      this.#begun = {
+        source: first,
+        reader: new EncodedReader({ ...first, encoding: first.encoding }, first.fileName),
+      };
+    }
+    const count = helpersFor(inputs, sourceOf, this.threads);
+    const memoryBytes = threadMemoryBytes(this.#memoryBytes, 1 + count);
+    for (let helper = 0; helper < count; helper += 1) this.#waiting.push(this.#startHelper(memoryBytes));
+  }
+
+  /** How long it took then to merge the groups of its threads. */
+  get mergeMs(): number {
+    return this.#lastFound?.mergeMs ?? 0;
+  }
+
+  /** The first line of the last scan that was no row. */
+  get firstUnparsed(): UnparsedLine | undefined {
+    return (this.#lastFound?.own ?? this.#growing?.groups.accumulator)?.firstUnparsed;
+  }
+
+  /** Bytes that were put out of memory. */
+  get spilledBytes(): number {
+    return this.#space.length + this.#helperSpilledBytes + (this.#rooms?.spilledBytes ?? 0);
+  }
+
+  scan(task: ScanTask, events: TaskEvents<PartialHandle>): Cancel {
+    const { map } = task;
+    const grown = this.#grownFor(task);
+    if (grown !== undefined) return this.#answer(events, () => new MergedPartial(grown));
+    const keptRanges = this.shelf !== undefined && canGrow(task) ? task.ranges : undefined;
+    const { threads, chunks } = scanShape(task.ranges, this.threads);
+    this.threadsUsed = threads;
+    const scan = new ParallelScan(this.#crewFor(task, threads, events), task, joinFiles(chunks));
+    const startedMs = monotonicMs();
+    scan
+      .run(threads)
+      .then((groups) => (keptRanges === undefined ? groups : this.#keep(map, keptRanges, groups)))
+      .then(
+        (groups) => {
+          this.scanMs = scan.scannedAtMs - startedMs;
+          this.#lastFound = groups;
+          events.onDone(groups);
+        },
+        (error: Error) => this.#fail(events, error),
+      );
+    return () => scan.cancel();
+  }
+
+  /** The groups of the task, if those of the shelf can be brought up to date. */
+  #grownFor({ map, ranges }: ScanTask): VertexAccumulator | undefined {
+    const groups = this.shelf?.take(map);
+    if (groups?.grow(ranges) !== true) {
+      groups?.settle();
+      return undefined;
+    }
+    this.#growing = { map, groups };
+    return groups.accumulator;
+  }
+
+  /** Merges the groups of all threads, for the shelf. Throws a SpillError. */
+  #keep(map: MapPlan, ranges: ScanTask["ranges"], found: ThreadGroups): ThreadGroups {
+    if (found.skipped.length > 0) return found;
+    this.#growing = { map, groups: new GrowingGroups(found.merged(), this.#space, ranges) };
+    // The next accumulator would take over the memory of these kernels.
+    this.#accumulators = new ThreadAccumulator(Kernels.instantiate(this.#kernels));
+    return found;
+  }
+
+  merge(map: MapPlan, partials: readonly PartialSource[], events: TaskEvents<PartialHandle>): Cancel {
+    return this.#answer(events, () => {
+      const accumulator = this.#accumulators.begin(map);
+      absorbAll(accumulator, partials);
+      return new MergedPartial(accumulator);
+    });
+  }
+
+  /** The rows of the answer are good until the pool is closed, or used again. */
+  finish(plan: QueryPlan, root: PartialHandle | readonly PartialSource[], events: TaskEvents<AnswerTable>): Cancel {
+    if (root instanceof ThreadGroups && root.isAnsweredTogether(plan)) {
+      root.answerTogether(plan, this.#openRooms).then(
+        (answer) => events.onDone(this.#shown(answer)),
+        (error: Error) => this.#fail(events, error),
+      );
+      return () => {};
+    }
+    return this.#answer(events, () => this.#shown(answerAll(plan, this.#groupsOf(root, plan.map), this.#openRooms)));
+  }
+
+  observe(observer: PoolObserver): void {
+    this.#observer = observer;
+  }
+
+  close(): void {
+    const growing = this.#growing;
+    if (growing?.groups.settle() === true && this.spilledBytes === 0) this.shelf?.put(growing.map, growing.groups);
+    this.#solos?.close();
+    this.#begun?.reader.close();
+    for (const helper of this.#helpers) helper.close();
+    for (const file of this.#helperFiles) closeSync(file);
+    this.#helperFiles.clear();
+    this.#space.close();
+    this.#rooms?.close();
+  }
+
+  /** Computes at once; what cannot be computed, such as a sum that overflows, is the task's failure. */
+  #answer<Result>(events: TaskEvents<Result>, compute: () => Result): Cancel {
+    let result: Result;
+    try {
+      result = compute();
+    } catch (error) {
+      this.#fail(events, error instanceof Error ? error : new Error(String(error)));
+      return () => {};
+    }
+    events.onDone(result);
+    return () => {};
+  }
+
+  #fail(events: TaskEvents<never>, error: Error): void {
+    this.#growing?.groups.settle();
+    this.#growing = undefined;
+    this.#observer?.onFailed(error);
+    events.onFailed(error);
+  }
+
+  readonly #openRooms = (): StepRooms => {
+    this.#rooms ??= new ThreadStepRooms(this.#kernels, memoryOf(Math.floor(this.#memoryBytes / 2)));
+    return this.#rooms;
+  };
+
+  #shown({ table, groups, also = [] }: Answers): AnswerTable {
+    this.also = also;
+    this.groups = groups;
+    return table;
+  }
+
+  #groupsOf(partial: PartialHandle | readonly PartialSource[], map: MapPlan): VertexAccumulator {
+    if (partial instanceof ThreadGroups) return partial.merged();
+    if (partial instanceof MergedPartial) return partial.accumulator;
+    const accumulator = this.#accumulators.begin(map);
+    absorbAll(accumulator, "encoded" in partial ? [partial.encoded()] : partial);
+    return accumulator;
+  }
+
+  #crewFor({ map }: ScanTask, threads: number, events: TaskEvents<PartialHandle>): ParallelScanContext {
+    const memoryBytes = threadMemoryBytes(this.#memoryBytes, threads);
+    const budget = { bytes: memoryBytes, space: this.#space };
+    this.#accumulators.setBudget(budget);
+    return {
+      patienceMs: this.#program.patienceMs,
+      memoryBytes,
+      takeReader: (range) => {
+        const begun = this.#begun;
+        const reader = begun !== undefined && isSameFile(begun.source, range) ? begun.reader : undefined;
+        if (reader !== undefined) this.#begun = undefined;
+        return reader;
+      },
+      takeHelper: () => this.#waiting.pop() ?? this.#startHelper(memoryBytes),
+      accumulator: (isFresh: boolean) => {
+        if (isFresh) this.#accumulators = new ThreadAccumulator(Kernels.instantiate(this.#kernels), budget);
+        return this.#accumulators.begin(map);
+      },
+      absorbSpilled: (accumulator, spilled) => {
+        for (const { handle, bytes } of filesOf(spilled)) {
+          this.#helperFiles.add(handle);
+          this.#helperSpilledBytes += bytes;
+        }
+        accumulator.absorbRuns(spilled);
+      },
+      output: this.output,
+      solos: () => this.#openSolos(memoryBytes),
+      onProgress: (doneBytes) => {
+        this.#observer?.onProgress(doneBytes);
+        events.onProgress?.(doneBytes);
+      },
+    };
+  }
+
+  #startHelper(memoryBytes: number): HelperThread {
+    const helper = new HelperThread(this.#program, { kernels: this.#kernels, memory: memoryOf(memoryBytes) });
+    this.#helpers.push(helper);
+    return helper;
+  }
+
+  /** Loaded when a thread has died: a short query is mostly loading. */
+  async #openSolos(memoryBytes: number): Promise<SoloRuns> {
+    const [{ SoloRuns }, { SuspectBook }] = await Promise.all([
+      import("./isolation/solo-runs.js"),
+      import("./isolation/suspect-book.js"),
+    ]);
+    this.#solos ??= new SoloRuns(this.#program, memoryOf(memoryBytes), new SuspectBook());
+    return this.#solos;
+  }
+}
+
+const memoryOf = (bytes: number): ThreadMemory => ({ bytes, directory: tmpdir(), wayOut: SPILL_WAY_OUT });
+
+/** Threads besides the calling one that are worth their start. */
+function helpersFor<Input>(inputs: readonly Input[], sourceOf: (input: Input) => ScanSource, threads: number): number {
+  let textBytes = 0;
+  let areStreams = true;
+  for (const input of inputs) {
+    const source = sourceOf(input);
+    if (source.realPath === STDIN) return 0;
+    textBytes += (source.end - source.start) * (source.encoding === undefined ? 1 : USUAL_RATIO);
+    areStreams &&= isStream(source);
+  }
+  const affordable = Math.floor(textBytes / MIN_BYTES_PER_THREAD) - 1;
+  const pieces = areStreams ? inputs.length : Number.POSITIVE_INFINITY;
+  return Math.max(0, Math.min(threads, pieces, affordable + 1) - 1);
+}
+
+function filesOf(runs: SpilledRuns): readonly { readonly handle: SpillHandle; readonly bytes: number }[] {
+  return runs.flat().map((run) => ({ handle: run.handle, bytes: run.partEnds.at(-1) ?? 0 }));
+}

@@ -1,0 +1,35 @@
+/** The answers of a plan and of those that share its scan, encoded one after the other: each needs the memory of the thread. */
+
+import { assert } from "../base/assert.js";
+import { decodeResult, encodeWithin } from "../cluster/job/result-codec.js";
+import { answerOf } from "../engine/finish/answer.js";
+import { answerSteps, type StepRooms } from "../engine/finish/answer-steps.js";
+import type { QueryPlan } from "../engine/plan.js";
+import type { FoundGroups, VertexAccumulator } from "../engine/vertex-accumulator.js";
+import type { AnswerTable } from "../job/result.js";
+
+/** Undefined if they take more than `mostBytes` together. Throws what the functions of the plans throw, and a SpillError. */
+export function encodeAnswer(
+  plan: QueryPlan,
+  accumulator: VertexAccumulator,
+  rooms: () => StepRooms,
+  mostBytes: number,
+): Uint8Array | undefined {
+  const answer = (one: QueryPlan, found: FoundGroups): AnswerTable => {
+    const { table, groups } = answerSteps(one, answerOf(one, found), rooms);
+    return plan.also === undefined ? table : { ...table, groups };
+  };
+  if (plan.also === undefined) return encodeWithin(answer(plan, accumulator), mostBytes);
+  const also: AnswerTable[] = [];
+  const found = accumulator.also;
+  let leftBytes = mostBytes;
+  for (const [index, other] of plan.also.entries()) {
+    const groups = found[index];
+    assert(groups !== undefined, "a scan groups for the queries of its plan");
+    const encoded = encodeWithin(answer(other, groups), leftBytes);
+    if (encoded === undefined) return undefined;
+    leftBytes -= encoded.length;
+    also.push(decodeResult(encoded));
+  }
+  return encodeWithin({ ...answer(plan, accumulator), also }, mostBytes);
+}

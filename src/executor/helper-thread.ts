@@ -1,0 +1,82 @@
+/** A thread beside the calling one, for one task. It may be started before there is work, and may die at any time. */
+
+import { MessageChannel, type MessagePort, receiveMessageOnPort, type Worker } from "node:worker_threads";
+import { monotonicMs } from "../runtime/clock.js";
+import { ThreadDied } from "./isolation/thread-died.js";
+import type { ThreadReply, ThreadRequest, ThreadStart } from "./protocol.js";
+import { startHelper, type ThreadProgram } from "./thread-program.js";
+
+/** How many times within its patience a helper is looked at. */
+const LOOKS = 8;
+
+export class HelperThread {
+  readonly #worker: Worker;
+  readonly #replies: MessagePort;
+  readonly #patienceMs: number;
+  readonly #died: Promise<ThreadDied>;
+  #hasHung = false;
+  #onReply: (reply: ThreadReply) => void = () => {};
+
+  constructor(program: ThreadProgram, start: ThreadStart) {
+    this.#patienceMs = program.patienceMs;
+    const { port1, port2 } = new MessageChannel();
+    this.#replies = port1;
+    this.#worker = startHelper(program, { ...start, replies: port2 });
+    this.#died = new Promise((resolve) => {
+      let cause: unknown;
+      this.#worker.on("error", (error) => {
+        cause = error;
+      });
+      this.#worker.on("exit", (code) => {
+        // A thread that ends behind its last answer may be seen to end before that is.
+        this.hear();
+        resolve(this.#deathOf(code, cause));
+      });
+    });
+  }
+
+  /** The thread's answer, or how it died. `steps` grows while it advances; without that for too long it is ended. */
+  async run(request: ThreadRequest, steps: () => number): Promise<ThreadReply | ThreadDied> {
+    const answered = new Promise<ThreadReply>((resolve) => {
+      this.#onReply = resolve;
+      this.#replies.once("message", resolve);
+    });
+    this.#worker.postMessage(request);
+    const stopWatching = this.#watch(steps);
+    const outcome = await Promise.race([answered, this.#died]);
+    stopWatching();
+    return outcome;
+  }
+
+  /** Takes an answer that is there now: the event loop would come to it some milliseconds later. */
+  hear(): void {
+    const received = receiveMessageOnPort(this.#replies);
+    if (received === undefined) return;
+    this.#replies.off("message", this.#onReply);
+    this.#onReply(received.message);
+  }
+
+  close(): void {
+    void this.#worker.terminate();
+  }
+
+  #watch(steps: () => number): () => void {
+    let seen = steps();
+    let advancedAtMs = monotonicMs();
+    const timer = setInterval(() => {
+      const now = steps();
+      if (now !== seen) advancedAtMs = monotonicMs();
+      seen = now;
+      if (monotonicMs() - advancedAtMs < this.#patienceMs) return;
+      this.#hasHung = true;
+      this.close();
+    }, this.#patienceMs / LOOKS);
+    return () => clearInterval(timer);
+  }
+
+  #deathOf(code: number, cause: unknown): ThreadDied {
+    if (this.#hasHung) return new ThreadDied(`made no step for ${this.#patienceMs / 1000} s and was ended`);
+    const reason = cause instanceof Error ? `: ${cause.message}` : "";
+    return new ThreadDied(`ended with code ${code}${reason}`, cause);
+  }
+}

@@ -1,0 +1,179 @@
+/** Messages between a pool and its scanning threads. Everything is structured-clone data. */
+
+import type { MessagePort } from "node:worker_threads";
+import type { VertexKey } from "../base/ids.js";
+import type { ByPlace, GroupedAnswer } from "../engine/finish/answer-also.js";
+import type { FirstOfShare } from "../engine/finish/first-of-share.js";
+import type { UnparsedLine } from "../engine/operators/first-unparsed.js";
+import type { GroupShare } from "../engine/partial/group-share.js";
+import type { SpilledRuns } from "../engine/partial/partial-spill.js";
+import type { RowBlock } from "../engine/partial/plan-groups.js";
+import type { MapPlan, QueryPlan } from "../engine/plan.js";
+import type { VertexAccumulator } from "../engine/vertex-accumulator.js";
+import type { ScanCounters } from "../job/result.js";
+import type { MergeOptions, PassedOver, ScanRange, SeenPiece } from "../ports/executor.js";
+import {
+  type PartialDraft,
+  type PartialSource,
+  PartialsLostError,
+  type WrittenPartial,
+} from "../ports/stored-partial.js";
+import type { Chunk } from "./chunks.js";
+import type { NoteSlot } from "./isolation/attempt-notes.js";
+import type { RowOutputOrder } from "./row-output.js";
+
+/** What a thread may keep in memory, and where the rest goes. */
+export interface ThreadMemory {
+  readonly bytes: number;
+  readonly directory: string;
+  /** How another directory is chosen, for messages. */
+  readonly wayOut: string;
+}
+
+/** The first message to a thread. */
+export interface ThreadStart {
+  readonly kernels: WebAssembly.Module;
+  readonly memory: ThreadMemory;
+  /** Where to write down what it is at; absent where no later process wants to know. */
+  readonly notes?: NoteSlot;
+  /** The process's event loop answers others meanwhile. */
+  readonly yields?: boolean;
+  /** Where to send replies; absent where they go to the owner of the worker. */
+  readonly replies?: MessagePort;
+}
+
+export type ThreadRequest =
+  /** Take chunks off a shared list until none is left, into one sealed partial. `work` names them: see `pieceOf`. */
+  | {
+      readonly kind: "scan";
+      readonly task: number;
+      readonly work: string;
+      readonly map: MapPlan;
+      readonly chunks: readonly ScanRange[];
+      /** Shared memory of a `ChunkLedger`, in which this thread is number 0. */
+      readonly ledger: Int32Array;
+      readonly passedOver?: PassedOver;
+      readonly draft?: PartialDraft;
+    }
+  /** The same, keeping the groups in this thread's memory. */
+  | {
+      readonly kind: "scan-shared";
+      readonly task: number;
+      readonly map: MapPlan;
+      readonly chunks: readonly Chunk[];
+      readonly ledger: Int32Array;
+      /** This thread's number in the ledger. */
+      readonly thread: number;
+      /** Shared memory of a `RowQuota` over the chunks. */
+      readonly quota: Int32Array;
+      /** Where rows are written as they come. */
+      readonly output?: RowOutputOrder;
+    }
+  /**
+   * After a `scan-shared`: merge a share of the groups of other threads into its own, and find the first of that share, or take it
+   * into the groups of the plan's first step. The thread then ends.
+   */
+  | {
+      readonly kind: "merge-share";
+      readonly task: number;
+      readonly plan: QueryPlan;
+      readonly share: GroupShare;
+      readonly others: readonly RowBlock[];
+    }
+  /** Instead of that: merge the groups that other threads have for some of the scan's queries, and answer these. The thread then ends. */
+  | {
+      readonly kind: "answer-also";
+      readonly task: number;
+      readonly plans: ByPlace<QueryPlan>;
+      readonly others: readonly RowBlock[];
+    }
+  | ({
+      readonly kind: "merge";
+      readonly task: number;
+      readonly map: MapPlan;
+      readonly partials: readonly PartialSource[];
+      /** What this thread merges of an answer, while others merge the rest; absent for what `part` says. */
+      readonly share?: GroupShare;
+    } & MergeOptions)
+  | {
+      readonly kind: "finish";
+      readonly task: number;
+      readonly plan: QueryPlan;
+      readonly partials: readonly PartialSource[];
+      readonly mostBytes: number;
+    };
+
+/** What an accumulator has in a thread that may end. */
+export interface ThreadRows {
+  /** Views into its shared memory. */
+  readonly blocks: readonly RowBlock[];
+  /** Rows that did not fit there, in a file that outlives the thread; there are no blocks then. */
+  readonly spilled?: SpilledRuns;
+}
+
+export function threadRowsOf(accumulator: VertexAccumulator): ThreadRows {
+  const spilled = accumulator.spilledRuns();
+  return { blocks: [...accumulator.rowBlocks()], ...(spilled === undefined ? {} : { spilled }) };
+}
+
+export type ThreadReply =
+  | { readonly kind: "progress"; readonly task: number; readonly doneBytes: number }
+  /** `seen` of a scan alone. */
+  | {
+      readonly kind: "partial";
+      readonly task: number;
+      readonly partial: Uint8Array | WrittenPartial;
+      readonly seen?: readonly SeenPiece[];
+    }
+  | ({
+      readonly kind: "rows";
+      readonly task: number;
+      readonly groups: number;
+      readonly counters: ScanCounters;
+      readonly coverageBytes: number;
+      readonly firstUnparsed: UnparsedLine | undefined;
+    } & ThreadRows)
+  | ({ readonly kind: "share"; readonly task: number } & FirstOfShare)
+  /** `groups`: those in front of the step. */
+  | ({ readonly kind: "step"; readonly task: number; readonly groups: number } & ThreadRows)
+  /** Their counters are this thread's alone. */
+  | { readonly kind: "also"; readonly task: number; readonly answers: ByPlace<GroupedAnswer> }
+  /** Encoded: the event loop of a node takes bytes over, and no rows. */
+  | { readonly kind: "answer"; readonly task: number; readonly answer: Uint8Array }
+  | { readonly kind: "failed"; readonly task: number; readonly error: TransferredError };
+
+/** An error as it crosses threads: its class is lost, its code is not. */
+export interface TransferredError {
+  readonly name: string;
+  readonly message: string;
+  readonly code?: string;
+  readonly path?: string;
+  readonly keys?: readonly VertexKey[];
+}
+
+/**
+ * Whether an error is an outcome that some code expects and names. Any other one (a trap of the kernels, a broken
+ * invariant, a stack that overflows) leaves a thread in a state that nobody vouches for.
+ */
+export function isOperatingError(error: unknown): boolean {
+  if (!(error instanceof Error) || !("code" in error)) return false;
+  return typeof error.code === "string" && !error.code.startsWith("ERR_");
+}
+
+export function transferError(error: unknown): TransferredError {
+  if (!(error instanceof Error)) return { name: "Error", message: String(error) };
+  const { code, path } = error as Error & { readonly code?: unknown; readonly path?: unknown };
+  const keys = error instanceof PartialsLostError ? { keys: error.keys } : {};
+  return {
+    name: error.name,
+    message: error.message,
+    ...(typeof code === "string" ? { code } : {}),
+    ...(typeof path === "string" ? { path } : {}),
+    ...keys,
+  };
+}
+
+export function receiveError(transferred: TransferredError): Error {
+  const { name, message, ...rest } = transferred;
+  return Object.assign(new Error(message), { name }, rest);
+}

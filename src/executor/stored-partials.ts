@@ -1,0 +1,227 @@
+/** Partials in files, as threads write and read them. Their bytes are those of a sealed value of the store. */
+
+import { closeSync, openSync, readFileSync, readSync, rmSync, writeSync } from "node:fs";
+import { crc32 } from "node:zlib";
+import type { VertexKey } from "../base/ids.js";
+import { leadersOf } from "../engine/finish/leaders.js";
+import { ALL_GROUPS, type GroupShare, hasNoOthers, shareOfPart } from "../engine/partial/group-share.js";
+import { PartialError } from "../engine/partial/partial-error.js";
+import { MARKED_PARTS, marksAround, type RowMarks } from "../engine/partial/row-marks.js";
+import type { RowSource } from "../engine/partial/row-merger.js";
+import type { MapPlan } from "../engine/plan.js";
+import type { VertexAccumulator } from "../engine/vertex-accumulator.js";
+import { ALL_PARTS, type HashPart, MAX_PART_BITS } from "../job/hash-part.js";
+import { CHECKSUM_BYTES, openValue } from "../node/adapters/lmdb/sealed-value.js";
+import type { PartialHandle } from "../ports/executor.js";
+import {
+  type PartialDraft,
+  type PartialSource,
+  PartialsLostError,
+  type StoredPartial,
+  type WrittenPartial,
+} from "../ports/stored-partial.js";
+
+/** Smaller ones are as well in a message. */
+const MIN_WRITTEN_BYTES = 256 * 1024;
+
+const OWNER_ONLY = 0o600;
+
+/**
+ * Seals an accumulator to a draft. Undefined, and no file is left, if the partial is better off in memory: it is small, it was
+ * spilled, or there is no room for the file.
+ */
+export function writePartial(
+  accumulator: VertexAccumulator,
+  map: MapPlan,
+  { key, path, mostBytes, leading }: PartialDraft,
+): WrittenPartial | undefined {
+  const { rowsBytes, counters } = accumulator;
+  const isWritten = rowsBytes >= MIN_WRITTEN_BYTES && rowsBytes <= mostBytes;
+  if (!isWritten || accumulator.spilledRuns() !== undefined) return undefined;
+  const leaders = leading === undefined ? undefined : leadersOf(accumulator, map, leading);
+  try {
+    const file = openSync(path, "wx", OWNER_ONLY);
+    try {
+      let end = CHECKSUM_BYTES;
+      const { sum, size, marks } = accumulator.sealTo((part) => {
+        writeAll(file, part, end);
+        end += part.length;
+      });
+      const checksum = Buffer.alloc(CHECKSUM_BYTES);
+      checksum.writeUInt32LE(crc32(key, sum));
+      writeAll(file, checksum, 0);
+      const told = leaders === undefined ? size : { ...size, leaders };
+      return { key, path, bytes: end - CHECKSUM_BYTES, scanned: counters, size: told, marks };
+    } finally {
+      closeSync(file);
+    }
+  } catch (error) {
+    rmSync(path, { force: true });
+    if (isSystemError(error)) return undefined;
+    throw error;
+  }
+}
+
+const isSystemError = (error: unknown): boolean => error instanceof Error && "errno" in error;
+
+function writeAll(file: number, bytes: Uint8Array, position: number): void {
+  for (let done = 0; done < bytes.length; ) {
+    done += writeSync(file, bytes, done, bytes.length - done, position + done);
+  }
+}
+
+/** What a pool hands over of what its thread has sealed. */
+export function handleOf(partial: Uint8Array | WrittenPartial): PartialHandle {
+  if (partial instanceof Uint8Array) return { encoded: () => partial };
+  return { encoded: () => readPartial(partial), written: partial };
+}
+
+/** Throws an Error of the operating system, and a {@link PartialsLostError}. */
+function readPartial({ key, path }: StoredPartial): Uint8Array {
+  const partial = openValue(key, readFileSync(path));
+  if (partial === undefined) throw new PartialsLostError([key]);
+  return partial;
+}
+
+export const bytesOf = (partials: readonly PartialSource[]): number =>
+  partials.reduce((sum, partial) => sum + (partial instanceof Uint8Array ? partial.length : partial.bytes), 0);
+
+/**
+ * Merges partials of the accumulator's plan, or those of their groups that are of a share. Throws a {@link PartialsLostError} that
+ * names files that are not good: all of them, or with `isInTurn` those that fall to this share, as all shares come to one answer
+ * or none does.
+ */
+export function absorbAll(
+  accumulator: VertexAccumulator,
+  partials: readonly PartialSource[],
+  share = ALL_GROUPS,
+  isInTurn = false,
+): void {
+  absorbShares(accumulator, partials, [share], (index) => !isInTurn || index % share.of === share.index);
+}
+
+function absorbShares(
+  accumulator: VertexAccumulator,
+  partials: readonly PartialSource[],
+  shares: readonly GroupShare[],
+  isChecked: (index: number) => boolean = () => true,
+): void {
+  const lost: VertexKey[] = [];
+  for (const [index, partial] of partials.entries()) {
+    if (partial instanceof Uint8Array) for (const share of shares) accumulator.absorb(partial, share);
+    else if (!absorbStored(accumulator, partial, shares, isChecked(index))) lost.push(partial.key);
+  }
+  if (lost.length > 0) throw new PartialsLostError(lost);
+}
+
+/** Merges the groups of a part. What other nodes have cut for it is merged as it is. */
+export function absorbPart(
+  accumulator: VertexAccumulator,
+  partials: readonly PartialSource[],
+  part: HashPart = ALL_PARTS,
+): void {
+  const { only } = part;
+  if (only === undefined) {
+    absorbAll(accumulator, partials, shareOfPart(part));
+    return;
+  }
+  const isCut = (partial: PartialSource): boolean => partial instanceof Uint8Array && hasNoOthers(partial, only);
+  absorbAll(accumulator, partials.filter(isCut));
+  const shares = only.map((index) => ({ index, of: 2 ** MAX_PART_BITS }));
+  absorbShares(
+    accumulator,
+    partials.filter((partial) => !isCut(partial)),
+    shares,
+  );
+}
+
+/** False if the file is gone or damaged: what was merged is of no use then. */
+function absorbStored(
+  accumulator: VertexAccumulator,
+  partial: StoredPartial,
+  shares: readonly GroupShare[],
+  isChecked: boolean,
+): boolean {
+  let file: number | undefined;
+  try {
+    file = openSync(partial.path, "r");
+    const source = new SummedFile(file, partial, isChecked);
+    accumulator.absorbFrom(source, shares);
+    return source.isRight(partial.key);
+  } catch (error) {
+    if (error instanceof PartialError || isSystemError(error)) return false;
+    throw error;
+  } finally {
+    if (file !== undefined) closeSync(file);
+  }
+}
+
+/**
+ * Reads a partial from its start to its end, with glances ahead, and adds up its checksum on the way. Where it has marks, it leaves
+ * out rows that are not wanted.
+ */
+class SummedFile implements RowSource {
+  readonly length: number;
+  readonly #file: number;
+  readonly #marks: readonly RowMarks[] | undefined;
+  readonly #isSummed: boolean;
+  #sum = 0;
+  #summedTo = 0;
+  /** The mark up to which is read next. */
+  #reached = { table: 0, mark: 0 };
+  #isRight = true;
+
+  /** `isSummed` is no matter where there are marks: what is read is checked then. */
+  constructor(file: number, { bytes, marks }: Pick<StoredPartial, "bytes" | "marks">, isSummed: boolean) {
+    this.#isSummed = isSummed || marks !== undefined;
+    this.#marks = marks;
+    this.#file = file;
+    this.length = bytes;
+  }
+
+  copyTo(target: Uint8Array, offset: number): void {
+    this.#read(target, CHECKSUM_BYTES + offset);
+    const end = offset + target.length;
+    if (!this.#isSummed || offset > this.#summedTo || end <= this.#summedTo) return;
+    this.#sum = crc32(target.subarray(this.#summedTo - offset), this.#sum);
+    this.#summedTo = end;
+  }
+
+  rowsOf(table: number, share: GroupShare): { readonly start: number; readonly length: number } | undefined {
+    const { offsets } = this.#marks?.[table] ?? {};
+    if (offsets === undefined) return undefined;
+    const { first, last } = marksAround(share);
+    this.#skipTo(table, first);
+    this.#reached = { table, mark: last };
+    return { start: this.#summedTo, length: (offsets[last] ?? 0) - this.#summedTo };
+  }
+
+  /** Goes on at a mark, if all was right up to the one that was to be reached. */
+  #skipTo(table: number, mark: number): void {
+    const reached = this.#marks?.[this.#reached.table];
+    this.#isRight &&= this.#summedTo === reached?.offsets[this.#reached.mark];
+    this.#isRight &&= this.#sum === reached?.sums[this.#reached.mark];
+    const next = this.#marks?.[table];
+    this.#summedTo = next?.offsets[mark] ?? 0;
+    this.#sum = next?.sums[mark] ?? 0;
+  }
+
+  /** Whether what was read is what was sealed under this key. */
+  isRight(key: VertexKey): boolean {
+    if (!this.#isSummed) return true;
+    if (this.#marks !== undefined) this.#skipTo(this.#marks.length - 1, MARKED_PARTS);
+    if (!this.#isRight) return false;
+    this.copyTo(new Uint8Array(this.length - this.#summedTo), this.#summedTo);
+    const checksum = Buffer.alloc(CHECKSUM_BYTES);
+    this.#read(checksum, 0);
+    return checksum.readUInt32LE() === crc32(key, this.#sum);
+  }
+
+  #read(target: Uint8Array, position: number): void {
+    for (let done = 0; done < target.length; ) {
+      const count = readSync(this.#file, target, done, target.length - done, position + done);
+      if (count === 0) throw new PartialError("malformed", `A partial ends at byte ${position + done} of its file`);
+      done += count;
+    }
+  }
+}

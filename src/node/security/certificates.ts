@@ -1,0 +1,206 @@
+/**
+ * The certificates of a cluster: P-256, valid from 1970 on, so that no clock has to be right. The issuer and nodes never
+ * expire, for a node could sign itself a new one at any time. A person's ends after a while, or when the person's count rises.
+ */
+
+import {
+  createPrivateKey,
+  createPublicKey,
+  generateKeyPairSync,
+  type KeyObject,
+  webcrypto,
+  X509Certificate,
+} from "node:crypto";
+import type { Extension } from "@peculiar/x509";
+import { type NodeId, nodeId } from "../../base/ids.js";
+import type { ClusterFile } from "./cluster-file.js";
+
+export const ROLES = ["metrics", "read", "submit", "admin"] as const;
+export type Role = (typeof ROLES)[number];
+
+/** What TLS takes; all in PEM. */
+export interface Credential {
+  readonly certificate: string;
+  readonly key: string;
+  readonly issuer: string;
+}
+
+export interface NodeHolder {
+  readonly kind: "node";
+  readonly cluster: string;
+  readonly id: NodeId;
+}
+
+export interface UserHolder {
+  readonly kind: "user";
+  readonly cluster: string;
+  readonly name: string;
+  /** Certificates with a lower count than the cluster has for the name have ended. */
+  readonly count: number;
+  readonly roles: readonly Role[];
+  readonly sources: "all" | readonly string[];
+  /** Unfinished jobs at a time; absent for as many as nodes give by themselves. */
+  readonly maxJobs?: number;
+}
+
+/** Whom a certificate names. */
+export type Holder = NodeHolder | UserHolder;
+
+const EPOCH = new Date(0);
+/** RFC 5280 says "no end" so. */
+const NEVER = new Date("9999-12-31T23:59:59Z");
+
+const ECDSA = { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" } as const;
+
+/** The name that the certificates of all nodes have, whatever their addresses. */
+export const serverName = (cluster: string): string => `${cluster}.logmr.internal`;
+
+const USER_NAME = /^[A-Za-z0-9][A-Za-z0-9._@+-]{0,63}$/;
+
+export const isUserName = (text: string): boolean => USER_NAME.test(text);
+
+export const isRole = (text: string): text is Role => ROLES.some((role) => role === text);
+
+/** A new certificate authority that may vouch for the nodes' name alone. */
+export async function makeIssuer(cluster: string, number: number): Promise<Pick<ClusterFile, "issuer" | "issuerKey">> {
+  const { BasicConstraintsExtension, Extension, KeyUsageFlags, KeyUsagesExtension } = await x509();
+  const { privateKey, publicKey } = newKeyPair();
+  const name = `O=logmr ${cluster}, CN=issuer ${number}`;
+  const issuer = await sign({
+    issuer: { name, key: privateKey, publicKey },
+    subject: { name, publicKey },
+    notAfter: NEVER,
+    extensions: [
+      new BasicConstraintsExtension(true, 0, true),
+      new KeyUsagesExtension(KeyUsageFlags.keyCertSign, true),
+      new Extension(NAME_CONSTRAINTS, true, nameConstraints(serverName(cluster))),
+    ],
+  });
+  return { issuer, issuerKey: pemOf(privateKey) };
+}
+
+/** A node signs its own: it serves, and calls other nodes. */
+export async function issueNodeCredential(file: ClusterFile, id: NodeId): Promise<Credential> {
+  const { ExtendedKeyUsage, ExtendedKeyUsageExtension, SubjectAlternativeNameExtension } = await x509();
+  const { privateKey, publicKey } = newKeyPair();
+  const certificate = await sign({
+    issuer: issuerOf(file),
+    subject: { name: `O=logmr ${file.cluster}, OU=node ${id}`, publicKey },
+    notAfter: NEVER,
+    extensions: [
+      new ExtendedKeyUsageExtension([ExtendedKeyUsage.serverAuth, ExtendedKeyUsage.clientAuth]),
+      new SubjectAlternativeNameExtension([
+        { type: "dns", value: serverName(file.cluster) },
+        { type: "url", value: uriOf({ kind: "node", cluster: file.cluster, id }) },
+      ]),
+    ],
+  });
+  return { certificate, key: pemOf(privateKey), issuer: file.issuer };
+}
+
+/** For a person or a program, as a client only. `publicKey` is in PEM, and the certificate too. */
+export async function issueUserCertificate(
+  file: ClusterFile,
+  user: Omit<UserHolder, "kind" | "cluster">,
+  publicKey: string,
+  validMs: number,
+): Promise<string> {
+  const { ExtendedKeyUsage, ExtendedKeyUsageExtension, SubjectAlternativeNameExtension } = await x509();
+  const holder: UserHolder = { kind: "user", cluster: file.cluster, ...user };
+  return await sign({
+    issuer: issuerOf(file),
+    subject: { name: `O=logmr ${file.cluster}, OU=user ${user.name}`, publicKey: createPublicKey(publicKey) },
+    notAfter: new Date(Math.min(Date.now() + validMs, NEVER.getTime())),
+    extensions: [
+      new ExtendedKeyUsageExtension([ExtendedKeyUsage.clientAuth]),
+      new SubjectAlternativeNameExtension([{ type: "url", value: uriOf(holder) }]),
+    ],
+  });
+}
+
+/** Whom a certificate names by its `logmr://` address. Whether the cluster's issuer has signed it is checked by TLS. */
+export function holderOf(certificate: X509Certificate): Holder | undefined {
+  const [uri, another] = [...(certificate.subjectAltName ?? "").matchAll(/(?:^|, )URI:logmr:\/\/([^\s,"]*)/g)];
+  if (uri?.[1] === undefined || another !== undefined) return undefined;
+  const [cluster = "", kind, name, count, roles, sources, maxJobs] = uri[1].split("/").map(decodeURIComponent);
+  if (name === undefined) return undefined;
+  if (kind === "node") return { kind, cluster, id: nodeId(name) };
+  if (kind !== "user" || roles === undefined || sources === undefined) return undefined;
+  return {
+    ...{ kind, cluster, name, count: Number(count) },
+    roles: ROLES.filter((role) => roles.split(SEPARATOR).includes(role)),
+    sources: sources === ALL ? "all" : sources.split(SEPARATOR).filter((source) => source !== ""),
+    ...(maxJobs === undefined ? {} : { maxJobs: Number(maxJobs) }),
+  };
+}
+
+/** Neither is part of a source's name. */
+const SEPARATOR = "+";
+const ALL = "*";
+
+function uriOf(holder: Holder): string {
+  const { cluster, kind } = holder;
+  const of = (parts: readonly string[]): string =>
+    ["logmr:/", cluster, kind, ...parts.map(encodeURIComponent)].join("/");
+  if (holder.kind === "node") return of([holder.id]);
+  const sources = holder.sources === "all" ? ALL : holder.sources.join(SEPARATOR);
+  const maxJobs = holder.maxJobs === undefined ? [] : [String(holder.maxJobs)];
+  return of([holder.name, String(holder.count), holder.roles.join(SEPARATOR), sources, ...maxJobs]);
+}
+
+interface Signing {
+  readonly issuer: { readonly name: string; readonly key: KeyObject; readonly publicKey: KeyObject };
+  readonly subject: { readonly name: string; readonly publicKey: KeyObject };
+  readonly notAfter: Date;
+  readonly extensions: readonly Extension[];
+}
+
+async function sign({ issuer, subject, notAfter, extensions }: Signing): Promise<string> {
+  const { AuthorityKeyIdentifierExtension, SubjectKeyIdentifierExtension, X509CertificateGenerator } = await x509();
+  const publicKey = derOf(subject.publicKey);
+  const signingKey = issuer.key.export({ type: "pkcs8", format: "der" });
+  const certificate = await X509CertificateGenerator.create({
+    ...{ issuer: issuer.name, subject: subject.name, notBefore: EPOCH, notAfter, publicKey },
+    signingKey: await webcrypto.subtle.importKey("pkcs8", signingKey, ECDSA, false, ["sign"]),
+    signingAlgorithm: ECDSA,
+    extensions: [
+      ...extensions,
+      await SubjectKeyIdentifierExtension.create(publicKey),
+      await AuthorityKeyIdentifierExtension.create(derOf(issuer.publicKey)),
+    ],
+  });
+  return `${certificate.toString("pem")}\n`;
+}
+
+function issuerOf({ issuer, issuerKey }: ClusterFile): Signing["issuer"] {
+  const { subject, publicKey } = new X509Certificate(issuer);
+  return { name: subject.split("\n").join(", "), key: createPrivateKey(issuerKey), publicKey };
+}
+
+const newKeyPair = (): { readonly privateKey: KeyObject; readonly publicKey: KeyObject } =>
+  generateKeyPairSync("ec", { namedCurve: ECDSA.namedCurve });
+
+const pemOf = (key: KeyObject): string => key.export({ type: "pkcs8", format: "pem" }).toString();
+const derOf = (key: KeyObject): Buffer => key.export({ type: "spki", format: "der" });
+
+const NAME_CONSTRAINTS = "2.5.29.30";
+
+/** RFC 5280: the name alone is permitted. All IP addresses are excluded, which a permitted name does not do. */
+function nameConstraints(name: string): Buffer {
+  const subtree = (base: Buffer): Buffer => der(0x30, base);
+  const permitted = der(0xa0, subtree(der(0x82, Buffer.from(name))));
+  const addresses = [Buffer.alloc(8), Buffer.alloc(32)].map((any) => subtree(der(0x87, any)));
+  return der(0x30, permitted, der(0xa1, ...addresses));
+}
+
+/** A value of less than 128 bytes in ASN.1's DER. */
+function der(tag: number, ...parts: readonly Buffer[]): Buffer {
+  const value = Buffer.concat(parts);
+  return Buffer.concat([Buffer.from([tag, value.length]), value]);
+}
+
+/** The library takes 20 ms to load, and a polyfill: only who signs a certificate needs it. */
+async function x509(): Promise<typeof import("@peculiar/x509")> {
+  await import("reflect-metadata");
+  return await import("@peculiar/x509");
+}

@@ -1,0 +1,101 @@
+/** How a node comes to its credentials: it founds a cluster, is given the cluster's file, or redeems a token. */
+
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { setTimeout } from "node:timers/promises";
+import type { Log } from "../../ports/log.js";
+import { replaceFile } from "../../runtime/replace-file.js";
+import { tokenProblem } from "../adapters/grpc/node-problem.js";
+import { join as joinAt } from "../adapters/libp2p/apply.js";
+import type { Identity } from "../adapters/libp2p/identity.js";
+import { ConfigError, type NodeConfig } from "../settings/config.js";
+import { givenClusterFile } from "../settings/credentials.js";
+import { seedsOf } from "../settings/seeds.js";
+import { AdmissionError } from "./admission.js";
+import { type ClusterFile, isLater, makeCluster } from "./cluster-file.js";
+import { decodeToken } from "./tokens.js";
+import {
+  forgetTrust,
+  keepClusterFile,
+  openTrust,
+  readClusterFile,
+  removeUnfinishedSecrets,
+  type Trust,
+} from "./trust.js";
+
+const ASK_AGAIN_MS = 1_000;
+
+export interface GainedTrust {
+  /** Undefined for an open node. */
+  readonly trust: Trust | undefined;
+  /** This start made the cluster. */
+  readonly isFounder: boolean;
+}
+
+/** `name`: what the maker of a token calls this node. Throws a ConfigError that says what to do if there are no credentials. */
+export async function gainTrust(config: NodeConfig, identity: Identity, name: string, log: Log): Promise<GainedTrust> {
+  const { dataDir, newCluster, token } = config;
+  const recoveryFile = join(dataDir, "recovery.key");
+  removeUnfinishedSecrets(dataDir);
+  if (config.newIdentity && token !== undefined) forgetTrust(dataDir);
+  let trust = await openTrust(dataDir, identity.id);
+  const isFounder = trust === undefined && newCluster;
+  const given = givenClusterFile(config);
+  if (given !== undefined) {
+    await takeFile(dataDir, trust, given);
+  } else if (isFounder) {
+    const { file, recovery } = await makeCluster();
+    replaceFile(recoveryFile, recovery, 0o600);
+    keepClusterFile(dataDir, file);
+  } else if (trust === undefined && token !== undefined) {
+    keepClusterFile(dataDir, await redeem(config, token, identity, name, log));
+  }
+  trust ??= await openTrust(dataDir, identity.id);
+  if (existsSync(recoveryFile) && !isFounder) {
+    log.warn({ recoveryFile }, "The recovery key can put out nodes, this one too: move it off this machine");
+  }
+  return { trust, isFounder };
+}
+
+/** Files that were given by hand may be older than what the cluster has told this node. */
+async function takeFile(dataDir: string, trust: Trust | undefined, path: string): Promise<void> {
+  const file = readClusterFile(path);
+  if (trust === undefined) {
+    keepClusterFile(dataDir, file);
+  } else if (file.cluster !== trust.cluster) {
+    const problem = `${path} is of cluster ${file.cluster}, but ${dataDir} of ${trust.cluster}`;
+    throw new ConfigError("refused", `${problem}: leave out the file, or use another --data-dir`);
+  } else if (isLater(file, trust.file)) {
+    await trust.renew(file);
+  }
+}
+
+/** Asks all nodes to join, for only one of them knows the token; again and again those that do not answer. */
+async function redeem(
+  config: NodeConfig,
+  text: string,
+  identity: Identity,
+  name: string,
+  log: Log,
+): Promise<ClusterFile> {
+  const token = decodeToken(text);
+  if (token === undefined) throw new ConfigError("bad-value", "--token is no token: it begins with logmr-join-");
+  for (;;) {
+    const refusals: string[] = [];
+    const seeds = seedsOf(config);
+    for (const seed of seeds) {
+      try {
+        return await joinAt(seed, token, identity, name);
+      } catch (error) {
+        if (error instanceof AdmissionError) {
+          refusals.push(error.message);
+        } else {
+          const reason = await tokenProblem(seed, error);
+          log.warn({ address: seed, reason }, "No connection to this address; it is tried again");
+        }
+      }
+    }
+    if (seeds.length > 0 && refusals.length === seeds.length) throw new ConfigError("refused", refusals.join("; "));
+    await setTimeout(ASK_AGAIN_MS);
+  }
+}

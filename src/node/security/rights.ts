@@ -1,0 +1,122 @@
+/**
+ * Who may do what, in one table: each gRPC method and each HTTP path, with the roles that may use it and how far. A call
+ * without a row is nobody's.
+ */
+
+import { includesSource, type Sources, type Submitter } from "../../job/submitter.js";
+import type { NodeHolder, Role, UserHolder } from "./certificates.js";
+
+/** `local`: who can open the node's own socket; on a node without credentials, everybody. */
+export type Caller = { readonly kind: "local" } | NodeHolder | UserHolder;
+
+/** Over all sources and jobs, over one's own sources, or of one's own jobs. */
+type Extent = "all" | "own-sources" | "own-jobs";
+
+/** Roles that a person has add up. `local` may do everything that has a row. */
+type Row = Readonly<Partial<Record<Role | "node", Extent>>>;
+
+const EVERYBODY: Row = { metrics: "all", read: "all", submit: "all", admin: "all", node: "all" };
+const PEOPLE: Row = { read: "all", submit: "all", admin: "all" };
+const OVER_SOURCES: Row = { read: "own-sources", submit: "own-sources", admin: "all" };
+const SEE_JOBS: Row = { read: "own-sources", submit: "own-jobs", admin: "all" };
+const NODES: Row = { node: "all" };
+const LOCAL: Row = {};
+
+export const RIGHTS: Readonly<Record<string, Row>> = {
+  "/healthz": EVERYBODY,
+  "/readyz": EVERYBODY,
+  "/metrics": EVERYBODY,
+  "/grpc.health.v1.Health/Check": EVERYBODY,
+  "/grpc.health.v1.Health/List": EVERYBODY,
+  "/grpc.health.v1.Health/Watch": EVERYBODY,
+  "/grpc.reflection.v1.ServerReflection/ServerReflectionInfo": PEOPLE,
+  "/grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo": PEOPLE,
+  "/logmr.v1.Cluster/ListMembers": PEOPLE,
+  "/logmr.v1.Cluster/ListSources": OVER_SOURCES,
+  "/logmr.v1.Cluster/RetireMember": LOCAL,
+  "/logmr.v1.Cluster/Revoke": { admin: "all" },
+  "/logmr.v1.Jobs/Submit": { submit: "own-sources", admin: "all" },
+  "/logmr.v1.Jobs/GetStatus": SEE_JOBS,
+  "/logmr.v1.Jobs/WatchStatus": SEE_JOBS,
+  "/logmr.v1.Jobs/GetResult": SEE_JOBS,
+  "/logmr.v1.Jobs/List": SEE_JOBS,
+  "/logmr.v1.Jobs/Cancel": { submit: "own-jobs", admin: "all" },
+  "/logmr.v1.Exchange/Who": NODES,
+  "/logmr.v1.Exchange/Pull": NODES,
+  "/logmr.v1.Exchange/PullMany": NODES,
+  "/logmr.v1.Exchange/Replicate": NODES,
+  "/logmr.v1.Exchange/FetchRecord": NODES,
+  "/logmr.v1.Exchange/Describe": NODES,
+  "/logmr.v1.Admin/CreateToken": LOCAL,
+  "/logmr.v1.Admin/FirstSeen": LOCAL,
+  "/logmr.v1.Admin/Renew": LOCAL,
+};
+
+/** Calls that read logs or change something: the audit log has each of them. */
+export const AUDITED: ReadonlySet<string> = new Set([
+  "/logmr.v1.Admin/CreateToken",
+  "/logmr.v1.Admin/Renew",
+  "/logmr.v1.Cluster/ListSources",
+  "/logmr.v1.Cluster/RetireMember",
+  "/logmr.v1.Cluster/Revoke",
+  "/logmr.v1.Jobs/Cancel",
+  "/logmr.v1.Jobs/GetResult",
+  "/logmr.v1.Jobs/Submit",
+]);
+
+/** What decides who may see a job. */
+export interface OwnedJob {
+  readonly submitter: string | null;
+  /** Those that it reads. */
+  readonly sources: readonly string[];
+}
+
+/** How far a caller may use a call. */
+export class Permit {
+  readonly #caller: Caller;
+  readonly #extents: ReadonlySet<Extent>;
+
+  constructor(caller: Caller, extents: ReadonlySet<Extent>) {
+    this.#caller = caller;
+    this.#extents = extents;
+  }
+
+  /** Whose jobs these are; undefined for who needs no name. */
+  get submitter(): Submitter | undefined {
+    if (this.#caller.kind !== "user") return undefined;
+    return { name: this.#caller.name, sources: this.#sources };
+  }
+
+  /** Unfinished jobs that the caller may have at a time; undefined for as many as the node gives by itself. */
+  get maxJobs(): number | undefined {
+    return this.#caller.kind === "user" ? this.#caller.maxJobs : undefined;
+  }
+
+  allowsSource(source: string): boolean {
+    return includesSource(this.#sources, source);
+  }
+
+  get allowsAllJobs(): boolean {
+    return this.#extents.has("all");
+  }
+
+  allowsJob({ submitter, sources }: OwnedJob): boolean {
+    if (this.allowsAllJobs) return true;
+    const isOwn = this.#extents.has("own-jobs") && this.#caller.kind === "user" && submitter === this.#caller.name;
+    return isOwn || (this.#extents.has("own-sources") && sources.every((source) => this.allowsSource(source)));
+  }
+
+  get #sources(): Sources {
+    return this.#caller.kind !== "user" || this.#extents.has("all") ? "all" : this.#caller.sources;
+  }
+}
+
+/** Undefined if the caller may not use the call: the path of a gRPC method, or that of an HTTP request. */
+export function permitFor(caller: Caller, call: string): Permit | undefined {
+  const row = Object.hasOwn(RIGHTS, call) ? RIGHTS[call] : undefined;
+  if (row === undefined) return undefined;
+  if (caller.kind === "local") return new Permit(caller, new Set(["all"]));
+  const roles = caller.kind === "node" ? (["node"] as const) : caller.roles;
+  const extents = new Set(roles.flatMap((role) => row[role] ?? []));
+  return extents.size === 0 ? undefined : new Permit(caller, extents);
+}

@@ -1,0 +1,86 @@
+/**
+ * The thread that looks at files for the node: what it reads of a large source would keep the event loop from its peers for
+ * seconds. Descriptors are the process's, so those that the node opened are read here under their numbers.
+ */
+
+import { closeSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { parentPort, workerData } from "node:worker_threads";
+import { assert } from "../../base/assert.js";
+import type { Digest } from "../../base/ids.js";
+import type { Encoding } from "../../job/manifest.js";
+import { MemberFiles } from "../archives/member-files.js";
+import { DirectoryDescriber, type DirectoryQuestion, type InspectedFile } from "./describe-directory.js";
+import { describeFile, digestsOf, locatedFile } from "./describe-file.js";
+import { SourceDirectory } from "./source-directory.js";
+
+export interface MemberQuestion {
+  readonly directory: string;
+  readonly linkTargets: readonly string[];
+  /** Of the archive, below the directory. */
+  readonly archive: string;
+  readonly member: string;
+  readonly fileBytes: number;
+}
+
+export type InspectorRequest = { readonly number: number } & (
+  | ({ readonly kind: "describe" } & DirectoryQuestion)
+  /** A member of an archive, and the digests of its first bytes. */
+  | ({ readonly kind: "member"; readonly wallMs: number } & MemberQuestion)
+  /** Of an open descriptor's first bytes. */
+  | { readonly kind: "digests"; readonly descriptor: number; readonly fileBytes: number }
+);
+
+/** Without a value: the file could not be read, or not so far. */
+export type InspectorReply = { readonly number: number } & (
+  | { readonly kind: "described"; readonly files: readonly InspectedFile[] }
+  | { readonly kind: "member"; readonly found: Awaited<ReturnType<MemberFiles["find"]>> }
+  | { readonly kind: "digests"; readonly digests: readonly Digest[] | undefined }
+);
+
+assert(parentPort !== null, "this module runs in a worker thread");
+const port = parentPort;
+
+port.on("message", (request: InspectorRequest) => {
+  serve(request).then((reply) => port.postMessage(reply));
+});
+
+async function serve(request: InspectorRequest): Promise<InspectorReply> {
+  const { number, kind } = request;
+  if (kind === "describe") return { number, kind: "described", files: await directories.describe(request) };
+  if (kind === "member") return { number, kind, found: await findMember(request).catch(() => undefined) };
+  try {
+    const file = { descriptor: request.descriptor, start: 0 };
+    return { number, kind: "digests", digests: digestsOf(file, request.fileBytes) };
+  } catch {
+    return { number, kind: "digests", digests: undefined };
+  }
+}
+
+const members = new MemberFiles(typeof workerData === "string" ? workerData : tmpdir());
+
+const directories = new DirectoryDescriber(members);
+
+async function findMember({
+  directory,
+  linkTargets,
+  archive,
+  member,
+  fileBytes,
+  wallMs,
+}: MemberQuestion & { readonly wallMs: number }) {
+  const descriptor = new SourceDirectory(directory, linkTargets).open(archive);
+  if (typeof descriptor === "string") return undefined;
+  try {
+    const findEncoding = async (): Promise<Encoding | undefined> => {
+      const found = await describeFile(locatedFile(descriptor), archive, { wallMs, detail: "names" });
+      assert("kind" in found, "a file whose members are asked for is an archive");
+      return found.encoding;
+    };
+    const path = join(directory, archive);
+    return await members.find({ path, name: archive, descriptor, findEncoding, wallMs }, member, fileBytes);
+  } finally {
+    closeSync(descriptor);
+  }
+}

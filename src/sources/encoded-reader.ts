@@ -1,0 +1,99 @@
+/**
+ * Encoded files as byte readers: read once, front to back, by a thread of its own, so that decoding and scanning
+ * overlap. Memory is 8 MiB of blocks, whatever comes out. A thread that has come to the end of a file decodes the next one.
+ */
+
+import { Worker } from "node:worker_threads";
+import { assert } from "../base/assert.js";
+import { builtFile } from "../base/package-root.js";
+import type { ByteReader } from "../engine/byte-reader.js";
+import type { Encoding } from "../job/manifest.js";
+import type { OpenedFile } from "../ports/source-catalog.js";
+import { takeAhead } from "../runtime/thread-ahead.js";
+import { newSharedRing, RingReader, type SharedRing } from "./block-ring.js";
+import type { DecoderStart } from "./decoder.js";
+import { readError, writeError } from "./decoding/decoding-error.js";
+
+const DECODER_FILE = builtFile("bin/decoder.js");
+/** After which an idle thread ends. One file follows the other at once, and a node has other uses for the memory. */
+const IDLE_MS = 2000;
+
+export interface EncodedFile extends OpenedFile {
+  readonly encoding: Encoding;
+}
+
+/** A thread that decodes, and the memory that it shares. */
+interface Decoder {
+  readonly worker: Worker;
+  readonly ring: SharedRing;
+}
+
+let idle: (Decoder & { readonly ending: NodeJS.Timeout }) | undefined;
+
+function takeDecoder(): Decoder {
+  const known = idle;
+  idle = undefined;
+  if (known !== undefined) {
+    clearTimeout(known.ending);
+    return known;
+  }
+  const worker = takeAhead("decode") ?? new Worker(DECODER_FILE);
+  worker.unref();
+  worker.once("exit", () => {
+    if (idle?.worker === worker) idle = undefined;
+  });
+  return { worker, ring: newSharedRing() };
+}
+
+/** Keeps one for the next file. */
+function keepIdle(decoder: Decoder): void {
+  const { worker } = decoder;
+  if (idle !== undefined) {
+    void worker.terminate();
+    return;
+  }
+  const end = (): void => {
+    // It exits some time later: until then nobody may take it for the next file.
+    idle = undefined;
+    void worker.terminate();
+  };
+  idle = { ...decoder, ending: setTimeout(end, IDLE_MS).unref() };
+}
+
+export class EncodedReader implements ByteReader {
+  readonly #name: string;
+  readonly #decoder: Decoder;
+  readonly #ring: RingReader;
+  #position = 0;
+  #isAtEnd = false;
+
+  /** `name` is the file's in messages. */
+  constructor({ realPath: path, encoding, within }: EncodedFile, name = path) {
+    this.#decoder = takeDecoder();
+    const { ring, worker } = this.#decoder;
+    const start: DecoderStart = { path, encoding, ring, ...(within === undefined ? {} : { within }) };
+    this.#name = name;
+    this.#ring = new RingReader(ring);
+    worker.postMessage(start);
+  }
+
+  /** Throws an `InputError` for a file that is damaged, cut off, or made to burst. */
+  read(target: Uint8Array, position: number): number {
+    assert(position === this.#position, "an encoded file is read in order");
+    if (target.length === 0) return 0;
+    try {
+      const count = this.#ring.read(target);
+      this.#position += count;
+      this.#isAtEnd = count === 0;
+      return count;
+    } catch (error) {
+      throw readError(this.#name, writeError(error));
+    }
+  }
+
+  close(): void {
+    if (this.#isAtEnd) keepIdle(this.#decoder);
+    else void this.#decoder.worker.terminate();
+    this.#isAtEnd = false;
+  }
+}

@@ -1,0 +1,52 @@
+/** Plain files as byte readers: positioned synchronous reads on a descriptor of its own, so that threads never share one. */
+
+import { closeSync, openSync, readSync } from "node:fs";
+import type { ByteReader } from "../engine/byte-reader.js";
+import type { ByteWindow } from "../ports/executor.js";
+import { asInputError, InputError } from "./input-error.js";
+
+const WHOLE: ByteWindow = { start: 0, end: Number.POSITIVE_INFINITY };
+
+export class FileReader implements ByteReader {
+  readonly #name: string;
+  readonly #expectedBytes: number;
+  readonly #descriptor: number;
+  readonly #within: ByteWindow;
+
+  /**
+   * `expectedBytes`: how far the caller will read; `name`: the file's in messages; `within`: where it lies in what `path`
+   * names. Throws an {@link InputError}: at once if the file cannot be opened, later (`changed`) if it ends before that.
+   */
+  constructor(path: string, expectedBytes: number, name = path, within: ByteWindow = WHOLE) {
+    this.#within = within;
+    this.#name = name;
+    this.#expectedBytes = expectedBytes;
+    try {
+      this.#descriptor = openSync(path, "r");
+    } catch (error) {
+      throw asInputError(error, name);
+    }
+  }
+
+  read(target: Uint8Array, position: number): number {
+    let count: number;
+    try {
+      const at = this.#within.start + position;
+      count = readSync(this.#descriptor, target, 0, Math.max(0, Math.min(target.length, this.#within.end - at)), at);
+    } catch (error) {
+      throw asInputError(error, this.#name);
+    }
+    if (count === 0 && target.length > 0 && position < this.#expectedBytes) {
+      throw new InputError(
+        "changed",
+        this.#name,
+        `"${this.#name}" was cut to ${position} bytes while it was read; it had ${this.#expectedBytes}. Run the query again.`,
+      );
+    }
+    return count;
+  }
+
+  close(): void {
+    closeSync(this.#descriptor);
+  }
+}

@@ -1,0 +1,62 @@
+/** The members of an archive as inputs of their own. */
+
+import { readSync } from "node:fs";
+import { tmpdir } from "node:os";
+import type { Encoding } from "../../job/manifest.js";
+import { isBinary } from "../archives/binary.js";
+import { openArchive } from "../archives/open-archive.js";
+import type { TarMember } from "../archives/tar.js";
+import { sampleText } from "../encodings.js";
+import { InputError } from "../input-error.js";
+import type { InputFile } from "./inputs.js";
+
+export interface ArchiveInput {
+  readonly path: string;
+  readonly descriptor: number;
+  /** How it is packed, if it is. */
+  readonly encoding: Encoding | undefined;
+  readonly version: InputFile["version"];
+}
+
+/**
+ * The logs in an archive, as `logs.tar.gz/web/access.log`. A packed archive is unpacked to a temporary file that the process
+ * keeps to its end. Throws an {@link InputError}.
+ */
+export async function inspectMembers(archive: ArchiveInput, sampleBytes: number): Promise<readonly InputFile[]> {
+  const { path, version } = archive;
+  const { descriptor, realPath, members } = await openArchive({ ...archive, realPath: path, directory: tmpdir() });
+  const inputs: InputFile[] = [];
+  const binaries: string[] = [];
+  for (const member of members) {
+    const name = `${path}/${member.name}`;
+    const head = headOf(descriptor, member, sampleBytes);
+    if (isBinary(head)) {
+      binaries.push(member.name);
+      continue;
+    }
+    const { start, end } = member;
+    const text = await sampleText(name, descriptor, head, { size: end - start, sampleBytes, start });
+    if (text.isArchive) {
+      throw new InputError("unsupported", name, `"${name}" is an archive in an archive. Unpack "${path}" first.`);
+    }
+    inputs.push({
+      path: name,
+      source: { realPath, within: { start, end } },
+      size: end - start,
+      mtimeMs: member.mtimeMs,
+      version,
+      versionPath: path,
+      ...(text.encoding === undefined ? {} : { encoding: text.encoding }),
+      sample: text.bytes,
+      isSampleWhole: text.isWhole,
+    });
+  }
+  const [first, ...others] = inputs;
+  if (first === undefined) throw new InputError("no-match", path, `"${path}" has no logs.`);
+  return binaries.length === 0 ? inputs : [{ ...first, leftOut: binaries.map((name) => `${path}/${name}`) }, ...others];
+}
+
+function headOf(descriptor: number, { start, end }: TarMember, mostBytes: number): Uint8Array {
+  const head = new Uint8Array(Math.min(mostBytes, end - start));
+  return head.subarray(0, readSync(descriptor, head, 0, head.length, start));
+}
