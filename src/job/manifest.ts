@@ -14,7 +14,7 @@ import type { SpanLevel, TreeShape } from "./tree.js";
  * Part of every vertex key: raise it when the same bytes and plan would give another partial, and when a query may name a
  * format or a function that older nodes lack. They decline its jobs.
  */
-export const SEMANTICS_VERSION = 10;
+export const SEMANTICS_VERSION = 11;
 
 /**
  * What makes text of bytes. `cr` makes newlines of carriage returns that stand alone. `json` and `json-member` make JSON lines of JSON documents; with the second, the records are in
