@@ -1,11 +1,13 @@
 /** The node's own user needs no address and no set-up: commands ask over a socket in its data directory. */
 
+import { spawnSync } from "node:child_process";
 import { mkdirSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { credentials } from "@grpc/grpc-js";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { builtFile } from "../../src/base/package-root.js";
 import { AdminClient } from "../../src/generated/logmr/v1/admin.js";
-import { type NodeProcess, Processes, runClient } from "./node-process.js";
+import { environment, eventually, type NodeProcess, Processes, runClient } from "./node-process.js";
 
 const processes = new Processes();
 const logs = join(processes.directory, "logs");
@@ -32,6 +34,40 @@ test("Commands ask the node of --data-dir", async () => {
 test("Without --node and --data-dir they ask the node with the default data directory", async () => {
   const asked = [["members"], ["query", QUERY], ["submit", QUERY, "--wait"], ["report", "web:*.log"]];
   for (const command of asked) expect(await runClient(command, { XDG_DATA_HOME: home })).toMatchObject({ code: 0 });
+});
+
+test("LOGMR_DATA_DIR selects the node, and never falls back to another one", async () => {
+  const members = await runClient(["members"], { LOGMR_DATA_DIR: dataDir });
+  expect(JSON.parse(members.stdout)).toMatchObject([{ id: node.id }]);
+  const token = await runClient(["cluster", "token"], { LOGMR_DATA_DIR: dataDir });
+  expect(token.stderr).toMatch(/this node has no credentials/);
+  const elsewhere = await runClient(["members"], { LOGMR_DATA_DIR: logs, XDG_DATA_HOME: home });
+  expect(elsewhere).toMatchObject({ code: 6, stderr: expect.stringContaining(logs) });
+});
+
+const canMount = spawnSync("unshare", ["--map-root-user", "--mount", "true"]).status === 0;
+
+test.skipIf(!canMount)(`Commands find the node of the systemd service${canMount ? "" : " (needs unshare)"}`, () => {
+  // In a private mount namespace, this test's node has the data directory /var/lib/logmr.
+  const client = [process.execPath, builtFile("bin/logmr.js"), "members"];
+  const script = `mount --bind ${home} /var/lib && exec "$@"`;
+  const { stdout } = spawnSync("unshare", ["--map-root-user", "--mount", "sh", "-c", script, "sh", ...client], {
+    env: { ...environment(), XDG_DATA_HOME: logs, XDG_CONFIG_HOME: logs },
+    encoding: "utf8",
+  });
+  expect(JSON.parse(stdout)).toMatchObject([{ id: node.id }]);
+});
+
+test("members retire accepts --data-dir before and after the subcommand", async () => {
+  for (const name of ["lost-1", "lost-2"]) await processes.node(["--name", name, "--join", node.listen]);
+  await eventually(async () => {
+    const { stdout } = await runClient(["members", "--data-dir", dataDir]);
+    return JSON.parse(stdout).length === 3 ? { found: true, seen: stdout } : { seen: stdout };
+  });
+  const after = await runClient(["members", "retire", "lost-1", "--yes", "--data-dir", dataDir]);
+  expect(after).toMatchObject({ code: 0, stdout: expect.stringContaining("lost-1 is retired") });
+  const before = await runClient(["members", "--data-dir", dataDir, "retire", "lost-2", "--yes"]);
+  expect(before).toMatchObject({ code: 0, stdout: expect.stringContaining("lost-2 is retired") });
 });
 
 test("Nobody else may open the socket", () => {

@@ -1,8 +1,11 @@
-/** Which node a command asks that names none: `$LOGMR_NODE`, the node of this machine, or those where this user has signed in. */
+/**
+ * Chooses the node for a command without `--node`: `$LOGMR_NODE`, then a node on this machine, then the cluster that
+ * the user is signed in to.
+ */
 
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
-import type { Command } from "commander";
+import { type Command, Option } from "commander";
 import { nameList } from "../../base/name-list.js";
 import { socketAddress } from "../../node/adapters/grpc/node-address.js";
 import { adminSocket } from "../../node/data-dir/admin-socket.js";
@@ -11,34 +14,39 @@ import { isLikeSource } from "../../sources/input-error.js";
 import { CommandError, EXIT } from "../exit-codes.js";
 import { allSignedIn } from "./signed-in.js";
 
-/** Undefined if there is none. */
+/** The data directory of the systemd service in deploy/systemd. */
+const SERVICE_DATA_DIR = "/var/lib/logmr";
+
+/** Returns the default node's addresses, separated by commas, or undefined if there is none. */
 export function defaultNode(): string | undefined {
   if (process.env.LOGMR_NODE) return process.env.LOGMR_NODE;
-  const socket = adminSocket(defaultDataDir());
-  if (socket !== undefined && existsSync(socket)) return socketAddress(socket);
+  // A data directory that was named explicitly never falls back to another cluster.
+  if (process.env.LOGMR_DATA_DIR || hasOwnNode()) return localNode();
   const [signedIn, another] = allSignedIn();
   if (another === undefined) return signedIn?.nodes.join(",");
   const clusters = allSignedIn().map(({ cluster, nodes }) => `${cluster} (${nodes.join(",")})`);
   throw new CommandError(EXIT.usage, `you are signed in to ${nameList(clusters)}: name a node with --node`);
 }
 
-/** The node to ask for `from`, such as `web:access*`; undefined for files of this machine, and without any node. */
+/** Returns the default node if `from` names a cluster source, such as `web:access*`, rather than a local file. */
 export const nodeOfSource = (from: string): string | undefined =>
   isLikeSource(from) && !existsSync(from) ? defaultNode() : undefined;
 
-/** Whether a node runs here as this user, who may ask it without a certificate. */
-export function hasOwnNode(): boolean {
-  const socket = adminSocket(defaultDataDir());
-  return socket !== undefined && existsSync(socket);
-}
+/** Whether this user can reach a local node through its admin socket, which needs no certificate. */
+export const hasOwnNode = (): boolean => findAdminSocket(dataDirsToSearch()) !== undefined;
 
-export const DATA_DIR_TEXT =
-  "ask the node of this machine with this data directory; its own user may (default: that of logmr-node)";
+export const dataDirOption = (): Option =>
+  new Option(
+    "--data-dir <dir>",
+    "use the local node with this data directory; run as that node's user " +
+      `(default: $LOGMR_DATA_DIR, ~/.local/share/logmr or ${SERVICE_DATA_DIR})`,
+  );
 
-/** Adds `--data-dir` to a command with `--node`, and to those within it: the node of that directory is the one to ask. */
+/** Adds `--data-dir`, as an alternative to `--node`, to a command and its subcommands. */
 export function withDataDir(command: Command): Command {
-  for (const inner of command.commands) withDataDir(inner);
-  return command.option("--data-dir <dir>", DATA_DIR_TEXT).hook("preAction", (_command, action) => {
+  for (const each of [command, ...command.commands]) each.addOption(dataDirOption());
+  // Commander also runs this hook before the actions of subcommands.
+  return command.hook("preAction", (_command, action) => {
     const { dataDir, node } = action.optsWithGlobals<{ readonly dataDir?: string; readonly node?: string }>();
     if (dataDir === undefined) return;
     if (node !== undefined) throw new CommandError(EXIT.usage, "--node and --data-dir name a node each: leave one out");
@@ -46,10 +54,20 @@ export function withDataDir(command: Command): Command {
   });
 }
 
-/** The address of the node with this data directory. Throws a CommandError if none runs, or another user's. */
-export function localNode(dataDir: string): string {
-  const socket = adminSocket(resolve(dataDir));
-  if (socket !== undefined && existsSync(socket)) return socketAddress(socket);
-  const problem = `no node runs with ${dataDir}, or another user's: run this as the node's user, or give another --data-dir`;
-  throw new CommandError(EXIT.unreachable, problem);
+/** Returns the address of a local node's admin socket. Throws a CommandError if this user cannot reach one. */
+export function localNode(dataDir?: string): string {
+  const directories = dataDirsToSearch(dataDir);
+  const socket = findAdminSocket(directories);
+  if (socket !== undefined) return socketAddress(socket);
+  throw new CommandError(
+    EXIT.unreachable,
+    `no node runs with ${directories.join(" or ")}, or it belongs to another user; ` +
+      "run this command as the node's user, or pass a different --data-dir",
+  );
 }
+
+const dataDirsToSearch = (dataDir = process.env.LOGMR_DATA_DIR): readonly string[] =>
+  dataDir ? [dataDir] : [defaultDataDir(), SERVICE_DATA_DIR];
+
+const findAdminSocket = (dataDirs: readonly string[]): string | undefined =>
+  dataDirs.flatMap((dataDir) => adminSocket(resolve(dataDir)) ?? []).find((socket) => existsSync(socket));

@@ -1,17 +1,13 @@
-import { Option } from "commander";
 import { LocalAdmin } from "../../client/remote/admin-client.js";
-import { defaultDataDir } from "../../node/settings/default-data-dir.js";
 import { CommandError, EXIT } from "../exit-codes.js";
-import { DATA_DIR_TEXT, localNode } from "./default-node.js";
-
-export const dataDirOption = (): Option => new Option("--data-dir <dir>", DATA_DIR_TEXT);
+import { localNode } from "./default-node.js";
 
 /** Asks the node of this machine for what only its own user may do. Throws a CommandError with the node's reason. */
 export async function withAdmin<Result>(
   dataDir: string | undefined,
   use: (admin: LocalAdmin) => Promise<Result>,
 ): Promise<Result> {
-  const admin = new LocalAdmin(localNode(dataDir ?? defaultDataDir()));
+  const admin = new LocalAdmin(localNode(dataDir));
   try {
     return await use(admin);
   } catch (error) {

@@ -8,10 +8,9 @@ import { nameList } from "../../base/name-list.js";
 import { safeText } from "../../base/safe-text.js";
 import type { ListedCluster } from "../../client/remote/node-client.js";
 import type { ListedMember } from "../../node/adapters/grpc/wire-cluster.js";
-import { defaultDataDir } from "../../node/settings/default-data-dir.js";
 import { withNode } from "../cluster/cluster-client.js";
-import { localNode } from "../cluster/default-node.js";
-import { dataDirOption, withAdmin } from "../cluster/local-admin.js";
+import { dataDirOption, localNode } from "../cluster/default-node.js";
+import { withAdmin } from "../cluster/local-admin.js";
 import { CommandError, EXIT } from "../exit-codes.js";
 import { standardOutput } from "../output/standard-streams.js";
 import { chosen } from "./retire.js";
@@ -50,7 +49,7 @@ export function renewCommand(): Command {
 }
 
 async function renew(names: readonly string[], flags: RemoveFlags): Promise<void> {
-  const { dataDir = defaultDataDir(), recovery, yes } = flags;
+  const { dataDir, recovery, yes } = flags;
   const list = (): Promise<ListedCluster> => withNode(localNode(dataDir), (client) => client.cluster());
   const recoveryKey = readRecovery(recovery);
   await withAdmin(dataDir, async (admin) => {
