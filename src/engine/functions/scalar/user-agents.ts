@@ -3,8 +3,8 @@
  * browsers carry the names of those they descend from, so that the younger stand first.
  */
 
+import { isbot } from "isbot";
 import type { ScalarFunction } from "../scalar-function.js";
-import { BOT_FORMS, BOT_STARTS, BOT_WORDS, HARMLESS } from "./bot-names.js";
 import { documented, onOneText } from "./lifted.js";
 import { programName } from "./program-name.js";
 
@@ -70,14 +70,12 @@ const named = (rules: readonly Rule[], agent: string): string => {
   return rules.find(([token]) => text.includes(token))?.[1] ?? "Other";
 };
 
-function isBot(agent: string): boolean {
-  const text = agent.toLowerCase().replace(HARMLESS, "");
-  return (
-    BOT_WORDS.some((word) => text.includes(word)) ||
-    BOT_STARTS.some((start) => text.startsWith(start)) ||
-    BOT_FORMS.some((form) => form.test(text))
-  );
-}
+/** Scanners and HTTP libraries that isbot misses when they append their name to a browser's user agent. */
+const OTHER_BOTS =
+  /axios|clamav|facebookexternalhit|guzzle|lighthouse|mediapartners|nikto|nmap|php\/|postmanruntime|python-|ruby|scrapy|slurp|sqlmap|undici|uptime|wget/i;
+
+/** The build bundles isbot's compiled pattern. Its version is pinned, because all nodes must give the same answer. */
+const isBot = (agent: string): boolean => isbot(agent) || OTHER_BOTS.test(agent);
 
 /** Programs are `Bot`, whatever browser they claim to be. */
 const browserOf = (agent: string): string => (isBot(agent) && !isTool(agent) ? "Bot" : named(BROWSERS, agent));

@@ -1,5 +1,8 @@
+import { getPattern } from "isbot";
 import { describe, expect, it } from "vitest";
+import { digestOf } from "../../../../src/base/digest.js";
 import { scalarFunction } from "../../../../src/engine/functions/catalogue.js";
+import { SEMANTICS_VERSION } from "../../../../src/job/manifest.js";
 
 const isBot = (agent: string): unknown =>
   scalarFunction("is_bot")?.evaluate([agent], { arguments: ["string"], result: "bool" });
@@ -23,7 +26,8 @@ describe("is_bot", () => {
     `Mozilla/5.0 ${WEBKIT}; compatible; PerplexityBot/1.0; +https://perplexity.ai/perplexitybot)`,
     "meta-externalagent/1.1 (+https://developers.facebook.com/docs/sharing/webmasters/crawler)",
     `Mozilla/5.0 (X11; Linux x86_64) ${WEBKIT} HeadlessChrome/126.0.0.0 Safari/537.36`,
-  ])("knows %s", (agent) => expect(isBot(agent)).toBe(true));
+    `Mozilla/5.0 (Windows NT 10.0; Win64; x64) ${WEBKIT} sqlmap/1.8.4`,
+  ])("recognizes %s", (agent) => expect(isBot(agent)).toBe(true));
 
   it.each([
     `Mozilla/5.0 (Windows NT 10.0; Win64; x64) ${WEBKIT} Chrome/126.0.0.0 Safari/537.36 Edg/126.0.0.0`,
@@ -33,10 +37,19 @@ describe("is_bot", () => {
     `Mozilla/5.0 (Linux; Android 14; SM-S918B; wv) ${WEBKIT} Version/4.0 Chrome/124.0.0.0 Mobile Safari/537.36 CamScanner/4.8.5`,
     "Lynx/2.8.9rel.1 libwww-FM/2.14 SSL-MM/1.4.1 GNUTLS/3.6.5",
     "Opera/9.80 (Windows NT 6.1; WOW64) Presto/2.12.388 Version/12.18",
-  ])("takes %s for a browser", (agent) => expect(isBot(agent)).toBe(false));
+  ])("treats %s as a browser", (agent) => expect(isBot(agent)).toBe(false));
 
-  it("takes no longer than the text is long", () => {
-    // A pattern that looks at some part twice would need hours.
+  it("uses the same patterns on all nodes of one semantics version", () => {
+    // Another version of isbot can change answers: raise SEMANTICS_VERSION, once per release.
+    const digest = digestOf(Buffer.from(String(getPattern())));
+    expect({ SEMANTICS_VERSION, digest }).toEqual({
+      SEMANTICS_VERSION: 11,
+      digest: "72031a7097d1c566988684690637bf29",
+    });
+  });
+
+  it("runs in linear time", () => {
+    // A quadratic pattern would need hours.
     for (const part of ["a", "1.", "@a-", "; a", "mozilla/5.0 (", "a/1.0", "bot_", " "]) {
       expect(isBot(`Mozilla/5.0 (${part.repeat(300_000)}!`)).toBeTypeOf("boolean");
       expect(isBot(`${part.repeat(300_000)}!`)).toBeTypeOf("boolean");
