@@ -5,7 +5,7 @@
 
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { chmodSync, copyFileSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { chmodSync, copyFileSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { build } from "esbuild";
 import { lazyBuiltins } from "./lazy-builtins.mjs";
@@ -31,22 +31,7 @@ once(join(root, "dist/.kernels-built"), fingerprintOf(kernelInputs), () => {
   run(process.execPath, [join(root, "scripts/build-kernels.mjs")]);
 });
 
-/** Of all that the built files follow from. */
-function digestOfSources() {
-  const hash = createHash("sha256");
-  const paths = ["src", "scripts"].flatMap((folder) =>
-    readdirSync(join(root, folder), { recursive: true }).map((path) => join(folder, path)),
-  );
-  for (const path of [...paths, "package.json", "package-lock.json"].sort()) {
-    if (statSync(join(root, path)).isFile()) hash.update(`${path}\0`).update(readFileSync(join(root, path)));
-  }
-  return hash.digest("hex").slice(0, 12);
-}
-/** See src/base/code-cache.ts. */
-const define = { LOGMR_BUILD: JSON.stringify(digestOfSources()) };
-
 const shared = {
-  define,
   absWorkingDir: root,
   bundle: true,
   platform: "node",
@@ -64,7 +49,7 @@ const modules = {
 };
 /**
  * CommonJS files with all that they need; packages that few commands load are files of their own. Node starts them
- * 5 ms sooner than modules, and V8 can cache their code. Short names save as much again: a trace from a user is read by
+ * 5 ms sooner than modules. Short names save as much again: a trace from a user is read by
  * building the same commit with `sourcemap: true`.
  */
 const commonJs = {
@@ -72,16 +57,19 @@ const commonJs = {
   format: "cjs",
   plugins: [lazyBuiltins, loadOwnCopies],
   minify: true,
-  define: { ...define, "import.meta.url": "__moduleUrl" },
+  // See src/cli/launch/code-cache.ts.
+  supported: { "dynamic-import": false },
+  define: { "import.meta.url": "__moduleUrl" },
   banner: { js: 'const __moduleUrl=require("node:url").pathToFileURL(__filename).href;' },
 };
-const product = {
+/** Small entry points that load `client.js` at run time. */
+const launchers = {
   logmr: "src/cli/launch/logmr.ts",
-  thread: "src/cli/launch/thread.ts",
-  client: "src/cli/launch/client.ts",
   answer: "src/cli/launch/answer.ts",
-  "keep-code": "src/cli/launch/keep-code.ts",
-  "keep-kernels": "src/cli/launch/keep-kernels.ts",
+  "warm-up": "src/cli/launch/warm-up.ts",
+};
+const product = {
+  client: "src/cli/launch/client.ts",
   worker: "src/executor/worker.ts",
   decoder: "src/sources/decoder.ts",
   inspector: "src/sources/catalog/inspector.ts",
@@ -133,11 +121,12 @@ copyFileSync(join(root, "src/engine/countries/countries.bin"), join(root, "dist/
 writeLicenses(built.map(({ metafile }) => metafile));
 writeLibraryTypes();
 prepareLmdb();
-for (const name of Object.keys(product)) {
-  // src/cli/launch/bundle-script.ts reads the bundles as Latin-1.
-  const [character] = /[^\0-\x7f]+/.exec(readFileSync(join(root, `dist/bin/${name}.js`), "utf8")) ?? [];
-  if (character !== undefined) throw new Error(`dist/bin/${name}.js has "${character}": write it as an escape`);
-}
+const client = readFileSync(join(root, "dist/bin/client.js"), "utf8");
+// The launchers read the bundle as Latin-1.
+const [nonAscii] = /[^\0-\x7f]+/.exec(client) ?? [];
+if (nonAscii !== undefined) throw new Error(`dist/bin/client.js contains "${nonAscii}": write it as an escape`);
+const CLIENT_DIGEST = JSON.stringify(createHash("sha256").update(client).digest("hex").slice(0, 12));
+await build({ ...commonJs, define: { ...commonJs.define, CLIENT_DIGEST }, outdir: "dist/bin", entryPoints: launchers });
 writeFileSync(join(root, "dist/bin/package.json"), '{ "type": "commonjs" }\n');
 await build({
   ...modules,
@@ -147,7 +136,7 @@ await build({
 run(process.execPath, [join(root, "dist/scripts/man-pages.js")]);
 for (const bin of ["logmr", "logmr-node"]) chmodSync(join(root, `dist/bin/${bin}.js`), 0o755);
 
-const kept = spawnSync(process.execPath, [join(root, "dist/bin/keep-code.js")], {
+const warmUp = spawnSync(process.execPath, [join(root, "dist/bin/warm-up.js")], {
   stdio: ["ignore", "ignore", "inherit"],
 });
-if (kept.status !== 0) process.exit(1);
+if (warmUp.status !== 0) process.exit(1);

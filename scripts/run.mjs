@@ -1,6 +1,6 @@
 /**
  * Sets up, then runs a compiled script of this folder: `node scripts/run.mjs bench --size 64MiB`. Without a name it only
- * sets up. Flags of Node in front are the script's as well.
+ * sets up.
  */
 
 import { spawnSync } from "node:child_process";
@@ -11,6 +11,6 @@ setUp();
 const [name, ...args] = process.argv.slice(2);
 if (name !== undefined) {
   const script = join(root, `dist/scripts/${name}.js`);
-  const outcome = spawnSync(process.execPath, [...process.execArgv, script, ...args], { stdio: "inherit" });
+  const outcome = spawnSync(process.execPath, [script, ...args], { stdio: "inherit" });
   process.exit(outcome.status ?? 1);
 }

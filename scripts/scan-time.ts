@@ -5,7 +5,6 @@
 
 import { createRequire } from "node:module";
 import { builtFile } from "../src/base/package-root.js";
-import { launch } from "../src/cli/launch/bundle-script.js";
 import type * as client from "../src/cli/launch/client.js";
 import { startAhead } from "../src/cli/launch/start-ahead.js";
 
@@ -15,11 +14,7 @@ if (sql === undefined || file === undefined || threads === undefined) {
 }
 // As the launcher does, before the client is loaded.
 const ahead = startAhead(["query", sql, file, "--threads", threads], builtFile("bin"));
-const { keepAhead, runEmbedded } = launch(
-  builtFile("bin"),
-  "client.js",
-  createRequire(builtFile("bin/client.js")),
-) as typeof client;
+const { keepAhead, runEmbedded } = createRequire(import.meta.url)(builtFile("bin/client.js")) as typeof client;
 keepAhead(ahead);
 const { stats } = await runEmbedded({
   sql,

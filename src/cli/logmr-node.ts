@@ -26,8 +26,6 @@ import { type Listeners, resolveListeners } from "../node/settings/listeners.js"
 import { seedsOf } from "../node/settings/seeds.js";
 import type { RunningNode } from "../node/start-node.js";
 import type { Log } from "../ports/log.js";
-import { compileAtOnce } from "../runtime/baseline-code.js";
-import { limitHeapGrowth } from "../runtime/heap-growth.js";
 import { unreachableNote } from "./cluster/others-reach.js";
 import { EXIT } from "./exit-codes.js";
 import { nodeCommand } from "./program/node-command.js";
@@ -163,8 +161,6 @@ async function main(): Promise<void> {
   // Loaded late: what refuses a setting need not wait for the libraries of a running node, and in a bundle these would
   // otherwise load before the polyfill that they need.
   const { startNode } = await import("../node/start-node.js");
-  limitHeapGrowth();
-  compileAtOnce();
   const node = await startNode(config, listeners, log, fail);
   const { id, listen, grpc, http, name } = node.self;
   stopOnSignals(node, log);

@@ -8,7 +8,7 @@ import { closeSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { type Answers, answerAll, type GroupedAnswer } from "../engine/finish/answer-also.js";
 import type { StepRooms } from "../engine/finish/answer-steps.js";
-import { Kernels, loadKernels } from "../engine/kernels/kernels.js";
+import { compileKernels, Kernels } from "../engine/kernels/kernels.js";
 import type { UnparsedLine } from "../engine/operators/first-unparsed.js";
 import type { SpilledRuns } from "../engine/partial/partial-spill.js";
 import type { MapPlan, QueryPlan } from "../engine/plan.js";
@@ -107,7 +107,7 @@ export class EmbeddedPool implements Executor {
     this.threads = threads;
     this.#program = program;
     this.#memoryBytes = hasSteps ? Math.floor(memoryBytes / 2) : memoryBytes;
-    this.#kernels = loadKernels();
+    this.#kernels = compileKernels();
     this.#space = new SpillFile(tmpdir(), SPILL_WAY_OUT);
     this.#accumulators = new ThreadAccumulator(Kernels.instantiate(this.#kernels));
   }

@@ -20,7 +20,7 @@ export interface ThreadProgram {
 }
 
 export const THREAD_PROGRAM: ThreadProgram = {
-  workerFile: builtFile("bin/thread.js"),
+  workerFile: builtFile("bin/worker.js"),
   soloFile: builtFile("bin/solo.js"),
   nodeFlags: [],
   patienceMs: 120_000,

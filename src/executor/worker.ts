@@ -21,7 +21,6 @@ import { bytesOf } from "./chunks.js";
 import { encodeAnswer } from "./encode-answer.js";
 import { NoteWriter } from "./isolation/attempt-notes.js";
 import { pieceOf } from "./isolation/piece.js";
-import { OptimizerPause } from "./optimizer-pause.js";
 import {
   isOperatingError,
   type ThreadReply,
@@ -215,7 +214,6 @@ const ownBufferOf = ({ buffer }: Uint8Array): readonly ArrayBuffer[] => (buffer 
 function scanShared(request: RequestOf<"scan-shared">, accumulator: VertexAccumulator): void {
   const ledger = new ChunkLedger(request.ledger);
   const scanner = new ChunkScanner(accumulator, ledger, request.thread, undefined, request.output);
-  const pause = new OptimizerPause();
   let unreportedBytes = 0;
   try {
     scanner.scan(request.chunks, quotaOf(request.map, request.quota), {
@@ -224,11 +222,9 @@ function scanShared(request: RequestOf<"scan-shared">, accumulator: VertexAccumu
         const wholeMib = Math.floor(unreportedBytes / MIB);
         ledger.addScannedMib(wholeMib);
         unreportedBytes -= wholeMib * MIB;
-        pause.look();
       },
     });
   } finally {
-    pause.end();
     scanner.close();
   }
   const { counters, coverageBytes, firstUnparsed } = accumulator;

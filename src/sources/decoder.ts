@@ -6,7 +6,7 @@
 import { closeSync, fstatSync, openSync, readSync } from "node:fs";
 import { parentPort } from "node:worker_threads";
 import { Inflater } from "../engine/kernels/inflater.js";
-import { Kernels, loadKernels } from "../engine/kernels/kernels.js";
+import { compileKernels, Kernels } from "../engine/kernels/kernels.js";
 import type { Encoding } from "../job/manifest.js";
 import type { ByteWindow } from "../ports/executor.js";
 import { BLOCKS, RingWriter, type SharedRing } from "./block-ring.js";
@@ -25,7 +25,6 @@ export interface DecoderStart {
   readonly within?: ByteWindow;
 }
 
-let compiled: WebAssembly.Module | undefined;
 /** In the one memory that all files of this thread are handed over in. */
 let kernels: Kernels | undefined;
 
@@ -87,8 +86,7 @@ function inflate({ descriptor, within, ring, writer, onRead, onMade }: DecodingT
     onRead(count);
     return count;
   };
-  compiled ??= loadKernels();
-  kernels ??= Kernels.instantiate(compiled, ring.memory);
+  kernels ??= Kernels.instantiate(compileKernels(), ring.memory);
   kernels.memory.releaseAll();
   const inflater = new Inflater(kernels);
   try {

@@ -134,7 +134,7 @@ function expectCodeOfThisNode(folder: string): void {
   // An upgrade in place may leave the code of another build there, which V8 would run.
   const names = code.map((file) => file.replace(/-[0-9a-f]{12}-/, "-"));
   expect(names).not.toEqual(code);
-  expect(names.sort()).toEqual(["client", "kernels", "worker"].map((name) => name + suffix));
+  expect(names.sort()).toEqual([`client${suffix}`]);
 }
 
 test("The tarball works in an empty project (skipped where npm reaches no registry)", async (context) => {

@@ -1,7 +1,5 @@
-/** The file that a program's question starts a process with. */
+/** Entry point of the child process that runs a query for the library. */
 
-import { launch } from "./bundle-script.js";
-import type * as client from "./client.js";
+import { loadClient } from "./code-cache.js";
 
-const { answerCaller } = launch(__dirname, "client.js", require) as typeof client;
-void answerCaller();
+void loadClient().answerCaller();

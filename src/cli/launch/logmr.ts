@@ -1,14 +1,24 @@
 #!/usr/bin/env node
-/**
- * The `logmr` that the shell runs. What takes long begins at the same time: a thread needs as long to start as the client
- * needs to come to its scan.
- */
+/** Entry point of `logmr`. Worker threads are started first, so that they boot while the client bundle loads. */
 
-import { launch } from "./bundle-script.js";
-import type * as client from "./client.js";
-import { keepCodeAfterFirstUse } from "./first-use.js";
+import { spawn } from "node:child_process";
+import { accessSync, constants, existsSync } from "node:fs";
+import { join } from "node:path";
+import { CODE_CACHE, loadClient } from "./code-cache.js";
 import { startAhead } from "./start-ahead.js";
 
+/** Creates the code cache in the background if the package has none for this version of Node and is writable. */
+function ensureCodeCache(): void {
+  if (existsSync(CODE_CACHE)) return;
+  try {
+    accessSync(__dirname, constants.W_OK);
+  } catch {
+    return;
+  }
+  spawn(process.execPath, [join(__dirname, "warm-up.js")], { cwd: __dirname, detached: true, stdio: "ignore" })
+    .on("error", () => undefined)
+    .unref();
+}
+
 const ahead = startAhead(process.argv.slice(2), __dirname);
-const { runCommand } = launch(__dirname, "client.js", require) as typeof client;
-void runCommand(ahead).then(() => keepCodeAfterFirstUse(__dirname));
+void loadClient().runCommand(ahead).then(ensureCodeCache);

@@ -23,7 +23,7 @@ export function startAhead(arguments_: readonly string[], directory: string): Th
   const threads = new Map<AheadKind, Worker>();
   if (isDecompressed(arguments_)) threads.set("decode", new Worker(join(directory, "decoder.js")));
   if (isHelped(arguments_) && availableParallelism() > 1) {
-    threads.set("scan", new Worker(join(directory, "thread.js"), HELPER_OPTIONS));
+    threads.set("scan", new Worker(join(directory, "worker.js"), HELPER_OPTIONS));
   }
   for (const worker of threads.values()) worker.unref();
   return threads;

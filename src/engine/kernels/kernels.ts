@@ -1,29 +1,19 @@
 /**
- * Host of the kernels: WebAssembly with SIMD, compiled from `assembly/`, that does everything that is done once a byte or
- * once a row. A thread has one instance with a shared memory of its own, which other threads may read. The module itself
- * can be sent to worker threads.
+ * Loads the kernels: WebAssembly with SIMD, compiled from `assembly/`, that does all per-byte and per-row work. Each thread
+ * has one instance with its own shared memory, which other threads may read.
  */
 
-import { existsSync, readFileSync } from "node:fs";
-import { codeCacheOf } from "../../base/code-cache.js";
+import { readFileSync } from "node:fs";
 import { builtFile } from "../../base/package-root.js";
 import type { KernelExports } from "./kernel-exports.js";
 import { LinearMemory } from "./linear-memory.js";
-import { deserializeModule } from "./wasm-code-cache.js";
 
-/** Among the built files, the optimised code of the kernels; missing where V8 did not give it. */
-export const KERNEL_CODE = codeCacheOf("bin/kernels.wasm");
+let compiled: WebAssembly.Module | undefined;
 
-const wasm = (): Uint8Array => readFileSync(builtFile("kernels.wasm"));
-
-/** The built kernels, compiled in a millisecond. V8 optimises what runs for a while. */
-export const compileKernels = (): WebAssembly.Module => new WebAssembly.Module(wasm());
-
-/** The same, optimised by the build where V8 let itself be asked: for processes that end before it would have come to that. */
-export function loadKernels(): WebAssembly.Module {
-  const code = builtFile(KERNEL_CODE);
-  const optimised = existsSync(code) ? deserializeModule(readFileSync(code), wasm()) : undefined;
-  return optimised ?? compileKernels();
+/** Returns the kernel module, compiling it on first use. Send it to worker threads so that they share its optimized code. */
+export function compileKernels(): WebAssembly.Module {
+  compiled ??= new WebAssembly.Module(readFileSync(builtFile("kernels.wasm")));
+  return compiled;
 }
 
 export class Kernels {
@@ -35,11 +25,11 @@ export class Kernels {
     this.memory = memory;
   }
 
-  /** With a memory of its own, or one that another thread made to share it. */
+  /** Creates an instance with new memory, or with `shared` memory that another thread allocated. */
   static instantiate(module: WebAssembly.Module = compileKernels(), shared?: WebAssembly.Memory): Kernels {
     const memory = new LinearMemory(shared);
     const instance = new WebAssembly.Instance(module, { env: { memory: memory.memory } });
-    // V8 searches an object with so many properties by hash at each call, unless it is a prototype.
+    // V8 looks up each call in a hash table when an object has this many properties, unless the object is a prototype.
     const call: KernelExports = Object.create({ ...instance.exports });
     memory.startAt(call.heapBase() >>> 0);
     return new Kernels(call, memory);

@@ -1,0 +1,44 @@
+/**
+ * Creates the client's code cache: runs typical queries over a few lines and saves the functions that V8 compiled for them.
+ * The build runs this program, and so does the first command under a version of Node that has no cache yet.
+ */
+
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { replaceFile } from "../../runtime/replace-file.js";
+import { CODE_CACHE, compileClient, loadClient } from "./code-cache.js";
+
+const ACCESS_LINE =
+  '192.0.2.7 - - [02/Mar/2026:10:00:00 +0000] "GET /cart?id=7 HTTP/1.1" 200 512 "https://shop.example/" "Mozilla/5.0"';
+const JSON_LINE = '{"time":"2026-03-02T10:00:00Z","level":"info","latency":1.5,"http":{"path":"/cart","bytes":512}}';
+
+const QUERIES = [
+  ["access.log", "SELECT status, count(*) AS hits GROUP BY status ORDER BY hits DESC"],
+  [
+    "access.log",
+    "SELECT url, sum(bytes) AS sent WHERE status < 400 AND user_agent ~ 'Moz|Chr' GROUP BY url ORDER BY sent DESC LIMIT 10",
+  ],
+  ["access.log", "SELECT date_trunc('hour', time) AS hour, count(DISTINCT remote_addr), p99(bytes) GROUP BY 1"],
+  ["access.log", "SELECT * WHERE _raw LIKE '%cart%' LIMIT 1"],
+  ["app.log", 'SELECT level, p99(latency), sum("http.bytes") GROUP BY level'],
+] as const;
+
+async function main(): Promise<void> {
+  const script = compileClient();
+  const directory = mkdtempSync(join(tmpdir(), "logmr-warm-up-"));
+  try {
+    writeFileSync(join(directory, "access.log"), `${ACCESS_LINE}\n`.repeat(100));
+    writeFileSync(join(directory, "app.log"), `${JSON_LINE}\n`.repeat(100));
+    for (const [file, sql] of QUERIES) {
+      process.argv.splice(2, Number.POSITIVE_INFINITY, "query", sql, join(directory, file));
+      await loadClient(script).runCommand();
+      if (process.exitCode) throw new Error(`The warm-up query failed: ${sql}`);
+    }
+  } finally {
+    rmSync(directory, { recursive: true });
+  }
+  replaceFile(CODE_CACHE, script.createCachedData(), 0o644);
+}
+
+void main();
