@@ -3,9 +3,9 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { builtFile, packageRoot } from "../../../src/base/package-root.js";
 
-/** Names of the shipped JavaScript files that match `pattern`. */
+/** Names of the shipped JavaScript files that match `pattern`. Excludes lmdb, which sets a flag on Node 16 to 18 only. */
 function bundlesMatching(pattern: RegExp): readonly string[] {
-  const bundles = ["bin", "library", "lmdb"]
+  const bundles = ["bin", "library"]
     .flatMap((directory) => readdirSync(builtFile(directory)).map((name) => `${directory}/${name}`))
     .filter((name) => name.endsWith(".js"));
   expect(bundles).toContain("bin/client.js");
