@@ -9,7 +9,6 @@ import { formatByName } from "./formats/formats.js";
 import type { Address } from "./kernels/kernel-exports.js";
 import type { Batch } from "./operators/batch.js";
 import { BatchProgram } from "./operators/batch-program.js";
-import { ChangingProgram } from "./operators/changing-program.js";
 import type { DerivedGroups } from "./operators/derived-groups.js";
 import { filePositionOf } from "./operators/file-position.js";
 import type { UnparsedLine } from "./operators/first-unparsed.js";
@@ -17,6 +16,7 @@ import { type LineRange, LineReader } from "./operators/line-reader.js";
 import { LineSplitter } from "./operators/line-splitter.js";
 import { readFully } from "./operators/read-fully.js";
 import { inputEnded } from "./operators/scan-error.js";
+import { SegmentedProgram } from "./operators/segmented-program.js";
 import { SmallFiles } from "./operators/small-files.js";
 import { noFailures } from "./operators/step.js";
 import type { PlanGroups } from "./partial/plan-groups.js";
@@ -109,7 +109,7 @@ export class RangeScanner {
     const [first] = files;
     const program = first && this.#programFor(first);
     const areAlike = files.every(({ format, nodeName }) => format === first?.format && nodeName === first.nodeName);
-    if (program instanceof BatchProgram && areAlike && program.takesAnyFile && events.onSeen === undefined) {
+    if (program instanceof BatchProgram && areAlike && program.canMixFiles && events.onSeen === undefined) {
       program.setOrigin("", first?.nodeName ?? null);
       return this.#scanTogether(program, files, open, events);
     }
@@ -181,13 +181,13 @@ export class RangeScanner {
   }
 
   /** The program of a range; one that changes with the lines where the format may change within. */
-  #programFor(range: VertexRange): BatchProgram | ChangingProgram {
+  #programFor(range: VertexRange): BatchProgram | SegmentedProgram {
     const format = formatWithin(range.format, range);
     const segments = segmentsOf(format);
     const isStream = !Number.isFinite(range.end) && directiveOf(format) !== undefined;
     if (segments.length === 1 && !isStream) return this.#programOf(format);
     const filePosition = filePositionOf(range.fileIndex ?? 0);
-    return new ChangingProgram(this.#batch, { segments, filePosition, isStream }, (name) => this.#programOf(name));
+    return new SegmentedProgram(this.#batch, { segments, filePosition, isStream }, (name) => this.#programOf(name));
   }
 
   #programOf(formatName: string): BatchProgram {

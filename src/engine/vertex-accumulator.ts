@@ -96,7 +96,7 @@ export class VertexAccumulator {
   get counters(): ScanCounters {
     const { findings } = this.#counters;
     if (findings === undefined || inputOrderLimit(this.#plan) === undefined) return this.#counters;
-    return { ...this.#counters, findings: this.#groups.rowLimit?.findingsOfAnswer(findings) ?? findings };
+    return { ...this.#counters, findings: this.#groups.rowLimit?.findingsWithinLimit(findings) ?? findings };
   }
 
   /** Bytes of input that this stands for: lengths of scanned ranges, and what merged partials stand for. */

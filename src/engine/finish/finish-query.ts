@@ -125,7 +125,7 @@ function offerRanked({ parts, order }: FirstKeyRanks, top: TopRows, offer: (row:
   for (const ranked of parts) {
     for (let from = 0; from < ranked.count; from += step, step *= 2) {
       const end = Math.min(ranked.count, from + step);
-      for (const row of ranked.rowsAhead(from, end, order, top.worstRank)) offer(row);
+      for (const row of ranked.rowsWithinBound(from, end, order, top.worstRank)) offer(row);
     }
   }
 }

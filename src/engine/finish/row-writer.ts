@@ -5,7 +5,7 @@
 
 import type { ResultColumn } from "../../job/result.js";
 import type { Kernels } from "../kernels/kernels.js";
-import { ROW_ORDER, TEXT_TARGET, WRITTEN_TYPE } from "../kernels/layout.js";
+import { OUTPUT_TYPE, ROW_ORDER, TEXT_TARGET } from "../kernels/layout.js";
 import type { Region } from "../kernels/linear-memory.js";
 import { KeyReader } from "../partial/key-reader.js";
 import type { PartialTable } from "../partial/partial-table.js";
@@ -127,7 +127,7 @@ export class RowWriter {
       const label = Buffer.from(labels[index] ?? "");
       const { address } = memory.allocate(label.length + 1);
       memory.bytes.set(label, address);
-      return [0, this.#table.schema.keys[key]?.index ?? 0, key, WRITTEN_TYPE[type], address, label.length];
+      return [0, this.#table.schema.keys[key]?.index ?? 0, key, OUTPUT_TYPE[type], address, label.length];
     });
     const { address } = memory.allocate(words.length * 4);
     for (const [index, word] of words.entries()) memory.view.setUint32(address + index * 4, word, true);

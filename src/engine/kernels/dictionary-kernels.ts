@@ -5,81 +5,87 @@ import type { Address, VectorAddress } from "./kernel-exports.js";
 export interface DictionaryKernels {
   repeatEntry(entry: Address, entries: Address, rows: number): void;
   areAllNull(column: VectorAddress, rows: number): number;
-  recallStrings(entries: Address, accumulatorBytes: number, out: VectorAddress, rows: number): void;
-  recallWide(entries: Address, flagsOffset: number, valueOffset: number, out: VectorAddress, rows: number): void;
-  recallBools(entries: Address, flagsOffset: number, out: VectorAddress, rows: number): void;
-  keepWide(entries: Address, flagsOffset: number, valueOffset: number, column: VectorAddress, count: number): void;
-  keepBools(entries: Address, flagsOffset: number, column: VectorAddress, count: number): void;
-  recallOwnGroups(
+  loadEntryStrings(entries: Address, accumulatorBytes: number, out: VectorAddress, rows: number): void;
+  loadWideResults(entries: Address, flagsOffset: number, valueOffset: number, out: VectorAddress, rows: number): void;
+  loadBoolResults(entries: Address, flagsOffset: number, out: VectorAddress, rows: number): void;
+  storeWideResults(
+    entries: Address,
+    flagsOffset: number,
+    valueOffset: number,
+    column: VectorAddress,
+    count: number,
+  ): void;
+  storeBoolResults(entries: Address, flagsOffset: number, column: VectorAddress, count: number): void;
+  loadCachedGroups(
     entries: Address,
     offset: number,
-    age: number,
+    generation: number,
     selection: Address,
     count: number,
     groups: Address,
     missedRows: Address,
-    missedPlaces: Address,
+    missedIndexes: Address,
   ): number;
   listNewPairs(
     entries: Address,
     offset: number,
-    age: number,
+    generation: number,
     others: VectorAddress,
     groups: Address,
     selection: Address,
     count: number,
     missedRows: Address,
-    missedPlaces: Address,
+    missedIndexes: Address,
   ): number;
-  keepOwnGroups(
+  storeCachedGroups(
     entries: Address,
     offset: number,
-    age: number,
+    generation: number,
     groups: Address,
     missedRows: Address,
-    missedPlaces: Address,
+    missedIndexes: Address,
     found: Address,
     count: number,
   ): void;
   listNewStrings(entries: Address, count: number, offset: number, list: Address): number;
-  numberKeys(
+  assignKeyIds(
     memo: Address,
-    before: Address,
+    prefix: Address,
     column: VectorAddress,
     selection: Address,
     count: number,
     out: Address,
   ): void;
-  recallGroups(
+  probeKeyMemo(
     memo: Address,
-    before: Address,
+    prefix: Address,
     column: VectorAddress,
     selection: Address,
     count: number,
     groups: Address,
     missedRows: Address,
-    missedPlaces: Address,
+    missedIndexes: Address,
   ): number;
-  spreadGroups(selection: Address, groups: Address, count: number, out: Address): void;
+  scatterGroups(selection: Address, groups: Address, count: number, out: Address): void;
   pairStrings(first: VectorAddress, second: VectorAddress, out: VectorAddress, rows: number): void;
-  gatherGroups(spread: Address, selection: Address, count: number, groups: Address): void;
-  recallMissed(
+  gatherGroups(byRow: Address, selection: Address, count: number, groups: Address): void;
+  reprobeMissed(
     memo: Address,
-    before: Address,
+    prefix: Address,
     column: VectorAddress,
     groups: Address,
     missedRows: Address,
-    missedPlaces: Address,
+    missedIndexes: Address,
     from: number,
     count: number,
   ): number;
-  keepGroups(
+  fillKeyMemo(
     memo: Address,
-    before: Address,
+    prefix: Address,
     column: VectorAddress,
     groups: Address,
     missedRows: Address,
-    missedPlaces: Address,
+    missedIndexes: Address,
     found: Address,
     count: number,
   ): void;

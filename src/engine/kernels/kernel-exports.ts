@@ -28,9 +28,9 @@ export interface KernelExports extends DictionaryKernels, LineKernels, RowKernel
   copyMemory(target: Address, source: Address, length: number): void;
   clearMemory(target: Address, length: number): void;
 
-  prepareInflation(inflation: Address): void;
-  beginInflation(inflation: Address): void;
-  inflate(inflation: Address): number;
+  prepareInflation(state: Address): void;
+  beginInflation(state: Address): void;
+  inflate(state: Address): number;
 
   convertIntegers: ConvertKernel;
   convertBools: ConvertKernel;
@@ -53,12 +53,12 @@ export interface KernelExports extends DictionaryKernels, LineKernels, RowKernel
     rows: number,
   ): number;
   /** Classes of tokens that their column did not take as they are, since the last call: see formats/records/guessed-types.ts. */
-  takeClasses(): number;
+  drainClasses(): number;
   /** The first row of the class of a bit, counted from the lowest, among those taken last. */
   firstRowOf(bit: number): number;
-  noteClasses(tokens: VectorAddress, kinds: Address, live: Address, onlyCodes: number, rows: number): void;
+  recordClasses(tokens: VectorAddress, kinds: Address, live: Address, onlyCodes: number, rows: number): void;
   escapedBytes(tokens: VectorAddress, kinds: Address, rows: number): bigint;
-  convertTexts(
+  convertStrings(
     tokens: VectorAddress,
     kinds: Address,
     isCsv: number,
@@ -70,9 +70,9 @@ export interface KernelExports extends DictionaryKernels, LineKernels, RowKernel
   splitLast(
     text: VectorAddress,
     delimiter: number,
-    wholeIsBehind: number,
+    wholeIsAfter: number,
     before: VectorAddress,
-    behind: VectorAddress,
+    after: VectorAddress,
     rows: number,
   ): void;
   splitPriority(
@@ -85,18 +85,18 @@ export interface KernelExports extends DictionaryKernels, LineKernels, RowKernel
   ): void;
   joinUrls(path: VectorAddress, query: VectorAddress, target: Address, out: VectorAddress, rows: number): void;
   addDurations(parts: Address, count: number, out: VectorAddress, rows: number): void;
-  nameLetters(text: VectorAddress, names: Address, out: VectorAddress, rows: number): void;
+  expandLetters(text: VectorAddress, names: Address, out: VectorAddress, rows: number): void;
   findLevels(text: VectorAddress, names: Address, count: number, out: VectorAddress, rows: number): void;
   firstOfArrays(text: VectorAddress, out: VectorAddress, kinds: Address, rows: number): void;
 
-  plainAddresses(text: VectorAddress, out: VectorAddress, rows: number): void;
-  cutPorts(text: VectorAddress, rows: number): void;
+  firstAddresses(text: VectorAddress, out: VectorAddress, rows: number): void;
+  stripPorts(text: VectorAddress, rows: number): void;
   localPaths(text: VectorAddress, out: VectorAddress, rows: number): void;
   joinTimes(date: VectorAddress, clock: VectorAddress, live: Address, out: VectorAddress, rows: number): number;
-  divideWhole(tokens: VectorAddress, divisor: number, out: VectorAddress, rows: number): void;
-  undoBlanks(text: VectorAddress, hasPlus: number, target: Address, out: VectorAddress, rows: number): void;
-  addLists(text: VectorAddress, isWhole: number, live: Address, out: VectorAddress, rows: number): number;
-  takeLabelled(text: VectorAddress, label: Address, out: VectorAddress, rows: number): void;
+  divideIntegerTokens(tokens: VectorAddress, divisor: number, out: VectorAddress, rows: number): void;
+  decodeSpaces(text: VectorAddress, hasPlus: number, target: Address, out: VectorAddress, rows: number): void;
+  sumLists(text: VectorAddress, isInteger: number, live: Address, out: VectorAddress, rows: number): number;
+  takeLabeled(text: VectorAddress, label: Address, out: VectorAddress, rows: number): void;
   keepPositive(column: VectorAddress, out: VectorAddress, rows: number): void;
 
   splitRequests(
@@ -114,7 +114,7 @@ export interface KernelExports extends DictionaryKernels, LineKernels, RowKernel
   compareBools: CompareKernel;
   compareStrings: CompareKernel;
   testNull(column: VectorAddress, out: VectorAddress, rows: number): void;
-  enterList(list: Address, areStrings: number): void;
+  indexList(list: Address, areStrings: number): void;
   integersIn: InKernel;
   stringsIn: InKernel;
 
@@ -130,13 +130,13 @@ export interface KernelExports extends DictionaryKernels, LineKernels, RowKernel
   scatterWide(column: VectorAddress, selection: Address, count: number, out: VectorAddress, rows: number): void;
   nullUnless(condition: VectorAddress, column: VectorAddress, out: VectorAddress, rows: number): void;
   keepTrue(condition: VectorAddress, live: Address, rows: number): void;
-  invertLive(live: Address, passed: Address, rows: number): void;
+  invertLive(live: Address, ignored: Address, rows: number): void;
   selectLive(live: Address, rows: number, selection: Address): number;
   widenBounds(column: VectorAddress, live: Address, bounds: Address, rows: number): void;
 
   /** `zone`: {i64 start, i64 offset} of each offset. */
   localTimes(times: VectorAddress, zone: Address, count: number, out: VectorAddress, rows: number): void;
-  momentsOf(times: VectorAddress, zone: Address, count: number, out: VectorAddress, rows: number): void;
+  utcTimes(times: VectorAddress, zone: Address, count: number, out: VectorAddress, rows: number): void;
   truncateTime(
     time: VectorAddress,
     fixedMicros: bigint,
@@ -203,18 +203,18 @@ export interface KernelExports extends DictionaryKernels, LineKernels, RowKernel
     from: Address,
     end: Address,
     maxRows: number,
-    share: number,
-    shares: number,
+    bucket: number,
+    bucketCount: number,
   ): number;
-  probeDetails(
+  probeSideRows(
     table: Address,
     probe: Address,
     sources: Address,
     from: Address,
     end: Address,
     maxRows: number,
-    share: number,
-    shares: number,
+    bucket: number,
+    bucketCount: number,
     fixedCount: number,
     stringCount: number,
     isString: number,
@@ -240,10 +240,10 @@ export interface KernelExports extends DictionaryKernels, LineKernels, RowKernel
   mergeMins: MergeKernel;
   mergeMaxes: MergeKernel;
 
-  selectKnown(column: VectorAddress, selection: Address, count: number, out: Address): number;
-  noteGroups(memo: Address, selection: Address, groups: Address, count: number): void;
-  recallDetails(memo: Address, selection: Address, count: number, keys: VectorAddress): number;
-  keepDetails(memo: Address, keys: VectorAddress, rows: Address, count: number): void;
+  selectNonNull(column: VectorAddress, selection: Address, count: number, out: Address): number;
+  setMemoGroups(memo: Address, selection: Address, groups: Address, count: number): void;
+  probeSideRowMemo(memo: Address, selection: Address, count: number, keys: VectorAddress): number;
+  fillSideRowMemo(memo: Address, keys: VectorAddress, rows: Address, count: number): void;
   binDoubles(ordered: VectorAddress, out: VectorAddress, rows: number): void;
   rankValues(
     column: VectorAddress,
@@ -255,10 +255,10 @@ export interface KernelExports extends DictionaryKernels, LineKernels, RowKernel
   ): void;
   splitDoubles(column: VectorAddress, key: VectorAddress, part: VectorAddress, rows: number): void;
   splitSquares(column: VectorAddress, half: number, key: VectorAddress, part: VectorAddress, rows: number): void;
-  firstPlaces: UpdateKernel;
-  lastPlaces: UpdateKernel;
-  mergeFirstPlaces: MergeKernel;
-  mergeLastPlaces: MergeKernel;
+  updateFirstLocations: UpdateKernel;
+  updateLastLocations: UpdateKernel;
+  mergeFirstLocations: MergeKernel;
+  mergeLastLocations: MergeKernel;
 
   rankRows(
     table: Address,
@@ -269,7 +269,7 @@ export interface KernelExports extends DictionaryKernels, LineKernels, RowKernel
     rows: Address,
     values: Address,
   ): number;
-  rowsAhead(
+  rowsWithinBound(
     rows: Address,
     values: Address,
     from: number,
@@ -281,10 +281,10 @@ export interface KernelExports extends DictionaryKernels, LineKernels, RowKernel
   ): number;
 
   rankInOrder(order: Address, table: Address, from: Address, end: Address, entries: Address): Address;
-  selectInOrder(order: Address, table: Address, entries: Address, count: number, wanted: number): void;
+  selectInOrder(order: Address, table: Address, entries: Address, count: number, limit: number): void;
   sortInOrder(order: Address, table: Address, entries: Address, count: number, scratch: Address): void;
   appendRows(table: Address, probe: Address, order: Address, from: number, end: number): number;
-  dropBehind(table: Address, order: Address, column: VectorAddress, live: Address, rows: number): void;
+  dropAfterBound(table: Address, order: Address, column: VectorAddress, live: Address, rows: number): void;
   keepAhead(table: Address, order: Address, from: Address, end: Address): Address;
   enterRows(table: Address, from: Address, end: Address): void;
   writeRows(
@@ -298,10 +298,10 @@ export interface KernelExports extends DictionaryKernels, LineKernels, RowKernel
     target: Address,
   ): Address;
 
-  listDetails(table: Address, from: Address, end: Address, valueOffset: number, entries: Address): Address;
+  listSideRowsByValue(table: Address, from: Address, end: Address, valueOffset: number, entries: Address): Address;
   sortByOrder(entries: Address, count: number, scratch: Address, counters: Address, digits: number): void;
-  noteBestDetails(
-    details: Address,
+  updateBestSideRows(
+    side: Address,
     from: Address,
     count: number,
     found: Address,
@@ -309,11 +309,11 @@ export interface KernelExports extends DictionaryKernels, LineKernels, RowKernel
     second: number,
     fixedCount: number,
     stringCount: number,
-    detailKey: number,
+    sideKey: number,
   ): void;
-  listBestDetails(groups: Address, from: Address, end: Address, entries: Address): Address;
+  listBestSideRows(groups: Address, from: Address, end: Address, entries: Address): Address;
   listGroupHashes(
-    details: Address,
+    side: Address,
     from: Address,
     end: Address,
     fixedCount: number,
@@ -322,8 +322,8 @@ export interface KernelExports extends DictionaryKernels, LineKernels, RowKernel
     scratch: Address,
     entries: Address,
   ): Address;
-  probeDetailGroups(
-    details: Address,
+  probeSideRowGroups(
+    side: Address,
     from: Address,
     end: Address,
     maxRows: number,
@@ -333,11 +333,11 @@ export interface KernelExports extends DictionaryKernels, LineKernels, RowKernel
     scratch: Address,
     capacity: number,
     probe: Address,
-    counted: Address,
+    countOut: Address,
   ): Address;
   linkEntries(
     groups: Address,
-    details: Address,
+    side: Address,
     entries: Address,
     count: number,
     fixedCount: number,
@@ -346,7 +346,7 @@ export interface KernelExports extends DictionaryKernels, LineKernels, RowKernel
     scratch: Address,
   ): void;
 
-  listDetailRows(
+  listSideRows(
     table: Address,
     from: Address,
     end: Address,
@@ -356,7 +356,7 @@ export interface KernelExports extends DictionaryKernels, LineKernels, RowKernel
     isString: number,
     scratch: Address,
   ): Address;
-  areDetailsInOrder(
+  areSideRowsSorted(
     table: Address,
     from: Address,
     end: Address,

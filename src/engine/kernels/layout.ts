@@ -26,7 +26,7 @@ export const LINE_SPLIT = {
   isLastText: 16,
   skipped: 20,
   lastLine: 24,
-  triable: 28,
+  lookaheadBudget: 28,
   sizeBytes: 32,
 } as const;
 
@@ -45,7 +45,7 @@ export const TEXT_JOIN = {
   partKind: 28,
   shapes: 32,
   reach: 36,
-  room: 40,
+  buffer: 40,
   rangeStart: 44,
   rangeEnd: 48,
   next: 52,
@@ -62,7 +62,7 @@ export const TEXT_JOIN = {
 } as const;
 
 /** Places of a needle's two bytes are below: see assembly/sieve-lines.ts. */
-export const NEEDLE_PLACES = 32;
+export const NEEDLE_PREFIX_BYTES = 32;
 
 /** `GroupTable` of assembly/group-table.ts. */
 export const GROUP_TABLE = {
@@ -92,7 +92,7 @@ export const PROBE = { hashes: 0, keys: 4, nullMasks: 8, candidates: 12, groups:
 /** A group's row: header, accumulators, key. `hashHigh` is the upper half of its hash. */
 export const ROW = { hash: 0, hashHigh: 4, keyLength: 8, nullMask: 12, accumulators: 16 } as const;
 
-/** Results of `recallResults`, in the accumulators of a table. */
+/** Results of `loadMemoizedResults`, in the accumulators of a table. */
 export const RESULT = { value: 16, flags: 24, accumulatorBytes: 16 } as const;
 export const RESULT_FLAG = { known: 1, isNull: 2, malformed: 4 } as const;
 
@@ -116,20 +116,26 @@ export const ORDER_FLAG = { descending: 1, nullsFirst: 2 } as const;
 
 /** `TextTarget` of assembly/write-rows.ts, and the types of the values that are written. */
 export const TEXT_TARGET = { start: 0, end: 4, top: 8, wantedBytes: 12, sizeBytes: 16 } as const;
-export const WRITTEN_TYPE = { string: 0, i64: 1, interval: 1, timestamp: 2, bool: 3, f64: 4 } as const;
+export const OUTPUT_TYPE = { string: 0, i64: 1, interval: 1, timestamp: 2, bool: 3, f64: 4 } as const;
 
-/** Which details of a group decide, for `noteBestDetails`. */
-export const BEST_DETAIL = { lowestText: 1, highestText: 2, firstPlace: 3, firstKnownPlace: 4, lastPlace: 5 } as const;
+/** Which details of a group decide, for `updateBestSideRows`. */
+export const BEST_SIDE_ROW = {
+  lowestText: 1,
+  highestText: 2,
+  firstPlace: 3,
+  firstKnownPlace: 4,
+  lastPlace: 5,
+} as const;
 
 /** Stands for `_` in the segments of a pattern; never occurs in UTF-8. */
-export const LIKE_ANY_POINT = 0xff;
+export const LIKE_ANY_CHARACTER = 0xff;
 
 export const COMPARISON = { eq: 0, ne: 1, lt: 2, le: 3, gt: 4, ge: 5 } as const;
 /** Of `calculateIntegers`; doubles have `div` too. */
 export const INTEGER_OPERATION = { add: 0, sub: 1, mul: 2, mod: 3 } as const;
 export const DOUBLE_OPERATION = { add: 0, sub: 1, mul: 2, div: 3, mod: 4 } as const;
 /** Of `findStrings`. */
-export const STRING_PLACE = { starts_with: 0, ends_with: 1, contains: 2 } as const;
+export const MATCH_MODE = { starts_with: 0, ends_with: 1, contains: 2 } as const;
 
 /** Stands for no slot, entry or node in a record program. */
 export const RECORD_NONE = 0xffff_ffff;

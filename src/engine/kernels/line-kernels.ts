@@ -4,7 +4,7 @@ import type { Address, VectorAddress } from "./kernel-exports.js";
 
 export interface LineKernels {
   splitLines(split: Address, lines: Address, maxLines: number, batchBytes: number): number;
-  sieveLines(split: Address, lines: Address, maxLines: number, batchBytes: number, needle: Address): number;
+  prefilterLines(split: Address, lines: Address, maxLines: number, batchBytes: number, needle: Address): number;
   splitRecords(
     split: Address,
     lines: Address,
@@ -26,7 +26,7 @@ export interface LineKernels {
   lastRecordStart(from: Address, to: Address, textEnd: Address, shapes: Address): Address;
   joinTexts(join: Address, rows: number): number;
   enterJoined(lines: Address, records: Address, texts: Address, rows: number): void;
-  countBehindFailed(records: Address, live: Address, rows: number): number;
+  countUnparsedContinuations(records: Address, live: Address, rows: number): number;
   copyRecords(lines: Address, records: Address, rows: number, values: Address): void;
   extendToRecords(lines: Address, records: Address, live: Address, rows: number, out: VectorAddress): void;
   findNewline(from: Address, end: Address): Address;
@@ -34,7 +34,7 @@ export interface LineKernels {
   positionLines(lines: Address, rows: number, origin: bigint, out: VectorAddress): void;
 
   takeAccessLines(lines: Address, rows: number, access: Address): number;
-  takeUntils(lines: Address, rows: number, first: number, second: number, count: number, outs: Address): number;
+  takeDelimited(lines: Address, rows: number, first: number, second: number, count: number, outs: Address): number;
   takeLiteral(lines: Address, rows: number, text: bigint, length: number, isOptional: number): number;
   takeClfTime(lines: Address, rows: number, suffix: bigint, suffixLength: number, out: VectorAddress): number;
   takeInteger(lines: Address, rows: number, delimiter: number, mayEnd: number, out: VectorAddress): number;
@@ -81,8 +81,8 @@ export interface LineKernels {
     out: VectorAddress,
   ): number;
   takeStructuredData(lines: Address, rows: number, isOptional: number, out: VectorAddress): number;
-  passEmpty(lines: Address, rows: number, out: Address): void;
-  passRemarks(lines: Address, rows: number, byte: number, out: Address): void;
+  ignoreEmptyLines(lines: Address, rows: number, out: Address): void;
+  ignoreCommentLines(lines: Address, rows: number, byte: number, out: Address): void;
   passTexts(lines: Address, rows: number, text: Address, out: Address): void;
   takeValue(
     lines: Address,
@@ -112,17 +112,17 @@ export interface LineKernels {
   takeBracketed(
     lines: Address,
     rows: number,
-    mayLack: number,
+    mayBeMissing: number,
     follower: number,
     isOptional: number,
     out: VectorAddress,
   ): number;
   takeHost(lines: Address, rows: number, isOptional: number, out: VectorAddress): number;
   takeProgram(lines: Address, rows: number, isOptional: number, out: VectorAddress): number;
-  countOthers(lines: Address, rows: number, prefix: Address, whole: Address): number;
+  countChangedDirectives(lines: Address, rows: number, prefix: Address, expected: Address): number;
   requireValues(lines: Address, rows: number, column: VectorAddress): number;
   requireConversions(lines: Address, rows: number, tokens: VectorAddress, column: VectorAddress): number;
-  enterTexts(lines: Address, rows: number, column: VectorAddress): void;
+  enterStrings(lines: Address, rows: number, column: VectorAddress): void;
 
   takeJson(lines: Address, rows: number, program: Address): number;
   takeLogfmt(lines: Address, rows: number, program: Address): number;

@@ -6,17 +6,24 @@
 import type { Address } from "./kernel-exports.js";
 
 export interface RowKernels {
-  isOfPartitions(partition: Address, table: Address, row: Address, share: number, shares: number): number;
+  isInHashBucket(partition: Address, table: Address, row: Address, bucket: number, bucketCount: number): number;
   keepProbed(
     partition: Address,
     table: Address,
     probe: Address,
     sources: Address,
     count: number,
-    share: number,
-    shares: number,
+    bucket: number,
+    bucketCount: number,
   ): number;
-  keepRanked(partition: Address, table: Address, from: Address, end: Address, share: number, shares: number): Address;
+  keepRanked(
+    partition: Address,
+    table: Address,
+    from: Address,
+    end: Address,
+    bucket: number,
+    bucketCount: number,
+  ): Address;
   numberRows(
     partition: Address,
     order: Address,
@@ -28,7 +35,7 @@ export interface RowKernels {
     ranks: Address,
     groups: Address,
   ): void;
-  rowsAside(
+  rowsAtOffset(
     partition: Address,
     table: Address,
     rows: Address,
@@ -39,14 +46,14 @@ export interface RowKernels {
     numbers: Address,
     out: Address,
   ): void;
-  textBytesOf(order: Address, table: Address, rows: Address, count: number, place: number, bit: number): number;
+  keyStringBytes(order: Address, table: Address, rows: Address, count: number, keyIndex: number, bit: number): number;
   readKeys(
     order: Address,
     table: Address,
     rows: Address,
     count: number,
     type: number,
-    place: number,
+    keyIndex: number,
     bit: number,
     values: Address,
     nulls: Address,

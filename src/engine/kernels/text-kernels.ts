@@ -37,10 +37,10 @@ export interface TextKernels {
   stringBytes(text: VectorAddress, rows: number): bigint;
   foldCase(text: VectorAddress, firstLetter: number, target: Address, out: VectorAddress, rows: number): void;
   entryBytes(rows: number): number;
-  composeEntries(places: Address, values: VectorAddress, target: Address, out: VectorAddress, rows: number): void;
+  composeEntries(locations: Address, values: VectorAddress, target: Address, out: VectorAddress, rows: number): void;
   joinStrings(left: VectorAddress, right: VectorAddress, target: Address, out: VectorAddress, rows: number): void;
-  listUnknown(groups: Address, count: number, list: Address): number;
-  recallResults(
+  listUncomputed(groups: Address, count: number, list: Address): number;
+  loadMemoizedResults(
     groups: Address,
     offset: number,
     selection: Address,
@@ -50,13 +50,13 @@ export interface TextKernels {
     rows: number,
   ): number;
   writeIntegers(integers: VectorAddress, target: Address, out: VectorAddress, rows: number): void;
-  countParts(text: VectorAddress, part: Address, length: number, rows: number): bigint;
-  replaceParts(
+  countOccurrences(text: VectorAddress, search: Address, length: number, rows: number): bigint;
+  replaceOccurrences(
     text: VectorAddress,
-    part: Address,
+    search: Address,
     length: number,
-    other: Address,
-    otherLength: number,
+    replacement: Address,
+    replacementLength: number,
     target: Address,
     out: VectorAddress,
     rows: number,

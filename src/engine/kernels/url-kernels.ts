@@ -4,11 +4,11 @@ import type { Address, VectorAddress } from "./kernel-exports.js";
 
 export interface UrlKernels {
   /** Returns how many rows are left to the host, which are listed at `others`. */
-  hostUrls(url: VectorAddress, target: Address, out: VectorAddress, others: Address, rows: number): number;
-  hashTexts(text: VectorAddress, out: VectorAddress, rows: number): void;
-  routeUrls(url: VectorAddress, target: Address, out: VectorAddress, rows: number): void;
-  pathUrls(url: VectorAddress, out: VectorAddress, rows: number): void;
-  parametersOfUrls(
+  urlHosts(url: VectorAddress, target: Address, out: VectorAddress, fallback: Address, rows: number): number;
+  hashStrings(text: VectorAddress, out: VectorAddress, rows: number): void;
+  urlRoutes(url: VectorAddress, target: Address, out: VectorAddress, rows: number): void;
+  urlPaths(url: VectorAddress, out: VectorAddress, rows: number): void;
+  urlParameters(
     url: VectorAddress,
     name: Address,
     nameLength: number,
@@ -18,9 +18,9 @@ export interface UrlKernels {
   ): void;
   decodeUrls(text: VectorAddress, target: Address, out: VectorAddress, rows: number): void;
   translateStrings(text: VectorAddress, map: Address, target: Address, out: VectorAddress, rows: number): void;
-  enterCountries(table: Address, planes: Address, count: number): void;
+  decodeCountryTable(table: Address, planes: Address, count: number): void;
   /** Returns how many rows are left to the host, which are listed at `others`. */
-  findCountries(address: VectorAddress, table: Address, out: VectorAddress, others: Address, rows: number): number;
+  findCountries(address: VectorAddress, table: Address, out: VectorAddress, fallback: Address, rows: number): number;
   /** Returns how many rows have a text in `others`. */
   writeNetworks(
     text: VectorAddress,
@@ -28,8 +28,8 @@ export interface UrlKernels {
     bits: number,
     target: Address,
     out: VectorAddress,
-    others: VectorAddress,
+    fallback: VectorAddress,
     rows: number,
   ): number;
-  digestTexts(text: VectorAddress, target: Address, out: VectorAddress, rows: number): void;
+  digestStrings(text: VectorAddress, target: Address, out: VectorAddress, rows: number): void;
 }

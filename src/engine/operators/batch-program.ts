@@ -11,15 +11,15 @@ import { inputOrderLimit } from "../plan.js";
 import type { Batch } from "./batch.js";
 import { FieldColumns } from "./field-columns.js";
 import { FirstUnparsed, type UnparsedLine } from "./first-unparsed.js";
-import { type Needle, sieveOf } from "./line-sieve.js";
+import { type Needle, prefilterOf } from "./line-prefilter.js";
 import type { RecordRule, RowKind } from "./line-splitter.js";
-import { takeFindings } from "./odd-values.js";
+import { collectFindings } from "./odd-values.js";
 import { fieldsRead, TIME } from "./plan-steps.js";
 import { recordRule } from "./record-rule.js";
 import { SharedSteps } from "./shared-steps.js";
 import type { ScanFailures } from "./step.js";
 import { TextJoiner } from "./text-joiner.js";
-import { TimeWatch } from "./time-watch.js";
+import { ZoneMapBuilder } from "./zone-map-builder.js";
 
 export class BatchProgram {
   readonly #batch: Batch;
@@ -33,7 +33,7 @@ export class BatchProgram {
   /** The first line that was no row, with its number in the batch; none where the plan is of such lines. */
   unparsed: UnparsedLine | undefined;
   /** Undefined where not every row's time is read. */
-  readonly watch: TimeWatch | undefined;
+  readonly watch: ZoneMapBuilder | undefined;
   /** The `Needle` of assembly/sieve-lines.ts that each line of the answer holds; undefined where none is known. */
   readonly needle: Address | undefined;
   /** Undefined where each line is a record. */
@@ -42,7 +42,7 @@ export class BatchProgram {
   readonly batchTextBytes: RowKind["batchTextBytes"];
   readonly joiner: RowKind["joiner"];
   /** Whether a batch may have lines of several files of one node: nothing is read that tells them apart, and each line is a record. */
-  readonly takesAnyFile: boolean;
+  readonly canMixFiles: boolean;
   /** Whether the answer is the first rows of the input, so that it matters where one is. */
   readonly #isCutByPlace: boolean;
 
@@ -54,7 +54,7 @@ export class BatchProgram {
     const names = new Set(groupings.flatMap((grouping) => [...fieldsRead(grouping.plan, grouping.schema)]));
     this.#batch = batch;
     this.batchTextBytes = groupings.length > 1 ? SHARED_BATCH_TEXT_BYTES : undefined;
-    this.needle = groupings.length > 1 ? undefined : storeNeedle(batch, sieveOf(plan, format));
+    this.needle = groupings.length > 1 ? undefined : storeNeedle(batch, prefilterOf(plan, format));
     this.records =
       format.begins === undefined ? undefined : recordRule(batch.kernels, format.begins, RECORD_REACH_BYTES);
     this.joiner = format.joins === undefined ? undefined : new TextJoiner(batch, format.joins);
@@ -70,11 +70,11 @@ export class BatchProgram {
     const readsTimes = names.has(TIME.name) && fieldOf(format, TIME.name)?.type === TIME.type;
     this.watch =
       readsTimes && this.needle === undefined && !this.#isOfUnparsed
-        ? new TimeWatch(batch, this.#fields.column(TIME.name, TIME.type))
+        ? new ZoneMapBuilder(batch, this.#fields.column(TIME.name, TIME.type))
         : undefined;
     this.#steps = new SharedSteps(batch, groupings, this.#fields);
     const hasRecords = this.records !== undefined || this.joiner !== undefined || this.csv !== undefined;
-    this.takesAnyFile = !hasRecords && !this.#fields.readsFile && this.#steps.positions.length === 0;
+    this.canMixFiles = !hasRecords && !this.#fields.readsFile && this.#steps.positions.length === 0;
   }
 
   /** Values of the fields `_file` and `_node` for the batches that follow. */
@@ -94,7 +94,7 @@ export class BatchProgram {
     for (const position of positions) call.positionLines(lines, rows, origin, position.vector);
     const malformedBefore = failures.malformedFields;
     this.#tokenize(rows, failures, origin);
-    if (failures.odd.length > 0) takeFindings(kernels, failures, this.#isCutByPlace ? positions[0] : undefined);
+    if (failures.odd.length > 0) collectFindings(kernels, failures, this.#isCutByPlace ? positions[0] : undefined);
     if (this.watch !== undefined) {
       this.watch.malformedFields += failures.malformedFields - malformedBefore;
       this.watch.note(rows);

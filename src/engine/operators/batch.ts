@@ -34,7 +34,7 @@ export class Batch {
   /** Numbers of the live rows. */
   readonly selection: Address;
   /** Numbers of those selected rows that have the detail at hand. */
-  readonly knownSelection: Address;
+  readonly nonNullSelection: Address;
   /** Rows of groups, by position in the selection. */
   readonly groups: Address;
   /** The probe structure over the keys of the selection. */
@@ -51,7 +51,7 @@ export class Batch {
     this.joinedRaws = this.#allocate(BATCH_ROWS * SPAN_BYTES);
     this.live = this.#allocate(BATCH_ROWS);
     this.selection = this.#allocate(BATCH_ROWS * 4 + 4);
-    this.knownSelection = this.#allocate(BATCH_ROWS * 4 + 4);
+    this.nonNullSelection = this.#allocate(BATCH_ROWS * 4 + 4);
     this.groups = this.#allocate(BATCH_ROWS * 4);
     this.sources = this.#allocate(BATCH_ROWS * 4);
     this.probe = this.#allocateProbe();

@@ -13,9 +13,9 @@ export function mayFail(expression: Expression): boolean {
 const OF_ANY_TEXT: ReadonlySet<string> = new Set(["is_bot", "split_part", "ua_bot", "ua_browser", "ua_os", "url_path"]);
 
 /** Whether it may be computed of rows that a plan leaves out. */
-export function isHarmless(expression: Expression): boolean {
+export function isInfallible(expression: Expression): boolean {
   if (!mayFail(expression)) return true;
-  if (expression.kind !== "call" || !expression.arguments.every(isHarmless)) return false;
+  if (expression.kind !== "call" || !expression.arguments.every(isInfallible)) return false;
   return OF_ANY_TEXT.has(expression.function) || !mayFail({ ...expression, arguments: [] });
 }
 

@@ -27,10 +27,10 @@ export function conversionStep(
   const { call } = context.batch.kernels;
   switch (conversion.type) {
     case "string": {
-      const room = context.newRoom();
+      const room = context.newBuffer();
       return (rows) => {
         const target = room(Number(call.escapedBytes(tokens.vector, kinds, rows)));
-        call.convertTexts(tokens.vector, kinds, isCsv ? 1 : 0, target, out.vector, rows);
+        call.convertStrings(tokens.vector, kinds, isCsv ? 1 : 0, target, out.vector, rows);
         return 0;
       };
     }
@@ -48,7 +48,7 @@ export function conversionStep(
       if (wholeDivisor === undefined) return convert;
       return (rows, live) => {
         const failures = convert(rows, live);
-        call.divideWhole(tokens.vector, wholeDivisor, out.vector, rows);
+        call.divideIntegerTokens(tokens.vector, wholeDivisor, out.vector, rows);
         return failures;
       };
     }

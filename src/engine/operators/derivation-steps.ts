@@ -4,9 +4,9 @@ import type { Derivation } from "../formats/format.js";
 import { FACILITIES, SEVERITIES } from "../formats/syslog-names.js";
 import { conversionStep } from "./conversion-step.js";
 import { asciiCodes, type FieldContext } from "./field-context.js";
+import { messageStep } from "./message-prefix-steps.js";
 import type { Step } from "./step.js";
 import { textDerivationStep } from "./text-derivation-steps.js";
-import { messageStep } from "./word-steps.js";
 
 /** A conversion without which a line is no row. */
 export function requireStep(context: FieldContext, derivation: Extract<Derivation, { kind: "convert" }>): Step {
@@ -42,13 +42,13 @@ export function derivationStep(context: FieldContext, derivation: Derivation): S
       const before = context.newColumn(derivation.before, "string").vector;
       const behind = context.newColumn(derivation.behind, "string").vector;
       const [delimiter = 0] = asciiCodes(derivation.delimiter);
-      const wholeIsBehind = derivation.whole === "behind" ? 1 : 0;
-      return (rows) => call.splitLast(from.vector, delimiter, wholeIsBehind, before, behind, rows);
+      const wholeIsAfter = derivation.whole === "behind" ? 1 : 0;
+      return (rows) => call.splitLast(from.vector, delimiter, wholeIsAfter, before, behind, rows);
     }
     case "join-url": {
       const query = context.columnOf(derivation.query);
       const url = context.outOf(derivation.url, "string");
-      const room = context.newRoom();
+      const room = context.newBuffer();
       return (rows) => {
         const strings = call.stringBytes(from.vector, rows) + call.stringBytes(query.vector, rows);
         call.joinUrls(from.vector, query.vector, room(Number(strings) + rows), url, rows);

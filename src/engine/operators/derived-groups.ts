@@ -8,7 +8,7 @@ import { BATCH_ROWS } from "../kernels/layout.js";
 import type { PlanGroups } from "../partial/plan-groups.js";
 import type { Expression, FieldExpression, MapPlan } from "../plan.js";
 import type { Batch, Column } from "./batch.js";
-import { conjunctsOf, isHarmless } from "./conditions.js";
+import { conjunctsOf, isInfallible } from "./conditions.js";
 import { fieldsOf } from "./dictionaries/string-uses.js";
 import { expressionText } from "./expression-text.js";
 import { ExpressionCompiler } from "./expressions.js";
@@ -137,7 +137,7 @@ class DerivationProgram {
     // Steps use the batch's for themselves.
     call.copyMemory(this.#entries, sources, count * 4);
     memory.bytes.fill(1, live, live + count);
-    call.recallStrings(this.#entries, accumulatorBytes, this.#field.vector, count);
+    call.loadEntryStrings(this.#entries, accumulatorBytes, this.#field.vector, count);
     for (const step of this.#steps) step(count, noFailures());
     for (const { grouping, conditions, lookUp } of this.#parts) {
       memory.bytes.fill(1, live, live + count);
@@ -161,7 +161,7 @@ function follows({ plan, schema }: PlanGroups, { plan: base }: PlanGroups, field
   if (conditions === undefined || !haveSameAggregates(plan, base)) return false;
   return [...plan.keys, ...conditions].every((expression) => {
     const [only, other] = fieldsOf(expression);
-    return other === undefined && only?.name === field.name && only.type === field.type && isHarmless(expression);
+    return other === undefined && only?.name === field.name && only.type === field.type && isInfallible(expression);
   });
 }
 

@@ -50,7 +50,7 @@ export class FieldColumns {
     this.#steps.push((rows) => batch.kernels.call.markParsed(batch.lines, rows, batch.live));
     if (this.#hasRecords || format.required[0]?.kind === "csv") {
       this.#steps.push((rows, failures) => {
-        failures.unparsed += batch.kernels.call.countBehindFailed(batch.records, batch.live, rows);
+        failures.unparsed += batch.kernels.call.countUnparsedContinuations(batch.records, batch.live, rows);
       });
     }
     this.#steps.push(...lateSteps);

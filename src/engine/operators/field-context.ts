@@ -48,7 +48,7 @@ export class FieldContext {
   }
 
   /** Room that grows to the next power of two when a batch needs more; what was in it is lost. */
-  newRoom(): (neededBytes: number) => Address {
+  newBuffer(): (neededBytes: number) => Address {
     const { memory } = this.batch.kernels;
     let room = memory.allocate(FIRST_ROOM_BYTES);
     return (neededBytes) => {

@@ -8,7 +8,7 @@ import type { FieldOperation } from "../formats/format.js";
 type Operation<Kind extends FieldOperation["kind"]> = Extract<FieldOperation, { kind: Kind }>;
 
 /** Up to 4 fields that end at the same character, the last one perhaps at two. */
-export interface FusedUntils {
+export interface FusedDelimited {
   readonly kind: "untils";
   readonly fields: readonly (string | null)[];
   readonly first: string;
@@ -37,12 +37,12 @@ export interface AccessLine {
 
 export type FusedOperation =
   | Exclude<FieldOperation, { kind: "quoted" | "clf-time" }>
-  | FusedUntils
+  | FusedDelimited
   | Suffixed
   | AccessLine;
 
 /** What the kernel for several fields takes at most. */
-export const MAX_UNTILS = 4;
+export const MAX_FUSED_FIELDS = 4;
 
 export function fuseOperations(operations: readonly FieldOperation[], areOptional: boolean): readonly FusedOperation[] {
   const fused: FusedOperation[] = [];
@@ -95,7 +95,7 @@ function accessLineOf([fields, time, request, status, bytes]: readonly FusedOper
   return before.length === 0 ? [line] : [{ ...fields, fields: before, second: "" }, line];
 }
 
-const isLineStart = (operation: FusedOperation | undefined): operation is FusedUntils =>
+const isLineStart = (operation: FusedOperation | undefined): operation is FusedDelimited =>
   operation?.kind === "untils" &&
   operation.first === " " &&
   operation.second === "[" &&
@@ -108,8 +108,8 @@ function startOf(operation: FieldOperation, isOptional: boolean): FusedOperation
   return { kind: "untils", fields: [operation.field], first, second };
 }
 
-function longerUntils(last: FusedOperation | undefined, operation: FieldOperation): FusedUntils | undefined {
-  if (last?.kind !== "untils" || last.second !== "" || last.fields.length === MAX_UNTILS) return undefined;
+function longerUntils(last: FusedOperation | undefined, operation: FieldOperation): FusedDelimited | undefined {
+  if (last?.kind !== "untils" || last.second !== "" || last.fields.length === MAX_FUSED_FIELDS) return undefined;
   if (operation.kind !== "until" || !isShort(operation) || operation.delimiter[0] !== last.first) return undefined;
   return { ...last, fields: [...last.fields, operation.field], second: operation.delimiter[1] ?? "" };
 }

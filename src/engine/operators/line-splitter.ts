@@ -85,7 +85,7 @@ const MAX_ADDRESS = 0xffff_ffff;
 /** See assembly/join-texts.ts. */
 const MAX_JOINED_LINE_BYTES = 1024 * 1024;
 /** See assembly/split-csv.ts. */
-const MAX_TRIED_BYTES = 4 * 1024 * 1024;
+const MAX_LOOKAHEAD_BYTES = 4 * 1024 * 1024;
 
 export class LineSplitter {
   readonly #kernels: Kernels;
@@ -103,7 +103,7 @@ export class LineSplitter {
 
   /** To be called before the first text of a range. */
   begin(): void {
-    this.#kernels.memory.view.setUint32(this.#split + LINE_SPLIT.triable, MAX_TRIED_BYTES, true);
+    this.#kernels.memory.view.setUint32(this.#split + LINE_SPLIT.lookaheadBudget, MAX_LOOKAHEAD_BYTES, true);
   }
 
   /** Hands over all whole rows. */
@@ -172,7 +172,7 @@ export class LineSplitter {
     const rows =
       needle === undefined
         ? call.splitLines(this.#split, lines, mostRows, mostBytes)
-        : call.sieveLines(this.#split, lines, mostRows, mostBytes, needle);
+        : call.prefilterLines(this.#split, lines, mostRows, mostBytes, needle);
     this.#load(text);
     return { rows, skipped: this.#word(LINE_SPLIT.skipped) };
   }
@@ -207,7 +207,8 @@ export class LineSplitter {
 
   #nextRows({ needle, records, csv, batchTextBytes = BATCH_TEXT_BYTES }: RowKind): number {
     const { call } = this.#kernels;
-    if (needle !== undefined) return call.sieveLines(this.#split, this.#lines, BATCH_ROWS, BATCH_TEXT_BYTES, needle);
+    if (needle !== undefined)
+      return call.prefilterLines(this.#split, this.#lines, BATCH_ROWS, BATCH_TEXT_BYTES, needle);
     if (csv !== undefined) {
       const { delimiter, columns } = csv;
       return call.splitCsv(this.#split, this.#lines, this.#records, BATCH_ROWS, BATCH_TEXT_BYTES, delimiter, columns);

@@ -28,13 +28,13 @@ const fittingClasses = (type: GuessedType): number =>
 export function watchStep(batch: Batch, field: string, guessed: GuessedType | undefined, tokens: Tokens): Step {
   const { call } = batch.kernels;
   // What was noted for a column that nobody watches is not the next one's.
-  if (guessed === undefined) return () => void call.takeClasses();
+  if (guessed === undefined) return () => void call.drainClasses();
   const fitting = fittingClasses(guessed);
   const isOfText = WATCHED_TEXTS.includes(guessed);
   const onlyCodes = guessed === "numbers" || guessed === "decimals" ? 1 : 0;
   return (rows, failures) => {
-    if (isOfText) call.noteClasses(tokens.tokens.vector, tokens.kinds, batch.live, onlyCodes, rows);
-    const classes = call.takeClasses() & ~fitting;
+    if (isOfText) call.recordClasses(tokens.tokens.vector, tokens.kinds, batch.live, onlyCodes, rows);
+    const classes = call.drainClasses() & ~fitting;
     for (let bit = 0; classes >>> bit !== 0; bit += 1) {
       if (((classes >>> bit) & 1) === 1) failures.odd.push({ field, tokenClass: 1 << bit, row: call.firstRowOf(bit) });
     }
@@ -42,7 +42,7 @@ export function watchStep(batch: Batch, field: string, guessed: GuessedType | un
 }
 
 /** Turns the odd values of a batch into findings. `positions`: of its rows, where it matters which row is the first. */
-export function takeFindings(kernels: Kernels, failures: ScanFailures, positions: Column | undefined): void {
+export function collectFindings(kernels: Kernels, failures: ScanFailures, positions: Column | undefined): void {
   const { view } = kernels.memory;
   const values = positions === undefined ? 0 : view.getUint32(positions.vector + VECTOR.values, true);
   const found = failures.odd.splice(0).map(({ field, tokenClass, row }): Finding => {

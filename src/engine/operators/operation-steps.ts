@@ -7,17 +7,17 @@ import type { ValueType } from "../plan.js";
 import { asciiCodes, type FieldContext, layoutArguments, wordOf } from "./field-context.js";
 import {
   type AccessLine,
+  type FusedDelimited,
   type FusedOperation,
-  type FusedUntils,
-  MAX_UNTILS,
+  MAX_FUSED_FIELDS,
   type Suffixed,
 } from "./fused-operations.js";
+import { messagePrefixStep } from "./message-prefix-steps.js";
+import { optionalQuotesStep } from "./optional-quotes-step.js";
 import { patternStep } from "./pattern-step.js";
 import { recordSteps } from "./record-steps.js";
 import { ScanError } from "./scan-error.js";
 import type { OperationSteps, Step } from "./step.js";
-import { wordStep } from "./word-steps.js";
-import { writtenStep } from "./written-step.js";
 
 /** `typeOf` tells the type of a field whose operation does not. */
 export function operationSteps(
@@ -37,7 +37,7 @@ export function operationSteps(
 
 /** Passes over the empty lines of a batch. */
 export function emptyStep({ batch, passed }: FieldContext): Step {
-  return (rows) => batch.kernels.call.passEmpty(batch.lines, rows, passed);
+  return (rows) => batch.kernels.call.ignoreEmptyLines(batch.lines, rows, passed);
 }
 
 type PlainOperation = Exclude<FusedOperation, { kind: "json" | "logfmt" | "csv" | "access-head" | "pattern" }>;
@@ -62,7 +62,7 @@ function takeStep(
       return accessLineStep(context, operation, typeOf);
     case "value":
     case "bare-request":
-      return writtenStep(context, operation, optional);
+      return optionalQuotesStep(context, operation, optional);
     case "until-any": {
       const out = context.outOf(operation.field, "string");
       const [first = 0, ...rest] = asciiCodes(operation.delimiters);
@@ -121,7 +121,7 @@ function takeStep(
     case "joined":
       return joinedStep(context);
     default:
-      return wordStep(context, operation, optional);
+      return messagePrefixStep(context, operation, optional);
   }
 }
 
@@ -132,8 +132,8 @@ function enterStep(
   const { lines, kernels } = context.batch;
   const { vector } = context.columnOf(field);
   return (rows) => {
-    kernels.call.enterTexts(lines, rows, vector);
-    if (!keepsEmpty) kernels.call.passEmpty(lines, rows, context.passed);
+    kernels.call.enterStrings(lines, rows, vector);
+    if (!keepsEmpty) kernels.call.ignoreEmptyLines(lines, rows, context.passed);
     return 0;
   };
 }
@@ -142,7 +142,7 @@ function joinedStep({ batch, passed }: FieldContext): (rows: number) => number {
   const { kernels, lines, records, joinedTexts } = batch;
   return (rows) => {
     kernels.call.enterJoined(lines, records, joinedTexts, rows);
-    kernels.call.passEmpty(lines, rows, passed);
+    kernels.call.ignoreEmptyLines(lines, rows, passed);
     return 0;
   };
 }
@@ -157,7 +157,7 @@ function remarkStep(
   const [byte = 0] = operation.kind === "not" ? asciiCodes(operation.character) : [];
   const text = operation.kind === "header" ? context.batch.storeSpans([encoder.encode(operation.text)]) : 0;
   return (rows) => {
-    if (operation.kind === "not") call.passRemarks(lines, rows, byte, context.passed);
+    if (operation.kind === "not") call.ignoreCommentLines(lines, rows, byte, context.passed);
     else call.passTexts(lines, rows, text, context.passed);
     return 0;
   };
@@ -177,13 +177,13 @@ function untilStep(
   return (rows) => call.takeUntilText(lines, rows, word, length, mayEnd ? 1 : 0, isOptional ? 1 : 0, out);
 }
 
-function untilsStep(context: FieldContext, { fields, first, second }: FusedUntils): (rows: number) => number {
+function untilsStep(context: FieldContext, { fields, first, second }: FusedDelimited): (rows: number) => number {
   const { call } = context.batch.kernels;
   const { lines } = context.batch;
   const outs = context.batch.storeWords(fieldColumns(context, fields));
   const [firstCode = 0] = asciiCodes(first);
   const [secondCode = 0] = second === "" ? [] : asciiCodes(second);
-  return (rows) => call.takeUntils(lines, rows, firstCode, secondCode, fields.length, outs);
+  return (rows) => call.takeDelimited(lines, rows, firstCode, secondCode, fields.length, outs);
 }
 
 function accessLineStep(
@@ -208,7 +208,7 @@ function accessLineStep(
 /** One for each field, 0 for what is not kept, and 0 up to as many as a kernel takes. */
 function fieldColumns(context: FieldContext, fields: readonly (string | null)[]): readonly Address[] {
   const columns = fields.map((field) => context.outOf(field, "string"));
-  return [...columns, ...new Array<Address>(MAX_UNTILS - columns.length).fill(0)];
+  return [...columns, ...new Array<Address>(MAX_FUSED_FIELDS - columns.length).fill(0)];
 }
 
 function suffixedStep(
@@ -237,7 +237,7 @@ function directiveStep(
   const { lines } = context.batch;
   const spans = context.batch.storeSpans([prefix, whole].map((text) => encoder.encode(text)));
   return (rows) => {
-    if (call.countOthers(lines, rows, spans, spans + 8) > 0) {
+    if (call.countChangedDirectives(lines, rows, spans, spans + 8) > 0) {
       throw new ScanError(
         "fields-changed",
         `A "${prefix}" line within the file names other fields than "${whole}" at its beginning. Split the file there, and query the parts with a format each`,

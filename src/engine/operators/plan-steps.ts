@@ -12,14 +12,14 @@ import type { PartialTable } from "../partial/partial-table.js";
 import type { AccumulatorPlace } from "../partial/row-schema.js";
 import type { AggregateCall, Expression, FieldExpression, MapPlan, PositionExpression, ValueType } from "../plan.js";
 import type { Batch, Column } from "./batch.js";
-import { compileDetails, type DetailSteps } from "./batch-details.js";
 import type { SharedKeys } from "./dictionaries/shared-keys.js";
 import { ExpressionCompiler, fieldsOfMap } from "./expressions.js";
-import { FirstRows } from "./first-rows.js";
 import { compileGroupLookup, type GroupLookup, groupable } from "./group-lookup.js";
-import { PlaceColumns } from "./place-columns.js";
+import { LocationColumns } from "./location-columns.js";
 import type { RowLimit } from "./row-limit.js";
+import { compileSideTable, type SideTableSteps } from "./side-table-steps.js";
 import type { ScanFailures, Step } from "./step.js";
+import { TopNFilter } from "./top-n-filter.js";
 
 const POSITION: PositionExpression = { kind: "position", type: "i64" };
 /** NULL where there is no time. */
@@ -63,14 +63,14 @@ export class PlanSteps {
   readonly #batch: Batch;
   readonly #filterSteps: readonly Step[];
   readonly #filter: Column | undefined;
-  readonly #firstRows: FirstRows | undefined;
+  readonly #firstRows: TopNFilter | undefined;
   readonly #valueSteps: readonly Step[];
   readonly #lookup: GroupLookup;
   readonly #updates: readonly Update[];
   /** `count(*)` and a sum, which one kernel updates; undefined for a plan without both. */
   readonly #total: { readonly argument: VectorAddress; readonly count: number; readonly sum: number } | undefined;
-  readonly #details: readonly DetailSteps[];
-  readonly #places = new Map<string, PlaceColumns>();
+  readonly #details: readonly SideTableSteps[];
+  readonly #places = new Map<string, LocationColumns>();
   /** Of each row, to be filled where the plan asks for it. */
   readonly position: Column | undefined;
 
@@ -92,7 +92,7 @@ export class PlanSteps {
     if (this.position !== undefined) compiler.define(POSITION, this.position);
     this.#filter = plan.filter === null ? undefined : compiler.compile(plan.filter);
     this.#filterSteps = compiler.takeSteps();
-    this.#firstRows = FirstRows.of(compiler, plan, rowLimit);
+    this.#firstRows = TopNFilter.of(compiler, plan, rowLimit);
     const keys = plan.keys.map((key) => compiler.compile(key));
     this.#lookup =
       plan.rows === undefined && sharedKeys !== undefined
@@ -112,8 +112,8 @@ export class PlanSteps {
       const details = sides[index];
       assert(details !== undefined, `there is a table ${index} of details`);
       const places = this.#placesOf(compiler, side);
-      const compile = (within: ExpressionCompiler): DetailSteps =>
-        compileDetails(within, side, { groups, details }, keys, places);
+      const compile = (within: ExpressionCompiler): SideTableSteps =>
+        compileSideTable(within, side, { groups, details }, keys, places);
       const seen = sharedKeys?.details(compiler, side, [groups.groups, details.groups], compile);
       return seen ?? compile(compiler);
     });
@@ -121,12 +121,12 @@ export class PlanSteps {
   }
 
   /** Where the rows stand by the time, or by what the aggregate goes by. */
-  #placesOf(compiler: ExpressionCompiler, { details, order = TIME }: SideTable): PlaceColumns | undefined {
+  #placesOf(compiler: ExpressionCompiler, { details, order = TIME }: SideTable): LocationColumns | undefined {
     if (!isPlaced(details) || this.position === undefined) return undefined;
     const name = canonicalJson(order);
     const known = this.#places.get(name);
     if (known !== undefined) return known;
-    const places = new PlaceColumns(this.#batch, groupable(compiler, compiler.compile(order)), this.position);
+    const places = new LocationColumns(this.#batch, groupable(compiler, compiler.compile(order)), this.position);
     this.#places.set(name, places);
     return places;
   }

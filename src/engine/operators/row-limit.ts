@@ -53,7 +53,7 @@ export class RowLimit {
   }
 
   /** To be called before spilled rows of this size become a partial. Throws a {@link PlanError} where they cannot. */
-  refuseSpilled(sizeBytes: number): void {
+  checkSpilledSize(sizeBytes: number): void {
     const { limit } = this.#selection;
     if (limit === null && sizeBytes <= MAX_ROWS_BYTES) return;
     throw new PlanError(
@@ -68,7 +68,7 @@ export class RowLimit {
    * The findings up to the last row of an answer that is the first rows of the input: whether there are others depends on how
    * far the threads have read.
    */
-  findingsOfAnswer(findings: readonly Finding[]): readonly Finding[] {
+  findingsWithinLimit(findings: readonly Finding[]): readonly Finding[] {
     const { limit, orderBy } = this.#selection;
     const position = orderBy[0]?.expression;
     if (position?.kind !== "key" || limit === null || this.#rows.groups.rowCount < limit) return findings;
@@ -97,8 +97,8 @@ export class RowLimit {
   }
 
   /** Takes those rows of a batch for dead whose first sort key, in `column`, comes behind all that are kept. */
-  dropBehind(column: VectorAddress, live: Address, rows: number): void {
-    this.#order?.dropBehind(this.#rows.groups, column, live, rows);
+  dropAfterBound(column: VectorAddress, live: Address, rows: number): void {
+    this.#order?.dropAfterBound(this.#rows.groups, column, live, rows);
   }
 
   /** For the rows of another vertex. */

@@ -7,7 +7,7 @@ import type { Address } from "../kernels/kernel-exports.js";
 import type { PlanGroups } from "../partial/plan-groups.js";
 import type { Expression, MapPlan } from "../plan.js";
 import { Batch, type Column } from "./batch.js";
-import { conjunctsOf, isHarmless } from "./conditions.js";
+import { conjunctsOf, isInfallible } from "./conditions.js";
 import { Dictionary } from "./dictionaries/dictionary.js";
 import { SharedKeys } from "./dictionaries/shared-keys.js";
 import { expressionsOf, fieldsOf, stringUses } from "./dictionaries/string-uses.js";
@@ -138,7 +138,7 @@ function commonExpressions(plans: readonly MapPlan[], known: ReadonlySet<string>
   const needed = new Set(users.values());
   for (const plan of plans) for (const expression of expressionsOf(plan)) note(expression, plan);
   return [...needed]
-    .filter((use) => use.plans.size > 1 && isHarmless(use.expression))
+    .filter((use) => use.plans.size > 1 && isInfallible(use.expression))
     .map(({ expression }) => expression);
 }
 

@@ -3,7 +3,7 @@
 import type { Finding } from "../../job/findings.js";
 
 /** A value in a batch that speaks for another type than its column was taken to have. */
-export interface OddValue {
+export interface TypeMismatch {
   readonly field: string;
   readonly tokenClass: number;
   readonly row: number;
@@ -14,7 +14,7 @@ export interface ScanFailures {
   unparsed: number;
   malformedFields: number;
   /** Of the current batch. */
-  readonly odd: OddValue[];
+  readonly odd: TypeMismatch[];
   /** Of the batches before. */
   findings: readonly Finding[];
 }

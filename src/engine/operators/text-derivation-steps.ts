@@ -21,20 +21,20 @@ export function textDerivationStep(context: FieldContext, derivation: TextDeriva
     }
     case "address": {
       const out = context.newColumn(derivation.field, "string").vector;
-      return (rows) => call.plainAddresses(from, out, rows);
+      return (rows) => call.firstAddresses(from, out, rows);
     }
     case "without-port":
       context.columns.set(derivation.field, source);
-      return (rows) => call.cutPorts(from, rows);
+      return (rows) => call.stripPorts(from, rows);
     case "local-path": {
       const out = context.newColumn(derivation.field, "string").vector;
       return (rows) => call.localPaths(from, out, rows);
     }
     case "blanks": {
       const out = context.newColumn(derivation.field, "string").vector;
-      const room = context.newRoom();
+      const room = context.newBuffer();
       const hasPlus = derivation.plus ? 1 : 0;
-      return (rows) => call.undoBlanks(from, hasPlus, room(Number(call.stringBytes(from, rows))), out, rows);
+      return (rows) => call.decodeSpaces(from, hasPlus, room(Number(call.stringBytes(from, rows))), out, rows);
     }
     case "date-time": {
       const clock = context.columnOf(derivation.clock).vector;
@@ -47,13 +47,13 @@ export function textDerivationStep(context: FieldContext, derivation: TextDeriva
       const out = context.newColumn(derivation.field, derivation.type).vector;
       const isWhole = derivation.type === "i64" ? 1 : 0;
       return (rows, failures) => {
-        failures.malformedFields += call.addLists(from, isWhole, batch.live, out, rows);
+        failures.malformedFields += call.sumLists(from, isWhole, batch.live, out, rows);
       };
     }
     case "labelled": {
       const out = context.newColumn(derivation.field, "string").vector;
       const label = batch.storeSpans([new TextEncoder().encode(derivation.label)]);
-      return (rows) => call.takeLabelled(from, label, out, rows);
+      return (rows) => call.takeLabeled(from, label, out, rows);
     }
     case "positive": {
       const out = context.newColumn(derivation.field, "i64").vector;

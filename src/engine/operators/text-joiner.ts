@@ -82,7 +82,7 @@ export class TextJoiner implements RowJoiner {
   #makeRoom(neededBytes: number): void {
     const { memory } = this.#batch.kernels;
     if (neededBytes > this.#room.sizeBytes) this.#room = memory.allocate(2 ** Math.ceil(Math.log2(neededBytes)));
-    this.#set(TEXT_JOIN.room, this.#room.address);
+    this.#set(TEXT_JOIN.buffer, this.#room.address);
   }
 
   #set(offset: number, value: number): void {

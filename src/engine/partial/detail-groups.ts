@@ -6,7 +6,7 @@ import { LOAD_SLACK_BYTES } from "../kernels/layout.js";
 import type { Region } from "../kernels/linear-memory.js";
 import type { RowSchema } from "./row-schema.js";
 
-/** The last arguments of kernels such as `probeDetails`. */
+/** The last arguments of kernels such as `probeSideRows`. */
 export type GroupKeyArguments = readonly [fixedCount: number, stringCount: number, isString: number, scratch: Address];
 
 export class DetailGroups {

@@ -88,7 +88,7 @@ export class DetailPruner {
     const detailKey = schema.keys.length - 1;
     this.#best.reset();
     this.#probe.lookup(this.#side, this.#best, (row, count, found) => {
-      call.noteBestDetails(
+      call.updateBestSideRows(
         table.address,
         row,
         count,
@@ -112,7 +112,7 @@ export class DetailPruner {
     this.#entries = memory.enlarge(this.#entries, sizeBytes);
     let top = this.#entries.address;
     for (const { start, end } of this.#best.blocks()) {
-      top = call.listBestDetails(this.#best.address, start, end, top) >>> 0;
+      top = call.listBestSideRows(this.#best.address, start, end, top) >>> 0;
     }
     return (top - this.#entries.address) / SORT_ENTRY_BYTES;
   }

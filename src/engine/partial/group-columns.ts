@@ -4,7 +4,7 @@ import type { Value } from "../../job/result.js";
 import type { GroupTable } from "../kernels/group-table.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import type { Kernels } from "../kernels/kernels.js";
-import { BATCH_ROWS, WRITTEN_TYPE } from "../kernels/layout.js";
+import { BATCH_ROWS, OUTPUT_TYPE } from "../kernels/layout.js";
 import type { Region } from "../kernels/linear-memory.js";
 import { storeOrder } from "./kernel-order.js";
 import type { PartialSchema } from "./partial-schema.js";
@@ -63,7 +63,7 @@ export class GroupColumns {
     });
     const bytesOf = (rowCount: number): number =>
       texts.reduce((sum, { rows, place, key }) => {
-        return sum + call.textBytesOf(this.#keys, this.#table, rows, rowCount, place, key);
+        return sum + call.keyStringBytes(this.#keys, this.#table, rows, rowCount, place, key);
       }, 0);
     let rows = count;
     let textBytes = bytesOf(rows);
@@ -111,7 +111,7 @@ export class GroupColumns {
       this.#table,
       rows,
       count,
-      WRITTEN_TYPE[type],
+      OUTPUT_TYPE[type],
       index,
       key,
       this.#values.address,

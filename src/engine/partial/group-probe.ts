@@ -46,7 +46,8 @@ export class GroupProbe {
     const counted = this.#counted.address;
     for (const { start, end } of side.groups.blocks()) {
       for (let row = start; row < end; ) {
-        const next = call.probeDetailGroups(side.groups.address, row, end, BATCH_ROWS, ...layout, probe, counted) >>> 0;
+        const next =
+          call.probeSideRowGroups(side.groups.address, row, end, BATCH_ROWS, ...layout, probe, counted) >>> 0;
         const count = memory.view.getUint32(counted, true);
         table.lookup(probe, count);
         onFound(row, count, groups);

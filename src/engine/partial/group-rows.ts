@@ -26,7 +26,7 @@ export interface RankedRows {
    * Of the groups numbered `from` up to `end`, those whose double times `sign` is not above `worst`; `missing` stands for
    * that product where there is no double. Valid until the next call.
    */
-  rowsAhead(from: number, end: number, order: RankOrder, worst: number): Iterable<GroupRow>;
+  rowsWithinBound(from: number, end: number, order: RankOrder, worst: number): Iterable<GroupRow>;
 }
 
 /** Reads groups by their handles. */

@@ -79,10 +79,10 @@ export class KernelOrder {
   }
 
   /** Takes those rows of a batch for dead of which the first sort key alone, a key in `column`, says that they come too late. */
-  dropBehind(table: GroupTable, column: VectorAddress, live: Address, rows: number): void {
+  dropAfterBound(table: GroupTable, column: VectorAddress, live: Address, rows: number): void {
     const { call, memory } = this.#kernels;
     const hasBound = memory.view.getUint32(this.#address + ROW_ORDER.bound, true) !== 0;
-    if (hasBound) call.dropBehind(table.address, this.#address, column, live, rows);
+    if (hasBound) call.dropAfterBound(table.address, this.#address, column, live, rows);
   }
 
   /** The `RowOrder` of assembly/order-rows.ts. */

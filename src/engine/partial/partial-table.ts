@@ -54,8 +54,8 @@ export class PartialTable {
       const ahead = rows + mostRows * 4;
       yield {
         count: call.rankRows(this.groups.address, start, end, offset, kind, rows, values),
-        rowsAhead: (from, to, { sign, missing }, worst) => {
-          const found = call.rowsAhead(rows, values, from, to, sign, missing, worst, ahead);
+        rowsWithinBound: (from, to, { sign, missing }, worst) => {
+          const found = call.rowsWithinBound(rows, values, from, to, sign, missing, worst, ahead);
           return new Uint32Array(memory.bytes.buffer, ahead, found);
         },
       };

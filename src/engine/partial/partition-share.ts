@@ -29,7 +29,7 @@ export class PartitionShare {
 
   holds(row: GroupRow): boolean {
     const { index, of } = this.#share;
-    return this.#kernels.call.isOfPartitions(this.#partition, this.#table, row, index, of) !== 0;
+    return this.#kernels.call.isInHashBucket(this.#partition, this.#table, row, index, of) !== 0;
   }
 
   /** Drops the others of `count` rows that the kernel `probeRows` prepared; returns how many are left. */

@@ -189,7 +189,7 @@ export class PlanGroups {
       this.prune();
       return this.tables.map(inOneRange);
     }
-    this.rowLimit?.refuseSpilled(this.#spill.storedBytes[0] ?? 0);
+    this.rowLimit?.checkSpilledSize(this.#spill.storedBytes[0] ?? 0);
     return spilledTables(this.tables, this.#spill, this.#pruners);
   }
 

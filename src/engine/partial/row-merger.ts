@@ -109,7 +109,7 @@ export class RowMerger {
     const isOrdered = this.#details === undefined ? 1 : 0;
     const checkedTo = call.checkRows(this.#table.address, isOrdered, start, end, fixedKeys, stringKeys) >>> 0;
     const groupKeys = this.#groupKeys();
-    if (groupKeys !== undefined && call.areDetailsInOrder(this.#table.address, start, checkedTo, ...groupKeys) === 0) {
+    if (groupKeys !== undefined && call.areSideRowsSorted(this.#table.address, start, checkedTo, ...groupKeys) === 0) {
       throw new PartialError(
         "malformed",
         "The details of a partial are not in the order of their groups; pull it again",
@@ -154,7 +154,7 @@ export class RowMerger {
     let merged = 0;
     for (let row = from; row < end; row = table.probedTo) {
       const rows = [table.address, probe, sources, row, end, BATCH_ROWS, index, of] as const;
-      const probed = groupKeys === undefined ? call.probeRows(...rows) : call.probeDetails(...rows, ...groupKeys);
+      const probed = groupKeys === undefined ? call.probeRows(...rows) : call.probeSideRows(...rows, ...groupKeys);
       const count = partitions?.keepProbed(probe, sources, probed) ?? probed;
       table.lookup(probe, count);
       for (const { aggregate, offset } of this.#schema.accumulators) {
@@ -172,7 +172,7 @@ export class RowMerger {
     return this.#partitions;
   }
 
-  /** How `probeDetails` finds the key of a detail's group, and room for it; undefined for the table of groups. */
+  /** How `probeSideRows` finds the key of a detail's group, and room for it; undefined for the table of groups. */
   #groupKeys(): GroupKeyArguments | undefined {
     return this.#details?.keysWithin(this.#copied.sizeBytes);
   }

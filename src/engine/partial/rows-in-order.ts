@@ -115,7 +115,7 @@ export class RowsInOrder implements RowBatches {
     const [table, rows, partition, from] = [this.#table, this.#rows, this.#partition, this.#from];
     call.numberRows(partition, this.#order, table, rows, from, this.#count, numbers, ranks, groups);
     for (const [distance, out] of this.#aside) {
-      call.rowsAside(partition, table, rows, from, this.#count, this.#total, distance, numbers, out);
+      call.rowsAtOffset(partition, table, rows, from, this.#count, this.#total, distance, numbers, out);
     }
     const reads = places.flatMap((place) => {
       const column = this.#columnAt(place);

@@ -73,7 +73,7 @@ export class Sealer {
     const { address } = this.#table;
     if (this.#details === undefined) return (start, end, entries) => call.listRows(address, start, end, entries) >>> 0;
     const groupKeys = this.#details.keysWithin(longestBlockBytes(this.#table));
-    return (start, end, entries) => call.listDetailRows(address, start, end, entries, ...groupKeys) >>> 0;
+    return (start, end, entries) => call.listSideRows(address, start, end, entries, ...groupKeys) >>> 0;
   }
 
   /** What some rows take, by their addresses. */

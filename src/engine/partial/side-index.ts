@@ -75,7 +75,7 @@ export class SideIndex {
     const isText = schema.stringKeys > stringKeys ? 1 : 0;
     let top = entries;
     for (const { start, end } of table.blocks()) {
-      top = call.listDetails(table.address, start, end, valueOffset(schema, isText), top) >>> 0;
+      top = call.listSideRowsByValue(table.address, start, end, valueOffset(schema, isText), top) >>> 0;
     }
     if (isText === 0 && !this.use.isOnlyCounted && this.use.isUnordered !== true) {
       call.sortByOrder(entries, this.#count, scratch, this.#counters, VALUE_DIGITS);

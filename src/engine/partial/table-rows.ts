@@ -124,8 +124,8 @@ export class TableRows implements GroupRows {
   /** Few rows are ahead, so that these alone are looked at. */
   *#sharedOf(parts: Iterable<RankedRows>): Iterable<RankedRows> {
     const isShared = (row: GroupRow): boolean => this.#isShared(row);
-    for (const { count, rowsAhead } of parts) {
-      yield { count, rowsAhead: (...range) => [...rowsAhead(...range)].filter(isShared) };
+    for (const { count, rowsWithinBound } of parts) {
+      yield { count, rowsWithinBound: (...range) => [...rowsWithinBound(...range)].filter(isShared) };
     }
   }
 

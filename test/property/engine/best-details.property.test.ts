@@ -4,7 +4,7 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { GroupTable } from "../../../src/engine/kernels/group-table.js";
 import { Kernels } from "../../../src/engine/kernels/kernels.js";
-import { BEST_DETAIL, SORT_ENTRY_BYTES } from "../../../src/engine/kernels/layout.js";
+import { BEST_SIDE_ROW, SORT_ENTRY_BYTES } from "../../../src/engine/kernels/layout.js";
 import { Batch } from "../../../src/engine/operators/batch.js";
 import { openPartial } from "../../../src/engine/partial/partial-format.js";
 import { partialSchemaOf } from "../../../src/engine/partial/partial-schema.js";
@@ -66,12 +66,12 @@ describe("the best details of each group", () => {
   const entries = memory.allocate(100 * SORT_ENTRY_BYTES).address;
   const region = memory.allocate(64 * 1024).address;
   const rules = fc.constantFrom(
-    [BEST_DETAIL.lowestText, 0],
-    [BEST_DETAIL.highestText, 0],
-    [BEST_DETAIL.lowestText, BEST_DETAIL.highestText],
-    [BEST_DETAIL.firstPlace, BEST_DETAIL.firstKnownPlace],
-    [BEST_DETAIL.firstKnownPlace, 0],
-    [BEST_DETAIL.lastPlace, 0],
+    [BEST_SIDE_ROW.lowestText, 0],
+    [BEST_SIDE_ROW.highestText, 0],
+    [BEST_SIDE_ROW.lowestText, BEST_SIDE_ROW.highestText],
+    [BEST_SIDE_ROW.firstPlace, BEST_SIDE_ROW.firstKnownPlace],
+    [BEST_SIDE_ROW.firstKnownPlace, 0],
+    [BEST_SIDE_ROW.lastPlace, 0],
   );
 
   test("are those of the twin, whatever the order", () => {
@@ -81,12 +81,12 @@ describe("the best details of each group", () => {
         memory.bytes.set(Buffer.concat(rows), region);
         const end = region + rows.reduce((sum, { length }) => sum + length, 0);
         groups.reset();
-        call.probeDetailGroups(side.address, region, end, 100, 1, 0, 1, keys, 2048, batch.probe, counted);
+        call.probeSideRowGroups(side.address, region, end, 100, 1, 0, 1, keys, 2048, batch.probe, counted);
         groups.lookup(batch.probe, given.length);
-        call.noteBestDetails(side.address, region, given.length, batch.groups, first, second, 1, 1, DETAIL_KEY);
+        call.updateBestSideRows(side.address, region, given.length, batch.groups, first, second, 1, 1, DETAIL_KEY);
         let top = entries;
         for (const block of groups.blocks()) {
-          top = call.listBestDetails(groups.address, block.start, block.end, top) >>> 0;
+          top = call.listBestSideRows(groups.address, block.start, block.end, top) >>> 0;
         }
         const kept = Array.from({ length: (top - entries) / SORT_ENTRY_BYTES }, (_, index) =>
           memory.view.getUint32(entries + index * SORT_ENTRY_BYTES + 8, true),

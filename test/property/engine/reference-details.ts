@@ -1,6 +1,6 @@
 /** Twins of the detail kernels. */
 
-import { BEST_DETAIL } from "../../../src/engine/kernels/layout.js";
+import { BEST_SIDE_ROW } from "../../../src/engine/kernels/layout.js";
 import { hashKey } from "./reference-hash.js";
 
 const WORD_BITS = 64;
@@ -87,7 +87,7 @@ export interface Candidate {
   readonly rowOrder: number;
 }
 
-/** The best of the details of a group by a rule of `noteBestDetails`; undefined if none will do. */
+/** The best of the details of a group by a rule of `updateBestSideRows`; undefined if none will do. */
 export function bestDetail(details: readonly Candidate[], rule: number): Candidate | undefined {
   const comparePlaces = (left: Candidate, right: Candidate): number => {
     const differing = left.place.findIndex((part, index) => part !== right.place[index]);
@@ -95,11 +95,11 @@ export function bestDetail(details: readonly Candidate[], rule: number): Candida
     return (left.place[differing] ?? 0n) < (right.place[differing] ?? 0n) ? -1 : 1;
   };
   const order = (left: Candidate, right: Candidate): number => {
-    if (rule === BEST_DETAIL.lowestText) return Buffer.compare(left.text, right.text);
-    if (rule === BEST_DETAIL.highestText) return Buffer.compare(right.text, left.text);
-    const places = comparePlaces(left, right) * (rule === BEST_DETAIL.lastPlace ? -1 : 1);
+    if (rule === BEST_SIDE_ROW.lowestText) return Buffer.compare(left.text, right.text);
+    if (rule === BEST_SIDE_ROW.highestText) return Buffer.compare(right.text, left.text);
+    const places = comparePlaces(left, right) * (rule === BEST_SIDE_ROW.lastPlace ? -1 : 1);
     return places === 0 ? left.rowOrder - right.rowOrder : places;
   };
-  const candidates = rule === BEST_DETAIL.firstKnownPlace ? details.filter(({ isNull }) => !isNull) : details;
+  const candidates = rule === BEST_SIDE_ROW.firstKnownPlace ? details.filter(({ isNull }) => !isNull) : details;
   return candidates.toSorted(order)[0];
 }

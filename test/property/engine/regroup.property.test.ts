@@ -117,7 +117,7 @@ describe.each(SHAPES)("details of groups by %j that are %s", (groupTypes, detail
           const found: unknown[] = [];
           for (let row = start; row < end; ) {
             const flags = [fixedKeys, stringKeys, isText ? 1 : 0] as const;
-            row = call.probeDetailGroups(table.address, row, end, most, ...flags, scratch, room, batch.probe, counted);
+            row = call.probeSideRowGroups(table.address, row, end, most, ...flags, scratch, room, batch.probe, counted);
             const count = memory.view.getUint32(counted, true);
             expect(count).toBeGreaterThan(0);
             expect(count).toBeLessThanOrEqual(most);

@@ -112,7 +112,10 @@ describe("the values of all groups at once", () => {
             const ahead = all.filter((row) => !(rankOf(row) > bound));
             const found: number[] = [];
             for (const part of rows.rankByAggregate(index) ?? []) {
-              found.push(...part.rowsAhead(0, 1, order, bound), ...part.rowsAhead(1, part.count, order, bound));
+              found.push(
+                ...part.rowsWithinBound(0, 1, order, bound),
+                ...part.rowsWithinBound(1, part.count, order, bound),
+              );
             }
             expect(found).toEqual(ahead);
           }

@@ -4,7 +4,7 @@ import type { VertexKey } from "../../../src/base/ids.js";
 import { Kernels } from "../../../src/engine/kernels/kernels.js";
 import { BATCH_ROWS, VECTOR } from "../../../src/engine/kernels/layout.js";
 import { Batch } from "../../../src/engine/operators/batch.js";
-import { TimeWatch } from "../../../src/engine/operators/time-watch.js";
+import { ZoneMapBuilder } from "../../../src/engine/operators/zone-map-builder.js";
 import type { MapPlan } from "../../../src/engine/plan.js";
 import { type Sight, type TimeSpan, timeLimitsOf } from "../../../src/engine/plan-time.js";
 import type { VertexRange } from "../../../src/engine/range-scanner.js";
@@ -187,7 +187,7 @@ describe("The limits of a plan in time", () => {
 test("The kernel widens bounds to the live values that are there, as a loop over them does", () => {
   const batch = new Batch(kernels);
   const column = batch.newColumn("timestamp");
-  const watch = new TimeWatch(batch, column);
+  const watch = new ZoneMapBuilder(batch, column);
   const i64 = fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n });
   const row = fc.record({ value: fc.oneof(i64, fc.constantFrom(0n, -1n)), isNull: fc.boolean(), isLive: fc.boolean() });
   fc.assert(

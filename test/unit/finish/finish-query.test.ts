@@ -33,7 +33,7 @@ function rowsOf(groups: readonly Group[]): GroupRows {
     rankByAggregate: (index) =>
       [[...groups.keys()].slice(0, 3), [...groups.keys()].slice(3)].map((part) => ({
         count: part.length,
-        rowsAhead: (from, end, { sign, missing }, worst) => {
+        rowsWithinBound: (from, end, { sign, missing }, worst) => {
           const rankOf = (value: Value): number => (value === null ? missing : Number(value) * sign);
           return part.slice(from, end).filter((row) => !(rankOf(aggregate(row, index)) > worst));
         },

@@ -3,7 +3,7 @@
 import type { LogRecord } from "./join-records.js";
 
 const MAX_RECORD_BYTES = 64 * 1024;
-const MAX_TRIED_BYTES = 4 * 1024 * 1024;
+const MAX_LOOKAHEAD_BYTES = 4 * 1024 * 1024;
 const QUOTE = 0x22;
 const NEWLINE = 0x0a;
 const CARRIAGE_RETURN = 0x0d;
@@ -16,7 +16,7 @@ export function joinCsvLines(lines: readonly Uint8Array[], delimiter: string, co
     return lines.map((line) => ({ first: line, text: line, lines: 1 }));
   }
   const textEnd = endOf(lines.at(-1));
-  let triable = MAX_TRIED_BYTES;
+  let lookaheadBudget = MAX_LOOKAHEAD_BYTES;
   let behind = 0;
   for (const line of lines) {
     const last = records.at(-1);
@@ -24,14 +24,14 @@ export function joinCsvLines(lines: readonly Uint8Array[], delimiter: string, co
       records[records.length - 1] = { ...last, lines: last.lines + 1 };
       continue;
     }
-    triable = Math.min(triable + line.length * 4, MAX_TRIED_BYTES);
+    lookaheadBudget = Math.min(lookaheadBudget + line.length * 4, MAX_LOOKAHEAD_BYTES);
     let text = line;
-    if (triable >= MAX_RECORD_BYTES && hasOddQuotes(line)) {
+    if (lookaheadBudget >= MAX_RECORD_BYTES && hasOddQuotes(line)) {
       const limit = Math.min(line.byteOffset + MAX_RECORD_BYTES, textEnd);
       const reach = new Uint8Array(line.buffer, line.byteOffset, limit - line.byteOffset);
       const length = recordLength(reach, delimiter.charCodeAt(0), columns, limit === textEnd);
       if (length === undefined) {
-        triable -= reach.length;
+        lookaheadBudget -= reach.length;
       } else {
         behind = line.byteOffset + length + 1;
         text = reach.subarray(0, reach[length - 1] === CARRIAGE_RETURN ? length - 1 : length);

@@ -46,7 +46,7 @@ export interface ListedAggregate {
   readonly name: string;
   readonly argumentTypes: readonly ValueType[];
   readonly details: DetailKind;
-  /** The rule of `noteBestDetails` for the one detail that decides its value; undefined where all do. */
+  /** The rule of `updateBestSideRows` for the one detail that decides its value; undefined where all do. */
   readonly bestDetail?: number;
   /** Whether its value is the number of details, whatever they are. */
   readonly countsDetails?: true;

@@ -6,7 +6,7 @@
 import type { Value } from "../../../job/result.js";
 import type { KernelExports } from "../../kernels/kernel-exports.js";
 import type { MergeKernel, UpdateKernel } from "../../kernels/kernel-types.js";
-import { BEST_DETAIL } from "../../kernels/layout.js";
+import { BEST_SIDE_ROW } from "../../kernels/layout.js";
 import type { ValueType } from "../../plan.js";
 import type { Aggregate } from "./aggregate.js";
 import { type Details, detailKind, type ListedAggregate } from "./listed-aggregate.js";
@@ -35,8 +35,8 @@ const FIRSTS = detailKind(
   "firsts",
   place(
     "first_place",
-    (kernels) => kernels.firstPlaces,
-    (kernels) => kernels.mergeFirstPlaces,
+    (kernels) => kernels.updateFirstLocations,
+    (kernels) => kernels.mergeFirstLocations,
   ),
   true,
 );
@@ -44,8 +44,8 @@ const LASTS = detailKind(
   "lasts",
   place(
     "last_place",
-    (kernels) => kernels.lastPlaces,
-    (kernels) => kernels.mergeLastPlaces,
+    (kernels) => kernels.updateLastLocations,
+    (kernels) => kernels.mergeLastLocations,
   ),
   true,
 );
@@ -77,7 +77,7 @@ export const FIRST: ListedAggregate = {
   name: "first",
   argumentTypes: EVERY_TYPE,
   details: FIRSTS,
-  bestDetail: BEST_DETAIL.firstPlace,
+  bestDetail: BEST_SIDE_ROW.firstPlace,
   value: (details) => valueAt(details, 1, false),
 };
 
@@ -85,7 +85,7 @@ export const LAST: ListedAggregate = {
   name: "last",
   argumentTypes: EVERY_TYPE,
   details: LASTS,
-  bestDetail: BEST_DETAIL.lastPlace,
+  bestDetail: BEST_SIDE_ROW.lastPlace,
   value: (details) => valueAt(details, -1, false),
 };
 
@@ -94,6 +94,6 @@ export const ANY_VALUE: ListedAggregate = {
   name: "any_value",
   argumentTypes: EVERY_TYPE,
   details: FIRSTS,
-  bestDetail: BEST_DETAIL.firstKnownPlace,
+  bestDetail: BEST_SIDE_ROW.firstKnownPlace,
   value: (details) => valueAt(details, 1, true),
 };

@@ -3,7 +3,7 @@
  * `twins/access-head.ts` says which is which.
  */
 
-import { findEnd } from "./untils";
+import { findEnd } from "./delimited-fields";
 import { setNoToken, setNull, setToken, Vector } from "./vector";
 
 /** The columns to fill, 0 for what is not kept. */
@@ -36,11 +36,11 @@ const SPLATS = memory.data<u8>([0x20, 0x3a]);
  * Steps over the hosts in front of the lines in [from, behind), up to the first line that does not begin as most with a
  * host: `host client - user`, the host a name that begins with a letter. Returns where that line lies.
  */
-export function takeUsualHosts(lines: usize, from: usize, behind: usize, access: AccessLine): usize {
+export function takeHostsFast(lines: usize, from: usize, linesEnd: usize, access: AccessLine): usize {
   const space = v128.load_splat<u8>(SPLATS);
   const colon = v128.load_splat<u8>(SPLATS, 1);
   let line = from;
-  for (; line < behind; line += 8) {
+  for (; line < linesEnd; line += 8) {
     const start = usize(load<u32>(line));
     const end = usize(load<u32>(line, 4));
     if (start >= end) break;
@@ -65,10 +65,10 @@ export function takeUsualHosts(lines: usize, from: usize, behind: usize, access:
 }
 
 /** Takes what stands before the time of one line, whatever it is. `isBehindHost`: its host was taken before. */
-export function takeOtherHead(line: usize, row: u32, access: AccessLine, isBehindHost: bool): u32 {
+export function takeHeadSlow(line: usize, row: u32, access: AccessLine, isAfterHost: bool): u32 {
   const start = load<u32>(line);
   const end = load<u32>(line, 4);
-  const next = start < end ? headEnd(start, end, row, access, isBehindHost) : 0;
+  const next = start < end ? headEnd(start, end, row, access, isAfterHost) : 0;
   if (next != 0) {
     store<u32>(line, u32(next));
     return 0;
@@ -80,72 +80,72 @@ export function takeOtherHead(line: usize, row: u32, access: AccessLine, isBehin
 }
 
 /** Behind the bracket that opens the time; 0 if this is no beginning of an access log's line. */
-function headEnd(start: usize, end: usize, row: u32, access: AccessLine, isBehindHost: bool): usize {
+function headEnd(start: usize, end: usize, row: u32, access: AccessLine, isAfterHost: bool): usize {
   const first = wordEnd(start, end);
   const second = wordEnd(first + 1, end);
   const third = wordEnd(second + 1, end);
   if (third >= end) return 0;
   if (third + 1 < end && u32(load<u8>(third, 1)) == OPEN) {
-    keepText(access.client, row, start, first);
-    keepText(access.user, row, second + 1, third);
+    storeText(access.client, row, start, first);
+    storeText(access.user, row, second + 1, third);
     return third + 2;
   }
-  if (isBehindHost) return behindClient(start, first, first, end, row, access);
+  if (isAfterHost) return parseFromClient(start, first, first, end, row, access);
   if (endsInComma(start, first)) {
     const last = clientEnd(start, end);
-    return behindClient(start, last, last, end, row, access);
+    return parseFromClient(start, last, last, end, row, access);
   }
   const last = clientEnd(first + 1, end);
   const ident = wordEnd(last + 1, end);
-  const isUserThere = ident + 1 < end && u32(load<u8>(ident, 1)) != OPEN;
+  const hasUser = ident + 1 < end && u32(load<u8>(ident, 1)) != OPEN;
   const isIdentMissing = isDash(last + 1, ident);
-  if (isUserThere && isHostFirst(start, first, second, isDash(second + 1, third), isIdentMissing)) {
-    if (!keepHost(access.host, row, start, first)) return 0;
-    return behindClient(first + 1, last, last, end, row, access);
+  if (hasUser && isHostFirst(start, first, second, isDash(second + 1, third), isIdentMissing)) {
+    if (!storeHost(access.host, row, start, first)) return 0;
+    return parseFromClient(first + 1, last, last, end, row, access);
   }
-  const isHostSecond = isUserThere && isIdentMissing && !isDash(first + 1, second);
-  if (!isHostSecond) return behindClient(start, first, first, end, row, access);
-  if (!keepHost(access.host, row, first + 1, second)) return 0;
-  return behindClient(start, first, last, end, row, access);
+  const isHostSecond = hasUser && isIdentMissing && !isDash(first + 1, second);
+  if (!isHostSecond) return parseFromClient(start, first, first, end, row, access);
+  if (!storeHost(access.host, row, first + 1, second)) return 0;
+  return parseFromClient(start, first, last, end, row, access);
 }
 
 /** Whether the first of two words is a host, and the second one, up to `second`, the client. */
 function isHostFirst(start: usize, first: usize, second: usize, isThirdMissing: bool, isIdentMissing: bool): bool {
   if (isDash(first + 1, second)) return isThirdMissing && !isAddress(start, first);
   if (isAddress(first + 1, second)) return true;
-  return !isAddress(start, first) && (isIdentMissing || hasPoints(first + 1, second));
+  return !isAddress(start, first) && (isIdentMissing || looksLikeHost(first + 1, second));
 }
 
 /** Keeps the client in [client, clientEnd), and the user behind the word that begins behind `last`. */
-function behindClient(client: usize, clientEnd: usize, last: usize, end: usize, row: u32, access: AccessLine): usize {
+function parseFromClient(client: usize, clientEnd: usize, last: usize, end: usize, row: u32, access: AccessLine): usize {
   const ident = wordEnd(last + 1, end);
   const user = ident + 1;
   const userEnd = findEnd(user, end, i8x16.splat(0x20), OPEN);
   if (userEnd >= end) return 0;
   if (!isDash(last + 1, ident) && !isDash(user, userEnd) && hasDash(user, userEnd)) return 0;
   const isMissing = userEnd - user > 1 && u32(load<u16>(user)) == ((SPACE << 8) | DASH);
-  keepText(access.client, row, client, clientEnd);
-  keepText(access.user, row, user, isMissing ? user + 1 : userEnd);
+  storeText(access.client, row, client, clientEnd);
+  storeText(access.user, row, user, isMissing ? user + 1 : userEnd);
   return userEnd + 2;
 }
 
 /** Keeps a host without its port; false for what no host ends with. */
-function keepHost(out: usize, row: u32, start: usize, end: usize): bool {
+function storeHost(out: usize, row: u32, start: usize, end: usize): bool {
   const isInBrackets = start < end && u32(load<u8>(start)) == OPEN;
   let last = end;
-  if (isInBrackets || !isLongAddress(start, end)) {
+  if (isInBrackets || !isIpv6(start, end)) {
     while (last > start && isDigit(load<u8>(last - 1))) last--;
     last = last > start && u32(load<u8>(last - 1)) == COLON ? last - 1 : end;
   }
-  if (last > start && !mayEndHost(load<u8>(last - 1)) && !(isInBrackets && isLongAddress(start, last))) return false;
+  if (last > start && !mayEndHost(load<u8>(last - 1)) && !(isInBrackets && isIpv6(start, last))) return false;
   if (out == 0) return true;
-  keepText(out, row, start, last);
+  storeText(out, row, start, last);
   if (last == start) setNull(changetype<Vector>(out), row, 1);
   return true;
 }
 
 @inline
-function keepText(out: usize, row: u32, start: usize, end: usize): void {
+function storeText(out: usize, row: u32, start: usize, end: usize): void {
   if (out != 0) setToken(changetype<Vector>(out), row, start, end);
 }
 
@@ -183,24 +183,24 @@ function hasDash(start: usize, end: usize): bool {
 
 /** Whether a word is IPv6, or IPv4 perhaps with a port. */
 function isAddress(start: usize, end: usize): bool {
-  if (isLongAddress(start, end)) return true;
-  let hasPoint = false;
+  if (isIpv6(start, end)) return true;
+  let hasDot = false;
   for (let at = start; at < end; at++) {
     const byte = load<u8>(at);
-    if (byte == 0x2e) hasPoint = true;
+    if (byte == 0x2e) hasDot = true;
     else if (!isDigit(byte) && u32(byte) != COLON) return false;
   }
-  return hasPoint;
+  return hasDot;
 }
 
 /** Whether a word has two colons. */
-function isLongAddress(start: usize, end: usize): bool {
+function isIpv6(start: usize, end: usize): bool {
   const first = findEnd(start, end, i8x16.splat(0x3a), 0);
   return first + 1 < end && findEnd(first + 1, end, i8x16.splat(0x3a), 0) < end;
 }
 
 /** Whether a word has a point or a colon, as names and addresses of hosts do. */
-function hasPoints(start: usize, end: usize): bool {
+function looksLikeHost(start: usize, end: usize): bool {
   return findEnd(start, end, i8x16.splat(0x2e), 0) < end || findEnd(start, end, i8x16.splat(0x3a), 0) < end;
 }
 
@@ -231,12 +231,12 @@ function areDigits(start: usize, end: usize): bool {
 
 /** One bit for each of 64 bytes. */
 @inline
-function hitsAt(at: usize, wanted: v128): u64 {
-  const low = bitsAt(at, wanted) | (bitsAt(at + 16, wanted) << 16);
-  return u64(low) | (u64(bitsAt(at + 32, wanted) | (bitsAt(at + 48, wanted) << 16)) << 32);
+function hitsAt(at: usize, needle: v128): u64 {
+  const low = bitsAt(at, needle) | (bitsAt(at + 16, needle) << 16);
+  return u64(low) | (u64(bitsAt(at + 32, needle) | (bitsAt(at + 48, needle) << 16)) << 32);
 }
 
 @inline
-function bitsAt(at: usize, wanted: v128): u32 {
-  return u32(i8x16.bitmask(i8x16.eq(v128.load(at), wanted)));
+function bitsAt(at: usize, needle: v128): u32 {
+  return u32(i8x16.bitmask(i8x16.eq(v128.load(at), needle)));
 }

@@ -4,11 +4,11 @@
  * one after the other; a pass over the lines for each of them takes twice as long.
  */
 
-import { AccessLine, takeOtherHead, takeUsualHosts } from "./access-heads";
-import { CLF_TIME_BYTES, microsLikeLast, otherThanLast, takeOtherClfTime } from "./clf-time";
-import { sevenDigits, takeOtherInteger } from "./integers";
-import { quotesAt, takeOtherQuoted } from "./tokenizer";
-import { keepFields, takeOtherUntils } from "./untils";
+import { AccessLine, takeHeadSlow, takeHostsFast } from "./access-heads";
+import { CLF_TIME_BYTES, microsFromCached, diffFromCached, takeClfTimeSlow } from "./clf-time";
+import { parseDigitWord, takeIntegerSlow } from "./integers";
+import { quotesAt, takeQuotedSlow } from "./tokenizer";
+import { storeFields, takeDelimitedSlow } from "./delimited-fields";
 import { spanOf, Vector } from "./vector";
 
 const FIELDS: u32 = 3;
@@ -23,8 +23,8 @@ const KEEPS_BYTES: u32 = 32;
 const SPACE: u32 = 0x20;
 const BRACKET: u32 = 0x5b;
 /** `] "` and `" ` in memory order. */
-const BEHIND_TIME: u64 = 0x22205d;
-const BEHIND_REQUEST: u64 = 0x2022;
+const AFTER_TIME: u64 = 0x22205d;
+const AFTER_REQUEST: u64 = 0x2022;
 const THREE_BYTES: u64 = 0xffffff;
 const REQUEST_OFFSET: usize = CLF_TIME_BYTES + 3;
 /** In memory, because a constant of 16 bytes is made anew in each round of a loop. */
@@ -35,20 +35,20 @@ const SPLATS = memory.data<u8>([0x20, 0x22, 0x5c]);
  * it and off those behind it that have one too, and what is left of them may be as most lines are.
  */
 export function takeAccessLines(lines: usize, rows: u32, access: AccessLine): u32 {
-  const behind = lines + (usize(rows) << 3);
+  const linesEnd = lines + (usize(rows) << 3);
   if (access.host != 0) memory.fill(changetype<Vector>(access.host).nulls, 1, rows);
   let failed: u32 = 0;
   let line = lines;
   /** The hosts of the lines before it are taken. */
-  let hosted = lines;
+  let hostsEnd = lines;
   while (true) {
-    line = takeUsualLines(lines, line, behind, access);
-    if (line == behind) return failed;
-    if (line >= hosted && access.mayHaveHost != 0) {
-      hosted = takeUsualHosts(lines, line, behind, access);
-      if (hosted > line) continue;
+    line = takeAccessLinesFast(lines, line, linesEnd, access);
+    if (line == linesEnd) return failed;
+    if (line >= hostsEnd && access.mayHaveHost != 0) {
+      hostsEnd = takeHostsFast(lines, line, linesEnd, access);
+      if (hostsEnd > line) continue;
     }
-    failed += takeOtherAccessLine(line, u32(line - lines) >> 3, access, line < hosted);
+    failed += takeAccessLineSlow(line, u32(line - lines) >> 3, access, line < hostsEnd);
     line += 8;
   }
 }
@@ -59,13 +59,13 @@ export function takeAccessLines(lines: usize, rows: u32, access: AccessLine): u3
  *
  * Whatever is found before `end` is what a search that `end` bounds would find.
  */
-export function takeUsualLines(lines: usize, from: usize, behind: usize, access: AccessLine): usize {
+export function takeAccessLinesFast(lines: usize, from: usize, linesEnd: usize, access: AccessLine): usize {
   const space = v128.load_splat<u8>(SPLATS);
   const quote = v128.load_splat<u8>(SPLATS, 1);
   const backslash = v128.load_splat<u8>(SPLATS, 2);
-  const kept = keptOf(access);
+  const flags = outputFlags(access);
   let line = from;
-  for (; line < behind; line += 8) {
+  for (; line < linesEnd; line += 8) {
     const start = usize(load<u32>(line));
     const end = usize(load<u32>(line, 4));
     if (start >= end) break;
@@ -81,11 +81,11 @@ export function takeUsualLines(lines: usize, from: usize, behind: usize, access:
     const time = start + usize(ctz(last)) + 2;
     let at = time + REQUEST_OFFSET;
     if (at >= end) break;
-    const others =
-      otherThanLast(time) |
-      ((load<u64>(time, CLF_TIME_BYTES) & THREE_BYTES) ^ BEHIND_TIME) |
+    const mismatch =
+      diffFromCached(time) |
+      ((load<u64>(time, CLF_TIME_BYTES) & THREE_BYTES) ^ AFTER_TIME) |
       u64(u32(load<u8>(time - 1)) ^ BRACKET);
-    if (others != 0) break;
+    if (mismatch != 0) break;
     let hits = quotesAt(at, quote, backslash);
     while (hits == 0) {
       at += 64;
@@ -95,9 +95,9 @@ export function takeUsualLines(lines: usize, from: usize, behind: usize, access:
     at += usize(ctz(hits));
     if (at + 6 >= end) break;
     // `" 200 `: after the exclusive or, digits are 0 to 9 and all else is 0.
-    const answer = load<u64>(at) ^ 0x0000203030302022;
-    if ((((answer + 0x0000007676760000) | answer) & 0x0000008080800000) != 0) break;
-    if ((answer & 0x0000ff000000ffff) != 0) break;
+    const status = load<u64>(at) ^ 0x0000203030302022;
+    if ((((status + 0x0000007676760000) | status) & 0x0000008080800000) != 0) break;
+    if ((status & 0x0000ff000000ffff) != 0) break;
     const digits = load<u64>(at, 6) ^ 0x3030303030303030;
     const isMissing = u32(u8(digits) == (0x2d ^ 0x30));
     const length = (u32(ctz(((digits + 0x7676767676767676) | digits) & 0x8080808080808080)) >> 3) + isMissing;
@@ -107,21 +107,21 @@ export function takeUsualLines(lines: usize, from: usize, behind: usize, access:
     store<u32>(line, u32(next) + u32(next < end));
 
     const row = line - lines;
-    if ((kept & KEEPS_FIELDS) != 0) keepFields(changetype<usize>(access), u32(row) >> 3, u32(start), ends, FIELDS);
-    if ((kept & KEEPS_FIRST) != 0) keepText(access.client, row, start, start + usize(ctz(ends)));
-    if ((kept & KEEPS_TIME) != 0) keep(access.time, row, microsLikeLast(time), 0);
-    if ((kept & KEEPS_REQUEST) != 0) keepText(access.request, row, time + REQUEST_OFFSET, at);
-    if ((kept & KEEPS_STATUS) != 0) {
-      const hundreds = (answer >> 16) & 15;
-      keep(access.status, row, hundreds * 100 + ((answer >> 24) & 15) * 10 + ((answer >> 32) & 15), 0);
+    if ((flags & KEEPS_FIELDS) != 0) storeFields(changetype<usize>(access), u32(row) >> 3, u32(start), ends, FIELDS);
+    if ((flags & KEEPS_FIRST) != 0) storeText(access.client, row, start, start + usize(ctz(ends)));
+    if ((flags & KEEPS_TIME) != 0) storeValue(access.time, row, microsFromCached(time), 0);
+    if ((flags & KEEPS_REQUEST) != 0) storeText(access.request, row, time + REQUEST_OFFSET, at);
+    if ((flags & KEEPS_STATUS) != 0) {
+      const hundreds = (status >> 16) & 15;
+      storeValue(access.status, row, hundreds * 100 + ((status >> 24) & 15) * 10 + ((status >> 32) & 15), 0);
     }
-    if ((kept & KEEPS_BYTES) != 0) keep(access.bytes, row, sevenDigits(digits << (64 - (u64(length) << 3))), isMissing);
+    if ((flags & KEEPS_BYTES) != 0) storeValue(access.bytes, row, parseDigitWord(digits << (64 - (u64(length) << 3))), isMissing);
   }
   return line;
 }
 
 /** What is kept, in one word, so that asking for it in a loop takes no load. */
-function keptOf(access: AccessLine): u32 {
+function outputFlags(access: AccessLine): u32 {
   const keepsMore = (access.ident | access.user) != 0;
   return (
     (keepsMore ? KEEPS_FIELDS : access.client != 0 ? KEEPS_FIRST : 0) |
@@ -133,27 +133,27 @@ function keptOf(access: AccessLine): u32 {
 }
 
 @inline
-function keep(out: usize, row: usize, value: u64, isNull: u32): void {
+function storeValue(out: usize, row: usize, value: u64, isNull: u32): void {
   store<u64>(changetype<Vector>(out).values + row, value);
   store<u8>(changetype<Vector>(out).nulls + (row >> 3), u8(isNull));
 }
 
 /** NULL for a single `-`. */
 @inline
-function keepText(out: usize, row: usize, start: usize, end: usize): void {
-  keep(out, row, spanOf(start, u32(end - start)), u32(end - start == 1) & u32(load<u8>(start) == 0x2d));
+function storeText(out: usize, row: usize, start: usize, end: usize): void {
+  storeValue(out, row, spanOf(start, u32(end - start)), u32(end - start == 1) & u32(load<u8>(start) == 0x2d));
 }
 
 /** The operations on one line, one after the other. */
-export function takeOtherAccessLine(line: usize, row: u32, access: AccessLine, isBehindHost: bool): u32 {
+export function takeAccessLineSlow(line: usize, row: u32, access: AccessLine, isAfterHost: bool): u32 {
   return (
     (access.mayHaveHost != 0
-      ? takeOtherHead(line, row, access, isBehindHost)
-      : takeOtherUntils(line, SPACE, BRACKET, FIELDS, changetype<usize>(access), row)) +
-    takeOtherClfTime(line, BEHIND_TIME & 0xffff, 2, access.time, row) +
-    takeOtherQuoted(line, SPACE, 1, 0, access.request, row) +
-    takeOtherInteger(line, SPACE, 0, access.status, row) +
-    takeOtherInteger(line, SPACE, 1, access.bytes, row)
+      ? takeHeadSlow(line, row, access, isAfterHost)
+      : takeDelimitedSlow(line, SPACE, BRACKET, FIELDS, changetype<usize>(access), row)) +
+    takeClfTimeSlow(line, AFTER_TIME & 0xffff, 2, access.time, row) +
+    takeQuotedSlow(line, SPACE, 1, 0, access.request, row) +
+    takeIntegerSlow(line, SPACE, 0, access.status, row) +
+    takeIntegerSlow(line, SPACE, 1, access.bytes, row)
   );
 }
 

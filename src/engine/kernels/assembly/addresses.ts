@@ -6,13 +6,13 @@ const DOT: i8 = 0x2e;
 export const COLON: u8 = 0x3a;
 const SLASH: u8 = 0x2f;
 const ZEROS: u32 = 0x2e303030;
-const LONGEST: u32 = 15;
+const MAX_V4_BYTES: u32 = 15;
 
 export const NO_ADDRESS: u64 = u64.MAX_VALUE;
 
 /** The number of the up to three digits in front of `end`, behind `start`; above 255 where there is none, or more digits. */
 @inline
-function partOf(start: usize, end: usize): u32 {
+function parseOctet(start: usize, end: usize): u32 {
   const length = u32(end - start);
   if (length - 1 > 2) return 256;
   const digits = (load<u32>(end - 4) & 0x0f0f0f0f) >> ((4 - length) << 3) << ((4 - length) << 3);
@@ -21,20 +21,20 @@ function partOf(start: usize, end: usize): u32 {
 
 /** Four numbers up to 255, of three digits at most. */
 export function parseV4(start: usize, length: u32): u64 {
-  if (length > LONGEST) return NO_ADDRESS;
+  if (length > MAX_V4_BYTES) return NO_ADDRESS;
   const bytes = v128.load(start);
   const text = (u32(1) << length) - 1;
   const dots = u32(i8x16.bitmask(i8x16.eq(bytes, i8x16.splat(DOT)))) & text;
   const digits = u32(i8x16.bitmask(i8x16.lt_u(i8x16.sub(bytes, i8x16.splat(0x30)), i8x16.splat(10)))) & text;
   if ((dots | digits) != text || popcnt(dots) != 3) return NO_ADDRESS;
-  const behindFirst = dots & (dots - 1);
+  const laterDots = dots & (dots - 1);
   const first = start + ctz(dots);
-  const second = start + ctz(behindFirst);
-  const third = start + ctz(behindFirst & (behindFirst - 1));
-  const a = partOf(start, first);
-  const b = partOf(first + 1, second);
-  const c = partOf(second + 1, third);
-  const d = partOf(third + 1, start + length);
+  const second = start + ctz(laterDots);
+  const third = start + ctz(laterDots & (laterDots - 1));
+  const a = parseOctet(start, first);
+  const b = parseOctet(first + 1, second);
+  const c = parseOctet(second + 1, third);
+  const d = parseOctet(third + 1, start + length);
   return (a | b | c | d) > 255 ? NO_ADDRESS : u64((a << 24) | (b << 16) | (c << 8) | d);
 }
 
@@ -75,12 +75,12 @@ export function networkOfV6(start: usize, length: u32): u64 {
 
 /** Writes the lowest 8 bits and a dot, which 4 bytes hold; returns the address behind them. */
 @inline
-function writePart(top: usize, address: u32): usize {
-  const part = address & 255;
-  const tens = (part * 205) >> 11;
-  const hundreds = (part * 41) >> 12;
-  const digits = ZEROS + hundreds + ((tens - hundreds * 10) << 8) + ((part - tens * 10) << 16);
-  const missing = u32(part < 100) + u32(part < 10);
+function writeOctet(top: usize, address: u32): usize {
+  const octet = address & 255;
+  const tens = (octet * 205) >> 11;
+  const hundreds = (octet * 41) >> 12;
+  const digits = ZEROS + hundreds + ((tens - hundreds * 10) << 8) + ((octet - tens * 10) << 16);
+  const missing = u32(octet < 100) + u32(octet < 10);
   store<u32>(top, digits >> (missing << 3));
   return top + 4 - missing;
 }
@@ -96,32 +96,32 @@ export function writeNetworks(
   bits: u32,
   target: usize,
   out: Vector,
-  others: Vector,
+  fallback: Vector,
   rows: u32,
 ): u32 {
   copyNulls(text, out, rows);
   const mask = bits == 0 ? 0 : u32(0xffffffff) << (32 - bits);
   let top = target;
-  let listed: u32 = 0;
+  let fallbackCount: u32 = 0;
   for (let row: u32 = 0; row < rows; row++) {
-    setNull(others, row, 1);
+    setNull(fallback, row, 1);
     if (isNull(text, row) != 0 || load<u8>(live + row) == 0) continue;
     const span = u64(i64At(text, row));
     const address = parseV4(spanAddress(span), spanLength(span));
     if (address == NO_ADDRESS) {
       setNull(out, row, 1);
-      setNull(others, row, 0);
-      setI64(others, row, i64(span));
-      listed++;
+      setNull(fallback, row, 0);
+      setI64(fallback, row, i64(span));
+      fallbackCount++;
       continue;
     }
     const network = u32(address) & mask;
-    let end = writePart(writePart(writePart(writePart(top, network >> 24), network >> 16), network >> 8), network);
+    let end = writeOctet(writeOctet(writeOctet(writeOctet(top, network >> 24), network >> 16), network >> 8), network);
     store<u8>(end - 1, SLASH);
     // The bits are written as the parts are, without their dot.
-    end = writePart(end, bits) - 1;
+    end = writeOctet(end, bits) - 1;
     setI64(out, row, spanOf(top, u32(end - top)));
     top = end;
   }
-  return listed;
+  return fallbackCount;
 }

@@ -21,8 +21,8 @@ function rowAt(selection: usize, at: u32): u32 {
 
 export function countRows(groups: usize, count: u32, offset: u32): void {
   for (let at: u32 = 0; at < count; at++) {
-    const place = accumulator(groups, at, offset);
-    store<u64>(place, load<u64>(place) + 1);
+    const address = accumulator(groups, at, offset);
+    store<u64>(address, load<u64>(address) + 1);
   }
 }
 
@@ -30,8 +30,8 @@ export function countValues(groups: usize, selection: usize, count: u32, column:
   const nulls = column.nulls;
   const nullStride = column.nullStride;
   for (let at: u32 = 0; at < count; at++) {
-    const place = accumulator(groups, at, offset);
-    store<u64>(place, load<u64>(place) + u64(1 - load<u8>(nulls + rowAt(selection, at) * nullStride)));
+    const address = accumulator(groups, at, offset);
+    store<u64>(address, load<u64>(address) + u64(1 - load<u8>(nulls + rowAt(selection, at) * nullStride)));
   }
 }
 
@@ -69,24 +69,24 @@ export function countAndSum(
 
 /** A NULL is added as 0: which requests sent no bytes cannot be guessed. */
 @inline
-function addValue(place: usize, value: i64, missing: i64): void {
+function addValue(address: usize, value: i64, missing: i64): void {
   const added = value & (missing - 1);
-  addToSum(place, u64(added), (added >> 63) << 1, missing ^ 1);
+  addToSum(address, u64(added), (added >> 63) << 1, missing ^ 1);
 }
 
 @inline
-function addToSum(place: usize, low: u64, shiftedHigh: i64, isSeen: i64): void {
-  const before = load<u64>(place);
+function addToSum(address: usize, low: u64, shiftedHigh: i64, isSeen: i64): void {
+  const before = load<u64>(address);
   const after = before + low;
-  store<u64>(place, after);
-  store<i64>(place, (load<i64>(place, 8) + shiftedHigh + i64(u64(after < before) << 1)) | isSeen, 8);
+  store<u64>(address, after);
+  store<i64>(address, (load<i64>(address, 8) + shiftedHigh + i64(u64(after < before) << 1)) | isSeen, 8);
 }
 
 export function minValues(groups: usize, selection: usize, count: u32, column: Vector, offset: u32): void {
   for (let at: u32 = 0; at < count; at++) {
     const row = rowAt(selection, at);
     if (isNull(column, row) != 0) continue;
-    keepLower(accumulator(groups, at, offset), i64At(column, row));
+    updateMin(accumulator(groups, at, offset), i64At(column, row));
   }
 }
 
@@ -94,30 +94,30 @@ export function maxValues(groups: usize, selection: usize, count: u32, column: V
   for (let at: u32 = 0; at < count; at++) {
     const row = rowAt(selection, at);
     if (isNull(column, row) != 0) continue;
-    keepHigher(accumulator(groups, at, offset), i64At(column, row));
+    updateMax(accumulator(groups, at, offset), i64At(column, row));
   }
 }
 
 @inline
-function keepLower(place: usize, value: i64): void {
-  if (load<u64>(place, 8) == 0 || value < load<i64>(place)) {
-    store<i64>(place, value);
-    store<u64>(place, 1, 8);
+function updateMin(address: usize, value: i64): void {
+  if (load<u64>(address, 8) == 0 || value < load<i64>(address)) {
+    store<i64>(address, value);
+    store<u64>(address, 1, 8);
   }
 }
 
 @inline
-function keepHigher(place: usize, value: i64): void {
-  if (load<u64>(place, 8) == 0 || value > load<i64>(place)) {
-    store<i64>(place, value);
-    store<u64>(place, 1, 8);
+function updateMax(address: usize, value: i64): void {
+  if (load<u64>(address, 8) == 0 || value > load<i64>(address)) {
+    store<i64>(address, value);
+    store<u64>(address, 1, 8);
   }
 }
 
 export function mergeCounts(groups: usize, sources: usize, count: u32, offset: u32): void {
   for (let at: u32 = 0; at < count; at++) {
-    const place = accumulator(groups, at, offset);
-    store<u64>(place, load<u64>(place) + load<u64>(accumulator(sources, at, offset)));
+    const address = accumulator(groups, at, offset);
+    store<u64>(address, load<u64>(address) + load<u64>(accumulator(sources, at, offset)));
   }
 }
 
@@ -132,13 +132,13 @@ export function mergeSums(groups: usize, sources: usize, count: u32, offset: u32
 export function mergeMins(groups: usize, sources: usize, count: u32, offset: u32): void {
   for (let at: u32 = 0; at < count; at++) {
     const source = accumulator(sources, at, offset);
-    if (load<u64>(source, 8) != 0) keepLower(accumulator(groups, at, offset), load<i64>(source));
+    if (load<u64>(source, 8) != 0) updateMin(accumulator(groups, at, offset), load<i64>(source));
   }
 }
 
 export function mergeMaxes(groups: usize, sources: usize, count: u32, offset: u32): void {
   for (let at: u32 = 0; at < count; at++) {
     const source = accumulator(sources, at, offset);
-    if (load<u64>(source, 8) != 0) keepHigher(accumulator(groups, at, offset), load<i64>(source));
+    if (load<u64>(source, 8) != 0) updateMax(accumulator(groups, at, offset), load<i64>(source));
   }
 }

@@ -126,10 +126,10 @@ export function stringsToIntegers(column: Vector, live: usize, out: Vector, rows
   for (let row: u32 = 0; row < rows; row++) {
     const missing = isNull(column, row);
     const span = missing != 0 ? 0 : u64(i64At(column, row));
-    const isGood = readInteger(spanAddress(span), spanAddress(span) + spanLength(span));
-    failures += u32(!isGood) & (1 - missing) & u32(load<u8>(live + row));
+    const isValid = readInteger(spanAddress(span), spanAddress(span) + spanLength(span));
+    failures += u32(!isValid) & (1 - missing) & u32(load<u8>(live + row));
     setI64(out, row, readValue);
-    setNull(out, row, missing | u32(!isGood));
+    setNull(out, row, missing | u32(!isValid));
   }
   return failures;
 }
@@ -137,7 +137,7 @@ export function stringsToIntegers(column: Vector, live: usize, out: Vector, rows
 /** What {@link readInteger} found. */
 let readValue: i64 = 0;
 
-const MAX_TENTHS: u64 = 922337203685477580;
+const MAX_BEFORE_DIGIT: u64 = 922337203685477580;
 
 /** Whether all of `at` to `end` is one number that fits. */
 function readInteger(start: usize, stop: usize): bool {
@@ -147,14 +147,14 @@ function readInteger(start: usize, stop: usize): bool {
   while (at < end && isSpace(load<u8>(end - 1))) end--;
   const isNegative = at < end && load<u8>(at) == 0x2d;
   if (at < end && (isNegative || load<u8>(at) == 0x2b)) at++;
-  const whole = at;
+  const integer = at;
   while (at < end && isDigit(load<u8>(at))) at++;
   const point = at;
   if (at < end && load<u8>(at) == 0x2e) at++;
   const fraction = at;
   while (at < end && isDigit(load<u8>(at))) at++;
-  const stopOfDigits = at;
-  if (point - whole + (stopOfDigits - fraction) == 0) return false;
+  const digitsEnd = at;
+  if (point - integer + (digitsEnd - fraction) == 0) return false;
   if (at < end) {
     if ((load<u8>(at) | 0x20) != 0x65) return false;
     at = readExponent(at + 1, end);
@@ -162,7 +162,7 @@ function readInteger(start: usize, stop: usize): bool {
   } else {
     exponent = 0;
   }
-  return roundDigits(whole, point, fraction, stopOfDigits, isNegative);
+  return roundDigits(integer, point, fraction, digitsEnd, isNegative);
 }
 
 function isDigit(byte: u8): bool {
@@ -190,25 +190,25 @@ function readExponent(start: usize, end: usize): usize {
 }
 
 /** The digits of both runs with the point moved by {@link exponent}, rounded. */
-function roundDigits(whole: usize, point: usize, fraction: usize, end: usize, isNegative: bool): bool {
-  const wholeDigits = i64(point - whole);
-  const digits = wholeDigits + i64(end - fraction);
-  const kept = wholeDigits + i64(exponent);
+function roundDigits(integer: usize, point: usize, fraction: usize, end: usize, isNegative: bool): bool {
+  const integerDigits = i64(point - integer);
+  const digits = integerDigits + i64(end - fraction);
+  const kept = integerDigits + i64(exponent);
   let value: u64 = 0;
   for (let index: i64 = 0; index < kept; index++) {
     if (index >= digits && value == 0) break;
-    const digit = index < digits ? digitAt(whole, wholeDigits, fraction, index) : 0;
-    if (value > MAX_TENTHS) return false;
+    const digit = index < digits ? digitAt(integer, integerDigits, fraction, index) : 0;
+    if (value > MAX_BEFORE_DIGIT) return false;
     value = value * 10 + digit;
   }
-  if (kept >= 0 && kept < digits) value += u64(digitAt(whole, wholeDigits, fraction, kept) >= 5);
+  if (kept >= 0 && kept < digits) value += u64(digitAt(integer, integerDigits, fraction, kept) >= 5);
   if (value > <u64>i64.MAX_VALUE + u64(isNegative)) return false;
   readValue = isNegative ? 0 - i64(value) : i64(value);
   return true;
 }
 
-function digitAt(whole: usize, wholeDigits: i64, fraction: usize, index: i64): u64 {
-  const at = index < wholeDigits ? whole + usize(index) : fraction + usize(index - wholeDigits);
+function digitAt(integer: usize, integerDigits: i64, fraction: usize, index: i64): u64 {
+  const at = index < integerDigits ? integer + usize(index) : fraction + usize(index - integerDigits);
   return u64(load<u8>(at) - 0x30);
 }
 

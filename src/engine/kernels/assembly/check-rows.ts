@@ -18,8 +18,8 @@ export function checkRows(
   stringCount: u32,
 ): usize {
   let row = from;
-  let before: usize = 0;
-  const knownNulls = fixedCount + stringCount >= 32 ? ~(<u32>0) : (<u32>1 << (fixedCount + stringCount)) - 1;
+  let previous: usize = 0;
+  const validNulls = fixedCount + stringCount >= 32 ? ~(<u32>0) : (<u32>1 << (fixedCount + stringCount)) - 1;
   while (end - row >= ROW_HEADER_BYTES) {
     const keyLength = load<u32>(row, 8);
     const nullMask = load<u32>(row, 12);
@@ -27,11 +27,11 @@ export function checkRows(
     const size = rowBytes(table, keyLength);
     if (end - row < size) return row;
     const key = rowKey(table, row);
-    if ((nullMask & ~knownNulls) != 0 || !isKeyLayout(key, keyLength, fixedCount, stringCount)) return row;
+    if ((nullMask & ~validNulls) != 0 || !isKeyLayout(key, keyLength, fixedCount, stringCount)) return row;
     for (let at = key + keyLength; at < row + size; at++) if (load<u8>(at) != 0) return row;
     if (hashKey(key, keyLength, nullMask) != load<u64>(row)) return row;
-    if (isOrdered != 0 && before != 0 && compareRows(table, before, row) >= 0) return row;
-    before = row;
+    if (isOrdered != 0 && previous != 0 && compareRows(table, previous, row) >= 0) return row;
+    previous = row;
     row += size;
   }
   return row;
@@ -39,10 +39,10 @@ export function checkRows(
 
 function isKeyLayout(key: usize, keyLength: u32, fixedCount: u32, stringCount: u32): bool {
   if (stringCount == 0) return keyLength == fixedCount * 8;
-  let known: u64 = u64(fixedCount) * 8 + u64(stringCount - 1) * 4;
-  if (known > u64(keyLength)) return false;
+  let minLength: u64 = u64(fixedCount) * 8 + u64(stringCount - 1) * 4;
+  if (minLength > u64(keyLength)) return false;
   for (let index: u32 = 0; index + 1 < stringCount; index++) {
-    known += load<u32>(key + fixedCount * 8 + (index << 2));
+    minLength += load<u32>(key + fixedCount * 8 + (index << 2));
   }
-  return known <= u64(keyLength);
+  return minLength <= u64(keyLength);
 }

@@ -11,7 +11,7 @@ export const CLF_TIME_BYTES: u32 = 26;
  * stand for: most lines of a log share them with the one before, so that only the rest is converted. No zone has bits above
  * the 48th: nothing is known yet.
  */
-const LAST = memory.data<u64>([0, 0, ~(<u64>0), 0]);
+const CACHE = memory.data<u64>([0, 0, ~(<u64>0), 0]);
 
 /**
  * Takes a time, then the low `suffixLength` (0 to 8) bytes of `suffix`, with the contract of tokenizer.ts. Times that begin
@@ -20,25 +20,25 @@ const LAST = memory.data<u64>([0, 0, ~(<u64>0), 0]);
 export function takeClfTime(lines: usize, rows: u32, suffix: u64, suffixLength: u32, out: usize): u32 {
   const mask = lowBytes(suffixLength);
   const width = CLF_TIME_BYTES + suffixLength;
-  const behind = lines + (usize(rows) << 3);
+  const linesEnd = lines + (usize(rows) << 3);
   let value: usize = out == 0 ? 0 : changetype<Vector>(out).values;
   let missing: usize = out == 0 ? 0 : changetype<Vector>(out).nulls;
   let failed: u32 = 0;
-  for (let line = lines; line < behind; line += 8) {
+  for (let line = lines; line < linesEnd; line += 8) {
     const start = load<u32>(line);
     const end = load<u32>(line, 4);
     let isTaken = false;
     if (start < end && end - start >= width) {
-      if ((otherThanLast(start) | ((load<u64>(start, CLF_TIME_BYTES) & mask) ^ suffix)) == 0) {
+      if ((diffFromCached(start) | ((load<u64>(start, CLF_TIME_BYTES) & mask) ^ suffix)) == 0) {
         isTaken = true;
         store<u32>(line, start + width);
         if (out != 0) {
-          store<i64>(value, microsLikeLast(start));
+          store<i64>(value, microsFromCached(start));
           store<u8>(missing, 0);
         }
       }
     }
-    if (!isTaken) failed += takeOtherClfTime(line, suffix, suffixLength, out, u32(line - lines) >> 3);
+    if (!isTaken) failed += takeClfTimeSlow(line, suffix, suffixLength, out, u32(line - lines) >> 3);
     value += 8;
     missing += 1;
   }
@@ -46,7 +46,7 @@ export function takeClfTime(lines: usize, rows: u32, suffix: u64, suffixLength: 
 }
 
 /** {@link takeClfTime} for the line of one row. A function of its own, so that the loop keeps the registers. */
-export function takeOtherClfTime(line: usize, suffix: u64, suffixLength: u32, out: usize, row: u32): u32 {
+export function takeClfTimeSlow(line: usize, suffix: u64, suffixLength: u32, out: usize, row: u32): u32 {
   const start = load<u32>(line);
   const end = load<u32>(line, 4);
   const time = start < end && end - start >= CLF_TIME_BYTES ? parseClfTime(start) : i64.MIN_VALUE;
@@ -59,9 +59,9 @@ export function takeOtherClfTime(line: usize, suffix: u64, suffixLength: u32, ou
       store<u8>(column.nulls + row, 0);
     }
   }
-  const behind = start + CLF_TIME_BYTES;
-  if (time != i64.MIN_VALUE && end - behind >= suffixLength && (load<u64>(behind) & lowBytes(suffixLength)) == suffix) {
-    store<u32>(line, behind + suffixLength);
+  const timeEnd = start + CLF_TIME_BYTES;
+  if (time != i64.MIN_VALUE && end - timeEnd >= suffixLength && (load<u64>(timeEnd) & lowBytes(suffixLength)) == suffix) {
+    store<u32>(line, timeEnd + suffixLength);
     return 0;
   }
   store<u32>(line, FAILED);
@@ -73,36 +73,36 @@ export function parseClfTime(at: usize): i64 {
   const low = load<u64>(at);
   const high = load<u64>(at, 8);
   const zone = load<u64>(at, 18) >> 16;
-  let start = load<i64>(LAST, 24);
-  if (((low ^ load<u64>(LAST)) | (high ^ load<u64>(LAST, 8)) | (zone ^ load<u64>(LAST, 16))) != 0) {
+  let start = load<i64>(CACHE, 24);
+  if (((low ^ load<u64>(CACHE)) | (high ^ load<u64>(CACHE, 8)) | (zone ^ load<u64>(CACHE, 16))) != 0) {
     start = parseTenMinutes(at);
     if (start == i64.MIN_VALUE) return start;
-    store<u64>(LAST, low);
-    store<u64>(LAST, high, 8);
-    store<u64>(LAST, zone, 16);
-    store<i64>(LAST, start, 24);
+    store<u64>(CACHE, low);
+    store<u64>(CACHE, high, 8);
+    store<u64>(CACHE, zone, 16);
+    store<i64>(CACHE, start, 24);
   }
   const rest = clockOf(at);
-  if (otherThanClock(rest) != 0 || secondOf(rest) > 60) return i64.MIN_VALUE;
+  if (clockMismatch(rest) != 0 || secondOf(rest) > 60) return i64.MIN_VALUE;
   return start + microsOf(rest);
 }
 
 /** 0 if the 26 bytes are a time that begins as the last one. */
 @inline
-export function otherThanLast(at: usize): u64 {
+export function diffFromCached(at: usize): u64 {
   const rest = clockOf(at);
   return (
-    (load<u64>(at) ^ load<u64>(LAST)) |
-    (load<u64>(at, 8) ^ load<u64>(LAST, 8)) |
-    ((load<u64>(at, 18) >> 16) ^ load<u64>(LAST, 16)) |
+    (load<u64>(at) ^ load<u64>(CACHE)) |
+    (load<u64>(at, 8) ^ load<u64>(CACHE, 8)) |
+    ((load<u64>(at, 18) >> 16) ^ load<u64>(CACHE, 16)) |
     u64(((rest + 0x767a7f76) | rest) & 0x80808080)
   );
 }
 
-/** The time of which {@link otherThanLast} says nothing else. */
+/** The time of which {@link diffFromCached} says nothing else. */
 @inline
-export function microsLikeLast(at: usize): i64 {
-  return load<i64>(LAST, 24) + microsOf(clockOf(at));
+export function microsFromCached(at: usize): i64 {
+  return load<i64>(CACHE, 24) + microsOf(clockOf(at));
 }
 
 /** `m:ss` in one word: after the exclusive or, digits are 0 to 9 and the colon is 0. */
@@ -113,7 +113,7 @@ function clockOf(at: usize): u32 {
 
 /** 0 if the word is two digits behind a colon behind a digit. */
 @inline
-function otherThanClock(rest: u32): u64 {
+function clockMismatch(rest: u32): u64 {
   return u64(((rest + 0x76767f76) | rest) & 0x80808080);
 }
 

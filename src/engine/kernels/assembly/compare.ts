@@ -10,7 +10,7 @@ const LESS_OR_EQUAL: u32 = 3;
 const GREATER: u32 = 4;
 
 @inline
-function holds(operator: u32, order: i32): u32 {
+function matchesOrder(operator: u32, order: i32): u32 {
   if (operator == EQUAL) return u32(order == 0);
   if (operator == NOT_EQUAL) return u32(order != 0);
   if (operator == LESS) return u32(order < 0);
@@ -59,14 +59,14 @@ export function compareDoubles(operator: u32, left: Vector, right: Vector, out: 
     const a = f64At(left, row);
     const b = f64At(right, row);
     const order = a == a && b == b ? i32(a > b) - i32(a < b) : i32(a != a) - i32(b != b);
-    setBool(out, row, holds(operator, order));
+    setBool(out, row, matchesOrder(operator, order));
     setNull(out, row, isNull(left, row) | isNull(right, row));
   }
 }
 
 export function compareBools(operator: u32, left: Vector, right: Vector, out: Vector, rows: u32): void {
   for (let row: u32 = 0; row < rows; row++) {
-    setBool(out, row, holds(operator, i32(boolAt(left, row)) - i32(boolAt(right, row))));
+    setBool(out, row, matchesOrder(operator, i32(boolAt(left, row)) - i32(boolAt(right, row))));
     setNull(out, row, isNull(left, row) | isNull(right, row));
   }
 }
@@ -84,7 +84,7 @@ export function compareStrings(operator: u32, left: Vector, right: Vector, out: 
           spanLength(a) == spanLength(b) && equalBytes(spanAddress(a), spanAddress(b), spanLength(a));
         result = u32(equal) ^ operator;
       } else {
-        result = holds(operator, compareBytes(spanAddress(a), spanLength(a), spanAddress(b), spanLength(b)));
+        result = matchesOrder(operator, compareBytes(spanAddress(a), spanLength(a), spanAddress(b), spanLength(b)));
       }
     }
     setBool(out, row, result);

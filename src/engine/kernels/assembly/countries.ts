@@ -24,11 +24,11 @@ export class Countries {
  * Fills the starts and prefixes of a table with `count` ranges. `planes` has the distances between starts, first the lowest bytes
  * of all.
  */
-export function enterCountries(table: Countries, planes: usize, count: u32): void {
+export function decodeCountryTable(table: Countries, planes: usize, count: u32): void {
   let start: u32 = 0;
   let prefix: u32 = 0;
   for (let range: u32 = 0; range < count; range++) {
-    start += distanceAt(planes + range, count);
+    start += deltaAt(planes + range, count);
     store<u32>(table.starts + (usize(range) << 2), start);
     for (; prefix <= start >> 16; prefix++) store<u32>(table.prefixes + (usize(prefix) << 2), range);
   }
@@ -36,19 +36,19 @@ export function enterCountries(table: Countries, planes: usize, count: u32): voi
 }
 
 @inline
-function distanceAt(at: usize, count: u32): u32 {
+function deltaAt(at: usize, count: u32): u32 {
   const low = u32(load<u8>(at)) | (u32(load<u8>(at + count)) << 8);
   return low | (u32(load<u8>(at + 2 * count)) << 16) | (u32(load<u8>(at + 3 * count)) << 24);
 }
 
 /** The planes of the high words come first. */
-function enterV6(table: Countries): void {
+function decodeV6(table: Countries): void {
   const count = table.v6Count;
   let high: u32 = 0;
   let low: u32 = 0;
   for (let range: u32 = 0; range < count; range++) {
-    high += distanceAt(table.v6Planes + range, count);
-    low += distanceAt(table.v6Planes + 4 * count + range, count);
+    high += deltaAt(table.v6Planes + range, count);
+    low += deltaAt(table.v6Planes + 4 * count + range, count);
     store<u64>(table.v6Starts + (usize(range) << 3), (u64(high) << 32) | low);
   }
   table.v6Planes = 0;
@@ -56,7 +56,7 @@ function enterV6(table: Countries): void {
 
 /** As {@link codeOf}, of the first 64 bits of IPv6. */
 function codeOfV6(table: Countries, network: u64): u64 {
-  if (table.v6Planes != 0) enterV6(table);
+  if (table.v6Planes != 0) decodeV6(table);
   let from: u32 = 0;
   let to = table.v6Count;
   while (from < to) {
@@ -69,8 +69,8 @@ function codeOfV6(table: Countries, network: u64): u64 {
 }
 
 function hasColon(start: usize, length: u32): bool {
-  for (let place: u32 = 0; place < length; place++) {
-    if (load<u8>(start + place) == COLON) return true;
+  for (let index: u32 = 0; index < length; index++) {
+    if (load<u8>(start + index) == COLON) return true;
   }
   return false;
 }
@@ -90,8 +90,8 @@ function codeOf(table: Countries, address: u32): u64 {
 }
 
 /** NULL for what has none. Rows that may have an unusual address of IPv6 are listed; returns how many. */
-export function findCountries(address: Vector, table: Countries, out: Vector, others: usize, rows: u32): u32 {
-  let listed: u32 = 0;
+export function findCountries(address: Vector, table: Countries, out: Vector, fallback: usize, rows: u32): u32 {
+  let fallbackCount: u32 = 0;
   for (let row: u32 = 0; row < rows; row++) {
     let code: u64 = 0;
     if (isNull(address, row) == 0) {
@@ -103,11 +103,11 @@ export function findCountries(address: Vector, table: Countries, out: Vector, ot
         const network = networkOfV6(spanAddress(span), spanLength(span));
         // What begins with zeros may stand for an address of IPv4.
         if (network != NO_ADDRESS && network >> 32 != 0) code = codeOfV6(table, network);
-        else store<u32>(others + (usize(listed++) << 2), row);
+        else store<u32>(fallback + (usize(fallbackCount++) << 2), row);
       }
     }
     setI64(out, row, i64(code));
     setNull(out, row, u32(spanLength(code) == 0));
   }
-  return listed;
+  return fallbackCount;
 }

@@ -1,11 +1,11 @@
 /** Lines of values between delimiters (RFC 4180): a value may stand in double quotes, where `""` means one of them. */
 
-import { BARE, clearRow, ESCAPED, NOTHING, RecordProgram, setSlot } from "./records";
+import { BARE, clearRow, ESCAPED, NULL_VALUE, RecordProgram, setSlot } from "./records";
 
 const FAILED: u32 = 0xffffffff;
 
 /** Added to the delimiter where blanks behind it are no part of values. */
-const WITH_BLANKS: u32 = 0x100;
+const SKIP_SPACES: u32 = 0x100;
 
 /**
  * Takes the values that a line is: exactly `columns` of them. The slot of each, or NONE, is at `slots`. Fails where a quote is
@@ -26,7 +26,7 @@ export function takeCsv(
     clearRow(program, row);
     if (start == FAILED) continue;
     const end = load<u32>(line, 4);
-    if (walkValues(start, end, delimiter, columns, slots, program, row)) {
+    if (parseValues(start, end, delimiter, columns, slots, program, row)) {
       store<u32>(line, end);
     } else {
       store<u32>(line, FAILED);
@@ -36,7 +36,7 @@ export function takeCsv(
   return failed;
 }
 
-function walkValues(
+function parseValues(
   start: usize,
   end: usize,
   delimiter: u32,
@@ -45,7 +45,7 @@ function walkValues(
   program: RecordProgram,
   row: u32,
 ): bool {
-  const wanted = i8x16.splat(i8(delimiter));
+  const separator = i8x16.splat(i8(delimiter));
   let at = start;
   for (let column: u32 = 0; column < columns; column++) {
     const slot = load<u32>(slots + (usize(column) << 2));
@@ -53,12 +53,12 @@ function walkValues(
       const value = at + 1;
       const close = endOfQuoted(value, end);
       if (close >= end) return false;
-      setSlot(program, slot, row, hasPair ? ESCAPED : BARE, value, close);
+      setSlot(program, slot, row, hasEscapedQuote ? ESCAPED : BARE, value, close);
       at = close + 1;
     } else {
       const value = at;
       while (at < end) {
-        const hits = i8x16.bitmask(i8x16.eq(v128.load(at), wanted));
+        const hits = i8x16.bitmask(i8x16.eq(v128.load(at), separator));
         if (hits != 0) {
           at += ctz(hits);
           break;
@@ -66,27 +66,27 @@ function walkValues(
         at += 16;
       }
       if (at > end) at = end;
-      setSlot(program, slot, row, at == value ? NOTHING : BARE, value, at);
+      setSlot(program, slot, row, at == value ? NULL_VALUE : BARE, value, at);
     }
     if (column + 1 == columns) return at == end;
     if (at >= end || load<u8>(at) != u8(delimiter)) return false;
     at++;
-    if ((delimiter & WITH_BLANKS) != 0) while (at < end && load<u8>(at) == 0x20) at++;
+    if ((delimiter & SKIP_SPACES) != 0) while (at < end && load<u8>(at) == 0x20) at++;
   }
   return false;
 }
 
 /** Whether the last value that {@link endOfQuoted} walked has a pair of quotes. */
-let hasPair: bool = false;
+let hasEscapedQuote: bool = false;
 
 function endOfQuoted(start: usize, end: usize): usize {
   let at = start;
-  hasPair = false;
+  hasEscapedQuote = false;
   while (at < end) {
     if (load<u8>(at) != 0x22) {
       at++;
     } else if (at + 1 < end && load<u8>(at, 1) == 0x22) {
-      hasPair = true;
+      hasEscapedQuote = true;
       at += 2;
     } else {
       return at;

@@ -22,12 +22,12 @@ const LOW_BYTES = memory.data<u16>([0xff]);
 const HUNDREDS = memory.data<u16>([100, 1, 100, 1, 100, 1, 100, 1]);
 const TEN_THOUSANDS = memory.data<u16>([10000, 1, 10000, 1, 10000, 1, 10000, 1]);
 /** From its byte n on: where n digits that end with the 16th byte come from; what is out of range gives a zero. */
-const PLACES = memory.data<i8>([
+const SHUFFLE = memory.data<i8>([
   -16, -15, -14, -13, -12, -11, -10, -9, -8, -7, -6, -5, -4, -3, -2, -1, 0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13,
   14, 15,
 ]);
 /** From its byte n on: -1 for the last n of 16 places, before which the point stood. */
-const BEHIND_POINT = memory.data<i8>([
+const AFTER_POINT = memory.data<i8>([
   0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, -1, -1, -1, -1, -1, -1, -1, -1, -1, -1, -1, -1, -1, -1, -1, -1,
 ]);
 
@@ -84,8 +84,8 @@ export function takeDecimals<T>(
     } else if (isDigit != within) break;
     // With a zero in front it is a code more often than a number: see isOddNumber.
     if (count > MAX_DIGITS || ((isDigit & 2) != 0 && load<u8>(token + isNegative) == 0x30)) break;
-    const places = i8x16.sub(v128.load(PLACES + count), v128.load(BEHIND_POINT + fraction));
-    const right = i8x16.swizzle(digits, places);
+    const shuffle = i8x16.sub(v128.load(SHUFFLE + count), v128.load(AFTER_POINT + fraction));
+    const right = i8x16.swizzle(digits, shuffle);
     const pairs = i16x8.add(i16x8.mul(v128.and(right, lowBytes), tens), i16x8.shr_u(right, 8));
     const fours = i32x4.dot_i16x8_s(pairs, hundreds);
     const eights = i32x4.dot_i16x8_s(i16x8.narrow_i32x4_u(fours, fours), tenThousands);

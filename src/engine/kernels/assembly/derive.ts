@@ -4,13 +4,13 @@ import { copyBytes } from "./bytes";
 import { ABSENT, ESCAPED, TEXT } from "./records";
 import { f64At, i64At, isNull, setF64, setI64, setNull, spanAddress, spanLength, spanOf, Vector } from "./vector";
 
-/** Cuts strings at their last byte `delimiter`. Without one, all is `behind` if `wholeIsBehind`, else `before`; the other is NULL. */
+/** Cuts strings at their last byte `delimiter`. Without one, all is `behind` if `wholeIsAfter`, else `before`; the other is NULL. */
 export function splitLast(
   text: Vector,
   delimiter: u32,
-  wholeIsBehind: u32,
+  wholeIsAfter: u32,
   before: Vector,
-  behind: Vector,
+  after: Vector,
   rows: u32,
 ): void {
   for (let row: u32 = 0; row < rows; row++) {
@@ -22,11 +22,11 @@ export function splitLast(
     while (cut > start && load<u8>(cut - 1) != u8(delimiter)) cut--;
     const isFound = u32(cut > start);
     const beforeEnd = isFound != 0 ? cut - 1 : end;
-    const behindStart = isFound != 0 ? cut : start;
+    const afterStart = isFound != 0 ? cut : start;
     setI64(before, row, spanOf(start, u32(beforeEnd - start)));
-    setNull(before, row, missing | ((1 - isFound) & wholeIsBehind));
-    setI64(behind, row, spanOf(behindStart, u32(end - behindStart)));
-    setNull(behind, row, missing | ((1 - isFound) & (1 - wholeIsBehind)));
+    setNull(before, row, missing | ((1 - isFound) & wholeIsAfter));
+    setI64(after, row, spanOf(afterStart, u32(end - afterStart)));
+    setNull(after, row, missing | ((1 - isFound) & (1 - wholeIsAfter)));
   }
 }
 
@@ -102,12 +102,12 @@ export function firstOfArrays(text: Vector, out: Vector, kinds: usize, rows: u32
     const span = missing != 0 ? 0 : u64(i64At(text, row));
     let start = spanAddress(span);
     let end = start + spanLength(span);
-    let isThere = missing == 0;
+    let isPresent = missing == 0;
     let kind = TEXT;
     if (start < end && load<u8>(start) == 0x5b) {
       start++;
       while (start < end && load<u8>(start) == 0x20) start++;
-      isThere = start < end && load<u8>(start) == 0x22;
+      isPresent = start < end && load<u8>(start) == 0x22;
       start++;
       const limit = end;
       end = start;
@@ -118,9 +118,9 @@ export function firstOfArrays(text: Vector, out: Vector, kinds: usize, rows: u32
         }
         end++;
       }
-      isThere = isThere && end < limit;
+      isPresent = isPresent && end < limit;
     }
-    setI64(out, row, isThere ? spanOf(start, u32(end - start)) : 0);
-    store<u8>(kinds + row, u8(isThere ? kind : ABSENT));
+    setI64(out, row, isPresent ? spanOf(start, u32(end - start)) : 0);
+    store<u8>(kinds + row, u8(isPresent ? kind : ABSENT));
   }
 }

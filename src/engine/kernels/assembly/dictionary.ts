@@ -8,17 +8,17 @@ import { listMissed } from "./key-memo";
 import { boolAt, i64At, isNull, nullsAt, spanOf, Vector } from "./vector";
 
 /** Flags of a result. A result without flags is NULL. */
-const IS_THERE: u8 = 1;
+const IS_PRESENT: u8 = 1;
 const IS_TRUE: u8 = 2;
 
 /** Lists the entries, each once, whose byte at `offset` is 0, and makes it 1; returns how many. */
 export function listNewStrings(entries: usize, count: u32, offset: u32, list: usize): u32 {
-  const known = ROW_HEADER_BYTES + offset;
+  const flag = ROW_HEADER_BYTES + offset;
   let listed: usize = 0;
   for (let at: usize = 0; at < usize(count); at++) {
     const entry = load<u32>(entries + (at << 2));
-    const isNew = load<u8>(usize(entry) + known) == 0;
-    store<u8>(usize(entry) + known, 1);
+    const isNew = load<u8>(usize(entry) + flag) == 0;
+    store<u8>(usize(entry) + flag, 1);
     store<u32>(list + listed, entry);
     listed += usize(isNew) << 2;
   }
@@ -40,7 +40,7 @@ export function areAllNull(column: Vector, rows: u32): bool {
 }
 
 /** Copies the places of the entries' keys to a column of strings. */
-export function recallStrings(entries: usize, accumulatorBytes: u32, out: Vector, rows: u32): void {
+export function loadEntryStrings(entries: usize, accumulatorBytes: u32, out: Vector, rows: u32): void {
   const key = ROW_HEADER_BYTES + accumulatorBytes;
   const values = out.values;
   const nulls = out.nulls;
@@ -52,18 +52,18 @@ export function recallStrings(entries: usize, accumulatorBytes: u32, out: Vector
 }
 
 /** Copies a result of the entries to an 8-byte column. */
-export function recallWide(entries: usize, flagsOffset: u32, valueOffset: u32, out: Vector, rows: u32): void {
+export function loadWideResults(entries: usize, flagsOffset: u32, valueOffset: u32, out: Vector, rows: u32): void {
   const values = out.values;
   const nulls = out.nulls;
   for (let row: usize = 0; row < usize(rows); row++) {
     const entry = usize(load<u32>(entries + (row << 2)));
     store<u64>(values + (row << 3), load<u64>(entry + valueOffset, ROW_HEADER_BYTES));
-    store<u8>(nulls + row, load<u8>(entry + flagsOffset, ROW_HEADER_BYTES) ^ IS_THERE);
+    store<u8>(nulls + row, load<u8>(entry + flagsOffset, ROW_HEADER_BYTES) ^ IS_PRESENT);
   }
 }
 
 /** Copies a result of the entries to a column of bools. */
-export function recallBools(entries: usize, flagsOffset: u32, out: Vector, rows: u32): void {
+export function loadBoolResults(entries: usize, flagsOffset: u32, out: Vector, rows: u32): void {
   const values = out.values;
   for (let row: usize = 0; row < usize(rows); row++) {
     store<u8>(values + row, load<u8>(usize(load<u32>(entries + (row << 2))) + flagsOffset, ROW_HEADER_BYTES));
@@ -71,7 +71,7 @@ export function recallBools(entries: usize, flagsOffset: u32, out: Vector, rows:
   for (let row: usize = 0; row < usize(rows); row += 16) {
     const flags = v128.load(values + row);
     v128.store(values + row, i8x16.shr_u(flags, 1));
-    v128.store(out.nulls + row, v128.andnot(i8x16.splat(IS_THERE), flags));
+    v128.store(out.nulls + row, v128.andnot(i8x16.splat(IS_PRESENT), flags));
   }
 }
 
@@ -80,23 +80,23 @@ export function recallBools(entries: usize, flagsOffset: u32, out: Vector, rows:
  * into the accumulators of the rows' entries. Those of another age are void. Lists the rows that have none, and their positions;
  * returns how many.
  */
-export function recallOwnGroups(
+export function loadCachedGroups(
   entries: usize,
   offset: u32,
-  age: u32,
+  generation: u32,
   selection: usize,
   count: u32,
   groups: usize,
   missedRows: usize,
-  missedPlaces: usize,
+  missedIndexes: usize,
 ): u32 {
-  const place = ROW_HEADER_BYTES + offset;
+  const slot = ROW_HEADER_BYTES + offset;
   for (let at: usize = 0; at < usize(count); at++) {
     const row = usize(load<u32>(selection + (at << 2)));
-    const known = load<u64>(usize(load<u32>(entries + (row << 2))) + place);
-    store<u32>(groups + (at << 2), u32(known) & (0 - u32(u32(known >> 32) == age)));
+    const cached = load<u64>(usize(load<u32>(entries + (row << 2))) + slot);
+    store<u32>(groups + (at << 2), u32(cached) & (0 - u32(u32(cached >> 32) == generation)));
   }
-  return listMissed(groups, selection, count, missedRows, missedPlaces);
+  return listMissed(groups, selection, count, missedRows, missedIndexes);
 }
 
 /**
@@ -107,63 +107,63 @@ export function recallOwnGroups(
 export function listNewPairs(
   entries: usize,
   offset: u32,
-  age: u32,
+  generation: u32,
   others: Vector,
   groups: usize,
   selection: usize,
   count: u32,
   missedRows: usize,
-  missedPlaces: usize,
+  missedIndexes: usize,
 ): u32 {
-  const place = ROW_HEADER_BYTES + offset;
+  const slot = ROW_HEADER_BYTES + offset;
   let missed: usize = 0;
   for (let at: usize = 0; at < usize(count); at++) {
     const row = usize(load<u32>(selection + (at << 2)));
-    const seen = usize(load<u32>(entries + (row << 2))) + place;
+    const seen = usize(load<u32>(entries + (row << 2))) + slot;
     const pair = u64(load<u32>(others.values + row * others.stride)) | (u64(load<u32>(groups + (row << 2))) << 32);
-    const isNew = load<u64>(seen) != pair || load<u32>(seen, 8) != age;
+    const isNew = load<u64>(seen) != pair || load<u32>(seen, 8) != generation;
     store<u64>(seen, pair);
-    store<u32>(seen, age, 8);
+    store<u32>(seen, generation, 8);
     store<u32>(missedRows + missed, u32(row));
-    store<u32>(missedPlaces + missed, u32(at));
+    store<u32>(missedIndexes + missed, u32(at));
     missed += usize(isNew) << 2;
   }
   return u32(missed >> 2);
 }
 
 /** Keeps the groups of missed rows, which lie at `found` by now, and adds them to `groups`. */
-export function keepOwnGroups(
+export function storeCachedGroups(
   entries: usize,
   offset: u32,
-  age: u32,
+  generation: u32,
   groups: usize,
   missedRows: usize,
-  missedPlaces: usize,
+  missedIndexes: usize,
   found: usize,
   count: u32,
 ): void {
   for (let at: usize = 0; at < usize(count); at++) {
     const row = usize(load<u32>(missedRows + (at << 2)));
     const group = load<u32>(found + (at << 2));
-    store<u64>(usize(load<u32>(entries + (row << 2))) + ROW_HEADER_BYTES + offset, u64(group) | (u64(age) << 32));
-    store<u32>(groups + (usize(load<u32>(missedPlaces + (at << 2))) << 2), group);
+    store<u64>(usize(load<u32>(entries + (row << 2))) + ROW_HEADER_BYTES + offset, u64(group) | (u64(generation) << 32));
+    store<u32>(groups + (usize(load<u32>(missedIndexes + (at << 2))) << 2), group);
   }
 }
 
 /** Keeps the first `count` values of an 8-byte column as a result of the entries. */
-export function keepWide(entries: usize, flagsOffset: u32, valueOffset: u32, column: Vector, count: u32): void {
+export function storeWideResults(entries: usize, flagsOffset: u32, valueOffset: u32, column: Vector, count: u32): void {
   for (let at: u32 = 0; at < count; at++) {
     const results = usize(load<u32>(entries + (at << 2))) + ROW_HEADER_BYTES;
     const missing = isNull(column, at);
     store<i64>(results + valueOffset, i64At(column, at) & (i64(missing) - 1));
-    store<u8>(results + flagsOffset, missing ^ IS_THERE);
+    store<u8>(results + flagsOffset, missing ^ IS_PRESENT);
   }
 }
 
 /** Keeps the first `count` values of a column of bools as a result of the entries. */
-export function keepBools(entries: usize, flagsOffset: u32, column: Vector, count: u32): void {
+export function storeBoolResults(entries: usize, flagsOffset: u32, column: Vector, count: u32): void {
   for (let at: u32 = 0; at < count; at++) {
     const results = usize(load<u32>(entries + (at << 2))) + ROW_HEADER_BYTES;
-    store<u8>(results + flagsOffset, (IS_THERE | (boolAt(column, at) * IS_TRUE)) & (isNull(column, at) - 1));
+    store<u8>(results + flagsOffset, (IS_PRESENT | (boolAt(column, at) * IS_TRUE)) & (isNull(column, at) - 1));
   }
 }

@@ -65,7 +65,7 @@ export function lookupFixed(
   from: u32,
   end: u32,
 ): u32 {
-  let at = findKnownFixed(table, column, selection, groups, from, end);
+  let at = findCachedFixed(table, column, selection, groups, from, end);
   while (at < end) {
     const row = load<u32>(selection + (at << 2));
     const missing = isNull(column, row);
@@ -81,7 +81,7 @@ export function lookupFixed(
       store<u32>(groups + (at << 2), group);
       at++;
     }
-    at = findKnownFixed(table, column, selection, groups, at, end);
+    at = findCachedFixed(table, column, selection, groups, at, end);
   }
   return end;
 }
@@ -95,7 +95,7 @@ function isValue(column: Vector, row: u32, value: i64): bool {
  * Takes small integers whose rows are known, up to the first other value; returns its position, or `end`. It makes no call, so
  * that its loop keeps the registers.
  */
-export function findKnownFixed(
+export function findCachedFixed(
   table: GroupTable,
   column: Vector,
   selection: usize,

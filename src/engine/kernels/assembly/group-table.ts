@@ -13,7 +13,7 @@ import { copyPadded, equalKeys } from "./bytes";
 
 export const ROW_HEADER_BYTES: u32 = 16;
 /** Up to here slots fit the second-level cache beside a batch. */
-const NEAR_SLOTS: u32 = 1 << 15;
+const CACHED_SLOTS: u32 = 1 << 15;
 
 @unmanaged
 export class GroupTable {
@@ -116,9 +116,9 @@ function findFrom(table: GroupTable, from: u32, hash: u64, key: usize, keyLength
 
 /** Finds or makes the rows of the keys at positions [from, end); returns where it stopped for want of room, or `end`. */
 export function lookupGroups(table: GroupTable, probe: Probe, from: u32, end: u32): u32 {
-  if (table.slotCount > NEAR_SLOTS) touchSlots(table, probe, from, end);
+  if (table.slotCount > CACHED_SLOTS) prefetchSlots(table, probe, from, end);
   findCandidates(table, probe, from, end);
-  touchCandidates(table, probe, from, end);
+  prefetchCandidates(table, probe, from, end);
   let at = matchCandidates(table, probe, from, end);
   while (at < end) {
     const hash = load<u64>(probe.hashes + (at << 3));
@@ -161,7 +161,7 @@ export function matchCandidates(table: GroupTable, probe: Probe, from: u32, end:
  * Brings the slots at which the keys are looked for near. Nothing here waits for what is loaded, as the search does each time
  * a guess about a slot was wrong.
  */
-function touchSlots(table: GroupTable, probe: Probe, from: u32, end: u32): void {
+function prefetchSlots(table: GroupTable, probe: Probe, from: u32, end: u32): void {
   const seed = table.seed;
   const shift = table.slotShift;
   const slots = table.slots;
@@ -197,7 +197,7 @@ function findCandidates(table: GroupTable, probe: Probe, from: u32, end: u32): v
 }
 
 /** Keeps the candidates of the right hash, and brings the first two cache lines of their rows near. */
-function touchCandidates(table: GroupTable, probe: Probe, from: u32, end: u32): void {
+function prefetchCandidates(table: GroupTable, probe: Probe, from: u32, end: u32): void {
   const hashes = probe.hashes;
   const candidates = probe.candidates;
   let touched: u32 = 0;
@@ -235,8 +235,8 @@ export function probeRows(
   from: usize,
   end: usize,
   maxRows: u32,
-  share: u32,
-  shares: u32,
+  bucket: u32,
+  bucketCount: u32,
 ): u32 {
   let row = from;
   let count: u32 = 0;
@@ -249,7 +249,7 @@ export function probeRows(
     store<u64>(probe.keys + (count << 3), u64(rowKey(table, row)) | (u64(keyLength) << 32));
     store<u32>(probe.nullMasks + (count << 2), load<u32>(row, 12));
     store<u32>(sources + (count << 2), row);
-    count += u32(u32((u64(load<u32>(row, 4)) * shares) >> 32) == share);
+    count += u32(u32((u64(load<u32>(row, 4)) * bucketCount) >> 32) == bucket);
     row += size;
   }
   table.probedTo = row;

@@ -20,34 +20,34 @@ export * from "./access-lines";
 export { writeNetworks } from "./addresses";
 export * from "./aggregates";
 export * from "./arithmetic";
-export * from "./best-details";
+export * from "./best-side-rows";
 export { clearMemory, copyMemory } from "./bytes";
 export * from "./check-rows";
 export * from "./clf-time";
 export * from "./compare";
 export * from "./csv";
 export * from "./derive";
-export * from "./detail-memo";
-export * from "./details";
+export * from "./side-row-memo";
+export * from "./side-keys";
 export * from "./dictionary";
-export { appendRows, dropBehind, enterRows, keepAhead } from "./first-rows";
+export { appendRows, dropAfterBound, enterRows, keepAhead } from "./top-n";
 export * from "./group-keys";
 export * from "./group-table";
 export {
   gatherGroups,
-  keepGroups,
-  numberKeys,
+  fillKeyMemo,
+  assignKeyIds,
   pairStrings,
-  recallGroups,
-  recallMissed,
-  spreadGroups,
+  probeKeyMemo,
+  reprobeMissed,
+  scatterGroups,
 } from "./key-memo";
-export * from "./entries";
+export * from "./list-entries";
 export { beginInflation, inflate, prepareInflation } from "./inflate";
 export * from "./integers";
 export {
   copyRecords,
-  countBehindFailed,
+  countUnparsedContinuations,
   extendToRecords,
   lastRecordStart,
   skipRecord,
@@ -58,44 +58,44 @@ export * from "./json";
 export * from "./levels";
 export * from "./like";
 export * from "./lines";
-export { enterList, integersIn, stringsIn } from "./lists";
-export * from "./link-rows";
+export { indexList, integersIn, stringsIn } from "./lists";
+export * from "./side-rows";
 export * from "./logfmt";
 export * from "./logic";
-export { digestTexts, hashTexts } from "./md5";
-export * from "./new-texts";
-export * from "./places";
+export { digestStrings, hashStrings } from "./md5";
+export * from "./string-builders";
+export * from "./locations";
 export { rankInOrder, selectInOrder, sortInOrder } from "./order-rows";
 export * from "./partitions";
 export { extractGroups, takePattern } from "./pattern";
 export { listIllFormed, matchPositions } from "./positions";
 export * from "./rank-rows";
 export * from "./regex";
-export * from "./remarks";
-export { listUnknown, recallResults } from "./remembered";
+export * from "./ignored-lines";
+export { listUncomputed, loadMemoizedResults } from "./memoized";
 export { replaceMatches } from "./replace-matches";
 export * from "./request";
-export * from "./rewritten";
-export { numberRows, readAccumulators, readKeys, rowsAside, textBytesOf } from "./rows-in-order";
+export * from "./normalize-fields";
+export { numberRows, readAccumulators, readKeys, rowsAtOffset, keyStringBytes } from "./window-rows";
 export * from "./short-strings";
-export * from "./sieve-lines";
+export * from "./prefilter-lines";
 export * from "./sort-rows";
 export { splitCsv } from "./split-csv";
 export * from "./strings";
-export * from "./text-parts";
+export * from "./substrings";
 export * from "./timestamps";
-export { firstRowOf, noteClasses, takeClasses } from "./token-classes";
+export { firstRowOf, recordClasses, drainClasses } from "./token-classes";
 export * from "./tokenizer";
 export * from "./tokens";
-export * from "./untils";
-export { enterCountries, findCountries } from "./countries";
-export { hostUrls, routeUrls } from "./urls";
-export { decodeUrls, parametersOfUrls, pathUrls } from "./url-parts";
+export * from "./delimited-fields";
+export { decodeCountryTable, findCountries } from "./countries";
+export { urlHosts, urlRoutes } from "./urls";
+export { decodeUrls, urlParameters, urlPaths } from "./url-parts";
 export * from "./values";
 export { writeRows } from "./write-rows";
-export * from "./written";
-export { takeBracketed, takeHost, takeLevel, takeProgram } from "./words";
-export * from "./zones";
+export * from "./optional-quotes";
+export { takeBracketed, takeHost, takeLevel, takeProgram } from "./message-prefix";
+export * from "./time-zones";
 
 /** First address that the module itself does not use. */
 export function heapBase(): usize {

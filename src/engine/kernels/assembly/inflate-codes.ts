@@ -23,7 +23,7 @@ export const LENGTH_CODE_BITS: u32 = 7;
 export const LITERAL_SYMBOLS: u32 = 288;
 export const DISTANCE_SYMBOLS: u32 = 32;
 export const LENGTH_CODE_SYMBOLS: u32 = 19;
-const LONGEST_CODE: u32 = 15;
+const MAX_CODE_BITS: u32 = 15;
 
 /** The tables: with second ones a complete code of literals has up to 1334 entries, one of distances 402. */
 export let literalTable: usize = 0;
@@ -32,28 +32,28 @@ export let distanceTable: usize = 0;
 export let lengthCodeTable: usize = 0;
 
 /** What each symbol means: entries that lack the code's length. */
-let literalMeanings: usize = 0;
-let distanceMeanings: usize = 0;
-let lengthCodeMeanings: usize = 0;
+let literalTemplates: usize = 0;
+let distanceTemplates: usize = 0;
+let lengthCodeTemplates: usize = 0;
 
 /** u32 by length: how many codes there are that have no place in the table yet; where the next one is sorted to. */
 let counts: usize = 0;
-let places: usize = 0;
+let offsets: usize = 0;
 /** u16 each, by length. */
 let sortedSymbols: usize = 0;
 
 /** Makes 9664 bytes at `room` the place of the tables. */
-export function placeTables(room: usize): void {
-  literalTable = room;
+export function initTables(address: usize): void {
+  literalTable = address;
   distanceTable = literalTable + 5376;
   lengthCodeTable = distanceTable + 1664;
-  literalMeanings = lengthCodeTable + 512;
-  distanceMeanings = literalMeanings + 1152;
-  lengthCodeMeanings = distanceMeanings + 128;
-  counts = lengthCodeMeanings + 128;
-  places = counts + 64;
-  sortedSymbols = places + 64;
-  fillMeanings();
+  literalTemplates = lengthCodeTable + 512;
+  distanceTemplates = literalTemplates + 1152;
+  lengthCodeTemplates = distanceTemplates + 128;
+  counts = lengthCodeTemplates + 128;
+  offsets = counts + 64;
+  sortedSymbols = offsets + 64;
+  fillTemplates();
 }
 
 /** The codes of a block. They differ in their symbols, and in how much of a code may be missing. */
@@ -73,36 +73,36 @@ function tableBitsOf(kind: u32): u32 {
 }
 
 @inline
-function meaningsOf(kind: u32): usize {
-  return kind == LITERALS ? literalMeanings : kind == DISTANCES ? distanceMeanings : lengthCodeMeanings;
+function templatesOf(kind: u32): usize {
+  return kind == LITERALS ? literalTemplates : kind == DISTANCES ? distanceTemplates : lengthCodeTemplates;
 }
 
-function fillMeanings(): void {
+function fillTemplates(): void {
   for (let symbol: u32 = 0; symbol < 256; symbol++) {
-    store<u32>(literalMeanings + (symbol << 2), (symbol << 16) | (1 << 8) | LITERAL);
+    store<u32>(literalTemplates + (symbol << 2), (symbol << 16) | (1 << 8) | LITERAL);
   }
-  store<u32>(literalMeanings + (256 << 2), (END_OF_BLOCK << 16) | SPECIAL);
-  fillBases(literalMeanings + (257 << 2), 28, 3, 2);
-  store<u32>(literalMeanings + (285 << 2), 258 << 16);
-  fillBases(distanceMeanings, 30, 1, 1);
+  store<u32>(literalTemplates + (256 << 2), (END_OF_BLOCK << 16) | SPECIAL);
+  fillBases(literalTemplates + (257 << 2), 28, 3, 2);
+  store<u32>(literalTemplates + (285 << 2), 258 << 16);
+  fillBases(distanceTemplates, 30, 1, 1);
   for (let symbol: u32 = 286; symbol < LITERAL_SYMBOLS; symbol++) {
-    store<u32>(literalMeanings + (symbol << 2), (INVALID << 16) | SPECIAL);
+    store<u32>(literalTemplates + (symbol << 2), (INVALID << 16) | SPECIAL);
   }
   for (let symbol: u32 = 30; symbol < DISTANCE_SYMBOLS; symbol++) {
-    store<u32>(distanceMeanings + (symbol << 2), (INVALID << 16) | SPECIAL);
+    store<u32>(distanceTemplates + (symbol << 2), (INVALID << 16) | SPECIAL);
   }
   for (let symbol: u32 = 0; symbol < LENGTH_CODE_SYMBOLS; symbol++) {
-    store<u32>(lengthCodeMeanings + (symbol << 2), symbol << 16);
+    store<u32>(lengthCodeTemplates + (symbol << 2), symbol << 16);
   }
 }
 
 /** Lengths, or distances: after twice 2^groupBits symbols without extra bits, each group of 2^groupBits has one more. */
-function fillBases(meanings: usize, symbols: u32, first: u32, groupBits: u32): void {
+function fillBases(templates: usize, symbols: u32, first: u32, groupBits: u32): void {
   let base = first;
   for (let symbol: u32 = 0; symbol < symbols; symbol++) {
     const group = symbol >> groupBits;
     const extra = group == 0 ? 0 : group - 1;
-    store<u32>(meanings + (symbol << 2), (base << 16) | extra);
+    store<u32>(templates + (symbol << 2), (base << 16) | extra);
     base += 1 << extra;
   }
 }
@@ -123,7 +123,7 @@ export function buildTable(kind: u32, lengths: usize, symbols: u32): bool {
     for (let index: usize = 0; index < size; index++) store<u32>(table + (index << 2), entry);
   }
   sortSymbols(lengths, symbols);
-  fillTable(table, tableBitsOf(kind), meaningsOf(kind), longest);
+  fillTable(table, tableBitsOf(kind), templatesOf(kind), longest);
   if (kind == LITERALS) pairLiterals();
   return true;
 }
@@ -135,7 +135,7 @@ function countLengths(lengths: usize, symbols: u32): u32 {
     const count = counts + (usize(load<u8>(lengths + symbol)) << 2);
     store<u32>(count, load<u32>(count) + 1);
   }
-  let longest = LONGEST_CODE;
+  let longest = MAX_CODE_BITS;
   while (longest > 0 && load<u32>(counts + (longest << 2)) == 0) longest--;
   return longest;
 }
@@ -151,15 +151,15 @@ function unusedCodes(longest: u32): i32 {
 }
 
 function sortSymbols(lengths: usize, symbols: u32): void {
-  let place: u32 = 0;
-  for (let length: u32 = 1; length <= LONGEST_CODE; length++) {
-    store<u32>(places + (length << 2), place);
-    place += load<u32>(counts + (length << 2));
+  let offset: u32 = 0;
+  for (let length: u32 = 1; length <= MAX_CODE_BITS; length++) {
+    store<u32>(offsets + (length << 2), offset);
+    offset += load<u32>(counts + (length << 2));
   }
   for (let symbol: u32 = 0; symbol < symbols; symbol++) {
     const length = load<u8>(lengths + symbol);
     if (length == 0) continue;
-    const next = places + (usize(length) << 2);
+    const next = offsets + (usize(length) << 2);
     const at = load<u32>(next);
     store<u32>(next, at + 1);
     store<u16>(sortedSymbols + (usize(at) << 1), u16(symbol));
@@ -167,17 +167,17 @@ function sortSymbols(lengths: usize, symbols: u32): void {
 }
 
 /** Codes count up from 0 over the sorted symbols, with a 0 behind for each further bit; data has their first bit first. */
-function fillTable(table: usize, tableBits: u32, meanings: usize, longest: u32): void {
+function fillTable(table: usize, tableBits: u32, templates: usize, longest: u32): void {
   const tableSize: u32 = 1 << tableBits;
   let code: u32 = 0;
   let next = sortedSymbols;
-  let second: u32 = tableSize;
-  let secondBits: u32 = 0;
+  let subtable: u32 = tableSize;
+  let indexBits: u32 = 0;
   let prefix: u32 = 0xffffffff;
   for (let length: u32 = 1; length <= longest; length++) {
     code <<= 1;
     for (let left = load<u32>(counts + (length << 2)); left > 0; left--) {
-      const entry = load<u32>(meanings + (usize(load<u16>(next)) << 2));
+      const entry = load<u32>(templates + (usize(load<u16>(next)) << 2));
       next += 2;
       const reversed = reverseBits(code, length);
       code++;
@@ -187,21 +187,21 @@ function fillTable(table: usize, tableBits: u32, meanings: usize, longest: u32):
       }
       const begin = reversed & (tableSize - 1);
       if (begin != prefix) {
-        second = prefix == 0xffffffff ? tableSize : second + (1 << secondBits);
+        subtable = prefix == 0xffffffff ? tableSize : subtable + (1 << indexBits);
         prefix = begin;
-        secondBits = secondTableBits(length, tableBits, left);
-        store<u32>(table + (usize(begin) << 2), (second << 16) | (secondBits << 8) | SPECIAL | tableBits);
+        indexBits = subtableBits(length, tableBits, left);
+        store<u32>(table + (usize(begin) << 2), (subtable << 16) | (indexBits << 8) | SPECIAL | tableBits);
       }
-      fillEvery(table + (usize(second) << 2), reversed >> tableBits, length - tableBits, 1 << secondBits, entry);
+      fillEvery(table + (usize(subtable) << 2), reversed >> tableBits, length - tableBits, 1 << indexBits, entry);
     }
   }
 }
 
 /** Bits of the index of a second table that begins with a code of `length`, of which there are `left`. */
-function secondTableBits(length: u32, tableBits: u32, left: u32): u32 {
+function subtableBits(length: u32, tableBits: u32, left: u32): u32 {
   let bits = length - tableBits;
   let used = left;
-  while (used < <u32>1 << bits && tableBits + bits < LONGEST_CODE) {
+  while (used < <u32>1 << bits && tableBits + bits < MAX_CODE_BITS) {
     bits++;
     used = (used << 1) + load<u32>(counts + ((tableBits + bits) << 2));
   }
@@ -219,9 +219,9 @@ function reverseBits(code: u32, length: u32): u32 {
 
 /** Stores the entry of a code wherever the index begins with it. */
 @inline
-function fillEvery(table: usize, code: u32, length: u32, size: u32, meaning: u32): void {
-  const isBase = (meaning & (LITERAL | SPECIAL)) == 0;
-  const entry = meaning + length + (isBase ? length << 8 : 0);
+function fillEvery(table: usize, code: u32, length: u32, size: u32, template: u32): void {
+  const isBase = (template & (LITERAL | SPECIAL)) == 0;
+  const entry = template + length + (isBase ? length << 8 : 0);
   for (let index = code; index < size; index += 1 << length) store<u32>(table + (usize(index) << 2), entry);
 }
 

@@ -14,10 +14,10 @@ import {
   literalTable,
   PAIR_MASK,
   PAIR_SHIFT,
-  placeTables,
+  initTables,
   SPECIAL,
 } from "./inflate-codes";
-import { forgetCodes, placeLengths, takeHeader } from "./inflate-headers";
+import { resetCodes, initLengths, takeHeader } from "./inflate-headers";
 import {
   AT_HEADER,
   BAD_DISTANCE_CODE,
@@ -25,14 +25,14 @@ import {
   BLOCK_ENDED,
   drop,
   ENDED,
-  GOES_ON,
+  CONTINUE,
   IN_STORED,
-  Inflation,
+  InflateState,
   NEEDS_INPUT,
   NEEDS_ROOM,
   refill,
   TOO_FAR_BACK,
-} from "./inflation";
+} from "./inflate-state";
 
 /** What follows the inflation in memory: tables, what copies need, and lengths of codes. */
 const TABLES: usize = 64;
@@ -44,17 +44,17 @@ const LITERAL_MASK: u32 = (1 << LITERAL_BITS) - 1;
 const DISTANCE_MASK: u32 = (1 << DISTANCE_BITS) - 1;
 
 /** The quick loop reads up to so many bytes in one turn. */
-const QUICK_INPUT_BYTES: usize = 32;
+const FAST_INPUT_BYTES: usize = 32;
 
 /** For a distance n below 16, at 16 n: where each of 16 bytes is found in the n before them; how far whole periods go. */
 let patterns: usize = 0;
 let periods: usize = 0;
 
 /** Prepares what follows the inflation, once. */
-export function prepareInflation(inflation: Inflation): void {
-  const at = changetype<usize>(inflation);
-  placeTables(at + TABLES);
-  placeLengths(at + LENGTHS);
+export function prepareInflation(state: InflateState): void {
+  const at = changetype<usize>(state);
+  initTables(at + TABLES);
+  initLengths(at + LENGTHS);
   patterns = at + PATTERNS;
   periods = at + PERIODS;
   for (let distance: u32 = 1; distance < 16; distance++) {
@@ -64,61 +64,61 @@ export function prepareInflation(inflation: Inflation): void {
 }
 
 /** Begins with new data at `input`. */
-export function beginInflation(inflation: Inflation): void {
-  inflation.bits = 0;
-  inflation.bitCount = 0;
-  inflation.phase = AT_HEADER;
-  inflation.isLastBlock = 0;
-  forgetCodes();
+export function beginInflation(state: InflateState): void {
+  state.bits = 0;
+  state.bitCount = 0;
+  state.phase = AT_HEADER;
+  state.isLastBlock = 0;
+  resetCodes();
 }
 
 /** Goes on; says why it stopped. After an error, or the end, the bytes behind the data are those from `input` on. */
-export function inflate(inflation: Inflation): u32 {
+export function inflate(state: InflateState): u32 {
   while (true) {
     let outcome: u32;
-    if (inflation.phase == AT_HEADER) outcome = takeHeader(inflation);
-    else if (inflation.phase == IN_STORED) outcome = takeStored(inflation);
-    else outcome = takeSymbols(inflation);
-    if (outcome == GOES_ON) continue;
+    if (state.phase == AT_HEADER) outcome = takeHeader(state);
+    else if (state.phase == IN_STORED) outcome = copyStored(state);
+    else outcome = decodeSymbols(state);
+    if (outcome == CONTINUE) continue;
     if (outcome != BLOCK_ENDED) return outcome;
-    inflation.phase = AT_HEADER;
-    if (inflation.isLastBlock == 0) continue;
-    inflation.input -= inflation.bitCount >> 3;
-    inflation.bits = 0;
-    inflation.bitCount = 0;
+    state.phase = AT_HEADER;
+    if (state.isLastBlock == 0) continue;
+    state.input -= state.bitCount >> 3;
+    state.bits = 0;
+    state.bitCount = 0;
     return ENDED;
   }
 }
 
-function takeStored(inflation: Inflation): u32 {
-  while (inflation.storedLeft > 0) {
-    if (inflation.output >= inflation.outputLimit) return NEEDS_ROOM;
-    const available = min(inflation.inputEnd - inflation.input, inflation.outputLimit - inflation.output);
-    const length = min(u32(available), inflation.storedLeft);
+function copyStored(state: InflateState): u32 {
+  while (state.storedLeft > 0) {
+    if (state.output >= state.outputLimit) return NEEDS_ROOM;
+    const available = min(state.inputEnd - state.input, state.outputLimit - state.output);
+    const length = min(u32(available), state.storedLeft);
     if (length == 0) return NEEDS_INPUT;
-    memory.copy(inflation.output, inflation.input, length);
-    inflation.input += length;
-    inflation.output += length;
-    inflation.storedLeft -= length;
+    memory.copy(state.output, state.input, length);
+    state.input += length;
+    state.output += length;
+    state.storedLeft -= length;
   }
   return BLOCK_ENDED;
 }
 
-function takeSymbols(inflation: Inflation): u32 {
+function decodeSymbols(state: InflateState): u32 {
   while (true) {
-    if (inflation.output >= inflation.outputLimit) return NEEDS_ROOM;
-    if (inflation.input + QUICK_INPUT_BYTES <= inflation.inputEnd) takeQuickly(inflation);
-    if (inflation.output >= inflation.outputLimit) return NEEDS_ROOM;
-    const outcome = takeOne(inflation);
-    if (outcome != GOES_ON) return outcome;
+    if (state.output >= state.outputLimit) return NEEDS_ROOM;
+    if (state.input + FAST_INPUT_BYTES <= state.inputEnd) decodeFast(state);
+    if (state.output >= state.outputLimit) return NEEDS_ROOM;
+    const outcome = decodeOne(state);
+    if (outcome != CONTINUE) return outcome;
   }
 }
 
 /** One symbol, with the distance that belongs to it, where the input may end: as a whole or not at all. */
-function takeOne(inflation: Inflation): u32 {
-  refill(inflation);
-  const available = inflation.bitCount;
-  const bits = inflation.bits;
+function decodeOne(state: InflateState): u32 {
+  refill(state);
+  const available = state.bitCount;
+  const bits = state.bits;
   let entry = literalEntry(bits);
   let taken = takenBits;
   if ((entry & LITERAL) != 0) {
@@ -126,15 +126,15 @@ function takeOne(inflation: Inflation): u32 {
     const isPair = (entry & PAIR_MASK) != 0 && taken <= available;
     if (!isPair && (entry & PAIR_MASK) != 0) taken = (entry & PAIR_MASK) >> PAIR_SHIFT;
     if (taken > available) return NEEDS_INPUT;
-    store<u16>(inflation.output, u16(entry >> 16));
-    inflation.output += isPair ? 2 : 1;
-    drop(inflation, taken);
-    return GOES_ON;
+    store<u16>(state.output, u16(entry >> 16));
+    state.output += isPair ? 2 : 1;
+    drop(state, taken);
+    return CONTINUE;
   }
   if (taken > available) return NEEDS_INPUT;
   if ((entry & SPECIAL) != 0) {
     if (entry >> 16 != END_OF_BLOCK) return BAD_LITERAL_CODE;
-    drop(inflation, taken);
+    drop(state, taken);
     return BLOCK_ENDED;
   }
   const length = (entry >> 16) + extraOf(bits >> (taken - (entry & 0x3f)), entry);
@@ -144,11 +144,11 @@ function takeOne(inflation: Inflation): u32 {
   if (taken + distanceTaken > available) return NEEDS_INPUT;
   if ((entry & SPECIAL) != 0) return BAD_DISTANCE_CODE;
   const distance = (entry >> 16) + extraOf(rest >> (distanceTaken - (entry & 0x3f)), entry);
-  if (distance > u32(inflation.output - inflation.windowStart)) return TOO_FAR_BACK;
-  repeat(inflation.output, distance, length);
-  inflation.output += length;
-  drop(inflation, taken + distanceTaken);
-  return GOES_ON;
+  if (distance > u32(state.output - state.windowStart)) return TOO_FAR_BACK;
+  copyMatch(state.output, distance, length);
+  state.output += length;
+  drop(state, taken + distanceTaken);
+  return CONTINUE;
 }
 
 /** Bits that the code takes which {@link literalEntry} or {@link distanceEntry} found, extra bits included. */
@@ -183,7 +183,7 @@ function extraOf(bits: u64, entry: u32): u32 {
 
 /** Repeats `length` bytes from `distance` before `output`, and overwrites up to 31 more. */
 @inline
-function repeat(output: usize, distance: u32, length: u32): void {
+function copyMatch(output: usize, distance: u32, length: u32): void {
   const from = output - distance;
   const first = v128.load(from);
   if (distance >= 16) {
@@ -201,16 +201,16 @@ function repeat(output: usize, distance: u32, length: u32): void {
  * As many plain symbols as the input and the room are enough for without a look at each. It stops before any other: one
  * with a long code, the end of the block, an error.
  */
-function takeQuickly(inflation: Inflation): void {
-  const inputLimit = inflation.inputEnd - QUICK_INPUT_BYTES;
-  const outputLimit = inflation.outputLimit;
-  const windowStart = inflation.windowStart;
+function decodeFast(state: InflateState): void {
+  const inputLimit = state.inputEnd - FAST_INPUT_BYTES;
+  const outputLimit = state.outputLimit;
+  const windowStart = state.windowStart;
   const literals = literalTable;
   const distances = distanceTable;
-  let bits = inflation.bits;
-  let bitCount = u64(inflation.bitCount);
-  let input = inflation.input;
-  let output = inflation.output;
+  let bits = state.bits;
+  let bitCount = u64(state.bitCount);
+  let input = state.input;
+  let output = state.output;
   bits |= load<u64>(input) << bitCount;
   input += usize((63 - bitCount) >> 3);
   bitCount |= 56;
@@ -236,22 +236,22 @@ function takeQuickly(inflation: Inflation): void {
     }
     // 56 bits are there, of which the length takes up to 20 and its distance up to 28.
     const rest = bits >> u64(entry);
-    const far = load<u32>(distances + (usize(u32(rest) & DISTANCE_MASK) << 2));
-    const distance = (far >> 16) + extraOf(rest, far);
-    if (((entry | far) & SPECIAL) != 0 || distance > u32(output - windowStart)) break;
+    const distanceCode = load<u32>(distances + (usize(u32(rest) & DISTANCE_MASK) << 2));
+    const distance = (distanceCode >> 16) + extraOf(rest, distanceCode);
+    if (((entry | distanceCode) & SPECIAL) != 0 || distance > u32(output - windowStart)) break;
     const length = (entry >> 16) + extraOf(bits, entry);
-    bits = rest >> u64(far);
-    bitCount -= u64((entry & 0x3f) + (far & 0x3f));
+    bits = rest >> u64(distanceCode);
+    bitCount -= u64((entry & 0x3f) + (distanceCode & 0x3f));
     // What comes next is looked up while the copy waits for memory.
     bits |= load<u64>(input) << bitCount;
     input += usize((63 - bitCount) >> 3);
     bitCount |= 56;
     entry = load<u32>(literals + (usize(u32(bits) & LITERAL_MASK) << 2));
-    repeat(output, distance, length);
+    copyMatch(output, distance, length);
     output += length;
   }
-  inflation.bits = bits;
-  inflation.bitCount = u32(bitCount);
-  inflation.input = input;
-  inflation.output = output;
+  state.bits = bits;
+  state.bitCount = u32(bitCount);
+  state.input = input;
+  state.output = output;
 }

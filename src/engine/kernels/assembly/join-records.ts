@@ -51,7 +51,7 @@ export function splitRecords(
   let rows: u32 = 0;
   let joined: u32 = 0;
   let isOpen = false;
-  let isWhole = false;
+  let isComplete = false;
   split.rangeEnd = NO_END;
   // Of a record that was left, the lines are split again; the last one is searched only where it was not.
   const searched = split.searchFrom;
@@ -63,8 +63,8 @@ export function splitRecords(
   }
   while (true) {
     const found = splitLines(split, lines + (usize(rows) << 3), maxLines - rows, batchBytes);
-    const behind = rows + found;
-    for (let row = rows; row < behind; row++) {
+    const foundEnd = rows + found;
+    for (let row = rows; row < foundEnd; row++) {
       const line = load<u64>(lines + (usize(row) << 3));
       const start = usize(u32(line));
       const end = usize(line >> 32);
@@ -72,7 +72,7 @@ export function splitRecords(
       if (isFirst || !isOpen || start - usize(load<u32>(lines + (usize(rows - 1) << 3))) > usize(shapes.reach)) {
         if (start >= rangeEnd) {
           split.lineStart = start;
-          isWhole = true;
+          isComplete = true;
           break;
         }
         isOpen = isFirst;
@@ -86,13 +86,13 @@ export function splitRecords(
         joined++;
       }
     }
-    if (isWhole) break;
+    if (isComplete) break;
     if (split.textEnd != textEnd && split.lineStart == split.textEnd) {
       split.textEnd = textEnd;
       split.isLastText = isLastText;
       split.searchFrom = searched;
     } else if (found == 0 || split.lineStart == textEnd) {
-      isWhole = isLastText != 0;
+      isComplete = isLastText != 0;
       break;
     }
     if (rows > 1 && (rows == maxLines || split.lineStart >= batchEnd)) break;
@@ -101,7 +101,7 @@ export function splitRecords(
   split.textEnd = textEnd;
   split.isLastText = isLastText;
   split.lastLine = split.lineStart;
-  if (isWhole) {
+  if (isComplete) {
     split.searchFrom = split.lineStart;
   } else if (isOpen) {
     rows--;
@@ -150,7 +150,7 @@ function withoutReturn(start: usize, end: usize): usize {
 }
 
 /** Lines behind the first of the records that are no rows. */
-export function countBehindFailed(records: usize, live: usize, rows: u32): u32 {
+export function countUnparsedContinuations(records: usize, live: usize, rows: u32): u32 {
   let count: u32 = 0;
   for (let row: u32 = 0; row < rows; row++) {
     if (load<u8>(live + row) == 0) count += load<u32>(records + (usize(row) << 3), 4) - 1;

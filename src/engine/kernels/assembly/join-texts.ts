@@ -41,7 +41,7 @@ class TextJoin {
   shapes: usize;
   reach: u32;
   /** Room for the joined texts. */
-  room: usize;
+  buffer: usize;
   /** Records that begin outside are others'. */
   rangeStart: usize;
   rangeEnd: usize;
@@ -63,8 +63,8 @@ class TextJoin {
 }
 
 /** The row that a row's record begins with, and the row that goes on with it; 0 for none. */
-const OWNERS = memory.data(MAX_ROWS * 2, 16);
-const FOLLOWERS = memory.data(MAX_ROWS * 2, 16);
+const FIRST_ROWS = memory.data(MAX_ROWS * 2, 16);
+const NEXT_ROWS = memory.data(MAX_ROWS * 2, 16);
 /** Of each stream, the latest first: {u64 hash, u32 first row, u32 last row, u32 lines, u32 state}. */
 const STREAMS = memory.data(64 * 24, 16);
 const STREAM_BYTES: usize = 24;
@@ -75,13 +75,13 @@ const IS_PART: u32 = 1;
 const IS_OPEN: u32 = 2;
 
 @inline
-function ownerOf(row: u32): u32 {
-  return load<u16>(OWNERS + (usize(row) << 1));
+function firstRowOf(row: u32): u32 {
+  return load<u16>(FIRST_ROWS + (usize(row) << 1));
 }
 
 @inline
-function followerOf(row: u32): u32 {
-  return load<u16>(FOLLOWERS + (usize(row) << 1));
+function nextRowOf(row: u32): u32 {
+  return load<u16>(NEXT_ROWS + (usize(row) << 1));
 }
 
 @inline
@@ -129,8 +129,8 @@ function linkRows(join: TextJoin, rows: u32): u32 {
   let streams: u32 = 0;
   const shapes = changetype<RecordShapes>(join.shapes);
   for (let row: u32 = 0; row < rows; row++) {
-    store<u16>(OWNERS + (usize(row) << 1), u16(row));
-    store<u16>(FOLLOWERS + (usize(row) << 1), 0);
+    store<u16>(FIRST_ROWS + (usize(row) << 1), u16(row));
+    store<u16>(NEXT_ROWS + (usize(row) << 1), 0);
     const inner = load<u64>(join.inner + (usize(row) << 3));
     if (u32(inner) == FAILED) continue;
     const hash = hashOf(join.key3, row, hashOf(join.key2, row, hashOf(join.key1, row, hashOf(join.key0, row, 1))));
@@ -146,14 +146,14 @@ function linkRows(join: TextJoin, rows: u32): u32 {
     const state = load<u32>(stream, 20);
     const first = load<u32>(stream, 8);
     const count = load<u32>(stream, 16);
-    const goesOn =
+    const continues =
       ((state & IS_PART) != 0 || ((state & IS_OPEN) != 0 && !isFirst)) &&
       startOf(join, row) - startOf(join, first) <= usize(join.reach) &&
       load<u32>(join.raw + (usize(row) << 3), 4) - u32(startOf(join, row)) <= MAX_LINE_BYTES &&
       count < MAX_LINES;
-    if (goesOn) {
-      store<u16>(OWNERS + (usize(row) << 1), u16(first));
-      store<u16>(FOLLOWERS + (usize(load<u32>(stream, 12)) << 1), u16(row));
+    if (continues) {
+      store<u16>(FIRST_ROWS + (usize(row) << 1), u16(first));
+      store<u16>(NEXT_ROWS + (usize(load<u32>(stream, 12)) << 1), u16(row));
       store<u32>(stream, count + 1, 16);
       store<u32>(stream, (state & IS_OPEN) | isPart, 20);
     } else {
@@ -172,48 +172,48 @@ function cutBefore(join: TextJoin, rows: u32, streams: u32): u32 {
   for (let index: u32 = 0; index < streams; index++) {
     const stream = STREAMS + usize(index) * STREAM_BYTES;
     const first = load<u32>(stream, 8);
-    const mayGoOn = load<u32>(stream, 20) != 0 && load<u32>(stream, 16) < MAX_LINES;
-    if (mayGoOn && join.next - startOf(join, first) <= usize(join.reach)) cut = min(cut, first);
+    const mayContinue = load<u32>(stream, 20) != 0 && load<u32>(stream, 16) < MAX_LINES;
+    if (mayContinue && join.next - startOf(join, first) <= usize(join.reach)) cut = min(cut, first);
   }
   // No record of another stream may lie on both sides.
-  for (let row = rows; row > cut; row--) cut = min(cut, ownerOf(row - 1));
+  for (let row = rows; row > cut; row--) cut = min(cut, firstRowOf(row - 1));
   return cut == 0 && join.isFull != 0 ? rows : cut;
 }
 
 function writeRecords(join: TextJoin, rows: u32, cut: u32): u32 {
   let records: u32 = 0;
-  let room = join.room;
+  let buffer = join.buffer;
   join.lineCount = 0;
   join.byteCount = 0;
   for (let row: u32 = 0; row < cut; row++) {
-    const first = startOf(join, ownerOf(row));
+    const first = startOf(join, firstRowOf(row));
     if (first < join.rangeStart || first >= join.rangeEnd) continue;
     join.lineCount++;
     join.byteCount += u32((row + 1 < rows ? startOf(join, row + 1) : join.next) - startOf(join, row));
-    if (ownerOf(row) != row) continue;
-    const place = usize(records) << 3;
+    if (firstRowOf(row) != row) continue;
+    const offset = usize(records) << 3;
     const raw = load<u64>(join.raw + (usize(row) << 3));
-    if (followerOf(row) == 0) {
-      store<u64>(join.records + place, u64(1) << 32);
-      store<u64>(join.raws + place, spanOf(usize(u32(raw)), u32(raw >> 32) - u32(raw)));
+    if (nextRowOf(row) == 0) {
+      store<u64>(join.records + offset, u64(1) << 32);
+      store<u64>(join.raws + offset, spanOf(usize(u32(raw)), u32(raw >> 32) - u32(raw)));
     } else {
-      room = writeTexts(join, row, place, room);
+      buffer = writeTexts(join, row, offset, buffer);
     }
     // Over a text that was read by now: records are never ahead of rows.
-    store<u64>(join.lines + place, raw);
+    store<u64>(join.lines + offset, raw);
     records++;
   }
   return records;
 }
 
 /** Writes the lines of a record one behind the other, those inside and those of the file; returns the end of both. */
-function writeTexts(join: TextJoin, first: u32, place: usize, room: usize): usize {
-  const start = room;
-  let at = room;
+function writeTexts(join: TextJoin, first: u32, offset: usize, buffer: usize): usize {
+  const start = buffer;
+  let at = buffer;
   let firstEnd: usize = 0;
-  let end = room;
+  let end = buffer;
   let count: u32 = 0;
-  for (let row = first; count == 0 || row != 0; row = followerOf(row)) {
+  for (let row = first; count == 0 || row != 0; row = nextRowOf(row)) {
     const inner = load<u64>(join.inner + (usize(row) << 3));
     const length = u32(inner >> 32) - u32(inner);
     memory.copy(at, usize(u32(inner)), length);
@@ -226,19 +226,19 @@ function writeTexts(join: TextJoin, first: u32, place: usize, room: usize): usiz
       at++;
     }
   }
-  store<u64>(join.texts + place, u64(start) | (u64(firstEnd == 0 ? end : firstEnd) << 32));
-  store<u64>(join.records + place, u64(end) | (u64(count) << 32));
+  store<u64>(join.texts + offset, u64(start) | (u64(firstEnd == 0 ? end : firstEnd) << 32));
+  store<u64>(join.records + offset, u64(end) | (u64(count) << 32));
   const raws = at;
-  for (let row = first; ; row = followerOf(row)) {
+  for (let row = first; ; row = nextRowOf(row)) {
     const line = load<u64>(join.raw + (usize(row) << 3));
     const length = u32(line >> 32) - u32(line);
     memory.copy(at, usize(u32(line)), length);
     at += length;
-    if (followerOf(row) == 0) break;
+    if (nextRowOf(row) == 0) break;
     store<u8>(at, 0x0a);
     at++;
   }
-  store<u64>(join.raws + place, spanOf(raws, u32(at - raws)));
+  store<u64>(join.raws + offset, spanOf(raws, u32(at - raws)));
   return at;
 }
 
@@ -248,11 +248,11 @@ function writeTexts(join: TextJoin, first: u32, place: usize, room: usize): usiz
  */
 export function enterJoined(lines: usize, records: usize, texts: usize, rows: u32): void {
   for (let row: u32 = 0; row < rows; row++) {
-    const place = usize(row) << 3;
-    if (load<u32>(records + place, 4) > 1 && load<u32>(lines + place) != FAILED) {
-      const text = load<u64>(texts + place);
-      store<u64>(lines + place, text);
-      if (u32(text) == u32(text >> 32)) store<u32>(records + place, 1, 4);
+    const offset = usize(row) << 3;
+    if (load<u32>(records + offset, 4) > 1 && load<u32>(lines + offset) != FAILED) {
+      const text = load<u64>(texts + offset);
+      store<u64>(lines + offset, text);
+      if (u32(text) == u32(text >> 32)) store<u32>(records + offset, 1, 4);
     }
   }
 }

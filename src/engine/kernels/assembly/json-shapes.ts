@@ -6,7 +6,7 @@
  * tried with the next shape, and walked in the end. The walk records the shapes.
  */
 
-import { followEachOther, takeRun } from "./json-runs";
+import { areConsecutive, takeRun } from "./json-runs";
 import {
   CLOSE,
   END,
@@ -14,19 +14,19 @@ import {
   NO_QUOTE,
   OPEN,
   QUOTE,
-  SHORT_REACH,
+  SHORT_WINDOW,
   Step,
   STEP_BYTES,
   textOf,
   VALUE,
 } from "./json-step";
-import { NEAR_LINES, ShapeTable, takeMarks, takeValues } from "./json-steps";
+import { BLOCK_LINES, ShapeTable, takeMarks, takeValues } from "./json-steps";
 import { NONE, RecordProgram } from "./records";
 
 const MAX_STEPS: u32 = 64;
 const SHAPES: u32 = 8;
 /** Shapes learnt from one batch at most. */
-const MAX_LEARNT: u32 = 4;
+const MAX_LEARNED: u32 = 4;
 /** Batches for which nobody tries a shape, or learns, that did not pay. */
 const PAUSE: u32 = 16;
 /** A step of the walk costs about as much as so many steps of a shape. */
@@ -55,44 +55,44 @@ function stepAt(shape: Shape, index: u32): Step {
 }
 
 /** The shape that is being recorded; 0 if none is. */
-let recorded: Shape = changetype<Shape>(0);
+let recording: Shape = changetype<Shape>(0);
 /** Behind what the last recorded step took. */
 let recordedTo: usize = 0;
 
 /** Begins to record the walk over a line that starts at `lineStart`. */
 export function beginShape(shape: Shape, lineStart: usize): void {
   shape.stepCount = 0;
-  recorded = shape;
+  recording = shape;
   recordedTo = lineStart;
 }
 
 /** The text since the last step ends at `textEnd`; what the step takes, at `stepEnd`. */
 @inline
 export function recordValue(slot: u32, textEnd: usize, stepEnd: usize): void {
-  if (changetype<usize>(recorded) != 0) record(VALUE, slot, textEnd, stepEnd);
+  if (changetype<usize>(recording) != 0) record(VALUE, slot, textEnd, stepEnd);
 }
 
 @inline
 export function recordOpening(slot: u32, at: usize): void {
-  if (changetype<usize>(recorded) != 0 && slot != NONE) record(OPEN, slot, at, at);
+  if (changetype<usize>(recording) != 0 && slot != NONE) record(OPEN, slot, at, at);
 }
 
 @inline
-export function recordClosing(slot: u32, behind: usize): void {
-  if (changetype<usize>(recorded) != 0 && slot != NONE) record(CLOSE, slot, behind, behind);
+export function recordClosing(slot: u32, end: usize): void {
+  if (changetype<usize>(recording) != 0 && slot != NONE) record(CLOSE, slot, end, end);
 }
 
 function record(kind: u32, slot: u32, textEnd: usize, stepEnd: usize): void {
-  const shape = recorded;
+  const shape = recording;
   const length = u32(textEnd - recordedTo);
   if (length > MAX_TEXT || shape.stepCount == MAX_STEPS) {
     shape.stepCount = 0;
-    recorded = changetype<Shape>(0);
+    recording = changetype<Shape>(0);
     return;
   }
   const step = stepAt(shape, shape.stepCount);
   step.kind = u16(kind);
-  step.reach = SHORT_REACH;
+  step.window = SHORT_WINDOW;
   step.slot = slot;
   step.textLength = length;
   step.first = load<u8>(textEnd) == QUOTE ? QUOTE : NO_QUOTE;
@@ -103,10 +103,10 @@ function record(kind: u32, slot: u32, textEnd: usize, stepEnd: usize): void {
 
 /** Ends the recording; returns whether there is a shape now. */
 export function endShape(isRow: bool, lineEnd: usize): bool {
-  if (changetype<usize>(recorded) == 0) return false;
+  if (changetype<usize>(recording) == 0) return false;
   if (isRow) record(END, NONE, lineEnd, lineEnd);
-  const shape = recorded;
-  recorded = changetype<Shape>(0);
+  const shape = recording;
+  recording = changetype<Shape>(0);
   if (changetype<usize>(shape) == 0) return false;
   if (!isRow) shape.stepCount = 0;
   return isRow;
@@ -135,13 +135,13 @@ export function tryShapes(table: ShapeTable, lines: usize, count: u32, program: 
       continue;
     }
     left = tryShape(table, shape, lines, left, program);
-    if (index > 0) moveAhead(table, index);
+    if (index > 0) promote(table, index);
   }
   return left;
 }
 
 /** Swaps a shape with the one before it if it fits more lines: the usual ones are tried first. */
-function moveAhead(table: ShapeTable, index: u32): void {
+function promote(table: ShapeTable, index: u32): void {
   const shape = shapeAt(table, index);
   const before = shapeAt(table, index - 1);
   if (before.stepCount != 0 && before.matched >= shape.matched) return;
@@ -158,12 +158,12 @@ function moveAhead(table: ShapeTable, index: u32): void {
 export function beginLearning(table: ShapeTable): u32 {
   if (table.learningPause == 0) return 0;
   table.learningPause--;
-  return MAX_LEARNT;
+  return MAX_LEARNED;
 }
 
 /** The place for a shape to be learnt, that of the one which fits least; 0 after so many of them. */
-export function shapeToLearn(table: ShapeTable, learnt: u32): usize {
-  if (learnt == MAX_LEARNT) return 0;
+export function shapeToRecord(table: ShapeTable, learned: u32): usize {
+  if (learned == MAX_LEARNED) return 0;
   let weakest = shapeAt(table, 0);
   for (let index: u32 = 0; index < SHAPES; index++) {
     const shape = shapeAt(table, index);
@@ -174,15 +174,15 @@ export function shapeToLearn(table: ShapeTable, learnt: u32): usize {
 }
 
 /** Tries a shape that was just learnt; returns how many lines are left. */
-export function tryLearnt(table: ShapeTable, shape: usize, lines: usize, count: u32, program: RecordProgram): u32 {
-  const learnt = changetype<Shape>(shape);
+export function tryNewShape(table: ShapeTable, shape: usize, lines: usize, count: u32, program: RecordProgram): u32 {
+  const learned = changetype<Shape>(shape);
   if (count == 0) {
-    learnt.matched = 1;
-    learnt.pause = 0;
+    learned.matched = 1;
+    learned.pause = 0;
     return 0;
   }
-  const left = tryShape(table, learnt, lines, count, program);
-  if (learnt.pause > 0) table.learningPause = PAUSE;
+  const left = tryShape(table, learned, lines, count, program);
+  if (learned.pause > 0) table.learningPause = PAUSE;
   return left;
 }
 
@@ -191,24 +191,24 @@ function tryShape(table: ShapeTable, shape: Shape, lines: usize, count: u32, pro
   let matched: u32 = 0;
   let left: u32 = 0;
   let work: u32 = 0;
-  for (let from: u32 = 0; from < count; from += NEAR_LINES) {
+  for (let from: u32 = 0; from < count; from += BLOCK_LINES) {
     const active = table.active + (usize(from) << 2);
-    let fitting = min(count - from, NEAR_LINES);
-    let isRun = followEachOther(active, fitting);
-    for (let index: u32 = 0; index < shape.stepCount && fitting > 0; index++) {
+    let matching = min(count - from, BLOCK_LINES);
+    let isRun = areConsecutive(active, matching);
+    for (let index: u32 = 0; index < shape.stepCount && matching > 0; index++) {
       const step = stepAt(shape, index);
-      work += fitting;
-      const taken = isRun ? takeRun(step, lines, load<u32>(active), fitting, program) : 0;
-      if (taken == fitting) continue;
-      const still =
+      work += matching;
+      const taken = isRun ? takeRun(step, lines, load<u32>(active), matching, program) : 0;
+      if (taken == matching) continue;
+      const remaining =
         step.kind == VALUE
-          ? takeValues(table, step, lines, active, fitting, taken, left, program)
-          : takeMarks(table, step, lines, active, fitting, taken, left, program);
-      left += fitting - still;
-      fitting = still;
-      isRun = followEachOther(active, fitting);
+          ? takeValues(table, step, lines, active, matching, taken, left, program)
+          : takeMarks(table, step, lines, active, matching, taken, left, program);
+      left += matching - remaining;
+      matching = remaining;
+      isRun = areConsecutive(active, matching);
     }
-    matched += fitting;
+    matched += matching;
   }
   const swapped = table.active;
   table.active = table.left;

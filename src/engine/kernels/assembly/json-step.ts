@@ -9,12 +9,12 @@ export const END: u32 = 3;
 /** Kept of a text at most, and one byte for the quote behind it. */
 export const MAX_TEXT: u32 = 47;
 /** Longer ones are compared in a slower way. */
-export const MAX_QUICK_TEXT: u32 = 32;
+export const MAX_FAST_TEXT: u32 = 32;
 
 /** Reaches of a search: see {@link Step}. */
-export const SHORT_REACH: u16 = 16;
-export const MIDDLE_REACH: u16 = 32;
-export const LONG_REACH: u16 = 64;
+export const SHORT_WINDOW: u16 = 16;
+export const MEDIUM_WINDOW: u16 = 32;
+export const LONG_WINDOW: u16 = 64;
 
 export const QUOTE: u32 = 0x22;
 export const BACKSLASH: u32 = 0x5c;
@@ -25,7 +25,7 @@ export const BACKSLASHES = memory.data<u8>([92, 92, 92, 92, 92, 92, 92, 92, 92, 
 export class Step {
   kind: u16;
   /** Bytes in which the end of a string is looked for at once: 16, 32 or 64. */
-  reach: u16;
+  window: u16;
   slot: u32;
   textLength: u32;
   /** First byte of a string, or any other: which values are expected. */

@@ -1,6 +1,6 @@
 /** Values of JSON that are no objects, and where they end. */
 
-import { BARE, ESCAPED, NESTED, NOTHING, RecordProgram, setSlot, TEXT, TRUTH } from "./records";
+import { BARE, ESCAPED, NESTED, NULL_VALUE, RecordProgram, setSlot, TEXT, BOOLEAN } from "./records";
 
 /** Takes a string, an array, a number or a word; returns the address behind it, or 0. */
 export function takeValue(start: usize, end: usize, program: RecordProgram, slot: u32, row: u32): usize {
@@ -12,14 +12,14 @@ export function takeValue(start: usize, end: usize, program: RecordProgram, slot
     return close + 1;
   }
   if (byte == 0x5b) {
-    const behind = endOfArray(start, end);
-    if (behind != 0) setSlot(program, slot, row, NESTED, start, behind);
-    return behind;
+    const valueEnd = endOfArray(start, end);
+    if (valueEnd != 0) setSlot(program, slot, row, NESTED, start, valueEnd);
+    return valueEnd;
   }
   let at = start;
   if (byte == 0x2d || u32(byte) - 0x30 < 10) {
-    while (at < end && isOfNumber(load<u8>(at))) at++;
-    if (at == start + 1 && isInfinity(at, end)) return noNumber(at + INFINITY_BYTES, program, slot, row);
+    while (at < end && isNumberByte(load<u8>(at))) at++;
+    if (at == start + 1 && isInfinity(at, end)) return takeNonFinite(at + INFINITY_BYTES, program, slot, row);
     setSlot(program, slot, row, BARE, start, at);
     return at;
   }
@@ -27,13 +27,13 @@ export function takeValue(start: usize, end: usize, program: RecordProgram, slot
   if (end - start >= 4 && word == 0x65757274) at = start + 4;
   else if (end - start >= 5 && word == 0x736c6166 && load<u8>(start, 4) == 0x65) at = start + 5;
   if (at > start) {
-    setSlot(program, slot, row, TRUTH, start, at);
+    setSlot(program, slot, row, BOOLEAN, start, at);
     return at;
   }
-  if (end - start >= 3 && (word & 0xffffff) == 0x4e614e) return noNumber(start + 3, program, slot, row);
-  if (isInfinity(start, end)) return noNumber(start + INFINITY_BYTES, program, slot, row);
+  if (end - start >= 3 && (word & 0xffffff) == 0x4e614e) return takeNonFinite(start + 3, program, slot, row);
+  if (isInfinity(start, end)) return takeNonFinite(start + INFINITY_BYTES, program, slot, row);
   if (end - start < 4 || word != 0x6c6c756e) return 0;
-  setSlot(program, slot, row, NOTHING, start, start);
+  setSlot(program, slot, row, NULL_VALUE, start, start);
   return start + 4;
 }
 
@@ -45,14 +45,14 @@ function isInfinity(at: usize, end: usize): bool {
 }
 
 /** What is no number that can be computed with has no value. */
-function noNumber(behind: usize, program: RecordProgram, slot: u32, row: u32): usize {
-  setSlot(program, slot, row, NOTHING, behind, behind);
-  return behind;
+function takeNonFinite(valueEnd: usize, program: RecordProgram, slot: u32, row: u32): usize {
+  setSlot(program, slot, row, NULL_VALUE, valueEnd, valueEnd);
+  return valueEnd;
 }
 
 /** Digits, `+`, `-`, `.`, `e`, `E`. */
 @inline
-function isOfNumber(byte: u8): bool {
+function isNumberByte(byte: u8): bool {
   return u32(byte) - 0x30 < 10 || byte == 0x2e || byte == 0x2d || byte == 0x2b || (byte | 0x20) == 0x65;
 }
 

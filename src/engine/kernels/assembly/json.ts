@@ -13,8 +13,8 @@ import {
   recordOpening,
   recordValue,
   Shape,
-  shapeToLearn,
-  tryLearnt,
+  shapeToRecord,
+  tryNewShape,
   tryShapes,
 } from "./json-shapes";
 import { ShapeTable } from "./json-steps";
@@ -44,39 +44,39 @@ export function takeJson(lines: usize, rows: u32, program: RecordProgram): u32 {
   seenCount = 0;
   let left = tryShapes(table, lines, listLines(table, lines, rows), program);
   let failed: u32 = 0;
-  let learnt = beginLearning(table);
+  let learned = beginLearning(table);
   while (left > 0) {
     left--;
     const row = load<u32>(table.active + (usize(left) << 2));
-    const shape = shapeToLearn(table, learnt);
+    const shape = shapeToRecord(table, learned);
     if (shape == 0) {
-      failed += u32(!walkLine(lines, program, row));
+      failed += u32(!parseLine(lines, program, row));
       continue;
     }
-    learnt++;
+    learned++;
     beginShape(changetype<Shape>(shape), load<u32>(lines + (usize(row) << 3)));
-    const isRow = walkLine(lines, program, row);
+    const isRow = parseLine(lines, program, row);
     failed += u32(!isRow);
-    if (endShape(isRow, load<u32>(lines + (usize(row) << 3), 4))) left = tryLearnt(table, shape, lines, left, program);
+    if (endShape(isRow, load<u32>(lines + (usize(row) << 3), 4))) left = tryNewShape(table, shape, lines, left, program);
   }
   return failed;
 }
 
-function walkLine(lines: usize, program: RecordProgram, row: u32): bool {
+function parseLine(lines: usize, program: RecordProgram, row: u32): bool {
   const line = lines + (usize(row) << 3);
   const start = load<u32>(line);
   const end = load<u32>(line, 4);
   clearRow(program, row);
-  const isRow = walkObject(skipBlanks(start, end), end, program, row);
+  const isRow = parseObject(skipWhitespace(start, end), end, program, row);
   store<u32>(line, isRow ? end : FAILED);
   return isRow;
 }
 
-function walkObject(from: usize, end: usize, program: RecordProgram, row: u32): bool {
+function parseObject(from: usize, end: usize, program: RecordProgram, row: u32): bool {
   if (from >= end || load<u8>(from) != 0x7b) return false;
   let depth: u32 = 0;
   let node: u32 = 0;
-  let at = skipBlanks(from + 1, end);
+  let at = skipWhitespace(from + 1, end);
   let ordinal: u32 = 0;
   let isClosing = at < end && load<u8>(at) == 0x7d;
   while (true) {
@@ -102,9 +102,9 @@ function walkObject(from: usize, end: usize, program: RecordProgram, row: u32): 
         }
       }
       ordinal++;
-      at = skipBlanks(keyEnd + 1, end);
+      at = skipWhitespace(keyEnd + 1, end);
       if (at >= end || load<u8>(at) != 0x3a) return false;
-      at = skipBlanks(at + 1, end);
+      at = skipWhitespace(at + 1, end);
       if (at >= end) return false;
       const slot = changetype<usize>(entry) == 0 ? NONE : entry.slot;
       if (load<u8>(at) == 0x7b) {
@@ -116,24 +116,24 @@ function walkObject(from: usize, end: usize, program: RecordProgram, row: u32): 
         store<u32>(frame, u32(at), 8);
         depth++;
         node = changetype<usize>(entry) == 0 ? NONE : entry.child;
-        at = skipBlanks(at + 1, end);
+        at = skipWhitespace(at + 1, end);
         if (at >= end || load<u8>(at) != 0x7d) continue;
       } else {
-        const behind = takeValue(at, end, program, slot, row);
-        if (behind == 0) return false;
-        recordValue(slot, at, behind);
-        at = behind;
+        const valueEnd = takeValue(at, end, program, slot, row);
+        if (valueEnd == 0) return false;
+        recordValue(slot, at, valueEnd);
+        at = valueEnd;
       }
     }
     isClosing = false;
     while (true) {
-      at = skipBlanks(at, end);
+      at = skipWhitespace(at, end);
       if (at >= end) return false;
       const byte = load<u8>(at);
       at++;
       if (byte == 0x2c) break;
       if (byte != 0x7d) return false;
-      if (depth == 0) return skipBlanks(at, end) == end;
+      if (depth == 0) return skipWhitespace(at, end) == end;
       depth--;
       const frame = frames + usize(depth) * FRAME_BYTES;
       node = load<u32>(frame);
@@ -141,7 +141,7 @@ function walkObject(from: usize, end: usize, program: RecordProgram, row: u32): 
       setSlot(program, slot, row, NESTED, load<u32>(frame, 8), at);
       recordClosing(slot, at);
     }
-    at = skipBlanks(at, end);
+    at = skipWhitespace(at, end);
   }
 }
 
@@ -151,12 +151,12 @@ function isSeen(seen: usize, node: u32, key: usize, end: usize): bool {
   const length = load<u32>(seen, 8);
   if (length > 16 || load<u32>(seen) != node || key + length >= end || load<u8>(key + length) != 0x22) return false;
   const same = i8x16.bitmask(i8x16.eq(v128.load(key), v128.load(usize(load<u32>(seen, 4)))));
-  const wanted = (1 << length) - 1;
-  return (same & wanted) == wanted;
+  const mask = (1 << length) - 1;
+  return (same & mask) == mask;
 }
 
 @inline
-function skipBlanks(start: usize, end: usize): usize {
+function skipWhitespace(start: usize, end: usize): usize {
   if (load<u8>(start) > 0x20) return start;
   let at = start;
   while (at < end && (load<u8>(at) == 0x20 || load<u8>(at) == 0x09)) at++;

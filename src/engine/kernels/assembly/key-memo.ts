@@ -9,7 +9,7 @@ import { Vector } from "./vector";
 
 const ENTRY_BYTES: usize = 16;
 /** As in the host's key-memo.ts. */
-const PLACE_BITS: u64 = 11;
+const SET_BITS: u64 = 11;
 const NULL_BIT: u32 = 0x80000000;
 
 @unmanaged
@@ -20,9 +20,9 @@ class KeyMemo {
 }
 
 @inline
-function placeOf(memo: KeyMemo, value: u64, before: u32): usize {
-  const mixed = (value ^ rotl(u64(before), 41)) * 0x9e3779b97f4a7c15;
-  return memo.entries + usize(mixed >> (64 - PLACE_BITS)) * (2 * ENTRY_BYTES);
+function setOf(memo: KeyMemo, value: u64, prefix: u32): usize {
+  const mixed = (value ^ rotl(u64(prefix), 41)) * 0x9e3779b97f4a7c15;
+  return memo.entries + usize(mixed >> (64 - SET_BITS)) * (2 * ENTRY_BYTES);
 }
 
 /** The value of a row as a memo sees it. Loops over all rows of a batch have this and {@link priorAt} in one, with one look at NULL. */
@@ -34,34 +34,34 @@ function valueAt(column: Vector, row: usize): u64 {
 
 /** The number of the columns before, with a bit for NULL. */
 @inline
-function priorAt(before: usize, column: Vector, row: usize): u32 {
+function priorAt(prefix: usize, column: Vector, row: usize): u32 {
   const missing = u32(load<u8>(column.nulls + row * column.nullStride));
-  return (before != 0 ? load<u32>(before + (row << 2)) : 0) | (missing << 31);
+  return (prefix != 0 ? load<u32>(prefix + (row << 2)) : 0) | (missing << 31);
 }
 
 /** What was found for the pair, or 0. */
 @inline
-function recall(place: usize, value: u64, before: u32): u32 {
-  if (((load<u64>(place) ^ value) | u64(load<u32>(place, 8) ^ before)) == 0) return load<u32>(place, 12);
-  if (load<u64>(place, 16) == value && load<u32>(place, 24) == before) return load<u32>(place, 28);
+function lookUp(set: usize, value: u64, prefix: u32): u32 {
+  if (((load<u64>(set) ^ value) | u64(load<u32>(set, 8) ^ prefix)) == 0) return load<u32>(set, 12);
+  if (load<u64>(set, 16) == value && load<u32>(set, 24) == prefix) return load<u32>(set, 28);
   return 0;
 }
 
 @inline
-function keep(place: usize, value: u64, before: u32, found: u32): void {
-  v128.store(place, v128.load(place), ENTRY_BYTES);
-  store<u64>(place, value);
-  store<u32>(place, before, 8);
-  store<u32>(place, found, 12);
+function insert(set: usize, value: u64, prefix: u32, found: u32): void {
+  v128.store(set, v128.load(set), ENTRY_BYTES);
+  store<u64>(set, value);
+  store<u32>(set, prefix, 8);
+  store<u32>(set, found, 12);
 }
 
 /**
  * Numbers the pairs of selected rows: equal numbers are equal pairs, while one pair may have several numbers. `before` and
  * `out` hold u32 by row; `before` is 0 for the first column.
  */
-export function numberKeys(
+export function assignKeyIds(
   memo: KeyMemo,
-  before: usize,
+  prefix: usize,
   column: Vector,
   selection: usize,
   count: u32,
@@ -75,12 +75,12 @@ export function numberKeys(
     const row = usize(load<u32>(selection + (at << 2)));
     const missing = u32(load<u8>(nulls + row * nullStride));
     const value = load<u64>(values + row * stride) & (u64(missing) - 1);
-    const prior = (before != 0 ? load<u32>(before + (row << 2)) : 0) | (missing << 31);
-    const place = placeOf(memo, value, prior);
-    let found = recall(place, value, prior);
+    const prior = (prefix != 0 ? load<u32>(prefix + (row << 2)) : 0) | (missing << 31);
+    const set = setOf(memo, value, prior);
+    let found = lookUp(set, value, prior);
     if (found == 0) {
       found = memo.next++;
-      keep(place, value, prior, found);
+      insert(set, value, prior, found);
     }
     store<u32>(out + (row << 2), found);
   }
@@ -90,15 +90,15 @@ export function numberKeys(
  * Finds the rows of the pairs' groups, by position in the selection. Lists the rows that it does not know, and their positions;
  * returns how many.
  */
-export function recallGroups(
+export function probeKeyMemo(
   memo: KeyMemo,
-  before: usize,
+  prefix: usize,
   column: Vector,
   selection: usize,
   count: u32,
   groups: usize,
   missedRows: usize,
-  missedPlaces: usize,
+  missedIndexes: usize,
 ): u32 {
   const values = column.values;
   const stride = column.stride;
@@ -108,18 +108,18 @@ export function recallGroups(
     const row = usize(load<u32>(selection + (at << 2)));
     const missing = u32(load<u8>(nulls + row * nullStride));
     const value = load<u64>(values + row * stride) & (u64(missing) - 1);
-    const prior = (before != 0 ? load<u32>(before + (row << 2)) : 0) | (missing << 31);
-    const place = placeOf(memo, value, prior);
+    const prior = (prefix != 0 ? load<u32>(prefix + (row << 2)) : 0) | (missing << 31);
+    const set = setOf(memo, value, prior);
     // The newer entry alone, and no branch: rows do not wait for each other's places to come from memory.
-    const differences = (load<u64>(place) ^ value) | u64(load<u32>(place, 8) ^ prior);
-    store<u32>(groups + (at << 2), load<u32>(place, 12) & (0 - u32(differences == 0)));
+    const differences = (load<u64>(set) ^ value) | u64(load<u32>(set, 8) ^ prior);
+    store<u32>(groups + (at << 2), load<u32>(set, 12) & (0 - u32(differences == 0)));
   }
-  const missed = listMissed(groups, selection, count, missedRows, missedPlaces);
-  return recallMissed(memo, before, column, groups, missedRows, missedPlaces, 0, missed);
+  const missed = listMissed(groups, selection, count, missedRows, missedIndexes);
+  return reprobeMissed(memo, prefix, column, groups, missedRows, missedIndexes, 0, missed);
 }
 
 /** Lists the selected rows whose group is 0, and their positions; returns how many. */
-export function listMissed(groups: usize, selection: usize, count: u32, missedRows: usize, missedPlaces: usize): u32 {
+export function listMissed(groups: usize, selection: usize, count: u32, missedRows: usize, missedIndexes: usize): u32 {
   let missed: u32 = 0;
   for (let first: u32 = 0; first < count; first += 32) {
     let bits: u32 = 0;
@@ -130,7 +130,7 @@ export function listMissed(groups: usize, selection: usize, count: u32, missedRo
       const at = first + ctz(bits);
       if (at >= count) break;
       store<u32>(missedRows + (missed << 2), load<u32>(selection + (at << 2)));
-      store<u32>(missedPlaces + (missed << 2), at);
+      store<u32>(missedIndexes + (missed << 2), at);
       missed++;
     }
   }
@@ -141,33 +141,33 @@ export function listMissed(groups: usize, selection: usize, count: u32, missedRo
  * Looks for the missed rows from `from` on again, since the rows before them may have had the same keys. Lists those that are
  * still unknown at the front; returns how many.
  */
-export function recallMissed(
+export function reprobeMissed(
   memo: KeyMemo,
-  before: usize,
+  prefix: usize,
   column: Vector,
   groups: usize,
   missedRows: usize,
-  missedPlaces: usize,
+  missedIndexes: usize,
   from: u32,
   count: u32,
 ): u32 {
   let missed: usize = 0;
   for (let at = usize(from); at < usize(count); at++) {
     const row = load<u32>(missedRows + (at << 2));
-    const place = load<u32>(missedPlaces + (at << 2));
+    const index = load<u32>(missedIndexes + (at << 2));
     const value = valueAt(column, usize(row));
-    const prior = priorAt(before, column, usize(row));
-    const found = recall(placeOf(memo, value, prior), value, prior);
-    store<u32>(groups + (usize(place) << 2), found);
+    const prior = priorAt(prefix, column, usize(row));
+    const found = lookUp(setOf(memo, value, prior), value, prior);
+    store<u32>(groups + (usize(index) << 2), found);
     store<u32>(missedRows + missed, row);
-    store<u32>(missedPlaces + missed, place);
+    store<u32>(missedIndexes + missed, index);
     missed += usize(found == 0) << 2;
   }
   return u32(missed >> 2);
 }
 
 /** Copies the groups of selected rows, which lie by position, to u32 by row. */
-export function spreadGroups(selection: usize, groups: usize, count: u32, out: usize): void {
+export function scatterGroups(selection: usize, groups: usize, count: u32, out: usize): void {
   for (let at: usize = 0; at < usize(count); at++) {
     const row = usize(load<u32>(selection + (at << 2)));
     store<u32>(out + (row << 2), load<u32>(groups + (at << 2)));
@@ -175,10 +175,10 @@ export function spreadGroups(selection: usize, groups: usize, count: u32, out: u
 }
 
 /** Copies them back for some of the rows. */
-export function gatherGroups(spread: usize, selection: usize, count: u32, groups: usize): void {
+export function gatherGroups(byRow: usize, selection: usize, count: u32, groups: usize): void {
   for (let at: usize = 0; at < usize(count); at++) {
     const row = usize(load<u32>(selection + (at << 2)));
-    store<u32>(groups + (at << 2), load<u32>(spread + (row << 2)));
+    store<u32>(groups + (at << 2), load<u32>(byRow + (row << 2)));
   }
 }
 
@@ -193,23 +193,23 @@ export function pairStrings(first: Vector, second: Vector, out: Vector, rows: u3
 }
 
 /** Takes in the `count` missed groups, whose rows lie at `found` by now, and adds them to `groups`. */
-export function keepGroups(
+export function fillKeyMemo(
   memo: KeyMemo,
-  before: usize,
+  prefix: usize,
   column: Vector,
   groups: usize,
   missedRows: usize,
-  missedPlaces: usize,
+  missedIndexes: usize,
   found: usize,
   count: u32,
 ): void {
   for (let at: usize = 0; at < usize(count); at++) {
     const row = usize(load<u32>(missedRows + (at << 2)));
     const value = valueAt(column, row);
-    const prior = priorAt(before, column, row);
+    const prior = priorAt(prefix, column, row);
     const group = load<u32>(found + (at << 2));
-    store<u32>(groups + (usize(load<u32>(missedPlaces + (at << 2))) << 2), group);
-    const place = placeOf(memo, value, prior);
-    if (recall(place, value, prior) == 0) keep(place, value, prior, group);
+    store<u32>(groups + (usize(load<u32>(missedIndexes + (at << 2))) << 2), group);
+    const set = setOf(memo, value, prior);
+    if (lookUp(set, value, prior) == 0) insert(set, value, prior, group);
   }
 }

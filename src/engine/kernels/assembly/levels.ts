@@ -1,13 +1,13 @@
 /** Levels within messages, and names for their letters. */
 
 import { i64At, isNull, isWordByte, setI64, setNoToken, setNull, setToken, spanAddress, spanLength, Vector } from "./vector";
-import { isLevelName } from "./words";
+import { isLevelName } from "./message-prefix";
 
 /** Characters of a text in which a level is looked for. */
-const REACH: usize = 100;
+const MAX_SEARCH_BYTES: usize = 100;
 
 /** Replaces texts of one byte below 128 by their names, a list of 128 spans; without a name a text stays as it is. */
-export function nameLetters(text: Vector, names: usize, out: Vector, rows: u32): void {
+export function expandLetters(text: Vector, names: usize, out: Vector, rows: u32): void {
   for (let row: u32 = 0; row < rows; row++) {
     const missing = isNull(text, row);
     let span = missing != 0 ? 0 : u64(i64At(text, row));
@@ -29,7 +29,7 @@ export function findLevels(text: Vector, names: usize, count: u32, out: Vector, 
     const end = start + spanLength(span);
     let at = start;
     let isFound = false;
-    while (at < end && at - start < REACH) {
+    while (at < end && at - start < MAX_SEARCH_BYTES) {
       const from = at;
       let isUpper = true;
       while (at < end && isWordByte(load<u8>(at))) {
@@ -40,7 +40,7 @@ export function findLevels(text: Vector, names: usize, count: u32, out: Vector, 
         at++;
         continue;
       }
-      if (at - start > REACH) break;
+      if (at - start > MAX_SEARCH_BYTES) break;
       if (!isLevelName(from, u32(at - from), names, count)) continue;
       if (isUpper || isEnclosed(start, from, at, end) || (from == start && at < end && load<u8>(at) == 0x3a)) {
         setToken(out, row, from, at);

@@ -8,7 +8,7 @@ import { findBytes } from "./strings";
 import { i64At, isNull, setBool, setNull, spanAddress, spanLength, Vector } from "./vector";
 
 /** In a pattern's segments: any one code point. The host refuses no byte, since this one never occurs in UTF-8. */
-const ANY_POINT: u32 = 0xff;
+const ANY_CHARACTER: u32 = 0xff;
 
 @unmanaged
 class LikePattern {
@@ -16,9 +16,9 @@ class LikePattern {
   segments: usize;
   count: u32;
   /** 1 if the first segment must be at the start: no leading `%`. */
-  isBoundAtStart: u32;
+  isAnchoredAtStart: u32;
   /** 1 if the last segment must be at the end: no trailing `%`. */
-  isBoundAtEnd: u32;
+  isAnchoredAtEnd: u32;
   /** 1 for ILIKE; the segments are then in lower case. */
   ignoresCase: u32;
   /** 1 if no segment holds an any-point and case matters: places are searched by bytes. */
@@ -39,61 +39,61 @@ function isLike(text: usize, length: u32, pattern: LikePattern): bool {
   let at = text;
   for (let index: u32 = 0; index < pattern.count; index++) {
     const segment = load<u64>(pattern.segments + (index << 3));
-    const isFirst = index == 0 && pattern.isBoundAtStart != 0;
-    const isLast = index + 1 == pattern.count && pattern.isBoundAtEnd != 0;
-    let behind: usize;
+    const isFirst = index == 0 && pattern.isAnchoredAtStart != 0;
+    const isLast = index + 1 == pattern.count && pattern.isAnchoredAtEnd != 0;
+    let matchEnd: usize;
     if (isFirst) {
-      behind = matchAt(at, end, segment, pattern);
-      if (behind == 0 || (isLast && behind != end)) return false;
+      matchEnd = matchAt(at, end, segment, pattern);
+      if (matchEnd == 0 || (isLast && matchEnd != end)) return false;
     } else if (isLast) {
-      behind = matchAtEnd(at, end, segment, pattern);
-      if (behind == 0) return false;
+      matchEnd = matchAtEnd(at, end, segment, pattern);
+      if (matchEnd == 0) return false;
     } else {
-      behind = matchFirst(at, end, segment, pattern);
-      if (behind == 0) return false;
+      matchEnd = matchFirst(at, end, segment, pattern);
+      if (matchEnd == 0) return false;
     }
-    at = behind;
+    at = matchEnd;
   }
   return true;
 }
 
 /** Address behind the segment placed at `at`, or 0. */
 function matchAt(at: usize, end: usize, segment: u64, pattern: LikePattern): usize {
-  const wantedEnd = spanAddress(segment) + spanLength(segment);
-  let place = at;
-  for (let wanted = spanAddress(segment); wanted < wantedEnd; wanted++) {
-    if (place >= end) return 0;
-    const expected = u32(load<u8>(wanted));
-    if (expected == ANY_POINT) {
-      place = behindPoint(place, end);
+  const patternEnd = spanAddress(segment) + spanLength(segment);
+  let cursor = at;
+  for (let patternAt = spanAddress(segment); patternAt < patternEnd; patternAt++) {
+    if (cursor >= end) return 0;
+    const expected = u32(load<u8>(patternAt));
+    if (expected == ANY_CHARACTER) {
+      cursor = nextCharacter(cursor, end);
       continue;
     }
-    let byte = u32(load<u8>(place));
+    let byte = u32(load<u8>(cursor));
     if (pattern.ignoresCase != 0 && byte - 0x41 < 26) byte |= 0x20;
     if (byte != expected) return 0;
-    place++;
+    cursor++;
   }
-  return place;
+  return cursor;
 }
 
 /** A code point is a byte and the continuation bytes behind it. */
-function behindPoint(at: usize, end: usize): usize {
-  let place = at + 1;
-  while (place < end && (load<u8>(place) & 0xc0) == 0x80) place++;
-  return place;
+function nextCharacter(at: usize, end: usize): usize {
+  let cursor = at + 1;
+  while (cursor < end && (load<u8>(cursor) & 0xc0) == 0x80) cursor++;
+  return cursor;
 }
 
 function matchFirst(from: usize, end: usize, segment: u64, pattern: LikePattern): usize {
   const length = spanLength(segment);
   if (pattern.isPlain != 0) {
-    const place = findBytes(from, end, spanAddress(segment), length);
-    return place == 0 ? 0 : place + length;
+    const cursor = findBytes(from, end, spanAddress(segment), length);
+    return cursor == 0 ? 0 : cursor + length;
   }
   let at = from;
   while (at <= end) {
-    const behind = matchAt(at, end, segment, pattern);
-    if (behind != 0) return behind;
-    at = at < end ? behindPoint(at, end) : at + 1;
+    const matchEnd = matchAt(at, end, segment, pattern);
+    if (matchEnd != 0) return matchEnd;
+    at = at < end ? nextCharacter(at, end) : at + 1;
   }
   return 0;
 }
@@ -101,16 +101,16 @@ function matchFirst(from: usize, end: usize, segment: u64, pattern: LikePattern)
 /** `end` if the segment fits so that it ends there, not before `from`; else 0. */
 function matchAtEnd(from: usize, end: usize, segment: u64, pattern: LikePattern): usize {
   const segmentStart = spanAddress(segment);
-  let wanted = segmentStart + spanLength(segment);
-  let place = end;
-  while (wanted > segmentStart) {
-    wanted--;
-    if (place <= from) return 0;
-    place--;
-    const expected = u32(load<u8>(wanted));
-    let byte = u32(load<u8>(place));
-    if (expected == ANY_POINT) {
-      while (place > from && (load<u8>(place) & 0xc0) == 0x80) place--;
+  let patternAt = segmentStart + spanLength(segment);
+  let cursor = end;
+  while (patternAt > segmentStart) {
+    patternAt--;
+    if (cursor <= from) return 0;
+    cursor--;
+    const expected = u32(load<u8>(patternAt));
+    let byte = u32(load<u8>(cursor));
+    if (expected == ANY_CHARACTER) {
+      while (cursor > from && (load<u8>(cursor) & 0xc0) == 0x80) cursor--;
       continue;
     }
     if (pattern.ignoresCase != 0 && byte - 0x41 < 26) byte |= 0x20;

@@ -23,7 +23,7 @@ export class LineSplit {
   /** Of a record that was left since it may go on: where its last line begins, which is not whole. */
   lastLine: usize;
   /** Bytes that tries to join lines of CSV may still read in vain. */
-  triable: u32;
+  lookaheadBudget: u32;
 }
 
 /**
@@ -36,7 +36,7 @@ export function splitLines(split: LineSplit, lines: usize, maxLines: u32, batchB
   const batchEnd = split.lineStart + batchBytes;
   const stop = batchEnd < split.rangeEnd ? batchEnd : split.rangeEnd;
   const limit = lines + (usize(maxLines) << 3);
-  let out = noteNewlines(split, stop < textEnd ? stop : textEnd, lines, limit);
+  let out = findNewlines(split, stop < textEnd ? stop : textEnd, lines, limit);
   let start = split.lineStart;
   if (out > lines) {
     const newlineAt = usize(load<u32>(lines, 4));
@@ -91,27 +91,27 @@ export function splitLines(split: LineSplit, lines: usize, maxLines: u32, batchB
  * every line: the place is stored, and kept if there was a newline. A block with several ends the inner loop, which so has
  * a single way through.
  */
-export function noteNewlines(split: LineSplit, stop: usize, lines: usize, limit: usize): usize {
+export function findNewlines(split: LineSplit, stop: usize, lines: usize, limit: usize): usize {
   const newline = v128.load_splat<u8>(NEWLINE);
   let at = split.searchFrom;
   let out = lines;
   while (at + BLOCK_BYTES < stop && out + BLOCK_BYTES * 8 <= limit) {
     const wholeBlocks = (stop - at - 1) & ~(BLOCK_BYTES - 1);
     // At most one newline a block is written in the inner loop.
-    const behind = at + min(wholeBlocks, (limit - out - BLOCK_BYTES * 8 + 8) << 3);
-    let others: u64 = 0;
-    while (at < behind) {
+    const blocksEnd = at + min(wholeBlocks, (limit - out - BLOCK_BYTES * 8 + 8) << 3);
+    let extraHits: u64 = 0;
+    while (at < blocksEnd) {
       const hits = newlinesAt(at, newline);
       store<u32>(out, u32(at + usize(ctz(hits))), 4);
       out += usize(hits != 0) << 3;
-      others = hits & (hits - 1);
+      extraHits = hits & (hits - 1);
       at += BLOCK_BYTES;
-      if (others != 0) break;
+      if (extraHits != 0) break;
     }
-    while (others != 0) {
-      store<u32>(out, u32(at - BLOCK_BYTES + usize(ctz(others))), 4);
+    while (extraHits != 0) {
+      store<u32>(out, u32(at - BLOCK_BYTES + usize(ctz(extraHits))), 4);
       out += 8;
-      others &= others - 1;
+      extraHits &= extraHits - 1;
     }
   }
   split.searchFrom = at;

@@ -32,7 +32,7 @@ function stringSlot(list: ValueList, span: u64): u32 {
 }
 
 /** Enters the entries into the slots, which are empty. */
-export function enterList(list: ValueList, areStrings: bool): void {
+export function indexList(list: ValueList, areStrings: bool): void {
   for (let index: u32 = 0; index < list.count; index++) {
     const entry = load<i64>(list.entries + (usize(index) << 3));
     let slot = areStrings ? stringSlot(list, u64(entry)) : integerSlot(list, entry);

@@ -1,7 +1,7 @@
 /** Lines of `key=value` pairs between spaces; values with spaces stand in double quotes, where a backslash escapes. */
 
 import { MASKS } from "./bytes";
-import { BARE, clearSlots, Entry, ESCAPED, findEntry, NONE, NOTHING, RecordProgram, slotAt, TEXT } from "./records";
+import { BARE, clearSlots, Entry, ESCAPED, findEntry, NONE, NULL_VALUE, RecordProgram, slotAt, TEXT } from "./records";
 import { quotesAt } from "./tokenizer";
 import { spanOf } from "./vector";
 
@@ -37,17 +37,17 @@ export function takeLogfmt(lines: usize, rows: u32, program: RecordProgram): u32
     let seen = seenKeys;
     let hasPair = false;
     while (true) {
-      while (at < end && isBlank(load<u8>(at))) at++;
+      while (at < end && isWhitespace(load<u8>(at))) at++;
       if (at >= end) break;
       const differ = v128.and(v128.xor(v128.load(at), v128.load(seen)), v128.load(seen, 16));
-      if (v128.any_true(differ) || load<u32>(seen, 32) - 1 >= u32(end - at)) learnKey(program, seen, at, end);
+      if (v128.any_true(differ) || load<u32>(seen, 32) - 1 >= u32(end - at)) cacheKey(program, seen, at, end);
       let start = at + load<u32>(seen, 32);
       const hasValue = load<u8>(start - 1) == 0x3d;
       hasPair = start > at && (hasPair || hasValue);
       if (!hasPair) break;
       at = start;
-      let kind = NOTHING;
-      let behind = at;
+      let kind = NULL_VALUE;
+      let valueEnd = at;
       if (hasValue && at < end) {
         if (load<u8>(at) == 0x22) {
           kind = TEXT;
@@ -61,17 +61,17 @@ export function takeLogfmt(lines: usize, rows: u32, program: RecordProgram): u32
             kind = ESCAPED;
             at += 2;
           }
-          behind = at + 1;
-          hasPair = behind == end || (behind < end && isBlank(load<u8>(behind)));
+          valueEnd = at + 1;
+          hasPair = valueEnd == end || (valueEnd < end && isWhitespace(load<u8>(valueEnd)));
           if (!hasPair) break;
         } else {
-          let hits = blanksAt(at, space, tab);
+          let hits = whitespaceAt(at, space, tab);
           while (hits == 0 && at < end) {
             at += 16;
-            hits = blanksAt(at, space, tab);
+            hits = whitespaceAt(at, space, tab);
           }
           at = min(at + usize(ctz(hits)), end);
-          behind = at;
+          valueEnd = at;
           if (at > start) kind = BARE;
         }
       }
@@ -80,7 +80,7 @@ export function takeLogfmt(lines: usize, rows: u32, program: RecordProgram): u32
         store<u8>(kinds + row, u8(kind));
         store<u64>(usize(load<u32>(seen, 40)) + (row << 3), spanOf(start, u32(at - start)));
       }
-      at = behind;
+      at = valueEnd;
       if (seen != lastSeen) seen += SEEN_BYTES;
     }
     store<u32>(line, hasPair ? u32(end) : FAILED);
@@ -90,9 +90,9 @@ export function takeLogfmt(lines: usize, rows: u32, program: RecordProgram): u32
 }
 
 /** Finds the end of the key at `key`, and where its values go; its length is 0 if there is none. */
-function learnKey(program: RecordProgram, seen: usize, key: usize, end: usize): void {
+function cacheKey(program: RecordProgram, seen: usize, key: usize, end: usize): void {
   let at = key;
-  while (at < end && load<u8>(at) != 0x3d && load<u8>(at) != 0x22 && !isBlank(load<u8>(at))) at++;
+  while (at < end && load<u8>(at) != 0x3d && load<u8>(at) != 0x22 && !isWhitespace(load<u8>(at))) at++;
   const hasValue = at < end && load<u8>(at) == 0x3d;
   const isKey = at > key && (at == end || load<u8>(at) != 0x22);
   const length = isKey ? u32(at - key) + u32(hasValue) : 0;
@@ -109,12 +109,12 @@ function learnKey(program: RecordProgram, seen: usize, key: usize, end: usize): 
 
 /** Which of the next 16 bytes are blanks. */
 @inline
-function blanksAt(at: usize, space: v128, tab: v128): u32 {
+function whitespaceAt(at: usize, space: v128, tab: v128): u32 {
   const bytes = v128.load(at);
   return u32(i8x16.bitmask(v128.or(i8x16.eq(bytes, space), i8x16.eq(bytes, tab))));
 }
 
 @inline
-function isBlank(byte: u8): bool {
+function isWhitespace(byte: u8): bool {
   return byte == 0x20 || byte == 0x09;
 }

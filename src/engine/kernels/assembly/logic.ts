@@ -108,9 +108,9 @@ export function keepTrue(condition: Vector, live: usize, rows: u32): void {
 }
 
 /** Lines that did not parse become the live ones, and the others not; nor do those of which a byte at `passed` is 1. */
-export function invertLive(live: usize, passed: usize, rows: u32): void {
+export function invertLive(live: usize, ignored: usize, rows: u32): void {
   for (let row: u32 = 0; row < rows; row++) {
-    store<u8>(live + row, 1 - (load<u8>(live + row) | load<u8>(passed + row)));
+    store<u8>(live + row, 1 - (load<u8>(live + row) | load<u8>(ignored + row)));
   }
 }
 
@@ -144,16 +144,16 @@ export function selectLive(live: usize, rows: u32, selection: usize): u32 {
 
 /** Widens {i64 least, i64 most} at `bounds` to the values of the live rows that have one. */
 export function widenBounds(column: Vector, live: usize, bounds: usize, rows: u32): void {
-  let least = load<i64>(bounds);
-  let most = load<i64>(bounds, 8);
+  let lowest = load<i64>(bounds);
+  let highest = load<i64>(bounds, 8);
   for (let row: u32 = 0; row < rows; row++) {
-    const counts = (load<u8>(live + row) & (1 - isNull(column, row))) != 0;
+    const isCounted = (load<u8>(live + row) & (1 - isNull(column, row))) != 0;
     const value = i64At(column, row);
-    least = select<i64>(value, least, counts && value < least);
-    most = select<i64>(value, most, counts && value > most);
+    lowest = select<i64>(value, lowest, isCounted && value < lowest);
+    highest = select<i64>(value, highest, isCounted && value > highest);
   }
-  store<i64>(bounds, least);
-  store<i64>(bounds, most, 8);
+  store<i64>(bounds, lowest);
+  store<i64>(bounds, highest, 8);
 }
 
 /** One branch of CASE: the value where the condition is true, else what the branches behind it give; 8-byte columns. */

@@ -17,7 +17,7 @@ const SINES = memory.data<u32>([
   0x6fa87e4f, 0xfe2ce6e0, 0xa3014314, 0x4e0811a1, 0xf7537e82, 0xbd3af235, 0x2ad7d2bb, 0xeb86d391,
 ]);
 /** How far the steps of each round turn, by their number modulo 4. */
-const TURNS = memory.data<u8>([7, 12, 17, 22, 5, 9, 14, 20, 4, 11, 16, 23, 6, 10, 15, 21]);
+const ROTATIONS = memory.data<u8>([7, 12, 17, 22, 5, 9, 14, 20, 4, 11, 16, 23, 6, 10, 15, 21]);
 const LAST_BLOCKS = memory.data(128);
 
 let a: u32 = 0;
@@ -26,8 +26,8 @@ let c: u32 = 0;
 let d: u32 = 0;
 
 @inline
-function turned(sum: u32, step: u32): u32 {
-  return rotl<u32>(sum, load<u8>(TURNS + (((step >> 4) << 2) | (step & 3))));
+function rotated(sum: u32, step: u32): u32 {
+  return rotl<u32>(sum, load<u8>(ROTATIONS + (((step >> 4) << 2) | (step & 3))));
 }
 
 @inline
@@ -36,34 +36,34 @@ function wordAt(block: usize, word: u32, step: u32): u32 {
 }
 
 /** Each round has a loop of its own, which branches on nothing. */
-function takeBlock(block: usize): void {
+function processBlock(block: usize): void {
   let p = a;
   let q = b;
   let r = c;
   let s = d;
   for (let step: u32 = 0; step < 16; step++) {
-    const next = q + turned(p + ((q & r) | (~q & s)) + wordAt(block, step, step), step);
+    const next = q + rotated(p + ((q & r) | (~q & s)) + wordAt(block, step, step), step);
     p = s;
     s = r;
     r = q;
     q = next;
   }
   for (let step: u32 = 16; step < 32; step++) {
-    const next = q + turned(p + ((s & q) | (~s & r)) + wordAt(block, 5 * step + 1, step), step);
+    const next = q + rotated(p + ((s & q) | (~s & r)) + wordAt(block, 5 * step + 1, step), step);
     p = s;
     s = r;
     r = q;
     q = next;
   }
   for (let step: u32 = 32; step < 48; step++) {
-    const next = q + turned(p + (q ^ r ^ s) + wordAt(block, 3 * step + 5, step), step);
+    const next = q + rotated(p + (q ^ r ^ s) + wordAt(block, 3 * step + 5, step), step);
     p = s;
     s = r;
     r = q;
     q = next;
   }
   for (let step: u32 = 48; step < 64; step++) {
-    const next = q + turned(p + (r ^ (q | ~s)) + wordAt(block, 7 * step, step), step);
+    const next = q + rotated(p + (r ^ (q | ~s)) + wordAt(block, 7 * step, step), step);
     p = s;
     s = r;
     r = q;
@@ -82,15 +82,15 @@ function digest(text: usize, length: usize): void {
   c = 0x98badcfe;
   d = 0x10325476;
   let at: usize = 0;
-  for (; at + BLOCK_BYTES <= length; at += BLOCK_BYTES) takeBlock(text + at);
+  for (; at + BLOCK_BYTES <= length; at += BLOCK_BYTES) processBlock(text + at);
   const rest = length - at;
   const last = rest < LENGTH_AT ? 0 : BLOCK_BYTES;
   memory.fill(LAST_BLOCKS, 0, 2 * BLOCK_BYTES);
   memory.copy(LAST_BLOCKS, text + at, rest);
   store<u8>(LAST_BLOCKS + rest, 0x80);
   store<u64>(LAST_BLOCKS + last, u64(length) << 3, LENGTH_AT);
-  takeBlock(LAST_BLOCKS);
-  if (last != 0) takeBlock(LAST_BLOCKS + BLOCK_BYTES);
+  processBlock(LAST_BLOCKS);
+  if (last != 0) processBlock(LAST_BLOCKS + BLOCK_BYTES);
 }
 
 /** The first 60 bits of the digest, as a number. */
@@ -100,7 +100,7 @@ function hashOf(text: usize, length: usize): u64 {
 }
 
 /** Of texts in UTF-8. */
-export function hashTexts(text: Vector, out: Vector, rows: u32): void {
+export function hashStrings(text: Vector, out: Vector, rows: u32): void {
   for (let row: u32 = 0; row < rows; row++) {
     const missing = isNull(text, row);
     const span = missing != 0 ? 0 : u64(i64At(text, row));
@@ -123,7 +123,7 @@ function storeDigits(at: usize, word: u32): void {
 }
 
 /** The digests of texts in UTF-8 as hexadecimal digits, 32 for each row, at `target`. */
-export function digestTexts(text: Vector, target: usize, out: Vector, rows: u32): void {
+export function digestStrings(text: Vector, target: usize, out: Vector, rows: u32): void {
   let top = target;
   for (let row: u32 = 0; row < rows; row++, top += DIGEST_BYTES) {
     const missing = isNull(text, row);

@@ -26,7 +26,7 @@ export let parsedDouble: f64 = 0;
 /** Whether a single rounding was enough. */
 export let isExact: bool = false;
 /** Whether it had neither a point nor an exponent. */
-export let isWholeNumber: bool = false;
+export let isIntegerSyntax: bool = false;
 
 /** Reads `-123.45e-6`; false if it is not such a number. */
 export function parseDouble(start: usize, end: usize): bool {
@@ -42,7 +42,7 @@ export function parseDouble(start: usize, end: usize): bool {
     at++;
   }
   if (at == firstDigit) return false;
-  isWholeNumber = at == end;
+  isIntegerSyntax = at == end;
   if (at < end && load<u8>(at) == 0x2e) {
     const point = at;
     at++;
@@ -56,15 +56,15 @@ export function parseDouble(start: usize, end: usize): bool {
   }
   if (at < end && (load<u8>(at) | 0x20) == 0x65) {
     at++;
-    const isDown = at < end && load<u8>(at) == 0x2d;
-    if (at < end && (isDown || load<u8>(at) == 0x2b)) at++;
+    const isNegativeExponent = at < end && load<u8>(at) == 0x2d;
+    if (at < end && (isNegativeExponent || load<u8>(at) == 0x2b)) at++;
     if (at >= end) return false;
     let exponent: i32 = 0;
     while (at < end && u32(load<u8>(at)) - 0x30 < 10) {
       if (exponent < 100000) exponent = exponent * 10 + i32(load<u8>(at) - 0x30);
       at++;
     }
-    scale += isDown ? 0 - exponent : exponent;
+    scale += isNegativeExponent ? 0 - exponent : exponent;
   }
   if (at != end) return false;
   if (scale < -22 || scale > 22) isExact = false;

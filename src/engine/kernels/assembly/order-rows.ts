@@ -24,7 +24,7 @@ export const KEY_BYTES: usize = 16;
 /** Runs that are sorted by insertion. */
 const SHORT_RUN: u32 = 8;
 /** From here on radix sort takes less time than merging. */
-const MANY_ROWS: u32 = 4096;
+const MIN_RADIX_ROWS: u32 = 4096;
 /** Of the radix sort. */
 const COUNTERS = memory.data(8192);
 /** Bytes of a text that rank rows beside its length, and a length beyond what was ranked. */
@@ -65,17 +65,17 @@ export function stringOf(order: RowOrder, table: GroupTable, row: usize, index: 
 export function rankOf(order: RowOrder, table: GroupTable, row: usize): u64 {
   const entry = order.keys;
   const kind = load<u32>(entry);
-  const place = load<u32>(entry, 4);
+  const offset = load<u32>(entry, 4);
   if (kind <= STRING_KEY) {
     const isNull = isMissing(row, entry);
     if (isNull) return rankValue(order, true, 0);
-    const value = kind == FIXED_KEY ? load<u64>(rowKey(table, row) + (place << 3)) : stringOf(order, table, row, place);
+    const value = kind == FIXED_KEY ? load<u64>(rowKey(table, row) + (offset << 3)) : stringOf(order, table, row, offset);
     return rankValue(order, false, i64(value));
   }
   const flags = load<u32>(entry, 12);
   if (isMissing(row, entry)) return (flags & NULLS_FIRST) != 0 ? 0 : LAST_RANK;
-  let rank = load<u64>(row + place);
-  if (kind == SUM) rank = clampedSum(row + place);
+  let rank = load<u64>(row + offset);
+  if (kind == SUM) rank = clampedSum(row + offset);
   else if (kind != COUNT) rank ^= SIGN_BIT;
   return (flags & DESCENDING) != 0 ? ~rank : rank;
 }
@@ -101,9 +101,9 @@ function leadingBytes(at: usize, length: u32): u64 {
 
 /** A sum beyond 64 bits ranks with the outermost. */
 @inline
-function clampedSum(place: usize): u64 {
-  const high = load<i64>(place, 8) >> 1;
-  const low = load<i64>(place);
+function clampedSum(address: usize): u64 {
+  const high = load<i64>(address, 8) >> 1;
+  const low = load<i64>(address);
   if (high == low >> 63) return u64(low) ^ SIGN_BIT;
   return high < 0 ? 0 : LAST_RANK;
 }
@@ -125,15 +125,15 @@ export function compareInOrder(order: RowOrder, table: GroupTable, left: usize, 
   return 0;
 }
 
-function compareValues(order: RowOrder, table: GroupTable, left: usize, right: usize, kind: u32, place: u32): i32 {
+function compareValues(order: RowOrder, table: GroupTable, left: usize, right: usize, kind: u32, offset: u32): i32 {
   if (kind == STRING_KEY) {
-    const first = stringOf(order, table, left, place);
-    const second = stringOf(order, table, right, place);
+    const first = stringOf(order, table, left, offset);
+    const second = stringOf(order, table, right, offset);
     return compareBytes(usize(u32(first)), u32(first >> 32), usize(u32(second)), u32(second >> 32));
   }
   const isKey = kind == FIXED_KEY;
-  const first = isKey ? rowKey(table, left) + (place << 3) : left + place;
-  const second = isKey ? rowKey(table, right) + (place << 3) : right + place;
+  const first = isKey ? rowKey(table, left) + (offset << 3) : left + offset;
+  const second = isKey ? rowKey(table, right) + (offset << 3) : right + offset;
   if (kind == SUM) {
     const firstHigh = load<i64>(first, 8);
     const secondHigh = load<i64>(second, 8);
@@ -157,13 +157,13 @@ export function rankInOrder(order: RowOrder, table: GroupTable, from: usize, end
 }
 
 @inline
-function isAhead(order: RowOrder, table: GroupTable, left: usize, rank: u64, row: usize): bool {
+function isBefore(order: RowOrder, table: GroupTable, left: usize, rank: u64, row: usize): bool {
   const leftRank = load<u64>(left);
   return leftRank != rank ? leftRank < rank : compareInOrder(order, table, usize(load<u64>(left, 8)), row) < 0;
 }
 
 @inline
-function isBehind(order: RowOrder, table: GroupTable, left: usize, rank: u64, row: usize): bool {
+function isAfter(order: RowOrder, table: GroupTable, left: usize, rank: u64, row: usize): bool {
   const leftRank = load<u64>(left);
   return leftRank != rank ? leftRank > rank : compareInOrder(order, table, usize(load<u64>(left, 8)), row) > 0;
 }
@@ -174,16 +174,16 @@ const MAX_PIVOTS: i32 = 64;
  * Moves the first `wanted` of the entries in front of the others (Hoare's selection), and the last of them to place
  * `wanted - 1`. 0 < wanted < count.
  */
-export function selectInOrder(order: RowOrder, table: GroupTable, entries: usize, count: u32, wanted: u32): void {
+export function selectInOrder(order: RowOrder, table: GroupTable, entries: usize, count: u32, limit: u32): void {
   let first: i32 = 0;
   let last = i32(count) - 1;
-  const place = i32(wanted) - 1;
+  const nth = i32(limit) - 1;
   let random: u32 = 0x9e3779b9;
   while (first < last) {
     // No order of the input makes a pivot from a random place a bad one again and again. Where few of many are wanted, the
     // foremost of several leaves out most: long tails have one rank, and to compare their rows is slow.
     let pivot: usize = 0;
-    for (let tries = min((last - first) / (place - first + 1) / 4, MAX_PIVOTS); tries >= 0; tries--) {
+    for (let tries = min((last - first) / (nth - first + 1) / 4, MAX_PIVOTS); tries >= 0; tries--) {
       random = random * 1664525 + 1013904223;
       const tried = entries + (usize(first + i32((u64(random) * u64(last - first + 1)) >> 32)) << 4);
       if (pivot == 0 || load<u64>(tried) < load<u64>(pivot)) pivot = tried;
@@ -193,8 +193,8 @@ export function selectInOrder(order: RowOrder, table: GroupTable, entries: usize
     let left = first;
     let right = last;
     while (left <= right) {
-      while (isAhead(order, table, entries + (usize(left) << 4), rank, row)) left++;
-      while (isBehind(order, table, entries + (usize(right) << 4), rank, row)) right--;
+      while (isBefore(order, table, entries + (usize(left) << 4), rank, row)) left++;
+      while (isAfter(order, table, entries + (usize(right) << 4), rank, row)) right--;
       if (left > right) break;
       const entry = v128.load(entries + (usize(left) << 4));
       v128.store(entries + (usize(left) << 4), v128.load(entries + (usize(right) << 4)));
@@ -202,8 +202,8 @@ export function selectInOrder(order: RowOrder, table: GroupTable, entries: usize
       left++;
       right--;
     }
-    if (place <= right) last = right;
-    else if (place >= left) first = left;
+    if (nth <= right) last = right;
+    else if (nth >= left) first = left;
     else return;
   }
 }
@@ -218,7 +218,7 @@ export function sortInOrder(order: RowOrder, table: GroupTable, entries: usize, 
 
 /** `part`: that of a text that the entries rank by, 0 for its first bytes. */
 function sortRanked(order: RowOrder, table: GroupTable, entries: usize, count: u32, scratch: usize, part: u32): void {
-  if (count >= MANY_ROWS) {
+  if (count >= MIN_RADIX_ROWS) {
     sortByDigits(entries, count, scratch);
   } else {
     const keyCount = order.count;
@@ -230,10 +230,10 @@ function sortRanked(order: RowOrder, table: GroupTable, entries: usize, count: u
   const end = entries + (usize(count) << 4);
   for (let from = entries; from < end; ) {
     const rank = load<u64>(from);
-    let behind = from + 16;
-    while (behind < end && load<u64>(behind) == rank) behind += 16;
-    if (behind - from > 16) sortEqual(order, table, from, u32((behind - from) >> 4), scratch, part);
-    from = behind;
+    let runEnd = from + 16;
+    while (runEnd < end && load<u64>(runEnd) == rank) runEnd += 16;
+    if (runEnd - from > 16) sortEqual(order, table, from, u32((runEnd - from) >> 4), scratch, part);
+    from = runEnd;
   }
 }
 
@@ -258,20 +258,20 @@ function sortByDigits(entries: usize, count: u32, scratch: usize): void {
 /** Sorts entries with the same rank. */
 function sortEqual(order: RowOrder, table: GroupTable, entries: usize, count: u32, scratch: usize, part: u32): void {
   const rank = load<u64>(entries);
-  const isText = load<u32>(order.keys) == STRING_KEY;
+  const isString = load<u32>(order.keys) == STRING_KEY;
   const end = entries + (usize(count) << 4);
   let missing: u32 = 0;
   // The outermost ranks are also those of NULL, and of sums beyond 64 bits.
-  const isOutermost = part == 0 && (rank == 0 || rank == LAST_RANK);
-  if (isOutermost) {
+  const isExtreme = part == 0 && (rank == 0 || rank == LAST_RANK);
+  if (isExtreme) {
     for (let entry = entries; entry < end; entry += 16) missing += u32(isMissing(usize(load<u64>(entry, 8)), order.keys));
   }
-  const isRead = isText && missing == 0 && !(part > 0 && isTextRead(order, rank));
-  if ((isOutermost && missing < count && !isRead) || (isRead && part == MAX_PARTS)) {
+  const hasMoreBytes = isString && missing == 0 && !(part > 0 && isStringExhausted(order, rank));
+  if ((isExtreme && missing < count && !hasMoreBytes) || (hasMoreBytes && part == MAX_PARTS)) {
     sortEntries(order, table, entries, count, scratch);
     return;
   }
-  if (isRead) {
+  if (hasMoreBytes) {
     for (let entry = entries; entry < end; entry += 16) {
       store<u64>(entry, rankOfPart(order, table, usize(load<u64>(entry, 8)), part + 1));
     }
@@ -302,7 +302,7 @@ function rankOfPart(order: RowOrder, table: GroupTable, row: usize, part: u32): 
 
 /** Whether texts with the same rank by a part are equal. */
 @inline
-function isTextRead(order: RowOrder, rank: u64): bool {
+function isStringExhausted(order: RowOrder, rank: u64): bool {
   const isDescending = (load<u32>(order.keys, 12) & DESCENDING) != 0;
   return u32((isDescending ? ~rank : rank) & 0xff) < LONGER;
 }
@@ -333,12 +333,12 @@ function insertInOrder(order: RowOrder, table: GroupTable, entries: usize, count
     const entry = v128.load(at);
     const rank = load<u64>(at);
     const row = usize(load<u64>(at, 8));
-    let place = at;
-    while (place > entries && isBehind(order, table, place - 16, rank, row)) {
-      v128.store(place, v128.load(place - 16));
-      place -= 16;
+    let slot = at;
+    while (slot > entries && isAfter(order, table, slot - 16, rank, row)) {
+      v128.store(slot, v128.load(slot - 16));
+      slot -= 16;
     }
-    v128.store(place, entry);
+    v128.store(slot, entry);
   }
 }
 
@@ -347,9 +347,9 @@ function mergeRuns(order: RowOrder, table: GroupTable, left: usize, right: usize
   let first = left;
   let second = right;
   let out = target;
-  if (second < end && isBehind(order, table, second - 16, load<u64>(second), usize(load<u64>(second, 8)))) {
+  if (second < end && isAfter(order, table, second - 16, load<u64>(second), usize(load<u64>(second, 8)))) {
     while (first < right && second < end) {
-      const takesSecond = isBehind(order, table, first, load<u64>(second), usize(load<u64>(second, 8)));
+      const takesSecond = isAfter(order, table, first, load<u64>(second), usize(load<u64>(second, 8)));
       v128.store(out, v128.load(takesSecond ? second : first));
       if (takesSecond) second += 16;
       else first += 16;

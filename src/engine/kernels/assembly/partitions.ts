@@ -8,20 +8,20 @@ import { hashKey } from "./hash";
 import { isMissing, KEY_BYTES, RowOrder, STRING_KEY, stringOf } from "./order-rows";
 
 /** Whether the partition of a row is of the share numbered `share`. */
-export function isOfPartitions(partition: RowOrder, table: GroupTable, row: usize, share: u32, shares: u32): bool {
+export function isInHashBucket(partition: RowOrder, table: GroupTable, row: usize, bucket: u32, bucketCount: u32): bool {
   let hash: u64 = 0;
   const end = partition.keys + usize(partition.count) * KEY_BYTES;
   for (let entry = partition.keys; entry < end; entry += KEY_BYTES) {
     hash = rotl(hash, 1) ^ hashOfKey(partition, table, row, entry);
   }
-  return u32(((hash >> 32) * u64(shares)) >> 32) == share;
+  return u32(((hash >> 32) * u64(bucketCount)) >> 32) == bucket;
 }
 
 function hashOfKey(partition: RowOrder, table: GroupTable, row: usize, entry: usize): u64 {
   if (isMissing(row, entry)) return hashKey(row, 0, 1);
-  const place = load<u32>(entry, 4);
-  if (load<u32>(entry) != STRING_KEY) return hashKey(rowKey(table, row) + (place << 3), 8, 0);
-  const text = stringOf(partition, table, row, place);
+  const index = load<u32>(entry, 4);
+  if (load<u32>(entry) != STRING_KEY) return hashKey(rowKey(table, row) + (index << 3), 8, 0);
+  const text = stringOf(partition, table, row, index);
   return hashKey(usize(u32(text)), u32(text >> 32), 0);
 }
 
@@ -32,8 +32,8 @@ export function keepProbed(
   probe: Probe,
   sources: usize,
   count: u32,
-  share: u32,
-  shares: u32,
+  bucket: u32,
+  bucketCount: u32,
 ): u32 {
   let kept: usize = 0;
   for (let at: usize = 0; at < usize(count); at++) {
@@ -42,7 +42,7 @@ export function keepProbed(
     store<u64>(probe.keys + (kept << 3), load<u64>(probe.keys + (at << 3)));
     store<u32>(probe.nullMasks + (kept << 2), load<u32>(probe.nullMasks + (at << 2)));
     store<u32>(sources + (kept << 2), row);
-    kept += usize(isOfPartitions(partition, table, usize(row), share, shares));
+    kept += usize(isInHashBucket(partition, table, usize(row), bucket, bucketCount));
   }
   return u32(kept);
 }
@@ -53,13 +53,13 @@ export function keepRanked(
   table: GroupTable,
   from: usize,
   end: usize,
-  share: u32,
-  shares: u32,
+  bucket: u32,
+  bucketCount: u32,
 ): usize {
   let kept = from;
   for (let entry = from; entry < end; entry += 16) {
     v128.store(kept, v128.load(entry));
-    kept += usize(isOfPartitions(partition, table, usize(load<u64>(entry, 8)), share, shares)) << 4;
+    kept += usize(isInHashBucket(partition, table, usize(load<u64>(entry, 8)), bucket, bucketCount)) << 4;
   }
   return kept;
 }

@@ -13,9 +13,9 @@ export function takePoint(at: usize, end: usize): u32 {
   let lowest: u32 = lead == 0xe0 ? 0xa0 : lead == 0xf0 ? 0x90 : 0x80;
   let highest: u32 = lead == 0xed ? 0x9f : lead == 0xf4 ? 0x8f : 0xbf;
   let point = lead & (0x7f >> length);
-  for (let taken: u32 = 1; taken < length; taken++) {
-    const byte = at + taken < end ? u32(load<u8>(at + taken)) : 0;
-    if (byte < lowest || byte > highest) return REPLACEMENT | (taken << POINT_BITS);
+  for (let consumed: u32 = 1; consumed < length; consumed++) {
+    const byte = at + consumed < end ? u32(load<u8>(at + consumed)) : 0;
+    if (byte < lowest || byte > highest) return REPLACEMENT | (consumed << POINT_BITS);
     point = (point << 6) | (byte & 0x3f);
     lowest = 0x80;
     highest = 0xbf;
@@ -24,13 +24,13 @@ export function takePoint(at: usize, end: usize): u32 {
 }
 
 @inline
-export function pointOf(taken: u32): u32 {
-  return taken & ((1 << POINT_BITS) - 1);
+export function pointOf(decoded: u32): u32 {
+  return decoded & ((1 << POINT_BITS) - 1);
 }
 
 @inline
-export function pointLength(taken: u32): u32 {
-  return taken >> POINT_BITS;
+export function pointLength(decoded: u32): u32 {
+  return decoded >> POINT_BITS;
 }
 
 /** Whether some part of a text is no UTF-8. */
@@ -44,11 +44,11 @@ export function isIllFormed(start: usize, end: usize): bool {
     }
     at += ctz(high);
     if (at >= end) return false;
-    const taken = takePoint(at, end);
+    const decoded = takePoint(at, end);
     // U+FFFD itself has three bytes, of which the last two continue it.
-    const isWritten = pointLength(taken) == 3 && load<u8>(at) == 0xef && load<u8>(at, 2) == 0xbd;
-    if (pointOf(taken) == REPLACEMENT && !isWritten) return true;
-    at += pointLength(taken);
+    const isLiteral = pointLength(decoded) == 3 && load<u8>(at) == 0xef && load<u8>(at, 2) == 0xbd;
+    if (pointOf(decoded) == REPLACEMENT && !isLiteral) return true;
+    at += pointLength(decoded);
   }
   return false;
 }

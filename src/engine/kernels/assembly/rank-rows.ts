@@ -24,9 +24,9 @@ export function rankRows(
   let row = from;
   let count: u32 = 0;
   while (row < end) {
-    const place = row + offset;
+    const address = row + offset;
     store<u32>(rows + (count << 2), row);
-    store<f64>(values + (count << 3), kind == KIND_COUNT ? f64(load<u64>(place)) : nullableValue(place, kind));
+    store<f64>(values + (count << 3), kind == KIND_COUNT ? f64(load<u64>(address)) : nullableValue(address, kind));
     count++;
     row += rowBytes(table, load<u32>(row, 8));
   }
@@ -34,16 +34,16 @@ export function rankRows(
 }
 
 @inline
-function nullableValue(place: usize, kind: u32): f64 {
-  const second = load<i64>(place, 8);
+function nullableValue(address: usize, kind: u32): f64 {
+  const second = load<i64>(address, 8);
   if ((second & 1) == 0) return f64.NaN;
   if (kind == KIND_SUM) {
-    const low = load<u64>(place);
+    const low = load<u64>(address);
     const high = second >> 1;
     // The halves of a small negative sum are -2^64 and nearly 2^64: added as doubles they would round it away.
     return high == -1 && i64(low) < 0 ? f64(i64(low)) : f64(high) * TWO_TO_64 + f64(low);
   }
-  const value = load<i64>(place);
+  const value = load<i64>(address);
   if (kind == KIND_EXTREME) return f64(value);
   return reinterpret<f64>(value < 0 ? value ^ i64.MAX_VALUE : value);
 }
@@ -52,7 +52,7 @@ function nullableValue(place: usize, kind: u32): f64 {
  * Of the rows at [from, end) of a list by {@link rankRows}, writes those to `out` whose value times `sign` is not beyond
  * `worst`; `missing` stands for that of NULL. Returns how many there are.
  */
-export function rowsAhead(
+export function rowsWithinBound(
   rows: usize,
   values: usize,
   from: u32,

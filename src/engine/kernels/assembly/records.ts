@@ -14,9 +14,9 @@ export const ESCAPED: u32 = 2;
 /** A number, or text of a notation that does not tell numbers from strings. */
 export const BARE: u32 = 3;
 /** `true` or `false`. */
-export const TRUTH: u32 = 4;
+export const BOOLEAN: u32 = 4;
 /** Said to have no value. */
-export const NOTHING: u32 = 5;
+export const NULL_VALUE: u32 = 5;
 /** An object or array, as it is written. */
 export const NESTED: u32 = 6;
 

@@ -11,11 +11,11 @@ const POST_AND_SPACE: u64 = 0x2054534f50;
 const HEAD_AND_SPACE: u64 = 0x2044414548;
 const FOUR_BYTES: u64 = 0xffffffff;
 /** ` HTTP/1.1` */
-const USUAL_PROTOCOL_BYTES: u32 = 9;
+const PROTOCOL_BYTES: u32 = 9;
 /** ` HTTP/` and `/0.0` in memory order. */
 const SPACE_AND_HTTP: u64 = 0x2f5054544820;
 const SIX_BYTES: u64 = 0xffffffffffff;
-const USUAL_VERSION: u32 = 0x302e302f;
+const VERSION_TEMPLATE: u32 = 0x302e302f;
 
 /**
  * Splits requests. The method is letters, `-` and `_`; the protocol begins with `HTTP/` behind the last space; what is
@@ -31,10 +31,10 @@ export function splitRequests(
   rows: u32,
 ): u32 {
   let malformed: u32 = 0;
-  let row = splitUsualRequests(request, method, url, protocol, 0, rows);
+  let row = splitRequestsFast(request, method, url, protocol, 0, rows);
   while (row < rows) {
-    malformed += splitOtherRequest(request, live, method, url, protocol, row);
-    row = splitUsualRequests(request, method, url, protocol, row + 1, rows);
+    malformed += splitRequestSlow(request, live, method, url, protocol, row);
+    row = splitRequestsFast(request, method, url, protocol, row + 1, rows);
   }
   return malformed;
 }
@@ -43,7 +43,7 @@ export function splitRequests(
  * Splits the requests in [from, rows) up to the first that is not `GET`, `POST` or `HEAD`, a URL, and ` HTTP/1.1` or
  * another version with a point; returns its row, or `rows`. It makes no call, so that its loop keeps the registers.
  */
-export function splitUsualRequests(
+export function splitRequestsFast(
   request: Vector,
   method: Vector,
   url: Vector,
@@ -62,26 +62,26 @@ export function splitUsualRequests(
     const word = load<u64>(start);
     const isLonger = u32((word & FIVE_BYTES) == POST_AND_SPACE) | u32((word & FIVE_BYTES) == HEAD_AND_SPACE);
     if ((u32((word & FOUR_BYTES) == GET_AND_SPACE) | isLonger) == 0) break;
-    const urlEnd = end - USUAL_PROTOCOL_BYTES;
+    const urlEnd = end - PROTOCOL_BYTES;
     // After the exclusive or, the digits are under 16 and all else is 0.
-    const version = (load<u32>(end - 4) ^ USUAL_VERSION) & 0xf0fff0ff;
+    const version = (load<u32>(end - 4) ^ VERSION_TEMPLATE) & 0xf0fff0ff;
     if ((((load<u64>(urlEnd) ^ SPACE_AND_HTTP) & SIX_BYTES) | u64(version)) != 0) break;
     const methodEnd = start + 3 + isLonger;
-    if (changetype<usize>(url) != 0) keepString(url, row, methodEnd + 1, urlEnd);
-    if (changetype<usize>(method) != 0) keepString(method, row, start, methodEnd);
-    if (changetype<usize>(protocol) != 0) keepString(protocol, row, urlEnd + 1, end);
+    if (changetype<usize>(url) != 0) storeString(url, row, methodEnd + 1, urlEnd);
+    if (changetype<usize>(method) != 0) storeString(method, row, start, methodEnd);
+    if (changetype<usize>(protocol) != 0) storeString(protocol, row, urlEnd + 1, end);
   }
   return row;
 }
 
 @inline
-function keepString(column: Vector, row: u32, start: usize, end: usize): void {
+function storeString(column: Vector, row: u32, start: usize, end: usize): void {
   store<u64>(column.values + (usize(row) << 3), spanOf(start, u32(end - start)));
   store<u8>(column.nulls + usize(row), 0);
 }
 
 /** {@link splitRequests} for one row. A function of its own, so that the loop keeps the registers. */
-export function splitOtherRequest(
+export function splitRequestSlow(
   request: Vector,
   live: usize,
   method: Vector,
@@ -114,10 +114,10 @@ export function splitOtherRequest(
 }
 
 @inline
-function setString(column: Vector, row: u32, start: usize, end: usize, isThere: bool): void {
+function setString(column: Vector, row: u32, start: usize, end: usize, isPresent: bool): void {
   if (changetype<usize>(column) == 0) return;
-  setI64(column, row, isThere ? spanOf(start, u32(end - start)) : 0);
-  setNull(column, row, u32(!isThere));
+  setI64(column, row, isPresent ? spanOf(start, u32(end - start)) : 0);
+  setNull(column, row, u32(!isPresent));
 }
 
 /** Address of the space behind the method; `start` if there is no method. */

@@ -8,7 +8,7 @@ import { findOrInsert, GroupTable, ROW_HEADER_BYTES } from "./group-table";
 import { hashKey } from "./hash";
 import { i64At, isNull, spanAddress, spanLength, Vector } from "./vector";
 
-const LONGEST: u32 = 32;
+const MAX_KEY_BYTES: u32 = 32;
 
 /** The first 16 bytes of a string, or all with zeros behind. */
 @inline
@@ -24,14 +24,14 @@ function tailOf(text: usize, length: u32): v128 {
 
 /** The offset of one of 1024 guesses. */
 @inline
-function guessOf(head: v128, tail: v128): usize {
+function cacheOffset(head: v128, tail: v128): usize {
   const ends = i64x2.add(head, i64x2.shl(tail, 1));
   const word = u64(i64x2.extract_lane(ends, 0) ^ rotl(i64x2.extract_lane(ends, 1), 29));
   return usize((word * 0x9e3779b97f4a7c15) >> 54) << 2;
 }
 
 /** Takes the rows that are guessed right, up to the first other one; returns its position, or `end`. It makes no call. */
-export function matchGuesses(table: GroupTable, column: Vector, selection: usize, groups: usize, from: u32, end: u32): u32 {
+export function matchCached(table: GroupTable, column: Vector, selection: usize, groups: usize, from: u32, end: u32): u32 {
   const keyOffset = usize(ROW_HEADER_BYTES + table.accumulatorBytes);
   let at = from;
   for (; at < end; at++) {
@@ -41,7 +41,7 @@ export function matchGuesses(table: GroupTable, column: Vector, selection: usize
     const length = spanLength(span);
     const head = headOf(spanAddress(span), length);
     const tail = tailOf(spanAddress(span), length);
-    const group = usize(load<u32>(table.direct + guessOf(head, tail)));
+    const group = usize(load<u32>(table.direct + cacheOffset(head, tail)));
     if (group == 0) break;
     if (load<u64>(group, 8) != (u64(length) | (missing << 32))) break;
     const key = group + keyOffset;
@@ -56,19 +56,19 @@ export function matchGuesses(table: GroupTable, column: Vector, selection: usize
  * of the guesses are wrong.
  */
 export function lookupShortStrings(table: GroupTable, column: Vector, selection: usize, groups: usize, count: u32): bool {
-  let wrong: u32 = 0;
-  for (let at = matchGuesses(table, column, selection, groups, 0, count); at < count; ) {
+  let misses: u32 = 0;
+  for (let at = matchCached(table, column, selection, groups, 0, count); at < count; ) {
     const row = load<u32>(selection + (at << 2));
     const missing = isNull(column, row);
     const span = missing != 0 ? 0 : u64(i64At(column, row));
     const text = spanAddress(span);
     const length = spanLength(span);
     const group = findOrInsert(table, hashKey(text, length, missing), text, length, missing);
-    if (group == 0 || ++wrong > 16 + (at >> 3)) return false;
+    if (group == 0 || ++misses > 16 + (at >> 3)) return false;
     // Both ends are all of a string up to this length.
-    if (length <= LONGEST) store<u32>(table.direct + guessOf(headOf(text, length), tailOf(text, length)), group);
+    if (length <= MAX_KEY_BYTES) store<u32>(table.direct + cacheOffset(headOf(text, length), tailOf(text, length)), group);
     store<u32>(groups + (at << 2), group);
-    at = matchGuesses(table, column, selection, groups, at + 1, count);
+    at = matchCached(table, column, selection, groups, at + 1, count);
   }
   return true;
 }

@@ -8,7 +8,7 @@ export const RADIX_MASK: u64 = 2047;
 /** The radix sort tells apart the 44 highest bits. Hardly two hashes agree in them, even where somebody chooses the keys. */
 const FIRST_SHIFT: u32 = 20;
 /** Rows that are brought near while others are copied. */
-const ROWS_AHEAD: u32 = 8;
+const PREFETCH_DISTANCE: u32 = 8;
 
 export function compareRows(table: GroupTable, left: usize, right: usize): i32 {
   const leftHash = load<u64>(left);
@@ -51,17 +51,17 @@ export function sortEntries(table: GroupTable, entries: usize, count: u32, scrat
   for (let at: u32 = 1; at < count; at++) {
     const hash = load<u64>(entries + (at << 4));
     const row = usize(load<u64>(entries + (at << 4), 8));
-    let place = at;
-    while (place > 0) {
-      const before = entries + ((place - 1) << 4);
+    let position = at;
+    while (position > 0) {
+      const before = entries + ((position - 1) << 4);
       if (load<u64>(before) < hash) break;
       if (load<u64>(before) == hash && compareRows(table, usize(load<u64>(before, 8)), row) < 0) break;
-      store<u64>(entries + (place << 4), load<u64>(before));
-      store<u64>(entries + (place << 4), load<u64>(before, 8), 8);
-      place--;
+      store<u64>(entries + (position << 4), load<u64>(before));
+      store<u64>(entries + (position << 4), load<u64>(before, 8), 8);
+      position--;
     }
-    store<u64>(entries + (place << 4), hash);
-    store<u64>(entries + (place << 4), row, 8);
+    store<u64>(entries + (position << 4), hash);
+    store<u64>(entries + (position << 4), row, 8);
   }
 }
 
@@ -72,11 +72,11 @@ export function scatterByDigit(source: usize, target: usize, count: u32, shift: 
     const counter = counters + (usize((load<u64>(entry) >> shift) & RADIX_MASK) << 2);
     store<u32>(counter, load<u32>(counter) + 1);
   }
-  let place: u32 = 0;
+  let position: u32 = 0;
   for (let digit: usize = 0; digit <= usize(RADIX_MASK); digit++) {
     const found = load<u32>(counters + (digit << 2));
-    store<u32>(counters + (digit << 2), place);
-    place += found;
+    store<u32>(counters + (digit << 2), position);
+    position += found;
   }
   for (let entry = source; entry < end; entry += 16) {
     const counter = counters + (usize((load<u64>(entry) >> shift) & RADIX_MASK) << 2);
@@ -103,7 +103,7 @@ export function gatherRows(
   let at = from;
   let touched: u32 = 0;
   while (at < end) {
-    const ahead = at + ROWS_AHEAD < end ? at + ROWS_AHEAD : end - 1;
+    const ahead = at + PREFETCH_DISTANCE < end ? at + PREFETCH_DISTANCE : end - 1;
     const rowAhead = usize(load<u64>(entries + (ahead << 4), 8));
     touched += u32(load<u8>(rowAhead)) + load<u8>(rowAhead, 64);
     const row = usize(load<u64>(entries + (at << 4), 8));

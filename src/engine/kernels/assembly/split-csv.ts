@@ -11,7 +11,7 @@ const MAX_RECORD_BYTES: usize = 64 * 1024;
  * Bytes that tries may read which fail: so many at once, and four times as many as the text has. With quotes that never close in
  * all lines, each try would read as far as a record may reach.
  */
-const MAX_TRIED_BYTES: u32 = 4 * 1024 * 1024;
+const MAX_LOOKAHEAD_BYTES: u32 = 4 * 1024 * 1024;
 
 const NONE: usize = 0;
 const MORE_TEXT: usize = 1;
@@ -35,12 +35,12 @@ export function splitCsv(
   let rows: u32 = 0;
   let joined: u32 = 0;
   // Lines that begin before are part of the last record.
-  let behind: usize = 0;
+  let consumedTo: usize = 0;
   for (let row: u32 = 0; row < found; row++) {
     const line = load<u64>(lines + (usize(row) << 3));
     const start = usize(u32(line));
     const end = usize(line >> 32);
-    if (start < behind) {
+    if (start < consumedTo) {
       joined++;
       addLine(records, rows - 1);
       continue;
@@ -48,8 +48,8 @@ export function splitCsv(
     store<u64>(records + (usize(rows) << 3), u64(1) << 32);
     const out = lines + (usize(rows) << 3);
     store<u64>(out, line);
-    const mayTry = min(split.triable + (u32(end - start) << 2), MAX_TRIED_BYTES);
-    if (mayTry >= u32(MAX_RECORD_BYTES) && hasOddQuotes(start, end)) {
+    const budget = min(split.lookaheadBudget + (u32(end - start) << 2), MAX_LOOKAHEAD_BYTES);
+    if (budget >= u32(MAX_RECORD_BYTES) && hasOddQuotes(start, end)) {
       const limit = min(start + MAX_RECORD_BYTES, textEnd);
       const recordEnd = endOfRecord(start, limit, delimiter, columns, limit == textEnd, split.isLastText != 0);
       if (recordEnd == MORE_TEXT) {
@@ -59,17 +59,17 @@ export function splitCsv(
         return rows;
       }
       if (recordEnd == NONE) {
-        split.triable = mayTry - u32(limit - start);
+        split.lookaheadBudget = budget - u32(limit - start);
         rows++;
         continue;
       }
       storeLine(out, start, recordEnd);
-      behind = min(recordEnd + 1, textEnd);
+      consumedTo = min(recordEnd + 1, textEnd);
     }
-    split.triable = mayTry;
+    split.lookaheadBudget = budget;
     rows++;
   }
-  while (split.lineStart < behind) {
+  while (split.lineStart < consumedTo) {
     split.lineStart = min(findNewline(split.lineStart, textEnd) + 1, textEnd);
     split.searchFrom = split.lineStart;
     joined++;

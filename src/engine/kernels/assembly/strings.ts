@@ -7,19 +7,19 @@ const STARTS: u32 = 0;
 const ENDS: u32 = 1;
 
 /** Whether strings start with, end with, or contain (`place` 0, 1, 2) another. */
-export function findStrings(place: u32, text: Vector, wanted: Vector, out: Vector, rows: u32): void {
+export function findStrings(mode: u32, text: Vector, search: Vector, out: Vector, rows: u32): void {
   for (let row: u32 = 0; row < rows; row++) {
-    const missing = isNull(text, row) | isNull(wanted, row);
+    const missing = isNull(text, row) | isNull(search, row);
     let found: u32 = 0;
     if (missing == 0) {
       const span = u64(i64At(text, row));
-      const needle = u64(i64At(wanted, row));
+      const needle = u64(i64At(search, row));
       const length = spanLength(needle);
       if (length <= spanLength(span)) {
         const start = spanAddress(span);
         const last = start + spanLength(span) - length;
-        if (place == STARTS) found = u32(equalBytes(start, spanAddress(needle), length));
-        else if (place == ENDS) found = u32(equalBytes(last, spanAddress(needle), length));
+        if (mode == STARTS) found = u32(equalBytes(start, spanAddress(needle), length));
+        else if (mode == ENDS) found = u32(equalBytes(last, spanAddress(needle), length));
         else found = u32(length == 0 || findBytes(start, last + length, spanAddress(needle), length) != 0);
       }
     }
@@ -37,14 +37,14 @@ export function findBytes(start: usize, end: usize, needle: usize, length: u32):
   const stop = end - length + 1;
   let at = start;
   while (at < stop) {
-    const behind = at + length - 1;
-    const low = v128.and(i8x16.eq(v128.load(at), first), i8x16.eq(v128.load(behind), last));
-    const high = v128.and(i8x16.eq(v128.load(at, 16), first), i8x16.eq(v128.load(behind, 16), last));
+    const lastAt = at + length - 1;
+    const low = v128.and(i8x16.eq(v128.load(at), first), i8x16.eq(v128.load(lastAt), last));
+    const high = v128.and(i8x16.eq(v128.load(at, 16), first), i8x16.eq(v128.load(lastAt, 16), last));
     let hits = u32(i8x16.bitmask(low)) | (u32(i8x16.bitmask(high)) << 16);
     while (hits != 0) {
-      const place = at + ctz(hits);
-      if (place >= stop) return 0;
-      if (equalBytes(place, needle, length)) return place;
+      const match = at + ctz(hits);
+      if (match >= stop) return 0;
+      if (equalBytes(match, needle, length)) return match;
       hits &= hits - 1;
     }
     at += 32;

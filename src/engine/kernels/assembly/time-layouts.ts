@@ -13,7 +13,7 @@ import {
   twoDigits,
 } from "./timestamps";
 import { isWordByte, lowBytes } from "./vector";
-import { parseWrittenTime, writtenEnd } from "./written-times";
+import { parseStrptime, strptimeEnd } from "./strptime";
 import { offsetOfZone } from "./zone-names";
 
 const CLF: u32 = 0;
@@ -24,7 +24,7 @@ const SYSLOG: u32 = 4;
 const EPOCH: u32 = 5;
 const RFC3339: u32 = 6;
 const ANY: u32 = 8;
-const WRITTEN: u32 = 7;
+const STRPTIME: u32 = 7;
 
 const NO_TIME = i64.MIN_VALUE;
 
@@ -48,9 +48,9 @@ export function parseTime(layout: u32, at: usize, end: usize, parameter: i64): i
   if (layout == RFC3339) return at < end && load<u8>(at, 10) == 0x54 ? parseIsoTime(at, end) : NO_TIME;
   if (layout == EPOCH) return parseEpoch(at, end, parameter);
   if (layout == ANY) return parseAnyTime(at, end);
-  if (layout == WRITTEN) {
-    const time = parseWrittenTime(at, end, parameter);
-    timeEnd = writtenEnd;
+  if (layout == STRPTIME) {
+    const time = parseStrptime(at, end, parameter);
+    timeEnd = strptimeEnd;
     return time;
   }
   return NO_TIME;

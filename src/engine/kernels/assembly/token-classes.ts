@@ -3,8 +3,8 @@
  * the type of the column: formats/records/guessed-types.ts, whose `classOfToken` is the twin.
  */
 
-import { isWholeNumber, parseDouble, parseInteger, parsedInteger } from "./numbers";
-import { BARE, ESCAPED, NESTED, NOTHING, TEXT, TRUTH, ABSENT } from "./records";
+import { isIntegerSyntax, parseDouble, parseInteger, parsedInteger } from "./numbers";
+import { BARE, ESCAPED, NESTED, NULL_VALUE, TEXT, BOOLEAN, ABSENT } from "./records";
 import { parseTime, timeEnd } from "./time-layouts";
 import { i64At, spanAddress, spanLength, Vector } from "./vector";
 
@@ -24,14 +24,14 @@ const ISO: u32 = 2;
 const MAX_EXACT: i64 = 9007199254740992;
 
 /** Classes since the host last took them. */
-let noted: u32 = 0;
+let recorded: u32 = 0;
 /** The first row of each. */
 const firstRows = memory.data(64);
 
 /** The classes that were noted since the last call. */
-export function takeClasses(): u32 {
-  const classes = noted;
-  noted = 0;
+export function drainClasses(): u32 {
+  const classes = recorded;
+  recorded = 0;
   return classes;
 }
 
@@ -40,24 +40,24 @@ export function firstRowOf(bit: u32): u32 {
   return load<u32>(firstRows + (usize(bit) << 2));
 }
 
-export function noteClass(kind: u32, start: usize, end: usize, row: u32): void {
+export function recordClass(kind: u32, start: usize, end: usize, row: u32): void {
   const found = classOf(kind, start, end);
-  if ((noted & found) == found) return;
-  noted |= found;
+  if ((recorded & found) == found) return;
+  recorded |= found;
   store<u32>(firstRows + (usize(ctz(found)) << 2), row);
 }
 
 /** Notes the classes of the live rows; with `onlyCodes` of those alone that may make a column of numbers one of mere text. */
-export function noteClasses(tokens: Vector, kinds: usize, live: usize, onlyCodes: u32, rows: u32): void {
+export function recordClasses(tokens: Vector, kinds: usize, live: usize, onlyCodes: u32, rows: u32): void {
   for (let row: u32 = 0; row < rows; row++) {
     if (load<u8>(live + row) == 0) continue;
     const kind = u32(load<u8>(kinds + row));
-    if (kind == ABSENT || kind == NOTHING) continue;
+    if (kind == ABSENT || kind == NULL_VALUE) continue;
     const span = u64(i64At(tokens, row));
     const start = spanAddress(span);
     const length = spanLength(span);
     if (onlyCodes != 0 && !mayBeCode(start, length)) continue;
-    noteClass(kind, start, start + length, row);
+    recordClass(kind, start, start + length, row);
   }
 }
 
@@ -73,12 +73,12 @@ function mayBeCode(start: usize, length: usize): bool {
 }
 
 function classOf(kind: u32, start: usize, end: usize): u32 {
-  if (kind == ABSENT || kind == NOTHING) return 0;
-  if (kind == TRUTH) return TRUE_OR_FALSE;
+  if (kind == ABSENT || kind == NULL_VALUE) return 0;
+  if (kind == BOOLEAN) return TRUE_OR_FALSE;
   if (kind == ESCAPED || kind == NESTED) return WORDS;
   if (parseDouble(start, end)) return classOfNumber(kind, start, end);
   if (isPlaceholder(start, end)) return PLACEHOLDER;
-  if (kind == BARE && isTruth(start, end)) return TRUE_OR_FALSE;
+  if (kind == BARE && isBoolean(start, end)) return TRUE_OR_FALSE;
   if (isDuration(start, end)) return QUANTITY;
   if (hasComma(start, end)) return COMMA;
   return parseTime(ISO, start, end, 0) != i64.MIN_VALUE && timeEnd == end ? TIME : WORDS;
@@ -87,7 +87,7 @@ function classOf(kind: u32, start: usize, end: usize): u32 {
 function classOfNumber(kind: u32, start: usize, end: usize): u32 {
   const digits = start + usize(load<u8>(start) == 0x2d);
   if (load<u8>(digits) == 0x30 && end - digits > 1 && isDigit(digits + 1)) return CODE;
-  const isWhole = isWholeNumber;
+  const isWhole = isIntegerSyntax;
   if (isWhole && !parseInteger(start, end)) return HUGE;
   if (kind == TEXT) return QUANTITY;
   if (!isWhole) return FRACTION;
@@ -99,7 +99,7 @@ function isDigit(at: usize): bool {
   return u32(load<u8>(at)) - 0x30 < 10;
 }
 
-function isTruth(start: usize, end: usize): bool {
+function isBoolean(start: usize, end: usize): bool {
   const word = load<u32>(start);
   if (end - start == 4) return word == 0x65757274;
   return end - start == 5 && word == 0x736c6166 && load<u8>(start, 4) == 0x65;
@@ -113,9 +113,9 @@ function isPlaceholder(start: usize, end: usize): bool {
   if (at == end) return true;
   if (length < 2 || length > 4) return false;
   const mask: u32 = 0xffffffff >> (32 - (u32(length) << 3));
-  const written = load<u32>(start) & mask;
+  const raw = load<u32>(start) & mask;
   // `n/a`: the slash has its bit for the case already.
-  const word = written | (0x20202020 & mask);
+  const word = raw | (0x20202020 & mask);
   if (length == 2) return word == 0x616e;
   if (length == 3) return word == 0x612f6e || word == 0x6e616e || word == 0x6c696e;
   return word == 0x6c6c756e || word == 0x656e6f6e;

@@ -40,13 +40,13 @@ export function takeQuoted(
   isOptional: u32,
   out: usize,
 ): u32 {
-  const behind = lines + (usize(rows) << 3);
+  const linesEnd = lines + (usize(rows) << 3);
   let failed: u32 = 0;
   let line = lines;
   while (true) {
-    line = takeUsualQuoted(lines, line, behind, suffix, suffixLength, out);
-    if (line == behind) return failed;
-    failed += takeOtherQuoted(line, suffix, suffixLength, isOptional, out, u32(line - lines) >> 3);
+    line = takeQuotedFast(lines, line, linesEnd, suffix, suffixLength, out);
+    if (line == linesEnd) return failed;
+    failed += takeQuotedSlow(line, suffix, suffixLength, isOptional, out, u32(line - lines) >> 3);
     line += 8;
   }
 }
@@ -58,10 +58,10 @@ const QUOTE_AND_BACKSLASH = memory.data<u8>([0x22, 0x5c]);
  * Takes text without escapes from the lines in [from, behind), up to the first line that has something else, and returns where
  * that lies. It makes no call, so that its loop keeps the registers.
  */
-export function takeUsualQuoted(
+export function takeQuotedFast(
   lines: usize,
   from: usize,
-  behind: usize,
+  linesEnd: usize,
   suffix: u64,
   suffixLength: u32,
   out: usize,
@@ -72,7 +72,7 @@ export function takeUsualQuoted(
   const values = out == 0 ? 0 : changetype<Vector>(out).values;
   const nulls = out == 0 ? 0 : changetype<Vector>(out).nulls;
   let line = from;
-  for (; line < behind; line += 8) {
+  for (; line < linesEnd; line += 8) {
     const start = usize(load<u32>(line));
     const end = usize(load<u32>(line, 4));
     if (start >= end || load<u8>(start) != 0x22) break;
@@ -115,7 +115,7 @@ function quotesIn(bytes: v128, quote: v128, backslash: v128): u32 {
  * {@link takeQuoted} for the line of one row: text with escapes, and what fails. A function of its own, so that the loop keeps
  * the registers.
  */
-export function takeOtherQuoted(
+export function takeQuotedSlow(
   line: usize,
   suffix: u64,
   suffixLength: u32,

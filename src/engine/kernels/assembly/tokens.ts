@@ -10,7 +10,7 @@ import { i64At, isNull, lowBytes, setI64, setNoToken, setNull, setToken, spanAdd
 const FAILED: u32 = 0xffffffff;
 
 /** Fails the line, or leaves one that is used up as it is; 1 if it failed here. */
-export function miss(line: usize, row: u32, isOptional: u32, out: usize): u32 {
+export function failLine(line: usize, row: u32, isOptional: u32, out: usize): u32 {
   if (out != 0) setNoToken(changetype<Vector>(out), row);
   const start = load<u32>(line);
   if (start == FAILED || (isOptional != 0 && start == load<u32>(line, 4))) return 0;
@@ -22,7 +22,7 @@ export function miss(line: usize, row: u32, isOptional: u32, out: usize): u32 {
 @inline
 function takeTo(at: usize, line: usize, row: u32, isOptional: u32, out: usize): u32 {
   const start = load<u32>(line);
-  if (start >= load<u32>(line, 4) || at <= start) return miss(line, row, isOptional, out);
+  if (start >= load<u32>(line, 4) || at <= start) return failLine(line, row, isOptional, out);
   store<u32>(line, u32(at));
   if (out != 0) setToken(changetype<Vector>(out), row, start, at);
   return 0;
@@ -41,7 +41,7 @@ export function takeUntilText(
   isOptional: u32,
   out: usize,
 ): u32 {
-  const wanted = i8x16.splat(i8(text & 0xff));
+  const firstByte = i8x16.splat(i8(text & 0xff));
   const mask = ~(<u64>0) >> (64 - (u64(length) << 3));
   let failed: u32 = 0;
   for (let row: u32 = 0; row < rows; row++) {
@@ -51,11 +51,11 @@ export function takeUntilText(
     let found: usize = 0;
     let at = start;
     while (at < end) {
-      let hits = u32(i8x16.bitmask(i8x16.eq(v128.load(at), wanted)));
+      let hits = u32(i8x16.bitmask(i8x16.eq(v128.load(at), firstByte)));
       while (hits != 0) {
-        const place = at + ctz(hits);
-        if (place < end && end - place >= length && (load<u64>(place) & mask) == text) {
-          found = place;
+        const match = at + ctz(hits);
+        if (match < end && end - match >= length && (load<u64>(match) & mask) == text) {
+          found = match;
           break;
         }
         hits &= hits - 1;
@@ -70,7 +70,7 @@ export function takeUntilText(
       store<u32>(line, end);
       if (out != 0) setToken(changetype<Vector>(out), row, start, end);
     } else {
-      failed += miss(line, row, isOptional, out);
+      failed += failLine(line, row, isOptional, out);
     }
   }
   return failed;
@@ -206,7 +206,7 @@ export function takeTime(lines: usize, rows: u32, layout: u32, parameter: i64, i
         setNull(changetype<Vector>(out), row, isMissing);
       }
     } else {
-      failed += miss(line, row, isOptional, out);
+      failed += failLine(line, row, isOptional, out);
     }
   }
   return failed;
@@ -236,18 +236,18 @@ export function takeStructuredData(lines: usize, rows: u32, isOptional: u32, out
 }
 
 /** Lines that begin with the string at `prefix` and name others than the string at `whole`, which has spaces between names. */
-export function countOthers(lines: usize, rows: u32, prefix: usize, whole: usize): u32 {
+export function countChangedDirectives(lines: usize, rows: u32, prefix: usize, expected: usize): u32 {
   const prefixSpan = load<u64>(prefix);
-  let others: u32 = 0;
+  let changed: u32 = 0;
   for (let row: u32 = 0; row < rows; row++) {
     const line = lines + (row << 3);
     const start = load<u32>(line);
     const end = load<u32>(line, 4);
     if (start >= end || end - start < spanLength(prefixSpan)) continue;
     if (!equalBytes(start, spanAddress(prefixSpan), spanLength(prefixSpan))) continue;
-    others += u32(!areSameNames(start + spanLength(prefixSpan), end, load<u64>(whole)));
+    changed += u32(!areSameNames(start + spanLength(prefixSpan), end, load<u64>(expected)));
   }
-  return others;
+  return changed;
 }
 
 /** Whether a text has the names of a list, whatever blanks and commas stand between them. */
@@ -255,17 +255,17 @@ function areSameNames(start: usize, end: usize, names: u64): bool {
   const limit = spanAddress(names) + spanLength(names);
   let at = start;
   for (let name = spanAddress(names); name < limit; name++) {
-    at = behindSeparators(at, end);
+    at = skipSeparators(at, end);
     for (; name < limit && load<u8>(name) != 0x20; name++) {
       if (at >= end || load<u8>(at) != load<u8>(name)) return false;
       at++;
     }
-    if (at < end && behindSeparators(at, end) == at) return false;
+    if (at < end && skipSeparators(at, end) == at) return false;
   }
-  return behindSeparators(at, end) == end;
+  return skipSeparators(at, end) == end;
 }
 
-function behindSeparators(from: usize, end: usize): usize {
+function skipSeparators(from: usize, end: usize): usize {
   let at = from;
   while (at < end && (load<u8>(at) == 0x20 || load<u8>(at) == 0x09 || load<u8>(at) == 0x2c)) at++;
   return at;
@@ -296,7 +296,7 @@ export function requireConversions(lines: usize, rows: u32, tokens: Vector, colu
 }
 
 /** Goes on within the strings of a column, without a line end behind them, where lines have not failed. */
-export function enterTexts(lines: usize, rows: u32, column: Vector): void {
+export function enterStrings(lines: usize, rows: u32, column: Vector): void {
   for (let row: u32 = 0; row < rows; row++) {
     const line = lines + (row << 3);
     if (load<u32>(line) == FAILED) continue;

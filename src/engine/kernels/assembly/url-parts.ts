@@ -1,7 +1,7 @@
 /** Paths and parameters of URLs, and texts that percent signs encode. Texts are UTF-8. */
 
 import { copyBytes, equalBytes } from "./bytes";
-import { authorityOf, isEndOf } from "./urls";
+import { authorityStart, isTerminator } from "./urls";
 import { i64At, isNull, setI64, setNull, spanAddress, spanLength, spanOf, Vector } from "./vector";
 
 const PERCENT: u32 = 0x25;
@@ -42,7 +42,7 @@ function characterBytes(lead: u32): u32 {
 
 /** Whether the second byte of a character goes with the first: no longer form than needed, no half of a pair, no more than there are. */
 @inline
-function goesWith(lead: u32, byte: u32): bool {
+function isValidSecondByte(lead: u32, byte: u32): bool {
   const lowest: u32 = lead == 0xe0 ? 0xa0 : lead == 0xf0 ? 0x90 : 0x80;
   const highest: u32 = lead == 0xed ? 0x9f : lead == 0xf4 ? 0x8f : 0xbf;
   return byte >= lowest && byte <= highest;
@@ -64,7 +64,7 @@ function decodeRun(from: usize, end: usize, target: usize): usize {
     store<u8>(top, lead);
     for (let index: u32 = 1; index < length; index++) {
       const byte = encodedAt(at + index * 3, end);
-      if (index == 1 ? !goesWith(lead, byte) : (byte & 0xc0) != 0x80) return 0;
+      if (index == 1 ? !isValidSecondByte(lead, byte) : (byte & 0xc0) != 0x80) return 0;
       store<u8>(top + index, byte);
     }
     top += length;
@@ -128,22 +128,22 @@ function decodeForm(from: usize, end: usize, target: usize): usize {
 
 /** Where the path begins. */
 function pathOf(start: usize, end: usize): usize {
-  let at = authorityOf(start, end);
-  if (at != start) while (at < end && !isEndOf(load<u8>(at), true)) at++;
+  let at = authorityStart(start, end);
+  if (at != start) while (at < end && !isTerminator(load<u8>(at), true)) at++;
   return at;
 }
 
 /** Paths without queries; `/` for a URL that has a host alone. */
-export function pathUrls(url: Vector, out: Vector, rows: u32): void {
+export function urlPaths(url: Vector, out: Vector, rows: u32): void {
   for (let row: u32 = 0; row < rows; row++) {
     const missing = isNull(url, row);
     const span = missing != 0 ? 0 : u64(i64At(url, row));
     const end = spanAddress(span) + spanLength(span);
     const path = pathOf(spanAddress(span), end);
-    let behind = path;
-    while (behind < end && !isEndOf(load<u8>(behind), false)) behind++;
-    const isRoot = behind == path && authorityOf(spanAddress(span), end) != spanAddress(span);
-    setI64(out, row, isRoot ? spanOf(ROOT, 1) : spanOf(path, u32(behind - path)));
+    let pathEnd = path;
+    while (pathEnd < end && !isTerminator(load<u8>(pathEnd), false)) pathEnd++;
+    const isRoot = pathEnd == path && authorityStart(spanAddress(span), end) != spanAddress(span);
+    setI64(out, row, isRoot ? spanOf(ROOT, 1) : spanOf(path, u32(pathEnd - path)));
     setNull(out, row, missing);
   }
 }
@@ -152,7 +152,7 @@ export function pathUrls(url: Vector, out: Vector, rows: u32): void {
  * The value of the first parameter with a name, decoded; empty where it has none, NULL where there is no such parameter. `target`
  * has room for the texts.
  */
-export function parametersOfUrls(
+export function urlParameters(
   url: Vector,
   name: usize,
   nameLength: u32,
@@ -163,14 +163,14 @@ export function parametersOfUrls(
   let top = target;
   for (let row: u32 = 0; row < rows; row++) {
     const span = isNull(url, row) != 0 ? 0 : u64(i64At(url, row));
-    const behind = spanAddress(span) + spanLength(span);
-    let at = pathOf(spanAddress(span), behind);
-    while (at < behind && !isEndOf(load<u8>(at), false)) at++;
+    const urlEnd = spanAddress(span) + spanLength(span);
+    let at = pathOf(spanAddress(span), urlEnd);
+    while (at < urlEnd && !isTerminator(load<u8>(at), false)) at++;
     let end = at;
-    if (at < behind && load<u8>(at) == QUESTION) {
+    if (at < urlEnd && load<u8>(at) == QUESTION) {
       at++;
       end = at;
-      while (end < behind && load<u8>(end) != HASH) end++;
+      while (end < urlEnd && load<u8>(end) != HASH) end++;
     }
     const start = top;
     let missing: u32 = 1;
@@ -180,8 +180,8 @@ export function parametersOfUrls(
       let next = equals;
       while (next < end && load<u8>(next) != AMPERSAND) next++;
       if (next > at) {
-        const named = decodeForm(at, equals, top);
-        if (named - top == usize(nameLength) && equalBytes(top, name, nameLength)) {
+        const nameEnd = decodeForm(at, equals, top);
+        if (nameEnd - top == usize(nameLength) && equalBytes(top, name, nameLength)) {
           if (equals < next) top = decodeForm(equals + 1, next, top);
           missing = 0;
           break;

@@ -9,9 +9,9 @@ const HASH: u32 = 0x23;
 const DOT: u32 = 0x2e;
 /** `:id` as a word. */
 const ID: u32 = 0x64693a;
-const MAX_ENDING: usize = 6;
-const SHORTEST_DIGEST: usize = 8;
-const SHORTEST_TOKEN: usize = 20;
+const MAX_EXTENSION_BYTES: usize = 6;
+const MIN_DIGEST_BYTES: usize = 8;
+const MIN_TOKEN_BYTES: usize = 20;
 const UUID_LENGTH: usize = 36;
 
 @inline
@@ -52,7 +52,7 @@ function within(bytes: v128, first: i8, count: i8): v128 {
 }
 
 /** Behind `scheme://` or `//`; `start` where there is neither. */
-export function authorityOf(start: usize, end: usize): usize {
+export function authorityStart(start: usize, end: usize): usize {
   let at = start;
   if (at < end && isLetter(load<u8>(at))) {
     while (at < end) {
@@ -67,8 +67,8 @@ export function authorityOf(start: usize, end: usize): usize {
 }
 
 /** Where the ending of a file's name begins, such as `.json`; `end` without one. */
-function endingOf(start: usize, end: usize): usize {
-  for (let at = end; at > start && end - at < MAX_ENDING; ) {
+function extensionStart(start: usize, end: usize): usize {
+  for (let at = end; at > start && end - at < MAX_EXTENSION_BYTES; ) {
     at--;
     const byte = u32(load<u8>(at));
     if (byte == DOT) return end - at > 1 && isLetter(load<u8>(at, 1)) ? at : end;
@@ -79,10 +79,10 @@ function endingOf(start: usize, end: usize): usize {
 
 function isUuid(start: usize, end: usize): bool {
   if (end - start != UUID_LENGTH) return false;
-  for (let place: usize = 0; place < UUID_LENGTH; place++) {
-    const byte = u32(load<u8>(start + place));
-    const isBetween = place == 8 || place == 13 || place == 18 || place == 23;
-    if (isBetween ? byte != 0x2d : !isHex(byte)) return false;
+  for (let index: usize = 0; index < UUID_LENGTH; index++) {
+    const byte = u32(load<u8>(start + index));
+    const isDash = index == 8 || index == 13 || index == 18 || index == 23;
+    if (isDash ? byte != 0x2d : !isHex(byte)) return false;
   }
   return true;
 }
@@ -98,7 +98,7 @@ function isId(start: usize, end: usize): bool {
   }
   const length = end - start;
   if (digits == 0) return false;
-  return digits == length || (hexes == length && length >= SHORTEST_DIGEST) || length >= SHORTEST_TOKEN;
+  return digits == length || (hexes == length && length >= MIN_DIGEST_BYTES) || length >= MIN_TOKEN_BYTES;
 }
 
 /** `http://` and `https://` as words. */
@@ -107,13 +107,13 @@ const HTTPS: u64 = 0x2f2f3a7370747468;
 
 /** The span of a host that needs no change, as in `https://shop.example/`; 0 for any other URL. */
 @inline
-function usualHost(url: usize, behind: usize): u64 {
+function plainHost(url: usize, urlEnd: usize): u64 {
   const word = load<u64>(url);
   const start = url + 7 + usize(word == HTTPS);
-  if ((word != HTTPS && (word << 8) >> 8 != HTTP) || start >= behind) return 0;
+  if ((word != HTTPS && (word << 8) >> 8 != HTTP) || start >= urlEnd) return 0;
   const plain = u64(hostBits(v128.load(start)) | (hostBits(v128.load(start, 16)) << 16));
-  const end = min(start + usize(ctz(~plain)), behind);
-  return end > start && (end == behind || load<u8>(end) == SLASH) ? spanOf(start, u32(end - start)) : 0;
+  const end = min(start + usize(ctz(~plain)), urlEnd);
+  return end > start && (end == urlEnd || load<u8>(end) == SLASH) ? spanOf(start, u32(end - start)) : 0;
 }
 
 /** A bit for each small letter, digit, `-` and `.`. */
@@ -126,22 +126,22 @@ function hostBits(bytes: v128): u32 {
  * Hosts without user and port, in lower case; NULL where there is none. `target` has room for the texts. Rows
  * whose hosts have bytes beyond ASCII are listed; returns how many.
  */
-export function hostUrls(url: Vector, target: usize, out: Vector, others: usize, rows: u32): u32 {
+export function urlHosts(url: Vector, target: usize, out: Vector, fallback: usize, rows: u32): u32 {
   let top = target;
-  let listed: u32 = 0;
+  let fallbackCount: u32 = 0;
   for (let row: u32 = 0; row < rows; row++) {
     const missing = isNull(url, row);
     const span = missing != 0 ? 0 : u64(i64At(url, row));
-    const behind = spanAddress(span) + spanLength(span);
-    const usual = usualHost(spanAddress(span), behind);
-    if (usual != 0 || missing != 0) {
-      setI64(out, row, usual);
+    const urlEnd = spanAddress(span) + spanLength(span);
+    const plainSpan = plainHost(spanAddress(span), urlEnd);
+    if (plainSpan != 0 || missing != 0) {
+      setI64(out, row, plainSpan);
       setNull(out, row, missing);
       continue;
     }
-    let start = authorityOf(spanAddress(span), behind);
+    let start = authorityStart(spanAddress(span), urlEnd);
     let end = start;
-    if (start != spanAddress(span)) while (end < behind && !isEndOf(load<u8>(end), true)) end++;
+    if (start != spanAddress(span)) while (end < urlEnd && !isTerminator(load<u8>(end), true)) end++;
     for (let at = end; at > start; at--) {
       if (load<u8>(at - 1) != 0x40) continue;
       start = at;
@@ -164,13 +164,13 @@ export function hostUrls(url: Vector, target: usize, out: Vector, others: usize,
       top = at < end ? top + 1 : host;
     }
     if (!isAscii) {
-      store<u32>(others + (usize(listed) << 2), row);
-      listed++;
+      store<u32>(fallback + (usize(fallbackCount) << 2), row);
+      fallbackCount++;
     }
     setI64(out, row, spanOf(host, u32(top - host)));
     setNull(out, row, u32(top == host));
   }
-  return listed;
+  return fallbackCount;
 }
 
 /**
@@ -203,18 +203,18 @@ function shortRoute(url: usize, length: u32, top: usize): u64 {
   let from = url;
   let to = top;
   while (candidates != 0) {
-    const place = ctz(candidates);
-    const first = place - clz(starts << (63 - place));
-    const behind = place + ctz((slashes | ends) >> place);
-    candidates &= ~(<u64>0) << behind;
+    const index = ctz(candidates);
+    const first = index - clz(starts << (63 - index));
+    const segmentEnd = index + ctz((slashes | ends) >> index);
+    candidates &= ~(<u64>0) << segmentEnd;
     const part = url + usize(first);
-    const isNumber = first + ctz(~(digits >> first)) >= behind;
-    const ending = isNumber ? url + usize(behind) : endingOf(part, url + usize(behind));
-    if (!isNumber && !isId(part, ending)) continue;
+    const isNumber = first + ctz(~(digits >> first)) >= segmentEnd;
+    const extension = isNumber ? url + usize(segmentEnd) : extensionStart(part, url + usize(segmentEnd));
+    if (!isNumber && !isId(part, extension)) continue;
     copyRun(to, from, u32(part - from));
     store<u32>(to + part - from, ID);
     to += part - from + 3;
-    from = ending;
+    from = extension;
   }
   if (to == top) return spanOf(url, u32(end - url));
   copyRun(to, from, u32(end - from));
@@ -222,12 +222,12 @@ function shortRoute(url: usize, length: u32, top: usize): u64 {
 }
 
 /** `target` has room for three times the texts, which are UTF-8, and 16 bytes more. */
-export function routeUrls(url: Vector, target: usize, out: Vector, rows: u32): void {
+export function urlRoutes(url: Vector, target: usize, out: Vector, rows: u32): void {
   let top = target;
   for (let row: u32 = 0; row < rows; row++) {
     const missing = isNull(url, row);
     const span = missing != 0 ? 0 : u64(i64At(url, row));
-    const behind = spanAddress(span) + spanLength(span);
+    const urlEnd = spanAddress(span) + spanLength(span);
     const path = shortRoute(spanAddress(span), spanLength(span), top);
     if (path != 0) {
       if (spanAddress(path) == top) top += spanLength(path);
@@ -236,21 +236,21 @@ export function routeUrls(url: Vector, target: usize, out: Vector, rows: u32): v
       continue;
     }
     const route = top;
-    let at = authorityOf(spanAddress(span), behind);
+    let at = authorityStart(spanAddress(span), urlEnd);
     const isAbsolute = at != spanAddress(span);
-    while (isAbsolute && at < behind && !isEndOf(load<u8>(at), true)) at++;
-    const end = findEither(at, behind, QUESTION, HASH);
+    while (isAbsolute && at < urlEnd && !isTerminator(load<u8>(at), true)) at++;
+    const end = findEither(at, urlEnd, QUESTION, HASH);
     if (isAbsolute && at == end) {
       store<u8>(top, SLASH);
       top++;
     }
     while (at < end) {
       const next = findEither(at, end, SLASH, SLASH);
-      const ending = endingOf(at, next);
-      if (isId(at, ending)) {
+      const extension = extensionStart(at, next);
+      if (isId(at, extension)) {
         store<u32>(top, ID);
         top += 3;
-        at = ending;
+        at = extension;
       }
       // With the slash behind it.
       const copied = u32(next - at) + u32(next < end);
@@ -264,6 +264,6 @@ export function routeUrls(url: Vector, target: usize, out: Vector, rows: u32): v
 }
 
 @inline
-export function isEndOf(byte: u32, ofAuthority: bool): bool {
-  return byte == QUESTION || byte == HASH || (ofAuthority && byte == SLASH);
+export function isTerminator(byte: u32, inAuthority: bool): bool {
+  return byte == QUESTION || byte == HASH || (inAuthority && byte == SLASH);
 }

@@ -5,10 +5,10 @@
  */
 
 import { takeDecimals } from "./decimals";
-import { isExact, isWholeNumber, parsedDouble, parsedInteger, parseDouble, parseInteger } from "./numbers";
+import { isExact, isIntegerSyntax, parsedDouble, parsedInteger, parseDouble, parseInteger } from "./numbers";
 import { parseTime, timeEnd } from "./time-layouts";
-import { ABSENT, BARE, ESCAPED, NOTHING, TEXT, TRUTH } from "./records";
-import { noteClass } from "./token-classes";
+import { ABSENT, BARE, ESCAPED, NULL_VALUE, TEXT, BOOLEAN } from "./records";
+import { recordClass } from "./token-classes";
 import {
   i64At,
   isNull,
@@ -45,14 +45,14 @@ function mayBeNumber(kind: u32): bool {
  * token-classes.ts.
  */
 @inline
-function noteOdd(kinds: usize, live: usize, row: u32, kind: u32, span: u64): void {
+function recordMismatch(kinds: usize, live: usize, row: u32, kind: u32, span: u64): void {
   if (kinds == 0 || isLive(live, row) == 0) return;
-  noteClass(kind, spanAddress(span), spanAddress(span) + spanLength(span), row);
+  recordClass(kind, spanAddress(span), spanAddress(span) + spanLength(span), row);
 }
 
 /** A number that is as good as any other, and yet not written as one: `"7"`, `007`. */
 @inline
-function isOddNumber(kind: u32, span: u64): bool {
+function isIrregularNumber(kind: u32, span: u64): bool {
   const digits = spanAddress(span) + usize(load<u8>(spanAddress(span)) == 0x2d);
   return kind == TEXT || (load<u8>(digits) == 0x30 && u32(load<u8>(digits, 1)) - 0x30 < 10);
 }
@@ -61,23 +61,23 @@ function isOddNumber(kind: u32, span: u64): bool {
 export function convertIntegers(tokens: Vector, kinds: usize, live: usize, out: Vector, rows: u32): u32 {
   let failures: u32 = 0;
   for (let row: u32 = 0; row < rows; row++) {
-    row = takeUsual<i64>(tokens, kinds, 1, out, row, rows);
+    row = convertFast<i64>(tokens, kinds, 1, out, row, rows);
     if (row == rows) break;
     const kind = kindOf(tokens, kinds, row);
     const span = u64(i64At(tokens, row));
-    const isThere = kind != ABSENT && kind != NOTHING;
-    const isGood = mayBeNumber(kind) && parseInteger(spanAddress(span), spanAddress(span) + spanLength(span));
-    if (isThere && (!isGood || isOddNumber(kind, span))) noteOdd(kinds, live, row, kind, span);
-    failures += u32(isThere && !isGood) & isLive(live, row);
-    setI64(out, row, isGood ? parsedInteger : 0);
-    setNull(out, row, u32(!isGood));
+    const isPresent = kind != ABSENT && kind != NULL_VALUE;
+    const isValid = mayBeNumber(kind) && parseInteger(spanAddress(span), spanAddress(span) + spanLength(span));
+    if (isPresent && (!isValid || isIrregularNumber(kind, span))) recordMismatch(kinds, live, row, kind, span);
+    failures += u32(isPresent && !isValid) & isLive(live, row);
+    setI64(out, row, isValid ? parsedInteger : 0);
+    setNull(out, row, u32(!isValid));
   }
   return failures;
 }
 
 /** Converts rows from `from` on, up to the first whose token is no short number. */
 @inline
-function takeUsual<T>(tokens: Vector, kinds: usize, divisor: f64, out: Vector, from: u32, rows: u32): u32 {
+function convertFast<T>(tokens: Vector, kinds: usize, divisor: f64, out: Vector, from: u32, rows: u32): u32 {
   return kinds != 0
     ? takeDecimals<T>(tokens, kinds, 1, BARE, divisor, out, from, rows)
     : takeDecimals<T>(tokens, tokens.nulls, tokens.nullStride, 0, divisor, out, from, rows);
@@ -100,22 +100,22 @@ export function convertDoubles(
   let failures: u32 = 0;
   let slowCount: u32 = 0;
   for (let row: u32 = 0; row < rows; row++) {
-    row = takeUsual<f64>(tokens, kinds, divisor, out, row, rows);
+    row = convertFast<f64>(tokens, kinds, divisor, out, row, rows);
     if (row == rows) break;
     const kind = kindOf(tokens, kinds, row);
     const span = u64(i64At(tokens, row));
-    const isThere = kind != ABSENT && kind != NOTHING;
-    const isGood = mayBeNumber(kind) && parseDouble(spanAddress(span), spanAddress(span) + spanLength(span));
-    if (isGood && !isExact) {
+    const isPresent = kind != ABSENT && kind != NULL_VALUE;
+    const isValid = mayBeNumber(kind) && parseDouble(spanAddress(span), spanAddress(span) + spanLength(span));
+    if (isValid && !isExact) {
       store<u32>(slow + (usize(slowCount) << 2), row);
       slowCount++;
     }
-    if (isThere && (!isGood || isOddNumber(kind, span) || (!isExact && isWholeNumber))) {
-      noteOdd(kinds, live, row, kind, span);
+    if (isPresent && (!isValid || isIrregularNumber(kind, span) || (!isExact && isIntegerSyntax))) {
+      recordMismatch(kinds, live, row, kind, span);
     }
-    failures += u32(isThere && !isGood) & isLive(live, row);
-    setF64(out, row, !isGood ? 0 : divisor == 1 ? parsedDouble : parsedDouble / divisor);
-    setNull(out, row, u32(!isGood));
+    failures += u32(isPresent && !isValid) & isLive(live, row);
+    setF64(out, row, !isValid ? 0 : divisor == 1 ? parsedDouble : parsedDouble / divisor);
+    setNull(out, row, u32(!isValid));
   }
   return failures | (slowCount << 16);
 }
@@ -127,16 +127,16 @@ export function convertBools(tokens: Vector, kinds: usize, live: usize, out: Vec
     const kind = kindOf(tokens, kinds, row);
     const span = u64(i64At(tokens, row));
     const length = spanLength(span);
-    const isThere = kind != ABSENT && kind != NOTHING;
+    const isPresent = kind != ABSENT && kind != NULL_VALUE;
     let isTrue = false;
     let isFalse = false;
-    if ((kind == TRUTH || kind == BARE) && (length == 4 || length == 5)) {
+    if ((kind == BOOLEAN || kind == BARE) && (length == 4 || length == 5)) {
       const word = load<u32>(spanAddress(span));
       isTrue = length == 4 && word == 0x65757274;
       isFalse = length == 5 && word == 0x736c6166 && load<u8>(spanAddress(span), 4) == 0x65;
     }
-    if (isThere && !isTrue && !isFalse) noteOdd(kinds, live, row, kind, span);
-    failures += u32(isThere && !isTrue && !isFalse) & isLive(live, row);
+    if (isPresent && !isTrue && !isFalse) recordMismatch(kinds, live, row, kind, span);
+    failures += u32(isPresent && !isTrue && !isFalse) & isLive(live, row);
     setBool(out, row, u32(isTrue));
     setNull(out, row, u32(!isTrue && !isFalse));
   }
@@ -157,20 +157,20 @@ export function convertTimes(
   for (let row: u32 = 0; row < rows; row++) {
     const kind = kindOf(tokens, kinds, row);
     const span = u64(i64At(tokens, row));
-    const isThere = kind != ABSENT && kind != NOTHING;
+    const isPresent = kind != ABSENT && kind != NULL_VALUE;
     const end = spanAddress(span) + spanLength(span);
     const time =
       kind == BARE || kind == TEXT ? parseTime(layout, spanAddress(span), end, parameter) : i64.MIN_VALUE;
-    const isGood = time != i64.MIN_VALUE && timeEnd == end;
-    if (isThere && !isGood) noteOdd(kinds, live, row, kind, span);
-    failures += u32(isThere && !isGood) & isLive(live, row);
-    setI64(out, row, isGood ? time : 0);
-    setNull(out, row, u32(!isGood));
+    const isValid = time != i64.MIN_VALUE && timeEnd == end;
+    if (isPresent && !isValid) recordMismatch(kinds, live, row, kind, span);
+    failures += u32(isPresent && !isValid) & isLive(live, row);
+    setI64(out, row, isValid ? time : 0);
+    setNull(out, row, u32(!isValid));
   }
   return failures;
 }
 
-/** Bytes of the tokens with escapes: the room that {@link convertTexts} needs. */
+/** Bytes of the tokens with escapes: the room that {@link convertStrings} needs. */
 export function escapedBytes(tokens: Vector, kinds: usize, rows: u32): u64 {
   let total: u64 = 0;
   for (let row: u32 = 0; row < rows; row++) {
@@ -180,7 +180,7 @@ export function escapedBytes(tokens: Vector, kinds: usize, rows: u32): u64 {
 }
 
 /** The text of any token. Escapes are undone at `target`: those of CSV with `isCsv`, else those of JSON. */
-export function convertTexts(tokens: Vector, kinds: usize, isCsv: u32, target: usize, out: Vector, rows: u32): void {
+export function convertStrings(tokens: Vector, kinds: usize, isCsv: u32, target: usize, out: Vector, rows: u32): void {
   let top = target;
   for (let row: u32 = 0; row < rows; row++) {
     const kind = u32(load<u8>(kinds + row));
@@ -188,16 +188,16 @@ export function convertTexts(tokens: Vector, kinds: usize, isCsv: u32, target: u
     if (kind == ESCAPED) {
       const start = spanAddress(span);
       const end = start + spanLength(span);
-      const behind = isCsv != 0 ? undoPairs(start, end, top) : undoEscapes(start, end, top);
-      span = spanOf(top, u32(behind - top));
-      top = behind;
+      const written = isCsv != 0 ? unescapeCsv(start, end, top) : unescapeJson(start, end, top);
+      span = spanOf(top, u32(written - top));
+      top = written;
     }
     setI64(out, row, span);
-    setNull(out, row, u32(kind == ABSENT || kind == NOTHING));
+    setNull(out, row, u32(kind == ABSENT || kind == NULL_VALUE));
   }
 }
 
-function undoPairs(start: usize, end: usize, target: usize): usize {
+function unescapeCsv(start: usize, end: usize, target: usize): usize {
   let out = target;
   let at = start;
   while (at < end) {
@@ -210,7 +210,7 @@ function undoPairs(start: usize, end: usize, target: usize): usize {
 }
 
 /** Copies without escapes; what is no escape of JSON stays as it is. Returns the address behind the copy. */
-function undoEscapes(start: usize, end: usize, target: usize): usize {
+function unescapeJson(start: usize, end: usize, target: usize): usize {
   let out = target;
   let at = start;
   while (at < end) {
@@ -230,13 +230,13 @@ function undoEscapes(start: usize, end: usize, target: usize): usize {
         continue;
       }
     }
-    const meant = meantBy(letter);
-    if (meant == 0) {
+    const unescaped = unescapedByte(letter);
+    if (unescaped == 0) {
       store<u8>(out, byte);
       store<u8>(out, letter, 1);
       out += 2;
     } else {
-      store<u8>(out, u8(meant));
+      store<u8>(out, u8(unescaped));
       out++;
     }
     at += 2;
@@ -244,7 +244,7 @@ function undoEscapes(start: usize, end: usize, target: usize): usize {
   return out;
 }
 
-function meantBy(letter: u8): u32 {
+function unescapedByte(letter: u8): u32 {
   switch (u32(letter)) {
     case 0x22:
     case 0x2f:

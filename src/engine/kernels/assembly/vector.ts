@@ -49,8 +49,8 @@ export function pairAt(first: usize, stride: usize, row: u32): v128 {
 /** 16 bytes of 0 or 1: where a bool is true. The value beside a NULL may be any. */
 @inline
 export function truthsAt(column: Vector, row: u32): v128 {
-  const isThere = i8x16.eq(bytesAt(column.nulls, column.nullStride, row), i8x16.splat(0));
-  return v128.and(bytesAt(column.values, column.stride, row), isThere);
+  const isPresent = i8x16.eq(bytesAt(column.nulls, column.nullStride, row), i8x16.splat(0));
+  return v128.and(bytesAt(column.values, column.stride, row), isPresent);
 }
 
 @inline
@@ -89,8 +89,8 @@ export function spanLength(span: u64): u32 {
 }
 
 @inline
-export function setNull(vector: Vector, row: u32, isNullNow: u32): void {
-  store<u8>(vector.nulls + row * vector.nullStride, isNullNow);
+export function setNull(vector: Vector, row: u32, flag: u32): void {
+  store<u8>(vector.nulls + row * vector.nullStride, flag);
 }
 
 @inline

@@ -57,9 +57,9 @@ export function writeRows(
   let row = from;
   while (row < end) {
     const keyLength = load<u32>(row, 8);
-    const most = keyLength * MAX_ESCAPED + labels + (columnCount + 1) * SHORT_BYTES;
-    if (target.end - target.top < usize(most)) {
-      target.wantedBytes = most;
+    const maxBytes = keyLength * MAX_ESCAPED + labels + (columnCount + 1) * SHORT_BYTES;
+    if (target.end - target.top < usize(maxBytes)) {
+      target.wantedBytes = maxBytes;
       return row;
     }
     const top = writeRow(table, keys, columns, columnCount, isJson, row, target.top);
@@ -95,12 +95,12 @@ function writeRow(
       continue;
     }
     const type = load<u32>(column, 12);
-    const place = load<u32>(column, 4);
+    const keyIndex = load<u32>(column, 4);
     if (type == TEXT) {
-      const text = stringOf(keys, table, row, place);
+      const text = stringOf(keys, table, row, keyIndex);
       top = isJson ? writeJson(top, usize(u32(text)), u32(text >> 32)) : writeCsv(top, usize(u32(text)), u32(text >> 32));
     } else {
-      top = writeFixed(top, load<i64>(rowKey(table, row) + (place << 3)), type, isJson);
+      top = writeFixed(top, load<i64>(rowKey(table, row) + (keyIndex << 3)), type, isJson);
     }
     if (top == 0) return 0;
   }
@@ -228,19 +228,19 @@ function writeTime(top: usize, micros: i64): usize {
 }
 
 /** Whether a run of bytes that are no ASCII is UTF-8; returns the address behind it, or 0. */
-function passCharacter(at: usize, end: usize): usize {
+function skipCharacter(at: usize, end: usize): usize {
   const lead = u32(load<u8>(at));
   const length: usize = lead < 0xc2 ? 0 : lead < 0xe0 ? 2 : lead < 0xf0 ? 3 : lead < 0xf5 ? 4 : 0;
   if (length == 0 || at + length > end) return 0;
   for (let next = at + 1; next < at + length; next++) if ((load<u8>(next) & 0xc0) != 0x80) return 0;
   const second = u32(load<u8>(at, 1));
   // Longer than need be, halves of pairs, beyond U+10FFFF.
-  const isWrong =
+  const isInvalid =
     (lead == 0xe0 && second < 0xa0) ||
     (lead == 0xed && second >= 0xa0) ||
     (lead == 0xf0 && second < 0x90) ||
     (lead == 0xf4 && second >= 0x90);
-  return isWrong ? 0 : at + length;
+  return isInvalid ? 0 : at + length;
 }
 
 /** How a spreadsheet recognises a formula. */
@@ -256,7 +256,7 @@ function writeCsv(top: usize, text: usize, length: u32): usize {
   for (let at = text; at < end; ) {
     const byte = u32(load<u8>(at));
     if (byte >= 0x80) {
-      at = passCharacter(at, end);
+      at = skipCharacter(at, end);
       if (at == 0) return 0;
       continue;
     }
@@ -288,7 +288,7 @@ function writeJson(top: usize, text: usize, length: u32): usize {
   for (let at = text; at < end; ) {
     const byte = u32(load<u8>(at));
     if (byte >= 0x80) {
-      const next = passCharacter(at, end);
+      const next = skipCharacter(at, end);
       if (next == 0) return 0;
       copyBytes(out, at, u32(next - at));
       out += next - at;

@@ -8,13 +8,13 @@ import { CONVERSIONS } from "./conversions.js";
 import { COUNTRIES } from "./countries.js";
 import { LOGIC } from "./logic.js";
 import { PATTERNS } from "./patterns.js";
+import { SUBSTRINGS } from "./substrings.js";
 import { TEXT } from "./text.js";
-import { TEXT_PARTS } from "./text-parts.js";
 import { TIME } from "./time.js";
 import { URLS } from "./urls.js";
 
 const COMPILERS: ReadonlyMap<string, CallCompiler> = new Map(
-  [COMPARISONS, LOGIC, ARITHMETIC, CONVERSIONS, TEXT, TEXT_PARTS, PATTERNS, TIME, URLS, ADDRESSES, COUNTRIES].flatMap(
+  [COMPARISONS, LOGIC, ARITHMETIC, CONVERSIONS, TEXT, SUBSTRINGS, PATTERNS, TIME, URLS, ADDRESSES, COUNTRIES].flatMap(
     (group) => Object.entries(group),
   ),
 );

@@ -38,7 +38,7 @@ function storeTable(batch: Batch, table: CountryTable): StoredTable {
   const found = { address: batch.storeWords([starts ?? 0, countries, codes, prefixes ?? 0, ...v6]), codes };
   const planes = memory.allocate(table.v4Planes.length);
   memory.bytes.set(table.v4Planes, planes.address);
-  call.enterCountries(found.address, planes.address, count);
+  call.decodeCountryTable(found.address, planes.address, count);
   memory.release(planes);
   ofBatch.set(table, found);
   return found;

@@ -20,7 +20,7 @@ import { compileGroupLookup, type GroupLookup } from "../group-lookup.js";
 import { PlanError } from "../plan-error.js";
 import type { ScanFailures } from "../step.js";
 import type { Compilation } from "./call-compiler.js";
-import { RememberedLimit } from "./remembered-limit.js";
+import { MemoLimit } from "./memo-limit.js";
 
 /** What is remembered is dropped when its texts exceed this. */
 const MAX_TEXT_BYTES = 16 * 1024 * 1024;
@@ -58,7 +58,7 @@ class RememberedResults {
   /** Constants, and the number of the key for each argument that varies. */
   readonly #arguments: readonly ({ readonly constant: Value } | { readonly key: number })[];
   readonly #texts: TextRoom;
-  readonly #limit = new RememberedLimit();
+  readonly #limit = new MemoLimit();
 
   constructor(batch: Batch, table: GroupTable, schema: RowSchema, call: CallExpression, definition: ScalarFunction) {
     this.#batch = batch;
@@ -86,11 +86,11 @@ class RememberedResults {
     }
     const count = call.selectLive(live, rows, selection);
     if (count > 0) lookup(count);
-    const unknown = call.listUnknown(groups, count, sources);
+    const unknown = call.listUncomputed(groups, count, sources);
     this.#limit.note(count, count - unknown);
     if (unknown > 0) this.#compute(sources, unknown);
     const isBool = out.type === "bool" ? 1 : 0;
-    const malformed = call.recallResults(groups, 0, selection, count, isBool, out.vector, rows);
+    const malformed = call.loadMemoizedResults(groups, 0, selection, count, isBool, out.vector, rows);
     failures.malformedFields += malformed;
   }
 

@@ -21,6 +21,6 @@ export function storeList(batch: Batch, values: readonly ReturnType<typeof liter
   const slotCount = count <= SHORT_LIST ? 0 : 2 ** Math.ceil(Math.log2(count * SLOTS_PER_ENTRY));
   const slots = batch.storeWords(new Array<number>(slotCount).fill(0));
   const list = batch.storeWords([entries, count, slots, slotCount, values.includes(null) ? 1 : 0]);
-  if (slotCount > 0) batch.kernels.call.enterList(list, texts.length > 0 ? 1 : 0);
+  if (slotCount > 0) batch.kernels.call.indexList(list, texts.length > 0 ? 1 : 0);
   return list;
 }

@@ -1,6 +1,6 @@
 /** Functions of strings. Case is that of ASCII letters. */
 
-import { LIKE_ANY_POINT, STRING_PLACE } from "../../kernels/layout.js";
+import { LIKE_ANY_CHARACTER, MATCH_MODE } from "../../kernels/layout.js";
 import type { CallExpression } from "../../plan.js";
 import type { Batch, Column } from "../batch.js";
 import { literalText } from "../literals.js";
@@ -24,7 +24,9 @@ function parseLike(pattern: string): LikeSegments {
   const isBoundAtEnd = parts.at(-1) !== "" || parts.length === 1;
   const kept = parts.length === 1 ? parts : parts.filter((part) => part !== "");
   return {
-    segments: kept.map((part) => new TextEncoder().encode(part).map((byte) => (byte === 0x5f ? LIKE_ANY_POINT : byte))),
+    segments: kept.map((part) =>
+      new TextEncoder().encode(part).map((byte) => (byte === 0x5f ? LIKE_ANY_CHARACTER : byte)),
+    ),
     isBoundAtStart,
     isBoundAtEnd,
     hasAnyPoint: pattern.includes("_"),
@@ -104,9 +106,9 @@ const compileJoin: CallCompiler = (compiler, call) =>
 export const TEXT: Readonly<Record<string, CallCompiler>> = {
   like: likeness(false),
   ilike: likeness(true),
-  contains: search(STRING_PLACE.contains),
-  starts_with: search(STRING_PLACE.starts_with),
-  ends_with: search(STRING_PLACE.ends_with),
+  contains: search(MATCH_MODE.contains),
+  starts_with: search(MATCH_MODE.starts_with),
+  ends_with: search(MATCH_MODE.ends_with),
   join: compileJoin,
   length: compileLength,
   lower: folding("A"),

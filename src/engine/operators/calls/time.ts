@@ -142,7 +142,7 @@ const ofDay: CallCompiler = (compiler, call) =>
 
 /** `local_time(time, zone, rules)` and `moment_of`. */
 const shifting =
-  (kernel: "localTimes" | "momentsOf"): CallCompiler =>
+  (kernel: "localTimes" | "utcTimes"): CallCompiler =>
   (compiler, call) => {
     const { batch } = compiler;
     const { starts, offsets } = offsetsOf(literalText(argumentOf(call, 2), call.function));
@@ -174,7 +174,7 @@ export const TIME: Readonly<Record<string, CallCompiler>> = {
   last_day: ofDay,
   strftime: compileTimeText,
   local_time: shifting("localTimes"),
-  moment_of: shifting("momentsOf"),
+  moment_of: shifting("utcTimes"),
   time_bucket: compileBucket,
   status_class: compileStatusClass,
 };

@@ -13,16 +13,16 @@ import { repaired, rewrittenColumn } from "./text-columns.js";
 const MAX_GROWTH = 3;
 
 function compileRoute(compiler: Compilation, call: CallExpression): Column {
-  const { routeUrls } = compiler.batch.kernels.call;
+  const { urlRoutes } = compiler.batch.kernels.call;
   const url = compiler.compile(argumentOf(call, 0));
-  return rewrittenColumn(compiler, url, (bytes, rows) => MAX_GROWTH * bytes + rows + LOAD_SLACK_BYTES, routeUrls);
+  return rewrittenColumn(compiler, url, (bytes, rows) => MAX_GROWTH * bytes + rows + LOAD_SLACK_BYTES, urlRoutes);
 }
 
 function compilePath(compiler: Compilation, call: CallExpression): Column {
   const { batch } = compiler;
   const url = repaired(compiler, compiler.compile(argumentOf(call, 0)));
   const out = batch.newColumn("string");
-  compiler.addStep((rows) => batch.kernels.call.pathUrls(url.vector, out.vector, rows));
+  compiler.addStep((rows) => batch.kernels.call.urlPaths(url.vector, out.vector, rows));
   return out;
 }
 
@@ -34,9 +34,9 @@ function compileParameter(compiler: Compilation, call: CallExpression): Column {
   if (name.kind !== "literal" || name.value === null) return compileRemembered(compiler, call);
   const wanted = new TextEncoder().encode(String(name.value));
   const stored = batch.storeBytes(wanted);
-  const { parametersOfUrls } = batch.kernels.call;
+  const { urlParameters } = batch.kernels.call;
   return rewrittenColumn(compiler, compiler.compile(url), sameRoom, (text, target, out, rows) =>
-    parametersOfUrls(text, stored, wanted.length, target, out, rows),
+    urlParameters(text, stored, wanted.length, target, out, rows),
   );
 }
 
@@ -47,9 +47,9 @@ const compileDecoded: CallCompiler = (compiler, call) =>
 const DIGEST_BYTES = 32;
 
 const compileDigest: CallCompiler = (compiler, call) => {
-  const { digestTexts } = compiler.batch.kernels.call;
+  const { digestStrings } = compiler.batch.kernels.call;
   const text = compiler.compile(argumentOf(call, 0));
-  return rewrittenColumn(compiler, text, (_, rows) => DIGEST_BYTES * rows, digestTexts);
+  return rewrittenColumn(compiler, text, (_, rows) => DIGEST_BYTES * rows, digestStrings);
 };
 
 function compileHost(compiler: Compilation, call: CallExpression): Column {
@@ -61,7 +61,7 @@ function compileHost(compiler: Compilation, call: CallExpression): Column {
   const others = batch.storeWords(new Array<number>(BATCH_ROWS).fill(0));
   compiler.addStep((rows) => {
     const target = room.take(Number(batch.kernels.call.stringBytes(url.vector, rows)));
-    const count = batch.kernels.call.hostUrls(url.vector, target, out.vector, others, rows);
+    const count = batch.kernels.call.urlHosts(url.vector, target, out.vector, others, rows);
     if (count > 0) lowerRows(batch, out, others, count, lowered);
   });
   return out;
@@ -92,7 +92,7 @@ function compileHash(compiler: Compilation, call: CallExpression): Column {
   const { batch } = compiler;
   const text = repaired(compiler, compiler.compile(argumentOf(call, 0)));
   const out = batch.newColumn("i64");
-  compiler.addStep((rows) => batch.kernels.call.hashTexts(text.vector, out.vector, rows));
+  compiler.addStep((rows) => batch.kernels.call.hashStrings(text.vector, out.vector, rows));
   return out;
 }
 

@@ -73,14 +73,14 @@ export class Dictionary {
     const { kernels, groups } = this.#batch;
     const { call } = kernels;
     const [entries, offset] = [this.#entries, this.#newNote(OWN_GROUP_BYTES)];
-    const [found, missedRows, missedPlaces] = [this.#batch.newList(), this.#batch.newList(), this.#batch.newList()];
+    const [found, missedRows, missedIndexes] = [this.#batch.newList(), this.#batch.newList(), this.#batch.newList()];
     const lookUp = compile(missedRows);
     return (count) => {
       const age = table.emptiedTimes;
-      const missed = call.recallOwnGroups(entries, offset, age, selection, count, found, missedRows, missedPlaces);
+      const missed = call.loadCachedGroups(entries, offset, age, selection, count, found, missedRows, missedIndexes);
       if (missed > 0) {
         lookUp(missed);
-        call.keepOwnGroups(entries, offset, age, found, missedRows, missedPlaces, groups, missed);
+        call.storeCachedGroups(entries, offset, age, found, missedRows, missedIndexes, groups, missed);
       }
       call.copyMemory(groups, found, count * 4);
     };
@@ -120,11 +120,11 @@ export class Dictionary {
     const { call } = this.#batch.kernels;
     const entries = this.#entries;
     this.#findEntries(rows);
-    call.recallStrings(entries, this.#layout.sizeBytes, this.column.vector, rows);
+    call.loadEntryStrings(entries, this.#layout.sizeBytes, this.column.vector, rows);
     this.#layout.results.forEach(({ flags, value }, index) => {
       const { vector } = this.results[index] ?? this.column;
-      if (value === undefined) call.recallBools(entries, flags, vector, rows);
-      else call.recallWide(entries, flags, value, vector, rows);
+      if (value === undefined) call.loadBoolResults(entries, flags, vector, rows);
+      else call.loadWideResults(entries, flags, value, vector, rows);
     });
   }
 
@@ -137,7 +137,7 @@ export class Dictionary {
     this.#lookUp(searched);
     if (searched < count) call.repeatEntry(memory.view.getUint32(groups, true), groups, count);
     if (count < rows) call.repeatEntry(this.#noEntry, this.#entries, rows);
-    call.spreadGroups(selection, groups, count, this.#entries);
+    call.scatterGroups(selection, groups, count, this.#entries);
     if (this.#newStrings === undefined || this.#table.rowCount === this.#newStrings.count) return;
     this.#newStrings.compute(sources, call.listNewStrings(groups, searched, this.#layout.known, sources));
   }
@@ -186,14 +186,14 @@ class NewStrings {
     const { live, kernels } = this.#batch;
     const { call, memory } = kernels;
     memory.bytes.fill(1, live, live + count);
-    call.recallStrings(entries, this.#layout.sizeBytes, this.#strings.vector, count);
+    call.loadEntryStrings(entries, this.#layout.sizeBytes, this.#strings.vector, count);
     const failures = noFailures();
     for (const step of this.#steps) step(count, failures);
     for (const dictionary of this.#interned) dictionary.fill(count);
     this.#layout.results.forEach(({ flags, value }, index) => {
       const { vector } = this.#results[index] ?? this.#strings;
-      if (value === undefined) call.keepBools(entries, flags, vector, count);
-      else call.keepWide(entries, flags, value, vector, count);
+      if (value === undefined) call.storeBoolResults(entries, flags, vector, count);
+      else call.storeWideResults(entries, flags, value, vector, count);
     });
     this.count += count;
   }

@@ -8,14 +8,14 @@ import type { Address } from "../../kernels/kernel-exports.js";
 import type { SideTable } from "../../partial/partial-schema.js";
 import type { Expression, MapPlan } from "../../plan.js";
 import type { Batch, Column } from "../batch.js";
-import type { DetailSteps } from "../batch-details.js";
 import type { Compilation } from "../calls/call-compiler.js";
 import { expressionText } from "../expression-text.js";
 import type { ExpressionCompiler } from "../expressions.js";
 import { compileGroupLookup, type GroupLookup, groupable } from "../group-lookup.js";
+import type { SideTableSteps } from "../side-table-steps.js";
 import { Dictionary } from "./dictionary.js";
 import { KeyMemo } from "./key-memo.js";
-import { SeenDetails } from "./seen-details.js";
+import { SeenPairs } from "./seen-pairs.js";
 import { fieldsOf } from "./string-uses.js";
 
 /** What a dictionary holds before it is emptied: strings that are seen again are seen soon, and a larger one is slower. */
@@ -96,7 +96,7 @@ export class SharedKeys {
     const between = comparable.slice(0, -1).map((column) => ({ column, memo: this.#newMemo() }));
     const numbers = between.length === 0 ? start : this.#batch.newList();
     const memo = this.#newMemo();
-    const [found, missedRows, missedPlaces] = [this.#batch.newList(), this.#batch.newList(), this.#batch.newList()];
+    const [found, missedRows, missedIndexes] = [this.#batch.newList(), this.#batch.newList(), this.#batch.newList()];
     const lookUp = compileGroupLookup(compiler, table, columns, missedRows);
     let emptiedTimes = table.emptiedTimes;
     return (count) => {
@@ -104,18 +104,18 @@ export class SharedKeys {
       emptiedTimes = table.emptiedTimes;
       let before = start;
       for (const { column, memo: pairs } of between) {
-        call.numberKeys(pairs.address, before, column.vector, selection, count, numbers);
+        call.assignKeyIds(pairs.address, before, column.vector, selection, count, numbers);
         before = numbers;
       }
       const { vector } = last;
       const { address } = memo;
-      let missed = call.recallGroups(address, before, vector, selection, count, found, missedRows, missedPlaces);
+      let missed = call.probeKeyMemo(address, before, vector, selection, count, found, missedRows, missedIndexes);
       // Rows whose keys are new often have the same ones, such as a new hour.
       for (let part = FIRST_MISSED_ROWS; missed > 0; part *= 4) {
         const taken = Math.min(part, missed);
         lookUp(taken);
-        call.keepGroups(address, before, vector, found, missedRows, missedPlaces, batch.groups, taken);
-        missed = call.recallMissed(address, before, vector, found, missedRows, missedPlaces, taken, missed);
+        call.fillKeyMemo(address, before, vector, found, missedRows, missedIndexes, batch.groups, taken);
+        missed = call.reprobeMissed(address, before, vector, found, missedRows, missedIndexes, taken, missed);
       }
       call.copyMemory(batch.groups, found, count * 4);
     };
@@ -129,8 +129,8 @@ export class SharedKeys {
     compiler: ExpressionCompiler,
     side: SideTable,
     tables: readonly [GroupTable, GroupTable],
-    compile: (compiler: ExpressionCompiler) => DetailSteps,
-  ): DetailSteps | undefined {
+    compile: (compiler: ExpressionCompiler) => SideTableSteps,
+  ): SideTableSteps | undefined {
     const isOnceEnough = side.details.name === "values" || side.details.name === "registers";
     const [first, second, ...others] = fieldsOf(side.argument);
     if (!isOnceEnough || side.filter !== null || side.argument.type === "bool" || others.length > 0) return undefined;
@@ -146,7 +146,7 @@ export class SharedKeys {
       sources,
       newPairs,
     } as const;
-    return new SeenDetails(compiler.batch, seen, this.#newMemo(), compile);
+    return new SeenPairs(compiler.batch, seen, this.#newMemo(), compile);
   }
 
   /** The keys from a place on. Several that follow from the same string stand for it: it tells more rows apart, by one column. */
@@ -179,7 +179,7 @@ export class SharedKeys {
     const { live, selection, kernels } = this.#batch;
     compiler.addStep((rows) => {
       const count = kernels.call.selectLive(live, rows, selection);
-      kernels.call.numberKeys(memo.address, before, column.vector, selection, count, numbers);
+      kernels.call.assignKeyIds(memo.address, before, column.vector, selection, count, numbers);
     });
     this.#numbers.set(text, numbers);
     return numbers;

@@ -1,7 +1,7 @@
 /** Which calls several plans make of one string alone: what a dictionary computes once for each different string. */
 
 import type { Expression, FieldExpression, MapPlan } from "../../plan.js";
-import { isHarmless } from "../conditions.js";
+import { isInfallible } from "../conditions.js";
 import { expressionText } from "../expression-text.js";
 
 export interface StringUse {
@@ -23,7 +23,7 @@ export function stringUses(plans: readonly MapPlan[]): readonly StringUse[] {
   const note = (expression: Expression): void => {
     if (isQuick(expression)) return;
     const [subject, other] = partsOf(expression, isSubject);
-    if (subject?.type !== "string" || other !== undefined || !isHarmless(expression)) {
+    if (subject?.type !== "string" || other !== undefined || !isInfallible(expression)) {
       if (expression.kind === "call") for (const argument of expression.arguments) note(argument);
       return;
     }

@@ -1,0 +1,49 @@
+/**
+ * Lines that are meant to be no rows: empty ones, comments, headers. They fail without being counted, so that what is counted
+ * as unparsed is what somebody may miss. `out` is one byte a line, set to 1 for them, or 0 where nobody asks.
+ */
+
+import { equalBytes } from "./bytes";
+import { spanAddress, spanLength } from "./vector";
+
+const FAILED: u32 = 0xffffffff;
+
+@inline
+function ignore(line: usize, row: u32, out: usize): void {
+  store<u32>(line, FAILED);
+  if (out != 0) store<u8>(out + row, 1);
+}
+
+/** Passes over lines of which nothing is left. */
+export function ignoreEmptyLines(lines: usize, rows: u32, out: usize): void {
+  // Two lines at once; batches have room for a multiple of that.
+  for (let row: u32 = 0; row < rows; row += 2) {
+    const line = lines + (usize(row) << 3);
+    const pair = v128.load(line);
+    const swapped = i8x16.shuffle(pair, pair, 4, 5, 6, 7, 0, 1, 2, 3, 12, 13, 14, 15, 8, 9, 10, 11);
+    if (!v128.any_true(i32x4.eq(pair, swapped))) continue;
+    if (load<u32>(line) == load<u32>(line, 4)) ignore(line, row, out);
+    if (row + 1 < rows && load<u32>(line, 8) == load<u32>(line, 12)) ignore(line + 8, row + 1, out);
+  }
+}
+
+/** Passes over lines whose rest begins with a byte. */
+export function ignoreCommentLines(lines: usize, rows: u32, byte: u32, out: usize): void {
+  for (let row: u32 = 0; row < rows; row++) {
+    const line = lines + (usize(row) << 3);
+    const start = load<u32>(line);
+    if (start < load<u32>(line, 4) && load<u8>(start) == u8(byte)) ignore(line, row, out);
+  }
+}
+
+/** Passes over lines that are the string at `text`. */
+export function passTexts(lines: usize, rows: u32, text: usize, out: usize): void {
+  const span = load<u64>(text);
+  const length = spanLength(span);
+  for (let row: u32 = 0; row < rows; row++) {
+    const line = lines + (usize(row) << 3);
+    const start = load<u32>(line);
+    if (start == FAILED || load<u32>(line, 4) - start != length) continue;
+    if (equalBytes(start, spanAddress(span), length)) ignore(line, row, out);
+  }
+}

@@ -1,0 +1,303 @@
+/** Fields that are other fields, written as people mean them: see text-derivation.ts of the formats. */
+
+import { copyBytes, equalBytes } from "./bytes";
+import { parseTime, timeEnd } from "./time-layouts";
+import { f64At, i64At, isNull, setF64, setI64, setNoToken, setNull, setToken, spanAddress, spanLength, spanOf, Vector } from "./vector";
+
+const SPACE: u32 = 0x20;
+const QUOTE: u32 = 0x22;
+const PERCENT: u32 = 0x25;
+const PLUS: u32 = 0x2b;
+const COMMA: u32 = 0x2c;
+const DASH: u32 = 0x2d;
+const POINT: u32 = 0x2e;
+const COLON: u32 = 0x3a;
+const OPEN: u32 = 0x5b;
+const CLOSE: u32 = 0x5d;
+
+@inline
+function isDigit(byte: u32): bool {
+  return byte - 0x30 < 10;
+}
+
+@inline
+function isSeparator(byte: u32): bool {
+  return byte == SPACE || byte == COMMA;
+}
+
+/** The first address of each list, without brackets and port. */
+export function firstAddresses(text: Vector, out: Vector, rows: u32): void {
+  for (let row: u32 = 0; row < rows; row++) {
+    const span = isNull(text, row) != 0 ? 0 : u64(i64At(text, row));
+    const limit = spanAddress(span) + spanLength(span);
+    let start = spanAddress(span);
+    let end = start;
+    while (start < limit) {
+      end = start;
+      while (end < limit && !isSeparator(load<u8>(end))) end++;
+      if (end > start && (end - start > 1 || load<u8>(start) != DASH)) break;
+      start = end + 1;
+    }
+    if (start >= limit) setNoToken(out, row);
+    else setAddress(out, row, start, end);
+  }
+}
+
+function setAddress(out: Vector, row: u32, start: usize, end: usize): void {
+  let colon = start;
+  if (load<u8>(start) == 0x5b) {
+    while (colon < end && load<u8>(colon) != 0x5d) colon++;
+    const isClosed = usize(colon < end);
+    setI64(out, row, spanOf(start + isClosed, u32(colon - start - isClosed)));
+    setNull(out, row, 0);
+    return;
+  }
+  while (colon < end && load<u8>(colon) != COLON) colon++;
+  let at = colon + 1;
+  while (at < end && isDigit(load<u8>(at))) at++;
+  const hasPort = colon > start && at == end && at > colon + 1;
+  setI64(out, row, spanOf(start, u32((hasPort ? colon : end) - start)));
+  setNull(out, row, 0);
+}
+
+/** In memory, because a constant of 16 bytes is made anew in each round of a loop. */
+const COLONS = memory.data<u8>([0x3a]);
+
+/** Takes brackets and ports off addresses in place. Most are short and have no colon: a look at their bytes is enough. */
+export function stripPorts(text: Vector, rows: u32): void {
+  const colon = v128.load_splat<u8>(COLONS);
+  for (let row: u32 = 0; row < rows; row++) {
+    const span = u64(i64At(text, row));
+    const start = spanAddress(span);
+    const length = spanLength(span);
+    const low = u32(i8x16.bitmask(i8x16.eq(v128.load(start), colon)));
+    const high = u32(i8x16.bitmask(i8x16.eq(v128.load(start, 16), colon)));
+    const colons = (u64(high) << 16) | low;
+    if (length > 32 || (colons & ((u64(1) << length) - 1)) != 0) stripPort(text, row, start, start + length);
+  }
+}
+
+function stripPort(text: Vector, row: u32, start: usize, end: usize): void {
+  const isBracketed = u32(load<u8>(start)) == OPEN;
+  const first = start + usize(isBracketed);
+  const stop = isBracketed ? CLOSE : COLON;
+  let hasColon = false;
+  let last = first;
+  for (; last < end && load<u8>(last) != stop; last++) {
+    if (load<u8>(last) == COMMA) return;
+    if (load<u8>(last) == COLON) hasColon = true;
+  }
+  if (last == end || last == first || isBracketed != hasColon) return;
+  let at = last + usize(isBracketed);
+  if (at < end) {
+    if (load<u8>(at) != COLON || at + 1 == end) return;
+    at++;
+    while (at < end && isDigit(load<u8>(at))) at++;
+    if (at < end) return;
+  }
+  setI64(text, row, spanOf(first, u32(last - first)));
+}
+
+/** `http` and `://` in memory order. */
+const HTTP: u32 = 0x70747468;
+const AFTER_SCHEME: u32 = 0x2f2f3a;
+const ROOT = memory.data<u8>([0x2f]);
+
+/** Paths of URLs without `http://` or `https://` and the host. A URL of nothing else has `/`. */
+export function localPaths(text: Vector, out: Vector, rows: u32): void {
+  for (let row: u32 = 0; row < rows; row++) {
+    const missing = isNull(text, row);
+    let span = missing != 0 ? 0 : u64(i64At(text, row));
+    const end = spanAddress(span) + spanLength(span);
+    let at = spanAddress(span) + 4;
+    if (end >= at + 3 && load<u32>(at - 4) == HTTP) {
+      at += usize(load<u8>(at) == 0x73);
+      if (end >= at + 3 && (load<u32>(at) & 0xffffff) == AFTER_SCHEME) {
+        at += 3;
+        while (at < end && load<u8>(at) != 0x2f) at++;
+        span = at < end ? spanOf(at, u32(end - at)) : spanOf(ROOT, 1);
+      }
+    }
+    setI64(out, row, i64(span));
+    setNull(out, row, missing);
+  }
+}
+
+const ISO: u32 = 2;
+const DATE_BYTES: u32 = 10;
+const MAX_CLOCK_BYTES: u32 = 32;
+const TIME_BUFFER = memory.data(64);
+
+/** Times of dates and clocks that stand apart. Returns for how many live rows the two are none. */
+export function joinTimes(date: Vector, clock: Vector, live: usize, out: Vector, rows: u32): u32 {
+  let failures: u32 = 0;
+  for (let row: u32 = 0; row < rows; row++) {
+    const isMissing = (isNull(date, row) | isNull(clock, row)) != 0;
+    const dateSpan = isMissing ? 0 : u64(i64At(date, row));
+    const clockSpan = isMissing ? 0 : u64(i64At(clock, row));
+    const length = spanLength(clockSpan);
+    let time = i64.MIN_VALUE;
+    if (spanLength(dateSpan) == DATE_BYTES && length <= MAX_CLOCK_BYTES) {
+      copyBytes(TIME_BUFFER, spanAddress(dateSpan), DATE_BYTES);
+      store<u8>(TIME_BUFFER, SPACE, DATE_BYTES);
+      copyBytes(TIME_BUFFER + DATE_BYTES + 1, spanAddress(clockSpan), length);
+      const end = TIME_BUFFER + DATE_BYTES + 1 + length;
+      time = parseTime(ISO, TIME_BUFFER, end, 0);
+      if (timeEnd != end) time = i64.MIN_VALUE;
+    }
+    const isValid = time != i64.MIN_VALUE;
+    failures += u32(!isMissing && !isValid) & (live == 0 ? 0 : u32(load<u8>(live + row)));
+    setI64(out, row, time);
+    setNull(out, row, u32(!isValid));
+  }
+  return failures;
+}
+
+/** Divides numbers whose tokens have no point. */
+export function divideIntegerTokens(tokens: Vector, divisor: f64, out: Vector, rows: u32): void {
+  for (let row: u32 = 0; row < rows; row++) {
+    const span = isNull(out, row) != 0 ? 0 : u64(i64At(tokens, row));
+    const end = spanAddress(span) + spanLength(span);
+    let at = spanAddress(span);
+    while (at < end && load<u8>(at) != POINT) at++;
+    if (at == end) setF64(out, row, f64At(out, row) / divisor);
+  }
+}
+
+/** Writes texts in which `%20` or `+` stands for a blank to `target`, which has room for all; others stay where they are. */
+export function decodeSpaces(text: Vector, hasPlus: u32, target: usize, out: Vector, rows: u32): void {
+  let top = target;
+  for (let row: u32 = 0; row < rows; row++) {
+    const missing = isNull(text, row);
+    const span = missing != 0 ? 0 : u64(i64At(text, row));
+    const end = spanAddress(span) + spanLength(span);
+    const start = top;
+    let isSame = true;
+    for (let at = spanAddress(span); at < end; at++) {
+      let byte = u32(load<u8>(at));
+      if (byte == PLUS && hasPlus != 0) {
+        byte = SPACE;
+        isSame = false;
+      } else if (byte == PERCENT) {
+        // Encoded twice, `%20` is `%2520`.
+        const isTwice = at + 4 < end && load<u16>(at, 1) == 0x3532;
+        const twice = isTwice ? codeAt(at + 3) : 0;
+        const code = twice != 0 ? twice : at + 2 < end ? codeAt(at + 1) : 0;
+        if (code != 0) {
+          byte = code;
+          at += twice != 0 ? 4 : 2;
+          isSame = false;
+        }
+      }
+      store<u8>(top, byte);
+      top++;
+    }
+    if (isSame) top = start;
+    setI64(out, row, isSame ? i64(span) : spanOf(start, u32(top - start)));
+    setNull(out, row, missing);
+  }
+}
+
+/** The character of two hexadecimal digits; 0 for what is none, or is a control character. */
+function codeAt(at: usize): u32 {
+  const high = hexOf(load<u8>(at));
+  const low = hexOf(load<u8>(at, 1));
+  return high < 2 || high > 15 || low > 15 ? 0 : (high << 4) | low;
+}
+
+function hexOf(byte: u32): u32 {
+  if (isDigit(byte)) return byte - 0x30;
+  const letter = (byte | 0x20) - 0x61;
+  return letter < 6 ? letter + 10 : 16;
+}
+
+const MICROS: i64 = 1000000;
+/** Numbers from here on are no seconds and no sizes; as many micros still fit. */
+const MAX_VALUE: i64 = 1000000000000;
+const MAX_MICROS: i64 = MAX_VALUE * MICROS;
+
+/**
+ * Adds up the numbers of lists. With `isWhole` they are integers, else fractions, which count to the microsecond. Returns for
+ * how many live rows something else was in the list, which makes it NULL.
+ */
+export function sumLists(text: Vector, isInteger: u32, live: usize, out: Vector, rows: u32): u32 {
+  let failures: u32 = 0;
+  for (let row: u32 = 0; row < rows; row++) {
+    const span = isNull(text, row) != 0 ? 0 : u64(i64At(text, row));
+    const limit = spanAddress(span) + spanLength(span);
+    let end = spanAddress(span);
+    let count: u32 = 0;
+    let micros: i64 = 0;
+    while (end < limit && micros >= 0) {
+      const start = end;
+      while (end < limit && !isSeparator(load<u8>(end)) && load<u8>(end) != COLON) end++;
+      if (end == start) {
+        end++;
+        continue;
+      }
+      if (end - start == 1 && load<u8>(start) == DASH) continue;
+      const taken = microsOf(start, end, isInteger);
+      count++;
+      micros = taken < 0 || micros > MAX_MICROS ? -1 : micros + taken;
+    }
+    failures += u32(micros < 0) & (live == 0 ? 0 : u32(load<u8>(live + row)));
+    if (isInteger != 0) setI64(out, row, micros / MICROS);
+    else setF64(out, row, f64(micros) / f64(MICROS));
+    setNull(out, row, u32(micros < 0 || count == 0));
+  }
+  return failures;
+}
+
+/** A million times the number that a text is; -1 if it is none. */
+function microsOf(start: usize, end: usize, isInteger: u32): i64 {
+  let at = start;
+  let micros: i64 = 0;
+  while (at < end && isDigit(load<u8>(at)) && micros < MAX_VALUE) micros = micros * 10 + i64(load<u8>(at++)) - 0x30;
+  if (at == start || micros >= MAX_VALUE) return -1;
+  micros *= MICROS;
+  if (at == end) return micros;
+  if (isInteger != 0 || load<u8>(at) != POINT || at + 1 == end) return -1;
+  at++;
+  let unit = MICROS;
+  while (at < end && isDigit(load<u8>(at))) {
+    unit /= 10;
+    micros += (i64(load<u8>(at++)) - 0x30) * unit;
+  }
+  return at == end ? micros : -1;
+}
+
+/** Takes what stands behind the string at `label`, up to `, ` or the end, without quotes around it. */
+export function takeLabeled(text: Vector, label: usize, out: Vector, rows: u32): void {
+  const labelSpan = load<u64>(label);
+  const length = spanLength(labelSpan);
+  for (let row: u32 = 0; row < rows; row++) {
+    const span = isNull(text, row) != 0 ? 0 : u64(i64At(text, row));
+    const end = spanAddress(span) + spanLength(span);
+    let start = spanAddress(span);
+    while (start + length <= end && !equalBytes(start, spanAddress(labelSpan), length)) start++;
+    start += length;
+    if (start > end) {
+      setNoToken(out, row);
+      continue;
+    }
+    const isQuoted = start < end && load<u8>(start) == QUOTE;
+    start += usize(isQuoted);
+    let at = start;
+    while (at < end && !(isQuoted ? load<u8>(at) == QUOTE && isValueEnd(at + 1, end) : isValueEnd(at, end))) at++;
+    setToken(out, row, start, at);
+  }
+}
+
+@inline
+function isValueEnd(at: usize, end: usize): bool {
+  return at >= end || (at + 2 <= end && load<u16>(at) == 0x202c);
+}
+
+/** Integers as they are; NULL for those below 1. */
+export function keepPositive(column: Vector, out: Vector, rows: u32): void {
+  for (let row: u32 = 0; row < rows; row++) {
+    const value = i64At(column, row);
+    setI64(out, row, value);
+    setNull(out, row, isNull(column, row) | u32(value < 1));
+  }
+}

@@ -1,0 +1,101 @@
+/** Operations of field programs for texts that are in quotes in some lines only; their contract is in tokenizer.ts. */
+
+import { failLine } from "./tokens";
+import { lowBytes, setToken, Vector } from "./vector";
+
+const QUOTE: u32 = 0x22;
+const BACKSLASH: u32 = 0x5c;
+const NOT_FOUND: usize = 0;
+
+/**
+ * Takes up to a byte `delimiter`, and steps over it; with `mayEnd` the end of the line is one too. Of a text in quotes what is
+ * between them: it ends at a quote that a delimiter follows. A backslash escapes the byte behind it, and a quote another one.
+ */
+export function takeValue(lines: usize, rows: u32, delimiter: u32, mayEnd: u32, isOptional: u32, out: usize): u32 {
+  let failed: u32 = 0;
+  for (let row: u32 = 0; row < rows; row++) {
+    const line = lines + (row << 3);
+    const start = usize(load<u32>(line));
+    const end = usize(load<u32>(line, 4));
+    const isQuoted = start < end && load<u8>(start) == QUOTE;
+    let at = isQuoted ? closingQuote(start + 1, end, delimiter) : nextOf(start, end, delimiter, delimiter);
+    if (at > end) at = end;
+    const valueEnd = at + usize(isQuoted);
+    if (start >= end || at == NOT_FOUND || (valueEnd == end && mayEnd == 0)) {
+      failed += failLine(line, row, isOptional, out);
+      continue;
+    }
+    store<u32>(line, u32(valueEnd + usize(valueEnd < end)));
+    if (out != 0) setToken(changetype<Vector>(out), row, start + usize(isQuoted), at);
+  }
+  return failed;
+}
+
+function closingQuote(from: usize, end: usize, delimiter: u32): usize {
+  let at = from;
+  while (true) {
+    at = nextOf(at, end, QUOTE, BACKSLASH);
+    if (at >= end) return NOT_FOUND;
+    if (load<u8>(at) == BACKSLASH) at++;
+    else if (at + 1 == end || load<u8>(at, 1) == u8(delimiter)) return at;
+    else if (load<u8>(at, 1) == QUOTE) at++;
+    at++;
+  }
+}
+
+/** Where the first of two bytes stands; `end` or more if neither does. */
+@inline
+function nextOf(from: usize, end: usize, byte: u32, other: u32): usize {
+  const firstByte = i8x16.splat(u8(byte));
+  const secondByte = i8x16.splat(u8(other));
+  for (let at = from; at < end; at += 16) {
+    const bytes = v128.load(at);
+    const hits = i8x16.bitmask(v128.or(i8x16.eq(bytes, firstByte), i8x16.eq(bytes, secondByte)));
+    if (hits != 0) return at + ctz(hits);
+  }
+  return end;
+}
+
+/** ` HTTP/` in memory order. */
+const PROTOCOL: u64 = 0x2f5054544820;
+
+/**
+ * Takes a request that stands there without quotes: up to a delimiter (see `takeUntilText`) behind the protocol, or up to the
+ * first one if there is no protocol.
+ */
+export function takeBareRequest(
+  lines: usize,
+  rows: u32,
+  delimiter: u64,
+  length: u32,
+  mayEnd: u32,
+  isOptional: u32,
+  out: usize,
+): u32 {
+  let failed: u32 = 0;
+  for (let row: u32 = 0; row < rows; row++) {
+    const line = lines + (row << 3);
+    const start = usize(load<u32>(line));
+    const end = usize(load<u32>(line, 4));
+    if (start >= end) {
+      failed += failLine(line, row, isOptional, out);
+      continue;
+    }
+    const protocol = findText(start, end, PROTOCOL, 6);
+    const at = findText(protocol == end ? start : protocol + 6, end, delimiter, length);
+    if (at == end && mayEnd == 0) {
+      failed += failLine(line, row, isOptional, out);
+      continue;
+    }
+    store<u32>(line, u32(at == end ? end : at + length));
+    if (out != 0) setToken(changetype<Vector>(out), row, start, at);
+  }
+  return failed;
+}
+
+/** Where a text of 1 to 8 bytes begins; `end` if it does not occur. */
+function findText(from: usize, end: usize, text: u64, length: u32): usize {
+  const mask = lowBytes(length);
+  for (let at = from; at + length <= end; at++) if ((load<u64>(at) & mask) == text) return at;
+  return end;
+}

@@ -1,0 +1,204 @@
+/**
+ * Times by a pattern, such as `%d-%b-%Y %T`: a byte for each part, which the host made of the directives, and the characters
+ * between them as they are. A zero ends the pattern. Days, months and hours may have one digit, or a blank in front.
+ */
+
+import { daysInMonth, daysOfDate, MICROS_PER_DAY, MICROS_PER_SECOND, monthOf } from "./timestamps";
+import { offsetOfZone } from "./zone-names";
+
+const NO_TIME = i64.MIN_VALUE;
+const NO_NUMBER: u32 = 0xffffffff;
+
+/** Where the last time ended that {@link parseWrittenTime} read. */
+export let strptimeEnd: usize = 0;
+
+// What was read of the time so far.
+let cursor: usize = 0;
+let year: u32 = NO_NUMBER;
+let month: u32 = 1;
+let day: u32 = 1;
+let hour: u32 = 0;
+let minute: u32 = 0;
+let second: u32 = 0;
+let micros: i64 = 0;
+let zoneMinutes: i64 = 0;
+
+/**
+ * `parameter`: the pattern's address in the low half; above it, for a pattern without a year, the last month that the time may
+ * lie in, counted from year 0.
+ */
+export function parseStrptime(at: usize, end: usize, parameter: i64): i64 {
+  if (at >= end) return NO_TIME;
+  cursor = at;
+  year = NO_NUMBER;
+  month = 1;
+  day = 1;
+  hour = 0;
+  minute = 0;
+  second = 0;
+  micros = 0;
+  zoneMinutes = 0;
+  for (let part = usize(u32(parameter)); load<u8>(part) != 0; part++) {
+    if (!takePart(load<u8>(part), end)) return NO_TIME;
+  }
+  if (year == NO_NUMBER) {
+    const lastMonth = u32(parameter >> 32);
+    const lastYear = lastMonth / 12;
+    year = month - 1 <= lastMonth - lastYear * 12 ? lastYear : lastYear - 1;
+  }
+  if (month < 1 || month > 12 || day < 1 || day > daysInMonth(year, month)) return NO_TIME;
+  if (hour > 23 || minute > 59 || second > 60) return NO_TIME;
+  strptimeEnd = cursor;
+  const seconds = i64((hour * 60 + minute) * 60 + second) - zoneMinutes * 60;
+  return daysOfDate(year, month, day) * MICROS_PER_DAY + seconds * MICROS_PER_SECOND + micros;
+}
+
+/** Takes what a part of a pattern stands for; parts are letters of strftime with the highest bit set. */
+function takePart(part: u32, end: usize): bool {
+  switch (part) {
+    case 0xd9: // Y
+      year = takeNumber(end, 4, 4);
+      return year != NO_NUMBER;
+    case 0xf9: // y
+      year = takeNumber(end, 2, 2);
+      if (year == NO_NUMBER) return false;
+      year += year < 69 ? 2000 : 1900;
+      return true;
+    case 0xed: // m
+      month = takePadded(end);
+      return month != NO_NUMBER;
+    case 0xe4: // d
+      day = takePadded(end);
+      return day != NO_NUMBER;
+    case 0xe2: // b
+      if (end - cursor < 3) return false;
+      month = monthOf(cursor);
+      cursor += 3;
+      return month != 0;
+    case 0xe1: // a
+      for (let letter: usize = 0; letter < 3; letter++) if (!isLetter(cursor + letter, end)) return false;
+      cursor += 3;
+      return true;
+    case 0xc8: // H
+      hour = takePadded(end);
+      return hour != NO_NUMBER;
+    case 0xcd: // M
+      minute = takeNumber(end, 2, 2);
+      return minute != NO_NUMBER;
+    case 0xd3: // S
+      second = takeNumber(end, 2, 2);
+      micros = takeFraction(end);
+      return second != NO_NUMBER;
+    case 0xe9: // i
+      second = takeNumber(end, 2, 2);
+      return second != NO_NUMBER;
+    case 0xf0: // p
+      return takeMeridiem(end);
+    case 0xfa: // z
+      takeOffset(end);
+      return true;
+    case 0xda: // Z
+      return takeZone(end);
+    default:
+      if (cursor >= end || load<u8>(cursor) != u8(part)) return false;
+      cursor++;
+      return true;
+  }
+}
+
+/** From `least` to `most` digits. */
+function takeNumber(end: usize, minDigits: u32, maxDigits: u32): u32 {
+  let value: u32 = 0;
+  let digits: u32 = 0;
+  while (digits < maxDigits && cursor < end) {
+    const digit = u32(load<u8>(cursor)) - 0x30;
+    if (digit > 9) break;
+    value = value * 10 + digit;
+    digits++;
+    cursor++;
+  }
+  return digits < minDigits ? NO_NUMBER : value;
+}
+
+/** One or two digits; of two characters the first may be a blank. */
+function takePadded(end: usize): u32 {
+  if (cursor >= end || load<u8>(cursor) != 0x20) return takeNumber(end, 1, 2);
+  cursor++;
+  return takeNumber(end, 1, 1);
+}
+
+function takeFraction(end: usize): i64 {
+  if (cursor + 1 >= end) return 0;
+  const point = load<u8>(cursor);
+  if ((point != 0x2e && point != 0x2c) || u32(load<u8>(cursor, 1)) - 0x30 > 9) return 0;
+  cursor++;
+  let value: i64 = 0;
+  let unit: i64 = 100000;
+  while (cursor < end) {
+    const digit = u32(load<u8>(cursor)) - 0x30;
+    if (digit > 9) break;
+    value += i64(digit) * unit;
+    unit /= 10;
+    cursor++;
+  }
+  return value;
+}
+
+/** `AM` or `PM`, behind an hour from 1 to 12. */
+function takeMeridiem(end: usize): bool {
+  if (end - cursor < 2 || (load<u8>(cursor, 1) | 0x20) != 0x6d || hour < 1 || hour > 12) return false;
+  const half = load<u8>(cursor) | 0x20;
+  if (half != 0x61 && half != 0x70) return false;
+  hour = (hour == 12 ? 0 : hour) + (half == 0x70 ? 12 : 0);
+  cursor += 2;
+  return true;
+}
+
+/** `Z`, `+hh:mm`, `+hhmm` or `+hh`, with a blank before the sign or none; nothing where none of them stands. */
+function takeOffset(end: usize): bool {
+  if (cursor >= end) return false;
+  if ((load<u8>(cursor) | 0x20) == 0x7a) {
+    cursor++;
+    return true;
+  }
+  const start = cursor;
+  if (load<u8>(cursor) == 0x20) cursor++;
+  const sign = cursor < end ? u32(load<u8>(cursor)) : 0;
+  if (sign == 0x2b || sign == 0x2d) {
+    cursor++;
+    const hours = takeNumber(end, 2, 2);
+    if (hours < 24) {
+      const hoursEnd = cursor;
+      if (cursor < end && load<u8>(cursor) == 0x3a) cursor++;
+      let minutes = takeNumber(end, 2, 2);
+      if (minutes > 59) {
+        minutes = 0;
+        cursor = hoursEnd;
+      }
+      zoneMinutes = i64(hours * 60 + minutes);
+      if (sign == 0x2d) zoneMinutes = -zoneMinutes;
+      return true;
+    }
+  }
+  cursor = start;
+  return false;
+}
+
+/** An offset, or the abbreviation of a zone: 1 to 5 letters. */
+function takeZone(end: usize): bool {
+  if (takeOffset(end)) return true;
+  let name: u64 = 0;
+  let letters: u64 = 0;
+  while (letters < 6 && isLetter(cursor, end)) {
+    name |= u64(load<u8>(cursor)) << (letters << 3);
+    letters++;
+    cursor++;
+  }
+  const offset = offsetOfZone(name);
+  zoneMinutes = offset;
+  return offset != NO_TIME;
+}
+
+function isLetter(at: usize, end: usize): bool {
+  return at < end && u32(load<u8>(at) | 0x20) - 0x61 < 26;
+}

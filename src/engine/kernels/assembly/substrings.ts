@@ -1,0 +1,228 @@
+/** Parts of strings. Places count code points; what is found lies in the string itself, so that nothing is copied. */
+
+import { copyBytes } from "./bytes";
+import { isIllFormed, pointLength, pointOf, takePoint } from "./points";
+import { findBytes } from "./strings";
+import { copyNulls, i64At, isNull, setI64, setNull, spanAddress, spanLength, spanOf, Vector } from "./vector";
+
+const AT_START: u32 = 1;
+const AT_END: u32 = 2;
+const ASCII: u32 = 0x80;
+const REPLACEMENT: u32 = 0xfffd;
+
+@inline
+function isContinuation(byte: u32): bool {
+  return (byte & 0xc0) == 0x80;
+}
+
+/** Of the Unicode category Zs. */
+@inline
+function isSpace(point: u32): bool {
+  if (point < ASCII) return point == 0x20;
+  return (
+    point == 0xa0 ||
+    point == 0x1680 ||
+    point - 0x2000 <= 0x0a ||
+    point == 0x202f ||
+    point == 0x205f ||
+    point == 0x3000
+  );
+}
+
+/** `characters`: a byte for each of ASCII, 1 for those that are stripped; 0 for spaces of every kind. */
+@inline
+function isStripped(point: u32, characters: usize): bool {
+  return characters == 0 ? isSpace(point) : point < ASCII && load<u8>(characters + point) != 0;
+}
+
+/** Strips characters at the start (1), at the end (2) or both (3). */
+export function trimStrings(text: Vector, characters: usize, ends: u32, out: Vector, rows: u32): void {
+  copyNulls(text, out, rows);
+  for (let row: u32 = 0; row < rows; row++) {
+    if (isNull(text, row) != 0) continue;
+    const span = u64(i64At(text, row));
+    let start = spanAddress(span);
+    let end = start + spanLength(span);
+    while ((ends & AT_START) != 0 && start < end) {
+      const taken = takePoint(start, end);
+      if (!isStripped(pointOf(taken), characters)) break;
+      start += pointLength(taken);
+    }
+    while ((ends & AT_END) != 0 && start < end) {
+      let last = end - 1;
+      while (last > start && isContinuation(load<u8>(last))) last--;
+      const taken = takePoint(last, end);
+      if (last + pointLength(taken) != end || !isStripped(pointOf(taken), characters)) break;
+      end = last;
+    }
+    setI64(out, row, spanOf(start, u32(end - start)));
+  }
+}
+
+/** Bytes of each string as they stand in the log, also of those that are no UTF-8. */
+export function countBytes(text: Vector, out: Vector, rows: u32): void {
+  copyNulls(text, out, rows);
+  for (let row: u32 = 0; row < rows; row++) setI64(out, row, spanLength(u64(i64At(text, row))));
+}
+
+/** The part between separators of that number, from 1, or from -1 at the end; empty where there is none. */
+export function splitStrings(
+  text: Vector,
+  separator: usize,
+  length: u32,
+  number: i32,
+  out: Vector,
+  rows: u32,
+): void {
+  copyNulls(text, out, rows);
+  for (let row: u32 = 0; row < rows; row++) {
+    if (isNull(text, row) != 0) continue;
+    const span = u64(i64At(text, row));
+    const start = spanAddress(span);
+    const end = start + spanLength(span);
+    let partNumber = number;
+    if (number < 0) {
+      partNumber = 2 + number;
+      for (let at = findBytes(start, end, separator, length); at != 0; at = findBytes(at + length, end, separator, length)) partNumber++;
+    }
+    setI64(out, row, partNumber < 1 ? 0 : partOf(start, end, separator, length, partNumber));
+  }
+}
+
+function partOf(start: usize, end: usize, separator: usize, length: u32, number: i32): i64 {
+  let from = start;
+  for (let part = 1; part < number; part++) {
+    const at = findBytes(from, end, separator, length);
+    if (at == 0) return 0;
+    from = at + length;
+  }
+  const at = findBytes(from, end, separator, length);
+  return spanOf(from, u32((at == 0 ? end : at) - from));
+}
+
+/** Code points from one place up to another, from 0; negative places count from the end. */
+export function sliceStrings(text: Vector, from: i32, to: i32, out: Vector, rows: u32): void {
+  copyNulls(text, out, rows);
+  for (let row: u32 = 0; row < rows; row++) {
+    if (isNull(text, row) != 0) continue;
+    const span = u64(i64At(text, row));
+    const start = spanAddress(span);
+    const end = start + spanLength(span);
+    const first = from < 0 ? skipBackward(start, end, -from) : skipForward(start, end, from);
+    const sliceEnd = to < 0 ? skipBackward(start, end, -to) : to == i32.MAX_VALUE ? end : skipForward(start, end, to);
+    setI64(out, row, sliceEnd <= first ? 0 : spanOf(first, u32(sliceEnd - first)));
+  }
+}
+
+function skipForward(start: usize, end: usize, points: i32): usize {
+  let at = start;
+  for (let left = points; left > 0 && at < end; left--) at += load<u8>(at) < ASCII ? 1 : pointLength(takePoint(at, end));
+  return at;
+}
+
+function skipBackward(start: usize, end: usize, points: i32): usize {
+  let at = end;
+  for (let left = points; left > 0 && at > start; left--) {
+    at--;
+    while (at > start && isContinuation(load<u8>(at))) at--;
+  }
+  return at;
+}
+
+/** Strings from the last code point to the first. `target` has room for three times {@link stringBytes}. */
+export function reverseStrings(text: Vector, target: usize, out: Vector, rows: u32): void {
+  copyNulls(text, out, rows);
+  let top = target;
+  for (let row: u32 = 0; row < rows; row++) {
+    if (isNull(text, row) != 0) continue;
+    const span = u64(i64At(text, row));
+    const end = spanAddress(span) + spanLength(span);
+    const last = top + usize(spanLength(span)) * 3;
+    let first = last;
+    for (let at = spanAddress(span); at < end; ) {
+      const byte = u32(load<u8>(at));
+      if (byte < ASCII) {
+        store<u8>(--first, byte);
+        at++;
+        continue;
+      }
+      const taken = takePoint(at, end);
+      // Bytes that are no UTF-8 could become some where others follow them.
+      first -= pointOf(taken) == REPLACEMENT ? 3 : pointLength(taken);
+      copyPoint(first, at, taken);
+      at += pointLength(taken);
+    }
+    setI64(out, row, spanOf(first, u32(last - first)));
+    top = last;
+  }
+}
+
+/** Bytes of the strings that are no UTF-8. */
+export function illFormedBytes(text: Vector, rows: u32): u64 {
+  let total: u64 = 0;
+  for (let row: u32 = 0; row < rows; row++) {
+    if (isNull(text, row) != 0) continue;
+    const span = u64(i64At(text, row));
+    if (isIllFormed(spanAddress(span), spanAddress(span) + spanLength(span))) total += spanLength(span);
+  }
+  return total;
+}
+
+/**
+ * The strings, with U+FFFD for what in them is no UTF-8: those alone are copied to `target`, which has room for three times
+ * {@link illFormedBytes}.
+ */
+export function repairStrings(text: Vector, target: usize, out: Vector, rows: u32): void {
+  copyNulls(text, out, rows);
+  let top = target;
+  for (let row: u32 = 0; row < rows; row++) {
+    const span = u64(i64At(text, row));
+    setI64(out, row, span);
+    const end = spanAddress(span) + spanLength(span);
+    if (isNull(text, row) != 0 || !isIllFormed(spanAddress(span), end)) continue;
+    const start = top;
+    for (let at = spanAddress(span); at < end; ) {
+      const taken = takePoint(at, end);
+      top = copyPoint(top, at, taken);
+      at += pointLength(taken);
+    }
+    setI64(out, row, spanOf(start, u32(top - start)));
+  }
+}
+
+/** Returns the address behind it. */
+function copyPoint(target: usize, at: usize, taken: u32): usize {
+  if (pointOf(taken) == REPLACEMENT) {
+    store<u8>(target, 0xef);
+    store<u8>(target, 0xbf, 1);
+    store<u8>(target, 0xbd, 2);
+    return target + 3;
+  }
+  copyBytes(target, at, pointLength(taken));
+  return target + pointLength(taken);
+}
+
+/** Stands for a character that becomes nothing. */
+const DROPPED: u32 = 0xff;
+
+/**
+ * Texts whose ASCII characters become others: `map` has one for each, or DROPPED. `target` has room for the texts, which are
+ * UTF-8.
+ */
+export function translateStrings(text: Vector, map: usize, target: usize, out: Vector, rows: u32): void {
+  let top = target;
+  for (let row: u32 = 0; row < rows; row++) {
+    const missing = isNull(text, row);
+    const span = missing != 0 ? 0 : u64(i64At(text, row));
+    const end = spanAddress(span) + spanLength(span);
+    const start = top;
+    for (let at = spanAddress(span); at < end; at++) {
+      const byte = u32(load<u8>(at));
+      const other = byte < 0x80 ? u32(load<u8>(map + byte)) : byte;
+      store<u8>(top, other);
+      top += usize(byte >= 0x80 || other != DROPPED);
+    }
+    setI64(out, row, spanOf(start, u32(top - start)));
+    setNull(out, row, missing);
+  }
+}

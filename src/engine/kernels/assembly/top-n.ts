@@ -1,0 +1,81 @@
+/**
+ * Tables of rows that come once each, of which the first ones in an order are wanted: no row is searched for, and one behind
+ * the bound of the order is dropped as early as that is seen.
+ */
+
+import { copyPadded } from "./bytes";
+import { GroupTable, Probe, ROW_HEADER_BYTES, rowBytes, rowKey } from "./group-table";
+import { compareInOrder, rankOf, rankValue, RowOrder } from "./order-rows";
+import { isNull, i64At, Vector } from "./vector";
+
+/** Appends the rows of the keys at positions [from, end); returns where it stopped for want of room, or `end`. */
+export function appendRows(table: GroupTable, probe: Probe, order: RowOrder, from: u32, end: u32): u32 {
+  const hasBound = changetype<usize>(order) != 0 && order.bound != 0;
+  for (let at = from; at < end; at++) {
+    const key = load<u64>(probe.keys + (usize(at) << 3));
+    const keyLength = u32(key >> 32);
+    const size = rowBytes(table, keyLength);
+    const row = table.arenaTop;
+    if (table.arenaEnd - row < size) {
+      table.wantedBytes = size;
+      return at;
+    }
+    store<u64>(row, load<u64>(probe.hashes + (usize(at) << 3)));
+    store<u32>(row, keyLength, 8);
+    store<u32>(row, load<u32>(probe.nullMasks + (usize(at) << 2)), 12);
+    memory.fill(row + ROW_HEADER_BYTES, 0, table.accumulatorBytes);
+    copyPadded(rowKey(table, row), usize(u32(key)), keyLength);
+    if (hasBound && compareInOrder(order, table, row, order.bound) > 0) continue;
+    table.arenaTop = row + size;
+    table.rowCount++;
+  }
+  return end;
+}
+
+/** Takes those rows of a batch for dead whose value of the first sort key comes behind that of the order's bound. */
+export function dropAfterBound(table: GroupTable, order: RowOrder, column: Vector, live: usize, rows: u32): void {
+  const worst = rankOf(order, table, order.bound);
+  for (let row: u32 = 0; row < rows; row++) {
+    if (load<u8>(live + row) == 0) continue;
+    const rank = rankValue(order, isNull(column, row) != 0, i64At(column, row));
+    store<u8>(live + row, u8(rank <= worst));
+  }
+}
+
+/**
+ * Moves those rows in [from, end) that do not come behind the order's bound to the free part of the table's arena, which may
+ * lie in front of them in the same memory. Returns where it stopped for want of room, or `end`.
+ */
+export function keepAhead(table: GroupTable, order: RowOrder, from: usize, end: usize): usize {
+  const bound = order.bound;
+  const worst = rankOf(order, table, bound);
+  let row = from;
+  while (row < end) {
+    const size = rowBytes(table, load<u32>(row, 8));
+    const rank = rankOf(order, table, row);
+    if (rank < worst || (rank == worst && compareInOrder(order, table, row, bound) <= 0)) {
+      if (table.arenaEnd - table.arenaTop < size) {
+        table.wantedBytes = size;
+        return row;
+      }
+      memory.copy(table.arenaTop, row, size);
+      table.arenaTop += size;
+      table.rowCount++;
+    }
+    row += size;
+  }
+  return end;
+}
+
+/** Enters the rows in [from, end) into the slots of a table that had none; there is room for them. */
+export function enterRows(table: GroupTable, from: usize, end: usize): void {
+  const lastSlot = table.slotCount - 1;
+  let row = from;
+  while (row < end) {
+    const tag = u32((load<u64>(row) * table.seed) >> 32);
+    let index = tag >> table.slotShift;
+    while (load<u64>(table.slots + (index << 3)) != 0) index = (index + 1) & lastSlot;
+    store<u64>(table.slots + (index << 3), u64(row) | (u64(tag) << 32));
+    row += rowBytes(table, load<u32>(row, 8));
+  }
+}

@@ -1,0 +1,166 @@
+/**
+ * Rows in an order as columns of a batch: where each row stands in its partition, and values of rows before and behind it.
+ * `rows` holds their addresses, a u32 each.
+ */
+
+import { GroupTable, rowKey } from "./group-table";
+import { compareInOrder, RowOrder, stringOf } from "./order-rows";
+import { spanOf, spanLength } from "./vector";
+
+const STRING: u32 = 0;
+const BOOL: u32 = 3;
+const DOUBLE: u32 = 4;
+
+/** Kinds of accumulators, as in rank-rows.ts. */
+const COUNT: u32 = 0;
+const SUM: u32 = 1;
+const EXTREME_DOUBLE: u32 = 3;
+
+/** Brings rows near, which lie anywhere, all at a time: whoever reads one after the other would wait for each. */
+function prefetchRows(table: GroupTable, rows: usize, count: u32): void {
+  let touched: u32 = 0;
+  for (let index: usize = 0; index < usize(count); index++) {
+    const row = usize(load<u32>(rows + (index << 2)));
+    touched += load<u32>(row) + load<u8>(row, 64);
+  }
+  table.touched = touched;
+}
+
+/**
+ * Numbers rows [from, from + count) in their partitions, from 1 on. `numbers`, `ranks` and `groups` have the i64 of the row
+ * before in front: what row_number(), rank() and dense_rank() are.
+ */
+export function numberRows(
+  partition: RowOrder,
+  order: RowOrder,
+  table: GroupTable,
+  rows: usize,
+  from: u32,
+  count: u32,
+  numbers: usize,
+  ranks: usize,
+  groups: usize,
+): void {
+  prefetchRows(table, rows + (usize(from) << 2), count);
+  let previous = from == 0 ? 0 : usize(load<u32>(rows + (usize(from - 1) << 2)));
+  let number = load<i64>(numbers);
+  let rank = load<i64>(ranks);
+  let group = load<i64>(groups);
+  for (let index: usize = 0; index < usize(count); index++) {
+    const row = usize(load<u32>(rows + ((usize(from) + index) << 2)));
+    if (previous == 0 || compareInOrder(partition, table, previous, row) != 0) {
+      number = 1;
+      rank = 1;
+      group = 1;
+    } else {
+      number++;
+      if (compareInOrder(order, table, previous, row) != 0) {
+        rank = number;
+        group++;
+      }
+    }
+    store<i64>(numbers + (index << 3), number, 8);
+    store<i64>(ranks + (index << 3), rank, 8);
+    store<i64>(groups + (index << 3), group, 8);
+    previous = row;
+  }
+}
+
+/**
+ * For each of the rows [from, from + count) the one `distance` places behind it in its partition, before it where that is
+ * negative; 0 where there is none. `total`: of all rows. `numbers`: those of {@link numberRows}.
+ */
+export function rowsAtOffset(
+  partition: RowOrder,
+  table: GroupTable,
+  rows: usize,
+  from: u32,
+  count: u32,
+  total: u32,
+  distance: i32,
+  numbers: usize,
+  out: usize,
+): void {
+  for (let index: usize = 0; index < usize(count); index++) {
+    const current = i64(from) + i64(index);
+    const other = current + i64(distance);
+    let found: u32 = 0;
+    if (distance <= 0) {
+      if (load<i64>(numbers + (index << 3), 8) + i64(distance) > 0) found = load<u32>(rows + (usize(other) << 2));
+    } else if (other < i64(total)) {
+      const row = load<u32>(rows + (usize(current) << 2));
+      found = load<u32>(rows + (usize(other) << 2));
+      if (compareInOrder(partition, table, usize(row), usize(found)) != 0) found = 0;
+    }
+    store<u32>(out + (index << 2), found);
+  }
+}
+
+@inline
+function isMissing(row: usize, bit: u32): bool {
+  return row == 0 || ((load<u32>(row, 12) >> bit) & 1) != 0;
+}
+
+/** Bytes of the texts of a key: the one of number `place` among strings, and of number `bit` among all. */
+export function keyStringBytes(order: RowOrder, table: GroupTable, rows: usize, count: u32, keyIndex: u32, bit: u32): f64 {
+  let total: u64 = 0;
+  for (let index: usize = 0; index < usize(count); index++) {
+    const row = usize(load<u32>(rows + (index << 2)));
+    if (!isMissing(row, bit)) total += u64(spanLength(stringOf(order, table, row, keyIndex)));
+  }
+  return f64(total);
+}
+
+/**
+ * Writes the values of a key of `type`, and where they are NULL, as a column of a batch has them; NULL for row 0. Texts are copied
+ * to `texts`, and the column will find them at `base`. Returns the address behind the last text.
+ */
+export function readKeys(
+  order: RowOrder,
+  table: GroupTable,
+  rows: usize,
+  count: u32,
+  type: u32,
+  keyIndex: u32,
+  bit: u32,
+  values: usize,
+  nulls: usize,
+  texts: usize,
+  base: usize,
+): usize {
+  let top = texts;
+  for (let index: usize = 0; index < usize(count); index++) {
+    const row = usize(load<u32>(rows + (index << 2)));
+    const missing = isMissing(row, bit);
+    store<u8>(nulls + index, u8(missing));
+    if (type == STRING) {
+      const text = missing ? 0 : stringOf(order, table, row, keyIndex);
+      const length = spanLength(text);
+      store<u64>(values + (index << 3), spanOf(base + (top - texts), length));
+      memory.copy(top, usize(u32(text)), length);
+      top += length;
+      continue;
+    }
+    const value = missing ? 0 : load<i64>(rowKey(table, row) + (keyIndex << 3));
+    if (type == BOOL) store<u8>(values + index, u8(value != 0));
+    // The inverse of `orderDoubles`.
+    else store<i64>(values + (index << 3), type == DOUBLE ? value ^ ((value >> 63) & i64.MAX_VALUE) : value);
+  }
+  return top;
+}
+
+/**
+ * Writes what the accumulators at `offset` come to, as {@link readKeys} does. Returns the place of the first sum that 64 bits do not
+ * hold, or `count`.
+ */
+export function readAccumulators(rows: usize, count: u32, kind: u32, offset: u32, values: usize, nulls: usize): u32 {
+  for (let index: u32 = 0; index < count; index++) {
+    const row = usize(load<u32>(rows + (index << 2)));
+    const missing = row == 0 || (kind != COUNT && (load<u32>(row + offset, 8) & 1) == 0);
+    const value = missing ? 0 : load<i64>(row + offset);
+    if (kind == SUM && !missing && load<i64>(row + offset, 8) >> 1 != value >> 63) return index;
+    store<u8>(nulls + index, u8(missing));
+    store<i64>(values + (index << 3), kind == EXTREME_DOUBLE ? value ^ ((value >> 63) & i64.MAX_VALUE) : value);
+  }
+  return count;
+}

@@ -1,0 +1,189 @@
+/** Functions that take parts of strings. Where their other arguments are no constants, the catalogue computes them. */
+
+import type { CallExpression, Expression } from "../../plan.js";
+import type { Column } from "../batch.js";
+import { BatchRoom } from "./batch-room.js";
+import { argumentOf, type CallCompiler, type Compilation } from "./call-compiler.js";
+import { compileRemembered } from "./remembered.js";
+import { END, repaired, rewrittenColumn, sliceColumn } from "./text-columns.js";
+
+const ASCII = 0x80;
+/** Of a code point that takes the place of a byte which is no UTF-8. */
+const MAX_REVERSED_BYTES = 3;
+
+/** A constant that is no NULL; undefined for anything else. */
+function constantOf(expression: Expression | undefined): string | undefined {
+  return expression?.kind === "literal" && expression.value !== null ? String(expression.value) : undefined;
+}
+
+/** A whole number whose size leaves room to count with it. */
+function placeOf(expression: Expression | undefined): number | undefined {
+  const place = Number(constantOf(expression));
+  return Math.abs(place) < END / 4 ? place : undefined;
+}
+
+/** The column of strings in the first argument, made into another one. */
+function addTextStep(
+  compiler: Compilation,
+  call: CallExpression,
+  step: (text: Column, out: Column, rows: number) => void,
+): Column {
+  const text = compiler.compile(argumentOf(call, 0));
+  const out = compiler.batch.newColumn("string");
+  compiler.addStep((rows) => step(text, out, rows));
+  return out;
+}
+
+const trimming =
+  (ends: number): CallCompiler =>
+  (compiler, call) => {
+    const { batch } = compiler;
+    const characters = call.arguments.length === 1 ? undefined : constantOf(call.arguments[1]);
+    const codes = Array.from(characters ?? "", (character) => character.codePointAt(0) ?? ASCII);
+    if ((characters === undefined && call.arguments.length > 1) || codes.some((code) => code >= ASCII)) {
+      return compileRemembered(compiler, call);
+    }
+    const stripped = new Uint8Array(ASCII);
+    for (const code of codes) stripped[code] = 1;
+    const set = characters === undefined ? 0 : batch.storeBytes(stripped);
+    return addTextStep(compiler, call, (text, out, rows) =>
+      batch.kernels.call.trimStrings(text.vector, set, ends, out.vector, rows),
+    );
+  };
+
+function compileSplit(compiler: Compilation, call: CallExpression): Column {
+  const { batch } = compiler;
+  const separator = new TextEncoder().encode(constantOf(call.arguments[1]));
+  const number = placeOf(call.arguments[2]);
+  if (separator.length === 0 || number === undefined) return compileRemembered(compiler, call);
+  const stored = batch.storeBytes(separator);
+  return addTextStep(compiler, call, (text, out, rows) =>
+    batch.kernels.call.splitStrings(text.vector, stored, separator.length, number, out.vector, rows),
+  );
+}
+
+/** Texts that are no UTF-8 are decoded first, as `part` may have what stands in their place. */
+function compileReplace(compiler: Compilation, call: CallExpression): Column {
+  const { batch } = compiler;
+  const [part, other] = call.arguments.slice(1).map(constantOf);
+  if (part === undefined || part === "" || other === undefined) return compileRemembered(compiler, call);
+  const [from, to] = [part, other].map((text) => new TextEncoder().encode(text)) as [Uint8Array, Uint8Array];
+  const [storedFrom, storedTo] = [from, to].map((bytes) => batch.storeBytes(bytes)) as [number, number];
+  const text = repaired(compiler, compiler.compile(argumentOf(call, 0)));
+  const out = batch.newColumn("string");
+  const room = new BatchRoom(batch);
+  const { call: kernels } = batch.kernels;
+  compiler.addStep((rows) => {
+    const growth = to.length - from.length;
+    const added =
+      growth > 0 ? Number(kernels.countOccurrences(text.vector, storedFrom, from.length, rows)) * growth : 0;
+    const target = room.take(Number(kernels.stringBytes(text.vector, rows)) + added);
+    kernels.replaceOccurrences(text.vector, storedFrom, from.length, storedTo, to.length, target, out.vector, rows);
+  });
+  return out;
+}
+
+const DROPPED = 0xff;
+
+/** Characters beyond ASCII are several bytes: the catalogue replaces them. */
+function compileTranslate(compiler: Compilation, call: CallExpression): Column {
+  const { batch } = compiler;
+  const [from, to] = call.arguments.slice(1).map(constantOf);
+  if (from === undefined || to === undefined || !/^[\0-\x7f]*$/.test(from + to)) {
+    return compileRemembered(compiler, call);
+  }
+  const map = Uint8Array.from({ length: ASCII }, (_, code) => code);
+  // The first place of a character counts.
+  for (let place = from.length - 1; place >= 0; place -= 1) {
+    map[from.charCodeAt(place)] = place < to.length ? to.charCodeAt(place) : DROPPED;
+  }
+  const stored = batch.storeBytes(map);
+  const text = compiler.compile(argumentOf(call, 0));
+  const { translateStrings } = batch.kernels.call;
+  return rewrittenColumn(
+    compiler,
+    text,
+    (bytes) => bytes + 1,
+    (column, target, out, rows) => translateStrings(column, stored, target, out, rows),
+  );
+}
+
+function compileLocation(compiler: Compilation, call: CallExpression): Column {
+  const text = repaired(compiler, compiler.compile(argumentOf(call, 0)));
+  const part = repaired(compiler, compiler.compile(argumentOf(call, 1)));
+  const out = compiler.batch.newColumn("i64");
+  compiler.addStep((rows) => compiler.batch.kernels.call.locateStrings(text.vector, part.vector, out.vector, rows));
+  return out;
+}
+
+type Places = readonly [from: number, to: number];
+
+/** Compiles `slice(from, to)` over code points, as JavaScript has it; `placesOf` is undefined where that is not the call. */
+const slicing =
+  (placesOf: (first: number, second?: number) => Places | undefined): CallCompiler =>
+  (compiler, call) => {
+    const [first, second] = call.arguments.slice(1).map(placeOf);
+    const isKnown = first !== undefined && (second !== undefined || call.arguments.length < 3);
+    const places = isKnown ? placesOf(first, second) : undefined;
+    if (places === undefined) return compileRemembered(compiler, call);
+    return sliceColumn(compiler, compiler.compile(argumentOf(call, 0)), ...places);
+  };
+
+const leftPlaces = (count: number): Places => [0, count];
+
+const rightPlaces = (count: number): Places => (count === 0 ? [0, 0] : [-count, END]);
+
+/** As DuckDB's: a start of 0 is the place before the first, and a negative one counts from the end. */
+function substringPlaces(start: number, length?: number): Places | undefined {
+  if (length === undefined) return [start > 0 ? start - 1 : start, END];
+  if (length < 0) return undefined;
+  if (start > 0) return [start - 1, start - 1 + length];
+  if (start === 0) return [0, Math.max(0, length - 1)];
+  return [start, start + length >= 0 ? END : start + length];
+}
+
+function compileReverse(compiler: Compilation, call: CallExpression): Column {
+  const { kernels } = compiler.batch;
+  const room = new BatchRoom(compiler.batch);
+  return addTextStep(compiler, call, (text, out, rows) => {
+    const target = room.take(MAX_REVERSED_BYTES * Number(kernels.call.stringBytes(text.vector, rows)));
+    kernels.call.reverseStrings(text.vector, target, out.vector, rows);
+  });
+}
+
+function compileStrlen(compiler: Compilation, call: CallExpression): Column {
+  const { batch } = compiler;
+  const text = compiler.compile(argumentOf(call, 0));
+  const out = batch.newColumn("i64");
+  compiler.addStep((rows) => batch.kernels.call.countBytes(text.vector, out.vector, rows));
+  return out;
+}
+
+/** NULLs are left out: they are joined as empty texts. */
+function compileConcat(compiler: Compilation, call: CallExpression): Column {
+  const nothing: Expression = { kind: "literal", type: "string", value: "" };
+  const textCall = (name: string, ...parts: readonly Expression[]): Expression => ({
+    kind: "call",
+    type: "string",
+    function: name,
+    arguments: parts,
+  });
+  const parts = call.arguments.map((part) => textCall("coalesce", part, nothing));
+  return compiler.compile(parts.reduce((joined, part) => textCall("join", joined, part)));
+}
+
+export const SUBSTRINGS: Readonly<Record<string, CallCompiler>> = {
+  trim: trimming(3),
+  ltrim: trimming(1),
+  rtrim: trimming(2),
+  split_part: compileSplit,
+  left: slicing(leftPlaces),
+  right: slicing(rightPlaces),
+  substring: slicing(substringPlaces),
+  reverse: compileReverse,
+  replace: compileReplace,
+  translate: compileTranslate,
+  strpos: compileLocation,
+  strlen: compileStrlen,
+  concat: compileConcat,
+};

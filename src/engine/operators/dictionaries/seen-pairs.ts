@@ -1,0 +1,145 @@
+/**
+ * Details of expressions over two fields, such as the visitors that an address and a user agent make. Only rows whose fields
+ * are new to their group are computed and looked up; the others would change nothing.
+ */
+
+import { assert } from "../../../base/assert.js";
+import type { GroupTable } from "../../kernels/group-table.js";
+import type { Address } from "../../kernels/kernel-exports.js";
+import type { Expression, FieldExpression } from "../../plan.js";
+import { Batch, type Column } from "../batch.js";
+import { ExpressionCompiler } from "../expressions.js";
+import type { SideTableSteps } from "../side-table-steps.js";
+import { noFailures, type Step } from "../step.js";
+import type { NewPairs } from "./dictionary.js";
+import type { KeyMemo } from "./key-memo.js";
+
+interface SeenFields {
+  /** What the details are of; no bool. */
+  readonly argument: Expression;
+  readonly fields: readonly [FieldExpression, FieldExpression];
+  /** Their strings, from dictionaries. */
+  readonly columns: readonly [Column, Column];
+  /** The tables of groups and details, and the second field's dictionary: what was seen is void when one is emptied. */
+  readonly sources: readonly Pick<GroupTable, "emptiedTimes">[];
+  /** Of the first field's dictionary. Most strings come with the same other one again and again. */
+  readonly newPairs: NewPairs | undefined;
+}
+
+export class SeenPairs implements SideTableSteps {
+  readonly #batch: Batch;
+  readonly #seen: SeenFields;
+  readonly #memo: KeyMemo;
+  readonly #pairs: Column;
+  /** Those of the rows, a u32 for each. */
+  readonly #groups: Address;
+  readonly #compute: (count: number, rows: number) => void;
+  readonly #steps: readonly Step[];
+  readonly #details: SideTableSteps;
+  readonly #found: Address;
+  readonly #missedRows: Address;
+  readonly #missedIndexes: Address;
+  readonly #selection: Address;
+  #rows = 0;
+  #emptiedTimes = -1;
+
+  /** `compile` makes the steps for the rows that are new, whose argument comes from the compiler that it is given. */
+  constructor(
+    batch: Batch,
+    seen: SeenFields,
+    memo: KeyMemo,
+    compile: (compiler: ExpressionCompiler) => SideTableSteps,
+  ) {
+    this.#batch = batch;
+    this.#seen = seen;
+    this.#memo = memo;
+    this.#pairs = batch.newColumn("i64");
+    this.#groups = batch.newList();
+    this.#found = batch.newList();
+    this.#missedRows = batch.newList();
+    this.#missedIndexes = batch.newList();
+    this.#selection = batch.newList();
+    const argument = batch.newColumn(seen.argument.type);
+    this.#compute = compileOfSelected(batch, seen, argument);
+    const compiler = new ExpressionCompiler(batch, { column: () => argument });
+    compiler.define(seen.argument, argument);
+    this.#details = compile(compiler);
+    this.#steps = compiler.takeSteps();
+  }
+
+  note(count: number, rows: number): void {
+    const { kernels, selection, groups } = this.#batch;
+    kernels.call.scatterGroups(selection, groups, count, this.#groups);
+    this.#rows = rows;
+  }
+
+  fill(count: number): void {
+    this.#forgetIfVoid();
+    const { kernels, selection, groups } = this.#batch;
+    const { call, memory } = kernels;
+    const { address } = this.#memo;
+    const { vector } = this.#pairs;
+    const before = this.#groups;
+    const [found, missedRows, missedIndexes] = [this.#found, this.#missedRows, this.#missedIndexes];
+    const missed = this.#listMissed(count);
+    if (missed === 0) return;
+    call.copyMemory(this.#selection, selection, count * 4);
+    call.copyMemory(selection, missedRows, missed * 4);
+    call.gatherGroups(before, selection, missed, groups);
+    this.#compute(missed, this.#rows);
+    for (const step of this.#steps) step(this.#rows, noFailures());
+    this.#details.note(missed, this.#rows);
+    this.#details.fill(missed);
+    // Of the groups anything but 0 says that they were seen.
+    memory.bytes.fill(1, groups, groups + missed * 4);
+    call.fillKeyMemo(address, before, vector, found, missedRows, missedIndexes, groups, missed);
+    call.copyMemory(selection, this.#selection, count * 4);
+  }
+
+  /** Lists the rows whose fields may be new to their groups; returns how many. */
+  #listMissed(count: number): number {
+    const { kernels, selection } = this.#batch;
+    const { call } = kernels;
+    const { columns, newPairs } = this.#seen;
+    const [first, second] = columns;
+    const { address } = this.#memo;
+    const { vector } = this.#pairs;
+    const before = this.#groups;
+    const [found, rows, places] = [this.#found, this.#missedRows, this.#missedIndexes];
+    const pairs = { others: second.vector, groups: before, age: this.#emptiedTimes, count };
+    const changed = newPairs?.(pairs, { rows, places });
+    if (changed === 0) return 0;
+    call.pairStrings(first.vector, second.vector, vector, this.#rows);
+    return changed === undefined
+      ? call.probeKeyMemo(address, before, vector, selection, count, found, rows, places)
+      : call.reprobeMissed(address, before, vector, found, rows, places, 0, changed);
+  }
+
+  #forgetIfVoid(): void {
+    const emptiedTimes = this.#seen.sources.reduce((sum, source) => sum + source.emptiedTimes, 0);
+    if (emptiedTimes !== this.#emptiedTimes) this.#memo.reset();
+    this.#emptiedTimes = emptiedTimes;
+  }
+}
+
+/** Fills `out` with the argument for `count` selected rows of `rows`, and NULL for the others. The few are a batch of their own. */
+function compileOfSelected(batch: Batch, seen: SeenFields, out: Column): (count: number, rows: number) => void {
+  const { call, memory } = batch.kernels;
+  const few = new Batch(batch.kernels);
+  const copies = seen.columns.map((from) => ({ from, to: few.newColumn(from.type) }));
+  const compiler = new ExpressionCompiler(few, {
+    column: (name) => {
+      const copy = copies[seen.fields.findIndex((field) => field.name === name)];
+      assert(copy !== undefined, `the details are of the field ${name}`);
+      return copy.to;
+    },
+  });
+  const computed = compiler.compile(seen.argument);
+  const steps = compiler.takeSteps();
+  return (count, rows) => {
+    for (const { from, to } of copies) call.gatherWide(from.vector, batch.selection, count, to.vector);
+    memory.bytes.fill(1, few.live, few.live + count);
+    for (const step of steps) step(count, noFailures());
+    call.scatterWide(computed.vector, batch.selection, count, out.vector, rows);
+  };
+}

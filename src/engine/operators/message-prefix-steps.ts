@@ -1,0 +1,59 @@
+/** Operations for what stands before a message as calls of their kernels. */
+
+import { unreachable } from "../../base/assert.js";
+import { LEVEL_NAMES } from "../formats/level-names.js";
+import type { MessageDerivation } from "../formats/message-derivations.js";
+import type { WordOperation } from "../formats/word-operations.js";
+import type { Address } from "../kernels/kernel-exports.js";
+import type { Batch } from "./batch.js";
+import { asciiCodes, type FieldContext } from "./field-context.js";
+import type { Step } from "./step.js";
+
+/** `isOptional` is 1 behind the required prefix, as the kernels want it. */
+export function messagePrefixStep(
+  context: FieldContext,
+  operation: WordOperation,
+  isOptional: number,
+): (rows: number) => number {
+  const { batch } = context;
+  const { lines } = batch;
+  const { call } = batch.kernels;
+  const out = context.outOf(operation.field, "string");
+  switch (operation.kind) {
+    case "level": {
+      const names = levelSpans(batch);
+      return (rows) => call.takeLevel(lines, rows, names, LEVEL_NAMES.length, isOptional, out);
+    }
+    case "bracketed": {
+      const { mayLack = false, follower } = operation;
+      const [byte = 0] = follower === undefined ? [] : asciiCodes(follower);
+      return (rows) => call.takeBracketed(lines, rows, mayLack ? 1 : 0, byte, isOptional, out);
+    }
+    case "host":
+      return (rows) => call.takeHost(lines, rows, isOptional, out);
+    case "program":
+      return (rows) => call.takeProgram(lines, rows, isOptional, out);
+    default:
+      return unreachable(operation);
+  }
+}
+
+const LETTERS = 128;
+
+export function messageStep(context: FieldContext, derivation: MessageDerivation): Step {
+  const { batch } = context;
+  const { call } = batch.kernels;
+  const from = context.columnOf(derivation.from).vector;
+  const out = context.newColumn(derivation.field, "string").vector;
+  if (derivation.kind === "level-within") {
+    const levels = levelSpans(batch);
+    return (rows) => call.findLevels(from, levels, LEVEL_NAMES.length, out, rows);
+  }
+  const names = Array.from({ length: LETTERS }, (_, code) => derivation.names[String.fromCharCode(code)] ?? "");
+  const spans = batch.storeSpans(names.map((name) => encoder.encode(name)));
+  return (rows) => call.expandLetters(from, spans, out, rows);
+}
+
+const encoder = new TextEncoder();
+
+const levelSpans = (batch: Batch): Address => batch.storeSpans(LEVEL_NAMES.map((name) => encoder.encode(name)));

@@ -1,0 +1,123 @@
+/**
+ * The program of a range within which the format changes: each line is run by the program of the segment that it lies in. A
+ * stream, which is read from its beginning to its end, learns of the segments as their directives come by.
+ */
+
+import { assert } from "../../base/assert.js";
+import type { FormatSegment } from "../../job/format-segments.js";
+import { directiveOf, segmentsFrom } from "../formats/changing-format.js";
+import type { Address } from "../kernels/kernel-exports.js";
+import { LINE_BYTES } from "../kernels/layout.js";
+import type { Batch } from "./batch.js";
+import type { BatchProgram } from "./batch-program.js";
+import type { UnparsedLine } from "./first-unparsed.js";
+import type { ScanFailures } from "./step.js";
+
+const NEWLINE = 0x0a;
+/** Of a line in the table of lines. */
+const LINE_END = 4;
+
+export interface SegmentedRange {
+  readonly segments: readonly FormatSegment[];
+  /** Position of the file's first byte. */
+  readonly filePosition: bigint;
+  readonly isStream: boolean;
+}
+
+export class SegmentedProgram {
+  /** Which times a range has is not learned where its format changes. */
+  readonly watch = undefined;
+  readonly needle = undefined;
+  readonly records = undefined;
+  /** As of {@link BatchProgram}. */
+  unparsed: UnparsedLine | undefined;
+  readonly #batch: Batch;
+  readonly #range: SegmentedRange;
+  readonly #programOf: (format: string) => BatchProgram;
+  /** What begins a directive; undefined where all segments are known. */
+  readonly #directive: Uint8Array | undefined;
+  #segments: readonly FormatSegment[];
+  #fileName = "";
+  #nodeName: string | null = null;
+
+  constructor(batch: Batch, range: SegmentedRange, programOf: (format: string) => BatchProgram) {
+    this.#batch = batch;
+    this.#range = range;
+    this.#programOf = programOf;
+    this.#segments = range.segments;
+    const directive = range.isStream ? directiveOf(range.segments[0]?.format ?? "") : undefined;
+    this.#directive = directive === undefined ? undefined : new TextEncoder().encode(directive);
+  }
+
+  setOrigin(fileName: string, nodeName: string | null): void {
+    this.#fileName = fileName;
+    this.#nodeName = nodeName;
+  }
+
+  /** As {@link BatchProgram.run}. */
+  run(rows: number, failures: ScanFailures, origin: bigint): number {
+    const { memory } = this.#batch.kernels;
+    const { lines } = this.#batch;
+    const offset = Number(origin - this.#range.filePosition);
+    if (this.#directive !== undefined) this.#learn(rows, offset, this.#directive);
+    let answered = 0;
+    let left = rows;
+    const textStart = this.#lineStart(0);
+    while (left > 0) {
+      const at = this.#segments.findLastIndex(({ start }) => start <= offset + this.#lineStart(0));
+      const segment = this.#segments[at];
+      assert(segment !== undefined, "the first segment begins with the file");
+      const end = this.#segments[at + 1]?.start ?? Number.POSITIVE_INFINITY;
+      const count = this.#linesBefore(left, end - offset);
+      // Programs move the lines of a batch: those of the segments behind wait outside.
+      const rest = memory.bytes.slice(lines + count * LINE_BYTES, lines + left * LINE_BYTES);
+      const program = this.#programOf(segment.format);
+      program.setOrigin(this.#fileName, this.#nodeName);
+      const partStart = this.#lineStart(0);
+      const known = program.unparsed;
+      answered += program.run(count, failures, origin);
+      if (program.unparsed !== known) this.#noteUnparsed(program.unparsed, memory.bytes.subarray(textStart, partStart));
+      memory.bytes.set(rest, lines);
+      left -= count;
+    }
+    return answered;
+  }
+
+  /** `before`: the text of the batch before the lines that were run. */
+  #noteUnparsed(found: UnparsedLine | undefined, before: Uint8Array): void {
+    if (found === undefined || this.unparsed !== undefined) return;
+    const linesBefore = before.reduce((count, byte) => count + Number(byte === NEWLINE), 0);
+    this.unparsed = { ...found, line: (found.line ?? 0) + linesBefore };
+  }
+
+  #lineStart(row: number): Address {
+    return this.#batch.kernels.memory.view.getUint32(this.#batch.lines + row * LINE_BYTES, true);
+  }
+
+  /** How many of the first `rows` lines begin before an address; their addresses ascend. */
+  #linesBefore(rows: number, address: number): number {
+    let [low, high] = [0, rows];
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if (this.#lineStart(middle) < address) low = middle + 1;
+      else high = middle;
+    }
+    return low;
+  }
+
+  #learn(rows: number, offset: number, directive: Uint8Array): void {
+    const { bytes, view } = this.#batch.kernels.memory;
+    const [first] = directive;
+    for (let row = 0; row < rows; row += 1) {
+      const start = this.#lineStart(row);
+      if (bytes[start] !== first || !directive.every((byte, index) => bytes[start + index] === byte)) continue;
+      const end = view.getUint32(this.#batch.lines + row * LINE_BYTES + LINE_END, true);
+      const text = Buffer.from(bytes.slice(start, end)).toString("latin1");
+      const last = this.#segments.at(-1);
+      assert(last !== undefined, "the first segment begins with the file");
+      if (offset + start < last.start) continue;
+      const added = segmentsFrom(last.format, [{ start: offset + start, text }]).slice(1);
+      this.#segments = [...this.#segments, ...added];
+    }
+  }
+}

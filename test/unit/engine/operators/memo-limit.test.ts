@@ -1,0 +1,61 @@
+import { describe, expect, it } from "vitest";
+import { MemoLimit } from "../../../../src/engine/operators/calls/memo-limit.js";
+import { RandomStream } from "../../../sim/random-stream.js";
+
+const MOST = 1 << 17;
+
+/** What a memory under the limit comes to with rows of these values: how many are found, and the most that lie in it. */
+function remember(rows: number, drawn: (row: number) => number): { found: number; most: number; least: number } {
+  const limit = new MemoLimit();
+  const least = limit.results;
+  const known = new Set<number>();
+  let [found, most] = [0, 0];
+  for (let row = 0; row < rows; row += 1) {
+    if (known.size > limit.results && !limit.grow()) known.clear();
+    const value = drawn(row);
+    const isKnown = known.has(value);
+    limit.note(1, Number(isKnown));
+    found += Number(isKnown);
+    known.add(value);
+    most = Math.max(most, known.size);
+  }
+  return { found, most, least };
+}
+
+describe("the limit of remembered results", () => {
+  it("stays at the least for values that never come back", () => {
+    const { found, most, least } = remember(500_000, (row) => row);
+    expect(found).toBe(0);
+    expect(most).toBeLessThanOrEqual(least + 1);
+  });
+
+  it("grows to the most for values that come back from far away", () => {
+    const random = new RandomStream(1, "values");
+    const { found, most } = remember(2_000_000, () => random.integer(1, MOST));
+    expect(most).toBeGreaterThan(MOST / 2);
+    expect(found).toBeGreaterThan(1_000_000);
+  });
+
+  it("goes back to the least when values no longer come back", () => {
+    const random = new RandomStream(2, "values");
+    const limit = new MemoLimit();
+    while (limit.results < MOST) {
+      limit.note(limit.results, Math.round(limit.results * random.between(0.3, 0.9)));
+      limit.grow();
+    }
+    limit.note(MOST, 0);
+    expect(limit.grow()).toBe(false);
+    expect(limit.results).toBe(new MemoLimit().results);
+  });
+
+  it("stays at the most where that is still worth it", () => {
+    const limit = new MemoLimit();
+    while (limit.results < MOST) {
+      limit.note(10, 5);
+      expect(limit.grow()).toBe(true);
+    }
+    limit.note(10, 5);
+    expect(limit.grow()).toBe(false);
+    expect(limit.results).toBe(MOST);
+  });
+});
