@@ -1,4 +1,7 @@
-/** The kernels of assembly/dictionary.ts and assembly/key-memo.ts, for plans that share a scan. Part of `KernelExports`. */
+/**
+ * The kernels in assembly/dictionary.ts and assembly/key-memo.ts, used by plans that share a scan. Part of
+ * `KernelExports`.
+ */
 
 import type { Address, VectorAddress } from "./kernel-exports.js";
 

@@ -1,4 +1,4 @@
-/** Operating errors of the kernels' host. */
+/** Runtime errors raised by the kernel host. */
 
 export type KernelErrorCode = "memory-exhausted";
 

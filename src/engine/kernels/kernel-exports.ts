@@ -1,6 +1,6 @@
 /**
- * The kernels as TypeScript sees them. `Address` arguments point into the kernels' memory; meanings are documented at the
- * kernels. Returned addresses beyond 2 GiB come out negative: apply `>>> 0`.
+ * TypeScript signatures of the kernels, which are documented in assembly/. The type checker cannot verify them against
+ * the WebAssembly module, so change both together. A returned address above 2 GiB is negative: apply `>>> 0`.
  */
 
 import type { DictionaryKernels } from "./dictionary-kernels.js";
@@ -18,9 +18,9 @@ import type { RowKernels } from "./row-kernels.js";
 import type { TextKernels } from "./text-kernels.js";
 import type { UrlKernels } from "./url-kernels.js";
 
-/** A byte offset in the kernels' memory. */
+/** A byte offset in kernel memory. */
 export type Address = number;
-/** Address of a column's descriptor. */
+/** The address of a column descriptor. */
 export type VectorAddress = Address;
 
 export interface KernelExports extends DictionaryKernels, LineKernels, RowKernels, TextKernels, UrlKernels {
@@ -52,9 +52,12 @@ export interface KernelExports extends DictionaryKernels, LineKernels, RowKernel
     out: VectorAddress,
     rows: number,
   ): number;
-  /** Classes of tokens that their column did not take as they are, since the last call: see formats/records/guessed-types.ts. */
+  /**
+   * Returns and clears the classes of tokens that did not fit their column's type. See
+   * formats/records/guessed-types.ts.
+   */
   drainClasses(): number;
-  /** The first row of the class of a bit, counted from the lowest, among those taken last. */
+  /** Returns the first row of the class with this bit index, among the classes last drained. */
   firstRowOf(bit: number): number;
   recordClasses(tokens: VectorAddress, kinds: Address, live: Address, onlyCodes: number, rows: number): void;
   escapedBytes(tokens: VectorAddress, kinds: Address, rows: number): bigint;
@@ -134,7 +137,7 @@ export interface KernelExports extends DictionaryKernels, LineKernels, RowKernel
   selectLive(live: Address, rows: number, selection: Address): number;
   widenBounds(column: VectorAddress, live: Address, bounds: Address, rows: number): void;
 
-  /** `zone`: {i64 start, i64 offset} of each offset. */
+  /** `zone` holds `count` entries of {i64 start, i64 offset}. */
   localTimes(times: VectorAddress, zone: Address, count: number, out: VectorAddress, rows: number): void;
   utcTimes(times: VectorAddress, zone: Address, count: number, out: VectorAddress, rows: number): void;
   truncateTime(

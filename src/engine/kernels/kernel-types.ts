@@ -1,4 +1,4 @@
-/** The shapes that several kernels have in common: whoever picks one of them at run time calls it by its type. */
+/** Signatures shared by several kernels, so that callers can choose among them at run time. */
 
 import type { Address, VectorAddress } from "./kernel-exports.js";
 
@@ -10,7 +10,9 @@ export type CompareKernel = (
   rows: number,
 ) => void;
 
-/** Returns for how many live rows a token did not convert; without `live`, 0. `kinds` is 0 where tokens stand for themselves. */
+/**
+ * Returns the number of live rows whose token did not convert, or 0 if `live` is 0. `kinds` is 0 for plain text tokens.
+ */
 export type ConvertKernel = (
   tokens: VectorAddress,
   kinds: Address,

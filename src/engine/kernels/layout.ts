@@ -1,23 +1,25 @@
-/** Layouts and limits that the kernels and their host share; the kernels' side is in `assembly/`. All integers are little-endian. */
+/** Memory layouts and limits shared between the host and the kernels in assembly/. All integers are little-endian. */
 
-/** Lines in a batch at most. */
+/** Maximum number of lines in a batch. */
 export const BATCH_ROWS = 2048;
-/** Text in a batch, about: it stays in the second-level cache while the columns are computed. 32 KiB is 5 % slower. */
+/** Target text size of a batch. It stays in the L2 cache while the columns are computed; 32 KiB is 5% slower. */
 export const BATCH_TEXT_BYTES = 256 * 1024;
-/** The same where several plans look at a batch: each has rows and memos of its own, which it finds near for longer. */
+/**
+ * Target text size when several plans share a scan. Larger batches keep each plan's rows and memos in the cache longer.
+ */
 export const SHARED_BATCH_TEXT_BYTES = 1024 * 1024;
-/** Kernels load up to this many bytes beyond the end of a run of bytes. */
+/** Kernels may read up to this many bytes past the end of a buffer's contents. */
 export const LOAD_SLACK_BYTES = 192;
 
-/** {u32 cursor, u32 end} */
+/** A line: {u32 cursor, u32 end}. */
 export const LINE_BYTES = 8;
-/** A string of a column: {u32 address, u32 length}. */
+/** A string in a column: {u32 address, u32 length}. */
 export const SPAN_BYTES = 8;
 
-/** Descriptor of a column: `Vector` of assembly/vector.ts. */
+/** `Vector` in assembly/vector.ts: the descriptor of a column. */
 export const VECTOR = { values: 0, stride: 4, nulls: 8, nullStride: 12, sizeBytes: 16 } as const;
 
-/** `LineSplit` of assembly/lines.ts. */
+/** `LineSplit` in assembly/lines.ts. */
 export const LINE_SPLIT = {
   lineStart: 0,
   searchFrom: 4,
@@ -30,10 +32,10 @@ export const LINE_SPLIT = {
   sizeBytes: 32,
 } as const;
 
-/** `RecordShapes` of assembly/join-records.ts: two words, then {v128 lowest, v128 width, u32 length} for each shape. */
+/** `RecordShapes` in assembly/join-records.ts: two words, then {v128 lowest, v128 width, u32 length} per shape. */
 export const RECORD_SHAPES = { first: 16, shapeBytes: 48 } as const;
 
-/** `TextJoin` of assembly/join-texts.ts. */
+/** `TextJoin` in assembly/join-texts.ts. */
 export const TEXT_JOIN = {
   raw: 0,
   inner: 4,
@@ -61,10 +63,13 @@ export const TEXT_JOIN = {
   sizeBytes: 92,
 } as const;
 
-/** Places of a needle's two bytes are below: see assembly/sieve-lines.ts. */
+/**
+ * The two bytes that the prefilter searches for must be within this prefix of the needle. See
+ * assembly/prefilter-lines.ts.
+ */
 export const NEEDLE_PREFIX_BYTES = 32;
 
-/** `GroupTable` of assembly/group-table.ts. */
+/** `GroupTable` in assembly/group-table.ts. */
 export const GROUP_TABLE = {
   seed: 0,
   slots: 8,
@@ -82,43 +87,42 @@ export const GROUP_TABLE = {
   sizeBytes: 56,
 } as const;
 
-/** Keys of one small integer that are found by index. */
+/** Single-integer keys below this limit are looked up directly by index. */
 export const DIRECT_KEYS = 1024;
 export const SLOT_BYTES = 8;
 
-/** `Probe` of assembly/group-table.ts. */
+/** `Probe` in assembly/group-table.ts. */
 export const PROBE = { hashes: 0, keys: 4, nullMasks: 8, candidates: 12, groups: 16, sizeBytes: 24 } as const;
 
-/** A group's row: header, accumulators, key. `hashHigh` is the upper half of its hash. */
+/** A group row: header, accumulators, key. `hashHigh` is the upper half of the hash. */
 export const ROW = { hash: 0, hashHigh: 4, keyLength: 8, nullMask: 12, accumulators: 16 } as const;
 
-/** Results of `loadMemoizedResults`, in the accumulators of a table. */
+/** A memoized result within a table row. See assembly/memoized.ts. */
 export const RESULT = { value: 16, flags: 24, accumulatorBytes: 16 } as const;
 export const RESULT_FLAG = { known: 1, isNull: 2, malformed: 4 } as const;
 
-/** {u64 hash, u64 row}: what rows are sorted by. */
+/** A sort entry: {u64 hash, u64 row}. */
 export const SORT_ENTRY_BYTES = 16;
 export const SORT_COUNTER_BYTES = 2048 * 4;
 
-/** Kinds of the columns of a composed key, which are listed as {u32 vector, u32 kind, u32 position in the plan}. */
+/** Column kinds of a composite key. Each column is described by {u32 vector, u32 kind, u32 position in the plan}. */
 export const KEY_KIND = { wide: 0, bool: 1, string: 2 } as const;
 
 /** How `rankRows` reads an accumulator. */
 export const RANK_KIND = { count: 0, sum: 1, extreme: 2, extremeDouble: 3 } as const;
 
 /**
- * `RowOrder` of assembly/order-rows.ts, and its sort keys: {u32 kind, u32 place, u32 number of the key in the null mask, u32
- * flags} of each.
+ * `RowOrder` in assembly/order-rows.ts. Each sort key is {u32 kind, u32 index or offset, u32 null-mask bit, u32 flags}.
  */
 export const ROW_ORDER = { keys: 0, count: 4, fixedKeys: 8, stringKeys: 12, bound: 16, sizeBytes: 20 } as const;
 export const ORDER_KIND = { fixedKey: 0, stringKey: 1, count: 2, sum: 3, extreme: 4 } as const;
 export const ORDER_FLAG = { descending: 1, nullsFirst: 2 } as const;
 
-/** `TextTarget` of assembly/write-rows.ts, and the types of the values that are written. */
+/** `TextTarget` in assembly/write-rows.ts, and the type codes of the values that it writes. */
 export const TEXT_TARGET = { start: 0, end: 4, top: 8, wantedBytes: 12, sizeBytes: 16 } as const;
 export const OUTPUT_TYPE = { string: 0, i64: 1, interval: 1, timestamp: 2, bool: 3, f64: 4 } as const;
 
-/** Which details of a group decide, for `updateBestSideRows`. */
+/** Rules by which `updateBestSideRows` selects a group's best side-table rows. */
 export const BEST_SIDE_ROW = {
   lowestText: 1,
   highestText: 2,
@@ -127,21 +131,21 @@ export const BEST_SIDE_ROW = {
   lastPlace: 5,
 } as const;
 
-/** Stands for `_` in the segments of a pattern; never occurs in UTF-8. */
+/** Represents `_` in a LIKE segment. This byte never occurs in UTF-8. */
 export const LIKE_ANY_CHARACTER = 0xff;
 
 export const COMPARISON = { eq: 0, ne: 1, lt: 2, le: 3, gt: 4, ge: 5 } as const;
-/** Of `calculateIntegers`; doubles have `div` too. */
+/** Operators of `calculateIntegers` and `calculateDoubles`. */
 export const INTEGER_OPERATION = { add: 0, sub: 1, mul: 2, mod: 3 } as const;
 export const DOUBLE_OPERATION = { add: 0, sub: 1, mul: 2, div: 3, mod: 4 } as const;
-/** Of `findStrings`. */
+/** Modes of `findStrings`. */
 export const MATCH_MODE = { starts_with: 0, ends_with: 1, contains: 2 } as const;
 
-/** Stands for no slot, entry or node in a record program. */
+/** Marks a missing slot, entry or node in a record program. */
 export const RECORD_NONE = 0xffff_ffff;
-/** `ShapeTable` of assembly/json-shapes.ts: four words, and eight shapes of 64 steps of 64 bytes. */
+/** `ShapeTable` in assembly/json-steps.ts: four words, then eight shapes of 64 steps with 64 bytes each. */
 export const SHAPES = { sizeBytes: 16 + 8 * (16 + 64 * 64) } as const;
-/** Of `parseTime` in assembly/time-layouts.ts. */
+/** Layouts of `parseTime` in assembly/time-layouts.ts. */
 export const TIME_LAYOUT = {
   clf: 0,
   "clf-local": 1,
@@ -154,7 +158,7 @@ export const TIME_LAYOUT = {
   any: 8,
 } as const;
 
-/** `Inflation` of assembly/inflation.ts, with what follows it. */
+/** `InflateState` in assembly/inflate-state.ts. The size includes the tables that follow it. */
 export const INFLATION = {
   input: 12,
   inputEnd: 16,
@@ -164,17 +168,22 @@ export const INFLATION = {
   sizeBytes: 10_432,
 } as const;
 
-/** Characters of a key of assembly/entries.ts: 16 digits of the order, the file, the offset, a letter, and the value. */
+/**
+ * Offsets and markers in the keys of assembly/list-entries.ts. A key has the sort key (16 digits), the file, the
+ * offset, a NULL marker and the value.
+ */
 export const ENTRY = { file: 16, value: 44, noOrder: "g", isNull: "N" } as const;
 
-/** Inverse of the kernels' order-preserving map from doubles to integers. */
+/** The inverse of {@link orderedOfDouble}. */
 export function doubleOfOrdered(ordered: bigint): number {
   const bits = ordered < 0n ? BigInt.asIntN(64, ordered ^ 0x7fffffffffffffffn) : ordered;
   scratch.setBigInt64(0, bits);
   return scratch.getFloat64(0);
 }
 
-/** That map: NaN is one value above all others, and -0 is 0. */
+/**
+ * Maps a double to an integer with the same order, like the `orderDoubles` kernel. NaN sorts last, and -0 becomes 0.
+ */
 export function orderedOfDouble(value: number): bigint {
   scratch.setFloat64(0, value + 0);
   const bits = Number.isNaN(value) ? 0x7ff8000000000000n : scratch.getBigInt64(0);

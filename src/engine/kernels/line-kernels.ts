@@ -1,4 +1,4 @@
-/** The kernels that take text apart: into lines and records, and those into fields. Part of `KernelExports`. */
+/** Kernels that split text into lines and records, and parse those into fields. Part of `KernelExports`. */
 
 import type { Address, VectorAddress } from "./kernel-exports.js";
 

@@ -1,7 +1,4 @@
-/**
- * The kernels that read rows in an order as columns of a batch, and find those of some partitions; see assembly/rows-in-order.ts and
- * assembly/partitions.ts. Part of `KernelExports`.
- */
+/** Kernels for window functions; see assembly/window-rows.ts and assembly/partitions.ts. Part of `KernelExports`. */
 
 import type { Address } from "./kernel-exports.js";
 

@@ -1,4 +1,4 @@
-/** The kernels that search, change and join texts, and remember what became of them. Part of `KernelExports`. */
+/** Kernels that search, transform and concatenate strings, and that read memoized results. Part of `KernelExports`. */
 
 import type { Address, VectorAddress } from "./kernel-exports.js";
 import type { CompareKernel, PairKernel } from "./kernel-types.js";

@@ -1,9 +1,9 @@
-/** The kernels that read URLs and addresses, and make digests of texts. Part of `KernelExports`. */
+/** Kernels for URLs, IP addresses and string hashes. Part of `KernelExports`. */
 
 import type { Address, VectorAddress } from "./kernel-exports.js";
 
 export interface UrlKernels {
-  /** Returns how many rows are left to the host, which are listed at `others`. */
+  /** Lists the rows that the host must handle in `fallback`, and returns their count. */
   urlHosts(url: VectorAddress, target: Address, out: VectorAddress, fallback: Address, rows: number): number;
   hashStrings(text: VectorAddress, out: VectorAddress, rows: number): void;
   urlRoutes(url: VectorAddress, target: Address, out: VectorAddress, rows: number): void;
@@ -19,9 +19,9 @@ export interface UrlKernels {
   decodeUrls(text: VectorAddress, target: Address, out: VectorAddress, rows: number): void;
   translateStrings(text: VectorAddress, map: Address, target: Address, out: VectorAddress, rows: number): void;
   decodeCountryTable(table: Address, planes: Address, count: number): void;
-  /** Returns how many rows are left to the host, which are listed at `others`. */
+  /** Lists the rows that the host must handle in `fallback`, and returns their count. */
   findCountries(address: VectorAddress, table: Address, out: VectorAddress, fallback: Address, rows: number): number;
-  /** Returns how many rows have a text in `others`. */
+  /** Returns the number of rows that are not NULL in `fallback`. */
   writeNetworks(
     text: VectorAddress,
     live: Address,

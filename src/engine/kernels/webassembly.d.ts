@@ -1,4 +1,4 @@
-/** The part of WebAssembly that logmr uses. TypeScript declares it only along with a browser's whole document model. */
+/** The subset of the WebAssembly API that logmr uses. TypeScript declares it only as part of the DOM library. */
 declare namespace WebAssembly {
   class Module {
     constructor(bytes: Uint8Array);
@@ -10,7 +10,7 @@ declare namespace WebAssembly {
   class Memory {
     constructor(descriptor: { readonly initial: number; readonly maximum: number; readonly shared: boolean });
     readonly buffer: SharedArrayBuffer;
-    /** Throws a RangeError when there is no more. */
+    /** Throws a RangeError if the memory cannot grow. */
     grow(pages: number): number;
   }
 }

@@ -1,25 +1,25 @@
 /**
- * What stands before the time of an access log's line: perhaps a virtual host, a client or a list of them, and a user.
- * `twins/access-head.ts` says which is which.
+ * Parses the part of an access log line that precedes the timestamp: an optional virtual host, one or more clients, and
+ * a user. formats/interpreter/access-head.ts is the reference implementation and documents the rules.
  */
 
 import { findEnd } from "./delimited-fields";
 import { setNoToken, setNull, setToken, Vector } from "./vector";
 
-/** The columns to fill, 0 for what is not kept. */
+/** Output columns. A field that is not needed has address 0. */
 @unmanaged
 export class AccessLine {
   client: usize;
   ident: usize;
   user: usize;
-  /** 0: the kernels of such fields take up to four. */
+  /** Always 0. Pads the first three fields to the four outputs that the kernels in delimited-fields.ts accept. */
   fourthField: usize;
   time: usize;
   request: usize;
   status: usize;
   bytes: usize;
   host: usize;
-  /** 0 where the first word is the client, whatever it looks like. */
+  /** 0 if the first word is always the client, even when it looks like a host. */
   mayHaveHost: u32;
 }
 
@@ -29,12 +29,12 @@ const COMMA: u32 = 0x2c;
 const COLON: u32 = 0x3a;
 const OPEN: u32 = 0x5b;
 const SPACE: u32 = 0x20;
-/** In memory, because a constant of 16 bytes is made anew in each round of a loop. */
+/** Loaded from memory, because V8 rebuilds a v128 constant on every loop iteration. */
 const SPLATS = memory.data<u8>([0x20, 0x3a]);
 
 /**
- * Steps over the hosts in front of the lines in [from, behind), up to the first line that does not begin as most with a
- * host: `host client - user`, the host a name that begins with a letter. Returns where that line lies.
+ * Fast path for lines in [from, linesEnd) that start with `host client - user`, where the host starts with a letter.
+ * Consumes the host of each line. Returns the address of the first line entry that has another form.
  */
 export function takeHostsFast(lines: usize, from: usize, linesEnd: usize, access: AccessLine): usize {
   const space = v128.load_splat<u8>(SPLATS);
@@ -52,7 +52,7 @@ export function takeHostsFast(lines: usize, from: usize, linesEnd: usize, access
     const ident = start + usize(ctz(clientEnds)) + 1;
     const user = start + usize(ctz(identEnds)) + 1;
     if (user >= end || user - ident != 2 || u32(load<u8>(ident)) != DASH || u32(load<u8>(user)) == OPEN) break;
-    // One byte is no address, and may be a dash.
+    // A single byte cannot be an address, and may be a dash.
     if (ident - client < 3 || u32(load<u8>(ident - 2)) == COMMA) break;
     const colons = hitsAt(start, colon) & (hostEnds ^ (hostEnds - 1));
     if ((colons & (colons - 1)) != 0) break;
@@ -64,7 +64,10 @@ export function takeHostsFast(lines: usize, from: usize, linesEnd: usize, access
   return line;
 }
 
-/** Takes what stands before the time of one line, whatever it is. `isBehindHost`: its host was taken before. */
+/**
+ * Parses everything before the timestamp of one line, in any form. `isAfterHost` is true if the host was already
+ * consumed.
+ */
 export function takeHeadSlow(line: usize, row: u32, access: AccessLine, isAfterHost: bool): u32 {
   const start = load<u32>(line);
   const end = load<u32>(line, 4);
@@ -79,7 +82,9 @@ export function takeHeadSlow(line: usize, row: u32, access: AccessLine, isAfterH
   return u32(start != FAILED);
 }
 
-/** Behind the bracket that opens the time; 0 if this is no beginning of an access log's line. */
+/**
+ * Returns the address after the bracket that opens the timestamp, or 0 if this is not the start of an access log line.
+ */
 function headEnd(start: usize, end: usize, row: u32, access: AccessLine, isAfterHost: bool): usize {
   const first = wordEnd(start, end);
   const second = wordEnd(first + 1, end);
@@ -109,14 +114,14 @@ function headEnd(start: usize, end: usize, row: u32, access: AccessLine, isAfter
   return parseFromClient(start, first, last, end, row, access);
 }
 
-/** Whether the first of two words is a host, and the second one, up to `second`, the client. */
+/** Whether the first word is a host and the second word, which ends at `second`, is the client. */
 function isHostFirst(start: usize, first: usize, second: usize, isThirdMissing: bool, isIdentMissing: bool): bool {
   if (isDash(first + 1, second)) return isThirdMissing && !isAddress(start, first);
   if (isAddress(first + 1, second)) return true;
   return !isAddress(start, first) && (isIdentMissing || looksLikeHost(first + 1, second));
 }
 
-/** Keeps the client in [client, clientEnd), and the user behind the word that begins behind `last`. */
+/** Stores the client in [client, clientEnd), skips the ident that follows `last`, and stores the user. */
 function parseFromClient(client: usize, clientEnd: usize, last: usize, end: usize, row: u32, access: AccessLine): usize {
   const ident = wordEnd(last + 1, end);
   const user = ident + 1;
@@ -129,7 +134,7 @@ function parseFromClient(client: usize, clientEnd: usize, last: usize, end: usiz
   return userEnd + 2;
 }
 
-/** Keeps a host without its port; false for what no host ends with. */
+/** Stores a host without its port. Returns false if its last character is not valid in a host name. */
 function storeHost(out: usize, row: u32, start: usize, end: usize): bool {
   const isInBrackets = start < end && u32(load<u8>(start)) == OPEN;
   let last = end;
@@ -149,13 +154,13 @@ function storeText(out: usize, row: u32, start: usize, end: usize): void {
   if (out != 0) setToken(changetype<Vector>(out), row, start, end);
 }
 
-/** The first space at or behind `at`; `end` without one. */
+/** Returns the address of the first space at or after `at`, or `end`. */
 @inline
 function wordEnd(at: usize, end: usize): usize {
   return at < end ? findEnd(at, end, i8x16.splat(0x20), 0) : end;
 }
 
-/** The end of a client, or of a list of them with `, ` between. */
+/** Returns the end of a client, or of a list of clients separated by `, `. */
 function clientEnd(start: usize, end: usize): usize {
   let at = wordEnd(start, end);
   while (at < end && endsInComma(start, at)) at = wordEnd(at + 1, end);
@@ -172,7 +177,7 @@ function isDash(start: usize, end: usize): bool {
   return end - start == 1 && u32(load<u8>(start)) == DASH;
 }
 
-/** Whether one of the words in [start, end) is a dash. */
+/** Whether any word in [start, end) is a lone dash. */
 function hasDash(start: usize, end: usize): bool {
   for (let at = start; at < end; at++) {
     if (u32(load<u8>(at)) != DASH) continue;
@@ -181,7 +186,7 @@ function hasDash(start: usize, end: usize): bool {
   return false;
 }
 
-/** Whether a word is IPv6, or IPv4 perhaps with a port. */
+/** Whether a word is an IPv6 address, or an IPv4 address with an optional port. */
 function isAddress(start: usize, end: usize): bool {
   if (isIpv6(start, end)) return true;
   let hasDot = false;
@@ -193,13 +198,13 @@ function isAddress(start: usize, end: usize): bool {
   return hasDot;
 }
 
-/** Whether a word has two colons. */
+/** Treats any word with at least two colons as IPv6. */
 function isIpv6(start: usize, end: usize): bool {
   const first = findEnd(start, end, i8x16.splat(0x3a), 0);
   return first + 1 < end && findEnd(first + 1, end, i8x16.splat(0x3a), 0) < end;
 }
 
-/** Whether a word has a point or a colon, as names and addresses of hosts do. */
+/** Whether a word contains a dot or a colon, as host names and addresses do. */
 function looksLikeHost(start: usize, end: usize): bool {
   return findEnd(start, end, i8x16.splat(0x2e), 0) < end || findEnd(start, end, i8x16.splat(0x3a), 0) < end;
 }
@@ -229,7 +234,7 @@ function areDigits(start: usize, end: usize): bool {
   return true;
 }
 
-/** One bit for each of 64 bytes. */
+/** Returns a bitmask of the next 64 bytes that equal `needle`. */
 @inline
 function hitsAt(at: usize, needle: v128): u64 {
   const low = bitsAt(at, needle) | (bitsAt(at + 16, needle) << 16);

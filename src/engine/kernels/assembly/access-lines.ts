@@ -1,7 +1,7 @@
 /**
- * The beginning of an access log's line in one pass: three fields that end at spaces, the time in brackets, the request in
- * quotes, the status and the bytes. What is taken, kept and counted is what the kernels of those operations take
- * one after the other; a pass over the lines for each of them takes twice as long.
+ * Fused kernel for the start of an access log line: three space-delimited fields, the bracketed timestamp, the quoted
+ * request, the status and the size. Results and failure counts equal those of the separate kernels, which take twice as
+ * long because each makes its own pass over the lines.
  */
 
 import { AccessLine, takeHeadSlow, takeHostsFast } from "./access-heads";
@@ -13,7 +13,7 @@ import { spanOf, Vector } from "./vector";
 
 const FIELDS: u32 = 3;
 const KEEPS_FIRST: u32 = 1;
-/** More than the first one. */
+/** The ident or the user is needed. */
 const KEEPS_FIELDS: u32 = 2;
 const KEEPS_TIME: u32 = 4;
 const KEEPS_REQUEST: u32 = 8;
@@ -22,24 +22,24 @@ const KEEPS_BYTES: u32 = 32;
 
 const SPACE: u32 = 0x20;
 const BRACKET: u32 = 0x5b;
-/** `] "` and `" ` in memory order. */
+/** `] "` and `" ` as little-endian words. */
 const AFTER_TIME: u64 = 0x22205d;
 const AFTER_REQUEST: u64 = 0x2022;
 const THREE_BYTES: u64 = 0xffffff;
 const REQUEST_OFFSET: usize = CLF_TIME_BYTES + 3;
-/** In memory, because a constant of 16 bytes is made anew in each round of a loop. */
+/** Loaded from memory, because V8 rebuilds a v128 constant on every loop iteration. */
 const SPLATS = memory.data<u8>([0x20, 0x22, 0x5c]);
 
 /**
- * Takes the beginnings of all lines, with the contract of tokenizer.ts. Where a line is not as most are, hosts are taken off
- * it and off those behind it that have one too, and what is left of them may be as most lines are.
+ * Parses the start of every line, following the contract in tokenizer.ts. When the fast path rejects a line, tries to
+ * strip a virtual host from it and from the lines that follow, and then retries the fast path.
  */
 export function takeAccessLines(lines: usize, rows: u32, access: AccessLine): u32 {
   const linesEnd = lines + (usize(rows) << 3);
   if (access.host != 0) memory.fill(changetype<Vector>(access.host).nulls, 1, rows);
   let failed: u32 = 0;
   let line = lines;
-  /** The hosts of the lines before it are taken. */
+  /** Lines before this entry have had their hosts consumed. */
   let hostsEnd = lines;
   while (true) {
     line = takeAccessLinesFast(lines, line, linesEnd, access);
@@ -54,10 +54,10 @@ export function takeAccessLines(lines: usize, rows: u32, access: AccessLine): u3
 }
 
 /**
- * Takes the lines in [from, behind) up to the first that is not as most are, and returns where that lies. No call is made in
- * the loop, so that all it needs stays in registers.
+ * Fast path for the lines in [from, linesEnd). Returns the address of the first line entry that it cannot parse. The
+ * loop makes no calls, so its variables stay in registers.
  *
- * Whatever is found before `end` is what a search that `end` bounds would find.
+ * Searches read past `end`, but a match before `end` is the same one that a bounded search would find.
  */
 export function takeAccessLinesFast(lines: usize, from: usize, linesEnd: usize, access: AccessLine): usize {
   const space = v128.load_splat<u8>(SPLATS);
@@ -94,7 +94,7 @@ export function takeAccessLinesFast(lines: usize, from: usize, linesEnd: usize, 
     }
     at += usize(ctz(hits));
     if (at + 6 >= end) break;
-    // `" 200 `: after the exclusive or, digits are 0 to 9 and all else is 0.
+    // Expects `" 200 `. After the XOR, digits are 0 to 9 and the other bytes are 0.
     const status = load<u64>(at) ^ 0x0000203030302022;
     if ((((status + 0x0000007676760000) | status) & 0x0000008080800000) != 0) break;
     if ((status & 0x0000ff000000ffff) != 0) break;
@@ -120,7 +120,7 @@ export function takeAccessLinesFast(lines: usize, from: usize, linesEnd: usize, 
   return line;
 }
 
-/** What is kept, in one word, so that asking for it in a loop takes no load. */
+/** Packs the needed outputs into one word of flags, so that the loop can test them without loads. */
 function outputFlags(access: AccessLine): u32 {
   const keepsMore = (access.ident | access.user) != 0;
   return (
@@ -138,13 +138,13 @@ function storeValue(out: usize, row: usize, value: u64, isNull: u32): void {
   store<u8>(changetype<Vector>(out).nulls + (row >> 3), u8(isNull));
 }
 
-/** NULL for a single `-`. */
+/** Stores a string, or NULL for a lone `-`. */
 @inline
 function storeText(out: usize, row: usize, start: usize, end: usize): void {
   storeValue(out, row, spanOf(start, u32(end - start)), u32(end - start == 1) & u32(load<u8>(start) == 0x2d));
 }
 
-/** The operations on one line, one after the other. */
+/** Slow path: runs the separate operations on one line. */
 export function takeAccessLineSlow(line: usize, row: u32, access: AccessLine, isAfterHost: bool): u32 {
   return (
     (access.mayHaveHost != 0
@@ -157,7 +157,7 @@ export function takeAccessLineSlow(line: usize, row: u32, access: AccessLine, is
   );
 }
 
-/** One bit for each of 32 bytes. */
+/** Returns a bitmask of the spaces in the next 32 bytes. */
 @inline
 function spacesAt(at: usize, space: v128): u32 {
   return (

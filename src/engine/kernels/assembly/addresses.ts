@@ -1,4 +1,4 @@
-/** Addresses as they are written mostly; others are left to the host. */
+/** Parses IP addresses in their common notations. Other notations fall back to the host. */
 
 import { copyNulls, i64At, isNull, setI64, setNull, spanAddress, spanLength, spanOf, Vector } from "./vector";
 
@@ -10,7 +10,7 @@ const MAX_V4_BYTES: u32 = 15;
 
 export const NO_ADDRESS: u64 = u64.MAX_VALUE;
 
-/** The number of the up to three digits in front of `end`, behind `start`; above 255 where there is none, or more digits. */
+/** Parses the one to three digits in [start, end). Returns a value above 255 for any other length. */
 @inline
 function parseOctet(start: usize, end: usize): u32 {
   const length = u32(end - start);
@@ -19,7 +19,7 @@ function parseOctet(start: usize, end: usize): u32 {
   return (digits >> 24) + ((digits >> 16) & 15) * 10 + ((digits >> 8) & 15) * 100;
 }
 
-/** Four numbers up to 255, of three digits at most. */
+/** Parses a dotted quad: four numbers up to 255, each with at most three digits. */
 export function parseV4(start: usize, length: u32): u64 {
   if (length > MAX_V4_BYTES) return NO_ADDRESS;
   const bytes = v128.load(start);
@@ -38,10 +38,13 @@ export function parseV4(start: usize, length: u32): u64 {
   return (a | b | c | d) > 255 ? NO_ADDRESS : u64((a << 24) | (b << 16) | (c << 8) | d);
 }
 
-/** The first 64 bits of an address of IPv6; {@link NO_ADDRESS} for other texts, and if it begins with `::` or ends in IPv4. */
+/**
+ * Returns the first 64 bits of an IPv6 address. Returns {@link NO_ADDRESS} for invalid input, and for addresses that
+ * start with `::` or end in a dotted quad.
+ */
 export function networkOfV6(start: usize, length: u32): u64 {
   const end = start + length;
-  /** The groups before `::`, in their places; and the last eight behind it. */
+  /** `front` holds the groups before `::` in their final positions. `high` and `low` hold the groups after it. */
   let front: u64 = 0;
   let high: u64 = 0;
   let low: u64 = 0;
@@ -73,7 +76,10 @@ export function networkOfV6(start: usize, length: u32): u64 {
   return (hasGap ? groups < 8 : groups == 8) ? front | high : NO_ADDRESS;
 }
 
-/** Writes the lowest 8 bits and a dot, which 4 bytes hold; returns the address behind them. */
+/**
+ * Writes the low 8 bits of `address` in decimal and then a dot, with one 4-byte store. Returns the address after the
+ * dot.
+ */
 @inline
 function writeOctet(top: usize, address: u32): usize {
   const octet = address & 255;
@@ -86,9 +92,11 @@ function writeOctet(top: usize, address: u32): usize {
 }
 
 /**
- * Networks of `bits` bits, 0 to 32, written to `target` as `192.0.2.0/24`, 20 bytes a row at most. Where a text is no such
- * address the network is NULL, and the text stands in `others`, which is NULL for all other rows. Returns how many do, of those
- * that are `live`.
+ * Writes the network of each IPv4 address to `target` as `192.0.2.0/24`, using at most 20 bytes per row. `bits` is the
+ * prefix length, 0 to 32.
+ *
+ * If a live row is not an IPv4 address, its output is NULL and its string goes to `fallback`, which is NULL in all
+ * other rows. Returns the number of such rows.
  */
 export function writeNetworks(
   text: Vector,
@@ -118,7 +126,7 @@ export function writeNetworks(
     const network = u32(address) & mask;
     let end = writeOctet(writeOctet(writeOctet(writeOctet(top, network >> 24), network >> 16), network >> 8), network);
     store<u8>(end - 1, SLASH);
-    // The bits are written as the parts are, without their dot.
+    // Write the prefix length like an octet, and drop the dot.
     end = writeOctet(end, bits) - 1;
     setI64(out, row, spanOf(top, u32(end - top)));
     top = end;

@@ -1,10 +1,11 @@
 /**
- * Updating and merging accumulators, one aggregate at a time. `groups` holds row addresses by position in the selection;
- * `offset` is the accumulator's place in a row. An accumulator of zeros is the identity of every aggregate.
+ * Updates and merges accumulators, one aggregate at a time. `groups` holds group row addresses, indexed by position in
+ * the selection. `offset` locates the accumulator within a row. An all-zero accumulator is the identity of every
+ * aggregate.
  *
  *   count       u64
- *   sum         i128, whose high half is shifted left by one to make room for the bit "a value was seen"
- *   min, max    i64, and u64 1 once a value was seen
+ *   sum         i128; the high half is shifted left by one, and its low bit is set once a value was seen
+ *   min, max    i64, then a u64 that is 1 once a value was seen
  */
 
 import { i64At, isNull, Vector } from "./vector";
@@ -46,7 +47,7 @@ export function sumValues(groups: usize, selection: usize, count: u32, column: V
   }
 }
 
-/** As {@link countRows} and {@link sumValues}, which most plans want together. */
+/** Fuses {@link countRows} and {@link sumValues}, which most plans use together. */
 export function countAndSum(
   groups: usize,
   selection: usize,
@@ -67,7 +68,7 @@ export function countAndSum(
   }
 }
 
-/** A NULL is added as 0: which requests sent no bytes cannot be guessed. */
+/** Adds NULL as 0 instead of branching, because the CPU cannot predict which rows are NULL. */
 @inline
 function addValue(address: usize, value: i64, missing: i64): void {
   const added = value & (missing - 1);

@@ -1,6 +1,6 @@
 /**
- * Arithmetic and conversions. Integers are checked: the kernels return how many live rows overflowed, and the host turns
- * that into an error. A remainder by an integer zero is NULL; doubles follow IEEE 754.
+ * Arithmetic and casts. Integer kernels return the number of live rows that overflowed, which the host reports as an
+ * error. An integer remainder by zero is NULL. Doubles follow IEEE 754.
  */
 
 import { boolAt, copyNulls, f64At, i64At, isNull, joinNulls, pairAt, setF64, setI64, setNull, spanAddress, spanLength, Vector } from "./vector";
@@ -50,8 +50,8 @@ export function calculateIntegers(
 }
 
 /**
- * Adds, subtracts or multiplies two rows at a time. False if an operand is so large that a result may overflow: a sum has room for
- * two of 62 bits and a sign, a product for two of 31 bits and a sign.
+ * Adds, subtracts or multiplies two rows at a time. Returns false if any operand is large enough to risk an overflow:
+ * more than 62 bits plus sign for a sum, or more than 31 bits plus sign for a product.
  */
 function calculateSmall(operator: u32, left: Vector, right: Vector, out: Vector, rows: u32): bool {
   const bits = operator == MULTIPLY ? 31 : 62;
@@ -99,7 +99,10 @@ export function integersToDoubles(column: Vector, out: Vector, rows: u32): void 
   copyNulls(column, out, rows);
 }
 
-/** Rounds half to even, as DuckDB does. What is outside the range of i64 is NULL; returns how many live rows that befell. */
+/**
+ * Rounds half to even, like DuckDB. Values outside the i64 range become NULL. Returns the number of live rows that
+ * failed.
+ */
 export function doublesToIntegers(column: Vector, live: usize, out: Vector, rows: u32): u32 {
   let failures: u32 = 0;
   for (let row: u32 = 0; row < rows; row++) {
@@ -118,8 +121,8 @@ function isSpace(byte: u8): bool {
 }
 
 /**
- * Reads strings that are a number between spaces: `12`, `-3.50`, `1e5`; halves are rounded away from zero, as DuckDB does.
- * Anything else, and what does not fit, is NULL; returns how many live rows that befell.
+ * Parses numbers such as `12`, `-3.50` and `1e5`, ignoring surrounding whitespace. Rounds half away from zero, like
+ * DuckDB. Invalid and out-of-range values become NULL. Returns the number of live rows that failed.
  */
 export function stringsToIntegers(column: Vector, live: usize, out: Vector, rows: u32): u32 {
   let failures: u32 = 0;
@@ -134,12 +137,12 @@ export function stringsToIntegers(column: Vector, live: usize, out: Vector, rows
   return failures;
 }
 
-/** What {@link readInteger} found. */
+/** Result of the last {@link readInteger} call. */
 let readValue: i64 = 0;
 
 const MAX_BEFORE_DIGIT: u64 = 922337203685477580;
 
-/** Whether all of `at` to `end` is one number that fits. */
+/** Returns true if [start, stop) holds exactly one number and it fits in an i64. */
 function readInteger(start: usize, stop: usize): bool {
   let at = start;
   let end = stop;
@@ -169,11 +172,11 @@ function isDigit(byte: u8): bool {
   return byte - 0x30 <= 9;
 }
 
-/** Beyond this, every number but 0 is too large or rounds to 0. */
+/** With a larger exponent, every nonzero number either overflows or rounds to 0. */
 const MAX_EXPONENT: i32 = 100_000_000;
 let exponent: i32 = 0;
 
-/** Reads a sign and digits up to `end` into {@link exponent}; 0 if they are none. */
+/** Parses an optional sign and digits up to `end` into {@link exponent}. Returns 0 if they are invalid. */
 function readExponent(start: usize, end: usize): usize {
   let at = start;
   const isNegative = at < end && load<u8>(at) == 0x2d;
@@ -189,7 +192,7 @@ function readExponent(start: usize, end: usize): usize {
   return at;
 }
 
-/** The digits of both runs with the point moved by {@link exponent}, rounded. */
+/** Combines the integer and fraction digits, shifts the decimal point by {@link exponent}, and rounds. */
 function roundDigits(integer: usize, point: usize, fraction: usize, end: usize, isNegative: bool): bool {
   const integerDigits = i64(point - integer);
   const digits = integerDigits + i64(end - fraction);

@@ -1,6 +1,7 @@
 /**
- * Of the details of a group, the ones that decide: the lowest text, the first place. A group has a row {u64 row, u64 row}
- * in a table of its own, that of the best details so far; what each of the two is for, one of the constants below says.
+ * Finds the side-table rows that determine a group's result, such as its minimum string or its first location. A
+ * separate table tracks the best rows so far as {u64 row, u64 row} per group. Each of the two is selected by one of the
+ * rules below.
  */
 
 import { compareBytes } from "./bytes";
@@ -10,13 +11,14 @@ import { GroupTable, ROW_HEADER_BYTES, rowBytes, rowKey } from "./group-table";
 const MIN_STRING: u32 = 1;
 const MAX_STRING: u32 = 2;
 const FIRST_LOCATION: u32 = 3;
-/** Of a value that is not NULL. */
+/** The first location whose value is not NULL. */
 const FIRST_NON_NULL_LOCATION: u32 = 4;
 const LAST_LOCATION: u32 = 5;
 
 /**
- * Notes the best of `count` rows of a side table from `from` on at the rows `found` of their groups, by one (`second` 0) or
- * two rules. `fixedCount` and `stringCount` are those of the side table; bit `detailKey` of a null mask is the detail's.
+ * Updates the best rows from `count` side-table rows starting at `from`. `found` holds the tracking row of each one's
+ * group. `first` and `second` are rules; `second` may be 0. `fixedCount` and `stringCount` describe the side table's
+ * key, and `sideKey` is the null-mask bit of its extra key column.
  */
 export function updateBestSideRows(
   side: GroupTable,
@@ -56,7 +58,7 @@ function isBetter(side: GroupTable, row: usize, other: usize, rule: u32, fixedCo
   if (rule == MIN_STRING) return compareStrings(side, row, other, fixedCount, stringCount) < 0;
   if (rule == MAX_STRING) return compareStrings(side, row, other, fixedCount, stringCount) > 0;
   const order = compareLocations(row, other);
-  // Files of one name on several nodes may have values at one place: then the lower row decides, as good as any.
+  // Files with the same name on different nodes can share a location. Break the tie deterministically by row order.
   if (order == 0) return compareRows(side, row, other) < 0;
   return rule == LAST_LOCATION ? order > 0 : order < 0;
 }
@@ -72,7 +74,7 @@ function compareStrings(side: GroupTable, left: usize, right: usize, fixedCount:
   );
 }
 
-/** Where in the key bytes the last text begins; it reaches up to their end. */
+/** Returns the offset of the last string within a key. That string extends to the end of the key. */
 function lastStringStart(key: usize, fixedCount: u32, stringCount: u32): u32 {
   const lengths = fixedCount << 3;
   let start = lengths + ((stringCount - 1) << 2);
@@ -80,7 +82,7 @@ function lastStringStart(key: usize, fixedCount: u32, stringCount: u32): u32 {
   return start;
 }
 
-/** The order of the accumulators of places.ts: {i64 time, u64 file, u64 offset}. */
+/** Compares the accumulators of locations.ts: {i64 time, u64 file, u64 offset}. */
 function compareLocations(left: usize, right: usize): i32 {
   if (load<i64>(left, 16) != load<i64>(right, 16)) return load<i64>(left, 16) < load<i64>(right, 16) ? -1 : 1;
   if (load<u64>(left, 24) != load<u64>(right, 24)) return load<u64>(left, 24) < load<u64>(right, 24) ? -1 : 1;
@@ -89,8 +91,8 @@ function compareLocations(left: usize, right: usize): i32 {
 }
 
 /**
- * Appends {u64 0, u64 row} of the best details that stand in the rows [from, end) of the groups' table at `entries`, each
- * once; returns the address behind the last.
+ * Appends {u64 0, u64 row} to `entries` for each distinct best row tracked in [from, end). Returns the address after
+ * the last entry.
  */
 export function listBestSideRows(groups: GroupTable, from: usize, end: usize, entries: usize): usize {
   let row = from;

@@ -1,14 +1,14 @@
-/** Comparing and copying runs of bytes. Loads may reach 16 bytes beyond a run; the host keeps memory there. */
+/** Compares and copies byte ranges. Loads may read up to 16 bytes past a range; the host keeps that memory valid. */
 
 import { partialWord } from "./hash";
 
-/** From its byte 16 - n on, a mask of the first n bytes of 16. */
+/** A 16-byte load at offset 16 - n yields a mask of the first n bytes. */
 export const MASKS = memory.data<u8>([
   255, 255, 255, 255, 255, 255, 255, 255, 255, 255, 255, 255, 255, 255, 255, 255, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0,
   0, 0, 0,
 ]);
 
-/** The last words that are compared may overlap those before, so that no length needs a loop over its remainder. */
+/** The last load may overlap the previous one, which avoids a loop over the remaining bytes. */
 export function equalBytes(left: usize, right: usize, length: u32): bool {
   if (length >= 16) {
     const last = length - 16;
@@ -25,8 +25,8 @@ export function equalBytes(left: usize, right: usize, length: u32): bool {
 }
 
 /**
- * {@link equalBytes} for loops in which most keys have 8 to 64 bytes: a branch on how many 16 bytes there are would be guessed
- * wrong too often.
+ * Variant of {@link equalBytes} for loops where most keys have 8 to 64 bytes. It avoids branching on the number of
+ * 16-byte blocks, which is often mispredicted.
  */
 @inline
 export function equalKeys(left: usize, right: usize, length: u32): bool {
@@ -51,7 +51,7 @@ export function equalKeys(left: usize, right: usize, length: u32): bool {
   return equalBytes(left, right, length);
 }
 
-/** Negative, 0 or positive: the order of the bytes, a prefix before what it begins. */
+/** Compares lexicographically and returns a negative number, 0 or a positive number. A prefix sorts first. */
 export function compareBytes(left: usize, leftLength: u32, right: usize, rightLength: u32): i32 {
   const shared = leftLength < rightLength ? leftLength : rightLength;
   let offset: u32 = 0;
@@ -92,7 +92,7 @@ export function copyWords(target: usize, source: usize, length: u32): void {
   if (pairs < length) store<u64>(target + pairs, load<u64>(source + pairs));
 }
 
-/** Copies `length` bytes, and up to 15 more: for runs that are written one behind the other. */
+/** Copies `length` bytes and may overwrite up to 15 more. Use it to append strings back to back. */
 @inline
 export function copyRun(target: usize, source: usize, length: u32): void {
   for (let offset: usize = 0; offset < usize(length); offset += 16) {
@@ -100,7 +100,7 @@ export function copyRun(target: usize, source: usize, length: u32): void {
   }
 }
 
-/** Copies `length` bytes exactly. */
+/** Copies exactly `length` bytes. */
 export function copyBytes(target: usize, source: usize, length: u32): void {
   let offset: u32 = 0;
   while (offset + 8 <= length) {
@@ -113,12 +113,12 @@ export function copyBytes(target: usize, source: usize, length: u32): void {
   }
 }
 
-/** {@link copyRun} for the host, which copies shared memory word by word. */
+/** Exports {@link copyRun} to the host, because JavaScript copies shared memory one word at a time. */
 export function copyMemory(target: usize, source: usize, length: u32): void {
   copyRun(target, source, length);
 }
 
-/** Writes zeros, a multiple of 16: the host fills shared memory byte by byte. */
+/** Zeroes a multiple of 16 bytes for the host, because JavaScript fills shared memory one byte at a time. */
 export function clearMemory(target: usize, length: u32): void {
   for (let offset: u32 = 0; offset < length; offset += 16) v128.store(target + offset, i8x16.splat(0));
 }

@@ -1,13 +1,13 @@
-/** Checking the rows of a partial that comes from outside, before anything follows their lengths. */
+/** Validates the rows of an untrusted partial before any other code relies on their lengths. */
 
 import { hashKey } from "./hash";
 import { compareRows } from "./sort-rows";
 import { GroupTable, ROW_HEADER_BYTES, rowBytes, rowKey } from "./group-table";
 
 /**
- * Checks the whole rows in [from, end): lengths, the layout of composite keys, padding, hashes, and with `isOrdered` strictly
- * ascending order. Stops in front of a row that `end` cuts, or that is wrong; returns its address.
- * Whether it was wrong or cut, the caller knows by what is left.
+ * Validates the rows in [from, end): lengths, composite key layout, padding, hashes and, with `isOrdered`, strictly
+ * ascending order. Returns the address of the first row that is invalid or truncated by `end`. The caller distinguishes
+ * the two cases by the number of bytes left.
  */
 export function checkRows(
   table: GroupTable,

@@ -1,4 +1,4 @@
-/** Times of access logs, `dd/Mon/yyyy:hh:mm:ss +hhmm`, as microseconds since 1970 UTC. */
+/** Parses Common Log Format timestamps, `dd/Mon/yyyy:hh:mm:ss +hhmm`, into microseconds since the Unix epoch. */
 
 import { daysInMonth, daysOfDate, MICROS_PER_DAY, MICROS_PER_SECOND, monthOf, twoDigits } from "./timestamps";
 import { lowBytes, setNoToken, Vector } from "./vector";
@@ -7,15 +7,15 @@ const FAILED: u32 = 0xffffffff;
 export const CLF_TIME_BYTES: u32 = 26;
 
 /**
- * The first 16 bytes of the last time that was read, `dd/Mon/yyyy:hh:m`, its zone as it is written, and the time they
- * stand for: most lines of a log share them with the one before, so that only the rest is converted. No zone has bits above
- * the 48th: nothing is known yet.
+ * Cache of the last timestamp: its first 16 bytes (`dd/Mon/yyyy:hh:m`), its raw zone, and the time that they represent.
+ * Most lines share these with the previous line, so only the remaining digits need parsing. A zone has 48 bits, so the
+ * initial all-ones value never matches.
  */
 const CACHE = memory.data<u64>([0, 0, ~(<u64>0), 0]);
 
 /**
- * Takes a time, then the low `suffixLength` (0 to 8) bytes of `suffix`, with the contract of tokenizer.ts. Times that begin
- * as the one before are taken here, all others one by one.
+ * Parses a timestamp followed by the low `suffixLength` (0 to 8) bytes of `suffix`, following the contract in
+ * tokenizer.ts. Cache hits are handled inline.
  */
 export function takeClfTime(lines: usize, rows: u32, suffix: u64, suffixLength: u32, out: usize): u32 {
   const mask = lowBytes(suffixLength);
@@ -45,7 +45,7 @@ export function takeClfTime(lines: usize, rows: u32, suffix: u64, suffixLength: 
   return failed;
 }
 
-/** {@link takeClfTime} for the line of one row. A function of its own, so that the loop keeps the registers. */
+/** Slow path of {@link takeClfTime} for one line. It is a separate function to reduce register pressure in the loop. */
 export function takeClfTimeSlow(line: usize, suffix: u64, suffixLength: u32, out: usize, row: u32): u32 {
   const start = load<u32>(line);
   const end = load<u32>(line, 4);
@@ -68,7 +68,7 @@ export function takeClfTimeSlow(line: usize, suffix: u64, suffixLength: u32, out
   return u32(start != FAILED);
 }
 
-/** Reads the 26 bytes of `dd/Mon/yyyy:hh:mm:ss +hhmm`; i64.MIN_VALUE if they are not such a time. */
+/** Parses the 26 bytes of `dd/Mon/yyyy:hh:mm:ss +hhmm`. Returns i64.MIN_VALUE if they are invalid. */
 export function parseClfTime(at: usize): i64 {
   const low = load<u64>(at);
   const high = load<u64>(at, 8);
@@ -87,7 +87,7 @@ export function parseClfTime(at: usize): i64 {
   return start + microsOf(rest);
 }
 
-/** 0 if the 26 bytes are a time that begins as the last one. */
+/** Returns 0 if the 26 bytes are a valid timestamp with the cached prefix and zone. */
 @inline
 export function diffFromCached(at: usize): u64 {
   const rest = clockOf(at);
@@ -99,25 +99,25 @@ export function diffFromCached(at: usize): u64 {
   );
 }
 
-/** The time of which {@link diffFromCached} says nothing else. */
+/** Converts a timestamp for which {@link diffFromCached} returned 0. */
 @inline
 export function microsFromCached(at: usize): i64 {
   return load<i64>(CACHE, 24) + microsOf(clockOf(at));
 }
 
-/** `m:ss` in one word: after the exclusive or, digits are 0 to 9 and the colon is 0. */
+/** Loads `m:ss` as one word. After the XOR, digits are 0 to 9 and the colon is 0. */
 @inline
 function clockOf(at: usize): u32 {
   return load<u32>(at, 16) ^ 0x30303a30;
 }
 
-/** 0 if the word is two digits behind a colon behind a digit. */
+/** Returns 0 if the word is a digit, a colon and two digits. */
 @inline
 function clockMismatch(rest: u32): u64 {
   return u64(((rest + 0x76767f76) | rest) & 0x80808080);
 }
 
-/** 60 is a leap second: the first second of the next minute. */
+/** Second 60 is a leap second, and counts as the first second of the next minute. */
 @inline
 function secondOf(rest: u32): u32 {
   return ((rest >> 16) & 15) * 10 + (rest >> 24);
@@ -128,7 +128,7 @@ function microsOf(rest: u32): i64 {
   return i64((rest & 15) * 60 + secondOf(rest)) * MICROS_PER_SECOND;
 }
 
-/** The time of `dd/Mon/yyyy:hh:m`, ten minutes at most before the one that is read. */
+/** Parses `dd/Mon/yyyy:hh:m`, which is the timestamp rounded down to ten minutes. */
 function parseTenMinutes(at: usize): i64 {
   const midnight = parseDateAndZone(at);
   const hour = twoDigits(at + 12);
@@ -137,7 +137,7 @@ function parseTenMinutes(at: usize): i64 {
   return midnight + i64(hour * 60 + tens * 10) * 60 * MICROS_PER_SECOND;
 }
 
-/** Midnight of the written date, shifted to UTC by the written zone; i64.MIN_VALUE if either is malformed. */
+/** Returns local midnight of the date, converted to UTC, or i64.MIN_VALUE if the date or zone is malformed. */
 function parseDateAndZone(at: usize): i64 {
   const day = twoDigits(at);
   const month = monthOf(at + 3);

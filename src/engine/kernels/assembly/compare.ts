@@ -1,4 +1,4 @@
-/** Comparisons and NULL tests over columns. The result is a column of bools; a NULL operand gives NULL. */
+/** Comparisons and NULL tests. Each produces a boolean column; comparing with NULL yields NULL. */
 
 import { compareBytes, equalBytes } from "./bytes";
 import { boolAt, f64At, i64At, isNull, joinNulls, pairAt, setBool, setNull, spanAddress, spanLength, Vector } from "./vector";
@@ -19,7 +19,7 @@ function matchesOrder(operator: u32, order: i32): u32 {
   return u32(order >= 0);
 }
 
-/** Each operator is `=` or `>`, with its operands swapped or its result negated. */
+/** Reduces every operator to `=` or `>` by swapping the operands or negating the result. */
 export function compareIntegers(operator: u32, left: Vector, right: Vector, out: Vector, rows: u32): void {
   const isEquality = operator <= NOT_EQUAL;
   const isSwapped = operator != GREATER && operator != LESS_OR_EQUAL;
@@ -41,7 +41,7 @@ export function compareIntegers(operator: u32, left: Vector, right: Vector, out:
   joinNulls(left, right, out, rows);
 }
 
-/** Four lanes of 32 bits: all ones where the left one of four rows is the greater one, or where both are equal. */
+/** Compares four rows. Each 32-bit lane is all ones if a = b (with `isEquality`) or a > b (without). */
 @inline
 function compareFour(isEquality: bool, a: usize, aStride: usize, b: usize, bStride: usize, row: u32): v128 {
   const x = pairAt(a, aStride, row);
@@ -71,7 +71,7 @@ export function compareBools(operator: u32, left: Vector, right: Vector, out: Ve
   }
 }
 
-/** Strings compare by bytes, which for UTF-8 is the order of code points. */
+/** Compares bytewise, which for UTF-8 equals code point order. */
 export function compareStrings(operator: u32, left: Vector, right: Vector, out: Vector, rows: u32): void {
   for (let row: u32 = 0; row < rows; row++) {
     const missing = isNull(left, row) | isNull(right, row);

@@ -1,19 +1,19 @@
-/** Countries of addresses as they are written mostly; others are left to the host. */
+/** Looks up the countries of IP addresses in common notations. Other notations fall back to the host. */
 
 import { COLON, networkOfV6, NO_ADDRESS, parseV4 } from "./addresses";
 import { i64At, isNull, setI64, setNull, spanAddress, spanLength, Vector } from "./vector";
 
 @unmanaged
 export class Countries {
-  /** Where ranges of addresses begin, ascending: u32. */
+  /** First address of each IPv4 range, ascending (u32). */
   starts: usize;
-  /** Places among the codes: u8. */
+  /** Index into `codes` for each range (u8). */
   countries: usize;
-  /** Spans; an empty one for no country. */
+  /** Spans of the country codes. An empty span means no country. */
   codes: usize;
-  /** How many ranges begin before each of the 65536 prefixes of 16 bits, and in all: u32. */
+  /** Number of ranges that start before each of the 65,536 /16 prefixes, followed by the total (u32). */
   prefixes: usize;
-  /** The same of IPv6, whose starts are u64. These are filled from the planes at its first address; the planes are 0 then. */
+  /** The IPv6 table, with u64 starts. It is decoded from `v6Planes` on first use, which then becomes 0. */
   v6Starts: usize;
   v6Countries: usize;
   v6Count: u32;
@@ -21,8 +21,8 @@ export class Countries {
 }
 
 /**
- * Fills the starts and prefixes of a table with `count` ranges. `planes` has the distances between starts, first the lowest bytes
- * of all.
+ * Decodes `starts` and `prefixes` for `count` ranges. `planes` holds the deltas between starts as byte planes, least
+ * significant plane first.
  */
 export function decodeCountryTable(table: Countries, planes: usize, count: u32): void {
   let start: u32 = 0;
@@ -41,7 +41,7 @@ function deltaAt(at: usize, count: u32): u32 {
   return low | (u32(load<u8>(at + 2 * count)) << 16) | (u32(load<u8>(at + 3 * count)) << 24);
 }
 
-/** The planes of the high words come first. */
+/** The planes of the high words precede those of the low words. */
 function decodeV6(table: Countries): void {
   const count = table.v6Count;
   let high: u32 = 0;
@@ -54,7 +54,7 @@ function decodeV6(table: Countries): void {
   table.v6Planes = 0;
 }
 
-/** As {@link codeOf}, of the first 64 bits of IPv6. */
+/** Like {@link codeOf}, for the first 64 bits of an IPv6 address. */
 function codeOfV6(table: Countries, network: u64): u64 {
   if (table.v6Planes != 0) decodeV6(table);
   let from: u32 = 0;
@@ -75,7 +75,7 @@ function hasColon(start: usize, length: u32): bool {
   return false;
 }
 
-/** The code of the last range that begins at the address or before it. */
+/** Returns the code of the last range that starts at or before `address`. */
 function codeOf(table: Countries, address: u32): u64 {
   const prefix = table.prefixes + (usize(address >> 16) << 2);
   let from = load<u32>(prefix);
@@ -89,7 +89,10 @@ function codeOf(table: Countries, address: u32): u64 {
   return load<u64>(table.codes + (country << 3));
 }
 
-/** NULL for what has none. Rows that may have an unusual address of IPv6 are listed; returns how many. */
+/**
+ * Writes each address's country, or NULL. Lists rows that may hold an unusual IPv6 notation in `fallback`, and returns
+ * their count.
+ */
 export function findCountries(address: Vector, table: Countries, out: Vector, fallback: usize, rows: u32): u32 {
   let fallbackCount: u32 = 0;
   for (let row: u32 = 0; row < rows; row++) {
@@ -101,7 +104,7 @@ export function findCountries(address: Vector, table: Countries, out: Vector, fa
         code = codeOf(table, u32(parsed));
       } else if (hasColon(spanAddress(span), spanLength(span))) {
         const network = networkOfV6(spanAddress(span), spanLength(span));
-        // What begins with zeros may stand for an address of IPv4.
+        // An address with leading zeros may be IPv4-mapped.
         if (network != NO_ADDRESS && network >> 32 != 0) code = codeOfV6(table, network);
         else store<u32>(fallback + (usize(fallbackCount++) << 2), row);
       }

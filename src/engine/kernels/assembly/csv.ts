@@ -1,15 +1,18 @@
-/** Lines of values between delimiters (RFC 4180): a value may stand in double quotes, where `""` means one of them. */
+/**
+ * Parses delimiter-separated values (RFC 4180). A value may be enclosed in double quotes, where `""` is an escaped
+ * quote.
+ */
 
 import { BARE, clearRow, ESCAPED, NULL_VALUE, RecordProgram, setSlot } from "./records";
 
 const FAILED: u32 = 0xffffffff;
 
-/** Added to the delimiter where blanks behind it are no part of values. */
+/** Flag combined with the delimiter: skip spaces that follow a delimiter. */
 const SKIP_SPACES: u32 = 0x100;
 
 /**
- * Takes the values that a line is: exactly `columns` of them. The slot of each, or NONE, is at `slots`. Fails where a quote is
- * not closed, or has text behind it.
+ * Parses each line into exactly `columns` values. `slots` holds each column's slot, or NONE. A line fails if a quote is
+ * unclosed or a closing quote is followed by text.
  */
 export function takeCsv(
   lines: usize,
@@ -76,7 +79,7 @@ function parseValues(
   return false;
 }
 
-/** Whether the last value that {@link endOfQuoted} walked has a pair of quotes. */
+/** Whether the last value scanned by {@link endOfQuoted} contains `""`. */
 let hasEscapedQuote: bool = false;
 
 function endOfQuoted(start: usize, end: usize): usize {

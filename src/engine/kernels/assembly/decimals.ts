@@ -1,19 +1,19 @@
-/** Short decimal numbers, all digits at once. */
+/** Parses short decimal numbers with SIMD, all digits at once. */
 
 import { Vector } from "./vector";
 
-/** Longer ones are read digit by digit. */
+/** Longer numbers are parsed digit by digit. */
 const MAX_DECIMAL_BYTES: u32 = 16;
-/** So many digits are exact in a double, too. */
+/** A double represents any integer with this many digits exactly. */
 const MAX_DIGITS: u32 = 15;
 
-/** Powers of ten that are exact. */
+/** The powers of ten that a double represents exactly. */
 export const POWERS = memory.data<f64>([
   1, 1e1, 1e2, 1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9, 1e10, 1e11, 1e12, 1e13, 1e14, 1e15, 1e16, 1e17, 1e18, 1e19, 1e20,
   1e21, 1e22,
 ]);
 
-// In memory, because a constant of 16 bytes is made anew in each round of a loop.
+// Loaded from memory, because V8 rebuilds a v128 constant on every loop iteration.
 const ZEROS = memory.data<u8>([0x30]);
 const POINTS = memory.data<u8>([0x2e]);
 const NINES = memory.data<u8>([9]);
@@ -21,22 +21,23 @@ const TENS = memory.data<u16>([10]);
 const LOW_BYTES = memory.data<u16>([0xff]);
 const HUNDREDS = memory.data<u16>([100, 1, 100, 1, 100, 1, 100, 1]);
 const TEN_THOUSANDS = memory.data<u16>([10000, 1, 10000, 1, 10000, 1, 10000, 1]);
-/** From its byte n on: where n digits that end with the 16th byte come from; what is out of range gives a zero. */
+/** A load at offset n yields the shuffle that right-aligns n digits in 16 bytes. Out-of-range indexes produce zeros. */
 const SHUFFLE = memory.data<i8>([
   -16, -15, -14, -13, -12, -11, -10, -9, -8, -7, -6, -5, -4, -3, -2, -1, 0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13,
   14, 15,
 ]);
-/** From its byte n on: -1 for the last n of 16 places, before which the point stood. */
+/** A load at offset n yields -1 in the last n lanes, which hold the digits after the decimal point. */
 const AFTER_POINT = memory.data<i8>([
   0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, -1, -1, -1, -1, -1, -1, -1, -1, -1, -1, -1, -1, -1, -1, -1, -1,
 ]);
 
 /**
- * Reads tokens of rows that begin at `from`, until one is no short number of type T: digits, a minus before them, and for a
- * double at most one point among them; 16 bytes behind the minus at most, and 15 digits. A row's token is one where `flags`
- * has `flag`. Returns the row at which it stopped. It calls nothing, so that all it needs stays in registers.
+ * Converts tokens starting at row `from`, and returns the first row that is not a short number of type T. A short
+ * number has an optional minus sign followed by at most 16 bytes: up to 15 digits and, for doubles, at most one decimal
+ * point. Only rows whose byte in `flags` equals `flag` qualify. The loop makes no calls, so its variables stay in
+ * registers.
  *
- * The digits are moved to the right of 16 bytes, the point taken out, and joined to numbers of two, four and eight digits.
+ * The digits are right-aligned in a vector without the point, and then combined into groups of two, four and eight.
  */
 export function takeDecimals<T>(
   tokens: Vector,
@@ -67,7 +68,7 @@ export function takeDecimals<T>(
     const token = usize(u32(span));
     const isNegative = u32(load<u8>(token) == 0x2d);
     const length = u32(span >> 32) - isNegative;
-    // Also where a lone minus left nothing.
+    // Also rejects a lone minus sign, whose length is 0.
     if (u32(load<u8>(flags + row * flagStride)) != flag || length - 1 >= MAX_DECIMAL_BYTES) break;
     const bytes = v128.load(token + isNegative);
     const within: u32 = (1 << length) - 1;
@@ -76,13 +77,13 @@ export function takeDecimals<T>(
     let count = length;
     let fraction: u32 = 0;
     if (isFloat<T>()) {
-      // The point may stand between digits only.
+      // The point must be between digits.
       const points = u32(i8x16.bitmask(i8x16.eq(bytes, pointBytes))) & (within >> 1) & ~1;
       if ((isDigit | points) != within || (points & (points - 1)) != 0) break;
       count -= u32(points != 0);
       fraction = u32(max(i32(length) - 1 - i32(ctz(points)), 0));
     } else if (isDigit != within) break;
-    // With a zero in front it is a code more often than a number: see isOddNumber.
+    // A leading zero usually indicates a code rather than a number; see `isIrregularNumber` in values.ts.
     if (count > MAX_DIGITS || ((isDigit & 2) != 0 && load<u8>(token + isNegative) == 0x30)) break;
     const shuffle = i8x16.sub(v128.load(SHUFFLE + count), v128.load(AFTER_POINT + fraction));
     const right = i8x16.swizzle(digits, shuffle);

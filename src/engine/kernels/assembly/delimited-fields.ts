@@ -1,4 +1,4 @@
-/** Fields that end at a byte, several at once, with the contract of tokenizer.ts. */
+/** Consumes several delimited fields at once, following the contract in tokenizer.ts. */
 
 import { setNoToken, setToken, Vector } from "./vector";
 
@@ -6,11 +6,10 @@ const FAILED: u32 = 0xffffffff;
 const WINDOW_BYTES: u32 = 32;
 
 /**
- * Takes `count` (1 to 4) fields, each up to the byte `first` and over it. If `second` is not 0, the last one ends only where
- * that byte follows, and the cursor steps over both. `outs` lists the columns to fill, 0 to take without keeping.
+ * Consumes `count` (1 to 4) fields, each terminated by the byte `first`. If `second` is not 0, the last field is
+ * terminated by `first` followed by `second`. `outs` lists the output columns, with 0 for fields to discard.
  *
- * One comparison finds the ends of all fields within the first bytes of a line; where they are not all there, the line is
- * taken by itself.
+ * One SIMD comparison finds all delimiters in the first 32 bytes. Lines with longer fields take the slow path.
  */
 export function takeDelimited(lines: usize, rows: u32, first: u32, second: u32, count: u32, outs: usize): u32 {
   const delimiter = i8x16.splat(i8(first));
@@ -40,7 +39,7 @@ export function takeDelimited(lines: usize, rows: u32, first: u32, second: u32, 
   return failed;
 }
 
-/** One bit for each of 32 bytes. */
+/** Returns a bitmask of the delimiters in the next 32 bytes. */
 @inline
 function endsAt(at: usize, delimiter: v128): u32 {
   return (
@@ -62,14 +61,14 @@ export function storeFields(outs: usize, row: u32, start: u32, hits: u64, count:
   }
 }
 
-/** {@link takeDelimited} for the line of one row: long fields, and what fails. */
+/** Slow path of {@link takeDelimited} for one line: handles long fields and failures. */
 export function takeDelimitedSlow(line: usize, first: u32, second: u32, count: u32, outs: usize, row: u32): u32 {
   const delimiter = i8x16.splat(i8(first));
   const cursor = load<u32>(line);
   const end = usize(load<u32>(line, 4));
   let start = usize(cursor);
   let field: u32 = 0;
-  // A cursor of FAILED is behind every end.
+  // A FAILED cursor is greater than any end address.
   while (field < count && start < end) {
     const follower = field + 1 == count ? second : 0;
     const at = findEnd(start, end, delimiter, follower);
@@ -91,7 +90,10 @@ export function takeDelimitedSlow(line: usize, first: u32, second: u32, count: u
   return u32(cursor != FAILED);
 }
 
-/** The first place in [start, end) of the byte, with `follower` behind it unless that is 0; `end` if there is none. */
+/**
+ * Returns the address of the first delimiter in [start, end), or `end`. If `follower` is not 0, that byte must come
+ * next.
+ */
 export function findEnd(start: usize, end: usize, delimiter: v128, follower: u32): usize {
   for (let block = start; block < end; block += WINDOW_BYTES) {
     let hits = endsAt(block, delimiter);

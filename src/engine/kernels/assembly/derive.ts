@@ -1,10 +1,13 @@
-/** Fields that are made of others. */
+/** Derives fields from other fields. */
 
 import { copyBytes } from "./bytes";
 import { ABSENT, ESCAPED, TEXT } from "./records";
 import { f64At, i64At, isNull, setF64, setI64, setNull, spanAddress, spanLength, spanOf, Vector } from "./vector";
 
-/** Cuts strings at their last byte `delimiter`. Without one, all is `behind` if `wholeIsAfter`, else `before`; the other is NULL. */
+/**
+ * Splits strings at the last `delimiter` byte. Without a delimiter, the whole string goes to `after` if `wholeIsAfter`
+ * is set and otherwise to `before`; the other output is NULL.
+ */
 export function splitLast(
   text: Vector,
   delimiter: u32,
@@ -30,7 +33,10 @@ export function splitLast(
   }
 }
 
-/** Names of the severity and the facility of a syslog priority, from lists of spans. What is not 0 to 191 is NULL. */
+/**
+ * Looks up the severity and facility names of a syslog priority in two lists of spans. Priorities outside 0 to 191
+ * yield NULL.
+ */
 export function splitPriority(
   priority: Vector,
   severities: usize,
@@ -55,7 +61,7 @@ export function splitPriority(
   }
 }
 
-/** Writes `path?query` to `target`; the path alone, where it lies, if there is no query. */
+/** Writes `path?query` to `target`. A path without a query is not copied. */
 export function joinUrls(path: Vector, query: Vector, target: usize, out: Vector, rows: u32): void {
   let top = target;
   for (let row: u32 = 0; row < rows; row++) {
@@ -76,7 +82,10 @@ export function joinUrls(path: Vector, query: Vector, target: usize, out: Vector
   }
 }
 
-/** Adds `count` columns of seconds, whose addresses are at `parts`, to the microsecond. NULL or less than 0 in one makes a sum NULL. */
+/**
+ * Sums `count` columns of seconds, rounding to microseconds. `parts` holds the column addresses. The sum is NULL if any
+ * part is NULL or negative.
+ */
 export function addDurations(parts: usize, count: u32, out: Vector, rows: u32): void {
   for (let row: u32 = 0; row < rows; row++) {
     let seconds: f64 = 0;
@@ -93,8 +102,8 @@ export function addDurations(parts: usize, count: u32, out: Vector, rows: u32): 
 }
 
 /**
- * The first string of JSON arrays, and strings that are none as they are, with the `kinds` of the tokens of records. An empty
- * array, or one of no strings, has none.
+ * Extracts the first string of each JSON array, and passes other strings through. Writes each token's kind (see
+ * records.ts) to `kinds`. An array that does not start with a string yields ABSENT.
  */
 export function firstOfArrays(text: Vector, out: Vector, kinds: usize, rows: u32): void {
   for (let row: u32 = 0; row < rows; row++) {

@@ -1,17 +1,18 @@
 /**
- * Dictionaries of strings: each distinct one lies once in the key of a row of a group table, its entry. The accumulators hold what
- * was computed of it. A result has a byte of flags, and 8 bytes more unless it is a bool. Offsets count from the accumulators.
+ * String dictionaries. Each distinct string is stored once, as the key of a group table row called its entry. The
+ * entry's accumulators cache results computed from the string. A result has one byte of flags, plus 8 bytes unless it
+ * is a boolean. Offsets are relative to the accumulators.
  */
 
 import { ROW_HEADER_BYTES } from "./group-table";
 import { listMissed } from "./key-memo";
 import { boolAt, i64At, isNull, nullsAt, spanOf, Vector } from "./vector";
 
-/** Flags of a result. A result without flags is NULL. */
+/** Result flags. A result with no flags set is NULL. */
 const IS_PRESENT: u8 = 1;
 const IS_TRUE: u8 = 2;
 
-/** Lists the entries, each once, whose byte at `offset` is 0, and makes it 1; returns how many. */
+/** Lists each distinct entry whose byte at `offset` is 0, and sets that byte to 1. Returns the count. */
 export function listNewStrings(entries: usize, count: u32, offset: u32, list: usize): u32 {
   const flag = ROW_HEADER_BYTES + offset;
   let listed: usize = 0;
@@ -25,12 +26,12 @@ export function listNewStrings(entries: usize, count: u32, offset: u32, list: us
   return u32(listed >> 2);
 }
 
-/** Writes one entry for each of `rows` rows, and for up to three more. */
+/** Writes the same entry for `rows` rows. May overwrite up to three more. */
 export function repeatEntry(entry: u32, entries: usize, rows: u32): void {
   for (let row: u32 = 0; row < rows; row += 4) v128.store(entries + (row << 2), i32x4.splat(entry));
 }
 
-/** Whether the first `rows` rows are NULL. */
+/** Whether the first `rows` rows are all NULL. */
 export function areAllNull(column: Vector, rows: u32): bool {
   for (let row: u32 = 0; row < rows; row += 16) {
     const present = i8x16.bitmask(i8x16.eq(nullsAt(column, row), i8x16.splat(0)));
@@ -39,7 +40,7 @@ export function areAllNull(column: Vector, rows: u32): bool {
   return true;
 }
 
-/** Copies the places of the entries' keys to a column of strings. */
+/** Fills a string column with spans that point to the entries' keys. */
 export function loadEntryStrings(entries: usize, accumulatorBytes: u32, out: Vector, rows: u32): void {
   const key = ROW_HEADER_BYTES + accumulatorBytes;
   const values = out.values;
@@ -51,7 +52,7 @@ export function loadEntryStrings(entries: usize, accumulatorBytes: u32, out: Vec
   }
 }
 
-/** Copies a result of the entries to an 8-byte column. */
+/** Copies a cached result of each entry to an 8-byte column. */
 export function loadWideResults(entries: usize, flagsOffset: u32, valueOffset: u32, out: Vector, rows: u32): void {
   const values = out.values;
   const nulls = out.nulls;
@@ -62,7 +63,7 @@ export function loadWideResults(entries: usize, flagsOffset: u32, valueOffset: u
   }
 }
 
-/** Copies a result of the entries to a column of bools. */
+/** Copies a cached result of each entry to a boolean column. */
 export function loadBoolResults(entries: usize, flagsOffset: u32, out: Vector, rows: u32): void {
   const values = out.values;
   for (let row: usize = 0; row < usize(rows); row++) {
@@ -76,9 +77,9 @@ export function loadBoolResults(entries: usize, flagsOffset: u32, out: Vector, r
 }
 
 /**
- * Finds the rows of groups that follow from a string alone, by position in the selection: {u32 group, u32 age}, `offset` bytes
- * into the accumulators of the rows' entries. Those of another age are void. Lists the rows that have none, and their positions;
- * returns how many.
+ * Looks up groups whose key depends only on the dictionary string. Each entry caches {u32 group, u32 generation} at
+ * `offset`; a value from another generation is stale. Writes the groups by position in the selection, lists the rows
+ * and positions of the misses, and returns their count.
  */
 export function loadCachedGroups(
   entries: usize,
@@ -100,9 +101,9 @@ export function loadCachedGroups(
 }
 
 /**
- * Lists the selected rows whose string came with another one or in another group when it was last seen, and their positions;
- * returns how many. From then on they count as seen. What was seen last is {u32 other, u32 group, u32 age, u32 unused},
- * `offset` bytes into the accumulators of the rows' entries. `others` has strings that lie in a dictionary, `groups` a u32 by row.
+ * Lists the rows and positions where a string appears with a different second string or group than last time, and
+ * returns their count. Each entry stores its last pair as {u32 other, u32 group, u32 generation, u32 unused} at
+ * `offset`, which this function updates. `others` holds interned strings, and `groups` holds a u32 per row.
  */
 export function listNewPairs(
   entries: usize,
@@ -131,7 +132,7 @@ export function listNewPairs(
   return u32(missed >> 2);
 }
 
-/** Keeps the groups of missed rows, which lie at `found` by now, and adds them to `groups`. */
+/** Caches the groups in `found` for the rows that missed, and fills them into `groups`. */
 export function storeCachedGroups(
   entries: usize,
   offset: u32,
@@ -150,7 +151,7 @@ export function storeCachedGroups(
   }
 }
 
-/** Keeps the first `count` values of an 8-byte column as a result of the entries. */
+/** Stores the first `count` values of an 8-byte column as a result of the entries. */
 export function storeWideResults(entries: usize, flagsOffset: u32, valueOffset: u32, column: Vector, count: u32): void {
   for (let at: u32 = 0; at < count; at++) {
     const results = usize(load<u32>(entries + (at << 2))) + ROW_HEADER_BYTES;
@@ -160,7 +161,7 @@ export function storeWideResults(entries: usize, flagsOffset: u32, valueOffset: 
   }
 }
 
-/** Keeps the first `count` values of a column of bools as a result of the entries. */
+/** Stores the first `count` values of a boolean column as a result of the entries. */
 export function storeBoolResults(entries: usize, flagsOffset: u32, column: Vector, count: u32): void {
   for (let at: u32 = 0; at < count; at++) {
     const results = usize(load<u32>(entries + (at << 2))) + ROW_HEADER_BYTES;

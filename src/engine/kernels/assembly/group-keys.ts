@@ -1,7 +1,9 @@
 /**
- * Group keys of the selected rows of a batch. `selection` holds row numbers (u32); results go by position in it. Key
- * bytes: 8 for each fixed-width column, then a u32 length for each string but the last, then the strings. A NULL has
- * zeros or no bytes, and its bit in the null mask: columns are numbered in the order of the plan.
+ * Builds group keys for the selected rows of a batch. `selection` holds u32 row numbers, and results are indexed by
+ * position in it.
+ *
+ * A key has 8 bytes per fixed-width column, then a u32 length for each string except the last, then the strings. A NULL
+ * is stored as zeros or an empty string, and sets its bit in the null mask. Bits follow the column order of the plan.
  */
 
 import { copyRun } from "./bytes";
@@ -9,10 +11,10 @@ import { findOrInsert, GroupTable, Probe } from "./group-table";
 import { hashKey, hashOf } from "./hash";
 import { boolAt, copyNulls, i64At, isNull, spanAddress, spanLength, Vector } from "./vector";
 
-/** Keys below it that are not negative are looked up by index. */
+/** Non-negative keys below this limit are looked up directly by index. */
 const DIRECT_KEYS: u64 = 1024;
 
-/** One group for all rows: the empty key. */
+/** Assigns all rows to the single group with the empty key. */
 export function lookupSingleGroup(table: GroupTable, groups: usize, count: u32): u32 {
   const row = findOrInsert(table, hashKey(0, 0, 0), 0, 0, 0);
   if (row == 0) return 0;
@@ -20,7 +22,7 @@ export function lookupSingleGroup(table: GroupTable, groups: usize, count: u32):
   return count;
 }
 
-/** The keys of a single string column, where it lies. */
+/** Prepares a lookup by a single string column, without copying the keys. */
 export function probeStrings(column: Vector, selection: usize, count: u32, probe: Probe): void {
   const values = column.values;
   const stride = column.stride;
@@ -39,7 +41,7 @@ export function probeStrings(column: Vector, selection: usize, count: u32, probe
   }
 }
 
-/** The keys of a single 8-byte column, where it lies. */
+/** Prepares a lookup by a single 8-byte column, without copying the keys. */
 export function probeFixed(column: Vector, selection: usize, count: u32, probe: Probe): void {
   for (let at: u32 = 0; at < count; at++) {
     const row = load<u32>(selection + (at << 2));
@@ -53,8 +55,8 @@ export function probeFixed(column: Vector, selection: usize, count: u32, probe: 
 }
 
 /**
- * The rows of a single 8-byte column: by index for small integers, without a search for repetitions, else by hash.
- * `scratch` is 8 bytes of memory.
+ * Finds or creates the groups for a single 8-byte column. Small integers are looked up by index, repeated values reuse
+ * the previous result, and the rest are hashed. `scratch` must have 8 bytes.
  */
 export function lookupFixed(
   table: GroupTable,
@@ -76,7 +78,7 @@ export function lookupFixed(
     store<u32>(groups + (at << 2), group);
     if (missing == 0 && u64(value) < DIRECT_KEYS) store<u32>(table.direct + (usize(value) << 2), group);
     at++;
-    // Times and the like come in runs.
+    // Values such as timestamps come in runs.
     while (at < end && missing == 0 && isValue(column, load<u32>(selection + (at << 2)), value)) {
       store<u32>(groups + (at << 2), group);
       at++;
@@ -92,8 +94,8 @@ function isValue(column: Vector, row: u32, value: i64): bool {
 }
 
 /**
- * Takes small integers whose rows are known, up to the first other value; returns its position, or `end`. It makes no call, so
- * that its loop keeps the registers.
+ * Fast path for small integers whose groups are cached. Returns the position of the first other value, or `end`. The
+ * loop makes no calls, so its variables stay in registers.
  */
 export function findCachedFixed(
   table: GroupTable,
@@ -123,7 +125,10 @@ export function findCachedFixed(
 const KIND_BOOL: u32 = 1;
 const KIND_STRING: u32 = 2;
 
-/** Bytes that {@link composeKeys} will write. `columns` holds {u32 vector, u32 kind, u32 plan position} for each. */
+/**
+ * Returns the number of bytes that {@link composeKeys} will write. `columns` holds {u32 vector, u32 kind, u32 plan
+ * position} per column.
+ */
 export function composedBytes(columns: usize, columnCount: u32, selection: usize, count: u32): u64 {
   let total: u64 = 0;
   let strings: u32 = 0;
@@ -143,7 +148,10 @@ export function composedBytes(columns: usize, columnCount: u32, selection: usize
   return total;
 }
 
-/** Writes the keys of several columns to `scratch`, and up to 15 bytes behind them. The columns come fixed-width ones first, strings after them. */
+/**
+ * Writes composite keys to `scratch`, and may overwrite up to 15 more bytes. `columns` must list fixed-width columns
+ * before strings.
+ */
 export function composeKeys(
   columns: usize,
   columnCount: u32,
@@ -189,7 +197,7 @@ export function composeKeys(
   }
 }
 
-/** 8-byte copies of a column of bools, for use as a key or an argument of min and max. */
+/** Widens booleans to 8 bytes, for use as a key or as an argument of min and max. */
 export function widenBools(column: Vector, out: Vector, rows: u32): void {
   const values = column.values;
   const stride = column.stride;
@@ -199,8 +207,8 @@ export function widenBools(column: Vector, out: Vector, rows: u32): void {
 }
 
 /**
- * Doubles as i64 in the same order: NaN last, as one value; -0 as 0. Keys and min/max work on these; layout.ts has the
- * inverse.
+ * Maps doubles to i64 values with the same order, for use as a key or as an argument of min and max. All NaNs become
+ * one value that sorts last, and -0 becomes 0. layout.ts has the inverse.
  */
 export function orderDoubles(column: Vector, out: Vector, rows: u32): void {
   const values = column.values;

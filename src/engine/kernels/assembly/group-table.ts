@@ -1,55 +1,60 @@
 /**
- * The hash table of groups. Rows lie in arena blocks and never move; a row is what a partial stores:
+ * The hash table for GROUP BY. Rows live in arena blocks and never move. They have the same layout as in a partial:
  *
  *   u64 hash | u32 keyLength | u32 nullMask | accumulators | key, padded with zeros to 8 bytes
  *
- * A slot is {u32 row, u32 tag}; 0 is empty. The tag is the high half of the hash times a seed of this process, so that
- * chosen keys cannot pile up in one place; its high bits are where linear probing begins. So a table grows by one walk
- * over its slots, in order, and no row is touched. Lookups go over a batch in passes, so that cache misses overlap:
- * one touches the slots of a large table, one finds candidates in them, one touches their rows, one compares keys.
+ * A slot is {u32 row, u32 tag}, or 0 if empty. The tag is the high half of the hash multiplied by a per-process seed,
+ * which defeats hash flooding. Linear probing starts at the tag's high bits, so the table can grow in one sequential
+ * pass over its slots without reading any row.
+ *
+ * A batch is looked up in passes so that cache misses overlap: prefetch the slots (in large tables), find candidate
+ * rows, prefetch those rows, and compare keys.
  */
 
 import { copyPadded, equalKeys } from "./bytes";
 
 export const ROW_HEADER_BYTES: u32 = 16;
-/** Up to here slots fit the second-level cache beside a batch. */
+/** Up to this many slots fit in the L2 cache together with a batch. */
 const CACHED_SLOTS: u32 = 1 << 15;
 
 @unmanaged
 export class GroupTable {
-  /** Odd. */
+  /** Must be odd. */
   seed: u64;
   slots: usize;
-  /** Slots there are, a power of two, and 32 - log2 of it. */
+  /** The number of slots, which is a power of two, and 32 - log2 of that number. */
   slotCount: u32;
   slotShift: u32;
   rowCount: u32;
-  /** Rows at which the table must grow before the next one. */
+  /** Row count at which the table must grow before the next insert. */
   rowLimit: u32;
   /** Free part of the current arena block. */
   arenaTop: usize;
   arenaEnd: usize;
   accumulatorBytes: u32;
-  /** Bytes of the row that did not fit, when a lookup stopped for want of room. */
+  /** Size of the row that did not fit, after a lookup stopped because the table was full. */
   wantedBytes: u32;
-  /** Rows of the single-integer keys 0 to DIRECT_KEYS - 1, 0 where not yet known; or the guesses of short-strings.ts. */
+  /**
+   * Cached rows for the integer keys 0 to DIRECT_KEYS - 1, or 0 if not cached. short-strings.ts uses the same array as
+   * its cache.
+   */
   direct: usize;
-  /** Written so that nothing drops the loads that only bring rows into the cache. */
+  /** Receives the sum of the prefetch loads, so that the compiler does not eliminate them. */
   touched: u32;
-  /** Address behind the last row that `probeRows` looked at. */
+  /** Address after the last row that `probeRows` read. */
   probedTo: usize;
 }
 
-/** The keys of a batch, by position in it. */
+/** The keys of a batch lookup, indexed by position. */
 @unmanaged
 export class Probe {
   hashes: usize;
   /** Spans of the key bytes. */
   keys: usize;
   nullMasks: usize;
-  /** Scratch: candidate rows of the first pass. */
+  /** Scratch space for candidate rows. */
   candidates: usize;
-  /** What is found: addresses of rows. */
+  /** Output: group row addresses. */
   groups: usize;
 }
 
@@ -78,12 +83,15 @@ function isRowOf(table: GroupTable, row: usize, hash: u64, key: usize, keyLength
   );
 }
 
-/** The row of a key, made if it is new; 0 if the table or the arena must grow first. */
+/** Returns the row for a key, inserting it if it is new. Returns 0 if the slots or the arena must grow first. */
 export function findOrInsert(table: GroupTable, hash: u64, key: usize, keyLength: u32, nullMask: u32): usize {
   return findFrom(table, tagOf(table, hash) >> table.slotShift, hash, key, keyLength, nullMask);
 }
 
-/** {@link findOrInsert} of a key that is in no slot between its first one and `from`. */
+/**
+ * Like {@link findOrInsert}, but starts probing at slot `from`. The key must not be in any earlier slot of its probe
+ * sequence.
+ */
 function findFrom(table: GroupTable, from: u32, hash: u64, key: usize, keyLength: u32, nullMask: u32): usize {
   const lastSlot = table.slotCount - 1;
   const tag = tagOf(table, hash);
@@ -114,7 +122,7 @@ function findFrom(table: GroupTable, from: u32, hash: u64, key: usize, keyLength
   return row;
 }
 
-/** Finds or makes the rows of the keys at positions [from, end); returns where it stopped for want of room, or `end`. */
+/** Finds or inserts the keys at positions [from, end). Returns the position at which the table filled up, or `end`. */
 export function lookupGroups(table: GroupTable, probe: Probe, from: u32, end: u32): u32 {
   if (table.slotCount > CACHED_SLOTS) prefetchSlots(table, probe, from, end);
   findCandidates(table, probe, from, end);
@@ -134,8 +142,8 @@ export function lookupGroups(table: GroupTable, probe: Probe, from: u32, end: u3
 }
 
 /**
- * Takes the candidates that are the rows of their keys, up to the first that is not; returns its position, or `end`. It makes
- * no call, so that its loop keeps the registers.
+ * Accepts candidates whose keys match. Returns the position of the first mismatch, or `end`. The loop makes no calls,
+ * so its variables stay in registers.
  */
 export function matchCandidates(table: GroupTable, probe: Probe, from: u32, end: u32): u32 {
   const keyOffset = usize(ROW_HEADER_BYTES + table.accumulatorBytes);
@@ -149,7 +157,7 @@ export function matchCandidates(table: GroupTable, probe: Probe, from: u32, end:
     if (row == 0) break;
     const key = load<u64>(keys + (usize(at) << 3));
     const length = u32(key >> 32);
-    // The hash is the key's: touchCandidates saw to it.
+    // prefetchCandidates has already compared the hashes.
     if (load<u64>(row, 8) != (u64(length) | (u64(load<u32>(nullMasks + (usize(at) << 2))) << 32))) break;
     if (!equalKeys(row + keyOffset, usize(u32(key)), length)) break;
     store<u32>(groups + (usize(at) << 2), u32(row));
@@ -158,8 +166,8 @@ export function matchCandidates(table: GroupTable, probe: Probe, from: u32, end:
 }
 
 /**
- * Brings the slots at which the keys are looked for near. Nothing here waits for what is loaded, as the search does each time
- * a guess about a slot was wrong.
+ * Prefetches the first slot of each key. These loads are independent, whereas the search stalls on a load after every
+ * mispredicted branch.
  */
 function prefetchSlots(table: GroupTable, probe: Probe, from: u32, end: u32): void {
   const seed = table.seed;
@@ -174,7 +182,7 @@ function prefetchSlots(table: GroupTable, probe: Probe, from: u32, end: u32): vo
   table.touched = touched;
 }
 
-/** The first row whose slot has the tag of the key, or 0; the number of that slot stands in the place of the group. */
+/** Finds the first row whose slot has the key's tag, or 0. Temporarily stores that slot's index in `groups`. */
 function findCandidates(table: GroupTable, probe: Probe, from: u32, end: u32): void {
   const seed = table.seed;
   const shift = table.slotShift;
@@ -196,7 +204,7 @@ function findCandidates(table: GroupTable, probe: Probe, from: u32, end: u32): v
   }
 }
 
-/** Keeps the candidates of the right hash, and brings the first two cache lines of their rows near. */
+/** Discards candidates with a different hash, and prefetches the first two cache lines of each row. */
 function prefetchCandidates(table: GroupTable, probe: Probe, from: u32, end: u32): void {
   const hashes = probe.hashes;
   const candidates = probe.candidates;
@@ -210,7 +218,7 @@ function prefetchCandidates(table: GroupTable, probe: Probe, from: u32, end: u32
   table.touched = touched;
 }
 
-/** Enters the slots of a table into its new ones, of which there are more. */
+/** Reinserts the old slots in [from, end) into the table's new, larger slot array. */
 export function reenterSlots(table: GroupTable, from: usize, end: usize): void {
   const shift = table.slotShift;
   const slots = table.slots;
@@ -225,8 +233,8 @@ export function reenterSlots(table: GroupTable, from: usize, end: usize): void {
 }
 
 /**
- * Prepares the keys of rows in [from, end) for a lookup, at most `maxRows` of them; returns how many. Of all groups, cut by
- * their hashes into `shares` equal ranges, it takes those of the range numbered `share`. A row that `end` cuts is left out.
+ * Prepares a lookup of up to `maxRows` rows in [from, end), and returns their count. Splits the hash space into
+ * `bucketCount` equal ranges, and keeps only the rows in `bucket`. Stops at a row that is truncated by `end`.
  */
 export function probeRows(
   table: GroupTable,
@@ -244,7 +252,7 @@ export function probeRows(
     const keyLength = load<u32>(row, 8);
     const size = rowBytes(table, keyLength);
     if (end - row < size) break;
-    // Written in any case, and kept by counting on: which rows are of the share cannot be guessed.
+    // Always write, and advance conditionally: a branch on the bucket would be unpredictable.
     store<u64>(probe.hashes + (count << 3), load<u64>(row));
     store<u64>(probe.keys + (count << 3), u64(rowKey(table, row)) | (u64(keyLength) << 32));
     store<u32>(probe.nullMasks + (count << 2), load<u32>(row, 12));
@@ -256,7 +264,7 @@ export function probeRows(
   return count;
 }
 
-/** Address behind the last whole row that begins in [from, end) and is not cut by `end`. */
+/** Returns the address after the last complete row in [from, end). */
 export function endOfWholeRows(table: GroupTable, from: usize, end: usize): usize {
   let row = from;
   while (end - row >= ROW_HEADER_BYTES) {

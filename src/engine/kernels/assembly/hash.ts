@@ -1,7 +1,9 @@
 /**
- * The hash that orders partials. Unseeded and fixed by the format's version: two lanes of multiply and xorshift over
- * 8-byte words. The last two words are the key's last 16 bytes, which may overlap what came before; shorter keys have their
- * first and last 8 bytes, or one word padded with zeros.
+ * The hash by which partials are ordered. It is unseeded and is part of the partial format, so changing it requires a
+ * new format version.
+ *
+ * Two lanes apply multiply and xorshift to 8-byte words. The last two words are the key's last 16 bytes, which may
+ * overlap earlier words. Shorter keys use their first and last 8 bytes, or one zero-padded word.
  */
 
 const FIRST: u64 = 0x9e3779b97f4a7c15;
@@ -14,7 +16,7 @@ function mix(word: u64, multiplier: u64): u64 {
   return product ^ (product >> 32);
 }
 
-/** The word of the first `count` (0 to 8) bytes at `at`; the bytes behind them are read but do not matter. */
+/** Loads the first `count` (0 to 8) bytes at `at` as a word. The following bytes are read but masked off. */
 @inline
 export function partialWord(at: usize, count: u32): u64 {
   if (count >= 8) return load<u64>(at);
@@ -26,13 +28,13 @@ export function hashKey(key: usize, length: u32, nullMask: u32): u64 {
   return hashOf(key, length, nullMask);
 }
 
-/** {@link hashKey} for loops in which a call would take as long as hashing a short key. */
+/** Inlined {@link hashKey}, for loops where the call would cost as much as hashing a short key. */
 @inline
 export function hashOf(key: usize, length: u32, nullMask: u32): u64 {
   let left: u64 = FIRST ^ (u64(length) * THIRD);
   let right: u64 = SECOND ^ u64(nullMask);
   if (length - 17 < 32) {
-    // Whether a key of 17 to 48 bytes takes one step or two would be guessed wrong too often: both are computed.
+    // A key of 17 to 48 bytes needs one or two rounds. Compute both, because the branch would often be mispredicted.
     left = mix(left ^ load<u64>(key), FIRST);
     right = mix(right ^ load<u64>(key, 8), SECOND);
     const secondLeft = mix(left ^ load<u64>(key, 16), FIRST);

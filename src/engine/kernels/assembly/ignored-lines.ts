@@ -1,6 +1,7 @@
 /**
- * Lines that are meant to be no rows: empty ones, comments, headers. They fail without being counted, so that what is counted
- * as unparsed is what somebody may miss. `out` is one byte a line, set to 1 for them, or 0 where nobody asks.
+ * Ignores lines that are not meant to be rows: empty lines, comments and headers. They fail without being counted, so
+ * the unparsed count includes only lines that the user may care about. `out` has one byte per line, which is set to 1
+ * for ignored lines. Pass 0 if it is not needed.
  */
 
 import { equalBytes } from "./bytes";
@@ -14,9 +15,9 @@ function ignore(line: usize, row: u32, out: usize): void {
   if (out != 0) store<u8>(out + row, 1);
 }
 
-/** Passes over lines of which nothing is left. */
+/** Ignores lines with no remaining text. */
 export function ignoreEmptyLines(lines: usize, rows: u32, out: usize): void {
-  // Two lines at once; batches have room for a multiple of that.
+  // Test two lines at once. The batch capacity is even.
   for (let row: u32 = 0; row < rows; row += 2) {
     const line = lines + (usize(row) << 3);
     const pair = v128.load(line);
@@ -27,7 +28,7 @@ export function ignoreEmptyLines(lines: usize, rows: u32, out: usize): void {
   }
 }
 
-/** Passes over lines whose rest begins with a byte. */
+/** Ignores lines whose remaining text starts with `byte`. */
 export function ignoreCommentLines(lines: usize, rows: u32, byte: u32, out: usize): void {
   for (let row: u32 = 0; row < rows; row++) {
     const line = lines + (usize(row) << 3);
@@ -36,7 +37,7 @@ export function ignoreCommentLines(lines: usize, rows: u32, byte: u32, out: usiz
   }
 }
 
-/** Passes over lines that are the string at `text`. */
+/** Ignores lines that equal the string whose span is at `text`. */
 export function passTexts(lines: usize, rows: u32, text: usize, out: usize): void {
   const span = load<u64>(text);
   const length = spanLength(span);

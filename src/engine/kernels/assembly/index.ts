@@ -1,19 +1,19 @@
 /**
- * The kernels: everything that is done once a byte or once a row. Each file holds one concern and exports functions over
- * columns of a batch; the typed host in the folder above sequences them and owns all memory. No kernel allocates: where
- * room runs out, it stops and says how far it came.
+ * The kernels do all per-byte and per-row work. Each file covers one concern and exports functions over the columns of
+ * a batch. The TypeScript host in the parent directory sequences the calls and owns all memory. Kernels never allocate:
+ * when a buffer fills up, the kernel stops and returns its progress.
  *
- * Rules for a loop over lines or rows, as V8 of Node 20 compiles it:
+ * Rules for hot loops, based on the code that V8 in Node 20 generates:
  *
- * - It calls nothing, not even rarely: around a call V8 keeps in memory what a loop has in registers. A fast loop stops at
- *   the first unusual line, a slower one takes that line, and the fast one resumes.
- * - What a store in the loop could change, such as a column's address, is copied to a local variable first. Otherwise it is
- *   loaded again in each round.
- * - 16 bytes to compare with are loaded from memory: a constant is made anew in each round.
- * - It does not branch on what differs from line to line, such as the length of a key. A wrong guess of the processor costs
- *   more than some comparisons too many.
+ * - Make no calls, not even on rare paths, because V8 spills registers around a call. Stop the fast loop at the first
+ *   unusual line, handle that line in a slow path, and resume.
+ * - Copy values such as column addresses to locals first. If a store in the loop could alias them, they are reloaded on
+ *   every iteration.
+ * - Load v128 operands from memory. A v128 constant is rebuilt on every iteration.
+ * - Do not branch on data that varies between lines, such as key length. A branch misprediction costs more than a few
+ *   redundant comparisons.
  *
- * `npm run bench` and scripts/bench-scan.ts measure kernels; docs/performance.md says how.
+ * Measure kernels with `npm run bench` and scripts/bench-scan.ts; see docs/performance.md.
  */
 
 export * from "./access-lines";
@@ -97,7 +97,7 @@ export * from "./optional-quotes";
 export { takeBracketed, takeHost, takeLevel, takeProgram } from "./message-prefix";
 export * from "./time-zones";
 
-/** First address that the module itself does not use. */
+/** Returns the first address after the module's static data. */
 export function heapBase(): usize {
   return __heap_base;
 }

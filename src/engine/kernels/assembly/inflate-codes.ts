@@ -1,19 +1,25 @@
 /**
- * Codes of DEFLATE data (RFC 1951): from the lengths of a block's codes to tables that tell what the next bits of the data
- * stand for. Codes that are longer than the index of a table lead to a second table behind it.
+ * Builds DEFLATE (RFC 1951) Huffman decoding tables from a block's code lengths. A table is indexed by the next bits of
+ * the input. Codes longer than the index continue in a subtable stored after the main table.
  */
 
 /**
- * An entry of a table: bits 0 to 5 say how many bits it takes, extra ones included; bit 6 marks literals, bit 7 what is
- * no literal, length or distance. Bits 8 to 15 have the number of bits before the extra ones, bits 16 to 31 what these are
- * added to. Of literals there are one or two, as bits 8 and 9 say, in bits 16 to 31; of two, bits 10 to 13 say how many bits
- * the first takes.
+ * Layout of a table entry:
+ *
+ *   bits 0-5     bits consumed, including extra bits
+ *   bit 6        LITERAL
+ *   bit 7        SPECIAL: not a literal, length or distance
+ *   bits 8-15    bits consumed before the extra bits
+ *   bits 16-31   base value, to which the extra bits are added
+ *
+ * A literal entry holds one or two bytes in bits 16-31, and their count in bits 8-9. For a pair, bits 10-13 hold the
+ * code length of the first literal.
  */
 export const LITERAL: u32 = 0x40;
 export const SPECIAL: u32 = 0x80;
 export const PAIR_SHIFT: u32 = 10;
 export const PAIR_MASK: u32 = 0x3c00;
-/** Upper halves of special entries; any other is the place of a second table, whose index has the bits of bits 8 to 15. */
+/** Upper halves of SPECIAL entries. Any other value is the offset of a subtable, whose index width is in bits 8-15. */
 export const END_OF_BLOCK: u32 = 0xffff;
 export const INVALID: u32 = 0xfffe;
 
@@ -25,24 +31,24 @@ export const DISTANCE_SYMBOLS: u32 = 32;
 export const LENGTH_CODE_SYMBOLS: u32 = 19;
 const MAX_CODE_BITS: u32 = 15;
 
-/** The tables: with second ones a complete code of literals has up to 1334 entries, one of distances 402. */
+/** Including subtables, a complete code needs up to 1334 entries for literals and 402 for distances. */
 export let literalTable: usize = 0;
 export let distanceTable: usize = 0;
-/** An entry's upper half is the symbol. */
+/** The upper half of each entry is the symbol. */
 export let lengthCodeTable: usize = 0;
 
-/** What each symbol means: entries that lack the code's length. */
+/** Entry templates by symbol: complete entries except for the code length. */
 let literalTemplates: usize = 0;
 let distanceTemplates: usize = 0;
 let lengthCodeTemplates: usize = 0;
 
-/** u32 by length: how many codes there are that have no place in the table yet; where the next one is sorted to. */
+/** Indexed by code length (u32): the number of codes, and the next free offset in `sortedSymbols`. */
 let counts: usize = 0;
 let offsets: usize = 0;
-/** u16 each, by length. */
+/** Symbols (u16) sorted by code length. */
 let sortedSymbols: usize = 0;
 
-/** Makes 9664 bytes at `room` the place of the tables. */
+/** Lays out the tables in the 9664 bytes at `address`. */
 export function initTables(address: usize): void {
   literalTable = address;
   distanceTable = literalTable + 5376;
@@ -56,12 +62,11 @@ export function initTables(address: usize): void {
   fillTemplates();
 }
 
-/** The codes of a block. They differ in their symbols, and in how much of a code may be missing. */
+/** The three kinds of Huffman code in a block. They differ in their alphabets and in whether they may be incomplete. */
 export const LITERALS: u32 = 0;
 export const DISTANCES: u32 = 1;
 export const LENGTH_CODES: u32 = 2;
 
-/** A table of one kind of code. */
 @inline
 function tableOf(kind: u32): usize {
   return kind == LITERALS ? literalTable : kind == DISTANCES ? distanceTable : lengthCodeTable;
@@ -96,7 +101,10 @@ function fillTemplates(): void {
   }
 }
 
-/** Lengths, or distances: after twice 2^groupBits symbols without extra bits, each group of 2^groupBits has one more. */
+/**
+ * Fills length or distance templates. The first two groups of 2^groupBits symbols have no extra bits, and each later
+ * group has one more.
+ */
 function fillBases(templates: usize, symbols: u32, first: u32, groupBits: u32): void {
   let base = first;
   for (let symbol: u32 = 0; symbol < symbols; symbol++) {
@@ -108,8 +116,8 @@ function fillBases(templates: usize, symbols: u32, first: u32, groupBits: u32): 
 }
 
 /**
- * Fills the table of a kind of code from the lengths of `symbols` codes, a byte each. Returns whether they are a code that
- * DEFLATE allows: one that leaves nothing over, or none, or, except for the lengths of codes, a single one of one bit.
+ * Builds the table for one kind of code from `symbols` one-byte code lengths. Returns false unless DEFLATE allows the
+ * code. It must be complete, empty or a single one-bit code, and the last is not allowed for LENGTH_CODES.
  */
 export function buildTable(kind: u32, lengths: usize, symbols: u32): bool {
   const longest = countLengths(lengths, symbols);
@@ -118,7 +126,7 @@ export function buildTable(kind: u32, lengths: usize, symbols: u32): bool {
   const table = tableOf(kind);
   if (left > 0) {
     const size: usize = 1 << tableBitsOf(kind);
-    // zlib takes each bit for a length of 0 where the lengths have no code.
+    // If the code-length code is empty, zlib decodes every bit as a length of 0.
     const entry: u32 = kind == LENGTH_CODES ? 1 : (INVALID << 16) | SPECIAL | 1;
     for (let index: usize = 0; index < size; index++) store<u32>(table + (index << 2), entry);
   }
@@ -128,7 +136,7 @@ export function buildTable(kind: u32, lengths: usize, symbols: u32): bool {
   return true;
 }
 
-/** Counts the codes of each length; returns the greatest length. */
+/** Counts the codes of each length, and returns the maximum length. */
 function countLengths(lengths: usize, symbols: u32): u32 {
   memory.fill(counts, 0, 64);
   for (let symbol: u32 = 0; symbol < symbols; symbol++) {
@@ -140,7 +148,9 @@ function countLengths(lengths: usize, symbols: u32): u32 {
   return longest;
 }
 
-/** How many more codes of the greatest length there could be; negative if there are too many. */
+/**
+ * Returns the number of unused codes of the maximum length. A negative result means that the code is oversubscribed.
+ */
 function unusedCodes(longest: u32): i32 {
   let left: i32 = 1;
   for (let length: u32 = 1; length <= longest; length++) {
@@ -166,7 +176,10 @@ function sortSymbols(lengths: usize, symbols: u32): void {
   }
 }
 
-/** Codes count up from 0 over the sorted symbols, with a 0 behind for each further bit; data has their first bit first. */
+/**
+ * Assigns canonical codes: count up over the sorted symbols, and append a 0 bit whenever the length grows. The input
+ * stores a code's first bit lowest, so indexes are bit-reversed.
+ */
 function fillTable(table: usize, tableBits: u32, templates: usize, longest: u32): void {
   const tableSize: u32 = 1 << tableBits;
   let code: u32 = 0;
@@ -197,7 +210,10 @@ function fillTable(table: usize, tableBits: u32, templates: usize, longest: u32)
   }
 }
 
-/** Bits of the index of a second table that begins with a code of `length`, of which there are `left`. */
+/**
+ * Returns the index width of a subtable that starts with a code of `length` bits, when `left` codes of that length
+ * remain.
+ */
 function subtableBits(length: u32, tableBits: u32, left: u32): u32 {
   let bits = length - tableBits;
   let used = left;
@@ -217,7 +233,7 @@ function reverseBits(code: u32, length: u32): u32 {
   return bits >> (16 - length);
 }
 
-/** Stores the entry of a code wherever the index begins with it. */
+/** Stores a code's entry at every index that starts with the code. */
 @inline
 function fillEvery(table: usize, code: u32, length: u32, size: u32, template: u32): void {
   const isBase = (template & (LITERAL | SPECIAL)) == 0;
@@ -225,10 +241,10 @@ function fillEvery(table: usize, code: u32, length: u32, size: u32, template: u3
   for (let index = code; index < size; index += 1 << length) store<u32>(table + (usize(index) << 2), entry);
 }
 
-/** Entries of a literal take the next one along where its code is in the index too. */
+/** Merges each literal entry with the following literal, if both codes fit in the index. */
 function pairLiterals(): void {
   const size: u32 = 1 << LITERAL_BITS;
-  // What follows a code is at a lower index, where nothing is paired yet.
+  // Iterate downward: the bits after a code form a lower index, whose entry is still unpaired.
   for (let index = size - 1; index > 0; index--) {
     const first = load<u32>(literalTable + (usize(index) << 2));
     if ((first & LITERAL) == 0) continue;

@@ -1,4 +1,4 @@
-/** Headers of the blocks of DEFLATE data (see inflate.ts): how the block is stored, and the codes of its symbols. */
+/** Parses DEFLATE block headers: the block type and its Huffman codes. See inflate.ts. */
 
 import {
   buildTable,
@@ -29,9 +29,9 @@ import {
   TOO_MANY_SYMBOLS,
 } from "./inflate-state";
 
-/** Lengths of codes, as a header has them: room for 320. */
+/** Buffer for up to 320 code lengths from a header. */
 let lengths: usize = 0;
-/** Whether the tables are those of blocks with the fixed codes. */
+/** Whether the tables currently hold the fixed Huffman codes. */
 let isFixed: bool = false;
 
 const LENGTH_CODE_ORDER = memory.data<u8>([16, 17, 18, 0, 8, 7, 9, 6, 10, 5, 11, 4, 12, 3, 13, 2, 14, 1, 15]);
@@ -44,14 +44,15 @@ export function resetCodes(): void {
   isFixed = false;
 }
 
-/** The header of a block, as a whole or not at all. */
+/** Consumes a complete block header, or nothing if more input is needed. */
 export function takeHeader(state: InflateState): u32 {
   const bits = state.bits;
   const bitCount = state.bitCount;
   const input = state.input;
   const outcome = readHeader(state);
   if (outcome == NEEDS_INPUT) {
-    // Whole bytes go back to the input: a stored block begins at one, and the host moves only what it sees there.
+    // Return whole bytes to the input. A stored block starts on a byte boundary, and the host preserves only unconsumed
+    // input.
     state.bits = bits & (((<u64>1) << (bitCount & 7)) - 1);
     state.bitCount = bitCount & 7;
     state.input = input - (bitCount >> 3);
@@ -125,7 +126,7 @@ function readCodes(state: InflateState): u32 {
   return buildTable(DISTANCES, lengths + literals, distances) ? CONTINUE : BAD_DISTANCES;
 }
 
-/** The lengths of all codes of a block, one after the other. */
+/** Reads the run-length encoded code lengths of a block. */
 function readLengths(state: InflateState, count: u32): u32 {
   for (let at: u32 = 0; at < count; ) {
     refill(state);

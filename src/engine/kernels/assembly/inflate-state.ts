@@ -1,38 +1,38 @@
-/** How far DEFLATE data was taken (see inflate.ts), and its next bits. */
+/** State and bit buffer of the DEFLATE decoder in inflate.ts. */
 
-/** The host makes it, with zeros, and moves its addresses as it moves what they point to. */
+/** The host allocates this zeroed, and updates the addresses whenever it moves the buffers. */
 @unmanaged
 export class InflateState {
-  /** The next bits of the data, the first one lowest. Those beyond `bitCount` are bits of the data too, or 0. */
+  /** The bit buffer, with the next bit lowest. Bits beyond `bitCount` are either further input bits or 0. */
   bits: u64;
   bitCount: u32;
-  /** Behind the bytes that are counted in `bitCount`. */
+  /** The first byte not yet counted in `bitCount`. */
   input: usize;
   inputEnd: usize;
   output: usize;
-  /** Output stops there or up to 262 bytes behind, and up to 31 more are overwritten. */
+  /** Output ends at most 262 bytes past this address, and up to 31 more bytes may be overwritten. */
   outputLimit: usize;
-  /** Nothing before it may be repeated. */
+  /** Matches may not refer to data before this address. */
   windowStart: usize;
   phase: u32;
   isLastBlock: u32;
-  /** Bytes of a stored block that are still to come. */
+  /** Bytes remaining in the current stored block. */
   storedLeft: u32;
-  // Behind it, at TABLES, what the codes take, and what copies and headers need.
+  // The tables and buffers of inflate.ts follow, at offset TABLES.
 }
 
-/** Where the inflation is: before a block's header, in a stored block, or in one of symbols. */
+/** Decoder phases: before a block header, in a stored block, or in a Huffman-coded block. */
 export const AT_HEADER: u32 = 0;
 export const IN_STORED: u32 = 1;
 export const IN_CODES: u32 = 2;
 
-/** Outcomes that the host sees, and those of steps: the block has ended, or there is nothing to say. */
+/** Status codes. BLOCK_ENDED and CONTINUE are internal; the others are returned to the host. */
 export const NEEDS_INPUT: u32 = 0;
 export const NEEDS_ROOM: u32 = 1;
 export const ENDED: u32 = 2;
 export const BLOCK_ENDED: u32 = 3;
 export const CONTINUE: u32 = 4;
-/** Errors: what zlib says of them is in the host's inflater.ts. */
+/** Error codes. The host's inflater.ts maps them to zlib's messages. */
 export const BAD_BLOCK_TYPE: u32 = 16;
 export const BAD_STORED_LENGTH: u32 = 17;
 export const TOO_MANY_SYMBOLS: u32 = 18;
@@ -45,10 +45,10 @@ export const BAD_LITERAL_CODE: u32 = 24;
 export const BAD_DISTANCE_CODE: u32 = 25;
 export const TOO_FAR_BACK: u32 = 26;
 
-/** Byte by byte, up to the end of the input. */
+/** Refills the bit buffer one byte at a time, without reading past the input. */
 @inline
 export function refill(state: InflateState): void {
-  // What lies beyond the count may be bits of bytes that come again.
+  // Clear the bits beyond `bitCount`, because their bytes will be loaded again.
   state.bits &= ((<u64>1) << state.bitCount) - 1;
   while (state.bitCount <= 55 && state.input < state.inputEnd) {
     state.bits |= u64(load<u8>(state.input)) << state.bitCount;

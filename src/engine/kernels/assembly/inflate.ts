@@ -1,7 +1,7 @@
 /**
- * DEFLATE data (RFC 1951) to what was compressed. It stops where the input ends or the room for output, and goes on from
- * there when it is called again: always between two symbols, or before a block's header. What it refuses, and what it
- * makes of anything else, is what zlib does.
+ * Resumable DEFLATE (RFC 1951) decoder. It stops when the input is exhausted or the output is full, always between
+ * symbols or before a block header, and continues from there on the next call. It accepts, rejects and decodes the same
+ * streams as zlib.
  */
 
 import {
@@ -34,7 +34,7 @@ import {
   TOO_FAR_BACK,
 } from "./inflate-state";
 
-/** What follows the inflation in memory: tables, what copies need, and lengths of codes. */
+/** Offsets of the data stored after the state: Huffman tables, match copy patterns and code lengths. */
 const TABLES: usize = 64;
 const PATTERNS: usize = TABLES + 9728;
 const PERIODS: usize = PATTERNS + 256;
@@ -43,14 +43,17 @@ const LENGTHS: usize = PERIODS + 16;
 const LITERAL_MASK: u32 = (1 << LITERAL_BITS) - 1;
 const DISTANCE_MASK: u32 = (1 << DISTANCE_BITS) - 1;
 
-/** The quick loop reads up to so many bytes in one turn. */
+/** Maximum input that one iteration of the fast loop reads, in bytes. */
 const FAST_INPUT_BYTES: usize = 32;
 
-/** For a distance n below 16, at 16 n: where each of 16 bytes is found in the n before them; how far whole periods go. */
+/**
+ * For each distance n below 16: the shuffle that repeats n bytes across a vector (at offset 16 × n), and the largest
+ * multiple of n that fits in 16.
+ */
 let patterns: usize = 0;
 let periods: usize = 0;
 
-/** Prepares what follows the inflation, once. */
+/** Initializes the data stored after the state. Call it once. */
 export function prepareInflation(state: InflateState): void {
   const at = changetype<usize>(state);
   initTables(at + TABLES);
@@ -63,7 +66,7 @@ export function prepareInflation(state: InflateState): void {
   }
 }
 
-/** Begins with new data at `input`. */
+/** Starts a new stream at `input`. */
 export function beginInflation(state: InflateState): void {
   state.bits = 0;
   state.bitCount = 0;
@@ -72,7 +75,10 @@ export function beginInflation(state: InflateState): void {
   resetCodes();
 }
 
-/** Goes on; says why it stopped. After an error, or the end, the bytes behind the data are those from `input` on. */
+/**
+ * Continues decoding, and returns the reason for stopping. At the end of the stream, `input` points to the first byte
+ * after the compressed data.
+ */
 export function inflate(state: InflateState): u32 {
   while (true) {
     let outcome: u32;
@@ -114,7 +120,7 @@ function decodeSymbols(state: InflateState): u32 {
   }
 }
 
-/** One symbol, with the distance that belongs to it, where the input may end: as a whole or not at all. */
+/** Slow path: decodes one symbol and its distance with bounds checks. Consumes nothing if the input ends first. */
 function decodeOne(state: InflateState): u32 {
   refill(state);
   const available = state.bitCount;
@@ -122,7 +128,7 @@ function decodeOne(state: InflateState): u32 {
   let entry = literalEntry(bits);
   let taken = takenBits;
   if ((entry & LITERAL) != 0) {
-    // Of a pair only the first may be there.
+    // The input may end after the first literal of a pair.
     const isPair = (entry & PAIR_MASK) != 0 && taken <= available;
     if (!isPair && (entry & PAIR_MASK) != 0) taken = (entry & PAIR_MASK) >> PAIR_SHIFT;
     if (taken > available) return NEEDS_INPUT;
@@ -151,7 +157,7 @@ function decodeOne(state: InflateState): u32 {
   return CONTINUE;
 }
 
-/** Bits that the code takes which {@link literalEntry} or {@link distanceEntry} found, extra bits included. */
+/** Bits consumed by the last {@link literalEntry} or {@link distanceEntry} result, including extra bits. */
 let takenBits: u32 = 0;
 
 @inline
@@ -164,7 +170,7 @@ function distanceEntry(bits: u64): u32 {
   return entryOf(distanceTable, DISTANCE_BITS, bits);
 }
 
-/** The entry that the next bits lead to, in the second table if they are long. */
+/** Returns the entry for the next bits, following a subtable for long codes. */
 function entryOf(table: usize, tableBits: u32, bits: u64): u32 {
   let entry = load<u32>(table + (usize(u32(bits) & ((1 << tableBits) - 1)) << 2));
   takenBits = entry & 0x3f;
@@ -175,13 +181,13 @@ function entryOf(table: usize, tableBits: u32, bits: u64): u32 {
   return entry;
 }
 
-/** The extra bits of a length or distance, where `bits` begin with what its entry takes. */
+/** Extracts the extra bits of a length or distance. `bits` must start at the entry's code. */
 @inline
 function extraOf(bits: u64, entry: u32): u32 {
   return u32((bits & (((<u64>1) << (entry & 0x3f)) - 1)) >> ((entry >> 8) & 0x3f));
 }
 
-/** Repeats `length` bytes from `distance` before `output`, and overwrites up to 31 more. */
+/** Copies `length` bytes from `distance` bytes before `output`. May overwrite up to 31 more. */
 @inline
 function copyMatch(output: usize, distance: u32, length: u32): void {
   const from = output - distance;
@@ -198,8 +204,8 @@ function copyMatch(output: usize, distance: u32, length: u32): void {
 }
 
 /**
- * As many plain symbols as the input and the room are enough for without a look at each. It stops before any other: one
- * with a long code, the end of the block, an error.
+ * Fast path: decodes symbols while there is enough input and output space to skip per-symbol bounds checks. Stops
+ * before a long code, the end of the block or an error.
  */
 function decodeFast(state: InflateState): void {
   const inputLimit = state.inputEnd - FAST_INPUT_BYTES;
@@ -234,7 +240,7 @@ function decodeFast(state: InflateState): void {
       bitCount |= 56;
       if ((entry & LITERAL) != 0) continue;
     }
-    // 56 bits are there, of which the length takes up to 20 and its distance up to 28.
+    // At least 56 bits are buffered. A length uses up to 20 and its distance up to 28.
     const rest = bits >> u64(entry);
     const distanceCode = load<u32>(distances + (usize(u32(rest) & DISTANCE_MASK) << 2));
     const distance = (distanceCode >> 16) + extraOf(rest, distanceCode);
@@ -242,7 +248,7 @@ function decodeFast(state: InflateState): void {
     const length = (entry >> 16) + extraOf(bits, entry);
     bits = rest >> u64(distanceCode);
     bitCount -= u64((entry & 0x3f) + (distanceCode & 0x3f));
-    // What comes next is looked up while the copy waits for memory.
+    // Look up the next entry first, so that it overlaps with the copy's memory latency.
     bits |= load<u64>(input) << bitCount;
     input += usize((63 - bitCount) >> 3);
     bitCount |= 56;

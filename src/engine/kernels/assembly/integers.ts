@@ -1,12 +1,12 @@
-/** The integers of field programs, with the contract of tokenizer.ts. */
+/** Parses integer fields, following the contract in tokenizer.ts. */
 
 import { setI64, setNoToken, setNull, Vector } from "./vector";
 
 const FAILED: u32 = 0xffffffff;
 
 /**
- * Takes decimal digits that fit an i64, or `-` for NULL, and steps over the byte `delimiter` behind them. With `mayEnd`
- * the line may end instead.
+ * Parses decimal digits that fit in an i64, or `-` for NULL, and skips the `delimiter` byte after them. With `mayEnd`,
+ * the end of the line also ends the field.
  */
 export function takeInteger(lines: usize, rows: u32, delimiter: u32, mayEnd: u32, out: usize): u32 {
   const linesEnd = lines + (usize(rows) << 3);
@@ -18,10 +18,10 @@ export function takeInteger(lines: usize, rows: u32, delimiter: u32, mayEnd: u32
     const end = load<u32>(line, 4);
     let isTaken = false;
     if (start < end) {
-      // Up to 7 digits at once, without a branch on how many: after the exclusive or, digits are 0 to 9.
+      // Parse up to 7 digits at once, without branching on their count. After the XOR, digits are 0 to 9.
       const digits = load<u64>(start) ^ 0x3030303030303030;
       const nonDigits = ((digits + 0x7676767676767676) | digits) & 0x8080808080808080;
-      // One that is missing is as long as one digit; what its value is does not matter.
+      // A dash counts as one digit. The resulting value is ignored.
       const isMissing = u32(u8(digits) == (0x2d ^ 0x30));
       const length = (u32(ctz(nonDigits)) >> 3) + isMissing;
       const at = start + length;
@@ -42,8 +42,8 @@ export function takeInteger(lines: usize, rows: u32, delimiter: u32, mayEnd: u32
 }
 
 /**
- * {@link takeInteger} for the line of one row: any integer, and what fails. A function of its own, so that the loop keeps the
- * registers.
+ * Slow path of {@link takeInteger} for one line: handles long integers and failures. It is a separate function to
+ * reduce register pressure in the loop.
  */
 export function takeIntegerSlow(line: usize, delimiter: u32, mayEnd: u32, out: usize, row: u32): u32 {
   const start = load<u32>(line);
@@ -59,7 +59,7 @@ export function takeIntegerSlow(line: usize, delimiter: u32, mayEnd: u32, out: u
     while (at < end) {
       const digit = u32(load<u8>(at)) - 0x30;
       if (digit > 9) break;
-      // 19 digits stay under 2^64; the 20th could wrap, so the value is checked before it.
+      // 19 digits fit in a u64, but a 20th could wrap around, so check before multiplying.
       if (value > 922337203685477580) isValid = false;
       value = value * 10 + digit;
       at++;
@@ -80,7 +80,10 @@ export function takeIntegerSlow(line: usize, delimiter: u32, mayEnd: u32, out: u
   return u32(start != FAILED);
 }
 
-/** The number of decimal digits in the bytes of a word, the last one highest, zeros before the first. */
+/**
+ * Converts a word of decimal digit values to a number. The last digit is in the highest byte, and unused low bytes are
+ * 0.
+ */
 @inline
 export function parseDigitWord(digits: u64): u64 {
   const pairs = (digits * 10 + (digits >> 8)) & 0x00ff00ff00ff00ff;

@@ -1,14 +1,19 @@
 /**
- * Records of several lines, such as a message with its stack trace. A line begins a record if its first bytes have one of a
- * format's shapes, or a zero byte is in front. Any other line goes on with the record before it, if that began at most
- * `reach` bytes before the line; else it stands alone, and so do those behind it. Nothing here depends on where a range of
- * the file begins, so that every split of a file gives the same records.
+ * Joins multiline records, such as a message and its stack trace. A line starts a record if its first bytes match one
+ * of the format's shapes, or if it starts with a NUL byte. Any other line continues the previous record, provided that
+ * the record started at most `reach` bytes earlier. Otherwise the line stands alone, as do the continuation lines after
+ * it.
+ *
+ * These rules do not depend on where a range starts, so any split of a file yields the same records.
  */
 
 import { findNewline, LineSplit, splitLines } from "./lines";
 import { Vector } from "./vector";
 
-/** What the lines look like that begin records. `count` shapes follow, each {v128 lowest, v128 width, u32 length}, aligned to 16. */
+/**
+ * Patterns for lines that start a record. Followed by `count` shapes of {v128 lowest, v128 width, u32 length}, aligned
+ * to 16 bytes.
+ */
 @unmanaged
 export class RecordShapes {
   count: u32;
@@ -19,7 +24,10 @@ const SHAPES_AT: usize = 16;
 const SHAPE_BYTES: usize = 48;
 const NO_END: usize = 0xffffffff;
 
-/** Whether each of the first 16 bytes of a line lies in its class. Short lines are followed by others: their length is compared. */
+/**
+ * Whether each of a line's first 16 bytes is within the byte range of some shape. Also checks the length, because the
+ * load may extend into the next line.
+ */
 @inline
 export function beginsRecord(start: usize, end: usize, shapes: RecordShapes): bool {
   const text = v128.load(start);
@@ -33,8 +41,9 @@ export function beginsRecord(start: usize, end: usize, shapes: RecordShapes): bo
 }
 
 /**
- * As `splitLines`, but a row is the first line of a record. Writes {u32 end, u32 lines} of each record to `records`: its end
- * is that of its last line that is not empty. A record that may go on behind the text is left for the next call.
+ * Like `splitLines`, but emits only the first line of each record. Writes {u32 end, u32 lines} per record to `records`,
+ * where `end` is the end of its last nonempty line. A record that may continue past the buffered text is deferred to
+ * the next call.
  */
 export function splitRecords(
   split: LineSplit,
@@ -53,7 +62,7 @@ export function splitRecords(
   let isOpen = false;
   let isComplete = false;
   split.rangeEnd = NO_END;
-  // Of a record that was left, the lines are split again; the last one is searched only where it was not.
+  // Split the lines of a deferred record again, but resume the newline search in its last line where it left off.
   const searched = split.searchFrom;
   const lastLine = split.lastLine;
   if (lastLine > split.lineStart) {
@@ -113,8 +122,8 @@ export function splitRecords(
 }
 
 /**
- * Steps over lines that go on with a record that began before the range: those up to `until`, before the first that begins
- * one. Returns 0 while that is not known, since the text ends within a line.
+ * Skips the continuation lines of a record that started before the range. Stops after `until`, or at the first line
+ * that starts a record. Returns 0 if the text ends mid-line and more is needed.
  */
 export function skipRecord(split: LineSplit, until: usize, shapes: RecordShapes): u32 {
   while (split.lineStart <= until && split.lineStart < split.rangeEnd && split.lineStart < split.textEnd) {
@@ -133,7 +142,10 @@ export function skipRecord(split: LineSplit, until: usize, shapes: RecordShapes)
   return split.lineStart < split.textEnd || split.isLastText != 0 ? 1 : 0;
 }
 
-/** Start of the last line in [from, to) that begins a record, or 0. `from` is the start of a line; text goes on to `textEnd`. */
+/**
+ * Returns the start of the last line in [from, to) that starts a record, or 0. `from` must be a line start. Text is
+ * available up to `textEnd`.
+ */
 export function lastRecordStart(from: usize, to: usize, textEnd: usize, shapes: RecordShapes): usize {
   let start = to;
   while (start > from) {
@@ -149,7 +161,7 @@ function withoutReturn(start: usize, end: usize): usize {
   return end - usize(u32(end > start) & u32(load<u8>(end - 1) == 0x0d));
 }
 
-/** Lines behind the first of the records that are no rows. */
+/** Counts the continuation lines of records that did not parse. */
 export function countUnparsedContinuations(records: usize, live: usize, rows: u32): u32 {
   let count: u32 = 0;
   for (let row: u32 = 0; row < rows; row++) {
@@ -158,7 +170,7 @@ export function countUnparsedContinuations(records: usize, live: usize, rows: u3
   return count;
 }
 
-/** As `copyLines`, for whole records. */
+/** Like `copyLines`, for whole records. */
 export function copyRecords(lines: usize, records: usize, rows: u32, values: usize): void {
   for (let row: u32 = 0; row < rows; row++) {
     const start = load<u32>(lines + (usize(row) << 3));
@@ -167,7 +179,7 @@ export function copyRecords(lines: usize, records: usize, rows: u32, values: usi
   }
 }
 
-/** Lengthens the strings of a column to the ends of their records; one that is NULL begins where the first line ends. */
+/** Extends each string to the end of its record. A NULL becomes the text that follows the record's first line. */
 export function extendToRecords(lines: usize, records: usize, live: usize, rows: u32, out: Vector): void {
   const values = out.values;
   const nulls = out.nulls;

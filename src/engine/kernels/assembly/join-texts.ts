@@ -1,7 +1,7 @@
 /**
- * Records of several lines where something stands in front of each line, such as a container's name or what its runtime adds.
- * Lines of several streams lie between each other, and each stream has its own records. A line goes on with the record before
- * it on its stream if that line was only a part of one, or if the text inside does not begin a record.
+ * Joins multiline records whose lines are wrapped, for example by a container name prefix or a container runtime's log
+ * format. Lines from several streams may be interleaved, and each stream has its own records. A line continues its
+ * stream's current record if the previous line was a partial line, or if its unwrapped text does not start a record.
  */
 
 import { beginsRecord, RecordShapes } from "./join-records";
@@ -11,67 +11,73 @@ const FAILED: u32 = 0xffffffff;
 const MAX_ROWS = 2048;
 const MAX_STREAMS: u32 = 64;
 const MAX_KEYS: u32 = 4;
-/** Of one record: a batch must have room for it, with the lines of other streams between them. */
+/** Maximum lines per record. A batch must hold a whole record, including interleaved lines from other streams. */
 const MAX_LINES: u32 = 1000;
-/** A longer line goes on with no record. The host knows it too, for lines that it has not read to their end. */
+/** A longer line never continues a record. The host applies the same limit to lines that it has not fully read. */
 const MAX_LINE_BYTES: u32 = 1024 * 1024;
-/** Docker writes a longer line in parts of so many bytes, of which the last has a line end. A cut character may be missing. */
+/**
+ * Docker splits long lines into 16 KiB parts, and only the last has a newline. A part may be shorter by one truncated
+ * character.
+ */
 const DOCKER_PART_BYTES: u32 = 16 * 1024 - 4;
 
-/** How a part of a line is told from a whole one. */
+/** Ways to detect a partial line. */
 const TAG: u32 = 1;
 const NO_LINE_END: u32 = 2;
 
-/** Lines of a batch whose wrapper was taken off. Addresses; the host's side is `TextJoin` of layout.ts. */
+/** Input and output of the join for one batch of unwrapped lines. Keep in sync with `TEXT_JOIN` in layout.ts. */
 @unmanaged
 class TextJoin {
-  /** {u32 start, u32 end} of each line as it is in the file. */
+  /** {u32 start, u32 end} of each raw line. */
   raw: usize;
-  /** {u32 start, u32 end} of the text inside; the start is FAILED where there is none. */
+  /** {u32 start, u32 end} of each unwrapped text. `start` is FAILED if the wrapper did not parse. */
   inner: usize;
-  /** Columns of strings that tell streams apart, up to MAX_KEYS; 0 for none. */
+  /** Up to MAX_KEYS string columns that identify a stream. Unused ones are 0. */
   key0: usize;
   key1: usize;
   key2: usize;
   key3: usize;
-  /** The column that tells parts, and how; 0 for none. */
+  /** The column that indicates partial lines, or 0, and the detection method. */
   part: usize;
   partKind: u32;
-  /** `RecordShapes`, or 0 where only parts are joined. */
+  /** `RecordShapes`, or 0 to join only partial lines. */
   shapes: usize;
   reach: u32;
-  /** Room for the joined texts. */
+  /** Output buffer for the joined text. */
   buffer: usize;
-  /** Records that begin outside are others'. */
+  /** Records that start outside these bounds belong to another range. */
   rangeStart: usize;
   rangeEnd: usize;
-  /** Where the line behind the last row begins; and whether there is one. */
+  /** Start of the line after the last row, and whether the input ends there. */
   next: usize;
   isLastText: u32;
-  /** Whether the batch has no room for more lines. */
+  /** Whether the batch is full. */
   isFull: u32;
-  /** What is written for each record: {u32 start, u32 end} of its first line in the file; that of the text; spans of `_raw`. */
+  /**
+   * Output per record: {u32 start, u32 end} of its first raw line, the same for its first unwrapped line, and the span
+   * of `_raw`.
+   */
   lines: usize;
   texts: usize;
   raws: usize;
-  /** {u32 end, u32 lines} of each record; the end is 0 where it has one line. */
+  /** Output per record: {u32 end, u32 lines}. `end` is 0 for a single-line record. */
   records: usize;
-  /** Where the next batch begins; lines and bytes of the records that were written. */
+  /** Output: where the next batch starts, and the lines and bytes in the emitted records. */
   cut: usize;
   lineCount: u32;
   byteCount: u32;
 }
 
-/** The row that a row's record begins with, and the row that goes on with it; 0 for none. */
+/** Per row (u16): the first row of its record, and the next row of its record or 0. */
 const FIRST_ROWS = memory.data(MAX_ROWS * 2, 16);
 const NEXT_ROWS = memory.data(MAX_ROWS * 2, 16);
-/** Of each stream, the latest first: {u64 hash, u32 first row, u32 last row, u32 lines, u32 state}. */
+/** Per stream: {u64 hash, u32 first row, u32 last row, u32 lines, u32 state}. */
 const STREAMS = memory.data(64 * 24, 16);
 const STREAM_BYTES: usize = 24;
 
-/** The last line of a stream's record was a part of one. */
+/** State flag: the stream's last line was partial. */
 const IS_PART: u32 = 1;
-/** Its record takes lines that begin none. */
+/** State flag: the stream's current record accepts continuation lines. */
 const IS_OPEN: u32 = 2;
 
 @inline
@@ -107,7 +113,7 @@ function isPartOfLine(join: TextJoin, row: u32): bool {
   return length >= DOCKER_PART_BYTES && load<u8>(spanAddress(span) + length - 1) != 0x0a;
 }
 
-/** Finds the stream of a row, or makes room for it where the one lies that was quiet for longest. Returns its place. */
+/** Returns the address of the stream with this hash, or 0. */
 function streamOf(hash: u64, streams: u32): usize {
   for (let index: u32 = 0; index < streams; index++) {
     const stream = STREAMS + usize(index) * STREAM_BYTES;
@@ -116,7 +122,7 @@ function streamOf(hash: u64, streams: u32): usize {
   return 0;
 }
 
-/** Joins the first `rows` lines; returns how many records were written. */
+/** Joins the first `rows` lines, and returns the number of records emitted. */
 export function joinTexts(join: TextJoin, rows: u32): u32 {
   const streams = linkRows(join, rows);
   const cut = join.isLastText != 0 ? rows : cutBefore(join, rows, streams);
@@ -124,7 +130,7 @@ export function joinTexts(join: TextJoin, rows: u32): u32 {
   return writeRecords(join, rows, cut);
 }
 
-/** Notes which rows go on with which. Returns the number of streams. */
+/** Links each row to its record. Returns the number of streams. */
 function linkRows(join: TextJoin, rows: u32): u32 {
   let streams: u32 = 0;
   const shapes = changetype<RecordShapes>(join.shapes);
@@ -166,7 +172,9 @@ function linkRows(join: TextJoin, rows: u32): u32 {
   return streams;
 }
 
-/** The first row that the next batch must see again, since its record may go on there; `rows` if there is none. */
+/**
+ * Returns the first row to carry over because its record may continue in the next batch, or `rows` if there is none.
+ */
 function cutBefore(join: TextJoin, rows: u32, streams: u32): u32 {
   let cut = rows;
   for (let index: u32 = 0; index < streams; index++) {
@@ -175,7 +183,7 @@ function cutBefore(join: TextJoin, rows: u32, streams: u32): u32 {
     const mayContinue = load<u32>(stream, 20) != 0 && load<u32>(stream, 16) < MAX_LINES;
     if (mayContinue && join.next - startOf(join, first) <= usize(join.reach)) cut = min(cut, first);
   }
-  // No record of another stream may lie on both sides.
+  // Move the cut back so that it does not split a record of another stream.
   for (let row = rows; row > cut; row--) cut = min(cut, firstRowOf(row - 1));
   return cut == 0 && join.isFull != 0 ? rows : cut;
 }
@@ -199,14 +207,14 @@ function writeRecords(join: TextJoin, rows: u32, cut: u32): u32 {
     } else {
       buffer = writeTexts(join, row, offset, buffer);
     }
-    // Over a text that was read by now: records are never ahead of rows.
+    // This overwrites an input entry that was already read, because the record index never exceeds the row index.
     store<u64>(join.lines + offset, raw);
     records++;
   }
   return records;
 }
 
-/** Writes the lines of a record one behind the other, those inside and those of the file; returns the end of both. */
+/** Concatenates a record's unwrapped lines, and then its raw lines. Returns the address after both. */
 function writeTexts(join: TextJoin, first: u32, offset: usize, buffer: usize): usize {
   const start = buffer;
   let at = buffer;
@@ -243,8 +251,8 @@ function writeTexts(join: TextJoin, first: u32, offset: usize, buffer: usize): u
 }
 
 /**
- * Goes on within the joined text of records that have one, where lines have not failed. One without text counts as a single
- * empty line.
+ * Points each multiline record that has not failed at its joined text, so that parsing continues there. A record with
+ * no text counts as a single empty line.
  */
 export function enterJoined(lines: usize, records: usize, texts: usize, rows: u32): void {
   for (let row: u32 = 0; row < rows; row++) {

@@ -1,7 +1,7 @@
 /**
- * Steps of the shapes of JSON lines (json-shapes.ts) over lines that follow each other: mostly every line of a batch fits. A
- * loop takes what most lines have, calls nothing, and stops at the first line that has anything else, which is taken by
- * itself.
+ * Applies JSON shape steps (see json-shapes.ts) to runs of consecutive lines. This is the common case, because every
+ * line in a batch usually matches the same shape. Each fast loop makes no calls and stops at the first unusual line,
+ * which then takes the slow path.
  */
 
 import { equalBytes, MASKS } from "./bytes";
@@ -23,23 +23,23 @@ import { takeValue } from "./json-values";
 import { BARE, NONE, RecordProgram, slotAt, TEXT } from "./records";
 import { spanOf } from "./vector";
 
-// In memory, because a constant of 16 bytes is made anew in each round of a loop.
+// Loaded from memory, because V8 rebuilds a v128 constant on every loop iteration.
 const MINUSES = memory.data<u8>([0x2d]);
 const SLASHES = memory.data<u8>([0x2f]);
-/** From `-` to `9` lie the digits, the point, and a slash. */
+/** The range from `-` to `9` contains the digits, the dot and the slash. */
 const SPREAD = memory.data<u8>([0x0c]);
 const POINT: u32 = 0x2e;
 const COMMA: u32 = 0x2c;
 const CLOSING: u32 = 0x7d;
 
-/** Lines that a run takes by themselves before it gives up. */
+/** Maximum number of slow-path lines before a run is abandoned. */
 const MAX_SLOW_LINES: u32 = 4;
-/** So many searches that went on in one run make the next ones reach further. */
+/** If a run needs more than this many extra search rounds, the step's search window doubles. */
 const MANY_ROUNDS: u32 = 8;
 
 const FIRST_ROWS = memory.data<u32>([0, 1, 2, 3]);
 
-/** Whether so many listed lines follow each other. */
+/** Whether the first `count` row numbers in `active` are consecutive. */
 export function areConsecutive(active: usize, count: u32): bool {
   let expected = i32x4.add(v128.load_splat<u32>(active), v128.load(FIRST_ROWS));
   let differ = i32x4.splat(0);
@@ -54,7 +54,9 @@ export function areConsecutive(active: usize, count: u32): bool {
   return !v128.any_true(differ);
 }
 
-/** Takes a step on `count` lines from row `first` on; returns how many of them it took before one that is not for it. */
+/**
+ * Applies a step to `count` lines starting at row `first`. Returns the number of lines that matched before it stopped.
+ */
 export function takeRun(step: Step, lines: usize, first: u32, count: u32, program: RecordProgram): u32 {
   if (step.kind == END) return takeEnds(step, lines + (usize(first) << 3), count);
   if (step.kind != VALUE || step.textLength >= MAX_FAST_TEXT) return 0;
@@ -67,7 +69,7 @@ export function takeRun(step: Step, lines: usize, first: u32, count: u32, progra
   return taken;
 }
 
-/** Takes a step on one line, whatever the value is; returns whether it fits. */
+/** Applies a step to one line with any kind of value. Returns whether the line matches. */
 export function takeStepSlow(step: Step, lines: usize, row: u32, program: RecordProgram): bool {
   const line = lines + (usize(row) << 3);
   const length = step.textLength;
@@ -84,7 +86,7 @@ function takeFast(step: Step, lines: usize, first: u32, count: u32, program: Rec
   const from = lines + (usize(first) << 3);
   const length = step.textLength;
   const isString = step.first == QUOTE;
-  // Of texts that fill 16 bytes with the quote behind them the end is compared too.
+  // Only the long-window variant also compares the tail of a text that exceeds 16 bytes with its quote.
   const window = length < 16 ? step.window : LONG_WINDOW;
   if (step.slot == NONE) {
     if (!isString) return length > 16 ? skipNumbersAfterLongText(step, from, count) : skipNumbers(step, from, count);
@@ -101,7 +103,7 @@ function takeFast(step: Step, lines: usize, first: u32, count: u32, program: Rec
   return takeLongStrings(step, from, count, kinds, spans);
 }
 
-// A function each, so that no line is asked for what is the same for all of them.
+// One specialization per case, so that loop-invariant conditions are resolved at compile time.
 
 function skipShortStrings(step: Step, from: usize, count: u32): u32 {
   return takeStrings(step, from, count, SHORT_WINDOW, false, 0, 0);
@@ -131,7 +133,7 @@ function skipNumbers(step: Step, from: usize, count: u32): u32 {
   return takeNumbers(step, from, count, true, false, 0, 0);
 }
 
-/** Behind a text of more than 16 bytes. */
+/** For texts longer than 16 bytes. */
 function skipNumbersAfterLongText(step: Step, from: usize, count: u32): u32 {
   return takeNumbers(step, from, count, false, false, 0, 0);
 }
@@ -140,7 +142,9 @@ function takeNeededNumbers(step: Step, from: usize, count: u32, kinds: usize, sp
   return takeNumbers(step, from, count, step.textLength <= 16, true, kinds, spans);
 }
 
-/** Quoted strings, without backslashes where they are wanted. Only the longest reach is for texts of 16 bytes and more. */
+/**
+ * Matches quoted strings. Needed strings must not contain backslashes. Texts of 16 bytes or more require LONG_WINDOW.
+ */
 @inline
 function takeStrings(
   step: Step,
@@ -154,7 +158,7 @@ function takeStrings(
   const text = textOf(step);
   const length = step.textLength;
   const isShort = window < LONG_WINDOW || length < 16;
-  // The quote that begins the string belongs to what is compared.
+  // Compare the string's opening quote along with the text.
   store<u8>(text + length, QUOTE);
   const head = v128.load(text);
   const mask = v128.load(MASKS + 16 - usize(min(length + 1, 16)));
@@ -185,7 +189,7 @@ function takeStrings(
     }
     close += usize(ctz(hits));
     if (close >= end) break;
-    // Of a string that nobody wants, backslashes matter where they may stand for the quote behind them.
+    // In a skipped string, a backslash matters only if it may escape the closing quote.
     if (isNeeded ? load<u8>(close) != QUOTE : load<u8>(close - 1) == BACKSLASH) break;
     if (isNeeded) {
       store<u8>(kind, u8(TEXT));
@@ -199,7 +203,7 @@ function takeStrings(
   return u32(line - from) >> 3;
 }
 
-/** Which of the next 16, 32 or 64 bytes are a quote, or, of a wanted string, a backslash. */
+/** Returns a bitmask of the quotes in the next 16, 32 or 64 bytes. For needed strings it includes backslashes. */
 @inline
 function hitsWithin(at: usize, window: u32, quote: v128, backslash: v128, isNeeded: bool): u64 {
   let hits = u64(hitsAt(at, quote, backslash, isNeeded));
@@ -216,7 +220,7 @@ function hitsAt(at: usize, quote: v128, backslash: v128, isNeeded: bool): u32 {
   return u32(i8x16.bitmask(isNeeded ? v128.or(quotes, i8x16.eq(bytes, backslash)) : quotes));
 }
 
-/** Numbers of up to 15 characters, without exponents, that a comma or a brace follows. */
+/** Matches numbers of up to 15 characters that have no exponent and are followed by a comma or a closing brace. */
 @inline
 function takeNumbers(
   step: Step,
@@ -264,7 +268,7 @@ function takeNumbers(
   return u32(line - from) >> 3;
 }
 
-/** The text that ends a line, of up to 16 bytes. */
+/** Matches a line's trailing text of up to 16 bytes. */
 function takeEnds(step: Step, from: usize, count: u32): u32 {
   const length = step.textLength;
   if (length > 16) return 0;

@@ -1,9 +1,10 @@
 /**
- * Shapes of JSON lines. Lines of a log mostly have the same keys in the same order, so that what stands between their
- * values is the same text: a shape is the list of these texts. A batch is held against a shape column by column: the text
- * before the n-th value of every line, then the value, which ends where its first byte says. A line that fits to its end has
- * the tokens that the walk in json.ts would find, since between the same texts the walk does the same; any other line is
- * tried with the next shape, and walked in the end. The walk records the shapes.
+ * Speculative JSON parsing by shape. Log lines usually have the same keys in the same order, so the text between their
+ * values is identical. A shape is the list of those texts, recorded by the general parser in json.ts.
+ *
+ * A batch is matched against a shape one column at a time: first the text before the nth value of every line, then the
+ * value. A line that matches to its end yields the same tokens as the general parser, which would make the same
+ * decisions between the same texts. Other lines try the next shape, and finally fall back to the general parser.
  */
 
 import { areConsecutive, takeRun } from "./json-runs";
@@ -25,18 +26,18 @@ import { NONE, RecordProgram } from "./records";
 
 const MAX_STEPS: u32 = 64;
 const SHAPES: u32 = 8;
-/** Shapes learnt from one batch at most. */
+/** Maximum number of shapes recorded per batch. */
 const MAX_LEARNED: u32 = 4;
-/** Batches for which nobody tries a shape, or learns, that did not pay. */
+/** Number of batches for which a shape, or recording, is suspended after it did not pay off. */
 const PAUSE: u32 = 16;
-/** A step of the walk costs about as much as so many steps of a shape. */
+/** Approximate cost of a step in the general parser, relative to a shape step. */
 const WALK_COST: u32 = 3;
 
 @unmanaged
 export class Shape {
-  /** 0: no shape is here. */
+  /** 0 marks an unused shape. */
   stepCount: u32;
-  /** Lines that fitted when it was tried last. */
+  /** Number of lines that matched on the last attempt. */
   matched: u32;
   pause: u32;
   unused: u32;
@@ -54,19 +55,19 @@ function stepAt(shape: Shape, index: u32): Step {
   return changetype<Step>(changetype<usize>(shape) + 16 + usize(index) * STEP_BYTES);
 }
 
-/** The shape that is being recorded; 0 if none is. */
+/** The shape being recorded, or 0. */
 let recording: Shape = changetype<Shape>(0);
-/** Behind what the last recorded step took. */
+/** Address after the input consumed by the last recorded step. */
 let recordedTo: usize = 0;
 
-/** Begins to record the walk over a line that starts at `lineStart`. */
+/** Starts recording the parse of the line at `lineStart`. */
 export function beginShape(shape: Shape, lineStart: usize): void {
   shape.stepCount = 0;
   recording = shape;
   recordedTo = lineStart;
 }
 
-/** The text since the last step ends at `textEnd`; what the step takes, at `stepEnd`. */
+/** Records a value step. Its text ends at `textEnd`, and its value ends at `stepEnd`. */
 @inline
 export function recordValue(slot: u32, textEnd: usize, stepEnd: usize): void {
   if (changetype<usize>(recording) != 0) record(VALUE, slot, textEnd, stepEnd);
@@ -101,7 +102,7 @@ function record(kind: u32, slot: u32, textEnd: usize, stepEnd: usize): void {
   recordedTo = stepEnd;
 }
 
-/** Ends the recording; returns whether there is a shape now. */
+/** Stops recording. Returns whether a usable shape was recorded. */
 export function endShape(isRow: bool, lineEnd: usize): bool {
   if (changetype<usize>(recording) == 0) return false;
   if (isRow) record(END, NONE, lineEnd, lineEnd);
@@ -112,7 +113,7 @@ export function endShape(isRow: bool, lineEnd: usize): bool {
   return isRow;
 }
 
-/** Lists the lines that have not failed yet, and keeps their starts; returns how many there are. */
+/** Lists the lines that have not failed, saves their start addresses, and returns their count. */
 export function listLines(table: ShapeTable, lines: usize, rows: u32): u32 {
   let count: u32 = 0;
   for (let row: u32 = 0; row < rows; row++) {
@@ -124,7 +125,7 @@ export function listLines(table: ShapeTable, lines: usize, rows: u32): u32 {
   return count;
 }
 
-/** Tries the shapes on the listed lines; returns how many are left, which are listed then. */
+/** Tries each shape on the active lines. Leaves the unmatched lines active, and returns their count. */
 export function tryShapes(table: ShapeTable, lines: usize, count: u32, program: RecordProgram): u32 {
   let left = count;
   for (let index: u32 = 0; index < SHAPES && left > 0; index++) {
@@ -140,7 +141,7 @@ export function tryShapes(table: ShapeTable, lines: usize, count: u32, program: 
   return left;
 }
 
-/** Swaps a shape with the one before it if it fits more lines: the usual ones are tried first. */
+/** Swaps a shape with its predecessor if it matched more lines, so that common shapes are tried first. */
 function promote(table: ShapeTable, index: u32): void {
   const shape = shapeAt(table, index);
   const before = shapeAt(table, index - 1);
@@ -154,14 +155,17 @@ function promote(table: ShapeTable, index: u32): void {
   }
 }
 
-/** How many of the shapes that a batch may teach are used up, before the first one: all, if learning did not pay lately. */
+/** Returns the initial count of recorded shapes for a batch: 0, or MAX_LEARNED while recording is suspended. */
 export function beginLearning(table: ShapeTable): u32 {
   if (table.learningPause == 0) return 0;
   table.learningPause--;
   return MAX_LEARNED;
 }
 
-/** The place for a shape to be learnt, that of the one which fits least; 0 after so many of them. */
+/**
+ * Returns the shape to overwrite next: an unused one, or else the one with the fewest matches. Returns 0 once the
+ * batch's limit is reached.
+ */
 export function shapeToRecord(table: ShapeTable, learned: u32): usize {
   if (learned == MAX_LEARNED) return 0;
   let weakest = shapeAt(table, 0);
@@ -173,7 +177,7 @@ export function shapeToRecord(table: ShapeTable, learned: u32): usize {
   return changetype<usize>(weakest);
 }
 
-/** Tries a shape that was just learnt; returns how many lines are left. */
+/** Tries a newly recorded shape, and returns the number of unmatched lines. */
 export function tryNewShape(table: ShapeTable, shape: usize, lines: usize, count: u32, program: RecordProgram): u32 {
   const learned = changetype<Shape>(shape);
   if (count == 0) {
@@ -186,7 +190,7 @@ export function tryNewShape(table: ShapeTable, shape: usize, lines: usize, count
   return left;
 }
 
-/** Holds the listed lines against a shape. Those that fit are done; the others are listed, as they were. */
+/** Matches the active lines against a shape. Unmatched lines are rewound and stay active. Returns their count. */
 function tryShape(table: ShapeTable, shape: Shape, lines: usize, count: u32, program: RecordProgram): u32 {
   let matched: u32 = 0;
   let left: u32 = 0;

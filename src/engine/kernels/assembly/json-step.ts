@@ -1,17 +1,19 @@
-/** A step of a shape of JSON lines: what it looks for, and what loops over lines compare with. See json-shapes.ts. */
+/** One step of a JSON shape, and the constants shared by the matching loops. See json-shapes.ts. */
 
-/** What follows the text of a step: a value; the start of a wanted object; the end of one; the end of the line. */
+/**
+ * Step kinds, by what follows the step's text: a value, the start or end of a needed object, or the end of the line.
+ */
 export const VALUE: u32 = 0;
 export const OPEN: u32 = 1;
 export const CLOSE: u32 = 2;
 export const END: u32 = 3;
 
-/** Kept of a text at most, and one byte for the quote behind it. */
+/** Maximum length of a step's text. One more byte is reserved for an opening quote. */
 export const MAX_TEXT: u32 = 47;
-/** Longer ones are compared in a slower way. */
+/** Longer texts use a slower comparison. */
 export const MAX_FAST_TEXT: u32 = 32;
 
-/** Reaches of a search: see {@link Step}. */
+/** Search window sizes; see {@link Step}. */
 export const SHORT_WINDOW: u16 = 16;
 export const MEDIUM_WINDOW: u16 = 32;
 export const LONG_WINDOW: u16 = 64;
@@ -24,13 +26,13 @@ export const BACKSLASHES = memory.data<u8>([92, 92, 92, 92, 92, 92, 92, 92, 92, 
 @unmanaged
 export class Step {
   kind: u16;
-  /** Bytes in which the end of a string is looked for at once: 16, 32 or 64. */
+  /** Number of bytes searched at once for the end of a string: 16, 32 or 64. */
   window: u16;
   slot: u32;
   textLength: u32;
-  /** First byte of a string, or any other: which values are expected. */
+  /** QUOTE if the value is expected to be a string, otherwise NO_QUOTE. */
   first: u32;
-  // MAX_TEXT + 1 bytes follow.
+  // MAX_TEXT + 1 bytes of text follow.
 }
 export const STEP_BYTES: usize = 64;
 

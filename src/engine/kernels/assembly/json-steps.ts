@@ -1,6 +1,6 @@
 /**
- * Steps of the shapes of JSON lines (json-shapes.ts): the text before a value, and the value, of every listed line at once. A
- * line's cursor, {u32 cursor, u32 end} in the lines of the batch, moves on as far as it fits.
+ * Applies one JSON shape step (see json-shapes.ts) to a list of lines: matches the text before a value, and then the
+ * value. The cursor of each matching line advances past both.
  */
 
 import { equalBytes, MASKS } from "./bytes";
@@ -21,15 +21,15 @@ import {
 import { BARE, NESTED, NONE, RecordProgram, setSlot, slotAt, TEXT } from "./records";
 import { i64At, setI64, spanAddress, spanOf } from "./vector";
 
-/** Lines that go through all steps before the next ones, so that their text stays in the first-level cache. */
+/** Number of lines that go through all steps together, so that their text stays in the L1 cache. */
 export const BLOCK_LINES: u32 = 64;
-/** Row numbers of the lines that a quick loop left out: {@link NEAR_LINES} at most. */
+/** Row numbers that a fast loop deferred to the slow path, at most {@link BLOCK_LINES}. */
 const deferred = memory.data(256);
 
-/** The host makes it, with zeros: see record-steps.ts. */
+/** The host allocates this zeroed; see record-steps.ts. */
 @unmanaged
 export class ShapeTable {
-  /** Lists of row numbers, and the starts of the lines: room for a batch each. */
+  /** Two lists of row numbers, and the saved line starts. Each has capacity for a batch. */
   active: usize;
   left: usize;
   starts: usize;
@@ -37,7 +37,7 @@ export class ShapeTable {
   // SHAPES shapes follow.
 }
 
-/** A line that does not fit is as before, and listed behind the `left` ones. */
+/** Rewinds a line that does not match, and appends it to the `left` list. */
 @inline
 function rejectLine(table: ShapeTable, lines: usize, row: u32, left: u32): void {
   store<u32>(lines + (usize(row) << 3), load<u32>(table.starts + (usize(row) << 2)));
@@ -45,9 +45,8 @@ function rejectLine(table: ShapeTable, lines: usize, row: u32, left: u32): void 
 }
 
 /**
- * The text and the value of a step, for every line that fitted so far, from the `from`th on; returns how many still do. What
- * most lines have is taken in a loop that calls nothing, so that all it needs stays in registers; what that leaves out, one
- * by one.
+ * Applies a value step to the active lines starting at index `from`, and returns the number that still match. A fast
+ * loop without calls handles the expected kind of value, and the slow path handles the rest.
  */
 export function takeValues(
   table: ShapeTable,
@@ -61,7 +60,7 @@ export function takeValues(
 ): u32 {
   if (step.textLength >= MAX_FAST_TEXT) return takeValuesSlow(table, step, lines, active, count, from, left, program);
   const rest = active + (usize(from) << 2);
-  // The lines left out lie behind the others, in the order in which they were left out.
+  // Deferred lines go after the matching ones, in their original order.
   const matching =
     from +
     (step.first == QUOTE
@@ -75,7 +74,7 @@ export function takeValues(
   return takeValuesSlow(table, step, lines, active, count, matching, left, program);
 }
 
-/** Lines [from, count) of `active`, any value; those that fit are moved up. */
+/** Slow path for the lines [from, count) of `active`. Accepts any value, and compacts the matching lines. */
 function takeValuesSlow(
   table: ShapeTable,
   step: Step,
@@ -98,14 +97,17 @@ function takeValuesSlow(
       rejected++;
     }
   }
-  // What most lines have decides which loop is tried first.
+  // If most lines took the slow path, switch the expected kind of value.
   if (matching - from > (count >> 1)) {
     step.first = step.first == QUOTE ? NO_QUOTE : QUOTE;
   }
   return matching;
 }
 
-/** Quoted strings, as long as no backslash matters. Returns how many lines fit; `active` lists them, and {@link leftOut} the others. */
+/**
+ * Matches quoted strings without significant backslashes. Keeps the matching lines in `active`, moves the others to
+ * {@link deferred}, and returns the number of matches.
+ */
 @inline
 function takeStrings(
   step: Step,
@@ -119,7 +121,7 @@ function takeStrings(
   const text = textOf(step);
   const length = step.textLength;
   const isShort = length < 16;
-  // The quote that begins the string belongs to what is compared.
+  // Compare the string's opening quote along with the text.
   store<u8>(text + length, QUOTE);
   const first = v128.load(text);
   const mask = v128.load(MASKS + 16 - usize(min(length + 1, 16)));
@@ -147,7 +149,7 @@ function takeStrings(
         hits = isNeeded ? bitsOfEither(close, quote, backslash) : bitsOf(close, quote);
       }
       close += ctz(hits);
-      // Of a string that nobody wants, backslashes matter where they may stand for the quote behind them.
+      // In a skipped string, a backslash matters only if it may escape the closing quote.
       const isEnd = isNeeded ? load<u8>(close) == QUOTE : load<u8>(close - 1) != BACKSLASH;
       if (isEnd && close < end) {
         if (isNeeded) {
@@ -175,7 +177,7 @@ function skipStrings(step: Step, lines: usize, active: usize, count: u32): u32 {
   return takeStrings(step, lines, active, count, false, 0, 0);
 }
 
-/** Where 32 bytes are `wanted`. */
+/** Returns a bitmask of the next 32 bytes that equal `needle`. */
 @inline
 function bitsOf(at: usize, needle: v128): u32 {
   return (
@@ -193,7 +195,10 @@ function bitsOfEither(at: usize, needle: v128, other: v128): u32 {
   );
 }
 
-/** Numbers of up to 15 characters. Returns how many lines fit; `active` lists them, and {@link leftOut} the others. */
+/**
+ * Matches numbers of up to 15 characters. Keeps the matching lines in `active`, moves the others to {@link deferred},
+ * and returns the number of matches.
+ */
 function takeNumbers(step: Step, lines: usize, active: usize, count: u32, program: RecordProgram): u32 {
   const text = textOf(step);
   const length = step.textLength;
@@ -238,11 +243,11 @@ function takeNumbers(step: Step, lines: usize, active: usize, count: u32, progra
   return u32(matching - active) >> 2;
 }
 
-/** How many of the next 16 bytes are digits, `+`, `-`, `.`, `e` or `E`, before the first that is none. */
+/** Returns the length, up to 16, of the run of digits, `+`, `-`, `.`, `e` and `E` at `at`. */
 @inline
 function numberLength(at: usize): usize {
   const bytes = v128.load(at);
-  // From `+` to `9` lie the others of them, with a comma and a slash.
+  // The range from `+` to `9` covers everything but the exponent, and also includes the comma and the slash.
   const isInRange = i8x16.le_u(i8x16.sub(bytes, i8x16.splat(0x2b)), i8x16.splat(0x0e));
   const isExcluded = v128.or(i8x16.eq(bytes, i8x16.splat(0x2c)), i8x16.eq(bytes, i8x16.splat(0x2f)));
   const isExponent = i8x16.eq(v128.or(bytes, i8x16.splat(0x20)), i8x16.splat(0x65));
@@ -250,7 +255,9 @@ function numberLength(at: usize): usize {
   return usize(ctz(~u32(i8x16.bitmask(isNumberByte))));
 }
 
-/** The text and the place of a step that is no value, for every line that fitted so far, from the `from`th on; returns how many still do. */
+/**
+ * Applies an OPEN, CLOSE or END step to the active lines starting at index `from`. Returns the number that still match.
+ */
 export function takeMarks(
   table: ShapeTable,
   step: Step,

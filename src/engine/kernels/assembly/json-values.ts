@@ -1,8 +1,8 @@
-/** Values of JSON that are no objects, and where they end. */
+/** Scans JSON values other than objects. */
 
 import { BARE, ESCAPED, NESTED, NULL_VALUE, RecordProgram, setSlot, TEXT, BOOLEAN } from "./records";
 
-/** Takes a string, an array, a number or a word; returns the address behind it, or 0. */
+/** Consumes a string, array, number or keyword. Returns the address after it, or 0 if it is invalid. */
 export function takeValue(start: usize, end: usize, program: RecordProgram, slot: u32, row: u32): usize {
   const byte = load<u8>(start);
   if (byte == 0x22) {
@@ -39,27 +39,27 @@ export function takeValue(start: usize, end: usize, program: RecordProgram, slot
 
 const INFINITY_BYTES: usize = 8;
 
-/** `Infinity`, which Python writes into JSON, as it does `NaN`. */
+/** Python writes `Infinity` and `NaN` in JSON output. */
 function isInfinity(at: usize, end: usize): bool {
   return at + INFINITY_BYTES <= end && load<u64>(at) == 0x7974696e69666e49;
 }
 
-/** What is no number that can be computed with has no value. */
+/** Treats a non-finite number as NULL. */
 function takeNonFinite(valueEnd: usize, program: RecordProgram, slot: u32, row: u32): usize {
   setSlot(program, slot, row, NULL_VALUE, valueEnd, valueEnd);
   return valueEnd;
 }
 
-/** Digits, `+`, `-`, `.`, `e`, `E`. */
+/** Whether a byte is a digit, `+`, `-`, `.`, `e` or `E`. */
 @inline
 function isNumberByte(byte: u8): bool {
   return u32(byte) - 0x30 < 10 || byte == 0x2e || byte == 0x2d || byte == 0x2b || (byte | 0x20) == 0x65;
 }
 
-/** Whether the last string that {@link endOfString} walked has a backslash. */
+/** Whether the last string scanned by {@link endOfString} contains a backslash. */
 export let hasEscape: bool = false;
 
-/** Address of the quote that ends a string, or `end` or beyond. */
+/** Returns the address of the closing quote, or an address at or after `end` if there is none. */
 @inline
 export function endOfString(start: usize, end: usize): usize {
   const quote = i8x16.splat(0x22);
@@ -84,7 +84,7 @@ export function endOfString(start: usize, end: usize): usize {
   return end;
 }
 
-/** Address behind the bracket that closes an array; 0 if none does. Strings within are stepped over. */
+/** Returns the address after an array's closing bracket, or 0 if there is none. Skips over strings. */
 function endOfArray(start: usize, end: usize): usize {
   let depth: u32 = 0;
   let at = start;

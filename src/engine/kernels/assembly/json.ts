@@ -1,7 +1,7 @@
 /**
- * JSON lines: one walk over each line finds the values of the wanted keys and holds the whole line against the grammar of
- * objects, so that what a row is does not depend on what is wanted. Arrays are held to balanced brackets only. Keys are
- * compared as they are written; of equal ones the last counts.
+ * Parses JSON lines. One pass per line extracts the needed values and validates the whole object, so whether a line
+ * parses does not depend on the query. Arrays are only checked for balanced brackets. Keys are compared without
+ * unescaping, and the last duplicate wins.
  */
 
 import {
@@ -22,22 +22,23 @@ import { endOfString, hasEscape, takeValue } from "./json-values";
 import { clearRow, clearSlots, Entry, findEntry, NESTED, NONE, RecordProgram, setSlot } from "./records";
 
 const FAILED: u32 = 0xffffffff;
-/** Objects within objects; deeper lines are no rows. */
+/** Maximum object nesting. Deeper lines are unparsed. */
 const MAX_DEPTH: u32 = 64;
-/** {u32 node, u32 slot, u32 start} of each object that is open. */
+/** A frame is {u32 node, u32 slot, u32 start}, one per open object. */
 const FRAME_BYTES: usize = 12;
 const frames = memory.data(768);
 
 /**
- * Lines of a log have the same keys in the same order. What the line before had as its n-th key, {u32 node, u32 key, u32
- * length, u32 entry}, is tried first: a comparison instead of a search for its end and one for its entry.
+ * Log lines usually have the same keys in the same order, so the previous line's nth key is cached as {u32 node, u32
+ * key, u32 length, u32 entry} and tried first. One comparison then replaces the searches for the key's end and for its
+ * entry.
  */
 const MAX_SEEN: u32 = 64;
 const SEEN_BYTES: usize = 16;
 const seenKeys = memory.data(1024);
 let seenCount: u32 = 0;
 
-/** Takes the JSON object that a line is. */
+/** Parses each line as a JSON object. */
 export function takeJson(lines: usize, rows: u32, program: RecordProgram): u32 {
   const table = changetype<ShapeTable>(program.shapes);
   clearSlots(program, rows);
@@ -145,7 +146,7 @@ function parseObject(from: usize, end: usize, program: RecordProgram, row: u32):
   }
 }
 
-/** Whether a key of the line before, of up to 16 bytes, stands here too, with the quote behind it. */
+/** Whether the cached key, of up to 16 bytes, appears at `key` and is followed by a quote. */
 @inline
 function isSeen(seen: usize, node: u32, key: usize, end: usize): bool {
   const length = load<u32>(seen, 8);

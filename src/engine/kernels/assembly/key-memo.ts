@@ -1,21 +1,23 @@
 /**
- * Memos of what keys gave before, by the value of a column and the number of the columns before it. They spare composing and
- * hashing keys of many columns. A value is what lies in the column: for strings an address, so that equal strings have to lie
- * at one place. An entry is {u64 value, u32 before, u32 found}; where `found` is 0 there is none. Two entries share a place, and
- * the older one makes room: what a memo has forgotten is only found again.
+ * Memos that avoid building and hashing multicolumn keys. A memo maps a pair of a column value and a prefix ID, which
+ * identifies the values of the preceding columns, to a new ID or a group. Strings are compared by address, so they must
+ * be interned.
+ *
+ * An entry is {u64 value, u32 prefix, u32 found}, and is empty if `found` is 0. The memo is two-way set-associative and
+ * evicts the older entry. An eviction only costs another lookup.
  */
 
 import { Vector } from "./vector";
 
 const ENTRY_BYTES: usize = 16;
-/** As in the host's key-memo.ts. */
+/** Keep in sync with the host's key-memo.ts. */
 const SET_BITS: u64 = 11;
 const NULL_BIT: u32 = 0x80000000;
 
 @unmanaged
 class KeyMemo {
   entries: usize;
-  /** What the next new pair is numbered; below {@link NULL_BIT}. */
+  /** The next ID to assign. Always below {@link NULL_BIT}. */
   next: u32;
 }
 
@@ -25,21 +27,24 @@ function setOf(memo: KeyMemo, value: u64, prefix: u32): usize {
   return memo.entries + usize(mixed >> (64 - SET_BITS)) * (2 * ENTRY_BYTES);
 }
 
-/** The value of a row as a memo sees it. Loops over all rows of a batch have this and {@link priorAt} in one, with one look at NULL. */
+/**
+ * Returns a row's value, or 0 for NULL. Whole-batch loops inline this and {@link priorAt} by hand to share the NULL
+ * check.
+ */
 @inline
 function valueAt(column: Vector, row: usize): u64 {
   const missing = load<u8>(column.nulls + row * column.nullStride);
   return select<u64>(0, load<u64>(column.values + row * column.stride), missing != 0);
 }
 
-/** The number of the columns before, with a bit for NULL. */
+/** Returns a row's prefix ID, with the top bit set if the value is NULL. */
 @inline
 function priorAt(prefix: usize, column: Vector, row: usize): u32 {
   const missing = u32(load<u8>(column.nulls + row * column.nullStride));
   return (prefix != 0 ? load<u32>(prefix + (row << 2)) : 0) | (missing << 31);
 }
 
-/** What was found for the pair, or 0. */
+/** Returns the cached result for a pair, or 0. */
 @inline
 function lookUp(set: usize, value: u64, prefix: u32): u32 {
   if (((load<u64>(set) ^ value) | u64(load<u32>(set, 8) ^ prefix)) == 0) return load<u32>(set, 12);
@@ -56,8 +61,8 @@ function insert(set: usize, value: u64, prefix: u32, found: u32): void {
 }
 
 /**
- * Numbers the pairs of selected rows: equal numbers are equal pairs, while one pair may have several numbers. `before` and
- * `out` hold u32 by row; `before` is 0 for the first column.
+ * Assigns an ID to the pair in each selected row. Equal IDs imply equal pairs, but a pair gets a new ID after an
+ * eviction. `prefix` and `out` hold a u32 per row; `prefix` is 0 for the first column.
  */
 export function assignKeyIds(
   memo: KeyMemo,
@@ -87,8 +92,8 @@ export function assignKeyIds(
 }
 
 /**
- * Finds the rows of the pairs' groups, by position in the selection. Lists the rows that it does not know, and their positions;
- * returns how many.
+ * Looks up the group of each selected row, by position in the selection. Lists the rows and positions of the misses,
+ * and returns their count.
  */
 export function probeKeyMemo(
   memo: KeyMemo,
@@ -110,7 +115,7 @@ export function probeKeyMemo(
     const value = load<u64>(values + row * stride) & (u64(missing) - 1);
     const prior = (prefix != 0 ? load<u32>(prefix + (row << 2)) : 0) | (missing << 31);
     const set = setOf(memo, value, prior);
-    // The newer entry alone, and no branch: rows do not wait for each other's places to come from memory.
+    // Check only the newer entry, without branching, so that the cache misses of different rows overlap.
     const differences = (load<u64>(set) ^ value) | u64(load<u32>(set, 8) ^ prior);
     store<u32>(groups + (at << 2), load<u32>(set, 12) & (0 - u32(differences == 0)));
   }
@@ -118,7 +123,7 @@ export function probeKeyMemo(
   return reprobeMissed(memo, prefix, column, groups, missedRows, missedIndexes, 0, missed);
 }
 
-/** Lists the selected rows whose group is 0, and their positions; returns how many. */
+/** Lists the rows and positions whose group is 0, and returns their count. */
 export function listMissed(groups: usize, selection: usize, count: u32, missedRows: usize, missedIndexes: usize): u32 {
   let missed: u32 = 0;
   for (let first: u32 = 0; first < count; first += 32) {
@@ -138,8 +143,8 @@ export function listMissed(groups: usize, selection: usize, count: u32, missedRo
 }
 
 /**
- * Looks for the missed rows from `from` on again, since the rows before them may have had the same keys. Lists those that are
- * still unknown at the front; returns how many.
+ * Retries the misses starting at index `from`, because earlier misses may have cached the same keys. Compacts the
+ * remaining misses, and returns their count.
  */
 export function reprobeMissed(
   memo: KeyMemo,
@@ -166,7 +171,7 @@ export function reprobeMissed(
   return u32(missed >> 2);
 }
 
-/** Copies the groups of selected rows, which lie by position, to u32 by row. */
+/** Copies groups from an array indexed by position in the selection to one indexed by row. */
 export function scatterGroups(selection: usize, groups: usize, count: u32, out: usize): void {
   for (let at: usize = 0; at < usize(count); at++) {
     const row = usize(load<u32>(selection + (at << 2)));
@@ -174,7 +179,7 @@ export function scatterGroups(selection: usize, groups: usize, count: u32, out: 
   }
 }
 
-/** Copies them back for some of the rows. */
+/** The inverse of {@link scatterGroups}, for a selection of rows. */
 export function gatherGroups(byRow: usize, selection: usize, count: u32, groups: usize): void {
   for (let at: usize = 0; at < usize(count); at++) {
     const row = usize(load<u32>(selection + (at << 2)));
@@ -182,7 +187,7 @@ export function gatherGroups(byRow: usize, selection: usize, count: u32, groups:
   }
 }
 
-/** What tells pairs of strings apart that lie in dictionaries, where NULL has a place too: both addresses. */
+/** Packs the addresses of two interned strings into one value that identifies the pair. NULL is interned too. */
 export function pairStrings(first: Vector, second: Vector, out: Vector, rows: u32): void {
   for (let row: usize = 0; row < usize(rows); row++) {
     const left = load<u32>(first.values + row * first.stride);
@@ -192,7 +197,7 @@ export function pairStrings(first: Vector, second: Vector, out: Vector, rows: u3
   }
 }
 
-/** Takes in the `count` missed groups, whose rows lie at `found` by now, and adds them to `groups`. */
+/** Caches the groups in `found` for `count` misses, and fills them into `groups`. */
 export function fillKeyMemo(
   memo: KeyMemo,
   prefix: usize,

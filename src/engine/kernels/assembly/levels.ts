@@ -1,12 +1,15 @@
-/** Levels within messages, and names for their letters. */
+/** Finds log levels within messages, and expands single-letter levels. */
 
 import { i64At, isNull, isWordByte, setI64, setNoToken, setNull, setToken, spanAddress, spanLength, Vector } from "./vector";
 import { isLevelName } from "./message-prefix";
 
-/** Characters of a text in which a level is looked for. */
+/** A level must appear within this many bytes of the start of a message. */
 const MAX_SEARCH_BYTES: usize = 100;
 
-/** Replaces texts of one byte below 128 by their names, a list of 128 spans; without a name a text stays as it is. */
+/**
+ * Replaces each single-character ASCII string with its entry in `names`, a list of 128 spans. Strings without a name
+ * are unchanged.
+ */
 export function expandLetters(text: Vector, names: usize, out: Vector, rows: u32): void {
   for (let row: u32 = 0; row < rows; row++) {
     const missing = isNull(text, row);
@@ -21,7 +24,7 @@ export function expandLetters(text: Vector, names: usize, out: Vector, rows: u32
   }
 }
 
-/** Finds the first level near the beginning of each text; `names` lists `count` levels as spans in lower case. */
+/** Finds the first level near the start of each string. `names` holds `count` spans of lowercase level names. */
 export function findLevels(text: Vector, names: usize, count: u32, out: Vector, rows: u32): void {
   for (let row: u32 = 0; row < rows; row++) {
     const span = isNull(text, row) != 0 ? 0 : u64(i64At(text, row));
@@ -52,7 +55,7 @@ export function findLevels(text: Vector, names: usize, count: u32, out: Vector, 
   }
 }
 
-/** Whether a word stands between brackets, bars or tabs; blanks may fill it up. */
+/** Whether a word is enclosed in brackets, vertical bars or tabs, allowing trailing spaces. */
 function isEnclosed(start: usize, from: usize, to: usize, end: usize): bool {
   if (from == start) return false;
   const open = u32(load<u8>(from - 1));

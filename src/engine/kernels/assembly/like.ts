@@ -1,27 +1,27 @@
 /**
- * LIKE and ILIKE. A pattern is a list of segments that `%` separates; `_` stands for one code point. Segments are placed
- * from left to right, each at the first place that fits, which never needs to be taken back: the time is bounded by text
- * length × pattern length.
+ * LIKE and ILIKE. A pattern is a list of segments separated by `%`, in which `_` matches one code point. Segments are
+ * matched from left to right, each at its earliest position. This never requires backtracking, so the time is bounded
+ * by text length × pattern length.
  */
 
 import { findBytes } from "./strings";
 import { i64At, isNull, setBool, setNull, spanAddress, spanLength, Vector } from "./vector";
 
-/** In a pattern's segments: any one code point. The host refuses no byte, since this one never occurs in UTF-8. */
+/** Represents `_` in a segment. This byte never occurs in UTF-8, so it cannot conflict with a literal. */
 const ANY_CHARACTER: u32 = 0xff;
 
 @unmanaged
 class LikePattern {
-  /** Segments as spans, in order. */
+  /** Spans of the segments, in order. */
   segments: usize;
   count: u32;
-  /** 1 if the first segment must be at the start: no leading `%`. */
+  /** 1 if the pattern has no leading `%`. */
   isAnchoredAtStart: u32;
-  /** 1 if the last segment must be at the end: no trailing `%`. */
+  /** 1 if the pattern has no trailing `%`. */
   isAnchoredAtEnd: u32;
-  /** 1 for ILIKE; the segments are then in lower case. */
+  /** 1 for ILIKE, in which case the segments are lowercase. */
   ignoresCase: u32;
-  /** 1 if no segment holds an any-point and case matters: places are searched by bytes. */
+  /** 1 if the pattern is case-sensitive and has no `_`, so that a plain substring search works. */
   isPlain: u32;
 }
 
@@ -57,7 +57,7 @@ function isLike(text: usize, length: u32, pattern: LikePattern): bool {
   return true;
 }
 
-/** Address behind the segment placed at `at`, or 0. */
+/** Matches a segment at `at`. Returns the address after the match, or 0. */
 function matchAt(at: usize, end: usize, segment: u64, pattern: LikePattern): usize {
   const patternEnd = spanAddress(segment) + spanLength(segment);
   let cursor = at;
@@ -76,7 +76,7 @@ function matchAt(at: usize, end: usize, segment: u64, pattern: LikePattern): usi
   return cursor;
 }
 
-/** A code point is a byte and the continuation bytes behind it. */
+/** Skips one byte and any continuation bytes. */
 function nextCharacter(at: usize, end: usize): usize {
   let cursor = at + 1;
   while (cursor < end && (load<u8>(cursor) & 0xc0) == 0x80) cursor++;
@@ -98,7 +98,7 @@ function matchFirst(from: usize, end: usize, segment: u64, pattern: LikePattern)
   return 0;
 }
 
-/** `end` if the segment fits so that it ends there, not before `from`; else 0. */
+/** Returns `end` if the segment matches a suffix of [from, end), otherwise 0. */
 function matchAtEnd(from: usize, end: usize, segment: u64, pattern: LikePattern): usize {
   const segmentStart = spanAddress(segment);
   let patternAt = segmentStart + spanLength(segment);

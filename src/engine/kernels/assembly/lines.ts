@@ -1,34 +1,34 @@
-/** Splitting text into lines: the only pass over every byte. */
+/** Splits text into lines. This is the only pass that reads every byte. */
 
 import { setI64, setNull, Vector } from "./vector";
 
 const BLOCK_BYTES: usize = 64;
-/** In memory, because a constant of 16 bytes is made anew in each round of a loop. */
+/** Loaded from memory, because V8 rebuilds a v128 constant on every loop iteration. */
 const NEWLINE = memory.data<u8>([0x0a]);
 
-/** Where a split stands; it is resumed until `lineStart` reaches `rangeEnd` or the text is used up. */
+/** State of a split. The host resumes it until `lineStart` reaches `rangeEnd` or the text runs out. */
 @unmanaged
 export class LineSplit {
   /** First byte of the next line. */
   lineStart: usize;
-  /** Bytes from `lineStart` up to here are known to hold no newline: long lines are searched once. */
+  /** There is no newline between `lineStart` and this address, so a long line is searched only once. */
   searchFrom: usize;
   textEnd: usize;
-  /** Lines that begin here or later are another range's. */
+  /** Lines that start at or after this address belong to another range. */
   rangeEnd: usize;
-  /** 1 if no text follows `textEnd`, so that what is left is a line of its own. */
+  /** 1 if the input ends at `textEnd`, so that any remaining text is a final line. */
   isLastText: u32;
-  /** Lines that a sieve left out, or that go on with the record of another. */
+  /** Number of lines that the prefilter rejected or that continue a record. */
   skipped: u32;
-  /** Of a record that was left since it may go on: where its last line begins, which is not whole. */
+  /** Start of the incomplete last line of a deferred record. */
   lastLine: usize;
-  /** Bytes that tries to join lines of CSV may still read in vain. */
+  /** Bytes that failed attempts to join CSV lines may still read. */
   lookaheadBudget: u32;
 }
 
 /**
- * Writes {u32 start, u32 end} of at most `maxLines` lines to `lines`, stopping early after about `batchBytes` of text.
- * The end excludes the newline and one carriage return before it. Returns the number of lines.
+ * Writes {u32 start, u32 end} of up to `maxLines` lines to `lines`, stopping after about `batchBytes` of text. `end`
+ * excludes the newline and one preceding carriage return. Returns the number of lines.
  */
 export function splitLines(split: LineSplit, lines: usize, maxLines: u32, batchBytes: u32): u32 {
   const newline = v128.load_splat<u8>(NEWLINE);
@@ -44,7 +44,7 @@ export function splitLines(split: LineSplit, lines: usize, maxLines: u32, batchB
     start = newlineAt + 1;
   }
   for (let line = lines + 8; line < out; line += 8) {
-    // Before an empty line is a newline, which is no carriage return.
+    // This is safe for an empty line: the byte before it is a newline, not a carriage return.
     const newlineAt = usize(load<u32>(line, 4));
     const end = newlineAt - usize(load<u8>(newlineAt - 1) == 0x0d);
     store<u64>(line, u64(start) | (u64(end) << 32));
@@ -84,12 +84,12 @@ export function splitLines(split: LineSplit, lines: usize, maxLines: u32, batchB
 }
 
 /**
- * Writes the places of newlines as the ends of lines, for as long as whole blocks end before `stop` and there is room for
- * the newlines of a whole block; moves `searchFrom` behind them. Returns the address behind the last line.
+ * Stores newline addresses as line ends, while a whole block fits before `stop` and the output can hold a block's worth
+ * of lines. Advances `searchFrom`, and returns the address after the last line entry.
  *
- * Most blocks hold one newline or none. Both are the same work, since a branch between them would be guessed wrong at nearly
- * every line: the place is stored, and kept if there was a newline. A block with several ends the inner loop, which so has
- * a single way through.
+ * Most blocks contain zero or one newline, and a branch between those cases would be mispredicted on almost every line.
+ * So the inner loop always stores an address, and advances only if there was a newline. A block with several newlines
+ * exits the inner loop, which keeps its body straight-line.
  */
 export function findNewlines(split: LineSplit, stop: usize, lines: usize, limit: usize): usize {
   const newline = v128.load_splat<u8>(NEWLINE);
@@ -97,7 +97,7 @@ export function findNewlines(split: LineSplit, stop: usize, lines: usize, limit:
   let out = lines;
   while (at + BLOCK_BYTES < stop && out + BLOCK_BYTES * 8 <= limit) {
     const wholeBlocks = (stop - at - 1) & ~(BLOCK_BYTES - 1);
-    // At most one newline a block is written in the inner loop.
+    // The inner loop writes at most one newline per block.
     const blocksEnd = at + min(wholeBlocks, (limit - out - BLOCK_BYTES * 8 + 8) << 3);
     let extraHits: u64 = 0;
     while (at < blocksEnd) {
@@ -118,7 +118,7 @@ export function findNewlines(split: LineSplit, stop: usize, lines: usize, limit:
   return out;
 }
 
-/** One bit for each of 64 bytes. */
+/** Returns a bitmask of the newlines in the next 64 bytes. */
 @inline
 function newlinesAt(at: usize, newline: v128): u64 {
   const low =
@@ -136,7 +136,7 @@ export function storeLine(out: usize, start: usize, end: usize): void {
   store<u64>(out, u64(start) | (u64(withoutReturn) << 32));
 }
 
-/** Address of the first newline in [from, end), or `end`. */
+/** Returns the address of the first newline in [from, end), or `end`. */
 export function findNewline(from: usize, end: usize): usize {
   const newline = i8x16.splat(0x0a);
   let at = from;
@@ -151,7 +151,7 @@ export function findNewline(from: usize, end: usize): usize {
   return end;
 }
 
-/** Copies the lines as strings, before the tokenizer moves their starts. For the field `_raw`. */
+/** Copies the lines' spans for the `_raw` field. Call it before the tokenizer advances the cursors. */
 export function copyLines(lines: usize, rows: u32, values: usize): void {
   for (let row: u32 = 0; row < rows; row++) {
     const start = load<u32>(lines + (row << 3));
@@ -160,7 +160,10 @@ export function copyLines(lines: usize, rows: u32, values: usize): void {
   }
 }
 
-/** Where the lines begin: `origin` counts the address 0. To be asked before the tokenizer moves the starts. */
+/**
+ * Writes each line's position, where `origin` is the position of address 0. Call it before the tokenizer advances the
+ * cursors.
+ */
 export function positionLines(lines: usize, rows: u32, origin: i64, out: Vector): void {
   for (let row: u32 = 0; row < rows; row++) {
     setI64(out, row, origin + i64(load<u32>(lines + (row << 3))));

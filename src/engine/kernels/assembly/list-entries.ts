@@ -1,6 +1,6 @@
 /**
- * The keys of the details of `list`: where a row stands in the order, as text that sorts so, and its value behind it. layout.ts
- * says where each part begins.
+ * Builds the side-table keys of the `list` aggregate. A key is the row's location, encoded as text that sorts in the
+ * same order, followed by the value. `ENTRY` in layout.ts has the offsets.
  */
 
 import { copyBytes } from "./bytes";
@@ -10,15 +10,15 @@ const LOCATION_BYTES: u32 = 43;
 const OFFSET_DIGITS: u32 = 11;
 const IS_NULL: u32 = 0x4e;
 const IS_VALUE: u32 = 0x56;
-/** Sorts behind all digits. */
+/** Sorts after all hexadecimal digits. */
 const NO_ORDER: u32 = 0x67;
 
-/** Bytes that the entries of a batch take besides their values. */
+/** Returns the bytes that a batch's entries need in addition to their values. */
 export function entryBytes(rows: u32): u32 {
   return rows * (LOCATION_BYTES + 1);
 }
 
-/** `places` points at the addresses of three columns: what the rows are sorted by, their file, their position. */
+/** `locations` points to the addresses of three columns: sort key, file and position. */
 export function composeEntries(locations: usize, values: Vector, target: usize, out: Vector, rows: u32): void {
   const orders = changetype<Vector>(usize(load<u32>(locations)));
   const files = changetype<Vector>(usize(load<u32>(locations, 4)));

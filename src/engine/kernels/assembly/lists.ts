@@ -1,7 +1,4 @@
-/**
- * Whether values are in a list. Its entries are found by their hashes; a list so short that looking at each is as quick has no
- * slots.
- */
+/** `IN` lists. Long lists use a hash table. Short lists have no slots, and are scanned linearly. */
 
 import { equalBytes } from "./bytes";
 import { hashOf } from "./hash";
@@ -11,10 +8,10 @@ const MULTIPLIER: u64 = 0x9e3779b97f4a7c15;
 
 @unmanaged
 export class ValueList {
-  /** i64, or spans of strings. */
+  /** i64 values or string spans. */
   entries: usize;
   count: u32;
-  /** 1 + the number of an entry, or 0; a power of two of them, or none. */
+  /** Each slot holds an entry index plus 1, or 0 if empty. The slot count is 0 or a power of two. */
   slots: usize;
   slotCount: u32;
   hasNull: u32;
@@ -31,7 +28,7 @@ function stringSlot(list: ValueList, span: u64): u32 {
   return u32(hashOf(spanAddress(span), spanLength(span), 0) >> 32) & (list.slotCount - 1);
 }
 
-/** Enters the entries into the slots, which are empty. */
+/** Inserts all entries into the slots, which must be empty. */
 export function indexList(list: ValueList, areStrings: bool): void {
   for (let index: u32 = 0; index < list.count; index++) {
     const entry = load<i64>(list.entries + (usize(index) << 3));
@@ -41,7 +38,7 @@ export function indexList(list: ValueList, areStrings: bool): void {
   }
 }
 
-/** With a NULL in the list, a value that is not found is NULL instead of false. */
+/** If the list contains NULL, a value that is not found yields NULL instead of false. */
 @inline
 function setFound(column: Vector, list: ValueList, out: Vector, row: u32, found: u32): void {
   setBool(out, row, found);

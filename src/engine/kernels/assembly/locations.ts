@@ -1,11 +1,11 @@
 /**
- * The accumulators of `first`, `last` and `any_value`: where in the logs a value stands. {i64 time, u64 file, u64 offset,
- * u64 1 once there was one}; the order is by time, then file, then offset.
+ * Accumulators for `first`, `last` and `any_value`. Each holds a value's location in the logs as {i64 time, u64 file,
+ * u64 offset, u64 isSet}. Locations are ordered by time, then file, then offset.
  */
 
 import { i64At, isNull, Vector } from "./vector";
 
-/** What of a position is the offset in the file: the rest depends on the other files of a job. */
+/** Extracts the file offset from a position. The higher bits depend on which other files are in the job. */
 const OFFSET_MASK: u64 = 0xfffffffffff;
 
 export function updateFirstLocations(groups: usize, selection: usize, count: u32, locations: usize, offset: u32): void {
@@ -16,7 +16,7 @@ export function updateLastLocations(groups: usize, selection: usize, count: u32,
   updateLocations(groups, selection, count, locations, offset, 1);
 }
 
-/** `places` points at the addresses of three columns: time (NULL comes before all), file, position of the line. */
+/** `locations` points to the addresses of three columns: time (NULL sorts first), file and line position. */
 @inline
 function updateLocations(groups: usize, selection: usize, count: u32, locations: usize, offset: u32, isLast: u32): void {
   const times = changetype<Vector>(usize(load<u32>(locations)));

@@ -1,4 +1,6 @@
-/** Lines of `key=value` pairs between spaces; values with spaces stand in double quotes, where a backslash escapes. */
+/**
+ * Parses logfmt: space-separated `key=value` pairs. A value may be enclosed in double quotes, with backslash escapes.
+ */
 
 import { MASKS } from "./bytes";
 import { BARE, clearSlots, Entry, ESCAPED, findEntry, NONE, NULL_VALUE, RecordProgram, slotAt, TEXT } from "./records";
@@ -6,25 +8,25 @@ import { quotesAt } from "./tokenizer";
 import { spanOf } from "./vector";
 
 const FAILED: u32 = 0xffffffff;
-// In memory, because a constant of 16 bytes is made anew in each round of a loop.
+// Loaded from memory, because V8 rebuilds a v128 constant on every loop iteration.
 const MARKS = memory.data<u8>([0x20, 0x09, 0x22, 0x5c]);
 
 /**
- * Lines of a log have the same keys in the same order. What a line before had as its n-th key is tried first: a comparison
- * instead of a search for its end and one for its entry. {16 bytes: the key and its `=`, 16 bytes: a mask of those that count,
- * u32 their number, u32 kinds, u32 spans}: where its values go, or 0.
+ * Log lines usually have the same keys in the same order, so the previous line's nth key is cached and tried first. One
+ * comparison then replaces the searches for the key's end and for its entry. A cache entry is {v128 key with its `=`,
+ * v128 mask, u32 length, u32 kinds, u32 spans}. The last two are output addresses, or 0 if the key is not needed.
  */
 const SEEN_BYTES: usize = 48;
 const ALL_SEEN_BYTES: usize = 3072;
 const seenKeys = memory.data(3072, 16);
 
-/** Takes the pairs that a line is. It begins with one; further words without `=` are keys without a value. */
+/** Parses each line into pairs. A line must start with a pair. Later words without `=` are keys with no value. */
 export function takeLogfmt(lines: usize, rows: u32, program: RecordProgram): u32 {
   const space = v128.load_splat<u8>(MARKS);
   const tab = v128.load_splat<u8>(MARKS, 1);
   const quote = v128.load_splat<u8>(MARKS, 2);
   const backslash = v128.load_splat<u8>(MARKS, 3);
-  // All further keys of a line share the last place.
+  // Keys beyond the cache size share the last entry.
   const lastSeen = seenKeys + ALL_SEEN_BYTES - SEEN_BYTES;
   memory.fill(seenKeys, 0, ALL_SEEN_BYTES);
   clearSlots(program, rows);
@@ -89,7 +91,7 @@ export function takeLogfmt(lines: usize, rows: u32, program: RecordProgram): u32
   return failed;
 }
 
-/** Finds the end of the key at `key`, and where its values go; its length is 0 if there is none. */
+/** Scans the key at `key`, and caches it with its outputs. The cached length is 0 if it is not a valid key. */
 function cacheKey(program: RecordProgram, seen: usize, key: usize, end: usize): void {
   let at = key;
   while (at < end && load<u8>(at) != 0x3d && load<u8>(at) != 0x22 && !isWhitespace(load<u8>(at))) at++;
@@ -98,7 +100,7 @@ function cacheKey(program: RecordProgram, seen: usize, key: usize, end: usize): 
   const length = isKey ? u32(at - key) + u32(hasValue) : 0;
   const entry = changetype<Entry>(findEntry(program, 0, key, u32(at - key)));
   const slot = changetype<usize>(entry) == 0 ? NONE : entry.slot;
-  // What cannot be compared as a whole is no line's next key: none begins with a blank.
+  // If one comparison cannot verify the key, store spaces so that it never matches: no key starts with a space.
   const isShort = hasValue && length <= 16;
   v128.store(seen, isShort ? v128.load(key) : i8x16.splat(0x20));
   v128.store(seen, v128.load(MASKS + 16 - usize(isShort ? length : 16)), 16);
@@ -107,7 +109,7 @@ function cacheKey(program: RecordProgram, seen: usize, key: usize, end: usize): 
   store<u32>(seen, slot == NONE ? 0 : u32(slotAt(program, slot).spans.values), 40);
 }
 
-/** Which of the next 16 bytes are blanks. */
+/** Returns a bitmask of the spaces and tabs in the next 16 bytes. */
 @inline
 function whitespaceAt(at: usize, space: v128, tab: v128): u32 {
   const bytes = v128.load(at);

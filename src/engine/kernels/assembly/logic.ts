@@ -1,4 +1,4 @@
-/** SQL's three-valued logic, and what follows from it: the selection of rows. */
+/** SQL three-valued logic, conditional expressions and row selection. */
 
 import { boolAt, bytesAt, copyNulls, i64At, isNull, nullsAt, pairAt, setBool, setI64, setNull, truthsAt, Vector } from "./vector";
 
@@ -30,10 +30,13 @@ export function notBools(column: Vector, out: Vector, rows: u32): void {
   }
 }
 
-/** By two bits: masks of two rows of 8 bytes. */
+/** Masks for a pair of 8-byte rows, indexed by two bits. */
 const PAIR_MASKS = memory.data<i64>([0, 0, -1, 0, 0, -1, -1, -1], 16);
 
-/** Copies 16 rows of 8 bytes from `first` on: those of `value` where a byte of `choices` is 1, else those of `otherwise`. */
+/**
+ * Writes 16 8-byte rows starting at `first`: from `value` where the byte in `choices` is 1, and from `otherwise`
+ * elsewhere.
+ */
 @inline
 function chooseSixteen(choices: v128, value: Vector, otherwise: Vector, out: Vector, first: u32): void {
   const mask = i8x16.ne(choices, i8x16.splat(0));
@@ -51,7 +54,7 @@ function chooseSixteen(choices: v128, value: Vector, otherwise: Vector, out: Vec
   }
 }
 
-/** The left value where it is there, else the right one; 8-byte columns. */
+/** COALESCE of two 8-byte columns. */
 export function coalesceWide(left: Vector, right: Vector, out: Vector, rows: u32): void {
   for (let row: u32 = 0; row < rows; row += 16) chooseSixteen(nullsAt(left, row), right, left, out, row);
 }
@@ -73,7 +76,7 @@ export function copyWide(column: Vector, out: Vector, rows: u32): void {
   copyNulls(column, out, rows);
 }
 
-/** Copies the selected rows of an 8-byte column to the first rows of another. */
+/** Copies the selected rows of an 8-byte column to the first `count` rows of `out`. */
 export function gatherWide(column: Vector, selection: usize, count: u32, out: Vector): void {
   for (let at: u32 = 0; at < count; at++) {
     const row = load<u32>(selection + (at << 2));
@@ -82,7 +85,7 @@ export function gatherWide(column: Vector, selection: usize, count: u32, out: Ve
   }
 }
 
-/** The way back from {@link gatherWide}: the others of the `rows` are NULL. */
+/** The inverse of {@link gatherWide}. Unselected rows become NULL. */
 export function scatterWide(column: Vector, selection: usize, count: u32, out: Vector, rows: u32): void {
   memory.fill(out.nulls, 1, rows);
   for (let at: u32 = 0; at < count; at++) {
@@ -92,7 +95,9 @@ export function scatterWide(column: Vector, selection: usize, count: u32, out: V
   }
 }
 
-/** Makes `out` NULL where the condition is not true: FILTER (WHERE …) as the aggregates see it; 8-byte columns. */
+/**
+ * Copies an 8-byte column, with NULL wherever the condition is not true. Implements `FILTER (WHERE …)` for aggregates.
+ */
 export function nullUnless(condition: Vector, column: Vector, out: Vector, rows: u32): void {
   copyWide(column, out, rows);
   for (let row: u32 = 0; row < rows; row += 16) {
@@ -100,21 +105,21 @@ export function nullUnless(condition: Vector, column: Vector, out: Vector, rows:
   }
 }
 
-/** Clears the bytes of `live` where the condition is not true. */
+/** Clears `live` wherever the condition is not true. */
 export function keepTrue(condition: Vector, live: usize, rows: u32): void {
   for (let row: u32 = 0; row < rows; row += 16) {
     v128.store(live + row, v128.and(v128.load(live + row), truthsAt(condition, row)));
   }
 }
 
-/** Lines that did not parse become the live ones, and the others not; nor do those of which a byte at `passed` is 1. */
+/** Makes only the unparsed lines live, excluding those marked in `ignored`. */
 export function invertLive(live: usize, ignored: usize, rows: u32): void {
   for (let row: u32 = 0; row < rows; row++) {
     store<u8>(live + row, 1 - (load<u8>(live + row) | load<u8>(ignored + row)));
   }
 }
 
-/** Writes the numbers of the live rows; returns how many there are. */
+/** Writes the row numbers of the live rows to `selection`, and returns their count. */
 export function selectLive(live: usize, rows: u32, selection: usize): u32 {
   let out = selection;
   let row: u32 = 0;
@@ -142,7 +147,7 @@ export function selectLive(live: usize, rows: u32, selection: usize): u32 {
   return u32(out - selection) >> 2;
 }
 
-/** Widens {i64 least, i64 most} at `bounds` to the values of the live rows that have one. */
+/** Extends {i64 min, i64 max} at `bounds` to cover the non-NULL values of the live rows. */
 export function widenBounds(column: Vector, live: usize, bounds: usize, rows: u32): void {
   let lowest = load<i64>(bounds);
   let highest = load<i64>(bounds, 8);
@@ -156,7 +161,7 @@ export function widenBounds(column: Vector, live: usize, bounds: usize, rows: u3
   store<i64>(bounds, highest, 8);
 }
 
-/** One branch of CASE: the value where the condition is true, else what the branches behind it give; 8-byte columns. */
+/** One CASE branch over 8-byte columns: `value` where the condition is true, and `otherwise` elsewhere. */
 export function chooseWide(condition: Vector, value: Vector, otherwise: Vector, out: Vector, rows: u32): void {
   for (let row: u32 = 0; row < rows; row += 16) chooseSixteen(truthsAt(condition, row), value, otherwise, out, row);
 }

@@ -1,9 +1,9 @@
-/** MD5 (RFC 1321), of which `hash()` takes the first 60 bits. */
+/** MD5 (RFC 1321), for `md5()` and `hash()`. */
 
 import { i64At, isNull, setI64, setNull, spanAddress, spanLength, spanOf, Vector } from "./vector";
 
 const BLOCK_BYTES: usize = 64;
-/** Where the length of the text in bits stands in the last block. */
+/** Offset of the message's bit length in the last block. */
 const LENGTH_AT: usize = 56;
 
 const SINES = memory.data<u32>([
@@ -16,7 +16,7 @@ const SINES = memory.data<u32>([
   0xf4292244, 0x432aff97, 0xab9423a7, 0xfc93a039, 0x655b59c3, 0x8f0ccc92, 0xffeff47d, 0x85845dd1,
   0x6fa87e4f, 0xfe2ce6e0, 0xa3014314, 0x4e0811a1, 0xf7537e82, 0xbd3af235, 0x2ad7d2bb, 0xeb86d391,
 ]);
-/** How far the steps of each round turn, by their number modulo 4. */
+/** Rotation amounts, by round and by step modulo 4. */
 const ROTATIONS = memory.data<u8>([7, 12, 17, 22, 5, 9, 14, 20, 4, 11, 16, 23, 6, 10, 15, 21]);
 const LAST_BLOCKS = memory.data(128);
 
@@ -35,7 +35,7 @@ function wordAt(block: usize, word: u32, step: u32): u32 {
   return load<u32>(SINES + (usize(step) << 2)) + load<u32>(block + (usize(word & 15) << 2));
 }
 
-/** Each round has a loop of its own, which branches on nothing. */
+/** Each round has its own branch-free loop. */
 function processBlock(block: usize): void {
   let p = a;
   let q = b;
@@ -93,13 +93,13 @@ function digest(text: usize, length: usize): void {
   if (last != 0) processBlock(LAST_BLOCKS + BLOCK_BYTES);
 }
 
-/** The first 60 bits of the digest, as a number. */
+/** Returns the first 60 bits of the digest. */
 function hashOf(text: usize, length: usize): u64 {
   digest(text, length);
   return ((u64(bswap<u32>(a)) << 32) | u64(bswap<u32>(b))) >> 4;
 }
 
-/** Of texts in UTF-8. */
+/** Computes `hash()` of UTF-8 strings. */
 export function hashStrings(text: Vector, out: Vector, rows: u32): void {
   for (let row: u32 = 0; row < rows; row++) {
     const missing = isNull(text, row);
@@ -111,7 +111,7 @@ export function hashStrings(text: Vector, out: Vector, rows: u32): void {
 
 const DIGEST_BYTES: u32 = 32;
 
-/** The four bytes of a word as hexadecimal digits, the lowest byte first. */
+/** Writes a word as eight hexadecimal digits, lowest byte first. */
 @inline
 function storeDigits(at: usize, word: u32): void {
   for (let byte: usize = 0; byte < 4; byte++) {
@@ -122,7 +122,7 @@ function storeDigits(at: usize, word: u32): void {
   }
 }
 
-/** The digests of texts in UTF-8 as hexadecimal digits, 32 for each row, at `target`. */
+/** Writes the digest of each UTF-8 string to `target`, as 32 hexadecimal digits per row. */
 export function digestStrings(text: Vector, target: usize, out: Vector, rows: u32): void {
   let top = target;
   for (let row: u32 = 0; row < rows; row++, top += DIGEST_BYTES) {

@@ -1,6 +1,6 @@
 /**
- * Results of functions by their arguments, for functions that are computed once for each distinct list of arguments. They
- * lie in the accumulators of a group table: {u64 value, u32 flags, u32 unused}.
+ * Results of memoized functions, which are computed once per distinct argument list. Each result is stored in the
+ * accumulators of a group table row as {u64 value, u32 flags, u32 unused}.
  */
 
 import { ROW_HEADER_BYTES } from "./group-table";
@@ -10,7 +10,7 @@ export const IS_COMPUTED: u32 = 1;
 export const IS_NULL: u32 = 2;
 const IS_MALFORMED: u32 = 4;
 
-/** Lists the rows of the table, each once, that have no result yet, and marks them as known; returns how many. */
+/** Lists each distinct row that has no result yet, and marks it as computed. Returns the count. */
 export function listUncomputed(groups: usize, count: u32, list: usize): u32 {
   let listed: u32 = 0;
   for (let at: u32 = 0; at < count; at++) {
@@ -24,8 +24,8 @@ export function listUncomputed(groups: usize, count: u32, list: usize): u32 {
 }
 
 /**
- * Copies the results to the selected rows of a column, and NULL to its other `rows`; returns how many results say that a
- * value was malformed. They lie `offset` bytes into the accumulators.
+ * Copies the results at `offset` in the accumulators to the selected rows of `out`, and sets the other rows to NULL.
+ * Returns the number of results flagged as malformed.
  */
 export function loadMemoizedResults(
   groups: usize,

@@ -1,11 +1,13 @@
-/** What applications and systems write before a message, with the contract of tokenizer.ts. */
+/**
+ * Parses the fields that precede a log message, such as level, host and program. Follows the contract in tokenizer.ts.
+ */
 
 import { failLine } from "./tokens";
 import { setNoToken, setToken, spanAddress, spanLength, Vector } from "./vector";
 
 const FAILED: u32 = 0xffffffff;
 
-/** Fills the field with [from, to), or NULL if that is empty, and goes on at `next`. */
+/** Stores [from, to), or NULL if that is empty, and advances the cursor to `next`. */
 @inline
 function take(line: usize, row: u32, from: usize, to: usize, next: usize, out: usize): void {
   store<u32>(line, u32(next));
@@ -19,7 +21,7 @@ function isDigit(byte: u32): bool {
   return byte - 0x30 < 10;
 }
 
-/** Takes a level: one of `count` names (spans, in lower case) in any case, or 3 to 12 capitals and digits. */
+/** Consumes a level: one of `count` lowercase name spans in any case, or 3 to 12 capital letters and digits. */
 export function takeLevel(lines: usize, rows: u32, names: usize, count: u32, isOptional: u32, out: usize): u32 {
   let failed: u32 = 0;
   for (let row: u32 = 0; row < rows; row++) {
@@ -43,14 +45,14 @@ export function takeLevel(lines: usize, rows: u32, names: usize, count: u32, isO
   return failed;
 }
 
-/** Whether a word is one of `count` names (spans, in lower case), in any case. */
+/** Whether a word equals one of `count` lowercase name spans, ignoring case. */
 export function isLevelName(at: usize, length: u32, names: usize, count: u32): bool {
   if (length == 0) return false;
   for (let index: u32 = 0; index < count; index++) {
     const name = load<u64>(names + (usize(index) << 3));
     if (spanLength(name) != length) continue;
     let same: u32 = 0;
-    // Neither letters nor digits change what they are by this bit alone.
+    // Setting this bit lowercases letters and leaves digits unchanged.
     while (same < length && (load<u8>(at + same) | 0x20) == load<u8>(spanAddress(name) + same)) same++;
     if (same == length) return true;
   }
@@ -58,8 +60,8 @@ export function isLevelName(at: usize, length: u32, names: usize, count: u32): b
 }
 
 /**
- * Takes `[text]` with the blanks behind it; those around the text are left out. Where it does not stand, or `follower` (unless
- * that is 0) is not behind it, a line fails, or has NULL if it `mayLack`.
+ * Consumes `[text]` and any following spaces, and trims the text. If `follower` is not 0, that byte must come next. A
+ * line that does not match fails, or yields NULL if `mayBeMissing` is set.
  */
 export function takeBracketed(
   lines: usize,
@@ -92,7 +94,7 @@ export function takeBracketed(
   return failed;
 }
 
-/** Where the bracket before `at` is closed; `end` if it is not. */
+/** Returns the address of the bracket that matches the one before `at`, or `end`. */
 function closingBracket(at: usize, end: usize): usize {
   let depth = 1;
   for (; at < end; at++) {
@@ -103,10 +105,10 @@ function closingBracket(at: usize, end: usize): usize {
   return end;
 }
 
-// In memory, because a constant of 16 bytes is made anew in each round of a loop.
+// Loaded from memory, because V8 rebuilds a v128 constant on every loop iteration.
 const WORD_ENDS = memory.data<u8>([0x20, 0x3a, 0x5b]);
 
-/** Where a word ends: at a blank, a colon, an opening bracket or the end. */
+/** Returns the address of the next space, colon or opening bracket, or `end`. */
 @inline
 function endOfWord(from: usize, end: usize): usize {
   const space = v128.load_splat<u8>(WORD_ENDS);
@@ -120,7 +122,7 @@ function endOfWord(from: usize, end: usize): usize {
   return max(from, end);
 }
 
-/** Behind a process in brackets, `[17]`, that begins at `at`; `at` if there is none. */
+/** Returns the address after a bracketed process ID such as `[17]`, or `at` if there is none. */
 function endOfPid(at: usize, end: usize): usize {
   if (at >= end || load<u8>(at) != 0x5b) return at;
   let next = at + 1;
@@ -128,7 +130,7 @@ function endOfPid(at: usize, end: usize): usize {
   return next > at + 1 && next < end && load<u8>(next) == 0x5d ? next + 1 : at;
 }
 
-/** Takes the host of a line of syslog; NULL, and nothing, where a program with a colon stands in its place. */
+/** Consumes a syslog host. If a program name and colon appear instead, yields NULL and consumes nothing. */
 export function takeHost(lines: usize, rows: u32, isOptional: u32, out: usize): u32 {
   let failed: u32 = 0;
   for (let row: u32 = 0; row < rows; row++) {
@@ -153,7 +155,7 @@ export function takeHost(lines: usize, rows: u32, isOptional: u32, out: usize): 
   return failed;
 }
 
-/** Takes the program of a line of syslog: a word, or several with one blank between them before a process in brackets. */
+/** Consumes a syslog program name: one word, or several words separated by single spaces if a process ID follows. */
 export function takeProgram(lines: usize, rows: u32, isOptional: u32, out: usize): u32 {
   let failed: u32 = 0;
   for (let row: u32 = 0; row < rows; row++) {

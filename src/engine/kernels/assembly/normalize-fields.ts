@@ -1,4 +1,4 @@
-/** Fields that are other fields, written as people mean them: see text-derivation.ts of the formats. */
+/** Derives normalized fields from raw ones. See formats/text-derivation.ts. */
 
 import { copyBytes, equalBytes } from "./bytes";
 import { parseTime, timeEnd } from "./time-layouts";
@@ -25,7 +25,7 @@ function isSeparator(byte: u32): bool {
   return byte == SPACE || byte == COMMA;
 }
 
-/** The first address of each list, without brackets and port. */
+/** Extracts the first address of each list, without brackets or port. */
 export function firstAddresses(text: Vector, out: Vector, rows: u32): void {
   for (let row: u32 = 0; row < rows; row++) {
     const span = isNull(text, row) != 0 ? 0 : u64(i64At(text, row));
@@ -60,10 +60,13 @@ function setAddress(out: Vector, row: u32, start: usize, end: usize): void {
   setNull(out, row, 0);
 }
 
-/** In memory, because a constant of 16 bytes is made anew in each round of a loop. */
+/** Loaded from memory, because V8 rebuilds a v128 constant on every loop iteration. */
 const COLONS = memory.data<u8>([0x3a]);
 
-/** Takes brackets and ports off addresses in place. Most are short and have no colon: a look at their bytes is enough. */
+/**
+ * Strips brackets and ports from addresses in place. Most addresses are short and have no colon, so one SIMD test skips
+ * them.
+ */
 export function stripPorts(text: Vector, rows: u32): void {
   const colon = v128.load_splat<u8>(COLONS);
   for (let row: u32 = 0; row < rows; row++) {
@@ -98,12 +101,12 @@ function stripPort(text: Vector, row: u32, start: usize, end: usize): void {
   setI64(text, row, spanOf(first, u32(last - first)));
 }
 
-/** `http` and `://` in memory order. */
+/** `http` and `://` as little-endian words. */
 const HTTP: u32 = 0x70747468;
 const AFTER_SCHEME: u32 = 0x2f2f3a;
 const ROOT = memory.data<u8>([0x2f]);
 
-/** Paths of URLs without `http://` or `https://` and the host. A URL of nothing else has `/`. */
+/** Strips `http://` or `https://` and the host from URLs. A URL without a path becomes `/`. */
 export function localPaths(text: Vector, out: Vector, rows: u32): void {
   for (let row: u32 = 0; row < rows; row++) {
     const missing = isNull(text, row);
@@ -128,7 +131,10 @@ const DATE_BYTES: u32 = 10;
 const MAX_CLOCK_BYTES: u32 = 32;
 const TIME_BUFFER = memory.data(64);
 
-/** Times of dates and clocks that stand apart. Returns for how many live rows the two are none. */
+/**
+ * Combines separate date and time-of-day fields into timestamps. Returns the number of live rows where they are
+ * invalid.
+ */
 export function joinTimes(date: Vector, clock: Vector, live: usize, out: Vector, rows: u32): u32 {
   let failures: u32 = 0;
   for (let row: u32 = 0; row < rows; row++) {
@@ -153,7 +159,7 @@ export function joinTimes(date: Vector, clock: Vector, live: usize, out: Vector,
   return failures;
 }
 
-/** Divides numbers whose tokens have no point. */
+/** Divides the values whose tokens have no decimal point. */
 export function divideIntegerTokens(tokens: Vector, divisor: f64, out: Vector, rows: u32): void {
   for (let row: u32 = 0; row < rows; row++) {
     const span = isNull(out, row) != 0 ? 0 : u64(i64At(tokens, row));
@@ -164,7 +170,10 @@ export function divideIntegerTokens(tokens: Vector, divisor: f64, out: Vector, r
   }
 }
 
-/** Writes texts in which `%20` or `+` stands for a blank to `target`, which has room for all; others stay where they are. */
+/**
+ * Decodes `%20`, other printable percent escapes and, with `hasPlus`, `+`. Only changed strings are written to
+ * `target`, but it must be large enough for all of them.
+ */
 export function decodeSpaces(text: Vector, hasPlus: u32, target: usize, out: Vector, rows: u32): void {
   let top = target;
   for (let row: u32 = 0; row < rows; row++) {
@@ -179,7 +188,7 @@ export function decodeSpaces(text: Vector, hasPlus: u32, target: usize, out: Vec
         byte = SPACE;
         isSame = false;
       } else if (byte == PERCENT) {
-        // Encoded twice, `%20` is `%2520`.
+        // A double-encoded `%20` is `%2520`.
         const isTwice = at + 4 < end && load<u16>(at, 1) == 0x3532;
         const twice = isTwice ? codeAt(at + 3) : 0;
         const code = twice != 0 ? twice : at + 2 < end ? codeAt(at + 1) : 0;
@@ -198,7 +207,7 @@ export function decodeSpaces(text: Vector, hasPlus: u32, target: usize, out: Vec
   }
 }
 
-/** The character of two hexadecimal digits; 0 for what is none, or is a control character. */
+/** Decodes two hexadecimal digits. Returns 0 if they are invalid or encode a control character. */
 function codeAt(at: usize): u32 {
   const high = hexOf(load<u8>(at));
   const low = hexOf(load<u8>(at, 1));
@@ -212,13 +221,15 @@ function hexOf(byte: u32): u32 {
 }
 
 const MICROS: i64 = 1000000;
-/** Numbers from here on are no seconds and no sizes; as many micros still fit. */
+/**
+ * Exclusive limit for a duration in seconds or a size. Values below it still fit in an i64 when scaled to microseconds.
+ */
 const MAX_VALUE: i64 = 1000000000000;
 const MAX_MICROS: i64 = MAX_VALUE * MICROS;
 
 /**
- * Adds up the numbers of lists. With `isWhole` they are integers, else fractions, which count to the microsecond. Returns for
- * how many live rows something else was in the list, which makes it NULL.
+ * Sums lists of numbers: integers if `isInteger` is set, and otherwise decimals with six fractional digits. A list with
+ * an invalid item yields NULL. Returns the number of live rows with such lists.
  */
 export function sumLists(text: Vector, isInteger: u32, live: usize, out: Vector, rows: u32): u32 {
   let failures: u32 = 0;
@@ -248,7 +259,7 @@ export function sumLists(text: Vector, isInteger: u32, live: usize, out: Vector,
   return failures;
 }
 
-/** A million times the number that a text is; -1 if it is none. */
+/** Parses a number and multiplies it by one million. Returns -1 if it is invalid. */
 function microsOf(start: usize, end: usize, isInteger: u32): i64 {
   let at = start;
   let micros: i64 = 0;
@@ -266,7 +277,7 @@ function microsOf(start: usize, end: usize, isInteger: u32): i64 {
   return at == end ? micros : -1;
 }
 
-/** Takes what stands behind the string at `label`, up to `, ` or the end, without quotes around it. */
+/** Extracts the value that follows the string at `label`, up to `, ` or the end. Removes surrounding quotes. */
 export function takeLabeled(text: Vector, label: usize, out: Vector, rows: u32): void {
   const labelSpan = load<u64>(label);
   const length = spanLength(labelSpan);
@@ -293,7 +304,7 @@ function isValueEnd(at: usize, end: usize): bool {
   return at >= end || (at + 2 <= end && load<u16>(at) == 0x202c);
 }
 
-/** Integers as they are; NULL for those below 1. */
+/** Copies integers, replacing those below 1 with NULL. */
 export function keepPositive(column: Vector, out: Vector, rows: u32): void {
   for (let row: u32 = 0; row < rows; row++) {
     const value = i64At(column, row);

@@ -1,11 +1,11 @@
-/** Numbers of any length, digit by digit. */
+/** Scalar parsers for numbers of any length. */
 
 import { POWERS } from "./decimals";
 
-/** What {@link parseInteger} read last. */
+/** Result of the last {@link parseInteger} call. */
 export let parsedInteger: i64 = 0;
 
-/** Digits with an optional minus that fit an i64. */
+/** Parses digits with an optional minus sign. Returns false if they are invalid or do not fit in an i64. */
 export function parseInteger(start: usize, end: usize): bool {
   const isNegative = start < end && load<u8>(start) == 0x2d;
   let at = start + usize(isNegative);
@@ -21,14 +21,14 @@ export function parseInteger(start: usize, end: usize): bool {
   return value <= <u64>i64.MAX_VALUE + u64(isNegative);
 }
 
-/** What {@link parseDouble} read last, if it {@link isExact}. */
+/** Result of the last {@link parseDouble} call. Valid only if {@link isExact} is set. */
 export let parsedDouble: f64 = 0;
-/** Whether a single rounding was enough. */
+/** Whether the number could be converted with a single rounding. */
 export let isExact: bool = false;
-/** Whether it had neither a point nor an exponent. */
+/** Whether the number had neither a decimal point nor an exponent. */
 export let isIntegerSyntax: bool = false;
 
-/** Reads `-123.45e-6`; false if it is not such a number. */
+/** Parses a number such as `-123.45e-6`. Returns false if it is invalid. */
 export function parseDouble(start: usize, end: usize): bool {
   const isNegative = start < end && load<u8>(start) == 0x2d;
   let at = start + usize(isNegative);

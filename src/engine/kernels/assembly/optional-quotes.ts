@@ -1,4 +1,4 @@
-/** Operations of field programs for texts that are in quotes in some lines only; their contract is in tokenizer.ts. */
+/** Operations for fields that are quoted in only some lines. They follow the contract in tokenizer.ts. */
 
 import { failLine } from "./tokens";
 import { lowBytes, setToken, Vector } from "./vector";
@@ -8,8 +8,9 @@ const BACKSLASH: u32 = 0x5c;
 const NOT_FOUND: usize = 0;
 
 /**
- * Takes up to a byte `delimiter`, and steps over it; with `mayEnd` the end of the line is one too. Of a text in quotes what is
- * between them: it ends at a quote that a delimiter follows. A backslash escapes the byte behind it, and a quote another one.
+ * Consumes a value and its `delimiter` byte. With `mayEnd`, the end of the line also ends the value. A quoted value
+ * ends at a quote that is followed by the delimiter, and is stored without its quotes. Both backslash escapes and
+ * doubled quotes are recognized.
  */
 export function takeValue(lines: usize, rows: u32, delimiter: u32, mayEnd: u32, isOptional: u32, out: usize): u32 {
   let failed: u32 = 0;
@@ -43,7 +44,7 @@ function closingQuote(from: usize, end: usize, delimiter: u32): usize {
   }
 }
 
-/** Where the first of two bytes stands; `end` or more if neither does. */
+/** Returns the address of the first occurrence of either byte, or an address at or after `end`. */
 @inline
 function nextOf(from: usize, end: usize, byte: u32, other: u32): usize {
   const firstByte = i8x16.splat(u8(byte));
@@ -56,12 +57,12 @@ function nextOf(from: usize, end: usize, byte: u32, other: u32): usize {
   return end;
 }
 
-/** ` HTTP/` in memory order. */
+/** ` HTTP/` as a little-endian word. */
 const PROTOCOL: u64 = 0x2f5054544820;
 
 /**
- * Takes a request that stands there without quotes: up to a delimiter (see `takeUntilText`) behind the protocol, or up to the
- * first one if there is no protocol.
+ * Consumes an unquoted request line. It ends at the first delimiter (see `takeUntilText`) after the protocol, or at the
+ * first delimiter if there is no protocol.
  */
 export function takeBareRequest(
   lines: usize,
@@ -93,7 +94,7 @@ export function takeBareRequest(
   return failed;
 }
 
-/** Where a text of 1 to 8 bytes begins; `end` if it does not occur. */
+/** Returns the address of a text of 1 to 8 bytes, or `end` if it does not occur. */
 function findText(from: usize, end: usize, text: u64, length: u32): usize {
   const mask = lowBytes(length);
   for (let at = from; at + length <= end; at++) if ((load<u64>(at) & mask) == text) return at;

@@ -1,17 +1,17 @@
 /**
- * The order of rows that a query asks for, over their keys and accumulators. A `RowOrder` lists what decides, the first
- * first. Rows are sorted as entries {u64 rank, u64 row}: the rank holds as much of the first sort key as fits, so that most
- * comparisons end there.
+ * Sorts table rows for ORDER BY, by keys and accumulators. A `RowOrder` lists the sort keys, most significant first.
+ * The sort operates on {u64 rank, u64 row} entries. The rank is an abbreviation of the first sort key, so most
+ * comparisons never read the row.
  */
 
 import { compareBytes } from "./bytes";
 import { GroupTable, ROW_HEADER_BYTES, rowBytes, rowKey } from "./group-table";
 import { RADIX_BITS, RADIX_MASK, scatterByDigit } from "./sort-rows";
 
-/** An i64 among the fixed keys, and a string, by their numbers. */
+/** Sort key kinds addressed by index: a fixed-width key column or a string key column. */
 const FIXED_KEY: u32 = 0;
 export const STRING_KEY: u32 = 1;
-/** Accumulators, by their offsets in the row. */
+/** Sort key kinds addressed by byte offset in the row: accumulators. */
 const COUNT: u32 = 2;
 const SUM: u32 = 3;
 
@@ -21,26 +21,26 @@ const NULLS_FIRST: u32 = 2;
 const SIGN_BIT: u64 = 0x8000000000000000;
 const LAST_RANK: u64 = 0xffffffffffffffff;
 export const KEY_BYTES: usize = 16;
-/** Runs that are sorted by insertion. */
+/** Length of the initial runs, which are sorted by insertion sort. */
 const SHORT_RUN: u32 = 8;
-/** From here on radix sort takes less time than merging. */
+/** Minimum row count at which radix sort beats merge sort. */
 const MIN_RADIX_ROWS: u32 = 4096;
-/** Of the radix sort. */
+/** Histogram for the radix sort. */
 const COUNTERS = memory.data(8192);
-/** Bytes of a text that rank rows beside its length, and a length beyond what was ranked. */
+/** A string is ranked in parts of PART_BYTES plus a length byte. A length of LONGER means that more parts follow. */
 const PART_BYTES: u32 = 7;
 const LONGER: u32 = 16;
-/** Texts that agree in as many parts are compared as a whole. */
+/** Strings that are equal in this many parts are compared in full. */
 const MAX_PARTS: u32 = 32;
 
 @unmanaged
 export class RowOrder {
-  /** {u32 kind, u32 place, u32 number of the key in the null mask, u32 flags} of each. */
+  /** {u32 kind, u32 index or offset, u32 null-mask bit, u32 flags} per sort key. */
   keys: usize;
   count: u32;
   fixedKeys: u32;
   stringKeys: u32;
-  /** A row behind which none is wanted; 0 where there is none. */
+  /** The last row that can still be in the result, or 0 if there is no bound. */
   bound: usize;
 }
 
@@ -51,7 +51,7 @@ export function isMissing(row: usize, entry: usize): bool {
   return kind != COUNT && (load<u32>(row + load<u32>(entry, 4), 8) & 1) == 0;
 }
 
-/** The bytes of a row's string: its address in the low half, its length in the high one. */
+/** Returns the span of the string key column at `index` in a row. */
 export function stringOf(order: RowOrder, table: GroupTable, row: usize, index: u32): u64 {
   const lengths = rowKey(table, row) + (order.fixedKeys << 3);
   const last = order.stringKeys - 1;
@@ -61,7 +61,7 @@ export function stringOf(order: RowOrder, table: GroupTable, row: usize, index: 
   return u64(at) | (u64(length) << 32);
 }
 
-/** The rank of a row by the first sort key: smaller comes first, equal decides nothing. */
+/** Returns a row's rank by the first sort key. Lower ranks sort first; equal ranks need a full comparison. */
 export function rankOf(order: RowOrder, table: GroupTable, row: usize): u64 {
   const entry = order.keys;
   const kind = load<u32>(entry);
@@ -80,7 +80,7 @@ export function rankOf(order: RowOrder, table: GroupTable, row: usize): u64 {
   return (flags & DESCENDING) != 0 ? ~rank : rank;
 }
 
-/** The same of a value, where that sort key is a key: an i64, or the span of a string. */
+/** Like {@link rankOf}, for a key column's value: an i64 or a string span. */
 @inline
 export function rankValue(order: RowOrder, isNull: bool, value: i64): u64 {
   const entry = order.keys;
@@ -91,7 +91,7 @@ export function rankValue(order: RowOrder, isNull: bool, value: i64): u64 {
   return (flags & DESCENDING) != 0 ? ~rank : rank;
 }
 
-/** Up to eight bytes as a number that orders as they do. */
+/** Loads up to eight bytes as a big-endian number, which sorts like the bytes. */
 @inline
 function leadingBytes(at: usize, length: u32): u64 {
   if (length == 0) return 0;
@@ -99,7 +99,7 @@ function leadingBytes(at: usize, length: u32): u64 {
   return length >= 8 ? word : word & (LAST_RANK << (64 - (u64(length) << 3)));
 }
 
-/** A sum beyond 64 bits ranks with the outermost. */
+/** Clamps a sum that exceeds 64 bits to the lowest or highest rank. */
 @inline
 function clampedSum(address: usize): u64 {
   const high = load<i64>(address, 8) >> 1;
@@ -108,7 +108,7 @@ function clampedSum(address: usize): u64 {
   return high < 0 ? 0 : LAST_RANK;
 }
 
-/** Negative when `left` comes first; 0 only for rows that the order does not tell apart. */
+/** Returns a negative number if `left` sorts first, and 0 if the rows tie on every sort key. */
 export function compareInOrder(order: RowOrder, table: GroupTable, left: usize, right: usize): i32 {
   const end = order.keys + usize(order.count) * KEY_BYTES;
   for (let entry = order.keys; entry < end; entry += KEY_BYTES) {
@@ -143,7 +143,7 @@ function compareValues(order: RowOrder, table: GroupTable, left: usize, right: u
   return i32(load<i64>(first) > load<i64>(second)) - i32(load<i64>(first) < load<i64>(second));
 }
 
-/** Appends the entry of each row in [from, end) at `entries`; returns the address behind the last. */
+/** Appends an entry to `entries` for each row in [from, end), and returns the address after the last entry. */
 export function rankInOrder(order: RowOrder, table: GroupTable, from: usize, end: usize, entries: usize): usize {
   let row = from;
   let entry = entries;
@@ -171,8 +171,8 @@ function isAfter(order: RowOrder, table: GroupTable, left: usize, rank: u64, row
 const MAX_PIVOTS: i32 = 64;
 
 /**
- * Moves the first `wanted` of the entries in front of the others (Hoare's selection), and the last of them to place
- * `wanted - 1`. 0 < wanted < count.
+ * Quickselect (Hoare): moves the first `limit` entries in sort order to the front, with the last of them at index
+ * `limit - 1`. Requires 0 < limit < count.
  */
 export function selectInOrder(order: RowOrder, table: GroupTable, entries: usize, count: u32, limit: u32): void {
   let first: i32 = 0;
@@ -180,8 +180,9 @@ export function selectInOrder(order: RowOrder, table: GroupTable, entries: usize
   const nth = i32(limit) - 1;
   let random: u32 = 0x9e3779b9;
   while (first < last) {
-    // No order of the input makes a pivot from a random place a bad one again and again. Where few of many are wanted, the
-    // foremost of several leaves out most: long tails have one rank, and to compare their rows is slow.
+    // Random pivots keep presorted input from causing quadratic time. When few of many rows are needed, the lowest of
+    // several samples discards the most. That matters because the rows of a long tail share one rank and are slow to
+    // compare.
     let pivot: usize = 0;
     for (let tries = min((last - first) / (nth - first + 1) / 4, MAX_PIVOTS); tries >= 0; tries--) {
       random = random * 1664525 + 1013904223;
@@ -209,20 +210,20 @@ export function selectInOrder(order: RowOrder, table: GroupTable, entries: usize
 }
 
 /**
- * Sorts entries by their ranks, and those with the same rank by what they rank next: further bytes of a text, then the sort keys
- * behind. So hardly ever two rows are read to compare them. `scratch` is as large as the entries.
+ * Sorts entries by rank, and then re-ranks each run of ties by the next string bytes or the next sort key. Rows are
+ * therefore rarely compared directly. `scratch` must be as large as the entries.
  */
 export function sortInOrder(order: RowOrder, table: GroupTable, entries: usize, count: u32, scratch: usize): void {
   sortRanked(order, table, entries, count, scratch, 0);
 }
 
-/** `part`: that of a text that the entries rank by, 0 for its first bytes. */
+/** `part` is the index of the string part that the entries are ranked by, or 0 for the first 8 bytes. */
 function sortRanked(order: RowOrder, table: GroupTable, entries: usize, count: u32, scratch: usize, part: u32): void {
   if (count >= MIN_RADIX_ROWS) {
     sortByDigits(entries, count, scratch);
   } else {
     const keyCount = order.count;
-    // Without sort keys only ranks are compared.
+    // With no sort keys, only ranks are compared.
     order.count = 0;
     sortEntries(order, table, entries, count, scratch);
     order.count = keyCount;
@@ -237,7 +238,7 @@ function sortRanked(order: RowOrder, table: GroupTable, entries: usize, count: u
   }
 }
 
-/** By radix, least significant digit first; digits in which no two ranks differ are passed over. */
+/** LSD radix sort. Skips digits that are equal in all ranks. */
 function sortByDigits(entries: usize, count: u32, scratch: usize): void {
   const end = entries + (usize(count) << 4);
   const first = load<u64>(entries);
@@ -255,13 +256,13 @@ function sortByDigits(entries: usize, count: u32, scratch: usize): void {
   if (source != entries) memory.copy(entries, source, usize(count) << 4);
 }
 
-/** Sorts entries with the same rank. */
+/** Sorts a run of entries with equal rank. */
 function sortEqual(order: RowOrder, table: GroupTable, entries: usize, count: u32, scratch: usize, part: u32): void {
   const rank = load<u64>(entries);
   const isString = load<u32>(order.keys) == STRING_KEY;
   const end = entries + (usize(count) << 4);
   let missing: u32 = 0;
-  // The outermost ranks are also those of NULL, and of sums beyond 64 bits.
+  // The lowest and highest ranks also represent NULL and sums that exceed 64 bits.
   const isExtreme = part == 0 && (rank == 0 || rank == LAST_RANK);
   if (isExtreme) {
     for (let entry = entries; entry < end; entry += 16) missing += u32(isMissing(usize(load<u64>(entry, 8)), order.keys));
@@ -288,8 +289,8 @@ function sortEqual(order: RowOrder, table: GroupTable, entries: usize, count: u3
 }
 
 /**
- * What ranks texts that agree up to a part of 7 bytes: that part, and how long they are, where it holds their end. The first 8 bytes
- * are no such part: they are all that {@link rankOf} goes by.
+ * Ranks a string that ties on all earlier parts: the 7 bytes of this part, plus a length byte in case the string ends
+ * there. Part 1 starts after the 8 bytes that {@link rankOf} covers.
  */
 function rankOfPart(order: RowOrder, table: GroupTable, row: usize, part: u32): u64 {
   const text = stringOf(order, table, row, load<u32>(order.keys, 4));
@@ -300,14 +301,14 @@ function rankOfPart(order: RowOrder, table: GroupTable, row: usize, part: u32): 
   return (load<u32>(order.keys, 12) & DESCENDING) != 0 ? ~rank : rank;
 }
 
-/** Whether texts with the same rank by a part are equal. */
+/** Whether strings with this part rank end within the part, and are therefore equal. */
 @inline
 function isStringExhausted(order: RowOrder, rank: u64): bool {
   const isDescending = (load<u32>(order.keys, 12) & DESCENDING) != 0;
   return u32((isDescending ? ~rank : rank) & 0xff) < LONGER;
 }
 
-/** Merges runs; those that are in order already are passed over. */
+/** Bottom-up merge sort. Runs that are already in order are copied without merging. */
 function sortEntries(order: RowOrder, table: GroupTable, entries: usize, count: u32, scratch: usize): void {
   for (let from: u32 = 0; from < count; from += SHORT_RUN) {
     insertInOrder(order, table, entries + (usize(from) << 4), min(SHORT_RUN, count - from));
@@ -342,7 +343,7 @@ function insertInOrder(order: RowOrder, table: GroupTable, entries: usize, count
   }
 }
 
-/** Merges the sorted runs [left, right) and [right, end) to `target`. */
+/** Merges the sorted runs [left, right) and [right, end) into `target`. */
 function mergeRuns(order: RowOrder, table: GroupTable, left: usize, right: usize, end: usize, target: usize): void {
   let first = left;
   let second = right;

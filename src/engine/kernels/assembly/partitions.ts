@@ -1,13 +1,13 @@
 /**
- * Rows of a share of all partitions, for threads that compute windows side by side. What makes a partition is a `RowOrder` of keys;
- * shares are equal ranges of a hash of these.
+ * Splits window partitions into hash buckets, so that threads can compute window functions in parallel. A `RowOrder`
+ * lists the partition keys, and the buckets are equal ranges of their hash.
  */
 
 import { GroupTable, Probe, rowKey } from "./group-table";
 import { hashKey } from "./hash";
 import { isMissing, KEY_BYTES, RowOrder, STRING_KEY, stringOf } from "./order-rows";
 
-/** Whether the partition of a row is of the share numbered `share`. */
+/** Whether a row's partition belongs to `bucket`. */
 export function isInHashBucket(partition: RowOrder, table: GroupTable, row: usize, bucket: u32, bucketCount: u32): bool {
   let hash: u64 = 0;
   const end = partition.keys + usize(partition.count) * KEY_BYTES;
@@ -25,7 +25,7 @@ function hashOfKey(partition: RowOrder, table: GroupTable, row: usize, entry: us
   return hashKey(usize(u32(text)), u32(text >> 32), 0);
 }
 
-/** Keeps those of `count` rows that `probeRows` prepared; returns how many. */
+/** Filters the `count` rows prepared by `probeRows` to those in `bucket`, and returns their count. */
 export function keepProbed(
   partition: RowOrder,
   table: GroupTable,
@@ -47,7 +47,10 @@ export function keepProbed(
   return u32(kept);
 }
 
-/** Keeps those of the entries in [from, end) that `rankInOrder` made; returns the address behind the last. */
+/**
+ * Filters the `rankInOrder` entries in [from, end) to those in `bucket`, and returns the address after the last one
+ * kept.
+ */
 export function keepRanked(
   partition: RowOrder,
   table: GroupTable,

@@ -1,6 +1,6 @@
 /**
- * Lines that a regular expression takes apart into its groups, by a table of states that notes places of the text (made by
- * `regex/tagged-automaton.ts` of the engine). No byte is read twice, whatever the expression is.
+ * Extracts regular expression capture groups with a tagged DFA, which regex/tagged-automaton.ts builds. Transitions
+ * record text positions in registers, so no byte is read twice, whatever the pattern.
  */
 
 import { findBytes } from "./strings";
@@ -8,31 +8,37 @@ import { copyNulls, i64At, isNull, setI64, setNoToken, setToken, spanAddress, sp
 
 const FAILED: u32 = 0xffffffff;
 
-/** Of {@link Notes}: the next state is left only by the end of the text. */
+/** Flag of a move list: the next state loops until the end of the text. */
 const NEXT_IS_REST: u32 = 1;
 
 @unmanaged
 export class TaggedTable {
-  /** Class of each byte: 256 bytes. */
+  /** Byte class of each of the 256 byte values. */
   classes: usize;
-  /** {u32 first step of the next state, u32 address of Notes or 0} by state and class; the last class is the text's end. */
+  /**
+   * Transitions by state and class: {u32 first transition of the next state, u32 move list or 0}. The last class is the
+   * end of the text.
+   */
   steps: usize;
-  /** Classes, with that of the end. */
+  /** Number of classes, including the end of the text. */
   classCount: u32;
-  /** First step of the start. */
+  /** First transition of the start state. */
   start: u32;
-  /** Places of the text, 0 for none: of the match, then of each thread. */
+  /** Registers holding text addresses, or 0 if unset: first those of the match, then those of each thread. */
   notes: usize;
-  /** Beginning and end of each group. */
+  /** Two slots per group: its start and its end. */
   slotCount: u32;
-  /** Columns by group. */
+  /** Output column of each group. */
   outs: usize;
-  /** What every match begins with, if the text before it does not matter; of length 0 otherwise. */
+  /** A literal prefix of every match, if the preceding text is irrelevant. Otherwise its length is 0. */
   literal: usize;
   literalLength: u32;
 }
 
-/** {u32 flags, u32 count}, then as many {u32 target, u32 source}; the source 0 is the place where the text is read. */
+/**
+ * Executes a move list: {u32 flags, u32 count} followed by {u32 target, u32 source} per move. Source 0 is the current
+ * text position.
+ */
 @inline
 function note(notes: usize, place: usize): void {
   const end = notes + 8 + (usize(load<u32>(notes, 4)) << 3);
@@ -42,7 +48,7 @@ function note(notes: usize, place: usize): void {
   }
 }
 
-/** Takes whole lines; the contract is that of tokenizer.ts. */
+/** Matches whole lines, following the contract in tokenizer.ts. */
 export function takePattern(lines: usize, rows: u32, table: TaggedTable): u32 {
   const slots = usize(table.slotCount) << 2;
   const outs = table.outs;
@@ -67,7 +73,9 @@ export function takePattern(lines: usize, rows: u32, table: TaggedTable): u32 {
   return failed;
 }
 
-/** The text of the one group of a table; empty where the pattern does not match, or the group takes no part. */
+/**
+ * Extracts the DFA's single group. The result is empty if the pattern does not match or the group does not participate.
+ */
 export function extractGroups(text: Vector, table: TaggedTable, out: Vector, rows: u32): void {
   copyNulls(text, out, rows);
   for (let row: u32 = 0; row < rows; row++) {
@@ -79,18 +87,18 @@ export function extractGroups(text: Vector, table: TaggedTable, out: Vector, row
   }
 }
 
-/** {@link matches} for a pattern that may match anywhere: what no match begins with goes by many bytes at a time. */
+/** Like {@link matches}, for an unanchored pattern. Skips ahead to the literal prefix with a SIMD search. */
 export function findMatch(start: usize, end: usize, table: TaggedTable): bool {
   const from = table.literalLength == 0 ? start : findBytes(start, end, table.literal, table.literalLength);
   return from != 0 && matches(from, end, table);
 }
 
-/** Whether the pattern matches; where, and its groups, are in the notes then. */
+/** Whether the pattern matches. On success, the registers hold the bounds of the groups. */
 export function matches(start: usize, end: usize, table: TaggedTable): bool {
   const classes = table.classes;
   const steps = table.steps;
   const lastClass = table.classCount - 1;
-  // Groups of the first thread, which may take no part.
+  // Clear the first thread's registers, because a group may not participate.
   const slots = usize(table.slotCount) << 2;
   memory.fill(table.notes + slots, 0, slots);
   let state = table.start;

@@ -1,30 +1,30 @@
 /**
- * Splitting text into lines, where only those that hold a text are wanted. The text is searched for in all lines at once, by
- * two of its bytes; lines without it are counted and never looked at by themselves.
+ * Splits text into lines, keeping only those that contain a needle. The whole buffer is searched at once for two of the
+ * needle's bytes. Lines without a match are counted but never split.
  */
 
 import { equalBytes, MASKS } from "./bytes";
 import { findNewline, LineSplit, storeLine } from "./lines";
 
-/** What is searched for: 1 byte or more, no newline among them. */
+/** The string to search for. It is nonempty and contains no newline. */
 @unmanaged
 class Needle {
   text: usize;
   length: u32;
-  /** Places of the two bytes that tell it from most other text; under 32. */
+  /** Offsets of the needle's two rarest bytes. Both are below 32. */
   first: u32;
   second: u32;
 }
 
 const NEWLINE: i8 = 0x0a;
-/** In memory, because a constant of 16 bytes is made anew in each round of a loop. */
+/** Loaded from memory, because V8 rebuilds a v128 constant on every loop iteration. */
 const NEWLINES = memory.data<u8>([0x0a]);
-/** Blocks of 64 bytes whose newlines a byte can count. */
+/** Number of 64-byte blocks after which the 8-bit newline counters could overflow. */
 const COUNTED_BLOCKS: usize = 63;
 
 /**
- * As `splitLines`, but for lines that hold the needle; `skipped` is set to the number of the others. Stops early after
- * about `batchBytes` of such lines. 0 of both: there is no whole line.
+ * Like `splitLines`, but emits only lines that contain the needle, and sets `skipped` to the number of others. Stops
+ * after about `batchBytes` of matching lines. If both counts are 0, there was no complete line.
  */
 export function prefilterLines(split: LineSplit, lines: usize, maxLines: u32, batchBytes: u32, needle: Needle): u32 {
   const limit = endOfLines(split);
@@ -32,7 +32,7 @@ export function prefilterLines(split: LineSplit, lines: usize, maxLines: u32, ba
   let line = lines;
   let taken: usize = 0;
   let skipped: u32 = 0;
-  // All lines before `at` are counted.
+  // All lines before `at` have been counted.
   let at = split.lineStart;
   while (at < limit) {
     const match = findNeedle(at, limit, needle);
@@ -56,7 +56,7 @@ export function prefilterLines(split: LineSplit, lines: usize, maxLines: u32, ba
   return u32(line - lines) >> 3;
 }
 
-/** Address behind the last line to be looked at: it begins in the range, and is whole. */
+/** Returns the address after the last complete line that starts within the range. */
 function endOfLines(split: LineSplit): usize {
   const textEnd = split.textEnd;
   let before = textEnd;
@@ -70,10 +70,10 @@ function endOfLines(split: LineSplit): usize {
   return last == 0 ? split.lineStart : last + 1;
 }
 
-/** Newlines between the start of the last search and what it found, or its end. */
+/** Number of newlines that the last search passed before its match or its end. */
 let newlinesPassed: u32 = 0;
 
-/** Address of the needle's first occurrence in [from, end), or 0. */
+/** Returns the address of the needle's first occurrence in [from, end), or 0. */
 function findNeedle(from: usize, end: usize, needle: Needle): usize {
   newlinesPassed = 0;
   let at = from;
@@ -81,15 +81,14 @@ function findNeedle(from: usize, end: usize, needle: Needle): usize {
     const match = findPrefix(at, end, needle);
     if (match == 0 || needle.length <= 16) return match;
     if (equalBytes(match + 16, needle.text + 16, needle.length - 16)) return match;
-    // No newline is part of a needle.
+    // A needle contains no newline, so this skips none.
     at = match + 1;
   }
 }
 
 /**
- * Address of the first place in [from, end) that has room for the needle and begins as it does, up to 16 bytes; or 0. Newlines
- * are counted in the bytes that are compared with the first of the two, {@link Needle.first} bytes ahead: they are loaded
- * anyway.
+ * Returns the first address in [from, end) where the needle fits and its first 16 bytes match, or 0. Counts newlines in
+ * the vectors that are already loaded for the search, which are {@link Needle.first} bytes ahead.
  */
 function findPrefix(from: usize, end: usize, needle: Needle): usize {
   const length = needle.length;
@@ -150,13 +149,13 @@ function isSame(match: usize, text: usize, mask: usize): bool {
   return !v128.any_true(v128.and(v128.xor(v128.load(match), v128.load(text)), v128.load(mask)));
 }
 
-/** Where 32 bytes are true. */
+/** Combines two comparison results into a 32-bit mask. */
 @inline
 function bitsOf(low: v128, high: v128): u64 {
   return u64(u32(i8x16.bitmask(low)) | (u32(i8x16.bitmask(high)) << 16));
 }
 
-/** Newlines in [from, end), which are few bytes. */
+/** Counts the newlines in the short range [from, end). */
 function countNewlines(from: usize, end: usize): u32 {
   let count: u32 = 0;
   for (let at = from; at < end; at += 16) {
@@ -182,13 +181,13 @@ function sumOfBytes(bytes: v128): u32 {
   );
 }
 
-/** Start of the line that `place` is in, which is not before `floor`. */
+/** Returns the start of the line that contains `match`, searching back no further than `floor`. */
 function startOfLine(floor: usize, match: usize): usize {
   const last = lastNewline(floor, match);
   return last == 0 ? floor : last + 1;
 }
 
-/** Address of the last newline in [from, end), or 0. */
+/** Returns the address of the last newline in [from, end), or 0. */
 function lastNewline(from: usize, end: usize): usize {
   let at = end;
   while (at >= from + 16) {

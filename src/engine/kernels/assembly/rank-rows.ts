@@ -1,4 +1,4 @@
-/** Final values of accumulators as doubles, for all rows at once: what ORDER BY … LIMIT looks at first. */
+/** Converts accumulators to doubles in bulk, as the first pass of ORDER BY … LIMIT. */
 
 import { GroupTable, rowBytes } from "./group-table";
 
@@ -9,8 +9,8 @@ const KIND_EXTREME: u32 = 2;
 const TWO_TO_64: f64 = 18446744073709551616.0;
 
 /**
- * Writes the address of each row in [from, end) to `rows`, and to `values` the accumulator's value at `offset`, rounded
- * beyond 2^53, NaN for NULL; returns how many there are.
+ * For each row in [from, end), writes its address to `rows` and the value of the accumulator at `offset` to `values`.
+ * Values above 2^53 are rounded, and NULL becomes NaN. Returns the row count.
  */
 export function rankRows(
   table: GroupTable,
@@ -40,7 +40,7 @@ function nullableValue(address: usize, kind: u32): f64 {
   if (kind == KIND_SUM) {
     const low = load<u64>(address);
     const high = second >> 1;
-    // The halves of a small negative sum are -2^64 and nearly 2^64: added as doubles they would round it away.
+    // The halves of a small negative sum are -2^64 and almost 2^64. Adding them as doubles would lose the value.
     return high == -1 && i64(low) < 0 ? f64(i64(low)) : f64(high) * TWO_TO_64 + f64(low);
   }
   const value = load<i64>(address);
@@ -49,8 +49,8 @@ function nullableValue(address: usize, kind: u32): f64 {
 }
 
 /**
- * Of the rows at [from, end) of a list by {@link rankRows}, writes those to `out` whose value times `sign` is not beyond
- * `worst`; `missing` stands for that of NULL. Returns how many there are.
+ * Filters the output of {@link rankRows} at indexes [from, end). Writes the rows whose value times `sign` is at most
+ * `worst` to `out`, and returns their count. NULL ranks as `missing`.
  */
 export function rowsWithinBound(
   rows: usize,

@@ -1,28 +1,28 @@
 /**
- * What the kernels for records (JSON, logfmt, CSV) share: the places that wanted values go to. A record program lists the
- * wanted keys of each node of a tree of objects; the host writes it, see record-program.ts.
+ * Structures shared by the JSON, logfmt and CSV kernels. A record program is a tree with one node per object. It lists
+ * the needed keys, and the slots that receive their values. The host builds it in record-steps.ts.
  */
 
 import { equalBytes } from "./bytes";
 import { setI64, spanOf, Vector } from "./vector";
 
 export const ABSENT: u32 = 0;
-/** A string that stands for itself. */
+/** A string without escapes. */
 export const TEXT: u32 = 1;
 /** A string with escapes. */
 export const ESCAPED: u32 = 2;
-/** A number, or text of a notation that does not tell numbers from strings. */
+/** A number, or unquoted text in a format that does not distinguish numbers from strings. */
 export const BARE: u32 = 3;
 /** `true` or `false`. */
 export const BOOLEAN: u32 = 4;
-/** Said to have no value. */
+/** An explicit null or an empty value. */
 export const NULL_VALUE: u32 = 5;
-/** An object or array, as it is written. */
+/** The raw text of an object or array. */
 export const NESTED: u32 = 6;
 
 export const NONE: u32 = 0xffffffff;
 
-/** Where the values of a wanted key go: a span and a kind for each row. */
+/** Output for one needed key: a span and a token kind per row. */
 @unmanaged
 export class Slot {
   spans: Vector;
@@ -33,18 +33,18 @@ export class Slot {
 export class Entry {
   key: usize;
   keyLength: u32;
-  /** Number of the slot, or NONE. */
+  /** Slot index, or NONE. */
   slot: u32;
-  /** The node that an object here is, or NONE. */
+  /** Node index for a nested object, or NONE. */
   child: u32;
 }
 
-/** The wanted keys of an object: entries `first` to `first + count`. */
+/** The needed keys of an object: entries [first, first + count). */
 @unmanaged
 export class Node {
   first: u32;
   count: u32;
-  /** Where the next key is looked for first: keys mostly come in one order. */
+  /** The entry to try first, because keys usually appear in the same order. */
   hint: u32;
 }
 
@@ -54,7 +54,7 @@ export class RecordProgram {
   entries: usize;
   slots: usize;
   slotCount: u32;
-  /** Shapes of lines that were seen: see json-shapes.ts. 0 where a notation has none. */
+  /** The `ShapeTable` for JSON (see json-shapes.ts), or 0 for other formats. */
   shapes: usize;
 }
 
@@ -63,7 +63,7 @@ export function slotAt(program: RecordProgram, slot: u32): Slot {
   return changetype<Slot>(program.slots + usize(slot) * offsetof<Slot>());
 }
 
-/** Empties the slots of the first `rows` rows. */
+/** Clears all slots for the first `rows` rows. */
 export function clearSlots(program: RecordProgram, rows: u32): void {
   for (let slot: u32 = 0; slot < program.slotCount; slot++) {
     const spans = slotAt(program, slot).spans;
@@ -86,7 +86,7 @@ export function setSlot(program: RecordProgram, slot: u32, row: u32, kind: u32, 
   setI64(slotAt(program, slot).spans, row, spanOf(start, u32(end - start)));
 }
 
-/** The entry of a node for a key; 0 if it is not wanted. */
+/** Returns a node's entry for a key, or 0 if the key is not needed. */
 export function findEntry(program: RecordProgram, nodeIndex: u32, key: usize, length: u32): usize {
   if (nodeIndex == NONE) return 0;
   const node = changetype<Node>(program.nodes + usize(nodeIndex) * offsetof<Node>());

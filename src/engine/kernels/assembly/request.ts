@@ -1,26 +1,28 @@
-/** Taking apart what a client asked for: `METHOD URL PROTOCOL`, and a URL's path and query. */
+/** Splits HTTP request lines into `METHOD URL PROTOCOL`, and URLs into path and query. */
 
 import { i64At, isNull, setI64, setNull, spanAddress, spanLength, spanOf, Vector } from "./vector";
 
-/** `HTTP/` in memory order. */
+/** `HTTP/` as a little-endian word. */
 const HTTP_PREFIX: u64 = 0x2f50545448;
 const FIVE_BYTES: u64 = 0xffffffffff;
-/** `GET `, `POST ` and `HEAD ` in memory order. */
+/** `GET `, `POST ` and `HEAD ` as little-endian words. */
 const GET_AND_SPACE: u64 = 0x20544547;
 const POST_AND_SPACE: u64 = 0x2054534f50;
 const HEAD_AND_SPACE: u64 = 0x2044414548;
 const FOUR_BYTES: u64 = 0xffffffff;
-/** ` HTTP/1.1` */
+/** Length of ` HTTP/1.1`. */
 const PROTOCOL_BYTES: u32 = 9;
-/** ` HTTP/` and `/0.0` in memory order. */
+/** ` HTTP/` and `/0.0` as little-endian words. */
 const SPACE_AND_HTTP: u64 = 0x2f5054544820;
 const SIX_BYTES: u64 = 0xffffffffffff;
 const VERSION_TEMPLATE: u32 = 0x302e302f;
 
 /**
- * Splits requests. The method is letters, `-` and `_`; the protocol begins with `HTTP/` behind the last space; what is
- * between is the URL. Without a protocol, a URL without spaces still counts. What does not split is NULL. Returns how
- * many requests of parsed rows did not split whole, not counting NULL ones. An `out` column of 0 is not kept.
+ * Splits request lines. The method consists of letters, `-` and `_`. The protocol follows the last space and starts
+ * with `HTTP/`. The URL is everything in between. If the protocol is missing, a URL without spaces is still accepted.
+ *
+ * Parts that cannot be extracted are NULL. An output column of 0 is skipped. Returns the number of live, non-NULL
+ * requests that did not have all three parts.
  */
 export function splitRequests(
   request: Vector,
@@ -40,8 +42,8 @@ export function splitRequests(
 }
 
 /**
- * Splits the requests in [from, rows) up to the first that is not `GET`, `POST` or `HEAD`, a URL, and ` HTTP/1.1` or
- * another version with a point; returns its row, or `rows`. It makes no call, so that its loop keeps the registers.
+ * Fast path for requests with `GET`, `POST` or `HEAD`, a URL, and a protocol such as ` HTTP/1.1`. Starts at row `from`,
+ * and returns the first row with another form, or `rows`. The loop makes no calls, so its variables stay in registers.
  */
 export function splitRequestsFast(
   request: Vector,
@@ -63,7 +65,7 @@ export function splitRequestsFast(
     const isLonger = u32((word & FIVE_BYTES) == POST_AND_SPACE) | u32((word & FIVE_BYTES) == HEAD_AND_SPACE);
     if ((u32((word & FOUR_BYTES) == GET_AND_SPACE) | isLonger) == 0) break;
     const urlEnd = end - PROTOCOL_BYTES;
-    // After the exclusive or, the digits are under 16 and all else is 0.
+    // After the XOR, the digits are below 16 and the other bytes are 0.
     const version = (load<u32>(end - 4) ^ VERSION_TEMPLATE) & 0xf0fff0ff;
     if ((((load<u64>(urlEnd) ^ SPACE_AND_HTTP) & SIX_BYTES) | u64(version)) != 0) break;
     const methodEnd = start + 3 + isLonger;
@@ -80,7 +82,9 @@ function storeString(column: Vector, row: u32, start: usize, end: usize): void {
   store<u8>(column.nulls + usize(row), 0);
 }
 
-/** {@link splitRequests} for one row. A function of its own, so that the loop keeps the registers. */
+/**
+ * Slow path of {@link splitRequests} for one row. It is a separate function to reduce register pressure in the loop.
+ */
 export function splitRequestSlow(
   request: Vector,
   live: usize,
@@ -120,7 +124,7 @@ function setString(column: Vector, row: u32, start: usize, end: usize, isPresent
   setNull(column, row, u32(!isPresent));
 }
 
-/** Address of the space behind the method; `start` if there is no method. */
+/** Returns the address of the space after the method, or `start` if there is no method. */
 function endOfMethod(start: usize, end: usize): usize {
   let at = start;
   while (at < end) {
@@ -133,7 +137,7 @@ function endOfMethod(start: usize, end: usize): usize {
   return start;
 }
 
-/** Address of the last space in [start, end); `start - 1` if there is none. */
+/** Returns the address of the last space in [start, end), or `start - 1`. */
 function lastSpaceOf(start: usize, end: usize): usize {
   let at = end;
   while (at > start) {
@@ -143,7 +147,7 @@ function lastSpaceOf(start: usize, end: usize): usize {
   return start - 1;
 }
 
-/** Cuts URLs at the first `?`. Without one the query is NULL. */
+/** Splits URLs at the first `?`. If there is none, the query is NULL. */
 export function splitUrls(url: Vector, path: Vector, query: Vector, rows: u32): void {
   const questionMark = i8x16.splat(0x3f);
   for (let row: u32 = 0; row < rows; row++) {

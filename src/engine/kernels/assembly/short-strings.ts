@@ -1,6 +1,7 @@
 /**
- * Groups of a table with few keys, each a single string: methods, levels, sites. The row that a string had last is guessed from its
- * first and last bytes, and compared without a branch on its length. The guesses lie in the table's `direct` rows.
+ * Fast group lookup for a single low-cardinality string key, such as a method, level or site. A direct-mapped cache in
+ * the table's `direct` array predicts the row from the string's first and last bytes. The key is then verified without
+ * branching on its length.
  */
 
 import { MASKS } from "./bytes";
@@ -10,19 +11,19 @@ import { i64At, isNull, spanAddress, spanLength, Vector } from "./vector";
 
 const MAX_KEY_BYTES: u32 = 32;
 
-/** The first 16 bytes of a string, or all with zeros behind. */
+/** Loads the first 16 bytes of a string, padded with zeros. */
 @inline
 function headOf(text: usize, length: u32): v128 {
   return v128.and(v128.load(text), v128.load(MASKS + 16 - min(length, 16)));
 }
 
-/** Its last 16 bytes, or the same. */
+/** Loads the last 16 bytes of a string. For a shorter string, this equals its head. */
 @inline
 function tailOf(text: usize, length: u32): v128 {
   return headOf(text + length - min(length, 16), length);
 }
 
-/** The offset of one of 1024 guesses. */
+/** Returns the byte offset of one of the 1024 cache entries. */
 @inline
 function cacheOffset(head: v128, tail: v128): usize {
   const ends = i64x2.add(head, i64x2.shl(tail, 1));
@@ -30,7 +31,10 @@ function cacheOffset(head: v128, tail: v128): usize {
   return usize((word * 0x9e3779b97f4a7c15) >> 54) << 2;
 }
 
-/** Takes the rows that are guessed right, up to the first other one; returns its position, or `end`. It makes no call. */
+/**
+ * Handles cache hits, and returns the position of the first miss, or `end`. The loop makes no calls, so its variables
+ * stay in registers.
+ */
 export function matchCached(table: GroupTable, column: Vector, selection: usize, groups: usize, from: u32, end: u32): u32 {
   const keyOffset = usize(ROW_HEADER_BYTES + table.accumulatorBytes);
   let at = from;
@@ -52,8 +56,8 @@ export function matchCached(table: GroupTable, column: Vector, selection: usize,
 }
 
 /**
- * Finds or makes the rows of the first `count` selected strings. False if it gave up: the table needs room, or more than an eighth
- * of the guesses are wrong.
+ * Finds or inserts the groups of the first `count` selected strings. Gives up and returns false if the table must grow,
+ * or if more than one in eight lookups miss the cache.
  */
 export function lookupShortStrings(table: GroupTable, column: Vector, selection: usize, groups: usize, count: u32): bool {
   let misses: u32 = 0;
@@ -65,7 +69,7 @@ export function lookupShortStrings(table: GroupTable, column: Vector, selection:
     const length = spanLength(span);
     const group = findOrInsert(table, hashKey(text, length, missing), text, length, missing);
     if (group == 0 || ++misses > 16 + (at >> 3)) return false;
-    // Both ends are all of a string up to this length.
+    // Up to this length, the head and tail cover the whole string.
     if (length <= MAX_KEY_BYTES) store<u32>(table.direct + cacheOffset(headOf(text, length), tailOf(text, length)), group);
     store<u32>(groups + (at << 2), group);
     at = matchCached(table, column, selection, groups, at + 1, count);

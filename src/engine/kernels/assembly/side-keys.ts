@@ -1,12 +1,12 @@
 /**
- * Details: what aggregates of no fixed size keep for each group in a side table, under the group's key and one key more.
- * These kernels compute that further key, and the value beside it, for all rows of a batch.
+ * Variable-size aggregates keep their state in a side table, keyed by the group key plus one extra column. These
+ * kernels compute that extra key, and the value to accumulate, for each row of a batch.
  */
 
 import { hashKey } from "./hash";
 import { copyNulls, i64At, isNull, setI64, setNull, spanAddress, spanLength, Vector } from "./vector";
 
-/** Writes the rows of `selection` in which the column is not NULL; returns how many there are. */
+/** Writes the rows of `selection` where the column is not NULL to `out`, and returns their count. */
 export function selectNonNull(column: Vector, selection: usize, count: u32, out: usize): u32 {
   const nulls = column.nulls;
   const nullStride = column.nullStride;
@@ -19,10 +19,13 @@ export function selectNonNull(column: Vector, selection: usize, count: u32, out:
   return u32(top - out) >> 2;
 }
 
-/** Bits of a double below those that name its bin: 64 bins for each power of two. */
+/** Number of low bits of a double that do not affect its bin. This leaves 64 bins per power of two. */
 const BIN_SHIFT: u32 = 46;
 
-/** The bin of an ordered double (see orderDoubles): its sign, exponent and the highest six bits of its fraction. */
+/**
+ * Computes the bin of an ordered double (see `orderDoubles`): its sign, its exponent and the top six bits of its
+ * fraction.
+ */
 export function binDoubles(ordered: Vector, out: Vector, rows: u32): void {
   const values = ordered.values;
   const stride = ordered.stride;
@@ -34,8 +37,8 @@ export function binDoubles(ordered: Vector, out: Vector, rows: u32): void {
 }
 
 /**
- * For HyperLogLog: the register, the high `bits` bits of the value's hash, and the rank, one more than the number of
- * zeros that follow them.
+ * Computes the HyperLogLog register (the top `bits` bits of the hash) and rank (the number of leading zeros in the
+ * remaining bits, plus one).
  */
 export function rankValues(column: Vector, isString: u32, bits: u32, register: Vector, rank: Vector, rows: u32): void {
   for (let row: u32 = 0; row < rows; row++) {
@@ -55,18 +58,20 @@ export function rankValues(column: Vector, isString: u32, bits: u32, register: V
 const EXPONENT_MASK: u64 = 0x7ff;
 const FRACTION_MASK: u64 = 0x000fffffffffffff;
 const IMPLIED_BIT: u64 = 0x0010000000000000;
-/** Binary orders that share a key: 53 bits and as many zeros as fit an i64. */
+/**
+ * Number of binary exponents that share a key. A 53-bit significand shifted by up to this much still fits in an i64.
+ */
 const EXPONENTS_PER_KEY: u32 = 10;
-/** Keys of the sums of values; decode in functions/aggregates/exact-parts.ts. */
+/** Keys for non-finite values. functions/aggregates/exact-parts.ts decodes them. */
 const KEY_NAN: i64 = 210;
 const KEY_INFINITY: i64 = 211;
 const KEY_MINUS_INFINITY: i64 = 212;
-/** First key of the sums of squares. */
+/** First key used for sums of squares. */
 const KEY_SQUARES: i64 = 300;
 
 /**
- * Takes doubles apart into integers whose sums are exact in any order: `part` times 2^(10 key - 1075) is the value. What
- * is not finite has keys of its own, and the part 1.
+ * Splits doubles into integers that can be summed exactly in any order. The value equals `part` × 2^(10 × key - 1075).
+ * Non-finite values get dedicated keys and a `part` of 1.
  */
 export function splitDoubles(column: Vector, key: Vector, part: Vector, rows: u32): void {
   for (let row: u32 = 0; row < rows; row++) {
@@ -90,8 +95,9 @@ export function splitDoubles(column: Vector, key: Vector, part: Vector, rows: u3
 }
 
 /**
- * Takes the squares of doubles apart in the same way: the low (`half` 0) or the high (1) 53 bits of the fraction's square.
- * `part` times 2^(10 (key - 300) - 2150) is its share. What is not finite is left to {@link splitDoubles}.
+ * Splits the squares of doubles in the same way. `half` selects the low (0) or high (1) 53 bits of the squared
+ * significand, which contribute `part` × 2^(10 × (key - 300) - 2150). Non-finite values are handled by {@link
+ * splitDoubles}.
  */
 export function splitSquares(column: Vector, half: u32, key: Vector, part: Vector, rows: u32): void {
   for (let row: u32 = 0; row < rows; row++) {
@@ -109,13 +115,13 @@ export function splitSquares(column: Vector, half: u32, key: Vector, part: Vecto
   }
 }
 
-/** The high 64 bits of the square of a number under 2^53. */
+/** Returns the high 64 bits of the square of a number below 2^53. */
 @inline
 function highOfSquare(value: u64): u64 {
   const low = value & 0xffffffff;
   const high = value >> 32;
   const middle = low * high;
-  // The square is high² 2^64 + middle 2^33 + low²; what of the middle lies below 2^64 may carry.
+  // The square is high² × 2^64 + middle × 2^33 + low². The bits of the middle term below 2^64 may carry.
   const carried = ((low * low) >> 32) + ((middle & 0x7fffffff) << 1);
   return high * high + (middle >> 31) + (carried >> 32);
 }

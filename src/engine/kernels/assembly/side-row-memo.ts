@@ -1,7 +1,7 @@
 /**
- * A memo of the rows of details that were looked up last, by the group's row and the detail's key: where there are few
- * details to a group, most of them need no key composed and no hash. An entry is {i64 key, u32 group, u32 row}; a row of 0
- * is none. Rows never move, so that an entry holds until its table is emptied.
+ * Caches recent side-table lookups by group row and extra key. When groups have few side-table rows, most lookups can
+ * skip building and hashing a composite key. An entry is {i64 key, u32 group, u32 row}, and is empty if `row` is 0.
+ * Rows never move, so an entry stays valid until its table is reset.
  */
 
 import { i64At, Vector } from "./vector";
@@ -9,18 +9,18 @@ import { i64At, Vector } from "./vector";
 @unmanaged
 class SideRowMemo {
   entries: usize;
-  /** 64 - log2 of the number of entries. */
+  /** 64 - log2(number of entries). */
   shift: u32;
-  /** Rows of the groups, by the line's number in the batch. */
+  /** Group row addresses, indexed by batch row. */
   groupOfRow: usize;
-  /** Rows of the details, by position in the selection. */
+  /** Side-table row addresses, indexed by position in the selection. */
   found: usize;
-  /** Those that are not in the memo: numbers of the lines, and positions in the selection. */
+  /** Cache misses: their batch rows, and their positions in the selection. */
   missedRows: usize;
   missedIndexes: usize;
 }
 
-/** Notes the groups of the selected rows, which lie by position in the selection. */
+/** Records the group of each selected row. `groups` is indexed by position in the selection. */
 export function setMemoGroups(memo: SideRowMemo, selection: usize, groups: usize, count: u32): void {
   const groupOfRow = memo.groupOfRow;
   for (let at: u32 = 0; at < count; at++) {
@@ -35,7 +35,7 @@ function entryOf(entries: usize, shift: u32, key: i64, group: u32): usize {
   return entries + (usize(mixed >> shift) << 4);
 }
 
-/** Finds the details of selected rows, none of them NULL; returns how many it does not know. */
+/** Looks up the selected rows, whose keys must not be NULL. Returns the number of misses. */
 export function probeSideRowMemo(memo: SideRowMemo, selection: usize, count: u32, keys: Vector): u32 {
   const found = memo.found;
   const entries = memo.entries;
@@ -61,7 +61,7 @@ export function probeSideRowMemo(memo: SideRowMemo, selection: usize, count: u32
   return u32(missed >> 2);
 }
 
-/** Takes in the `count` missed details, whose rows lie at `rows` by now. */
+/** Caches the `count` misses. `rows` holds their side-table row addresses. */
 export function fillSideRowMemo(memo: SideRowMemo, keys: Vector, rows: usize, count: u32): void {
   for (let at: u32 = 0; at < count; at++) {
     const row = load<u32>(memo.missedRows + (usize(at) << 2));

@@ -1,6 +1,6 @@
 /**
- * Finding the rows of side tables by their groups: entries {u64 order, u64 row} of all rows, ordered by the value of the
- * detail, then by the address of the group's row.
+ * Links side-table rows to their groups. The index consists of {u64 order, u64 row} entries, sorted first by the extra
+ * key and then, stably, by the address of the group row.
  */
 
 import { copyBytes, equalBytes } from "./bytes";
@@ -13,8 +13,8 @@ const RADIX_BITS: u32 = 11;
 const SIGN_BIT: u64 = 0x8000000000000000;
 
 /**
- * Appends {order, row} of each row in [from, end) at `entries`; returns the address behind the last. The order is that of
- * the i64 at `valueOffset` of the key.
+ * Appends {order, row} to `entries` for each row in [from, end), and returns the address after the last entry. `order`
+ * sorts like the i64 at `valueOffset` in the key.
  */
 export function listSideRowsByValue(table: GroupTable, from: usize, end: usize, valueOffset: u32, entries: usize): usize {
   let row = from;
@@ -28,7 +28,10 @@ export function listSideRowsByValue(table: GroupTable, from: usize, end: usize, 
   return entry;
 }
 
-/** Sorts entries by their order, stably; `digits` of 11 bits, an even number. `scratch` and `counters` as for sortEntries. */
+/**
+ * Stable radix sort of entries by `order`, over an even number of 11-bit `digits`. See `sortEntries` for `scratch` and
+ * `counters`.
+ */
 export function sortByOrder(entries: usize, count: u32, scratch: usize, counters: usize, digits: u32): void {
   let source = entries;
   let target = scratch;
@@ -41,9 +44,9 @@ export function sortByOrder(entries: usize, count: u32, scratch: usize, counters
 }
 
 /**
- * Makes the order of each entry the address of its group's row in `groups`, or 0 if there is none. The group has
- * `fixedCount` fixed keys and `stringCount` strings; the detail is the last fixed key, or the last string. `scratch` has
- * room for the longest key.
+ * Sets each entry's `order` to the address of its group's row, or 0 if there is none. The group key has `fixedCount`
+ * fixed-width columns and `stringCount` strings. The side table's extra key is its last string if `isString` is set,
+ * and otherwise its last fixed-width column. `scratch` must hold the longest key.
  */
 export function linkEntries(
   groups: GroupTable,
@@ -65,8 +68,8 @@ export function linkEntries(
 }
 
 /**
- * Appends {u64 hash of the group's key, u64 row} of each row of a side table in [from, end) at `entries`; returns the address
- * behind the last. Counts and `scratch` as for {@link linkEntries}.
+ * Appends {u64 group hash, u64 row} to `entries` for each side-table row in [from, end), and returns the address after
+ * the last entry. See {@link linkEntries} for the other parameters.
  */
 export function listGroupHashes(
   side: GroupTable,
@@ -92,9 +95,9 @@ export function listGroupHashes(
 }
 
 /**
- * Prepares a lookup of the groups of the rows of a side table in [from, end): their keys, each with an i64 0 behind its
- * fixed ones, go to `scratch`, at most `maxRows` of them and about `capacity` bytes. Returns the address behind the last
- * row; how many there are stands at `counted`. Room for the longest key is kept behind the capacity.
+ * Prepares a lookup of the groups of the side-table rows in [from, end). Writes each group key to `scratch`, with an
+ * i64 0 inserted after its fixed-width columns. Stops after `maxRows` rows or about `capacity` bytes; `scratch` must
+ * hold one more key beyond that. Stores the row count at `countOut`, and returns the address after the last row read.
  */
 export function probeSideRowGroups(
   side: GroupTable,
@@ -131,7 +134,8 @@ export function probeSideRowGroups(
 }
 
 /**
- * As `probeRows`, of a side table: a row is of the share that its group is of. Counts and `scratch` as for {@link linkEntries}.
+ * Like `probeRows`, for a side table. A row belongs to the same hash bucket as its group. See {@link linkEntries} for
+ * the other parameters.
  */
 export function probeSideRows(
   side: GroupTable,
@@ -167,10 +171,13 @@ export function probeSideRows(
   return count;
 }
 
-/** The first bits of a detail's order are those of its group's hash: as many as there are marks in a partial's tables. */
+/**
+ * Number of leading bits of the sort key that come from the group's hash. Matches the granularity of the marks in a
+ * partial's tables.
+ */
 const GROUP_HASH_BITS: u64 = 6;
 
-/** What sorts the rows of a side table: parts of all groups lie together with their details. */
+/** Returns the sort key of a side-table row. It keeps the rows of each range of groups contiguous. */
 function sortKeyOf(
   side: GroupTable,
   row: usize,
@@ -185,7 +192,10 @@ function sortKeyOf(
   return ((group >> (64 - GROUP_HASH_BITS)) << (64 - GROUP_HASH_BITS)) | (load<u64>(row) >> GROUP_HASH_BITS);
 }
 
-/** As `listRows`, of a side table: entries of {@link orderOfDetail}. Counts and `scratch` as for {@link linkEntries}. */
+/**
+ * Like `listRows`, for a side table, with entries keyed by {@link sortKeyOf}. See {@link linkEntries} for the other
+ * parameters.
+ */
 export function listSideRows(
   side: GroupTable,
   from: usize,
@@ -207,7 +217,7 @@ export function listSideRows(
   return entry;
 }
 
-/** Whether whole rows of a side table ascend by {@link orderOfDetail}, and where that is equal as other rows do. */
+/** Whether side-table rows strictly ascend by {@link sortKeyOf}, with ties broken by `compareRows`. */
 export function areSideRowsSorted(
   side: GroupTable,
   from: usize,
@@ -230,7 +240,10 @@ export function areSideRowsSorted(
   return true;
 }
 
-/** The span of a group's key, as {@link groupKey} has it: where it lies in the row in one piece, or copied to `scratch`. */
+/**
+ * Returns the span of a side-table row's group key. It points into the row if the key is contiguous there, and
+ * otherwise to a copy in `scratch`.
+ */
 @inline
 function groupKeyOf(
   side: GroupTable,
@@ -248,7 +261,7 @@ function groupKeyOf(
   return spanOf(scratch, groupKey(side, row, fixedCount, stringCount, isString, scratch));
 }
 
-/** Copies the key bytes of the group to which a row of a side table belongs; returns how many there are. */
+/** Copies the group key of a side-table row to `target`, and returns its length. */
 function groupKey(
   side: GroupTable,
   row: usize,
@@ -269,7 +282,7 @@ function groupKey(
     copyBytes(target, key, fixedBytes);
     return fixedBytes;
   }
-  // The side table states the length of the group's last string too, which the group does not.
+  // The side-table key stores the length of the group's last string, but the group key does not.
   const head = fixedBytes + ((stringCount - 1) << 2);
   let textBytes: u32 = 0;
   for (let index: u32 = 0; index < stringCount; index++) textBytes += load<u32>(key + fixedBytes + (index << 2));
@@ -278,7 +291,7 @@ function groupKey(
   return head + textBytes;
 }
 
-/** The row of a key, 0 if there is none. */
+/** Returns the row for a key, or 0. */
 function findRow(table: GroupTable, key: usize, length: u32, nullMask: u32): usize {
   const hash = hashKey(key, length, nullMask);
   const tag = u32((hash * table.seed) >> 32);

@@ -1,13 +1,15 @@
-/** The canonical order of a partial's rows: by hash (unsigned), then null mask, then key bytes, then key length. */
+/**
+ * Sorts rows into the canonical order of a partial: by unsigned hash, then null mask, then key bytes, then key length.
+ */
 
 import { compareBytes, copyWords } from "./bytes";
 import { GroupTable, rowBytes, rowKey } from "./group-table";
 
 export const RADIX_BITS: u32 = 11;
 export const RADIX_MASK: u64 = 2047;
-/** The radix sort tells apart the 44 highest bits. Hardly two hashes agree in them, even where somebody chooses the keys. */
+/** The radix sort covers the top 44 bits of the hash. Collisions in those bits are rare, even with adversarial keys. */
 const FIRST_SHIFT: u32 = 20;
-/** Rows that are brought near while others are copied. */
+/** Number of rows to prefetch ahead while copying. */
 const PREFETCH_DISTANCE: u32 = 8;
 
 export function compareRows(table: GroupTable, left: usize, right: usize): i32 {
@@ -20,7 +22,9 @@ export function compareRows(table: GroupTable, left: usize, right: usize): i32 {
   return compareBytes(rowKey(table, left), load<u32>(left, 8), rowKey(table, right), load<u32>(right, 8));
 }
 
-/** Appends {u64 hash, u64 row} of each row in [from, end) at `entries`; returns the address behind the last. */
+/**
+ * Appends {u64 hash, u64 row} to `entries` for each row in [from, end), and returns the address after the last entry.
+ */
 export function listRows(table: GroupTable, from: usize, end: usize, entries: usize): usize {
   let row = from;
   let entry = entries;
@@ -34,8 +38,8 @@ export function listRows(table: GroupTable, from: usize, end: usize, entries: us
 }
 
 /**
- * Sorts entries of {@link listRows}: by radix, least significant digit first, then what is left by insertion. `scratch` is
- * as large as the entries, `counters` has 2048 × 4 bytes. The sorted entries end up at `entries`.
+ * Sorts the entries from {@link listRows} in place: an LSD radix sort, then an insertion sort for the ties. `scratch`
+ * must be as large as the entries, and `counters` must hold 2048 × 4 bytes.
  */
 export function sortEntries(table: GroupTable, entries: usize, count: u32, scratch: usize, counters: usize): void {
   let source = entries;
@@ -87,8 +91,8 @@ export function scatterByDigit(source: usize, target: usize, count: u32, shift: 
 }
 
 /**
- * Copies the rows of entries [from, end) to `target` while they fit `capacity` bytes; returns where it stopped. The bytes
- * written are left at `written`.
+ * Copies the rows of entries [from, end) to `target`, up to `capacity` bytes. Returns the index at which it stopped,
+ * and stores the number of bytes at `written`.
  */
 export function gatherRows(
   table: GroupTable,

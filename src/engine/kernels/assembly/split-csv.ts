@@ -1,15 +1,16 @@
 /**
- * Records of CSV, whose quoted values may have line breaks. A line with an odd number of quotes is tried as the first one of a
- * record with as many values as there are columns; where that fails, the line stands alone, and the next one is tried.
+ * Splits CSV text into records whose quoted values may contain line breaks. A line with an odd number of quotes is
+ * tried as the start of a multiline record with exactly the expected number of columns. If that fails, the line stands
+ * alone.
  */
 
 import { findNewline, LineSplit, splitLines, storeLine } from "./lines";
 
-/** A record of several lines is no longer. */
+/** Maximum size of a multiline record. */
 const MAX_RECORD_BYTES: usize = 64 * 1024;
 /**
- * Bytes that tries may read which fail: so many at once, and four times as many as the text has. With quotes that never close in
- * all lines, each try would read as far as a record may reach.
+ * Cap on the budget for failed attempts, in bytes. Each line adds four times its length to the budget. Without it, a
+ * file with an unclosed quote on every line would scan MAX_RECORD_BYTES per line.
  */
 const MAX_LOOKAHEAD_BYTES: u32 = 4 * 1024 * 1024;
 
@@ -17,10 +18,7 @@ const NONE: usize = 0;
 const MORE_TEXT: usize = 1;
 const QUOTES = memory.data<u8>([0x22]);
 
-/**
- * As `splitLines`; lines that go on with a record are counted as `skipped`. Writes {u32 0, u32 lines} of each record to
- * `records`.
- */
+/** Like `splitLines`, but counts continuation lines as `skipped`. Writes {u32 0, u32 lines} per record to `records`. */
 export function splitCsv(
   split: LineSplit,
   lines: usize,
@@ -34,7 +32,7 @@ export function splitCsv(
   const textEnd = split.textEnd;
   let rows: u32 = 0;
   let joined: u32 = 0;
-  // Lines that begin before are part of the last record.
+  // Lines that start before this address belong to the previous record.
   let consumedTo: usize = 0;
   for (let row: u32 = 0; row < found; row++) {
     const line = load<u64>(lines + (usize(row) << 3));
@@ -98,8 +96,8 @@ function hasOddQuotes(start: usize, end: usize): bool {
 }
 
 /**
- * Address of the newline behind a record of `columns` values, or of the text's end; NONE if there is no such record, MORE_TEXT
- * if that is not known yet.
+ * Returns the address of the newline or end of input that terminates a record of `columns` values. Returns NONE if
+ * there is no such record, or MORE_TEXT if more input is needed to decide.
  */
 function endOfRecord(
   start: usize,
@@ -122,7 +120,7 @@ function endOfRecord(
       while (at < limit && (load<u8>(at) != 0x22 || (at + 1 < limit && load<u8>(at, 1) == 0x22))) {
         at += load<u8>(at) == 0x22 ? 2 : 1;
       }
-      // The quote that ends the text may be the first of a pair.
+      // A quote at the end of the buffer may be the first half of `""`.
       if (at >= limit || (at + 1 == limit && unknown == MORE_TEXT)) return unknown;
       at++;
     } else {

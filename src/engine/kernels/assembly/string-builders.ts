@@ -1,11 +1,11 @@
-/** Strings that are written anew, one behind the other: numbers, and texts with some parts replaced. */
+/** Kernels that format integers, and that find and replace substrings. */
 
 import { copyBytes } from "./bytes";
 import { findBytes } from "./strings";
 import { copyNulls, i64At, isNull, setI64, setNull, spanAddress, spanLength, spanOf, Vector } from "./vector";
 import { writeInteger } from "./write-rows";
 
-/** Decimal digits. `target` has room for 20 bytes a row. */
+/** Formats integers in decimal. `target` must hold 20 bytes per row. */
 export function writeIntegers(integers: Vector, target: usize, out: Vector, rows: u32): void {
   copyNulls(integers, out, rows);
   let top = target;
@@ -16,7 +16,7 @@ export function writeIntegers(integers: Vector, target: usize, out: Vector, rows
   }
 }
 
-/** How often the strings have a part that is not empty. Occurrences do not overlap. */
+/** Counts the non-overlapping occurrences of a nonempty substring in all rows. */
 export function countOccurrences(text: Vector, search: usize, length: u32, rows: u32): u64 {
   let total: u64 = 0;
   for (let row: u32 = 0; row < rows; row++) {
@@ -30,7 +30,7 @@ export function countOccurrences(text: Vector, search: usize, length: u32, rows:
   return total;
 }
 
-/** The strings with another text in place of each part, which is not empty. Those without it are not copied to `target`. */
+/** Replaces every occurrence of a nonempty substring. Strings without an occurrence are not copied to `target`. */
 export function replaceOccurrences(
   text: Vector,
   search: usize,
@@ -65,7 +65,7 @@ export function replaceOccurrences(
   }
 }
 
-/** The number of the code point, from 1, where strings have another; 0 where they do not. */
+/** Writes the 1-based code point position of a substring, or 0 if it does not occur. */
 export function locateStrings(text: Vector, search: Vector, out: Vector, rows: u32): void {
   for (let row: u32 = 0; row < rows; row++) {
     const missing = isNull(text, row) | isNull(search, row);

@@ -1,4 +1,4 @@
-/** Functions of strings that need no pattern. Case is that of ASCII letters. */
+/** String functions that do not use patterns. Case conversion covers only ASCII letters. */
 
 import { copyBytes, equalBytes } from "./bytes";
 import { i64At, isNull, setBool, setI64, setNull, spanAddress, spanLength, spanOf, Vector } from "./vector";
@@ -6,7 +6,7 @@ import { i64At, isNull, setBool, setI64, setNull, spanAddress, spanLength, spanO
 const STARTS: u32 = 0;
 const ENDS: u32 = 1;
 
-/** Whether strings start with, end with, or contain (`place` 0, 1, 2) another. */
+/** Tests whether each string starts with, ends with or contains another (`mode` 0, 1 or 2). */
 export function findStrings(mode: u32, text: Vector, search: Vector, out: Vector, rows: u32): void {
   for (let row: u32 = 0; row < rows; row++) {
     const missing = isNull(text, row) | isNull(search, row);
@@ -28,7 +28,10 @@ export function findStrings(mode: u32, text: Vector, search: Vector, out: Vector
   }
 }
 
-/** Address of the first occurrence in [start, end), or 0. Candidates are found by the first and the last byte. */
+/**
+ * Returns the address of the first occurrence in [start, end), or 0. Candidates are filtered by the needle's first and
+ * last bytes.
+ */
 export function findBytes(start: usize, end: usize, needle: usize, length: u32): usize {
   if (end - start < length) return 0;
   if (length == 0) return start;
@@ -52,7 +55,7 @@ export function findBytes(start: usize, end: usize, needle: usize, length: u32):
   return 0;
 }
 
-/** Length in code points: bytes that do not continue one. */
+/** Computes the length in code points by counting non-continuation bytes. */
 export function measureStrings(text: Vector, out: Vector, rows: u32): void {
   for (let row: u32 = 0; row < rows; row++) {
     const missing = isNull(text, row);
@@ -65,7 +68,7 @@ export function measureStrings(text: Vector, out: Vector, rows: u32): void {
   }
 }
 
-/** Total bytes of a column's strings: the room that {@link foldCase} needs. */
+/** Returns the total length of a column's strings, which is the buffer size that {@link foldCase} needs. */
 export function stringBytes(text: Vector, rows: u32): u64 {
   let total: u64 = 0;
   for (let row: u32 = 0; row < rows; row++) {
@@ -74,7 +77,7 @@ export function stringBytes(text: Vector, rows: u32): u64 {
   return total;
 }
 
-/** Copies the strings to `target` with the letters from `firstLetter` (`A` or `a`) on in the other case. */
+/** Copies the strings to `target`, flipping the case of the 26 letters that start at `firstLetter` (`A` or `a`). */
 export function foldCase(text: Vector, firstLetter: u32, target: usize, out: Vector, rows: u32): void {
   let top = target;
   for (let row: u32 = 0; row < rows; row++) {
@@ -92,7 +95,7 @@ export function foldCase(text: Vector, firstLetter: u32, target: usize, out: Vec
   }
 }
 
-/** `1xx` to `5xx` for statuses 100 to 599, else NULL. `names` holds the spans of the five. */
+/** Maps statuses 100 to 599 to `1xx` through `5xx`, and others to NULL. `names` holds the five spans. */
 export function classifyStatus(status: Vector, names: usize, out: Vector, rows: u32): void {
   for (let row: u32 = 0; row < rows; row++) {
     const hundreds = i64At(status, row) / 100;
@@ -102,7 +105,7 @@ export function classifyStatus(status: Vector, names: usize, out: Vector, rows: 
   }
 }
 
-/** Copies two strings behind each other to `target`, which has room for {@link stringBytes} of both. */
+/** Concatenates two string columns into `target`, which must hold the {@link stringBytes} of both. */
 export function joinStrings(left: Vector, right: Vector, target: usize, out: Vector, rows: u32): void {
   let top = target;
   for (let row: u32 = 0; row < rows; row++) {

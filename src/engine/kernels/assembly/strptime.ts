@@ -1,6 +1,7 @@
 /**
- * Times by a pattern, such as `%d-%b-%Y %T`: a byte for each part, which the host made of the directives, and the characters
- * between them as they are. A zero ends the pattern. Days, months and hours may have one digit, or a blank in front.
+ * Parses timestamps with a strptime-style pattern such as `%d-%b-%Y %T`. The host compiles the pattern to a
+ * NUL-terminated string with one byte per directive or literal character. Days, months and hours may have one digit,
+ * optionally padded with a space.
  */
 
 import { daysInMonth, daysOfDate, MICROS_PER_DAY, MICROS_PER_SECOND, monthOf } from "./timestamps";
@@ -9,10 +10,10 @@ import { offsetOfZone } from "./zone-names";
 const NO_TIME = i64.MIN_VALUE;
 const NO_NUMBER: u32 = 0xffffffff;
 
-/** Where the last time ended that {@link parseWrittenTime} read. */
+/** End address of the last timestamp that {@link parseStrptime} read. */
 export let strptimeEnd: usize = 0;
 
-// What was read of the time so far.
+// The fields parsed so far.
 let cursor: usize = 0;
 let year: u32 = NO_NUMBER;
 let month: u32 = 1;
@@ -24,8 +25,8 @@ let micros: i64 = 0;
 let zoneMinutes: i64 = 0;
 
 /**
- * `parameter`: the pattern's address in the low half; above it, for a pattern without a year, the last month that the time may
- * lie in, counted from year 0.
+ * The low half of `parameter` is the pattern's address. For a pattern without a year, the high half is the latest
+ * possible month, counted from year 0.
  */
 export function parseStrptime(at: usize, end: usize, parameter: i64): i64 {
   if (at >= end) return NO_TIME;
@@ -53,7 +54,7 @@ export function parseStrptime(at: usize, end: usize, parameter: i64): i64 {
   return daysOfDate(year, month, day) * MICROS_PER_DAY + seconds * MICROS_PER_SECOND + micros;
 }
 
-/** Takes what a part of a pattern stands for; parts are letters of strftime with the highest bit set. */
+/** Consumes one element of the pattern. A directive is its strftime letter with the high bit set. */
 function takePart(part: u32, end: usize): bool {
   switch (part) {
     case 0xd9: // Y
@@ -106,7 +107,7 @@ function takePart(part: u32, end: usize): bool {
   }
 }
 
-/** From `least` to `most` digits. */
+/** Consumes between `minDigits` and `maxDigits` digits. */
 function takeNumber(end: usize, minDigits: u32, maxDigits: u32): u32 {
   let value: u32 = 0;
   let digits: u32 = 0;
@@ -120,7 +121,7 @@ function takeNumber(end: usize, minDigits: u32, maxDigits: u32): u32 {
   return digits < minDigits ? NO_NUMBER : value;
 }
 
-/** One or two digits; of two characters the first may be a blank. */
+/** Consumes one or two digits, or a space and one digit. */
 function takePadded(end: usize): u32 {
   if (cursor >= end || load<u8>(cursor) != 0x20) return takeNumber(end, 1, 2);
   cursor++;
@@ -144,7 +145,7 @@ function takeFraction(end: usize): i64 {
   return value;
 }
 
-/** `AM` or `PM`, behind an hour from 1 to 12. */
+/** Consumes `AM` or `PM` after an hour from 1 to 12. */
 function takeMeridiem(end: usize): bool {
   if (end - cursor < 2 || (load<u8>(cursor, 1) | 0x20) != 0x6d || hour < 1 || hour > 12) return false;
   const half = load<u8>(cursor) | 0x20;
@@ -154,7 +155,10 @@ function takeMeridiem(end: usize): bool {
   return true;
 }
 
-/** `Z`, `+hh:mm`, `+hhmm` or `+hh`, with a blank before the sign or none; nothing where none of them stands. */
+/**
+ * Consumes `Z`, `+hh:mm`, `+hhmm` or `+hh`, with an optional space before the sign. Otherwise consumes nothing and
+ * returns false.
+ */
 function takeOffset(end: usize): bool {
   if (cursor >= end) return false;
   if ((load<u8>(cursor) | 0x20) == 0x7a) {
@@ -184,7 +188,7 @@ function takeOffset(end: usize): bool {
   return false;
 }
 
-/** An offset, or the abbreviation of a zone: 1 to 5 letters. */
+/** Consumes an offset, or a zone abbreviation of 1 to 5 letters. */
 function takeZone(end: usize): bool {
   if (takeOffset(end)) return true;
   let name: u64 = 0;

@@ -1,4 +1,7 @@
-/** Parts of strings. Places count code points; what is found lies in the string itself, so that nothing is copied. */
+/**
+ * Kernels that trim, split, slice and rewrite strings. Positions count code points. Substrings point into the input,
+ * and are not copied.
+ */
 
 import { copyBytes } from "./bytes";
 import { isIllFormed, pointLength, pointOf, takePoint } from "./points";
@@ -15,7 +18,7 @@ function isContinuation(byte: u32): bool {
   return (byte & 0xc0) == 0x80;
 }
 
-/** Of the Unicode category Zs. */
+/** Whether a code point is in the Unicode category Zs. */
 @inline
 function isSpace(point: u32): bool {
   if (point < ASCII) return point == 0x20;
@@ -29,13 +32,16 @@ function isSpace(point: u32): bool {
   );
 }
 
-/** `characters`: a byte for each of ASCII, 1 for those that are stripped; 0 for spaces of every kind. */
+/**
+ * `characters` points to 128 bytes, with 1 for each ASCII character to strip. If it is 0, all Unicode spaces are
+ * stripped.
+ */
 @inline
 function isStripped(point: u32, characters: usize): bool {
   return characters == 0 ? isSpace(point) : point < ASCII && load<u8>(characters + point) != 0;
 }
 
-/** Strips characters at the start (1), at the end (2) or both (3). */
+/** Strips characters from the start (`ends` 1), the end (2) or both (3). */
 export function trimStrings(text: Vector, characters: usize, ends: u32, out: Vector, rows: u32): void {
   copyNulls(text, out, rows);
   for (let row: u32 = 0; row < rows; row++) {
@@ -59,13 +65,16 @@ export function trimStrings(text: Vector, characters: usize, ends: u32, out: Vec
   }
 }
 
-/** Bytes of each string as they stand in the log, also of those that are no UTF-8. */
+/** Computes the raw byte length of each string, even if it is not valid UTF-8. */
 export function countBytes(text: Vector, out: Vector, rows: u32): void {
   copyNulls(text, out, rows);
   for (let row: u32 = 0; row < rows; row++) setI64(out, row, spanLength(u64(i64At(text, row))));
 }
 
-/** The part between separators of that number, from 1, or from -1 at the end; empty where there is none. */
+/**
+ * Extracts part `number` of each string split at the separator. 1 is the first part and -1 is the last. A missing part
+ * is empty.
+ */
 export function splitStrings(
   text: Vector,
   separator: usize,
@@ -100,7 +109,7 @@ function partOf(start: usize, end: usize, separator: usize, length: u32, number:
   return spanOf(from, u32((at == 0 ? end : at) - from));
 }
 
-/** Code points from one place up to another, from 0; negative places count from the end. */
+/** Extracts the code points in [from, to), counting from 0. Negative positions count from the end. */
 export function sliceStrings(text: Vector, from: i32, to: i32, out: Vector, rows: u32): void {
   copyNulls(text, out, rows);
   for (let row: u32 = 0; row < rows; row++) {
@@ -129,7 +138,7 @@ function skipBackward(start: usize, end: usize, points: i32): usize {
   return at;
 }
 
-/** Strings from the last code point to the first. `target` has room for three times {@link stringBytes}. */
+/** Reverses strings by code point. `target` must hold three times {@link stringBytes}. */
 export function reverseStrings(text: Vector, target: usize, out: Vector, rows: u32): void {
   copyNulls(text, out, rows);
   let top = target;
@@ -147,7 +156,7 @@ export function reverseStrings(text: Vector, target: usize, out: Vector, rows: u
         continue;
       }
       const taken = takePoint(at, end);
-      // Bytes that are no UTF-8 could become some where others follow them.
+      // Replace invalid bytes, because reversing them could form a valid sequence.
       first -= pointOf(taken) == REPLACEMENT ? 3 : pointLength(taken);
       copyPoint(first, at, taken);
       at += pointLength(taken);
@@ -157,7 +166,7 @@ export function reverseStrings(text: Vector, target: usize, out: Vector, rows: u
   }
 }
 
-/** Bytes of the strings that are no UTF-8. */
+/** Returns the total length of the strings that are not valid UTF-8. */
 export function illFormedBytes(text: Vector, rows: u32): u64 {
   let total: u64 = 0;
   for (let row: u32 = 0; row < rows; row++) {
@@ -169,7 +178,7 @@ export function illFormedBytes(text: Vector, rows: u32): u64 {
 }
 
 /**
- * The strings, with U+FFFD for what in them is no UTF-8: those alone are copied to `target`, which has room for three times
+ * Replaces invalid UTF-8 with U+FFFD. Only ill-formed strings are copied to `target`, which must hold three times
  * {@link illFormedBytes}.
  */
 export function repairStrings(text: Vector, target: usize, out: Vector, rows: u32): void {
@@ -190,7 +199,7 @@ export function repairStrings(text: Vector, target: usize, out: Vector, rows: u3
   }
 }
 
-/** Returns the address behind it. */
+/** Copies one decoded code point, and returns the address after it. */
 function copyPoint(target: usize, at: usize, taken: u32): usize {
   if (pointOf(taken) == REPLACEMENT) {
     store<u8>(target, 0xef);
@@ -202,12 +211,12 @@ function copyPoint(target: usize, at: usize, taken: u32): usize {
   return target + pointLength(taken);
 }
 
-/** Stands for a character that becomes nothing. */
+/** Marks a character that is deleted. */
 const DROPPED: u32 = 0xff;
 
 /**
- * Texts whose ASCII characters become others: `map` has one for each, or DROPPED. `target` has room for the texts, which are
- * UTF-8.
+ * Maps each ASCII character through `map`, which holds its replacement or DROPPED. The input must be valid UTF-8, and
+ * `target` must be as large as the input.
  */
 export function translateStrings(text: Vector, map: usize, target: usize, out: Vector, rows: u32): void {
   let top = target;

@@ -1,6 +1,6 @@
 /**
- * Times in the notations of logs, each of which says itself where it ends. Microseconds since 1970 UTC; a time without a
- * zone is UTC. Fractions are cut to microseconds.
+ * Parses common log timestamp layouts into microseconds since the Unix epoch. Every layout is self-delimiting. A
+ * timestamp without a zone is UTC, and fractions are truncated to microseconds.
  */
 
 import { CLF_TIME_BYTES, parseClfTime } from "./clf-time";
@@ -28,12 +28,15 @@ const STRPTIME: u32 = 7;
 
 const NO_TIME = i64.MIN_VALUE;
 
-/** Where the last time that {@link parseTime} read ended. */
+/** End address of the last timestamp that {@link parseTime} read. */
 export let timeEnd: usize = 0;
 
 /**
- * Reads a time that begins at `at`, and ends at `end` or before; i64.MIN_VALUE if there is none. `parameter`: of a syslog
- * time, which has no year, the last month (counted from year 0) that it may lie in; of an epoch time, units in a second; of a written one what {@link parseWrittenTime} says.
+ * Parses a timestamp that starts at `at` and ends at or before `end`. Returns i64.MIN_VALUE if there is none.
+ * `parameter` depends on the layout:
+ * - SYSLOG, which has no year: the latest possible month, counted from year 0.
+ * - EPOCH: units per second.
+ * - STRPTIME: see {@link parseStrptime}.
  */
 export function parseTime(layout: u32, at: usize, end: usize, parameter: i64): i64 {
   if (layout == ISO) return parseIsoTime(at, end);
@@ -56,7 +59,7 @@ export function parseTime(layout: u32, at: usize, end: usize, parameter: i64): i
   return NO_TIME;
 }
 
-/** A time that says itself which layout it has; of whole numbers the number of digits tells the unit. */
+/** Detects the layout from the text. For epoch times, the number of digits determines the unit. */
 function parseAnyTime(at: usize, end: usize): i64 {
   if (at >= end) return NO_TIME;
   if (u32(load<u8>(at)) - 0x30 > 9) return parseCTime(at, end);
@@ -70,12 +73,15 @@ function parseAnyTime(at: usize, end: usize): i64 {
   return parseEpoch(at, end, digits > 14 ? 1000000 : digits > 11 ? 1000 : 1);
 }
 
-// The date of the last ISO time and its midnight: lines of a log share them.
+// Cache of the last ISO date and its midnight, which consecutive lines usually share.
 let cachedDateLow: u64 = 0;
 let cachedDateHigh: u32 = 0;
 let cachedMidnight: i64 = 0;
 
-/** `2000-10-10T13:55:36.123456+07:00`; also `/` in the date, a space or tab for T, `,` for the point, and no zone. */
+/**
+ * Parses `2000-10-10T13:55:36.123456+07:00`. Also accepts `/` in the date, a space or tab for `T`, a decimal comma, and
+ * a missing zone.
+ */
 function parseIsoTime(at: usize, end: usize): i64 {
   if (at >= end || end - at < 19) return NO_TIME;
   const low = load<u64>(at);
@@ -98,7 +104,7 @@ function parseIsoTime(at: usize, end: usize): i64 {
   return takeZone(cachedMidnight + clock + fraction, end);
 }
 
-/** `10/Oct/2000:13:55:36.123`, without a zone. */
+/** Parses `10/Oct/2000:13:55:36.123`, which has no zone. */
 function parseLocalClfTime(at: usize, end: usize): i64 {
   if (at >= end || end - at < 20) return NO_TIME;
   if (load<u8>(at, 2) != 0x2f || load<u8>(at, 6) != 0x2f || load<u8>(at, 11) != 0x3a) return NO_TIME;
@@ -109,7 +115,7 @@ function parseLocalClfTime(at: usize, end: usize): i64 {
   return midnight + clock + takeFraction(end);
 }
 
-/** `Sun Dec 04 04:47:44.123456 2005`; the day of the week is not checked against the date. */
+/** Parses `Sun Dec 04 04:47:44.123456 2005`. The weekday is not checked against the date. */
 function parseCTime(at: usize, end: usize): i64 {
   if (at >= end || end - at < 24 || load<u8>(at, 3) != 0x20 || load<u8>(at, 7) != 0x20) return NO_TIME;
   if (load<u8>(at, 10) != 0x20) return NO_TIME;
@@ -123,15 +129,15 @@ function parseCTime(at: usize, end: usize): i64 {
   return midnight == NO_TIME ? NO_TIME : midnight + clock + fraction;
 }
 
-// The same for syslog, with the last month that it may lie in.
+// Cache of the last syslog date, keyed by its text and the latest possible month.
 let cachedDay: u64 = 0;
 let cachedLastMonth: i64 = 0;
 let cachedDayStart: i64 = 0;
 
-/** `Oct 10 13:55:36`, `Oct  1 13:55:36`, `Oct 1 13:55:36.123`. */
+/** Parses `Oct 10 13:55:36`, `Oct` with a space-padded day, or `Oct 1 13:55:36.123`. */
 function parseSyslogTime(at: usize, end: usize, lastMonth: i64): i64 {
   if (at >= end || end - at < 14 || load<u8>(at, 3) != 0x20) return NO_TIME;
-  // A day of one digit without a blank before it.
+  // A single-digit day without padding.
   const isShort = usize(load<u8>(at, 5) == 0x20);
   if (end - at < 15 - isShort || load<u8>(at + 6 - isShort) != 0x20) return NO_TIME;
   const clock = clockOf(at + 7 - isShort);
@@ -151,7 +157,7 @@ function parseSyslogTime(at: usize, end: usize, lastMonth: i64): i64 {
   return cachedDayStart + clock + takeFraction(end);
 }
 
-/** Digits, 14 of them for seconds, with a fraction; `unitsPerSecond` is 1, 1000 or 1000000. */
+/** Parses up to 17 digits and an optional fraction. `unitsPerSecond` is 1, 1000 or 1000000. */
 function parseEpoch(at: usize, end: usize, unitsPerSecond: i64): i64 {
   const start = at;
   let value: i64 = 0;
@@ -170,7 +176,7 @@ function parseEpoch(at: usize, end: usize, unitsPerSecond: i64): i64 {
 /** The first second of the year 10000. */
 const MAX_EPOCH_SECONDS: i64 = 253402300800;
 
-/** Steps over a point or comma and digits behind {@link timeEnd}, if they are there; the microseconds they mean. */
+/** Consumes an optional fraction (a dot or comma, then digits) at {@link timeEnd}, and returns it in microseconds. */
 function takeFraction(end: usize): i64 {
   let at = timeEnd;
   if (at + 1 >= end) return 0;
@@ -191,8 +197,8 @@ function takeFraction(end: usize): i64 {
 }
 
 /**
- * Steps over `Z`, `+hh:mm`, `+hhmm`, `+hh` or ` CET` behind {@link timeEnd}, a space before the sign allowed; the time in UTC. A word
- * that is no zone is left where it stands.
+ * Consumes an optional zone at {@link timeEnd}, and returns the time in UTC. Accepts `Z`, `+hh:mm`, `+hhmm`, `+hh` and
+ * names such as ` CET`. A space may precede the sign. A word that is not a zone is not consumed.
  */
 function takeZone(time: i64, end: usize): i64 {
   let at = timeEnd;
@@ -213,7 +219,7 @@ function takeZone(time: i64, end: usize): i64 {
   const colon = usize(load<u8>(at, 3) == 0x3a);
   let minutes = at + 5 + colon > end ? 255 : twoDigits(at + 3 + colon);
   if (minutes > 59) {
-    // Hours alone end at a character that could not go on with them.
+    // A bare `+hh` must not be followed by a letter, digit or colon.
     if (at + 3 < end && (isWordByte(load<u8>(at, 3)) || load<u8>(at, 3) == 0x3a)) return time;
     minutes = 0;
     timeEnd = at + 3;
@@ -224,7 +230,10 @@ function takeZone(time: i64, end: usize): i64 {
   return sign == 0x2b ? time - zone : time + zone;
 }
 
-/** Three to five capitals, the last a T or a C: most words behind a time, such as levels, end otherwise. */
+/**
+ * Accepts three to five capital letters ending in T or C. This quickly rejects most other words after a timestamp, such
+ * as levels.
+ */
 function takeZoneName(time: i64, start: usize, end: usize): i64 {
   let name: u64 = 0;
   let at = start;
@@ -247,7 +256,7 @@ function fourDigits(at: usize): u32 {
   return century == 255 || year == 255 ? 0xffffffff : century * 100 + year;
 }
 
-/** Two digits, the first of which may be a space. */
+/** Parses two digits, or a space and one digit. */
 function dayOfMonth(at: usize): u32 {
   if (load<u8>(at) != 0x20) return twoDigits(at);
   const digit = u32(load<u8>(at, 1)) - 0x30;
@@ -259,7 +268,9 @@ function midnightOf(year: u32, month: u32, day: u32): i64 {
   return daysOfDate(year, month, day) * MICROS_PER_DAY;
 }
 
-/** Microseconds of `hh:mm:ss`. Second 60 is a leap second: the first of the next minute. */
+/**
+ * Parses `hh:mm:ss` into microseconds. Second 60 is a leap second, and counts as the first second of the next minute.
+ */
 function clockOf(at: usize): i64 {
   const clock = load<u64>(at) ^ 0x30303a30303a3030;
   if ((((clock + 0x76767f76767f7676) | clock) & 0x8080808080808080) != 0) return NO_TIME;

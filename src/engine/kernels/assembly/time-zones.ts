@@ -1,13 +1,13 @@
-/** Times in time zones. The offsets of a zone are {i64 start, i64 offset} by ascending start, in microseconds. */
+/** Time zone conversion. A zone is a list of {i64 start, i64 offset} in microseconds, sorted by start. */
 
 import { copyNulls, i64At, setI64, Vector } from "./vector";
 
-/** Adds to each moment the offset that holds then. */
+/** Converts UTC timestamps to local time. */
 export function localTimes(times: Vector, zone: usize, count: u32, out: Vector, rows: u32): void {
   let at: u32 = 0;
   for (let row: u32 = 0; row < rows; row++) {
     const time = i64At(times, row);
-    // Rows of a log are close in time: the last offset usually holds for the next one.
+    // Consecutive rows are close in time, so the previous offset usually still applies.
     while (at > 0 && time < startAt(zone, at)) at--;
     while (at + 1 < count && time >= startAt(zone, at + 1)) at++;
     setI64(out, row, time + offsetAt(zone, at));
@@ -16,8 +16,8 @@ export function localTimes(times: Vector, zone: usize, count: u32, out: Vector, 
 }
 
 /**
- * The moments of local times. Of two, as when clocks are put back, it is the first one; one that clocks pass over is read by the
- * offset before.
+ * Converts local times to UTC. An ambiguous time (clocks set back) resolves to the earlier instant. A nonexistent time
+ * (clocks set forward) uses the offset before the transition.
  */
 export function utcTimes(times: Vector, zone: usize, count: u32, out: Vector, rows: u32): void {
   let at: u32 = 0;

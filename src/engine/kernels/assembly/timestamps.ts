@@ -1,18 +1,21 @@
-/** Calendar arithmetic, and cutting times to a unit. Microseconds since 1970 UTC, Gregorian throughout. */
+/**
+ * Calendar arithmetic and timestamp truncation. Timestamps are microseconds since the Unix epoch, in the proleptic
+ * Gregorian calendar.
+ */
 
 import { copyNulls, i64At, isNull, setI64, setNull, Vector } from "./vector";
 
 export const MICROS_PER_SECOND: i64 = 1000000;
 export const MICROS_PER_DAY: i64 = 86400000000;
 
-/** 255 if the two bytes are not both digits. */
+/** Parses two digits. Returns 255 if either byte is not a digit. */
 export function twoDigits(at: usize): u32 {
   const tens = u32(load<u8>(at)) - 0x30;
   const ones = u32(load<u8>(at, 1)) - 0x30;
   return tens > 9 || ones > 9 ? 255 : tens * 10 + ones;
 }
 
-/** 1 to 12 for `Jan` to `Dec`, 0 for anything else. */
+/** Returns 1 to 12 for `Jan` to `Dec`, and 0 for anything else. */
 export function monthOf(at: usize): u32 {
   const name = (u32(load<u8>(at)) << 16) | (u32(load<u8>(at, 1)) << 8) | u32(load<u8>(at, 2));
   switch (name) {
@@ -37,7 +40,7 @@ export function daysInMonth(year: i64, month: u32): u32 {
   return month == 4 || month == 6 || month == 9 || month == 11 ? 30 : 31;
 }
 
-/** Days since 1970-01-01 of a Gregorian date (H. Hinnant, "days_from_civil"). */
+/** Converts a date to days since 1970-01-01 (H. Hinnant, "days_from_civil"). */
 export function daysOfDate(year: i64, month: u32, day: u32): i64 {
   const shifted = month <= 2 ? year - 1 : year;
   const era = floorDivide(shifted, 400);
@@ -52,7 +55,10 @@ export function floorDivide(value: i64, divisor: i64): i64 {
   return quotient * divisor > value ? quotient - 1 : quotient;
 }
 
-/** `fixedMicros` > 0 cuts to multiples of it, counted from `originMicros`; else `months` (1, 3 or 12) are cut to. */
+/**
+ * If `fixedMicros` is positive, truncates to a multiple of it counted from `originMicros`. Otherwise truncates to a
+ * multiple of `months` (1, 3 or 12).
+ */
 export function truncateTime(
   time: Vector,
   fixedMicros: i64,
@@ -61,7 +67,7 @@ export function truncateTime(
   out: Vector,
   rows: u32,
 ): void {
-  // Rows of a log are close in time: the last interval usually holds the next one.
+  // Consecutive rows are close in time, so the previous interval usually still applies.
   let intervalStart: i64 = 0;
   let intervalEnd: i64 = 0;
   const values = time.values;
@@ -87,7 +93,7 @@ export function truncateTime(
   copyNulls(time, out, rows);
 }
 
-/** Months since 0000-01 of a time (H. Hinnant, "civil_from_days"). */
+/** Converts a timestamp to months since 0000-01 (H. Hinnant, "civil_from_days"). */
 function monthIndexOf(time: i64): i64 {
   const days = floorDivide(time, MICROS_PER_DAY) + 719468;
   const era = floorDivide(days, 146097);
@@ -105,7 +111,10 @@ function startOfMonth(monthIndex: i64): i64 {
   return daysOfDate(year, u32(monthIndex - year * 12) + 1, 1) * MICROS_PER_DAY;
 }
 
-/** How often `unitMicros` fits between `originMicros` and a time, modulo `modulus` unless that is 0: hours, weekdays, … */
+/**
+ * Counts whole units since `originMicros`, modulo `modulus` unless that is 0. Extracts parts such as the hour or
+ * weekday.
+ */
 export function countTimeUnits(
   time: Vector,
   unitMicros: i64,

@@ -1,6 +1,6 @@
 /**
- * What tokens of records look like that their column does not take as they are. The classes are bits; the host joins them to
- * the type of the column: formats/records/guessed-types.ts, whose `classOfToken` is the twin.
+ * Classifies tokens that do not fit their column's inferred type. Each class is a bit, and the host uses the bits to
+ * widen the type. `classOfToken` in formats/records/guessed-types.ts is the reference implementation.
  */
 
 import { isIntegerSyntax, parseDouble, parseInteger, parsedInteger } from "./numbers";
@@ -23,19 +23,19 @@ const HUGE: u32 = 1024;
 const ISO: u32 = 2;
 const MAX_EXACT: i64 = 9007199254740992;
 
-/** Classes since the host last took them. */
+/** Classes recorded since the last {@link drainClasses} call. */
 let recorded: u32 = 0;
-/** The first row of each. */
+/** First row in which each class occurred. */
 const firstRows = memory.data(64);
 
-/** The classes that were noted since the last call. */
+/** Returns and clears the recorded classes. */
 export function drainClasses(): u32 {
   const classes = recorded;
   recorded = 0;
   return classes;
 }
 
-/** The first row of the class of a bit, among those taken last. */
+/** Returns the first row of the class with this bit index, among the classes last drained. */
 export function firstRowOf(bit: u32): u32 {
   return load<u32>(firstRows + (usize(bit) << 2));
 }
@@ -47,7 +47,10 @@ export function recordClass(kind: u32, start: usize, end: usize, row: u32): void
   store<u32>(firstRows + (usize(ctz(found)) << 2), row);
 }
 
-/** Notes the classes of the live rows; with `onlyCodes` of those alone that may make a column of numbers one of mere text. */
+/**
+ * Records the class of each live token. With `onlyCodes`, records only tokens that could force a numeric column to
+ * become a string column.
+ */
 export function recordClasses(tokens: Vector, kinds: usize, live: usize, onlyCodes: u32, rows: u32): void {
   for (let row: u32 = 0; row < rows; row++) {
     if (load<u8>(live + row) == 0) continue;
@@ -63,7 +66,10 @@ export function recordClasses(tokens: Vector, kinds: usize, live: usize, onlyCod
 
 const COMMAS = memory.data<u8>([0x2c, 0x2c, 0x2c, 0x2c, 0x2c, 0x2c, 0x2c, 0x2c, 0x2c, 0x2c, 0x2c, 0x2c, 0x2c, 0x2c, 0x2c, 0x2c]);
 
-/** Whether a digit or a minus comes first, and a zero, a comma, or more digits than an integer has may be behind. */
+/**
+ * Quick test for a token that starts like a number but may have a leading zero, a comma, or too many digits for an
+ * integer.
+ */
 @inline
 function mayBeCode(start: usize, length: usize): bool {
   const first = load<u8>(start);
@@ -105,7 +111,7 @@ function isBoolean(start: usize, end: usize): bool {
   return end - start == 5 && word == 0x736c6166 && load<u8>(start, 4) == 0x65;
 }
 
-/** Nothing or dashes alone; `n/a`, `na`, `nan`, `nil`, `null`, `none`, in any case. */
+/** Whether a token is empty, only dashes, or one of `n/a`, `na`, `nan`, `nil`, `null` and `none` in any case. */
 function isPlaceholder(start: usize, end: usize): bool {
   const length = end - start;
   let at = start;
@@ -114,14 +120,14 @@ function isPlaceholder(start: usize, end: usize): bool {
   if (length < 2 || length > 4) return false;
   const mask: u32 = 0xffffffff >> (32 - (u32(length) << 3));
   const raw = load<u32>(start) & mask;
-  // `n/a`: the slash has its bit for the case already.
+  // The slash in `n/a` already has the lowercase bit set.
   const word = raw | (0x20202020 & mask);
   if (length == 2) return word == 0x616e;
   if (length == 3) return word == 0x612f6e || word == 0x6e616e || word == 0x6c696e;
   return word == 0x6c6c756e || word == 0x656e6f6e;
 }
 
-/** `-1h2m3.5s`: digits, a fraction, a unit, as often as it likes. */
+/** Whether a token is a duration such as `-1h2m3.5s`: one or more numbers, each with a unit. */
 function isDuration(start: usize, end: usize): bool {
   let at = start;
   if (at < end && load<u8>(at) == 0x2d) at++;
@@ -143,7 +149,10 @@ function isDuration(start: usize, end: usize): bool {
   return true;
 }
 
-/** `ns`, `us`, `µs` in both of its spellings, `ms`, `s`, `m`, `h`. */
+/**
+ * Returns the length of the unit at `at`, or 0. Units are `ns`, `us`, `µs` (with either mu character), `ms`, `s`, `m`
+ * and `h`.
+ */
 function unitLength(at: usize, end: usize): usize {
   if (at >= end) return 0;
   const byte = load<u8>(at);
@@ -153,7 +162,7 @@ function unitLength(at: usize, end: usize): usize {
   return byte == 0x73 || byte == 0x6d || byte == 0x68 ? 1 : 0;
 }
 
-/** `1,5`, `1.234,50`. */
+/** Whether a token is a number with a decimal comma, such as `1,5` or `1.234,50`. */
 function hasComma(start: usize, end: usize): bool {
   let at = start;
   if (at < end && load<u8>(at) == 0x2d) at++;

@@ -1,16 +1,21 @@
 /**
- * The operations of field programs, each run over all lines of a batch before the next begins. A line is {u32 cursor, u32
- * end}; an operation moves the cursor behind what it took, or sets it to FAILED, where every later operation fails too.
- * Every search ends with its line: one without a bound took 55 s for 20 MB that lack the byte. `out` is the column to fill,
- * or 0 to take without keeping. All return how many lines failed here: lines that had failed before, or were used up before
- * an optional operation, do not count.
+ * Operations of field programs. Each runs over all lines of a batch before the next one starts. They share this
+ * contract:
+ *
+ * - A line is {u32 cursor, u32 end}. An operation advances the cursor past what it consumed, or sets it to FAILED,
+ *   after which all later operations fail too.
+ * - Every search is bounded by the end of its line. An unbounded search took 55 s on 20 MB of input without the
+ *   delimiter.
+ * - `out` is the column to fill, or 0 to discard the token.
+ * - The return value is the number of lines that failed in this operation. It excludes lines that had already failed,
+ *   and lines that ended before an optional operation.
  */
 
 import { lowBytes, setNoToken, setToken, spanOf, Vector } from "./vector";
 
 const FAILED: u32 = 0xffffffff;
 
-/** Steps over `length` (1 to 8) bytes that must equal the low bytes of `text`. */
+/** Consumes `length` (1 to 8) bytes, which must equal the low bytes of `text`. */
 export function takeLiteral(lines: usize, rows: u32, text: u64, length: u32, isOptional: u32): u32 {
   const mask = lowBytes(length);
   let failed: u32 = 0;
@@ -29,8 +34,8 @@ export function takeLiteral(lines: usize, rows: u32, text: u64, length: u32, isO
 }
 
 /**
- * Takes the text between double quotes, in which a backslash escapes the byte behind it; escapes are kept as they are. Then
- * the low `suffixLength` (0 to 8) bytes of `suffix`, which need not be there at the end of the line if all is optional.
+ * Consumes a double-quoted string with backslash escapes, which are not unescaped. Then consumes the low `suffixLength`
+ * (0 to 8) bytes of `suffix`. If the operation is optional, the line may end instead of having the suffix.
  */
 export function takeQuoted(
   lines: usize,
@@ -51,12 +56,12 @@ export function takeQuoted(
   }
 }
 
-/** In memory, because a constant of 16 bytes is made anew in each round of a loop. */
+/** Loaded from memory, because V8 rebuilds a v128 constant on every loop iteration. */
 const QUOTE_AND_BACKSLASH = memory.data<u8>([0x22, 0x5c]);
 
 /**
- * Takes text without escapes from the lines in [from, behind), up to the first line that has something else, and returns where
- * that lies. It makes no call, so that its loop keeps the registers.
+ * Fast path for strings without escapes, over the lines in [from, linesEnd). Returns the address of the first line
+ * entry that it cannot parse. The loop makes no calls, so its variables stay in registers.
  */
 export function takeQuotedFast(
   lines: usize,
@@ -96,7 +101,7 @@ export function takeQuotedFast(
   return line;
 }
 
-/** One bit for each of 64 bytes: double quotes and backslashes. */
+/** Returns a bitmask of the double quotes and backslashes in the next 64 bytes. */
 @inline
 export function quotesAt(at: usize, quote: v128, backslash: v128): u64 {
   const low =
@@ -112,8 +117,8 @@ function quotesIn(bytes: v128, quote: v128, backslash: v128): u32 {
 }
 
 /**
- * {@link takeQuoted} for the line of one row: text with escapes, and what fails. A function of its own, so that the loop keeps
- * the registers.
+ * Slow path of {@link takeQuoted} for one line: handles escapes and failures. It is a separate function to reduce
+ * register pressure in the loop.
  */
 export function takeQuotedSlow(
   line: usize,
@@ -158,10 +163,10 @@ export function takeQuotedSlow(
   return u32(start != FAILED);
 }
 
-/** Writes one byte a line: 1 if no operation has failed on it. */
+/** Writes one byte per line: 1 if no operation failed on it. */
 export function markParsed(lines: usize, rows: u32, out: usize): void {
   const failed = i32x4.splat(-1);
-  // Four lines at once; batches have room for a multiple of that.
+  // Process four lines at once. The batch capacity is a multiple of four.
   for (let row: u32 = 0; row < rows; row += 4) {
     const line = lines + (usize(row) << 3);
     const starts = i8x16.shuffle(v128.load(line), v128.load(line, 16), 0, 1, 2, 3, 8, 9, 10, 11, 16, 17, 18, 19, 24, 25, 26, 27);

@@ -1,6 +1,6 @@
 /**
- * More operations of field programs, with the contract of those in tokenizer.ts. An optional operation on a line that is
- * used up takes nothing, and does not fail.
+ * More operations of field programs, following the contract in tokenizer.ts. An optional operation at the end of a line
+ * consumes nothing and does not fail.
  */
 
 import { equalBytes } from "./bytes";
@@ -9,7 +9,10 @@ import { i64At, isNull, lowBytes, setI64, setNoToken, setNull, setToken, spanAdd
 
 const FAILED: u32 = 0xffffffff;
 
-/** Fails the line, or leaves one that is used up as it is; 1 if it failed here. */
+/**
+ * Sets the output to NULL and fails the line, unless an optional operation is at the end of the line. Returns 1 if the
+ * line newly failed.
+ */
 export function failLine(line: usize, row: u32, isOptional: u32, out: usize): u32 {
   if (out != 0) setNoToken(changetype<Vector>(out), row);
   const start = load<u32>(line);
@@ -18,7 +21,7 @@ export function failLine(line: usize, row: u32, isOptional: u32, out: usize): u3
   return 1;
 }
 
-/** Takes what stands before `at`, and misses where that is nothing; 1 if it failed here. */
+/** Consumes the text up to `at`, and fails the line if that text is empty. Returns 1 if the line newly failed. */
 @inline
 function takeTo(at: usize, line: usize, row: u32, isOptional: u32, out: usize): u32 {
   const start = load<u32>(line);
@@ -29,8 +32,8 @@ function takeTo(at: usize, line: usize, row: u32, isOptional: u32, out: usize): 
 }
 
 /**
- * Takes up to a delimiter of 1 to 8 bytes, the low ones of `text`, and steps over it. With `mayEnd` the end of the line is
- * one too.
+ * Consumes a token and its delimiter, which is the low `length` (1 to 8) bytes of `text`. With `mayEnd`, the end of the
+ * line also ends the token.
  */
 export function takeUntilText(
   lines: usize,
@@ -76,7 +79,10 @@ export function takeUntilText(
   return failed;
 }
 
-/** Takes up to the first of up to 4 bytes, or the end of the line; steps over nothing. An empty token fails. */
+/**
+ * Consumes a token up to any of four delimiter bytes or the end of the line, but not the delimiter. An empty token
+ * fails.
+ */
 export function takeUntilAny(lines: usize, rows: u32, delimiters: u32, isOptional: u32, out: usize): u32 {
   let failed: u32 = 0;
   for (let row: u32 = 0; row < rows; row++) {
@@ -95,7 +101,7 @@ export function takeUntilAny(lines: usize, rows: u32, delimiters: u32, isOptiona
   return failed;
 }
 
-/** Takes values with `, ` or ` : ` between them, up to another space or the end of the line. An empty token fails. */
+/** Consumes values separated by `, ` or ` : `, up to any other space or the end of the line. An empty token fails. */
 export function takeList(lines: usize, rows: u32, isOptional: u32, out: usize): u32 {
   let failed: u32 = 0;
   for (let row: u32 = 0; row < rows; row++) {
@@ -115,7 +121,7 @@ export function takeList(lines: usize, rows: u32, isOptional: u32, out: usize): 
   return failed;
 }
 
-/** Takes what is left of the line, which may be nothing. */
+/** Consumes the rest of the line, which may be empty. */
 export function takeRest(lines: usize, rows: u32, isOptional: u32, out: usize): u32 {
   for (let row: u32 = 0; row < rows; row++) {
     const line = lines + (row << 3);
@@ -131,7 +137,7 @@ export function takeRest(lines: usize, rows: u32, isOptional: u32, out: usize): 
   return 0;
 }
 
-/** Steps over any number of spaces. */
+/** Skips any number of spaces. */
 export function skipSpaces(lines: usize, rows: u32): u32 {
   for (let row: u32 = 0; row < rows; row++) {
     const line = lines + (row << 3);
@@ -143,7 +149,7 @@ export function skipSpaces(lines: usize, rows: u32): u32 {
   return 0;
 }
 
-/** Steps over a text of 1 to 8 bytes where it stands. */
+/** Skips a text of 1 to 8 bytes if it is present. */
 export function skipText(lines: usize, rows: u32, text: u64, length: u32): u32 {
   const mask = lowBytes(length);
   for (let row: u32 = 0; row < rows; row++) {
@@ -155,7 +161,10 @@ export function skipText(lines: usize, rows: u32, text: u64, length: u32): u32 {
   return 0;
 }
 
-/** Steps over `open` (1 to 8 bytes), takes up to `close` (1 to 8 bytes) and steps over it; nothing where `open` is not, or `close` is not. */
+/**
+ * Consumes a token enclosed in `open` and `close` (1 to 8 bytes each). If either is missing, yields NULL and consumes
+ * nothing.
+ */
 export function takeBetween(
   lines: usize,
   rows: u32,
@@ -190,7 +199,7 @@ export function takeBetween(
   return 0;
 }
 
-/** Takes a time of a layout (see time-layouts.ts), or `-` for NULL. */
+/** Consumes a timestamp in the given layout (see time-layouts.ts), or `-` for NULL. */
 export function takeTime(lines: usize, rows: u32, layout: u32, parameter: i64, isOptional: u32, out: usize): u32 {
   let failed: u32 = 0;
   for (let row: u32 = 0; row < rows; row++) {
@@ -212,7 +221,7 @@ export function takeTime(lines: usize, rows: u32, layout: u32, parameter: i64, i
   return failed;
 }
 
-/** Takes the structured data of RFC 5424: `-`, or elements in square brackets, in which a backslash escapes. */
+/** Consumes RFC 5424 structured data: either `-`, or bracketed elements with backslash escapes. */
 export function takeStructuredData(lines: usize, rows: u32, isOptional: u32, out: usize): u32 {
   let failed: u32 = 0;
   for (let row: u32 = 0; row < rows; row++) {
@@ -235,7 +244,10 @@ export function takeStructuredData(lines: usize, rows: u32, isOptional: u32, out
   return failed;
 }
 
-/** Lines that begin with the string at `prefix` and name others than the string at `whole`, which has spaces between names. */
+/**
+ * Counts lines that start with the directive at `prefix` but list different names than the space-separated string at
+ * `expected`.
+ */
 export function countChangedDirectives(lines: usize, rows: u32, prefix: usize, expected: usize): u32 {
   const prefixSpan = load<u64>(prefix);
   let changed: u32 = 0;
@@ -250,7 +262,7 @@ export function countChangedDirectives(lines: usize, rows: u32, prefix: usize, e
   return changed;
 }
 
-/** Whether a text has the names of a list, whatever blanks and commas stand between them. */
+/** Whether [start, end) holds exactly these names, separated by any mix of whitespace and commas. */
 function areSameNames(start: usize, end: usize, names: u64): bool {
   const limit = spanAddress(names) + spanLength(names);
   let at = start;
@@ -271,7 +283,7 @@ function skipSeparators(from: usize, end: usize): usize {
   return at;
 }
 
-/** Fails lines for which a column has no value. */
+/** Fails the lines where a column is NULL. */
 export function requireValues(lines: usize, rows: u32, column: Vector): u32 {
   let failed: u32 = 0;
   for (let row: u32 = 0; row < rows; row++) {
@@ -283,7 +295,7 @@ export function requireValues(lines: usize, rows: u32, column: Vector): u32 {
   return failed;
 }
 
-/** Fails lines for which a column has no value although there was a token for it. */
+/** Fails the lines where a token is present but did not convert. */
 export function requireConversions(lines: usize, rows: u32, tokens: Vector, column: Vector): u32 {
   let failed: u32 = 0;
   for (let row: u32 = 0; row < rows; row++) {
@@ -295,7 +307,10 @@ export function requireConversions(lines: usize, rows: u32, tokens: Vector, colu
   return failed;
 }
 
-/** Goes on within the strings of a column, without a line end behind them, where lines have not failed. */
+/**
+ * Points each line that has not failed at its string in `column`, without a trailing line ending, so that parsing
+ * continues there.
+ */
 export function enterStrings(lines: usize, rows: u32, column: Vector): void {
   for (let row: u32 = 0; row < rows; row++) {
     const line = lines + (row << 3);

@@ -1,6 +1,6 @@
 /**
- * Tables of rows that come once each, of which the first ones in an order are wanted: no row is searched for, and one behind
- * the bound of the order is dropped as early as that is seen.
+ * Kernels for top-N queries. Every row is unique, so rows are appended without a lookup. Rows that sort after the
+ * order's current bound are dropped as early as possible.
  */
 
 import { copyPadded } from "./bytes";
@@ -8,7 +8,7 @@ import { GroupTable, Probe, ROW_HEADER_BYTES, rowBytes, rowKey } from "./group-t
 import { compareInOrder, rankOf, rankValue, RowOrder } from "./order-rows";
 import { isNull, i64At, Vector } from "./vector";
 
-/** Appends the rows of the keys at positions [from, end); returns where it stopped for want of room, or `end`. */
+/** Appends a row for each key at positions [from, end). Returns the position at which the arena filled up, or `end`. */
 export function appendRows(table: GroupTable, probe: Probe, order: RowOrder, from: u32, end: u32): u32 {
   const hasBound = changetype<usize>(order) != 0 && order.bound != 0;
   for (let at = from; at < end; at++) {
@@ -32,7 +32,7 @@ export function appendRows(table: GroupTable, probe: Probe, order: RowOrder, fro
   return end;
 }
 
-/** Takes those rows of a batch for dead whose value of the first sort key comes behind that of the order's bound. */
+/** Clears `live` for rows whose first sort key comes after that of the bound. */
 export function dropAfterBound(table: GroupTable, order: RowOrder, column: Vector, live: usize, rows: u32): void {
   const worst = rankOf(order, table, order.bound);
   for (let row: u32 = 0; row < rows; row++) {
@@ -43,8 +43,8 @@ export function dropAfterBound(table: GroupTable, order: RowOrder, column: Vecto
 }
 
 /**
- * Moves those rows in [from, end) that do not come behind the order's bound to the free part of the table's arena, which may
- * lie in front of them in the same memory. Returns where it stopped for want of room, or `end`.
+ * Moves the rows in [from, end) that do not sort after the bound to the free part of the arena, which may be earlier in
+ * the same block. Returns the row at which the arena filled up, or `end`.
  */
 export function keepAhead(table: GroupTable, order: RowOrder, from: usize, end: usize): usize {
   const bound = order.bound;
@@ -67,7 +67,10 @@ export function keepAhead(table: GroupTable, order: RowOrder, from: usize, end: 
   return end;
 }
 
-/** Enters the rows in [from, end) into the slots of a table that had none; there is room for them. */
+/**
+ * Inserts the rows in [from, end) into the slots of a previously append-only table. The slots must have enough
+ * capacity.
+ */
 export function enterRows(table: GroupTable, from: usize, end: usize): void {
   const lastSlot = table.slotCount - 1;
   let row = from;

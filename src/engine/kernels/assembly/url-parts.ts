@@ -1,4 +1,4 @@
-/** Paths and parameters of URLs, and texts that percent signs encode. Texts are UTF-8. */
+/** Extracts URL paths and query parameters, and decodes percent-encoding. Input must be valid UTF-8. */
 
 import { copyBytes, equalBytes } from "./bytes";
 import { authorityStart, isTerminator } from "./urls";
@@ -13,7 +13,7 @@ const QUESTION: u32 = 0x3f;
 const HASH: u32 = 0x23;
 const ROOT = memory.data<u8>([0x2f]);
 
-/** Stands for no byte. */
+/** Sentinel outside the range of a byte. */
 const NONE: u32 = 0x100;
 
 @inline
@@ -23,7 +23,7 @@ function digitOf(byte: u32): u32 {
   return letter < 6 ? letter + 10 : NONE;
 }
 
-/** The byte that `%41` at `at` encodes; NONE where there is none. */
+/** Decodes an escape such as `%41` at `at`. Returns NONE if there is none. */
 @inline
 function encodedAt(at: usize, end: usize): u32 {
   if (at + 3 > end || load<u8>(at) != PERCENT) return NONE;
@@ -32,7 +32,7 @@ function encodedAt(at: usize, end: usize): u32 {
   return high == NONE || low == NONE ? NONE : (high << 4) | low;
 }
 
-/** Bytes of the character that begins with this one in UTF-8; 0 where none does. */
+/** Returns the length of the UTF-8 sequence with this lead byte, or 0 if the byte is not a valid lead. */
 @inline
 function characterBytes(lead: u32): u32 {
   if (lead < 0x80) return 1;
@@ -40,7 +40,7 @@ function characterBytes(lead: u32): u32 {
   return lead < 0xe0 ? 2 : lead < 0xf0 ? 3 : 4;
 }
 
-/** Whether the second byte of a character goes with the first: no longer form than needed, no half of a pair, no more than there are. */
+/** Rejects overlong forms, surrogates and values above U+10FFFF. */
 @inline
 function isValidSecondByte(lead: u32, byte: u32): bool {
   const lowest: u32 = lead == 0xe0 ? 0xa0 : lead == 0xf0 ? 0x90 : 0x80;
@@ -48,13 +48,15 @@ function isValidSecondByte(lead: u32, byte: u32): bool {
   return byte >= lowest && byte <= highest;
 }
 
-/** Behind the `%41%42…` that begins at `at`. */
+/** Returns the address after the run of escapes that starts at `at`. */
 function endOfRun(at: usize, end: usize): usize {
   while (encodedAt(at, end) != NONE) at += 3;
   return at;
 }
 
-/** Writes what a run of `%41%42…` encodes; returns the address behind it, 0 where that is no UTF-8. */
+/**
+ * Decodes a run of escapes to `target`. Returns the address after the output, or 0 if the output is not valid UTF-8.
+ */
 function decodeRun(from: usize, end: usize, target: usize): usize {
   let top = target;
   for (let at = from; at < end; ) {
@@ -73,7 +75,7 @@ function decodeRun(from: usize, end: usize, target: usize): usize {
   return top;
 }
 
-/** Texts with `%41` decoded, but for runs that are no UTF-8. `target` has room for them as they are. */
+/** Decodes percent escapes, except for runs that are not valid UTF-8. `target` must be as large as the input. */
 export function decodeUrls(text: Vector, target: usize, out: Vector, rows: u32): void {
   let top = target;
   for (let row: u32 = 0; row < rows; row++) {
@@ -99,7 +101,10 @@ export function decodeUrls(text: Vector, target: usize, out: Vector, rows: u32):
   }
 }
 
-/** A name or a value as forms send it: `+` is a space. `%41` is decoded where all of it can be. Returns the address behind. */
+/**
+ * Decodes a form-encoded name or value, in which `+` is a space. Percent escapes are decoded only if all of them are
+ * valid. Returns the address after the output.
+ */
 function decodeForm(from: usize, end: usize, target: usize): usize {
   let top = target;
   let at = from;
@@ -126,14 +131,14 @@ function decodeForm(from: usize, end: usize, target: usize): usize {
   return top;
 }
 
-/** Where the path begins. */
+/** Returns the start of the path. */
 function pathOf(start: usize, end: usize): usize {
   let at = authorityStart(start, end);
   if (at != start) while (at < end && !isTerminator(load<u8>(at), true)) at++;
   return at;
 }
 
-/** Paths without queries; `/` for a URL that has a host alone. */
+/** Extracts the path without the query. A URL with only a host yields `/`. */
 export function urlPaths(url: Vector, out: Vector, rows: u32): void {
   for (let row: u32 = 0; row < rows; row++) {
     const missing = isNull(url, row);
@@ -149,8 +154,8 @@ export function urlPaths(url: Vector, out: Vector, rows: u32): void {
 }
 
 /**
- * The value of the first parameter with a name, decoded; empty where it has none, NULL where there is no such parameter. `target`
- * has room for the texts.
+ * Extracts and decodes the first query parameter with the given name. The result is empty if the parameter has no
+ * value, and NULL if it is absent. `target` must be as large as the input.
  */
 export function urlParameters(
   url: Vector,

@@ -1,4 +1,6 @@
-/** Hosts of URLs, and routes: their paths with `:id` for parts that are numbers, UUIDs and other ids. */
+/**
+ * Extracts hosts and routes from URLs. A route is a path in which numbers, UUIDs and other IDs are replaced with `:id`.
+ */
 
 import { copyBytes, copyRun } from "./bytes";
 import { i64At, isNull, setI64, setNull, spanAddress, spanLength, spanOf, Vector } from "./vector";
@@ -7,7 +9,7 @@ const SLASH: u32 = 0x2f;
 const QUESTION: u32 = 0x3f;
 const HASH: u32 = 0x23;
 const DOT: u32 = 0x2e;
-/** `:id` as a word. */
+/** `:id` as a little-endian word. */
 const ID: u32 = 0x64693a;
 const MAX_EXTENSION_BYTES: usize = 6;
 const MIN_DIGEST_BYTES: usize = 8;
@@ -29,13 +31,13 @@ function isHex(byte: u32): bool {
   return isDigit(byte) || (byte | 0x20) - 0x61 < 6;
 }
 
-/** A bit for each of 16 bytes that is this one. */
+/** Returns a bitmask of the lanes that equal `byte`. */
 @inline
 function bitsOf(bytes: v128, byte: u32): u32 {
   return u32(i8x16.bitmask(i8x16.eq(bytes, i8x16.splat(i8(byte)))));
 }
 
-/** The first of two bytes in [start, end), or `end`. */
+/** Returns the address of the first occurrence of either byte in [start, end), or `end`. */
 @inline
 function findEither(start: usize, end: usize, one: u32, other: u32): usize {
   for (let at = start; at < end; at += 16) {
@@ -45,13 +47,13 @@ function findEither(start: usize, end: usize, one: u32, other: u32): usize {
   return end;
 }
 
-/** All ones for each byte that is one of `count` from `first` on. */
+/** Sets each lane to all ones if its byte is in [first, first + count). */
 @inline
 function within(bytes: v128, first: i8, count: i8): v128 {
   return i8x16.lt_u(i8x16.sub(bytes, i8x16.splat(first)), i8x16.splat(count));
 }
 
-/** Behind `scheme://` or `//`; `start` where there is neither. */
+/** Returns the address after `scheme://` or `//`, or `start` if there is neither. */
 export function authorityStart(start: usize, end: usize): usize {
   let at = start;
   if (at < end && isLetter(load<u8>(at))) {
@@ -66,7 +68,7 @@ export function authorityStart(start: usize, end: usize): usize {
   return at + 2 <= end && load<u8>(at) == SLASH && load<u8>(at, 1) == SLASH ? at + 2 : start;
 }
 
-/** Where the ending of a file's name begins, such as `.json`; `end` without one. */
+/** Returns the start of a file extension such as `.json`, or `end` if there is none. */
 function extensionStart(start: usize, end: usize): usize {
   for (let at = end; at > start && end - at < MAX_EXTENSION_BYTES; ) {
     at--;
@@ -101,11 +103,14 @@ function isId(start: usize, end: usize): bool {
   return digits == length || (hexes == length && length >= MIN_DIGEST_BYTES) || length >= MIN_TOKEN_BYTES;
 }
 
-/** `http://` and `https://` as words. */
+/** `http://` and `https://` as little-endian words. */
 const HTTP: u64 = 0x2f2f3a70747468;
 const HTTPS: u64 = 0x2f2f3a7370747468;
 
-/** The span of a host that needs no change, as in `https://shop.example/`; 0 for any other URL. */
+/**
+ * Fast path: returns the span of a host that is already normalized, as in `https://shop.example/`, or 0 for any other
+ * URL.
+ */
 @inline
 function plainHost(url: usize, urlEnd: usize): u64 {
   const word = load<u64>(url);
@@ -116,15 +121,15 @@ function plainHost(url: usize, urlEnd: usize): u64 {
   return end > start && (end == urlEnd || load<u8>(end) == SLASH) ? spanOf(start, u32(end - start)) : 0;
 }
 
-/** A bit for each small letter, digit, `-` and `.`. */
+/** Returns a bitmask of the lowercase letters, digits, `-` and `.`. */
 @inline
 function hostBits(bytes: v128): u32 {
   return u32(i8x16.bitmask(v128.or(within(bytes, 0x61, 26), v128.or(within(bytes, 0x30, 10), within(bytes, 0x2d, 2)))));
 }
 
 /**
- * Hosts without user and port, in lower case; NULL where there is none. `target` has room for the texts. Rows
- * whose hosts have bytes beyond ASCII are listed; returns how many.
+ * Extracts lowercase hosts without user or port, or NULL if there is no host. `target` must be as large as the input.
+ * Lists rows with non-ASCII hosts in `fallback`, and returns their count.
  */
 export function urlHosts(url: Vector, target: usize, out: Vector, fallback: usize, rows: u32): u32 {
   let top = target;
@@ -159,7 +164,7 @@ export function urlHosts(url: Vector, target: usize, out: Vector, fallback: usiz
       top++;
     }
     if (last == 0x5d) {
-      // An address of IPv6 keeps its brackets; what has no end is no host.
+      // An IPv6 address keeps its brackets. Without a closing bracket, the host is invalid.
       if (at < end) store<u8>(top, 0x5d);
       top = at < end ? top + 1 : host;
     }
@@ -174,8 +179,9 @@ export function urlHosts(url: Vector, target: usize, out: Vector, fallback: usiz
 }
 
 /**
- * The span of the route of a path below 64 bytes; 0 for other URLs. A path without ids, such as `/shoes/red-42`, stays where it is,
- * others are written to `top`. Only some parts can be ids: those with a digit behind their first letters, and UUIDs.
+ * Fast path for paths shorter than 64 bytes. Returns the route's span, or 0 for other URLs. A path without IDs, such as
+ * `/shoes/red-42`, is not copied; others are written to `top`. The only candidates for IDs are UUIDs, and segments in
+ * which a digit follows any leading letters.
  */
 @inline
 function shortRoute(url: usize, length: u32, top: usize): u64 {
@@ -196,7 +202,7 @@ function shortRoute(url: usize, length: u32, top: usize): u64 {
   if (ends == 0) return 0;
   const end = url + usize(ctz(ends));
   const starts = slashes << 1;
-  // The carry runs through the first letters of each part, and stops on the byte behind them.
+  // The carry propagates through each segment's leading letters, and stops at the next byte.
   const numbered = (letters + starts) & digits;
   const uuids = starts & (letters | digits) & (dashes >> 8) & (dashes >> 13) & (dashes >> 18);
   let candidates = (numbered | uuids) & (ends - 1) & ~ends;
@@ -221,7 +227,7 @@ function shortRoute(url: usize, length: u32, top: usize): u64 {
   return spanOf(top, u32(to - top + end - from));
 }
 
-/** `target` has room for three times the texts, which are UTF-8, and 16 bytes more. */
+/** Computes routes. The input must be valid UTF-8, and `target` must hold three times its size plus 16 bytes. */
 export function urlRoutes(url: Vector, target: usize, out: Vector, rows: u32): void {
   let top = target;
   for (let row: u32 = 0; row < rows; row++) {
@@ -252,7 +258,7 @@ export function urlRoutes(url: Vector, target: usize, out: Vector, rows: u32): v
         top += 3;
         at = extension;
       }
-      // With the slash behind it.
+      // Include the trailing slash.
       const copied = u32(next - at) + u32(next < end);
       copyBytes(top, at, copied);
       top += copied;

@@ -1,7 +1,7 @@
 /**
- * From tokens to values. A token is a string of a column; `kinds`, one byte a row, says what it is (records.ts), or is 0
- * where tokens stand for themselves. What does not convert is NULL; the kernels return for how many live rows. `live` is
- * 0 where nobody counts.
+ * Converts tokens to typed values. A token is a string in a column. `kinds` holds each token's kind (see records.ts),
+ * one byte per row, or is 0 for plain text. A token that does not convert yields NULL, and the kernels return the
+ * number of live rows that failed. Pass 0 for `live` to skip counting.
  */
 
 import { takeDecimals } from "./decimals";
@@ -22,7 +22,7 @@ import {
   Vector,
 } from "./vector";
 
-/** What a token is: BARE where nothing tells. */
+/** Returns a token's kind. Without `kinds`, every non-NULL token is BARE. */
 @inline
 function kindOf(tokens: Vector, kinds: usize, row: u32): u32 {
   if (kinds != 0) return load<u8>(kinds + row);
@@ -34,30 +34,27 @@ function isLive(live: usize, row: u32): u32 {
   return live == 0 ? 0 : load<u8>(live + row);
 }
 
-/** A number may stand in quotes. */
+/** Numbers may be quoted. */
 @inline
 function mayBeNumber(kind: u32): bool {
   return kind == BARE || kind == TEXT;
 }
 
-/**
- * Notes what a live token of a record is, where its column would not have the type it has if that had been known: see
- * token-classes.ts.
- */
+/** Records the class of a live record token that contradicts its column's inferred type. See token-classes.ts. */
 @inline
 function recordMismatch(kinds: usize, live: usize, row: u32, kind: u32, span: u64): void {
   if (kinds == 0 || isLive(live, row) == 0) return;
   recordClass(kind, spanAddress(span), spanAddress(span) + spanLength(span), row);
 }
 
-/** A number that is as good as any other, and yet not written as one: `"7"`, `007`. */
+/** Whether a number is quoted or has a leading zero, as in `"7"` or `007`. */
 @inline
 function isIrregularNumber(kind: u32, span: u64): bool {
   const digits = spanAddress(span) + usize(load<u8>(spanAddress(span)) == 0x2d);
   return kind == TEXT || (load<u8>(digits) == 0x30 && u32(load<u8>(digits, 1)) - 0x30 < 10);
 }
 
-/** Digits with an optional minus that fit an i64. */
+/** Converts digits with an optional minus sign that fit in an i64. */
 export function convertIntegers(tokens: Vector, kinds: usize, live: usize, out: Vector, rows: u32): u32 {
   let failures: u32 = 0;
   for (let row: u32 = 0; row < rows; row++) {
@@ -75,7 +72,7 @@ export function convertIntegers(tokens: Vector, kinds: usize, live: usize, out: 
   return failures;
 }
 
-/** Converts rows from `from` on, up to the first whose token is no short number. */
+/** Converts short numbers starting at row `from`, and returns the first row that needs the slow path. */
 @inline
 function convertFast<T>(tokens: Vector, kinds: usize, divisor: f64, out: Vector, from: u32, rows: u32): u32 {
   return kinds != 0
@@ -84,9 +81,9 @@ function convertFast<T>(tokens: Vector, kinds: usize, divisor: f64, out: Vector,
 }
 
 /**
- * Decimal numbers, divided by `divisor`. One that is not exact by a single rounding (W. D. Clinger, "How to Read Floating
- * Point Numbers Accurately") is left to the host: the number of its row goes to `slow`. Returns the failures, and 65536
- * times how many rows are left.
+ * Converts decimal numbers and divides them by `divisor`. Numbers that need more than one rounding (W. D. Clinger, "How
+ * to Read Floating Point Numbers Accurately") fall back to the host, and their rows are listed in `slow`. Returns the
+ * failure count in the low 16 bits and the fallback count in the high 16.
  */
 export function convertDoubles(
   tokens: Vector,
@@ -120,7 +117,7 @@ export function convertDoubles(
   return failures | (slowCount << 16);
 }
 
-/** `true` and `false`. */
+/** Converts `true` and `false`. */
 export function convertBools(tokens: Vector, kinds: usize, live: usize, out: Vector, rows: u32): u32 {
   let failures: u32 = 0;
   for (let row: u32 = 0; row < rows; row++) {
@@ -143,7 +140,7 @@ export function convertBools(tokens: Vector, kinds: usize, live: usize, out: Vec
   return failures;
 }
 
-/** Times of a layout, which the whole token must be. */
+/** Converts timestamps. The whole token must match the layout. */
 export function convertTimes(
   tokens: Vector,
   kinds: usize,
@@ -170,7 +167,7 @@ export function convertTimes(
   return failures;
 }
 
-/** Bytes of the tokens with escapes: the room that {@link convertStrings} needs. */
+/** Returns the total length of the tokens with escapes, which is the buffer size that {@link convertStrings} needs. */
 export function escapedBytes(tokens: Vector, kinds: usize, rows: u32): u64 {
   let total: u64 = 0;
   for (let row: u32 = 0; row < rows; row++) {
@@ -179,7 +176,10 @@ export function escapedBytes(tokens: Vector, kinds: usize, rows: u32): u64 {
   return total;
 }
 
-/** The text of any token. Escapes are undone at `target`: those of CSV with `isCsv`, else those of JSON. */
+/**
+ * Converts any token to a string. Tokens with escapes are unescaped to `target`, as CSV if `isCsv` is set and otherwise
+ * as JSON.
+ */
 export function convertStrings(tokens: Vector, kinds: usize, isCsv: u32, target: usize, out: Vector, rows: u32): void {
   let top = target;
   for (let row: u32 = 0; row < rows; row++) {
@@ -209,7 +209,7 @@ function unescapeCsv(start: usize, end: usize, target: usize): usize {
   return out;
 }
 
-/** Copies without escapes; what is no escape of JSON stays as it is. Returns the address behind the copy. */
+/** Unescapes a JSON string, leaving invalid escapes unchanged. Returns the address after the output. */
 function unescapeJson(start: usize, end: usize, target: usize): usize {
   let out = target;
   let at = start;
@@ -259,7 +259,7 @@ function unescapedByte(letter: u8): u32 {
   }
 }
 
-/** The code point of a `\u` escape, or of two that are surrogates; 0xffffffff if the four digits are not there. */
+/** Decodes a `\u` escape or a surrogate pair. Returns 0xffffffff unless four hexadecimal digits follow. */
 function codePointAt(at: usize, end: usize): u32 {
   const first = hexAt(at, end);
   if (first == 0xffffffff || first < 0xd800 || first > 0xdbff) return first;

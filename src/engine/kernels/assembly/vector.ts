@@ -1,7 +1,7 @@
 /**
- * A column of a batch. The descriptor lies in memory; layout.ts of the host writes it. A stride of 0 makes the column a
- * constant. Values are 8 bytes (i64, f64, timestamp, or the span of a string) or 1 byte (bool: 0 or 1); `nulls` holds one
- * byte a row, 1 for NULL. The value beside a NULL is unspecified, but a span there never leaves memory.
+ * Descriptor of a batch column. The host writes it using the offsets in layout.ts. A stride of 0 makes the column
+ * constant. A value takes 8 bytes (i64, f64, timestamp or string span) or 1 byte (boolean, 0 or 1). `nulls` holds one
+ * byte per row, 1 for NULL. The value of a NULL row is unspecified, but its span never points outside memory.
  */
 @unmanaged
 export class Vector {
@@ -32,21 +32,21 @@ export function boolAt(vector: Vector, row: u32): u32 {
 }
 
 /**
- * 16 rows of one byte each, of which the first is a multiple of 16: of bools, or what is NULL. Batches have room for as many
- * rows, so that the last ones may be behind the end.
+ * Loads 16 one-byte rows (booleans or null flags). `row` must be a multiple of 16. The load may pass the last row, but
+ * stays within the batch's capacity.
  */
 @inline
 export function bytesAt(first: usize, stride: usize, row: u32): v128 {
   return stride != 0 ? v128.load(first + row) : v128.load_splat<u8>(first);
 }
 
-/** Two rows of 8 bytes each, of which the first is even. */
+/** Loads two 8-byte rows. `row` must be even. */
 @inline
 export function pairAt(first: usize, stride: usize, row: u32): v128 {
   return stride != 0 ? v128.load(first + (row << 3)) : v128.load_splat<u64>(first);
 }
 
-/** 16 bytes of 0 or 1: where a bool is true. The value beside a NULL may be any. */
+/** Returns 1 in each of 16 lanes where the boolean is true and not NULL, and 0 elsewhere. */
 @inline
 export function truthsAt(column: Vector, row: u32): v128 {
   const isPresent = i8x16.eq(bytesAt(column.nulls, column.nullStride, row), i8x16.splat(0));
@@ -58,21 +58,21 @@ export function nullsAt(column: Vector, row: u32): v128 {
   return bytesAt(column.nulls, column.nullStride, row);
 }
 
-/** Makes NULL what is NULL in another column. */
+/** Copies a column's null flags to `out`. */
 @inline
 export function copyNulls(column: Vector, out: Vector, rows: u32): void {
   if (column.nullStride != 0) memory.copy(out.nulls, column.nulls, rows);
   else memory.fill(out.nulls, load<u8>(column.nulls), rows);
 }
 
-/** Makes NULL what is NULL in one of two columns. */
+/** Sets `out` to NULL wherever either column is NULL. */
 export function joinNulls(left: Vector, right: Vector, out: Vector, rows: u32): void {
   for (let row: u32 = 0; row < rows; row += 16) {
     v128.store(out.nulls + row, v128.or(nullsAt(left, row), nullsAt(right, row)));
   }
 }
 
-/** A string: its address in the low half, its length in bytes in the high half. */
+/** Packs a string span: the address in the low half, and the byte length in the high half. */
 @inline
 export function spanOf(address: usize, length: u32): u64 {
   return u64(address) | (u64(length) << 32);
@@ -108,7 +108,7 @@ export function setBool(vector: Vector, row: u32, value: u32): void {
   store<u8>(vector.values + row * vector.stride, value);
 }
 
-/** Stores the string [start, end), or NULL for the single byte `-`, by which access logs say that there is none. */
+/** Stores the string [start, end), or NULL for a lone `-`, which marks a missing value in access logs. */
 @inline
 export function setToken(vector: Vector, row: u32, start: usize, end: usize): void {
   setI64(vector, row, spanOf(start, u32(end - start)));
@@ -121,13 +121,13 @@ export function setNoToken(vector: Vector, row: u32): void {
   setNull(vector, row, 1);
 }
 
-/** A mask of the low `count` (0 to 8) bytes of a word. */
+/** Returns a mask of the low `count` (0 to 8) bytes of a word. */
 @inline
 export function lowBytes(count: u32): u64 {
   return count == 0 ? 0 : ~(<u64>0) >> (64 - (u64(count) << 3));
 }
 
-/** An ASCII letter or digit. */
+/** Whether a byte is an ASCII letter or digit. */
 @inline
 export function isWordByte(byte: u32): bool {
   return (byte | 0x20) - 0x61 < 26 || byte - 0x30 < 10;

@@ -1,6 +1,6 @@
 /**
- * Rows in an order as columns of a batch: where each row stands in its partition, and values of rows before and behind it.
- * `rows` holds their addresses, a u32 each.
+ * Kernels for window functions over sorted table rows: ranks within partitions, and values from preceding and following
+ * rows. `rows` holds u32 row addresses in sort order.
  */
 
 import { GroupTable, rowKey } from "./group-table";
@@ -11,12 +11,12 @@ const STRING: u32 = 0;
 const BOOL: u32 = 3;
 const DOUBLE: u32 = 4;
 
-/** Kinds of accumulators, as in rank-rows.ts. */
+/** Accumulator kinds, as in rank-rows.ts. */
 const COUNT: u32 = 0;
 const SUM: u32 = 1;
 const EXTREME_DOUBLE: u32 = 3;
 
-/** Brings rows near, which lie anywhere, all at a time: whoever reads one after the other would wait for each. */
+/** Prefetches scattered rows with independent loads, so that their cache misses overlap. */
 function prefetchRows(table: GroupTable, rows: usize, count: u32): void {
   let touched: u32 = 0;
   for (let index: usize = 0; index < usize(count); index++) {
@@ -27,8 +27,8 @@ function prefetchRows(table: GroupTable, rows: usize, count: u32): void {
 }
 
 /**
- * Numbers rows [from, from + count) in their partitions, from 1 on. `numbers`, `ranks` and `groups` have the i64 of the row
- * before in front: what row_number(), rank() and dense_rank() are.
+ * Computes row_number(), rank() and dense_rank() for rows [from, from + count) into `numbers`, `ranks` and `groups`.
+ * Element 0 of each i64 array holds the previous row's value, and the results follow it.
  */
 export function numberRows(
   partition: RowOrder,
@@ -67,8 +67,9 @@ export function numberRows(
 }
 
 /**
- * For each of the rows [from, from + count) the one `distance` places behind it in its partition, before it where that is
- * negative; 0 where there is none. `total`: of all rows. `numbers`: those of {@link numberRows}.
+ * For each row in [from, from + count), finds the row `distance` positions later in the same partition, or earlier if
+ * `distance` is negative. Writes 0 if there is none. `total` is the overall row count, and `numbers` comes from {@link
+ * numberRows}.
  */
 export function rowsAtOffset(
   partition: RowOrder,
@@ -101,7 +102,10 @@ function isMissing(row: usize, bit: u32): bool {
   return row == 0 || ((load<u32>(row, 12) >> bit) & 1) != 0;
 }
 
-/** Bytes of the texts of a key: the one of number `place` among strings, and of number `bit` among all. */
+/**
+ * Returns the total length of one string key column. `keyIndex` is its index among the strings, and `bit` is its
+ * null-mask bit.
+ */
 export function keyStringBytes(order: RowOrder, table: GroupTable, rows: usize, count: u32, keyIndex: u32, bit: u32): f64 {
   let total: u64 = 0;
   for (let index: usize = 0; index < usize(count); index++) {
@@ -112,8 +116,9 @@ export function keyStringBytes(order: RowOrder, table: GroupTable, rows: usize, 
 }
 
 /**
- * Writes the values of a key of `type`, and where they are NULL, as a column of a batch has them; NULL for row 0. Texts are copied
- * to `texts`, and the column will find them at `base`. Returns the address behind the last text.
+ * Writes a key column's values and null flags in batch layout. A row address of 0 yields NULL. Strings are copied to
+ * `texts`, but their spans are relative to `base`, where the caller will move them. Returns the address after the last
+ * string.
  */
 export function readKeys(
   order: RowOrder,
@@ -150,8 +155,8 @@ export function readKeys(
 }
 
 /**
- * Writes what the accumulators at `offset` come to, as {@link readKeys} does. Returns the place of the first sum that 64 bits do not
- * hold, or `count`.
+ * Like {@link readKeys}, for the accumulators at `offset`. Returns the index of the first sum that exceeds 64 bits, or
+ * `count`.
  */
 export function readAccumulators(rows: usize, count: u32, kind: u32, offset: u32, values: usize, nulls: usize): u32 {
   for (let index: u32 = 0; index < count; index++) {

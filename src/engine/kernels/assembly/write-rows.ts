@@ -1,6 +1,7 @@
 /**
- * Rows as text, as CSV and as JSON lines. Each column is {u32 unused, u32 place, u32 number of its key, u32 type, u32
- * label, u32 length of the label}: the place among the fixed keys or the strings, and a text in front of each value.
+ * Serializes table rows as CSV or JSON Lines. Each column is described by {u32 unused, u32 keyIndex, u32 null-mask bit,
+ * u32 type, u32 label, u32 label length}. `keyIndex` counts among the fixed-width keys or among the strings. The label
+ * is written before each value.
  */
 
 import { copyBytes } from "./bytes";
@@ -13,14 +14,14 @@ const BOOL: u32 = 3;
 const DOUBLE: u32 = 4;
 
 const COLUMN_BYTES: usize = 24;
-/** A number, a time, or a value that is not there takes no more; nor does the end of a row. */
+/** Maximum output size of a number, a timestamp, a NULL or a row terminator. */
 const SHORT_BYTES: u32 = 40;
-/** What a byte of text becomes at most: `\u0001`. */
+/** Maximum output size of one input byte, as in `\u0001`. */
 const MAX_ESCAPED: u32 = 6;
 
 const MICROS_PER_SECOND: i64 = 1000000;
 const SECONDS_PER_DAY: i64 = 86400;
-/** Of 0000-01-01 and 10000-01-01: what is beyond has years of other lengths. */
+/** The seconds of 0000-01-01 and 10000-01-01. Years outside this range do not have four digits. */
 const FIRST_SECOND: i64 = -62167219200;
 const LAST_SECOND: i64 = 253402300800;
 const MAX_EXACT: f64 = 1e15;
@@ -32,15 +33,15 @@ const BACKSLASH: u32 = 0x5c;
 export class TextTarget {
   start: usize;
   end: usize;
-  /** Behind what was written. */
+  /** Address after the output written so far. */
   top: usize;
-  /** Room that the next row may take, where it was not there. */
+  /** Space that the next row may need, if it did not fit. */
   wantedBytes: u32;
 }
 
 /**
- * Writes the rows in [from, end) one after the other. Returns the row at which it stopped: for want of room, or because it has
- * a value that is not written here, such as text that is no UTF-8; `wantedBytes` is 0 then.
+ * Writes the rows in [from, end), and returns the row at which it stopped. If the buffer is full, `wantedBytes` is set.
+ * If `wantedBytes` is 0, the row has a value that the host must format, such as invalid UTF-8.
  */
 export function writeRows(
   table: GroupTable,
@@ -73,7 +74,7 @@ export function writeRows(
   return end;
 }
 
-/** Returns the address behind the row, or 0. */
+/** Returns the address after the row, or 0 if the host must format it. */
 function writeRow(
   table: GroupTable,
   keys: RowOrder,
@@ -105,7 +106,7 @@ function writeRow(
     if (top == 0) return 0;
   }
   if (isJson) return writeWord(top, 0x0a7d, 2);
-  // Readers pass over a line with nothing in it.
+  // Write `""` instead of an empty line, which CSV readers skip.
   if (top == start) top = writeWord(top, 0x2222, 2);
   return writeWord(top, 0x0a0d, 2);
 }
@@ -149,7 +150,10 @@ function writeDigits(top: usize, value: u64): usize {
   return top + length;
 }
 
-/** Doubles of up to 15 digits, six of them behind the point: no shorter decimal stands for the same double. */
+/**
+ * Writes doubles with up to 15 digits, at most six of them fractional, in the shortest form that round-trips. Returns 0
+ * for others.
+ */
 function writeDouble(top: usize, value: f64): usize {
   const size = abs(value);
   if (!(size < MAX_EXACT)) return 0;
@@ -182,7 +186,9 @@ function writePadded(top: usize, value: u64, length: u32): void {
   }
 }
 
-/** ISO 8601 in UTC; the days after Howard Hinnant, "chrono-Compatible Low-Level Date Algorithms". */
+/**
+ * Writes ISO 8601 in UTC. The date calculation follows Howard Hinnant, "chrono-Compatible Low-Level Date Algorithms".
+ */
 function writeTime(top: usize, micros: i64): usize {
   let seconds = micros / MICROS_PER_SECOND;
   let fraction = micros % MICROS_PER_SECOND;
@@ -193,7 +199,7 @@ function writeTime(top: usize, micros: i64): usize {
   if (seconds < FIRST_SECOND || seconds >= LAST_SECOND) return 0;
   const sinceYear0 = seconds - FIRST_SECOND;
   const clock = u32(sinceYear0 % SECONDS_PER_DAY);
-  // Eras of 400 years begin in March: 60 days after January of a leap year.
+  // A 400-year era starts on March 1, which is 60 days into a leap year.
   const shifted = u32(sinceYear0 / SECONDS_PER_DAY) + 146097 - 60;
   const dayOfEra = shifted % 146097;
   const yearOfEra = (dayOfEra - dayOfEra / 1460 + dayOfEra / 36524 - dayOfEra / 146096) / 365;
@@ -227,14 +233,14 @@ function writeTime(top: usize, micros: i64): usize {
   return at + 1;
 }
 
-/** Whether a run of bytes that are no ASCII is UTF-8; returns the address behind it, or 0. */
+/** Validates one multibyte UTF-8 character. Returns the address after it, or 0 if it is invalid. */
 function skipCharacter(at: usize, end: usize): usize {
   const lead = u32(load<u8>(at));
   const length: usize = lead < 0xc2 ? 0 : lead < 0xe0 ? 2 : lead < 0xf0 ? 3 : lead < 0xf5 ? 4 : 0;
   if (length == 0 || at + length > end) return 0;
   for (let next = at + 1; next < at + length; next++) if ((load<u8>(next) & 0xc0) != 0x80) return 0;
   const second = u32(load<u8>(at, 1));
-  // Longer than need be, halves of pairs, beyond U+10FFFF.
+  // Overlong forms, surrogates and values above U+10FFFF.
   const isInvalid =
     (lead == 0xe0 && second < 0xa0) ||
     (lead == 0xed && second >= 0xa0) ||
@@ -243,7 +249,7 @@ function skipCharacter(at: usize, end: usize): usize {
   return isInvalid ? 0 : at + length;
 }
 
-/** How a spreadsheet recognises a formula. */
+/** Whether a spreadsheet could treat a cell that starts with this byte as a formula. */
 @inline
 function beginsFormula(byte: u32): bool {
   return byte == 0x3d || byte == 0x2b || byte == 0x2d || byte == 0x40 || byte == 9 || byte == 10 || byte == 13;
@@ -316,7 +322,7 @@ function writeJson(top: usize, text: usize, length: u32): usize {
   return out;
 }
 
-/** The letter behind the backslash; 0 if there is none. */
+/** Returns the letter of a two-character JSON escape, or 0 if there is none. */
 @inline
 function shortEscape(byte: u32): u32 {
   if (byte == QUOTE || byte == BACKSLASH) return byte;

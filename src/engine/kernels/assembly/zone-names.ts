@@ -1,6 +1,10 @@
-/** Abbreviations of zones, as GNU date reads them: `CST` is that of America, `IST` that of India. */
+/**
+ * Time zone abbreviations. Ambiguous ones follow GNU date: `CST` is US Central Time, and `IST` is India Standard Time.
+ */
 
-/** Minutes east of UTC of a zone whose letters are the bytes of a word, the first the lowest; i64.MIN_VALUE for no such zone. */
+/**
+ * Returns a zone's offset in minutes east of UTC, or i64.MIN_VALUE if it is unknown. `name` is a little-endian word.
+ */
 export function offsetOfZone(name: u64): i64 {
   if (name == 0x545348) return -600; // HST
   if (name == 0x54534b41) return -540; // AKST
