@@ -106,7 +106,7 @@ const built = await Promise.all([
   build({ ...commonJs, plugins: [...commonJs.plugins, loadRedeeming], outdir: "dist/bin", entryPoints: product }),
   build({ ...node, outdir: "dist/bin", entryPoints: { redeeming: REDEEMING } }),
   build({ ...node, outdir: "dist/bin", entryPoints: { "logmr-node": "src/cli/logmr-node.ts" } }),
-  build({ ...commonJs, outdir: "dist/library", entryPoints: { query: "src/cli/library/query.ts" } }),
+  build({ ...commonJs, outdir: "dist/library", entryPoints: { query: "src/client/library/query.ts" } }),
   build({ ...whole, outdir: "dist/bin", entryPoints: SELDOM_USED }),
   build({ ...whole, outdir: "dist/lmdb", entryPoints: { index: LMDB } }),
 ]);

@@ -5,14 +5,14 @@ import { join } from "node:path";
 import typescript from "typescript";
 import { root } from "./setup.mjs";
 
-/** Files of `src/cli/library/` whose types callers see. They import nothing but each other, as far as those say. */
+/** Files of `src/client/library/` whose types callers see. They import nothing but each other, as far as those say. */
 const PUBLIC = ["query", "types", "logmr-error"];
 
 export function writeLibraryTypes() {
   mkdirSync(join(root, "dist/library"), { recursive: true });
   writeFileSync(join(root, "dist/library/package.json"), '{ "type": "commonjs" }\n');
   for (const name of PUBLIC) {
-    const fileName = join(root, `src/cli/library/${name}.ts`);
+    const fileName = join(root, `src/client/library/${name}.ts`);
     const { outputText, diagnostics = [] } = typescript.transpileDeclaration(readFileSync(fileName, "utf8"), {
       fileName,
       reportDiagnostics: true,

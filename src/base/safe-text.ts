@@ -22,6 +22,13 @@ export const safeJson = (json: string): string =>
     found.replace(/[\s\S]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`),
   );
 
+/** Escapes control characters in the lines of a JSON or CSV document. JSON keeps its value. */
+export const safeDocument = (text: string, isJson: boolean): string =>
+  text
+    .split(/\r?\n/)
+    .map(isJson ? safeJson : safeText)
+    .join("\n");
+
 const COMBINING = /\p{Mn}|\p{Me}/u;
 const WIDE =
   /[\u1100-\u115f\u2e80-\u303e\u3041-\u33ff\u3400-\u4dbf\u4e00-\u9fff\ua000-\ua4cf\uac00-\ud7a3\uf900-\ufaff\ufe30-\ufe4f\uff00-\uff60\uffe0-\uffe6\u{1f300}-\u{1f64f}\u{1f680}-\u{1f6ff}\u{1f900}-\u{1f9ff}\u{20000}-\u{3fffd}]/u;

@@ -10,6 +10,7 @@ import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { CommanderError } from "commander";
 import { parse as parseYaml } from "yaml";
+import { EXIT } from "../client/exit-codes.js";
 import { type LevelledLog, openStderrLog } from "../node/adapters/log/stderr-log.js";
 import { RetiredError } from "../node/data-dir/retired-node.js";
 import type { Trust } from "../node/security/trust.js";
@@ -27,7 +28,6 @@ import { seedsOf } from "../node/settings/seeds.js";
 import type { RunningNode } from "../node/start-node.js";
 import type { Log } from "../ports/log.js";
 import { unreachableNote } from "./cluster/others-reach.js";
-import { EXIT } from "./exit-codes.js";
 import { nodeCommand } from "./program/node-command.js";
 
 const RESOLVE_AGAIN_MS = 1_000;

@@ -6,7 +6,7 @@
 import { existsSync } from "node:fs";
 import { CommanderError } from "commander";
 import { safeLines } from "../base/safe-text.js";
-import { CommandError, EXIT, exitCodeOf } from "./exit-codes.js";
+import { CommandError, EXIT, exitCodeOf } from "../client/exit-codes.js";
 import { standardError } from "./output/standard-streams.js";
 import { isQuestion } from "./output/written-order.js";
 import { programWith } from "./program/client-program.js";

@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { packageRoot } from "../../src/base/package-root.js";
-import { LogmrError, query } from "../../src/cli/library/query.js";
+import { LogmrError, query } from "../../src/client/library/query.js";
 
 const directory = mkdtempSync(join(tmpdir(), "logmr-library-"));
 const temporary = join(directory, "tmp");

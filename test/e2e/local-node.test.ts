@@ -76,7 +76,7 @@ test("Nobody else may open the socket", () => {
 
 test.each([
   [["--data-dir", "/no/such/directory"], 6, /no node runs with \/no\/such\/directory/],
-  [["--data-dir", dataDir, "--node", "localhost:1"], 2, /--node and --data-dir name a node each/],
+  [["--data-dir", dataDir, "--node", "localhost:1"], 2, /--node and --data-dir cannot be used together/],
 ])("A command that cannot ask says why: %j", async (flags, code, message) => {
   expect(await runClient(["members", ...flags])).toMatchObject({ code, stderr: expect.stringMatching(message) });
 });

@@ -7,7 +7,11 @@ import { setTimeout } from "node:timers/promises";
 import { isHostPort } from "../../base/host-port.js";
 import type { JobId } from "../../base/ids.js";
 import { safeText } from "../../base/safe-text.js";
+import { CommandError, EXIT, type ExitCode } from "../../client/exit-codes.js";
+import { defaultNode } from "../../client/remote/default-node.js";
 import { noNodeAnswers } from "../../client/remote/find-node.js";
+import { lookupsOf } from "../../client/remote/joined-files.js";
+import { SignedAccess } from "../../client/remote/node-access.js";
 import { NodeClientError, type NodeRefusal, type SubmittedJob } from "../../client/remote/node-client.js";
 import { RoamingClient } from "../../client/remote/roaming-client.js";
 import {
@@ -21,12 +25,8 @@ import type { ResultTable } from "../../job/result.js";
 import { isTerminal, type JobStatus } from "../../job/status.js";
 import { isSocketAddress } from "../../node/adapters/grpc/node-address.js";
 import type { AbsentMember } from "../../node/node-service.js";
-import { CommandError, EXIT, type ExitCode } from "../exit-codes.js";
-import { lookupsOf } from "../options/joined-files.js";
 import { ProgressBar } from "../output/progress-bar.js";
 import { standardError } from "../output/standard-streams.js";
-import { defaultNode } from "./default-node.js";
-import { SignedAccess } from "./node-access.js";
 import { WaitingNote } from "./waiting-note.js";
 
 export interface ClusterQuery {

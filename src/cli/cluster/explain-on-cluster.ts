@@ -1,10 +1,10 @@
 /** `--explain` of a cluster's sources: what one of its nodes lists decides, and no job is made. */
 
+import { CommandError, EXIT } from "../../client/exit-codes.js";
+import { lookupsOf } from "../../client/remote/joined-files.js";
 import type { ResultTable } from "../../job/result.js";
 import type { Question } from "../../planner/compile-request.js";
 import { explainSources } from "../../planner/explain-sources.js";
-import { CommandError, EXIT } from "../exit-codes.js";
-import { lookupsOf } from "../options/joined-files.js";
 import { noteUnreachable, withNode } from "./cluster-client.js";
 
 export async function explainOnCluster(node: string, question: Question): Promise<ResultTable> {

@@ -1,6 +1,6 @@
+import { CommandError, EXIT } from "../../client/exit-codes.js";
 import { LocalAdmin } from "../../client/remote/admin-client.js";
-import { CommandError, EXIT } from "../exit-codes.js";
-import { localNode } from "./default-node.js";
+import { localNode } from "../../client/remote/default-node.js";
 
 /** Asks the node of this machine for what only its own user may do. Throws a CommandError with the node's reason. */
 export async function withAdmin<Result>(

@@ -2,9 +2,9 @@
 
 import { existsSync } from "node:fs";
 import { Command } from "commander";
+import { CommandError, EXIT } from "../../client/exit-codes.js";
 import { encodeClusterFile, makeCluster } from "../../node/security/cluster-file.js";
 import { replaceFile } from "../../runtime/replace-file.js";
-import { CommandError, EXIT } from "../exit-codes.js";
 import { standardOutput } from "../output/standard-streams.js";
 
 const CLUSTER_FILE = "cluster.json";

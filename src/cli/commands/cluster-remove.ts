@@ -6,12 +6,13 @@ import { setTimeout } from "node:timers/promises";
 import { Command } from "commander";
 import { nameList } from "../../base/name-list.js";
 import { safeText } from "../../base/safe-text.js";
+import { CommandError, EXIT } from "../../client/exit-codes.js";
+import { localNode } from "../../client/remote/default-node.js";
 import type { ListedCluster } from "../../client/remote/node-client.js";
 import type { ListedMember } from "../../node/adapters/grpc/wire-cluster.js";
 import { withNode } from "../cluster/cluster-client.js";
-import { dataDirOption, localNode } from "../cluster/default-node.js";
 import { withAdmin } from "../cluster/local-admin.js";
-import { CommandError, EXIT } from "../exit-codes.js";
+import { dataDirOption } from "../options/data-dir-option.js";
 import { standardOutput } from "../output/standard-streams.js";
 import { chosen } from "./retire.js";
 

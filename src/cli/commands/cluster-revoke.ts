@@ -4,7 +4,7 @@ import { Command } from "commander";
 import { nameList } from "../../base/name-list.js";
 import { safeText } from "../../base/safe-text.js";
 import { withNode } from "../cluster/cluster-client.js";
-import { withDataDir } from "../cluster/default-node.js";
+import { withDataDir } from "../options/data-dir-option.js";
 import { nodeOption } from "../output/listing.js";
 import { standardOutput } from "../output/standard-streams.js";
 

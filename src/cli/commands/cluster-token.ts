@@ -2,9 +2,9 @@
 
 import { Command, Option } from "commander";
 import type { UserGrant } from "../../generated/logmr/v1/admin.js";
-import { dataDirOption } from "../cluster/default-node.js";
 import { withAdmin } from "../cluster/local-admin.js";
 import { unreachableNote } from "../cluster/others-reach.js";
+import { dataDirOption } from "../options/data-dir-option.js";
 import { parseDuration, shortDuration } from "../options/durations.js";
 import { wholeNumber } from "../options/whole-number.js";
 import { standardOutput } from "../output/standard-streams.js";

@@ -1,7 +1,7 @@
 /** `logmr detect`: which format each file has, which share of its lines parsed, and its columns. */
 
 import { Command, InvalidArgumentError } from "commander";
-import { fitWidth, safeText } from "../../base/safe-text.js";
+import { fitWidth, safeJson, safeText } from "../../base/safe-text.js";
 import type { LeftOut } from "../../client/local/left-out.js";
 import { jsonText, plainText } from "../../engine/finish/cell-text.js";
 import type { FieldExample } from "../../engine/formats/field-examples.js";
@@ -94,7 +94,7 @@ function jsonOf({ file, format, lines, parsed, columns }: Detected): string {
       `{"name":${JSON.stringify(name)},"type":${JSON.stringify(type)},"example":${jsonText(example, type)}}`,
   );
   const head = JSON.stringify({ file, format, lines, parsed }).slice(0, -1);
-  return `${head},"columns":[${fields.join(",")}]}`;
+  return safeJson(`${head},"columns":[${fields.join(",")}]}`);
 }
 
 /** The files, then the columns of each set of files that have the same ones. */

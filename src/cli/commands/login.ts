@@ -5,6 +5,8 @@ import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { Command } from "commander";
 import { isHostPort } from "../../base/host-port.js";
+import { CommandError, EXIT } from "../../client/exit-codes.js";
+import { keepSignedIn } from "../../client/remote/signed-in.js";
 import { tokenProblem } from "../../node/adapters/grpc/node-problem.js";
 import { signIn } from "../../node/adapters/libp2p/apply.js";
 import { AdmissionError } from "../../node/security/admission.js";
@@ -12,8 +14,6 @@ import { type Credential, holderOf, serverName, type UserHolder } from "../../no
 import { decodeToken } from "../../node/security/tokens.js";
 import { replaceFile } from "../../runtime/replace-file.js";
 import { withNode } from "../cluster/cluster-client.js";
-import { keepSignedIn } from "../cluster/signed-in.js";
-import { CommandError, EXIT } from "../exit-codes.js";
 import { standardOutput } from "../output/standard-streams.js";
 import { shellWord } from "../shell-word.js";
 

@@ -4,13 +4,13 @@ import { existsSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { Command, InvalidArgumentError } from "commander";
 import { safeText } from "../../base/safe-text.js";
+import { CommandError, EXIT } from "../../client/exit-codes.js";
 import type { EmbeddedOptions } from "../../client/local/embedded.js";
 import type { JobPriority } from "../../job/request.js";
 import type { ResultTable, ScanCounters } from "../../job/result.js";
 import { monotonicMs } from "../../runtime/clock.js";
 import { isLikeSource } from "../../sources/input-error.js";
 import { durabilityOption, expectHoldersOption, priorityOption } from "../cluster/job-options.js";
-import { CommandError, EXIT } from "../exit-codes.js";
 import { withCountries } from "../options/countries-option.js";
 import { parseDuration } from "../options/durations.js";
 import { memoryOption } from "../options/memory-option.js";
@@ -137,7 +137,7 @@ async function nodeOfQuery(sql: string): Promise<string | undefined> {
   const { sourcesOfQuery } = await import("../../engine/sql/compile-query.js");
   const [named = null] = sourcesOfQuery(sql);
   if (named === null || !isLikeSource(named)) return undefined;
-  const { nodeOfSource } = await import("../cluster/default-node.js");
+  const { nodeOfSource } = await import("../../client/remote/default-node.js");
   return nodeOfSource(named);
 }
 

@@ -1,9 +1,9 @@
 /** `logmr report`: the report of log files, for a terminal, as a page, or as JSON. */
 
 import { Command, Option } from "commander";
+import { CommandError, EXIT } from "../../client/exit-codes.js";
 import { checkCondition } from "../../engine/sql/parsing/parse-query.js";
 import { isLikeSource } from "../../sources/input-error.js";
-import { CommandError, EXIT } from "../exit-codes.js";
 import { withCountries } from "../options/countries-option.js";
 import { memoryOption } from "../options/memory-option.js";
 import { timeOptions } from "../options/time-options.js";
@@ -36,6 +36,7 @@ export function reportCommand(): Command {
     .option("--where <condition>", 'only requests for which this is true, in SQL: "status >= 500"')
     .option("--anonymize", "name no person: networks for addresses, no query strings, user names or lines", false)
     .option("--live", "make it again whenever the logs grow, on the terminal or in the file of -o", false)
+    .addOption(new Option("--check", "exit with code 7 if the verdict is bad, or 8 if it is unknown").conflicts("live"))
     .option("--panels <file>", "YAML file with panels of your own: title, sql, chart")
     .option("--top <count>", "rows of the rankings", wholeNumber(1, MAX_TOP), 10)
     .option("--format <name>", "the files' format (default: detect)")
@@ -68,7 +69,7 @@ export function reportCommand(): Command {
 /** The node of this machine, or of the cluster where this user is signed in, if a source is named and no file. */
 async function nodeOfFiles([file = "", other]: readonly string[]): Promise<string | undefined> {
   if (other !== undefined || !isLikeSource(file)) return undefined;
-  const { nodeOfSource } = await import("../cluster/default-node.js");
+  const { nodeOfSource } = await import("../../client/remote/default-node.js");
   return nodeOfSource(file);
 }
 

@@ -2,10 +2,10 @@
 
 import { setTimeout } from "node:timers/promises";
 import { Command } from "commander";
+import { EXIT } from "../../client/exit-codes.js";
 import type { ResultTable } from "../../job/result.js";
 import { isTerminal, type JobStatus } from "../../job/status.js";
 import { awaitResult, withNode } from "../cluster/cluster-client.js";
-import { EXIT } from "../exit-codes.js";
 import { nodeOption } from "../output/listing.js";
 import { noteIncomplete } from "../output/note-incomplete.js";
 import { type LeftOutFlags, noteLeftOutOfCluster, strictOption } from "../output/note-left-out.js";

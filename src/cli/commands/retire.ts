@@ -3,10 +3,10 @@
 import { createInterface } from "node:readline/promises";
 import { Command } from "commander";
 import { safeText } from "../../base/safe-text.js";
+import { CommandError, EXIT } from "../../client/exit-codes.js";
 import type { ListedMember } from "../../node/adapters/grpc/wire-cluster.js";
 import { withNode } from "../cluster/cluster-client.js";
 import { idEnd, lossText } from "../cluster/member-lines.js";
-import { CommandError, EXIT } from "../exit-codes.js";
 import { nodeOption } from "../output/listing.js";
 import { standardOutput } from "../output/standard-streams.js";
 

@@ -1,13 +1,13 @@
 /** `logmr status`: how far a job is, once or until its end; without a job, all that the node remembers. */
 
 import { Command } from "commander";
+import { CommandError, EXIT } from "../../client/exit-codes.js";
 import type { RoamingClient } from "../../client/remote/roaming-client.js";
 import type { JobStatus } from "../../job/status.js";
 import { withNode } from "../cluster/cluster-client.js";
 import { JOB_COLUMNS } from "../cluster/job-listing.js";
 import { LiveStatus } from "../cluster/live-status.js";
-import { CommandError, EXIT } from "../exit-codes.js";
-import { type ListingFormat, listingOutputOption, listingText, nodeOption } from "../output/listing.js";
+import { jsonLine, type ListingFormat, listingOutputOption, listingText, nodeOption } from "../output/listing.js";
 import { noteLeftOutOfCluster } from "../output/note-left-out.js";
 import { standardOutput } from "../output/standard-streams.js";
 
@@ -57,6 +57,6 @@ async function follow(client: RoamingClient, job: string, format: ListingFormat 
 function show(status: JobStatus, format: ListingFormat | undefined, isOneOfMany: boolean): void {
   const chosen = format ?? (standardOutput().isTTY ? "table" : "json");
   if (chosen === "json") {
-    standardOutput().write(`${JSON.stringify(status, undefined, isOneOfMany ? undefined : 2)}\n`);
+    standardOutput().write(jsonLine(status, isOneOfMany ? undefined : 2));
   } else standardOutput().write(listingText([status], JOB_COLUMNS, "table", standardOutput()));
 }

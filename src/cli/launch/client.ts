@@ -3,8 +3,8 @@
 import { keepAhead, type ThreadsAhead } from "../../runtime/thread-ahead.js";
 import { runClient } from "../logmr.js";
 
+export { answerCaller } from "../../client/library/answer-caller.js";
 export { runEmbedded } from "../../client/local/embedded.js";
-export { answerCaller } from "../library/answer-caller.js";
 export { keepAhead };
 
 /** What else a command may have to put away after its answer, such as files and threads, is done by then. */

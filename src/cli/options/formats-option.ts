@@ -2,7 +2,7 @@
 
 import { readFileSync } from "node:fs";
 import type { Command } from "commander";
-import { CommandError, EXIT } from "../exit-codes.js";
+import { CommandError, EXIT } from "../../client/exit-codes.js";
 import type { NamedFormat } from "./formats-file.js";
 
 export interface OwnFormatFlags {

@@ -3,9 +3,9 @@
 import { readFileSync } from "node:fs";
 import type { Node } from "yaml";
 import { nameList } from "../../base/name-list.js";
+import { CommandError, EXIT, exitCodeOf } from "../../client/exit-codes.js";
 import type { QueryRunner } from "../../report/access-report.js";
 import { isChart, OWN_CHARTS, type OwnPanel } from "../../report/own-panels.js";
-import { CommandError, EXIT, exitCodeOf } from "../exit-codes.js";
 import { YamlFile } from "./yaml-file.js";
 
 export interface AskedPanel extends Omit<OwnPanel, "table"> {

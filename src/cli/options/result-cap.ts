@@ -1,8 +1,8 @@
 import { InvalidArgumentError, Option } from "commander";
 import { parseByteSize } from "../../base/byte-size.js";
+import { CommandError, EXIT } from "../../client/exit-codes.js";
 import { exceedsEncoded, tooLargeMessage } from "../../cluster/job/result-codec.js";
 import type { AnswerTable } from "../../job/result.js";
-import { CommandError, EXIT } from "../exit-codes.js";
 
 /** The `--max-result` option of what becomes a job; its value is in bytes. */
 export const maxResultOption = (defaultText = "64MiB"): Option =>

@@ -1,10 +1,10 @@
 /** `--since`, `--until` and `--tz`: which rows, and in which zone days begin and times are shown. */
 
 import { Option } from "commander";
+import { CommandError, EXIT } from "../../client/exit-codes.js";
+import { parseTime } from "../../client/parse-time.js";
 import { type TimeZone, timeZoneNamed } from "../../engine/functions/scalar/time-zone.js";
-import { CommandError, EXIT } from "../exit-codes.js";
 import { standardError } from "../output/standard-streams.js";
-import { parseTime } from "./parse-time.js";
 
 export interface TimeFlags {
   readonly since?: string;

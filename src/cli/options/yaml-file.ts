@@ -1,7 +1,7 @@
 /** A YAML file that somebody wrote: whatever is wrong in it is told with its file and line. */
 
 import { isMap, isScalar, LineCounter, type Node, type Pair, parseDocument, type YAMLMap } from "yaml";
-import { CommandError, EXIT } from "../exit-codes.js";
+import { CommandError, EXIT } from "../../client/exit-codes.js";
 
 export class YamlFile {
   /** Null for an empty file. */

@@ -1,6 +1,7 @@
 /** Listings other than query results: a table for people, JSON for programs, from the same objects. */
 
 import { InvalidArgumentError, Option } from "commander";
+import { safeDocument } from "../../base/safe-text.js";
 import type { ResultColumn, Value } from "../../job/result.js";
 import { formatTable } from "./print-table.js";
 import type { OutputStream } from "./standard-streams.js";
@@ -33,6 +34,10 @@ export interface ListingColumn<Item> extends ResultColumn {
   readonly value: (item: Item) => Value;
 }
 
+/** Formats a value as JSON that is safe to print on a terminal. */
+export const jsonLine = (value: unknown, indent?: number): string =>
+  safeDocument(`${JSON.stringify(value, undefined, indent)}\n`, true);
+
 /** The text of a listing: a table of its columns, or the objects themselves. */
 export function listingText<Item>(
   items: readonly Item[],
@@ -40,7 +45,7 @@ export function listingText<Item>(
   format: ListingFormat | undefined,
   stream: OutputStream,
 ): string {
-  if ((format ?? (stream.isTTY ? "table" : "json")) === "json") return `${JSON.stringify(items, undefined, 2)}\n`;
+  if ((format ?? (stream.isTTY ? "table" : "json")) === "json") return jsonLine(items, 2);
   const rows = items.map((item) => columns.map((column) => column.value(item)));
   const table = { columns, rows, counters: { lines: 0, bytes: 0, unparsed: 0, malformedFields: 0 } };
   const columnsShown = stream.isTTY ? terminalColumns(stream) : Number.POSITIVE_INFINITY;

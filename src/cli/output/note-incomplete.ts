@@ -1,7 +1,7 @@
 import { nameList } from "../../base/name-list.js";
 import { safeText } from "../../base/safe-text.js";
+import { EXIT } from "../../client/exit-codes.js";
 import type { JobStatus } from "../../job/status.js";
-import { EXIT } from "../exit-codes.js";
 import { percent } from "./percent.js";
 import { standardError } from "./standard-streams.js";
 

@@ -3,10 +3,10 @@
 import { Option } from "commander";
 import { nameList } from "../../base/name-list.js";
 import { safeText } from "../../base/safe-text.js";
+import { EXIT } from "../../client/exit-codes.js";
 import type { FirstLeftOut, LeftOut } from "../../client/local/left-out.js";
 import type { ScanCounters } from "../../job/result.js";
 import type { JobStatus } from "../../job/status.js";
-import { EXIT } from "../exit-codes.js";
 import { shellWord } from "../shell-word.js";
 import { standardError } from "./standard-streams.js";
 

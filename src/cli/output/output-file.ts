@@ -2,8 +2,8 @@
 
 import { accessSync, constants, realpathSync, type Stats, statSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
+import { CommandError, EXIT } from "../../client/exit-codes.js";
 import { replaceFile } from "../../runtime/replace-file.js";
-import { CommandError, EXIT } from "../exit-codes.js";
 
 const FILE_MODE = 0o644;
 

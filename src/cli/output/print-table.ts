@@ -1,5 +1,6 @@
 /** Result tables on a stream, in the format that was asked for or that suits the stream. */
 
+import { safeDocument } from "../../base/safe-text.js";
 import type { AnswerTable } from "../../job/result.js";
 import type { OutputStream } from "./standard-streams.js";
 import { tableFormat } from "./table-format.js";
@@ -41,9 +42,10 @@ export async function printTable(
   stream: OutputStream,
 ): Promise<void> {
   const columns = stream.isTTY ? terminalColumns(stream) : Number.POSITIVE_INFINITY;
+  const chosen = format ?? defaultFormat(stream);
   let block = "";
-  for (const chunk of formatTable(table, format ?? defaultFormat(stream), columns)) {
-    block += chunk;
+  for (const chunk of formatTable(table, chosen, columns)) {
+    block += stream.isTTY ? safeDocument(chunk, chosen !== "csv") : chunk;
     if (block.length < BLOCK_CHARACTERS) continue;
     await taken(stream, block);
     block = "";

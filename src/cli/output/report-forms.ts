@@ -3,6 +3,7 @@
 import { readFileSync } from "node:fs";
 import { builtFile } from "../../base/package-root.js";
 import { safeText } from "../../base/safe-text.js";
+import { CommandError, EXIT } from "../../client/exit-codes.js";
 import type { Cube } from "../../report/cube/cube.js";
 import { encodeCube, MAX_CHARACTERS, packed } from "../../report/cube/encode-cube.js";
 import { formatCount } from "../../report/figures.js";
@@ -13,7 +14,6 @@ import { tableOfPanel, tableOfRows } from "../../report/report-tables.js";
 import { filesText, periodText, type Report, summaryFigures, titleOf } from "../../report/report-texts.js";
 import { renderTerminal } from "../../report/terminal/terminal-report.js";
 import type { TerminalOptions } from "../../report/terminal/terminal-style.js";
-import { CommandError, EXIT } from "../exit-codes.js";
 import { csvFormat, markdownFormat, markdownText } from "./text-formats.js";
 
 interface Surroundings {

@@ -4,7 +4,7 @@
  */
 
 import { fstatSync, writeSync } from "node:fs";
-import { EXIT } from "../exit-codes.js";
+import { EXIT } from "../../client/exit-codes.js";
 
 /** What is written to: a standard stream, or a test's. */
 export interface OutputStream {

@@ -2,7 +2,7 @@
 
 import { Command } from "commander";
 import { packageVersion } from "../../base/package-root.js";
-import { withDataDir } from "../cluster/default-node.js";
+import { withDataDir } from "../options/data-dir-option.js";
 import { withOwnFormats } from "../options/formats-option.js";
 import { standardError, standardOutput } from "../output/standard-streams.js";
 

@@ -1,8 +1,9 @@
 /** `logmr report --node`: the report of a cluster's source, whose logs stay on their machines. */
 
+import { CommandError, EXIT } from "../../client/exit-codes.js";
+import { bindSource } from "../../engine/sql/compile-query.js";
 import type { QueryRunner } from "../../report/access-report.js";
 import { type ClusterAnswer, type ClusterQuery, runOnCluster } from "../cluster/cluster-client.js";
-import { CommandError, EXIT } from "../exit-codes.js";
 import { type Peek, zoneOfLog } from "../options/log-zone.js";
 import { noteIncomplete } from "../output/note-incomplete.js";
 import { noteLeftOutOfCluster } from "../output/note-left-out.js";
@@ -17,8 +18,6 @@ interface ClusterReportFlags {
 }
 
 type TimeRange = { readonly sinceMs?: number; readonly untilMs?: number };
-
-const quoted = (text: string): string => `'${text.replaceAll("'", "''")}'`;
 
 /** Characters of a source in the title of its jobs, for which nodes take 256 bytes. */
 const MAX_TITLE = 72;
@@ -44,7 +43,7 @@ export async function clusterSource(
   /** All jobs of a report read the files as the first one found them. */
   let last: Pick<ClusterQuery, "continues"> = {};
   const ask = async ([sql = "", ...also]: readonly string[], isTimeless = false): Promise<ClusterAnswer> => {
-    const queries = { sql: overSource(sql, source), ...(also.length === 0 ? {} : { also }) };
+    const queries = { sql: bindSource(sql, source), ...(also.length === 0 ? {} : { also }) };
     const answer = await runOnCluster({ ...options, ...(isTimeless ? {} : range), ...queries, ...last });
     last = { continues: answer.status.id };
     return answer;
@@ -83,8 +82,3 @@ export function zoneOfSource(
 
 const olderNode = (node: string): string =>
   `a node at ${node} is of an earlier version, which answers one query at a time: upgrade it for reports of a cluster`;
-
-const overSource = (sql: string, source: string): string =>
-  sql.includes(" FROM unparsed()")
-    ? sql.replace(" FROM unparsed()", () => ` FROM unparsed(${quoted(source)})`)
-    : sql.replace(/\sFROM logs(?=\s|$)/i, () => ` FROM ${quoted(source)}`);

@@ -1,7 +1,7 @@
 /** Shows something again whenever its logs have changed, until somebody ends the process. */
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { CommandError, EXIT, exitCodeOf } from "../exit-codes.js";
+import { CommandError, EXIT, exitCodeOf } from "../../client/exit-codes.js";
 
 const LOOK_MS = 150;
 /** While a log is rotated, files are missing or change while they are read. That takes less time. */

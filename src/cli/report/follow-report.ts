@@ -1,11 +1,11 @@
 /** `logmr report --live`: the report again whenever its logs have changed, until somebody ends it. */
 
 import { safeText } from "../../base/safe-text.js";
+import { CommandError, EXIT } from "../../client/exit-codes.js";
 import { KeptGroups } from "../../client/local/kept-groups.js";
 import { FollowedLogs } from "../../sources/local/followed-logs.js";
 import { stateOfInputs } from "../../sources/local/inputs.js";
 import { STDIN } from "../../sources/stdin-reader.js";
-import { CommandError, EXIT } from "../exit-codes.js";
 import { timesOf } from "../options/time-options.js";
 import { drawScreen } from "../output/live-screen.js";
 import { writeOutputFile } from "../output/output-file.js";

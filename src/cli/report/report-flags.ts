@@ -15,6 +15,7 @@ export interface ReportFlags extends TimeFlags {
   readonly where?: string;
   readonly anonymize: boolean;
   readonly live: boolean;
+  readonly check: boolean;
   readonly panels?: string;
   /** What `panels` has. */
   readonly askedPanels?: readonly AskedPanel[];

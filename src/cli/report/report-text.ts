@@ -1,10 +1,10 @@
 /** A report as the text of one of its forms, of files or of a cluster. */
 
 import { nameList } from "../../base/name-list.js";
-import { safeText } from "../../base/safe-text.js";
+import { safeDocument, safeText } from "../../base/safe-text.js";
+import { CommandError, EXIT } from "../../client/exit-codes.js";
 import { hintsOnConditions } from "../../engine/sql/condition-hints.js";
 import type { Report } from "../../report/report-texts.js";
-import { CommandError, EXIT } from "../exit-codes.js";
 import { queryArguments } from "../options/query-arguments.js";
 import { timesOf } from "../options/time-options.js";
 import { REPORT_FORMS, type ReportForm } from "../output/report-forms.js";
@@ -22,7 +22,10 @@ export async function reportText(files: readonly string[], flags: ReportFlags, f
       : await reportOfCluster(files, { ...flags, node: flags.node }, form);
   noteNothingFits(report, flags);
   const terminal = reportTerminal(flags.o === undefined ? standardOutput() : undefined);
-  return REPORT_FORMS[form](report, { terminal, cube: undefined, ...ofPage });
+  const { tone } = report.verdict;
+  if (flags.check && (tone === "bad" || tone === "unknown")) process.exitCode = EXIT[tone];
+  const text = REPORT_FORMS[form](report, { terminal, cube: undefined, ...ofPage });
+  return form === "csv" && flags.o === undefined && standardOutput().isTTY ? safeDocument(text, false) : text;
 }
 
 /** `--since 24h` counts from now, and many a log has ended before. */

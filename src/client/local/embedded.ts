@@ -11,7 +11,7 @@ import type { GroupedAnswer } from "../../engine/finish/answer-also.js";
 import { areRowsWritable, type RowFormat } from "../../engine/finish/row-writer.js";
 import { detectionAmong } from "../../engine/formats/detect-own.js";
 import { OWN_COUNTRIES } from "../../engine/sql/compile-options.js";
-import { tablesOfQuery } from "../../engine/sql/compile-query.js";
+import { hasStages, tablesOfQuery } from "../../engine/sql/compile-query.js";
 import { EmbeddedPool } from "../../executor/embedded-pool.js";
 import { newOutputState, type RowOutputOrder, writtenRows } from "../../executor/row-output.js";
 import { SEMANTICS_VERSION } from "../../job/manifest.js";
@@ -187,7 +187,7 @@ async function askOnce<Used>(
   let isAnswered = false;
   while (true) {
     const memoryBytes = options.memoryBytes ?? defaultMemoryBytes();
-    const pool = new EmbeddedPool(options.threads ?? availableParallelism(), memoryBytes, STEPS.test(options.sql));
+    const pool = new EmbeddedPool(options.threads ?? availableParallelism(), memoryBytes, hasStages(options.sql));
     try {
       pool.shelf = options.kept?.shelfFor(inputs);
       if (pool.shelf === undefined) pool.expect(inputs, scanSourceOf);
@@ -231,9 +231,6 @@ export async function readLookups(queries: readonly string[], files: readonly st
   }
   return tables;
 }
-
-/** Queries that are mostly finished in several steps. */
-const STEPS = /\b(?:over|with|union|intersect|except)\b|\(\s*select\b/i;
 
 /** The first lines of a file did not tell its types or columns: the planner knows them now, and the query begins anew. */
 const AGAIN = Symbol("again");

@@ -67,3 +67,18 @@ export const isOfUnparsed = (sql: string): boolean => parseStatement(sql).logs.e
 
 /** Whether the query has a `*` that means all columns of the logs. Throws a QueryError for what does not parse. */
 export const showsAllColumns = (sql: string): boolean => parseStatement(sql).hasStars;
+
+/** Whether the query may run in several stages, which need memory of their own. Throws a QueryError for a syntax error. */
+export const hasStages = (sql: string): boolean => parseStatement(sql).hasStages;
+
+/** Rewrites `FROM logs`, `unparsed()` and omitted FROM clauses to read `source`. Throws a QueryError for a syntax error. */
+export function bindSource(sql: string, source: string): string {
+  const literal = `'${source.replaceAll("'", "''")}'`;
+  const unbound = parseStatement(sql).logs.filter(({ from }) => from === null);
+  return unbound
+    .sort((left, right) => right.start - left.start)
+    .reduce((text, { reference: [start, end], isOfUnparsed }) => {
+      const table = isOfUnparsed ? `unparsed(${literal})` : literal;
+      return text.slice(0, start) + (start === end ? ` FROM ${table}` : table) + text.slice(end);
+    }, sql);
+}

@@ -88,7 +88,7 @@ export async function collectLogWith<Name>(
   ];
   const report: LogReport = {
     verdict: {
-      tone: toneOf(findings),
+      tone: summary.records === 0 ? "unknown" : toneOf(findings),
       headline: headlineOf(findings, summary.records === 0 ? "There are no messages." : undefined),
       findings,
       compared: periods?.text ?? null,

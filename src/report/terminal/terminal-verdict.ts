@@ -11,6 +11,7 @@ import { leftAligned, rightAligned } from "./terminal-text.js";
 /** Colours never stand alone: each tone has a sign, too. */
 export const SIGNS: Readonly<Record<Verdict["tone"], readonly [sign: string, tone: Tone]>> = {
   ok: ["●", "good"],
+  unknown: ["?", "warning"],
   warn: ["◆", "warning"],
   bad: ["■", "failure"],
 };

@@ -43,7 +43,7 @@ export async function collectVerdict(run: QueryRunner, question: Question, summa
   });
   const hits = { now: traffic.now.hits, before: traffic.before?.hits ?? 0 };
   return {
-    tone: toneOf(findings),
+    tone: summary.requests === 0 ? "unknown" : toneOf(findings),
     headline: headlineOf(findings, summary.requests === 0 ? "There are no requests." : undefined),
     findings,
     compared: periods?.text ?? null,

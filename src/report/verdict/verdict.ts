@@ -4,7 +4,8 @@ import { formatCount } from "../figures.js";
 import type { Finding, Move } from "./findings.js";
 
 export interface Verdict {
-  readonly tone: "ok" | Finding["tone"];
+  /** `unknown` if there are no records to judge. */
+  readonly tone: "ok" | "unknown" | Finding["tone"];
   /** Such as `Nothing looks wrong.` */
   readonly headline: string;
   readonly findings: readonly Finding[];
@@ -15,7 +16,7 @@ export interface Verdict {
 
 const NUMBERS = ["No", "One", "Two", "Three", "Four", "Five", "Six", "Seven"] as const;
 
-export const toneOf = (findings: readonly Finding[]): Verdict["tone"] =>
+export const toneOf = (findings: readonly Finding[]): Exclude<Verdict["tone"], "unknown"> =>
   findings.some(({ tone }) => tone === "bad") ? "bad" : findings.length > 0 ? "warn" : "ok";
 
 /** `nothing`: what to say of a log without requests or messages. */

@@ -1,10 +1,10 @@
 import { describe, expect, it, vi } from "vitest";
-import { CommandError, EXIT, exitCodeOf } from "../../../src/cli/exit-codes.js";
-import { parseTime } from "../../../src/cli/options/parse-time.js";
 import { wholeNumber } from "../../../src/cli/options/whole-number.js";
 import { percent } from "../../../src/cli/output/percent.js";
 import { progressText } from "../../../src/cli/output/progress-bar.js";
 import { COMMANDS } from "../../../src/cli/program/lazy-commands.js";
+import { CommandError, EXIT, exitCodeOf } from "../../../src/client/exit-codes.js";
+import { parseTime } from "../../../src/client/parse-time.js";
 import { FormatError } from "../../../src/engine/formats/format-error.js";
 import { ScalarError } from "../../../src/engine/functions/scalar-error.js";
 import { ScanError } from "../../../src/engine/operators/scan-error.js";

@@ -1,7 +1,7 @@
 import { status } from "@grpc/grpc-js";
 import { describe, expect, it } from "vitest";
 import { type ClusterQuery, submitQuery, withdraw } from "../../../src/cli/cluster/cluster-client.js";
-import { EXIT } from "../../../src/cli/exit-codes.js";
+import { EXIT } from "../../../src/client/exit-codes.js";
 import { NodeClientError, type SubmittedJob } from "../../../src/client/remote/node-client.js";
 import { type NodeCalls, RoamingClient } from "../../../src/client/remote/roaming-client.js";
 import { refusal } from "../../../src/node/adapters/grpc/error-details.js";

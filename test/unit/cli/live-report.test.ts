@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { CommandError, EXIT } from "../../../src/cli/exit-codes.js";
 import { drawScreen } from "../../../src/cli/output/live-screen.js";
 import { followLogs } from "../../../src/cli/report/follow-logs.js";
+import { CommandError, EXIT } from "../../../src/client/exit-codes.js";
 import { InputError } from "../../../src/sources/input-error.js";
 
 describe("followLogs", () => {

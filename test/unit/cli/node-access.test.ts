@@ -4,9 +4,9 @@ import { chmodSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync }
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { defaultNode } from "../../../src/cli/cluster/default-node.js";
-import { SignedAccess } from "../../../src/cli/cluster/node-access.js";
-import { keepSignedIn } from "../../../src/cli/cluster/signed-in.js";
+import { defaultNode } from "../../../src/client/remote/default-node.js";
+import { SignedAccess } from "../../../src/client/remote/node-access.js";
+import { keepSignedIn } from "../../../src/client/remote/signed-in.js";
 import { GrpcExchange } from "../../../src/node/adapters/grpc/exchange.js";
 import { openGrpcServer } from "../../../src/node/adapters/grpc/server.js";
 import { type ClusterFile, makeCluster, renewCluster } from "../../../src/node/security/cluster-file.js";

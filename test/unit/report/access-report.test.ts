@@ -103,7 +103,7 @@ hits        %    bytes
       renderTerminal(await report(""), { width: 80, colors: false }),
     ).toBe(`Access report access.log ──────────────────────────────────────────────────────
 
-● There are no requests.
+? There are no requests.
 
 What changed
   The log is too short to compare.

@@ -9,7 +9,10 @@ import type { TokenCursor } from "./token-cursor.js";
 import type { Token } from "./tokens.js";
 
 export function parseFrom(cursor: TokenCursor): SyntaxSource {
-  if (!cursor.takeKeywords("from")) return noted(cursor, { from: null, isOfUnparsed: false, qualifiers: ["logs"] });
+  if (!cursor.takeKeywords("from")) {
+    const reference = [cursor.lastEnd, cursor.lastEnd] as const;
+    return noted(cursor, { from: null, isOfUnparsed: false, reference, qualifiers: ["logs"] });
+  }
   let source: SyntaxSource = parseTable(cursor);
   while (isJoinAhead(cursor)) source = parseJoin(cursor, source);
   if (cursor.isSymbol(",")) throw cursor.failure("not-supported", "several tables in FROM need JOIN … ON a = b");
@@ -60,16 +63,18 @@ export function parseColumnNames(cursor: TokenCursor): readonly string[] | null 
 function parseTable(cursor: TokenCursor): SyntaxLogs | SyntaxTable {
   const token = cursor.peek();
   const aliasOf = (): string | null => (cursor.takeKeywords("as") ? cursor.next().text : takeAlias(cursor));
+  const logs = (from: string | null, isOfUnparsed = false): SyntaxLogs => {
+    const reference = [token.start, cursor.lastEnd] as const;
+    const qualifiers = [...(isOfUnparsed ? ["unparsed"] : []), "logs", ...listed(aliasOf())];
+    return noted(cursor, { from, isOfUnparsed, reference, qualifiers });
+  };
   if (cursor.isSymbol("(")) {
     const query = parseSubquery(cursor);
     const alias = aliasOf();
     const columnNames = alias === null ? null : parseColumnNames(cursor);
     return { kind: "query", query, columnNames, qualifiers: alias === null ? [] : [alias], start: token.start };
   }
-  if (cursor.isKeyword("unparsed") && cursor.isSymbol("(", 1)) {
-    const from = parseUnparsed(cursor);
-    return noted(cursor, { from, isOfUnparsed: true, qualifiers: ["unparsed", "logs", ...listed(aliasOf())] });
-  }
+  if (cursor.isKeyword("unparsed") && cursor.isSymbol("(", 1)) return logs(parseUnparsed(cursor), true);
   if (cursor.isSymbol("(", 1)) {
     const help = "write the files in single quotes: FROM 'logs/*.log'";
     throw cursor.failure("not-supported", `FROM ${token.text}(…) is not supported; ${help}`);
@@ -77,7 +82,7 @@ function parseTable(cursor: TokenCursor): SyntaxLogs | SyntaxTable {
   if (token.kind === "string") {
     const from = quotedFiles(cursor);
     cursor.next();
-    return noted(cursor, { from, isOfUnparsed: false, qualifiers: ["logs", ...listed(aliasOf())] });
+    return logs(from);
   }
   if ((token.kind !== "word" && token.kind !== "name") || RESERVED_WORDS.has(token.text.toLowerCase())) {
     throw cursor.unexpected("expected FROM logs or FROM 'files' in single quotes");
@@ -93,7 +98,7 @@ function parseTable(cursor: TokenCursor): SyntaxLogs | SyntaxTable {
     throw cursor.failure("unknown-table", `unknown table "${token.text}"${helpWithTable(cursor, token)}`);
   }
   cursor.next();
-  return noted(cursor, { from: null, isOfUnparsed: false, qualifiers: ["logs", ...listed(aliasOf())] });
+  return logs(null);
 }
 
 function helpWithTable({ sql, queries }: TokenCursor, { text, start }: Token): string {

@@ -149,6 +149,7 @@ function parseCall(cursor: TokenCursor, readExpression: ReadExpression): SyntaxE
     throw cursor.failure("not-supported", "WITHIN GROUP is not supported; write quantile(column, 0.95)");
   }
   const over = cursor.takeKeywords("over") ? parseWindow(cursor, readExpression) : null;
+  if (over !== null) cursor.queries.noteWindow();
   const call = { ...plain, star, distinct, filter, over, ...(orderBy === undefined ? {} : { orderBy }) };
   return { kind: "call", call, start: nameToken.start, end: cursor.lastEnd };
 }

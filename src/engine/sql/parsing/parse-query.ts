@@ -23,6 +23,8 @@ export interface SyntaxStatement {
   readonly uses: ReadonlyMap<number, number>;
   /** Whether a `*` means all columns of the logs. */
   readonly hasStars: boolean;
+  /** Whether the query may run in several stages: it has a subquery, a CTE, a set operation or a window function. */
+  readonly hasStages: boolean;
 }
 
 /** Parses one statement; throws a QueryError. */
@@ -34,13 +36,13 @@ export function parseStatement(sql: string): SyntaxStatement {
   cursor.takeSymbol(";");
   refuseRest(cursor);
   if (cursor.peek().kind === "end") {
-    const { uses, hasStars } = reader;
+    const { uses, hasStars, hasStages } = reader;
     const [main] = reader.logs;
     // A log that is joined with what is known of itself is read as one.
     const lookups = new Set(reader.joined.flatMap(({ from }) => (from === null || from === main?.from ? [] : [from])));
     const logs = [...reader.logs, ...reader.joined.filter(({ from }) => from === null || !lookups.has(from))];
     const queried = reader.queried.filter((from) => lookups.has(from));
-    return { query, logs, lookups: [...lookups], queried, uses, hasStars };
+    return { query, logs, lookups: [...lookups], queried, uses, hasStars, hasStages };
   }
   if (cursor.isKeyword("select")) throw cursor.failure("not-supported", "only one statement at a time is supported");
   if (CLAUSES.some((clause) => cursor.isKeyword(clause.toLowerCase()))) {
@@ -76,6 +78,7 @@ class StatementReader implements QueryReader {
   #isQueried = false;
   readonly uses = new Map<number, number>();
   hasStars = false;
+  hasStages = false;
   #lastNumber = 0;
   /** Queries of WITH that can be named here, in lower case. */
   #named: ReadonlyMap<string, NamedQuery> = new Map();
@@ -106,6 +109,10 @@ class StatementReader implements QueryReader {
   noteLogs(logs: SyntaxLogs): void {
     (this.#isJoined ? this.joined : this.logs).push(logs);
     if (this.#isQueried && logs.from !== null) this.queried.push(logs.from);
+  }
+
+  noteWindow(): void {
+    this.hasStages = true;
   }
 
   readJoined<Result>(read: () => Result): Result {
@@ -187,6 +194,7 @@ class StatementReader implements QueryReader {
 
   #nextNumber(): number {
     this.#lastNumber += 1;
+    this.hasStages ||= this.#lastNumber > 1;
     return this.#lastNumber;
   }
 

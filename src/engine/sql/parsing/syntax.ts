@@ -137,6 +137,8 @@ export interface SyntaxLogs {
   readonly isOfUnparsed: boolean;
   /** Names that may qualify a column. */
   readonly qualifiers: readonly string[];
+  /** Offsets of the table reference in the SQL text, without its alias. Empty if the SELECT has no FROM clause. */
+  readonly reference: readonly [start: number, end: number];
   readonly start: number;
 }
 

@@ -13,6 +13,7 @@ export interface QueryReader {
   named(name: string): NamedQuery | undefined;
   names(): readonly string[];
   noteLogs(logs: SyntaxLogs): void;
+  noteWindow(): void;
   /** Reads what stands on the right of a JOIN, where files are small tables. */
   readJoined<Result>(read: () => Result): Result;
 }

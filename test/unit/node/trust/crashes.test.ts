@@ -4,7 +4,7 @@ import { cpSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
-import { allSignedIn, keepSignedIn } from "../../../../src/cli/cluster/signed-in.js";
+import { allSignedIn, keepSignedIn } from "../../../../src/client/remote/signed-in.js";
 import { type Identity, loadIdentity } from "../../../../src/node/adapters/libp2p/identity.js";
 import { type ClusterFile, makeCluster, renewCluster } from "../../../../src/node/security/cluster-file.js";
 import { gainTrust } from "../../../../src/node/security/gain-trust.js";

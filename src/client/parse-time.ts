@@ -1,8 +1,8 @@
 /** Times on the command line: `2024-01-31T12:00:00Z`, `2024-01-31`, epoch seconds, or how long ago (`-1h`, `2d`). */
 
-import { parseInZone, type TimeZone } from "../../engine/functions/scalar/time-zone.js";
-import { parseInterval } from "../../engine/sql/literals.js";
-import { CommandError, EXIT } from "../exit-codes.js";
+import { parseInZone, type TimeZone } from "../engine/functions/scalar/time-zone.js";
+import { parseInterval } from "../engine/sql/literals.js";
+import { CommandError, EXIT } from "./exit-codes.js";
 
 /** Milliseconds since 1970 UTC. A date without an offset is one of `zone`, or of UTC. `flag` is for the message of the CommandError that anything else gives. */
 export function parseTime(text: string, nowMs: number, flag: string, zone?: TimeZone): number {

@@ -1,15 +1,14 @@
 /** Reaches nodes with the credential of their cluster, or in plain text where a cluster has none. */
 
-import { findNode } from "../../client/remote/find-node.js";
-import { NodeClient } from "../../client/remote/node-client.js";
-import type { NodeAccess } from "../../client/remote/roaming-client.js";
 import { isSocketAddress } from "../../node/adapters/grpc/node-address.js";
 import { nodeProblem, wantsCertificate } from "../../node/adapters/grpc/node-problem.js";
 import { greetSecurely } from "../../node/adapters/grpc/secure-greeting.js";
 import type { ListedMember } from "../../node/adapters/grpc/wire-cluster.js";
 import { ENDS_SOON_MS, endedText } from "../../node/security/callers.js";
-import { standardError } from "../output/standard-streams.js";
 import { hasOwnNode } from "./default-node.js";
+import { findNode } from "./find-node.js";
+import { NodeClient } from "./node-client.js";
+import type { NodeAccess } from "./roaming-client.js";
 import { allSignedIn, keepNodes, type SignedIn } from "./signed-in.js";
 
 /**
@@ -23,7 +22,7 @@ export class SignedAccess implements NodeAccess {
   #chosen: SignedIn | undefined;
 
   /** `warn` hears of a certificate that ends soon. */
-  constructor(warn: (line: string) => void = (line) => void standardError().write(line)) {
+  constructor(warn: (line: string) => void = (line) => void process.stderr.write(line)) {
     this.#warn = warn;
   }
 

@@ -13,6 +13,10 @@ export const EXIT = {
   failed: 5,
   /** No node reachable. */
   unreachable: 6,
+  /** `report --check`: the verdict is `bad`. */
+  bad: 7,
+  /** `report --check`: the verdict is `unknown`, because there are no records to judge. */
+  unknown: 8,
   /** Of `logmr-node`: it was retired, and must not be started again as it is; EX_CONFIG, for RestartPreventExitStatus. */
   retired: 78,
 } as const;

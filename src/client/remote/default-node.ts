@@ -5,7 +5,6 @@
 
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
-import { type Command, Option } from "commander";
 import { nameList } from "../../base/name-list.js";
 import { socketAddress } from "../../node/adapters/grpc/node-address.js";
 import { adminSocket } from "../../node/data-dir/admin-socket.js";
@@ -15,7 +14,7 @@ import { CommandError, EXIT } from "../exit-codes.js";
 import { allSignedIn } from "./signed-in.js";
 
 /** The data directory of the systemd service in deploy/systemd. */
-const SERVICE_DATA_DIR = "/var/lib/logmr";
+export const SERVICE_DATA_DIR = "/var/lib/logmr";
 
 /** Returns the default node's addresses, separated by commas, or undefined if there is none. */
 export function defaultNode(): string | undefined {
@@ -34,25 +33,6 @@ export const nodeOfSource = (from: string): string | undefined =>
 
 /** Whether this user can reach a local node through its admin socket, which needs no certificate. */
 export const hasOwnNode = (): boolean => findAdminSocket(dataDirsToSearch()) !== undefined;
-
-export const dataDirOption = (): Option =>
-  new Option(
-    "--data-dir <dir>",
-    "use the local node with this data directory; run as that node's user " +
-      `(default: $LOGMR_DATA_DIR, ~/.local/share/logmr or ${SERVICE_DATA_DIR})`,
-  );
-
-/** Adds `--data-dir`, as an alternative to `--node`, to a command and its subcommands. */
-export function withDataDir(command: Command): Command {
-  for (const each of [command, ...command.commands]) each.addOption(dataDirOption());
-  // Commander also runs this hook before the actions of subcommands.
-  return command.hook("preAction", (_command, action) => {
-    const { dataDir, node } = action.optsWithGlobals<{ readonly dataDir?: string; readonly node?: string }>();
-    if (dataDir === undefined) return;
-    if (node !== undefined) throw new CommandError(EXIT.usage, "--node and --data-dir name a node each: leave one out");
-    action.setOptionValue("node", localNode(dataDir));
-  });
-}
 
 /** Returns the address of a local node's admin socket. Throws a CommandError if this user cannot reach one. */
 export function localNode(dataDir?: string): string {

@@ -1,13 +1,13 @@
 /** The other end of `answering-process.ts`: answers the one question that the parent process sends, a block of rows at a time. */
 
 import { once } from "node:events";
-import { useCountriesOf } from "../../client/local/own-countries.js";
+import { timesOf as flagsToTimes } from "../../cli/options/time-options.js";
 import { isoTimestamp } from "../../engine/functions/scalar/calendar.js";
 import type { AnswerTable, Value as InnerValue, ResultColumn } from "../../job/result.js";
 import type { JobStatus } from "../../job/status.js";
 import { MEMORY_SIZE_HINT, parseMemorySize } from "../../runtime/memory-size.js";
 import { CommandError, EXIT, exitCodeOf } from "../exit-codes.js";
-import { timesOf as flagsToTimes } from "../options/time-options.js";
+import { useCountriesOf } from "../local/own-countries.js";
 import type { Question, Reply } from "./messages.js";
 import type { Summary, Value } from "./types.js";
 
@@ -51,11 +51,11 @@ async function answer({ sql, options }: Question): Promise<Summary> {
   const asked = { sql, allowIncomplete: options.allowIncomplete ?? false, ...timesOf(options), ...formatOf(options) };
   if (options.node !== undefined) {
     if (files.length > 0) throw usage("files are of this machine, and node names a cluster: leave one of them out");
-    const { runOnCluster } = await import("../cluster/cluster-client.js");
+    const { runOnCluster } = await import("../../cli/cluster/cluster-client.js");
     const { table, status } = await runOnCluster({ ...asked, node: options.node, quiet: true });
     return await deliver(table, status, []);
   }
-  const { askEmbedded } = await import("../../client/local/embedded.js");
+  const { askEmbedded } = await import("../local/embedded.js");
   return await askEmbedded({ ...asked, files, ...sizesOf(options) }, ({ table, status, notes }) =>
     deliver(table, status, notes),
   );

@@ -4,7 +4,7 @@ import { createWriteStream, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pipeline } from "node:stream/promises";
-import { CommandError, EXIT } from "./exit-codes.js";
+import { CommandError, EXIT } from "../exit-codes.js";
 
 /** The signals that end a process which does nothing about them, and how a shell shows each. */
 const EXIT_AFTER_SIGNAL = { SIGHUP: 129, SIGINT: 130, SIGTERM: 143 } as const;
