@@ -1,0 +1,205 @@
+/**
+ * Runs every command of the installed package against a secured node with a non-default data directory: first with cold
+ * caches, then with the client's code cache and the node's query cache. A new command needs an entry in `SCENARIOS`.
+ */
+
+import { execFile } from "node:child_process";
+import { mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import { gzipSync } from "node:zlib";
+import type { Command } from "commander";
+import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
+import { programWith } from "../../src/cli/program/client-program.js";
+import { COMMANDS } from "../../src/cli/program/lazy-commands.js";
+import { install, pack } from "./installed-package.js";
+import { environment, eventually, type NodeProcess, Processes } from "./node-process.js";
+
+const processes = new Processes();
+const { directory } = processes;
+const project = join(directory, "project");
+const bundles = join(project, "node_modules/logmr/dist/bin");
+const logs = join(directory, "logs");
+const dataDir = join(directory, "state");
+const LOCAL_NODE = ["--data-dir", dataDir];
+const RECOVERY = ["--recovery", join(dataDir, "recovery.key")];
+const LINE = '10.0.0.1 - - [10/Oct/2024:13:00:00 +0000] "GET / HTTP/1.1" 200 7\n';
+const COUNT = "SELECT count(*) AS lines FROM 'web:access.log*'";
+const ANSWER = '{"lines":300}\n';
+
+let node: NodeProcess;
+let skipReason: string | undefined;
+/** The home and working directory of the current scenario. */
+let home: string;
+let joinedCount = 0;
+
+/** Runs the installed `logmr` and returns its output. Rejects unless the exit code is 0. */
+async function logmr(...args: readonly string[]): Promise<string> {
+  const env = {
+    ...environment(),
+    HOME: home,
+    XDG_CONFIG_HOME: join(home, "config"),
+    XDG_DATA_HOME: join(home, "data"),
+  };
+  return (await promisify(execFile)(join(project, "node_modules/.bin/logmr"), args, { cwd: home, env })).stdout;
+}
+
+const onNode = (...args: readonly string[]): Promise<string> => logmr(...args, ...LOCAL_NODE);
+const submit = async (): Promise<string> => (await onNode("submit", COUNT)).trim();
+const token = async (...flags: readonly string[]): Promise<string> =>
+  (await onNode("cluster", "token", ...flags)).trim();
+const signIn = async (user: string): Promise<string> =>
+  logmr("login", node.listen, "--token", await token("--user", user));
+const queryAsUser = (): Promise<string> => logmr("query", COUNT, "--node", node.grpc);
+
+function startNode(...flags: readonly string[]): Promise<NodeProcess> {
+  const listeners = ["--listen", "--grpc", "--http"].flatMap((flag) => [flag, "127.0.0.1:0"]);
+  return processes.command(join(project, "node_modules/.bin/logmr-node"), [...listeners, "--threads", "1", ...flags]);
+}
+
+async function waitForMember(name: string, isListed: boolean): Promise<void> {
+  await eventually(async () => {
+    const seen = await onNode("members");
+    return seen.includes(`"${name}"`) === isListed ? { found: true, seen } : { seen };
+  });
+}
+
+/** Joins a second node, kills it, and returns its name. */
+async function lostNode(): Promise<string> {
+  const name = `lost-${++joinedCount}`;
+  const flags = ["--name", name, "--data-dir", join(home, name), "--join", node.listen, "--token", await token()];
+  const joined = await startNode(...flags);
+  await waitForMember(name, true);
+  joined.process.kill("SIGKILL");
+  await joined.ended;
+  return name;
+}
+
+const SCENARIOS: Readonly<Record<string, () => Promise<void>>> = {
+  query: async () => {
+    expect(await logmr("query", "SELECT count(*) AS lines", logs)).toBe(ANSWER);
+    expect(await onNode("query", COUNT)).toBe(ANSWER);
+  },
+  report: async () => {
+    expect(await logmr("report", logs, "--output", "html")).toMatch(/^<!doctype html>/i);
+    expect(await onNode("report", "web:access.log*", "--output", "json")).toContain("300");
+  },
+  detect: async () => expect(await logmr("detect", join(logs, "access.log"))).toContain("common"),
+  formats: async () => {
+    writeFileSync(
+      join(home, "formats.yaml"),
+      "mine:\n  format: '$remote_addr $status'\n  samples:\n    - line: 10.0.0.1 200\n      expect: { status: 200 }\n",
+    );
+    expect(await logmr("formats", "--formats", "formats.yaml")).toContain("mine");
+  },
+  submit: async () => expect(await onNode("submit", COUNT, "--wait")).toBe(ANSWER),
+  status: async () => {
+    const job = await submit();
+    expect(await onNode("status", job)).toContain(job);
+  },
+  result: async () => expect(await onNode("result", await submit())).toBe(ANSWER),
+  cancel: async () => {
+    const job = await submit();
+    await onNode("cancel", job);
+    expect(await onNode("status", job)).toMatch(/"state": "(?:CANCELL?ED|COMPLETED)"/);
+  },
+  jobs: async () => {
+    const job = await submit();
+    expect(await onNode("jobs")).toContain(job);
+  },
+  members: async () => expect(await onNode("members")).toContain('"first"'),
+  "members retire": async () => {
+    const name = await lostNode();
+    await onNode("members", "retire", name, "--yes");
+    await waitForMember(name, false);
+  },
+  sources: async () => expect(await onNode("sources")).toContain("access.log.1.gz"),
+  "cluster init": async () => {
+    await logmr("cluster", "init");
+    expect(readdirSync(home)).toEqual(expect.arrayContaining(["cluster.json", "recovery.key"]));
+    const started = await startNode("--trust", join(home, "cluster.json"), "--data-dir", join(home, "node"));
+    started.process.kill("SIGKILL");
+  },
+  "cluster token": async () => expect(await token()).toMatch(/^logmr-join-/),
+  login: async () => {
+    await signIn("ada");
+    expect(await queryAsUser()).toBe(ANSWER);
+  },
+  "cluster revoke": async () => {
+    await signIn("bob");
+    await onNode("cluster", "revoke", "bob");
+    await expect(queryAsUser()).rejects.toThrow(/logmr login|sign in/);
+  },
+  "cluster renew": async () => {
+    await signIn("eve");
+    await onNode("cluster", "renew", ...RECOVERY);
+    await expect(queryAsUser()).rejects.toThrow(/logmr login|sign in/);
+    expect(await onNode("query", COUNT)).toBe(ANSWER);
+  },
+  "cluster remove": async () => {
+    const name = await lostNode();
+    await onNode("cluster", "remove", name, ...RECOVERY, "--yes");
+    await waitForMember(name, false);
+  },
+  completion: async () => expect(await logmr("completion", "bash")).toContain("complete "),
+};
+
+/** Lists the commands below `parent`. A command such as `cluster`, which only groups subcommands, is not runnable. */
+function runnableCommands(parent: Command): readonly string[] {
+  return parent.commands.flatMap((command) => {
+    const isGroup = command.commands.length > 0 && command.options.length === 0;
+    const subcommands = runnableCommands(command).map((name) => `${command.name()} ${name}`);
+    return isGroup ? subcommands : [command.name(), ...subcommands];
+  });
+}
+
+const codeCaches = (): readonly string[] => readdirSync(bundles).filter((file) => file.endsWith(".cache"));
+
+function runScenarios(): void {
+  for (const [name, scenario] of Object.entries(SCENARIOS)) test(`logmr ${name}`, scenario);
+}
+
+afterAll(() => processes.close());
+
+test("Every command has a scenario", async () => {
+  const commands = runnableCommands(await programWith(COMMANDS, () => true));
+  expect(Object.keys(SCENARIOS).sort()).toEqual([...commands].sort());
+});
+
+describe("The installed package", () => {
+  beforeAll(async () => {
+    try {
+      install(project, pack(directory), (reason) => {
+        skipReason = reason;
+      });
+    } catch (error) {
+      if (skipReason === undefined) throw error;
+      return;
+    }
+    mkdirSync(logs);
+    writeFileSync(join(logs, "access.log"), LINE.repeat(100));
+    writeFileSync(join(logs, "access.log.1.gz"), gzipSync(LINE.replace("10/Oct", "09/Oct").repeat(200)));
+    node = await startNode("--new-cluster", "--name", "first", "--logs", `web=${logs}`, ...LOCAL_NODE);
+    // Without the warm-up program, the first command cannot create a new code cache.
+    for (const file of codeCaches()) rmSync(join(bundles, file));
+    renameSync(join(bundles, "warm-up.js"), join(directory, "warm-up.js"));
+  });
+
+  beforeEach((context) => {
+    if (skipReason !== undefined) context.skip(skipReason);
+    home = mkdtempSync(join(directory, "home-"));
+  });
+
+  describe("with cold caches", runScenarios);
+
+  test("creates a missing code cache after the first command", async () => {
+    expect(codeCaches()).toEqual([]);
+    renameSync(join(directory, "warm-up.js"), join(bundles, "warm-up.js"));
+    await logmr("formats");
+    await eventually(async () =>
+      codeCaches().length === 1 ? { found: true, seen: [] } : { seen: readdirSync(bundles) },
+    );
+  });
+
+  describe("with warm caches", runScenarios);
+});
