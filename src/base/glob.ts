@@ -38,10 +38,14 @@ export function compileGlob(glob: string): Glob {
   };
 }
 
-/** Of the files that a glob matches, those that are called so to the letter; all, when there are none. */
+/**
+ * If a file is literally named `glob`, drops the files that match only through wildcards. Entries that do not match at all
+ * are kept: they report problems, such as a directory that cannot be listed.
+ */
 export function exactOr<File>(glob: string, files: readonly File[], pathOf: (file: File) => string): readonly File[] {
-  const exact = files.filter((file) => pathOf(file) === glob);
-  return exact.length === 0 ? files : exact;
+  if (!files.some((file) => pathOf(file) === glob)) return files;
+  const { matches } = compileGlob(glob);
+  return files.filter((file) => pathOf(file) === glob || !matches(pathOf(file)));
 }
 
 /** A glob's directory without wildcards, with its slash or empty, and the glob below it. */

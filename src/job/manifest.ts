@@ -55,6 +55,10 @@ export interface ManifestFile {
   readonly mtimeMs: number;
   /** One digest of sampled pages for each of the file's span ranges, in order; see `vertex-key.ts`. */
   readonly spanDigests: readonly Digest[];
+  /** Part of every vertex key. Changes when the file is replaced, truncated or rewritten, but not when it is appended to. */
+  readonly generation?: string;
+  /** The source that owns the file, if `path` is a symlink into another source. Reading the file requires rights to both. */
+  readonly linkedSource?: string;
 }
 
 /** Some files that were asked for and are not in the manifest, because the submitter allowed an incomplete answer. */

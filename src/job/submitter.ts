@@ -15,7 +15,8 @@ export const includesSource = (sources: Sources, source: string): boolean =>
 
 /** The sources that a job reads, or would read if all of their holders were there; sorted. */
 export function sourcesOfJob({ files, lacking }: Pick<Manifest, "files" | "lacking">): readonly string[] {
-  return [...new Set([...files, ...(lacking?.parts ?? [])].map(({ source }) => source))].sort();
+  const named = [...files, ...(lacking?.parts ?? [])].map(({ source }) => source);
+  return [...new Set([...named, ...files.flatMap(({ linkedSource }) => linkedSource ?? [])])].sort();
 }
 
 /** Why a job may not be worked for: it would read what its submitter may not. Undefined for nothing. */

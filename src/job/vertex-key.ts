@@ -135,6 +135,7 @@ export class VertexKeys {
       format: formatWithin(file.format, range),
       range: [range.start, range.end],
       content: this.#rangeDigest(file, vertex),
+      generation: file.generation,
       version: isSealed(file, range) ? undefined : [file.size, file.mtimeMs],
       semantics: this.#manifest.semanticsVersion,
     };

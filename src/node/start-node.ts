@@ -21,6 +21,7 @@ import { DirectoryCatalog } from "../sources/catalog/source-catalog.js";
 import { openAdminServer } from "./adapters/grpc/admin-server.js";
 import { adminService } from "./adapters/grpc/admin-service.js";
 import type { Audit } from "./adapters/grpc/audit-calls.js";
+import { clearCacheHandler } from "./adapters/grpc/clear-cache.js";
 import { GrpcExchange } from "./adapters/grpc/exchange.js";
 import { MemberCheckOverTcp } from "./adapters/grpc/member-check.js";
 import { openGrpcServer } from "./adapters/grpc/server.js";
@@ -185,8 +186,8 @@ async function assemble(
   });
   closers.push(watchSharedSources(driver, catalog, watched, processClock));
   closers.push(keepJournal(journal, driver, () => store.diskUse()));
-  grpc.serve(driver, finder, revocations);
-  const served = { node: driver, finder, revocations };
+  const served = { node: driver, finder, revocations, clearCache: clearCacheHandler(driver, store, trust, log) };
+  grpc.serve(served);
   closers.push(await openAdminServer(config.dataDir, served, adminService(trust, self.listen), log, audit));
   metrics.serve(driver);
   http.serve(metrics, driver);

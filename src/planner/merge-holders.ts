@@ -48,11 +48,20 @@ export function mergeHolders(source: string, answers: readonly HolderAnswer[]): 
     return `${name} lacks ${amount} of "${source}" that others have: is it mounted?`;
   });
   return {
-    files: [...files.filter(({ path }) => !withProblem.has(path)), ...repacked],
+    files: [
+      ...files.filter(({ path }) => !withProblem.has(path)).map((file) => withGenerations(file, byPath)),
+      ...repacked,
+    ],
     readers: hasAll ? new Map() : readersOf(files, byPath, answers.length),
     notes,
     isDifferent: notes.length > 0 || files.length > byPath.size || repacked.length > 0,
   };
+}
+
+/** Each holder tracks generations on its own, and a change that any of them detects must invalidate the cache. */
+function withGenerations(file: FileDescription, byPath: ReadonlyMap<string, readonly Version[]>): FileDescription {
+  const generations = new Set(byPath.get(file.path)?.flatMap((version) => version.file.generation ?? []));
+  return generations.size <= 1 ? file : { ...file, generation: [...generations].sort().join(" ") };
 }
 
 /** Of files that not everybody has. */

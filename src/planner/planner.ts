@@ -231,7 +231,8 @@ function threadsOf(files: readonly SourceFile[]): number {
 const textOf = ({ path, format, scanSize }: ManifestFile): TextOfFormat => ({ path, format, isEmpty: scanSize === 0 });
 
 function manifestFile(file: SourceFile, spanLevel: SpanLevel, format: string): ManifestFile {
-  const { path, size, scanSize, sealedSize, mtimeMs, leafDigests, encoding } = file.description;
+  const { path, size, scanSize, sealedSize, mtimeMs, leafDigests, encoding, generation, linkedSource } =
+    file.description;
   return {
     source: file.source,
     path,
@@ -243,6 +244,8 @@ function manifestFile(file: SourceFile, spanLevel: SpanLevel, format: string): M
     sealedSize: Math.max(0, sealedSize - reachOf(format)),
     mtimeMs,
     ...(encoding === undefined ? {} : { encoding }),
+    ...(generation === undefined ? {} : { generation }),
+    ...(linkedSource === undefined ? {} : { linkedSource }),
     spanDigests: foldDigests(leafDigests, spanRangeLevelOf(spanLevel, file.description)),
   };
 }

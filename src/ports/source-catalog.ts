@@ -16,6 +16,10 @@ export interface FileDescription {
   readonly encoding?: Encoding;
   /** Digests of the sampled pages, one for each leaf. */
   readonly leafDigests: readonly Digest[];
+  /** See `ManifestFile.generation`. */
+  readonly generation?: string;
+  /** See `ManifestFile.linkedSource`. */
+  readonly linkedSource?: string;
   /** Why it cannot be read; the sizes are 0 then. Absent for a readable file. */
   readonly problem?: string;
   /** What to tell of it with every answer, such as that a packed copy beside it is left out. With a problem: no answer misses it. */

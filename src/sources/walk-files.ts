@@ -1,77 +1,92 @@
-/** The files below a directory, for a node's sources and for the arguments of a command alike. */
+/** Expands a glob below a directory. */
 
-import type { Dirent } from "node:fs";
-import { readdir, stat } from "node:fs/promises";
-import { join } from "node:path";
+import { readdir, realpath, stat } from "node:fs/promises";
+import { join, sep } from "node:path";
 import { compileGlob } from "../base/glob.js";
 import type { QuietDirectories } from "./copies/quiet-directories.js";
 
-export interface Listing {
-  /** Paths below the directory, sorted. */
+/** All paths are relative to the root of the walk. */
+export interface Walk {
+  /** Sorted. */
   readonly paths: readonly string[];
-  /** Links to files that lead back to themselves: nothing is behind them, and somebody meant something else. */
-  readonly loops: readonly string[];
-  /** Directories that could not be listed, and other reasons why paths may be missing. */
+  /** Directories that could not be listed. */
   readonly problems: readonly { readonly path: string; readonly problem: string }[];
+  /** Symlinks to directories that may contain matching files but were not followed. */
+  readonly skippedLinks: readonly string[];
 }
 
 interface WalkOptions {
-  /** Whether a link to a directory, at a path below the root, may be followed; any may if it is absent. */
+  /** Whether a symlink to a directory may be followed. By default, any may. */
   readonly mayFollow?: (path: string) => boolean;
-  /** Takes down what tells later whether the paths still mean the same files. */
+  /** Records the directories visited, so that the caller can check cheaply whether the listing is still current. */
   readonly directories?: QuietDirectories;
 }
 
 /**
- * The paths below `root` that match the glob: regular files, links to them, and links behind which this process may not
- * look. Below `**` links to directories are not followed: what they lead to counts once, where it is. Elsewhere they are, if
- * they may be. A root that is not there is empty.
+ * Finds regular files, symlinks to them, and symlinks that cannot be resolved, so that opening them reports the error. `**` does
+ * not follow symlinks to directories, which could form cycles. A root that does not exist is empty.
  */
 export async function walkFiles(
   root: string,
   glob: string,
   { mayFollow = () => true, directories }: WalkOptions = {},
-): Promise<Listing> {
+): Promise<Walk> {
   const { matches, reachesInto } = compileGlob(glob);
   const paths: string[] = [];
-  const loops: string[] = [];
+  const skippedLinks: string[] = [];
   const problems: { path: string; problem: string }[] = [];
+  const visitLink = async (path: string): Promise<void> => {
+    directories?.doubt();
+    if (!matches(path) && !reachesInto(path)) return;
+    const target = await targetKindOf(join(root, path));
+    if (matches(path) && target !== "directory") {
+      if (target !== "other") paths.push(path);
+    } else if ((target === "directory" || target === "inaccessible") && reachesInto(path)) {
+      const isNamed = reachesInto(path, "link");
+      if (isNamed && mayFollow(path)) await walk(path);
+      // A target below the root is visited under its own name.
+      else if (isNamed || !(await leadsBelow(join(root, path), root))) skippedLinks.push(path);
+    }
+  };
   const walk = async (relative: string): Promise<void> => {
     directories?.note(join(root, relative));
     const entries = await readdir(join(root, relative), { withFileTypes: true }).catch((error: unknown) => {
-      if (!isAbsence(error)) problems.push({ path: relative, problem: `cannot be listed: ${codeOf(error)}` });
+      if (!isNotFound(error)) problems.push({ path: relative, problem: `cannot be listed: ${codeOf(error)}` });
       return [];
     });
     for (const entry of entries) {
       const path = relative === "" ? entry.name : `${relative}/${entry.name}`;
-      if (entry.isSymbolicLink()) directories?.doubt();
-      if (entry.isDirectory()) {
+      if (entry.isSymbolicLink()) await visitLink(path);
+      else if (entry.isDirectory()) {
         if (reachesInto(path)) await walk(path);
-      } else if (matches(path) && (entry.isFile() || (await isFile(entry, join(root, path))))) paths.push(path);
-      else if (matches(path) && (await isLoop(entry, join(root, path)))) loops.push(path);
-      else if (entry.isSymbolicLink() && reachesInto(path, "link") && mayFollow(path)) await walk(path);
+      } else if (path === glob || (entry.isFile() && matches(path))) paths.push(path);
     }
   };
   await walk("");
-  return { paths: paths.sort(), loops, problems };
+  return { paths: paths.sort(), problems, skippedLinks };
 }
 
-async function isFile(entry: Dirent, path: string): Promise<boolean> {
-  if (!entry.isSymbolicLink()) return entry.isFile();
+async function targetKindOf(link: string): Promise<"file" | "directory" | "loop" | "inaccessible" | "other"> {
   try {
-    return (await stat(path)).isFile();
+    const target = await stat(link);
+    return target.isFile() ? "file" : target.isDirectory() ? "directory" : "other";
   } catch (error) {
-    return !isAbsence(error);
+    return isNotFound(error) ? "other" : codeOf(error) === "ELOOP" ? "loop" : "inaccessible";
   }
 }
 
-async function isLoop(entry: Dirent, path: string): Promise<boolean> {
-  const failure = entry.isSymbolicLink() ? await stat(path).catch(codeOf) : "";
-  return failure === "ELOOP";
-}
+const leadsBelow = (link: string, root: string): Promise<boolean> =>
+  Promise.all([realpath(link), realpath(join(root, "."))]).then(
+    ([target, directory]) => isWithin(target, directory),
+    () => false,
+  );
 
-/** Not there, a link where none may be, a socket or a device without a driver. */
-export const isAbsence = (error: unknown): boolean => ["ENOENT", "ENOTDIR", "ELOOP", "ENXIO"].includes(codeOf(error));
+/** Whether `path` is `directory` or below it. Both are absolute and resolved. */
+export const isWithin = (path: string, directory: string): boolean =>
+  path === directory || path.startsWith(directory === sep ? sep : directory + sep);
+
+/** Whether the error means that there is no such file. ENOTDIR is ENOENT for a path that leads through a regular file. */
+export const isNotFound = (error: unknown): boolean => ["ENOENT", "ENOTDIR"].includes(codeOf(error));
 
 export const codeOf = (error: unknown): string =>
   error instanceof Error && "code" in error ? String(error.code) : String(error);

@@ -106,6 +106,13 @@ export const COMMANDS: readonly LazyCommand[] = [
     load: async () => (await import("../commands/sources.js")).sourcesCommand(),
   },
   {
+    name: "cache",
+    usage: "COMMAND",
+    description: "manage the query cache of a cluster",
+    examples: ["logmr cache clear", "logmr cache clear --results"],
+    load: async () => (await import("../commands/cache.js")).cacheCommand(),
+  },
+  {
     name: "cluster",
     usage: "COMMAND",
     description: "let machines and people in, and put them out",

@@ -1,7 +1,12 @@
 /** A client of any node: the services `Jobs` and `Cluster` as promises. */
 
 import { status as code, Metadata, type ServiceError } from "@grpc/grpc-js";
-import { ClusterClient, type RevokeResponse, type SourceFile } from "../../generated/logmr/v1/cluster.js";
+import {
+  type ClearCacheResponse,
+  ClusterClient,
+  type RevokeResponse,
+  type SourceFile,
+} from "../../generated/logmr/v1/cluster.js";
 import {
   type GetResultResponse,
   JobsClient,
@@ -221,6 +226,13 @@ export class NodeClient {
   async revoke(name: string): Promise<RevokeResponse> {
     return await this.#call<RevokeResponse>((done) =>
       this.#cluster.revoke({ name }, new Metadata(), withTimeout(), done),
+    );
+  }
+
+  /** Clears the cache of every reachable node. With `results`, also deletes finished jobs. */
+  async clearCache(results: boolean): Promise<ClearCacheResponse> {
+    return await this.#call<ClearCacheResponse>((done) =>
+      this.#cluster.clearCache({ results, thisNodeOnly: false }, new Metadata(), withTimeout(), done),
     );
   }
 

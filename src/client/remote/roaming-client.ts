@@ -34,6 +34,7 @@ export type NodeCalls = Pick<
   | "members"
   | "retire"
   | "revoke"
+  | "clearCache"
   | "sources"
   | "watch"
   | "result"
@@ -106,6 +107,10 @@ export class RoamingClient {
 
   revoke(name: string): ReturnType<NodeClient["revoke"]> {
     return this.#ask((node) => node.revoke(name));
+  }
+
+  clearCache(results: boolean): ReturnType<NodeClient["clearCache"]> {
+    return this.#ask((node) => node.clearCache(results));
   }
 
   sources(): Promise<ListedSources> {

@@ -184,6 +184,12 @@ export class JobCore {
       case "tick":
         this.#onTick(nowMs);
         break;
+      case "delete-finished":
+        for (const { id, record } of this.#table.all()) {
+          this.#table.onRetired(nowMs, { kind: "retired", jobId: id, manifestDigest: record.manifestDigest });
+        }
+        this.#table.remember(nowMs);
+        break;
       case "leave":
         this.#onLeave(nowMs);
         break;

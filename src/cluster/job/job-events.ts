@@ -88,6 +88,8 @@ export type JobInput =
       readonly failure: JobFailure;
     }
   | { readonly kind: "tick" }
+  /** Deletes all finished jobs, as if their retention period had ended. */
+  | { readonly kind: "delete-finished" }
   /** This node goes: its roots are for others, and it takes nothing new. */
   | { readonly kind: "leave" };
 

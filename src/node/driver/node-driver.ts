@@ -242,6 +242,11 @@ export class NodeDriver implements NodeService {
     this.#clients.cancel(id, done);
   }
 
+  /** Deletes finished jobs and their results before their retention period ends. */
+  deleteFinishedJobs(): void {
+    this.#inbox.job({ kind: "delete-finished" });
+  }
+
   jobs(): readonly JobStatus[] {
     return this.#jobs.statuses();
   }

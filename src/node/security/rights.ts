@@ -35,6 +35,7 @@ export const RIGHTS: Readonly<Record<string, Row>> = {
   "/logmr.v1.Cluster/ListSources": OVER_SOURCES,
   "/logmr.v1.Cluster/RetireMember": LOCAL,
   "/logmr.v1.Cluster/Revoke": { admin: "all" },
+  "/logmr.v1.Cluster/ClearCache": { admin: "all", node: "all" },
   "/logmr.v1.Jobs/Submit": { submit: "own-sources", admin: "all" },
   "/logmr.v1.Jobs/GetStatus": SEE_JOBS,
   "/logmr.v1.Jobs/WatchStatus": SEE_JOBS,
@@ -56,6 +57,7 @@ export const RIGHTS: Readonly<Record<string, Row>> = {
 export const AUDITED: ReadonlySet<string> = new Set([
   "/logmr.v1.Admin/CreateToken",
   "/logmr.v1.Admin/Renew",
+  "/logmr.v1.Cluster/ClearCache",
   "/logmr.v1.Cluster/ListSources",
   "/logmr.v1.Cluster/RetireMember",
   "/logmr.v1.Cluster/Revoke",

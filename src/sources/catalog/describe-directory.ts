@@ -3,7 +3,7 @@
  * cut while they are described. What is described stays open, so that a job finds it.
  */
 
-import { closeSync, fstatSync, openSync, readSync, realpathSync } from "node:fs";
+import { closeSync, fstatSync, openSync, readSync } from "node:fs";
 import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import type { Encoding } from "../../job/manifest.js";
@@ -18,8 +18,9 @@ import { identityOf } from "../file-identity.js";
 import { unreadableFile } from "../unreadable-file.js";
 import { describeFile, locatedFile } from "./describe-file.js";
 import { DescribedBefore } from "./described-before.js";
+import type { FileGenerations } from "./file-generations.js";
 import { canReopen, MAX_LISTED_FILES } from "./listed-files.js";
-import { SourceDirectory } from "./source-directory.js";
+import { type ConfinedFile, type PathProblem, SourceDirectory, type SourceScope } from "./source-directory.js";
 
 export interface InspectedFile {
   readonly description: FileDescription;
@@ -31,10 +32,7 @@ export interface InspectedFile {
   readonly descriptor?: number;
 }
 
-export interface DirectoryQuestion extends Pick<FileQuestion, "glob" | "detail"> {
-  readonly directory: string;
-  /** Directories that links in it may lead to. */
-  readonly linkTargets: readonly string[];
+export interface DirectoryQuestion extends Pick<FileQuestion, "glob" | "detail">, SourceScope {
   readonly wallMs: number;
 }
 
@@ -45,7 +43,7 @@ interface Look {
   readonly moment: LookMoment;
   readonly files: FileLook;
   /** The youngest files, which are those that somebody rotates; all are closed when they are of no more use. */
-  readonly opened: ReadonlyMap<string, number>;
+  readonly opened: ReadonlyMap<string, ConfinedFile>;
   readonly locate: (path: string) => string;
 }
 
@@ -54,20 +52,19 @@ export class DirectoryDescriber {
   readonly #before = new DescribedBefore();
   readonly #copies = new PackedCopies();
   readonly #mirrors = new Set<string>();
+  readonly #generations: FileGenerations;
 
-  constructor(members: Pick<MemberFiles, "describe">) {
+  constructor(members: Pick<MemberFiles, "describe">, generations: FileGenerations) {
+    this.#generations = generations;
     this.#members = members;
   }
 
   async describe(question: DirectoryQuestion): Promise<readonly InspectedFile[]> {
-    let source: SourceDirectory;
-    try {
-      source = new SourceDirectory(question.directory, question.linkTargets);
-    } catch (error) {
-      return [unreadable(question.glob, reasonOf(error))];
-    }
+    const source = new SourceDirectory(question);
     const copying = new GrowingCopies(this.#mirrors);
-    return await untilSettled((moment) => this.#look(source, question, moment, copying));
+    const files = await untilSettled((moment) => this.#look(source, question, moment, copying));
+    this.#generations.save();
+    return files;
   }
 
   /** Undefined if something moved, and there is time for another look. */
@@ -90,9 +87,9 @@ export class DirectoryDescriber {
       const described = await this.#describeListed(look);
       const found = described && this.#withoutGrowingCopies(described, question.wallMs, moment, copying);
       for (const { descriptor } of found ?? []) if (descriptor !== undefined) inUse.add(descriptor);
-      return found && [...problems.map(({ path, problem }) => unreadable(path, problem)), ...found];
+      return found && [...problems.map(withProblem), ...found];
     } finally {
-      for (const descriptor of opened.values()) if (!inUse.has(descriptor)) closeSync(descriptor);
+      for (const { descriptor } of opened.values()) if (!inUse.has(descriptor)) closeSync(descriptor);
     }
   }
 
@@ -100,8 +97,9 @@ export class DirectoryDescriber {
     const { source, question, opened } = look;
     const open = (path: string): number | undefined => {
       const held = opened.get(path);
-      const descriptor = held === undefined ? source.open(path) : reopen(held);
-      return typeof descriptor === "string" ? undefined : descriptor;
+      if (held !== undefined) return reopen(held.descriptor);
+      const file = source.open(path);
+      return file !== undefined && "descriptor" in file ? file.descriptor : undefined;
     };
     const { locate } = look;
     const looking = { open, copies: this.#copies, wallMs: question.wallMs, locate };
@@ -114,7 +112,11 @@ export class DirectoryDescriber {
       const found = await this.#describePath(path, look);
       if (found === undefined) return undefined;
       const note = notes.get(path);
-      files.push(...(note === undefined ? found : found.map((file) => withNote(file, note))));
+      files.push(
+        ...(note === undefined
+          ? found
+          : found.map((file) => (file.description.problem === undefined ? withNote(file, note) : file))),
+      );
     }
     return files;
   }
@@ -126,19 +128,24 @@ export class DirectoryDescriber {
   ): Promise<readonly InspectedFile[] | undefined> {
     const before = files.get(path);
     const held = opened.get(path);
-    const descriptor = held ?? source.open(path);
-    if (descriptor === "unreadable") return [unreadable(path, "cannot be opened by this node's user")];
-    if (descriptor === "outside") return [linkOutside(path, locate(path))];
-    if (descriptor === "absent") {
+    const file = held ?? source.open(path);
+    if (file === undefined) {
       const isGone = before !== undefined && lookAt([path], locate).get(path) === undefined;
       return isGone && !moment.isLast ? undefined : [];
     }
+    if ("problem" in file) return [withProblem(file)];
+    const { descriptor, linkedSource } = file;
     const hasMoved = (): boolean => {
       const now = fstatSync(descriptor);
       return before === undefined || identityOf(now) !== identityOf(before) || now.size < before.size;
     };
     try {
-      const found = await this.#describeOpen(descriptor, path, question);
+      const lineage = {
+        ...(question.detail === "versions" && { generation: this.#generations.generationOf(locate(path), descriptor) }),
+        ...(linkedSource !== undefined && { linkedSource }),
+      };
+      const described = await this.#describeOpen(descriptor, path, question);
+      const found = described.map((one) => ({ ...one, description: { ...one.description, ...lineage } }));
       if (hasMoved() && !moment.isLast) return undefined;
       // The members of an archive are read through a descriptor of its own.
       const isItself = held !== undefined && found[0]?.description.path === path;
@@ -197,12 +204,8 @@ const unreadable = (path: string, problem: string): InspectedFile => ({
   identity: undefined,
 });
 
-/** A link that nobody has allowed is no part of the source; whoever misses its lines is told why. */
-function linkOutside(path: string, link: string): InspectedFile {
-  const problem = `is a link out of the source, to ${realpathSync(link)}`;
-  const note = `"${path}" is left out: it ${problem}. Allow it on that node: --follow-links DIR.`;
-  return withNote(unreadable(path, problem), note);
-}
+const withProblem = ({ path, problem, note }: PathProblem): InspectedFile =>
+  note === undefined ? unreadable(path, problem) : withNote(unreadable(path, problem), note);
 
 const withNote = (file: InspectedFile, note: string): InspectedFile => ({
   ...file,
@@ -215,14 +218,18 @@ function openYoungest(
   source: SourceDirectory,
   files: FileLook,
   detail: FileQuestion["detail"],
-): ReadonlyMap<string, number> {
+): ReadonlyMap<string, ConfinedFile> {
   if (detail !== "versions" || !canReopen) return new Map();
   const youngest = [...files]
     .flatMap(([path, stats]) => (stats === undefined ? [] : [{ path, mtimeMs: stats.mtimeMs }]))
     .sort((left, right) => right.mtimeMs - left.mtimeMs)
     .slice(0, MAX_LISTED_FILES);
   const opened = youngest.map(({ path }) => [path, source.open(path)] as const);
-  return new Map(opened.filter((entry): entry is readonly [string, number] => typeof entry[1] === "number"));
+  return new Map(
+    opened.filter(
+      (entry): entry is readonly [string, ConfinedFile] => entry[1] !== undefined && "descriptor" in entry[1],
+    ),
+  );
 }
 
 const wasCut = ({ description, descriptor }: InspectedFile): boolean =>

@@ -166,7 +166,7 @@ const openedAt = ({ encoding }: ManifestFile, realPath: string): OpenOutcome => 
 const opened = (file: ManifestFile, descriptor: number): OpenOutcome => openedAt(file, `/proc/self/fd/${descriptor}`);
 
 const versionOf = (file: ManifestFile): string =>
-  `${file.source}\0${file.path}\0${file.size}\0${file.mtimeMs}\0${file.spanDigests.join("")}`;
+  `${file.source}\0${file.path}\0${file.size}\0${file.mtimeMs}\0${file.generation}\0${file.spanDigests.join("")}`;
 
 /** Whether the sampled pages are those of the manifest. How far its digests are folded shows in their number. */
 export function isContentOf(file: ManifestFile, leaves: readonly Digest[]): boolean {

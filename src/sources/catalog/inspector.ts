@@ -4,7 +4,6 @@
  */
 
 import { closeSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parentPort, workerData } from "node:worker_threads";
 import { assert } from "../../base/assert.js";
@@ -13,11 +12,10 @@ import type { Encoding } from "../../job/manifest.js";
 import { MemberFiles } from "../archives/member-files.js";
 import { DirectoryDescriber, type DirectoryQuestion, type InspectedFile } from "./describe-directory.js";
 import { describeFile, digestsOf, locatedFile } from "./describe-file.js";
-import { SourceDirectory } from "./source-directory.js";
+import { FileGenerations } from "./file-generations.js";
+import { SourceDirectory, type SourceScope } from "./source-directory.js";
 
-export interface MemberQuestion {
-  readonly directory: string;
-  readonly linkTargets: readonly string[];
+export interface MemberQuestion extends SourceScope {
   /** Of the archive, below the directory. */
   readonly archive: string;
   readonly member: string;
@@ -58,9 +56,9 @@ async function serve(request: InspectorRequest): Promise<InspectorReply> {
   }
 }
 
-const members = new MemberFiles(typeof workerData === "string" ? workerData : tmpdir());
-
-const directories = new DirectoryDescriber(members);
+const dataDir = String(workerData);
+const members = new MemberFiles(dataDir);
+const directories = new DirectoryDescriber(members, new FileGenerations(dataDir));
 
 async function findMember({
   directory,
@@ -70,8 +68,9 @@ async function findMember({
   fileBytes,
   wallMs,
 }: MemberQuestion & { readonly wallMs: number }) {
-  const descriptor = new SourceDirectory(directory, linkTargets).open(archive);
-  if (typeof descriptor === "string") return undefined;
+  const file = new SourceDirectory({ directory, linkTargets }).open(archive);
+  if (file === undefined || "problem" in file) return undefined;
+  const { descriptor } = file;
   try {
     const findEncoding = async (): Promise<Encoding | undefined> => {
       const found = await describeFile(locatedFile(descriptor), archive, { wallMs, detail: "names" });

@@ -1,10 +1,10 @@
 /** The log files that this node offers: the port of `ports/source-catalog.ts` over declared directories. */
 
 import { closeSync, fstatSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { SourceOffer } from "../../cluster/member.js";
 import { isEncoding, type ManifestFile } from "../../job/manifest.js";
+import { includesSource, type Sources } from "../../job/submitter.js";
 import type { Clock } from "../../ports/clock.js";
 import type { FileDescription, FileQuestion, OpenOutcome, SourceCatalog } from "../../ports/source-catalog.js";
 import { identityOf } from "../file-identity.js";
@@ -14,7 +14,7 @@ import { FileInspector } from "./file-inspector.js";
 import { HeldFiles, isContentOf } from "./held-files.js";
 import type { MemberQuestion } from "./inspector.js";
 import { ListedFiles } from "./listed-files.js";
-import { SourceDirectory } from "./source-directory.js";
+import { SourceDirectory, type SourceScope } from "./source-directory.js";
 
 export interface DeclaredSource extends SourceOffer {
   readonly directory: string;
@@ -26,17 +26,12 @@ const CLOSE_IDLE_EVERY_MS = 60_000;
 /** Files whose version this node has told others; older ones are forgotten. */
 const MAX_REMEMBERED = 10_000;
 
-interface Offered {
-  readonly offer: DeclaredSource;
-  readonly directory: SourceDirectory;
-}
-
 /** A version of a file, as a manifest names it. */
 const versionOf = (source: string, { path, size, mtimeMs }: Pick<ManifestFile, "path" | "size" | "mtimeMs">): string =>
   `${source}\0${path}\0${size}\0${mtimeMs}`;
 
 export class DirectoryCatalog implements SourceCatalog {
-  #sources: ReadonlyMap<string, Offered> = new Map();
+  #sources: readonly DeclaredSource[] = [];
   readonly #clock: Pick<Clock, "nowMs" | "wallMs">;
   readonly #inspector: FileInspector;
   #linkTargets: readonly string[] = [];
@@ -54,10 +49,10 @@ export class DirectoryCatalog implements SourceCatalog {
   constructor(
     sources: readonly DeclaredSource[],
     clock: Pick<Clock, "nowMs" | "wallMs">,
-    unpackDirectory: string = tmpdir(),
+    dataDir: string,
     linkTargets: readonly string[] = [],
   ) {
-    this.#inspector = new FileInspector(unpackDirectory);
+    this.#inspector = new FileInspector(dataDir);
     this.#held = new HeldFiles(this.#inspector);
     this.offer(sources, linkTargets);
     this.#clock = clock;
@@ -69,23 +64,32 @@ export class DirectoryCatalog implements SourceCatalog {
 
   /** Offers these sources from now on, and no others. Throws as the constructor does. */
   offer(sources: readonly DeclaredSource[], linkTargets: readonly string[]): void {
-    // What one source offers may be had through another one, too.
-    this.#linkTargets = [...sources.map(({ directory }) => directory), ...linkTargets];
-    const entries = sources.map((offer) => [
-      offer.name,
-      { offer, directory: new SourceDirectory(offer.directory, this.#linkTargets) },
-    ]);
-    this.#sources = new Map(entries as [string, Offered][]);
+    this.#sources = sources;
+    this.#linkTargets = linkTargets;
   }
 
-  describe({ source, glob, detail }: FileQuestion, done: (files: readonly FileDescription[]) => void): void {
-    const offered = this.#sources.get(source);
-    if (offered === undefined) {
+  /** Returns what a job may reach through a source if it may read the `permitted` sources. */
+  #scopeOf(source: string, permitted: Sources): SourceScope | undefined {
+    const own = this.#sources.find(({ name }) => name === source);
+    const linkTargets = [
+      // Sources come first: they win over a `--follow-links` of the same directory.
+      ...this.#sources.map(({ name, directory }) => ({
+        directory,
+        source: name,
+        isPermitted: includesSource(permitted, name),
+      })),
+      ...this.#linkTargets.map((directory) => ({ directory, isPermitted: true })),
+    ];
+    return own && { directory: own.directory, linkTargets };
+  }
+
+  describe({ source, glob, detail, submitter }: FileQuestion, done: (files: readonly FileDescription[]) => void): void {
+    const scope = this.#scopeOf(source, submitter?.sources ?? "all");
+    if (scope === undefined) {
       done([]);
       return;
     }
-    const { directory } = offered.offer;
-    const question = { directory, linkTargets: this.#linkTargets, glob, detail, wallMs: this.#clock.wallMs() };
+    const question = { ...scope, glob, detail, wallMs: this.#clock.wallMs() };
     this.#inspector.describe(question, (inspected) => {
       for (const file of inspected ?? []) this.#remember(source, file);
       // A file that ends the thread that looks at it must not be left out as if it were not there.
@@ -98,31 +102,29 @@ export class DirectoryCatalog implements SourceCatalog {
   }
 
   open(file: ManifestFile, done: (outcome: OpenOutcome) => void): void {
-    const offered = this.#sources.get(file.source);
-    if (offered === undefined || (file.encoding !== undefined && !isEncoding(file.encoding))) {
+    const scope = this.#scopeOf(file.source, file.linkedSource === undefined ? [] : [file.linkedSource]);
+    if (scope === undefined || (file.encoding !== undefined && !isEncoding(file.encoding))) {
       done("not-holder");
       return;
     }
     const nowMs = this.#clock.nowMs();
     if (this.#held.reopen(file, nowMs, done)) return;
-    const place = offered.directory.archiveOf(file.path);
+    const directory = new SourceDirectory(scope);
+    const place = directory.archiveOf(file.path);
     if (place !== undefined) {
-      this.#openMember(
-        file,
-        { directory: offered.offer.directory, linkTargets: this.#linkTargets, ...place, fileBytes: file.scanSize },
-        done,
-      );
+      this.#openMember(file, { ...scope, ...place, fileBytes: file.scanSize }, done);
       return;
     }
     const listed = this.#listed.open(this.#described.get(versionOf(file.source, file)) ?? "");
-    const descriptor = listed ?? offered.directory.open(file.path);
-    if (typeof descriptor === "string") {
+    const opened = listed === undefined ? directory.open(file.path) : { descriptor: listed };
+    const descriptor = opened !== undefined && "descriptor" in opened ? opened.descriptor : undefined;
+    if (descriptor === undefined) {
       done("not-holder");
     } else if (this.#wasReplaced(file, descriptor)) {
       closeSync(descriptor);
       done("input-changed");
     } else {
-      this.#held.hold(file, descriptor, join(offered.offer.directory, file.path), nowMs, done);
+      this.#held.hold(file, descriptor, join(scope.directory, file.path), nowMs, done);
     }
   }
 

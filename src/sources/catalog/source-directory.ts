@@ -1,75 +1,105 @@
 /**
- * One declared directory: the only way from a name that a job gives to a file. What lies outside of it, or is no regular
- * file, is not there. Links may lead to directories that are allowed.
+ * A directory that a node serves. This is the only way from a path in a job to a file, and it confines the path: symlinks may
+ * lead only into `--follow-links` directories and into other sources that the submitter may read.
  */
 
-import { closeSync, constants, existsSync, fstatSync, openSync, readlinkSync, realpathSync, statSync } from "node:fs";
-import { join, sep } from "node:path";
+import { closeSync, constants, fstatSync, openSync, readlinkSync, realpathSync, statSync } from "node:fs";
+import { join } from "node:path";
 import { splitGlob } from "../../base/glob.js";
-import { codeOf, isAbsence, type Listing, walkFiles } from "../walk-files.js";
+import { codeOf, isNotFound, isWithin, walkFiles } from "../walk-files.js";
 
-/** A listing with more files is refused: ask with a narrower glob. */
+/** Maximum number of files that one glob may match. */
 const MAX_FILES = 100_000;
 
-/** A link is not followed (the path is resolved before), and opening a FIFO does not wait for a writer. */
+/** The path is already resolved, so a symlink means it was swapped. O_NONBLOCK keeps a FIFO from waiting for a writer. */
 const OPEN_FLAGS = constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK;
+
+/** A directory outside the source that symlinks may lead into. */
+export interface LinkTarget {
+  readonly directory: string;
+  /** The source that this directory is. Absent for a `--follow-links` directory. */
+  readonly source?: string;
+  /** Whether the submitter may read it. */
+  readonly isPermitted: boolean;
+}
+
+export interface SourceScope {
+  readonly directory: string;
+  readonly linkTargets: readonly LinkTarget[];
+}
+
+/** Why a path cannot be read. With a `note`, the path is not part of the source, and an answer is complete without it. */
+export interface PathProblem {
+  readonly path: string;
+  /** Continues the path, as in `a.log cannot be opened`. */
+  readonly problem: string;
+  readonly note?: string;
+}
+
+export interface ConfinedFile {
+  readonly descriptor: number;
+  /** The other source that owns the file, if the path links into one. */
+  readonly linkedSource: string | undefined;
+}
 
 export class SourceDirectory {
   readonly #root: string;
-  /** What a path may lead to: its own root, and where links may go. */
-  readonly #allowed: readonly string[];
+  readonly #linkTargets: readonly LinkTarget[];
 
-  /** `linkTargets`: directories that links may lead to. Throws an Error of the operating system when `directory` does not exist. */
-  constructor(directory: string, linkTargets: readonly string[] = []) {
-    this.#root = realpathSync(directory);
-    this.#allowed = [this.#root, ...linkTargets.flatMap((target) => (existsSync(target) ? realpathSync(target) : []))];
+  constructor({ directory, linkTargets }: SourceScope) {
+    this.#root = resolvedOr(directory);
+    this.#linkTargets = linkTargets;
   }
 
-  /** The paths that match the glob. Links to directories are followed, but for those that `**` would find. */
-  async list(glob: string): Promise<Omit<Listing, "loops">> {
+  /** Returns the paths that match the glob, and everything that may hide more of them. */
+  async list(glob: string): Promise<{ readonly paths: readonly string[]; readonly problems: readonly PathProblem[] }> {
+    try {
+      statSync(this.#root);
+    } catch (error) {
+      // A missing root is probably an unmounted file system, not an empty source.
+      return { paths: [], problems: [{ path: glob, problem: `cannot open ${this.#root}: ${codeOf(error)}` }] };
+    }
     const { directory, below } = splitGlob(glob);
-    const start = directory === "" ? this.#root : this.#locate(directory.slice(0, -1));
-    if (typeof start !== "string") return { paths: [], problems: start };
-    const found = await walkFiles(start, below, {
-      mayFollow: (path) => typeof this.#locate(directory + path) === "string",
-    });
-    const problems = found.problems.map(({ path, problem }) => ({ path: directory + path, problem }));
+    const start = directory === "" ? { resolved: this.#root } : this.#resolve(directory.slice(0, -1));
+    if (start === undefined || "problem" in start) return { paths: [], problems: start === undefined ? [] : [start] };
+    const refusalOf = (path: string): PathProblem | undefined => {
+      const target = this.#resolve(directory + path);
+      return target !== undefined && "problem" in target ? target : undefined;
+    };
+    const found = await walkFiles(start.resolved, below, { mayFollow: (path) => refusalOf(path) === undefined });
+    const problems = [
+      ...found.problems.map(({ path, problem }) => ({ path: directory + path, problem })),
+      ...found.skippedLinks.map(
+        (path) => refusalOf(path) ?? skipped(directory + path, "is a symlink, which ** does not follow", NAME_IT),
+      ),
+    ];
     if (found.paths.length <= MAX_FILES) return { paths: found.paths.map((path) => directory + path), problems };
-    const problem = `matches ${found.paths.length} files; ${MAX_FILES} is the most`;
+    const problem = `matches ${found.paths.length} files; the limit is ${MAX_FILES}`;
     return { paths: [], problems: [...problems, { path: glob, problem }] };
   }
 
-  /** Where a directory of the source lies; otherwise the problems with it, none for one that is not there. */
-  #locate(path: string): string | Listing["problems"] {
-    if (!isRelative(path)) return [];
-    try {
-      const resolved = realpathSync(join(this.#root, path));
-      return resolved === this.#root || this.#contains(resolved) ? resolved : [];
-    } catch (error) {
-      return isAbsence(error) ? [] : [{ path, problem: `cannot be listed: ${codeOf(error)}` }];
-    }
-  }
-
-  /**
-   * A descriptor of the regular file at a relative path, for the caller to close. `absent`: there is no such file in the
-   * source. `outside`: it is a link to a directory that is not allowed. `unreadable`: this process cannot open it.
-   */
-  open(path: string): number | "absent" | "outside" | "unreadable" {
-    if (!isRelative(path)) return "absent";
+  /** Opens a regular file, which the caller must close. Returns undefined if there is no such file. */
+  open(path: string): ConfinedFile | PathProblem | undefined {
+    const target = this.#resolve(path);
+    if (target === undefined || "problem" in target) return target;
     let descriptor: number | undefined;
+    let problem: string | undefined;
     try {
-      const resolved = realpathSync(join(this.#root, path));
-      if (!this.#contains(resolved)) return "outside";
-      descriptor = openSync(resolved, OPEN_FLAGS);
-      if (fstatSync(descriptor).isFile() && this.#isStillInside(descriptor)) return descriptor;
+      descriptor = openSync(target.resolved, OPEN_FLAGS);
+      // Checking again what the kernel opened catches a parent directory that was swapped for a symlink in between.
+      const opened = process.platform === "linux" ? readlinkSync(`/proc/self/fd/${descriptor}`) : target.resolved;
+      const owner = this.#ownerOf(opened);
+      if (!fstatSync(descriptor).isFile()) problem = "is not a regular file";
+      else if (typeof owner === "string") problem = "was replaced by a symlink while it was opened";
+      else return { descriptor, linkedSource: owner.source };
     } catch (error) {
-      if (!isAbsence(error)) return "unreadable";
+      if (!isNotFound(error)) problem = `cannot be opened by this node's user: ${codeOf(error)}`;
     }
     if (descriptor !== undefined) closeSync(descriptor);
-    return "absent";
+    return problem === undefined ? undefined : { path, problem };
   }
 
-  /** Where a path leads through a regular file: the archive, and the name of its member. */
+  /** Splits a path that leads through a regular file into the archive and the name of its member. */
   archiveOf(path: string): { readonly archive: string; readonly member: string } | undefined {
     if (!isRelative(path)) return undefined;
     for (let end = path.indexOf("/"); end >= 0; end = path.indexOf("/", end + 1)) {
@@ -79,14 +109,53 @@ export class SourceDirectory {
     return undefined;
   }
 
-  #contains(resolved: string): boolean {
-    return this.#allowed.some((root) => resolved.startsWith(root === sep ? sep : root + sep));
+  /** Resolves symlinks and checks where they lead. Returns undefined if the path does not exist. */
+  #resolve(path: string): { readonly resolved: string } | PathProblem | undefined {
+    if (!isRelative(path)) return undefined;
+    try {
+      const resolved = realpathSync(join(this.#root, path));
+      const owner = this.#ownerOf(resolved);
+      if (owner === "forbidden") return skipped(path, "is a symlink into a source that you may not read");
+      if (owner !== "outside") return { resolved };
+      return skipped(path, `is a symlink to ${resolved}, outside the source`, FOLLOW_IT);
+    } catch (error) {
+      return isNotFound(error)
+        ? undefined
+        : { path, problem: `cannot be opened by this node's user: ${codeOf(error)}` };
+    }
   }
 
-  /** Where the kernel tells what was opened, a directory swapped for a link in between is noticed. */
-  #isStillInside(descriptor: number): boolean {
-    if (process.platform !== "linux") return true;
-    return this.#contains(readlinkSync(`/proc/self/fd/${descriptor}`));
+  /**
+   * The deepest directory that contains a path decides who may read it. If that is a source, any enclosing source that the
+   * submitter may read will do, because the submitter could read the file through that source.
+   */
+  #ownerOf(resolved: string): Pick<LinkTarget, "source"> | "outside" | "forbidden" {
+    if (isWithin(resolved, this.#root)) return {};
+    const enclosing = this.#linkTargets
+      .map((target) => ({ ...target, directory: resolvedOr(target.directory) }))
+      .filter(({ directory }) => isWithin(resolved, directory))
+      .sort((left, right) => right.directory.length - left.directory.length);
+    const [deepest] = enclosing;
+    if (deepest === undefined) return "outside";
+    if (deepest.source === undefined) return deepest;
+    return enclosing.find(({ source, isPermitted }) => source !== undefined && isPermitted) ?? "forbidden";
+  }
+}
+
+const NAME_IT = "Name it in the glob to read it.";
+const FOLLOW_IT = "To read it, start that node with --follow-links DIR.";
+
+const skipped = (path: string, problem: string, advice = ""): PathProblem => ({
+  path,
+  problem,
+  note: `"${path}" was skipped: it ${problem}. ${advice}`.trimEnd(),
+});
+
+function resolvedOr(directory: string): string {
+  try {
+    return realpathSync(directory);
+  } catch {
+    return directory;
   }
 }
 
@@ -98,6 +167,6 @@ function isFile(path: string): boolean {
   }
 }
 
-/** Names only: no way up, no root, nothing empty. */
+/** Whether the path consists of plain names only: no `..`, no `.`, no leading or doubled slash. */
 const isRelative = (path: string): boolean =>
   !path.includes("\0") && path.split("/").every((segment) => segment !== "" && segment !== "." && segment !== "..");

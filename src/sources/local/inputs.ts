@@ -249,17 +249,16 @@ async function listFiles(
   onUnreadable: OnUnreadable,
   directories: QuietDirectories,
 ): Promise<readonly string[]> {
-  const { paths, problems, loops } = await walkFiles(directory, glob, { directories });
+  const { paths, problems } = await walkFiles(directory, glob, { directories });
   if (problems.length > 0) {
     const names = nameList(problems.map(({ path, problem }) => `${join(directory, path)} (${problem})`));
     const message = `Cannot read all of "${pattern}": ${names}. Run as a user who may, or name other files.`;
     onUnreadable(new InputError("unreadable", pattern, message), join(directory, problems[0]?.path ?? ""));
   }
-  if (paths.length + loops.length + problems.length === 0)
-    throw new InputError("no-match", pattern, `"${pattern}" ${complaint}.`);
+  if (paths.length + problems.length === 0) throw new InputError("no-match", pattern, `"${pattern}" ${complaint}.`);
   const prefix = join(directory, "-").slice(0, -1);
   // With `+`, V8 would keep an object for the sum beside the text of it.
-  return [...paths, ...loops].sort().map((path) => [prefix, path].join(""));
+  return paths.map((path) => [prefix, path].join(""));
 }
 
 /** Where its bytes lie, and what makes text of them. */

@@ -23,6 +23,7 @@ function clientOf(calls: Partial<NodeCalls>): RoamingClient {
     cluster: notAsked,
     retire: notAsked,
     revoke: notAsked,
+    clearCache: notAsked,
     sources: notAsked,
     watch: notAsked,
     result: notAsked,

@@ -30,8 +30,6 @@ export function answerWith(server: GrpcServer, answers: Partial<NodeService>): v
     scannedBytes: () => 0,
     ...answers,
   };
-  server.serve(
-    node,
-    new SourceFinder({ describe: notAsked, open: notAsked }, new MemoryExchanges().at("a"), processClock),
-  );
+  const finder = new SourceFinder({ describe: notAsked, open: notAsked }, new MemoryExchanges().at("a"), processClock);
+  server.serve({ node, finder, revocations: undefined, clearCache: notAsked });
 }

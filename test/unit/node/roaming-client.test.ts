@@ -59,6 +59,7 @@ class Nodes {
       cluster: unused,
       retire: unused,
       revoke: unused,
+      clearCache: unused,
       close: () => undefined,
     };
   };

@@ -26,13 +26,15 @@ import { DirectoryCatalog } from "../../../src/sources/catalog/source-catalog.js
 
 const directory = mkdtempSync(join(tmpdir(), "logmr-rotated-"));
 const at = (name: string): string => join(directory, name);
+const dataDir = mkdtempSync(join(tmpdir(), "logmr-data-"));
 let catalog: DirectoryCatalog;
 beforeAll(() => {
   const clock = { nowMs: () => performance.now(), wallMs: () => Date.now() };
-  catalog = new DirectoryCatalog([{ name: "app", shared: false, directory }], clock);
+  catalog = new DirectoryCatalog([{ name: "app", shared: false, directory }], clock, dataDir);
 });
 afterAll(async () => {
   await catalog.close();
+  rmSync(dataDir, { recursive: true });
   rmSync(directory, { recursive: true });
 });
 

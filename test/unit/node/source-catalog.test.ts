@@ -39,7 +39,7 @@ beforeEach(() => {
   mkdirSync(join(logs, "deep/deeper"), { recursive: true });
   wallMs = Date.now() + 3_600_000;
   const clock = { nowMs: () => 0, wallMs: () => wallMs };
-  catalog = new DirectoryCatalog([{ name: "web", shared: true, directory: logs }], clock);
+  catalog = new DirectoryCatalog([{ name: "web", shared: true, directory: logs }], clock, parent);
 });
 afterEach(async () => {
   await catalog.close();
@@ -63,7 +63,7 @@ const describeGlob = (
 ): Promise<readonly FileDescription[]> => new Promise((resolve) => from.describe({ source, glob, detail }, resolve));
 
 const catalogAt = (nowMs: () => number): DirectoryCatalog =>
-  new DirectoryCatalog([{ name: "web", shared: true, directory: logs }], { nowMs, wallMs: () => wallMs });
+  new DirectoryCatalog([{ name: "web", shared: true, directory: logs }], { nowMs, wallMs: () => wallMs }, parent);
 
 const pathsOf = async (glob: string): Promise<readonly string[]> =>
   (await describeGlob(glob)).filter(({ problem }) => problem === undefined).map(({ path }) => path);
@@ -150,7 +150,7 @@ describe("describing", () => {
       ["pods.log", 5, true],
       ["secret.log", 0, false],
     ]);
-    expect(files[2]?.note).toMatch(/"secret\.log" is left out: it is a link out of the source, to .*secret\/0\.log/);
+    expect(files[2]?.note).toMatch(/"secret\.log" was skipped: it is a symlink to .*secret\/0\.log, outside/);
     const [, pods] = files;
     if (pods === undefined) throw new Error("no pods.log");
     const wanted = { ...pods, source: "0", node: null, spanDigests: pods.leafDigests };
@@ -205,7 +205,7 @@ describe("describing", () => {
     const [named] = await describeGlob("*.log", "web", "names");
     const [version] = await describeGlob("*.log");
     expect(version?.leafDigests).toHaveLength(2);
-    expect(named).toEqual({ ...version, leafDigests: [] });
+    expect(named).toEqual({ ...version, leafDigests: [], generation: undefined });
   });
 
   test("tells a compressed file by its bytes: its format is that of its text, and nothing of it is sealed", async () => {
@@ -352,18 +352,12 @@ describe("opening", () => {
   });
 
   test("knows a copy on another machine by its pages, whatever its times; a shorter one is no holder", async () => {
-    const other = new DirectoryCatalog([{ name: "web", shared: true, directory: logs }], {
-      nowMs: () => 0,
-      wallMs: () => wallMs,
-    });
+    const other = catalogAt(() => 0);
     utimesSync(path(), 5_000, 5_000);
     expect(await read(file, other)).toBe(content);
     truncateSync(path(), 4);
     await other.close();
-    const third = new DirectoryCatalog([{ name: "web", shared: true, directory: logs }], {
-      nowMs: () => 0,
-      wallMs: () => wallMs,
-    });
+    const third = catalogAt(() => 0);
     expect(await outcomeOf(file, third)).toBe("not-holder");
     await third.close();
   });

@@ -45,6 +45,25 @@ export namespace MemberState {
   export type UNRECOGNIZED = typeof MemberState.UNRECOGNIZED;
 }
 
+export interface ClearCacheRequest {
+  /** Also delete finished jobs and their stored results. */
+  results: boolean;
+  /** Clear only the node that receives the request. Nodes set this when they forward the request. */
+  thisNodeOnly: boolean;
+}
+
+export interface ClearCacheResponse {
+  /** Names of the nodes that were cleared. */
+  cleared: string[];
+  /** Nodes that still have their cache. */
+  uncleared: UnclearedNode[];
+}
+
+export interface UnclearedNode {
+  name: string;
+  reason: string;
+}
+
 export interface RevokeRequest {
   /** As in logmr cluster token --user NAME. */
   name: string;
@@ -167,6 +186,177 @@ export interface SourceFile {
   /** Bytes at the end that a query leaves out for now: a last line that is still being written. */
   tailBytes: bigint;
 }
+
+function createBaseClearCacheRequest(): ClearCacheRequest {
+  return { results: false, thisNodeOnly: false };
+}
+
+export const ClearCacheRequest: MessageFns<ClearCacheRequest> = {
+  encode(message: ClearCacheRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.results !== false) {
+      writer.uint32(8).bool(message.results);
+    }
+    if (message.thisNodeOnly !== false) {
+      writer.uint32(16).bool(message.thisNodeOnly);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ClearCacheRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseClearCacheRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.results = reader.bool();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.thisNodeOnly = reader.bool();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseClearCacheResponse(): ClearCacheResponse {
+  return { cleared: [], uncleared: [] };
+}
+
+export const ClearCacheResponse: MessageFns<ClearCacheResponse> = {
+  encode(message: ClearCacheResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.cleared) {
+      writer.uint32(10).string(v!);
+    }
+    for (const v of message.uncleared) {
+      UnclearedNode.encode(v!, writer.uint32(18).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ClearCacheResponse {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseClearCacheResponse();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.cleared.push(reader.string());
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.uncleared.push(UnclearedNode.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseUnclearedNode(): UnclearedNode {
+  return { name: "", reason: "" };
+}
+
+export const UnclearedNode: MessageFns<UnclearedNode> = {
+  encode(message: UnclearedNode, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.name !== "") {
+      writer.uint32(10).string(message.name);
+    }
+    if (message.reason !== "") {
+      writer.uint32(18).string(message.reason);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): UnclearedNode {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseUnclearedNode();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.name = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.reason = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
 
 function createBaseRevokeRequest(): RevokeRequest {
   return { name: "" };
@@ -1249,6 +1439,16 @@ export const ClusterService = {
     responseSerialize: (value: RevokeResponse): Buffer => Buffer.from(RevokeResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): RevokeResponse => RevokeResponse.decode(value),
   },
+  /** Deletes the query cache on every reachable node. */
+  clearCache: {
+    path: "/logmr.v1.Cluster/ClearCache" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ClearCacheRequest): Buffer => Buffer.from(ClearCacheRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ClearCacheRequest => ClearCacheRequest.decode(value),
+    responseSerialize: (value: ClearCacheResponse): Buffer => Buffer.from(ClearCacheResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ClearCacheResponse => ClearCacheResponse.decode(value),
+  },
 } as const;
 
 export interface ClusterServer extends UntypedServiceImplementation {
@@ -1263,6 +1463,8 @@ export interface ClusterServer extends UntypedServiceImplementation {
   listSources: handleUnaryCall<ListSourcesRequest, ListSourcesResponse>;
   /** Ends all certificates of a person or program, on every node. FAILED_PRECONDITION: the cluster has no credentials. */
   revoke: handleUnaryCall<RevokeRequest, RevokeResponse>;
+  /** Deletes the query cache on every reachable node. */
+  clearCache: handleUnaryCall<ClearCacheRequest, ClearCacheResponse>;
 }
 
 export interface ClusterClient extends Client {
@@ -1332,6 +1534,22 @@ export interface ClusterClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: RevokeResponse) => void,
+  ): ClientUnaryCall;
+  /** Deletes the query cache on every reachable node. */
+  clearCache(
+    request: ClearCacheRequest,
+    callback: (error: ServiceError | null, response: ClearCacheResponse) => void,
+  ): ClientUnaryCall;
+  clearCache(
+    request: ClearCacheRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: ClearCacheResponse) => void,
+  ): ClientUnaryCall;
+  clearCache(
+    request: ClearCacheRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: ClearCacheResponse) => void,
   ): ClientUnaryCall;
 }
 

@@ -311,6 +311,10 @@ export interface FileDescription {
   encoding: string;
   /** What to tell of the file with every answer; empty for nothing. */
   note: string;
+  /** Changes when the file is replaced, truncated or rewritten, but not when it is appended to. Opaque; empty if unknown. */
+  generation: string;
+  /** The other source of the node that the path links into; empty if there is none. */
+  linkedSource: string;
 }
 
 function createBaseWhoRequest(): WhoRequest {
@@ -2218,6 +2222,8 @@ function createBaseFileDescription(): FileDescription {
     problem: "",
     encoding: "",
     note: "",
+    generation: "",
+    linkedSource: "",
   };
 }
 
@@ -2261,6 +2267,12 @@ export const FileDescription: MessageFns<FileDescription> = {
     }
     if (message.note !== "") {
       writer.uint32(82).string(message.note);
+    }
+    if (message.generation !== "") {
+      writer.uint32(162).string(message.generation);
+    }
+    if (message.linkedSource !== "") {
+      writer.uint32(170).string(message.linkedSource);
     }
     return writer;
   },
@@ -2356,6 +2368,22 @@ export const FileDescription: MessageFns<FileDescription> = {
             }
 
             message.note = reader.string();
+            continue;
+          }
+          case 20: {
+            if (tag !== 162) {
+              break;
+            }
+
+            message.generation = reader.string();
+            continue;
+          }
+          case 21: {
+            if (tag !== 170) {
+              break;
+            }
+
+            message.linkedSource = reader.string();
             continue;
           }
         }

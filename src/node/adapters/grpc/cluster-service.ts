@@ -20,7 +20,7 @@ export function clusterService(
   finder: SourceFinder,
   callers: CallerCheck,
   revocations: Revocations | undefined,
-): ClusterServer {
+): Pick<ClusterServer, "listMembers" | "retireMember" | "revoke" | "listSources"> {
   return {
     listMembers: (call, callback) => {
       const { self, members, awaited } = node.view();
@@ -67,10 +67,11 @@ export function clusterService(
     listSources: (call, callback) => {
       const view = node.view();
       const permit = callers.permit(call);
+      const { submitter } = permit;
       const isAsked = (name: string): boolean => call.request.name === "" || name === call.request.name;
       const names = sourceNames(view).filter((name) => isAsked(name) && permit.allowsSource(name));
       const answers = names.map((source) => {
-        const question = { source, glob: "**", detail: "names" } as const;
+        const question = { source, glob: "**", detail: "names", ...(submitter && { submitter }) } as const;
         return new Promise<FoundFiles>((resolve) => finder.find(view, question, resolve));
       });
       Promise.all(answers).then((found) => {

@@ -34,6 +34,8 @@ function* messagesOf(file: FileDescription): Generator<WireDescription, void> {
       problem: file.problem ?? "",
       encoding: file.encoding ?? "",
       note: file.note ?? "",
+      generation: file.generation ?? "",
+      linkedSource: file.linkedSource ?? "",
     };
     first += DIGESTS_PER_MESSAGE;
   } while (first < file.leafDigests.length);
@@ -63,6 +65,8 @@ export class DescriptionJoiner {
       ...(message.problem === "" ? {} : { problem: message.problem }),
       ...encodingOf(message),
       ...(message.note === "" ? {} : { note: message.note }),
+      ...(message.generation === "" ? {} : { generation: message.generation }),
+      ...(message.linkedSource === "" ? {} : { linkedSource: message.linkedSource }),
     });
     return true;
   }

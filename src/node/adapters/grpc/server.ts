@@ -3,7 +3,7 @@
 import { logVerbosity, Server, ServerCredentials, setLogVerbosity } from "@grpc/grpc-js";
 import { HealthImplementation } from "grpc-health-check";
 import { formatHostPort, parseHostPort } from "../../../base/host-port.js";
-import { ClusterService } from "../../../generated/logmr/v1/cluster.js";
+import { type ClusterServer, ClusterService } from "../../../generated/logmr/v1/cluster.js";
 import { type ExchangeServer, ExchangeService } from "../../../generated/logmr/v1/exchange.js";
 import { JobsService } from "../../../generated/logmr/v1/jobs.js";
 import type { SourceFinder } from "../../../planner/source-files.js";
@@ -28,7 +28,7 @@ export interface GrpcServer {
   /** Where it listens, with the port that it got. */
   readonly address: string;
   /** Adds the services that a node's clients call; before it, only the exchange is served. */
-  serve(node: NodeService, finder: SourceFinder, revocations?: Revocations): void;
+  serve(served: ServedNode): void;
   /** Tells whoever asks for its health that new calls are for other nodes; it still answers them. */
   turnAway(): void;
   /** Ends open calls after a grace of `graceMs`, then closes. */
@@ -64,8 +64,8 @@ export async function openGrpcServer(
   trust?.onRenewed(() => server.drain(address, DRAIN_MS));
   return {
     address,
-    serve: (node, finder, revocations) => {
-      addNodeServices(server, callers, { node, finder, revocations });
+    serve: (served) => {
+      addNodeServices(server, callers, served);
       setHealth("SERVING");
     },
     turnAway: () => setHealth("NOT_SERVING"),
@@ -81,12 +81,14 @@ export interface ServedNode {
   readonly finder: SourceFinder;
   /** Undefined on a node without credentials. */
   readonly revocations: Revocations | undefined;
+  readonly clearCache: ClusterServer["clearCache"];
 }
 
 /** What a node's clients call. */
 export function addNodeServices(server: Server, callers: CallerCheck, served: ServedNode): void {
   server.addService(JobsService, jobsService(served.node, callers));
-  server.addService(ClusterService, clusterService(served.node, served.finder, callers, served.revocations));
+  const cluster = clusterService(served.node, served.finder, callers, served.revocations);
+  server.addService(ClusterService, { ...cluster, clearCache: served.clearCache });
 }
 
 /** Ends open calls after a grace of `graceMs`, then closes. */

@@ -142,6 +142,11 @@ class LmdbStore implements Store {
     this.#vertices.put(key, partial);
   }
 
+  /** Deletes every cached vertex and zone map. Throws if the disk fails. */
+  clearVertices(): void {
+    this.#vertices.clear();
+  }
+
   /** What the store takes, and what its disk has left. Throws an Error of the operating system. */
   diskUse(): DiskUse & { readonly storeBytes: Record<"records" | "vertices", number> } {
     const storeBytes = { records: this.#recordsRoom.fileBytes, vertices: this.#vertices.storedBytes };

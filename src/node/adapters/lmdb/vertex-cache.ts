@@ -139,6 +139,14 @@ export class VertexCache implements VertexFilesPort {
     this.#note(key, false);
   }
 
+  /** Deletes all vertices. A running job recomputes the ones it still needs. */
+  clear(): void {
+    for (const key of [...this.#files.keys]) this.#files.remove(key);
+    this.#used.clear();
+    this.#room.extendFor(0);
+    this.#table.clearSync();
+  }
+
   /** Memory for a value that is in the file when its put returns. */
   #memoryFor(bytes: number): Buffer {
     if (bytes > MAX_SEALING_BYTES) return Buffer.allocUnsafe(bytes);

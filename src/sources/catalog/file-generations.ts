@@ -1,0 +1,98 @@
+/**
+ * Distinguishes a file that was appended to from one that was replaced, truncated or rewritten. A file's generation is part of
+ * its cache keys, so it must survive appends and restarts, and change on anything else (docs/decisions/0002-sampled-pages.md).
+ */
+
+import { fstatSync, readFileSync, readSync, rmSync, type Stats } from "node:fs";
+import { join } from "node:path";
+import { digestOf } from "../../base/digest.js";
+import { LEAF_BYTES } from "../../job/tree.js";
+import { SAMPLE_PAGE_BYTES } from "../../job/vertex-key.js";
+import { replaceFile } from "../../runtime/replace-file.js";
+
+const STATE_FILE = "generations.json";
+/** Maximum number of files tracked. The most recently modified ones are kept: they are the ones that grow. */
+const MAX_FILES = 10_000;
+
+/** A file as it was last seen. This is the format of the entries in {@link STATE_FILE}. */
+interface Observation extends Pick<Stats, "ino" | "birthtimeMs" | "size" | "mtimeMs" | "ctimeMs"> {
+  /** Digest of the last page. Inserting or deleting bytes anywhere before it changes that page. */
+  readonly tail: string;
+  readonly generation: string;
+}
+
+export class FileGenerations {
+  readonly #statePath: string;
+  /** By absolute path. */
+  #files: Map<string, Observation>;
+  #isDirty = false;
+
+  constructor(dataDir: string) {
+    this.#statePath = join(dataDir, STATE_FILE);
+    this.#files = load(this.#statePath);
+  }
+
+  /**
+   * Returns the generation of an open file. A new generation is derived from the file's current metadata, so losing the state
+   * can only cause cache misses, and none for files that have not changed.
+   */
+  generationOf(path: string, descriptor: number): string {
+    const now = fstatSync(descriptor);
+    const { ino, birthtimeMs, size, mtimeMs, ctimeMs } = now;
+    const fresh = digestOf(`${ino} ${size} ${mtimeMs} ${ctimeMs}`);
+    // A file of one leaf has no sealed range, so nothing cached of it survives an append anyway.
+    if (size <= LEAF_BYTES && !this.#files.has(path)) return fresh;
+    const before = this.#files.get(path);
+    const isSameFile = before !== undefined && isSameInode(before, now);
+    if (isSameFile && size === before.size && mtimeMs === before.mtimeMs && ctimeMs === before.ctimeMs) {
+      return before.generation;
+    }
+    const isAppended = isSameFile && size > before.size && tailOf(descriptor, before.size) === before.tail;
+    const generation = isAppended ? before.generation : fresh;
+    this.#files.set(path, { ino, birthtimeMs, size, mtimeMs, ctimeMs, tail: tailOf(descriptor, size), generation });
+    this.#isDirty = true;
+    return generation;
+  }
+
+  /** Call before a generation is used in a job: outdated state could mistake a rewrite for an append after a restart. */
+  save(): void {
+    if (!this.#isDirty) return;
+    this.#isDirty = false;
+    const newest = [...this.#files].sort(([, left], [, right]) => right.mtimeMs - left.mtimeMs).slice(0, MAX_FILES);
+    this.#files = new Map(newest);
+    try {
+      replaceFile(this.#statePath, JSON.stringify(newest), 0o600);
+    } catch {
+      this.#discardSaved();
+    }
+  }
+
+  /** A full or failing disk must not stop queries. */
+  #discardSaved(): void {
+    try {
+      rmSync(this.#statePath, { force: true });
+    } catch {
+      this.#isDirty = true;
+    }
+  }
+}
+
+function load(path: string): Map<string, Observation> {
+  try {
+    const entries = JSON.parse(readFileSync(path, "utf8")) as readonly (readonly [string, Observation])[];
+    return new Map(entries.filter(([, { generation }]) => typeof generation === "string"));
+  } catch {
+    return new Map();
+  }
+}
+
+/** Inode numbers are reused, so birth times are compared too, unless the platform reports the change time in their place. */
+function isSameInode(before: Observation, now: Stats): boolean {
+  const lacksBirthTime = before.birthtimeMs === before.ctimeMs && now.birthtimeMs === now.ctimeMs;
+  return before.ino === now.ino && (lacksBirthTime || before.birthtimeMs === now.birthtimeMs);
+}
+
+function tailOf(descriptor: number, size: number): string {
+  const page = Buffer.alloc(Math.min(SAMPLE_PAGE_BYTES, size));
+  return digestOf(page.subarray(0, readSync(descriptor, page, 0, page.length, size - page.length)));
+}
