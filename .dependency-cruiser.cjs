@@ -1,5 +1,5 @@
 /**
- * The layers: base < job < engine | cluster < node (ports, driver) < adapters < report, cli. `scripts/check-layers.ts`
+ * The layers: base < job < engine | cluster < node (ports, driver) < adapters < report, cli. `scripts/check/check-layers.ts`
  * runs these rules and proves first, on a canary of each, that they are seen.
  */
 

@@ -5,7 +5,7 @@
 
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
-import { root, setUp } from "./setup.mjs";
+import { root, setUp } from "./build/setup.mjs";
 
 setUp();
 const [name, ...args] = process.argv.slice(2);

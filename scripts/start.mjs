@@ -3,7 +3,7 @@
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { root, setUp } from "./setup.mjs";
+import { root, setUp } from "./build/setup.mjs";
 
 setUp();
 let args = process.argv.slice(2);

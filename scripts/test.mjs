@@ -4,7 +4,7 @@ import { spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { root, setUp } from "./setup.mjs";
+import { root, setUp } from "./build/setup.mjs";
 
 setUp();
 const results = mkdtempSync(join(tmpdir(), "logmr-test-"));

@@ -1,4 +1,4 @@
-// Generated from proto/ by scripts/generate-protos.mjs. Do not edit.
+// Generated from proto/ by scripts/generate/generate-protos.mjs. Do not edit.
 /** The google.protobuf.FileDescriptorSet of package logmr.v1, in base64. */
 export const descriptorSetBase64 = [
   "CqEHChRsb2dtci92MS9hZG1pbi5wcm90bxIIbG9nbXIudjEijwEKEkNyZWF0ZVRva2VuUmVxdWVzdBIXCgR1c2VzGAEgASgFSABSBHVzZXOIAQ",

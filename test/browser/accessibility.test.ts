@@ -2,7 +2,7 @@
 
 import axe from "axe-core";
 import { beforeAll, describe, expect, it } from "vitest";
-import { DEFAULT_LOG_OPTIONS, generateLog } from "../../scripts/generate-log/log-generator.js";
+import { DEFAULT_LOG_OPTIONS, generateLog } from "../../scripts/generate/log/log-generator.js";
 import { describeInChromium, PHONE } from "./chromium.js";
 
 const RULES = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa", "best-practice"];

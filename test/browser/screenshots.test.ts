@@ -5,7 +5,7 @@
 
 import { join } from "node:path";
 import { describe, it } from "vitest";
-import { generateLog } from "../../scripts/generate-log/log-generator.js";
+import { generateLog } from "../../scripts/generate/log/log-generator.js";
 import { packageRoot } from "../../src/base/package-root.js";
 import { describeInChromium, PHONE } from "./chromium.js";
 

@@ -2,12 +2,12 @@ import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { Arena, NODE_NAMES } from "../../scripts/chaos/arena.js";
-import { Inputs } from "../../scripts/chaos/inputs.js";
-import { openLoopback } from "../../scripts/chaos/loopback-place.js";
-import { Oracle } from "../../scripts/chaos/oracle.js";
-import { runSchedule } from "../../scripts/chaos/run-schedule.js";
-import { drawSchedule } from "../../scripts/chaos/schedule.js";
+import { Arena, NODE_NAMES } from "../../scripts/check/chaos/arena.js";
+import { Inputs } from "../../scripts/check/chaos/inputs.js";
+import { openLoopback } from "../../scripts/check/chaos/loopback-host.js";
+import { Oracle } from "../../scripts/check/chaos/oracle.js";
+import { runSchedule } from "../../scripts/check/chaos/run-schedule.js";
+import { drawSchedule } from "../../scripts/check/chaos/schedule.js";
 
 const NODES = 3;
 const KINDS = ["kill -9", "SIGSTOP", "append"];

@@ -5,7 +5,7 @@ import { appendFileSync, mkdirSync, readFileSync, renameSync, utimesSync, writeF
 import { join } from "node:path";
 import { inflateRawSync } from "node:zlib";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { DEFAULT_LOG_OPTIONS, generateLog } from "../../scripts/generate-log/log-generator.js";
+import { DEFAULT_LOG_OPTIONS, generateLog } from "../../scripts/generate/log/log-generator.js";
 import type { JobId } from "../../src/base/ids.js";
 import { NodeClient, type ResultOfJob } from "../../src/client/remote/node-client.js";
 import { DEFAULT_DEADLINE_MS, DEFAULT_MAX_RESULT_BYTES, type JobRequest } from "../../src/job/request.js";

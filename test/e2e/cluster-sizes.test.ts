@@ -1,7 +1,7 @@
 import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { DEFAULT_LOG_OPTIONS, generateLog } from "../../scripts/generate-log/log-generator.js";
+import { DEFAULT_LOG_OPTIONS, generateLog } from "../../scripts/generate/log/log-generator.js";
 import { runEmbedded } from "../../src/client/local/embedded.js";
 import { NodeClient, NodeClientError } from "../../src/client/remote/node-client.js";
 import { encodeResult } from "../../src/cluster/job/result-codec.js";

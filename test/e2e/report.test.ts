@@ -16,7 +16,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { DEFAULT_LOG_OPTIONS, generateLog } from "../../scripts/generate-log/log-generator.js";
+import { DEFAULT_LOG_OPTIONS, generateLog } from "../../scripts/generate/log/log-generator.js";
 import { builtFile } from "../../src/base/package-root.js";
 import { renderHtml } from "../../src/report/html-report.js";
 import { renderTerminal } from "../../src/report/terminal/terminal-report.js";

@@ -5,7 +5,7 @@ import { closeSync, mkdtempSync, openSync, rmSync, writeSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { SeededRandom } from "../../scripts/generate-log/random.js";
+import { SeededRandom } from "../../scripts/generate/log/random.js";
 import { builtFile, packageRoot } from "../../src/base/package-root.js";
 
 const directory = mkdtempSync(join(tmpdir(), "logmr-threads-"));

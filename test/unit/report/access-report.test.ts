@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { DEFAULT_LOG_OPTIONS, generateLog } from "../../../scripts/generate-log/log-generator.js";
+import { DEFAULT_LOG_OPTIONS, generateLog } from "../../../scripts/generate/log/log-generator.js";
 import { displayWidth } from "../../../src/base/safe-text.js";
 import { renderJson } from "../../../src/report/json-report.js";
 import type { AccessReport } from "../../../src/report/report-model.js";

@@ -1,5 +1,5 @@
 import { beforeAll, describe, expect, it } from "vitest";
-import { DEFAULT_LOG_OPTIONS, generateLog } from "../../../scripts/generate-log/log-generator.js";
+import { DEFAULT_LOG_OPTIONS, generateLog } from "../../../scripts/generate/log/log-generator.js";
 import type { Cube } from "../../../src/report/cube/cube.js";
 import { foreseenPageOf, pageOf, sampledPageOf } from "./report-of.js";
 

@@ -1,17 +1,17 @@
 import { describe, expect, it } from "vitest";
-import { asked, largeGroupBy, mapHeavy } from "../../../scripts/bench-scale/jobs.js";
-import type { Trial } from "../../../scripts/bench-scale/limited-cluster.js";
-import { linePlot, niceCeiling } from "../../../scripts/bench-scale/line-plot.js";
-import { processorsIn } from "../../../scripts/bench-scale/processors.js";
+import { processorsIn } from "../../../scripts/bench/scale/cpus.js";
+import { asked, largeGroupBy, mapHeavy } from "../../../scripts/bench/scale/jobs.js";
+import type { Trial } from "../../../scripts/bench/scale/limited-cluster.js";
+import { linePlot, niceCeiling } from "../../../scripts/bench/scale/line-plot.js";
 import {
   joinedReport,
   markdownReport,
   plotsOf,
   type ScalingReport,
   terminalReport,
-} from "../../../scripts/bench-scale/scaling-report.js";
-import { companiesOf, efficiencyOf, figureOf, meanOf, meanOfRates } from "../../../scripts/bench-scale/series.js";
-import { parseSockets, receivedAmong } from "../../../scripts/bench-scale/traffic.js";
+} from "../../../scripts/bench/scale/scaling-report.js";
+import { companiesOf, efficiencyOf, figureOf, meanOf, meanOfRates } from "../../../scripts/bench/scale/series.js";
+import { parseSockets, receivedAmong } from "../../../scripts/bench/scale/traffic.js";
 
 const trial = (seconds: number, cpuSeconds: readonly number[], receivedBytes?: readonly number[]): Trial => ({
   seconds,

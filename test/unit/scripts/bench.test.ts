@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { differenceOf } from "../../../scripts/bench/compare-answers.js";
-import { BenchError, median, runInterleaved, runOnce } from "../../../scripts/bench/measure.js";
-import { phaseOfKernel, phaseOfScript } from "../../../scripts/bench/phases.js";
-import { QUESTIONS } from "../../../scripts/bench/questions.js";
-import { textTable } from "../../../scripts/bench/text-table.js";
+import { differenceOf } from "../../../scripts/bench/local/compare-answers.js";
+import { BenchError, median, runInterleaved, runOnce } from "../../../scripts/bench/local/measure.js";
+import { phaseOfKernel, phaseOfScript } from "../../../scripts/bench/local/phases.js";
+import { QUESTIONS } from "../../../scripts/bench/local/queries.js";
+import { textTable } from "../../../scripts/bench/local/text-table.js";
 
 const printing = (name: string, script: string) => ({
   name,

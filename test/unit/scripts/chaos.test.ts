@@ -2,15 +2,15 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it, test } from "vitest";
-import type { AskedQuestion } from "../../../scripts/chaos/asked-question.js";
-import { FAULT_KINDS } from "../../../scripts/chaos/faults.js";
-import type { Inputs } from "../../../scripts/chaos/inputs.js";
-import { LiveLog } from "../../../scripts/chaos/live-log.js";
-import type { Oracle } from "../../../scripts/chaos/oracle.js";
-import { countedMs } from "../../../scripts/chaos/paced-clock.js";
-import { RightAnswers } from "../../../scripts/chaos/right-answers.js";
-import { describeSchedule, drawSchedule } from "../../../scripts/chaos/schedule.js";
-import { type Circumstances, type JobEnd, judge } from "../../../scripts/chaos/verdict.js";
+import { RightAnswers } from "../../../scripts/check/chaos/expected-results.js";
+import { FAULT_KINDS } from "../../../scripts/check/chaos/faults.js";
+import type { Inputs } from "../../../scripts/check/chaos/inputs.js";
+import { LiveLog } from "../../../scripts/check/chaos/live-log.js";
+import type { Oracle } from "../../../scripts/check/chaos/oracle.js";
+import { countedMs } from "../../../scripts/check/chaos/paced-clock.js";
+import { describeSchedule, drawSchedule } from "../../../scripts/check/chaos/schedule.js";
+import type { AskedQuestion } from "../../../scripts/check/chaos/submitted-query.js";
+import { type Circumstances, type JobEnd, judge } from "../../../scripts/check/chaos/verdict.js";
 
 const EVERYTHING = { nodes: 5, facilities: new Set(["processes", "links", "disks"] as const), only: undefined };
 

@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { CpuGroup, CpuGroupError, CpuGroups } from "../../../scripts/bench-scale/cpu-groups.js";
+import { CpuGroup, CpuGroupError, CpuGroups } from "../../../scripts/bench/scale/cpu-groups.js";
 
 let root = "";
 beforeEach(() => {

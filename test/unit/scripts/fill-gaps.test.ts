@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { fillGaps, rangesOfCsv } from "../../../scripts/countries/fill-gaps.js";
+import { fillGaps, rangesOfCsv } from "../../../scripts/generate/countries/fill-gaps.js";
 import { CountryTable } from "../../../src/engine/countries/country-table.js";
 import { countryOf } from "../../../src/engine/functions/scalar/countries.js";
 

@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { functionPage, REQUESTS, SECTIONS } from "../../../scripts/function-page/page-text.js";
+import { functionPage, REQUESTS, SECTIONS } from "../../../scripts/generate/function-page/page-text.js";
 import { packageRoot } from "../../../src/base/package-root.js";
 import { runEmbedded } from "../../../src/client/local/embedded.js";
 import { plainText } from "../../../src/engine/finish/cell-text.js";

@@ -1,12 +1,12 @@
 import { createHash } from "node:crypto";
 import { describe, expect, it } from "vitest";
-import type { LogFormat } from "../../../scripts/generate-log/line-formats.js";
+import type { LogFormat } from "../../../scripts/generate/log/line-formats.js";
 import {
   DEFAULT_LOG_OPTIONS,
   generateLog,
   type LogOptions,
   type LogSummary,
-} from "../../../scripts/generate-log/log-generator.js";
+} from "../../../scripts/generate/log/log-generator.js";
 
 interface Generated {
   readonly text: string;

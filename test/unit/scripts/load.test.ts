@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { growthOf } from "../../../scripts/load/memory-watch.js";
-import { fairnessOf, percentilesOf, Tally } from "../../../scripts/load/tally.js";
+import { growthOf } from "../../../scripts/check/load/memory-watch.js";
+import { fairnessOf, percentilesOf, Tally } from "../../../scripts/check/load/tally.js";
 
 describe("Percentiles", () => {
   it("are values that were measured, by nearest rank", () => {

@@ -2,8 +2,8 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { DEFAULT_LOG_OPTIONS, generateLog } from "../../../scripts/generate-log/log-generator.js";
-import { ensureLog, writeLogFile } from "../../../scripts/generate-log/write-log.js";
+import { DEFAULT_LOG_OPTIONS, generateLog } from "../../../scripts/generate/log/log-generator.js";
+import { ensureLog, writeLogFile } from "../../../scripts/generate/log/write-log.js";
 
 const OPTIONS = { ...DEFAULT_LOG_OPTIONS, length: { bytes: 2_500_000 } };
 const silent = (): void => undefined;

@@ -1,0 +1,80 @@
+/**
+ * Measures the cluster's bars on this machine: nodes on loopback, a connected client, a table of bar and figure. Exit code 1
+ * if one does not hold. Needs /proc, for the bytes that nodes read.
+ *
+ *     npm run bench:cluster -- --size 256MiB --only small
+ */
+
+import { existsSync, mkdirSync } from "node:fs";
+import { join } from "node:path";
+import { packageRoot } from "../../src/base/package-root.js";
+import { byteSize, choice, onSignals, readFlags, run, ScriptError, wholeNumber } from "../command-line.js";
+import { Workspace } from "../demo/lib/workspace.js";
+import { DEFAULT_LOG_OPTIONS } from "../generate/log/log-generator.js";
+import { ensureLog } from "../generate/log/write-log.js";
+import { processorTime } from "./cluster/cpu-time.js";
+import { type Figure, type Inputs, joining, largeLog, restart, smallJob } from "./cluster/targets.js";
+import { textTable } from "./local/text-table.js";
+
+const BARS: Readonly<Record<string, (inputs: Inputs) => Promise<readonly Figure[]>>> = {
+  small: smallJob,
+  large: largeLog,
+  restart,
+  joining,
+  processor: processorTime,
+};
+
+const HELP = `Usage: npm run bench:cluster -- [options]
+
+  --size SIZE   bytes of the large log, generated and kept in .cache/bench (default 1GiB)
+  --log FILE    an access log to take instead
+  --runs N      rounds; the median is shown (default 5)
+  --threads N   threads of a lone node and of logmr query (default 2)
+  --only BAR    ${Object.keys(BARS).join(", ")}
+`;
+
+const SMALL_BYTES = 10_000_000;
+
+function parseOptions() {
+  const values = readFlags(HELP, {
+    size: { type: "string", default: "1GiB" },
+    log: { type: "string" },
+    runs: { type: "string", default: "5" },
+    threads: { type: "string", default: "2" },
+    only: { type: "string" },
+  });
+  if (!existsSync("/proc/self/io")) throw new ScriptError("the bytes that nodes read are known on Linux only");
+  return {
+    sizeBytes: byteSize("--size", values.size),
+    log: values.log,
+    runs: wholeNumber("--runs", values.runs, 1),
+    threads: wholeNumber("--threads", values.threads, 1),
+    bars: choice("--only", values.only, Object.entries(BARS), ([name]) => name),
+  };
+}
+
+async function main(): Promise<void> {
+  const { sizeBytes, log, runs, threads, bars } = parseOptions();
+  const cache = join(packageRoot(), ".cache/bench");
+  mkdirSync(cache, { recursive: true });
+  const generate = (bytes: number): Promise<string> =>
+    ensureLog(cache, { ...DEFAULT_LOG_OPTIONS, length: { bytes } }, () => undefined);
+  onSignals();
+  const workspace = new Workspace(cache);
+  try {
+    const smallLog = await generate(SMALL_BYTES);
+    const inputs = { workspace, smallLog, largeLog: log ?? (await generate(sizeBytes)), runs, threads };
+    const figures: Figure[] = [];
+    for (const [name, measure] of bars) {
+      process.stderr.write(`${name} …\n`);
+      figures.push(...(await measure(inputs)));
+    }
+    const rows = figures.map(({ name, bar, figure, holds }) => [name, bar, figure, holds ? "holds" : "broken"]);
+    process.stdout.write(`${textTable(["", "bar", "measured", ""], rows)}\n`);
+    process.exitCode = figures.every(({ holds }) => holds) ? 0 : 1;
+  } finally {
+    workspace.clear();
+  }
+}
+
+await run("bench:cluster", main);

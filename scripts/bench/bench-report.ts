@@ -1,0 +1,73 @@
+/**
+ * Measures the page of an access log beside that of GoAccess: whole processes over the same generated log. logmr runs before and
+ * after each run of GoAccess, which takes long enough for a shared machine to change its speed. Then how soon `--live` shows a line.
+ *
+ *     npm run bench:report -- --size 256MiB
+ */
+
+import { mkdtempSync, rmSync, statSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { formatByteSize } from "../../src/base/byte-size.js";
+import { builtFile, packageRoot } from "../../src/base/package-root.js";
+import { byteSize, readFlags, refuse, run, wholeNumber } from "../command-line.js";
+import { isPresent } from "./local/contenders.js";
+import { Inputs, readThrough } from "./local/inputs.js";
+import { liveDelays } from "./local/live-delay.js";
+import { median, type Run, runOnce } from "./local/measure.js";
+import { PEAK_HOOK, peakBytesOf } from "./local/peak-memory.js";
+import { textTable } from "./local/text-table.js";
+
+const HELP = `Usage: npm run bench:report -- [options]
+
+  --size SIZE   bytes of generated combined log (default 1GiB), kept in .cache/bench between runs
+  --runs N      runs of GoAccess; medians are shown (default 1)
+`;
+
+/** Of logmr, before and after each run of GoAccess. */
+const RUNS_BESIDE = 3;
+
+const secondsOf = (runs: readonly Run[]): number => median(runs.map(({ seconds }) => seconds));
+
+function measure(log: string, directory: string, rounds: number): string {
+  const [ourPage, theirPage] = [join(directory, "logmr.html"), join(directory, "goaccess.html")];
+  const timed = (name: string, command: string, args: readonly string[]): Run => {
+    readThrough(log);
+    return runOnce({ name, command, args, answerOf: String });
+  };
+  const report = ["--import", PEAK_HOOK, builtFile("bin/logmr.js"), "report", log, "-o", ourPage, "--quiet"];
+  const beside = (): Run[] => Array.from({ length: RUNS_BESIDE }, () => timed("logmr", process.execPath, report));
+  const [ours, theirs]: [Run[], Run[]] = [beside(), []];
+  for (let round = 0; round < rounds; round += 1) {
+    theirs.push(timed("GoAccess", "goaccess", [log, "--log-format=COMBINED", "--no-progress", "-o", theirPage]));
+    ours.push(...beside());
+  }
+  const rowOf = (name: string, runs: readonly Run[], page: string): readonly string[] => [
+    name,
+    `${secondsOf(runs).toFixed(2)} s`,
+    formatByteSize(statSync(page).size),
+    runs.map(({ seconds }) => seconds.toFixed(1)).join(" "),
+  ];
+  const rows = [rowOf("logmr", ours, ourPage), rowOf("GoAccess", theirs, theirPage)];
+  const peak = formatByteSize(Math.max(...ours.map(({ stderr }) => peakBytesOf(stderr) ?? Number.NaN)));
+  const ratio = (secondsOf(theirs) / secondsOf(ours)).toFixed(1);
+  return `${textTable(["", "median", "page", "runs"], rows)}\n\nlogmr takes 1/${ratio} of the time, and ${peak} of memory at most.\n`;
+}
+
+await run("bench:report", async () => {
+  const flags = readFlags(HELP, { size: { type: "string", default: "1GiB" }, runs: { type: "string", default: "1" } });
+  const [sizeBytes, rounds] = [byteSize("--size", flags.size), wholeNumber("--runs", flags.runs, 1)];
+  if (!isPresent("goaccess")) refuse("goaccess is not installed: on Debian, apt-get install goaccess");
+  const log = await new Inputs(join(packageRoot(), ".cache/bench"), sizeBytes).prepare("combined");
+  const directory = mkdtempSync(join(tmpdir(), "logmr-bench-report-"));
+  try {
+    process.stdout.write(measure(log, directory, rounds));
+    const delays = await liveDelays(log, directory);
+    const [usual, longest] = [median(delays), Math.max(...delays)].map((seconds) => seconds.toFixed(2));
+    process.stdout.write(
+      `--live shows a new line after ${usual} s (median of ${delays.length}), ${longest} s at most.\n`,
+    );
+  } finally {
+    rmSync(directory, { recursive: true });
+  }
+});

@@ -1,0 +1,153 @@
+/** What the scaling benchmark shows: tables for the terminal and for Markdown, plots, and all figures as JSON. */
+
+import { formatByteSize } from "../../../src/base/byte-size.js";
+import { textTable } from "../local/text-table.js";
+import type { CostFigure } from "./cost.js";
+import { linePlot } from "./line-plot.js";
+import type { Bar, Series } from "./parts.js";
+import { efficiencyOf } from "./series.js";
+
+export interface ScalingReport {
+  /** Such as the processor, and what each node is given of it. */
+  readonly conditions: Readonly<Record<string, string | number>>;
+  readonly series: readonly Series[];
+  readonly bars: readonly Bar[];
+  readonly cost: readonly CostFigure[];
+}
+
+interface Table {
+  readonly title: string;
+  readonly header: readonly string[];
+  readonly rows: readonly (readonly string[])[];
+}
+
+const SERIES_HEADER = [
+  "nodes",
+  "time",
+  "speed-up",
+  "efficiency",
+  "CPU",
+  "beside one",
+  "read",
+  "moved",
+  "most : mean",
+  "busy",
+];
+
+const seconds = (value: number): string => `${value.toFixed(value < 10 ? 2 : 1)} s`;
+const ratio = (value: number | null): string => (value === null || Number.isNaN(value) ? "" : value.toFixed(2));
+const size = (bytes: number | null | undefined): string =>
+  typeof bytes === "number" ? formatByteSize(Math.round(bytes)) : "";
+const percent = (share: number): string => `${(100 * share).toFixed(0)} %`;
+
+function seriesTable({ title, work, figures }: Series): Table {
+  const [first] = figures;
+  const rows = figures.map((figure) => {
+    const efficiency = first === undefined ? Number.NaN : efficiencyOf(figure, first, work);
+    // Of work that grows, each node has what the lone one had.
+    const cpu = figure.cpuSeconds / (first?.cpuSeconds ?? Number.NaN) / (work === "growing" ? figure.nodes : 1);
+    return [
+      `${figure.nodes}`,
+      seconds(figure.seconds),
+      ratio(efficiency * figure.nodes),
+      ratio(efficiency),
+      seconds(figure.cpuSeconds),
+      ratio(cpu),
+      size(figure.readBytes),
+      size(figure.movedBytes),
+      ratio(figure.mostReceived),
+      `${percent(figure.leastBusy)} to ${percent(figure.mostBusy)}`,
+    ];
+  });
+  return { title, header: SERIES_HEADER, rows };
+}
+
+function costTable(cost: readonly CostFigure[]): Table {
+  const questions = [...new Set(cost.map(({ question }) => question))];
+  const competitors = [...new Set(cost.map(({ contender, cores }) => `${contender}\t${cores}`))];
+  const rows = competitors.map((key) => {
+    const [name = "", cores = ""] = key.split("\t");
+    const figures = questions.map((question) =>
+      cost.find((one) => one.question === question && `${one.contender}\t${one.cores}` === key),
+    );
+    const cells = figures.flatMap((figure) =>
+      figure === undefined ? ["", ""] : [seconds(figure.seconds), seconds(figure.cpuSeconds)],
+    );
+    return [name, Number(Number(cores).toFixed(2)).toString(), ...cells];
+  });
+  const header = ["", "cores", ...questions.flatMap((question) => [question, "CPU"])];
+  return { title: "Beside tools without a cluster", header, rows };
+}
+
+function tablesOf({ series, bars, cost }: ScalingReport): readonly Table[] {
+  return [
+    ...series.map(seriesTable),
+    ...(cost.length === 0 ? [] : [costTable(cost)]),
+    {
+      title: "Bars",
+      header: ["", "bar", "measured", ""],
+      rows: bars.map(({ name, bar, figure, holds }) => [name, bar, figure, holds ? "holds" : "broken"]),
+    },
+  ];
+}
+
+export function terminalReport(report: ScalingReport): string {
+  const conditions = Object.entries(report.conditions).map(([name, value]) => `${name}: ${value}`);
+  const tables = tablesOf(report).map(({ title, header, rows }) => `${title}\n\n${textTable(header, rows)}`);
+  return `${conditions.join("; ")}\n\n${tables.join("\n\n")}\n`;
+}
+
+export function markdownReport(report: ScalingReport): string {
+  const conditions = Object.entries(report.conditions).map(([name, value]) => `- ${name}: ${value}`);
+  const tables = tablesOf(report).map(({ title, header, rows }) => {
+    const line = (cells: readonly string[]): string => `| ${cells.join(" | ")} |`;
+    return [`### ${title}`, "", line(header), line(header.map(() => "---")), ...rows.map(line)].join("\n");
+  });
+  const plots = Object.keys(plotsOf(report)).map((name) => `![${name.replace(".svg", "")}](${name})`);
+  return `${[conditions.join("\n"), ...plots, ...tables].join("\n\n")}\n`;
+}
+
+/** What was measured now, and of an earlier report what was not. */
+export function joinedReport(earlier: ScalingReport, now: ScalingReport): ScalingReport {
+  const titles = new Set(now.series.map(({ title }) => title));
+  const names = new Set(now.bars.map(({ name }) => name));
+  return {
+    conditions: { ...now.conditions, parts: "measured in runs of their own" },
+    series: [...now.series, ...earlier.series.filter(({ title }) => !titles.has(title))],
+    bars: [...now.bars, ...earlier.bars.filter(({ name }) => !names.has(name))],
+    cost: now.cost.length > 0 ? now.cost : earlier.cost,
+  };
+}
+
+/** By file name. */
+export function plotsOf({ series }: ScalingReport): Readonly<Record<string, string>> {
+  const plotted = series.flatMap(({ title, work, figures }) => {
+    const [first] = figures;
+    if (first === undefined) return [];
+    return [
+      { name: title, figures: figures.map((one) => ({ nodes: one.nodes, value: efficiencyOf(one, first, work) })) },
+    ];
+  });
+  if (plotted.length === 0) return {};
+  const points = (pick: (nodes: number, efficiency: number) => number) =>
+    plotted.map(({ name, figures }) => ({
+      name,
+      points: figures.map(({ nodes, value }) => ({ x: nodes, y: pick(nodes, value) })),
+    }));
+  return {
+    "speed-up.svg": linePlot({
+      title: "Speed-up over one node",
+      xTitle: "nodes",
+      yTitle: "times as much in the same time",
+      ideal: (nodes) => nodes,
+      series: points((nodes, efficiency) => nodes * efficiency),
+    }),
+    "efficiency.svg": linePlot({
+      title: "Efficiency",
+      xTitle: "nodes",
+      yTitle: "speed-up, for each node",
+      ideal: () => 1,
+      series: points((_, efficiency) => efficiency),
+    }),
+  };
+}

@@ -1,0 +1,25 @@
+/**
+ * Answers a question as `logmr query` does, in this process, and prints how many milliseconds the scan took, and then the
+ * merging of the threads' groups. `node dist/scripts/scan-time.js SQL FILE THREADS [FORMAT]`
+ */
+
+import { createRequire } from "node:module";
+import { builtFile } from "../../src/base/package-root.js";
+import type * as client from "../../src/cli/launch/client.js";
+import { startAhead } from "../../src/cli/launch/start-ahead.js";
+
+const [sql, file, threads, format] = process.argv.slice(2);
+if (sql === undefined || file === undefined || threads === undefined) {
+  throw new Error("Usage: scan-time SQL FILE THREADS [FORMAT]");
+}
+// As the launcher does, before the client is loaded.
+const ahead = startAhead(["query", sql, file, "--threads", threads], builtFile("bin"));
+const { keepAhead, runEmbedded } = createRequire(import.meta.url)(builtFile("bin/client.js")) as typeof client;
+keepAhead(ahead);
+const { stats } = await runEmbedded({
+  sql,
+  files: [file],
+  threads: Number(threads),
+  ...(format === undefined ? {} : { format }),
+});
+process.stdout.write(`${stats.scanMs.toFixed(1)} ${stats.mergeMs.toFixed(1)}\n`);

@@ -1,0 +1,145 @@
+/**
+ * `npm run build`: the kernels to WebAssembly, the sources to a few bundled modules in `dist/`. Node loads one file in the
+ * time that a hundred small ones take to be looked up, and a short query is mostly start-up. Types are checked apart.
+ */
+
+import { spawnSync } from "node:child_process";
+import { createHash } from "node:crypto";
+import { chmodSync, copyFileSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { build } from "esbuild";
+import { lazyBuiltins } from "./lazy-builtins.mjs";
+import { writeLibraryTypes } from "./library.mjs";
+import { writeLicenses } from "./licenses.mjs";
+import { fingerprintOf, once, root, run } from "./setup.mjs";
+import {
+  LMDB,
+  loadOwnCopies,
+  loadRedeeming,
+  prepareLmdb,
+  protosBeside,
+  REDEEMING,
+  SELDOM_USED,
+} from "./split-bundles.mjs";
+
+const kernelInputs = [
+  "src/engine/kernels/assembly",
+  "scripts/build/kernels.mjs",
+  "node_modules/assemblyscript/package.json",
+];
+once(join(root, "dist/.kernels-built"), fingerprintOf(kernelInputs), () => {
+  run(process.execPath, [join(root, "scripts/build/kernels.mjs")]);
+});
+
+const shared = {
+  absWorkingDir: root,
+  bundle: true,
+  platform: "node",
+  target: "node20",
+  logLevel: "warning",
+  metafile: true,
+};
+const modules = {
+  ...shared,
+  splitting: true,
+  packages: "external",
+  format: "esm",
+  sourcemap: true,
+  chunkNames: "chunks/[name]-[hash]",
+};
+/**
+ * CommonJS files with all that they need; packages that few commands load are files of their own. Node starts them
+ * 5 ms sooner than modules. Short names save as much again: a trace from a user is read by
+ * building the same commit with `sourcemap: true`.
+ */
+const commonJs = {
+  ...shared,
+  format: "cjs",
+  plugins: [lazyBuiltins, loadOwnCopies],
+  minify: true,
+  // See src/cli/launch/code-cache.ts.
+  supported: { "dynamic-import": false },
+  define: { "import.meta.url": "__moduleUrl" },
+  banner: { js: 'const __moduleUrl=require("node:url").pathToFileURL(__filename).href;' },
+};
+/** Small entry points that load `client.js` at run time. */
+const launchers = {
+  logmr: "src/cli/launch/logmr.ts",
+  answer: "src/cli/launch/answer.ts",
+  "warm-up": "src/cli/launch/warm-up.ts",
+};
+const product = {
+  client: "src/cli/launch/client.ts",
+  worker: "src/executor/worker.ts",
+  decoder: "src/sources/decoder.ts",
+  inspector: "src/sources/catalog/inspector.ts",
+  solo: "src/executor/isolation/solo.ts",
+};
+/**
+ * To look up the thousand modules of libp2p takes Node most of a second. Its lines stay as they are, for the traces in a
+ * node's log.
+ */
+const node = {
+  ...commonJs,
+  plugins: [loadOwnCopies, protosBeside],
+  minify: false,
+  minifySyntax: true,
+};
+/** What a report's page brings along; see src/report/page. */
+const page = {
+  absWorkingDir: root,
+  bundle: true,
+  minify: true,
+  target: "es2022",
+  format: "esm",
+  logLevel: "warning",
+  outdir: "dist/bin",
+};
+/** Each TypeScript file directly in one of these directories is a program: `scripts/GROUP/NAME.ts` becomes `dist/scripts/NAME.js`. */
+const scripts = ["bench", "build", "check", "demo", "generate"].flatMap((group) =>
+  readdirSync(join(root, "scripts", group))
+    .filter((file) => file.endsWith(".ts"))
+    .map((file) => [file.slice(0, -3), `scripts/${group}/${file}`]),
+);
+
+for (const folder of ["bin", "library", "lmdb", "scripts"])
+  rmSync(join(root, "dist", folder), { recursive: true, force: true });
+const whole = { ...commonJs, plugins: [] };
+const built = await Promise.all([
+  build({ ...commonJs, plugins: [...commonJs.plugins, loadRedeeming], outdir: "dist/bin", entryPoints: product }),
+  build({ ...node, outdir: "dist/bin", entryPoints: { redeeming: REDEEMING } }),
+  build({ ...node, outdir: "dist/bin", entryPoints: { "logmr-node": "src/cli/logmr-node.ts" } }),
+  build({ ...commonJs, outdir: "dist/library", entryPoints: { query: "src/client/library/query.ts" } }),
+  build({ ...whole, outdir: "dist/bin", entryPoints: SELDOM_USED }),
+  build({ ...whole, outdir: "dist/lmdb", entryPoints: { index: LMDB } }),
+]);
+for (const [name, file] of [
+  ["report-page", "main.ts"],
+  ["report-page", "page.css"],
+  ["log-page", "log-page.ts"],
+]) {
+  await build({ ...page, entryPoints: { [name]: `src/report/page/${file}` } });
+}
+copyFileSync(join(root, "src/engine/countries/countries.bin"), join(root, "dist/countries.bin"));
+writeLicenses(built.map(({ metafile }) => metafile));
+writeLibraryTypes();
+prepareLmdb();
+const client = readFileSync(join(root, "dist/bin/client.js"), "utf8");
+// The launchers read the bundle as Latin-1.
+const [nonAscii] = /[^\0-\x7f]+/.exec(client) ?? [];
+if (nonAscii !== undefined) throw new Error(`dist/bin/client.js contains "${nonAscii}": write it as an escape`);
+const CLIENT_DIGEST = JSON.stringify(createHash("sha256").update(client).digest("hex").slice(0, 12));
+await build({ ...commonJs, define: { ...commonJs.define, CLIENT_DIGEST }, outdir: "dist/bin", entryPoints: launchers });
+writeFileSync(join(root, "dist/bin/package.json"), '{ "type": "commonjs" }\n');
+await build({
+  ...modules,
+  outdir: "dist/scripts",
+  entryPoints: { ...Object.fromEntries(scripts), "sample-log": "scripts/generate/log/sample.ts" },
+});
+run(process.execPath, [join(root, "dist/scripts/man-pages.js")]);
+for (const bin of ["logmr", "logmr-node"]) chmodSync(join(root, `dist/bin/${bin}.js`), 0o755);
+
+const warmUp = spawnSync(process.execPath, [join(root, "dist/bin/warm-up.js")], {
+  stdio: ["ignore", "ignore", "inherit"],
+});
+if (warmUp.status !== 0) process.exit(1);

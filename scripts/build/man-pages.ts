@@ -1,0 +1,16 @@
+/** Writes the manual pages of both programs to `dist/man`; the build runs it. */
+
+import { mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { builtFile, packageVersion } from "../../src/base/package-root.js";
+import { COMMANDS } from "../../src/cli/program/lazy-commands.js";
+import { manPage } from "../../src/cli/program/man-page.js";
+import { programOutlines } from "../../src/cli/program/program-outlines.js";
+
+const directory = builtFile("man");
+mkdirSync(directory, { recursive: true });
+const programs = await programOutlines(COMMANDS);
+for (const program of programs) {
+  const others = programs.filter((other) => other !== program).map(({ name }) => name);
+  writeFileSync(join(directory, `${program.name}.1`), manPage(program, packageVersion(), others));
+}

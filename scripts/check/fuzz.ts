@@ -1,0 +1,47 @@
+/**
+ * Fuzzes what reads the input of strangers: `npm run fuzz -- --executions N --seed S`. Prints the seed, the executions of
+ * each target and their rate; a failure prints what replays it, and exit code 1.
+ */
+
+import { type FuzzFailure, fuzz, runRound, TARGETS } from "../../test/fuzz/fuzz.js";
+import { choice, readFlags, wholeNumber } from "../command-line.js";
+
+const HELP = `Usage: npm run fuzz -- [options]
+
+  --executions N   of all targets together (default 100000)
+  --seed S         decides what they read (default 1)
+  --target NAME    ${TARGETS.map(({ name }) => name).join(", ")}
+  --round K        of that target alone: replays a failure
+`;
+
+const values = readFlags(HELP, {
+  executions: { type: "string", default: "100000" },
+  seed: { type: "string", default: "1" },
+  target: { type: "string" },
+  round: { type: "string" },
+});
+
+const seed = wholeNumber("--seed", values.seed, 0);
+const targets = choice("--target", values.target, TARGETS, ({ name }) => name);
+
+function report({ target, round, error }: FuzzFailure): void {
+  console.log(`${target} failed in round ${round}: ${error instanceof Error ? error.message : String(error)}`);
+  console.log(`  again with: npm run fuzz -- --seed ${seed} --target ${target} --round ${round}`);
+}
+
+const [only] = targets;
+if (values.round !== undefined && only !== undefined) {
+  await runRound(only, seed, wholeNumber("--round", values.round, 0));
+  console.log(`${only.name}: round ${values.round} of seed ${seed} passes`);
+} else {
+  const startMs = performance.now();
+  const { executions, failures } = await fuzz(seed, wholeNumber("--executions", values.executions, 1), targets);
+  failures.forEach(report);
+  const total = [...executions.values()].reduce((sum, count) => sum + count, 0);
+  const seconds = (performance.now() - startMs) / 1000;
+  for (const [name, count] of executions) console.log(`${name}: ${count}`);
+  console.log(
+    `seed ${seed}: ${total} executions, ${failures.length} failures, ${seconds.toFixed(1)} s, ${Math.round(total / seconds)} a second`,
+  );
+  process.exitCode = failures.length > 0 ? 1 : 0;
+}

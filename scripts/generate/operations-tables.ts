@@ -1,0 +1,61 @@
+/** Writes the tables of settings and metrics in docs/operations.md from the code; with `--check` says whether they are there. */
+
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { nodeId } from "../../src/base/ids.js";
+import { packageRoot } from "../../src/base/package-root.js";
+import { NodeMetrics } from "../../src/node/adapters/metrics/node-metrics.js";
+import { environmentName, NODE_SETTINGS, SETTING_NAMES } from "../../src/node/settings/config.js";
+import { readFlags } from "../command-line.js";
+
+const HELP = `Usage: npm run generate
+
+  --check   compare only
+`;
+
+function settingsTable(): readonly string[] {
+  const rows = SETTING_NAMES.map((name) => {
+    const { placeholder, repeated, description } = NODE_SETTINGS[name];
+    const flag = placeholder === "" ? `--${name}` : `--${name} ${placeholder.replaceAll("|", "\\|")}`;
+    return `| \`${flag}\`${repeated ? " …" : ""} | \`${environmentName(name)}\` | ${description} |`;
+  });
+  return ["| flag | environment | what it does |", "|---|---|---|", ...rows];
+}
+
+/** The metrics of logmr itself, with their labels. */
+async function metricsTable(): Promise<readonly string[]> {
+  const metrics = new NodeMetrics("", () => ({ freeBytes: 0, totalBytes: 0, storeBytes: { records: 0, vertices: 0 } }));
+  metrics.serve({
+    view: () => ({ self: nodeId("none"), members: [] }),
+    jobCounts: () => new Map(),
+    backlog: () => ({ oldestSubmitMs: undefined, lackingCopies: 0, queuedBytes: 0 }),
+    scannedBytes: () => 0,
+  });
+  const text = await metrics.text();
+  const rows = [...text.matchAll(/^# HELP (logmr_\w+) (.*)\n# TYPE \w+ (\w+)$/gm)].map(([, name = "", help, type]) => {
+    const labels = new RegExp(`^${name}(?:_bucket)?\\{(.*)\\}`, "m").exec(text)?.[1] ?? "";
+    const names = [...labels.matchAll(/(\w+)="/g)].map(([, label = ""]) => label).filter((label) => label !== "le");
+    return `| \`${name}${names.length === 0 ? "" : `{${names.join(",")}}`}\` | ${type} | ${help} |`;
+  });
+  return ["| metric | type | meaning |", "|---|---|---|", ...rows];
+}
+
+const { check } = readFlags(HELP, { check: { type: "boolean", default: false } });
+const path = join(packageRoot(), "docs/operations.md");
+const page = readFileSync(path, "utf8");
+const tables = { settings: settingsTable(), metrics: await metricsTable() };
+let wanted = page;
+for (const [name, lines] of Object.entries(tables)) {
+  const begin = `<!-- ${name}: written by npm run generate -->\n`;
+  const start = wanted.indexOf(begin);
+  const end = wanted.indexOf("<!-- end -->", start);
+  if (start < 0 || end < 0) throw new Error(`${path} has no place for the table of ${name}`);
+  wanted = `${wanted.slice(0, start)}${begin}${lines.join("\n")}\n${wanted.slice(end)}`;
+}
+if (!check) {
+  writeFileSync(path, wanted);
+} else if (page !== wanted) {
+  console.error("docs/operations.md does not have today's settings and metrics: run npm run generate");
+  process.exitCode = 1;
+}
+process.exit();
