@@ -1,4 +1,7 @@
-/** A map plan compiled for one format: lines become columns, and these groups. JavaScript only sequences kernel calls. */
+/**
+ * Map plans compiled for one format. It parses lines into columns and aggregates them. JavaScript only sequences kernel
+ * calls.
+ */
 
 import { assert } from "../../base/assert.js";
 import type { Format } from "../formats/format.js";
@@ -24,29 +27,38 @@ import { ZoneMapBuilder } from "./zone-map-builder.js";
 export class BatchProgram {
   readonly #batch: Batch;
   readonly #fields: FieldColumns;
-  /** Where the lines that are meant to be no rows are noted. */
+  /** One byte per line, set to 1 for ignored lines such as comments and headers. */
   readonly #passed: Address;
   readonly #isOfUnparsed: boolean;
   readonly #firstUnparsed: FirstUnparsed;
   readonly #format: string;
   readonly #steps: SharedSteps;
-  /** The first line that was no row, with its number in the batch; none where the plan is of such lines. */
+  /**
+   * The first unparsed line, numbered within its batch. Stays undefined if the plan queries the unparsed lines
+   * themselves.
+   */
   unparsed: UnparsedLine | undefined;
-  /** Undefined where not every row's time is read. */
+  /** Undefined unless the scan reads the time of every row. */
   readonly watch: ZoneMapBuilder | undefined;
-  /** The `Needle` of assembly/sieve-lines.ts that each line of the answer holds; undefined where none is known. */
+  /**
+   * The prefilter's `Needle` (assembly/prefilter-lines.ts), which every matching line contains. Undefined if there is
+   * none.
+   */
   readonly needle: Address | undefined;
-  /** Undefined where each line is a record. */
+  /** Undefined if every line is its own record. */
   readonly records: RecordRule | undefined;
   readonly csv: RowKind["csv"];
   readonly batchTextBytes: RowKind["batchTextBytes"];
   readonly joiner: RowKind["joiner"];
-  /** Whether a batch may have lines of several files of one node: nothing is read that tells them apart, and each line is a record. */
+  /**
+   * Whether a batch may mix lines from several files of one node. Requires single-line records and a plan that reads
+   * neither file names nor positions.
+   */
   readonly canMixFiles: boolean;
-  /** Whether the answer is the first rows of the input, so that it matters where one is. */
+  /** Whether the result is the first rows in input order, so that findings need their positions. */
   readonly #isCutByPlace: boolean;
 
-  /** Throws a `PlanError` for what the kernels cannot compute. */
+  /** Throws a `PlanError` if the kernels cannot compute a plan. */
   constructor(batch: Batch, groupings: readonly PlanGroups[], format: Format) {
     const [first] = groupings;
     assert(first !== undefined, "there is a plan");
@@ -77,15 +89,15 @@ export class BatchProgram {
     this.canMixFiles = !hasRecords && !this.#fields.readsFile && this.#steps.positions.length === 0;
   }
 
-  /** Values of the fields `_file` and `_node` for the batches that follow. */
+  /** Sets the `_file` and `_node` fields for subsequent batches. */
   setOrigin(fileName: string, nodeName: string | null): void {
     this.#fields.setOrigin(fileName, nodeName);
     this.#steps.setOrigin(fileName, nodeName);
   }
 
   /**
-   * Takes the first `rows` lines of the batch into the table; returns how many are part of the answer. `origin`: position
-   * of a line at address 0.
+   * Aggregates the first `rows` lines of the batch, and returns the number that passed the filter. `origin` is the
+   * position that corresponds to address 0.
    */
   run(rows: number, failures: ScanFailures, origin: bigint): number {
     const { kernels, lines, live } = this.#batch;
@@ -103,7 +115,7 @@ export class BatchProgram {
     return this.#steps.take(rows, failures);
   }
 
-  /** Fills the fields; notes the first line that is no row, for which nothing is done once there is one. */
+  /** Fills the field columns, and captures the first unparsed line unless one is already known. */
   #tokenize(rows: number, failures: ScanFailures, origin: bigint): void {
     if (this.unparsed !== undefined) {
       this.#fields.run(rows, failures);

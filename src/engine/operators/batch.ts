@@ -1,6 +1,6 @@
 /**
- * The columns of a batch in the kernels' memory: lines, selection, keys, and whatever vectors a program needs. All are
- * allocated once, when a program is compiled, for the largest batch.
+ * The buffers of a batch in kernel memory: lines, selection, keys, and any columns that a program needs. All are
+ * allocated once, at compile time, for the maximum batch size.
  */
 
 import type { Address, VectorAddress } from "../kernels/kernel-exports.js";
@@ -8,11 +8,11 @@ import type { Kernels } from "../kernels/kernels.js";
 import { BATCH_ROWS, LINE_BYTES, PROBE, SPAN_BYTES, VECTOR } from "../kernels/layout.js";
 import type { ValueType } from "../plan.js";
 
-/** A column and its type. */
+/** A typed column. */
 export interface Column {
   readonly type: ValueType;
   readonly vector: VectorAddress;
-  /** Said of strings: equal ones lie at one place, for longer than a batch. */
+  /** For strings: whether equal values share one address, which stays valid across batches. */
   readonly isInterned?: boolean;
   /** Whether all rows of a batch have the same value. */
   readonly isConstant?: boolean;
@@ -22,24 +22,24 @@ const WIDE_BYTES = 8;
 
 export class Batch {
   readonly kernels: Kernels;
-  /** {u32 cursor, u32 end} of each line. */
+  /** {u32 cursor, u32 end} per line. */
   readonly lines: Address;
-  /** {u32 end, u32 lines} of each record, where those have several lines. */
+  /** {u32 end, u32 lines} per record, for multiline formats. */
   readonly records: Address;
-  /** Of records whose lines have something in front: {u32 start, u32 end} of the first line inside, and the strings of `_raw`. */
+  /** For wrapped multiline records: {u32 start, u32 end} of the first unwrapped line, and the spans of `_raw`. */
   readonly joinedTexts: Address;
   readonly joinedRaws: Address;
-  /** One byte a row: 1 while it is part of the answer. */
+  /** One byte per row: 1 if the row parsed and has passed all filters so far. */
   readonly live: Address;
-  /** Numbers of the live rows. */
+  /** Row numbers of the live rows. */
   readonly selection: Address;
-  /** Numbers of those selected rows that have the detail at hand. */
+  /** Row numbers of the selected rows that contribute to the current side table. */
   readonly nonNullSelection: Address;
-  /** Rows of groups, by position in the selection. */
+  /** Group row addresses, indexed by position in the selection. */
   readonly groups: Address;
-  /** The probe structure over the keys of the selection. */
+  /** The `Probe` structure for the keys of the selection. */
   readonly probe: Address;
-  /** Addresses of the rows that are merged from elsewhere. */
+  /** Addresses of the source rows during a merge. */
   readonly sources: Address;
   readonly #never: Address;
 
@@ -59,28 +59,28 @@ export class Batch {
     kernels.memory.bytes[this.#never] = 0;
   }
 
-  /** A column to be filled, with room for a batch. */
+  /** Allocates a column with capacity for a full batch. */
   newColumn(type: ValueType): Column {
     const stride = type === "bool" ? 1 : WIDE_BYTES;
     return this.#describe(type, this.#allocate(BATCH_ROWS * stride), stride, this.#allocate(BATCH_ROWS), 1);
   }
 
-  /** A column without NULLs over values that lie at `values`, or will. */
+  /** Creates a non-nullable column over an existing buffer. */
   newColumnOver(type: ValueType, values: Address): Column {
     return this.#describe(type, values, type === "bool" ? 1 : WIDE_BYTES, this.#never, 0);
   }
 
-  /** Room for a u32 of each row, and for one that kernels write behind the last. */
+  /** Allocates a u32 per row, plus one, because branch-free kernels write past the last entry. */
   newList(): Address {
     return this.#allocate(BATCH_ROWS * 4 + 4);
   }
 
-  /** Room for a batch of strings. */
+  /** Allocates one string span per row. */
   allocateSpans(): Address {
     return this.#allocate(BATCH_ROWS * SPAN_BYTES);
   }
 
-  /** The same value in every row. */
+  /** Creates a column with the same value in every row. */
   constant(type: ValueType, value: bigint | number | boolean | Uint8Array | null): Column {
     const cell = this.#allocate(WIDE_BYTES);
     const isNull = this.#allocate(1);
@@ -89,7 +89,7 @@ export class Batch {
     return column;
   }
 
-  /** Changes the value of a column made by {@link constant}. */
+  /** Changes the value of a column created by {@link constant}. */
   setConstant(column: Column, value: bigint | number | boolean | Uint8Array | null): void {
     const text = value instanceof Uint8Array ? this.storeBytes(value) : undefined;
     const { view, bytes } = this.kernels.memory;
@@ -102,7 +102,7 @@ export class Batch {
     else if (typeof value === "number") view.setFloat64(cell, value, true);
   }
 
-  /** Constants of strings, side by side. */
+  /** Stores strings, and returns the address of an array of their spans. */
   storeSpans(texts: readonly Uint8Array[]): Address {
     const spans = this.#allocate(Math.max(1, texts.length) * SPAN_BYTES);
     texts.forEach((text, index) => {
@@ -112,7 +112,7 @@ export class Batch {
     return spans;
   }
 
-  /** Constants of i64, side by side. */
+  /** Stores an array of i64 values. */
   storeIntegers(values: readonly bigint[]): Address {
     const address = this.#allocate(Math.max(1, values.length) * WIDE_BYTES);
     values.forEach((value, index) => {
@@ -127,7 +127,7 @@ export class Batch {
     return address;
   }
 
-  /** A structure of u32 fields, in order. */
+  /** Stores an array or structure of u32 values. */
   storeWords(words: readonly number[]): Address {
     const address = this.#allocate(Math.max(1, words.length) * 4);
     words.forEach((word, index) => {

@@ -1,4 +1,4 @@
-/** Tokens to values of a type. */
+/** A column of tokens to convert to typed values. */
 
 import { unreachable } from "../../base/assert.js";
 import type { Conversion } from "../formats/format.js";
@@ -9,13 +9,15 @@ import { type FieldContext, layoutArguments } from "./field-context.js";
 
 export interface Tokens {
   readonly tokens: Column;
-  /** What they are, one byte a row; 0 where they stand for themselves. */
+  /** Token kinds, one byte per row, or 0 for plain text tokens. */
   readonly kinds: Address;
-  /** Whether escapes are those of CSV. */
+  /** Whether escapes follow CSV rather than JSON rules. */
   readonly isCsv: boolean;
 }
 
-/** Fills a column; returns for how many rows a token did not convert that are live in the column at `live` (none if 0). */
+/**
+ * Fills a column, and returns the number of live rows whose token did not convert. Pass 0 for `live` to skip counting.
+ */
 export type ConversionStep = (rows: number, live: Address) => number;
 
 export function conversionStep(
@@ -59,7 +61,9 @@ export function conversionStep(
 
 const SLOW_SHIFT = 16;
 
-/** Numbers that the kernel cannot round in one step are read by JavaScript, which rounds all of them right. */
+/**
+ * Numbers that the kernel cannot convert with a single rounding fall back to JavaScript, which always rounds correctly.
+ */
 function doubleStep(
   context: FieldContext,
   tokens: Column,

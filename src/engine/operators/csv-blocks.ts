@@ -1,7 +1,8 @@
 /**
- * CSV in blocks of 1 MiB. Whether a place is inside quotes cannot be known without all that is before it; so all readers begin
- * afresh at each block, with the 64 KiB before it, and the first record that so begins behind the border is where one block
- * ends and the next begins. Ranges end where blocks do, so that this depends on the file alone, never on who reads it.
+ * Splits CSV files into 1 MiB blocks. Whether an offset is inside quotes depends on everything before it. So every
+ * reader resynchronizes at each block boundary: it starts parsing 64 KiB earlier, and the first record that starts at
+ * or after the boundary begins the block. Ranges are aligned to blocks, so the result depends only on the file and not
+ * on how it is split.
  */
 
 import type { ByteReader } from "../byte-reader.js";
@@ -13,10 +14,10 @@ import { readFully } from "./read-fully.js";
 
 const BLOCK_BYTES = 1024 * 1024;
 const READ_BEFORE = 64 * 1024;
-/** Behind the border: as far as a record of several lines may reach that began before it, and a line more. */
+/** Bytes to read past a boundary: enough for a multiline record that started before it, plus one more line. */
 const READ_BEHIND = 128 * 1024;
 
-/** What a block's records are read from: no text behind `scanSize` belongs to them. */
+/** Yields the line range of each block. Its `scanSize` keeps records from extending into the next block. */
 export function* csvBlocks(
   kernels: Kernels,
   splitter: LineSplitter,
@@ -40,7 +41,9 @@ export function* csvBlocks(
   }
 }
 
-/** Where the first record of the block at `offset` begins; undefined if none does, since all of it is in one line. */
+/**
+ * Returns the offset of the first record in the block at `offset`, or undefined if the whole block is inside one line.
+ */
 function findBorder(
   kernels: Kernels,
   splitter: LineSplitter,
@@ -75,7 +78,7 @@ function findBorder(
   return findLineStart(kernels, room, reader, offset, Math.min(offset + BLOCK_BYTES, scanSize));
 }
 
-/** Where the first line begins in [start, end), if one does. */
+/** Returns the first line start in [start, end), if any. */
 function findLineStart(
   kernels: Kernels,
   room: Region,

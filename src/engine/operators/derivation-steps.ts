@@ -1,4 +1,4 @@
-/** Fields that are made of others, as calls of their kernels. */
+/** Compiles derived fields to kernel calls. */
 
 import type { Derivation } from "../formats/format.js";
 import { FACILITIES, SEVERITIES } from "../formats/syslog-names.js";
@@ -8,7 +8,7 @@ import { messageStep } from "./message-prefix-steps.js";
 import type { Step } from "./step.js";
 import { textDerivationStep } from "./text-derivation-steps.js";
 
-/** A conversion without which a line is no row. */
+/** Compiles a required conversion. A line on which it fails is unparsed. */
 export function requireStep(context: FieldContext, derivation: Extract<Derivation, { kind: "convert" }>): Step {
   const { batch } = context;
   const tokens = context.columnOf(derivation.from);

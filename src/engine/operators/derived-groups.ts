@@ -1,6 +1,7 @@
 /**
- * Groups that follow from those of another plan of the same scan, such as paths from URLs. They are made once the others are whole:
- * of each different URL instead of each row, and by one thread instead of being merged from all.
+ * Derives one plan's groups from those of another plan in the same scan, such as paths from URLs. This happens after
+ * the base groups are complete. The work is then done once per distinct value instead of once per row, and on one
+ * thread, with no merge.
  */
 
 import type { Address } from "../kernels/kernel-exports.js";
@@ -15,21 +16,21 @@ import { ExpressionCompiler } from "./expressions.js";
 import { compileGroupLookup, type GroupLookup } from "./group-lookup.js";
 import { noFailures, type Step } from "./step.js";
 
-/** Those of all plans that share a scan. Nothing is scanned or merged for them. */
+/** The derived groupings among the plans that share a scan. They are neither scanned nor merged. */
 export class DerivedGroups {
   readonly #batch: Batch;
-  /** By what they make. */
+  /** Keyed by derived grouping. */
   readonly #derivations = new Map<PlanGroups, Derivation>();
   readonly #filled = new Set<Derivation>();
 
-  /** Finds as many of the groupings as follow from others. */
+  /** Finds the groupings that can be derived from others. */
   constructor(batch: Batch, groupings: readonly PlanGroups[]) {
     this.#batch = batch;
     const bases = new Set<PlanGroups>();
     for (const base of groupings) {
       const [field] = base.plan.keys;
       if (field?.kind !== "field" || this.has(base)) continue;
-      // What others follow from is scanned itself: it must be whole before they are made.
+      // A base cannot itself be derived, because it must be complete first.
       const free = groupings.filter((one) => one !== base && !this.has(one) && !bases.has(one));
       const derived = free.filter((one) => follows(one, base, field));
       if (derived.length === 0) continue;
@@ -43,19 +44,19 @@ export class DerivedGroups {
     return this.#derivations.has(grouping);
   }
 
-  /** What is scanned for a grouping: the one that it follows from, or itself. */
+  /** Returns the grouping that is actually scanned: its base if it is derived, and otherwise itself. */
   baseOf(grouping: PlanGroups): PlanGroups {
     return this.#derivations.get(grouping)?.base ?? grouping;
   }
 
-  /** To be called when the groups that they follow from change. */
+  /** Call this whenever the base groups change. */
   expire(): void {
     this.#filled.clear();
   }
 
   /**
-   * Makes those of the `wanted` that are not up to date. Those beyond the budget are put out of memory if `isBounded`. Throws a
-   * SpillError.
+   * Recomputes the stale groupings in `wanted`. With `isBounded`, groups over the memory budget are spilled. May throw
+   * a `SpillError`.
    */
   fill(wanted: readonly PlanGroups[], isBounded = true): void {
     for (const [grouping, derivation] of this.#derivations) {
@@ -69,16 +70,16 @@ export class DerivedGroups {
 
 interface DerivedPart {
   readonly grouping: PlanGroups;
-  /** All have to be true. */
+  /** Extra filter conditions, all of which must be true. */
   readonly conditions: readonly Column[];
   readonly lookUp: GroupLookup;
 }
 
-/** What follows from the groups of one plan. */
+/** A base grouping and the groupings derived from it. */
 interface Derivation {
   readonly base: PlanGroups;
   readonly derived: readonly PlanGroups[];
-  /** Compiled by the one thread that needs it. */
+  /** Compiled lazily, because only one thread needs it. */
   program?: DerivationProgram;
 }
 
@@ -130,11 +131,11 @@ class DerivationProgram {
     }
   }
 
-  /** `count` rows of the base lie at the sources of the batch. */
+  /** Processes the `count` base rows listed in `batch.sources`. */
   #take(count: number, accumulatorBytes: number): void {
     const { kernels, live, selection, sources, groups } = this.#batch;
     const { call, memory } = kernels;
-    // Steps use the batch's for themselves.
+    // Copy the list, because the steps overwrite `batch.sources`.
     call.copyMemory(this.#entries, sources, count * 4);
     memory.bytes.fill(1, live, live + count);
     call.loadEntryStrings(this.#entries, accumulatorBytes, this.#field.vector, count);
@@ -153,7 +154,7 @@ class DerivationProgram {
   }
 }
 
-/** Whether the groups of a plan can be made of those that another one has for each string of a field. */
+/** Whether a plan's groups can be derived from a base plan that groups by one string field. */
 function follows({ plan, schema }: PlanGroups, { plan: base }: PlanGroups, field: FieldExpression): boolean {
   const isPlain = [plan, base].every(({ rows, ofUnparsed }) => rows === undefined && ofUnparsed === undefined);
   if (!isPlain || field.type !== "string" || base.keys.length !== 1 || schema.sides.length > 0) return false;
@@ -168,7 +169,9 @@ function follows({ plan, schema }: PlanGroups, { plan: base }: PlanGroups, field
 const haveSameAggregates = (one: MapPlan, other: MapPlan): boolean =>
   JSON.stringify(one.aggregates) === JSON.stringify(other.aggregates);
 
-/** What a plan asks of rows besides what the other one asks; undefined if it does not ask all of that. */
+/**
+ * Returns the conditions that a plan adds to those of the base, or undefined if it lacks any of the base's conditions.
+ */
 function conditionsBeyond({ filter }: MapPlan, base: MapPlan): readonly Expression[] | undefined {
   const conditions = filter === null ? [] : conjunctsOf(filter);
   const known = new Set(base.filter === null ? [] : conjunctsOf(base.filter).map(expressionText));

@@ -1,11 +1,11 @@
-/** Texts by which equal expressions are found: long lists of constants are in many of them, and are written once. */
+/** Cache of canonical texts. A long list of constants may appear in many expressions, and is serialized only once. */
 
 import { canonicalJson } from "../../base/canonical-json.js";
 import type { Expression } from "../plan.js";
 
 const texts = new WeakMap<Expression, string>();
 
-/** Equal for equal expressions alone. */
+/** Returns a canonical text that is equal only for equal expressions. */
 export function expressionText(expression: Expression): string {
   const known = texts.get(expression);
   if (known !== undefined) return known;

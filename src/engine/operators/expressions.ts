@@ -1,6 +1,6 @@
 /**
- * Compiles expressions to sequences of kernel calls. Equal expressions are computed once. Every expression is computed
- * for all rows of a batch; a value of a row that is not live is never looked at, and never an error.
+ * Compiles expressions to sequences of kernel calls, evaluating common subexpressions once. Every expression is
+ * evaluated for all rows of a batch. Values in rows that are not live are ignored, and never raise an error.
  */
 
 import type { CallExpression, Expression, MapPlan } from "../plan.js";
@@ -24,12 +24,12 @@ export class ExpressionCompiler implements Compilation {
     this.#fields = fields;
   }
 
-  /** Gives an expression a column that is filled by other means. */
+  /** Binds an expression to a column that is filled elsewhere. */
   define(expression: Expression, column: Column): void {
     this.#known.set(expressionText(expression), column);
   }
 
-  /** Steps since the last call. */
+  /** Returns and clears the steps added since the last call. */
   takeSteps(): readonly Step[] {
     const steps = this.#steps;
     this.#steps = [];
@@ -40,7 +40,9 @@ export class ExpressionCompiler implements Compilation {
     this.#steps.push(step);
   }
 
-  /** The column that will hold the expression's values. Throws a `PlanError` for what cannot be computed. */
+  /**
+   * Returns the column that will hold the expression's values. Throws a `PlanError` if the expression is unsupported.
+   */
   compile(expression: Expression): Column {
     const text = expressionText(expression);
     const known = this.#known.get(text);
@@ -69,7 +71,7 @@ export class ExpressionCompiler implements Compilation {
   }
 }
 
-/** The fields that the map half of a plan reads. */
+/** Returns the fields that a map plan reads. */
 export function fieldsOfMap(map: MapPlan): ReadonlySet<string> {
   const names = new Set<string>();
   collectFields(map.filter, names);

@@ -1,6 +1,7 @@
 /**
- * Scan: turns the lines of a batch into the columns of the fields that a plan needs. The required prefix is always run
- * whole, since it decides what a row is; the rest only as far as the plan needs it.
+ * The scan operator: parses the lines of a batch into columns for the fields that a plan needs. The format's required
+ * prefix always runs in full, because it determines whether a line parses. The optional rest runs only as far as
+ * needed.
  */
 
 import { type Format, isRequired, mayBeEmpty, neededNames, neededOptional, outputsOf } from "../formats/format.js";
@@ -22,16 +23,16 @@ export class FieldColumns {
   readonly #steps: Step[] = [];
   readonly #file: Column;
   readonly #node: Column;
-  /** The whole lines as strings, where the plan reads them or the format goes on within their values; else 0. */
+  /** Spans of the raw lines, if the plan reads `_raw` or the format parses nested values. Otherwise 0. */
   readonly raw: Address;
   #origin = "";
   readonly #readsOrigin: boolean;
-  /** Whether the plan reads `_file`, of which a batch has one value. */
+  /** Whether the plan reads `_file`, which is constant within a batch. */
   readonly readsFile: boolean;
 
   /**
-   * `names`: the fields that the plan reads. A field that the format lacks is NULL in every row. `passed`: where to note the
-   * lines that are meant to be no rows, one byte each; 0 for nowhere.
+   * `names` are the fields that the plan reads; those that the format lacks are NULL. `ignored` receives one byte per
+   * line to mark ignored lines, or is 0.
    */
   constructor(batch: Batch, format: Format, names: ReadonlySet<string>, passed: Address = 0) {
     this.#batch = batch;
@@ -58,7 +59,7 @@ export class FieldColumns {
     this.#addDerivations();
   }
 
-  /** The column of a field; one of NULLs of the plan's type where the format has no such field, or one of another type. */
+  /** Returns a field's column. It is all NULL if the format lacks the field or gives it another type. */
   column(name: string, type: ValueType): Column {
     const own = this.#ownName(name);
     const column = this.#context.columns.get(own);
@@ -68,7 +69,7 @@ export class FieldColumns {
     return missing;
   }
 
-  /** Values of `_file` and `_node` from here on. */
+  /** Sets the `_file` and `_node` fields for subsequent batches. */
   setOrigin(fileName: string, nodeName: string | null): void {
     if (!this.#readsOrigin) return;
     const origin = JSON.stringify([fileName, nodeName]);
@@ -83,7 +84,7 @@ export class FieldColumns {
     for (const step of this.#steps) step(rows, failures);
   }
 
-  /** Whether a record may have several lines. */
+  /** Whether a record may span several lines. */
   get #hasRecords(): boolean {
     return this.#format.begins !== undefined || this.#format.joins !== undefined;
   }
@@ -101,7 +102,7 @@ export class FieldColumns {
     return values;
   }
 
-  /** Returns the steps that count malformed fields, and so wait until it is known what is a row. */
+  /** Returns the steps that count malformed fields, which must wait until it is known which lines parsed. */
   #addRequired(): readonly Step[] {
     const lateSteps: Step[] = [];
     if (mayBeEmpty(this.#format)) this.#steps.push(emptyStep(this.#context));
@@ -132,7 +133,7 @@ export class FieldColumns {
     }
   }
 
-  /** What takes the rest of the line has the other lines of its record too. */
+  /** A field that takes the rest of the line also includes the record's continuation lines. */
   #extendToRecords(field: string | null): void {
     const column = field === null ? undefined : this.#context.columns.get(field);
     if (column === undefined || !this.#hasRecords) return;
@@ -148,7 +149,7 @@ export class FieldColumns {
     }
   }
 
-  /** What this format calls the field that the plan names. */
+  /** Resolves a field name in the plan to the format's name for it. */
   readonly #ownName = (name: string): string => fieldMeantBy(this.#format.fields, name)?.name ?? name;
 
   readonly #typeOf = (field: string): ValueType => fieldOf(this.#format, field)?.type ?? "string";

@@ -1,4 +1,4 @@
-/** What the steps of a field program share while they are compiled: the batch, the fields that are needed, their columns. */
+/** State shared while compiling a field program: the batch, the needed fields and their columns. */
 
 import { assert } from "../../base/assert.js";
 import type { TimeLayout } from "../formats/format.js";
@@ -12,10 +12,10 @@ const NOT_KEPT = 0;
 
 export class FieldContext {
   readonly batch: Batch;
-  /** Fields and parts to extract. */
+  /** Fields and intermediate values to extract. */
   readonly needed: ReadonlySet<string>;
   readonly columns = new Map<string, Column>();
-  /** One byte a row, 1 for lines that are meant to be no rows; 0 where nobody asks. */
+  /** One byte per row, set to 1 for ignored lines. The address is 0 if they are not tracked. */
   readonly passed: Address;
 
   constructor(batch: Batch, needed: ReadonlySet<string>, passed: Address) {
@@ -24,7 +24,7 @@ export class FieldContext {
     this.passed = passed;
   }
 
-  /** The column that an operation fills; 0 if nobody needs it. */
+  /** Allocates an operation's output column, or returns 0 if the field is not needed. */
   outOf(field: string | null, type: ValueType): VectorAddress {
     return field !== null && this.needed.has(field) ? this.newColumn(field, type).vector : NOT_KEPT;
   }
@@ -35,19 +35,19 @@ export class FieldContext {
     return column;
   }
 
-  /** A column that is filled by now. */
+  /** Returns a column that an earlier step fills. */
   columnOf(field: string): Column {
     const column = this.columns.get(field);
     assert(column !== undefined, `${field} is computed before what derives from it`);
     return column;
   }
 
-  /** One byte a row. */
+  /** Allocates one token kind byte per row. */
   allocateKinds(): Address {
     return this.batch.kernels.memory.allocate(BATCH_ROWS).address;
   }
 
-  /** Room that grows to the next power of two when a batch needs more; what was in it is lost. */
+  /** Allocates a buffer that grows to the next power of two on demand, discarding its contents. */
   newBuffer(): (neededBytes: number) => Address {
     const { memory } = this.batch.kernels;
     let room = memory.allocate(FIRST_ROOM_BYTES);
@@ -60,7 +60,7 @@ export class FieldContext {
 
 const FIRST_ROOM_BYTES = 64;
 
-/** The low bytes of a word, in memory order. Texts of field programs are 1 to 8 ASCII characters. */
+/** Packs a field program literal of 1 to 8 ASCII characters into a little-endian word. */
 export function wordOf(text: string): bigint {
   return asciiCodes(text).reduceRight((sum, code) => sum * 256n + BigInt(code), 0n);
 }
@@ -74,7 +74,7 @@ export function asciiCodes(text: string): readonly number[] {
   return codes;
 }
 
-/** A layout as the kernels take it. */
+/** Encodes a time layout as kernel arguments. */
 export function layoutArguments(
   batch: Batch,
   layout: TimeLayout,

@@ -1,10 +1,13 @@
 import { POSITION_FILE_BYTES } from "../plan.js";
 import { PlanError } from "./plan-error.js";
 
-/** Positions are i64. */
+/** Positions must fit in an i64. */
 const MAX_FILES = 2 ** 63 / POSITION_FILE_BYTES;
 
-/** The position of a file's first byte, by its place in the manifest. Throws a {@link PlanError} for too many files. */
+/**
+ * Returns the position of a file's first byte, given its index in the manifest. Throws a {@link PlanError} if there are
+ * too many files.
+ */
 export function filePositionOf(fileIndex: number): bigint {
   if (fileIndex < MAX_FILES) return BigInt(fileIndex) * BigInt(POSITION_FILE_BYTES);
   throw new PlanError("too-many-rows", `rows of more than ${MAX_FILES} files cannot be ordered; name fewer files`);

@@ -1,30 +1,30 @@
-/** Finds the first line of a scan that is no row, so that whoever reads the answer can be shown what was left out. */
+/** Finds the first unparsed line of a scan, so that the user can see an example of what was skipped. */
 
 import type { Address } from "../kernels/kernel-exports.js";
 import type { Batch } from "./batch.js";
 
-/** A line that is no row, such as a banner in an access log. */
+/** A line that does not match its format, such as a banner in an access log. */
 export interface UnparsedLine {
-  /** Where it begins: the place of its file in the manifest times `POSITION_FILE_BYTES`, plus the offset in the file. */
+  /** The file's index in the manifest times `POSITION_FILE_BYTES`, plus the line's offset in the file. */
   readonly position: bigint;
-  /** Its number in the file, from 1; undefined where the scan began further down. */
+  /** The 1-based line number, or undefined if the scan did not start at the beginning of the file. */
   readonly line: number | undefined;
-  /** The format that does not read it, as `formatByName` takes it. */
+  /** The name of the format, as accepted by `formatByName`. */
   readonly format: string;
-  /** Its beginning, without the line end. */
+  /** The line without its line ending, possibly truncated. */
   readonly text: Uint8Array;
 }
 
-/** As much of a line as anybody looks at. */
+/** Maximum length of the captured text. */
 const MAX_UNPARSED_BYTES = 64 * 1024;
 
 const NEWLINE = 0x0a;
 
 export class FirstUnparsed {
   readonly #batch: Batch;
-  /** One byte a line, which is 1 where the line is meant to be no row: see assembly/remarks.ts. */
+  /** One byte per line, set to 1 for ignored lines. See assembly/ignored-lines.ts. */
   readonly #passed: Address;
-  /** The lines as strings, where the format goes on within their values; 0 where their ends stay. */
+  /** Spans of the raw lines, needed when nested parsing overwrites the line ends. Otherwise 0. */
   readonly #raw: Address;
   #textStart: Address = 0;
 
@@ -34,12 +34,15 @@ export class FirstUnparsed {
     this.#raw = raw;
   }
 
-  /** Before the tokenizer moves the starts of the lines. */
+  /** Call this before the tokenizer advances the cursors. */
   begin(): void {
     this.#textStart = this.#batch.kernels.memory.view.getUint32(this.#batch.lines, true);
   }
 
-  /** Behind the tokenizer, and before a filter: the first of the batch's lines that is no row and no remark; `line` counts in the batch. */
+  /**
+   * Returns the batch's first unparsed line, numbered within the batch. Call it after the tokenizer and before any
+   * filter.
+   */
   find(rows: number): { readonly start: Address; readonly line: number; readonly text: Uint8Array } | undefined {
     const { bytes } = this.#batch.kernels.memory;
     for (let row = 0; row < rows; row += 1) {
@@ -58,7 +61,7 @@ export class FirstUnparsed {
       const start = view.getUint32(this.#raw + 8 * row, true);
       return { start, end: start + view.getUint32(this.#raw + 8 * row + 4, true) };
     }
-    // The tokenizer overwrites the start of a line that it does not read.
+    // The tokenizer overwrites the start of a failed line, so search back from its end.
     const end = view.getUint32(this.#batch.lines + 8 * row + 4, true);
     return { start: this.#textStart + 1 + bytes.subarray(this.#textStart, end).lastIndexOf(NEWLINE), end };
   }

@@ -1,32 +1,32 @@
 /**
- * Operations of a field program that one kernel takes at once, since a pass over all lines costs about as much as what most
- * operations do. Fusing changes nothing of what is taken, kept and counted.
+ * Fuses consecutive operations of a field program into single kernel calls, because a pass over the lines costs about
+ * as much as a typical operation. Fusion changes neither the results nor the failure counts.
  */
 
 import type { FieldOperation } from "../formats/format.js";
 
 type Operation<Kind extends FieldOperation["kind"]> = Extract<FieldOperation, { kind: Kind }>;
 
-/** Up to 4 fields that end at the same character, the last one perhaps at two. */
+/** Up to four fields that end at the same character. The last may have a two-character delimiter. */
 export interface FusedDelimited {
   readonly kind: "untils";
   readonly fields: readonly (string | null)[];
   readonly first: string;
-  /** Behind the `first` of the last field; may be empty. */
+  /** The second character of the last field's delimiter, or an empty string. */
   readonly second: string;
 }
 
-/** An operation, and a text of up to 8 characters that stands behind what it takes. */
+/** An operation followed by a literal of up to 8 characters. */
 export interface Suffixed {
   readonly kind: "suffixed";
   readonly operation: Operation<"quoted" | "clf-time">;
   readonly suffix: string;
 }
 
-/** The required part of an access log's line: three fields that end at spaces, `[time] "request" status bytes`. */
+/** The required part of an access log line: three space-delimited fields, then `[time] "request" status bytes`. */
 export interface AccessLine {
   readonly kind: "access-line";
-  /** The field of a virtual host, which may stand among the others; undefined where there is none. */
+  /** The field for an optional virtual host among the leading fields, if the format allows one. */
   readonly host?: string;
   readonly fields: readonly (string | null)[];
   readonly time: string;
@@ -41,7 +41,7 @@ export type FusedOperation =
   | Suffixed
   | AccessLine;
 
-/** What the kernel for several fields takes at most. */
+/** Maximum number of fields that `takeDelimited` handles in one call. */
 export const MAX_FUSED_FIELDS = 4;
 
 export function fuseOperations(operations: readonly FieldOperation[], areOptional: boolean): readonly FusedOperation[] {
@@ -71,7 +71,7 @@ function fuseAccessLine(operations: readonly FusedOperation[]): readonly FusedOp
   return operations;
 }
 
-/** The line, behind the fields that stand before its own. */
+/** Fuses an access log line. Extra leading fields remain a separate operation before it. */
 function accessLineOf([fields, time, request, status, bytes]: readonly FusedOperation[]):
   | readonly FusedOperation[]
   | undefined {

@@ -1,4 +1,4 @@
-/** Group: finds the rows of the selected rows' groups, in the way that suits the keys. */
+/** The grouping operator: finds each selected row's group, with a strategy chosen by key type. */
 
 import { assert } from "../../base/assert.js";
 import type { GroupTable } from "../kernels/group-table.js";
@@ -8,10 +8,10 @@ import type { ValueType } from "../plan.js";
 import type { Batch, Column } from "./batch.js";
 import type { Compilation } from "./calls/call-compiler.js";
 
-/** Puts the rows of the groups of the first `count` rows of its selection at `batch.groups`. */
+/** Looks up the first `count` rows of its selection, and writes their group row addresses to `batch.groups`. */
 export type GroupLookup = (count: number) => void;
 
-/** From here on a table no longer fits the nearest caches, and looking keys up in two passes pays. */
+/** Above this size, a table no longer fits in the CPU's inner caches, and a multipass lookup is faster. */
 const LARGE_TABLE_ROWS = 4096;
 const FIRST_SCRATCH_BYTES = 256 * 1024;
 
@@ -52,7 +52,7 @@ function lookupOf(compiler: Compilation, table: GroupTable, keys: readonly Colum
   };
 }
 
-/** As {@link compileGroupLookup}, for a single key that is a string. */
+/** Like {@link compileGroupLookup}, for a single string key. */
 export function stringLookup(batch: Batch, table: GroupTable, { vector }: Column, selection: Address): GroupLookup {
   const { call } = batch.kernels;
   return (count) => {
@@ -63,7 +63,10 @@ export function stringLookup(batch: Batch, table: GroupTable, { vector }: Column
   };
 }
 
-/** The column as keys and `min`, `max` see it: doubles as integers of the same order, bools widened. */
+/**
+ * Converts a column for use as a key or in `min` and `max`: doubles become order-preserving integers, and booleans are
+ * widened.
+ */
 export function groupable(compiler: Compilation, column: Column): Column {
   if (column.type !== "f64" && column.type !== "bool") return column;
   const { batch } = compiler;

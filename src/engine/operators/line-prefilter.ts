@@ -1,6 +1,7 @@
 /**
- * Sieve: where every line is a row, and a filter keeps only rows whose line holds some text, lines without it need not even
- * be split off. The filter still runs on the others, so that the sieve may let through too many lines, never too few.
+ * Chooses the prefilter for a plan. If every line parses and the filter requires a substring, lines without that
+ * substring need not even be split. The filter still runs on the rest, so the prefilter may have false positives but no
+ * false negatives.
  */
 
 import type { Format } from "../formats/format.js";
@@ -10,17 +11,20 @@ import { compilePattern } from "../regex/compiled-pattern.js";
 import { requiredLiteral } from "../regex/required-literal.js";
 import { conjunctsOf, mayFail } from "./conditions.js";
 
-/** A text that each line of the answer holds, and the places of the two of its bytes that are searched for. */
+/** A substring of every matching line, and the offsets of the two bytes to search for. */
 export interface Needle {
   readonly bytes: Uint8Array;
   readonly places: readonly [number, number];
 }
 
-/** Shorter texts are in too many lines. */
+/** Shorter needles match too many lines. */
 const MIN_NEEDLE_BYTES = 3;
 const NEWLINE = 0x0a;
 
-/** Undefined where the lines must all be looked at: to tell whether they are rows, or to count what does not convert. */
+/**
+ * Returns undefined if there is no usable needle, or if every line must be read to count unparsed lines or malformed
+ * fields.
+ */
 export function prefilterOf(plan: MapPlan, format: Format): Needle | undefined {
   const isEveryLineARow = format.required.length + format.optional.length + format.derivations.length === 0;
   if (!isEveryLineARow || plan.ofUnparsed === true || plan.filter === null || mayFail(plan.filter)) return undefined;
@@ -30,7 +34,7 @@ export function prefilterOf(plan: MapPlan, format: Format): Needle | undefined {
   return { bytes: longest, places: rarestPlaces(longest) };
 }
 
-/** A text that `_raw` holds wherever the condition is true; empty if none is known. */
+/** Returns a substring that `_raw` must contain for the condition to be true, or an empty string. */
 function textRequiredBy(condition: Expression): string {
   if (condition.kind !== "call") return "";
   const [subject, wanted] = condition.arguments;
@@ -55,7 +59,7 @@ function textIn({ function: name }: CallExpression, wanted: string): string {
   }
 }
 
-/** Bytes of logs, roughly from the most to the least frequent; others are rarer still. */
+/** Bytes in logs, roughly from most to least frequent. Unlisted bytes are rarer still. */
 const FREQUENT = ' 0123456789e/.-"toainsrlcdmphgu:;,()=_?&bfwvykTGEMLHPSACWNIxOURKFDBzjqXYVJQZ';
 
 const rarity = (byte: number): number => {

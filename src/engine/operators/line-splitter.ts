@@ -1,79 +1,81 @@
-/** Text in the kernels' memory as batches of rows: lines, those that hold a text, or records of several lines. */
+/** Splits text in kernel memory into batches of rows: all lines, prefiltered lines or multiline records. */
 
 import type { Address } from "../kernels/kernel-exports.js";
 import type { Kernels } from "../kernels/kernels.js";
 import { BATCH_ROWS, BATCH_TEXT_BYTES, LINE_BYTES, LINE_SPLIT } from "../kernels/layout.js";
 
-/** What a row is; a whole line if nothing is said. */
+/** How text is split into rows. The default is one row per line. */
 export interface RowKind {
-  /** Text in a batch, about; {@link BATCH_TEXT_BYTES} if it is absent. */
+  /** Target text size of a batch. Defaults to {@link BATCH_TEXT_BYTES}. */
   readonly batchTextBytes?: number | undefined;
-  /** A `Needle` of assembly/sieve-lines.ts: lines that do not hold it are only counted. */
+  /** The prefilter's `Needle` (assembly/prefilter-lines.ts). Lines that do not contain it are only counted. */
   readonly needle?: Address | undefined;
   readonly records?: RecordRule | undefined;
   readonly joiner?: RowJoiner | undefined;
-  /** Records of CSV, whose values may have line breaks. */
+  /** Set for CSV, whose values may contain line breaks. */
   readonly csv?: { readonly delimiter: number; readonly columns: number } | undefined;
 }
 
-/** Lines of a batch, and where they lie in the range. Addresses. */
+/** The position of a batch's lines within the range, as addresses. */
 export interface SplitLines {
   readonly rangeStart: Address;
   readonly rangeEnd: Address;
-  /** Where the line behind the last row begins. */
+  /** Start of the line after the last row. */
   readonly next: Address;
   readonly isLastText: boolean;
-  /** Whether the batch has no room for more lines. */
+  /** Whether the batch is full. */
   readonly isFull: boolean;
 }
 
 export interface JoinedRows {
-  /** Records, with their lines and bytes. */
+  /** Number of records, followed by their total lines and bytes. */
   readonly rows: number;
   readonly lines: number;
   readonly bytes: number;
-  /** Where the next batch begins: before lines that may go on with a record of this one. */
+  /** Where the next batch starts. Records that may be incomplete are carried over. */
   readonly cut: Address;
 }
 
-/** Joins lines to records by what is inside a wrapper; needs the lines before a range and behind it. */
+/** Joins wrapped lines into records. Needs up to `reachBytes` of context on both sides of a range. */
 export interface RowJoiner {
   readonly reachBytes: number;
-  /** Puts the records of the first `rows` lines of the batch in their place. */
+  /** Replaces the first `rows` lines of the batch with their records. */
   join(rows: number, at: SplitLines): JoinedRows;
 }
 
-/** How lines become records of several lines. */
+/** The rule for joining lines into multiline records. */
 export interface RecordRule {
-  /** The `RecordShapes` of assembly/join-records.ts, by which lines begin a record. */
+  /** The `RecordShapes` (assembly/join-records.ts) of lines that start a record. */
   readonly shapes: Address;
-  /** Lines that begin further behind the beginning of a record are no part of it. */
+  /** Maximum distance from the start of a record to the start of one of its lines. */
   readonly reachBytes: number;
 }
 
 export interface LineEvents {
   /**
-   * `rows` lines lie at the lines of the batch; `textBytes` of text, with their line ends and with `skipped` lines that are no
-   * rows of their own: a sieve left them out, or they go on with a record. A line at an address begins at byte `origin` +
-   * address of the file.
+   * Called when the batch holds `rows` lines. `textBytes` includes line endings and the `skipped` lines, which the
+   * prefilter rejected or which continue a record. A line's file offset is `origin` plus its address.
    */
   onBatch(rows: number, textBytes: number, origin: number, skipped: number): void;
-  /** Asked after each batch: true ends the reading there. */
+  /** Called after each batch. Return true to stop reading. */
   isEnough?(): boolean;
-  /** Bytes of the range that were read. */
+  /** Reports how many bytes of the range have been read. */
   onProgress?(doneBytes: number): void;
 }
 
-/** Text that was read, and how far it is split: what splits it moves the first three. Addresses in the kernels' memory. */
+/**
+ * Buffered text and the progress of splitting it, as addresses in kernel memory. The splitter updates the first three
+ * fields.
+ */
 export interface SplitText {
-  /** Where the first row begins that is not whole. */
+  /** Start of the first incomplete row. */
   lineStart: Address;
-  /** Up to here the last line that is not whole has no newline. */
+  /** The incomplete last line has no newline before this address. */
   searchFrom: Address;
-  /** Where that line begins, if it goes on with a record that is not whole either. */
+  /** Start of that line, if it continues an incomplete record. */
   lastLine: Address;
   textEnd: Address;
-  /** May be negative: text from before the range is read where a joiner needs it. */
+  /** May be negative if the start of the range is no longer in the buffer. */
   rangeStart: Address;
   rangeEnd: Address;
   isLastText: boolean;
@@ -82,9 +84,9 @@ export interface SplitText {
 }
 
 const MAX_ADDRESS = 0xffff_ffff;
-/** See assembly/join-texts.ts. */
+/** Keep in sync with assembly/join-texts.ts. */
 const MAX_JOINED_LINE_BYTES = 1024 * 1024;
-/** See assembly/split-csv.ts. */
+/** Keep in sync with assembly/split-csv.ts. */
 const MAX_LOOKAHEAD_BYTES = 4 * 1024 * 1024;
 
 export class LineSplitter {
@@ -93,7 +95,7 @@ export class LineSplitter {
   readonly #records: Address;
   readonly #split: Address;
 
-  /** `lines` and `records`: those of the batch. */
+  /** `lines` and `records` are the batch's buffers. */
   constructor(kernels: Kernels, lines: Address, records: Address) {
     this.#kernels = kernels;
     this.#lines = lines;
@@ -101,12 +103,12 @@ export class LineSplitter {
     this.#split = kernels.memory.allocate(LINE_SPLIT.sizeBytes).address;
   }
 
-  /** To be called before the first text of a range. */
+  /** Call this at the start of each range. */
   begin(): void {
     this.#kernels.memory.view.setUint32(this.#split + LINE_SPLIT.lookaheadBudget, MAX_LOOKAHEAD_BYTES, true);
   }
 
-  /** Hands over all whole rows. */
+  /** Emits all complete rows. */
   split(text: SplitText, kind: RowKind, events: LineEvents): void {
     if (kind.joiner !== undefined) {
       this.#splitJoined(text, kind.joiner, events);
@@ -138,7 +140,7 @@ export class LineSplitter {
       const isLineLong = text.textEnd - next > MAX_JOINED_LINE_BYTES;
       const joined = joiner.join(rows, {
         rangeStart: text.rangeStart,
-        // Standard input and packed files have no end yet.
+        // The end of standard input or a compressed file is not known yet.
         rangeEnd: Math.min(text.rangeEnd, MAX_ADDRESS),
         next,
         isLastText:
@@ -156,8 +158,8 @@ export class LineSplitter {
   }
 
   /**
-   * Puts the next lines of a text that has all of its lines behind the first `before` rows of the batch, up to about `mostBytes`
-   * of text. Lines without the `needle` are only counted.
+   * Appends lines from a complete text after the first `before` rows of the batch, up to about `maxBytes` of text.
+   * Lines without the `needle` are only counted.
    */
   append(
     text: SplitText,
@@ -178,8 +180,8 @@ export class LineSplitter {
   }
 
   /**
-   * Steps over the lines that go on with a record from before the range, which reaches lines that begin at `until` at most.
-   * Returns false while more text is needed to know.
+   * Skips the continuation lines of a record that started before the range. Only lines that start at or before `until`
+   * can belong to it. Returns false if more text is needed.
    */
   skip(text: SplitText, until: Address, shapes: Address): boolean {
     this.#store(text, text.rangeEnd);

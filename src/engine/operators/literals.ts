@@ -1,10 +1,10 @@
-/** Literals of plans as the kernels know them. */
+/** Converts plan literals to their kernel representation. */
 
 import { assert } from "../../base/assert.js";
 import type { Expression, LiteralExpression } from "../plan.js";
 import { PlanError } from "./plan-error.js";
 
-/** A literal as the batch stores it: strings as UTF-8, integers and times as bigint. */
+/** Returns strings as UTF-8, and integers and timestamps as bigint. */
 export function literalValue(literal: LiteralExpression): bigint | number | boolean | Uint8Array | null {
   const { type, value } = literal;
   if (value === null) return null;
@@ -21,7 +21,7 @@ export function literalValue(literal: LiteralExpression): bigint | number | bool
   }
 }
 
-/** The value of an argument that must be a literal of text; throws a {@link PlanError} otherwise. */
+/** Returns the value of an argument that must be a string literal. Throws a {@link PlanError} otherwise. */
 export function literalText(expression: Expression | undefined, called: string): string {
   if (expression?.kind === "literal" && typeof expression.value === "string") return expression.value;
   throw new PlanError("unsupported-function", `${called} needs a constant text here`);

@@ -1,4 +1,4 @@
-/** Where in the logs each row of a batch stands, as the kernels of `first` and `last` take it: time, file, position. */
+/** The location of each row in the logs, as the `first` and `last` kernels expect it: time, file and position. */
 
 import { digestOf } from "../../base/digest.js";
 import type { Address } from "../kernels/kernel-exports.js";
@@ -7,7 +7,7 @@ import type { Batch, Column } from "./batch.js";
 const HASH_HEX_DIGITS = 16;
 
 export class LocationColumns {
-  /** Of the addresses of the three columns. */
+  /** Points to the addresses of the three columns. */
   readonly address: Address;
   readonly #batch: Batch;
   readonly #file: Column;
@@ -18,7 +18,10 @@ export class LocationColumns {
     this.address = batch.storeWords([time.vector, this.#file.vector, position.vector]);
   }
 
-  /** The file of the batches that follow. Its hash does not depend on the other files of the job, as a number would. */
+  /**
+   * Sets the file for subsequent batches. It is identified by a hash, because an index would depend on the job's other
+   * files.
+   */
   setOrigin(fileName: string, nodeName: string | null): void {
     const digest = digestOf(JSON.stringify([fileName, nodeName])).slice(0, HASH_HEX_DIGITS);
     this.#batch.setConstant(this.#file, BigInt.asIntN(64, BigInt(`0x${digest}`)));

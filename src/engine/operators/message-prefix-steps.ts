@@ -1,4 +1,4 @@
-/** Operations for what stands before a message as calls of their kernels. */
+/** Compiles the operations for fields that precede a log message to kernel calls. */
 
 import { unreachable } from "../../base/assert.js";
 import { LEVEL_NAMES } from "../formats/level-names.js";
@@ -9,7 +9,7 @@ import type { Batch } from "./batch.js";
 import { asciiCodes, type FieldContext } from "./field-context.js";
 import type { Step } from "./step.js";
 
-/** `isOptional` is 1 behind the required prefix, as the kernels want it. */
+/** `isOptional` is the kernels' flag: 1 for operations after the required prefix, and otherwise 0. */
 export function messagePrefixStep(
   context: FieldContext,
   operation: WordOperation,

@@ -1,4 +1,4 @@
-/** Watches the values of a column whose type a sample told, for those that speak for another type. */
+/** Checks columns whose types were inferred from a sample for values that require another type. */
 
 import type { Finding } from "../../job/findings.js";
 import { joinFindings } from "../../job/findings.js";
@@ -11,10 +11,13 @@ import type { ScanFailures, Step } from "./step.js";
 
 const CLASSES: readonly number[] = Object.values(TOKEN_CLASS);
 
-/** Types whose values are all taken as they are, though some speak for another type. */
+/** Inferred types stored as strings. Every value converts, but some still imply another type. */
 const WATCHED_TEXTS: readonly GuessedType[] = ["nothing", "numbers", "decimals", "times", "truths", "ids"];
 
-/** Classes of values that leave the type as it is. Whether numbers have fractions matters only once there is an id. */
+/**
+ * Returns the token classes that do not change the type. Fractions matter only once a numeric column also contains an
+ * ID.
+ */
 const fittingClasses = (type: GuessedType): number =>
   CLASSES.filter((tokenClass) => {
     const wider = widened(type, tokenClass);
@@ -22,12 +25,12 @@ const fittingClasses = (type: GuessedType): number =>
   }).reduce((sum, bit) => sum | bit, 0);
 
 /**
- * Runs behind the conversion of a column, which notes the tokens that it does not take as they are. Of a column without a
- * type, or one of text, the tokens are looked at here.
+ * Compiles the check that runs after a column's conversion, which records the tokens that do not fit. Untyped and
+ * string columns accept every token, so this step classifies their tokens itself.
  */
 export function watchStep(batch: Batch, field: string, guessed: GuessedType | undefined, tokens: Tokens): Step {
   const { call } = batch.kernels;
-  // What was noted for a column that nobody watches is not the next one's.
+  // Discard the classes of an unchecked column, so that they are not attributed to the next one.
   if (guessed === undefined) return () => void call.drainClasses();
   const fitting = fittingClasses(guessed);
   const isOfText = WATCHED_TEXTS.includes(guessed);
@@ -41,7 +44,7 @@ export function watchStep(batch: Batch, field: string, guessed: GuessedType | un
   };
 }
 
-/** Turns the odd values of a batch into findings. `positions`: of its rows, where it matters which row is the first. */
+/** Converts a batch's type mismatches to findings. Pass the rows' `positions` if it matters which row came first. */
 export function collectFindings(kernels: Kernels, failures: ScanFailures, positions: Column | undefined): void {
   const { view } = kernels.memory;
   const values = positions === undefined ? 0 : view.getUint32(positions.vector + VECTOR.values, true);

@@ -1,4 +1,4 @@
-/** The operations of a field program as calls of their kernels. */
+/** Compiles the operations of a field program to kernel calls. */
 
 import { assert } from "../../base/assert.js";
 import type { FieldOperation } from "../formats/format.js";
@@ -19,7 +19,7 @@ import { recordSteps } from "./record-steps.js";
 import { ScanError } from "./scan-error.js";
 import type { OperationSteps, Step } from "./step.js";
 
-/** `typeOf` tells the type of a field whose operation does not. */
+/** `typeOf` supplies the type of a field whose operation does not determine it. */
 export function operationSteps(
   context: FieldContext,
   operation: FusedOperation,
@@ -35,7 +35,7 @@ export function operationSteps(
   return { take: takeStep(context, operation, typeOf, isOptional), late: [] };
 }
 
-/** Passes over the empty lines of a batch. */
+/** Ignores the empty lines of a batch. */
 export function emptyStep({ batch, passed }: FieldContext): Step {
   return (rows) => batch.kernels.call.ignoreEmptyLines(batch.lines, rows, passed);
 }
@@ -147,7 +147,7 @@ function joinedStep({ batch, passed }: FieldContext): (rows: number) => number {
   };
 }
 
-/** Lines that are meant to be no rows count nowhere. */
+/** Ignores comment or header lines. They do not count as unparsed. */
 function remarkStep(
   context: FieldContext,
   operation: Extract<FieldOperation, { kind: "not" | "header" }>,
@@ -205,7 +205,7 @@ function accessLineStep(
   return (rows) => call.takeAccessLines(lines, rows, access);
 }
 
-/** One for each field, 0 for what is not kept, and 0 up to as many as a kernel takes. */
+/** Returns the output column of each field, or 0 if it is not needed, padded with zeros to {@link MAX_FUSED_FIELDS}. */
 function fieldColumns(context: FieldContext, fields: readonly (string | null)[]): readonly Address[] {
   const columns = fields.map((field) => context.outOf(field, "string"));
   return [...columns, ...new Array<Address>(MAX_FUSED_FIELDS - columns.length).fill(0)];

@@ -1,9 +1,9 @@
-/** Operations for texts that are in quotes in some lines only, as calls of their kernels. */
+/** Compiles the operations for fields that are quoted in only some lines to kernel calls. */
 
 import type { FieldOperation } from "../formats/format.js";
 import { asciiCodes, type FieldContext, wordOf } from "./field-context.js";
 
-/** Returns for how many lines the operation failed. */
+/** The step returns the number of lines that failed. */
 export function optionalQuotesStep(
   context: FieldContext,
   operation: Extract<FieldOperation, { kind: "value" | "bare-request" }>,

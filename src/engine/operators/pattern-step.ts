@@ -1,4 +1,4 @@
-/** A regular expression that takes lines apart, by the table of {@link storeTaggedTable}. */
+/** Parses lines with a regular expression, using the DFA from {@link storeTaggedDfa}. */
 
 import type { FieldOperation } from "../formats/format.js";
 import { compileLinePattern } from "../regex/line-pattern.js";

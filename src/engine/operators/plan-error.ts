@@ -1,4 +1,4 @@
-/** Why a plan cannot be run by the kernels, or stopped while it ran. */
+/** Errors raised when a plan cannot be compiled to kernel calls, or fails while running. */
 
 export type PlanErrorCode =
   | "unsupported-function"

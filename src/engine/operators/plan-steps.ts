@@ -1,6 +1,6 @@
 /**
- * What a map plan does with the rows of a batch once its fields are columns: filter, group, aggregate, each over all rows
- * before the next. Where the columns come from, lines of a log or rows of another query, does not matter here.
+ * Runs a map plan on the columns of a batch: filter, group and aggregate, each over all rows before the next. The
+ * columns may come from log lines or from the rows of another query.
  */
 
 import { assert } from "../../base/assert.js";
@@ -22,12 +22,12 @@ import type { ScanFailures, Step } from "./step.js";
 import { TopNFilter } from "./top-n-filter.js";
 
 const POSITION: PositionExpression = { kind: "position", type: "i64" };
-/** NULL where there is no time. */
+/** The time field. It is NULL if the format has none. */
 export const TIME: FieldExpression = { kind: "field", type: "timestamp", name: "time" };
 
-/** The columns of a batch by the names of fields. */
+/** Provides a batch's columns by field name. */
 export interface FieldSource {
-  /** One of NULLs where there is no such field, or one of another type. */
+  /** Returns an all-NULL column if the field is missing or has another type. */
   column(name: string, type: ValueType): Column;
 }
 
@@ -39,20 +39,20 @@ interface Update {
 
 const hasPlaces = (schema: PartialSchema): boolean => schema.sides.some(({ details }) => isPlaced(details));
 
-/** Whether a plan goes by the places of its rows. */
+/** Whether a plan depends on the positions of its rows. */
 export const readsPositions = ({ rows }: MapPlan, schema: PartialSchema): boolean =>
   rows !== undefined || hasPlaces(schema);
 
-/** What a plan has in common with others, or with the rest of its input. */
+/** State that a plan shares with other plans, or across its batches. */
 interface PlanSurroundings {
   readonly rowLimit?: RowLimit | undefined;
-  /** Expressions whose columns are filled before its steps. */
+  /** Expressions whose columns are filled before the plan's steps run. */
   readonly common?: readonly { readonly expression: Expression; readonly column: Column }[];
-  /** How the groups of the plans are found. */
+  /** Group lookups shared with the other plans. */
   readonly sharedKeys?: SharedKeys | undefined;
 }
 
-/** The fields that a plan reads. */
+/** Returns the fields that a plan reads. */
 export function fieldsRead(plan: MapPlan, schema: PartialSchema): ReadonlySet<string> {
   const names = new Set(fieldsOfMap(plan));
   if (hasPlaces(schema)) names.add(TIME.name);
@@ -67,14 +67,17 @@ export class PlanSteps {
   readonly #valueSteps: readonly Step[];
   readonly #lookup: GroupLookup;
   readonly #updates: readonly Update[];
-  /** `count(*)` and a sum, which one kernel updates; undefined for a plan without both. */
+  /** `count(*)` and a sum, which one fused kernel updates. Undefined unless the plan has both. */
   readonly #total: { readonly argument: VectorAddress; readonly count: number; readonly sum: number } | undefined;
   readonly #details: readonly SideTableSteps[];
   readonly #places = new Map<string, LocationColumns>();
-  /** Of each row, to be filled where the plan asks for it. */
+  /** The position of each row, if the plan needs it. The caller must fill it. */
   readonly position: Column | undefined;
 
-  /** `tables` are those of the schema, that of the groups first. Throws a `PlanError` for what the kernels cannot compute. */
+  /**
+   * `tables` follow the schema, with the group table first. Throws a `PlanError` if the kernels cannot compute the
+   * plan.
+   */
   constructor(
     batch: Batch,
     tables: readonly PartialTable[],
@@ -120,7 +123,7 @@ export class PlanSteps {
     this.#valueSteps = compiler.takeSteps();
   }
 
-  /** Where the rows stand by the time, or by what the aggregate goes by. */
+  /** Returns the row locations, ordered by the aggregate's ORDER BY expression or else by time. */
   #placesOf(compiler: ExpressionCompiler, { details, order = TIME }: SideTable): LocationColumns | undefined {
     if (!isPlaced(details) || this.position === undefined) return undefined;
     const name = canonicalJson(order);
@@ -131,12 +134,12 @@ export class PlanSteps {
     return places;
   }
 
-  /** The file of the batches that follow. */
+  /** Sets the file for subsequent batches. */
   setOrigin(fileName: string, nodeName: string | null): void {
     for (const places of this.#places.values()) places.setOrigin(fileName, nodeName);
   }
 
-  /** Takes the live ones of the first `rows` rows into the table; returns how many are part of the answer. */
+  /** Aggregates the live rows among the first `rows`, and returns the number that passed the filter. */
   take(rows: number, failures: ScanFailures): number {
     const { kernels, live, selection, groups } = this.#batch;
     const { call } = kernels;
@@ -161,7 +164,7 @@ export class PlanSteps {
   }
 }
 
-/** The column that an aggregate sees: converted as its kernels want it, and NULL where FILTER is not true. */
+/** Compiles an aggregate's input: converted for its kernels, and NULL wherever FILTER is not true. */
 function compileArgument(
   compiler: ExpressionCompiler,
   place: AccumulatorPlace,

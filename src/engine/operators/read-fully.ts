@@ -2,7 +2,7 @@ import type { ByteReader } from "../byte-reader.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import type { Kernels } from "../kernels/kernels.js";
 
-/** Reads `wanted` bytes to a place of the kernels' memory, fewer only where there are no more; returns how many. */
+/** Reads `length` bytes into kernel memory, or fewer at the end of the input. Returns the number of bytes read. */
 export function readFully(
   { memory }: Kernels,
   at: Address,

@@ -1,4 +1,4 @@
-/** Whose lines a range begins with: those of a record that began before it are not the range's. */
+/** Finds a multiline record that extends into a range from before it. Its lines belong to the previous range. */
 
 import { markBytes } from "../byte-order-mark.js";
 import type { ByteReader } from "../byte-reader.js";
@@ -8,14 +8,17 @@ import type { Region } from "../kernels/linear-memory.js";
 import type { RecordRule } from "./line-splitter.js";
 import { readFully } from "./read-fully.js";
 
-/** How far is looked back before the whole reach: most records are short. */
+/** Distances to search back before trying the full reach, because most records are short. */
 const LOOKS_BACK = [4096, 64 * 1024] as const;
-/** Behind the range's beginning, where a line that began just before it shows what it is; with its line end. */
+/**
+ * Bytes to read past the start of the range, to match the shape of a line that starts just before it. Includes a line
+ * ending.
+ */
 const LOOK_AHEAD = SHAPE_CHARACTERS + 2;
 
 /**
- * Offset of the last record that began before a range and near enough to reach into it; undefined if there is none. Reads into
- * `room`, which has place for twice the reach.
+ * Returns the offset of the last record that starts before the range and is close enough to extend into it, if any.
+ * Reads into `buffer`, which must hold twice the reach.
  */
 export function findRecordBefore(
   kernels: Kernels,
@@ -27,7 +30,7 @@ export function findRecordBefore(
   if (range.start === 0) return undefined;
   for (const back of [...LOOKS_BACK.filter((bytes) => bytes < reachBytes), reachBytes]) {
     const from = Math.max(0, range.start - back);
-    // The byte in front tells whether a line begins there.
+    // The preceding byte shows whether a line starts at `from`.
     const readFrom = Math.max(0, from - 1);
     const wanted = Math.min(range.scanSize, range.start + LOOK_AHEAD) - readFrom;
     const textEnd = room.address + readFully(kernels, room.address, reader, readFrom, wanted);

@@ -1,4 +1,4 @@
-/** The shapes of a format's records as the kernels take them. */
+/** Stores a format's record shapes in kernel memory. */
 
 import { classesOf, SHAPE_CHARACTERS } from "../formats/record-shapes.js";
 import type { Kernels } from "../kernels/kernels.js";

@@ -1,5 +1,5 @@
 /**
- * Rows that another query gave, as the columns of batches: what a step of a plan reads where others read lines of a log.
+ * Loads the result rows of another query into batch columns, so that a later stage can read them in place of log lines.
  */
 
 import type { Value } from "../../job/result.js";
@@ -14,26 +14,29 @@ import type { Batch, Column } from "./batch.js";
 import { type FieldSource, fieldsRead, PlanSteps } from "./plan-steps.js";
 import { noFailures } from "./step.js";
 
-/** Bytes that a character of a JavaScript string takes in UTF-8, at most. */
+/** Maximum UTF-8 size of one UTF-16 code unit. */
 const MAX_CHARACTER_BYTES = 3;
 const I64_BITS = 64;
 
-/** Rows that lie in a thread's memory, which give their values column by column. They are gone through once. */
+/** A single-pass, columnar cursor over rows in a thread's memory. */
 export interface RowBatches {
   /**
-   * Goes on to the next rows; none behind the last. `places`: those of the columns that will be read. Their texts take
-   * `mostTextBytes` at most, unless a single row has more.
+   * Advances to the next batch, which has 0 rows at the end. `indexes` lists the columns that will be read. Their
+   * strings total at most `maxTextBytes`, unless a single row is larger.
    */
   advance(places: readonly number[], mostTextBytes: number): { readonly rows: number; readonly textBytes: number };
-  /** The column at a place, as a batch has it, where {@link texts} will lie at `textsAt`. Good until the next call. */
+  /**
+   * Returns a column in batch layout, assuming that {@link texts} will be copied to `textsAt`. Valid until the next
+   * call.
+   */
   column(place: number, textsAt: Address): ReadColumn;
-  /** The texts of all columns that were read of the batch. */
+  /** The string data of all columns read from the current batch. */
   readonly texts: Uint8Array;
 }
 
 export type FedRows = Iterable<readonly Value[]> | RowBatches;
 
-/** A column that is read, where its values lie, and their place in a row. */
+/** An input column, its buffers, and its index in a row. */
 interface FedColumn {
   readonly column: Column;
   readonly place: number;
@@ -48,11 +51,11 @@ export class RowFeeder implements FieldSource {
   readonly #columns = new Map<string, Column>();
   readonly #fed: readonly FedColumn[];
   readonly #position: FedColumn | undefined;
-  /** Of the strings of a batch. */
+  /** Buffer for the strings of a batch. */
   #texts: { readonly address: Address; readonly sizeBytes: number };
   #textEnd = 0;
 
-  /** `columns`: those of the rows, in their order. Throws a `PlanError` for what the kernels cannot compute. */
+  /** `columns` describes the input rows, in order. Throws a `PlanError` if the kernels cannot compute the plan. */
   constructor(
     batch: Batch,
     tables: readonly PartialTable[],
@@ -84,7 +87,10 @@ export class RowFeeder implements FieldSource {
     return missing;
   }
 
-  /** Takes in all rows; `onBatch` is called behind each batch. Throws a {@link ScalarError} for an integer beyond 64 bits. */
+  /**
+   * Processes all rows, calling `onBatch` after each batch. Throws a {@link ScalarError} for an integer that exceeds 64
+   * bits.
+   */
   feed(rows: Iterable<readonly Value[]>, onBatch: () => void): void {
     const { live, kernels } = this.#batch;
     const failures = noFailures();
@@ -110,7 +116,7 @@ export class RowFeeder implements FieldSource {
     flush();
   }
 
-  /** As {@link feed}. */
+  /** Like {@link feed}, for columnar input. */
   feedBatches(batches: RowBatches, onBatch: () => void): void {
     const { live, kernels } = this.#batch;
     const places = this.#fed.map(({ place }) => place);
@@ -176,7 +182,7 @@ export class RowFeeder implements FieldSource {
     }
   }
 
-  /** Places by which rows keep the order in which they came. */
+  /** Assigns sequential positions, which preserve the input order. */
   #numberRows(count: number, before: bigint): void {
     if (this.#position === undefined) return;
     const { values, nulls } = this.#position;

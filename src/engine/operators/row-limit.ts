@@ -1,7 +1,7 @@
 /**
- * Keeps the table of a row query bounded: of the rows that came in, only the first ones in the plan's order are kept, and
- * without a LIMIT no more than a stated size. The first rows of a union are the first of the firsts of its parts, so that
- * it does not show in a partial when and how often rows were dropped.
+ * Bounds the table of a query that returns rows. With a LIMIT, only the top N rows in the plan's order are kept.
+ * Without one, the total size is capped. The top N of a union is the top N of its parts' top N, so a partial does not
+ * depend on when or how often rows were dropped.
  */
 
 import type { Finding } from "../../job/findings.js";
@@ -14,9 +14,9 @@ import { TableRows } from "../partial/table-rows.js";
 import { type RowSelection, sortKeysOf } from "../plan.js";
 import { PlanError } from "./plan-error.js";
 
-/** Rows beyond the limit that are gathered before the last ones are dropped, at least. */
+/** Minimum number of excess rows to collect before pruning. */
 const SLACK_ROWS = 8192;
-/** Rows are shown as JavaScript values in the end, which take several times as much. */
+/** Maximum result size. Rows are eventually converted to JavaScript values, which take several times as much memory. */
 const MAX_ROWS_BYTES = 256 * 1024 * 1024;
 const MIB = 1024 * 1024;
 
@@ -25,12 +25,12 @@ export class RowLimit {
   readonly #schema: PartialSchema;
   readonly #rows: PartialTable;
   readonly #selection: RowSelection;
-  /** Undefined where all rows are wanted. */
+  /** Undefined if there is no limit. */
   readonly #order: KernelOrder | undefined;
   readonly #mostRows: number;
   readonly #mostBytes: number;
 
-  /** `canSpill`: rows without a LIMIT may go out of memory, so that their size is bounded elsewhere. */
+  /** With `canSpill`, rows without a LIMIT may spill to disk, and their size is bounded elsewhere. */
   constructor(kernels: Kernels, schema: PartialSchema, rows: PartialTable, selection: RowSelection, canSpill: boolean) {
     this.#kernels = kernels;
     this.#schema = schema;
@@ -42,7 +42,7 @@ export class RowLimit {
     this.#mostBytes = canSpill ? Number.POSITIVE_INFINITY : MAX_ROWS_BYTES;
   }
 
-  /** To be called whenever rows came in. Throws a {@link PlanError} where the rows are too many to keep. */
+  /** Call this after adding rows. Throws a {@link PlanError} if they exceed the size limit. */
   keepBounded(): void {
     if (this.#rows.groups.rowCount > this.#mostRows) this.apply();
     if (this.#rows.groups.rowsBytes <= this.#mostBytes) return;
@@ -52,7 +52,7 @@ export class RowLimit {
     );
   }
 
-  /** To be called before spilled rows of this size become a partial. Throws a {@link PlanError} where they cannot. */
+  /** Call this before building a partial from spilled rows. Throws a {@link PlanError} if that is not possible. */
   checkSpilledSize(sizeBytes: number): void {
     const { limit } = this.#selection;
     if (limit === null && sizeBytes <= MAX_ROWS_BYTES) return;
@@ -65,8 +65,8 @@ export class RowLimit {
   }
 
   /**
-   * The findings up to the last row of an answer that is the first rows of the input: whether there are others depends on how
-   * far the threads have read.
+   * For a result that is the first rows in input order, drops the findings after its last row. Those depend on how far
+   * the threads happened to read.
    */
   findingsWithinLimit(findings: readonly Finding[]): readonly Finding[] {
     const { limit, orderBy } = this.#selection;
@@ -81,7 +81,7 @@ export class RowLimit {
     return findings.filter((finding) => finding.position <= last);
   }
 
-  /** Drops every row beyond the limit. */
+  /** Drops all rows beyond the limit. */
   apply(): void {
     const { limit } = this.#selection;
     const { groups } = this.#rows;
@@ -90,18 +90,18 @@ export class RowLimit {
     else this.#order?.keepFirst(groups, limit);
   }
 
-  /** The key by which rows can be dropped before their other keys are known; undefined where there is no limit. */
+  /** Index of the first sort key, by which rows can be dropped early. Undefined if there is no limit. */
   get firstKey(): number | undefined {
     const expression = this.#order === undefined ? undefined : sortKeysOf(this.#selection)[0]?.expression;
     return expression?.kind === "key" ? expression.index : undefined;
   }
 
-  /** Takes those rows of a batch for dead whose first sort key, in `column`, comes behind all that are kept. */
+  /** Clears `live` for rows whose first sort key, in `column`, comes after that of every kept row. */
   dropAfterBound(column: VectorAddress, live: Address, rows: number): void {
     this.#order?.dropAfterBound(this.#rows.groups, column, live, rows);
   }
 
-  /** For the rows of another vertex. */
+  /** Resets the bound for the next vertex. */
   reset(): void {
     this.#order?.reset();
   }

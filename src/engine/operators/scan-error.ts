@@ -1,4 +1,4 @@
-/** Why a range could not be scanned, besides what its reader throws. */
+/** Errors raised while scanning a range, other than those from its reader. */
 
 export type ScanErrorCode = "input-ended" | "fields-changed";
 
@@ -12,7 +12,7 @@ export class ScanError extends Error {
   }
 }
 
-/** A file that was cut while it was read. */
+/** The file was truncated during the scan. */
 export const inputEnded = (position: number, scanSize: number): ScanError =>
   new ScanError(
     "input-ended",

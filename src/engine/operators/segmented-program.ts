@@ -1,6 +1,6 @@
 /**
- * The program of a range within which the format changes: each line is run by the program of the segment that it lies in. A
- * stream, which is read from its beginning to its end, learns of the segments as their directives come by.
+ * Scans a range in which the format changes, running each line through the program of its segment. For a stream, which
+ * is read sequentially, segments are discovered as their directives appear.
  */
 
 import { assert } from "../../base/assert.js";
@@ -14,7 +14,7 @@ import type { UnparsedLine } from "./first-unparsed.js";
 import type { ScanFailures } from "./step.js";
 
 const NEWLINE = 0x0a;
-/** Of a line in the table of lines. */
+/** Offset of `end` in a line entry. */
 const LINE_END = 4;
 
 export interface SegmentedRange {
@@ -25,16 +25,16 @@ export interface SegmentedRange {
 }
 
 export class SegmentedProgram {
-  /** Which times a range has is not learned where its format changes. */
+  /** No zone map is built for a range in which the format changes. */
   readonly watch = undefined;
   readonly needle = undefined;
   readonly records = undefined;
-  /** As of {@link BatchProgram}. */
+  /** See {@link BatchProgram.unparsed}. */
   unparsed: UnparsedLine | undefined;
   readonly #batch: Batch;
   readonly #range: SegmentedRange;
   readonly #programOf: (format: string) => BatchProgram;
-  /** What begins a directive; undefined where all segments are known. */
+  /** The prefix of a directive line. Undefined if all segments are known in advance. */
   readonly #directive: Uint8Array | undefined;
   #segments: readonly FormatSegment[];
   #fileName = "";
@@ -54,7 +54,7 @@ export class SegmentedProgram {
     this.#nodeName = nodeName;
   }
 
-  /** As {@link BatchProgram.run}. */
+  /** See {@link BatchProgram.run}. */
   run(rows: number, failures: ScanFailures, origin: bigint): number {
     const { memory } = this.#batch.kernels;
     const { lines } = this.#batch;
@@ -69,7 +69,7 @@ export class SegmentedProgram {
       assert(segment !== undefined, "the first segment begins with the file");
       const end = this.#segments[at + 1]?.start ?? Number.POSITIVE_INFINITY;
       const count = this.#linesBefore(left, end - offset);
-      // Programs move the lines of a batch: those of the segments behind wait outside.
+      // A program overwrites the batch's line entries, so save those of the later segments.
       const rest = memory.bytes.slice(lines + count * LINE_BYTES, lines + left * LINE_BYTES);
       const program = this.#programOf(segment.format);
       program.setOrigin(this.#fileName, this.#nodeName);
@@ -83,7 +83,7 @@ export class SegmentedProgram {
     return answered;
   }
 
-  /** `before`: the text of the batch before the lines that were run. */
+  /** `before` is the batch text that precedes the segment. */
   #noteUnparsed(found: UnparsedLine | undefined, before: Uint8Array): void {
     if (found === undefined || this.unparsed !== undefined) return;
     const linesBefore = before.reduce((count, byte) => count + Number(byte === NEWLINE), 0);
@@ -94,7 +94,7 @@ export class SegmentedProgram {
     return this.#batch.kernels.memory.view.getUint32(this.#batch.lines + row * LINE_BYTES, true);
   }
 
-  /** How many of the first `rows` lines begin before an address; their addresses ascend. */
+  /** Counts the lines among the first `rows` that start before `address`, by binary search. */
   #linesBefore(rows: number, address: number): number {
     let [low, high] = [0, rows];
     while (low < high) {

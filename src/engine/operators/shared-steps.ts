@@ -1,6 +1,6 @@
 /**
- * What several plans do with the same batch. Each begins with all rows, and what more than one of them computes of a row is
- * computed once.
+ * Runs several plans on the same batch. Each plan starts with all parsed rows, and shared expressions are evaluated
+ * once.
  */
 
 import type { Address } from "../kernels/kernel-exports.js";
@@ -18,15 +18,15 @@ import type { ScanFailures, Step } from "./step.js";
 
 export class SharedSteps {
   readonly #batch: Batch;
-  /** Which rows are live before any filter. */
+  /** Copy of `live` before any filter. */
   readonly #parsed: Address;
   readonly #common: readonly Step[];
   readonly #plans: readonly PlanSteps[];
   readonly #sharedKeys: SharedKeys | undefined;
-  /** Columns to fill with the places of the rows. */
+  /** Columns that the caller must fill with the rows' positions. */
   readonly positions: readonly Column[];
 
-  /** Throws a `PlanError` for what the kernels cannot compute. */
+  /** Throws a `PlanError` if the kernels cannot compute a plan. */
   constructor(batch: Batch, groupings: readonly PlanGroups[], fields: FieldSource) {
     this.#batch = batch;
     this.#parsed = batch.newList();
@@ -56,7 +56,9 @@ export class SharedSteps {
     for (const plan of this.#plans) plan.setOrigin(fileName, nodeName);
   }
 
-  /** Takes the live ones of the first `rows` rows into all tables; returns how many are part of the first plan's answer. */
+  /**
+   * Runs every plan on the live rows among the first `rows`. Returns the number that passed the first plan's filter.
+   */
   take(rows: number, failures: ScanFailures): number {
     const { kernels, live } = this.#batch;
     const { call } = kernels;
@@ -79,7 +81,9 @@ interface DefinedDictionary {
   readonly columns: readonly { readonly expression: Expression; readonly column: Column }[];
 }
 
-/** Has the strings of fields that plans use again and again come from dictionaries, with all that follows from one alone. */
+/**
+ * Dictionary-encodes the string fields that the plans use repeatedly, along with the calls that depend only on them.
+ */
 function defineDictionaries(compiler: ExpressionCompiler, plans: readonly MapPlan[]): readonly DefinedDictionary[] {
   const { batch } = compiler;
   let scratch: Batch | undefined;
@@ -89,7 +93,7 @@ function defineDictionaries(compiler: ExpressionCompiler, plans: readonly MapPla
   };
   return stringUses(plans).flatMap(({ subject, calls }) => {
     const source = compiler.compile(subject);
-    // The same in every row.
+    // Already interned, such as a constant.
     if (source.isInterned === true) return [];
     const texts = new Set([subject, ...calls].map(expressionText));
     const owned = plans.filter(({ keys: [key, other] }) => {
@@ -108,15 +112,15 @@ function defineDictionaries(compiler: ExpressionCompiler, plans: readonly MapPla
   });
 }
 
-/** Whether it follows from the subject and one other field. */
+/** Whether an expression reads the subject and exactly one other field. */
 function isOfPair(expression: Expression | null, subject: Expression): boolean {
   const [first, second, third] = expression === null ? [] : fieldsOf(expression);
   return subject.kind === "field" && first?.name === subject.name && second !== undefined && third === undefined;
 }
 
 /**
- * Calls that several of the plans make of each row, and that no row can make fail; the inner ones first. `known`: what is there
- * without them. What only stands behind filters of single plans is left to these: most batches may have no row for them.
+ * Returns the infallible calls that several plans evaluate, innermost first, excluding those in `known`. Calls that are
+ * needed only after a plan-specific filter are left to that plan, because most batches may have no rows that pass it.
  */
 function commonExpressions(plans: readonly MapPlan[], known: ReadonlySet<string>): readonly Expression[] {
   if (plans.length < 2) return [];
@@ -144,7 +148,7 @@ function commonExpressions(plans: readonly MapPlan[], known: ReadonlySet<string>
 
 const conditionsOf = ({ filter }: MapPlan): readonly Expression[] => (filter === null ? [] : conjunctsOf(filter));
 
-/** The conditions that all plans have, such as those of `--where` and `--since`. */
+/** Returns the conditions common to all plans, such as those from `--where` and `--since`. */
 function filterOfAll(plans: readonly MapPlan[]): readonly Expression[] {
   const [first = [], ...others] = plans.map(conditionsOf);
   const texts = others.map((conditions) => new Set(conditions.map(expressionText)));

@@ -1,18 +1,18 @@
-/** The host's half of assembly/detail-memo.ts: its memory, and when what it knows is void. */
+/** Host side of assembly/side-row-memo.ts: allocates the memo and invalidates it. */
 
 import type { GroupTable } from "../kernels/group-table.js";
 import type { Address, VectorAddress } from "../kernels/kernel-exports.js";
 import { BATCH_ROWS } from "../kernels/layout.js";
 import type { Batch } from "./batch.js";
 
-/** 128 KiB: what is looked up all the time stays in the second-level cache. */
+/** 128 KiB, so that hot entries stay in the L2 cache. */
 const ENTRY_BITS = 13;
 const ENTRY_BYTES = 16;
 
 export class SideRowMemo {
-  /** Numbers of the lines whose details the memo does not know: what is to be looked up. */
+  /** Row numbers of the cache misses, which need a full lookup. */
   readonly missed: Address;
-  /** Rows of the details, by position in the selection that was asked for. */
+  /** Side-table row addresses, indexed by position in the selection. */
   readonly found: Address;
   readonly #batch: Batch;
   readonly #address: Address;
@@ -20,7 +20,7 @@ export class SideRowMemo {
   readonly #tables: readonly GroupTable[];
   #emptiedTimes = -1;
 
-  /** `tables`: that of the groups and that of the details. */
+  /** `tables` are the group table and the side table. Resetting either invalidates the memo. */
   constructor(batch: Batch, tables: readonly GroupTable[]) {
     const { memory } = batch.kernels;
     const rowList = (): Address => memory.allocate(BATCH_ROWS * 4 + 4).address;
@@ -33,14 +33,14 @@ export class SideRowMemo {
     this.#address = batch.storeWords([this.#entries, 64 - ENTRY_BITS, rowList(), this.found, this.missed, places]);
   }
 
-  /** To be told the groups of the first `count` selected rows before it is asked for their details. */
+  /** Records the groups of the first `count` selected rows. Call it before {@link find}. */
   setMemoGroups(count: number): void {
     this.#forgetIfVoid();
     const { selection, groups, kernels } = this.#batch;
     kernels.call.setMemoGroups(this.#address, selection, groups, count);
   }
 
-  /** Finds the details of the first `count` rows of a selection, and has those looked up that it does not know. */
+  /** Finds the side-table rows for the first `count` rows of a selection, calling `lookUp` for the misses. */
   find(keys: VectorAddress, selection: Address, count: number, lookUp: (missed: number) => void): void {
     const { call } = this.#batch.kernels;
     const missed = call.probeSideRowMemo(this.#address, selection, count, keys);

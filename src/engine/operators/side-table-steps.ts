@@ -1,4 +1,4 @@
-/** Details: fills the side tables of aggregates of no fixed size, each over all rows of a batch. */
+/** Compiles the steps that fill the side tables of variable-size aggregates, one batch at a time. */
 
 import { assert, unreachable } from "../../base/assert.js";
 import { REGISTER_BITS } from "../functions/aggregates/approximate-distinct.js";
@@ -16,25 +16,28 @@ import { SideRowMemo } from "./side-row-memo.js";
 
 /** Fills a side table from the first `count` selected rows. */
 export interface SideTableSteps {
-  /** Before any side table is filled: the groups of the rows, of which the batch has `rows`, lie at the groups of the batch. */
+  /**
+   * Captures the selected rows' groups from `batch.groups`. Call it before any side table is filled, which overwrites
+   * them.
+   */
   note(count: number, rows: number): void;
   fill(count: number): void;
 }
 
 type DetailPass = (count: number) => void;
 
-/** One detail of a row: its key, and what its accumulator takes. */
+/** The columns that produce one side-table row per input row: its extra key and the value to accumulate. */
 interface DetailColumns {
   readonly key: Column;
-  /** Rows for which it is NULL have no such detail. */
+  /** Input rows where this column is NULL are skipped. */
   readonly known: VectorAddress;
   readonly value: VectorAddress | null;
 }
 
-/** Few to a group, and asked for again and again. */
+/** Side tables with few rows per group and many repeated lookups, which benefit from a memo. */
 const REMEMBERED: readonly DetailName[] = ["bins", "registers", "parts", "moments"];
 
-/** `tables`: that of the groups and the side table. `keys` are the group's; `places` are there if {@link isPlaced}. */
+/** `keys` are the group key columns. `locations` is required for side tables that depend on row locations. */
 export function compileSideTable(
   compiler: ExpressionCompiler,
   side: SideTable,
@@ -134,7 +137,7 @@ function detailColumns(
     case "lasts": {
       assert(places !== undefined, "places are computed where they are needed");
       const key = groupable(compiler, compiler.compile(side.argument));
-      // NULLs are values too: only what FILTER drops is unknown.
+      // NULL is a value here too, so skip only the rows that FILTER rejects.
       return [{ key, known: filtered(compiler, side, one(compiler)).vector, value: places.address }];
     }
     case "entries":
@@ -147,7 +150,7 @@ function detailColumns(
   }
 }
 
-/** The rows as text that has their place in front. */
+/** Encodes each row's value as a string prefixed with its location. */
 function entries(compiler: ExpressionCompiler, { argument }: SideTable, places: LocationColumns): Column {
   const { batch } = compiler;
   const { call } = batch.kernels;
@@ -166,7 +169,7 @@ function entries(compiler: ExpressionCompiler, { argument }: SideTable, places: 
 
 const one = (compiler: ExpressionCompiler): Column => compiler.batch.constant("i64", 1n);
 
-/** An 8-byte column, NULL where FILTER is not true. */
+/** Returns an 8-byte column that is NULL wherever FILTER is not true. */
 function filtered(compiler: ExpressionCompiler, { filter }: SideTable, column: Column): Column {
   if (filter === null) return column;
   const { batch } = compiler;
@@ -176,7 +179,7 @@ function filtered(compiler: ExpressionCompiler, { filter }: SideTable, column: C
   return out;
 }
 
-/** The argument as doubles. */
+/** Returns the aggregate's argument as doubles. */
 function doubles(compiler: ExpressionCompiler, { argument }: SideTable): Column {
   const column = compiler.compile(argument);
   if (column.type === "f64") return column;
@@ -204,7 +207,7 @@ function sumParts(compiler: ExpressionCompiler, value: Column): DetailColumns {
   return { key, known: key.vector, value: part.vector };
 }
 
-/** `half`: 0 for the low bits of the squares, 1 for the high ones. */
+/** `half` selects the low (0) or high (1) bits of the squares. */
 function squareParts(compiler: ExpressionCompiler, value: Column, half: number): DetailColumns {
   const { batch } = compiler;
   const [key, part] = [batch.newColumn("i64"), batch.newColumn("i64")];

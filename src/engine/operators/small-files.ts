@@ -1,4 +1,4 @@
-/** Lines of many small files in one batch: what a batch costs is then not paid for each file. */
+/** Packs the lines of many small files into one batch, to amortize the per-batch overhead. */
 
 import { assert } from "../../base/assert.js";
 import { markBytes } from "../byte-order-mark.js";
@@ -8,28 +8,28 @@ import { BATCH_ROWS, BATCH_TEXT_BYTES, LOAD_SLACK_BYTES } from "../kernels/layou
 import type { Region } from "../kernels/linear-memory.js";
 import type { LineSplitter, RowKind, SplitText } from "./line-splitter.js";
 
-/** Room for the text of the largest batch, and for a file behind it. */
+/** Holds the text of the largest batch plus one more file. */
 const ROOM_BYTES = 2 * 1024 * 1024;
-/** Files larger than this are read by themselves. */
+/** Larger files are read individually. */
 export const SMALL_FILE_BYTES = 128 * 1024;
-/** A line of the cache: a copy to such a place is fastest. */
+/** The cache line size. Copies to aligned addresses are fastest. */
 const READ_ALIGNMENT = 64;
 const NEWLINE = 0x0a;
 
-/** Where the text of a file lies. Addresses. */
+/** The location of a file's text in the buffer. */
 interface FilePlace {
-  /** Of its first byte. */
+  /** Address of the file's first byte. */
   readonly address: Address;
-  /** Of its first line, behind a byte order mark. */
+  /** Address of its first line, after any byte order mark. */
   readonly firstLine: Address;
-  /** Its number among the files that are read together. */
+  /** Index among the files that are read together. */
   readonly file: number;
 }
 
 export interface SmallFileEvents {
-  /** As {@link LineEvents.onBatch}, of several files: {@link SmallFiles.lineAt} tells them apart. */
+  /** Like {@link LineEvents.onBatch}, for several files. Use {@link SmallFiles.lineAt} to find a line's file. */
   onBatch(rows: number, textBytes: number, skipped: number): void;
-  /** Reads all bytes of a file to an address, behind which there is room for them. */
+  /** Reads a whole file to the address `to`, which has enough space. */
   read(file: number, to: Address): void;
 }
 
@@ -37,7 +37,7 @@ export class SmallFiles {
   readonly #kernels: Kernels;
   readonly #splitter: LineSplitter;
   readonly #room: Region;
-  /** Of the files whose lines are in the batch, in order. */
+  /** The files whose lines are in the current batch, in order. */
   #places: FilePlace[] = [];
 
   constructor(kernels: Kernels, splitter: LineSplitter) {
@@ -46,13 +46,13 @@ export class SmallFiles {
     this.#room = kernels.memory.allocate(ROOM_BYTES);
   }
 
-  /** Reads files of these sizes, {@link SMALL_FILE_BYTES} at most, and hands over their lines in order. */
+  /** Reads files with the given sizes, each at most {@link SMALL_FILE_BYTES}, and emits their lines in order. */
   read(
     sizes: readonly number[],
     { needle, batchTextBytes = BATCH_TEXT_BYTES }: RowKind,
     events: SmallFileEvents,
   ): void {
-    // Most text that is searched makes no rows.
+    // With a prefilter, most text produces no rows, so a batch can cover more of it.
     const mostBytes = needle === undefined ? batchTextBytes : ROOM_BYTES;
     const { address: roomStart, sizeBytes } = this.#room;
     const roomEnd = roomStart + sizeBytes - LOAD_SLACK_BYTES;
@@ -73,7 +73,7 @@ export class SmallFiles {
       const { memory } = this.#kernels;
       const text = textAt(address + markBytes(memory.bytes.subarray(address, end)), end);
       this.#places.push({ address, firstLine: text.lineStart, file });
-      // Whoever looks for the beginning of a line finds it behind a newline.
+      // A backward search for the start of the first line must find a newline.
       memory.bytes[text.lineStart - 1] = NEWLINE;
       while (text.lineStart < end) {
         if (rows === BATCH_ROWS || textBytes >= mostBytes) flush();
@@ -87,7 +87,7 @@ export class SmallFiles {
     flush();
   }
 
-  /** The file of a line that begins at an address of the batch, with its offset and its number there, from 1. */
+  /** Returns the file, offset and 1-based number of the line that starts at an address in the batch. */
   lineAt(start: Address): { readonly file: number; readonly offset: number; readonly line: number } {
     const place = this.#places.findLast(({ address }) => address <= start);
     assert(place !== undefined, "the lines of a batch are of its files");
@@ -98,7 +98,7 @@ export class SmallFiles {
   }
 }
 
-/** Behind other text, with a byte between. */
+/** Returns the next aligned address after `end`, leaving at least one byte in between. */
 const firstAddress = (end: Address): Address => (Math.floor(end / READ_ALIGNMENT) + 1) * READ_ALIGNMENT;
 
 const textAt = (start: Address, end: Address): SplitText => ({

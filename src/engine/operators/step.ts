@@ -1,21 +1,21 @@
-/** Steps of a program: kernel calls for one batch. */
+/** The steps of a program. Each makes the kernel calls for one batch. */
 
 import type { Finding } from "../../job/findings.js";
 
-/** A value in a batch that speaks for another type than its column was taken to have. */
+/** A value that contradicts the inferred type of its column. */
 export interface TypeMismatch {
   readonly field: string;
   readonly tokenClass: number;
   readonly row: number;
 }
 
-/** Lines and fields that did not parse or convert, or not as they were expected to. */
+/** Lines that did not parse, and fields that did not convert or did not fit their inferred type. */
 export interface ScanFailures {
   unparsed: number;
   malformedFields: number;
-  /** Of the current batch. */
+  /** Type mismatches in the current batch. */
   readonly odd: TypeMismatch[];
-  /** Of the batches before. */
+  /** Type mismatches collected from earlier batches. */
   findings: readonly Finding[];
 }
 
@@ -24,10 +24,10 @@ export const noFailures = (): ScanFailures => ({ unparsed: 0, malformedFields: 0
 /** Computes columns for the first `rows` rows of the batch. */
 export type Step = (rows: number, failures: ScanFailures) => void;
 
-/** An operation of a field program as calls of its kernels. */
+/** A field program operation, compiled to kernel calls. */
 export interface OperationSteps {
-  /** Runs the operation on all lines of the batch; returns how many failed at it. */
+  /** Runs the operation on all lines of the batch, and returns the number that failed. */
   take(rows: number): number;
-  /** What is done once it is known which lines are rows. */
+  /** Steps to run once it is known which lines parsed. */
   readonly late: readonly Step[];
 }

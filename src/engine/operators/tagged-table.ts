@@ -1,4 +1,4 @@
-/** A table of states that finds groups, as the structure `TaggedTable` of assembly/pattern.ts. */
+/** Stores a tagged DFA, which extracts capture groups, as the `TaggedDfa` structure in assembly/tagged-dfa.ts. */
 
 import type { Address } from "../kernels/kernel-exports.js";
 import { MATCHED, START, type TaggedAutomaton, type TaggedStep } from "../regex/tagged-automaton.js";
@@ -6,12 +6,12 @@ import type { Descent } from "../regex/thread-closure.js";
 import type { Batch, Column } from "./batch.js";
 
 const FLAG_NEXT_IS_REST = 1;
-/** The source of a move that is no place of the notes. */
+/** A move source that means the current text position rather than a register. */
 const HERE = -1;
 
 /**
- * For some groups, by their numbers, each with the column that it goes to, if the table knows it. `beginning`: what every match
- * begins with, where it may begin anywhere.
+ * `groups` lists the capture groups to track, and `outs` their output columns, if any. For an unanchored pattern,
+ * `prefix` is a literal that starts every match.
  */
 export function storeTaggedTable(
   batch: Batch,
@@ -48,7 +48,10 @@ interface Move {
   readonly source: number;
 }
 
-/** Writes what steps note. The places of the match come first, then those of each thread, then one to spare. */
+/**
+ * Stores the move lists of transitions. The registers of the match come first, then those of each thread, then a
+ * temporary.
+ */
 class NoteWriter {
   readonly places: Address;
   readonly #batch: Batch;
@@ -63,7 +66,7 @@ class NoteWriter {
     this.places = batch.storeWords(new Array<number>(this.#spare + 1).fill(0));
   }
 
-  /** 0 for a step that notes nothing and after which the kernel goes on as before. */
+  /** Returns the address of a transition's move list, or 0 if it has no moves and needs no special handling. */
   addressOf({ next, threads, match }: TaggedStep, isRest: boolean): Address {
     const moves = [
       ...(match === undefined ? [] : this.#movesOf(match, 0)),
@@ -82,7 +85,7 @@ class NoteWriter {
     return address;
   }
 
-  /** `area`: 0 for the match, and one more for each thread. */
+  /** `area` is 0 for the match, or the thread's index plus 1. */
   #movesOf({ source, slots }: Descent, area: number): readonly Move[] {
     return this.#slots.map((slot, index) => ({
       target: area * this.#slots.length + index,
@@ -93,7 +96,7 @@ class NoteWriter {
   readonly #addressOf = (place: number): Address => (place === HERE ? 0 : this.places + place * 4);
 }
 
-/** The same moves one after the other, though all are meant to happen at once. */
+/** Sequentializes parallel moves, breaking cycles with the `spare` register. */
 function inOrder(moves: readonly Move[], spare: number): readonly Move[] {
   const ordered: Move[] = [];
   let pending = [...moves];

@@ -1,4 +1,4 @@
-/** Fields that are other fields, rewritten, as calls of their kernels. */
+/** Compiles fields that are normalized forms of other fields to kernel calls. */
 
 import { unreachable } from "../../base/assert.js";
 import type { TextDerivation } from "../formats/text-derivation.js";

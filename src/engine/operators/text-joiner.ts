@@ -1,4 +1,4 @@
-/** Joins the lines of a batch to records by what is inside a wrapper: see assembly/join-texts.ts. */
+/** Joins the wrapped lines of a batch into records. See assembly/join-texts.ts. */
 
 import { assert } from "../../base/assert.js";
 import { type Format, keepEmpty, type RecordJoin } from "../formats/format.js";
@@ -14,7 +14,7 @@ import { noFailures } from "./step.js";
 
 const PART_KINDS = { tag: 1, "no-line-end": 2 } as const;
 const KEYS = [TEXT_JOIN.key0, TEXT_JOIN.key1, TEXT_JOIN.key2, TEXT_JOIN.key3] as const;
-/** Line ends that are added, and what kernels load beyond the end of a text. */
+/** Extra space for inserted newlines, and for kernel loads past the end of the text. */
 const SLACK_BYTES = 4096;
 
 export class TextJoiner implements RowJoiner {
@@ -32,7 +32,7 @@ export class TextJoiner implements RowJoiner {
     const names = new Set([...streams, ...(part === undefined ? [] : [part.field])]);
     const format: Format = {
       ...PLAIN,
-      // An empty line within a record is part of it.
+      // An empty line inside a record belongs to it.
       required: wrapper.map(keepEmpty),
       fields: [...names].map((name) => ({ name, type: "string", description: "" })),
     };

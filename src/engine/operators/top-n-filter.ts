@@ -1,6 +1,6 @@
 /**
- * The first rows in an order: once as many are kept as are wanted, a row whose first sort key comes behind all of them is
- * dropped before its other values are computed.
+ * Top-N pushdown for ORDER BY … LIMIT. Once enough rows are kept, a row whose first sort key comes after all of them is
+ * dropped before its other columns are computed.
  */
 
 import type { Expression, MapPlan } from "../plan.js";
@@ -19,19 +19,19 @@ export class TopNFilter {
   private constructor(compiler: ExpressionCompiler, limit: RowLimit, plan: MapPlan, sortKey: Expression) {
     this.#compiler = compiler;
     this.#limit = limit;
-    // Values that do not convert are counted in all rows.
+    // Conversion failures must be counted in all rows, so evaluate those keys before dropping any.
     if (plan.keys.some(isConverted)) for (const key of plan.keys) compiler.compile(key);
     this.#column = groupable(compiler, compiler.compile(sortKey));
     this.#steps = compiler.takeSteps();
   }
 
-  /** Undefined for a plan whose rows are all wanted. */
+  /** Returns undefined if the plan has no limit. */
   static of(compiler: ExpressionCompiler, plan: MapPlan, limit: RowLimit | undefined): TopNFilter | undefined {
     const sortKey = limit?.firstKey === undefined ? undefined : plan.keys[limit.firstKey];
     return limit === undefined || sortKey === undefined ? undefined : new TopNFilter(compiler, limit, plan, sortKey);
   }
 
-  /** Selects the live rows of the batch that can be among the first; returns how many. */
+  /** Selects the live rows that can still be in the top N, and returns their count. */
   select(rows: number, failures: ScanFailures): number {
     const { kernels, live, selection } = this.#compiler.batch;
     for (const step of this.#steps) step(rows, failures);

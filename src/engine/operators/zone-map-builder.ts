@@ -1,4 +1,4 @@
-/** Which times the rows of a range have, noted while a plan that reads them is computed. */
+/** Builds a range's zone map, its minimum and maximum time, while a plan that reads the time is scanning it. */
 
 import type { Address } from "../kernels/kernel-exports.js";
 import type { TimeSpan } from "../plan-time.js";
@@ -13,7 +13,7 @@ export class ZoneMapBuilder {
   readonly #time: Column;
   readonly #bounds: Address;
   #isOn = false;
-  /** Malformed fields of the rows since {@link begin}. */
+  /** Number of malformed fields since {@link begin}. */
   malformedFields = 0;
 
   constructor(batch: Batch, time: Column) {
@@ -22,7 +22,7 @@ export class ZoneMapBuilder {
     this.#bounds = batch.storeIntegers([NO_LEAST, NO_MOST]);
   }
 
-  /** Another range begins, whose times somebody wants or not. */
+  /** Starts a new range. Times are tracked only if `isEnabled`. */
   begin(isWanted: boolean): void {
     this.#isOn = isWanted;
     const { view } = this.#batch.kernels.memory;
@@ -31,14 +31,14 @@ export class ZoneMapBuilder {
     this.malformedFields = 0;
   }
 
-  /** Takes in the first `rows` rows of the batch, before any filter. */
+  /** Adds the first `rows` rows of the batch. Call it before any filter. */
   note(rows: number): void {
     if (!this.#isOn) return;
     const { kernels, live } = this.#batch;
     kernels.call.widenBounds(this.#time.vector, live, this.#bounds, rows);
   }
 
-  /** Null when no row had a time. */
+  /** Null if no row had a time. */
   get times(): TimeSpan | null {
     const { view } = this.#batch.kernels.memory;
     const least = view.getBigInt64(this.#bounds, true);

@@ -1,4 +1,4 @@
-/** `ip_prefix`: kernels know IPv4, and other addresses are computed once each. */
+/** Compiles `ip_prefix`. A kernel handles IPv4, and other addresses fall back to a memoized call. */
 
 import type { CallExpression } from "../../plan.js";
 import type { Column } from "../batch.js";
@@ -8,7 +8,7 @@ import { compileRemembered } from "./remembered.js";
 
 const V4_BITS = 32;
 const USUAL_V4_BITS = 24;
-/** Of a network of IPv4, as the kernel writes it. */
+/** Maximum size of an IPv4 network as the kernel writes it. */
 const MAX_NETWORK_BYTES = 20;
 
 function compileNetwork(compiler: Compilation, call: CallExpression): Column {

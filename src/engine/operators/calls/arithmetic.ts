@@ -1,4 +1,4 @@
-/** `+ - * / %` and the unary minus. Times and intervals are integers of microseconds. */
+/** Compiles `+ - * / %` and unary minus. Timestamps and intervals are integers in microseconds. */
 
 import { DOUBLE_OPERATION, INTEGER_OPERATION } from "../../kernels/layout.js";
 import type { CallExpression } from "../../plan.js";
@@ -54,7 +54,7 @@ function compileDivision(compiler: Compilation, call: CallExpression): Column {
   return out;
 }
 
-/** Doubles are multiplied by -1, so that the negative of 0 is -0; integers are subtracted from 0. */
+/** Multiplies doubles by -1, so that negating 0 yields -0. Subtracts integers from 0. */
 function compileNegation(compiler: Compilation, call: CallExpression): Column {
   const operand = compiler.compile(argumentOf(call, 0));
   if (operand.type === "f64") return calculate(compiler, "mul", compiler.batch.constant("f64", -1), operand, call);

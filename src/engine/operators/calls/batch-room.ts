@@ -1,4 +1,4 @@
-/** Room for the strings that a step makes of a batch, grown to the next power of two when it needs more. */
+/** A buffer for the strings that a step produces from one batch. It grows to the next power of two on demand. */
 
 import type { Address } from "../../kernels/kernel-exports.js";
 import type { Region } from "../../kernels/linear-memory.js";
@@ -15,7 +15,7 @@ export class BatchRoom {
     this.#region = batch.kernels.memory.allocate(FIRST_ROOM_BYTES);
   }
 
-  /** Where `sizeBytes` fit; what an earlier call gave is void. */
+  /** Returns the address of at least `sizeBytes` bytes. Invalidates the result of the previous call. */
   take(sizeBytes: number): Address {
     if (sizeBytes > this.#region.sizeBytes) {
       this.#region = this.#batch.kernels.memory.allocate(2 ** Math.ceil(Math.log2(sizeBytes)));

@@ -1,22 +1,22 @@
-/** How one scalar function becomes kernel calls. */
+/** Types and helpers for compiling scalar function calls to kernel calls. */
 
 import type { CallExpression, Expression } from "../../plan.js";
 import type { Batch, Column } from "../batch.js";
 import { PlanError } from "../plan-error.js";
 import type { Step } from "../step.js";
 
-/** A program in the making: what the compilers of calls add to. */
+/** A program under construction, to which call compilers add steps. */
 export interface Compilation {
   readonly batch: Batch;
-  /** The column of another expression, computed by the steps before. */
+  /** Compiles another expression, and returns the column that holds its values. */
   compile(expression: Expression): Column;
   addStep(step: Step): void;
 }
 
-/** Adds the steps that compute the call and returns their column. Throws a `PlanError` for types it has no kernel for. */
+/** Adds the steps that compute a call, and returns the result column. Throws a `PlanError` for unsupported types. */
 export type CallCompiler = (compiler: Compilation, call: CallExpression) => Column;
 
-/** The argument at `index`; the binder has checked how many there are. */
+/** Returns the argument at `index`. The binder has already checked the argument count. */
 export function argumentOf(call: CallExpression, index: number): Expression {
   const argument = call.arguments[index];
   if (argument !== undefined) return argument;

@@ -1,4 +1,4 @@
-/** Every scalar function that kernels compute, by its catalogue name. */
+/** Compilers for all scalar functions that have kernels, by catalog name. */
 
 import { ADDRESSES } from "./addresses.js";
 import { ARITHMETIC } from "./arithmetic.js";

@@ -1,4 +1,4 @@
-/** `= <> < <= > >=`, IN and IS NULL. */
+/** Compiles `= <> < <= > >=`, IN and IS NULL. */
 
 import { assert } from "../../../base/assert.js";
 import type { CompareKernel } from "../../kernels/kernel-types.js";
@@ -35,7 +35,7 @@ const comparison =
     return out;
   };
 
-/** `in(x, a, b, …)`: a search in a list where all of it is constant, else `x = a OR x = b …`. */
+/** Compiles `in(x, a, b, …)` to a list lookup if all candidates are literals, and otherwise to `x = a OR x = b …`. */
 function compileIn(compiler: Compilation, call: CallExpression): Column {
   const { batch } = compiler;
   const kernels = batch.kernels.call;

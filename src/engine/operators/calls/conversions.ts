@@ -1,4 +1,4 @@
-/** CAST. A value that does not convert is NULL and counts as a malformed field. */
+/** Compiles CAST. A value that does not convert becomes NULL and counts as a malformed field. */
 
 import { hasKernel } from "../../functions/catalogue.js";
 import { BATCH_ROWS } from "../../kernels/layout.js";
@@ -12,7 +12,7 @@ import { clockOf, dayOf } from "./time.js";
 
 const isInteger = (type: string): boolean => type === "i64" || type === "timestamp" || type === "interval";
 
-/** The digits of the smallest i64, and its sign. */
+/** Length of the smallest i64, including its sign. */
 const MAX_INTEGER_BYTES = 20;
 
 function writeIntegers(compiler: Compilation, integers: Column): Column {
@@ -25,11 +25,14 @@ function writeIntegers(compiler: Compilation, integers: Column): Column {
   return out;
 }
 
-/** Of the text of midnight, which ends in ` 00:00:00`, and of a time of 1970-01-01. */
+/** Lengths of the time and date parts of a formatted timestamp. */
 const CLOCK_LENGTH = "00:00:00".length;
 const DATE_LENGTH = "1970-01-01 ".length;
 
-/** `2024-01-31 12:30:59`, from the text of the day and that of the time of day: a log has few of both. */
+/**
+ * Formats `2024-01-31 12:30:59`. The date and the time of day are memoized separately, because each has few distinct
+ * values.
+ */
 function writeTimes(compiler: Compilation, call: CallExpression, time: Expression): Column {
   const textOf = (moment: Expression): Column => compileRemembered(compiler, { ...call, arguments: [moment] });
   const date = sliceColumn(compiler, textOf(dayOf(time)), 0, -CLOCK_LENGTH);

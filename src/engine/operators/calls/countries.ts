@@ -1,4 +1,4 @@
-/** `country`, whose table lies in the memory of the kernels. */
+/** Compiles `country`, whose lookup table is stored in kernel memory. */
 
 import type { CountryTable } from "../../countries/country-table.js";
 import { countryOf, countryTable } from "../../functions/scalar/countries.js";
@@ -9,17 +9,17 @@ import type { Batch, Column } from "../batch.js";
 import { literalText } from "../literals.js";
 import { argumentOf, type CallCompiler, type Compilation } from "./call-compiler.js";
 
-/** Of IPv4, of 16 bits. */
+/** Number of IPv4 /16 prefixes. */
 const PREFIXES = 2 ** 16;
 
 interface StoredTable {
-  /** The structure `Countries` of assembly/countries.ts. */
+  /** The `Countries` structure in assembly/countries.ts. */
   readonly address: Address;
-  /** Spans of the codes, by their places. */
+  /** Spans of the country codes, by index. */
   readonly codes: Address;
 }
 
-/** By the batch that they are stored for, which has one as a rule. */
+/** The tables already stored for each batch. There is usually only one. */
 const stored = new WeakMap<Batch, Map<CountryTable, StoredTable>>();
 
 function storeTable(batch: Batch, table: CountryTable): StoredTable {
@@ -67,7 +67,7 @@ interface Placing {
   readonly table: CountryTable;
 }
 
-/** The country of the row whose number lies at `entry`. */
+/** Looks up one row's country in JavaScript. `entry` is the address of its row number. */
 function placeOther({ kernels }: Batch, entry: Address, { addresses, out, codes, table }: Placing): void {
   const { view, texts, bytes } = kernels.memory;
   const row = view.getUint32(entry, true);

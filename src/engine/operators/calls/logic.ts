@@ -1,4 +1,4 @@
-/** AND, OR, NOT, coalesce and CASE. */
+/** Compiles AND, OR, NOT, coalesce and CASE. */
 
 import type { KernelExports } from "../../kernels/kernel-exports.js";
 import type { PairKernel } from "../../kernels/kernel-types.js";
@@ -6,7 +6,7 @@ import type { CallExpression } from "../../plan.js";
 import type { Column } from "../batch.js";
 import { argumentOf, type CallCompiler, type Compilation } from "./call-compiler.js";
 
-/** Applies a kernel of two columns from left to right over all arguments. */
+/** Left-folds a binary kernel over all arguments. */
 const folded =
   (kernelOf: (call: KernelExports, first: Column) => PairKernel): CallCompiler =>
   (compiler, call) => {
@@ -31,7 +31,10 @@ function compileNot(compiler: Compilation, call: CallExpression): Column {
   return out;
 }
 
-/** `case(condition, value, …, otherwise)`, from the last branch to the first. Every branch is computed for every row. */
+/**
+ * Compiles `case(condition, value, …, otherwise)` from the last branch to the first. Every branch is evaluated for
+ * every row.
+ */
 function compileCase(compiler: Compilation, call: CallExpression): Column {
   const kernels = compiler.batch.kernels.call;
   const choose = call.type === "bool" ? kernels.chooseBools : kernels.chooseWide;

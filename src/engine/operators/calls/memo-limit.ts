@@ -1,33 +1,34 @@
 /**
- * How many results are worth remembering. Memory that is touched for the first time, or lies outside of the caches, costs
- * more than a result that is never asked for again: there is little of it until remembering pays.
+ * Adaptive size limit for a function's memo. Page faults and cache misses cost more than an unused result is worth, so
+ * the memo starts small and grows only if it gets hits.
  */
 
 const MIN_RESULTS = 1 << 12;
 const MAX_RESULTS = 1 << 17;
-/** Of the rows, how many have to find their result for the most room to be worth it. */
+/** Minimum projected hit rate at the maximum size for growth to be worthwhile. */
 const WORTHWHILE_SHARE = 1 / 4;
 
 export class MemoLimit {
   #results = MIN_RESULTS;
-  /** Since the room last changed, or was emptied. */
+  /** Lookups and hits since the last {@link grow} call. */
   #rows = 0;
   #found = 0;
 
-  /** So many results may be there before {@link grow} is asked. */
+  /** Number of results that the memo may hold before {@link grow} must be called. */
   get results(): number {
     return this.#results;
   }
 
-  /** Of so many rows, some found what they needed. */
+  /** Records a batch's lookups and hits. */
   note(rows: number, found: number): void {
     this.#rows += rows;
     this.#found += found;
   }
 
   /**
-   * The room is full: whether there is more now. If not, what is remembered has to go. Of values that come at random twice the
-   * room finds twice as many, so a few that are found in little room tell what the most would be worth.
+   * Call this when the memo is full. Returns true if the limit grew; otherwise the caller must clear the memo. For
+   * random values the hit rate is proportional to the size, so the rate in a small memo predicts the rate at the
+   * maximum.
    */
   grow(): boolean {
     const foundWithMost = (this.#found * MAX_RESULTS) / this.#results;

@@ -1,7 +1,7 @@
 /**
- * Functions without a kernel: computed by the catalogue once for each distinct list of arguments, and looked up for every
- * row. Logs repeat themselves: user agents, hosts, days. The results lie in a group table of their own, so that no
- * JavaScript value exists for a row whose arguments were seen before.
+ * Memoized evaluation for functions without a kernel. The JavaScript implementation runs once per distinct argument
+ * list, because log values such as user agents, hosts and days repeat heavily. The results live in a dedicated group
+ * table, so a row whose arguments were seen before creates no JavaScript values.
  */
 
 import type { Value } from "../../../job/result.js";
@@ -22,7 +22,7 @@ import type { ScanFailures } from "../step.js";
 import type { Compilation } from "./call-compiler.js";
 import { MemoLimit } from "./memo-limit.js";
 
-/** What is remembered is dropped when its texts exceed this. */
+/** The memo is cleared when its result strings exceed this size. */
 const MAX_TEXT_BYTES = 16 * 1024 * 1024;
 const SLOT_SEED = 0x9e37_79b9_7f4a_7c15n;
 
@@ -55,7 +55,7 @@ class RememberedResults {
   readonly #schema: RowSchema;
   readonly #definition: ScalarFunction;
   readonly #types: CallTypes;
-  /** Constants, and the number of the key for each argument that varies. */
+  /** Each argument is a constant or the index of a key column. */
   readonly #arguments: readonly ({ readonly constant: Value } | { readonly key: number })[];
   readonly #texts: TextRoom;
   readonly #limit = new MemoLimit();
@@ -97,7 +97,8 @@ class RememberedResults {
   #compute(list: number, count: number): void {
     const { memory } = this.#batch.kernels;
     const rows = Array.from({ length: count }, (_, index) => memory.view.getUint32(list + index * 4, true));
-    // All before any is stored, because storing may grow the memory under the reader.
+    // Evaluate all rows before storing any result, because storing may grow the memory and invalidate the reader's
+    // views.
     const keys = new KeyReader(this.#batch.kernels, this.#schema);
     const results = rows.map((row) => this.#evaluate(row, keys));
     rows.forEach((row, index) => {
@@ -133,17 +134,17 @@ class RememberedResults {
   }
 }
 
-/** Whether a value that does not convert should have. Text that says that there is no value says so. */
+/** Whether a NULL result means that a conversion failed. A placeholder such as `n/a` is not a malformed quantity. */
 function isMalformed(conversion: string, value: Value | undefined): boolean {
   if (value === null || value === undefined) return false;
   return conversion === "cast" || (conversion === "quantity" && !isPlaceholder(String(value)));
 }
 
 const ROOM_BYTES = 256 * 1024;
-/** Of a unit of a JavaScript string, in UTF-8. */
+/** Maximum UTF-8 size of one UTF-16 code unit. */
 const MAX_UNIT_BYTES = 3;
 
-/** Room for texts in the kernels' memory, taken back all at once. */
+/** An arena for strings in kernel memory, freed all at once. */
 class TextRoom {
   readonly #memory: LinearMemory;
   readonly #regions: Region[] = [];

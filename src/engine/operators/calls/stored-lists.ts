@@ -1,16 +1,16 @@
-/** Constants of one type as the kernels search them: the structure `ValueList` of assembly/lists.ts. */
+/** Stores the constants of an IN list as the `ValueList` structure in assembly/lists.ts. */
 
 import type { Address } from "../../kernels/kernel-exports.js";
 import { orderedOfDouble } from "../../kernels/layout.js";
 import type { Batch } from "../batch.js";
 import type { literalValue } from "../literals.js";
 
-/** Up to here looking at each entry is as quick as hashing. */
+/** Up to this length, a linear scan is as fast as hashing. */
 const SHORT_LIST = 8;
-/** Slots for each entry: most searches end at the first. */
+/** A low load factor, so that most lookups end at the first slot. */
 const SLOTS_PER_ENTRY = 4;
 
-/** Doubles are kept as integers of the same order, as keys are. */
+/** Doubles are stored as order-preserving integers, like group keys. */
 export function storeList(batch: Batch, values: readonly ReturnType<typeof literalValue>[]): Address {
   const texts = values.filter((value) => value instanceof Uint8Array);
   const integers = values.flatMap((value) =>

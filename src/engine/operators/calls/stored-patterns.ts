@@ -1,4 +1,4 @@
-/** Patterns as the kernels read them: the structures of assembly/regex.ts and assembly/positions.ts. */
+/** Stores compiled regular expressions in the layouts of assembly/regex.ts and assembly/bit-nfa.ts. */
 
 import { type Automaton, DEAD_STATE, FOUND_STATE } from "../../regex/automaton.js";
 import type { Positions } from "../../regex/positions.js";
@@ -7,7 +7,7 @@ import type { Batch } from "../batch.js";
 
 const POSITION_SET_BYTES = 16;
 
-/** The structure `Positions` of assembly/positions.ts. */
+/** Stores the `BitNfa` structure in assembly/bit-nfa.ts. */
 export function storePositions(batch: Batch, positions: Positions, literal: RequiredLiteral | undefined): number {
   const literalBytes = new TextEncoder().encode(literal?.text);
   const storeSets = (sets: readonly bigint[]): number => {
@@ -34,7 +34,7 @@ export function storePositions(batch: Batch, positions: Positions, literal: Requ
 
 const LITERAL_PLACE = { none: 0, anywhere: 1, atStart: 2 } as const;
 
-/** The structure `Automaton` of assembly/regex.ts. */
+/** Stores the `Dfa` structure in assembly/regex.ts. */
 export function storeAutomaton(batch: Batch, automaton: Automaton, literal: RequiredLiteral | undefined): number {
   const { classes, classCount, transitions, start, matchesAtEnd } = automaton;
   const literalBytes = new TextEncoder().encode(literal?.text);
@@ -57,11 +57,11 @@ export function storeAutomaton(batch: Batch, automaton: Automaton, literal: Requ
 
 const MAX_EXITS = 3;
 
-/** The state in which a search waits for a match to begin, if at most three bytes leave it. */
+/** Returns the state in which the DFA idles until a match starts, if at most three byte values leave that state. */
 function waitingState(automaton: Automaton): { readonly state: number; readonly exits: readonly number[] } | undefined {
   const { classes, classCount, transitions, start } = automaton;
   const next = (state: number, byte: number): number => transitions[state * classCount + (classes[byte] ?? 0)] ?? 0;
-  // A byte that begins no text in UTF-8 leads to where nothing has begun.
+  // A byte that is invalid in UTF-8 cannot start a match, so it leads to the idle state.
   const state = next(start, INVALID_BYTE);
   if (state === DEAD_STATE || state === FOUND_STATE || next(state, INVALID_BYTE) !== state) return undefined;
   const exits = Array.from({ length: 256 }, (_, byte) => byte).filter((byte) => next(state, byte) !== state);

@@ -1,4 +1,4 @@
-/** Functions that take parts of strings. Where their other arguments are no constants, the catalogue computes them. */
+/** Compiles substring functions. Calls whose other arguments are not constant fall back to memoized evaluation. */
 
 import type { CallExpression, Expression } from "../../plan.js";
 import type { Column } from "../batch.js";
@@ -8,21 +8,21 @@ import { compileRemembered } from "./remembered.js";
 import { END, repaired, rewrittenColumn, sliceColumn } from "./text-columns.js";
 
 const ASCII = 0x80;
-/** Of a code point that takes the place of a byte which is no UTF-8. */
+/** One invalid byte expands to at most this many bytes of U+FFFD. */
 const MAX_REVERSED_BYTES = 3;
 
-/** A constant that is no NULL; undefined for anything else. */
+/** Returns the value of a non-NULL literal, or undefined for any other expression. */
 function constantOf(expression: Expression | undefined): string | undefined {
   return expression?.kind === "literal" && expression.value !== null ? String(expression.value) : undefined;
 }
 
-/** A whole number whose size leaves room to count with it. */
+/** Returns an integer literal that is small enough for position arithmetic not to overflow. */
 function placeOf(expression: Expression | undefined): number | undefined {
   const place = Number(constantOf(expression));
   return Math.abs(place) < END / 4 ? place : undefined;
 }
 
-/** The column of strings in the first argument, made into another one. */
+/** Adds a step that transforms the call's first argument into a new string column. */
 function addTextStep(
   compiler: Compilation,
   call: CallExpression,
@@ -62,7 +62,7 @@ function compileSplit(compiler: Compilation, call: CallExpression): Column {
   );
 }
 
-/** Texts that are no UTF-8 are decoded first, as `part` may have what stands in their place. */
+/** Repairs invalid UTF-8 first, because the search string may contain U+FFFD. */
 function compileReplace(compiler: Compilation, call: CallExpression): Column {
   const { batch } = compiler;
   const [part, other] = call.arguments.slice(1).map(constantOf);
@@ -85,7 +85,7 @@ function compileReplace(compiler: Compilation, call: CallExpression): Column {
 
 const DROPPED = 0xff;
 
-/** Characters beyond ASCII are several bytes: the catalogue replaces them. */
+/** The kernel handles only ASCII mappings. Others fall back to memoized evaluation. */
 function compileTranslate(compiler: Compilation, call: CallExpression): Column {
   const { batch } = compiler;
   const [from, to] = call.arguments.slice(1).map(constantOf);
@@ -93,7 +93,7 @@ function compileTranslate(compiler: Compilation, call: CallExpression): Column {
     return compileRemembered(compiler, call);
   }
   const map = Uint8Array.from({ length: ASCII }, (_, code) => code);
-  // The first place of a character counts.
+  // The first occurrence of a character takes precedence.
   for (let place = from.length - 1; place >= 0; place -= 1) {
     map[from.charCodeAt(place)] = place < to.length ? to.charCodeAt(place) : DROPPED;
   }
@@ -118,7 +118,10 @@ function compileLocation(compiler: Compilation, call: CallExpression): Column {
 
 type Places = readonly [from: number, to: number];
 
-/** Compiles `slice(from, to)` over code points, as JavaScript has it; `placesOf` is undefined where that is not the call. */
+/**
+ * Compiles a function as a slice of code points. `boundsOf` returns undefined if the call cannot be expressed as a
+ * slice.
+ */
 const slicing =
   (placesOf: (first: number, second?: number) => Places | undefined): CallCompiler =>
   (compiler, call) => {
@@ -133,7 +136,7 @@ const leftPlaces = (count: number): Places => [0, count];
 
 const rightPlaces = (count: number): Places => (count === 0 ? [0, 0] : [-count, END]);
 
-/** As DuckDB's: a start of 0 is the place before the first, and a negative one counts from the end. */
+/** As in DuckDB, start 0 is the position before the first character, and a negative start counts from the end. */
 function substringPlaces(start: number, length?: number): Places | undefined {
   if (length === undefined) return [start > 0 ? start - 1 : start, END];
   if (length < 0) return undefined;
@@ -159,7 +162,7 @@ function compileStrlen(compiler: Compilation, call: CallExpression): Column {
   return out;
 }
 
-/** NULLs are left out: they are joined as empty texts. */
+/** `concat` treats NULL as an empty string. */
 function compileConcat(compiler: Compilation, call: CallExpression): Column {
   const nothing: Expression = { kind: "literal", type: "string", value: "" };
   const textCall = (name: string, ...parts: readonly Expression[]): Expression => ({

@@ -1,11 +1,11 @@
-/** Steps that make a column of strings of others, for compilers of calls. */
+/** Helpers for call compilers that derive string columns from other columns. */
 
 import type { Address, VectorAddress } from "../../kernels/kernel-exports.js";
 import type { Column } from "../batch.js";
 import { BatchRoom } from "./batch-room.js";
 import type { Compilation } from "./call-compiler.js";
 
-/** Both strings behind each other; NULL if one of them is. */
+/** Concatenates two columns. The result is NULL if either input is NULL. */
 export function joinColumns(compiler: Compilation, left: Column, right: Column): Column {
   const kernels = compiler.batch.kernels.call;
   const out = compiler.batch.newColumn("string");
@@ -17,20 +17,20 @@ export function joinColumns(compiler: Compilation, left: Column, right: Column):
   return out;
 }
 
-/** Stands for the end of a text. */
+/** A slice position that means the end of the string. */
 export const END = 2 ** 31 - 1;
 
-/** `slice(from, to)` over code points, as JavaScript has it. */
+/** Like JavaScript's `slice(from, to)`, but counts code points. */
 export function sliceColumn(compiler: Compilation, text: Column, from: number, to: number): Column {
   const out = compiler.batch.newColumn("string");
   compiler.addStep((rows) => compiler.batch.kernels.call.sliceStrings(text.vector, from, to, out.vector, rows));
   return out;
 }
 
-/** Of U+FFFD, where a byte is. */
+/** One invalid byte expands to at most this many bytes of U+FFFD. */
 const MAX_REPAIRED_BYTES = 3;
 
-/** The texts as decoders have them, with U+FFFD for what is no UTF-8. */
+/** Returns the column with invalid UTF-8 replaced by U+FFFD. */
 export function repaired(compiler: Compilation, text: Column): Column {
   const { batch } = compiler;
   const { call } = batch.kernels;
@@ -44,7 +44,10 @@ export function repaired(compiler: Compilation, text: Column): Column {
   return out;
 }
 
-/** Texts in UTF-8, made into others by a kernel that writes no more than `roomOf` says: of the texts, and of the rows. */
+/**
+ * Repairs a column's UTF-8, and transforms it with the kernel `write`. `maxBytesOf` bounds the output size, given the
+ * input size and the row count.
+ */
 export function rewrittenColumn(
   compiler: Compilation,
   text: Column,

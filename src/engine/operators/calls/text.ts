@@ -1,4 +1,4 @@
-/** Functions of strings. Case is that of ASCII letters. */
+/** Compiles string functions. Case conversion covers only ASCII letters. */
 
 import { LIKE_ANY_CHARACTER, MATCH_MODE } from "../../kernels/layout.js";
 import type { CallExpression } from "../../plan.js";
@@ -10,7 +10,7 @@ import { argumentOf, type CallCompiler, type Compilation } from "./call-compiler
 import { compileRemembered } from "./remembered.js";
 import { joinColumns } from "./text-columns.js";
 
-/** The parts of a LIKE pattern between its `%`, as the kernel wants them. */
+/** A LIKE pattern split at each `%`. */
 interface LikeSegments {
   readonly segments: readonly Uint8Array[];
   readonly isBoundAtStart: boolean;
@@ -99,7 +99,7 @@ const folding =
     return out;
   };
 
-/** `a || b`. */
+/** Compiles `a || b`. */
 const compileJoin: CallCompiler = (compiler, call) =>
   joinColumns(compiler, compiler.compile(argumentOf(call, 0)), compiler.compile(argumentOf(call, 1)));
 

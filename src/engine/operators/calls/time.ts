@@ -1,4 +1,4 @@
-/** Functions of times and of status codes. */
+/** Compiles date and time functions, and `status_class`. */
 
 import { finerUnit, timeFormatPieces } from "../../functions/scalar/time-format.js";
 import { BUCKET_ORIGIN_MICROS } from "../../functions/scalar/time-parts.js";
@@ -12,7 +12,7 @@ import { compileRemembered } from "./remembered.js";
 import { joinColumns } from "./text-columns.js";
 
 const MICROS_PER_DAY = 86_400_000_000n;
-/** Units of a fixed length in microseconds. */
+/** Fixed-length units, in microseconds. */
 const FIXED_UNITS: ReadonlyMap<string, bigint> = new Map([
   ["microsecond", 1n],
   ["millisecond", 1000n],
@@ -22,7 +22,7 @@ const FIXED_UNITS: ReadonlyMap<string, bigint> = new Map([
   ["day", MICROS_PER_DAY],
   ["week", 7n * MICROS_PER_DAY],
 ]);
-/** Weeks begin on Monday; 1970-01-05 was one. */
+/** Weeks start on Monday, and 1970-01-05 was a Monday. */
 const FIRST_MONDAY_MICROS = 4n * MICROS_PER_DAY;
 const MONTHS_OF_UNITS: ReadonlyMap<string, number> = new Map([
   ["month", 1],
@@ -30,7 +30,7 @@ const MONTHS_OF_UNITS: ReadonlyMap<string, number> = new Map([
   ["year", 12],
 ]);
 
-/** `date_trunc(unit literal, time)`. */
+/** Compiles `date_trunc(unit literal, time)`. */
 function compileTruncation(compiler: Compilation, call: CallExpression): Column {
   const { batch } = compiler;
   const unit = literalText(argumentOf(call, 0), "date_trunc");
@@ -59,17 +59,17 @@ const callOf = (name: string, type: ValueType, ...parts: readonly Expression[]):
 const truncated = (unit: string, time: Expression): CallExpression =>
   callOf("date_trunc", "timestamp", { kind: "literal", type: "string", value: unit }, time);
 
-/** The time since the day began, rounded down, as a time of 1970-01-01. */
+/** Returns the time of day, truncated to `unit`, as a timestamp on 1970-01-01. */
 export const clockOf = (unit: string, time: Expression): Expression =>
   callOf("cast", "timestamp", callOf("sub", "interval", truncated(unit, time), truncated("day", time)));
 
 export const dayOf = (time: Expression): Expression => truncated("day", time);
 
-/** `date(time)`, which is `time::date`. */
+/** Compiles `date(time)`, which is the same as `time::date`. */
 const compileDate: CallCompiler = (compiler, call) =>
   compileTruncation(compiler, truncated("day", argumentOf(call, 0)));
 
-/** `time_bucket(width literal, time)`. */
+/** Compiles `time_bucket(width literal, time)`. */
 function compileBucket(compiler: Compilation, call: CallExpression): Column {
   const { batch } = compiler;
   const width = argumentOf(call, 0);
@@ -89,7 +89,7 @@ interface CountedPart {
   readonly modulus: bigint;
 }
 
-/** Parts that are a count of units modulo a number. */
+/** Date parts that are a count of fixed units modulo a constant. */
 const COUNTED_PARTS: ReadonlyMap<string, CountedPart> = new Map([
   ["hour", { unitMicros: 3_600_000_000n, originMicros: 0n, modulus: 24n }],
   ["minute", { unitMicros: 60_000_000n, originMicros: 0n, modulus: 60n }],
@@ -100,7 +100,7 @@ const COUNTED_PARTS: ReadonlyMap<string, CountedPart> = new Map([
   ["dow", { unitMicros: MICROS_PER_DAY, originMicros: 3n * MICROS_PER_DAY, modulus: 7n }],
 ]);
 
-/** `date_part(part literal, time)`. The parts of days are looked up by day: a log has few of them. */
+/** Compiles `date_part(part literal, time)`. Calendar parts are memoized by day, because a log covers few days. */
 function compilePart(compiler: Compilation, call: CallExpression): Column {
   const { batch } = compiler;
   const part = literalText(argumentOf(call, 0), "date_part");
@@ -119,7 +119,8 @@ function compilePart(compiler: Compilation, call: CallExpression): Column {
 }
 
 /**
- * `strftime(time, format)`: a log has few minutes, few days and few times of day beside its rows, so it is looked up by those.
+ * Compiles `strftime(time, format)`. It is memoized by minute, or by day and time of day, which have far fewer distinct
+ * values than there are rows.
  */
 function compileTimeText(compiler: Compilation, call: CallExpression): Column {
   const [time, format] = [argumentOf(call, 0), argumentOf(call, 1)];
@@ -136,11 +137,11 @@ function compileTimeText(compiler: Compilation, call: CallExpression): Column {
     .reduce((left, right) => joinColumns(compiler, left, right));
 }
 
-/** Functions that need the day of a time alone: a log has few days. */
+/** Compiles a function that depends only on the date, memoized by day. */
 const ofDay: CallCompiler = (compiler, call) =>
   compileRemembered(compiler, { ...call, arguments: [dayOf(argumentOf(call, 0))] });
 
-/** `local_time(time, zone, rules)` and `moment_of`. */
+/** Compiles `local_time(time, zone, rules)` and its inverse, `moment_of`. */
 const shifting =
   (kernel: "localTimes" | "utcTimes"): CallCompiler =>
   (compiler, call) => {

@@ -1,4 +1,4 @@
-/** Parts of URLs, and hashes of texts. */
+/** Compiles URL functions and string hashes. */
 
 import type { Address } from "../../kernels/kernel-exports.js";
 import { BATCH_ROWS, LOAD_SLACK_BYTES, SPAN_BYTES, VECTOR } from "../../kernels/layout.js";
@@ -9,7 +9,7 @@ import { argumentOf, type CallCompiler, type Compilation } from "./call-compiler
 import { compileRemembered } from "./remembered.js";
 import { repaired, rewrittenColumn } from "./text-columns.js";
 
-/** `7` becomes `:id`. */
+/** Maximum expansion of a route: `7` becomes `:id`. */
 const MAX_GROWTH = 3;
 
 function compileRoute(compiler: Compilation, call: CallExpression): Column {
@@ -43,7 +43,7 @@ function compileParameter(compiler: Compilation, call: CallExpression): Column {
 const compileDecoded: CallCompiler = (compiler, call) =>
   rewrittenColumn(compiler, compiler.compile(argumentOf(call, 0)), sameRoom, compiler.batch.kernels.call.decodeUrls);
 
-/** Hexadecimal digits of MD5. */
+/** Length of an MD5 digest in hexadecimal. */
 const DIGEST_BYTES = 32;
 
 const compileDigest: CallCompiler = (compiler, call) => {
@@ -54,7 +54,7 @@ const compileDigest: CallCompiler = (compiler, call) => {
 
 function compileHost(compiler: Compilation, call: CallExpression): Column {
   const { batch } = compiler;
-  // Hosts that are no UTF-8 are repaired when they are lowered.
+  // No repair step is needed: `lowerRows` decodes non-ASCII hosts, which also replaces invalid UTF-8.
   const url = compiler.compile(argumentOf(call, 0));
   const out = batch.newColumn("string");
   const [room, lowered] = [new BatchRoom(batch), new BatchRoom(batch)];
@@ -67,7 +67,7 @@ function compileHost(compiler: Compilation, call: CallExpression): Column {
   return out;
 }
 
-/** Lower case of letters beyond ASCII, for a few rows. */
+/** Lowercases the listed rows in JavaScript, which handles non-ASCII letters. */
 function lowerRows({ kernels }: Batch, column: Column, list: Address, count: number, room: BatchRoom): void {
   const spanOf = (index: number): Address => {
     const { view } = kernels.memory;

@@ -1,6 +1,6 @@
 /**
- * A dictionary of the strings of a column: each distinct one is kept once, with the results of all functions that plans call on
- * it alone. Logs repeat themselves, and rows are many: for a string that was seen before nothing is computed.
+ * Dictionary encoding for a string column. Each distinct string is stored once, along with the results of all calls
+ * that depend only on that string. Log values repeat heavily, so most rows need no computation.
  */
 
 import { assert } from "../../../base/assert.js";
@@ -20,40 +20,42 @@ const OWN_GROUP_BYTES = 8;
 const LAST_PAIR_BYTES = 16;
 const SLOT_SEED = 0x9e37_79b9_7f4a_7c15n;
 
-/** What is kept of each string. */
+/** What to cache for each string. */
 interface DictionaryUse extends StringUse {
-  /** Where the calls are computed. */
+  /** Returns the batch in which calls on new strings are evaluated. */
   readonly scratch: () => Batch;
-  /** How many plans group by a call of the string alone, or by the string. */
+  /** Number of plans whose only group key is the string or a call on it. */
   readonly ownGroups: number;
-  /** How many plans look at what it comes with. */
+  /** Number of aggregates that track which other string it was last paired with. */
   readonly lastPairs: number;
 }
 
-/** Lists the rows whose string did not come with the same string and group the last time; returns how many. */
+/**
+ * Lists the rows whose string appears with a different second string or group than last time, and returns their count.
+ */
 export type NewPairs = (
   rows: { readonly others: VectorAddress; readonly groups: Address; readonly age: number; readonly count: number },
   missed: { readonly rows: Address; readonly places: Address },
 ) => number;
 
 export class Dictionary {
-  /** The strings where the dictionary has them: equal ones at one place, which lasts until it is emptied. */
+  /** The interned strings. Their addresses stay valid until the dictionary is reset. */
   readonly column: Column;
-  /** Of the calls, in their order. */
+  /** One column per call, in order. */
   readonly results: readonly Column[];
   readonly #batch: Batch;
   readonly #source: Column;
   readonly #table: GroupTable;
   readonly #lookUp: GroupLookup;
   readonly #newStrings: NewStrings | undefined;
-  /** By row. */
+  /** Entry addresses, indexed by row. */
   readonly #entries: Address;
-  /** The entry of rows that are not live: the string and all results are NULL. */
+  /** Placeholder entry for rows that are not live. Its string and all its results are NULL. */
   readonly #noEntry: Address;
   readonly #layout: EntryLayout;
   #freeAt = 0;
 
-  /** Without a `use` it has the strings alone. */
+  /** Without `use`, the dictionary only interns strings. */
   constructor(batch: Batch, source: Column, use?: DictionaryUse) {
     const { calls = [], ownGroups = 0, lastPairs = 0 } = use ?? {};
     this.#batch = batch;
@@ -68,7 +70,10 @@ export class Dictionary {
     this.results = calls.map(({ type }) => ({ ...batch.newColumn(type), isInterned: type === "string" }));
   }
 
-  /** Finds the groups of a table whose keys follow from the string alone; `lookUp` those of strings that are new to it. */
+  /**
+   * Compiles a lookup for a table whose key depends only on the string. Groups are cached in the entries, and `compile`
+   * provides the lookup for misses.
+   */
   ownGroups(table: GroupTable, selection: Address, compile: (selection: Address) => GroupLookup): GroupLookup {
     const { kernels, groups } = this.#batch;
     const { call } = kernels;
@@ -86,7 +91,7 @@ export class Dictionary {
     };
   }
 
-  /** For one of the plans that look at what strings come with. */
+  /** Reserves a last-pair slot in each entry for one aggregate. */
   newPairs(): NewPairs {
     const { kernels, selection } = this.#batch;
     const [entries, offset] = [this.#entries, this.#newNote(LAST_PAIR_BYTES)];
@@ -100,12 +105,12 @@ export class Dictionary {
     return this.#freeAt - sizeBytes;
   }
 
-  /** Grows whenever the places of its strings become void. */
+  /** Increases whenever the addresses of the strings become invalid. */
   get emptiedTimes(): number {
     return this.#table.emptiedTimes;
   }
 
-  /** Memory of the entries, and of their results. */
+  /** Memory used by the entries and their results, in bytes. */
   get arenaBytes(): number {
     return this.#table.arenaBytes + (this.#newStrings?.arenaBytes ?? 0);
   }
@@ -115,7 +120,7 @@ export class Dictionary {
     this.#newStrings?.reset();
   }
 
-  /** Fills the columns for the live ones of the first `rows` rows. */
+  /** Fills the columns for the live rows among the first `rows`. */
   fill(rows: number): void {
     const { call } = this.#batch.kernels;
     const entries = this.#entries;
@@ -132,7 +137,7 @@ export class Dictionary {
     const { live, selection, groups, sources, kernels } = this.#batch;
     const { call, memory } = kernels;
     const count = call.selectLive(live, rows, selection);
-    // A format may have a field that a log never has, such as the virtual host.
+    // A format may define a field that a log never contains, such as the virtual host. One lookup then covers all rows.
     const searched = call.areAllNull(this.#source.vector, rows) === 0 ? count : Math.min(1, count);
     this.#lookUp(searched);
     if (searched < count) call.repeatEntry(memory.view.getUint32(groups, true), groups, count);
@@ -143,16 +148,16 @@ export class Dictionary {
   }
 }
 
-/** Computes the calls of strings that a dictionary has not seen before, as if these were a batch of their own. */
+/** Evaluates the calls on a dictionary's new strings, as a separate batch. */
 class NewStrings {
-  /** Entries that have their results. */
+  /** Number of entries whose results have been computed. */
   count = 0;
   readonly #batch: Batch;
   readonly #layout: EntryLayout;
   readonly #strings: Column;
   readonly #steps: readonly Step[];
   readonly #results: readonly Column[];
-  /** For results that are strings, so that equal ones lie at one place too. */
+  /** Dictionaries that intern the string results. */
   readonly #interned: Dictionary[] = [];
 
   constructor(layout: EntryLayout, { subject, calls, scratch }: DictionaryUse) {
@@ -181,7 +186,7 @@ class NewStrings {
     for (const dictionary of this.#interned) dictionary.reset();
   }
 
-  /** `entries`: addresses of so many rows of the dictionary. */
+  /** `entries` lists the addresses of `count` dictionary rows. */
   compute(entries: Address, count: number): void {
     const { live, kernels } = this.#batch;
     const { call, memory } = kernels;

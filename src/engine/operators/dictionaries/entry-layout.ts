@@ -1,23 +1,24 @@
 /**
- * What the accumulators of a dictionary's entry hold, in this order: notes of plans, 8 bytes for each result that is no bool, a
- * byte of flags for each result, and a byte that is 1 once the results are there. Each row reads its entry, so it is kept small.
+ * Layout of a dictionary entry's accumulators, in order: per-plan slots, 8 bytes per non-boolean result, one flags byte
+ * per result, and one byte that is 1 once the results are computed. Every row reads its entry, so the layout is
+ * compact.
  */
 
 import type { Expression } from "../../plan.js";
 
 const WORD_BYTES = 8;
 
-/** Offsets are bytes from the first accumulator. */
+/** Offsets are in bytes from the start of the accumulators. */
 export interface EntryLayout {
   readonly noteBytes: number;
-  /** In the order of the calls. A bool has no `value`: it is one of the flags. */
+  /** One per call, in order. A boolean is stored in its flags and has no `value`. */
   readonly results: readonly { readonly flags: number; readonly value: number | undefined }[];
   readonly known: number;
   /** A multiple of 8. */
   readonly sizeBytes: number;
 }
 
-/** `noteBytes`: a multiple of 8. */
+/** `slotBytes` must be a multiple of 8. */
 export function entryLayout(calls: readonly Expression[], noteBytes: number): EntryLayout {
   const wide = calls.filter(({ type }) => type !== "bool");
   const flags = noteBytes + wide.length * WORD_BYTES;

@@ -1,15 +1,15 @@
-/** The host's half of assembly/key-memo.ts: its memory, and when what it knows is void. */
+/** Host side of assembly/key-memo.ts: allocates the memo and resets it. */
 
 import type { Address } from "../../kernels/kernel-exports.js";
 import type { Kernels } from "../../kernels/kernels.js";
 import type { Region } from "../../kernels/linear-memory.js";
 import type { Batch } from "../batch.js";
 
-/** Two entries. */
+/** A set holds two entries. */
 const PLACE_BYTES = 32;
 /**
- * 64 KiB. Rows that are close in a log have few different keys, such as those of one hour. A memo of all keys would be slower: it
- * does not stay in the processor's caches.
+ * 64 KiB. Nearby log lines have few distinct keys, such as those of one hour. A memo of all keys would be slower,
+ * because it would not fit in the CPU caches.
  */
 const PLACE_BITS = 11;
 
@@ -25,12 +25,12 @@ export class KeyMemo {
     this.reset();
   }
 
-  /** The next number of a pair; none is given twice until all are void. */
+  /** The next ID to assign. IDs are unique until the next reset. */
   get numbered(): number {
     return this.#kernels.memory.view.getUint32(this.address + 4, true);
   }
 
-  /** Forgets all, and begins with the first number. */
+  /** Clears the memo and restarts the IDs. */
   reset(): void {
     this.#kernels.call.clearMemory(this.#places.address, this.#places.sizeBytes);
     this.#kernels.memory.view.setUint32(this.address + 4, 1, true);

@@ -1,6 +1,6 @@
 /**
- * Details of expressions over two fields, such as the visitors that an address and a user agent make. Only rows whose fields
- * are new to their group are computed and looked up; the others would change nothing.
+ * Fills a side table whose argument depends on two fields, such as a visitor computed from an address and a user agent.
+ * Only rows whose pair of fields is new to their group are evaluated, because the others cannot change the result.
  */
 
 import { assert } from "../../../base/assert.js";
@@ -15,14 +15,17 @@ import type { NewPairs } from "./dictionary.js";
 import type { KeyMemo } from "./key-memo.js";
 
 interface SeenFields {
-  /** What the details are of; no bool. */
+  /** The aggregate's argument. It must not be a boolean. */
   readonly argument: Expression;
   readonly fields: readonly [FieldExpression, FieldExpression];
-  /** Their strings, from dictionaries. */
+  /** The two fields as interned strings. */
   readonly columns: readonly [Column, Column];
-  /** The tables of groups and details, and the second field's dictionary: what was seen is void when one is emptied. */
+  /**
+   * The group table, the side table and the second field's dictionary. Resetting any of them invalidates the seen
+   * pairs.
+   */
   readonly sources: readonly Pick<GroupTable, "emptiedTimes">[];
-  /** Of the first field's dictionary. Most strings come with the same other one again and again. */
+  /** Fast check in the first field's dictionary. Most strings keep appearing with the same second string. */
   readonly newPairs: NewPairs | undefined;
 }
 
@@ -31,7 +34,7 @@ export class SeenPairs implements SideTableSteps {
   readonly #seen: SeenFields;
   readonly #memo: KeyMemo;
   readonly #pairs: Column;
-  /** Those of the rows, a u32 for each. */
+  /** Group row addresses, indexed by row. */
   readonly #groups: Address;
   readonly #compute: (count: number, rows: number) => void;
   readonly #steps: readonly Step[];
@@ -43,7 +46,10 @@ export class SeenPairs implements SideTableSteps {
   #rows = 0;
   #emptiedTimes = -1;
 
-  /** `compile` makes the steps for the rows that are new, whose argument comes from the compiler that it is given. */
+  /**
+   * `compile` builds the steps for rows with new pairs. It must compile the argument with the compiler that it
+   * receives.
+   */
   constructor(
     batch: Batch,
     seen: SeenFields,
@@ -90,13 +96,13 @@ export class SeenPairs implements SideTableSteps {
     for (const step of this.#steps) step(this.#rows, noFailures());
     this.#details.note(missed, this.#rows);
     this.#details.fill(missed);
-    // Of the groups anything but 0 says that they were seen.
+    // Any nonzero value marks a pair as seen.
     memory.bytes.fill(1, groups, groups + missed * 4);
     call.fillKeyMemo(address, before, vector, found, missedRows, missedIndexes, groups, missed);
     call.copyMemory(selection, this.#selection, count * 4);
   }
 
-  /** Lists the rows whose fields may be new to their groups; returns how many. */
+  /** Lists the rows whose pair may be new to their group, and returns their count. */
   #listMissed(count: number): number {
     const { kernels, selection } = this.#batch;
     const { call } = kernels;
@@ -122,7 +128,10 @@ export class SeenPairs implements SideTableSteps {
   }
 }
 
-/** Fills `out` with the argument for `count` selected rows of `rows`, and NULL for the others. The few are a batch of their own. */
+/**
+ * Compiles a function that evaluates the argument on the `count` selected rows, as a separate batch. It sets the other
+ * rows of `out` to NULL.
+ */
 function compileOfSelected(batch: Batch, seen: SeenFields, out: Column): (count: number, rows: number) => void {
   const { call, memory } = batch.kernels;
   const few = new Batch(batch.kernels);

@@ -1,6 +1,6 @@
 /**
- * Groups of several plans by keys that they have in common, or whose strings lie in dictionaries: rows whose keys were seen before
- * find their groups without composing a key. The keys that plans begin with alike are numbered once for all of them.
+ * Group lookups for plans that share a scan. Rows whose keys were seen before find their groups through memos, without
+ * building a composite key. A key prefix common to several plans is assigned its IDs only once.
  */
 
 import type { GroupTable } from "../../kernels/group-table.js";
@@ -18,13 +18,13 @@ import { KeyMemo } from "./key-memo.js";
 import { SeenPairs } from "./seen-pairs.js";
 import { fieldsOf } from "./string-uses.js";
 
-/** What a dictionary holds before it is emptied: strings that are seen again are seen soon, and a larger one is slower. */
+/** Size at which a dictionary is reset. Strings that repeat tend to repeat soon, and a larger dictionary is slower. */
 const MAX_DICTIONARY_BYTES = 20 * 1024 * 1024;
 
-/** Numbers are 31 bits wide; they begin anew long before the last. */
+/** IDs have 31 bits. They restart well before they would overflow. */
 const MAX_NUMBERS = 2 ** 30;
 
-/** Of the rows of a batch that a memo does not know, these are looked up first. */
+/** Number of a batch's memo misses that are looked up in the first round. */
 const FIRST_MISSED_ROWS = 64;
 
 const textOf = (keys: readonly Expression[]): string => keys.map(expressionText).join();
@@ -33,14 +33,14 @@ export class SharedKeys {
   readonly #batch: Batch;
   readonly #dictionaries: Dictionary[];
   readonly #memos: KeyMemo[] = [];
-  /** By the first keys: their numbers, one u32 a row. */
+  /** The IDs of each shared key prefix, one u32 per row. */
   readonly #numbers = new Map<string, Address>();
-  /** Dictionaries by what they give. */
+  /** Maps an expression to the dictionary that produces it. */
   readonly #owners: ReadonlyMap<string, Dictionary>;
-  /** Plans that group by a key. */
+  /** Number of plans that group by each key. */
   readonly #users = new Map<string, number>();
 
-  /** Adds the steps that number what several of the plans begin with, for all live rows. */
+  /** Adds steps that assign IDs to the shared key prefixes of all live rows. */
   constructor(compiler: Compilation, plans: readonly MapPlan[], owners: ReadonlyMap<string, Dictionary>) {
     this.#batch = compiler.batch;
     this.#owners = owners;
@@ -61,7 +61,9 @@ export class SharedKeys {
     }
   }
 
-  /** To be called between batches: empties the dictionaries that are full. Memos go by places of strings, and are void then. */
+  /**
+   * Resets full dictionaries; call it between batches. This also resets the memos, which are keyed by string address.
+   */
   keepBounded(): void {
     const full = this.#dictionaries.filter(({ arenaBytes }) => arenaBytes > MAX_DICTIONARY_BYTES);
     if (full.length === 0 && this.#memos.every(({ numbered }) => numbered <= MAX_NUMBERS)) return;
@@ -69,7 +71,7 @@ export class SharedKeys {
     for (const memo of this.#memos) memo.reset();
   }
 
-  /** As `compileGroupLookup`, for the keys of one of the plans. */
+  /** Like `compileGroupLookup`, for the keys of one of the plans. */
   lookup(compiler: Compilation, table: GroupTable, written: readonly Expression[], selection: Address): GroupLookup {
     const columns = written.map((key) => compiler.compile(key));
     const [only, second] = columns;
@@ -78,7 +80,7 @@ export class SharedKeys {
     if (owner !== undefined) {
       return owner.ownGroups(table, selection, (missed) => compileGroupLookup(compiler, table, columns, missed));
     }
-    // To number a string takes as long as to find its group.
+    // Interning a single string costs as much as looking up its group directly.
     const isPlain = only === undefined || (second === undefined && only.isInterned !== true);
     if (isPlain || columns.every(({ isConstant }) => isConstant === true)) {
       return compileGroupLookup(compiler, table, columns, selection);
@@ -110,7 +112,7 @@ export class SharedKeys {
       const { vector } = last;
       const { address } = memo;
       let missed = call.probeKeyMemo(address, before, vector, selection, count, found, missedRows, missedIndexes);
-      // Rows whose keys are new often have the same ones, such as a new hour.
+      // Misses often share a key, such as a new hour, so look up a few and retry the rest.
       for (let part = FIRST_MISSED_ROWS; missed > 0; part *= 4) {
         const taken = Math.min(part, missed);
         lookUp(taken);
@@ -122,8 +124,8 @@ export class SharedKeys {
   }
 
   /**
-   * Details that are looked at once for each different value of a group's rows, where seeing a value again changes nothing.
-   * Undefined where that is not so, or would not pay.
+   * Compiles side-table steps that process each distinct value only once per group. Returns undefined if duplicates
+   * affect the aggregate, or if the optimization would not pay off.
    */
   details(
     compiler: ExpressionCompiler,
@@ -149,7 +151,10 @@ export class SharedKeys {
     return new SeenPairs(compiler.batch, seen, this.#newMemo(), compile);
   }
 
-  /** The keys from a place on. Several that follow from the same string stand for it: it tells more rows apart, by one column. */
+  /**
+   * Returns the keys starting at index `from`. Several keys derived from the same string are replaced by its
+   * dictionary, a single column that determines them all.
+   */
   #withoutRepeats(keys: readonly Expression[], from: number): readonly (Expression | Dictionary)[] {
     const owned = keys.slice(from).map((key) => ({ key, owner: this.#owners.get(expressionText(key)) }));
     const isRepeated = (owner: Dictionary | undefined): owner is Dictionary =>
@@ -157,7 +162,7 @@ export class SharedKeys {
     return [...new Set(owned.map(({ key, owner }) => (isRepeated(owner) ? owner : key)))];
   }
 
-  /** What most plans group by comes first, so that many begin alike. */
+  /** Sorts the most widely used keys first, to maximize shared prefixes. */
   #ordered(keys: readonly Expression[]): readonly Expression[] {
     const ranked = keys.map((key) => ({ key, text: expressionText(key) }));
     const usersOf = (text: string): number => this.#users.get(text) ?? 0;
@@ -165,7 +170,7 @@ export class SharedKeys {
     return ranked.map(({ key }) => key);
   }
 
-  /** The numbers of keys that are known for all live rows. */
+  /** Returns the IDs of a key prefix for all live rows, adding the steps that compute them if necessary. */
   #number(compiler: Compilation, keys: readonly Expression[]): Address {
     const text = textOf(keys);
     const known = this.#numbers.get(text);
@@ -185,7 +190,7 @@ export class SharedKeys {
     return numbers;
   }
 
-  /** The column with 8 bytes a value, which are equal only if the values are. */
+  /** Returns the column as 8-byte values whose equality implies equal keys. */
   #comparable(compiler: Compilation, column: Column): Column {
     if (column.type !== "string") return groupable(compiler, column);
     if (column.isInterned === true) return column;

@@ -1,23 +1,23 @@
-/** Which calls several plans make of one string alone: what a dictionary computes once for each different string. */
+/** The calls that plans make on a single string, which a dictionary evaluates once per distinct value. */
 
 import type { Expression, FieldExpression, MapPlan } from "../../plan.js";
 import { isInfallible } from "../conditions.js";
 import { expressionText } from "../expression-text.js";
 
 export interface StringUse {
-  /** A field, or the host of a field. */
+  /** A field, or `url_host` of a field. */
   readonly subject: Expression;
-  /** Different ones, each as large as can be. None can fail. */
+  /** The distinct maximal calls. None of them can fail. */
   readonly calls: readonly Expression[];
 }
 
-/** What a plan computes of each row. */
+/** Returns the expressions that a plan evaluates per row. */
 export function expressionsOf({ filter, keys, aggregates }: MapPlan): readonly Expression[] {
   const ofAggregates = aggregates.flatMap(({ argument, filter: condition, order }) => [argument, condition, order]);
   return [filter, ...keys, ...ofAggregates].flatMap((expression) => expression ?? []);
 }
 
-/** Subjects that are used once are left out. */
+/** Finds the strings worth a dictionary: those that are used more than once. */
 export function stringUses(plans: readonly MapPlan[]): readonly StringUse[] {
   const uses = new Map<string, { subject: Expression; calls: Map<string, Expression>; count: number }>();
   const note = (expression: Expression): void => {
@@ -38,11 +38,11 @@ export function stringUses(plans: readonly MapPlan[]): readonly StringUse[] {
     .map(({ subject, calls }) => ({ subject, calls: [...calls.values()] }));
 }
 
-/** A million referrers have a few hosts, and a kernel finds a host sooner than a dictionary finds a referrer. */
+/** A million referrers have only a few hosts, and extracting a host is faster than looking up a referrer. */
 const isSubject = (part: Expression): part is Expression =>
   part.kind === "field" || (part.kind === "call" && part.function === "url_host" && part.arguments.every(isField));
 
-/** Not worth keeping: tests for NULL cost nothing, and paths are almost as many as URLs. */
+/** Functions not worth caching: NULL tests are trivial, and there are almost as many paths as URLs. */
 const QUICK: ReadonlySet<string> = new Set(["is_null", "not", "split_part", "url_path", "url_route"]);
 
 const isQuick = (expression: Expression): boolean =>
@@ -52,10 +52,10 @@ const isQuick = (expression: Expression): boolean =>
 
 const isField = (part: Expression): part is FieldExpression => part.kind === "field";
 
-/** Each field that an expression reads, once. */
+/** Returns the distinct fields that an expression reads. */
 export const fieldsOf = (expression: Expression): readonly FieldExpression[] => partsOf(expression, isField);
 
-/** The outermost parts that are wanted, each once. */
+/** Returns the distinct outermost subexpressions that satisfy the predicate. */
 function partsOf<Part extends Expression>(
   expression: Expression,
   isWanted: (part: Expression) => part is Part,
