@@ -64,7 +64,7 @@ export class RangeScanner {
   scan(reader: ByteReader, range: VertexRange, events: ScanEvents): number {
     const program = this.#programFor(range);
     program.setOrigin(range.fileName, range.nodeName);
-    program.watch?.begin(events.onSeen !== undefined);
+    program.zoneMap?.begin(events.onSeen !== undefined);
     const filePosition = filePositionOf(range.fileIndex ?? 0);
     const failures = noFailures();
     let lines = 0;
@@ -93,8 +93,8 @@ export class RangeScanner {
     const { unparsed, malformedFields: malformed, findings } = failures;
     this.#totals.addCounters({ lines, bytes, unparsed, malformedFields: malformed, findings }, coverageBytes);
     // A piece with findings is read again by every job, so that the types of an answer do not depend on what was known.
-    if (program.watch !== undefined && !isCutShort && findings.length === 0) {
-      const { times, malformedFields } = program.watch;
+    if (program.zoneMap !== undefined && !isCutShort && findings.length === 0) {
+      const { times, malformedFields } = program.zoneMap;
       events.onSeen?.({ lines, bytes, unparsed, malformedFields, coverageBytes, times });
     }
     return answered;
@@ -139,7 +139,7 @@ export class RangeScanner {
     const { kernels, lines: batchLines, records } = this.#batch;
     this.#smallFiles ??= new SmallFiles(kernels, new LineSplitter(kernels, batchLines, records));
     const smallFiles = this.#smallFiles;
-    program.watch?.begin(false);
+    program.zoneMap?.begin(false);
     const failures = noFailures();
     let [lines, bytes, answered, doneBytes] = [0, 0, 0, 0];
     const onBatch = (rows: number, textBytes: number, skipped: number): void => {

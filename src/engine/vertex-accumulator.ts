@@ -157,7 +157,7 @@ export class VertexAccumulator {
    * throws, and a `PlanError` for what cannot be computed or kept.
    */
   scan(reader: ByteReader, range: VertexRange, events: ScanEvents = {}): number {
-    this.#derived.expire();
+    this.#derived.invalidate();
     return this.#scanner.scan(reader, range, events);
   }
 
@@ -167,7 +167,7 @@ export class VertexAccumulator {
     open: (file: File) => ByteReader,
     events: ScanEvents = {},
   ): number {
-    this.#derived.expire();
+    this.#derived.invalidate();
     return this.#scanner.scanFiles(files, open, events);
   }
 
@@ -199,7 +199,7 @@ export class VertexAccumulator {
    * checks its checksum, and resets the accumulator if that is wrong. Throws a `PartialError` as {@link absorb}.
    */
   absorbFrom(partial: RowSource, shares: readonly GroupShare[] = [ALL_GROUPS]): void {
-    this.#derived.expire();
+    this.#derived.invalidate();
     const opened = openEnds(partial, this.#planDigest, this.#schemas);
     for (const grouping of this.#groupings) grouping.giveSlots();
     for (const [index, whole] of opened.tables.entries()) {
@@ -261,7 +261,7 @@ export class VertexAccumulator {
 
   /** Takes over what another accumulator of the same plan spilled; its counters are added apart. */
   absorbRuns(runs: SpilledRuns): void {
-    this.#derived.expire();
+    this.#derived.invalidate();
     let before = 0;
     for (const grouping of this.#groupings) {
       const end = before + grouping.tables.length;
@@ -336,7 +336,7 @@ export class VertexAccumulator {
 
   /** Empties it for the next vertex of the plan; memory and compiled programs are kept. */
   reset(): void {
-    this.#derived.expire();
+    this.#derived.invalidate();
     for (const grouping of this.#groupings) grouping.reset();
     this.#counters = NO_COUNTERS;
     this.#coverageBytes = 0;
@@ -346,7 +346,7 @@ export class VertexAccumulator {
 
   #merge(block: RowBlock, share = ALL_GROUPS): number {
     const { grouping, table } = this.#placeOf(block.table);
-    this.#derived.expire();
+    this.#derived.invalidate();
     if (this.#derived.has(grouping)) return 0;
     return grouping.merge({ table, rows: block.rows }, share);
   }

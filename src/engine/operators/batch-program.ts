@@ -28,8 +28,8 @@ export class BatchProgram {
   readonly #batch: Batch;
   readonly #fields: FieldColumns;
   /** One byte per line, set to 1 for ignored lines such as comments and headers. */
-  readonly #passed: Address;
-  readonly #isOfUnparsed: boolean;
+  readonly #ignored: Address;
+  readonly #selectsUnparsed: boolean;
   readonly #firstUnparsed: FirstUnparsed;
   readonly #format: string;
   readonly #steps: SharedSteps;
@@ -39,7 +39,7 @@ export class BatchProgram {
    */
   unparsed: UnparsedLine | undefined;
   /** Undefined unless the scan reads the time of every row. */
-  readonly watch: ZoneMapBuilder | undefined;
+  readonly zoneMap: ZoneMapBuilder | undefined;
   /**
    * The prefilter's `Needle` (assembly/prefilter-lines.ts), which every matching line contains. Undefined if there is
    * none.
@@ -56,7 +56,7 @@ export class BatchProgram {
    */
   readonly canMixFiles: boolean;
   /** Whether the result is the first rows in input order, so that findings need their positions. */
-  readonly #isCutByPlace: boolean;
+  readonly #isLimitedByPosition: boolean;
 
   /** Throws a `PlanError` if the kernels cannot compute a plan. */
   constructor(batch: Batch, groupings: readonly PlanGroups[], format: Format) {
@@ -74,14 +74,14 @@ export class BatchProgram {
     this.csv =
       start?.kind === "csv" ? { delimiter: start.delimiter.charCodeAt(0), columns: start.columns.length } : undefined;
     this.#format = format.name;
-    this.#isOfUnparsed = plan.ofUnparsed === true;
-    this.#passed = batch.kernels.memory.allocate(BATCH_ROWS).address;
-    this.#fields = new FieldColumns(batch, format, names, this.#passed);
-    this.#firstUnparsed = new FirstUnparsed(batch, this.#passed, this.#fields.raw);
-    this.#isCutByPlace = inputOrderLimit(plan) !== undefined;
+    this.#selectsUnparsed = plan.ofUnparsed === true;
+    this.#ignored = batch.kernels.memory.allocate(BATCH_ROWS).address;
+    this.#fields = new FieldColumns(batch, format, names, this.#ignored);
+    this.#firstUnparsed = new FirstUnparsed(batch, this.#ignored, this.#fields.raw);
+    this.#isLimitedByPosition = inputOrderLimit(plan) !== undefined;
     const readsTimes = names.has(TIME.name) && fieldOf(format, TIME.name)?.type === TIME.type;
-    this.watch =
-      readsTimes && this.needle === undefined && !this.#isOfUnparsed
+    this.zoneMap =
+      readsTimes && this.needle === undefined && !this.#selectsUnparsed
         ? new ZoneMapBuilder(batch, this.#fields.column(TIME.name, TIME.type))
         : undefined;
     this.#steps = new SharedSteps(batch, groupings, this.#fields);
@@ -106,13 +106,14 @@ export class BatchProgram {
     for (const position of positions) call.positionLines(lines, rows, origin, position.vector);
     const malformedBefore = failures.malformedFields;
     this.#tokenize(rows, failures, origin);
-    if (failures.odd.length > 0) collectFindings(kernels, failures, this.#isCutByPlace ? positions[0] : undefined);
-    if (this.watch !== undefined) {
-      this.watch.malformedFields += failures.malformedFields - malformedBefore;
-      this.watch.note(rows);
+    if (failures.mismatches.length > 0)
+      collectFindings(kernels, failures, this.#isLimitedByPosition ? positions[0] : undefined);
+    if (this.zoneMap !== undefined) {
+      this.zoneMap.malformedFields += failures.malformedFields - malformedBefore;
+      this.zoneMap.add(rows);
     }
-    if (this.#isOfUnparsed) call.invertLive(live, this.#passed, rows);
-    return this.#steps.take(rows, failures);
+    if (this.#selectsUnparsed) call.invertLive(live, this.#ignored, rows);
+    return this.#steps.run(rows, failures);
   }
 
   /** Fills the field columns, and captures the first unparsed line unless one is already known. */
@@ -122,10 +123,10 @@ export class BatchProgram {
       return;
     }
     const unparsedBefore = failures.unparsed;
-    this.#batch.kernels.memory.bytes.fill(0, this.#passed, this.#passed + rows);
+    this.#batch.kernels.memory.bytes.fill(0, this.#ignored, this.#ignored + rows);
     this.#firstUnparsed.begin();
     this.#fields.run(rows, failures);
-    if (this.#isOfUnparsed || failures.unparsed === unparsedBefore) return;
+    if (this.#selectsUnparsed || failures.unparsed === unparsedBefore) return;
     const found = this.#firstUnparsed.find(rows);
     if (found === undefined) return;
     const { start, line, text } = found;
@@ -135,5 +136,5 @@ export class BatchProgram {
 
 function storeNeedle(batch: Batch, needle: Needle | undefined): Address | undefined {
   if (needle === undefined) return undefined;
-  return batch.storeWords([batch.storeBytes(needle.bytes), needle.bytes.length, ...needle.places]);
+  return batch.storeWords([batch.storeBytes(needle.bytes), needle.bytes.length, ...needle.offsets]);
 }

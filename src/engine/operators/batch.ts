@@ -41,7 +41,7 @@ export class Batch {
   readonly probe: Address;
   /** Addresses of the source rows during a merge. */
   readonly sources: Address;
-  readonly #never: Address;
+  readonly #notNull: Address;
 
   constructor(kernels: Kernels) {
     this.kernels = kernels;
@@ -55,8 +55,8 @@ export class Batch {
     this.groups = this.#allocate(BATCH_ROWS * 4);
     this.sources = this.#allocate(BATCH_ROWS * 4);
     this.probe = this.#allocateProbe();
-    this.#never = this.#allocate(1);
-    kernels.memory.bytes[this.#never] = 0;
+    this.#notNull = this.#allocate(1);
+    kernels.memory.bytes[this.#notNull] = 0;
   }
 
   /** Allocates a column with capacity for a full batch. */
@@ -67,7 +67,7 @@ export class Batch {
 
   /** Creates a non-nullable column over an existing buffer. */
   newColumnOver(type: ValueType, values: Address): Column {
-    return this.#describe(type, values, type === "bool" ? 1 : WIDE_BYTES, this.#never, 0);
+    return this.#describe(type, values, type === "bool" ? 1 : WIDE_BYTES, this.#notNull, 0);
   }
 
   /** Allocates a u32 per row, plus one, because branch-free kernels write past the last entry. */

@@ -10,13 +10,20 @@ export function mayFail(expression: Expression): boolean {
 }
 
 /** Functions that succeed for every string, even though they may fall back to JavaScript. */
-const OF_ANY_TEXT: ReadonlySet<string> = new Set(["is_bot", "split_part", "ua_bot", "ua_browser", "ua_os", "url_path"]);
+const TOTAL_FUNCTIONS: ReadonlySet<string> = new Set([
+  "is_bot",
+  "split_part",
+  "ua_bot",
+  "ua_browser",
+  "ua_os",
+  "url_path",
+]);
 
 /** Whether an expression can safely be evaluated on rows that a plan filters out. */
 export function isInfallible(expression: Expression): boolean {
   if (!mayFail(expression)) return true;
   if (expression.kind !== "call" || !expression.arguments.every(isInfallible)) return false;
-  return OF_ANY_TEXT.has(expression.function) || !mayFail({ ...expression, arguments: [] });
+  return TOTAL_FUNCTIONS.has(expression.function) || !mayFail({ ...expression, arguments: [] });
 }
 
 /** Splits a filter into its AND-ed conditions. */

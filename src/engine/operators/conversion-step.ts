@@ -29,9 +29,9 @@ export function conversionStep(
   const { call } = context.batch.kernels;
   switch (conversion.type) {
     case "string": {
-      const room = context.newBuffer();
+      const buffer = context.newBuffer();
       return (rows) => {
-        const target = room(Number(call.escapedBytes(tokens.vector, kinds, rows)));
+        const target = buffer(Number(call.escapedBytes(tokens.vector, kinds, rows)));
         call.convertStrings(tokens.vector, kinds, isCsv ? 1 : 0, target, out.vector, rows);
         return 0;
       };
@@ -86,10 +86,10 @@ function doubleStep(
       const start = view.getUint32(spans + row * 8, true);
       const end = start + view.getUint32(spans + row * 8 + 4, true);
       const value = Number(Buffer.from(bytes.subarray(start, end)).toString("latin1")) / divisor;
-      const isGood = Number.isFinite(value);
-      view.setFloat64(values + row * 8, isGood ? value : 0, true);
-      bytes[nulls + row] = isGood ? 0 : 1;
-      if (!isGood && live !== 0 && bytes[live + row] === 1) failures += 1;
+      const isValid = Number.isFinite(value);
+      view.setFloat64(values + row * 8, isValid ? value : 0, true);
+      bytes[nulls + row] = isValid ? 0 : 1;
+      if (!isValid && live !== 0 && bytes[live + row] === 1) failures += 1;
     }
     return failures;
   };

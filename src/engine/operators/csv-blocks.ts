@@ -15,26 +15,26 @@ import { readFully } from "./read-fully.js";
 const BLOCK_BYTES = 1024 * 1024;
 const READ_BEFORE = 64 * 1024;
 /** Bytes to read past a boundary: enough for a multiline record that started before it, plus one more line. */
-const READ_BEHIND = 128 * 1024;
+const READ_AFTER = 128 * 1024;
 
 /** Yields the line range of each block. Its `scanSize` keeps records from extending into the next block. */
 export function* csvBlocks(
   kernels: Kernels,
   splitter: LineSplitter,
-  room: Region,
+  buffer: Region,
   reader: ByteReader,
   range: LineRange,
   kind: RowKind,
 ): Iterable<LineRange> {
   const rangeEnd = Math.min(range.end, range.scanSize);
-  const borderAt = (offset: number): number | undefined => {
+  const boundaryAt = (offset: number): number | undefined => {
     if (offset === 0 || offset >= range.scanSize) return Math.min(offset, range.scanSize);
-    return findBorder(kernels, splitter, room, reader, offset, range.scanSize, kind);
+    return findBoundary(kernels, splitter, buffer, reader, offset, range.scanSize, kind);
   };
-  let start = borderAt(range.start);
+  let start = boundaryAt(range.start);
   for (let block = range.start; block < rangeEnd; ) {
     const next = Math.min((Math.floor(block / BLOCK_BYTES) + 1) * BLOCK_BYTES, rangeEnd);
-    const end = borderAt(next);
+    const end = boundaryAt(next);
     if (start !== undefined) yield { start, end: end ?? next, scanSize: end ?? range.scanSize };
     start = end;
     block = next;
@@ -44,22 +44,22 @@ export function* csvBlocks(
 /**
  * Returns the offset of the first record in the block at `offset`, or undefined if the whole block is inside one line.
  */
-function findBorder(
+function findBoundary(
   kernels: Kernels,
   splitter: LineSplitter,
-  room: Region,
+  buffer: Region,
   reader: ByteReader,
   offset: number,
   scanSize: number,
   kind: RowKind,
 ): number | undefined {
   const from = Math.max(0, offset - READ_BEFORE - 1);
-  const wanted = Math.min(scanSize, offset + READ_BEHIND) - from;
-  const textEnd = room.address + readFully(kernels, room.address, reader, from, wanted);
-  const border = room.address + offset - from;
-  const newline = from === 0 ? room.address - 1 : kernels.call.findNewline(room.address, textEnd) >>> 0;
-  if (newline < border - 1) {
-    const isLastText = from + wanted >= scanSize;
+  const length = Math.min(scanSize, offset + READ_AFTER) - from;
+  const textEnd = buffer.address + readFully(kernels, buffer.address, reader, from, length);
+  const boundary = buffer.address + offset - from;
+  const newline = from === 0 ? buffer.address - 1 : kernels.call.findNewline(buffer.address, textEnd) >>> 0;
+  if (newline < boundary - 1) {
+    const isLastText = from + length >= scanSize;
     splitter.begin();
     const start = newline + 1;
     const text = {
@@ -68,25 +68,25 @@ function findBorder(
       lastLine: 0,
       textEnd,
       rangeStart: 0,
-      rangeEnd: border,
+      rangeEnd: boundary,
       isLastText,
       origin: 0,
     };
     splitter.split(text, kind, { onBatch: () => undefined });
-    if (text.lineStart >= border) return from + text.lineStart - room.address;
+    if (text.lineStart >= boundary) return from + text.lineStart - buffer.address;
   }
-  return findLineStart(kernels, room, reader, offset, Math.min(offset + BLOCK_BYTES, scanSize));
+  return findLineStart(kernels, buffer, reader, offset, Math.min(offset + BLOCK_BYTES, scanSize));
 }
 
 /** Returns the first line start in [start, end), if any. */
 function findLineStart(
   kernels: Kernels,
-  room: Region,
+  buffer: Region,
   reader: ByteReader,
   start: number,
   end: number,
 ): number | undefined {
-  const textEnd = room.address + readFully(kernels, room.address, reader, start - 1, end - start);
-  const newline = kernels.call.findNewline(room.address, textEnd) >>> 0;
-  return newline < textEnd ? start + newline - room.address : undefined;
+  const textEnd = buffer.address + readFully(kernels, buffer.address, reader, start - 1, end - start);
+  const newline = kernels.call.findNewline(buffer.address, textEnd) >>> 0;
+  return newline < textEnd ? start + newline - buffer.address : undefined;
 }

@@ -40,18 +40,18 @@ export function derivationStep(context: FieldContext, derivation: Derivation): S
     }
     case "split-last": {
       const before = context.newColumn(derivation.before, "string").vector;
-      const behind = context.newColumn(derivation.behind, "string").vector;
+      const after = context.newColumn(derivation.behind, "string").vector;
       const [delimiter = 0] = asciiCodes(derivation.delimiter);
       const wholeIsAfter = derivation.whole === "behind" ? 1 : 0;
-      return (rows) => call.splitLast(from.vector, delimiter, wholeIsAfter, before, behind, rows);
+      return (rows) => call.splitLast(from.vector, delimiter, wholeIsAfter, before, after, rows);
     }
     case "join-url": {
       const query = context.columnOf(derivation.query);
       const url = context.outOf(derivation.url, "string");
-      const room = context.newBuffer();
+      const buffer = context.newBuffer();
       return (rows) => {
         const strings = call.stringBytes(from.vector, rows) + call.stringBytes(query.vector, rows);
-        call.joinUrls(from.vector, query.vector, room(Number(strings) + rows), url, rows);
+        call.joinUrls(from.vector, query.vector, buffer(Number(strings) + rows), url, rows);
       };
     }
     case "priority": {

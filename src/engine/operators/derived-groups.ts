@@ -31,8 +31,8 @@ export class DerivedGroups {
       const [field] = base.plan.keys;
       if (field?.kind !== "field" || this.has(base)) continue;
       // A base cannot itself be derived, because it must be complete first.
-      const free = groupings.filter((one) => one !== base && !this.has(one) && !bases.has(one));
-      const derived = free.filter((one) => follows(one, base, field));
+      const candidates = groupings.filter((one) => one !== base && !this.has(one) && !bases.has(one));
+      const derived = candidates.filter((one) => isDerivable(one, base, field));
       if (derived.length === 0) continue;
       bases.add(base);
       const derivation = { base, derived };
@@ -50,7 +50,7 @@ export class DerivedGroups {
   }
 
   /** Call this whenever the base groups change. */
-  expire(): void {
+  invalidate(): void {
     this.#filled.clear();
   }
 
@@ -102,8 +102,8 @@ class DerivationProgram {
     this.#parts = derived.map((grouping) => {
       const { plan, tables } = grouping;
       const [table] = tables;
-      if (table === undefined) throw new Error("Broken invariant: a partial has a table of groups");
-      const conditions = (conditionsBeyond(plan, base.plan) ?? []).map((condition) => compiler.compile(condition));
+      if (table === undefined) throw new Error("Broken invariant: a partial has a group table");
+      const conditions = (extraConditions(plan, base.plan) ?? []).map((condition) => compiler.compile(condition));
       const keys = plan.keys.map((key) => compiler.compile(key));
       return { grouping, conditions, lookUp: compileGroupLookup(compiler, table.groups, keys, batch.selection) };
     });
@@ -113,11 +113,11 @@ class DerivationProgram {
   fill(isBounded: boolean): void {
     for (const { grouping } of this.#parts) grouping.empty();
     const spilled = this.#base.spilledGroups();
-    if (spilled === undefined) this.#takeAll(isBounded);
-    else for (const _range of spilled.ranges()) this.#takeAll(isBounded);
+    if (spilled === undefined) this.#mergeAll(isBounded);
+    else for (const _range of spilled.ranges()) this.#mergeAll(isBounded);
   }
 
-  #takeAll(isBounded: boolean): void {
+  #mergeAll(isBounded: boolean): void {
     const { kernels, probe, sources } = this.#batch;
     const [table] = this.#base.tables;
     if (table === undefined) return;
@@ -125,14 +125,14 @@ class DerivationProgram {
     for (const { start, end } of groups.blocks()) {
       for (let row = start; row < end; row = groups.probedTo) {
         const count = kernels.call.probeRows(groups.address, probe, sources, row, end, BATCH_ROWS, 0, 1);
-        this.#take(count, groups.accumulatorBytes);
+        this.#merge(count, groups.accumulatorBytes);
         if (isBounded) for (const { grouping } of this.#parts) grouping.keepBounded();
       }
     }
   }
 
   /** Processes the `count` base rows listed in `batch.sources`. */
-  #take(count: number, accumulatorBytes: number): void {
+  #merge(count: number, accumulatorBytes: number): void {
     const { kernels, live, selection, sources, groups } = this.#batch;
     const { call, memory } = kernels;
     // Copy the list, because the steps overwrite `batch.sources`.
@@ -155,10 +155,10 @@ class DerivationProgram {
 }
 
 /** Whether a plan's groups can be derived from a base plan that groups by one string field. */
-function follows({ plan, schema }: PlanGroups, { plan: base }: PlanGroups, field: FieldExpression): boolean {
+function isDerivable({ plan, schema }: PlanGroups, { plan: base }: PlanGroups, field: FieldExpression): boolean {
   const isPlain = [plan, base].every(({ rows, ofUnparsed }) => rows === undefined && ofUnparsed === undefined);
   if (!isPlain || field.type !== "string" || base.keys.length !== 1 || schema.sides.length > 0) return false;
-  const conditions = conditionsBeyond(plan, base);
+  const conditions = extraConditions(plan, base);
   if (conditions === undefined || !haveSameAggregates(plan, base)) return false;
   return [...plan.keys, ...conditions].every((expression) => {
     const [only, other] = fieldsOf(expression);
@@ -172,9 +172,9 @@ const haveSameAggregates = (one: MapPlan, other: MapPlan): boolean =>
 /**
  * Returns the conditions that a plan adds to those of the base, or undefined if it lacks any of the base's conditions.
  */
-function conditionsBeyond({ filter }: MapPlan, base: MapPlan): readonly Expression[] | undefined {
+function extraConditions({ filter }: MapPlan, base: MapPlan): readonly Expression[] | undefined {
   const conditions = filter === null ? [] : conjunctsOf(filter);
   const known = new Set(base.filter === null ? [] : conjunctsOf(base.filter).map(expressionText));
-  const beyond = conditions.filter((condition) => !known.has(expressionText(condition)));
-  return conditions.length - beyond.length < known.size ? undefined : beyond;
+  const extra = conditions.filter((condition) => !known.has(expressionText(condition)));
+  return conditions.length - extra.length < known.size ? undefined : extra;
 }

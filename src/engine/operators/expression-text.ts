@@ -7,8 +7,8 @@ const texts = new WeakMap<Expression, string>();
 
 /** Returns a canonical text that is equal only for equal expressions. */
 export function expressionText(expression: Expression): string {
-  const known = texts.get(expression);
-  if (known !== undefined) return known;
+  const cached = texts.get(expression);
+  if (cached !== undefined) return cached;
   const text =
     expression.kind === "call"
       ? `${expression.type} ${expression.function}(${expression.arguments.map(expressionText).join()})`

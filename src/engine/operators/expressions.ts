@@ -16,7 +16,7 @@ import type { Step } from "./step.js";
 export class ExpressionCompiler implements Compilation {
   readonly batch: Batch;
   readonly #fields: FieldSource;
-  readonly #known = new Map<string, Column>();
+  readonly #compiled = new Map<string, Column>();
   #steps: Step[] = [];
 
   constructor(batch: Batch, fields: FieldSource) {
@@ -26,7 +26,7 @@ export class ExpressionCompiler implements Compilation {
 
   /** Binds an expression to a column that is filled elsewhere. */
   define(expression: Expression, column: Column): void {
-    this.#known.set(expressionText(expression), column);
+    this.#compiled.set(expressionText(expression), column);
   }
 
   /** Returns and clears the steps added since the last call. */
@@ -45,10 +45,10 @@ export class ExpressionCompiler implements Compilation {
    */
   compile(expression: Expression): Column {
     const text = expressionText(expression);
-    const known = this.#known.get(text);
-    if (known !== undefined) return known;
+    const cached = this.#compiled.get(text);
+    if (cached !== undefined) return cached;
     const column = this.#compileNew(expression);
-    this.#known.set(text, column);
+    this.#compiled.set(text, column);
     return column;
   }
 
@@ -61,7 +61,7 @@ export class ExpressionCompiler implements Compilation {
       case "call":
         return this.#compileCall(expression);
       default:
-        throw new Error(`Broken invariant: a ${expression.kind} reference in the map half of a plan`);
+        throw new Error(`Broken invariant: a ${expression.kind} reference cannot appear in a map plan`);
     }
   }
 

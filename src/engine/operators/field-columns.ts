@@ -34,15 +34,15 @@ export class FieldColumns {
    * `names` are the fields that the plan reads; those that the format lacks are NULL. `ignored` receives one byte per
    * line to mark ignored lines, or is 0.
    */
-  constructor(batch: Batch, format: Format, names: ReadonlySet<string>, passed: Address = 0) {
+  constructor(batch: Batch, format: Format, names: ReadonlySet<string>, ignored: Address = 0) {
     this.#batch = batch;
     this.#format = format;
     this.#file = batch.constant("string", null);
     this.#node = batch.constant("string", null);
-    const own = new Set([...names].map(this.#ownName));
-    this.readsFile = own.has("_file");
-    this.#readsOrigin = this.readsFile || own.has("_node");
-    this.#context = new FieldContext(batch, neededNames(format, own), passed);
+    const resolved = new Set([...names].map(this.#resolveName));
+    this.readsFile = resolved.has("_file");
+    this.#readsOrigin = this.readsFile || resolved.has("_node");
+    this.#context = new FieldContext(batch, neededNames(format, resolved), ignored);
     this.#context.columns.set("_file", this.#file);
     this.#context.columns.set("_node", this.#node);
     const isNested = format.required.some(({ kind }) => kind === "enter");
@@ -61,11 +61,11 @@ export class FieldColumns {
 
   /** Returns a field's column. It is all NULL if the format lacks the field or gives it another type. */
   column(name: string, type: ValueType): Column {
-    const own = this.#ownName(name);
-    const column = this.#context.columns.get(own);
+    const resolved = this.#resolveName(name);
+    const column = this.#context.columns.get(resolved);
     if (column?.type === type) return column;
     const missing = this.#batch.constant(type, null);
-    if (column === undefined) this.#context.columns.set(own, missing);
+    if (column === undefined) this.#context.columns.set(resolved, missing);
     return missing;
   }
 
@@ -122,8 +122,8 @@ export class FieldColumns {
   }
 
   #addOptional(): void {
-    const wanted = neededOptional(this.#format, this.#context.needed);
-    for (const operation of fuseOperations(this.#format.optional.slice(0, wanted), true)) {
+    const neededCount = neededOptional(this.#format, this.#context.needed);
+    for (const operation of fuseOperations(this.#format.optional.slice(0, neededCount), true)) {
       const { take, late } = operationSteps(this.#context, operation, this.#typeOf, true);
       this.#steps.push((rows, failures) => {
         failures.malformedFields += take(rows);
@@ -150,7 +150,7 @@ export class FieldColumns {
   }
 
   /** Resolves a field name in the plan to the format's name for it. */
-  readonly #ownName = (name: string): string => fieldMeantBy(this.#format.fields, name)?.name ?? name;
+  readonly #resolveName = (name: string): string => fieldMeantBy(this.#format.fields, name)?.name ?? name;
 
   readonly #typeOf = (field: string): ValueType => fieldOf(this.#format, field)?.type ?? "string";
 }

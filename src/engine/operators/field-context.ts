@@ -8,7 +8,7 @@ import { BATCH_ROWS, TIME_LAYOUT } from "../kernels/layout.js";
 import type { ValueType } from "../plan.js";
 import type { Batch, Column } from "./batch.js";
 
-const NOT_KEPT = 0;
+const NOT_NEEDED = 0;
 
 export class FieldContext {
   readonly batch: Batch;
@@ -16,17 +16,17 @@ export class FieldContext {
   readonly needed: ReadonlySet<string>;
   readonly columns = new Map<string, Column>();
   /** One byte per row, set to 1 for ignored lines. The address is 0 if they are not tracked. */
-  readonly passed: Address;
+  readonly ignored: Address;
 
-  constructor(batch: Batch, needed: ReadonlySet<string>, passed: Address) {
+  constructor(batch: Batch, needed: ReadonlySet<string>, ignored: Address) {
     this.batch = batch;
     this.needed = needed;
-    this.passed = passed;
+    this.ignored = ignored;
   }
 
   /** Allocates an operation's output column, or returns 0 if the field is not needed. */
   outOf(field: string | null, type: ValueType): VectorAddress {
-    return field !== null && this.needed.has(field) ? this.newColumn(field, type).vector : NOT_KEPT;
+    return field !== null && this.needed.has(field) ? this.newColumn(field, type).vector : NOT_NEEDED;
   }
 
   newColumn(field: string, type: ValueType): Column {
@@ -38,7 +38,7 @@ export class FieldContext {
   /** Returns a column that an earlier step fills. */
   columnOf(field: string): Column {
     const column = this.columns.get(field);
-    assert(column !== undefined, `${field} is computed before what derives from it`);
+    assert(column !== undefined, `${field} is computed before the fields derived from it`);
     return column;
   }
 
@@ -50,15 +50,15 @@ export class FieldContext {
   /** Allocates a buffer that grows to the next power of two on demand, discarding its contents. */
   newBuffer(): (neededBytes: number) => Address {
     const { memory } = this.batch.kernels;
-    let room = memory.allocate(FIRST_ROOM_BYTES);
+    let buffer = memory.allocate(INITIAL_BUFFER_BYTES);
     return (neededBytes) => {
-      if (neededBytes > room.sizeBytes) room = memory.allocate(2 ** Math.ceil(Math.log2(neededBytes)));
-      return room.address;
+      if (neededBytes > buffer.sizeBytes) buffer = memory.allocate(2 ** Math.ceil(Math.log2(neededBytes)));
+      return buffer.address;
     };
   }
 }
 
-const FIRST_ROOM_BYTES = 64;
+const INITIAL_BUFFER_BYTES = 64;
 
 /** Packs a field program literal of 1 to 8 ASCII characters into a little-endian word. */
 export function wordOf(text: string): bigint {
@@ -69,7 +69,7 @@ export function asciiCodes(text: string): readonly number[] {
   const codes = Array.from(text, (character) => character.charCodeAt(0));
   assert(
     codes.length > 0 && codes.length <= 8 && codes.every((code) => code < 128),
-    `"${text}" of a field program is 1 to 8 ASCII characters`,
+    `the field program literal "${text}" has 1 to 8 ASCII characters`,
   );
   return codes;
 }

@@ -10,5 +10,5 @@ const MAX_FILES = 2 ** 63 / POSITION_FILE_BYTES;
  */
 export function filePositionOf(fileIndex: number): bigint {
   if (fileIndex < MAX_FILES) return BigInt(fileIndex) * BigInt(POSITION_FILE_BYTES);
-  throw new PlanError("too-many-rows", `rows of more than ${MAX_FILES} files cannot be ordered; name fewer files`);
+  throw new PlanError("too-many-rows", `cannot order rows from more than ${MAX_FILES} files; query fewer files`);
 }

@@ -23,14 +23,14 @@ const NEWLINE = 0x0a;
 export class FirstUnparsed {
   readonly #batch: Batch;
   /** One byte per line, set to 1 for ignored lines. See assembly/ignored-lines.ts. */
-  readonly #passed: Address;
+  readonly #ignored: Address;
   /** Spans of the raw lines, needed when nested parsing overwrites the line ends. Otherwise 0. */
   readonly #raw: Address;
   #textStart: Address = 0;
 
-  constructor(batch: Batch, passed: Address, raw: Address) {
+  constructor(batch: Batch, ignored: Address, raw: Address) {
     this.#batch = batch;
-    this.#passed = passed;
+    this.#ignored = ignored;
     this.#raw = raw;
   }
 
@@ -46,8 +46,8 @@ export class FirstUnparsed {
   find(rows: number): { readonly start: Address; readonly line: number; readonly text: Uint8Array } | undefined {
     const { bytes } = this.#batch.kernels.memory;
     for (let row = 0; row < rows; row += 1) {
-      if (bytes[this.#batch.live + row] !== 0 || bytes[this.#passed + row] !== 0) continue;
-      const { start, end } = this.#placeOf(row);
+      if (bytes[this.#batch.live + row] !== 0 || bytes[this.#ignored + row] !== 0) continue;
+      const { start, end } = this.#boundsOf(row);
       const before = bytes.subarray(this.#textStart, start);
       const line = before.reduce((count, byte) => count + Number(byte === NEWLINE), 1);
       return { start, line, text: bytes.slice(start, Math.min(end, start + MAX_UNPARSED_BYTES)) };
@@ -55,7 +55,7 @@ export class FirstUnparsed {
     return undefined;
   }
 
-  #placeOf(row: number): { readonly start: Address; readonly end: Address } {
+  #boundsOf(row: number): { readonly start: Address; readonly end: Address } {
     const { view, bytes } = this.#batch.kernels.memory;
     if (this.#raw !== 0) {
       const start = view.getUint32(this.#raw + 8 * row, true);

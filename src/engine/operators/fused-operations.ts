@@ -48,9 +48,9 @@ export function fuseOperations(operations: readonly FieldOperation[], areOptiona
   const fused: FusedOperation[] = [];
   for (const operation of operations) {
     const last = fused.at(-1);
-    const longer = areOptional ? undefined : longerUntils(last, operation);
-    if (longer !== undefined) {
-      fused[fused.length - 1] = longer;
+    const extended = areOptional ? undefined : extendDelimited(last, operation);
+    if (extended !== undefined) {
+      fused[fused.length - 1] = extended;
     } else if (last?.kind === "suffixed" && last.suffix === "" && operation.kind === "literal") {
       fused[fused.length - 1] = { ...last, suffix: operation.text };
     } else {
@@ -64,9 +64,9 @@ const ACCESS_FIELDS = 3;
 const ACCESS_OPERATIONS = 5;
 
 function fuseAccessLine(operations: readonly FusedOperation[]): readonly FusedOperation[] {
-  for (const place of operations.keys()) {
-    const lines = accessLineOf(operations.slice(place, place + ACCESS_OPERATIONS));
-    if (lines !== undefined) return operations.toSpliced(place, ACCESS_OPERATIONS, ...lines);
+  for (const index of operations.keys()) {
+    const lines = accessLineOf(operations.slice(index, index + ACCESS_OPERATIONS));
+    if (lines !== undefined) return operations.toSpliced(index, ACCESS_OPERATIONS, ...lines);
   }
   return operations;
 }
@@ -80,7 +80,7 @@ function accessLineOf([fields, time, request, status, bytes]: readonly FusedOper
   if (request?.kind !== "suffixed" || request.operation.kind !== "quoted" || request.suffix !== " ") return undefined;
   if (status?.kind !== "integer" || status.delimiter !== " " || status.mayEnd) return undefined;
   if (bytes?.kind !== "integer" || bytes.delimiter !== " " || !bytes.mayEnd) return undefined;
-  const answer = {
+  const common = {
     kind: "access-line",
     time: time.operation.field,
     request: request.operation.field,
@@ -88,10 +88,10 @@ function accessLineOf([fields, time, request, status, bytes]: readonly FusedOper
     bytes: bytes.field,
   } as const;
   if (fields.kind === "access-head") {
-    return [{ ...answer, host: fields.host, fields: [fields.client, null, fields.user] }];
+    return [{ ...common, host: fields.host, fields: [fields.client, null, fields.user] }];
   }
   const before = fields.fields.slice(0, -ACCESS_FIELDS);
-  const line: AccessLine = { ...answer, fields: fields.fields.slice(-ACCESS_FIELDS) };
+  const line: AccessLine = { ...common, fields: fields.fields.slice(-ACCESS_FIELDS) };
   return before.length === 0 ? [line] : [{ ...fields, fields: before, second: "" }, line];
 }
 
@@ -108,7 +108,7 @@ function startOf(operation: FieldOperation, isOptional: boolean): FusedOperation
   return { kind: "untils", fields: [operation.field], first, second };
 }
 
-function longerUntils(last: FusedOperation | undefined, operation: FieldOperation): FusedDelimited | undefined {
+function extendDelimited(last: FusedOperation | undefined, operation: FieldOperation): FusedDelimited | undefined {
   if (last?.kind !== "untils" || last.second !== "" || last.fields.length === MAX_FUSED_FIELDS) return undefined;
   if (operation.kind !== "until" || !isShort(operation) || operation.delimiter[0] !== last.first) return undefined;
   return { ...last, fields: [...last.fields, operation.field], second: operation.delimiter[1] ?? "" };

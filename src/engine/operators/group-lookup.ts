@@ -13,7 +13,7 @@ export type GroupLookup = (count: number) => void;
 
 /** Above this size, a table no longer fits in the CPU's inner caches, and a multipass lookup is faster. */
 const LARGE_TABLE_ROWS = 4096;
-const FIRST_SCRATCH_BYTES = 256 * 1024;
+const INITIAL_SCRATCH_BYTES = 256 * 1024;
 
 /** `selection` lists the rows to look up. */
 export function compileGroupLookup(
@@ -37,7 +37,7 @@ export function compileGroupLookup(
 function lookupOf(compiler: Compilation, table: GroupTable, keys: readonly Column[], selection: Address): GroupLookup {
   const { batch } = compiler;
   const [only] = keys;
-  assert(only !== undefined, "a group without a key is found without a search");
+  assert(only !== undefined, "a lookup has at least one key");
   if (keys.length > 1) return composedLookup(compiler, table, keys, selection);
   const column = groupable(compiler, only);
   const { call } = batch.kernels;
@@ -56,8 +56,8 @@ function lookupOf(compiler: Compilation, table: GroupTable, keys: readonly Colum
 export function stringLookup(batch: Batch, table: GroupTable, { vector }: Column, selection: Address): GroupLookup {
   const { call } = batch.kernels;
   return (count) => {
-    const hasFew = table.rowCount < LARGE_TABLE_ROWS && !table.isAppended;
-    if (hasFew && call.lookupShortStrings(table.address, vector, selection, batch.groups, count) !== 0) return;
+    const isSmall = table.rowCount < LARGE_TABLE_ROWS && !table.isAppended;
+    if (isSmall && call.lookupShortStrings(table.address, vector, selection, batch.groups, count) !== 0) return;
     call.probeStrings(vector, selection, count, batch.probe);
     table.lookup(batch.probe, count);
   };
@@ -94,7 +94,7 @@ function composedLookup(
   const columns = batch.storeWords(
     [...fixed, ...strings].flatMap(({ column, position }) => [column.vector, kindOf(column.type), position]),
   );
-  let scratch = memory.allocate(FIRST_SCRATCH_BYTES);
+  let scratch = memory.allocate(INITIAL_SCRATCH_BYTES);
   return (count) => {
     const neededBytes = Number(call.composedBytes(columns, keys.length, selection, count)) + LOAD_SLACK_BYTES;
     if (neededBytes > scratch.sizeBytes) scratch = memory.allocate(2 ** Math.ceil(Math.log2(neededBytes)));

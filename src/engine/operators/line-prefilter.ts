@@ -14,7 +14,7 @@ import { conjunctsOf, mayFail } from "./conditions.js";
 /** A substring of every matching line, and the offsets of the two bytes to search for. */
 export interface Needle {
   readonly bytes: Uint8Array;
-  readonly places: readonly [number, number];
+  readonly offsets: readonly [number, number];
 }
 
 /** Shorter needles match too many lines. */
@@ -26,34 +26,34 @@ const NEWLINE = 0x0a;
  * fields.
  */
 export function prefilterOf(plan: MapPlan, format: Format): Needle | undefined {
-  const isEveryLineARow = format.required.length + format.optional.length + format.derivations.length === 0;
-  if (!isEveryLineARow || plan.ofUnparsed === true || plan.filter === null || mayFail(plan.filter)) return undefined;
+  const everyLineParses = format.required.length + format.optional.length + format.derivations.length === 0;
+  if (!everyLineParses || plan.ofUnparsed === true || plan.filter === null || mayFail(plan.filter)) return undefined;
   const texts = conjunctsOf(plan.filter).map((conjunct) => new TextEncoder().encode(textRequiredBy(conjunct)));
   const longest = texts.reduce((best, text) => (text.length > best.length ? text : best));
   if (longest.length < MIN_NEEDLE_BYTES || longest.includes(NEWLINE)) return undefined;
-  return { bytes: longest, places: rarestPlaces(longest) };
+  return { bytes: longest, offsets: rarestOffsets(longest) };
 }
 
 /** Returns a substring that `_raw` must contain for the condition to be true, or an empty string. */
 function textRequiredBy(condition: Expression): string {
   if (condition.kind !== "call") return "";
-  const [subject, wanted] = condition.arguments;
-  const isOfLine = subject?.kind === "field" && subject.name === "_raw";
-  if (!isOfLine || wanted?.kind !== "literal" || typeof wanted.value !== "string") return "";
-  return textIn(condition, wanted.value);
+  const [subject, operand] = condition.arguments;
+  const isRawLine = subject?.kind === "field" && subject.name === "_raw";
+  if (!isRawLine || operand?.kind !== "literal" || typeof operand.value !== "string") return "";
+  return textIn(condition, operand.value);
 }
 
-function textIn({ function: name }: CallExpression, wanted: string): string {
+function textIn({ function: name }: CallExpression, operand: string): string {
   switch (name) {
     case "eq":
     case "contains":
     case "starts_with":
     case "ends_with":
-      return wanted;
+      return operand;
     case "like":
-      return wanted.split(/[%_]/).reduce((longest, part) => (part.length > longest.length ? part : longest));
+      return operand.split(/[%_]/).reduce((longest, part) => (part.length > longest.length ? part : longest));
     case "regexp_matches":
-      return requiredLiteral(compilePattern(wanted).node)?.text ?? "";
+      return requiredLiteral(compilePattern(operand).node)?.text ?? "";
     default:
       return "";
   }
@@ -67,8 +67,11 @@ const rarity = (byte: number): number => {
   return rank < 0 ? FREQUENT.length : rank;
 };
 
-function rarestPlaces(bytes: Uint8Array): readonly [number, number] {
-  const places = Array.from(bytes.subarray(0, NEEDLE_PREFIX_BYTES), (byte, place) => ({ place, rarity: rarity(byte) }));
-  const [first, second] = places.sort((left, right) => right.rarity - left.rarity || left.place - right.place);
+function rarestOffsets(bytes: Uint8Array): readonly [number, number] {
+  const offsets = Array.from(bytes.subarray(0, NEEDLE_PREFIX_BYTES), (byte, offset) => ({
+    place: offset,
+    rarity: rarity(byte),
+  }));
+  const [first, second] = offsets.sort((left, right) => right.rarity - left.rarity || left.place - right.place);
   return [first?.place ?? 0, second?.place ?? 0];
 }

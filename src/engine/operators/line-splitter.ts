@@ -164,17 +164,17 @@ export class LineSplitter {
   append(
     text: SplitText,
     before: number,
-    mostBytes: number,
+    maxBytes: number,
     needle: RowKind["needle"],
   ): { readonly rows: number; readonly skipped: number } {
     this.#store(text, text.rangeEnd);
     const { call } = this.#kernels;
     const lines = this.#lines + before * LINE_BYTES;
-    const mostRows = BATCH_ROWS - before;
+    const maxRows = BATCH_ROWS - before;
     const rows =
       needle === undefined
-        ? call.splitLines(this.#split, lines, mostRows, mostBytes)
-        : call.prefilterLines(this.#split, lines, mostRows, mostBytes, needle);
+        ? call.splitLines(this.#split, lines, maxRows, maxBytes)
+        : call.prefilterLines(this.#split, lines, maxRows, maxBytes, needle);
     this.#load(text);
     return { rows, skipped: this.#word(LINE_SPLIT.skipped) };
   }

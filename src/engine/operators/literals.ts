@@ -22,7 +22,7 @@ export function literalValue(literal: LiteralExpression): bigint | number | bool
 }
 
 /** Returns the value of an argument that must be a string literal. Throws a {@link PlanError} otherwise. */
-export function literalText(expression: Expression | undefined, called: string): string {
+export function literalText(expression: Expression | undefined, functionName: string): string {
   if (expression?.kind === "literal" && typeof expression.value === "string") return expression.value;
-  throw new PlanError("unsupported-function", `${called} needs a constant text here`);
+  throw new PlanError("unsupported-function", `${functionName} requires a string literal for this argument`);
 }

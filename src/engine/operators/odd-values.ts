@@ -12,7 +12,7 @@ import type { ScanFailures, Step } from "./step.js";
 const CLASSES: readonly number[] = Object.values(TOKEN_CLASS);
 
 /** Inferred types stored as strings. Every value converts, but some still imply another type. */
-const WATCHED_TEXTS: readonly GuessedType[] = ["nothing", "numbers", "decimals", "times", "truths", "ids"];
+const STRING_BACKED_TYPES: readonly GuessedType[] = ["nothing", "numbers", "decimals", "times", "truths", "ids"];
 
 /**
  * Returns the token classes that do not change the type. Fractions matter only once a numeric column also contains an
@@ -33,13 +33,14 @@ export function watchStep(batch: Batch, field: string, guessed: GuessedType | un
   // Discard the classes of an unchecked column, so that they are not attributed to the next one.
   if (guessed === undefined) return () => void call.drainClasses();
   const fitting = fittingClasses(guessed);
-  const isOfText = WATCHED_TEXTS.includes(guessed);
+  const isStringBacked = STRING_BACKED_TYPES.includes(guessed);
   const onlyCodes = guessed === "numbers" || guessed === "decimals" ? 1 : 0;
   return (rows, failures) => {
-    if (isOfText) call.recordClasses(tokens.tokens.vector, tokens.kinds, batch.live, onlyCodes, rows);
+    if (isStringBacked) call.recordClasses(tokens.tokens.vector, tokens.kinds, batch.live, onlyCodes, rows);
     const classes = call.drainClasses() & ~fitting;
     for (let bit = 0; classes >>> bit !== 0; bit += 1) {
-      if (((classes >>> bit) & 1) === 1) failures.odd.push({ field, tokenClass: 1 << bit, row: call.firstRowOf(bit) });
+      if (((classes >>> bit) & 1) === 1)
+        failures.mismatches.push({ field, tokenClass: 1 << bit, row: call.firstRowOf(bit) });
     }
   };
 }
@@ -48,7 +49,7 @@ export function watchStep(batch: Batch, field: string, guessed: GuessedType | un
 export function collectFindings(kernels: Kernels, failures: ScanFailures, positions: Column | undefined): void {
   const { view } = kernels.memory;
   const values = positions === undefined ? 0 : view.getUint32(positions.vector + VECTOR.values, true);
-  const found = failures.odd.splice(0).map(({ field, tokenClass, row }): Finding => {
+  const found = failures.mismatches.splice(0).map(({ field, tokenClass, row }): Finding => {
     const position = positions === undefined ? 0 : Number(view.getBigInt64(values + row * 8, true));
     return { field, tokenClass, position };
   });

@@ -27,16 +27,16 @@ export function operationSteps(
   isOptional: boolean,
 ): OperationSteps {
   if (operation.kind === "json" || operation.kind === "logfmt" || operation.kind === "csv") {
-    assert(!isOptional, "records are required");
+    assert(!isOptional, "record operations are never optional");
     return recordSteps(context, operation);
   }
-  assert(operation.kind !== "access-head", "the head of an access log's line is taken with the rest of it");
+  assert(operation.kind !== "access-head", "an access-head operation is fused into an access-line");
   if (operation.kind === "pattern") return { take: patternStep(context, operation), late: [] };
   return { take: takeStep(context, operation, typeOf, isOptional), late: [] };
 }
 
 /** Ignores the empty lines of a batch. */
-export function emptyStep({ batch, passed }: FieldContext): Step {
+export function emptyStep({ batch, ignored: passed }: FieldContext): Step {
   return (rows) => batch.kernels.call.ignoreEmptyLines(batch.lines, rows, passed);
 }
 
@@ -55,7 +55,7 @@ function takeStep(
     case "until":
       return untilStep(context, operation, isOptional);
     case "untils":
-      return untilsStep(context, operation);
+      return delimitedStep(context, operation);
     case "suffixed":
       return suffixedStep(context, operation, isOptional);
     case "access-line":
@@ -102,7 +102,7 @@ function takeStep(
       return (rows) => call.takeTime(lines, rows, code, parameter, optional, out);
     }
     case "integer": {
-      assert(!isOptional, "an optional integer is a token that is converted");
+      assert(!isOptional, "an optional integer is parsed as a token and then converted");
       const out = context.outOf(operation.field, "i64");
       const [delimiter = 0] = asciiCodes(operation.delimiter);
       return (rows) => call.takeInteger(lines, rows, delimiter, operation.mayEnd ? 1 : 0, out);
@@ -113,7 +113,7 @@ function takeStep(
     }
     case "not":
     case "header":
-      return remarkStep(context, operation);
+      return ignoreStep(context, operation);
     case "same-directive":
       return directiveStep(context, operation);
     case "enter":
@@ -133,12 +133,12 @@ function enterStep(
   const { vector } = context.columnOf(field);
   return (rows) => {
     kernels.call.enterStrings(lines, rows, vector);
-    if (!keepsEmpty) kernels.call.ignoreEmptyLines(lines, rows, context.passed);
+    if (!keepsEmpty) kernels.call.ignoreEmptyLines(lines, rows, context.ignored);
     return 0;
   };
 }
 
-function joinedStep({ batch, passed }: FieldContext): (rows: number) => number {
+function joinedStep({ batch, ignored: passed }: FieldContext): (rows: number) => number {
   const { kernels, lines, records, joinedTexts } = batch;
   return (rows) => {
     kernels.call.enterJoined(lines, records, joinedTexts, rows);
@@ -148,7 +148,7 @@ function joinedStep({ batch, passed }: FieldContext): (rows: number) => number {
 }
 
 /** Ignores comment or header lines. They do not count as unparsed. */
-function remarkStep(
+function ignoreStep(
   context: FieldContext,
   operation: Extract<FieldOperation, { kind: "not" | "header" }>,
 ): (rows: number) => number {
@@ -157,8 +157,8 @@ function remarkStep(
   const [byte = 0] = operation.kind === "not" ? asciiCodes(operation.character) : [];
   const text = operation.kind === "header" ? context.batch.storeSpans([encoder.encode(operation.text)]) : 0;
   return (rows) => {
-    if (operation.kind === "not") call.ignoreCommentLines(lines, rows, byte, context.passed);
-    else call.passTexts(lines, rows, text, context.passed);
+    if (operation.kind === "not") call.ignoreCommentLines(lines, rows, byte, context.ignored);
+    else call.passTexts(lines, rows, text, context.ignored);
     return 0;
   };
 }
@@ -177,7 +177,7 @@ function untilStep(
   return (rows) => call.takeUntilText(lines, rows, word, length, mayEnd ? 1 : 0, isOptional ? 1 : 0, out);
 }
 
-function untilsStep(context: FieldContext, { fields, first, second }: FusedDelimited): (rows: number) => number {
+function delimitedStep(context: FieldContext, { fields, first, second }: FusedDelimited): (rows: number) => number {
   const { call } = context.batch.kernels;
   const { lines } = context.batch;
   const outs = context.batch.storeWords(fieldColumns(context, fields));
@@ -220,7 +220,7 @@ function suffixedStep(
   const { lines } = context.batch;
   const word = suffix === "" ? 0n : wordOf(suffix);
   if (operation.kind === "clf-time") {
-    assert(!isOptional, "an optional time is one of a layout");
+    assert(!isOptional, "an optional timestamp uses the generic time operation");
     const out = context.outOf(operation.field, "timestamp");
     return (rows) => call.takeClfTime(lines, rows, word, suffix.length, out);
   }
@@ -240,7 +240,7 @@ function directiveStep(
     if (call.countChangedDirectives(lines, rows, spans, spans + 8) > 0) {
       throw new ScanError(
         "fields-changed",
-        `A "${prefix}" line within the file names other fields than "${whole}" at its beginning. Split the file there, and query the parts with a format each`,
+        `A "${prefix}" line changes the fields, which were "${whole}" at the start of the file. Split the file at that line, and query each part with its own format`,
       );
     }
     return 0;

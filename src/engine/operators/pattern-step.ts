@@ -11,9 +11,9 @@ export function patternStep(
 ): (rows: number) => number {
   const { batch } = context;
   const { automaton } = compileLinePattern(pattern);
-  const wanted = groups.filter(({ field }) => context.needed.has(field));
-  const outs = wanted.map(({ field }) => context.newColumn(field, "string"));
-  const indexes = wanted.map(({ index }) => index);
+  const neededGroups = groups.filter(({ field }) => context.needed.has(field));
+  const outs = neededGroups.map(({ field }) => context.newColumn(field, "string"));
+  const indexes = neededGroups.map(({ index }) => index);
   const table = storeTaggedTable(batch, automaton, indexes, outs);
   return (rows) => batch.kernels.call.takePattern(batch.lines, rows, table);
 }

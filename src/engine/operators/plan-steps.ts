@@ -37,14 +37,14 @@ interface Update {
   readonly argument: VectorAddress | null;
 }
 
-const hasPlaces = (schema: PartialSchema): boolean => schema.sides.some(({ details }) => isPlaced(details));
+const hasLocations = (schema: PartialSchema): boolean => schema.sides.some(({ details }) => isPlaced(details));
 
 /** Whether a plan depends on the positions of its rows. */
 export const readsPositions = ({ rows }: MapPlan, schema: PartialSchema): boolean =>
-  rows !== undefined || hasPlaces(schema);
+  rows !== undefined || hasLocations(schema);
 
 /** State that a plan shares with other plans, or across its batches. */
-interface PlanSurroundings {
+interface PlanContext {
   readonly rowLimit?: RowLimit | undefined;
   /** Expressions whose columns are filled before the plan's steps run. */
   readonly common?: readonly { readonly expression: Expression; readonly column: Column }[];
@@ -55,7 +55,7 @@ interface PlanSurroundings {
 /** Returns the fields that a plan reads. */
 export function fieldsRead(plan: MapPlan, schema: PartialSchema): ReadonlySet<string> {
   const names = new Set(fieldsOfMap(plan));
-  if (hasPlaces(schema)) names.add(TIME.name);
+  if (hasLocations(schema)) names.add(TIME.name);
   return names;
 }
 
@@ -69,8 +69,8 @@ export class PlanSteps {
   readonly #updates: readonly Update[];
   /** `count(*)` and a sum, which one fused kernel updates. Undefined unless the plan has both. */
   readonly #total: { readonly argument: VectorAddress; readonly count: number; readonly sum: number } | undefined;
-  readonly #details: readonly SideTableSteps[];
-  readonly #places = new Map<string, LocationColumns>();
+  readonly #sideSteps: readonly SideTableSteps[];
+  readonly #locations = new Map<string, LocationColumns>();
   /** The position of each row, if the plan needs it. The caller must fill it. */
   readonly position: Column | undefined;
 
@@ -84,10 +84,10 @@ export class PlanSteps {
     schema: PartialSchema,
     plan: MapPlan,
     fields: FieldSource,
-    { rowLimit, common = [], sharedKeys }: PlanSurroundings = {},
+    { rowLimit, common = [], sharedKeys }: PlanContext = {},
   ) {
     const [groups, ...sides] = tables;
-    assert(groups !== undefined, "a partial has a table of groups");
+    assert(groups !== undefined, "a partial has a group table");
     this.#batch = batch;
     const compiler = new ExpressionCompiler(batch, fields);
     for (const { expression, column } of common) compiler.define(expression, column);
@@ -111,36 +111,36 @@ export class PlanSteps {
     const hasBoth = count !== undefined && sum !== undefined && sum.argument !== null;
     this.#total = hasBoth ? { argument: sum.argument, count: count.place.offset, sum: sum.place.offset } : undefined;
     this.#updates = hasBoth ? updates.filter((update) => update !== count && update !== sum) : updates;
-    this.#details = schema.sides.map((side, index) => {
+    this.#sideSteps = schema.sides.map((side, index) => {
       const details = sides[index];
-      assert(details !== undefined, `there is a table ${index} of details`);
-      const places = this.#placesOf(compiler, side);
+      assert(details !== undefined, `side table ${index} exists`);
+      const locations = this.#locationsOf(compiler, side);
       const compile = (within: ExpressionCompiler): SideTableSteps =>
-        compileSideTable(within, side, { groups, details }, keys, places);
-      const seen = sharedKeys?.details(compiler, side, [groups.groups, details.groups], compile);
+        compileSideTable(within, side, { groups, details }, keys, locations);
+      const seen = sharedKeys?.sideTableSteps(compiler, side, [groups.groups, details.groups], compile);
       return seen ?? compile(compiler);
     });
     this.#valueSteps = compiler.takeSteps();
   }
 
   /** Returns the row locations, ordered by the aggregate's ORDER BY expression or else by time. */
-  #placesOf(compiler: ExpressionCompiler, { details, order = TIME }: SideTable): LocationColumns | undefined {
+  #locationsOf(compiler: ExpressionCompiler, { details, order = TIME }: SideTable): LocationColumns | undefined {
     if (!isPlaced(details) || this.position === undefined) return undefined;
     const name = canonicalJson(order);
-    const known = this.#places.get(name);
-    if (known !== undefined) return known;
-    const places = new LocationColumns(this.#batch, groupable(compiler, compiler.compile(order)), this.position);
-    this.#places.set(name, places);
-    return places;
+    const cached = this.#locations.get(name);
+    if (cached !== undefined) return cached;
+    const locations = new LocationColumns(this.#batch, groupable(compiler, compiler.compile(order)), this.position);
+    this.#locations.set(name, locations);
+    return locations;
   }
 
   /** Sets the file for subsequent batches. */
   setOrigin(fileName: string, nodeName: string | null): void {
-    for (const places of this.#places.values()) places.setOrigin(fileName, nodeName);
+    for (const locations of this.#locations.values()) locations.setOrigin(fileName, nodeName);
   }
 
   /** Aggregates the live rows among the first `rows`, and returns the number that passed the filter. */
-  take(rows: number, failures: ScanFailures): number {
+  run(rows: number, failures: ScanFailures): number {
     const { kernels, live, selection, groups } = this.#batch;
     const { call } = kernels;
     if (this.#filter !== undefined) {
@@ -158,8 +158,8 @@ export class PlanSteps {
     for (const { place, argument } of this.#updates) {
       place.aggregate.update(call, { groups, selection, count }, argument, place.offset);
     }
-    for (const details of this.#details) details.note(count, rows);
-    for (const details of this.#details) details.fill(count);
+    for (const details of this.#sideSteps) details.captureGroups(count, rows);
+    for (const details of this.#sideSteps) details.fill(count);
     return found;
   }
 }
@@ -172,8 +172,8 @@ function compileArgument(
 ): VectorAddress | null {
   if (call.argument === null && call.filter === null) return null;
   const { batch } = compiler;
-  const written = call.argument === null ? batch.constant("i64", 1n) : compiler.compile(call.argument);
-  const argument = place.aggregate.name === "count" && written.type !== "bool" ? written : groupable(compiler, written);
+  const input = call.argument === null ? batch.constant("i64", 1n) : compiler.compile(call.argument);
+  const argument = place.aggregate.name === "count" && input.type !== "bool" ? input : groupable(compiler, input);
   if (call.filter === null) return argument.vector;
   const condition = compiler.compile(call.filter);
   const out = batch.newColumn("i64");

@@ -8,13 +8,13 @@ export function readFully(
   at: Address,
   reader: ByteReader,
   position: number,
-  wanted: number,
+  length: number,
 ): number {
   let done = 0;
-  while (done < wanted) {
-    const taken = reader.read(memory.bytes.subarray(at + done, at + wanted), position + done);
-    if (taken === 0) break;
-    done += taken;
+  while (done < length) {
+    const bytesRead = reader.read(memory.bytes.subarray(at + done, at + length), position + done);
+    if (bytesRead === 0) break;
+    done += bytesRead;
   }
   return done;
 }

@@ -9,7 +9,7 @@ import type { RecordRule } from "./line-splitter.js";
 import { readFully } from "./read-fully.js";
 
 /** Distances to search back before trying the full reach, because most records are short. */
-const LOOKS_BACK = [4096, 64 * 1024] as const;
+const LOOK_BACK_BYTES = [4096, 64 * 1024] as const;
 /**
  * Bytes to read past the start of the range, to match the shape of a line that starts just before it. Includes a line
  * ending.
@@ -22,24 +22,25 @@ const LOOK_AHEAD = SHAPE_CHARACTERS + 2;
  */
 export function findRecordBefore(
   kernels: Kernels,
-  room: Region,
+  buffer: Region,
   reader: ByteReader,
   range: { readonly start: number; readonly scanSize: number },
   { shapes, reachBytes }: RecordRule,
 ): number | undefined {
   if (range.start === 0) return undefined;
-  for (const back of [...LOOKS_BACK.filter((bytes) => bytes < reachBytes), reachBytes]) {
+  for (const back of [...LOOK_BACK_BYTES.filter((bytes) => bytes < reachBytes), reachBytes]) {
     const from = Math.max(0, range.start - back);
     // The preceding byte shows whether a line starts at `from`.
     const readFrom = Math.max(0, from - 1);
-    const wanted = Math.min(range.scanSize, range.start + LOOK_AHEAD) - readFrom;
-    const textEnd = room.address + readFully(kernels, room.address, reader, readFrom, wanted);
-    const mark = readFrom === 0 ? markBytes(kernels.memory.bytes.subarray(room.address, textEnd)) : 0;
-    const firstLine = from === 0 ? room.address + mark : (kernels.call.findNewline(room.address, textEnd) >>> 0) + 1;
-    const rangeStart = room.address + range.start - readFrom;
+    const length = Math.min(range.scanSize, range.start + LOOK_AHEAD) - readFrom;
+    const textEnd = buffer.address + readFully(kernels, buffer.address, reader, readFrom, length);
+    const mark = readFrom === 0 ? markBytes(kernels.memory.bytes.subarray(buffer.address, textEnd)) : 0;
+    const firstLine =
+      from === 0 ? buffer.address + mark : (kernels.call.findNewline(buffer.address, textEnd) >>> 0) + 1;
+    const rangeStart = buffer.address + range.start - readFrom;
     const found =
       firstLine < rangeStart ? kernels.call.lastRecordStart(firstLine, rangeStart, textEnd, shapes) >>> 0 : 0;
-    if (found !== 0) return readFrom + found - room.address;
+    if (found !== 0) return readFrom + found - buffer.address;
     if (from === 0) return undefined;
   }
   return undefined;

@@ -66,7 +66,7 @@ function recordKernel(
     const delimiter = hasBlanks(operation) ? code | CSV_WITH_BLANKS : code;
     const { length } = operation.columns;
     return (rows) => {
-      for (const text of others) call.passTexts(batch.lines, rows, text, context.passed);
+      for (const text of others) call.passTexts(batch.lines, rows, text, context.ignored);
       return call.takeCsv(batch.lines, rows, delimiter, length, slotOfColumn, program);
     };
   }

@@ -24,12 +24,12 @@ export interface RowBatches {
    * Advances to the next batch, which has 0 rows at the end. `indexes` lists the columns that will be read. Their
    * strings total at most `maxTextBytes`, unless a single row is larger.
    */
-  advance(places: readonly number[], mostTextBytes: number): { readonly rows: number; readonly textBytes: number };
+  advance(indexes: readonly number[], maxTextBytes: number): { readonly rows: number; readonly textBytes: number };
   /**
    * Returns a column in batch layout, assuming that {@link texts} will be copied to `textsAt`. Valid until the next
    * call.
    */
-  column(place: number, textsAt: Address): ReadColumn;
+  column(index: number, textsAt: Address): ReadColumn;
   /** The string data of all columns read from the current batch. */
   readonly texts: Uint8Array;
 }
@@ -39,7 +39,7 @@ export type FedRows = Iterable<readonly Value[]> | RowBatches;
 /** An input column, its buffers, and its index in a row. */
 interface FedColumn {
   readonly column: Column;
-  readonly place: number;
+  readonly index: number;
   readonly name: string;
   readonly values: Address;
   readonly nulls: Address;
@@ -66,11 +66,11 @@ export class RowFeeder implements FieldSource {
     this.#batch = batch;
     const names = fieldsRead(plan, schema);
     const fed: FedColumn[] = [];
-    for (const [place, { name, type }] of columns.entries()) {
+    for (const [index, { name, type }] of columns.entries()) {
       if (!names.has(name) || this.#columns.has(name)) continue;
       const column = batch.newColumn(type);
       this.#columns.set(name, column);
-      fed.push(this.#locate(column, place, name));
+      fed.push(this.#locate(column, index, name));
     }
     this.#fed = fed;
     this.#steps = new PlanSteps(batch, tables, schema, plan, this);
@@ -100,7 +100,7 @@ export class RowFeeder implements FieldSource {
       if (count === 0) return;
       kernels.memory.bytes.fill(1, live, live + count);
       this.#numberRows(count, before);
-      this.#steps.take(count, failures);
+      this.#steps.run(count, failures);
       onBatch();
       before += BigInt(count);
       count = 0;
@@ -109,8 +109,8 @@ export class RowFeeder implements FieldSource {
     for (const row of rows) {
       const textBytes = this.#textBytes(row);
       if (count === BATCH_ROWS || this.#textEnd + textBytes > this.#texts.sizeBytes) flush();
-      this.#makeRoom(textBytes);
-      for (const fed of this.#fed) this.#write(fed, count, row[fed.place] ?? null);
+      this.#ensureCapacity(textBytes);
+      for (const fed of this.#fed) this.#write(fed, count, row[fed.index] ?? null);
       count += 1;
     }
     flush();
@@ -119,43 +119,43 @@ export class RowFeeder implements FieldSource {
   /** Like {@link feed}, for columnar input. */
   feedBatches(batches: RowBatches, onBatch: () => void): void {
     const { live, kernels } = this.#batch;
-    const places = this.#fed.map(({ place }) => place);
+    const indexes = this.#fed.map(({ index }) => index);
     const failures = noFailures();
     let before = 0n;
     while (true) {
-      const { rows, textBytes } = batches.advance(places, this.#texts.sizeBytes);
+      const { rows, textBytes } = batches.advance(indexes, this.#texts.sizeBytes);
       if (rows === 0) return;
-      this.#makeRoom(textBytes);
-      for (const { place, values, nulls, name } of this.#fed) {
-        const column = batches.column(place, this.#texts.address);
-        if (column.tooWide !== undefined) throw tooWide(column.tooWide, name);
+      this.#ensureCapacity(textBytes);
+      for (const { index, values, nulls, name } of this.#fed) {
+        const column = batches.column(index, this.#texts.address);
+        if (column.tooWide !== undefined) throw overflowError(column.tooWide, name);
         kernels.memory.bytes.set(column.values, values);
         kernels.memory.bytes.set(column.nulls, nulls);
       }
       kernels.memory.bytes.set(batches.texts, this.#texts.address);
       kernels.memory.bytes.fill(1, live, live + rows);
       this.#numberRows(rows, before);
-      this.#steps.take(rows, failures);
+      this.#steps.run(rows, failures);
       onBatch();
       before += BigInt(rows);
     }
   }
 
-  #makeRoom(textBytes: number): void {
+  #ensureCapacity(textBytes: number): void {
     if (textBytes <= this.#texts.sizeBytes) return;
     this.#texts = this.#batch.kernels.memory.allocate(2 ** Math.ceil(Math.log2(textBytes)));
   }
 
-  #locate(column: Column, place: number, name: string): FedColumn {
+  #locate(column: Column, index: number, name: string): FedColumn {
     const { view } = this.#batch.kernels.memory;
     const values = view.getUint32(column.vector + VECTOR.values, true);
-    return { column, place, name, values, nulls: view.getUint32(column.vector + VECTOR.nulls, true) };
+    return { column, index, name, values, nulls: view.getUint32(column.vector + VECTOR.nulls, true) };
   }
 
   #textBytes(row: readonly Value[]): number {
     let characters = 0;
-    for (const { place } of this.#fed) {
-      const value = row[place];
+    for (const { index } of this.#fed) {
+      const value = row[index];
       if (typeof value === "string") characters += value.length;
     }
     return characters * MAX_CHARACTER_BYTES;
@@ -177,7 +177,7 @@ export class RowFeeder implements FieldSource {
       view.setFloat64(at, Number(value ?? 0), true);
     } else {
       const integer = BigInt(value ?? 0);
-      if (BigInt.asIntN(I64_BITS, integer) !== integer) throw tooWide(integer, name);
+      if (BigInt.asIntN(I64_BITS, integer) !== integer) throw overflowError(integer, name);
       view.setBigInt64(at, integer, true);
     }
   }
@@ -192,5 +192,5 @@ export class RowFeeder implements FieldSource {
   }
 }
 
-const tooWide = (integer: Value, name: string): ScalarError =>
+const overflowError = (integer: Value, name: string): ScalarError =>
   new ScalarError("overflow", `${integer} in "${name}" does not fit into a 64-bit integer; cast it to DOUBLE`);

@@ -27,8 +27,8 @@ export class RowLimit {
   readonly #selection: RowSelection;
   /** Undefined if there is no limit. */
   readonly #order: KernelOrder | undefined;
-  readonly #mostRows: number;
-  readonly #mostBytes: number;
+  readonly #maxRows: number;
+  readonly #maxBytes: number;
 
   /** With `canSpill`, rows without a LIMIT may spill to disk, and their size is bounded elsewhere. */
   constructor(kernels: Kernels, schema: PartialSchema, rows: PartialTable, selection: RowSelection, canSpill: boolean) {
@@ -38,17 +38,17 @@ export class RowLimit {
     this.#selection = selection;
     this.#order = selection.limit === null ? undefined : KernelOrder.of(kernels, schema, sortKeysOf(selection));
     rows.groups.order = this.#order?.address ?? 0;
-    this.#mostRows = selection.limit === null ? Number.POSITIVE_INFINITY : 2 * selection.limit + SLACK_ROWS;
-    this.#mostBytes = canSpill ? Number.POSITIVE_INFINITY : MAX_ROWS_BYTES;
+    this.#maxRows = selection.limit === null ? Number.POSITIVE_INFINITY : 2 * selection.limit + SLACK_ROWS;
+    this.#maxBytes = canSpill ? Number.POSITIVE_INFINITY : MAX_ROWS_BYTES;
   }
 
   /** Call this after adding rows. Throws a {@link PlanError} if they exceed the size limit. */
   keepBounded(): void {
-    if (this.#rows.groups.rowCount > this.#mostRows) this.apply();
-    if (this.#rows.groups.rowsBytes <= this.#mostBytes) return;
+    if (this.#rows.groups.rowCount > this.#maxRows) this.apply();
+    if (this.#rows.groups.rowsBytes <= this.#maxBytes) return;
     throw new PlanError(
       "too-many-rows",
-      `the rows of the answer take more than ${MAX_ROWS_BYTES / MIB} MiB; add LIMIT, or narrow them with WHERE`,
+      `the result exceeds ${MAX_ROWS_BYTES / MIB} MiB; add LIMIT, or filter with WHERE`,
     );
   }
 
@@ -59,8 +59,8 @@ export class RowLimit {
     throw new PlanError(
       "too-many-rows",
       limit === null
-        ? `the rows of the answer take more than ${MAX_ROWS_BYTES / MIB} MiB; add LIMIT, or narrow them with WHERE`
-        : `LIMIT and OFFSET keep ${limit} rows, which do not fit the memory of a thread; lower them, or raise --memory`,
+        ? `the result exceeds ${MAX_ROWS_BYTES / MIB} MiB; add LIMIT, or filter with WHERE`
+        : `LIMIT and OFFSET require ${limit} rows, which do not fit in a thread's memory; lower them, or raise --memory`,
     );
   }
 

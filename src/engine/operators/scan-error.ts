@@ -16,5 +16,5 @@ export class ScanError extends Error {
 export const inputEnded = (position: number, scanSize: number): ScanError =>
   new ScanError(
     "input-ended",
-    `The input ended at byte ${position}, before the ${scanSize} bytes it had; run the query again`,
+    `The input ended at byte ${position}, but ${scanSize} bytes were expected; run the query again`,
   );

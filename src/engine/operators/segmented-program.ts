@@ -26,7 +26,7 @@ export interface SegmentedRange {
 
 export class SegmentedProgram {
   /** No zone map is built for a range in which the format changes. */
-  readonly watch = undefined;
+  readonly zoneMap = undefined;
   readonly needle = undefined;
   readonly records = undefined;
   /** See {@link BatchProgram.unparsed}. */
@@ -59,14 +59,14 @@ export class SegmentedProgram {
     const { memory } = this.#batch.kernels;
     const { lines } = this.#batch;
     const offset = Number(origin - this.#range.filePosition);
-    if (this.#directive !== undefined) this.#learn(rows, offset, this.#directive);
-    let answered = 0;
+    if (this.#directive !== undefined) this.#discoverSegments(rows, offset, this.#directive);
+    let matched = 0;
     let left = rows;
     const textStart = this.#lineStart(0);
     while (left > 0) {
       const at = this.#segments.findLastIndex(({ start }) => start <= offset + this.#lineStart(0));
       const segment = this.#segments[at];
-      assert(segment !== undefined, "the first segment begins with the file");
+      assert(segment !== undefined, "the first segment starts at the beginning of the file");
       const end = this.#segments[at + 1]?.start ?? Number.POSITIVE_INFINITY;
       const count = this.#linesBefore(left, end - offset);
       // A program overwrites the batch's line entries, so save those of the later segments.
@@ -74,17 +74,18 @@ export class SegmentedProgram {
       const program = this.#programOf(segment.format);
       program.setOrigin(this.#fileName, this.#nodeName);
       const partStart = this.#lineStart(0);
-      const known = program.unparsed;
-      answered += program.run(count, failures, origin);
-      if (program.unparsed !== known) this.#noteUnparsed(program.unparsed, memory.bytes.subarray(textStart, partStart));
+      const previous = program.unparsed;
+      matched += program.run(count, failures, origin);
+      if (program.unparsed !== previous)
+        this.#recordUnparsed(program.unparsed, memory.bytes.subarray(textStart, partStart));
       memory.bytes.set(rest, lines);
       left -= count;
     }
-    return answered;
+    return matched;
   }
 
   /** `before` is the batch text that precedes the segment. */
-  #noteUnparsed(found: UnparsedLine | undefined, before: Uint8Array): void {
+  #recordUnparsed(found: UnparsedLine | undefined, before: Uint8Array): void {
     if (found === undefined || this.unparsed !== undefined) return;
     const linesBefore = before.reduce((count, byte) => count + Number(byte === NEWLINE), 0);
     this.unparsed = { ...found, line: (found.line ?? 0) + linesBefore };
@@ -105,7 +106,7 @@ export class SegmentedProgram {
     return low;
   }
 
-  #learn(rows: number, offset: number, directive: Uint8Array): void {
+  #discoverSegments(rows: number, offset: number, directive: Uint8Array): void {
     const { bytes, view } = this.#batch.kernels.memory;
     const [first] = directive;
     for (let row = 0; row < rows; row += 1) {
@@ -114,7 +115,7 @@ export class SegmentedProgram {
       const end = view.getUint32(this.#batch.lines + row * LINE_BYTES + LINE_END, true);
       const text = Buffer.from(bytes.slice(start, end)).toString("latin1");
       const last = this.#segments.at(-1);
-      assert(last !== undefined, "the first segment begins with the file");
+      assert(last !== undefined, "the first segment starts at the beginning of the file");
       if (offset + start < last.start) continue;
       const added = segmentsFrom(last.format, [{ start: offset + start, text }]).slice(1);
       this.#segments = [...this.#segments, ...added];

@@ -44,10 +44,10 @@ export class SharedSteps {
     );
     this.#sharedKeys = plans.length < 2 ? undefined : new SharedKeys(compiler, plans, owners);
     this.#common = compiler.takeSteps();
-    const surroundings = { common: [...known, ...common], sharedKeys: this.#sharedKeys };
+    const context = { common: [...known, ...common], sharedKeys: this.#sharedKeys };
     this.#plans = groupings.map(
       ({ tables, schema, plan, rowLimit }) =>
-        new PlanSteps(batch, tables, schema, plan, fields, { ...surroundings, rowLimit }),
+        new PlanSteps(batch, tables, schema, plan, fields, { ...context, rowLimit }),
     );
     this.positions = this.#plans.flatMap(({ position }) => position ?? []);
   }
@@ -59,20 +59,20 @@ export class SharedSteps {
   /**
    * Runs every plan on the live rows among the first `rows`. Returns the number that passed the first plan's filter.
    */
-  take(rows: number, failures: ScanFailures): number {
+  run(rows: number, failures: ScanFailures): number {
     const { kernels, live } = this.#batch;
     const { call } = kernels;
     const [first, ...others] = this.#plans;
-    if (others.length === 0) return first?.take(rows, failures) ?? 0;
+    if (others.length === 0) return first?.run(rows, failures) ?? 0;
     this.#sharedKeys?.keepBounded();
     for (const step of this.#common) step(rows, failures);
     call.copyMemory(this.#parsed, live, rows);
-    const answered = first?.take(rows, failures) ?? 0;
+    const matched = first?.run(rows, failures) ?? 0;
     for (const plan of others) {
       call.copyMemory(live, this.#parsed, rows);
-      plan.take(rows, failures);
+      plan.run(rows, failures);
     }
-    return answered;
+    return matched;
   }
 }
 
@@ -99,9 +99,9 @@ function defineDictionaries(compiler: ExpressionCompiler, plans: readonly MapPla
     const owned = plans.filter(({ keys: [key, other] }) => {
       return key !== undefined && other === undefined && texts.has(expressionText(key));
     });
-    const pairs = plans.flatMap(({ aggregates }) => aggregates.filter(({ argument }) => isOfPair(argument, subject)));
-    const notes = { ownGroups: owned.length, lastPairs: pairs.length };
-    const dictionary = new Dictionary(batch, source, { subject, calls, scratch: scratchBatch, ...notes });
+    const pairs = plans.flatMap(({ aggregates }) => aggregates.filter(({ argument }) => readsPair(argument, subject)));
+    const slots = { ownGroups: owned.length, lastPairs: pairs.length };
+    const dictionary = new Dictionary(batch, source, { subject, calls, scratch: scratchBatch, ...slots });
     compiler.addStep((rows) => dictionary.fill(rows));
     const results = dictionary.results.map((column, index) => ({ expression: calls[index], column }));
     const columns = [{ expression: subject, column: dictionary.column }, ...results].flatMap(
@@ -113,7 +113,7 @@ function defineDictionaries(compiler: ExpressionCompiler, plans: readonly MapPla
 }
 
 /** Whether an expression reads the subject and exactly one other field. */
-function isOfPair(expression: Expression | null, subject: Expression): boolean {
+function readsPair(expression: Expression | null, subject: Expression): boolean {
   const [first, second, third] = expression === null ? [] : fieldsOf(expression);
   return subject.kind === "field" && first?.name === subject.name && second !== undefined && third === undefined;
 }
@@ -125,22 +125,22 @@ function isOfPair(expression: Expression | null, subject: Expression): boolean {
 function commonExpressions(plans: readonly MapPlan[], known: ReadonlySet<string>): readonly Expression[] {
   if (plans.length < 2) return [];
   const users = new Map<string, { readonly expression: Expression; readonly plans: Set<MapPlan> }>();
-  const note = (expression: Expression, plan: MapPlan): void => {
+  const visit = (expression: Expression, plan: MapPlan): void => {
     if (expression.kind !== "call") return;
     const text = expressionText(expression);
     if (known.has(text)) return;
-    for (const argument of expression.arguments) note(argument, plan);
+    for (const argument of expression.arguments) visit(argument, plan);
     const user = users.get(text) ?? { expression, plans: new Set() };
     users.set(text, user);
     user.plans.add(plan);
   };
-  const filter = filterOfAll(plans);
+  const filter = commonConditions(plans);
   for (const plan of plans) {
     const isFiltered = conditionsOf(plan).length > filter.length;
-    for (const expression of isFiltered ? conditionsOf(plan) : expressionsOf(plan)) note(expression, plan);
+    for (const expression of isFiltered ? conditionsOf(plan) : expressionsOf(plan)) visit(expression, plan);
   }
   const needed = new Set(users.values());
-  for (const plan of plans) for (const expression of expressionsOf(plan)) note(expression, plan);
+  for (const plan of plans) for (const expression of expressionsOf(plan)) visit(expression, plan);
   return [...needed]
     .filter((use) => use.plans.size > 1 && isInfallible(use.expression))
     .map(({ expression }) => expression);
@@ -149,7 +149,7 @@ function commonExpressions(plans: readonly MapPlan[], known: ReadonlySet<string>
 const conditionsOf = ({ filter }: MapPlan): readonly Expression[] => (filter === null ? [] : conjunctsOf(filter));
 
 /** Returns the conditions common to all plans, such as those from `--where` and `--since`. */
-function filterOfAll(plans: readonly MapPlan[]): readonly Expression[] {
+function commonConditions(plans: readonly MapPlan[]): readonly Expression[] {
   const [first = [], ...others] = plans.map(conditionsOf);
   const texts = others.map((conditions) => new Set(conditions.map(expressionText)));
   return first.filter((condition) => texts.every((known) => known.has(expressionText(condition))));

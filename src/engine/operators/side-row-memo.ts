@@ -29,13 +29,20 @@ export class SideRowMemo {
     this.#entries = memory.allocate(2 ** ENTRY_BITS * ENTRY_BYTES).address;
     this.found = rowList();
     this.missed = rowList();
-    const places = rowList();
-    this.#address = batch.storeWords([this.#entries, 64 - ENTRY_BITS, rowList(), this.found, this.missed, places]);
+    const missedIndexes = rowList();
+    this.#address = batch.storeWords([
+      this.#entries,
+      64 - ENTRY_BITS,
+      rowList(),
+      this.found,
+      this.missed,
+      missedIndexes,
+    ]);
   }
 
   /** Records the groups of the first `count` selected rows. Call it before {@link find}. */
   setMemoGroups(count: number): void {
-    this.#forgetIfVoid();
+    this.#clearIfStale();
     const { selection, groups, kernels } = this.#batch;
     kernels.call.setMemoGroups(this.#address, selection, groups, count);
   }
@@ -49,7 +56,7 @@ export class SideRowMemo {
     call.fillSideRowMemo(this.#address, keys, this.#batch.groups, missed);
   }
 
-  #forgetIfVoid(): void {
+  #clearIfStale(): void {
     const emptiedTimes = this.#tables.reduce((sum, table) => sum + table.emptiedTimes, 0);
     if (emptiedTimes === this.#emptiedTimes) return;
     this.#emptiedTimes = emptiedTimes;

@@ -20,22 +20,22 @@ export interface SideTableSteps {
    * Captures the selected rows' groups from `batch.groups`. Call it before any side table is filled, which overwrites
    * them.
    */
-  note(count: number, rows: number): void;
+  captureGroups(count: number, rows: number): void;
   fill(count: number): void;
 }
 
-type DetailPass = (count: number) => void;
+type SideTablePass = (count: number) => void;
 
 /** The columns that produce one side-table row per input row: its extra key and the value to accumulate. */
-interface DetailColumns {
+interface SideRowColumns {
   readonly key: Column;
   /** Input rows where this column is NULL are skipped. */
-  readonly known: VectorAddress;
+  readonly present: VectorAddress;
   readonly value: VectorAddress | null;
 }
 
 /** Side tables with few rows per group and many repeated lookups, which benefit from a memo. */
-const REMEMBERED: readonly DetailName[] = ["bins", "registers", "parts", "moments"];
+const MEMOIZED: readonly DetailName[] = ["bins", "registers", "parts", "moments"];
 
 /** `keys` are the group key columns. `locations` is required for side tables that depend on row locations. */
 export function compileSideTable(
@@ -43,19 +43,19 @@ export function compileSideTable(
   side: SideTable,
   tables: { readonly groups: PartialTable; readonly details: PartialTable },
   keys: readonly Column[],
-  places: LocationColumns | undefined,
+  locations: LocationColumns | undefined,
 ): SideTableSteps {
   const { groups, details } = tables;
-  const memo = REMEMBERED.includes(side.details.name)
+  const memo = MEMOIZED.includes(side.details.name)
     ? new SideRowMemo(compiler.batch, [groups.groups, details.groups])
     : undefined;
-  const passes = detailColumns(compiler, side, places).map((columns) =>
+  const passes = sideRowColumns(compiler, side, locations).map((columns) =>
     memo === undefined
       ? compilePass(compiler, details, keys, columns)
-      : compileRememberedPass(compiler, details, keys, columns, memo),
+      : compileMemoizedPass(compiler, details, keys, columns, memo),
   );
   return {
-    note: (count) => memo?.setMemoGroups(count),
+    captureGroups: (count) => memo?.setMemoGroups(count),
     fill: (count) => {
       for (const pass of passes) pass(count);
     },
@@ -66,15 +66,15 @@ function compilePass(
   compiler: ExpressionCompiler,
   table: PartialTable,
   keys: readonly Column[],
-  { key, known, value }: DetailColumns,
-): DetailPass {
+  { key, present, value }: SideRowColumns,
+): SideTablePass {
   const { batch } = compiler;
   const { call } = batch.kernels;
   const { selection, nonNullSelection, groups } = batch;
   const lookup = compileGroupLookup(compiler, table.groups, [...keys, key], nonNullSelection);
   const [accumulator] = table.schema.accumulators;
   return (count) => {
-    const rows = call.selectNonNull(known, selection, count, nonNullSelection);
+    const rows = call.selectNonNull(present, selection, count, nonNullSelection);
     if (rows === 0) return;
     lookup(rows);
     accumulator?.aggregate.update(
@@ -86,18 +86,18 @@ function compilePass(
   };
 }
 
-function compileRememberedPass(
+function compileMemoizedPass(
   compiler: ExpressionCompiler,
   table: PartialTable,
   keys: readonly Column[],
-  { key, known, value }: DetailColumns,
+  { key, present, value }: SideRowColumns,
   memo: SideRowMemo,
-): DetailPass {
+): SideTablePass {
   const { selection, nonNullSelection, kernels } = compiler.batch;
   const lookup = compileGroupLookup(compiler, table.groups, [...keys, key], memo.missed);
   const [accumulator] = table.schema.accumulators;
   return (count) => {
-    const rows = kernels.call.selectNonNull(known, selection, count, nonNullSelection);
+    const rows = kernels.call.selectNonNull(present, selection, count, nonNullSelection);
     if (rows === 0) return;
     memo.find(key.vector, nonNullSelection, rows, lookup);
     const found = { groups: memo.found, selection: nonNullSelection, count: rows };
@@ -105,24 +105,24 @@ function compileRememberedPass(
   };
 }
 
-function detailColumns(
+function sideRowColumns(
   compiler: ExpressionCompiler,
   side: SideTable,
-  places: LocationColumns | undefined,
-): readonly DetailColumns[] {
+  locations: LocationColumns | undefined,
+): readonly SideRowColumns[] {
   const { batch } = compiler;
   const { name } = side.details;
   switch (name) {
     case "values":
     case "counts": {
       const key = filtered(compiler, side, groupable(compiler, compiler.compile(side.argument)));
-      return [{ key, known: key.vector, value: null }];
+      return [{ key, present: key.vector, value: null }];
     }
     case "bins": {
       const ordered = groupable(compiler, filtered(compiler, side, doubles(compiler, side)));
       const key = batch.newColumn("i64");
       compiler.addStep((rows) => batch.kernels.call.binDoubles(ordered.vector, key.vector, rows));
-      return [{ key, known: key.vector, value: null }];
+      return [{ key, present: key.vector, value: null }];
     }
     case "registers":
       return [registers(compiler, side)];
@@ -130,20 +130,24 @@ function detailColumns(
       return [sumParts(compiler, filtered(compiler, side, doubles(compiler, side)))];
     case "moments": {
       const value = filtered(compiler, side, doubles(compiler, side));
-      const count = { key: batch.constant("i64", COUNT_KEY), known: value.vector, value: one(compiler).vector };
+      const count = { key: batch.constant("i64", COUNT_KEY), present: value.vector, value: one(compiler).vector };
       return [count, sumParts(compiler, value), squareParts(compiler, value, 0), squareParts(compiler, value, 1)];
     }
     case "firsts":
     case "lasts": {
-      assert(places !== undefined, "places are computed where they are needed");
+      assert(locations !== undefined, "row locations are computed for side tables that need them");
       const key = groupable(compiler, compiler.compile(side.argument));
       // NULL is a value here too, so skip only the rows that FILTER rejects.
-      return [{ key, known: filtered(compiler, side, one(compiler)).vector, value: places.address }];
+      return [{ key, present: filtered(compiler, side, one(compiler)).vector, value: locations.address }];
     }
     case "entries":
-      assert(places !== undefined, "places are computed where they are needed");
+      assert(locations !== undefined, "row locations are computed for side tables that need them");
       return [
-        { key: entries(compiler, side, places), known: filtered(compiler, side, one(compiler)).vector, value: null },
+        {
+          key: entries(compiler, side, locations),
+          present: filtered(compiler, side, one(compiler)).vector,
+          value: null,
+        },
       ];
     default:
       return unreachable(name);
@@ -151,18 +155,18 @@ function detailColumns(
 }
 
 /** Encodes each row's value as a string prefixed with its location. */
-function entries(compiler: ExpressionCompiler, { argument }: SideTable, places: LocationColumns): Column {
+function entries(compiler: ExpressionCompiler, { argument }: SideTable, locations: LocationColumns): Column {
   const { batch } = compiler;
   const { call } = batch.kernels;
-  const isText = argument.type === "string";
+  const isString = argument.type === "string";
   const text = compiler.compile(
-    isText ? argument : { kind: "call", type: "string", function: "cast", arguments: [argument] },
+    isString ? argument : { kind: "call", type: "string", function: "cast", arguments: [argument] },
   );
   const out = batch.newColumn("string");
   const room = new BatchRoom(batch);
   compiler.addStep((rows) => {
     const target = room.take(Number(call.stringBytes(text.vector, rows)) + call.entryBytes(rows));
-    call.composeEntries(places.address, text.vector, target, out.vector, rows);
+    call.composeEntries(locations.address, text.vector, target, out.vector, rows);
   });
   return out;
 }
@@ -189,28 +193,28 @@ function doubles(compiler: ExpressionCompiler, { argument }: SideTable): Column 
   return out;
 }
 
-function registers(compiler: ExpressionCompiler, side: SideTable): DetailColumns {
+function registers(compiler: ExpressionCompiler, side: SideTable): SideRowColumns {
   const { batch } = compiler;
   const column = filtered(compiler, side, groupable(compiler, compiler.compile(side.argument)));
-  const isText = column.type === "string" ? 1 : 0;
+  const isString = column.type === "string" ? 1 : 0;
   const [register, rank] = [batch.newColumn("i64"), batch.newColumn("i64")];
   compiler.addStep((rows) =>
-    batch.kernels.call.rankValues(column.vector, isText, REGISTER_BITS, register.vector, rank.vector, rows),
+    batch.kernels.call.rankValues(column.vector, isString, REGISTER_BITS, register.vector, rank.vector, rows),
   );
-  return { key: register, known: register.vector, value: rank.vector };
+  return { key: register, present: register.vector, value: rank.vector };
 }
 
-function sumParts(compiler: ExpressionCompiler, value: Column): DetailColumns {
+function sumParts(compiler: ExpressionCompiler, value: Column): SideRowColumns {
   const { batch } = compiler;
   const [key, part] = [batch.newColumn("i64"), batch.newColumn("i64")];
   compiler.addStep((rows) => batch.kernels.call.splitDoubles(value.vector, key.vector, part.vector, rows));
-  return { key, known: key.vector, value: part.vector };
+  return { key, present: key.vector, value: part.vector };
 }
 
 /** `half` selects the low (0) or high (1) bits of the squares. */
-function squareParts(compiler: ExpressionCompiler, value: Column, half: number): DetailColumns {
+function squareParts(compiler: ExpressionCompiler, value: Column, half: number): SideRowColumns {
   const { batch } = compiler;
   const [key, part] = [batch.newColumn("i64"), batch.newColumn("i64")];
   compiler.addStep((rows) => batch.kernels.call.splitSquares(value.vector, half, key.vector, part.vector, rows));
-  return { key, known: key.vector, value: part.vector };
+  return { key, present: key.vector, value: part.vector };
 }

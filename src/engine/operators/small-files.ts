@@ -9,7 +9,7 @@ import type { Region } from "../kernels/linear-memory.js";
 import type { LineSplitter, RowKind, SplitText } from "./line-splitter.js";
 
 /** Holds the text of the largest batch plus one more file. */
-const ROOM_BYTES = 2 * 1024 * 1024;
+const BUFFER_BYTES = 2 * 1024 * 1024;
 /** Larger files are read individually. */
 export const SMALL_FILE_BYTES = 128 * 1024;
 /** The cache line size. Copies to aligned addresses are fastest. */
@@ -17,7 +17,7 @@ const READ_ALIGNMENT = 64;
 const NEWLINE = 0x0a;
 
 /** The location of a file's text in the buffer. */
-interface FilePlace {
+interface FileLocation {
   /** Address of the file's first byte. */
   readonly address: Address;
   /** Address of its first line, after any byte order mark. */
@@ -36,14 +36,14 @@ export interface SmallFileEvents {
 export class SmallFiles {
   readonly #kernels: Kernels;
   readonly #splitter: LineSplitter;
-  readonly #room: Region;
+  readonly #buffer: Region;
   /** The files whose lines are in the current batch, in order. */
-  #places: FilePlace[] = [];
+  #locations: FileLocation[] = [];
 
   constructor(kernels: Kernels, splitter: LineSplitter) {
     this.#kernels = kernels;
     this.#splitter = splitter;
-    this.#room = kernels.memory.allocate(ROOM_BYTES);
+    this.#buffer = kernels.memory.allocate(BUFFER_BYTES);
   }
 
   /** Reads files with the given sizes, each at most {@link SMALL_FILE_BYTES}, and emits their lines in order. */
@@ -53,32 +53,32 @@ export class SmallFiles {
     events: SmallFileEvents,
   ): void {
     // With a prefilter, most text produces no rows, so a batch can cover more of it.
-    const mostBytes = needle === undefined ? batchTextBytes : ROOM_BYTES;
-    const { address: roomStart, sizeBytes } = this.#room;
-    const roomEnd = roomStart + sizeBytes - LOAD_SLACK_BYTES;
-    let [rows, textBytes, skipped, end] = [0, 0, 0, roomStart];
+    const maxBytes = needle === undefined ? batchTextBytes : BUFFER_BYTES;
+    const { address: bufferStart, sizeBytes } = this.#buffer;
+    const bufferEnd = bufferStart + sizeBytes - LOAD_SLACK_BYTES;
+    let [rows, textBytes, skipped, end] = [0, 0, 0, bufferStart];
     const flush = (): void => {
       if (textBytes > 0) events.onBatch(rows, textBytes, skipped);
       [rows, textBytes, skipped] = [0, 0, 0];
     };
     for (const [file, size] of sizes.entries()) {
-      if (textBytes >= mostBytes || firstAddress(end) + size > roomEnd) flush();
+      if (textBytes >= maxBytes || nextAligned(end) + size > bufferEnd) flush();
       if (textBytes === 0) {
-        end = roomStart;
-        this.#places = [];
+        end = bufferStart;
+        this.#locations = [];
       }
-      const address = firstAddress(end);
+      const address = nextAligned(end);
       end = address + size;
       events.read(file, address);
       const { memory } = this.#kernels;
       const text = textAt(address + markBytes(memory.bytes.subarray(address, end)), end);
-      this.#places.push({ address, firstLine: text.lineStart, file });
+      this.#locations.push({ address, firstLine: text.lineStart, file });
       // A backward search for the start of the first line must find a newline.
       memory.bytes[text.lineStart - 1] = NEWLINE;
       while (text.lineStart < end) {
-        if (rows === BATCH_ROWS || textBytes >= mostBytes) flush();
+        if (rows === BATCH_ROWS || textBytes >= maxBytes) flush();
         const { lineStart } = text;
-        const found = this.#splitter.append(text, rows, mostBytes - textBytes, needle);
+        const found = this.#splitter.append(text, rows, maxBytes - textBytes, needle);
         rows += found.rows;
         skipped += found.skipped;
         textBytes += text.lineStart - lineStart;
@@ -89,9 +89,9 @@ export class SmallFiles {
 
   /** Returns the file, offset and 1-based number of the line that starts at an address in the batch. */
   lineAt(start: Address): { readonly file: number; readonly offset: number; readonly line: number } {
-    const place = this.#places.findLast(({ address }) => address <= start);
-    assert(place !== undefined, "the lines of a batch are of its files");
-    const { address, firstLine, file } = place;
+    const location = this.#locations.findLast(({ address }) => address <= start);
+    assert(location !== undefined, "every line in a batch belongs to one of its files");
+    const { address, firstLine, file } = location;
     const before = this.#kernels.memory.bytes.subarray(firstLine, start);
     const line = before.reduce((count, byte) => count + Number(byte === NEWLINE), 1);
     return { file, offset: start - address, line };
@@ -99,7 +99,7 @@ export class SmallFiles {
 }
 
 /** Returns the next aligned address after `end`, leaving at least one byte in between. */
-const firstAddress = (end: Address): Address => (Math.floor(end / READ_ALIGNMENT) + 1) * READ_ALIGNMENT;
+const nextAligned = (end: Address): Address => (Math.floor(end / READ_ALIGNMENT) + 1) * READ_ALIGNMENT;
 
 const textAt = (start: Address, end: Address): SplitText => ({
   lineStart: start,

@@ -14,12 +14,12 @@ export interface ScanFailures {
   unparsed: number;
   malformedFields: number;
   /** Type mismatches in the current batch. */
-  readonly odd: TypeMismatch[];
+  readonly mismatches: TypeMismatch[];
   /** Type mismatches collected from earlier batches. */
   findings: readonly Finding[];
 }
 
-export const noFailures = (): ScanFailures => ({ unparsed: 0, malformedFields: 0, odd: [], findings: [] });
+export const noFailures = (): ScanFailures => ({ unparsed: 0, malformedFields: 0, mismatches: [], findings: [] });
 
 /** Computes columns for the first `rows` rows of the batch. */
 export type Step = (rows: number, failures: ScanFailures) => void;

@@ -7,7 +7,7 @@ import type { Batch, Column } from "./batch.js";
 
 const FLAG_NEXT_IS_REST = 1;
 /** A move source that means the current text position rather than a register. */
-const HERE = -1;
+const CURRENT_POSITION = -1;
 
 /**
  * `groups` lists the capture groups to track, and `outs` their output columns, if any. For an unanchored pattern,
@@ -18,16 +18,16 @@ export function storeTaggedTable(
   automaton: TaggedAutomaton,
   groups: readonly number[],
   outs: readonly Column[],
-  beginning = "",
+  prefix = "",
 ): Address {
-  const literal = new TextEncoder().encode(beginning);
+  const literal = new TextEncoder().encode(prefix);
   const slots = groups.flatMap((index) => [2 * index, 2 * index + 1]);
-  const notes = new NoteWriter(batch, slots, automaton.mostThreads);
+  const writer = new MoveWriter(batch, slots, automaton.mostThreads);
   const columns = automaton.states[START]?.steps.length ?? 0;
   const steps = automaton.states.flatMap((state, number) =>
     state.steps.flatMap((step) => {
       const isRest = automaton.states[step.next]?.isRest === true && step.next !== number;
-      return [step.next * columns, notes.addressOf(step, isRest)];
+      return [step.next * columns, writer.addressOf(step, isRest)];
     }),
   );
   return batch.storeWords([
@@ -35,7 +35,7 @@ export function storeTaggedTable(
     batch.storeWords(steps),
     columns,
     START * columns,
-    notes.places,
+    writer.registers,
     slots.length,
     batch.storeWords(outs.map(({ vector }) => vector)),
     batch.storeBytes(literal),
@@ -52,18 +52,18 @@ interface Move {
  * Stores the move lists of transitions. The registers of the match come first, then those of each thread, then a
  * temporary.
  */
-class NoteWriter {
-  readonly places: Address;
+class MoveWriter {
+  readonly registers: Address;
   readonly #batch: Batch;
   readonly #slots: readonly number[];
   readonly #spare: number;
   readonly #written = new Map<string, Address>();
 
-  constructor(batch: Batch, slots: readonly number[], mostThreads: number) {
+  constructor(batch: Batch, slots: readonly number[], maxThreads: number) {
     this.#batch = batch;
     this.#slots = slots;
-    this.#spare = slots.length * (mostThreads + 2);
-    this.places = batch.storeWords(new Array<number>(this.#spare + 1).fill(0));
+    this.#spare = slots.length * (maxThreads + 2);
+    this.registers = batch.storeWords(new Array<number>(this.#spare + 1).fill(0));
   }
 
   /** Returns the address of a transition's move list, or 0 if it has no moves and needs no special handling. */
@@ -72,7 +72,7 @@ class NoteWriter {
       ...(match === undefined ? [] : this.#movesOf(match, 0)),
       ...threads.flatMap((thread, index) => this.#movesOf(thread, index + 1)),
     ];
-    const ordered = inOrder(
+    const ordered = sequentialize(
       moves.filter(({ target, source }) => target !== source),
       this.#spare,
     );
@@ -89,15 +89,16 @@ class NoteWriter {
   #movesOf({ source, slots }: Descent, area: number): readonly Move[] {
     return this.#slots.map((slot, index) => ({
       target: area * this.#slots.length + index,
-      source: slots.includes(slot) ? HERE : (source + 1) * this.#slots.length + index,
+      source: slots.includes(slot) ? CURRENT_POSITION : (source + 1) * this.#slots.length + index,
     }));
   }
 
-  readonly #addressOf = (place: number): Address => (place === HERE ? 0 : this.places + place * 4);
+  readonly #addressOf = (register: number): Address =>
+    register === CURRENT_POSITION ? 0 : this.registers + register * 4;
 }
 
 /** Sequentializes parallel moves, breaking cycles with the `spare` register. */
-function inOrder(moves: readonly Move[], spare: number): readonly Move[] {
+function sequentialize(moves: readonly Move[], spare: number): readonly Move[] {
   const ordered: Move[] = [];
   let pending = [...moves];
   while (pending.length > 0) {

@@ -32,9 +32,9 @@ export function textDerivationStep(context: FieldContext, derivation: TextDeriva
     }
     case "blanks": {
       const out = context.newColumn(derivation.field, "string").vector;
-      const room = context.newBuffer();
+      const buffer = context.newBuffer();
       const hasPlus = derivation.plus ? 1 : 0;
-      return (rows) => call.decodeSpaces(from, hasPlus, room(Number(call.stringBytes(from, rows))), out, rows);
+      return (rows) => call.decodeSpaces(from, hasPlus, buffer(Number(call.stringBytes(from, rows))), out, rows);
     }
     case "date-time": {
       const clock = context.columnOf(derivation.clock).vector;
@@ -45,9 +45,9 @@ export function textDerivationStep(context: FieldContext, derivation: TextDeriva
     }
     case "total": {
       const out = context.newColumn(derivation.field, derivation.type).vector;
-      const isWhole = derivation.type === "i64" ? 1 : 0;
+      const isInteger = derivation.type === "i64" ? 1 : 0;
       return (rows, failures) => {
-        failures.malformedFields += call.sumLists(from, isWhole, batch.live, out, rows);
+        failures.malformedFields += call.sumLists(from, isInteger, batch.live, out, rows);
       };
     }
     case "labelled": {

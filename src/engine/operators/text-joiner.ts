@@ -23,7 +23,7 @@ export class TextJoiner implements RowJoiner {
   readonly #columns: FieldColumns;
   readonly #join: Address;
   readonly #raw: Address;
-  #room: { readonly address: Address; readonly sizeBytes: number };
+  #buffer: { readonly address: Address; readonly sizeBytes: number };
 
   constructor(batch: Batch, { wrapper, streams, part, begins }: RecordJoin, reachBytes = WRAPPED_REACH_BYTES) {
     this.reachBytes = reachBytes;
@@ -38,9 +38,9 @@ export class TextJoiner implements RowJoiner {
     };
     this.#columns = new FieldColumns(batch, format, names);
     this.#raw = batch.allocateSpans();
-    this.#room = memory.allocate(SLACK_BYTES);
+    this.#buffer = memory.allocate(SLACK_BYTES);
     this.#join = memory.allocate(TEXT_JOIN.sizeBytes).address;
-    assert(streams.length <= KEYS.length, "a wrapper tells streams apart by a few fields");
+    assert(streams.length <= KEYS.length, "a wrapper identifies streams by at most four fields");
     const columnOf = (name: string | undefined): VectorAddress =>
       name === undefined ? 0 : this.#columns.column(name, "string").vector;
     this.#set(TEXT_JOIN.raw, this.#raw);
@@ -62,7 +62,7 @@ export class TextJoiner implements RowJoiner {
     bytes.copyWithin(this.#raw, lines, lines + rows * LINE_BYTES);
     this.#columns.run(rows, noFailures());
     const first = rows === 0 ? at.next : kernels.memory.view.getUint32(this.#raw, true);
-    this.#makeRoom(2 * (at.next - first) + rows * SPAN_BYTES + SLACK_BYTES);
+    this.#ensureCapacity(2 * (at.next - first) + rows * SPAN_BYTES + SLACK_BYTES);
     this.#set(TEXT_JOIN.rangeStart, Math.max(0, at.rangeStart));
     this.#set(TEXT_JOIN.rangeEnd, at.rangeEnd);
     this.#set(TEXT_JOIN.next, at.next);
@@ -79,10 +79,10 @@ export class TextJoiner implements RowJoiner {
     };
   }
 
-  #makeRoom(neededBytes: number): void {
+  #ensureCapacity(neededBytes: number): void {
     const { memory } = this.#batch.kernels;
-    if (neededBytes > this.#room.sizeBytes) this.#room = memory.allocate(2 ** Math.ceil(Math.log2(neededBytes)));
-    this.#set(TEXT_JOIN.buffer, this.#room.address);
+    if (neededBytes > this.#buffer.sizeBytes) this.#buffer = memory.allocate(2 ** Math.ceil(Math.log2(neededBytes)));
+    this.#set(TEXT_JOIN.buffer, this.#buffer.address);
   }
 
   #set(offset: number, value: number): void {

@@ -4,36 +4,36 @@ import type { Address } from "../kernels/kernel-exports.js";
 import type { TimeSpan } from "../plan-time.js";
 import type { Batch, Column } from "./batch.js";
 
-const NO_LEAST = 2n ** 63n - 1n;
-const NO_MOST = -(2n ** 63n);
+const INITIAL_MIN = 2n ** 63n - 1n;
+const INITIAL_MAX = -(2n ** 63n);
 const MAX_OFFSET = 8;
 
 export class ZoneMapBuilder {
   readonly #batch: Batch;
   readonly #time: Column;
   readonly #bounds: Address;
-  #isOn = false;
+  #isEnabled = false;
   /** Number of malformed fields since {@link begin}. */
   malformedFields = 0;
 
   constructor(batch: Batch, time: Column) {
     this.#batch = batch;
     this.#time = time;
-    this.#bounds = batch.storeIntegers([NO_LEAST, NO_MOST]);
+    this.#bounds = batch.storeIntegers([INITIAL_MIN, INITIAL_MAX]);
   }
 
   /** Starts a new range. Times are tracked only if `isEnabled`. */
-  begin(isWanted: boolean): void {
-    this.#isOn = isWanted;
+  begin(isEnabled: boolean): void {
+    this.#isEnabled = isEnabled;
     const { view } = this.#batch.kernels.memory;
-    view.setBigInt64(this.#bounds, NO_LEAST, true);
-    view.setBigInt64(this.#bounds + MAX_OFFSET, NO_MOST, true);
+    view.setBigInt64(this.#bounds, INITIAL_MIN, true);
+    view.setBigInt64(this.#bounds + MAX_OFFSET, INITIAL_MAX, true);
     this.malformedFields = 0;
   }
 
   /** Adds the first `rows` rows of the batch. Call it before any filter. */
-  note(rows: number): void {
-    if (!this.#isOn) return;
+  add(rows: number): void {
+    if (!this.#isEnabled) return;
     const { kernels, live } = this.#batch;
     kernels.call.widenBounds(this.#time.vector, live, this.#bounds, rows);
   }

@@ -200,7 +200,7 @@ test("The kernel widens bounds to the live values that are there, as a loop over
           bytes[view.getUint32(column.vector + VECTOR.nulls, true) + index] = isNull ? 1 : 0;
           bytes[batch.live + index] = isLive ? 1 : 0;
         }
-        watch.note(rows.length);
+        watch.add(rows.length);
       }
       const values = batches.flat().flatMap(({ value, isNull, isLive }) => (isLive && !isNull ? [value] : []));
       const sorted = values.sort((left, right) => (left < right ? -1 : 1));

@@ -7,35 +7,35 @@ import { argumentOf, type CallCompiler, type Compilation } from "./call-compiler
 import { compileRemembered } from "./remembered.js";
 
 const V4_BITS = 32;
-const USUAL_V4_BITS = 24;
+const DEFAULT_V4_BITS = 24;
 /** Maximum size of an IPv4 network as the kernel writes it. */
 const MAX_NETWORK_BYTES = 20;
 
 function compileNetwork(compiler: Compilation, call: CallExpression): Column {
-  const [address, written] = call.arguments;
-  const given = written?.kind === "literal" && written.value !== null ? Number(written.value) : -1;
-  const bits = Math.min(V4_BITS, written === undefined ? USUAL_V4_BITS : given);
+  const [address, bitsArgument] = call.arguments;
+  const given = bitsArgument?.kind === "literal" && bitsArgument.value !== null ? Number(bitsArgument.value) : -1;
+  const bits = Math.min(V4_BITS, bitsArgument === undefined ? DEFAULT_V4_BITS : given);
   if (address?.kind === "literal" || bits < 0) return compileRemembered(compiler, call);
   const { batch } = compiler;
   const { call: kernels } = batch.kernels;
   const text = compiler.compile(argumentOf(call, 0));
-  const [out, others] = [batch.newColumn("string"), batch.newColumn("string")];
-  const room = new BatchRoom(batch);
-  let otherRows = 0;
+  const [out, fallback] = [batch.newColumn("string"), batch.newColumn("string")];
+  const buffer = new BatchRoom(batch);
+  let fallbackRows = 0;
   compiler.addStep((rows) => {
-    const target = room.take((rows + 1) * MAX_NETWORK_BYTES);
-    otherRows = kernels.writeNetworks(text.vector, batch.live, bits, target, out.vector, others.vector, rows);
+    const target = buffer.take((rows + 1) * MAX_NETWORK_BYTES);
+    fallbackRows = kernels.writeNetworks(text.vector, batch.live, bits, target, out.vector, fallback.vector, rows);
   });
   const rest = compileRemembered(
     {
       batch,
-      compile: () => others,
-      addStep: (step) => compiler.addStep((rows, failures) => (otherRows === 0 ? undefined : step(rows, failures))),
+      compile: () => fallback,
+      addStep: (step) => compiler.addStep((rows, failures) => (fallbackRows === 0 ? undefined : step(rows, failures))),
     },
     call,
   );
   compiler.addStep((rows) => {
-    if (otherRows > 0) kernels.coalesceWide(out.vector, rest.vector, out.vector, rows);
+    if (fallbackRows > 0) kernels.coalesceWide(out.vector, rest.vector, out.vector, rows);
   });
   return out;
 }

@@ -4,7 +4,7 @@ import type { Address } from "../../kernels/kernel-exports.js";
 import type { Region } from "../../kernels/linear-memory.js";
 import type { Batch } from "../batch.js";
 
-const FIRST_ROOM_BYTES = 64 * 1024;
+const INITIAL_BYTES = 64 * 1024;
 
 export class BatchRoom {
   readonly #batch: Batch;
@@ -12,7 +12,7 @@ export class BatchRoom {
 
   constructor(batch: Batch) {
     this.#batch = batch;
-    this.#region = batch.kernels.memory.allocate(FIRST_ROOM_BYTES);
+    this.#region = batch.kernels.memory.allocate(INITIAL_BYTES);
   }
 
   /** Returns the address of at least `sizeBytes` bytes. Invalidates the result of the previous call. */

@@ -27,6 +27,6 @@ export function unsupportedTypes(call: CallExpression): PlanError {
   const types = call.arguments.map((argument) => argument.type).join(", ");
   return new PlanError(
     "unsupported-type",
-    `${call.function}(${types}) → ${call.type} cannot be computed for every row yet`,
+    `${call.function}(${types}) → ${call.type} is not supported in per-row expressions`,
   );
 }

@@ -17,9 +17,9 @@ const MAX_INTEGER_BYTES = 20;
 
 function writeIntegers(compiler: Compilation, integers: Column): Column {
   const out = compiler.batch.newColumn("string");
-  const room = new BatchRoom(compiler.batch);
+  const buffer = new BatchRoom(compiler.batch);
   compiler.addStep((rows) => {
-    const target = room.take(BATCH_ROWS * MAX_INTEGER_BYTES);
+    const target = buffer.take(BATCH_ROWS * MAX_INTEGER_BYTES);
     compiler.batch.kernels.call.writeIntegers(integers.vector, target, out.vector, rows);
   });
   return out;
@@ -43,11 +43,11 @@ function writeTimes(compiler: Compilation, call: CallExpression, time: Expressio
 function compileCast(compiler: Compilation, call: CallExpression): Column {
   const { batch } = compiler;
   const kernels = batch.kernels.call;
-  const written = argumentOf(call, 0);
-  if (call.type === "string" && written.type === "timestamp") return writeTimes(compiler, call, written);
-  if (call.type === "string" && written.type === "i64") return writeIntegers(compiler, compiler.compile(written));
+  const argument = argumentOf(call, 0);
+  if (call.type === "string" && argument.type === "timestamp") return writeTimes(compiler, call, argument);
+  if (call.type === "string" && argument.type === "i64") return writeIntegers(compiler, compiler.compile(argument));
   if (!hasKernel(call)) return compileRemembered(compiler, call);
-  const from = compiler.compile(written);
+  const from = compiler.compile(argument);
   if (from.type === call.type) return from;
   if (isInteger(from.type) && isInteger(call.type)) return { type: call.type, vector: from.vector };
   const out = batch.newColumn(call.type);

@@ -23,10 +23,10 @@ interface StoredTable {
 const stored = new WeakMap<Batch, Map<CountryTable, StoredTable>>();
 
 function storeTable(batch: Batch, table: CountryTable): StoredTable {
-  const ofBatch = stored.get(batch) ?? new Map<CountryTable, StoredTable>();
-  stored.set(batch, ofBatch);
-  const known = ofBatch.get(table);
-  if (known !== undefined) return known;
+  const tables = stored.get(batch) ?? new Map<CountryTable, StoredTable>();
+  stored.set(batch, tables);
+  const cached = tables.get(table);
+  if (cached !== undefined) return cached;
   const { memory, call } = batch.kernels;
   const count = table.v4Countries.length;
   const codes = batch.storeSpans(table.codes.map((code) => Buffer.from(code ?? "")));
@@ -40,27 +40,27 @@ function storeTable(batch: Batch, table: CountryTable): StoredTable {
   memory.bytes.set(table.v4Planes, planes.address);
   call.decodeCountryTable(found.address, planes.address, count);
   memory.release(planes);
-  ofBatch.set(table, found);
+  tables.set(table, found);
   return found;
 }
 
 function compileCountry(compiler: Compilation, call: CallExpression): Column {
   const { batch } = compiler;
   const addresses = compiler.compile(argumentOf(call, 0));
-  const own = call.arguments[1];
-  const table = countryTable(own === undefined ? undefined : literalText(own, call.function));
+  const tableArgument = call.arguments[1];
+  const table = countryTable(tableArgument === undefined ? undefined : literalText(tableArgument, call.function));
   const { address, codes } = storeTable(batch, table);
   const out = { ...batch.newColumn("string"), isInterned: true };
-  const others = batch.storeWords(new Array<number>(BATCH_ROWS).fill(0));
+  const fallback = batch.storeWords(new Array<number>(BATCH_ROWS).fill(0));
   compiler.addStep((rows) => {
-    const count = batch.kernels.call.findCountries(addresses.vector, address, out.vector, others, rows);
+    const count = batch.kernels.call.findCountries(addresses.vector, address, out.vector, fallback, rows);
     for (let index = 0; index < count; index += 1)
-      placeOther(batch, others + index * 4, { addresses, out, codes, table });
+      lookUpFallback(batch, fallback + index * 4, { addresses, out, codes, table });
   });
   return out;
 }
 
-interface Placing {
+interface FallbackContext {
   readonly addresses: Column;
   readonly out: Column;
   readonly codes: Address;
@@ -68,16 +68,16 @@ interface Placing {
 }
 
 /** Looks up one row's country in JavaScript. `entry` is the address of its row number. */
-function placeOther({ kernels }: Batch, entry: Address, { addresses, out, codes, table }: Placing): void {
+function lookUpFallback({ kernels }: Batch, entry: Address, { addresses, out, codes, table }: FallbackContext): void {
   const { view, texts, bytes } = kernels.memory;
   const row = view.getUint32(entry, true);
-  const [valuesOf, strideOf] = [VECTOR.values, VECTOR.stride];
+  const [valuesOffset, strideOffset] = [VECTOR.values, VECTOR.stride];
   const from =
-    view.getUint32(addresses.vector + valuesOf, true) + row * view.getUint32(addresses.vector + strideOf, true);
+    view.getUint32(addresses.vector + valuesOffset, true) + row * view.getUint32(addresses.vector + strideOffset, true);
   const start = view.getUint32(from, true);
   const code = countryOf(texts.toString("utf8", start, start + view.getUint32(from + 4, true)), table);
   if (code === null) return;
-  const to = view.getUint32(out.vector + valuesOf, true) + row * SPAN_BYTES;
+  const to = view.getUint32(out.vector + valuesOffset, true) + row * SPAN_BYTES;
   view.setBigUint64(to, view.getBigUint64(codes + table.codes.indexOf(code) * SPAN_BYTES, true), true);
   bytes[view.getUint32(out.vector + VECTOR.nulls, true) + row] = 0;
 }

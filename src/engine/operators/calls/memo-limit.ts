@@ -6,13 +6,13 @@
 const MIN_RESULTS = 1 << 12;
 const MAX_RESULTS = 1 << 17;
 /** Minimum projected hit rate at the maximum size for growth to be worthwhile. */
-const WORTHWHILE_SHARE = 1 / 4;
+const MIN_HIT_RATE = 1 / 4;
 
 export class MemoLimit {
   #results = MIN_RESULTS;
   /** Lookups and hits since the last {@link grow} call. */
   #rows = 0;
-  #found = 0;
+  #hits = 0;
 
   /** Number of results that the memo may hold before {@link grow} must be called. */
   get results(): number {
@@ -20,9 +20,9 @@ export class MemoLimit {
   }
 
   /** Records a batch's lookups and hits. */
-  note(rows: number, found: number): void {
+  record(rows: number, hits: number): void {
     this.#rows += rows;
-    this.#found += found;
+    this.#hits += hits;
   }
 
   /**
@@ -31,12 +31,12 @@ export class MemoLimit {
    * maximum.
    */
   grow(): boolean {
-    const foundWithMost = (this.#found * MAX_RESULTS) / this.#results;
-    const isWorthwhile = foundWithMost >= WORTHWHILE_SHARE * this.#rows;
+    const projectedHits = (this.#hits * MAX_RESULTS) / this.#results;
+    const isWorthwhile = projectedHits >= MIN_HIT_RATE * this.#rows;
     const before = this.#results;
     this.#results = isWorthwhile ? Math.min(MAX_RESULTS, 2 * before) : MIN_RESULTS;
     this.#rows = 0;
-    this.#found = 0;
+    this.#hits = 0;
     return this.#results > before;
   }
 }

@@ -29,7 +29,10 @@ const SLOT_SEED = 0x9e37_79b9_7f4a_7c15n;
 export function compileRemembered(compiler: Compilation, call: CallExpression): Column {
   const definition = scalarFunction(call.function);
   if (definition === undefined) {
-    throw new PlanError("unsupported-function", `The function ${call.function} cannot be computed for every row yet`);
+    throw new PlanError(
+      "unsupported-function",
+      `The function ${call.function} is not supported in per-row expressions`,
+    );
   }
   const { batch } = compiler;
   const varying = call.arguments.filter((argument) => argument.kind !== "literal");
@@ -44,12 +47,12 @@ export function compileRemembered(compiler: Compilation, call: CallExpression): 
   };
   const lookup = compileGroupLookup(compiler, table, columns, batch.selection);
   const out = batch.newColumn(call.type);
-  const results = new RememberedResults(batch, table, schema, call, definition);
+  const results = new MemoizedResults(batch, table, schema, call, definition);
   compiler.addStep((rows, failures) => results.fill(rows, failures, lookup, out));
   return out;
 }
 
-class RememberedResults {
+class MemoizedResults {
   readonly #batch: Batch;
   readonly #table: GroupTable;
   readonly #schema: RowSchema;
@@ -57,7 +60,7 @@ class RememberedResults {
   readonly #types: CallTypes;
   /** Each argument is a constant or the index of a key column. */
   readonly #arguments: readonly ({ readonly constant: Value } | { readonly key: number })[];
-  readonly #texts: TextRoom;
+  readonly #texts: StringArena;
   readonly #limit = new MemoLimit();
 
   constructor(batch: Batch, table: GroupTable, schema: RowSchema, call: CallExpression, definition: ScalarFunction) {
@@ -72,7 +75,7 @@ class RememberedResults {
       key += 1;
       return { key };
     });
-    this.#texts = new TextRoom(batch.kernels.memory);
+    this.#texts = new StringArena(batch.kernels.memory);
   }
 
   /** Fills `out` for the live rows of the batch. */
@@ -86,9 +89,9 @@ class RememberedResults {
     }
     const count = call.selectLive(live, rows, selection);
     if (count > 0) lookup(count);
-    const unknown = call.listUncomputed(groups, count, sources);
-    this.#limit.note(count, count - unknown);
-    if (unknown > 0) this.#compute(sources, unknown);
+    const uncomputed = call.listUncomputed(groups, count, sources);
+    this.#limit.record(count, count - uncomputed);
+    if (uncomputed > 0) this.#compute(sources, uncomputed);
     const isBool = out.type === "bool" ? 1 : 0;
     const malformed = call.loadMemoizedResults(groups, 0, selection, count, isBool, out.vector, rows);
     failures.malformedFields += malformed;
@@ -140,12 +143,12 @@ function isMalformed(conversion: string, value: Value | undefined): boolean {
   return conversion === "cast" || (conversion === "quantity" && !isPlaceholder(String(value)));
 }
 
-const ROOM_BYTES = 256 * 1024;
+const ARENA_BLOCK_BYTES = 256 * 1024;
 /** Maximum UTF-8 size of one UTF-16 code unit. */
 const MAX_UNIT_BYTES = 3;
 
 /** An arena for strings in kernel memory, freed all at once. */
-class TextRoom {
+class StringArena {
   readonly #memory: LinearMemory;
   readonly #regions: Region[] = [];
   #current = 0;
@@ -157,10 +160,10 @@ class TextRoom {
   }
 
   store(text: string): { readonly address: number; readonly length: number } {
-    const most = text.length * MAX_UNIT_BYTES;
-    const address = this.#reserve(most);
-    const length = this.#memory.texts.write(text, address, most, "utf8");
-    this.#used -= most - length;
+    const maxBytes = text.length * MAX_UNIT_BYTES;
+    const address = this.#reserve(maxBytes);
+    const length = this.#memory.texts.write(text, address, maxBytes, "utf8");
+    this.#used -= maxBytes - length;
     this.usedBytes += length;
     return { address, length };
   }
@@ -178,7 +181,7 @@ class TextRoom {
     }
     let region = this.#regions[this.#current];
     if (region === undefined) {
-      region = this.#memory.allocate(Math.max(ROOM_BYTES, length));
+      region = this.#memory.allocate(Math.max(ARENA_BLOCK_BYTES, length));
       this.#regions.push(region);
     }
     const address = region.address + this.#used;

@@ -32,33 +32,33 @@ export function storePositions(batch: Batch, positions: Positions, literal: Requ
   ]);
 }
 
-const LITERAL_PLACE = { none: 0, anywhere: 1, atStart: 2 } as const;
+const LITERAL_MODE = { none: 0, anywhere: 1, atStart: 2 } as const;
 
 /** Stores the `Dfa` structure in assembly/regex.ts. */
 export function storeAutomaton(batch: Batch, automaton: Automaton, literal: RequiredLiteral | undefined): number {
   const { classes, classCount, transitions, start, matchesAtEnd } = automaton;
   const literalBytes = new TextEncoder().encode(literal?.text);
-  const known = literal?.isAtStart === true ? LITERAL_PLACE.atStart : LITERAL_PLACE.anywhere;
-  const place = literalBytes.length === 0 ? LITERAL_PLACE.none : known;
-  const waiting = waitingState(automaton);
+  const literalMode = literal?.isAtStart === true ? LITERAL_MODE.atStart : LITERAL_MODE.anywhere;
+  const mode = literalBytes.length === 0 ? LITERAL_MODE.none : literalMode;
+  const idle = idleState(automaton);
   return batch.storeWords([
     batch.storeBytes(classes),
     batch.storeBytes(new Uint8Array(transitions.buffer, transitions.byteOffset, transitions.byteLength)),
     classCount,
     start,
     batch.storeBytes(matchesAtEnd),
-    place,
+    mode,
     batch.storeBytes(literalBytes),
     literalBytes.length,
-    waiting?.state ?? DEAD_STATE,
-    batch.storeBytes(Uint8Array.from(waiting?.exits ?? [0, 0, 0])),
+    idle?.state ?? DEAD_STATE,
+    batch.storeBytes(Uint8Array.from(idle?.exits ?? [0, 0, 0])),
   ]);
 }
 
 const MAX_EXITS = 3;
 
 /** Returns the state in which the DFA idles until a match starts, if at most three byte values leave that state. */
-function waitingState(automaton: Automaton): { readonly state: number; readonly exits: readonly number[] } | undefined {
+function idleState(automaton: Automaton): { readonly state: number; readonly exits: readonly number[] } | undefined {
   const { classes, classCount, transitions, start } = automaton;
   const next = (state: number, byte: number): number => transitions[state * classCount + (classes[byte] ?? 0)] ?? 0;
   // A byte that is invalid in UTF-8 cannot start a match, so it leads to the idle state.

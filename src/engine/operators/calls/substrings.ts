@@ -17,9 +17,9 @@ function constantOf(expression: Expression | undefined): string | undefined {
 }
 
 /** Returns an integer literal that is small enough for position arithmetic not to overflow. */
-function placeOf(expression: Expression | undefined): number | undefined {
-  const place = Number(constantOf(expression));
-  return Math.abs(place) < END / 4 ? place : undefined;
+function positionOf(expression: Expression | undefined): number | undefined {
+  const position = Number(constantOf(expression));
+  return Math.abs(position) < END / 4 ? position : undefined;
 }
 
 /** Adds a step that transforms the call's first argument into a new string column. */
@@ -54,7 +54,7 @@ const trimming =
 function compileSplit(compiler: Compilation, call: CallExpression): Column {
   const { batch } = compiler;
   const separator = new TextEncoder().encode(constantOf(call.arguments[1]));
-  const number = placeOf(call.arguments[2]);
+  const number = positionOf(call.arguments[2]);
   if (separator.length === 0 || number === undefined) return compileRemembered(compiler, call);
   const stored = batch.storeBytes(separator);
   return addTextStep(compiler, call, (text, out, rows) =>
@@ -71,13 +71,13 @@ function compileReplace(compiler: Compilation, call: CallExpression): Column {
   const [storedFrom, storedTo] = [from, to].map((bytes) => batch.storeBytes(bytes)) as [number, number];
   const text = repaired(compiler, compiler.compile(argumentOf(call, 0)));
   const out = batch.newColumn("string");
-  const room = new BatchRoom(batch);
+  const buffer = new BatchRoom(batch);
   const { call: kernels } = batch.kernels;
   compiler.addStep((rows) => {
     const growth = to.length - from.length;
     const added =
       growth > 0 ? Number(kernels.countOccurrences(text.vector, storedFrom, from.length, rows)) * growth : 0;
-    const target = room.take(Number(kernels.stringBytes(text.vector, rows)) + added);
+    const target = buffer.take(Number(kernels.stringBytes(text.vector, rows)) + added);
     kernels.replaceOccurrences(text.vector, storedFrom, from.length, storedTo, to.length, target, out.vector, rows);
   });
   return out;
@@ -94,8 +94,8 @@ function compileTranslate(compiler: Compilation, call: CallExpression): Column {
   }
   const map = Uint8Array.from({ length: ASCII }, (_, code) => code);
   // The first occurrence of a character takes precedence.
-  for (let place = from.length - 1; place >= 0; place -= 1) {
-    map[from.charCodeAt(place)] = place < to.length ? to.charCodeAt(place) : DROPPED;
+  for (let position = from.length - 1; position >= 0; position -= 1) {
+    map[from.charCodeAt(position)] = position < to.length ? to.charCodeAt(position) : DROPPED;
   }
   const stored = batch.storeBytes(map);
   const text = compiler.compile(argumentOf(call, 0));
@@ -108,7 +108,7 @@ function compileTranslate(compiler: Compilation, call: CallExpression): Column {
   );
 }
 
-function compileLocation(compiler: Compilation, call: CallExpression): Column {
+function compileStrpos(compiler: Compilation, call: CallExpression): Column {
   const text = repaired(compiler, compiler.compile(argumentOf(call, 0)));
   const part = repaired(compiler, compiler.compile(argumentOf(call, 1)));
   const out = compiler.batch.newColumn("i64");
@@ -116,28 +116,28 @@ function compileLocation(compiler: Compilation, call: CallExpression): Column {
   return out;
 }
 
-type Places = readonly [from: number, to: number];
+type Bounds = readonly [from: number, to: number];
 
 /**
  * Compiles a function as a slice of code points. `boundsOf` returns undefined if the call cannot be expressed as a
  * slice.
  */
 const slicing =
-  (placesOf: (first: number, second?: number) => Places | undefined): CallCompiler =>
+  (boundsOf: (first: number, second?: number) => Bounds | undefined): CallCompiler =>
   (compiler, call) => {
-    const [first, second] = call.arguments.slice(1).map(placeOf);
-    const isKnown = first !== undefined && (second !== undefined || call.arguments.length < 3);
-    const places = isKnown ? placesOf(first, second) : undefined;
-    if (places === undefined) return compileRemembered(compiler, call);
-    return sliceColumn(compiler, compiler.compile(argumentOf(call, 0)), ...places);
+    const [first, second] = call.arguments.slice(1).map(positionOf);
+    const isConstant = first !== undefined && (second !== undefined || call.arguments.length < 3);
+    const bounds = isConstant ? boundsOf(first, second) : undefined;
+    if (bounds === undefined) return compileRemembered(compiler, call);
+    return sliceColumn(compiler, compiler.compile(argumentOf(call, 0)), ...bounds);
   };
 
-const leftPlaces = (count: number): Places => [0, count];
+const leftBounds = (count: number): Bounds => [0, count];
 
-const rightPlaces = (count: number): Places => (count === 0 ? [0, 0] : [-count, END]);
+const rightBounds = (count: number): Bounds => (count === 0 ? [0, 0] : [-count, END]);
 
 /** As in DuckDB, start 0 is the position before the first character, and a negative start counts from the end. */
-function substringPlaces(start: number, length?: number): Places | undefined {
+function substringBounds(start: number, length?: number): Bounds | undefined {
   if (length === undefined) return [start > 0 ? start - 1 : start, END];
   if (length < 0) return undefined;
   if (start > 0) return [start - 1, start - 1 + length];
@@ -147,9 +147,9 @@ function substringPlaces(start: number, length?: number): Places | undefined {
 
 function compileReverse(compiler: Compilation, call: CallExpression): Column {
   const { kernels } = compiler.batch;
-  const room = new BatchRoom(compiler.batch);
+  const buffer = new BatchRoom(compiler.batch);
   return addTextStep(compiler, call, (text, out, rows) => {
-    const target = room.take(MAX_REVERSED_BYTES * Number(kernels.call.stringBytes(text.vector, rows)));
+    const target = buffer.take(MAX_REVERSED_BYTES * Number(kernels.call.stringBytes(text.vector, rows)));
     kernels.call.reverseStrings(text.vector, target, out.vector, rows);
   });
 }
@@ -164,14 +164,14 @@ function compileStrlen(compiler: Compilation, call: CallExpression): Column {
 
 /** `concat` treats NULL as an empty string. */
 function compileConcat(compiler: Compilation, call: CallExpression): Column {
-  const nothing: Expression = { kind: "literal", type: "string", value: "" };
+  const empty: Expression = { kind: "literal", type: "string", value: "" };
   const textCall = (name: string, ...parts: readonly Expression[]): Expression => ({
     kind: "call",
     type: "string",
     function: name,
     arguments: parts,
   });
-  const parts = call.arguments.map((part) => textCall("coalesce", part, nothing));
+  const parts = call.arguments.map((part) => textCall("coalesce", part, empty));
   return compiler.compile(parts.reduce((joined, part) => textCall("join", joined, part)));
 }
 
@@ -180,13 +180,13 @@ export const SUBSTRINGS: Readonly<Record<string, CallCompiler>> = {
   ltrim: trimming(1),
   rtrim: trimming(2),
   split_part: compileSplit,
-  left: slicing(leftPlaces),
-  right: slicing(rightPlaces),
-  substring: slicing(substringPlaces),
+  left: slicing(leftBounds),
+  right: slicing(rightBounds),
+  substring: slicing(substringBounds),
   reverse: compileReverse,
   replace: compileReplace,
   translate: compileTranslate,
-  strpos: compileLocation,
+  strpos: compileStrpos,
   strlen: compileStrlen,
   concat: compileConcat,
 };

@@ -9,9 +9,11 @@ import type { Compilation } from "./call-compiler.js";
 export function joinColumns(compiler: Compilation, left: Column, right: Column): Column {
   const kernels = compiler.batch.kernels.call;
   const out = compiler.batch.newColumn("string");
-  const room = new BatchRoom(compiler.batch);
+  const buffer = new BatchRoom(compiler.batch);
   compiler.addStep((rows) => {
-    const target = room.take(Number(kernels.stringBytes(left.vector, rows) + kernels.stringBytes(right.vector, rows)));
+    const target = buffer.take(
+      Number(kernels.stringBytes(left.vector, rows) + kernels.stringBytes(right.vector, rows)),
+    );
     kernels.joinStrings(left.vector, right.vector, target, out.vector, rows);
   });
   return out;
@@ -35,11 +37,11 @@ export function repaired(compiler: Compilation, text: Column): Column {
   const { batch } = compiler;
   const { call } = batch.kernels;
   const out = batch.newColumn("string");
-  const room = new BatchRoom(batch);
+  const buffer = new BatchRoom(batch);
   compiler.addStep((rows) => {
-    const brokenBytes = Number(call.illFormedBytes(text.vector, rows));
-    if (brokenBytes === 0) call.copyWide(text.vector, out.vector, rows);
-    else call.repairStrings(text.vector, room.take(MAX_REPAIRED_BYTES * brokenBytes), out.vector, rows);
+    const invalidBytes = Number(call.illFormedBytes(text.vector, rows));
+    if (invalidBytes === 0) call.copyWide(text.vector, out.vector, rows);
+    else call.repairStrings(text.vector, buffer.take(MAX_REPAIRED_BYTES * invalidBytes), out.vector, rows);
   });
   return out;
 }
@@ -51,16 +53,16 @@ export function repaired(compiler: Compilation, text: Column): Column {
 export function rewrittenColumn(
   compiler: Compilation,
   text: Column,
-  roomOf: (textBytes: number, rows: number) => number,
+  maxBytesOf: (textBytes: number, rows: number) => number,
   write: (text: VectorAddress, target: Address, out: VectorAddress, rows: number) => void,
 ): Column {
   const { batch } = compiler;
-  const whole = repaired(compiler, text);
+  const valid = repaired(compiler, text);
   const out = batch.newColumn("string");
-  const room = new BatchRoom(batch);
+  const buffer = new BatchRoom(batch);
   compiler.addStep((rows) => {
-    const target = room.take(roomOf(Number(batch.kernels.call.stringBytes(whole.vector, rows)), rows));
-    write(whole.vector, target, out.vector, rows);
+    const target = buffer.take(maxBytesOf(Number(batch.kernels.call.stringBytes(valid.vector, rows)), rows));
+    write(valid.vector, target, out.vector, rows);
   });
   return out;
 }

@@ -13,23 +13,23 @@ import { joinColumns } from "./text-columns.js";
 /** A LIKE pattern split at each `%`. */
 interface LikeSegments {
   readonly segments: readonly Uint8Array[];
-  readonly isBoundAtStart: boolean;
-  readonly isBoundAtEnd: boolean;
-  readonly hasAnyPoint: boolean;
+  readonly isAnchoredAtStart: boolean;
+  readonly isAnchoredAtEnd: boolean;
+  readonly hasUnderscore: boolean;
 }
 
 function parseLike(pattern: string): LikeSegments {
   const parts = pattern.split("%");
-  const isBoundAtStart = parts[0] !== "" || parts.length === 1;
-  const isBoundAtEnd = parts.at(-1) !== "" || parts.length === 1;
+  const isAnchoredAtStart = parts[0] !== "" || parts.length === 1;
+  const isAnchoredAtEnd = parts.at(-1) !== "" || parts.length === 1;
   const kept = parts.length === 1 ? parts : parts.filter((part) => part !== "");
   return {
     segments: kept.map((part) =>
       new TextEncoder().encode(part).map((byte) => (byte === 0x5f ? LIKE_ANY_CHARACTER : byte)),
     ),
-    isBoundAtStart,
-    isBoundAtEnd,
-    hasAnyPoint: pattern.includes("_"),
+    isAnchoredAtStart,
+    isAnchoredAtEnd,
+    hasUnderscore: pattern.includes("_"),
   };
 }
 
@@ -37,43 +37,43 @@ function storeLike(batch: Batch, pattern: LikeSegments, ignoresCase: boolean): n
   return batch.storeWords([
     batch.storeSpans(pattern.segments),
     pattern.segments.length,
-    pattern.isBoundAtStart ? 1 : 0,
-    pattern.isBoundAtEnd ? 1 : 0,
+    pattern.isAnchoredAtStart ? 1 : 0,
+    pattern.isAnchoredAtEnd ? 1 : 0,
     ignoresCase ? 1 : 0,
-    ignoresCase || pattern.hasAnyPoint ? 0 : 1,
+    ignoresCase || pattern.hasUnderscore ? 0 : 1,
   ]);
 }
 
-const likeness =
+const like =
   (ignoresCase: boolean): CallCompiler =>
   (compiler, call) => {
     const { batch } = compiler;
     if (argumentOf(call, 1).kind !== "literal") return compileRemembered(compiler, call);
     const text = compiler.compile(argumentOf(call, 0));
-    const written = literalText(argumentOf(call, 1), call.function);
-    if (ignoresCase && hasCaseBeyondAscii(written)) {
+    const source = literalText(argumentOf(call, 1), call.function);
+    if (ignoresCase && hasNonAsciiLetter(source)) {
       throw new PlanError(
         "unsupported-function",
-        `ILIKE '${written}': letters beyond a to z cannot be compared without case yet; use LIKE`,
+        `ILIKE '${source}': case-insensitive matching supports only ASCII letters; use LIKE`,
       );
     }
-    const pattern = storeLike(batch, parseLike(ignoresCase ? written.toLowerCase() : written), ignoresCase);
+    const pattern = storeLike(batch, parseLike(ignoresCase ? source.toLowerCase() : source), ignoresCase);
     const out = batch.newColumn("bool");
     compiler.addStep((rows) => batch.kernels.call.likeStrings(text.vector, pattern, out.vector, rows));
     return out;
   };
 
-const hasCaseBeyondAscii = (text: string): boolean =>
+const hasNonAsciiLetter = (text: string): boolean =>
   Array.from(text).some((point) => point > "\u007f" && point.toLowerCase() !== point.toUpperCase());
 
 const search =
-  (place: number): CallCompiler =>
+  (mode: number): CallCompiler =>
   (compiler, call) => {
     const text = compiler.compile(argumentOf(call, 0));
-    const wanted = compiler.compile(argumentOf(call, 1));
+    const needle = compiler.compile(argumentOf(call, 1));
     const out = compiler.batch.newColumn("bool");
     compiler.addStep((rows) =>
-      compiler.batch.kernels.call.findStrings(place, text.vector, wanted.vector, out.vector, rows),
+      compiler.batch.kernels.call.findStrings(mode, text.vector, needle.vector, out.vector, rows),
     );
     return out;
   };
@@ -91,25 +91,25 @@ const folding =
     const { kernels } = compiler.batch;
     const text = compiler.compile(argumentOf(call, 0));
     const out = compiler.batch.newColumn("string");
-    const room = new BatchRoom(compiler.batch);
+    const buffer = new BatchRoom(compiler.batch);
     compiler.addStep((rows) => {
-      const target = room.take(Number(kernels.call.stringBytes(text.vector, rows)));
+      const target = buffer.take(Number(kernels.call.stringBytes(text.vector, rows)));
       kernels.call.foldCase(text.vector, firstLetter.charCodeAt(0), target, out.vector, rows);
     });
     return out;
   };
 
 /** Compiles `a || b`. */
-const compileJoin: CallCompiler = (compiler, call) =>
+const compileConcatenation: CallCompiler = (compiler, call) =>
   joinColumns(compiler, compiler.compile(argumentOf(call, 0)), compiler.compile(argumentOf(call, 1)));
 
 export const TEXT: Readonly<Record<string, CallCompiler>> = {
-  like: likeness(false),
-  ilike: likeness(true),
+  like: like(false),
+  ilike: like(true),
   contains: search(MATCH_MODE.contains),
   starts_with: search(MATCH_MODE.starts_with),
   ends_with: search(MATCH_MODE.ends_with),
-  join: compileJoin,
+  join: compileConcatenation,
   length: compileLength,
   lower: folding("A"),
   upper: folding("a"),

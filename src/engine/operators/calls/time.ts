@@ -24,7 +24,7 @@ const FIXED_UNITS: ReadonlyMap<string, bigint> = new Map([
 ]);
 /** Weeks start on Monday, and 1970-01-05 was a Monday. */
 const FIRST_MONDAY_MICROS = 4n * MICROS_PER_DAY;
-const MONTHS_OF_UNITS: ReadonlyMap<string, number> = new Map([
+const MONTHS_PER_UNIT: ReadonlyMap<string, number> = new Map([
   ["month", 1],
   ["quarter", 3],
   ["year", 12],
@@ -37,10 +37,10 @@ function compileTruncation(compiler: Compilation, call: CallExpression): Column 
   const time = compiler.compile(argumentOf(call, 1));
   const fixedMicros = FIXED_UNITS.get(unit) ?? 0n;
   const originMicros = unit === "week" ? FIRST_MONDAY_MICROS : 0n;
-  const months = MONTHS_OF_UNITS.get(unit) ?? 0;
+  const months = MONTHS_PER_UNIT.get(unit) ?? 0;
   if (fixedMicros === 0n && months === 0) {
-    const units = [...FIXED_UNITS.keys(), ...MONTHS_OF_UNITS.keys()].join(", ");
-    throw new PlanError("unsupported-function", `date_trunc knows no unit "${unit}"; it knows ${units}`);
+    const units = [...FIXED_UNITS.keys(), ...MONTHS_PER_UNIT.keys()].join(", ");
+    throw new PlanError("unsupported-function", `date_trunc does not support the unit "${unit}"; use one of: ${units}`);
   }
   const out = batch.newColumn("timestamp");
   compiler.addStep((rows) =>
@@ -122,12 +122,12 @@ function compilePart(compiler: Compilation, call: CallExpression): Column {
  * Compiles `strftime(time, format)`. It is memoized by minute, or by day and time of day, which have far fewer distinct
  * values than there are rows.
  */
-function compileTimeText(compiler: Compilation, call: CallExpression): Column {
+function compileStrftime(compiler: Compilation, call: CallExpression): Column {
   const [time, format] = [argumentOf(call, 0), argumentOf(call, 1)];
   if (format.kind !== "literal" || format.value === null) return compileRemembered(compiler, call);
   const pieces = timeFormatPieces(String(format.value));
-  const textOf = (written: string, moment: Expression): Column =>
-    compileRemembered(compiler, { ...call, arguments: [moment, { ...format, value: written }] });
+  const textOf = (pattern: string, moment: Expression): Column =>
+    compileRemembered(compiler, { ...call, arguments: [moment, { ...format, value: pattern }] });
   const unit = pieces.map((piece) => piece.unit).reduce(finerUnit, "day");
   if (pieces.length < 2 || unit === "day" || unit === "hour" || unit === "minute") {
     return textOf(String(format.value), truncated(unit, time));
@@ -138,7 +138,7 @@ function compileTimeText(compiler: Compilation, call: CallExpression): Column {
 }
 
 /** Compiles a function that depends only on the date, memoized by day. */
-const ofDay: CallCompiler = (compiler, call) =>
+const byDay: CallCompiler = (compiler, call) =>
   compileRemembered(compiler, { ...call, arguments: [dayOf(argumentOf(call, 0))] });
 
 /** Compiles `local_time(time, zone, rules)` and its inverse, `moment_of`. */
@@ -169,11 +169,11 @@ export const TIME: Readonly<Record<string, CallCompiler>> = {
   date: compileDate,
   date_trunc: compileTruncation,
   date_part: compilePart,
-  dayname: ofDay,
+  dayname: byDay,
   epoch_us: (compiler, call) => ({ ...compiler.compile(argumentOf(call, 0)), type: "i64" }),
-  monthname: ofDay,
-  last_day: ofDay,
-  strftime: compileTimeText,
+  monthname: byDay,
+  last_day: byDay,
+  strftime: compileStrftime,
   local_time: shifting("localTimes"),
   moment_of: shifting("utcTimes"),
   time_bucket: compileBucket,

@@ -26,22 +26,22 @@ function compilePath(compiler: Compilation, call: CallExpression): Column {
   return out;
 }
 
-const sameRoom = (bytes: number): number => bytes;
+const sameSize = (bytes: number): number => bytes;
 
 function compileParameter(compiler: Compilation, call: CallExpression): Column {
   const { batch } = compiler;
   const [url, name] = [argumentOf(call, 0), argumentOf(call, 1)];
   if (name.kind !== "literal" || name.value === null) return compileRemembered(compiler, call);
-  const wanted = new TextEncoder().encode(String(name.value));
-  const stored = batch.storeBytes(wanted);
+  const nameBytes = new TextEncoder().encode(String(name.value));
+  const stored = batch.storeBytes(nameBytes);
   const { urlParameters } = batch.kernels.call;
-  return rewrittenColumn(compiler, compiler.compile(url), sameRoom, (text, target, out, rows) =>
-    urlParameters(text, stored, wanted.length, target, out, rows),
+  return rewrittenColumn(compiler, compiler.compile(url), sameSize, (text, target, out, rows) =>
+    urlParameters(text, stored, nameBytes.length, target, out, rows),
   );
 }
 
 const compileDecoded: CallCompiler = (compiler, call) =>
-  rewrittenColumn(compiler, compiler.compile(argumentOf(call, 0)), sameRoom, compiler.batch.kernels.call.decodeUrls);
+  rewrittenColumn(compiler, compiler.compile(argumentOf(call, 0)), sameSize, compiler.batch.kernels.call.decodeUrls);
 
 /** Length of an MD5 digest in hexadecimal. */
 const DIGEST_BYTES = 32;
@@ -57,18 +57,18 @@ function compileHost(compiler: Compilation, call: CallExpression): Column {
   // No repair step is needed: `lowerRows` decodes non-ASCII hosts, which also replaces invalid UTF-8.
   const url = compiler.compile(argumentOf(call, 0));
   const out = batch.newColumn("string");
-  const [room, lowered] = [new BatchRoom(batch), new BatchRoom(batch)];
-  const others = batch.storeWords(new Array<number>(BATCH_ROWS).fill(0));
+  const [buffer, lowered] = [new BatchRoom(batch), new BatchRoom(batch)];
+  const fallback = batch.storeWords(new Array<number>(BATCH_ROWS).fill(0));
   compiler.addStep((rows) => {
-    const target = room.take(Number(batch.kernels.call.stringBytes(url.vector, rows)));
-    const count = batch.kernels.call.urlHosts(url.vector, target, out.vector, others, rows);
-    if (count > 0) lowerRows(batch, out, others, count, lowered);
+    const target = buffer.take(Number(batch.kernels.call.stringBytes(url.vector, rows)));
+    const count = batch.kernels.call.urlHosts(url.vector, target, out.vector, fallback, rows);
+    if (count > 0) lowerRows(batch, out, fallback, count, lowered);
   });
   return out;
 }
 
 /** Lowercases the listed rows in JavaScript, which handles non-ASCII letters. */
-function lowerRows({ kernels }: Batch, column: Column, list: Address, count: number, room: BatchRoom): void {
+function lowerRows({ kernels }: Batch, column: Column, list: Address, count: number, buffer: BatchRoom): void {
   const spanOf = (index: number): Address => {
     const { view } = kernels.memory;
     return view.getUint32(column.vector + VECTOR.values, true) + view.getUint32(list + index * 4, true) * SPAN_BYTES;
@@ -78,7 +78,7 @@ function lowerRows({ kernels }: Batch, column: Column, list: Address, count: num
     const start = view.getUint32(spanOf(index), true);
     return Buffer.from(memory.toString("utf8", start, start + view.getUint32(spanOf(index) + 4, true)).toLowerCase());
   });
-  let top = room.take(texts.reduce((sum, { length }) => sum + length, 0));
+  let top = buffer.take(texts.reduce((sum, { length }) => sum + length, 0));
   for (const [index, text] of texts.entries()) {
     const { bytes, view } = kernels.memory;
     bytes.set(text, top);

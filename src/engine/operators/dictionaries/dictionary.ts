@@ -34,8 +34,13 @@ interface DictionaryUse extends StringUse {
  * Lists the rows whose string appears with a different second string or group than last time, and returns their count.
  */
 export type NewPairs = (
-  rows: { readonly others: VectorAddress; readonly groups: Address; readonly age: number; readonly count: number },
-  missed: { readonly rows: Address; readonly places: Address },
+  rows: {
+    readonly others: VectorAddress;
+    readonly groups: Address;
+    readonly generation: number;
+    readonly count: number;
+  },
+  missed: { readonly rows: Address; readonly indexes: Address },
 ) => number;
 
 export class Dictionary {
@@ -51,9 +56,9 @@ export class Dictionary {
   /** Entry addresses, indexed by row. */
   readonly #entries: Address;
   /** Placeholder entry for rows that are not live. Its string and all its results are NULL. */
-  readonly #noEntry: Address;
+  readonly #nullEntry: Address;
   readonly #layout: EntryLayout;
-  #freeAt = 0;
+  #nextSlot = 0;
 
   /** Without `use`, the dictionary only interns strings. */
   constructor(batch: Batch, source: Column, use?: DictionaryUse) {
@@ -64,7 +69,7 @@ export class Dictionary {
     this.#table = new GroupTable(batch.kernels, this.#layout.sizeBytes, SLOT_SEED);
     this.#lookUp = stringLookup(batch, this.#table, source, batch.selection);
     this.#entries = batch.newList();
-    this.#noEntry = batch.storeBytes(new Uint8Array(this.#table.rowBytes(0)).fill(1, ROW.nullMask, ROW.nullMask + 1));
+    this.#nullEntry = batch.storeBytes(new Uint8Array(this.#table.rowBytes(0)).fill(1, ROW.nullMask, ROW.nullMask + 1));
     this.column = { ...batch.newColumn("string"), isInterned: true };
     this.#newStrings = use === undefined || calls.length === 0 ? undefined : new NewStrings(this.#layout, use);
     this.results = calls.map(({ type }) => ({ ...batch.newColumn(type), isInterned: type === "string" }));
@@ -77,15 +82,24 @@ export class Dictionary {
   ownGroups(table: GroupTable, selection: Address, compile: (selection: Address) => GroupLookup): GroupLookup {
     const { kernels, groups } = this.#batch;
     const { call } = kernels;
-    const [entries, offset] = [this.#entries, this.#newNote(OWN_GROUP_BYTES)];
+    const [entries, offset] = [this.#entries, this.#reserveSlot(OWN_GROUP_BYTES)];
     const [found, missedRows, missedIndexes] = [this.#batch.newList(), this.#batch.newList(), this.#batch.newList()];
     const lookUp = compile(missedRows);
     return (count) => {
-      const age = table.emptiedTimes;
-      const missed = call.loadCachedGroups(entries, offset, age, selection, count, found, missedRows, missedIndexes);
+      const generation = table.emptiedTimes;
+      const missed = call.loadCachedGroups(
+        entries,
+        offset,
+        generation,
+        selection,
+        count,
+        found,
+        missedRows,
+        missedIndexes,
+      );
       if (missed > 0) {
         lookUp(missed);
-        call.storeCachedGroups(entries, offset, age, found, missedRows, missedIndexes, groups, missed);
+        call.storeCachedGroups(entries, offset, generation, found, missedRows, missedIndexes, groups, missed);
       }
       call.copyMemory(groups, found, count * 4);
     };
@@ -94,15 +108,15 @@ export class Dictionary {
   /** Reserves a last-pair slot in each entry for one aggregate. */
   newPairs(): NewPairs {
     const { kernels, selection } = this.#batch;
-    const [entries, offset] = [this.#entries, this.#newNote(LAST_PAIR_BYTES)];
-    return ({ others, groups, age, count }, { rows, places }) =>
-      kernels.call.listNewPairs(entries, offset, age, others, groups, selection, count, rows, places);
+    const [entries, offset] = [this.#entries, this.#reserveSlot(LAST_PAIR_BYTES)];
+    return ({ others, groups, generation, count }, { rows, indexes }) =>
+      kernels.call.listNewPairs(entries, offset, generation, others, groups, selection, count, rows, indexes);
   }
 
-  #newNote(sizeBytes: number): number {
-    this.#freeAt += sizeBytes;
-    assert(this.#freeAt <= this.#layout.noteBytes, "a dictionary knows beforehand what plans note of its strings");
-    return this.#freeAt - sizeBytes;
+  #reserveSlot(sizeBytes: number): number {
+    this.#nextSlot += sizeBytes;
+    assert(this.#nextSlot <= this.#layout.slotBytes, "every slot of a dictionary entry was declared in advance");
+    return this.#nextSlot - sizeBytes;
   }
 
   /** Increases whenever the addresses of the strings become invalid. */
@@ -141,10 +155,10 @@ export class Dictionary {
     const searched = call.areAllNull(this.#source.vector, rows) === 0 ? count : Math.min(1, count);
     this.#lookUp(searched);
     if (searched < count) call.repeatEntry(memory.view.getUint32(groups, true), groups, count);
-    if (count < rows) call.repeatEntry(this.#noEntry, this.#entries, rows);
+    if (count < rows) call.repeatEntry(this.#nullEntry, this.#entries, rows);
     call.scatterGroups(selection, groups, count, this.#entries);
     if (this.#newStrings === undefined || this.#table.rowCount === this.#newStrings.count) return;
-    this.#newStrings.compute(sources, call.listNewStrings(groups, searched, this.#layout.known, sources));
+    this.#newStrings.compute(sources, call.listNewStrings(groups, searched, this.#layout.isComputed, sources));
   }
 }
 

@@ -10,26 +10,26 @@ const WORD_BYTES = 8;
 
 /** Offsets are in bytes from the start of the accumulators. */
 export interface EntryLayout {
-  readonly noteBytes: number;
+  readonly slotBytes: number;
   /** One per call, in order. A boolean is stored in its flags and has no `value`. */
   readonly results: readonly { readonly flags: number; readonly value: number | undefined }[];
-  readonly known: number;
+  readonly isComputed: number;
   /** A multiple of 8. */
   readonly sizeBytes: number;
 }
 
 /** `slotBytes` must be a multiple of 8. */
-export function entryLayout(calls: readonly Expression[], noteBytes: number): EntryLayout {
+export function entryLayout(calls: readonly Expression[], slotBytes: number): EntryLayout {
   const wide = calls.filter(({ type }) => type !== "bool");
-  const flags = noteBytes + wide.length * WORD_BYTES;
-  const known = flags + calls.length;
+  const flags = slotBytes + wide.length * WORD_BYTES;
+  const isComputed = flags + calls.length;
   return {
-    noteBytes,
+    slotBytes,
     results: calls.map((call, index) => ({
       flags: flags + index,
-      value: call.type === "bool" ? undefined : noteBytes + wide.indexOf(call) * WORD_BYTES,
+      value: call.type === "bool" ? undefined : slotBytes + wide.indexOf(call) * WORD_BYTES,
     })),
-    known,
-    sizeBytes: calls.length === 0 ? noteBytes : Math.ceil((known + 1) / WORD_BYTES) * WORD_BYTES,
+    isComputed,
+    sizeBytes: calls.length === 0 ? slotBytes : Math.ceil((isComputed + 1) / WORD_BYTES) * WORD_BYTES,
   };
 }

@@ -38,7 +38,7 @@ export class SeenPairs implements SideTableSteps {
   readonly #groups: Address;
   readonly #compute: (count: number, rows: number) => void;
   readonly #steps: readonly Step[];
-  readonly #details: SideTableSteps;
+  readonly #sideSteps: SideTableSteps;
   readonly #found: Address;
   readonly #missedRows: Address;
   readonly #missedIndexes: Address;
@@ -66,39 +66,39 @@ export class SeenPairs implements SideTableSteps {
     this.#missedIndexes = batch.newList();
     this.#selection = batch.newList();
     const argument = batch.newColumn(seen.argument.type);
-    this.#compute = compileOfSelected(batch, seen, argument);
+    this.#compute = compileForSelection(batch, seen, argument);
     const compiler = new ExpressionCompiler(batch, { column: () => argument });
     compiler.define(seen.argument, argument);
-    this.#details = compile(compiler);
+    this.#sideSteps = compile(compiler);
     this.#steps = compiler.takeSteps();
   }
 
-  note(count: number, rows: number): void {
+  captureGroups(count: number, rows: number): void {
     const { kernels, selection, groups } = this.#batch;
     kernels.call.scatterGroups(selection, groups, count, this.#groups);
     this.#rows = rows;
   }
 
   fill(count: number): void {
-    this.#forgetIfVoid();
+    this.#clearIfStale();
     const { kernels, selection, groups } = this.#batch;
     const { call, memory } = kernels;
     const { address } = this.#memo;
     const { vector } = this.#pairs;
-    const before = this.#groups;
+    const rowGroups = this.#groups;
     const [found, missedRows, missedIndexes] = [this.#found, this.#missedRows, this.#missedIndexes];
     const missed = this.#listMissed(count);
     if (missed === 0) return;
     call.copyMemory(this.#selection, selection, count * 4);
     call.copyMemory(selection, missedRows, missed * 4);
-    call.gatherGroups(before, selection, missed, groups);
+    call.gatherGroups(rowGroups, selection, missed, groups);
     this.#compute(missed, this.#rows);
     for (const step of this.#steps) step(this.#rows, noFailures());
-    this.#details.note(missed, this.#rows);
-    this.#details.fill(missed);
+    this.#sideSteps.captureGroups(missed, this.#rows);
+    this.#sideSteps.fill(missed);
     // Any nonzero value marks a pair as seen.
     memory.bytes.fill(1, groups, groups + missed * 4);
-    call.fillKeyMemo(address, before, vector, found, missedRows, missedIndexes, groups, missed);
+    call.fillKeyMemo(address, rowGroups, vector, found, missedRows, missedIndexes, groups, missed);
     call.copyMemory(selection, this.#selection, count * 4);
   }
 
@@ -110,18 +110,18 @@ export class SeenPairs implements SideTableSteps {
     const [first, second] = columns;
     const { address } = this.#memo;
     const { vector } = this.#pairs;
-    const before = this.#groups;
-    const [found, rows, places] = [this.#found, this.#missedRows, this.#missedIndexes];
-    const pairs = { others: second.vector, groups: before, age: this.#emptiedTimes, count };
-    const changed = newPairs?.(pairs, { rows, places });
+    const rowGroups = this.#groups;
+    const [found, rows, indexes] = [this.#found, this.#missedRows, this.#missedIndexes];
+    const pairs = { others: second.vector, groups: rowGroups, generation: this.#emptiedTimes, count };
+    const changed = newPairs?.(pairs, { rows, indexes });
     if (changed === 0) return 0;
     call.pairStrings(first.vector, second.vector, vector, this.#rows);
     return changed === undefined
-      ? call.probeKeyMemo(address, before, vector, selection, count, found, rows, places)
-      : call.reprobeMissed(address, before, vector, found, rows, places, 0, changed);
+      ? call.probeKeyMemo(address, rowGroups, vector, selection, count, found, rows, indexes)
+      : call.reprobeMissed(address, rowGroups, vector, found, rows, indexes, 0, changed);
   }
 
-  #forgetIfVoid(): void {
+  #clearIfStale(): void {
     const emptiedTimes = this.#seen.sources.reduce((sum, source) => sum + source.emptiedTimes, 0);
     if (emptiedTimes !== this.#emptiedTimes) this.#memo.reset();
     this.#emptiedTimes = emptiedTimes;
@@ -132,14 +132,14 @@ export class SeenPairs implements SideTableSteps {
  * Compiles a function that evaluates the argument on the `count` selected rows, as a separate batch. It sets the other
  * rows of `out` to NULL.
  */
-function compileOfSelected(batch: Batch, seen: SeenFields, out: Column): (count: number, rows: number) => void {
+function compileForSelection(batch: Batch, seen: SeenFields, out: Column): (count: number, rows: number) => void {
   const { call, memory } = batch.kernels;
-  const few = new Batch(batch.kernels);
-  const copies = seen.columns.map((from) => ({ from, to: few.newColumn(from.type) }));
-  const compiler = new ExpressionCompiler(few, {
+  const subBatch = new Batch(batch.kernels);
+  const copies = seen.columns.map((from) => ({ from, to: subBatch.newColumn(from.type) }));
+  const compiler = new ExpressionCompiler(subBatch, {
     column: (name) => {
       const copy = copies[seen.fields.findIndex((field) => field.name === name)];
-      assert(copy !== undefined, `the details are of the field ${name}`);
+      assert(copy !== undefined, `the aggregate's argument reads the field ${name}`);
       return copy.to;
     },
   });
@@ -147,7 +147,7 @@ function compileOfSelected(batch: Batch, seen: SeenFields, out: Column): (count:
   const steps = compiler.takeSteps();
   return (count, rows) => {
     for (const { from, to } of copies) call.gatherWide(from.vector, batch.selection, count, to.vector);
-    memory.bytes.fill(1, few.live, few.live + count);
+    memory.bytes.fill(1, subBatch.live, subBatch.live + count);
     for (const step of steps) step(count, noFailures());
     call.scatterWide(computed.vector, batch.selection, count, out.vector, rows);
   };

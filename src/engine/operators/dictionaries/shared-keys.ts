@@ -22,7 +22,7 @@ import { fieldsOf } from "./string-uses.js";
 const MAX_DICTIONARY_BYTES = 20 * 1024 * 1024;
 
 /** IDs have 31 bits. They restart well before they would overflow. */
-const MAX_NUMBERS = 2 ** 30;
+const MAX_IDS = 2 ** 30;
 
 /** Number of a batch's memo misses that are looked up in the first round. */
 const FIRST_MISSED_ROWS = 64;
@@ -34,11 +34,11 @@ export class SharedKeys {
   readonly #dictionaries: Dictionary[];
   readonly #memos: KeyMemo[] = [];
   /** The IDs of each shared key prefix, one u32 per row. */
-  readonly #numbers = new Map<string, Address>();
+  readonly #prefixIds = new Map<string, Address>();
   /** Maps an expression to the dictionary that produces it. */
   readonly #owners: ReadonlyMap<string, Dictionary>;
   /** Number of plans that group by each key. */
-  readonly #users = new Map<string, number>();
+  readonly #useCounts = new Map<string, number>();
 
   /** Adds steps that assign IDs to the shared key prefixes of all live rows. */
   constructor(compiler: Compilation, plans: readonly MapPlan[], owners: ReadonlyMap<string, Dictionary>) {
@@ -47,16 +47,16 @@ export class SharedKeys {
     this.#dictionaries = [...new Set(owners.values())];
     for (const key of plans.flatMap(({ keys }) => keys)) {
       const text = expressionText(key);
-      this.#users.set(text, (this.#users.get(text) ?? 0) + 1);
+      this.#useCounts.set(text, (this.#useCounts.get(text) ?? 0) + 1);
     }
-    const beginnings = plans.flatMap((plan) => {
+    const prefixes = plans.flatMap((plan) => {
       const keys = this.#ordered(plan.keys);
       return keys.slice(1).map((_, index) => keys.slice(0, index + 1));
     });
     const seen = new Set<string>();
-    for (const keys of beginnings) {
+    for (const keys of prefixes) {
       const text = textOf(keys);
-      if (seen.has(text) && !this.#numbers.has(text)) this.#number(compiler, keys);
+      if (seen.has(text) && !this.#prefixIds.has(text)) this.#assignIds(compiler, keys);
       seen.add(text);
     }
   }
@@ -66,16 +66,16 @@ export class SharedKeys {
    */
   keepBounded(): void {
     const full = this.#dictionaries.filter(({ arenaBytes }) => arenaBytes > MAX_DICTIONARY_BYTES);
-    if (full.length === 0 && this.#memos.every(({ numbered }) => numbered <= MAX_NUMBERS)) return;
+    if (full.length === 0 && this.#memos.every(({ nextId: numbered }) => numbered <= MAX_IDS)) return;
     for (const dictionary of full) dictionary.reset();
     for (const memo of this.#memos) memo.reset();
   }
 
   /** Like `compileGroupLookup`, for the keys of one of the plans. */
-  lookup(compiler: Compilation, table: GroupTable, written: readonly Expression[], selection: Address): GroupLookup {
-    const columns = written.map((key) => compiler.compile(key));
+  lookup(compiler: Compilation, table: GroupTable, planKeys: readonly Expression[], selection: Address): GroupLookup {
+    const columns = planKeys.map((key) => compiler.compile(key));
     const [only, second] = columns;
-    const [key] = written;
+    const [key] = planKeys;
     const owner = key === undefined || second !== undefined ? undefined : this.#owners.get(expressionText(key));
     if (owner !== undefined) {
       return owner.ownGroups(table, selection, (missed) => compileGroupLookup(compiler, table, columns, missed));
@@ -87,16 +87,16 @@ export class SharedKeys {
     }
     const { batch } = compiler;
     const { call } = batch.kernels;
-    const keys = this.#ordered(written);
-    const known = keys.findLastIndex((_, index) => this.#numbers.has(textOf(keys.slice(0, index))));
+    const keys = this.#ordered(planKeys);
+    const known = keys.findLastIndex((_, index) => this.#prefixIds.has(textOf(keys.slice(0, index))));
     const comparable = this.#withoutRepeats(keys, Math.max(0, known)).map((column) =>
       column instanceof Dictionary ? column.column : this.#comparable(compiler, compiler.compile(column)),
     );
     const last = comparable.at(-1);
     if (last === undefined) throw new Error("Broken invariant: there are keys");
-    const start = known < 0 ? 0 : (this.#numbers.get(textOf(keys.slice(0, known))) ?? 0);
+    const start = known < 0 ? 0 : (this.#prefixIds.get(textOf(keys.slice(0, known))) ?? 0);
     const between = comparable.slice(0, -1).map((column) => ({ column, memo: this.#newMemo() }));
-    const numbers = between.length === 0 ? start : this.#batch.newList();
+    const ids = between.length === 0 ? start : this.#batch.newList();
     const memo = this.#newMemo();
     const [found, missedRows, missedIndexes] = [this.#batch.newList(), this.#batch.newList(), this.#batch.newList()];
     const lookUp = compileGroupLookup(compiler, table, columns, missedRows);
@@ -104,20 +104,20 @@ export class SharedKeys {
     return (count) => {
       if (emptiedTimes !== table.emptiedTimes) memo.reset();
       emptiedTimes = table.emptiedTimes;
-      let before = start;
+      let prefix = start;
       for (const { column, memo: pairs } of between) {
-        call.assignKeyIds(pairs.address, before, column.vector, selection, count, numbers);
-        before = numbers;
+        call.assignKeyIds(pairs.address, prefix, column.vector, selection, count, ids);
+        prefix = ids;
       }
       const { vector } = last;
       const { address } = memo;
-      let missed = call.probeKeyMemo(address, before, vector, selection, count, found, missedRows, missedIndexes);
+      let missed = call.probeKeyMemo(address, prefix, vector, selection, count, found, missedRows, missedIndexes);
       // Misses often share a key, such as a new hour, so look up a few and retry the rest.
       for (let part = FIRST_MISSED_ROWS; missed > 0; part *= 4) {
         const taken = Math.min(part, missed);
         lookUp(taken);
-        call.fillKeyMemo(address, before, vector, found, missedRows, missedIndexes, batch.groups, taken);
-        missed = call.reprobeMissed(address, before, vector, found, missedRows, missedIndexes, taken, missed);
+        call.fillKeyMemo(address, prefix, vector, found, missedRows, missedIndexes, batch.groups, taken);
+        missed = call.reprobeMissed(address, prefix, vector, found, missedRows, missedIndexes, taken, missed);
       }
       call.copyMemory(batch.groups, found, count * 4);
     };
@@ -127,15 +127,16 @@ export class SharedKeys {
    * Compiles side-table steps that process each distinct value only once per group. Returns undefined if duplicates
    * affect the aggregate, or if the optimization would not pay off.
    */
-  details(
+  sideTableSteps(
     compiler: ExpressionCompiler,
     side: SideTable,
     tables: readonly [GroupTable, GroupTable],
     compile: (compiler: ExpressionCompiler) => SideTableSteps,
   ): SideTableSteps | undefined {
-    const isOnceEnough = side.details.name === "values" || side.details.name === "registers";
+    const ignoresDuplicates = side.details.name === "values" || side.details.name === "registers";
     const [first, second, ...others] = fieldsOf(side.argument);
-    if (!isOnceEnough || side.filter !== null || side.argument.type === "bool" || others.length > 0) return undefined;
+    if (!ignoresDuplicates || side.filter !== null || side.argument.type === "bool" || others.length > 0)
+      return undefined;
     if (first?.type !== "string" || second?.type !== "string") return undefined;
     const [one, other] = [first, second].map((field) => this.#comparable(compiler, compiler.compile(field)));
     if (one === undefined || other === undefined) return undefined;
@@ -165,29 +166,29 @@ export class SharedKeys {
   /** Sorts the most widely used keys first, to maximize shared prefixes. */
   #ordered(keys: readonly Expression[]): readonly Expression[] {
     const ranked = keys.map((key) => ({ key, text: expressionText(key) }));
-    const usersOf = (text: string): number => this.#users.get(text) ?? 0;
-    ranked.sort((one, other) => usersOf(other.text) - usersOf(one.text) || (one.text < other.text ? -1 : 1));
+    const useCountOf = (text: string): number => this.#useCounts.get(text) ?? 0;
+    ranked.sort((one, other) => useCountOf(other.text) - useCountOf(one.text) || (one.text < other.text ? -1 : 1));
     return ranked.map(({ key }) => key);
   }
 
   /** Returns the IDs of a key prefix for all live rows, adding the steps that compute them if necessary. */
-  #number(compiler: Compilation, keys: readonly Expression[]): Address {
+  #assignIds(compiler: Compilation, keys: readonly Expression[]): Address {
     const text = textOf(keys);
-    const known = this.#numbers.get(text);
+    const known = this.#prefixIds.get(text);
     if (known !== undefined) return known;
     const last = keys.at(-1);
     if (last === undefined) return 0;
-    const before = this.#number(compiler, keys.slice(0, -1));
+    const prefix = this.#assignIds(compiler, keys.slice(0, -1));
     const column = this.#comparable(compiler, compiler.compile(last));
     const memo = this.#newMemo();
-    const numbers = this.#batch.newList();
+    const ids = this.#batch.newList();
     const { live, selection, kernels } = this.#batch;
     compiler.addStep((rows) => {
       const count = kernels.call.selectLive(live, rows, selection);
-      kernels.call.assignKeyIds(memo.address, before, column.vector, selection, count, numbers);
+      kernels.call.assignKeyIds(memo.address, prefix, column.vector, selection, count, ids);
     });
-    this.#numbers.set(text, numbers);
-    return numbers;
+    this.#prefixIds.set(text, ids);
+    return ids;
   }
 
   /** Returns the column as 8-byte values whose equality implies equal keys. */

@@ -13,18 +13,18 @@ export interface StringUse {
 
 /** Returns the expressions that a plan evaluates per row. */
 export function expressionsOf({ filter, keys, aggregates }: MapPlan): readonly Expression[] {
-  const ofAggregates = aggregates.flatMap(({ argument, filter: condition, order }) => [argument, condition, order]);
-  return [filter, ...keys, ...ofAggregates].flatMap((expression) => expression ?? []);
+  const aggregateInputs = aggregates.flatMap(({ argument, filter: condition, order }) => [argument, condition, order]);
+  return [filter, ...keys, ...aggregateInputs].flatMap((expression) => expression ?? []);
 }
 
 /** Finds the strings worth a dictionary: those that are used more than once. */
 export function stringUses(plans: readonly MapPlan[]): readonly StringUse[] {
   const uses = new Map<string, { subject: Expression; calls: Map<string, Expression>; count: number }>();
-  const note = (expression: Expression): void => {
-    if (isQuick(expression)) return;
+  const visit = (expression: Expression): void => {
+    if (isCheap(expression)) return;
     const [subject, other] = partsOf(expression, isSubject);
     if (subject?.type !== "string" || other !== undefined || !isInfallible(expression)) {
-      if (expression.kind === "call") for (const argument of expression.arguments) note(argument);
+      if (expression.kind === "call") for (const argument of expression.arguments) visit(argument);
       return;
     }
     const use = uses.get(expressionText(subject)) ?? { subject, calls: new Map<string, Expression>(), count: 0 };
@@ -32,7 +32,7 @@ export function stringUses(plans: readonly MapPlan[]): readonly StringUse[] {
     use.count += 1;
     if (expression !== subject) use.calls.set(expressionText(expression), expression);
   };
-  for (const plan of plans) for (const expression of expressionsOf(plan)) note(expression);
+  for (const plan of plans) for (const expression of expressionsOf(plan)) visit(expression);
   return [...uses.values()]
     .filter(({ count }) => count > 1)
     .map(({ subject, calls }) => ({ subject, calls: [...calls.values()] }));
@@ -43,12 +43,12 @@ const isSubject = (part: Expression): part is Expression =>
   part.kind === "field" || (part.kind === "call" && part.function === "url_host" && part.arguments.every(isField));
 
 /** Functions not worth caching: NULL tests are trivial, and there are almost as many paths as URLs. */
-const QUICK: ReadonlySet<string> = new Set(["is_null", "not", "split_part", "url_path", "url_route"]);
+const CHEAP: ReadonlySet<string> = new Set(["is_null", "not", "split_part", "url_path", "url_route"]);
 
-const isQuick = (expression: Expression): boolean =>
+const isCheap = (expression: Expression): boolean =>
   expression.kind === "call" &&
-  QUICK.has(expression.function) &&
-  expression.arguments.every((argument) => argument.kind !== "call" || isQuick(argument));
+  CHEAP.has(expression.function) &&
+  expression.arguments.every((argument) => argument.kind !== "call" || isCheap(argument));
 
 const isField = (part: Expression): part is FieldExpression => part.kind === "field";
 
@@ -58,13 +58,13 @@ export const fieldsOf = (expression: Expression): readonly FieldExpression[] => 
 /** Returns the distinct outermost subexpressions that satisfy the predicate. */
 function partsOf<Part extends Expression>(
   expression: Expression,
-  isWanted: (part: Expression) => part is Part,
+  predicate: (part: Expression) => part is Part,
 ): readonly Part[] {
   const parts = new Map<string, Part>();
-  const note = (part: Expression): void => {
-    if (isWanted(part)) parts.set(expressionText(part), part);
-    else if (part.kind === "call") for (const argument of part.arguments) note(argument);
+  const visit = (part: Expression): void => {
+    if (predicate(part)) parts.set(expressionText(part), part);
+    else if (part.kind === "call") for (const argument of part.arguments) visit(argument);
   };
-  note(expression);
+  visit(expression);
   return [...parts.values()];
 }

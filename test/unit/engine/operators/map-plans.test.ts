@@ -119,7 +119,7 @@ describe("what cannot be computed is refused by name:", () => {
     [
       "a function",
       plan({ keys: [call("string", "ua_shoe_size", field("user_agent"))] }),
-      "The function ua_shoe_size cannot be computed for every row yet",
+      "The function ua_shoe_size is not supported in per-row expressions",
     ],
     [
       "too many keys",
@@ -131,7 +131,7 @@ describe("what cannot be computed is refused by name:", () => {
     [
       "overflow",
       plan({ keys: [call("i64", "add", STATUS, literal("i64", MAX))] }),
-      "A result of + does not fit into a 64-bit integer in 1 rows; cast one side to DOUBLE",
+      "The result of + does not fit into a 64-bit integer in 1 rows; cast one side to DOUBLE",
     ],
   ])("%s", (_name, map, message) => {
     expect(refusal(map)).toBe(message);
@@ -165,7 +165,7 @@ test("an input that ends too early is an error, not a smaller answer", () => {
   const accumulator = new VertexAccumulator(Kernels.instantiate(), plan({}));
   const range = { ...wholeRange(bytes), end: bytes.length + 10, scanSize: bytes.length + 10 };
   expect(() => accumulator.scan(memoryReader(bytes), range)).toThrow(
-    `The input ended at byte ${bytes.length}, before the ${bytes.length + 10} bytes it had; run the query again`,
+    `The input ended at byte ${bytes.length}, but ${bytes.length + 10} bytes were expected; run the query again`,
   );
 });
 

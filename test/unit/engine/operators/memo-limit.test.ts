@@ -14,7 +14,7 @@ function remember(rows: number, drawn: (row: number) => number): { found: number
     if (known.size > limit.results && !limit.grow()) known.clear();
     const value = drawn(row);
     const isKnown = known.has(value);
-    limit.note(1, Number(isKnown));
+    limit.record(1, Number(isKnown));
     found += Number(isKnown);
     known.add(value);
     most = Math.max(most, known.size);
@@ -40,10 +40,10 @@ describe("the limit of remembered results", () => {
     const random = new RandomStream(2, "values");
     const limit = new MemoLimit();
     while (limit.results < MOST) {
-      limit.note(limit.results, Math.round(limit.results * random.between(0.3, 0.9)));
+      limit.record(limit.results, Math.round(limit.results * random.between(0.3, 0.9)));
       limit.grow();
     }
-    limit.note(MOST, 0);
+    limit.record(MOST, 0);
     expect(limit.grow()).toBe(false);
     expect(limit.results).toBe(new MemoLimit().results);
   });
@@ -51,10 +51,10 @@ describe("the limit of remembered results", () => {
   it("stays at the most where that is still worth it", () => {
     const limit = new MemoLimit();
     while (limit.results < MOST) {
-      limit.note(10, 5);
+      limit.record(10, 5);
       expect(limit.grow()).toBe(true);
     }
-    limit.note(10, 5);
+    limit.record(10, 5);
     expect(limit.grow()).toBe(false);
     expect(limit.results).toBe(MOST);
   });
