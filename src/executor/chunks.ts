@@ -2,16 +2,10 @@
 
 import { SMALL_FILE_BYTES } from "../engine/operators/small-files.js";
 import type { ScanRange } from "../ports/executor.js";
-import { STDIN } from "../sources/stdin-reader.js";
+import { isStream } from "../sources/open-reader.js";
 
 /** What of a range decides how it is cut and shared. */
-export type ScanSource = Pick<ScanRange, "realPath" | "within" | "encoding" | "start" | "end"> & {
-  readonly fileName?: string;
-};
-
-/** Whether it is read front to back, by one thread, to an end that is not known. */
-export const isStream = (range: Pick<ScanRange, "realPath" | "encoding">): boolean =>
-  range.realPath === STDIN || range.encoding !== undefined;
+export type ScanSource = Pick<ScanRange, "locator" | "encoding" | "start" | "end" | "fileName">;
 
 /** What a thread takes at a time: a piece of a file, or a small file with others behind it. */
 export interface Chunk extends ScanRange {
@@ -67,6 +61,7 @@ export function joinFiles(ranges: readonly ScanRange[]): readonly Chunk[] {
       first !== undefined &&
       isSmallFile(range) &&
       isSmallFile(first) &&
+      range.locator.kind === first.locator.kind &&
       range.format === first.format &&
       range.nodeName === first.nodeName &&
       bytes + range.end <= JOINED_BYTES;
@@ -82,7 +77,7 @@ export function joinFiles(ranges: readonly ScanRange[]): readonly Chunk[] {
 }
 
 const filesBehind = (ranges: readonly ScanRange[]): FilesBehind => ({
-  paths: ranges.map(({ realPath }) => realPath),
+  paths: ranges.map(({ locator }) => locator.path),
   sizes: ranges.map(({ end }) => end),
   indexes: ranges.map(({ fileIndex }) => fileIndex),
 });
@@ -92,8 +87,8 @@ const isSmallFile = (range: ScanRange): boolean =>
   range.start === 0 &&
   range.end === range.scanSize &&
   range.end <= SMALL_FILE_BYTES &&
-  range.realPath === range.fileName &&
-  range.within === undefined &&
+  range.locator.path === range.fileName &&
+  range.locator.within === undefined &&
   !isStream(range);
 
 /** The ranges that a chunk stands for, in order. */
@@ -101,7 +96,7 @@ export function rangesOf({ behind, ...first }: Chunk): readonly ScanRange[] {
   if (behind === undefined) return [first];
   const others = behind.paths.map((path, index) => {
     const size = behind.sizes[index] ?? 0;
-    const place = { realPath: path, fileName: path, fileIndex: behind.indexes[index] ?? 0 };
+    const place = { locator: { ...first.locator, path }, fileName: path, fileIndex: behind.indexes[index] ?? 0 };
     return { ...first, ...place, end: size, scanSize: size };
   });
   return [first, ...others];

@@ -6,6 +6,7 @@
 
 import { closeSync } from "node:fs";
 import { tmpdir } from "node:os";
+import type { ByteReader } from "../engine/byte-reader.js";
 import { type Answers, answerAll, type GroupedAnswer } from "../engine/finish/answer-also.js";
 import type { StepRooms } from "../engine/finish/answer-steps.js";
 import { compileKernels, Kernels } from "../engine/kernels/kernels.js";
@@ -22,16 +23,15 @@ import { monotonicMs } from "../runtime/clock.js";
 import { threadMemoryBytes } from "../runtime/memory-size.js";
 import { SpillFile } from "../runtime/spill-file.js";
 import { MIN_BYTES_PER_THREAD } from "../runtime/thread-ahead.js";
-import { EncodedReader } from "../sources/encoded-reader.js";
-import { STDIN } from "../sources/stdin-reader.js";
-import { chunksOf, isStream, joinFiles, type ScanSource } from "./chunks.js";
+import { isOneShot, isSameFile, isStream, openReader } from "../sources/open-reader.js";
+import { chunksOf, joinFiles, type ScanSource } from "./chunks.js";
 import { canGrow, type GroupsShelf, GrowingGroups } from "./growing-groups.js";
 import { HelperThread } from "./helper-thread.js";
 import type { SoloRuns } from "./isolation/solo-runs.js";
 import { ParallelScan, type ParallelScanContext } from "./parallel-scan.js";
 import type { ThreadMemory } from "./protocol.js";
 import type { RowOutputOrder } from "./row-output.js";
-import { isSameFile, ThreadAccumulator, USUAL_RATIO } from "./scanning.js";
+import { ThreadAccumulator, USUAL_RATIO } from "./scanning.js";
 import { SEALED_SLICES } from "./sealed-slices.js";
 import { ThreadStepRooms } from "./step-rooms.js";
 import { absorbAll } from "./stored-partials.js";
@@ -92,7 +92,7 @@ export class EmbeddedPool implements Executor {
   /** Those that were started and have no work yet. */
   readonly #waiting: HelperThread[] = [];
   /** The first file, where it is encoded: that takes longer than its scan. */
-  #begun: { readonly source: ScanSource; readonly reader: EncodedReader } | undefined;
+  #begun: { readonly source: ScanSource; readonly reader: ByteReader } | undefined;
   #solos: SoloRuns | undefined;
   #accumulators: ThreadAccumulator;
   readonly #memoryBytes: number;
@@ -118,7 +118,7 @@ export class EmbeddedPool implements Executor {
     if (first?.encoding !== undefined) {
       this.#begun = {
         source: first,
-        reader: new EncodedReader({ ...first, encoding: first.encoding }, first.fileName),
+        reader: openReader({ ...first, scanSize: first.end }),
       };
     }
     const count = helpersFor(inputs, sourceOf, this.threads);
@@ -318,7 +318,7 @@ function helpersFor<Input>(inputs: readonly Input[], sourceOf: (input: Input) =>
   let areStreams = true;
   for (const input of inputs) {
     const source = sourceOf(input);
-    if (source.realPath === STDIN) return 0;
+    if (isOneShot(source)) return 0;
     textBytes += (source.end - source.start) * (source.encoding === undefined ? 1 : USUAL_RATIO);
     areStreams &&= isStream(source);
   }

@@ -6,9 +6,7 @@ import type { VertexAccumulator } from "../engine/vertex-accumulator.js";
 import { segmentsOf } from "../job/format-segments.js";
 import type { ScanRange, ScanTask } from "../ports/executor.js";
 import type { SpillFile } from "../runtime/spill-file.js";
-import { STDIN } from "../sources/stdin-reader.js";
-import { isStream } from "./chunks.js";
-import { isSameFile, openReader } from "./scanning.js";
+import { isOneShot, isSameFile, isStream, openReader } from "../sources/open-reader.js";
 
 /** Where groups wait between the pools of two queries. Whoever gives them out knows that their files have only grown. */
 export interface GroupsShelf {
@@ -73,7 +71,7 @@ export class GrowingGroups {
 
 /** Whether groups of the task can grow: all of its lines are read, and none waits for the next one as its second half. */
 export function canGrow({ map, ranges }: ScanTask): boolean {
-  if (ranges.some(({ realPath }) => realPath === STDIN)) return false;
+  if (ranges.some(isOneShot)) return false;
   const formats = [...new Set(ranges.map(({ format }) => format))].flatMap(segmentsOf);
   return inputOrderLimit(map) === undefined && formats.every(({ format }) => formatByName(format).joins === undefined);
 }

@@ -6,9 +6,9 @@
 import type { ByteReader } from "../engine/byte-reader.js";
 import type { ScanRange, ScanTask } from "../ports/executor.js";
 import { monotonicMs } from "../runtime/clock.js";
-import { STDIN } from "../sources/stdin-reader.js";
+import { isOneShot, isStream } from "../sources/open-reader.js";
 import { type ChunkLedger, newLedger } from "./chunk-ledger.js";
-import { bytesOf, type Chunk, isStream, rangesOf } from "./chunks.js";
+import { bytesOf, type Chunk, rangesOf } from "./chunks.js";
 import type { HelperThread } from "./helper-thread.js";
 import { OwnDeadline } from "./isolation/own-deadline.js";
 import { pieceOf } from "./isolation/piece.js";
@@ -141,7 +141,7 @@ export class ParallelScan {
       while (isMore) isMore = sliceMs === undefined ? slice() : deadline.run(sliceMs, slice);
       return undefined;
     } catch (error) {
-      if (isOperatingError(error) || chunks.some(isStdin) || this.#crew.output !== undefined) throw error;
+      if (isOperatingError(error) || chunks.some(isOneShot) || this.#crew.output !== undefined) throw error;
       return this.#lossOf(chunks, ledger, OWN, error instanceof Error ? error : new Error(String(error)));
     } finally {
       scanner.close();
@@ -150,7 +150,7 @@ export class ParallelScan {
 
   /** Undefined where nobody can say when the next byte comes. */
   #sliceMs(chunks: readonly Chunk[]): number | undefined {
-    if (chunks.some(isStdin) || this.#crew.output !== undefined) return undefined;
+    if (chunks.some(isOneShot) || this.#crew.output !== undefined) return undefined;
     const largest = chunks.reduce((most, chunk) => {
       return Math.max(most, bytesOf(chunk) * (isStream(chunk) ? USUAL_RATIO : 1));
     }, 0);
@@ -248,5 +248,3 @@ export class ParallelScan {
     else this.#groups.skip({ file: chunk.fileIndex, start: chunk.start, end: chunk.end });
   }
 }
-
-const isStdin = ({ realPath }: ScanRange): boolean => realPath === STDIN;

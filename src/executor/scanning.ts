@@ -9,12 +9,9 @@ import type { ScanEvents } from "../engine/scan-events.js";
 import type { MemoryBudget } from "../engine/spill-space.js";
 import { VertexAccumulator } from "../engine/vertex-accumulator.js";
 import type { ScanRange } from "../ports/executor.js";
-import type { OpenedFile } from "../ports/source-catalog.js";
-import { EncodedReader } from "../sources/encoded-reader.js";
-import { FileReader } from "../sources/file-reader.js";
-import { openStdin, STDIN } from "../sources/stdin-reader.js";
+import { isSameFile, isStream, openReader } from "../sources/open-reader.js";
 import type { ChunkLedger } from "./chunk-ledger.js";
-import { bytesOf, type Chunk, isStream, rangesOf } from "./chunks.js";
+import { bytesOf, type Chunk, rangesOf } from "./chunks.js";
 import { RowOutput, type RowOutputOrder } from "./row-output.js";
 import type { RowQuota } from "./row-quota.js";
 
@@ -202,24 +199,6 @@ export const USUAL_RATIO = 10;
 function streamProgress({ start, end }: ScanRange, textBytes: number): number {
   const size = end - start;
   return size === 0 ? 0 : size * (1 - Math.exp(-textBytes / (USUAL_RATIO * size)));
-}
-
-/** Members of an archive have one path. */
-export const isSameFile = (one: OpenedFile, other: OpenedFile): boolean =>
-  one.realPath === other.realPath && one.within?.start === other.within?.start;
-
-/** Reads the text of a file, of one that is encoded in order only. */
-export function openReader({
-  realPath,
-  encoding,
-  within,
-  scanSize,
-  fileName,
-}: Pick<ScanRange, "realPath" | "encoding" | "within" | "scanSize" | "fileName">): ByteReader {
-  if (realPath === STDIN) return openStdin(0);
-  return encoding === undefined
-    ? new FileReader(realPath, scanSize, fileName, within)
-    : new EncodedReader({ realPath, encoding, ...(within === undefined ? {} : { within }) }, fileName);
 }
 
 /** A stream is read until it ends, whatever length stands for it in the tree of its job. */

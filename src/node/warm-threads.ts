@@ -9,6 +9,7 @@ import { join } from "node:path";
 import { compileQuery } from "../engine/sql/compile-query.js";
 import { type Executor, REHEARSAL, type ScanTask } from "../ports/executor.js";
 import { fieldsOfFormats } from "../sources/format-fields.js";
+import { fileLocator } from "../sources/open-reader.js";
 
 const FORMAT = "combined";
 const LINES = 2_000;
@@ -42,9 +43,9 @@ export function warmUpLines(): string {
   }).join("");
 }
 
-function taskOf(realPath: string, size: number): ScanTask {
+function taskOf(path: string, size: number): ScanTask {
   const { map } = compileQuery(QUERY, { nowMs: 0, fields: fieldsOfFormats([FORMAT]) });
-  const range = { realPath, format: FORMAT, start: 0, end: size, scanSize: size };
+  const range = { locator: fileLocator(path), format: FORMAT, start: 0, end: size, scanSize: size };
   return { work: REHEARSAL, map, ranges: [{ ...range, fileName: FILE, nodeName: null, fileIndex: 0 }] };
 }
 

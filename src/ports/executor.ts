@@ -15,11 +15,18 @@ export interface ByteWindow {
   readonly end: number;
 }
 
+/** Where the bytes of a file are. Plain data, so that it can be sent to other threads. Only `src/sources` interprets it. */
+export interface Locator {
+  /** The type of source, such as `file` or `stdin`. */
+  readonly kind: string;
+  readonly path: string;
+  /** The part of `path` that is the file, such as a member of an archive. Absent for all of it. */
+  readonly within?: ByteWindow;
+}
+
 /** One piece of a span: a byte range of a file, in whose lines the records that begin there are read. */
 export interface ScanRange {
-  readonly realPath: string;
-  /** Where the file lies in what `realPath` names, if that is an archive. */
-  readonly within?: ByteWindow;
+  readonly locator: Locator;
   /** How its bytes are encoded; the range is the whole file then. */
   readonly encoding?: Encoding;
   readonly format: string;

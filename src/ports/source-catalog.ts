@@ -3,7 +3,7 @@
 import type { Digest } from "../base/ids.js";
 import type { Encoding, ManifestFile } from "../job/manifest.js";
 import type { Submitter } from "../job/submitter.js";
-import type { ByteWindow } from "./executor.js";
+import type { Locator } from "./executor.js";
 
 /** A file as its holder sees it now; see `ManifestFile` for the sizes. */
 export interface FileDescription {
@@ -28,11 +28,8 @@ export interface FileDescription {
 
 /** Where the bytes of a manifest's file lie on this node. */
 export interface OpenedFile {
-  /** Absolute path to read from; a descriptor path where the platform allows, so that rotation does not hurt. */
-  readonly realPath: string;
+  readonly locator: Locator;
   readonly encoding?: Encoding;
-  /** Where the file lies in that, if it is the member of an archive. */
-  readonly within?: ByteWindow;
 }
 
 /**

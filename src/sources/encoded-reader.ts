@@ -68,7 +68,7 @@ export class EncodedReader implements ByteReader {
   #isAtEnd = false;
 
   /** `name` is the file's in messages. */
-  constructor({ realPath: path, encoding, within }: EncodedFile, name = path) {
+  constructor({ locator: { path, within }, encoding }: EncodedFile, name = path) {
     this.#decoder = takeDecoder();
     const { ring, worker } = this.#decoder;
     const start: DecoderStart = { path, encoding, ring, ...(within === undefined ? {} : { within }) };

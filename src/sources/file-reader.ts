@@ -2,7 +2,7 @@
 
 import { closeSync, openSync, readSync } from "node:fs";
 import type { ByteReader } from "../engine/byte-reader.js";
-import type { ByteWindow } from "../ports/executor.js";
+import type { ByteWindow, Locator } from "../ports/executor.js";
 import { asInputError, InputError } from "./input-error.js";
 
 const WHOLE: ByteWindow = { start: 0, end: Number.POSITIVE_INFINITY };
@@ -17,7 +17,7 @@ export class FileReader implements ByteReader {
    * `expectedBytes`: how far the caller will read; `name`: the file's in messages; `within`: where it lies in what `path`
    * names. Throws an {@link InputError}: at once if the file cannot be opened, later (`changed`) if it ends before that.
    */
-  constructor(path: string, expectedBytes: number, name = path, within: ByteWindow = WHOLE) {
+  constructor({ path, within = WHOLE }: Locator, expectedBytes: number, name = path) {
     this.#within = within;
     this.#name = name;
     this.#expectedBytes = expectedBytes;

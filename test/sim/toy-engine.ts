@@ -212,7 +212,7 @@ export class ToyCatalog implements SourceCatalog {
     const isHere = file.node === null || file.node === this.#options.self;
     if (!isHeld || !isHere || this.absent.has(file.path)) return "not-holder";
     const inode = this.#held.open(file);
-    return typeof inode === "string" ? inode : { realPath: `/inode/${inode.number}` };
+    return typeof inode === "string" ? inode : { locator: { kind: "inode", path: String(inode.number) } };
   }
 }
 
@@ -273,8 +273,8 @@ export class ToyExecutor implements Executor {
   }
 
   /** The file's bytes as they are now. */
-  #content({ realPath, format }: ScanRange): ToyContent {
-    const inode = this.#sources.numbered(Number(realPath.slice("/inode/".length)));
+  #content({ locator, format }: ScanRange): ToyContent {
+    const inode = this.#sources.numbered(Number(locator.path));
     return { ...inode, isNarrow: format === NARROW_FORMAT };
   }
 

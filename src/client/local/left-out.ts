@@ -49,13 +49,13 @@ export function leftOutOf(
 }
 
 /** The number of the line that begins at a byte of a file; undefined far down, and where the file is gone. */
-function lineAt({ path, source }: InputFile, offset: number): number | undefined {
+function lineAt({ locator }: InputFile, offset: number): number | undefined {
   if (offset > MAX_COUNTED_BYTES) return undefined;
   let descriptor: number | undefined;
   try {
-    descriptor = openSync(path, "r");
+    descriptor = openSync(locator.path, "r");
     const text = Buffer.alloc(offset);
-    if (readSync(descriptor, text, 0, offset, source?.within?.start ?? 0) < offset) return undefined;
+    if (readSync(descriptor, text, 0, offset, locator.within?.start ?? 0) < offset) return undefined;
     let line = 1;
     for (let at = text.indexOf(NEWLINE); at >= 0; at = text.indexOf(NEWLINE, at + 1)) line += 1;
     return line;

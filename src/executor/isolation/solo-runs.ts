@@ -4,11 +4,12 @@
  */
 
 import { type ChildProcess, fork } from "node:child_process";
-import { closeSync, openSync } from "node:fs";
+import { closeSync } from "node:fs";
 import type { MapPlan } from "../../engine/plan.js";
 import type { Cancel } from "../../ports/clock.js";
 import type { ScanRange } from "../../ports/executor.js";
 import { asInputError } from "../../sources/input-error.js";
+import { forChildProcess } from "../../sources/open-reader.js";
 import { receiveError, type ThreadMemory, type ThreadReply } from "../protocol.js";
 import { handleOf } from "../stored-partials.js";
 import type { ThreadProgram } from "../thread-program.js";
@@ -136,14 +137,13 @@ class SoloChild {
 
   constructor(program: ThreadProgram, memory: ThreadMemory, { map, chunk }: Run, onEnd: (end: SoloEnd) => void) {
     this.#patienceMs = program.patienceMs;
-    // A descriptor of this process means nothing in another one: it is handed down.
-    const descriptor = openSync(chunk.realPath, "r");
+    const { locator, descriptor } = forChildProcess(chunk.locator, CHILD_DESCRIPTOR);
     this.#child = fork(program.soloFile, [], {
       serialization: "advanced",
       execArgv: [...program.nodeFlags],
-      stdio: ["ignore", "ignore", "pipe", "ipc", descriptor],
+      stdio: ["ignore", "ignore", "pipe", "ipc", descriptor ?? "ignore"],
     });
-    closeSync(descriptor);
+    if (descriptor !== undefined) closeSync(descriptor);
     this.#child.stderr?.setEncoding("utf8").on("data", (text: string) => {
       this.#complaint = (this.#complaint + text).slice(-MAX_COMPLAINT);
     });
@@ -158,8 +158,7 @@ class SoloChild {
       clearTimeout(this.#timer);
       onEnd({ cause: this.#causeOf(code, signal) });
     });
-    const realPath = process.platform === "linux" ? `/proc/self/fd/${CHILD_DESCRIPTOR}` : chunk.realPath;
-    const request: SoloRequest = { map, memory, chunk: { ...chunk, realPath } };
+    const request: SoloRequest = { map, memory, chunk: { ...chunk, locator } };
     this.#child.send(request, () => undefined);
     this.#heard();
   }

@@ -34,10 +34,9 @@ export class VertexFiles {
     const take: Take = (opened, file, { fileIndex, start, end }, index) => {
       const { format, scanSize, node } = file;
       const nodeName = node === null ? null : this.#ownName;
-      const { realPath } = opened;
-      const range = { realPath, format, scanSize, fileName: fileName(file), nodeName, start, end, fileIndex };
-      // What is spread takes V8 longer, and more memory: most files are neither encoded nor in an archive.
-      ranges[index] = opened.encoding === undefined && opened.within === undefined ? range : { ...range, ...opened };
+      const { locator, encoding } = opened;
+      const range = { locator, format, scanSize, fileName: fileName(file), nodeName, start, end, fileIndex };
+      ranges[index] = encoding === undefined ? range : { ...range, encoding };
     };
     this.check(manifest, vertex, (problem) => done(problem ?? ranges), take);
   }

@@ -9,8 +9,8 @@ import {
   textsOfKey,
   withColumnsOf,
 } from "../../engine/formats/records/later-columns.js";
-import { openReader } from "../../executor/scanning.js";
 import { type InputFile, openedInput } from "../../sources/local/inputs.js";
+import { openReader } from "../../sources/open-reader.js";
 import { STDIN } from "../../sources/stdin-reader.js";
 
 const BLOCK_BYTES = 1024 * 1024;

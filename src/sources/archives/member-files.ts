@@ -7,6 +7,7 @@ import { closeSync, fstatSync, openSync, readSync, type Stats } from "node:fs";
 import type { Encoding } from "../../job/manifest.js";
 import type { FileDescription, FileQuestion, OpenedFile } from "../../ports/source-catalog.js";
 import { describeFile, digestsOf, type LocatedFile } from "../catalog/describe-file.js";
+import { fileLocator } from "../open-reader.js";
 import { unreadableFile } from "../unreadable-file.js";
 import { isBinary } from "./binary.js";
 import { type OpenArchive, openArchive } from "./open-archive.js";
@@ -68,7 +69,7 @@ export class MemberFiles {
     if (member === undefined || member.end - member.start < fileBytes) return undefined;
     const { start, end } = member;
     return {
-      opened: { realPath, within: { start, end } },
+      opened: { locator: fileLocator(realPath, { start, end }) },
       digests: digestsOf(locatedMember(descriptor, member), fileBytes),
     };
   }

@@ -9,6 +9,7 @@ import type { ManifestFile } from "../../job/manifest.js";
 import { foldDigests } from "../../job/vertex-key.js";
 import type { OpenOutcome } from "../../ports/source-catalog.js";
 import { identityOf } from "../file-identity.js";
+import { fileLocator } from "../open-reader.js";
 import type { FileInspector } from "./file-inspector.js";
 
 /** Below the usual limit of 1024 descriptors a process. */
@@ -158,8 +159,8 @@ export class HeldFiles {
   }
 }
 
-const openedAt = ({ encoding }: ManifestFile, realPath: string): OpenOutcome => ({
-  realPath,
+const openedAt = ({ encoding }: ManifestFile, path: string): OpenOutcome => ({
+  locator: fileLocator(path),
   ...(encoding === undefined ? {} : { encoding }),
 });
 

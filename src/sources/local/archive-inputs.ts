@@ -8,6 +8,7 @@ import { openArchive } from "../archives/open-archive.js";
 import type { TarMember } from "../archives/tar.js";
 import { sampleText } from "../encodings.js";
 import { InputError } from "../input-error.js";
+import { fileLocator } from "../open-reader.js";
 import type { InputFile } from "./inputs.js";
 
 export interface ArchiveInput {
@@ -41,7 +42,7 @@ export async function inspectMembers(archive: ArchiveInput, sampleBytes: number)
     }
     inputs.push({
       path: name,
-      source: { realPath, within: { start, end } },
+      locator: fileLocator(realPath, { start, end }),
       size: end - start,
       mtimeMs: member.mtimeMs,
       version,

@@ -6,9 +6,9 @@ import { join, resolve } from "node:path";
 import { splitGlob } from "../../base/glob.js";
 import { nameList } from "../../base/name-list.js";
 import { FormatError } from "../../engine/formats/format-error.js";
-import type { ScanSource } from "../../executor/chunks.js";
 import { askHelper } from "../../executor/thread-program.js";
 import type { Encoding } from "../../job/manifest.js";
+import type { Locator, ScanRange } from "../../ports/executor.js";
 import type { OpenedFile } from "../../ports/source-catalog.js";
 import { readsJson } from "../asked-encoding.js";
 import { type FileLook, lookAt, type SeenFile, seenFile } from "../copies/file-look.js";
@@ -20,6 +20,7 @@ import { sampleText } from "../encodings.js";
 import { HEAD_BYTES, readHeads, SAMPLE_BYTES } from "../file-heads.js";
 import { asInputError, InputError, isLikeSource } from "../input-error.js";
 import { refuseEncodedStdin } from "../known-bytes.js";
+import { fileLocator, STDIN_LOCATOR } from "../open-reader.js";
 import { openStdin, STDIN } from "../stdin-reader.js";
 import { walkFiles } from "../walk-files.js";
 import { inspectMembers } from "./archive-inputs.js";
@@ -49,8 +50,8 @@ export interface InputFile {
   readonly end?: Uint8Array | undefined;
   /** What it was when it was looked at; undefined for standard input and the null device. */
   readonly version: FileVersion | undefined;
-  /** Of a member of an archive: where its bytes lie, and the archive, whose version that is. */
-  readonly source?: OpenedFile;
+  readonly locator: Locator;
+  /** The archive that `version` describes, if the file is a member of one. */
   readonly versionPath?: string;
   /** Files beside it that are no logs. */
   readonly leftOut?: readonly string[];
@@ -262,13 +263,11 @@ async function listFiles(
 }
 
 /** Where its bytes lie, and what makes text of them. */
-export const openedInput = ({ path, source, encoding }: InputFile): OpenedFile => ({
-  ...(source ?? { realPath: path }),
-  ...(encoding === undefined ? {} : { encoding }),
-});
+export const openedInput = ({ locator, encoding }: InputFile): OpenedFile =>
+  encoding === undefined ? { locator } : { locator, encoding };
 
 /** What threads read of it. */
-export const scanSourceOf = (input: InputFile): ScanSource => ({
+export const scanSourceOf = (input: InputFile): OpenedFile & Pick<ScanRange, "fileName" | "start" | "end"> => ({
   fileName: input.path,
   start: 0,
   end: input.size ?? 0,
@@ -290,7 +289,15 @@ async function inspectStdin(format: string | undefined): Promise<InputFile> {
   if (readsJson(format)) stdin.readJsonDocuments();
   const { sample } = stdin;
   const isSampleWhole = sample.length < SAMPLE_BYTES;
-  return { path: STDIN, size: undefined, mtimeMs: 0, sample, isSampleWhole, version: undefined };
+  return {
+    path: STDIN,
+    locator: STDIN_LOCATOR,
+    size: undefined,
+    mtimeMs: 0,
+    sample,
+    isSampleWhole,
+    version: undefined,
+  };
 }
 
 /** The usual name of an empty file. */
@@ -319,7 +326,17 @@ async function inspectFile(
     if (seen?.isRegular !== true) {
       const info = statSync(path);
       if (isNullDevice(info)) {
-        return [{ path, size: 0, mtimeMs: 0, sample: new Uint8Array(), isSampleWhole: true, version: undefined }];
+        return [
+          {
+            path,
+            locator: fileLocator(path),
+            size: 0,
+            mtimeMs: 0,
+            sample: new Uint8Array(),
+            isSampleWhole: true,
+            version: undefined,
+          },
+        ];
       }
       refuseOthers(path, info);
     }
@@ -347,7 +364,18 @@ async function inspectFile(
       ];
     }
     // What makes text of the head may have left some of it where it was.
-    return [{ path, size, mtimeMs, version, encoding, sample: text.bytes.slice(), isSampleWhole: text.isWhole }];
+    return [
+      {
+        path,
+        locator: fileLocator(path),
+        size,
+        mtimeMs,
+        version,
+        encoding,
+        sample: text.bytes.slice(),
+        isSampleWhole: text.isWhole,
+      },
+    ];
   } catch (error) {
     throw asInputError(error, path);
   } finally {

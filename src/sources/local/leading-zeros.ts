@@ -5,6 +5,7 @@
 
 import { fstatSync, readSync } from "node:fs";
 import { SAMPLE_BYTES } from "../file-heads.js";
+import { fileLocator } from "../open-reader.js";
 import type { InputFile } from "./inputs.js";
 import type { FileVersion } from "./unchanged-inputs.js";
 
@@ -48,7 +49,7 @@ export function inputBehindZeros(path: string, descriptor: number, version: File
     size,
     mtimeMs: version.mtimeMs,
     version,
-    source: { realPath: path, within: { start, end: version.size } },
+    locator: fileLocator(path, { start, end: version.size }),
     sample: sample.subarray(0, readSync(descriptor, sample, 0, sample.length, start)),
     isSampleWhole: size <= SAMPLE_BYTES,
   };

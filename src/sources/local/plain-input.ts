@@ -1,8 +1,10 @@
 /** A file whose bytes are its text. Its sample is read again where it is asked for later: those of many files fill the memory. */
 
 import { closeSync, openSync, readSync } from "node:fs";
+import type { Locator } from "../../ports/executor.js";
 import { SAMPLE_BYTES } from "../file-heads.js";
 import { asInputError } from "../input-error.js";
+import { fileLocator } from "../open-reader.js";
 import type { KnownFormat } from "./input-format.js";
 import type { InputFile } from "./inputs.js";
 import { type FileVersion, FileVersions } from "./unchanged-inputs.js";
@@ -36,6 +38,10 @@ export class PlainInput implements InputFile {
     this.#place = place;
     this.#sample = sample;
     this.isUtf8 = isUtf8;
+  }
+
+  get locator(): Locator {
+    return fileLocator(this.path);
   }
 
   get version(): FileVersion {

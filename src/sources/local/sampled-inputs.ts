@@ -78,12 +78,12 @@ function distinct(pieces: readonly Piece[]): readonly Piece[] {
 }
 
 function inputOf({ input, start, end }: Piece, asked: string | undefined): InputFile {
-  const { path, source, versionPath = path, mtimeMs } = input;
-  const before = source?.within?.start ?? 0;
+  const { path, locator, versionPath = path, mtimeMs } = input;
+  const before = locator.within?.start ?? 0;
   const piece: InputFile = {
     path: `${path}@${start}`,
     versionPath,
-    source: { realPath: source?.realPath ?? path, within: { start: before + start, end: before + end } },
+    locator: { ...locator, within: { start: before + start, end: before + end } },
     size: end - start,
     mtimeMs,
     version: input.version,

@@ -56,9 +56,10 @@ function hasMoved({ path, versionPath = path, version }: InputFile, { before, af
 }
 
 /** Undefined for one that is packed, or no file. */
-function copiedFile({ path, source, encoding, version }: InputFile, after: FileLook): CopiedFile | undefined {
+function copiedFile({ path, locator, encoding, version }: InputFile, after: FileLook): CopiedFile | undefined {
   const now = after.get(path);
-  if (now === undefined || version === undefined || source !== undefined || encoding !== undefined) return undefined;
+  if (now === undefined || version === undefined || locator.within !== undefined || encoding !== undefined)
+    return undefined;
   const { size, mtimeMs } = version;
   const read = (position: number, bytes: number): Uint8Array => readPage(path, position, bytes);
   return { name: path, size, mtimeMs, birthtimeMs: now.birthtimeMs, read };

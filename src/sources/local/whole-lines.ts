@@ -18,12 +18,12 @@ export function withWholeLines(inputs: readonly InputFile[], wallMs: number): re
 }
 
 function upToLastNewline(input: InputFile): InputFile {
-  const { path, size, mtimeMs, version, knownFormat } = input;
-  if (size === undefined || input.encoding !== undefined || input.source !== undefined) return input;
+  const { path, locator, size, mtimeMs, version, knownFormat } = input;
+  if (size === undefined || input.encoding !== undefined || locator.within !== undefined) return input;
   const { sample, isSampleWhole, end } = input;
   const last = end ?? sample;
   const wholeBytes = last.lastIndexOf(NEWLINE) + 1;
   if (wholeBytes === 0 || wholeBytes === last.length) return input;
-  const kept = { path, mtimeMs, version, sample, isSampleWhole, end, ...(knownFormat && { knownFormat }) };
+  const kept = { path, locator, mtimeMs, version, sample, isSampleWhole, end, ...(knownFormat && { knownFormat }) };
   return { ...kept, size: size - (last.length - wholeBytes) };
 }

@@ -30,7 +30,7 @@ function manifestOver(bytes: number): Manifest {
 }
 
 const rangeOf = (start: number, end: number, size: number): ScanRange & VertexRange => ({
-  realPath: "/a.log",
+  locator: { kind: "file", path: "/a.log" },
   format: "combined",
   start,
   end,

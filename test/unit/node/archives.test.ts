@@ -124,7 +124,9 @@ test("A node offers the members of an archive, and opens them where they lie", a
       new Promise((resolve) => {
         catalog.open({ ...file, spanDigests, source: "web", node: null } as ManifestFile, resolve);
       });
-    const outcome = { realPath: expect.any(String), within: { start: 1024, end: 1024 + 20 * LOG.length } };
+    const outcome = {
+      locator: { kind: "file", path: expect.any(String), within: { start: 1024, end: 1024 + 20 * LOG.length } },
+    };
     expect(await open(files[0])).toEqual(outcome);
     expect(await open(files[0], files[2]?.leafDigests)).toBe("input-changed");
   } finally {

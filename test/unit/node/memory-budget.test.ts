@@ -88,7 +88,7 @@ describe("a node's threads", () => {
   const awaited = <Result>(start: (events: TaskEvents<Result>) => unknown): Promise<Result> =>
     new Promise((onDone, onFailed) => start({ onDone, onFailed }));
   const scanned = (pool: ThreadPool, start: number, end: number): Promise<Uint8Array> => {
-    const place = { realPath: log, fileName: log, nodeName: null, fileIndex: 0 };
+    const place = { locator: { kind: "file", path: log }, fileName: log, nodeName: null, fileIndex: 0 };
     const range = { ...place, format: "combined", start, end, scanSize: TEXT.length };
     return awaited<PartialHandle>((events) =>
       pool.scan({ work: "vertex", map: query.map, ranges: [range] }, events),

@@ -115,7 +115,7 @@ async function readByNode(then: () => void): Promise<readonly string[]> {
     const wanted: ManifestFile = { ...file, source: "app", node: null, spanDigests: leafDigests };
     const opened = await new Promise<OpenOutcome>((resolve) => catalog.open(wanted, resolve));
     if (typeof opened === "string") throw new Error(`${file.path}: ${opened}`);
-    const bytes = readFileSync(opened.realPath).subarray(0, file.scanSize);
+    const bytes = readFileSync(opened.locator.path).subarray(0, file.scanSize);
     return (file.encoding === "gzip" ? gunzipSync(bytes) : bytes).toString();
   });
   return (await Promise.all(texts)).join("").trimEnd().split("\n");

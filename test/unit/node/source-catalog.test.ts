@@ -154,7 +154,7 @@ describe("describing", () => {
     const [, pods] = files;
     if (pods === undefined) throw new Error("no pods.log");
     const wanted = { ...pods, source: "0", node: null, spanDigests: pods.leafDigests };
-    expect(await new Promise((resolve) => allowing.open(wanted, resolve))).toHaveProperty("realPath");
+    expect(await new Promise((resolve) => allowing.open(wanted, resolve))).toHaveProperty("locator");
     await allowing.close();
   });
 
@@ -239,7 +239,7 @@ describe("opening", () => {
     new Promise((resolve) => from.open(wanted, resolve));
   const read = async (wanted: ManifestFile, from = catalog): Promise<string> => {
     const opened = await outcomeOf(wanted, from);
-    return typeof opened === "string" ? opened : readFileSync(opened.realPath, "utf8");
+    return typeof opened === "string" ? opened : readFileSync(opened.locator.path, "utf8");
   };
   const content = "one\ntwo\n";
   let file: ManifestFile;
@@ -366,7 +366,7 @@ describe("opening", () => {
     writeFileSync(join(logs, "large.log"), Buffer.alloc(20 * LEAF_BYTES, "line of a log\n"));
     for (const level of [0, 1, 2]) {
       const large = await manifestFileOf("large.log", level);
-      expect(await outcomeOf(large)).toHaveProperty("realPath");
+      expect(await outcomeOf(large)).toHaveProperty("locator");
       expect(await outcomeOf({ ...large, mtimeMs: 1, spanDigests: [...large.spanDigests].reverse().slice(1) })).toBe(
         "input-changed",
       );

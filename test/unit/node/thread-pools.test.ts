@@ -24,9 +24,9 @@ const LINE = '10.0.0.1 - - [10/Oct/2024:13:55:36 +0000] "GET / HTTP/1.1" 200 7 "
 const BYTES = LINE.length * Math.floor((3.5 * CHUNK_BYTES) / LINE.length);
 
 const directory = mkdtempSync(join(tmpdir(), "logmr-pools-"));
-const realPath = join(directory, "a.log");
+const logPath = join(directory, "a.log");
 beforeAll(() => {
-  writeFileSync(realPath, LINE.repeat(BYTES / LINE.length));
+  writeFileSync(logPath, LINE.repeat(BYTES / LINE.length));
   // This process scans too: it gets the same faults as its threads and children.
   createRequire(import.meta.url)(FAULTS);
 });
@@ -41,12 +41,12 @@ const { map } = compileQuery("SELECT status, count(*) GROUP BY status", {
 }) as { readonly map: MapPlan };
 
 const range: ScanRange = {
-  realPath,
+  locator: { kind: "file", path: logPath },
   format: "combined",
   start: 0,
   end: BYTES,
   scanSize: BYTES,
-  fileName: realPath,
+  fileName: logPath,
   nodeName: null,
   fileIndex: 0,
 };
@@ -100,7 +100,7 @@ describe.each(POOLS)("The pool of %s", (_which, open) => {
   test("reports an error that has a name as it is, without trying again", async () => {
     const pool = open();
     try {
-      const missing = { ...range, realPath: join(directory, "missing.log") };
+      const missing = { ...range, locator: { kind: "file", path: join(directory, "missing.log") } };
       const scanned = new Promise((resolve, reject) => {
         pool.scan({ work: "vertex", map, ranges: [missing] }, { onDone: resolve, onFailed: reject });
       });
@@ -127,7 +127,7 @@ test("Of small files that are read together, the one in which every process dies
     const path = join(directory, `small-${fileIndex}.log`);
     writeFileSync(path, LINE.repeat(10));
     const size = 10 * LINE.length;
-    return { ...range, realPath: path, fileName: path, fileIndex, end: size, scanSize: size };
+    return { ...range, locator: { kind: "file", path: path }, fileName: path, fileIndex, end: size, scanSize: size };
   });
   process.env.DEADLY_READ = JSON.stringify({ how: "throw", file: "small-3.log", at: 0 });
   const pool = new EmbeddedPool(1, MEMORY_BYTES, false, PROGRAM);

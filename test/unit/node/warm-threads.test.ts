@@ -39,7 +39,7 @@ test("Each thread scans the built-in lines, which are all of the format, and no 
   const path = join(directory, "again.log");
   writeFileSync(path, warmUpLines());
   try {
-    const ranges = task?.ranges.map((range) => ({ ...range, realPath: path })) ?? [];
+    const ranges = task?.ranges.map((range) => ({ ...range, locator: { kind: "file", path: path } })) ?? [];
     const { map, work } = task ?? { map: undefined, work: "" };
     if (map === undefined) throw new Error("nothing was scanned");
     const partial = new Promise<PartialHandle>((onDone, onFailed) => {

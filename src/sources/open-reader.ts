@@ -1,0 +1,66 @@
+/** Turns a {@link Locator} into a reader. This is the only place that knows how each kind of locator is read. */
+
+import { openSync } from "node:fs";
+import { assert } from "../base/assert.js";
+import type { ByteReader } from "../engine/byte-reader.js";
+import type { ByteWindow, Locator, ScanRange } from "../ports/executor.js";
+import type { OpenedFile } from "../ports/source-catalog.js";
+import { EncodedReader } from "./encoded-reader.js";
+import { FileReader } from "./file-reader.js";
+import { openStdin, STDIN } from "./stdin-reader.js";
+
+/** `scanSize` is how far the caller will read. `fileName` appears in errors. */
+type ReadTarget = OpenedFile & Pick<ScanRange, "scanSize" | "fileName">;
+
+interface LocatorKind {
+  open(target: ReadTarget): ByteReader;
+  /** Whether the bytes can be read only once, in order, and only by the thread that described them. */
+  readonly isOneShot: boolean;
+}
+
+const KINDS: Readonly<Record<string, LocatorKind>> = {
+  file: {
+    open: ({ locator, encoding, scanSize, fileName }) =>
+      encoding === undefined
+        ? new FileReader(locator, scanSize, fileName)
+        : new EncodedReader({ locator, encoding }, fileName),
+    isOneShot: false,
+  },
+  stdin: { open: () => openStdin(0), isOneShot: true },
+};
+
+export const STDIN_LOCATOR: Locator = { kind: "stdin", path: STDIN };
+
+export const fileLocator = (path: string, within?: ByteWindow): Locator =>
+  within === undefined ? { kind: "file", path } : { kind: "file", path, within };
+
+function kindOf({ kind }: Locator): LocatorKind {
+  const known = KINDS[kind];
+  assert(known !== undefined, `"${kind}" is a kind of locator`);
+  return known;
+}
+
+/** Opens the decoded text of a file. Throws an InputError. */
+export const openReader = (target: ReadTarget): ByteReader => kindOf(target.locator).open(target);
+
+/** Whether the input can be read only once, so that no other thread can share or repeat its scan. */
+export const isOneShot = ({ locator }: OpenedFile): boolean => kindOf(locator).isOneShot;
+
+/** Whether the text must be read sequentially, by one thread, and has an unknown length. */
+export const isStream = (file: OpenedFile): boolean => file.encoding !== undefined || isOneShot(file);
+
+export const isSameFile = ({ locator: one }: OpenedFile, { locator: other }: OpenedFile): boolean =>
+  one.kind === other.kind && one.path === other.path && one.within?.start === other.within?.start;
+
+/**
+ * Prepares a locator for a child process, where this process's `/proc/self/fd` paths mean nothing. If a descriptor is returned,
+ * the caller passes it to the child as `childDescriptor` and then closes it.
+ */
+export function forChildProcess(
+  locator: Locator,
+  childDescriptor: number,
+): { readonly locator: Locator; readonly descriptor?: number } {
+  if (locator.kind !== "file" || process.platform !== "linux") return { locator };
+  const descriptor = openSync(locator.path, "r");
+  return { locator: { ...locator, path: `/proc/self/fd/${childDescriptor}` }, descriptor };
+}
