@@ -2,7 +2,7 @@
 
 import { assert } from "../../base/assert.js";
 import type { Value } from "../../job/result.js";
-import type { RowBatches } from "../operators/row-feeder.js";
+import type { RowBatches } from "../operators/row-batches.js";
 import type { FinishPlan, MapPlan, QueryPlan, RowStep } from "../plan.js";
 import type { VertexAccumulator } from "../vertex-accumulator.js";
 import { type Answer, answerOf } from "./answer.js";

@@ -5,7 +5,7 @@
 
 import { fieldsOfMap } from "../operators/expressions.js";
 import { TIME } from "../operators/plan-steps.js";
-import type { RowBatches } from "../operators/row-feeder.js";
+import type { RowBatches } from "../operators/row-batches.js";
 import type { GroupColumn } from "../partial/group-columns.js";
 import type { GroupRow, GroupRows } from "../partial/group-rows.js";
 import { nearDistance, type OrderedColumn } from "../partial/rows-in-order.js";

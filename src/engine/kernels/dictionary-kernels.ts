@@ -3,7 +3,7 @@
  * `KernelExports`.
  */
 
-import type { Address, VectorAddress } from "./kernel-exports.js";
+import type { Address, VectorAddress } from "./kernel-types.js";
 
 export interface DictionaryKernels {
   repeatEntry(entry: Address, entries: Address, rows: number): void;

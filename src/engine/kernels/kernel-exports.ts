@@ -5,6 +5,7 @@
 
 import type { DictionaryKernels } from "./dictionary-kernels.js";
 import type {
+  Address,
   ChooseKernel,
   CompareKernel,
   ConvertKernel,
@@ -12,16 +13,14 @@ import type {
   MergeKernel,
   PairKernel,
   UpdateKernel,
+  VectorAddress,
 } from "./kernel-types.js";
 import type { LineKernels } from "./line-kernels.js";
 import type { RowKernels } from "./row-kernels.js";
 import type { TextKernels } from "./text-kernels.js";
 import type { UrlKernels } from "./url-kernels.js";
 
-/** A byte offset in kernel memory. */
-export type Address = number;
-/** The address of a column descriptor. */
-export type VectorAddress = Address;
+export type { Address, VectorAddress };
 
 export interface KernelExports extends DictionaryKernels, LineKernels, RowKernels, TextKernels, UrlKernels {
   heapBase(): Address;

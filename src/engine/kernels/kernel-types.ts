@@ -1,6 +1,9 @@
-/** Signatures shared by several kernels, so that callers can choose among them at run time. */
+/** Address types, and signatures shared by several kernels so that callers can choose among them at run time. */
 
-import type { Address, VectorAddress } from "./kernel-exports.js";
+/** A byte offset in kernel memory. */
+export type Address = number;
+/** The address of a column descriptor. */
+export type VectorAddress = Address;
 
 export type CompareKernel = (
   operator: number,

@@ -1,6 +1,6 @@
 /** Kernels that split text into lines and records, and parse those into fields. Part of `KernelExports`. */
 
-import type { Address, VectorAddress } from "./kernel-exports.js";
+import type { Address, VectorAddress } from "./kernel-types.js";
 
 export interface LineKernels {
   splitLines(split: Address, lines: Address, maxLines: number, batchBytes: number): number;

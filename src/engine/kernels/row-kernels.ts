@@ -1,6 +1,6 @@
 /** Kernels for window functions; see assembly/window-rows.ts and assembly/partitions.ts. Part of `KernelExports`. */
 
-import type { Address } from "./kernel-exports.js";
+import type { Address } from "./kernel-types.js";
 
 export interface RowKernels {
   isInHashBucket(partition: Address, table: Address, row: Address, bucket: number, bucketCount: number): number;

@@ -1,7 +1,6 @@
 /** Kernels that search, transform and concatenate strings, and that read memoized results. Part of `KernelExports`. */
 
-import type { Address, VectorAddress } from "./kernel-exports.js";
-import type { CompareKernel, PairKernel } from "./kernel-types.js";
+import type { Address, CompareKernel, PairKernel, VectorAddress } from "./kernel-types.js";
 
 export interface TextKernels {
   findStrings: CompareKernel;

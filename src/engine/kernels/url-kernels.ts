@@ -1,6 +1,6 @@
 /** Kernels for URLs, IP addresses and string hashes. Part of `KernelExports`. */
 
-import type { Address, VectorAddress } from "./kernel-exports.js";
+import type { Address, VectorAddress } from "./kernel-types.js";
 
 export interface UrlKernels {
   /** Lists the rows that the host must handle in `fallback`, and returns their count. */

@@ -3,15 +3,20 @@
  * evaluated for all rows of a batch. Values in rows that are not live are ignored, and never raise an error.
  */
 
-import type { CallExpression, Expression, MapPlan } from "../plan.js";
+import type { CallExpression, Expression, MapPlan, ValueType } from "../plan.js";
 import type { Batch, Column } from "./batch.js";
 import type { Compilation } from "./calls/call-compiler.js";
 import { callCompiler } from "./calls/call-compilers.js";
 import { compileRemembered } from "./calls/remembered.js";
 import { expressionText } from "./expression-text.js";
 import { literalValue } from "./literals.js";
-import type { FieldSource } from "./plan-steps.js";
 import type { Step } from "./step.js";
+
+/** Provides a batch's columns by field name. */
+export interface FieldSource {
+  /** Returns an all-NULL column if the field is missing or has another type. */
+  column(name: string, type: ValueType): Column;
+}
 
 export class ExpressionCompiler implements Compilation {
   readonly batch: Batch;

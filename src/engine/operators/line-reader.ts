@@ -10,16 +10,9 @@ import type { Kernels } from "../kernels/kernels.js";
 import { LOAD_SLACK_BYTES } from "../kernels/layout.js";
 import type { Region } from "../kernels/linear-memory.js";
 import { csvBlocks } from "./csv-blocks.js";
-import { type LineEvents, LineSplitter, type RowKind, type SplitText } from "./line-splitter.js";
+import { type LineEvents, type LineRange, LineSplitter, type RowKind, type SplitText } from "./line-splitter.js";
 import { findRecordBefore } from "./record-before.js";
 import { inputEnded } from "./scan-error.js";
-
-/** Half-open range of a file, whose lines and records may reach beyond it up to `scanSize`. Infinity where the end is not known. */
-export interface LineRange {
-  readonly start: number;
-  readonly end: number;
-  readonly scanSize: number;
-}
 
 /** 256 and 512 KiB take the same time, and asynchronous reads gain nothing. */
 const READ_BYTES = 1024 * 1024;

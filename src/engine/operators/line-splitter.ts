@@ -4,6 +4,16 @@ import type { Address } from "../kernels/kernel-exports.js";
 import type { Kernels } from "../kernels/kernels.js";
 import { BATCH_ROWS, BATCH_TEXT_BYTES, LINE_BYTES, LINE_SPLIT } from "../kernels/layout.js";
 
+/**
+ * A half-open byte range of a file. Its lines and records may extend past `end`, up to `scanSize`. Both are Infinity if
+ * the size is not known.
+ */
+export interface LineRange {
+  readonly start: number;
+  readonly end: number;
+  readonly scanSize: number;
+}
+
 /** How text is split into rows. The default is one row per line. */
 export interface RowKind {
   /** Target text size of a batch. Defaults to {@link BATCH_TEXT_BYTES}. */

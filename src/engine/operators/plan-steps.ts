@@ -10,10 +10,10 @@ import type { VectorAddress } from "../kernels/kernel-exports.js";
 import type { PartialSchema, SideTable } from "../partial/partial-schema.js";
 import type { PartialTable } from "../partial/partial-table.js";
 import type { AccumulatorPlace } from "../partial/row-schema.js";
-import type { AggregateCall, Expression, FieldExpression, MapPlan, PositionExpression, ValueType } from "../plan.js";
+import type { AggregateCall, Expression, FieldExpression, MapPlan, PositionExpression } from "../plan.js";
 import type { Batch, Column } from "./batch.js";
 import type { SharedKeys } from "./dictionaries/shared-keys.js";
-import { ExpressionCompiler, fieldsOfMap } from "./expressions.js";
+import { ExpressionCompiler, type FieldSource, fieldsOfMap } from "./expressions.js";
 import { compileGroupLookup, type GroupLookup, groupable } from "./group-lookup.js";
 import { LocationColumns } from "./location-columns.js";
 import type { RowLimit } from "./row-limit.js";
@@ -24,12 +24,6 @@ import { TopNFilter } from "./top-n-filter.js";
 const POSITION: PositionExpression = { kind: "position", type: "i64" };
 /** The time field. It is NULL if the format has none. */
 export const TIME: FieldExpression = { kind: "field", type: "timestamp", name: "time" };
-
-/** Provides a batch's columns by field name. */
-export interface FieldSource {
-  /** Returns an all-NULL column if the field is missing or has another type. */
-  column(name: string, type: ValueType): Column;
-}
 
 interface Update {
   readonly place: AccumulatorPlace;

@@ -6,33 +6,18 @@ import type { Value } from "../../job/result.js";
 import { ScalarError } from "../functions/scalar-error.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import { BATCH_ROWS, BATCH_TEXT_BYTES, VECTOR } from "../kernels/layout.js";
-import type { ReadColumn } from "../partial/group-columns.js";
 import type { PartialSchema } from "../partial/partial-schema.js";
 import type { PartialTable } from "../partial/partial-table.js";
 import type { MapPlan, RowColumn, ValueType } from "../plan.js";
 import type { Batch, Column } from "./batch.js";
-import { type FieldSource, fieldsRead, PlanSteps } from "./plan-steps.js";
+import type { FieldSource } from "./expressions.js";
+import { fieldsRead, PlanSteps } from "./plan-steps.js";
+import type { RowBatches } from "./row-batches.js";
 import { noFailures } from "./step.js";
 
 /** Maximum UTF-8 size of one UTF-16 code unit. */
 const MAX_CHARACTER_BYTES = 3;
 const I64_BITS = 64;
-
-/** A single-pass, columnar cursor over rows in a thread's memory. */
-export interface RowBatches {
-  /**
-   * Advances to the next batch, which has 0 rows at the end. `indexes` lists the columns that will be read. Their
-   * strings total at most `maxTextBytes`, unless a single row is larger.
-   */
-  advance(indexes: readonly number[], maxTextBytes: number): { readonly rows: number; readonly textBytes: number };
-  /**
-   * Returns a column in batch layout, assuming that {@link texts} will be copied to `textsAt`. Valid until the next
-   * call.
-   */
-  column(index: number, textsAt: Address): ReadColumn;
-  /** The string data of all columns read from the current batch. */
-  readonly texts: Uint8Array;
-}
 
 export type FedRows = Iterable<readonly Value[]> | RowBatches;
 

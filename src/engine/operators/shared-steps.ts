@@ -12,8 +12,8 @@ import { Dictionary } from "./dictionaries/dictionary.js";
 import { SharedKeys } from "./dictionaries/shared-keys.js";
 import { expressionsOf, fieldsOf, stringUses } from "./dictionaries/string-uses.js";
 import { expressionText } from "./expression-text.js";
-import { ExpressionCompiler } from "./expressions.js";
-import { type FieldSource, PlanSteps } from "./plan-steps.js";
+import { ExpressionCompiler, type FieldSource } from "./expressions.js";
+import { PlanSteps } from "./plan-steps.js";
 import type { ScanFailures, Step } from "./step.js";
 
 export class SharedSteps {

@@ -6,6 +6,7 @@ import type { Address } from "../kernels/kernel-exports.js";
 import type { Kernels } from "../kernels/kernels.js";
 import { BATCH_ROWS, OUTPUT_TYPE } from "../kernels/layout.js";
 import type { Region } from "../kernels/linear-memory.js";
+import type { ReadColumn } from "../operators/row-batches.js";
 import { storeOrder } from "./kernel-order.js";
 import type { PartialSchema } from "./partial-schema.js";
 
@@ -13,14 +14,6 @@ import type { PartialSchema } from "./partial-schema.js";
 export interface GroupColumn {
   readonly kind: "key" | "aggregate";
   readonly index: number;
-}
-
-/** Values of a batch, as its columns have them. */
-export interface ReadColumn {
-  readonly values: Uint8Array;
-  readonly nulls: Uint8Array;
-  /** The first sum that 64 bits do not hold; the values are void then. */
-  readonly tooWide?: Value;
 }
 
 export class GroupColumns {

@@ -4,7 +4,7 @@
  */
 
 import type { Value } from "../../job/result.js";
-import type { RowBatches } from "../operators/row-feeder.js";
+import type { RowBatches } from "../operators/row-batches.js";
 import type { SortKey } from "../plan.js";
 import type { GroupColumn } from "./group-columns.js";
 import type { OrderedColumns } from "./rows-in-order.js";

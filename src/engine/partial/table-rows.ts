@@ -5,7 +5,7 @@ import type { Details } from "../functions/aggregates/listed-aggregate.js";
 import { unsignedNumber } from "../functions/aggregates/numbers.js";
 import type { Kernels } from "../kernels/kernels.js";
 import { ROW } from "../kernels/layout.js";
-import type { RowBatches } from "../operators/row-feeder.js";
+import type { RowBatches } from "../operators/row-batches.js";
 import type { SortKey } from "../plan.js";
 import { type GroupColumn, GroupColumns } from "./group-columns.js";
 import type { GroupRow, GroupRows, RankedRows } from "./group-rows.js";
