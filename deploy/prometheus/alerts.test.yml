@@ -2,7 +2,7 @@
 rule_files: [alerts.yml]
 evaluation_interval: 1m
 tests:
-  - name: a cluster where all is well
+  - name: a healthy cluster
     interval: 1m
     input_series:
       - { series: 'up{job="logmr",instance="web-1"}', values: 1x60 }
@@ -16,7 +16,7 @@ tests:
     promql_expr_test:
       - { expr: ALERTS, eval_time: 60m, exp_samples: [] }
 
-  - name: a node is down and dead to the others
+  - name: a node is down and the other members have declared it dead
     interval: 1m
     input_series:
       - { series: 'up{job="logmr",instance="web-2"}', values: 1x5 0x10 }
@@ -27,15 +27,15 @@ tests:
         exp_alerts:
           - exp_labels: { job: logmr, instance: web-2, severity: critical }
             exp_annotations:
-              summary: web-2 does not answer on its HTTP port
-              description: Answers lack the logs that only this node has, or are refused. Start the node, or retire it.
+              summary: web-2 is not responding on its HTTP port
+              description: Queries over this node's logs fail or are incomplete. Start the node, or retire it.
       - alertname: LogmrMemberDead
         eval_time: 12m
         exp_alerts:
           - exp_labels: { job: logmr, severity: critical }
             exp_annotations:
-              summary: "Dead members of the cluster logmr: 1"
-              description: "`logmr members` names them, and what is missing with them."
+              summary: "Dead members in cluster logmr: 1"
+              description: "`logmr members` lists them and the sources that are unavailable."
 
   - name: other faults
     interval: 1m
@@ -50,6 +50,8 @@ tests:
       - { series: 'logmr_quarantined_ranges_total{job="logmr",instance="a"}', values: 0x10 1x10 }
       - { series: 'logmr_work_failures_total{job="logmr",instance="a",kind="scan"}', values: 0x10 1x10 }
       - { series: 'nodejs_eventloop_lag_p99_seconds{job="logmr",instance="a"}', values: 2x20 }
+      - { series: 'logmr_certificate_seconds{job="logmr",instance="a",name="ada"}', values: 86400x20 }
+      - { series: 'logmr_clock_skew_seconds{job="logmr",instance="a"}', values: 600x20 }
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 18m
@@ -62,8 +64,10 @@ tests:
           - { labels: '{alertname="LogmrChunkQuarantined"}', value: 1 }
           - { labels: '{alertname="LogmrWorkFails"}', value: 1 }
           - { labels: '{alertname="LogmrEventLoopBlocked"}', value: 1 }
+          - { labels: '{alertname="LogmrCertificateExpiring"}', value: 1 }
+          - { labels: '{alertname="LogmrClockSkew"}', value: 1 }
 
-  - name: an upgrade that stopped half-way
+  - name: an upgrade that stopped halfway
     interval: 1m
     input_series:
       - { series: 'logmr_build_info{job="logmr",instance="web-1",semantics_version="7"}', values: 1x70 }

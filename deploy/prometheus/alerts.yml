@@ -1,11 +1,23 @@
-# Alerts on the metrics of logmr nodes, for Prometheus' `rule_files`. They expect one scrape job for each cluster:
+# Alerting rules for logmr nodes. Add this file to `rule_files`, and configure one scrape job per cluster:
 #
 #   scrape_configs:
 #     - job_name: logmr
+#       scheme: https
+#       tls_config:
+#         ca_file: /etc/prometheus/logmr/ca.pem
+#         cert_file: /etc/prometheus/logmr/cert.pem
+#         key_file: /etc/prometheus/logmr/key.pem
+#         server_name: CLUSTER.logmr.internal
 #       static_configs:
 #         - targets: [web-1:7402, web-2:7402, web-3:7402]
 #
-# Each alert has its section in docs/troubleshooting.md.
+# To get the certificate, run the first command on a node and the second as the prometheus user. The second command
+# prints the server name. For a cluster that runs with --insecure, omit `scheme` and `tls_config`.
+#
+#   logmr cluster token --user prometheus --roles metrics --valid 365d
+#   logmr login web-1:7400 --token TOKEN --files /etc/prometheus/logmr
+#
+# docs/troubleshooting.md explains how to respond to each alert.
 groups:
   - name: logmr
     rules:
@@ -14,16 +26,16 @@ groups:
         for: 2m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.instance }} does not answer on its HTTP port"
-          description: Answers lack the logs that only this node has, or are refused. Start the node, or retire it.
+          summary: "{{ $labels.instance }} is not responding on its HTTP port"
+          description: Queries over this node's logs fail or are incomplete. Start the node, or retire it.
 
       - alert: LogmrMemberDead
         expr: max by (job) (logmr_members{state="dead"}) > 0
         for: 5m
         labels: { severity: critical }
         annotations:
-          summary: "Dead members of the cluster {{ $labels.job }}: {{ $value }}"
-          description: "`logmr members` names them, and what is missing with them."
+          summary: "Dead members in cluster {{ $labels.job }}: {{ $value }}"
+          description: "`logmr members` lists them and the sources that are unavailable."
 
       - alert: LogmrPortBlocked
         expr: logmr_blocked_ports > 0
@@ -31,7 +43,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: Other nodes cannot reach {{ $labels.instance }}
-          description: "`logmr members` says which port, and from where. Queries over the logs of this node fail."
+          description: "Queries over this node's logs fail. `logmr members` shows which port is blocked, and for which nodes."
 
       - alert: LogmrPeerUnreachable
         expr: increase(logmr_pull_duration_seconds_count{outcome="unreachable"}[5m]) > 3
@@ -39,7 +51,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} cannot fetch results from other nodes"
-          description: A firewall may block port 7401 between the nodes.
+          description: A firewall may be blocking port 7401 between the nodes.
 
       - alert: LogmrJobStuck
         expr: >
@@ -48,51 +60,66 @@ groups:
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: A job of the cluster {{ $labels.job }} runs for {{ $value | humanizeDuration }}, and nothing is read
-          description: "It may wait for the files of a node that is gone. `logmr jobs` names it, `logmr status JOB` what it lacks."
+          summary: A job in cluster {{ $labels.job }} has run for {{ $value | humanizeDuration }} and is not making progress
+          description: "Find the job with `logmr jobs`. `logmr status JOB` shows which nodes it is waiting for."
 
       - alert: LogmrDiskAlmostFull
         expr: logmr_disk_bytes{kind="free"} / ignoring(kind) logmr_disk_bytes{kind="total"} < 0.05
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $value | humanizePercentage }} of the disk with the data directory of {{ $labels.instance }} is free"
-          description: The node goes on, but keeps no finished work, and soon no copies of jobs.
+          summary: "The data disk of {{ $labels.instance }} has {{ $value | humanizePercentage }} free"
+          description: The node keeps answering queries, but stops caching and soon cannot store jobs.
 
       - alert: LogmrCopiesMissing
         expr: logmr_jobs_lacking_copies > 0
         for: 15m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $value }} jobs on {{ $labels.instance }} have too few copies on other nodes"
-          description: If this node loses its disk, their results may be lost. Look for full disks and dead members.
+          summary: "{{ $value }} jobs on {{ $labels.instance }} have too few replicas"
+          description: If this node loses its disk, their results may be lost. Check for full disks and dead members.
 
       - alert: LogmrChunkQuarantined
         expr: increase(logmr_quarantined_ranges_total[15m]) > 0
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} leaves out parts of a file that no process survives reading"
-          description: Answers over that file are INCOMPLETE. `quarantine.json` in the data directory names file and bytes.
+          summary: "{{ $labels.instance }} is skipping parts of a file that crash the reader"
+          description: Queries over that file are incomplete. `quarantine.json` in the data directory lists the byte ranges.
 
       - alert: LogmrWorkFails
         expr: increase(logmr_work_failures_total[10m]) > 0
         labels: { severity: warning }
         annotations:
-          summary: "Work of kind {{ $labels.kind }} fails on {{ $labels.instance }}"
-          description: "`logmr jobs` has the reason beside the jobs that failed."
+          summary: "{{ $labels.kind }} tasks are failing on {{ $labels.instance }}"
+          description: "`logmr jobs` shows the error of each failed job."
 
       - alert: LogmrEventLoopBlocked
         expr: nodejs_eventloop_lag_p99_seconds{job=~"logmr.*"} > 1
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} answers late: its event loop lags by {{ $value | humanizeDuration }}"
-          description: Other nodes may take it for dead. Give it more processor time, or fewer --threads.
+          summary: "The event loop of {{ $labels.instance }} lags by {{ $value | humanizeDuration }}"
+          description: Other nodes may declare it dead. Give it more CPU, or lower --threads.
 
       - alert: LogmrVersionsDiffer
         expr: count by (job) (count by (job, semantics_version) (logmr_build_info)) > 1
         for: 1h
         labels: { severity: warning }
         annotations:
-          summary: The nodes of the cluster {{ $labels.job }} run versions that compute differently
-          description: Nodes with private logs of an older version are missing in answers. Upgrade all nodes.
+          summary: The nodes in cluster {{ $labels.job }} run versions with different query semantics
+          description: Queries cannot read logs held by nodes with another semantics version. Upgrade all nodes.
+
+      - alert: LogmrCertificateExpiring
+        expr: min by (job, name) (logmr_certificate_seconds > 0) < 7 * 24 * 3600
+        labels: { severity: warning }
+        annotations:
+          summary: The certificate of {{ $labels.name }} expires in {{ $value | humanizeDuration }}
+          description: "Create a token with `logmr cluster token --user {{ $labels.name }}`, and sign in again."
+
+      - alert: LogmrClockSkew
+        expr: max by (job) (logmr_clock_skew_seconds) > 5
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: The clocks in cluster {{ $labels.job }} differ by {{ $value | humanizeDuration }}
+          description: "Queries over recent logs may miss lines. `logmr members` shows which clock is wrong."

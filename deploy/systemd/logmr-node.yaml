@@ -1,25 +1,31 @@
-# Settings of a logmr node. The keys are the flags of `logmr-node --help` without their dashes.
+# Configuration of a logmr node. The keys are the flags in `logmr-node --help`, without the leading dashes.
 
-# Where this node keeps its identity, its jobs and finished work. The service may write nowhere else.
+# The node's identity, credentials, jobs and cache. The service cannot write anywhere else.
 data-dir: /var/lib/logmr
 
-# Logs that only this machine has. Queries name them: FROM 'nginx:access*.log'
+# Logs that exist only on this machine. Queries refer to them by name: FROM 'nginx:access*.log'
 logs:
   - system=/var/log
 #  - nginx=/var/log/nginx
 
-# Directories that are the same on every node that offers the name, such as a network mount.
+# Directories with the same files on every node that offers the name, such as a network mount.
 # shared-logs:
 #  - archive=/mnt/logs
 
-# Without these two lines the node serves this machine alone. To form a cluster, listen on the address by which the other
-# machines reach this one, and name one node that runs. Ports: 7400 and 7401 between all nodes, 7401 for clients,
-# 7402 for Prometheus.
+# The node listens on loopback by default. To form a cluster, listen on an address that the other machines can reach.
+# Open ports 7400 and 7401 between nodes, 7401 for clients, and 7402 for Prometheus.
 # listen: 10.0.0.5:7400
+
+# Choose one of the following before the first start. To switch later, stop the node and empty its data directory.
+
+# 1. Create a new cluster. Only root and the logmr user can query it until you create tokens for others.
+#    Remove this line after the first start: with an empty data directory, it would create another cluster.
+new-cluster: true
+
+# 2. Join an existing cluster. Run `sudo logmr cluster token` on the node named in `join`, and store the token with:
+#      install -o logmr -m 600 /dev/stdin /etc/logmr/token
 # join: [10.0.0.6:7400]
+# token-file: /etc/logmr/token
 
-# What lets this node into the cluster. `logmr cluster token` makes one, on the machine that `join` names. It may stay here.
-# token: logmr-join-…
-
-# Instead of credentials, for a network that you trust: anyone who reaches the ports may read the logs.
+# 3. Run without credentials. Anyone who can connect, including every local user, can then read the logs.
 # insecure: true

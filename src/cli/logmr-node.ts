@@ -5,7 +5,7 @@
  */
 
 import "../node/adapters/libp2p/with-resolvers.js";
-import { readFileSync } from "node:fs";
+import { readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { CommanderError } from "commander";
@@ -61,6 +61,11 @@ function fileSettings(path: string): SettingSource {
     throw new ConfigError("unreadable", `cannot read the configuration file ${path}: ${reason}`);
   }
   if (content === null) return { label, values: {} };
+  if (typeof content === "object" && "token" in content && (statSync(path).mode & 0o004) !== 0) {
+    process.stderr.write(
+      `logmr-node: warning: ${path} contains a token and is world-readable; use token-file instead\n`,
+    );
+  }
   if (typeof content === "object" && !Array.isArray(content)) return { label, values: { ...content } };
   throw new ConfigError("unreadable", `${path} is not a YAML mapping of settings, such as "name: node-1"`);
 }

@@ -61,6 +61,10 @@ export const PROTOCOL_SETTINGS = {
     604_800_000,
     "who is gone is named in notes and dialled for a week: machines come and go in thousands",
   ),
+  awaitPeersMs: ms(
+    35_000,
+    "a secured node with no history and no seed waits this long to be dialed; longer than redialMaxMs",
+  ),
   readyMs: ms(
     30_000,
     "a node is ready when it has met its cluster, or after this: the first of many is started before the others",

@@ -4,7 +4,13 @@ import { statSync } from "node:fs";
 import { availableParallelism, hostname } from "node:os";
 import type { JobId } from "../base/ids.js";
 import { packageVersion } from "../base/package-root.js";
-import { type NodeDescription, PROTOCOL_VERSION, type Retirement, type SourceOffer } from "../cluster/member.js";
+import {
+  type NodeDescription,
+  PROTOCOL_VERSION,
+  type Retirement,
+  type SourceOffer,
+  type View,
+} from "../cluster/member.js";
 import { type Protocol, protocolWith } from "../cluster/protocol.js";
 import { openThreadPool } from "../executor/open-thread-pool.js";
 import { SEMANTICS_VERSION } from "../job/manifest.js";
@@ -12,6 +18,7 @@ import { SourcePlanner } from "../planner/planner.js";
 import { watchSharedSources } from "../planner/shared-source-watch.js";
 import { SourceFinder } from "../planner/source-files.js";
 import type { Log } from "../ports/log.js";
+import type { PeerNetwork } from "../ports/peer-network.js";
 import type { Store } from "../ports/store.js";
 import { processClock, processRandom } from "../runtime/clock.js";
 import { defaultMemoryBytes, threadMemoryBytes } from "../runtime/memory-size.js";
@@ -24,15 +31,16 @@ import type { Audit } from "./adapters/grpc/audit-calls.js";
 import { clearCacheHandler } from "./adapters/grpc/clear-cache.js";
 import { GrpcExchange } from "./adapters/grpc/exchange.js";
 import { MemberCheckOverTcp } from "./adapters/grpc/member-check.js";
-import { openGrpcServer } from "./adapters/grpc/server.js";
+import { type GrpcServer, openGrpcServer } from "./adapters/grpc/server.js";
 import { TwinCheck } from "./adapters/grpc/twin-check.js";
-import { openStatusServer } from "./adapters/http/status-server.js";
+import { openStatusServer, type StatusServer } from "./adapters/http/status-server.js";
 import { LACKS_CREDENTIALS } from "./adapters/libp2p/dial-problem.js";
 import { type Identity, loadIdentity, nextIncarnation } from "./adapters/libp2p/identity.js";
-import { openPeerNetwork } from "./adapters/libp2p/peer-network.js";
+import { type Libp2pPeerNetwork, openPeerNetwork } from "./adapters/libp2p/peer-network.js";
 import { type OpenedStore, openLmdbStore } from "./adapters/lmdb/store.js";
 import { meteredExchange, meteredExecutor } from "./adapters/metrics/metered-ports.js";
 import { NodeMetrics } from "./adapters/metrics/node-metrics.js";
+import { ClockSkew } from "./clock-skew.js";
 import { AuditLog } from "./data-dir/audit-log.js";
 import { lockDataDir } from "./data-dir/data-dir-lock.js";
 import { keptName } from "./data-dir/node-name.js";
@@ -40,18 +48,19 @@ import { forgetIdentity, keepRetirement, refuseRetired } from "./data-dir/retire
 import { NodeDriver } from "./driver/node-driver.js";
 import { FirstCall } from "./first-call.js";
 import { Journal, keepJournal } from "./journal.js";
-import { loggingPeerNetwork } from "./logging-peer-network.js";
 import { beginEpoch } from "./security/begin-epoch.js";
 import { epochOf } from "./security/cluster-file.js";
 import { type GainedTrust, gainTrust } from "./security/gain-trust.js";
 import { Revocations } from "./security/revocations.js";
 import type { Trust } from "./security/trust.js";
 import { ConfigError, type NodeConfig } from "./settings/config.js";
+import { givenClusterFile } from "./settings/credentials.js";
 import { advertised, type Listeners } from "./settings/listeners.js";
 import { refuseNetworkDisk } from "./settings/network-disk.js";
 import { partLimits } from "./settings/part-size.js";
 import { resultLimit } from "./settings/result-cap.js";
 import { followSeeds, seedsOf } from "./settings/seeds.js";
+import { withHandlers } from "./side-channel.js";
 import { warmThreads } from "./warm-threads.js";
 import { watchedExchange } from "./watched-exchange.js";
 
@@ -123,16 +132,9 @@ async function assemble(
   { onRetired, onUnusable }: Ends,
 ): Promise<Pick<RunningNode, "self" | "founded" | "reload">> {
   for (const source of config.sources) checkDirectory(source.name, source.directory);
-  const { store, identity, name, trust, isFounder, audit } = await openDataDir(config, log, closers);
-  const exchange = new GrpcExchange(trust);
-  closers.push(() => exchange.close());
-  const grpc = await opening("grpc", listeners.grpc, openGrpcServer(listeners.grpc, exchange.server, trust, audit));
-  closers.push(() => grpc.stop(STOP_GRACE_MS));
-  const http = await opening("http", listeners.http, openStatusServer(listeners.http, trust));
-  closers.push(() => http.stop());
-  const admission = trust && { trust, grpc: () => self.grpc };
-  const network = await opening("listen", listeners.listen, openPeerNetwork(identity, listeners.listen, admission));
-  closers.push(() => network.stop());
+  const opened = await openDataDir(config, log, closers);
+  const { store, identity, name, trust, isFounder, audit } = opened;
+  const { exchange, grpc, http, network } = await openListeners(listeners, opened, () => self.grpc, closers);
   const addresses = { listen: network.listen, grpc: grpc.address, http: http.address };
 
   const threads = config.threads ?? availableParallelism();
@@ -152,9 +154,10 @@ async function assemble(
   });
   const finder = new SourceFinder(catalog, watched, processClock);
   const planner = new SourcePlanner(identity.id, finder, processClock);
-  const revocations = trust && new Revocations(trust.ended, network, processClock);
-  const onRefused = endNewcomers(firstCall, onUnusable);
-  const peerNetwork = loggingPeerNetwork(revocations?.network ?? network, log, onRefused);
+  const revocations = trust && new Revocations(trust, network, processClock);
+  const clocks = new ClockSkew(revocations?.network ?? network, processClock);
+  closers.push(clocks.start());
+  const peerNetwork = watchDials(clocks.network, firstCall, log, onUnusable);
   const ports = {
     ...{ clock: processClock, random: processRandom, peerNetwork, store, catalog, planner },
     exchange: meteredExchange(watched, metrics),
@@ -163,13 +166,10 @@ async function assemble(
   };
   const settings = {
     self: firstCall.isUntried ? { ...self, isUntried: true } : self,
-    seeds,
-    protocol: protocolOf(config),
-    ...(trust === undefined ? {} : { cluster: trust.cluster, epoch: epochOf(trust.file) }),
+    ...clusterSettings(config, seeds, trust, clocks),
     ...{ scanSlots: threads, isDurable: true },
     onOtherSelf: lookForOlder(self, store, config.dataDir, onUnusable, trust),
     onJobEnd: (id: JobId) => driver.status(id, (status) => status && journal.ended(status)),
-    ...(config.backWithinMs === undefined ? {} : { backWithinMs: config.backWithinMs }),
     onRetired: (retirement: Retirement) => {
       keepRetirement(config.dataDir, retirement);
       onRetired(retirement);
@@ -186,10 +186,17 @@ async function assemble(
   });
   closers.push(watchSharedSources(driver, catalog, watched, processClock));
   closers.push(keepJournal(journal, driver, () => store.diskUse()));
-  const served = { node: driver, finder, revocations, clearCache: clearCacheHandler(driver, store, trust, log) };
+  const served = {
+    node: driver,
+    finder,
+    revocations,
+    clocks,
+    clearCache: clearCacheHandler(driver, store, trust, log),
+  };
   grpc.serve(served);
-  closers.push(await openAdminServer(config.dataDir, served, adminService(trust, self.listen), log, audit));
-  metrics.serve(driver);
+  const admin = adminService(trust, self.listen, () => driver.view());
+  closers.push(await openAdminServer(config.dataDir, served, admin, log, audit));
+  metrics.serve(driver, clocks);
   http.serve(metrics, driver);
   return {
     self,
@@ -202,13 +209,69 @@ async function assemble(
   };
 }
 
-/** A newcomer that nobody lets in for want of credentials would answer from its own logs alone. */
-const endNewcomers =
-  (firstCall: FirstCall, onUnusable: Ends["onUnusable"]) =>
-  (address: string, reason: string): void => {
-    if (reason !== LACKS_CREDENTIALS || !firstCall.isUntried) return;
-    onUnusable(new ConfigError("refused", `cannot join ${address}: ${reason}`));
-  };
+interface OpenListeners {
+  readonly exchange: GrpcExchange;
+  readonly grpc: GrpcServer;
+  readonly http: StatusServer;
+  readonly network: Libp2pPeerNetwork;
+}
+
+async function openListeners(
+  listeners: Listeners,
+  { identity, trust, audit }: DataDir,
+  advertisedGrpc: () => string,
+  closers: (() => unknown)[],
+): Promise<OpenListeners> {
+  const exchange = new GrpcExchange(trust);
+  closers.push(() => exchange.close());
+  const grpc = await opening("grpc", listeners.grpc, openGrpcServer(listeners.grpc, exchange.server, trust, audit));
+  closers.push(() => grpc.stop(STOP_GRACE_MS));
+  const http = await opening("http", listeners.http, openStatusServer(listeners.http, trust));
+  closers.push(() => http.stop());
+  const admission = trust && { trust, grpc: advertisedGrpc };
+  const network = await opening("listen", listeners.listen, openPeerNetwork(identity, listeners.listen, admission));
+  closers.push(() => network.stop());
+  return { exchange, grpc, http, network };
+}
+
+/** Logs failed dials. A new node that is refused for lack of credentials exits rather than serve only its own logs. */
+const watchDials = (
+  network: PeerNetwork,
+  firstCall: FirstCall,
+  log: Log,
+  onUnusable: Ends["onUnusable"],
+): PeerNetwork =>
+  withHandlers(network, (handlers) => ({
+    onDialFailed: (address, reason) => {
+      if (reason === LACKS_CREDENTIALS && firstCall.isUntried) {
+        onUnusable(new ConfigError("refused", `cannot join ${address}: ${reason}`));
+      }
+      log.warn({ address, reason }, "No connection to this address; it is tried again");
+      handlers.onDialFailed(address, reason);
+    },
+  }));
+
+const clusterSettings = (
+  config: NodeConfig,
+  seeds: readonly string[],
+  trust: Trust | undefined,
+  clocks: ClockSkew,
+) => ({
+  seeds,
+  protocol: protocolOf(config),
+  ...(trust && { cluster: trust.cluster, epoch: epochOf(trust.file), mayHavePeers: mayHavePeers(config, trust) }),
+  ...(config.backWithinMs === undefined ? {} : { backWithinMs: config.backWithinMs }),
+  clusterNotes: (view: View) => [...clocks.notes(view), ...(trust && seeds.length > 0 ? noteIfAlone(view) : [])],
+});
+
+/** Other nodes may exist if the credentials were created elsewhere, or if a peer has connected with them before. */
+const mayHavePeers = (config: NodeConfig, { firstSeen }: Trust): boolean =>
+  givenClusterFile(config) !== undefined || Object.keys(firstSeen.times).length > 0;
+
+const noteIfAlone = ({ members }: View): readonly string[] =>
+  members.length > 1
+    ? []
+    : ["This node has not connected to any other member yet, so the result covers only its own logs."];
 
 interface DataDir extends GainedTrust {
   readonly store: OpenedStore["store"];

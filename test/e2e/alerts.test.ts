@@ -4,9 +4,10 @@
  */
 
 import { type ChildProcess, execFileSync, spawn, spawnSync } from "node:child_process";
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
+import { parse } from "yaml";
 import { packageRoot } from "../../src/base/package-root.js";
 import { eventually, freePort, Processes, runClient } from "./node-process.js";
 import { SilentProxy } from "./silent-proxy.js";
@@ -39,14 +40,14 @@ function quickRules(): string {
 }
 
 /** Starts Prometheus over the nodes; gives the names of the alerts that fire. */
-async function watch(targets: readonly string[]): Promise<() => Promise<readonly string[]>> {
-  const directory = join(processes.directory, "prometheus");
-  mkdirSync(directory);
+async function watch(targets: readonly string[], scrape: object = {}): Promise<() => Promise<readonly string[]>> {
+  prometheus?.kill("SIGKILL");
+  const directory = mkdtempSync(join(processes.directory, "prometheus-"));
   writeFileSync(join(directory, "alerts.yml"), quickRules());
   const config = {
     global: { scrape_interval: "1s", evaluation_interval: "1s" },
     rule_files: ["alerts.yml"],
-    scrape_configs: [{ job_name: "logmr", static_configs: [{ targets }] }],
+    scrape_configs: [{ job_name: "logmr", ...scrape, static_configs: [{ targets }] }],
   };
   writeFileSync(join(directory, "prometheus.yml"), JSON.stringify(config));
   const address = `127.0.0.1:${await freePort()}`;
@@ -76,7 +77,16 @@ test.skipIf(!hasPrometheus || !isRoot)(
     const advertised = ["--advertise", "127.0.2.3", "--insecure"];
     const second = await processes.node([...flags, ...advertised, "--join", first.listen], "127.0.1.3");
     await proxy.forward("127.0.2.3", portOf(second.listen), "127.0.1.3");
-    const third = ["--join", first.listen, "--logs", `app=${logs}`, "--data-dir", join(processes.directory, "third")];
+    const third = [
+      "--name",
+      "three",
+      "--join",
+      first.listen,
+      "--logs",
+      `app=${logs}`,
+      "--data-dir",
+      join(processes.directory, "third"),
+    ];
     const addresses = await Promise.all([freePort(), freePort(), freePort()]);
     const listeners = ["listen", "grpc", "http"].flatMap((name, index) => [
       `--${name}`,
@@ -109,6 +119,10 @@ test.skipIf(!hasPrometheus || !isRoot)(
     const job = (await runClient(["submit", slow, "--node", first.grpc])).stdout.trim();
     lost.process.kill("SIGKILL");
     await until((alerts) => alerts.includes("LogmrJobStuck"));
+    await eventually(async () => {
+      const { stderr } = await runClient(["status", job, "--node", first.grpc]);
+      return /waiting for three to read app:app.log/.test(stderr) ? { found: true, seen: stderr } : { seen: stderr };
+    });
     lost = await startThird();
     const answer = await runClient(["result", job, "--node", first.grpc]);
     expect(answer).toMatchObject({ code: 0, stdout: `{"n":${LINES}}\n` });
@@ -120,5 +134,26 @@ test.skipIf(!hasPrometheus || !isRoot)(
     rmSync(filler);
     await until((alerts) => alerts.length === 0);
     expect((await runClient(["members", "--node", first.grpc])).code).toBe(0);
+  },
+);
+
+test.skipIf(!hasPrometheus)(
+  `The example scrape configuration reads a secured node, and an expiring certificate fires an alert${hasPrometheus ? "" : " (needs prometheus)"}`,
+  async () => {
+    const [dataDir, files] = [join(processes.directory, "secured"), join(processes.directory, "certificates")];
+    const node = await processes.node(["--new-cluster", "--data-dir", dataDir]);
+    const grant = ["--user", "prometheus", "--roles", "metrics", "--valid", "3d"];
+    const token = (await runClient(["cluster", "token", ...grant, "--data-dir", dataDir])).stdout.trim();
+    const login = await runClient(["login", node.listen, "--token", token, "--files", files]);
+    const example = (/^# {3}scrape_configs:\n(?:# {3}.*\n)+/m.exec(quickRules())?.[0] ?? "")
+      .replace(/^#/gm, "")
+      .replaceAll("/etc/prometheus/logmr", files)
+      .replace("CLUSTER", /[0-9a-f]{20}(?=\.logmr\.internal)/.exec(login.stdout)?.[0] ?? "");
+    const firing = await watch([node.http], parse(example).scrape_configs[0]);
+    const alerts = await eventually(async () => {
+      const seen = await firing();
+      return seen.some((name) => /NodeDown|Certificate/.test(name)) ? { found: seen, seen } : { seen };
+    });
+    expect(alerts).toContain("LogmrCertificateExpiring");
   },
 );

@@ -70,6 +70,11 @@ describe("Once signed in", () => {
     expect(JSON.parse(listed.stdout)).toMatchObject([{ name: "web", path: "access.log" }, { name: "web" }]);
   });
 
+  test("members lists only the sources that the user may read", async () => {
+    const members = JSON.parse((await as("ada", "members")).stdout) as { sources: { name: string }[] }[];
+    expect(members.map(({ sources }) => sources.map(({ name }) => name))).toEqual([["web"], ["web"]]);
+  });
+
   test("one client key of two people is two jobs, and each sees one", async () => {
     await signIn("bob", "--roles", "submit");
     const submitted = (user: string, source: string) => as(user, "submit", lines(source), "--id", "nightly");
@@ -79,7 +84,7 @@ describe("Once signed in", () => {
     expect(bob.stdout).not.toBe(ada.stdout);
     const job = bob.stdout.trim();
     expect(await as("bob", "result", job)).toMatchObject({ code: 0, stdout: '{"lines":10}\n' });
-    const message = `logmr: ada may not ask about job ${job}: it is bob's and reads app\n`;
+    const message = `logmr: ada does not have permission to access job ${job}\n`;
     expect(await as("ada", "result", job)).toMatchObject({ code: 2, stderr: message });
     expect(await as("ada", "cancel", job, "--node", second.grpc)).toMatchObject({ code: 2, stderr: message });
   });
@@ -150,7 +155,7 @@ test("The audit log has who asked what, and who was refused", async () => {
 test("Whose certificates are revoked is told by every node, and may sign in again", async () => {
   await signIn("carol");
   const revoked = await runClient(["cluster", "revoke", "carol", "--data-dir", dataDir("first")]);
-  expect(revoked).toMatchObject({ code: 0, stdout: "All certificates of carol have ended. 2 of 2 nodes know.\n" });
+  expect(revoked).toMatchObject({ code: 0, stdout: "Revoked all certificates and tokens of carol on 2 of 2 nodes.\n" });
   for (const node of [first, second]) {
     const message = "logmr: your certificate has ended (revoked): sign in again\n";
     expect(await as("carol", "members", "--node", node.grpc)).toMatchObject({ code: 2, stderr: message });
@@ -159,9 +164,50 @@ test("Whose certificates are revoked is told by every node, and may sign in agai
   expect(await as("carol", "members")).toMatchObject({ code: 0 });
 });
 
+test.each(["first", "second"])("Revoking a user on the %s node invalidates the user's unused tokens", async (node) => {
+  const [hers, his] = [await token("--user", `oncall-${node}`), await token("--user", "backup")];
+  const revoked = await runClient(["cluster", "revoke", `oncall-${node}`, "--data-dir", dataDir(node)]);
+  expect(revoked).toMatchObject({ code: 0, stderr: "" });
+  const refused = await as("oncall", "login", first.listen, "--token", hers);
+  expect(refused).toMatchObject({ code: 6, stderr: expect.stringContaining("revoked") });
+  expect(await as("backup", "login", first.listen, "--token", his)).toMatchObject({ code: 0 });
+});
+
+test("Unknown user and source names cause a warning, and invalid source names an error", async () => {
+  const cluster = (...flags: string[]) => runClient(["cluster", ...flags, "--data-dir", dataDir("first")]);
+  expect(await cluster("revoke", "oncal")).toMatchObject({
+    code: 0,
+    stderr: expect.stringMatching(/warning: .*"oncal"/),
+  });
+  const granting = (sources: string) => cluster("token", "--user", "typo", "--sources", sources);
+  expect(await granting("wbe,app")).toMatchObject({
+    code: 0,
+    stderr: 'logmr: warning: no member offers a source named "wbe"; the sources are: app, web\n',
+  });
+  expect(await granting("web+app")).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining("not a valid source name"),
+  });
+});
+
 test.each([
   [["127.0.0.1:1", "--token", "logmr-join-x"], 2, /--token is no token: it begins with logmr-join-/],
   [["nonsense", "--token", `logmr-join-${"A".repeat(43)}`], 2, /"nonsense" is not HOST:PORT/],
 ])("Bad input to login has a reason: %j", async (flags, code, message) => {
   expect(await as("nobody", "login", ...flags)).toMatchObject({ code, stderr: expect.stringMatching(message) });
+});
+
+test("A client that has seen the new issuer never returns to a removed node", async () => {
+  await signIn("frank");
+  const recovery = ["--recovery", join(dataDir("first"), "recovery.key"), "--data-dir", dataDir("first")];
+  expect(await runClient(["cluster", "remove", "second", "--yes", ...recovery])).toMatchObject({ code: 0 });
+  const refused = { code: 6, stdout: "", stderr: expect.stringMatching(/replaced its issuer.*sign in again/) };
+  expect(await as("frank", "query", lines("web"))).toMatchObject(refused);
+  expect(await as("frank", "query", lines("web"), "--node", second.grpc)).toMatchObject(refused);
+  expect(readFileSync(join(dataDir("second"), "audit.log"), "utf8")).not.toMatch(/"frank".*Jobs\.Submit/);
+
+  // The removed node's older issuer does not invalidate the new certificate.
+  await signIn("frank");
+  expect(await as("frank", "members", "--node", second.grpc)).toMatchObject({ code: 6 });
+  expect(await as("frank", "query", lines("web"))).toMatchObject({ code: 0, stdout: '{"lines":3}\n' });
 });

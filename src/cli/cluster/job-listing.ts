@@ -1,7 +1,7 @@
 /** How jobs are shown: one line each in a table. Programs get `JobStatus` as it is. */
 
+import { shortDuration } from "../../base/duration.js";
 import type { JobStatus } from "../../job/status.js";
-import { shortDuration } from "../options/durations.js";
 import type { ListingColumn } from "../output/listing.js";
 import { percent } from "../output/percent.js";
 

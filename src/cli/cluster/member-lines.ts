@@ -1,9 +1,10 @@
 /** The members of a cluster for people: a line each, with what to do where something is wrong. */
 
 import { formatByteSize } from "../../base/byte-size.js";
+import { shortDuration } from "../../base/duration.js";
 import { safeText } from "../../base/safe-text.js";
 import type { ListedMember } from "../../node/adapters/grpc/wire-cluster.js";
-import { shortDuration } from "../options/durations.js";
+import { describeSkew } from "../../node/clock-skew.js";
 
 /** Of the end of an id: enough to tell members of one name apart. */
 const ID_END = 4;
@@ -15,8 +16,13 @@ export function memberLines(members: readonly ListedMember[]): readonly string[]
   const isTwice = ({ name }: ListedMember): boolean => members.filter((other) => other.name === name).length > 1;
   const labels = members.map((member) => safeText(member.name) + (isTwice(member) ? ` (${idEnd(member)})` : ""));
   const width = Math.max(0, ...labels.map((label) => label.length));
-  return members.map((member, index) => `${(labels[index] ?? "").padEnd(width)}  ${stateText(member)}`);
+  return members.map(
+    (member, index) => `${(labels[index] ?? "").padEnd(width)}  ${stateText(member)}${skewText(member)}`,
+  );
 }
+
+const skewText = ({ clockSkewMs }: ListedMember): string =>
+  clockSkewMs === undefined ? "" : `; its clock is ${describeSkew(clockSkewMs)}`;
 
 function stateText(member: ListedMember): string {
   const { state, away, absentMs = 0, awaitedMs = 0, retired } = member;

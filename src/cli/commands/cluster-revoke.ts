@@ -6,7 +6,7 @@ import { safeText } from "../../base/safe-text.js";
 import { withNode } from "../cluster/cluster-client.js";
 import { withDataDir } from "../options/data-dir-option.js";
 import { nodeOption } from "../output/listing.js";
-import { standardOutput } from "../output/standard-streams.js";
+import { standardError, standardOutput } from "../output/standard-streams.js";
 
 export function revokeCommand(): Command {
   const command = new Command("revoke")
@@ -14,10 +14,14 @@ export function revokeCommand(): Command {
     .argument("<name>", "the person or program, as in logmr cluster token --user NAME")
     .addOption(nodeOption())
     .action(async (name: string, { node }: { readonly node?: string }) => {
-      const { knowing, absent } = await withNode(node, (client) => client.revoke(name));
-      const all = `${knowing} of ${knowing + absent.length} nodes know`;
-      const later = absent.length === 0 ? "" : `; ${safeText(nameList(absent))} will when back`;
-      standardOutput().write(`All certificates of ${safeText(name)} have ended. ${all}${later}.\n`);
+      const { knowing, absent, unknownUser } = await withNode(node, (client) => client.revoke(name));
+      const reach = `on ${knowing} of ${knowing + absent.length} nodes`;
+      const pending = absent.length === 0 ? "" : `; ${safeText(nameList(absent))} will be updated after reconnecting`;
+      standardOutput().write(`Revoked all certificates and tokens of ${safeText(name)} ${reach}${pending}.\n`);
+      if (!unknownUser) return;
+      standardError().write(
+        `logmr: warning: no node that responded has a record of a user named "${safeText(name)}"; check the spelling\n`,
+      );
     });
   return withDataDir(command);
 }

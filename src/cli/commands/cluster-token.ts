@@ -1,13 +1,15 @@
 /** `logmr cluster token`: lets machines join, or a person or program sign in. */
 
 import { Command, Option } from "commander";
+import { shortDuration } from "../../base/duration.js";
+import { safeText } from "../../base/safe-text.js";
 import type { UserGrant } from "../../generated/logmr/v1/admin.js";
 import { withAdmin } from "../cluster/local-admin.js";
 import { unreachableNote } from "../cluster/others-reach.js";
 import { dataDirOption } from "../options/data-dir-option.js";
-import { parseDuration, shortDuration } from "../options/durations.js";
+import { parseDuration } from "../options/durations.js";
 import { wholeNumber } from "../options/whole-number.js";
-import { standardOutput } from "../output/standard-streams.js";
+import { standardError, standardOutput } from "../output/standard-streams.js";
 
 interface TokenFlags {
   readonly dataDir?: string;
@@ -46,7 +48,8 @@ export function tokenCommand(): Command {
     .action(async (flags: TokenFlags) => {
       const user = flags.user === undefined ? undefined : userOf(flags.user, flags);
       const request = { uses: flags.uses, redeemMs: BigInt(flags.for), user };
-      const { token, address } = await withAdmin(flags.dataDir, (admin) => admin.createToken(request));
+      const { token, address, warnings } = await withAdmin(flags.dataDir, (admin) => admin.createToken(request));
+      for (const warning of warnings) standardError().write(`logmr: warning: ${safeText(warning)}\n`);
       const stream = standardOutput();
       if (stream.isTTY !== true) {
         stream.write(`${token}\n`);

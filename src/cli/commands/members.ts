@@ -5,6 +5,7 @@ import { safeText } from "../../base/safe-text.js";
 import type { ListedCluster } from "../../client/remote/node-client.js";
 import { blockedText } from "../../cluster/reachability/blocked-port.js";
 import type { ListedMember } from "../../node/adapters/grpc/wire-cluster.js";
+import { describeSkew } from "../../node/clock-skew.js";
 import { withNode } from "../cluster/cluster-client.js";
 import { memberLines } from "../cluster/member-lines.js";
 import { LISTING_FORMATS, type ListingColumn, type ListingFormat, listingText, nodeOption } from "../output/listing.js";
@@ -19,6 +20,7 @@ const COLUMNS: readonly ListingColumn<ListedMember>[] = [
   { name: "threads", type: "i64", value: (member) => BigInt(member.threads) },
   { name: "zone", type: "string", value: (member) => member.zone },
   { name: "sources", type: "string", value: (member) => member.sources.map(({ name }) => name).join(" ") },
+  { name: "clock", type: "string", value: ({ clockSkewMs }) => (clockSkewMs ? describeSkew(clockSkewMs) : "") },
   { name: "semantics", type: "i64", value: (member) => BigInt(member.semanticsVersion) },
   { name: "id", type: "string", value: (member) => member.id },
 ];

@@ -46,4 +46,4 @@ export function findNode(
 
 /** What to tell a person of nodes of which none answers. */
 export const noNodeAnswers = (unanswered: readonly UnansweredNode[]): string =>
-  unanswered.map(({ problem }) => problem).join("\n");
+  [...new Set(unanswered.map(({ problem }) => problem))].join("\n");

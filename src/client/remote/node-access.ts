@@ -9,7 +9,9 @@ import { hasOwnNode } from "./default-node.js";
 import { findNode } from "./find-node.js";
 import { NodeClient } from "./node-client.js";
 import type { NodeAccess } from "./roaming-client.js";
-import { allSignedIn, keepNodes, type SignedIn } from "./signed-in.js";
+import { allSignedIn, keepNodes, markSuperseded, type SignedIn } from "./signed-in.js";
+
+const ISSUER_REPLACED = endedText("the cluster replaced its issuer");
 
 /**
  * The first node that answers decides: all that are asked later are of its cluster, and nothing is said to them in plain text if
@@ -19,6 +21,7 @@ export class SignedAccess implements NodeAccess {
   readonly #signedIn = allSignedIn();
   readonly #byAddress = new Map<string, SignedIn>();
   readonly #warn: (line: string) => void;
+  readonly #superseded = new Set(this.#signedIn.filter(({ isSuperseded }) => isSuperseded));
   #chosen: SignedIn | undefined;
 
   /** `warn` hears of a certificate that ends soon. */
@@ -59,7 +62,14 @@ export class SignedAccess implements NodeAccess {
   async #secureProblem(address: string, signedIn: SignedIn, signal: AbortSignal): Promise<string | undefined> {
     const { cluster, ends } = signedIn;
     if (ends.getTime() < Date.now()) return endedText(day(ends));
+    if (this.#superseded.has(signedIn)) return ISSUER_REPLACED;
     const greeting = await greetSecurely(address, signedIn, signal);
+    if (greeting.kind === "refused" && greeting.cluster === cluster && greeting.issuerNumber > signedIn.issuerNumber) {
+      this.#superseded.add(signedIn);
+      markSuperseded(signedIn);
+    }
+    // Checked again because several addresses are probed concurrently.
+    if (this.#superseded.has(signedIn)) return ISSUER_REPLACED;
     if (signal.aborted) return undefined;
     if (greeting.kind === "stranger") {
       // Nobody listens, or what does speaks no TLS: only the first is told to a stranger.
@@ -68,7 +78,9 @@ export class SignedAccess implements NodeAccess {
       );
     }
     if (greeting.cluster !== cluster) return `${address} is of cluster ${greeting.cluster}, and not of ${cluster}`;
-    if (greeting.kind === "refused") return endedText("the cluster replaced its issuer");
+    if (greeting.kind === "refused") {
+      return `${address} does not accept your certificate; the node may be out of date or removed from the cluster`;
+    }
     this.#byAddress.set(address, signedIn);
     if (ends.getTime() - Date.now() < ENDS_SOON_MS) {
       this.#warn(`logmr: your certificate for ${cluster} ends on ${day(ends)}: sign in again before that\n`);

@@ -7,7 +7,7 @@ import { X509Certificate } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
-import { type Credential, holderOf } from "../../node/security/certificates.js";
+import { type Credential, holderOf, issuerNumberOf } from "../../node/security/certificates.js";
 import { replaceFile } from "../../runtime/replace-file.js";
 import { CommandError, EXIT } from "../exit-codes.js";
 
@@ -17,9 +17,13 @@ export interface SignedIn extends Credential {
   /** `HOST:PORT` of gRPC. */
   readonly nodes: readonly string[];
   readonly ends: Date;
+  readonly issuerNumber: number;
+  /** Whether a node has presented a newer issuer. The old issuer's key may be on a stolen machine. */
+  readonly isSuperseded: boolean;
 }
 
 const NODE_LINE = "node ";
+const SUPERSEDED_LINE = "superseded\n";
 const PEM = /-----BEGIN ([A-Z ]+)-----[^-]+-----END \1-----\n?/g;
 
 const directory = (): string => join(process.env.XDG_CONFIG_HOME || join(homedir(), ".config"), "logmr");
@@ -44,11 +48,21 @@ export function keepSignedIn(
 export function keepNodes({ cluster, certificate }: SignedIn, nodes: readonly string[]): void {
   try {
     const known = existsSync(pathOf(cluster)) ? read(pathOf(cluster)) : undefined;
-    if (known === undefined || known.certificate !== certificate) return;
+    if (known === undefined || known.certificate !== certificate || known.isSuperseded) return;
     const next = [...new Set([...known.nodes.filter((node) => nodes.includes(node)), ...nodes])];
     if (next.join() !== known.nodes.join()) keepSignedIn(cluster, known, next);
   } catch {
     // The addresses that are known go on working.
+  }
+}
+
+/** Records that the cluster has a newer issuer, so that later commands stop trusting this one. */
+export function markSuperseded({ cluster, certificate }: SignedIn): void {
+  try {
+    const text = readFileSync(pathOf(cluster), "utf8");
+    if (text.includes(certificate)) replaceFile(pathOf(cluster), SUPERSEDED_LINE + text, 0o600);
+  } catch {
+    // The file is read-only. The current command still fails and tells the user to sign in again.
   }
 }
 
@@ -73,7 +87,8 @@ function read(path: string): SignedIn {
     if (holder?.kind !== "user") throw new Error("it is no person's certificate");
     const nodes = text.split("\n").flatMap((line) => (line.startsWith(NODE_LINE) ? line.slice(NODE_LINE.length) : []));
     const { cluster, name } = holder;
-    return { key, certificate, issuer, cluster, name, nodes, ends: new Date(parsed.validTo) };
+    const issuerState = { issuerNumber: issuerNumberOf(parsed), isSuperseded: text.startsWith(SUPERSEDED_LINE) };
+    return { key, certificate, issuer, cluster, name, nodes, ends: new Date(parsed.validTo), ...issuerState };
   } catch (cause) {
     throw new CommandError(EXIT.usage, `${path} is damaged: remove it, and sign in again with logmr login`, cause);
   }

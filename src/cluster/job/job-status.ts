@@ -2,6 +2,7 @@
 
 import type { JobId, NodeId } from "../../base/ids.js";
 import { isoTime } from "../../base/iso-time.js";
+import { nameList } from "../../base/name-list.js";
 import { unfittingColumns } from "../../job/findings.js";
 import { fileName, lackingNames, plannedShare, silentHolders } from "../../job/lacking.js";
 import { holderOf, type Manifest, type ManifestFile, submittedMsOf, treeShapeOf } from "../../job/manifest.js";
@@ -52,7 +53,7 @@ export function statusOf(entry: JobEntry, view: View, doneByNode: DoneByNode): J
     ...holdersOf(manifest, unread, view),
     unparsed: counters.unparsed,
     unfitting: unfittingColumns(counters.findings, counters.malformedFields),
-    notes: manifest.notes ?? [],
+    notes: [...(manifest.notes ?? []), ...(ended ? [] : waitingNote(manifest, unread, view))],
     manifestDigest: entry.shown.manifestDigest,
     root: entry.root,
     error: entry.shown.failure?.message ?? null,
@@ -73,6 +74,16 @@ function progressByNode({ shown }: JobEntry, view: View, done: ReadonlyMap<NodeI
   return progress
     .filter(({ bytesTotal }) => bytesTotal > 0)
     .sort((left, right) => (left.node < right.node ? -1 : left.node > right.node ? 1 : 0));
+}
+
+/** Says which unavailable nodes a running job is blocked on. */
+function waitingNote({ files }: Manifest, unread: readonly number[], view: View): readonly string[] {
+  const blocked = unread.flatMap((index) => files[index] ?? []);
+  if (blocked.length === 0) return [];
+  const oneFilePerHolder = new Map(blocked.map((file) => [holderOf(file), file])).values();
+  const holders = nameList([...oneFilePerHolder].map((file) => holderNames(file, view)));
+  const names = nameList([...new Set(blocked.map(fileName))]);
+  return [`The job is waiting for ${holders} to read ${names}. Start the missing nodes, or cancel the job.`];
 }
 
 type Holders = Pick<JobStatus, "holders" | "holdersTotal" | "absentHolders">;

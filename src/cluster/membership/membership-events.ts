@@ -31,6 +31,8 @@ export type MembershipInput =
   /** This node has something else to say of itself. */
   | { readonly kind: "own"; readonly changes: OwnChanges }
   | { readonly kind: "tick" }
+  /** This node has no membership history, but its credentials show that the cluster may have other members. */
+  | { readonly kind: "await-peers" }
   /** The event loop of this node was late, by `lagMs` of the protocol or more; or its scans are as if it were ill. */
   | { readonly kind: "lagged"; readonly lateMs: number }
   /** A person takes a member out for good; not this node itself. */

@@ -40,6 +40,8 @@ export class Membership {
   #view: View;
   readonly #census = new Census();
   #joined: boolean;
+  readonly #awaitPeersMs: number;
+  #awaitPeersUntilMs: number | undefined;
   readonly #introductions = new Introductions();
   readonly #retirements: Retirements;
   readonly #announcements: Announcements;
@@ -62,6 +64,7 @@ export class Membership {
     this.#lists = new ListExchange(self.id, this.#table, protocol);
     this.#catchUp = new CatchUp(this.#lists, protocol);
     this.#joined = others.length === 0;
+    this.#awaitPeersMs = protocol.awaitPeersMs;
     this.#table.merge(this.#own.member, 0);
     this.#view = { self: self.id, members: this.#table.sorted() };
     this.#stable = new StableView(this.#view, protocol);
@@ -82,7 +85,13 @@ export class Membership {
 
   /** Whether the node has met its cluster, or has looked for it long enough. */
   get isReady(): boolean {
+    if (this.isAwaitingPeers) return false;
     return (this.#joined && this.#connected.size > 0) || !this.#absences.isLooking(this.#joined);
+  }
+
+  /** Whether queries are held back until an existing member has had time to dial this node. */
+  get isAwaitingPeers(): boolean {
+    return this.#awaitPeersUntilMs !== undefined;
   }
 
   get audience(): readonly NodeId[] | undefined {
@@ -105,6 +114,7 @@ export class Membership {
     }
     const stable = this.#stable.advance(nowMs);
     if (stable !== undefined) this.#effects.push({ kind: "placement-changed", view: stable });
+    if (this.isAwaitingPeers) return this.#effects;
     const numbers = this.#catchUp.release(nowMs, this.#connected.size + this.#census.of(this.#view).living > 1);
     if (numbers.length > 0) this.#effects.push({ kind: "caught-up", numbers });
     return this.#effects;
@@ -131,6 +141,10 @@ export class Membership {
       case "remembered":
         this.#absences.recall(input.absentMs);
         this.#onRemembered(nowMs, random, input.members);
+        break;
+      case "await-peers":
+        // A node that has seeds to join refuses queries until it has joined.
+        if (this.#joined) this.#awaitPeersUntilMs = nowMs + this.#awaitPeersMs;
         break;
       case "seeds":
         this.#dialler.join(this.#others(input.seeds));
@@ -262,6 +276,7 @@ export class Membership {
 
   #onSync(nowMs: number, random: number, from: NodeId, message: SyncMessage): void {
     const wasJoined = this.#joined;
+    this.#awaitPeersUntilMs = undefined;
     this.#settle(from);
     const strangers = message.members.filter((member) => this.#table.get(member.id) === undefined);
     this.#mergeAll(nowMs, random, from, message.members);
@@ -288,7 +303,12 @@ export class Membership {
       this.#judge(nowMs, id, state);
     this.#countAbsences(nowMs);
     for (const peer of this.#doubts.mute(nowMs, this.#connected)) this.#effects.push({ kind: "hang-up", peer });
-    if (this.#rememberPace.isDue(nowMs)) this.#effects.push(this.#retirements.remember());
+    if (nowMs >= (this.#awaitPeersUntilMs ?? Number.POSITIVE_INFINITY)) {
+      this.#awaitPeersUntilMs = undefined;
+      this.#rememberPace.changed();
+    }
+    // Stored members count as history, so nothing is stored until the wait is over.
+    if (!this.isAwaitingPeers && this.#rememberPace.isDue(nowMs)) this.#effects.push(this.#retirements.remember());
     this.#advanceRetirements(nowMs);
     const isDue = this.#announcements.isDue(nowMs, this.#census.of(this.#view).living);
     if (isDue && this.audience === undefined) this.#news.add(this.#view.self);

@@ -1,7 +1,7 @@
 /** What a node is made of: its ports and its settings. */
 
 import type { JobId } from "../../base/ids.js";
-import type { NodeDescription, Retirement } from "../../cluster/member.js";
+import type { NodeDescription, Retirement, View } from "../../cluster/member.js";
 import type { Epoch } from "../../cluster/membership/epoch.js";
 import type { Protocol } from "../../cluster/protocol.js";
 import type { Clock, Random } from "../../ports/clock.js";
@@ -47,6 +47,10 @@ export interface DriverConfig {
   readonly onOtherSelf?: (address: string) => void;
   /** Spans scanned at a time. */
   readonly scanSlots: number;
+  /** Whether the cluster may have members even if the store lists none, as after a disk replacement. */
+  readonly mayHavePeers?: boolean;
+  /** Returns warnings about the cluster to attach to each new job. */
+  readonly clusterNotes?: (view: View) => readonly string[];
   /**
    * Whether records and vertices go to the store. Embedded they do not: nothing is encoded, and a record counts as kept as
    * soon as it is known.

@@ -197,7 +197,12 @@ export class JobEffects {
 
   #planNow({ jobId, clientKey, request, isPatient }: PlanEffect): void {
     const job = { jobId, clientKey, request, isPatient, view: this.#view(), reacherOf: this.#reacherOf };
-    const planned = (outcome: Manifest | PlanRefusal): void => this.#inbox.job({ kind: "planned", jobId, outcome });
+    const planned = (plan: Manifest | PlanRefusal): void => {
+      const notes = this.#config.clusterNotes?.(job.view) ?? [];
+      const outcome =
+        "code" in plan || notes.length === 0 ? plan : { ...plan, notes: [...(plan.notes ?? []), ...notes] };
+      this.#inbox.job({ kind: "planned", jobId, outcome });
+    };
     const { continues } = request;
     if (continues === undefined) {
       this.#ports.planner.plan(job, planned);

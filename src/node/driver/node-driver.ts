@@ -141,6 +141,7 @@ export class NodeDriver implements NodeService {
     if (this.#ports.peerNetwork !== null) {
       const kept = this.#kept.load();
       if (kept !== undefined) this.#inbox.membership({ kind: "remembered", ...kept });
+      else if (this.#config.mayHavePeers === true) this.#inbox.membership({ kind: "await-peers" });
       this.#inbox.membership({ kind: "tick" });
     }
     this.#setTimer();
@@ -219,6 +220,7 @@ export class NodeDriver implements NodeService {
     done: (outcome: Submitted | SubmitRefusal) => void,
     terms?: SubmitTerms,
   ): void {
+    if (this.#membership.isAwaitingPeers) terms?.onWaiting?.([]);
     this.#clients.submit(clientKey, request, done, terms);
   }
 

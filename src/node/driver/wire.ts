@@ -18,7 +18,7 @@ const JOB = 2;
 /** Released nodes ignore those that follow. */
 const REACH = 3;
 const HELLO = 4;
-// 5: src/node/security/revocations.ts
+// src/node/side-channel.ts uses 5 and 6.
 
 export type ControlMessage =
   | { readonly core: "membership"; readonly message: MembershipMessage }

@@ -68,7 +68,7 @@ export async function admit(trust: Trust, dialogue: Dialogue, grpc: () => string
   if (verdict.kind === "refused") return await endWith(dialogue, verdict.reason);
   if (verdict.kind === "file") return await endWith(dialogue, "the peer had an older issuer, and got the new one");
   if (isBehind || trust.file !== file) throw new Error("the cluster's issuer changes just now");
-  trust.firstSeen.meet(dialogue.peer);
+  trust.firstSeen.record(dialogue.peer);
 }
 
 /** What a member with this file says to one that shows `theirs`. */

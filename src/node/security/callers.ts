@@ -54,6 +54,7 @@ export class Callers {
     const { holder, endsMs } = this.#readOnce(certificate);
     if (holder === undefined) return { problem: "the certificate names nobody" };
     if (holder.kind !== "user") return holder;
+    this.#trust.users.record(holder.name);
     if (holder.count < this.#trust.ended.countOf(holder.name)) return ended("revoked");
     return endsMs < Date.now() ? ended(new Date(endsMs).toISOString().slice(0, 10)) : holder;
   }

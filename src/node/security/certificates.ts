@@ -11,7 +11,7 @@ import {
   webcrypto,
   X509Certificate,
 } from "node:crypto";
-import type { Extension } from "@peculiar/x509";
+import type { Extension, JsonName } from "@peculiar/x509";
 import { type NodeId, nodeId } from "../../base/ids.js";
 import type { ClusterFile } from "./cluster-file.js";
 
@@ -65,7 +65,7 @@ export const isRole = (text: string): text is Role => ROLES.some((role) => role 
 export async function makeIssuer(cluster: string, number: number): Promise<Pick<ClusterFile, "issuer" | "issuerKey">> {
   const { BasicConstraintsExtension, Extension, KeyUsageFlags, KeyUsagesExtension } = await x509();
   const { privateKey, publicKey } = newKeyPair();
-  const name = `O=logmr ${cluster}, CN=issuer ${number}`;
+  const name = [{ O: [`logmr ${cluster}`] }, { CN: [`issuer ${number}`] }];
   const issuer = await sign({
     issuer: { name, key: privateKey, publicKey },
     subject: { name, publicKey },
@@ -85,7 +85,7 @@ export async function issueNodeCredential(file: ClusterFile, id: NodeId): Promis
   const { privateKey, publicKey } = newKeyPair();
   const certificate = await sign({
     issuer: issuerOf(file),
-    subject: { name: `O=logmr ${file.cluster}, OU=node ${id}`, publicKey },
+    subject: { name: subjectName(file, `node ${id}`), publicKey },
     notAfter: NEVER,
     extensions: [
       new ExtendedKeyUsageExtension([ExtendedKeyUsage.serverAuth, ExtendedKeyUsage.clientAuth]),
@@ -109,7 +109,7 @@ export async function issueUserCertificate(
   const holder: UserHolder = { kind: "user", cluster: file.cluster, ...user };
   return await sign({
     issuer: issuerOf(file),
-    subject: { name: `O=logmr ${file.cluster}, OU=user ${user.name}`, publicKey: createPublicKey(publicKey) },
+    subject: { name: subjectName(file, `user ${user.name}`), publicKey: createPublicKey(publicKey) },
     notAfter: new Date(Math.min(Date.now() + validMs, NEVER.getTime())),
     extensions: [
       new ExtendedKeyUsageExtension([ExtendedKeyUsage.clientAuth]),
@@ -148,9 +148,15 @@ function uriOf(holder: Holder): string {
   return of([holder.name, String(holder.count), holder.roles.join(SEPARATOR), sources, ...maxJobs]);
 }
 
+/** Built as a structure, because characters such as `+` are operators in the string form of a distinguished name. */
+const subjectName = ({ cluster }: ClusterFile, unit: string): JsonName => [{ O: [`logmr ${cluster}`] }, { OU: [unit] }];
+
+/** Returns the number of the issuer that a certificate claims to be signed by, or NaN if it names none. */
+export const issuerNumberOf = ({ issuer }: X509Certificate): number => Number(/^CN=issuer (\d+)$/m.exec(issuer)?.[1]);
+
 interface Signing {
-  readonly issuer: { readonly name: string; readonly key: KeyObject; readonly publicKey: KeyObject };
-  readonly subject: { readonly name: string; readonly publicKey: KeyObject };
+  readonly issuer: { readonly name: string | JsonName; readonly key: KeyObject; readonly publicKey: KeyObject };
+  readonly subject: { readonly name: JsonName; readonly publicKey: KeyObject };
   readonly notAfter: Date;
   readonly extensions: readonly Extension[];
 }

@@ -16,9 +16,11 @@ import { type ClusterFile, isLater, makeCluster } from "./cluster-file.js";
 import { decodeToken } from "./tokens.js";
 import {
   forgetTrust,
+  hasClusterFile,
   keepClusterFile,
   openTrust,
   readClusterFile,
+  readSecret,
   removeUnfinishedSecrets,
   type Trust,
 } from "./trust.js";
@@ -34,10 +36,11 @@ export interface GainedTrust {
 
 /** `name`: what the maker of a token calls this node. Throws a ConfigError that says what to do if there are no credentials. */
 export async function gainTrust(config: NodeConfig, identity: Identity, name: string, log: Log): Promise<GainedTrust> {
-  const { dataDir, newCluster, token } = config;
+  const { dataDir, newCluster, newIdentity } = config;
   const recoveryFile = join(dataDir, "recovery.key");
   removeUnfinishedSecrets(dataDir);
-  if (config.newIdentity && token !== undefined) forgetTrust(dataDir);
+  const token = newIdentity || !hasClusterFile(dataDir) ? readToken(config) : undefined;
+  if (newIdentity && token !== undefined) forgetTrust(dataDir);
   let trust = await openTrust(dataDir, identity.id);
   const isFounder = trust === undefined && newCluster;
   const given = givenClusterFile(config);
@@ -54,7 +57,22 @@ export async function gainTrust(config: NodeConfig, identity: Identity, name: st
   if (existsSync(recoveryFile) && !isFounder) {
     log.warn({ recoveryFile }, "The recovery key can put out nodes, this one too: move it off this machine");
   }
+  if (trust === undefined) {
+    log.warn({}, "This node has no credentials, so anyone who can connect to it can read its logs; see --new-cluster");
+  } else if (newCluster && Object.keys(trust.firstSeen.times).length > 0) {
+    log.warn({}, "Remove --new-cluster: if the data directory is lost, this node would start a separate cluster");
+  }
   return { trust, isFounder };
+}
+
+function readToken({ token, tokenFile }: NodeConfig): string | undefined {
+  if (tokenFile === undefined) return token;
+  try {
+    return readSecret(tokenFile).trim();
+  } catch (error) {
+    const reason = error instanceof Error ? error.message : String(error);
+    throw new ConfigError("unreadable", `cannot use the token file ${tokenFile}: ${reason}`);
+  }
 }
 
 /** Files that were given by hand may be older than what the cluster has told this node. */

@@ -1,121 +1,86 @@
 /**
- * Nodes tell each other whose certificates have ended: at once, and again whenever two of them connect. So a node that was cut off
- * learns it when it is back.
+ * Propagates revocations. Nodes send their revocation counts when a user is revoked and whenever two nodes connect, so
+ * a node that was partitioned catches up when it reconnects.
  */
 
 import type { NodeId } from "../../base/ids.js";
-import { decodeJson, encodeJson } from "../../base/json-bytes.js";
 import type { Clock } from "../../ports/clock.js";
-import type { PeerNetwork, PeerNetworkHandlers } from "../../ports/peer-network.js";
-import type { EndedCounts, EndedNames } from "./ended-names.js";
+import type { PeerNetwork } from "../../ports/peer-network.js";
+import { SIDE_CHANNEL_TAGS, SideChannel } from "../side-channel.js";
+import type { EndedCounts } from "./ended-names.js";
+import type { Trust } from "./trust.js";
 
-/** First byte of these messages; `driver/wire.ts` has the others. */
-const ENDED = 5;
-/** A member that is busy answers late. */
-const ANSWER_MS = 5_000;
+/** How long to wait for acknowledgments. A busy node responds slowly. */
+const ACK_TIMEOUT_MS = 5_000;
 
-interface EndedMessage {
+interface RevocationMessage {
   readonly counts: EndedCounts;
-  /** Whether the other side is to say what it knows then. */
+  /** Whether the receiver should reply with its own counts. */
   readonly asks: boolean;
+  /** In a request, the user being revoked. A reply repeats the name only if its sender has a record of that user. */
+  readonly name?: string;
+}
+
+export interface RevocationResult {
+  readonly acknowledgedBy: ReadonlySet<NodeId>;
+  /** False if neither this node nor any of those peers has a record of the user, which suggests a typo. */
+  readonly isKnownUser: boolean;
 }
 
 export class Revocations {
-  readonly #ended: EndedNames;
-  readonly #network: PeerNetwork;
+  readonly #trust: Pick<Trust, "ended" | "users">;
+  readonly #channel: SideChannel<RevocationMessage>;
   readonly #clock: Pick<Clock, "setTimer">;
-  readonly #peers = new Set<NodeId>();
-  readonly #heard = new Set<(from: NodeId, counts: EndedCounts) => void>();
+  readonly #listeners = new Set<(from: NodeId, counts: EndedCounts, name: unknown) => void>();
 
-  constructor(ended: EndedNames, network: PeerNetwork, clock: Pick<Clock, "setTimer">) {
-    this.#ended = ended;
-    this.#network = network;
+  constructor(trust: Pick<Trust, "ended" | "users">, network: PeerNetwork, clock: Pick<Clock, "setTimer">) {
+    this.#trust = trust;
     this.#clock = clock;
-  }
-
-  /** The same network for everything else. */
-  get network(): PeerNetwork {
-    const network = this.#network;
-    return {
-      self: network.self,
-      start: (handlers) => network.start(this.#listening(handlers)),
-      dial: (address) => network.dial(address),
-      hangUp: (peer) => network.hangUp(peer),
-      send: (to, message) => network.send(to, message),
-      publish: (message) => network.publish(message),
-    };
-  }
-
-  /** Ends all certificates of a name. Resolves with the peers that know, once all do that are connected, or after some seconds. */
-  revoke(name: string): Promise<ReadonlySet<NodeId>> {
-    const count = this.#ended.end(name);
-    const knowing = new Set<NodeId>();
-    return new Promise((resolve) => {
-      const end = (): void => {
-        cancel();
-        this.#heard.delete(hear);
-        resolve(knowing);
-      };
-      const hear = (from: NodeId, counts: EndedCounts): void => {
-        if ((counts[name] ?? 0) >= count) knowing.add(from);
-        if ([...this.#peers].every((peer) => knowing.has(peer))) end();
-      };
-      const cancel = this.#clock.setTimer(ANSWER_MS, end);
-      this.#heard.add(hear);
-      if (this.#peers.size === 0) end();
-      for (const peer of this.#peers) this.#tell(peer, true);
-      this.#network.publish(this.#message(false));
+    this.#channel = new SideChannel(network, SIDE_CHANNEL_TAGS.revocations, {
+      onConnected: (peer) => this.#channel.send(peer, this.#message()),
+      onMessage: (from, { counts, asks, name }) => {
+        if (!areCounts(counts)) return;
+        trust.ended.learn(counts);
+        const known = typeof name === "string" && trust.users.has(name) ? { name } : {};
+        if (asks === true) this.#channel.send(from, { ...this.#message(), ...known });
+        else for (const listener of this.#listeners) listener(from, counts, name);
+      },
     });
   }
 
-  #listening(handlers: PeerNetworkHandlers): PeerNetworkHandlers {
-    return {
-      ...handlers,
-      onConnected: (peer, address) => {
-        if (!this.#peers.has(peer)) this.#tell(peer, false);
-        this.#peers.add(peer);
-        handlers.onConnected(peer, address);
-      },
-      onDisconnected: (peer) => {
-        this.#peers.delete(peer);
-        handlers.onDisconnected(peer);
-      },
-      onMessage: (from, message) => {
-        if (message[0] === ENDED) this.#take(from, message);
-        else handlers.onMessage(from, message);
-      },
-      onGossip: (from, message) => {
-        if (message[0] === ENDED) this.#take(from, message);
-        else handlers.onGossip(from, message);
-      },
-    };
+  get network(): PeerNetwork {
+    return this.#channel.network;
   }
 
-  #take(from: NodeId, bytes: Uint8Array): void {
-    const message = decode(bytes);
-    if (message === undefined) return;
-    this.#ended.learn(message.counts);
-    if (message.asks) this.#tell(from, false);
-    for (const hear of this.#heard) hear(from, message.counts);
+  /** Revokes a user's certificates and tokens. Resolves when all connected peers have acknowledged, or on timeout. */
+  revoke(name: string): Promise<RevocationResult> {
+    const count = this.#trust.ended.end(name);
+    const { peers } = this.#channel;
+    const acknowledgedBy = new Set<NodeId>();
+    let isKnownUser = this.#trust.users.has(name);
+    return new Promise((resolve) => {
+      const finish = (): void => {
+        cancelTimer();
+        this.#listeners.delete(onReply);
+        resolve({ acknowledgedBy, isKnownUser });
+      };
+      const onReply = (from: NodeId, counts: EndedCounts, knownName: unknown): void => {
+        if ((counts[name] ?? 0) >= count) acknowledgedBy.add(from);
+        isKnownUser ||= knownName === name;
+        if ([...peers].every((peer) => acknowledgedBy.has(peer))) finish();
+      };
+      const cancelTimer = this.#clock.setTimer(ACK_TIMEOUT_MS, finish);
+      this.#listeners.add(onReply);
+      if (peers.size === 0) finish();
+      for (const peer of peers) this.#channel.send(peer, { ...this.#message(), asks: true, name });
+      this.#channel.publish(this.#message());
+    });
   }
 
-  #tell(peer: NodeId, asks: boolean): void {
-    this.#network.send(peer, this.#message(asks));
-  }
-
-  #message(asks: boolean): Uint8Array {
-    const message: EndedMessage = { counts: this.#ended.counts, asks };
-    return Buffer.concat([Buffer.from([ENDED]), encodeJson(message)]);
+  #message(): RevocationMessage {
+    return { counts: this.#trust.ended.counts, asks: false };
   }
 }
 
-/** Undefined for anything malformed. */
-function decode(bytes: Uint8Array): EndedMessage | undefined {
-  try {
-    const { counts, asks } = decodeJson(bytes.subarray(1)) as Partial<EndedMessage>;
-    const isWhole = typeof counts === "object" && counts !== null && Object.values(counts).every(Number.isSafeInteger);
-    return isWhole ? { counts, asks: asks === true } : undefined;
-  } catch {
-    return undefined;
-  }
-}
+const areCounts = (value: unknown): value is EndedCounts =>
+  typeof value === "object" && value !== null && Object.values(value).every(Number.isSafeInteger);

@@ -31,7 +31,7 @@ export const RIGHTS: Readonly<Record<string, Row>> = {
   "/grpc.health.v1.Health/Watch": EVERYBODY,
   "/grpc.reflection.v1.ServerReflection/ServerReflectionInfo": PEOPLE,
   "/grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo": PEOPLE,
-  "/logmr.v1.Cluster/ListMembers": PEOPLE,
+  "/logmr.v1.Cluster/ListMembers": OVER_SOURCES,
   "/logmr.v1.Cluster/ListSources": OVER_SOURCES,
   "/logmr.v1.Cluster/RetireMember": LOCAL,
   "/logmr.v1.Cluster/Revoke": { admin: "all" },

@@ -80,7 +80,7 @@ export class TokenBook {
     const entry = this.#entries.get(secret);
     if (entry === undefined) {
       return (
-        "no such token is known here: it has expired, the node was restarted, or another one made it. Make one here: " +
+        "no such token is known here: it has expired or was revoked, the node was restarted, or another one made it. Make one here: " +
         "logmr cluster token"
       );
     }
@@ -93,6 +93,13 @@ export class TokenBook {
     if (!entry.usedBy.has(by.peer) && entry.usedBy.size >= entry.uses) return usedText(entry);
     entry.usedBy.set(by.peer, { name: by.name, address: by.address, at: new Date() });
     return entry;
+  }
+
+  /** Invalidates the tokens of one user or, without a name, all tokens. */
+  revoke(name?: string): void {
+    for (const [secret, { user }] of this.#entries) {
+      if (name === undefined || user?.name === name) this.#entries.delete(secret);
+    }
   }
 
   #forgetEnded(): void {

@@ -26,6 +26,8 @@ export interface Trust {
   readonly pass: string;
   readonly tokens: TokenBook;
   readonly firstSeen: FirstSeen;
+  /** The users that this node has created a token for or authenticated. Used to detect mistyped names. */
+  readonly users: FirstSeen;
   /** Takes a later file of the cluster. Throws an Error for one that the recovery key has not signed, or an older one. */
   renew(file: ClusterFile): Promise<void>;
   /** Calls `listener` when there is a new issuer, with the file before: connections by the old one are to end. */
@@ -71,7 +73,7 @@ export function readClusterFile(path: string): ClusterFile {
 }
 
 /** Throws an Error for a file that every user of the machine can read. */
-function readSecret(path: string): string {
+export function readSecret(path: string): string {
   if ((statSync(path).mode & 0o004) !== 0) throw new Error("everyone on this machine can read it; chmod 600 it");
   return readFileSync(path, "utf8");
 }
@@ -83,6 +85,7 @@ class NodeTrust implements Trust {
   readonly ended: EndedNames;
   readonly tokens = new TokenBook(() => performance.now());
   readonly firstSeen: FirstSeen;
+  readonly users: FirstSeen;
   #file: ClusterFile;
   #credential: Credential;
   #pass: string;
@@ -95,6 +98,8 @@ class NodeTrust implements Trust {
     this.#pass = passFor(file, id);
     this.ended = new EndedNames(join(trustDirectory(dataDir), ENDED_FILE), issuerHash(file.issuer));
     this.firstSeen = new FirstSeen(join(trustDirectory(dataDir), "first-seen.json"));
+    this.users = new FirstSeen(join(trustDirectory(dataDir), "users.json"));
+    this.ended.onEnded((name) => this.tokens.revoke(name));
   }
 
   get file(): ClusterFile {
@@ -119,6 +124,7 @@ class NodeTrust implements Trust {
     this.#file = file;
     this.#credential = credential;
     this.#pass = passFor(file, this.id);
+    this.tokens.revoke();
     this.ended.begin(issuerHash(file.issuer));
     for (const listener of this.#listeners) listener(before);
   }

@@ -153,6 +153,11 @@ export const NODE_SETTINGS = {
     "TOKEN",
     "what --new-cluster or logmr cluster token printed: lets this node in at the --join address, once",
   ),
+  "token-file": setting(
+    "text",
+    "FILE",
+    "read --token from FILE, which must not be world-readable; ignored once the node has credentials",
+  ),
   trust: setting(
     "text",
     "FILE",
@@ -197,6 +202,7 @@ export interface NodeConfig {
   readonly newIdentity: boolean;
   readonly newCluster: boolean;
   readonly token: string | undefined;
+  readonly tokenFile: string | undefined;
   readonly trust: string | undefined;
   readonly insecure: boolean;
 }
@@ -220,7 +226,7 @@ export interface SettingSource {
 }
 
 const MAX_THREADS = 1024;
-const NAMED_DIRECTORY = /^[A-Za-z0-9][A-Za-z0-9._-]{0,63}=./;
+export const isSourceName = (text: string): boolean => /^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$/.test(text);
 
 /** What Kubernetes and Docker links set for a service named logmr or logmr-…: addresses, no settings. */
 const SERVICE_LINK = /_(?:SERVICE_HOST|SERVICE_PORT(?:_.+)?|PORT(?:_\d+_(?:TCP|UDP)(?:_.+)?)?)$/;
@@ -289,6 +295,7 @@ export function parseNodeConfig(sources: readonly SettingSource[]): NodeConfig {
     newIdentity: first("new-identity") === "true",
     newCluster: first("new-cluster") === "true",
     token: first("token"),
+    tokenFile: first("token-file"),
     trust: first("trust"),
     insecure: first("insecure") === "true",
   });
@@ -343,7 +350,7 @@ function problemWith(type: SettingType, text: string, choices: readonly string[]
     case "choice":
       return choices.includes(text) ? undefined : `it is one of ${choices.join(", ")}`;
     case "source":
-      return NAMED_DIRECTORY.test(text)
+      return isSourceName(/^([^=]*)=./.exec(text)?.[1] ?? "")
         ? undefined
         : "it is NAME=DIR, such as web=/var/log/nginx; a name has letters, digits, dots, dashes and underscores";
     case "text":

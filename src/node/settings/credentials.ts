@@ -15,10 +15,14 @@ export function givenClusterFile({ trust, dataDir }: Pick<NodeConfig, "trust" | 
  * Whether the node takes only peers and clients with credentials. Throws a ConfigError for settings that contradict each other.
  */
 export function isSecured(config: NodeConfig): boolean {
-  const { dataDir, newCluster, token, insecure } = config;
+  const { dataDir, newCluster, insecure } = config;
+  const token = config.token ?? config.tokenFile;
   const isJoining = config.join.length > 0 || config.peersFile !== undefined;
   if (newCluster && isJoining) {
     throw new ConfigError("bad-value", "--new-cluster makes a cluster, and --join enters one: leave one of them out");
+  }
+  if (config.token !== undefined && config.tokenFile !== undefined) {
+    throw new ConfigError("bad-value", "--token and --token-file cannot be used together");
   }
   if (token !== undefined && !isJoining) {
     throw new ConfigError("bad-value", "--token needs --join with the address of the node that made the token");

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
+import { shortDuration } from "../../../src/base/duration.js";
 import { tookOf } from "../../../src/cli/cluster/job-listing.js";
-import { shortDuration } from "../../../src/cli/options/durations.js";
 
 describe("A duration as people read it", () => {
   test.each([

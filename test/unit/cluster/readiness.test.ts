@@ -29,3 +29,24 @@ it.each([
   lookFor(alone, PROTOCOL.readyMs);
   expect(alone.core.isReady).toBe(true);
 });
+
+it("A node that awaits peers plans no query until it has met one, or has waited long enough", () => {
+  const start = (): ReturnType<typeof node> => {
+    const a = node("a");
+    a.step({ kind: "await-peers" });
+    expect(a.step({ kind: "catch-up", number: 1 })).toEqual([]);
+    expect(a.core.isReady).toBe(false);
+    return a;
+  };
+  const caughtUp = { kind: "caught-up", numbers: [1] };
+  const dialed = start();
+  dialed.meet("b");
+  expect(dialed.hear("b", sync(member("b")))).toContainEqual(caughtUp);
+  expect(dialed.core.isReady).toBe(true);
+
+  const alone = start();
+  lookFor(alone, PROTOCOL.redialMaxMs);
+  expect(alone.core.isReady).toBe(false);
+  expect(alone.tickAfter(PROTOCOL.awaitPeersMs - PROTOCOL.redialMaxMs)).toContainEqual(caughtUp);
+  expect(alone.core.isReady).toBe(true);
+});

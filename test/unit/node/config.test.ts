@@ -106,6 +106,7 @@ describe("a node's configuration", () => {
       newIdentity: true,
       newCluster: true,
       token: "text",
+      tokenFile: "text",
       trust: "text",
       insecure: true,
     });

@@ -1,3 +1,4 @@
+import { setTimeout } from "node:timers/promises";
 import { afterEach, expect, test } from "vitest";
 import type { NodeId } from "../../../src/base/ids.js";
 import { temporaryIdentity } from "../../../src/node/adapters/libp2p/identity.js";
@@ -118,4 +119,34 @@ test("A message over the frame's cap breaks the stream, not the node, and later 
   left.network.send(right.network.self, new Uint8Array(300 * 1024));
   const repeat = setInterval(() => left.network.send(right.network.self, bytes("still here")), 50);
   await right.until(`message ${left.network.self} still here`).finally(() => clearInterval(repeat));
+});
+
+async function gossipUntilReceived(from: Recorder, to: Recorder, message: string): Promise<void> {
+  const repeat = setInterval(() => from.network.publish(bytes(message)), 100);
+  await to.until(`gossip ${from.network.self} ${message}`).finally(() => clearInterval(repeat));
+}
+
+test("Gossip flows among many peers that share one IP address", async () => {
+  const hub = await openNode();
+  const leaves: Recorder[] = [];
+  while (leaves.length < 16) {
+    const leaf = await openNode();
+    await connect(leaf, hub);
+    leaves.push(leaf);
+  }
+  // Gossipsub caches scores for one heartbeat.
+  await setTimeout(2_500);
+  for (const leaf of leaves) await gossipUntilReceived(hub, leaf, "from the hub");
+  const last = leaves.at(-1) ?? expect.fail("no leaves");
+  await gossipUntilReceived(last, hub, "from a leaf");
+  expect(hub.events).toContain(`gossip ${last.network.self} from a leaf`);
+});
+
+test("A gossip message of the maximum size is delivered, and so are later ones", async () => {
+  const [left, right] = [await openNode(), await openNode()];
+  await connect(left, right);
+  await gossipUntilReceived(left, right, "before");
+  left.network.publish(bytes("x".repeat(64 * 1024)));
+  await gossipUntilReceived(left, right, "after");
+  expect(right.events).toContain(`gossip ${left.network.self} ${"x".repeat(40)}`);
 });

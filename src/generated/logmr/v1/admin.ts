@@ -54,6 +54,8 @@ export interface CreateTokenResponse {
   token: string;
   /** HOST:PORT of the peer-to-peer listener, at which it is redeemed. */
   address: string;
+  /** Problems that did not prevent the token from being created, such as a source that no member offers. */
+  warnings: string[];
 }
 
 export interface FirstSeenRequest {
@@ -244,7 +246,7 @@ export const UserGrant: MessageFns<UserGrant> = {
 };
 
 function createBaseCreateTokenResponse(): CreateTokenResponse {
-  return { token: "", address: "" };
+  return { token: "", address: "", warnings: [] };
 }
 
 export const CreateTokenResponse: MessageFns<CreateTokenResponse> = {
@@ -254,6 +256,9 @@ export const CreateTokenResponse: MessageFns<CreateTokenResponse> = {
     }
     if (message.address !== "") {
       writer.uint32(18).string(message.address);
+    }
+    for (const v of message.warnings) {
+      writer.uint32(26).string(v!);
     }
     return writer;
   },
@@ -285,6 +290,14 @@ export const CreateTokenResponse: MessageFns<CreateTokenResponse> = {
             }
 
             message.address = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.warnings.push(reader.string());
             continue;
           }
         }

@@ -74,6 +74,8 @@ export interface RevokeResponse {
   knowing: number;
   /** Names of the others; they learn it when they are back. */
   absent: string[];
+  /** Set if no node that responded has a record of the name, which suggests a typo. The name is revoked anyway. */
+  unknownUser: boolean;
 }
 
 /** A directory of logs that a node offers. */
@@ -137,6 +139,8 @@ export interface Member {
   cluster: string;
   /** Ports of it that others cannot reach. */
   blocked: BlockedPort[];
+  /** How far the member's clock is ahead of the cluster's median, or behind if negative. 0 if within 5 seconds. */
+  clockSkewMs: bigint;
 }
 
 export interface ListMembersRequest {
@@ -405,7 +409,7 @@ export const RevokeRequest: MessageFns<RevokeRequest> = {
 };
 
 function createBaseRevokeResponse(): RevokeResponse {
-  return { knowing: 0, absent: [] };
+  return { knowing: 0, absent: [], unknownUser: false };
 }
 
 export const RevokeResponse: MessageFns<RevokeResponse> = {
@@ -415,6 +419,9 @@ export const RevokeResponse: MessageFns<RevokeResponse> = {
     }
     for (const v of message.absent) {
       writer.uint32(18).string(v!);
+    }
+    if (message.unknownUser !== false) {
+      writer.uint32(24).bool(message.unknownUser);
     }
     return writer;
   },
@@ -446,6 +453,14 @@ export const RevokeResponse: MessageFns<RevokeResponse> = {
             }
 
             message.absent.push(reader.string());
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.unknownUser = reader.bool();
             continue;
           }
         }
@@ -713,6 +728,7 @@ function createBaseMember(): Member {
     retired: undefined,
     cluster: "",
     blocked: [],
+    clockSkewMs: 0n,
   };
 }
 
@@ -780,6 +796,12 @@ export const Member: MessageFns<Member> = {
     }
     for (const v of message.blocked) {
       BlockedPort.encode(v!, writer.uint32(162).fork()).join();
+    }
+    if (message.clockSkewMs !== 0n) {
+      if (BigInt.asIntN(64, message.clockSkewMs) !== message.clockSkewMs) {
+        throw new globalThis.Error("value provided for field message.clockSkewMs of type int64 too large");
+      }
+      writer.uint32(176).int64(message.clockSkewMs);
     }
     return writer;
   },
@@ -939,6 +961,14 @@ export const Member: MessageFns<Member> = {
             }
 
             message.blocked.push(BlockedPort.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 22: {
+            if (tag !== 176) {
+              break;
+            }
+
+            message.clockSkewMs = reader.int64() as bigint;
             continue;
           }
         }

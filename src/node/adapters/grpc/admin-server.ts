@@ -11,9 +11,10 @@ import { ADMIN_DIRECTORY_MODE, adminDirectory, adminSocket } from "../../data-di
 import type { Audit } from "./audit-calls.js";
 import { CallerCheck } from "./caller-check.js";
 import { SERVER_OPTIONS } from "./channel.js";
+import type { ServedNode } from "./cluster-service.js";
 import { socketAddress } from "./node-address.js";
 import { addReflection } from "./reflection.js";
-import { addNodeServices, bind, type ServedNode, stopServer } from "./server.js";
+import { addNodeServices, bind, stopServer } from "./server.js";
 
 /** Open calls may end within this time when the node stops. */
 const STOP_GRACE_MS = 1_000;

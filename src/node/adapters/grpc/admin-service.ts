@@ -2,6 +2,8 @@
 
 import { type ServerUnaryCall, type sendUnaryData, status } from "@grpc/grpc-js";
 import { nodeId } from "../../../base/ids.js";
+import { nameList } from "../../../base/name-list.js";
+import type { View } from "../../../cluster/member.js";
 import type {
   AdminServer,
   CreateTokenRequest,
@@ -11,10 +13,12 @@ import type {
   RenewResponse,
   UserGrant as WireGrant,
 } from "../../../generated/logmr/v1/admin.js";
+import { sourceNames } from "../../../planner/source-files.js";
 import { isRole, isUserName } from "../../security/certificates.js";
 import { renewCluster } from "../../security/cluster-file.js";
 import type { UserGrant } from "../../security/tokens.js";
 import type { Trust } from "../../security/trust.js";
+import { isSourceName } from "../../settings/config.js";
 import { type Refusal, refusal } from "./error-details.js";
 
 /** For what only a cluster with credentials can do. */
@@ -27,7 +31,7 @@ const REDEEM_MS = 30 * 60_000;
 const VALID_MS = 90 * 24 * 60 * 60_000;
 
 /** `trust` is undefined on an open node. `listen`: where others reach this node. */
-export function adminService(trust: Trust | undefined, listen: string): AdminServer {
+export function adminService(trust: Trust | undefined, listen: string, view: () => View): AdminServer {
   const secured =
     <Request, Response>(answer: (trust: Trust, request: Request) => Response | Promise<Response>) =>
     ({ request }: ServerUnaryCall<Request, Response>, callback: sendUnaryData<Response>): void => {
@@ -45,10 +49,12 @@ export function adminService(trust: Trust | undefined, listen: string): AdminSer
       );
     };
   return {
-    createToken: secured(({ tokens, file }: Trust, { uses = 1, redeemMs, user }: CreateTokenRequest) => {
+    createToken: secured(({ tokens, file, users }: Trust, { uses = 1, redeemMs, user }: CreateTokenRequest) => {
       const token = { uses, redeemMs: Number(redeemMs ?? REDEEM_MS) };
       const grant = user === undefined ? {} : { user: grantOf(user) };
-      return { token: tokens.make(file.issuer, { ...token, ...grant }), address: listen };
+      if (user !== undefined) users.record(user.name);
+      const warnings = warnOfUnknownSources(grant.user?.sources ?? "all", sourceNames(view()));
+      return { token: tokens.make(file.issuer, { ...token, ...grant }), address: listen, warnings };
     }),
     firstSeen: secured(({ firstSeen }: Trust, _request: FirstSeenRequest): FirstSeenResponse => {
       const times = Object.entries(firstSeen.times).map(([id, ms]) => [id, BigInt(ms)]);
@@ -66,9 +72,21 @@ function grantOf({ name, roles, sources, validMs, maxJobs }: WireGrant): UserGra
   if (!isUserName(name)) throw new Error("a name has up to 64 letters, digits, and . _ @ + -");
   const known = roles.filter(isRole);
   if (known.length === 0 || known.length < roles.length) throw new Error("roles are metrics, read, submit and admin");
+  const isAll = sources.length === 0 || sources.join() === "*";
+  const invalid = isAll ? undefined : sources.find((source) => !isSourceName(source));
+  if (invalid !== undefined)
+    throw new Error(`${JSON.stringify(invalid)} is not a valid source name; separate names with commas`);
   if (maxJobs !== undefined && maxJobs < 1) throw new Error("max_jobs is at least 1");
   return {
-    ...{ name, roles: known, sources: sources.length === 0 ? "all" : sources, validMs: Number(validMs ?? VALID_MS) },
+    ...{ name, roles: known, sources: isAll ? "all" : sources, validMs: Number(validMs ?? VALID_MS) },
     ...(maxJobs === undefined ? {} : { maxJobs }),
   };
+}
+
+/** An unknown source is not an error, because a node may offer it later. */
+function warnOfUnknownSources(granted: UserGrant["sources"], offered: readonly string[]): string[] {
+  const unknown = granted === "all" ? [] : granted.filter((source) => !offered.includes(source));
+  return unknown.map(
+    (source) => `no member offers a source named "${source}"; the sources are: ${nameList(offered) || "none"}`,
+  );
 }

@@ -6,6 +6,7 @@ import { type ClusterServer, SourceFile as WireFile } from "../../../generated/l
 import { compareFiles } from "../../../job/manifest.js";
 import { fileNotes } from "../../../planner/file-notes.js";
 import { type FoundFiles, type SourceFile, type SourceFinder, sourceNames } from "../../../planner/source-files.js";
+import type { ClockSkew } from "../../clock-skew.js";
 import type { NodeService } from "../../node-service.js";
 import { isUserName } from "../../security/certificates.js";
 import type { Revocations } from "../../security/revocations.js";
@@ -15,20 +16,37 @@ import { refusal } from "./error-details.js";
 import { type MemberNotes, memberToWire, sourceFileToWire } from "./wire-cluster.js";
 import { withinMessage } from "./within-message.js";
 
+export interface ServedNode {
+  readonly node: NodeService;
+  readonly finder: SourceFinder;
+  /** Absent on a node without credentials. */
+  readonly revocations?: Revocations | undefined;
+  readonly clocks?: Pick<ClockSkew, "skewMs">;
+  readonly clearCache: ClusterServer["clearCache"];
+}
+
 export function clusterService(
-  node: NodeService,
-  finder: SourceFinder,
+  { node, finder, revocations, clocks, clearCache }: ServedNode,
   callers: CallerCheck,
-  revocations: Revocations | undefined,
-): Pick<ClusterServer, "listMembers" | "retireMember" | "revoke" | "listSources"> {
+): ClusterServer {
   return {
+    clearCache,
     listMembers: (call, callback) => {
       const { self, members, awaited } = node.view();
-      const listed = members.filter((member) => call.request.all || !isRetired(member));
+      const permit = callers.permit(call);
+      const skewMs = clocks?.skewMs;
+      const listed = members
+        .filter((member) => call.request.all || !isRetired(member))
+        .map((member) => ({ ...member, sources: member.sources.filter(({ name }) => permit.allowsSource(name)) }));
       const notesOf = ({ id, away }: Member): MemberNotes => {
         const absentMs = node.absentMs(id);
         const awaitedMs = awaited?.has(id) === true && away !== undefined ? away.returnMs - absentMs : 0;
-        return { absentMs, awaitedMs, lastSeen: (source) => finder.lastSeen(source, id) };
+        return {
+          absentMs,
+          awaitedMs,
+          clockSkewMs: skewMs?.get(id) ?? 0,
+          lastSeen: (source) => finder.lastSeen(source, id),
+        };
       };
       callback(null, { self, members: listed.map((member) => memberToWire(member, notesOf(member))) });
     },
@@ -56,11 +74,11 @@ export function clusterService(
         const problem = `${JSON.stringify(name.slice(0, 100))} is no name of a person or program`;
         callback(refusal(status.INVALID_ARGUMENT, problem, { reason: "INVALID_ARGUMENT" }));
       } else {
-        revocations.revoke(name).then((knowing) => {
+        revocations.revoke(name).then(({ acknowledgedBy, isKnownUser }) => {
           const { self, members } = node.view();
           const others = members.filter((member) => member.id !== self && !isRetired(member));
-          const absent = others.filter(({ id }) => !knowing.has(id)).map((member) => member.name);
-          callback(null, { knowing: others.length - absent.length + 1, absent });
+          const absent = others.filter(({ id }) => !acknowledgedBy.has(id)).map((member) => member.name);
+          callback(null, { knowing: others.length - absent.length + 1, absent, unknownUser: !isKnownUser });
         }, callback);
       }
     },

@@ -205,9 +205,8 @@ function checkSubmit(wire: Parameters<typeof requestFromWire>[0] | undefined, cl
 
 const invalid = (details: string): Refusal => refusal(status.INVALID_ARGUMENT, details, { reason: "INVALID_ARGUMENT" });
 
-function otherJob({ submitter }: Permit, { id, submitter: owner, sources }: JobStatus): Refusal {
-  const whose = `it is ${owner === null ? "the node's own user's" : `${owner}'s`} and reads ${sources.join(", ")}`;
-  const details = `${submitter?.name ?? "you"} may not ask about job ${id}: ${whose}`;
+function otherJob({ submitter }: Permit, { id }: JobStatus): Refusal {
+  const details = `${submitter?.name ?? "this caller"} does not have permission to access job ${id}`;
   return refusal(status.PERMISSION_DENIED, details, { reason: "FORBIDDEN", metadata: { job_id: id } });
 }
 

@@ -1,9 +1,9 @@
 /** What is behind a port that speaks TLS: of which cluster it is, and whether it serves who asks. */
 
 import { X509Certificate } from "node:crypto";
-import { connect, type TLSSocket } from "node:tls";
+import { connect } from "node:tls";
 import { parseHostPort } from "../../../base/host-port.js";
-import { type Credential, holderOf } from "../../security/certificates.js";
+import { type Credential, holderOf, issuerNumberOf } from "../../security/certificates.js";
 import { secureContextOf, serverCheck } from "../../security/secure-context.js";
 import { SETTINGS_FRAME } from "./greeting.js";
 
@@ -14,7 +14,7 @@ export type SecureGreeting =
   /** A node of this cluster takes calls. */
   | { readonly kind: "ready"; readonly cluster: string }
   /** It is of the cluster that it names, or says so, and does not take this certificate or has another issuer. */
-  | { readonly kind: "refused"; readonly cluster: string }
+  | { readonly kind: "refused"; readonly cluster: string; readonly issuerNumber: number }
   | { readonly kind: "stranger" };
 
 /** Without a credential it learns the cluster alone. `signal` ends it as a stranger. */
@@ -25,10 +25,15 @@ export function greetSecurely(
 ): Promise<SecureGreeting> {
   return new Promise((resolve) => {
     let cluster: string | undefined;
+    let issuerNumber = Number.NaN;
     const security = credential === undefined ? {} : { ...secureContextOf(credential), ...serverCheck(credential) };
     const options = { ...parseHostPort(address), ...security, ALPNProtocols: ["h2"], rejectUnauthorized: false };
     const socket = connect(options, () => {
-      cluster = clusterOf(socket);
+      // These are only claims unless the socket is authorized.
+      const { raw } = socket.getPeerCertificate();
+      const certificate = raw && new X509Certificate(raw);
+      const holder = certificate && holderOf(certificate);
+      if (holder?.kind === "node") [cluster, issuerNumber] = [holder.cluster, issuerNumberOf(certificate)];
       if (cluster === undefined || credential === undefined || !socket.authorized) end();
     });
     const timeout = setTimeout(() => end(), TIMEOUT_MS);
@@ -36,7 +41,7 @@ export function greetSecurely(
       clearTimeout(timeout);
       signal.removeEventListener("abort", onAbort);
       socket.destroy();
-      resolve(greeting ?? (cluster === undefined ? { kind: "stranger" } : { kind: "refused", cluster }));
+      resolve(greeting ?? (cluster === undefined ? { kind: "stranger" } : { kind: "refused", cluster, issuerNumber }));
     };
     const onAbort = (): void => end({ kind: "stranger" });
     signal.addEventListener("abort", onAbort);
@@ -48,11 +53,4 @@ export function greetSecurely(
     socket.once("close", () => end());
     socket.on("error", () => end());
   });
-}
-
-/** As its certificate says; only `authorized` proves it. */
-function clusterOf(socket: TLSSocket): string | undefined {
-  const { raw } = socket.getPeerCertificate();
-  const holder = raw === undefined ? undefined : holderOf(new X509Certificate(raw));
-  return holder?.kind === "node" ? holder.cluster : undefined;
 }

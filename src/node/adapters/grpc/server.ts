@@ -3,17 +3,14 @@
 import { logVerbosity, Server, ServerCredentials, setLogVerbosity } from "@grpc/grpc-js";
 import { HealthImplementation } from "grpc-health-check";
 import { formatHostPort, parseHostPort } from "../../../base/host-port.js";
-import { type ClusterServer, ClusterService } from "../../../generated/logmr/v1/cluster.js";
+import { ClusterService } from "../../../generated/logmr/v1/cluster.js";
 import { type ExchangeServer, ExchangeService } from "../../../generated/logmr/v1/exchange.js";
 import { JobsService } from "../../../generated/logmr/v1/jobs.js";
-import type { SourceFinder } from "../../../planner/source-files.js";
-import type { NodeService } from "../../node-service.js";
-import type { Revocations } from "../../security/revocations.js";
 import type { Trust } from "../../security/trust.js";
 import type { Audit } from "./audit-calls.js";
 import { CallerCheck } from "./caller-check.js";
 import { SERVER_OPTIONS } from "./channel.js";
-import { clusterService } from "./cluster-service.js";
+import { clusterService, type ServedNode } from "./cluster-service.js";
 import { jobsService } from "./jobs-service.js";
 import { pullManyResponseToBytes, pullResponseToBytes } from "./pull-messages.js";
 import { addReflection } from "./reflection.js";
@@ -76,19 +73,10 @@ export async function openGrpcServer(
   };
 }
 
-export interface ServedNode {
-  readonly node: NodeService;
-  readonly finder: SourceFinder;
-  /** Undefined on a node without credentials. */
-  readonly revocations: Revocations | undefined;
-  readonly clearCache: ClusterServer["clearCache"];
-}
-
 /** What a node's clients call. */
 export function addNodeServices(server: Server, callers: CallerCheck, served: ServedNode): void {
   server.addService(JobsService, jobsService(served.node, callers));
-  const cluster = clusterService(served.node, served.finder, callers, served.revocations);
-  server.addService(ClusterService, { ...cluster, clearCache: served.clearCache });
+  server.addService(ClusterService, clusterService(served, callers));
 }
 
 /** Ends open calls after a grace of `graceMs`, then closes. */

@@ -33,17 +33,20 @@ export interface ListedMember extends Omit<Member, "away" | "sources" | "gone"> 
   readonly absentMs?: number;
   /** How much longer queries over its own files wait for it. Absent when they do not. */
   readonly awaitedMs?: number;
+  /** How far its clock is ahead of the cluster's median, or behind if negative. Absent if the skew is negligible. */
+  readonly clockSkewMs?: number;
 }
 
 /** What a node knows of a member beside its account. */
 export interface MemberNotes {
   readonly absentMs: number;
   readonly awaitedMs: number;
+  readonly clockSkewMs: number;
   /** What there was of a source that only this member has. */
   readonly lastSeen: (source: string) => { readonly files: number; readonly bytes: number } | undefined;
 }
 
-export function memberToWire(member: Member, { absentMs, awaitedMs, lastSeen }: MemberNotes): WireMember {
+export function memberToWire(member: Member, { absentMs, awaitedMs, clockSkewMs, lastSeen }: MemberNotes): WireMember {
   return {
     id: member.id,
     name: member.name,
@@ -63,6 +66,7 @@ export function memberToWire(member: Member, { absentMs, awaitedMs, lastSeen }: 
     away: member.away !== undefined,
     absentMs: BigInt(Math.round(absentMs)),
     awaitedMs: BigInt(Math.round(awaitedMs)),
+    clockSkewMs: BigInt(clockSkewMs),
     retired: member.retired && { by: member.retired.by, atMs: BigInt(member.retired.atMs) },
     cluster: member.cluster ?? "",
     blocked: (member.blocked ?? []).map((port) => ({ ...port, from: [...port.from], cameFrom: port.cameFrom ?? "" })),
@@ -89,6 +93,7 @@ export function memberFromWire(wire: WireMember): ListedMember {
     ...(wire.away ? { away: true } : {}),
     ...(wire.absentMs > 0n ? { absentMs: Number(wire.absentMs) } : {}),
     ...(wire.awaitedMs > 0n ? { awaitedMs: Number(wire.awaitedMs) } : {}),
+    ...(wire.clockSkewMs === 0n ? {} : { clockSkewMs: Number(wire.clockSkewMs) }),
     ...(wire.retired === undefined ? {} : { retired: { by: wire.retired.by, atMs: Number(wire.retired.atMs) } }),
     ...(wire.cluster === "" ? {} : { cluster: wire.cluster }),
     ...(wire.blocked.length === 0 ? {} : { blocked: wire.blocked.map(blockedFromWire) }),

@@ -39,6 +39,12 @@ const topicOf = (trust: Trust | undefined): string =>
 /** Gossip carries hints; data goes by the exchange. */
 const MAX_GOSSIP_BYTES = 64 * 1024;
 
+/**
+ * Maximum size of a gossipsub RPC. An RPC adds a signature to each message, and a reply to IWANT carries all messages
+ * that the peer missed. Gossipsub stops reading from a peer that exceeds this limit.
+ */
+const MAX_GOSSIP_RPC_BYTES = 512 * MAX_GOSSIP_BYTES;
+
 const DIAL_TIMEOUT_MS = 5_000;
 
 /** A connection that is not let in by then ends. */
@@ -137,7 +143,9 @@ export async function openPeerNetwork(
         heartbeatInterval: HEARTBEAT_MS,
         seenTTL: SEEN_MS,
         ...MESH,
-        maxInboundDataLength: MAX_GOSSIP_BYTES,
+        // By default gossipsub treats many peers on one IP address as a Sybil attack. Behind NAT they are normal.
+        scoreParams: { IPColocationFactorWeight: 0 },
+        maxInboundDataLength: MAX_GOSSIP_RPC_BYTES,
         maxInboundStreams: MAX_STREAMS,
         maxOutboundStreams: MAX_STREAMS,
       }),

@@ -8,6 +8,7 @@ import { isRetired, type MemberState, PROTOCOL_VERSION } from "../../../cluster/
 import { SEMANTICS_VERSION } from "../../../job/manifest.js";
 import { JOB_STATES } from "../../../job/status.js";
 import type { PullFailure } from "../../../ports/exchange.js";
+import type { ClockSkew } from "../../clock-skew.js";
 import type { NodeService } from "../../node-service.js";
 import { type Callers, ENDS_SOON_MS } from "../../security/callers.js";
 
@@ -51,6 +52,7 @@ export class NodeMetrics {
   readonly #registers = [this.#registry];
   readonly #disk: () => DiskFigures;
   #node: ObservedNode | undefined;
+  #clocks: Pick<ClockSkew, "maxOffsetMs"> | undefined;
   #callers: Pick<Callers, "ends"> | undefined;
 
   readonly lines = this.#counter("logmr_scanned_lines_total", "Lines that this node has read.");
@@ -106,7 +108,8 @@ export class NodeMetrics {
   }
 
   /** From now on it tells of this node too. */
-  serve(node: ObservedNode): void {
+  serve(node: ObservedNode, clocks?: Pick<ClockSkew, "maxOffsetMs">): void {
+    this.#clocks = clocks;
     this.#node = node;
   }
 
@@ -135,6 +138,10 @@ export class NodeMetrics {
       const { self, members: seen } = node.view();
       gauge.set(seen.find(({ id }) => id === self)?.blocked?.length ?? 0);
     });
+    const skew = "Largest difference between this node's clock and that of another member.";
+    this.#gauge("logmr_clock_skew_seconds", skew, [], (_node, gauge) =>
+      gauge.set((this.#clocks?.maxOffsetMs ?? 0) / 1000),
+    );
     this.#gauge("logmr_jobs", "Jobs that this node remembers, by state.", ["state"], (node, gauge) => {
       const counts = node.jobCounts();
       for (const state of JOB_STATES) gauge.set({ state }, counts.get(state) ?? 0);

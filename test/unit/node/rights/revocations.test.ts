@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { type NodeId, nodeId } from "../../../../src/base/ids.js";
 import { EndedNames } from "../../../../src/node/security/ended-names.js";
+import { FirstSeen } from "../../../../src/node/security/first-seen.js";
 import { Revocations } from "../../../../src/node/security/revocations.js";
 import type { PeerNetwork, PeerNetworkHandlers } from "../../../../src/ports/peer-network.js";
 
@@ -36,7 +37,9 @@ class Cluster {
     };
     const ended = new EndedNames(join(directory, name), "issuer");
     // Whoever does not answer is waited for until the test says so.
-    const revocations = new Revocations(ended, network, { setTimer: () => () => undefined });
+    const revocations = new Revocations({ ended, users: new FirstSeen(join(directory, `${name}-users`)) }, network, {
+      setTimer: () => () => undefined,
+    });
     revocations.network.start({
       onConnected: () => undefined,
       onDisconnected: () => undefined,
@@ -62,7 +65,7 @@ test("All that are connected know at once, and say so; one that was cut off lear
   const cluster = new Cluster();
   const [a, b, c] = [cluster.add("a"), cluster.add("b"), cluster.add("c")];
   cluster.connect("a", "b");
-  expect([...(await a.revocations.revoke("ada"))]).toEqual(["b"]);
+  expect([...(await a.revocations.revoke("ada")).acknowledgedBy]).toEqual(["b"]);
   expect([a, b, c].map(({ ended }) => ended.countOf("ada"))).toEqual([1, 1, 0]);
   cluster.connect("b", "c");
   expect(c.ended.countOf("ada")).toBe(1);

@@ -73,6 +73,12 @@ describe("certificates", () => {
     expect(holderOf(new X509Certificate(file.issuer))).toBeUndefined();
   });
 
+  it.each([..."._@+-"])("keep %s in a user name in the subject", async (character) => {
+    const name = `ada${character}ops${character}`;
+    const { certificate } = await userCredential(DAY_MS, { ...ADA, name });
+    expect(new X509Certificate(certificate).toLegacyObject().subject.OU).toBe(`user ${name}`);
+  });
+
   it("of nodes and people are taken from 1970 on; those of nodes for ever", () => {
     const { validFrom, validTo } = new X509Certificate(node.certificate);
     expect([validFrom, validTo].map((text) => new Date(text).getUTCFullYear())).toEqual([1970, 9999]);

@@ -7,7 +7,7 @@ import { join, signIn } from "../../../../src/node/adapters/libp2p/apply.js";
 import { type Identity, temporaryIdentity } from "../../../../src/node/adapters/libp2p/identity.js";
 import { AdmissionError, admit, applyWith, type Dialogue } from "../../../../src/node/security/admission.js";
 import { holderOf } from "../../../../src/node/security/certificates.js";
-import { type ClusterFile, makeCluster } from "../../../../src/node/security/cluster-file.js";
+import { type ClusterFile, makeCluster, renewCluster } from "../../../../src/node/security/cluster-file.js";
 import { decodeToken, type NewToken, type Token, TokenBook } from "../../../../src/node/security/tokens.js";
 import { closeAll, dataDirectory, type SecuredNode, securedNode } from "./secured-cluster.js";
 
@@ -86,6 +86,15 @@ describe("a person's token", () => {
     const asNode = joinAt(maker, madeBy(maker, ADA), await temporaryIdentity());
     await expect(asNode).rejects.toThrow("the token is for ada to sign in, with logmr login");
   });
+});
+
+it("a new issuer invalidates all tokens", async () => {
+  const cluster = await makeCluster();
+  const maker = await securedNode(cluster.file, await dataDirectory());
+  const { secret } = madeBy(maker, MACHINES);
+  await maker.trust.renew(await renewCluster(cluster.file, [], cluster.recovery));
+  const redeemer = { peer: nodeId("a"), name: "web-4", address: "10.0.0.9:1" };
+  expect(maker.trust.tokens.redeem({ kind: "join", name: "web-4", secret }, redeemer)).toContain("revoked");
 });
 
 it("a token ends by a clock that nobody sets back", () => {

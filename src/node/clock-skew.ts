@@ -1,0 +1,107 @@
+/**
+ * Measures the offsets between this node's wall clock and those of its peers, with Cristian's algorithm. The protocol
+ * does not depend on wall clocks, but `now()` and the timestamps in logs do.
+ */
+
+import { shortDuration } from "../base/duration.js";
+import type { NodeId } from "../base/ids.js";
+import { nameList } from "../base/name-list.js";
+import type { View } from "../cluster/member.js";
+import type { Cancel, Clock } from "../ports/clock.js";
+import type { PeerNetwork } from "../ports/peer-network.js";
+import { SIDE_CHANNEL_TAGS, SideChannel } from "./side-channel.js";
+
+/** Smaller skews are not reported to users. */
+const MIN_SKEW_MS = 5_000;
+/** One peer is probed per interval, so the cost does not grow with the cluster. */
+const PROBE_INTERVAL_MS = 2_000;
+/** Slower replies are discarded: a sample is accurate only to half of its round-trip time. */
+const MAX_ROUND_TRIP_MS = 2_000;
+
+interface ClockMessage {
+  /** The requester's monotonic time, echoed in the reply. */
+  readonly sentMs: number;
+  /** The responder's wall clock. Absent in a request. */
+  readonly wallMs?: number;
+}
+
+export class ClockSkew {
+  readonly #channel: SideChannel<ClockMessage>;
+  readonly #clock: Clock;
+  /** Each peer's wall clock minus this node's, in milliseconds. */
+  readonly #offsets = new Map<NodeId, number>();
+
+  constructor(network: PeerNetwork, clock: Clock) {
+    this.#clock = clock;
+    this.#channel = new SideChannel(network, SIDE_CHANNEL_TAGS.clock, {
+      onConnected: (peer) => {
+        this.#offsets.delete(peer);
+        this.#probe(peer);
+      },
+      onMessage: (from, { sentMs, wallMs }) => {
+        if (typeof sentMs !== "number") return;
+        if (wallMs === undefined) this.#channel.send(from, { sentMs, wallMs: clock.wallMs() });
+        else if (typeof wallMs === "number") this.#record(from, clock.nowMs() - sentMs, wallMs);
+      },
+    });
+  }
+
+  get network(): PeerNetwork {
+    return this.#channel.network;
+  }
+
+  /** Probes the peers in turn until canceled. */
+  start(): Cancel {
+    let turn = 0;
+    const timer = setInterval(() => {
+      const { peers } = this.#channel;
+      turn += 1;
+      const peer = [...peers][turn % peers.size];
+      if (peer !== undefined) this.#probe(peer);
+    }, PROBE_INTERVAL_MS);
+    return () => clearInterval(timer);
+  }
+
+  /** The largest difference between this node's clock and that of a connected peer, in milliseconds. */
+  get maxOffsetMs(): number {
+    return Math.max(...this.#currentOffsets().map(([, offsetMs]) => Math.abs(offsetMs)));
+  }
+
+  /** The members whose clocks differ noticeably from the cluster's median. Positive values are ahead. */
+  get skewMs(): ReadonlyMap<NodeId, number> {
+    const offsets = this.#currentOffsets().sort(([, left], [, right]) => left - right);
+    const middle = (offsets.length - 1) / 2;
+    const [lower = 0, upper = 0] = [offsets[Math.floor(middle)]?.[1], offsets[Math.ceil(middle)]?.[1]];
+    // With an even number of nodes, prefer the side that this node is on.
+    const medianMs = Math.abs(lower) < Math.abs(upper) ? lower : upper;
+    const skews = offsets.map(([id, offsetMs]) => [id, Math.round(offsetMs - medianMs)] as const);
+    return new Map(skews.filter(([, ms]) => Math.abs(ms) >= MIN_SKEW_MS));
+  }
+
+  /** Returns the note to attach to query results, if any clock is skewed. */
+  notes({ members }: View): readonly string[] {
+    const { skewMs } = this;
+    const skewed = members.flatMap(({ id, name }) => {
+      const ms = skewMs.get(id);
+      return ms === undefined ? [] : `${name} is ${describeSkew(ms)}`;
+    });
+    if (skewed.length === 0) return [];
+    return [`Clock skew: ${nameList(skewed)}. now() and log timestamps may be wrong; synchronize the clocks.`];
+  }
+
+  #currentOffsets(): (readonly [NodeId, number])[] {
+    return [[this.network.self, 0], ...[...this.#offsets].filter(([peer]) => this.#channel.peers.has(peer))];
+  }
+
+  #probe(peer: NodeId): void {
+    this.#channel.send(peer, { sentMs: this.#clock.nowMs() });
+  }
+
+  #record(peer: NodeId, roundTripMs: number, wallMs: number): void {
+    if (roundTripMs < 0 || roundTripMs > MAX_ROUND_TRIP_MS) return;
+    this.#offsets.set(peer, wallMs + roundTripMs / 2 - this.#clock.wallMs());
+  }
+}
+
+/** For example, `10 min ahead`. */
+export const describeSkew = (ms: number): string => `${shortDuration(Math.abs(ms))} ${ms > 0 ? "ahead" : "behind"}`;
