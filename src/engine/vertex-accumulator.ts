@@ -19,7 +19,6 @@ import type { GroupRow, GroupRows } from "./partial/group-rows.js";
 import { ALL_GROUPS, type GroupShare } from "./partial/group-share.js";
 import { openEnds, openPartial } from "./partial/partial-format.js";
 import type { SpilledRuns } from "./partial/partial-spill.js";
-import type { PartialTable } from "./partial/partial-table.js";
 import {
   DEFAULT_SLOT_SEED,
   PlanGroups,
@@ -29,8 +28,7 @@ import {
 } from "./partial/plan-groups.js";
 import type { RowSource } from "./partial/row-merger.js";
 import type { RowSchema } from "./partial/row-schema.js";
-import type { Append } from "./partial/seal.js";
-import { appendTables, type PartialHead, type Sealed, sealRanged } from "./partial/seal-partial.js";
+import { type PartialHead, PendingPartial } from "./partial/seal-partial.js";
 import { type FinishPlan, inputOrderLimit, type MapPlan, mapPlanDigest, type RowColumn } from "./plan.js";
 import { RangeScanner, type VertexRange } from "./range-scanner.js";
 import type { ScanEvents } from "./scan-events.js";
@@ -283,28 +281,15 @@ export class VertexAccumulator {
 
   /** The partial's bytes: the same for the same groups, counters and coverage, however they came about. */
   seal(): Uint8Array {
+    return this.beginSeal().toBytes();
+  }
+
+  /** Like {@link seal}, but lets the caller choose where the bytes go once their size is known. */
+  beginSeal(): PendingPartial {
     this.#derived.fill(this.#also);
     const tables = this.#groupings.flatMap((grouping) => grouping.rangedTables());
-    // What is counted may depend on the rows that are left.
-    return sealRanged(this.#head, tables);
-  }
-
-  /** As {@link seal}, part by part, of groups that fit the memory. */
-  sealTo(append: Append): Sealed {
-    assert(this.spilledRuns() === undefined, "what was spilled is sealed as a whole");
-    this.#derived.fill(this.#also, false);
-    return appendTables(this.#head, this.#prunedTables(), append);
-  }
-
-  #prunedTables(): readonly PartialTable[] {
-    for (const grouping of this.#groupings) grouping.prune();
-    return this.#groupings.flatMap(({ tables }) => tables);
-  }
-
-  /** Bytes of the rows in memory: about what they take in a partial. */
-  get rowsBytes(): number {
-    const tables = this.#groupings.flatMap((grouping) => grouping.tables);
-    return tables.reduce((sum, { size }) => sum + size.rowsBytes, 0);
+    // The counters may depend on the rows that are left, so the head is read last.
+    return new PendingPartial(this.#head, tables);
   }
 
   get #schemas(): readonly RowSchema[] {

@@ -20,7 +20,7 @@ import type { Cancel } from "../ports/clock.js";
 import type { Executor, PartialHandle, ScanTask, TaskEvents } from "../ports/executor.js";
 import type { PartialSource } from "../ports/stored-partial.js";
 import { monotonicMs } from "../runtime/clock.js";
-import { threadMemoryBytes } from "../runtime/memory-size.js";
+import { threadMemoryBytes, threadsWithin } from "../runtime/memory-size.js";
 import { SpillFile } from "../runtime/spill-file.js";
 import { MIN_BYTES_PER_THREAD } from "../runtime/thread-ahead.js";
 import { isOneShot, isSameFile, isStream, openReader } from "../sources/open-reader.js";
@@ -104,7 +104,7 @@ export class EmbeddedPool implements Executor {
 
   /** `memoryBytes`: for the groups of all threads together; half of it if the query `hasSteps`, which need the rest. */
   constructor(threads: number, memoryBytes: number, hasSteps = false, program: ThreadProgram = THREAD_PROGRAM) {
-    this.threads = threads;
+    this.threads = threadsWithin(memoryBytes, threads);
     this.#program = program;
     this.#memoryBytes = hasSteps ? Math.floor(memoryBytes / 2) : memoryBytes;
     this.#kernels = compileKernels();

@@ -3,22 +3,33 @@
 import { join } from "node:path";
 import { packageVersion } from "../base/package-root.js";
 import type { Log } from "../ports/log.js";
+import { availableCpus } from "../runtime/cgroup-limits.js";
+import { defaultMemoryBytes, outputMemoryBytes, threadMemoryBytes, threadsWithin } from "../runtime/memory-size.js";
+import { removeStaleSpills } from "../runtime/spill-file.js";
 import { AttemptNotes } from "./isolation/attempt-notes.js";
 import { SuspectBook } from "./isolation/suspect-book.js";
-import type { ThreadMemory } from "./protocol.js";
 import { ThreadPool } from "./thread-pool.js";
 
 /** What the threads are at; and the pieces that are suspected or convicted, for the operator to read or delete. */
 const NOTES_FILE = "attempts";
 const BOOK_FILE = "quarantine.json";
 
-/** `memory`: that of each thread. The caller has locked the data directory. */
-export function openThreadPool(
-  threads: number,
-  memory: ThreadMemory,
-  dataDir: string,
-  log: Pick<Log, "warn">,
-): ThreadPool {
+interface PoolSettings {
+  /** The caller holds its lock. */
+  readonly dataDir: string;
+  readonly threads: number | undefined;
+  readonly memoryBytes: number | undefined;
+}
+
+export function openThreadPool(settings: PoolSettings, log: Pick<Log, "warn">): ThreadPool {
+  const { dataDir, threads: requested, memoryBytes = defaultMemoryBytes() } = settings;
+  const threads = threadsWithin(memoryBytes, requested ?? availableCpus());
+  if (threads < (requested ?? 0))
+    log.warn({ requested, threads }, "Using fewer threads: each needs 64 MiB of --memory");
+  const outputBytes = outputMemoryBytes(memoryBytes);
+  const bytes = threadMemoryBytes(memoryBytes - outputBytes, threads);
+  const memory = { bytes, outputBytes, directory: dataDir, wayOut: "free some" };
+  removeStaleSpills(dataDir);
   const book = new SuspectBook({ path: join(dataDir, BOOK_FILE), version: packageVersion(), log });
   const notes = openNotes(join(dataDir, NOTES_FILE), threads, log);
   for (const { file, start, end } of notes?.suspects ?? []) {

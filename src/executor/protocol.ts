@@ -28,6 +28,8 @@ export interface ThreadMemory {
   readonly directory: string;
   /** How another directory is chosen, for messages. */
   readonly wayOut: string;
+  /** The largest result or partial that the thread may return in memory, and the budget for later stages. Set on a node. */
+  readonly outputBytes?: number;
 }
 
 /** The first message to a thread. */
@@ -94,6 +96,8 @@ export type ThreadRequest =
       readonly partials: readonly PartialSource[];
       /** What this thread merges of an answer, while others merge the rest; absent for what `part` says. */
       readonly share?: GroupShare;
+      /** The largest partial to return in memory, if that is less than the thread's `outputBytes`. */
+      readonly maxBytes?: number;
     } & MergeOptions)
   | {
       readonly kind: "finish";

@@ -38,6 +38,11 @@ export class ThreadAccumulator {
     this.#budget = budget;
   }
 
+  /** The size of the kernels' memory, which never shrinks. */
+  get memoryBytes(): number {
+    return this.#kernels.memory.bytes.length;
+  }
+
   /** Of what is begun from now on. */
   setBudget(budget: MemoryBudget): void {
     this.#budget = budget;

@@ -21,9 +21,14 @@ const SHARE_BYTES = 32 * 1024 * 1024;
  * Into how many shares the groups of these partials are cut for so many threads. Partials in memory are copied for each share, and
  * files are read by their marks: no share should be smaller than what lies between two of these.
  */
-export function sharesFor(threads: number, partials: readonly PartialSource[]): number {
+export function sharesFor(
+  threads: number,
+  partials: readonly PartialSource[],
+  threadBytes = Number.POSITIVE_INFINITY,
+): number {
+  const shareBytes = Math.min(SHARE_BYTES, threadBytes / 2);
   const copiedBytes = bytesOf(partials.filter((partial) => partial instanceof Uint8Array));
-  const wanted = copiedBytes > MIN_SHARED_BYTES ? 1 : Math.ceil(bytesOf(partials) / threads / SHARE_BYTES);
+  const wanted = copiedBytes > MIN_SHARED_BYTES ? 1 : Math.ceil(bytesOf(partials) / threads / shareBytes);
   return threads * Math.max(1, Math.min(wanted, Math.floor(MARKED_PARTS / threads)));
 }
 
@@ -35,7 +40,7 @@ export const isShared = ({ keys, rows, also = [] }: MapPlan, partials: readonly 
 export function finishTogether(
   shares: number,
   merge: (share: GroupShare, events: TaskEvents<Uint8Array>) => Cancel,
-  finish: (firsts: readonly Uint8Array[]) => Cancel,
+  finish: (firsts?: readonly Uint8Array[]) => Cancel,
   onFailed: (error: Error) => void,
 ): Cancel {
   const firsts: Uint8Array[] = [];
@@ -50,7 +55,9 @@ export function finishTogether(
     },
     onFailed: (error) => {
       cancel();
-      onFailed(error);
+      // A single thread streams spilled groups into the result, so it needs no memory for what the shares return.
+      if ("code" in error && error.code === "memory") cancels = [finish()];
+      else onFailed(error);
     },
   };
   cancels = Array.from({ length: shares }, (_, index) => merge({ index, of: shares }, events));

@@ -42,6 +42,10 @@ export class ThreadStepRooms implements StepRooms {
     return [...this.#rooms.values()].reduce((sum, room) => sum + room.space.length, 0);
   }
 
+  get usedBytes(): number {
+    return [...this.#rooms.values()].reduce((sum, room) => sum + room.accumulators.memoryBytes, 0);
+  }
+
   close(): void {
     for (const { space } of this.#rooms.values()) space.close();
     this.#rooms.clear();

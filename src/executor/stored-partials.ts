@@ -3,15 +3,17 @@
 import { closeSync, openSync, readFileSync, readSync, rmSync, writeSync } from "node:fs";
 import { crc32 } from "node:zlib";
 import type { VertexKey } from "../base/ids.js";
+import { CHECKSUM_BYTES, openValue } from "../base/sealed-value.js";
 import { leadersOf } from "../engine/finish/leaders.js";
 import { ALL_GROUPS, type GroupShare, hasNoOthers, shareOfPart } from "../engine/partial/group-share.js";
 import { PartialError } from "../engine/partial/partial-error.js";
+import type { PartialBytes } from "../engine/partial/partial-format.js";
 import { MARKED_PARTS, marksAround, type RowMarks } from "../engine/partial/row-marks.js";
 import type { RowSource } from "../engine/partial/row-merger.js";
+import type { PendingPartial } from "../engine/partial/seal-partial.js";
 import type { MapPlan } from "../engine/plan.js";
 import type { VertexAccumulator } from "../engine/vertex-accumulator.js";
 import { ALL_PARTS, type HashPart, MAX_PART_BITS } from "../job/hash-part.js";
-import { CHECKSUM_BYTES, openValue } from "../node/adapters/lmdb/sealed-value.js";
 import type { PartialHandle } from "../ports/executor.js";
 import {
   type PartialDraft,
@@ -26,24 +28,21 @@ const MIN_WRITTEN_BYTES = 256 * 1024;
 
 const OWNER_ONLY = 0o600;
 
-/**
- * Seals an accumulator to a draft. Undefined, and no file is left, if the partial is better off in memory: it is small, it was
- * spilled, or there is no room for the file.
- */
+/** Writes a partial to a draft file. Returns undefined, and leaves no file, if the partial is small or there is no space for it. */
 export function writePartial(
+  pending: PendingPartial,
   accumulator: VertexAccumulator,
   map: MapPlan,
   { key, path, mostBytes, leading }: PartialDraft,
 ): WrittenPartial | undefined {
-  const { rowsBytes, counters } = accumulator;
-  const isWritten = rowsBytes >= MIN_WRITTEN_BYTES && rowsBytes <= mostBytes;
-  if (!isWritten || accumulator.spilledRuns() !== undefined) return undefined;
+  if (pending.bytes < MIN_WRITTEN_BYTES || pending.bytes > mostBytes) return undefined;
+  const { counters } = accumulator;
   const leaders = leading === undefined ? undefined : leadersOf(accumulator, map, leading);
   try {
     const file = openSync(path, "wx", OWNER_ONLY);
     try {
       let end = CHECKSUM_BYTES;
-      const { sum, size, marks } = accumulator.sealTo((part) => {
+      const { sum, size, marks } = pending.appendTo((part) => {
         writeAll(file, part, end);
         end += part.length;
       });
@@ -81,6 +80,17 @@ function readPartial({ key, path }: StoredPartial): Uint8Array {
   const partial = openValue(key, readFileSync(path));
   if (partial === undefined) throw new PartialsLostError([key]);
   return partial;
+}
+
+/** Lets `read` read a few bytes of a partial without loading or verifying the rest of its file. */
+export function peekAt<Result>(partial: PartialSource, read: (bytes: PartialBytes) => Result): Result {
+  if (partial instanceof Uint8Array) return read(partial);
+  const file = openSync(partial.path, "r");
+  try {
+    return read(new SummedFile(file, { bytes: partial.bytes }, false));
+  } finally {
+    closeSync(file);
+  }
 }
 
 export const bytesOf = (partials: readonly PartialSource[]): number =>

@@ -39,12 +39,14 @@ export class ThreadPool implements Executor {
   readonly #book: SuspectBook;
   readonly #solos: SoloRuns;
   readonly #notes: AttemptNotes | undefined;
+  readonly #memory: ThreadMemory;
   #nextTask = 1;
 
   /** `memory`: that of each thread. What `notes` says an earlier process died at is suspect from the start. */
   constructor(threads: number, memory: ThreadMemory, options: ThreadPoolOptions = {}) {
     const { program = THREAD_PROGRAM, notes, book = new SuspectBook() } = options;
     this.threads = threads;
+    this.#memory = memory;
     this.#notes = notes;
     this.#book = book;
     for (const piece of notes?.suspects ?? []) book.suspect(piece);
@@ -87,15 +89,17 @@ export class ThreadPool implements Executor {
     mostBytes = Number.POSITIVE_INFINITY,
   ): Cancel {
     const partials = "encoded" in root ? [root.encoded()] : root;
-    const finish = (all: readonly PartialSource[]): Cancel => this.#finish(plan, all, events, mostBytes);
-    if (this.threads === 1 || !isShared(plan.map, partials)) return finish(partials);
+    const finish = (all: readonly PartialSource[] = partials): Cancel => this.#finish(plan, all, events, mostBytes);
+    if (this.threads === 1 || !isShared(plan.map, partials)) return finish();
+    const shares = sharesFor(this.threads, partials, this.#memory.bytes);
+    const maxBytes = (this.#memory.outputBytes ?? Number.POSITIVE_INFINITY) / shares;
     const merge = (share: GroupShare, ended: TaskEvents<Uint8Array>): Cancel => {
       const request = { kind: "merge", task: this.#takeNumber(), map: plan.map, partials, share, first: plan } as const;
-      return this.#run(request, bytesOf(partials), ended.onFailed, (reply) => {
+      return this.#run({ ...request, maxBytes }, bytesOf(partials), ended.onFailed, (reply) => {
         if (reply.kind === "partial") ended.onDone(handleOf(reply.partial).encoded());
       });
     };
-    return finishTogether(sharesFor(this.threads, partials), merge, finish, events.onFailed);
+    return finishTogether(shares, merge, finish, events.onFailed);
   }
 
   #finish(

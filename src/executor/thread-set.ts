@@ -5,8 +5,8 @@
 
 import type { Worker } from "node:worker_threads";
 import { compileKernels } from "../engine/kernels/kernels.js";
-import { removeFile } from "../node/adapters/lmdb/vertex-files.js";
 import type { Cancel } from "../ports/clock.js";
+import { removeFile } from "../runtime/replace-file.js";
 import type { AttemptNotes } from "./isolation/attempt-notes.js";
 import { ThreadDied } from "./isolation/thread-died.js";
 import type { ThreadMemory, ThreadReply, ThreadRequest, ThreadStart } from "./protocol.js";
@@ -29,7 +29,14 @@ interface Thread {
   /** When the task began or was last seen to have made a step; monotonic. */
   advancedAtMs: number;
   hasHung: boolean;
+  /** Replaces the thread if it stays idle. */
+  recycleTimer?: NodeJS.Timeout;
 }
+
+/** WebAssembly memory never shrinks, so a thread that has used more than this is replaced once it is idle. */
+const RECYCLE_BYTES = 32 * 1024 * 1024;
+/** Long enough that the tasks of one job, or a quick series of jobs, reuse the memory. */
+const RECYCLE_IDLE_MS = 3000;
 
 /** How many times within its patience a thread is looked at. */
 const LOOKS = 8;
@@ -88,6 +95,7 @@ export class ThreadSet {
       if (thread.task !== undefined) continue;
       const task = this.#queue.shift();
       if (task === undefined) break;
+      clearTimeout(thread.recycleTimer);
       thread.task = task;
       thread.steps = 0;
       thread.advancedAtMs = performance.now();
@@ -101,10 +109,13 @@ export class ThreadSet {
     const worker = startThread(this.#program, { ...this.#equipment, ...(notes === undefined ? {} : { notes }) });
     const thread: Thread = { worker, task: undefined, steps: 0, advancedAtMs: 0, hasHung: false };
     let cause: unknown;
-    worker.on("message", (reply: ThreadReply) => {
+    worker.on("message", (reply: ThreadReply & { readonly usedBytes: number }) => {
       const { task } = thread;
       if (task === undefined) return;
-      if (reply.kind !== "progress") thread.task = undefined;
+      if (reply.kind !== "progress") {
+        thread.task = undefined;
+        this.#planRecycling(slot, thread, reply.usedBytes);
+      }
       task.onReply(reply);
       this.#dispatch();
     });
@@ -115,8 +126,19 @@ export class ThreadSet {
     return thread;
   }
 
+  /** A thread that has outgrown its share of the budget is replaced immediately. */
+  #planRecycling(slot: number, thread: Thread, usedBytes: number): void {
+    const recycle = (): void => {
+      if (this.#isClosed || this.#threads[slot] !== thread) return;
+      this.#threads[slot] = this.#start(slot);
+      void thread.worker.terminate();
+    };
+    if (usedBytes > this.#equipment.memory.bytes + RECYCLE_BYTES) recycle();
+    else if (usedBytes > RECYCLE_BYTES) thread.recycleTimer = setTimeout(recycle, RECYCLE_IDLE_MS).unref();
+  }
+
   #replace(slot: number, thread: Thread, error: ThreadDied): void {
-    if (this.#isClosed) return;
+    if (this.#isClosed || this.#threads[slot] !== thread) return;
     this.#threads[slot] = this.#start(slot);
     thread.task?.onDied(error);
     this.#dispatch();

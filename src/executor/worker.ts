@@ -2,6 +2,7 @@
 
 import { parentPort } from "node:worker_threads";
 import { assert, unreachable } from "../base/assert.js";
+import { formatByteSize } from "../base/byte-size.js";
 import { tooLargeMessage } from "../cluster/job/result-codec.js";
 import { answerAlso } from "../engine/finish/answer-also.js";
 import { firstOfShare } from "../engine/finish/first-of-share.js";
@@ -9,10 +10,13 @@ import { isAnswered } from "../engine/finish/leaders.js";
 import { sealFirstRows } from "../engine/finish/seal-first-rows.js";
 import { isStepShared, stepOfShare } from "../engine/finish/step-of-share.js";
 import { Kernels } from "../engine/kernels/kernels.js";
+import type { PendingPartial } from "../engine/partial/seal-partial.js";
 import type { MapPlan } from "../engine/plan.js";
+import { SpillError } from "../engine/spill-space.js";
 import type { VertexAccumulator } from "../engine/vertex-accumulator.js";
 import { REHEARSAL, RESULT_TOO_LARGE, type SeenPiece } from "../ports/executor.js";
 import type { PartialDraft } from "../ports/stored-partial.js";
+import { resultMemoryBytes } from "../runtime/memory-size.js";
 import { SpillFile } from "../runtime/spill-file.js";
 import { yieldToEventLoop } from "../runtime/thread-priority.js";
 import { type HeadOrder, helpReadHeads } from "../sources/file-heads.js";
@@ -42,6 +46,10 @@ const PROGRESS_MS = 50;
 assert(parentPort !== null, "this module runs in a worker thread");
 const port = parentPort;
 let replies = port;
+let outputBytes = Number.POSITIVE_INFINITY;
+/** Memory of later stages and of results, which stays allocated until a garbage collection that may never come. */
+let transientBytes = 0;
+let usedBytes = (): number => 0;
 
 port.on("message", function begin(message: HeadOrder | ThreadStart) {
   if ("paths" in message) {
@@ -55,6 +63,8 @@ port.on("message", function begin(message: HeadOrder | ThreadStart) {
   const space = new SpillFile(memory.directory, memory.wayOut);
   const accumulators = new ThreadAccumulator(Kernels.instantiate(kernels), { bytes: memory.bytes, space });
   const writer = notes === undefined ? undefined : new NoteWriter(notes);
+  outputBytes = memory.outputBytes ?? outputBytes;
+  usedBytes = () => accumulators.memoryBytes + transientBytes;
   port.on("message", (request: ThreadRequest) => {
     try {
       if (request.kind === "finish") finish(request, accumulators.begin(request.plan.map), { kernels, memory });
@@ -75,7 +85,7 @@ port.on("message", function begin(message: HeadOrder | ThreadStart) {
 });
 
 function reply(message: ThreadReply, transfer: readonly ArrayBuffer[] = []): void {
-  replies.postMessage(message, transfer);
+  replies.postMessage({ ...message, usedBytes: usedBytes() }, transfer);
 }
 
 function serve(
@@ -97,7 +107,7 @@ function serve(
       else absorbAll(accumulator, partials, share, true);
       if (first === undefined) replySealed(task, accumulator, map, draft);
       else if (part === undefined || isAnswered(first, accumulator, part)) {
-        replyPartial(task, sealFirstRows(first, accumulator));
+        replyPartial(task, sealFirstRows(first, accumulator), [], request.maxBytes);
       } else {
         const message = "the answer has other groups than those that lead in the partials";
         reply({ kind: "failed", task, error: { name: "Error", message } });
@@ -117,9 +127,12 @@ function finish(
   { kernels, memory }: Pick<ThreadStart, "kernels" | "memory">,
 ): void {
   absorbAll(accumulator, partials);
-  const rooms = new ThreadStepRooms(kernels, memory);
+  const rooms = new ThreadStepRooms(kernels, { ...memory, bytes: memory.outputBytes ?? memory.bytes });
   try {
-    const answer = encodeAnswer(plan, accumulator, () => rooms, mostBytes);
+    const maxBytes = Math.min(mostBytes, resultMemoryBytes(outputBytes));
+    const answer = encodeAnswer(plan, accumulator, () => rooms, maxBytes);
+    transientBytes += rooms.usedBytes + (answer?.length ?? maxBytes);
+    if (answer === undefined && maxBytes < mostBytes) throw outputTooLarge("the result", maxBytes);
     if (answer === undefined) {
       const error = { name: "ResultTooLarge", code: RESULT_TOO_LARGE, message: tooLargeMessage(mostBytes) };
       reply({ kind: "failed", task, error });
@@ -199,14 +212,28 @@ function replySealed(
   draft: PartialDraft | undefined,
   seen: readonly SeenPiece[] = [],
 ): void {
-  const written = draft === undefined ? undefined : writePartial(accumulator, map, draft);
-  if (written === undefined) replyPartial(task, accumulator.seal(), seen);
+  const pending = accumulator.beginSeal();
+  const written = draft === undefined ? undefined : writePartial(pending, accumulator, map, draft);
+  if (written === undefined) replyPartial(task, pending, seen);
   else reply({ kind: "partial", task, partial: written, seen });
 }
 
-function replyPartial(task: number, partial: Uint8Array, seen: readonly SeenPiece[] = []): void {
+function replyPartial(
+  task: number,
+  pending: Pick<PendingPartial, "bytes" | "toBytes">,
+  seen: readonly SeenPiece[],
+  maxBytes = outputBytes,
+): void {
+  if (pending.bytes > maxBytes) throw outputTooLarge("an intermediate result", maxBytes);
+  const partial = pending.toBytes();
   reply({ kind: "partial", task, partial, seen }, ownBufferOf(partial));
 }
+
+const outputTooLarge = (what: string, maxBytes: number): SpillError =>
+  new SpillError(
+    "memory",
+    `${what} is larger than ${formatByteSize(maxBytes)}, the most that fits in this node's memory budget: add LIMIT, narrow the query, or raise --memory`,
+  );
 
 /** What is handed over instead of being copied. */
 const ownBufferOf = ({ buffer }: Uint8Array): readonly ArrayBuffer[] => (buffer instanceof ArrayBuffer ? [buffer] : []);

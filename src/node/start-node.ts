@@ -1,7 +1,7 @@
 /** Assembles a running node: configuration in, open listeners out. Everything that it opens, `stop` closes. */
 
 import { statSync } from "node:fs";
-import { availableParallelism, hostname } from "node:os";
+import { hostname } from "node:os";
 import type { JobId } from "../base/ids.js";
 import { packageVersion } from "../base/package-root.js";
 import {
@@ -21,9 +21,7 @@ import type { Log } from "../ports/log.js";
 import type { PeerNetwork } from "../ports/peer-network.js";
 import type { Store } from "../ports/store.js";
 import { processClock, processRandom } from "../runtime/clock.js";
-import { defaultMemoryBytes, threadMemoryBytes } from "../runtime/memory-size.js";
 import { fewOpenFiles } from "../runtime/open-files.js";
-import { removeStaleSpills } from "../runtime/spill-file.js";
 import { DirectoryCatalog } from "../sources/catalog/source-catalog.js";
 import { openAdminServer } from "./adapters/grpc/admin-server.js";
 import { adminService } from "./adapters/grpc/admin-service.js";
@@ -48,6 +46,7 @@ import { forgetIdentity, keepRetirement, refuseRetired } from "./data-dir/retire
 import { NodeDriver } from "./driver/node-driver.js";
 import { FirstCall } from "./first-call.js";
 import { Journal, keepJournal } from "./journal.js";
+import { OutOfMemoryGuard } from "./out-of-memory-guard.js";
 import { beginEpoch } from "./security/begin-epoch.js";
 import { epochOf } from "./security/cluster-file.js";
 import { type GainedTrust, gainTrust } from "./security/gain-trust.js";
@@ -58,7 +57,7 @@ import { givenClusterFile } from "./settings/credentials.js";
 import { advertised, type Listeners } from "./settings/listeners.js";
 import { refuseNetworkDisk } from "./settings/network-disk.js";
 import { partLimits } from "./settings/part-size.js";
-import { resultLimit } from "./settings/result-cap.js";
+import { resultLimit, retentionLimits } from "./settings/result-cap.js";
 import { followSeeds, seedsOf } from "./settings/seeds.js";
 import { withHandlers } from "./side-channel.js";
 import { warmThreads } from "./warm-threads.js";
@@ -137,13 +136,11 @@ async function assemble(
   const { exchange, grpc, http, network } = await openListeners(listeners, opened, () => self.grpc, closers);
   const addresses = { listen: network.listen, grpc: grpc.address, http: http.address };
 
-  const threads = config.threads ?? availableParallelism();
-  const self = await describeSelf(config, identity, name, addresses, threads);
+  const executor = openThreadPool(config, log);
+  closers.push(() => executor.close());
+  const self = await describeSelf(config, identity, name, addresses, executor.threads);
   const catalog = new DirectoryCatalog(config.sources, processClock, config.dataDir, config.followLinks);
   closers.push(() => catalog.close());
-  removeStaleSpills(config.dataDir);
-  const executor = openThreadPool(threads, memoryOf(config, threads), config.dataDir, log);
-  closers.push(() => executor.close());
   await warmThreads(executor, config.dataDir);
   const metrics = new NodeMetrics(packageVersion(), () => store.diskUse());
   const seeds = seedsOf(config);
@@ -158,16 +155,18 @@ async function assemble(
   const clocks = new ClockSkew(revocations?.network ?? network, processClock);
   closers.push(clocks.start());
   const peerNetwork = watchDials(clocks.network, firstCall, log, onUnusable);
+  const jobGuard = new OutOfMemoryGuard(config.dataDir, name, log);
+  closers.push(() => jobGuard.close());
   const ports = {
     ...{ clock: processClock, random: processRandom, peerNetwork, store, catalog, planner },
     exchange: meteredExchange(watched, metrics),
-    ...{ memberCheck: new MemberCheckOverTcp(trust), log },
+    ...{ memberCheck: new MemberCheckOverTcp(trust), jobGuard, log },
     executor: meteredExecutor(executor, metrics),
   };
   const settings = {
     self: firstCall.isUntried ? { ...self, isUntried: true } : self,
     ...clusterSettings(config, seeds, trust, clocks),
-    ...{ scanSlots: threads, isDurable: true },
+    ...{ scanSlots: executor.threads, isDurable: true },
     onOtherSelf: lookForOlder(self, store, config.dataDir, onUnusable, trust),
     onJobEnd: (id: JobId) => driver.status(id, (status) => status && journal.ended(status)),
     onRetired: (retirement: Retirement) => {
@@ -303,18 +302,12 @@ async function openDataDir(config: NodeConfig, log: Log, closers: (() => unknown
   return { store, identity, name, audit, ...gained };
 }
 
-/** For each thread, and where the rest goes. */
-const memoryOf = ({ memoryBytes, dataDir }: NodeConfig, threads: number) => ({
-  bytes: threadMemoryBytes(memoryBytes ?? defaultMemoryBytes(), threads),
-  directory: dataDir,
-  wayOut: "free some",
-});
-
-const protocolOf = ({ goneAfterMs, partBytes, maxResultBytes, maxJobs }: NodeConfig): Protocol =>
+const protocolOf = ({ goneAfterMs, partBytes, maxResultBytes, maxJobs, memoryBytes }: NodeConfig): Protocol =>
   protocolWith({
     ...(goneAfterMs === undefined ? {} : { goneAfterMs }),
     ...partLimits(partBytes),
     ...resultLimit(maxResultBytes),
+    ...retentionLimits(memoryBytes),
     ...(maxJobs === undefined ? {} : { personJobs: maxJobs }),
   });
 

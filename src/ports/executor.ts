@@ -100,11 +100,11 @@ export interface PartialSlices {
   /** What the answer's groups have most of, and how many there are; undefined where they are others. */
   leadingOrder(plan: QueryPlan): LeadingOrder | undefined;
   /** Throws an Error with a code where the bytes are no partial. */
-  sizeOf(partial: Uint8Array): PartialSize;
+  sizeOf(partial: PartialSource): PartialSize;
   /** By an aggregate of the plan, after a look at all groups; undefined for groups with details. Throws as `sizeOf`. */
   leadersOf(partial: Uint8Array, map: MapPlan, by: number): Leaders | undefined;
   /** Bytes that the answer takes for the rows of a partial of its plan, or more; 0 where it need not have them all. */
-  leastAnswerBytes(plan: QueryPlan, partial: Uint8Array): number;
+  leastAnswerBytes(plan: QueryPlan, partial: PartialSource): number;
 }
 
 export interface MergeOptions {

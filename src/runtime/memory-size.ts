@@ -1,34 +1,48 @@
-/** How much memory the groups of all threads may take, by default and as people write it. */
+/** The `--memory` budget: its syntax, its default, and how it is divided among threads. */
 
-import { totalmem } from "node:os";
 import { parseByteSize } from "../base/byte-size.js";
+import { availableMemoryBytes } from "./cgroup-limits.js";
 
 const MIB = 2 ** 20;
 const GIB = 2 ** 30;
-/** What the threads work with besides takes as much. */
-const MIN_BYTES = 64 * MIB;
-/** A default for a machine that does something else too. */
+
+/** What a thread needs in addition to its groups: a JavaScript heap, scan and spill buffers, and a decompressor. */
+const THREAD_OVERHEAD_BYTES = 32 * MIB;
+/** The smallest budget for one thread, and therefore for a process. */
+const MIN_BYTES = 2 * THREAD_OVERHEAD_BYTES;
+/** What an idle node uses. The default budget leaves this much free. */
+const PROCESS_BYTES = 192 * MIB;
+/** The largest default, because the machine usually has other work too. */
 const MAX_DEFAULT_BYTES = 4 * GIB;
-/** The address space of a thread's kernels ends at 4 GiB, and holds more than groups. */
+/** A thread's WebAssembly memory is limited to 4 GiB and holds more than the groups. */
 const MAX_THREAD_BYTES = 3 * GIB;
 
-/** For messages about a size that {@link parseMemorySize} refuses. */
+/** For error messages about a size that {@link parseMemorySize} rejects. */
 export const MEMORY_SIZE_HINT = "it is a size of 64MiB or more, such as 512MB or 4GiB";
 
-/** Bytes of a size that is large enough to work with; undefined for anything else. */
+/** Returns the size in bytes, or undefined if it is invalid or too small. */
 export function parseMemorySize(text: string): number | undefined {
   const bytes = parseByteSize(text);
   return bytes !== undefined && bytes >= MIN_BYTES && Number.isSafeInteger(bytes) ? bytes : undefined;
 }
 
-/** Half of what the machine or the container has, between 64 MiB and 4 GiB. */
-export function defaultMemoryBytes(): number {
-  // 0, or more than there is, where nothing confines the process.
-  const confinedBytes = process.constrainedMemory() || Number.POSITIVE_INFINITY;
-  const halfBytes = Math.floor(Math.min(totalmem(), confinedBytes) / 2);
-  return Math.min(MAX_DEFAULT_BYTES, Math.max(MIN_BYTES, halfBytes));
+/** Returns half of the memory of the machine or cgroup, between 64 MiB and 4 GiB. */
+export function defaultMemoryBytes(limitBytes = availableMemoryBytes()): number {
+  return Math.max(MIN_BYTES, Math.min(MAX_DEFAULT_BYTES, Math.floor(limitBytes / 2), limitBytes - PROCESS_BYTES));
 }
 
-/** The share of one of `threads`. */
-export const threadMemoryBytes = (memoryBytes: number, threads: number): number =>
-  Math.min(MAX_THREAD_BYTES, Math.floor(memoryBytes / threads));
+/** Returns `threads`, or fewer if the budget is too small for that many. */
+export const threadsWithin = (memoryBytes: number, threads: number): number =>
+  Math.max(1, Math.min(threads, Math.floor(memoryBytes / MIN_BYTES)));
+
+/** Returns the bytes that each of `threads` threads may use for groups. */
+export function threadMemoryBytes(memoryBytes: number, threads: number): number {
+  const bytes = memoryBytes / threads;
+  return Math.floor(Math.min(MAX_THREAD_BYTES, Math.max(bytes / 2, bytes - THREAD_OVERHEAD_BYTES)));
+}
+
+/** Returns the part of a node's budget that is reserved for results and for partials in transit. */
+export const outputMemoryBytes = (memoryBytes: number): number => Math.floor(memoryBytes / 4);
+
+/** Returns the largest result that fits in `outputBytes`. A node makes copies of a result to store it and to send it. */
+export const resultMemoryBytes = (outputBytes: number): number => Math.floor(outputBytes / 2);

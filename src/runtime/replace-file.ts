@@ -48,3 +48,12 @@ function writeDurably(path: string, bytes: Uint8Array, mode: number): void {
     closeSync(file);
   }
 }
+
+/** Removes a file if possible. For temporary files, which are cleaned up at the next start otherwise. */
+export function removeFile(path: string): void {
+  try {
+    rmSync(path, { force: true });
+  } catch {
+    return;
+  }
+}

@@ -5,10 +5,10 @@
 
 import { isUtf8 } from "node:buffer";
 import { closeSync, openSync, readSync } from "node:fs";
-import { availableParallelism } from "node:os";
 import { MessageChannel, type MessagePort, receiveMessageOnPort } from "node:worker_threads";
 import { crc32 } from "node:zlib";
 import { detectFormat } from "../engine/formats/detect-format.js";
+import { availableCpus } from "../runtime/cgroup-limits.js";
 import { isTar } from "./archives/tar.js";
 import { hasCarriageReturns } from "./decoding/carriage-returns.js";
 import { jsonFormOf } from "./decoding/json-form.js";
@@ -96,7 +96,7 @@ export function readHeads(
     order.files[index * FILE_SLOTS + SIZE] = file?.size ?? 0;
     order.files[index * FILE_SLOTS + MTIME] = file?.mtimeMs ?? 0;
   }
-  if (paths.length >= MIN_SHARED_FILES && Math.min(threads, availableParallelism()) > 1) askHelper(order);
+  if (paths.length >= MIN_SHARED_FILES && Math.min(threads, availableCpus()) > 1) askHelper(order);
   const own = takeFiles(order, 1);
   const others = formatsOfHelper(order, port1);
   port1.close();

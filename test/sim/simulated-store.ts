@@ -5,7 +5,7 @@
  */
 
 import type { JobId, VertexKey } from "../../src/base/ids.js";
-import { openValue, sealValue } from "../../src/node/adapters/lmdb/sealed-value.js";
+import { openValue, sealValue } from "../../src/base/sealed-value.js";
 import type { Store } from "../../src/ports/store.js";
 import type { RandomStream } from "./random-stream.js";
 import type { SimulatedProcess } from "./simulated-process.js";

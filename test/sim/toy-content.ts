@@ -120,6 +120,7 @@ export const TOY_SLICES: PartialSlices = {
   hasDetails: () => false,
   leadingOrder: () => undefined,
   sizeOf: (partial) => {
+    if (!(partial instanceof Uint8Array)) throw new Error("the toy engine writes no files");
     const groups = decodeCounts(partial).counts.filter((count) => count > 0).length;
     return { bytes: partial.length, groups, basis: String(murmur3(Buffer.from(partial).toString(), 5)) };
   },

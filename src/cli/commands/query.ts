@@ -1,13 +1,13 @@
 /** `logmr query`: one question over files of this machine, in this process, or over a cluster with `--node`. */
 
 import { existsSync } from "node:fs";
-import { availableParallelism } from "node:os";
 import { Command, InvalidArgumentError } from "commander";
 import { safeText } from "../../base/safe-text.js";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
 import type { EmbeddedOptions } from "../../client/local/embedded.js";
 import type { JobPriority } from "../../job/request.js";
 import type { ResultTable, ScanCounters } from "../../job/result.js";
+import { availableCpus } from "../../runtime/cgroup-limits.js";
 import { monotonicMs } from "../../runtime/clock.js";
 import { isLikeSource } from "../../sources/input-error.js";
 import { durabilityOption, expectHoldersOption, priorityOption } from "../cluster/job-options.js";
@@ -192,7 +192,7 @@ async function explain(
     return explainOnCluster(node, question);
   }
   const { explainEmbedded } = await import("../../client/local/explain.js");
-  return explainEmbedded({ ...question, files, threads: flags.threads ?? availableParallelism() });
+  return explainEmbedded({ ...question, files, threads: flags.threads ?? availableCpus() });
 }
 
 async function askFiles(sql: string, files: readonly string[], flags: QueryFlags, times: Times): Promise<RunStats> {
@@ -203,7 +203,7 @@ async function askFiles(sql: string, files: readonly string[], flags: QueryFlags
     sql,
     files,
     allowIncomplete: flags.allowIncomplete,
-    threads: flags.threads ?? availableParallelism(),
+    threads: flags.threads ?? availableCpus(),
     ...times,
     ...(flags.format === undefined ? {} : { format: flags.format }),
     ...(flags.memory === undefined ? {} : { memoryBytes: flags.memory }),

@@ -4,9 +4,9 @@
  */
 
 import { statSync } from "node:fs";
-import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { Worker } from "node:worker_threads";
+import { availableCpus } from "../../runtime/cgroup-limits.js";
 import { type AheadKind, HELPER_OPTIONS, MIN_BYTES_PER_THREAD, type ThreadsAhead } from "../../runtime/thread-ahead.js";
 
 /** Commands that scan files of this machine. */
@@ -22,7 +22,7 @@ const UNREAD = /^--(?:explain|node|help)$/;
 export function startAhead(arguments_: readonly string[], directory: string): ThreadsAhead {
   const threads = new Map<AheadKind, Worker>();
   if (isDecompressed(arguments_)) threads.set("decode", new Worker(join(directory, "decoder.js")));
-  if (isHelped(arguments_) && availableParallelism() > 1) {
+  if (isHelped(arguments_) && availableCpus() > 1) {
     threads.set("scan", new Worker(join(directory, "worker.js"), HELPER_OPTIONS));
   }
   for (const worker of threads.values()) worker.unref();

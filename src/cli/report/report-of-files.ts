@@ -1,6 +1,5 @@
 /** The report of files of this machine. */
 
-import { availableParallelism } from "node:os";
 import { nameList } from "../../base/name-list.js";
 import { safeText } from "../../base/safe-text.js";
 import { runEmbedded } from "../../client/local/embedded.js";
@@ -8,6 +7,7 @@ import type { LeftOut } from "../../client/local/left-out.js";
 import { withSpooledInput } from "../../client/local/spooled-input.js";
 import { shortName } from "../../engine/formats/formats.js";
 import type { QueryRunner, ReportOptions } from "../../report/access-report.js";
+import { availableCpus } from "../../runtime/cgroup-limits.js";
 import { type InputFile, inspectInputs } from "../../sources/local/inputs.js";
 import { sampleOf } from "../../sources/local/sampled-inputs.js";
 import { LARGE_LIVE_BYTES, withWholeLines } from "../../sources/local/whole-lines.js";
@@ -44,7 +44,7 @@ async function collect(
   form: ReportForm,
 ): Promise<Collected> {
   const nameOfFile = (path: string): string => shown[read.indexOf(path)] ?? path;
-  const threads = flags.threads ?? availableParallelism();
+  const threads = flags.threads ?? availableCpus();
   const found = await inspectInputs(read, { format: flags.format, threads });
   const inputs = flags.live ? withWholeLines(found, Date.now()) : found;
   if (flags.o !== undefined) {
@@ -115,7 +115,7 @@ function embeddedRunner(
         files,
         inputs,
         kept: flags.kept,
-        threads: flags.threads ?? availableParallelism(),
+        threads: flags.threads ?? availableCpus(),
         ...(sinceMs === undefined ? {} : { sinceMs }),
         ...(untilMs === undefined ? {} : { untilMs }),
         ...(flags.memory === undefined ? {} : { memoryBytes: flags.memory }),

@@ -3,7 +3,6 @@
  * is no other executor.
  */
 
-import { availableParallelism } from "node:os";
 import { nodeId } from "../../base/ids.js";
 import type { NodeDescription } from "../../cluster/member.js";
 import { protocolWith } from "../../cluster/protocol.js";
@@ -26,6 +25,7 @@ import { EmbeddedPlanner, type LookupTables } from "../../planner/local/embedded
 import { GIVEN_FILES } from "../../planner/local/given-files.js";
 import { notesOn } from "../../planner/local/input-notes.js";
 import { inputPatterns, inspectQuery, type QueryInputs } from "../../planner/local/query-inputs.js";
+import { availableCpus } from "../../runtime/cgroup-limits.js";
 import { processClock, processRandom } from "../../runtime/clock.js";
 import { defaultMemoryBytes } from "../../runtime/memory-size.js";
 import { InputError } from "../../sources/input-error.js";
@@ -177,7 +177,7 @@ async function askOnce<Used>(
       ? await inspectQuery(options, {
           onUnreadable: lacking.add,
           format: options.format,
-          threads: options.threads ?? availableParallelism(),
+          threads: options.threads ?? availableCpus(),
         })
       : { inputs: options.inputs, sources: undefined };
   let { inputs } = found;
@@ -187,7 +187,7 @@ async function askOnce<Used>(
   let isAnswered = false;
   while (true) {
     const memoryBytes = options.memoryBytes ?? defaultMemoryBytes();
-    const pool = new EmbeddedPool(options.threads ?? availableParallelism(), memoryBytes, hasStages(options.sql));
+    const pool = new EmbeddedPool(options.threads ?? availableCpus(), memoryBytes, hasStages(options.sql));
     try {
       pool.shelf = options.kept?.shelfFor(inputs);
       if (pool.shelf === undefined) pool.expect(inputs, scanSourceOf);

@@ -55,14 +55,14 @@ export class DerivedGroups {
   }
 
   /**
-   * Recomputes the stale groupings in `wanted`. With `isBounded`, groups over the memory budget are spilled. May throw
+   * Recomputes the stale groupings in `wanted`. Groups over the memory budget are spilled. May throw
    * a `SpillError`.
    */
-  fill(wanted: readonly PlanGroups[], isBounded = true): void {
+  fill(wanted: readonly PlanGroups[]): void {
     for (const [grouping, derivation] of this.#derivations) {
       if (this.#filled.has(derivation) || !wanted.includes(grouping)) continue;
       derivation.program ??= new DerivationProgram(this.#batch, derivation.base, derivation.derived);
-      derivation.program.fill(isBounded);
+      derivation.program.fill();
       this.#filled.add(derivation);
     }
   }
@@ -110,14 +110,14 @@ class DerivationProgram {
     this.#steps = compiler.takeSteps();
   }
 
-  fill(isBounded: boolean): void {
+  fill(): void {
     for (const { grouping } of this.#parts) grouping.empty();
     const spilled = this.#base.spilledGroups();
-    if (spilled === undefined) this.#mergeAll(isBounded);
-    else for (const _range of spilled.ranges()) this.#mergeAll(isBounded);
+    if (spilled === undefined) this.#mergeAll();
+    else for (const _range of spilled.ranges()) this.#mergeAll();
   }
 
-  #mergeAll(isBounded: boolean): void {
+  #mergeAll(): void {
     const { kernels, probe, sources } = this.#batch;
     const [table] = this.#base.tables;
     if (table === undefined) return;
@@ -126,7 +126,7 @@ class DerivationProgram {
       for (let row = start; row < end; row = groups.probedTo) {
         const count = kernels.call.probeRows(groups.address, probe, sources, row, end, BATCH_ROWS, 0, 1);
         this.#merge(count, groups.accumulatorBytes);
-        if (isBounded) for (const { grouping } of this.#parts) grouping.keepBounded();
+        for (const { grouping } of this.#parts) grouping.keepBounded();
       }
     }
   }

@@ -53,14 +53,12 @@ export class RowLimit {
   }
 
   /** Call this before building a partial from spilled rows. Throws a {@link PlanError} if that is not possible. */
-  checkSpilledSize(sizeBytes: number): void {
+  checkSpillable(): void {
     const { limit } = this.#selection;
-    if (limit === null && sizeBytes <= MAX_ROWS_BYTES) return;
+    if (limit === null) return;
     throw new PlanError(
       "too-many-rows",
-      limit === null
-        ? `the result exceeds ${MAX_ROWS_BYTES / MIB} MiB; add LIMIT, or filter with WHERE`
-        : `LIMIT and OFFSET require ${limit} rows, which do not fit in a thread's memory; lower them, or raise --memory`,
+      `LIMIT and OFFSET require ${limit} rows, which do not fit in a thread's memory; lower them, or raise --memory`,
     );
   }
 

@@ -5,7 +5,7 @@
 
 import { ROW } from "../kernels/layout.js";
 import type { QueryPlan } from "../plan.js";
-import { singleHeaderOf } from "./partial-format.js";
+import { type PartialBytes, singleHeaderOf } from "./partial-format.js";
 import { FIXED_KEY_BYTES, STRING_LENGTH_BYTES } from "./row-schema.js";
 
 /** Rows end at a multiple of 8. */
@@ -15,7 +15,7 @@ const MAX_PADDING = 7;
  * Bytes that the rows of a partial take in the answer's JSON, or more; 0 where the answer need not have them all. Throws a
  * {@link PartialError} if the bytes are not a partial of one table.
  */
-export function leastAnswerBytes({ map, finish, steps = [] }: QueryPlan, partial: Uint8Array): number {
+export function leastAnswerBytes({ map, finish, steps = [] }: QueryPlan, partial: PartialBytes): number {
   if (steps.length > 0 || map.rows?.limit !== null || finish.offset > 0) return 0;
   const { rowCount, accumulatorBytes, rowsBytes } = singleHeaderOf(partial);
   // Brackets, a character for each value, and a comma behind each value but the last, and behind the row.

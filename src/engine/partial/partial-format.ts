@@ -134,22 +134,36 @@ function endWith(sum: number, findings: Uint8Array): Uint8Array {
   return end;
 }
 
-/** What every partial has in front of its rows and behind them, and how many groups there are. Throws a {@link PartialError}. */
-export function partialEndsOf(partial: Uint8Array): {
+/** A partial in memory, or one that is read on demand. */
+export type PartialBytes = Uint8Array | RowSource;
+
+/** Returns the header for `tableCount` tables and the bytes after the rows. Throws a {@link PartialError}. */
+function endsOf(partial: PartialBytes, tableCount: number): { readonly header: Uint8Array; readonly end: Uint8Array } {
+  const read = (start: number, length: number): Uint8Array => {
+    if (partial instanceof Uint8Array) return partial.subarray(start, start + length);
+    const bytes = new Uint8Array(Math.max(0, Math.min(length, partial.length - start)));
+    partial.copyTo(bytes, start);
+    return bytes;
+  };
+  const header = read(0, partialHeaderBytes(tableCount));
+  checkKind(header, partial.length);
+  const endBytes = TRAILER_BYTES + viewOf(read(partial.length - TRAILER_BYTES, TRAILER_BYTES)).getUint32(4, true);
+  if (partialHeaderBytes(1) + endBytes > partial.length) throw wrongLength();
+  return { header, end: read(partial.length - endBytes, endBytes) };
+}
+
+/** Returns the group count, the header up to the first table, and the bytes after the rows. Throws a {@link PartialError}. */
+export function partialEndsOf(partial: PartialBytes): {
   readonly groups: number;
   readonly header: Uint8Array;
   readonly end: Uint8Array;
 } {
-  checkKind(partial, partial.length);
-  const headerBytes = partialHeaderBytes(1);
-  const rowsEnd = rowsEndOf(partial);
-  if (rowsEnd < headerBytes) throw wrongLength();
-  const groups = viewOf(partial).getUint32(partialHeaderBytes(0) + TABLE.rowCount, true);
-  return { groups, header: partial.subarray(0, headerBytes), end: partial.subarray(rowsEnd) };
+  const { header, end } = endsOf(partial, 1);
+  return { groups: viewOf(header).getUint32(partialHeaderBytes(0) + TABLE.rowCount, true), header, end };
 }
 
 /** Reads the header of a partial of one table that this process sealed. Throws a {@link PartialError}. */
-export function singleHeaderOf(partial: Uint8Array): {
+export function singleHeaderOf(partial: PartialBytes): {
   readonly rowCount: number;
   readonly accumulatorBytes: number;
   readonly rowsBytes: number;
@@ -192,17 +206,8 @@ export function openEnds(
   planDigest: Digest,
   schemas: readonly RowSchema[],
 ): PartialContents & { readonly tables: readonly RowsPlace[] } {
-  const read = (start: number, length: number): Uint8Array => {
-    const bytes = new Uint8Array(Math.max(0, Math.min(length, partial.length - start)));
-    partial.copyTo(bytes, start);
-    return bytes;
-  };
-  const header = read(0, partialHeaderBytes(schemas.length));
-  checkKind(header, partial.length);
-  const trailer = read(partial.length - TRAILER_BYTES, TRAILER_BYTES);
-  const endBytes = TRAILER_BYTES + viewOf(trailer).getUint32(4, true);
-  if (endBytes > partial.length) throw wrongLength();
-  return readEnds(header, read(partial.length - endBytes, endBytes), planDigest, schemas, partial.length);
+  const { header, end } = endsOf(partial, schemas.length);
+  return readEnds(header, end, planDigest, schemas, partial.length);
 }
 
 /** Checks what stands in front, of a partial of so many bytes. */

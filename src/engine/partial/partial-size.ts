@@ -3,7 +3,7 @@
 import { digestOf } from "../../base/digest.js";
 import type { PartialSize } from "../../job/hash-part.js";
 import type { MapPlan } from "../plan.js";
-import { partialEndsOf, partialHeaderBytes } from "./partial-format.js";
+import { type PartialBytes, partialEndsOf, partialHeaderBytes } from "./partial-format.js";
 import { partialSchemaOf } from "./partial-schema.js";
 
 /** Row queries have their LIMIT in every partial and need no cutting. */
@@ -13,7 +13,7 @@ export const isSliceable = ({ keys, rows, also }: MapPlan): boolean =>
 export const hasDetails = (plan: MapPlan): boolean => partialSchemaOf(plan).sides.length > 0;
 
 /** Throws a {@link PartialError} for other than a partial. */
-export function partialSize(partial: Uint8Array): PartialSize {
+export function partialSize(partial: PartialBytes): PartialSize {
   const { groups, header, end } = partialEndsOf(partial);
   return { bytes: partial.length, groups, basis: basisOf(header, end) };
 }

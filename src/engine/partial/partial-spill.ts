@@ -11,6 +11,7 @@ import type { DetailPruner } from "./detail-pruner.js";
 import type { PartialTable } from "./partial-table.js";
 import { type DetailCounter, type RegroupContext, SideRegrouper } from "./regrouped-side.js";
 import type { RowSchema } from "./row-schema.js";
+import type { RangedTable } from "./seal-partial.js";
 import { RunWriter, SPILL_PARTS, type SpilledRun, SpilledTable } from "./spilled-table.js";
 
 /** What a row takes besides its bytes when it is back in memory: slots, its rank, its place in an order. */
@@ -80,30 +81,39 @@ export class PartialSpill {
   }
 
   /**
-   * Brings the rows of a table back, those of one range after the other, in the order of a partial's rows; those of a side
-   * table with a pruner without the details that it drops.
+   * Prepares a spilled table for sealing, without the side-table rows that `pruner` drops. Merges all ranges once to find the size
+   * of the table, because the header of a partial precedes its rows.
    */
-  *rangesOfTable(index: number, groupSchema: RowSchema, pruner?: DetailPruner): Iterable<PartialTable> {
+  rangedTable(index: number, groupSchema: RowSchema, pruner?: DetailPruner): RangedTable {
     const table = this.#tables[index];
     assert(table !== undefined, `the partial has a table ${index}`);
     const whole = { table, spilled: this.#spilledOf(index) };
     const kept = pruner === undefined ? whole : this.#prune(whole, groupSchema, pruner);
     const stored = index === 0 || groupSchema.keys.length === 0 ? kept : this.#inOrder(kept);
-    for (const range of rangesOf([stored], this.#budget.bytes)) {
-      bringBack(stored, range);
-      yield table;
+    const size = { schema: table.schema, rowCount: 0, rowsBytes: 0 };
+    for (const { groups } of this.#load(stored)) {
+      size.rowCount += groups.rowCount;
+      size.rowsBytes += groups.rowsBytes;
+    }
+    return { size, ranges: () => this.#load(stored) };
+  }
+
+  /** Loads one range after another into the table, and releases the table's memory at the end. */
+  *#load(stored: StoredTable, capacityBytes = this.#budget.bytes): Iterable<PartialTable> {
+    try {
+      for (const range of rangesOf([stored], capacityBytes)) {
+        bringBack(stored, range);
+        yield stored.table;
+      }
+    } finally {
+      stored.table.groups.release();
     }
   }
 
   /** The same rows, parted by the order in which a partial has them. */
   #inOrder(side: StoredTable): StoredTable {
-    const { table } = side;
-    const ordered = { table, spilled: new SpilledTable(this.#budget.space) };
-    for (const range of rangesOf([side], this.#budget.bytes)) {
-      bringBack(side, range);
-      ordered.spilled.add(this.#writer.write(table.groups, table.sealer.lister()));
-    }
-    table.groups.release();
+    const ordered = { table: side.table, spilled: new SpilledTable(this.#budget.space) };
+    for (const { groups, sealer } of this.#load(side)) ordered.spilled.add(this.#writer.write(groups, sealer.lister()));
     return ordered;
   }
 
@@ -114,17 +124,11 @@ export class PartialSpill {
     this.#regroupAll(side, regrouper);
     const regrouped = { table: side.table, spilled: regrouper.spilled };
     const pruned = { table: side.table, spilled: new SpilledTable(this.#budget.space) };
-    for (const range of rangesOf([regrouped], this.#budget.bytes)) {
-      bringBack(regrouped, range);
+    for (const _range of this.#load(regrouped)) {
       pruner.prune();
       this.#spillTable(pruned);
     }
     return pruned;
-  }
-
-  /** What the rows of each table take out of memory, where equal keys are still apart. */
-  get storedBytes(): readonly number[] {
-    return this.#spilled.map(({ runs }) => runs.reduce((sum, { partEnds }) => sum + (partEnds.at(-1) ?? 0), 0));
   }
 
   /**
@@ -160,13 +164,11 @@ export class PartialSpill {
     }
     const counts = { table: counter.table, spilled: new SpilledTable(this.#budget.space) };
     const halfBytes = this.#budget.bytes / 2;
-    for (const range of rangesOf([side], halfBytes)) {
-      bringBack(side, range);
-      counter.count(side.table, () => {
+    for (const range of this.#load(side, halfBytes)) {
+      counter.count(range, () => {
         if (counter.table.groups.heldBytes > halfBytes) this.#spillTable(counts);
       });
     }
-    side.table.groups.release();
     if (counts.spilled.runs.length === 0) {
       regrouper.write(counter.table);
       counter.table.groups.release();
@@ -178,11 +180,7 @@ export class PartialSpill {
   }
 
   #regroupAll(stored: StoredTable, regrouper: SideRegrouper): void {
-    for (const range of rangesOf([stored], this.#budget.bytes)) {
-      bringBack(stored, range);
-      regrouper.write(stored.table);
-    }
-    stored.table.groups.release();
+    for (const range of this.#load(stored)) regrouper.write(range);
   }
 
   #spillTable({ table: { groups }, spilled }: StoredTable): void {

@@ -20,7 +20,7 @@ import { PartialSpill, type SpilledRuns } from "./partial-spill.js";
 import { PartialTable } from "./partial-table.js";
 import { DetailCounter } from "./regrouped-side.js";
 import type { RowSource } from "./row-merger.js";
-import { inOneRange, type PartialHead, type RangedTable, sealChosen, spilledTables } from "./seal-partial.js";
+import { type PartialHead, type RangedTable, sealChosen } from "./seal-partial.js";
 import { SideIndex } from "./side-index.js";
 import { SortedGroups } from "./sorted-groups.js";
 import { TableRows } from "./table-rows.js";
@@ -185,12 +185,13 @@ export class PlanGroups {
   /** The tables as a partial has them, whether they are in memory or were spilled. */
   rangedTables(): readonly RangedTable[] {
     this.rowLimit?.apply();
-    if (this.#spill === undefined || this.spilledRuns() === undefined) {
+    const spill = this.#spill;
+    if (spill === undefined || this.spilledRuns() === undefined) {
       this.prune();
-      return this.tables.map(inOneRange);
+      return this.tables.map((table) => ({ size: table.size, ranges: () => [table] }));
     }
-    this.rowLimit?.checkSpilledSize(this.#spill.storedBytes[0] ?? 0);
-    return spilledTables(this.tables, this.#spill, this.#pruners);
+    this.rowLimit?.checkSpillable();
+    return this.tables.map((_, index) => spill.rangedTable(index, this.schema.groups, this.#pruners[index - 1]));
   }
 
   /** A partial of some of the groups alone, by their handles in the latest {@link rows}. */

@@ -22,10 +22,12 @@ export class RowMarker implements RowMarks {
   readonly sums = new Uint32Array(MARKED_PARTS + 1);
   #next = 0;
 
-  mark(offset: number, sum: number): void {
-    this.offsets[this.#next] = offset;
-    this.sums[this.#next] = sum;
-    this.#next += 1;
+  /** Sets every mark up to and including `last` that is not set yet. */
+  markUpTo(last: number, offset: number, sum: number): void {
+    for (; this.#next <= last; this.#next += 1) {
+      this.offsets[this.#next] = offset;
+      this.sums[this.#next] = sum;
+    }
   }
 }
 

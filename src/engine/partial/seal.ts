@@ -16,14 +16,14 @@ const PART_SHIFT = 32 - Math.log2(MARKED_PARTS);
 /** Takes the next bytes; they are good until it returns. */
 export type Append = (bytes: Uint8Array) => void;
 
-/** As {@link Append}, of rows: `partEnds` are the offsets in them at which each of {@link MARKED_PARTS} of the groups ends. */
-export type AppendRows = (bytes: Uint8Array, partEnds: readonly number[]) => void;
+/** Like {@link Append}, for one or more rows whose groups are in hash bucket number `bucket` of {@link MARKED_PARTS}. */
+export type AppendRows = (bytes: Uint8Array, bucket: number) => void;
 
-/** Fills `room` from its start. */
-function intoRoom(room: Uint8Array): Append {
+/** Returns an {@link Append} that fills `target` from its start. */
+export function fillFromStart(target: Uint8Array): Append {
   let offset = 0;
   return (bytes) => {
-    room.set(bytes, offset);
+    target.set(bytes, offset);
     offset += bytes.length;
   };
 }
@@ -50,11 +50,6 @@ export class Sealer {
     this.#entries = memory.allocate(SORT_ENTRY_BYTES);
     this.#scratch = memory.allocate(SORT_ENTRY_BYTES);
     this.#gathered = memory.allocate(GATHER_BYTES);
-  }
-
-  /** Writes all rows to `rows`, which has just the room for them. */
-  writeRows(rows: Uint8Array): void {
-    this.appendRows(intoRoom(rows));
   }
 
   /** Gives all rows in order, in parts that are good until the next one. */
@@ -92,37 +87,24 @@ export class Sealer {
       const end = row + this.#table.rowBytes(memory.view.getUint32(row + ROW.keyLength, true));
       top = list(row, end, top);
     }
-    this.#writeListed(chosen.length, intoRoom(rows));
+    this.#writeListed(chosen.length, fillFromStart(rows));
   }
 
   #writeListed(rowCount: number, append: AppendRows): void {
     this.#sort(rowCount);
     const { call, memory } = this.#kernels;
-    let used = 0;
-    let partEnds: number[] = [];
-    const flush = (): void => {
-      const { address } = this.#gathered;
-      append(memory.bytes.subarray(address, address + used), partEnds);
-      used = 0;
-      partEnds = [];
-    };
     let from = 0;
-    for (let part = 0; part < MARKED_PARTS; part += 1) {
-      const end = this.#endOfPart(part, from, rowCount);
+    for (let bucket = 0; bucket < MARKED_PARTS; bucket += 1) {
+      const end = this.#endOfPart(bucket, from, rowCount);
       while (from < end) {
         const { address, sizeBytes } = this.#gathered;
-        const [target, room] = [address + used, sizeBytes - used];
-        const next = call.gatherRows(
-          ...([this.#table.address, this.#entries.address, from, end, target, room, this.#written] as const),
-        );
-        if (next === from && used === 0) this.#gathered = memory.allocate(sizeBytes * 2);
-        used += memory.view.getUint32(this.#written, true);
+        const [table, entries] = [this.#table.address, this.#entries.address];
+        const next = call.gatherRows(table, entries, from, end, address, sizeBytes, this.#written);
+        if (next === from) this.#gathered = memory.allocate(sizeBytes * 2);
+        else append(memory.bytes.subarray(address, address + memory.view.getUint32(this.#written, true)), bucket);
         from = next;
-        if (from < end && used > 0) flush();
       }
-      partEnds.push(used);
     }
-    flush();
   }
 
   /** The number of the first sorted entry, from `from` on, that is behind a part. */

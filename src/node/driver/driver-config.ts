@@ -7,6 +7,7 @@ import type { Protocol } from "../../cluster/protocol.js";
 import type { Clock, Random } from "../../ports/clock.js";
 import type { Exchange } from "../../ports/exchange.js";
 import type { Executor } from "../../ports/executor.js";
+import type { JobGuard } from "../../ports/job-guard.js";
 import type { Log } from "../../ports/log.js";
 import type { MemberCheck } from "../../ports/member-check.js";
 import type { PeerNetwork } from "../../ports/peer-network.js";
@@ -26,6 +27,8 @@ export interface DriverPorts {
   readonly executor: Executor;
   readonly catalog: SourceCatalog;
   readonly planner: Planner;
+  /** Absent where jobs do not outlive the process. */
+  readonly jobGuard?: JobGuard;
   /** What operators should know. Absent where there is none. */
   readonly log?: Log;
 }

@@ -131,6 +131,7 @@ export class JobEffects {
         this.#inbox.reduction({ kind: "cover", jobId: effect.jobId });
         return;
       case "rest":
+        this.#ports.jobGuard?.end(effect.jobId);
         this.#inbox.reduction({ kind: "rest", jobId: effect.jobId });
         return;
     }
@@ -140,9 +141,10 @@ export class JobEffects {
   #work({ jobId, record, root, isNew }: Extract<JobEffect, { kind: "work" }>): void {
     const { manifest, manifestDigest } = record;
     const forbidden = forbiddenReading(manifest);
-    if (forbidden === undefined) this.#inbox.reduction({ kind: "work", manifest, root, isNew });
-    else if (root) {
-      const failure = { code: "SCAN_FAILED", message: forbidden } as const;
+    const message = forbidden ?? this.#ports.jobGuard?.begin(jobId);
+    if (message === undefined) this.#inbox.reduction({ kind: "work", manifest, root, isNew });
+    else if (root || forbidden === undefined) {
+      const failure = { code: "SCAN_FAILED", message } as const;
       this.#inbox.job({ kind: "root-failed", jobId, manifestDigest, failure });
     }
   }

@@ -9,7 +9,7 @@ import type { Manifest } from "../../job/manifest.js";
 import { joinSkipped, NOTHING_SKIPPED, type SkippedRange } from "../../job/skipped.js";
 import type { Vertex } from "../../job/tree.js";
 import type { PartialHandle, ScanRange, TaskEvents } from "../../ports/executor.js";
-import { lostKeysOf, type PartialDraft } from "../../ports/stored-partial.js";
+import { lostKeysOf, type PartialDraft, type PartialSource } from "../../ports/stored-partial.js";
 import type { DriverConfig, DriverPorts } from "./driver-config.js";
 import { KnownTimes } from "./known-times.js";
 import type { PartialLoan } from "./partial-loan.js";
@@ -80,8 +80,20 @@ export class VertexWorker {
   leastAnswerBytes(key: VertexKey, manifest: Manifest): number {
     const plan = this.#planOf(manifest);
     // Only rows without a LIMIT are all in the answer: of anything else the value need not be read.
-    const bytes = this.#config.isDurable && plan.map.rows?.limit === null ? this.values.bytesOf(key) : undefined;
-    return bytes === undefined ? 0 : (this.#cut(() => this.#ports.executor.slices.leastAnswerBytes(plan, bytes)) ?? 0);
+    if (!this.#config.isDurable || plan.map.rows?.limit !== null) return 0;
+    return this.#peek(key, (partial) => this.#ports.executor.slices.leastAnswerBytes(plan, partial)) ?? 0;
+  }
+
+  /** Reads a value without loading its file. Returns undefined if the value is missing, invalid or unmerged. */
+  #peek<Result>(key: VertexKey, read: (partial: PartialSource) => Result): Result | undefined {
+    if (this.values.isUnmerged(key)) return undefined;
+    const loan = this.values.borrow([key]);
+    try {
+      const [partial] = loan.sources;
+      return partial && this.#cut(() => read(partial));
+    } finally {
+      loan.giveBack();
+    }
   }
 
   /** A value that a peer computed for a job. */
@@ -133,8 +145,7 @@ export class VertexWorker {
     if (!this.values.isWhole(key)) return undefined;
     const known = this.values.has(key) ? this.#sizes.get(key) : undefined;
     if (known !== undefined) return known;
-    const bytes = this.values.bytesOf(key);
-    const size = bytes && this.#cut(() => this.#ports.executor.slices.sizeOf(bytes));
+    const size = this.#peek(key, (partial) => this.#ports.executor.slices.sizeOf(partial));
     if (size === undefined) return undefined;
     if (this.#sizes.size >= MAX_SIZES) this.#sizes.clear();
     this.#sizes.set(key, size);
@@ -339,9 +350,8 @@ export class VertexWorker {
     else run.done(handle, skipped);
   }
 
-  /** Rows without a LIMIT stay in memory: {@link leastAnswerBytes} looks at them again and again. */
   #draftFor(key: VertexKey, manifest: Manifest): { readonly draft?: PartialDraft } {
-    const draft = this.#planOf(manifest).map.rows?.limit === null ? undefined : this.values.draftFor(key);
+    const draft = this.values.draftFor(key);
     // The leaders of a partial are of use to other nodes alone.
     const leading = this.#hasPeers() ? this.leadingOrderOf(manifest) : undefined;
     return draft === undefined ? {} : { draft: leading === undefined ? draft : { ...draft, leading } };

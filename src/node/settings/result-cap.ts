@@ -1,8 +1,9 @@
 /** The largest cap on its result that a node takes a job with, as people write it. */
 
 import { parseByteSize } from "../../base/byte-size.js";
-import type { Protocol } from "../../cluster/protocol.js";
+import { type Protocol, protocolWith } from "../../cluster/protocol.js";
 import { DEFAULT_MAX_RESULT_BYTES } from "../../job/request.js";
+import { defaultMemoryBytes, outputMemoryBytes, resultMemoryBytes } from "../../runtime/memory-size.js";
 
 /** A request that names no cap is taken by every node. */
 const MIN_BYTES = DEFAULT_MAX_RESULT_BYTES;
@@ -20,3 +21,10 @@ export function parseResultCap(text: string): number | undefined {
 /** The limit that follows from it; the protocol's own without one. */
 export const resultLimit = (maxResultBytes: number | undefined): Partial<Protocol> =>
   maxResultBytes === undefined ? {} : { maxResultBytes };
+
+/** Lowers the limits on results and partials that a node retains in memory to what `--memory` allows. */
+export function retentionLimits(memoryBytes: number = defaultMemoryBytes()): Partial<Protocol> {
+  const { endedResultBytes, lentBytes } = protocolWith({});
+  const maxBytes = resultMemoryBytes(outputMemoryBytes(memoryBytes));
+  return { endedResultBytes: Math.min(endedResultBytes, maxBytes), lentBytes: Math.min(lentBytes, maxBytes) };
+}

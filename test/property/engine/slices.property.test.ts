@@ -134,7 +134,7 @@ describe("what of the parts can be in the answer", () => {
         const { counters } = accumulator;
         const firsts = slicesOf(partial, width).map((slice) => {
           merged([slice]);
-          return sealFirstRows(query, accumulator);
+          return sealFirstRows(query, accumulator).toBytes();
         });
         const kept = firsts.reduce((sum, first) => sum + partialSize(first).groups, 0);
         expect(kept).toBeLessThanOrEqual(partialSize(partial).groups);
@@ -154,7 +154,7 @@ describe("what of the parts can be in the answer", () => {
     const line = (bytes: number): string => `1.2.3.4 - - [10/Oct/2000:13:55:36 -0700] "GET / HTTP/1.1" 200 ${bytes}\n`;
     const { accumulator, sealed } = accumulatorOf(query.map);
     sealed(Buffer.from(Array.from({ length: 100 }, (_, bytes) => line(bytes)).join("")));
-    expect(partialSize(sealFirstRows(query, accumulator)).groups).toBe(3);
+    expect(partialSize(sealFirstRows(query, accumulator).toBytes()).groups).toBe(3);
   });
 });
 

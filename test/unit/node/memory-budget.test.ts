@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterAll, afterEach, describe, expect, test, vi } from "vitest";
 import { digestOf } from "../../../src/base/digest.js";
+import type { VertexKey } from "../../../src/base/ids.js";
 import { askEmbedded, runEmbedded } from "../../../src/client/local/embedded.js";
 import { encodeResult } from "../../../src/cluster/job/result-codec.js";
 import { COMBINED } from "../../../src/engine/formats/known/access-log.js";
@@ -13,7 +14,12 @@ import { compileQuery } from "../../../src/engine/sql/compile-query.js";
 import { ThreadPool } from "../../../src/executor/thread-pool.js";
 import type { AnswerTable } from "../../../src/job/result.js";
 import type { PartialHandle, TaskEvents } from "../../../src/ports/executor.js";
-import { defaultMemoryBytes, parseMemorySize, threadMemoryBytes } from "../../../src/runtime/memory-size.js";
+import {
+  defaultMemoryBytes,
+  parseMemorySize,
+  threadMemoryBytes,
+  threadsWithin,
+} from "../../../src/runtime/memory-size.js";
 
 const directory = mkdtempSync(join(tmpdir(), "logmr-budget-"));
 afterAll(() => rmSync(directory, { recursive: true }));
@@ -68,8 +74,8 @@ test("threads that spill give the answer of one that does not", async () => {
   // Two of more than 5 MiB are worth a second thread.
   for (const [index, file] of files.entries())
     writeFileSync(file, gzipSync(logOf(170_000, String(index)), { level: 1 }));
-  const sql = "SELECT url, count(*) AS n GROUP BY url ORDER BY n DESC, url LIMIT 100";
-  const little = await runEmbedded({ sql, files, threads: 2, memoryBytes: 20_000_000 });
+  const sql = "SELECT url, count(*) AS n GROUP BY url, _raw, _raw || url ORDER BY n DESC, url LIMIT 100";
+  const little = await runEmbedded({ sql, files, threads: 3, memoryBytes: 2 ** 27 });
   const ample = await runEmbedded({ sql, files, threads: 1 });
   expect(little.stats).toMatchObject({ threads: 2, groups: 340_000 });
   expect(little.stats.spilledBytes).toBeGreaterThan(10_000_000);
@@ -108,6 +114,22 @@ describe("a node's threads", () => {
     expect(readdirSync(scratch)).toEqual([]);
   });
 
+  test("write spilled groups to a file, from which all threads finish", async () => {
+    const whole = await scanned(ample, 0, TEXT.length);
+    const draft = { key: "spilled" as VertexKey, path: join(directory, "spilled"), mostBytes: 1e9 };
+    const handle = await awaited<PartialHandle>((events) => little.merge(query.map, [whole], events, { draft }));
+    expect(Buffer.compare(handle.encoded(), whole)).toBe(0);
+    const files = handle.written === undefined ? [] : [handle.written];
+    expect(files).toHaveLength(1);
+    const expected = await awaited<AnswerTable>((events) => ample.finish(query, [whole], events));
+    // With the smaller limit, the buckets do not fit and one thread takes over.
+    for (const outputBytes of [2 ** 30, encodeResult(expected).length * 2]) {
+      const pool = new ThreadPool(2, { bytes: 2_000_000, outputBytes, directory: scratch, wayOut: "free some" });
+      expect(await awaited<AnswerTable>((events) => pool.finish(query, files, events))).toEqual(expected);
+      await pool.close();
+    }
+  });
+
   test("make no answer beyond its cap", async () => {
     const whole = await scanned(ample, 0, half);
     const table = await awaited<AnswerTable>((events) => ample.finish(query, [whole], events));
@@ -143,11 +165,12 @@ describe("a size of memory", () => {
     expect(parseMemorySize(text)).toBeUndefined();
   });
   test("is by default enough, and not all", () => {
-    expect(defaultMemoryBytes()).toBeGreaterThanOrEqual(64 * 2 ** 20);
-    expect(defaultMemoryBytes()).toBeLessThanOrEqual(4 * 2 ** 30);
+    const defaults = [200, 300, 512, 65_536].map((mib) => defaultMemoryBytes(mib * 2 ** 20) / 2 ** 20);
+    expect(defaults).toEqual([64, 108, 256, 4096]);
   });
   test("is shared by the threads, as far as their address spaces go", () => {
-    expect(threadMemoryBytes(512_000_000, 4)).toBe(128_000_000);
+    expect(threadMemoryBytes(2 ** 29, 4)).toBe(96 * 2 ** 20);
+    expect([threadsWithin(2 ** 28, 32), threadsWithin(2 ** 28, 2)]).toEqual([4, 2]);
     expect(threadMemoryBytes(16 * 2 ** 30, 2)).toBe(3 * 2 ** 30);
   });
 });

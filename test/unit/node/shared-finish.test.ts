@@ -32,7 +32,7 @@ test("The answer is made once, of the first groups of all shares", () => {
       onDone(Uint8Array.of(share.index));
       return () => undefined;
     },
-    (firsts) => {
+    (firsts = []) => {
       answers.push(firsts.flatMap((first) => [...first]));
       return () => undefined;
     },

@@ -54,7 +54,11 @@ describe.each(PLANS)("A partial of %s in a file", (name, map) => {
   const accumulator = new VertexAccumulator(Kernels.instantiate(), map);
   accumulator.scan(memoryReader(LOG), wholeRange(LOG));
   const inMemory = accumulator.seal();
-  const written = writePartial(accumulator, map, { key, path: join(directory, key), mostBytes: 1e9 });
+  const written = writePartial(accumulator.beginSeal(), accumulator, map, {
+    key,
+    path: join(directory, key),
+    mostBytes: 1e9,
+  });
   if (written === undefined) throw new Error("it is large enough for a file");
 
   const merged = (share: GroupShare, partial: Uint8Array | WrittenPartial, isInTurn = false): Uint8Array => {

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import type { VertexKey } from "../../../src/base/ids.js";
-import { sealValue } from "../../../src/node/adapters/lmdb/sealed-value.js";
+import { sealValue } from "../../../src/base/sealed-value.js";
 import { type OpenedStore, openLmdbStore } from "../../../src/node/adapters/lmdb/store.js";
 import type { VertexCacheOptions } from "../../../src/node/adapters/lmdb/vertex-cache.js";
 import type { StoredPartial } from "../../../src/ports/stored-partial.js";

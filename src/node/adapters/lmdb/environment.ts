@@ -6,10 +6,10 @@
 import { existsSync, renameSync } from "node:fs";
 import { type Database, open, type RootDatabase } from "lmdb";
 import { safeText } from "../../../base/safe-text.js";
+import { openValue } from "../../../base/sealed-value.js";
 import { replaceFile } from "../../../runtime/replace-file.js";
 import { FileRoom } from "./file-room.js";
 import { probeStore } from "./probe.js";
-import { openValue } from "./sealed-value.js";
 
 export type Table = Database<Uint8Array, string>;
 

@@ -5,6 +5,7 @@
 
 import { join } from "node:path";
 import type { JobId, VertexKey } from "../../../base/ids.js";
+import { sealValue } from "../../../base/sealed-value.js";
 import type { Store } from "../../../ports/store.js";
 import type { VertexFiles as VertexFilesPort } from "../../../ports/stored-partial.js";
 import { UnusableDataDirError } from "../../data-dir/data-dir-lock.js";
@@ -20,7 +21,6 @@ import {
   type Table,
 } from "./environment.js";
 import type { FileRoom } from "./file-room.js";
-import { sealValue } from "./sealed-value.js";
 import { VertexCache, type VertexCacheOptions } from "./vertex-cache.js";
 import { VertexFiles } from "./vertex-files.js";
 

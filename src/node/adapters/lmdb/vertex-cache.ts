@@ -5,12 +5,13 @@
  */
 
 import type { VertexKey } from "../../../base/ids.js";
+import { sealedBytes, sealValue } from "../../../base/sealed-value.js";
 import type { PartialDraft, StoredPartial, VertexFiles as VertexFilesPort } from "../../../ports/stored-partial.js";
+import { removeFile } from "../../../runtime/replace-file.js";
 import type { DiskUse } from "./disk.js";
 import { type Environment, readSealed, type Table } from "./environment.js";
 import type { FileRoom } from "./file-room.js";
-import { sealedBytes, sealValue } from "./sealed-value.js";
-import { removeFile, type VertexFiles } from "./vertex-files.js";
+import type { VertexFiles } from "./vertex-files.js";
 
 /** LMDB's own map size is no cap. */
 const DEFAULT_QUOTA_BYTES = 16 * 1024 ** 3;

@@ -3,23 +3,26 @@
  * of an earlier process are removed at the start. The cache that has these files decides what is kept.
  */
 
-import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync } from "node:fs";
+import {
+  closeSync,
+  mkdirSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  readSync,
+  renameSync,
+  rmSync,
+  statSync,
+} from "node:fs";
 import { join } from "node:path";
+import { crc32 } from "node:zlib";
 import type { VertexKey } from "../../../base/ids.js";
+import { CHECKSUM_BYTES, openValue } from "../../../base/sealed-value.js";
 import type { RowMarks } from "../../../engine/partial/row-marks.js";
 import type { StoredPartial } from "../../../ports/stored-partial.js";
-import { CHECKSUM_BYTES, openValue } from "./sealed-value.js";
+import { removeFile } from "../../../runtime/replace-file.js";
 
 const DRAFT = ".draft";
-
-/** What a failing disk does not let go stays until the next start. */
-export function removeFile(path: string): void {
-  try {
-    rmSync(path, { force: true });
-  } catch {
-    return;
-  }
-}
 
 export class VertexFiles {
   readonly #directory: string;
@@ -57,7 +60,7 @@ export class VertexFiles {
   }
 
   has(key: VertexKey): boolean {
-    if (this.#unread.has(key)) this.read(key);
+    if (this.#unread.delete(key) && !isSealedFile(key, this.#pathOf(key))) this.remove(key);
     return this.#bytes.has(key);
   }
 
@@ -135,5 +138,25 @@ export class VertexFiles {
 
   #pathOf(key: VertexKey): string {
     return join(this.#directory, key);
+  }
+}
+
+/** Verifies the checksum of a file block by block, because the file may be larger than the node's memory. */
+function isSealedFile(key: VertexKey, path: string): boolean {
+  let file: number | undefined;
+  try {
+    file = openSync(path, "r");
+    const block = Buffer.allocUnsafe(256 * 1024);
+    readSync(file, block, 0, CHECKSUM_BYTES, null);
+    const expected = block.readUInt32LE();
+    let sum = 0;
+    for (let length = readSync(file, block); length > 0; length = readSync(file, block)) {
+      sum = crc32(block.subarray(0, length), sum);
+    }
+    return crc32(key, sum) === expected;
+  } catch {
+    return false;
+  } finally {
+    if (file !== undefined) closeSync(file);
   }
 }

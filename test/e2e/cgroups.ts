@@ -1,0 +1,72 @@
+/** Control groups with a memory limit or a CPU quota, for cgroup v1 and v2. */
+
+import { existsSync, mkdirSync, readFileSync, rmdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+
+const ROOT = "/sys/fs/cgroup";
+const IS_V2 = existsSync(join(ROOT, "cgroup.controllers"));
+
+let count = 0;
+
+/** The limit is set on the parent of the processes' cgroup, as for a systemd slice or a Kubernetes pod. */
+export class Cgroup {
+  readonly #parent: string;
+  readonly #child: string;
+
+  private constructor(controller: "memory" | "cpu", limits: Readonly<Record<string, string>>) {
+    count += 1;
+    this.#parent = join(ROOT, IS_V2 ? "" : controller, `logmr-test-${process.pid}-${count}`);
+    this.#child = join(this.#parent, "processes");
+    if (!existsSync(join(this.#parent, "..", "cgroup.procs"))) throw new Error(`no ${controller} cgroups in ${ROOT}`);
+    mkdirSync(this.#child, { recursive: true });
+    try {
+      for (const [name, value] of Object.entries(limits)) {
+        const isMissingSwap = /swap|memsw/.test(name) && !existsSync(join(this.#parent, name));
+        if (!isMissingSwap) writeFileSync(join(this.#parent, name), value);
+      }
+    } catch (error) {
+      this.remove();
+      throw error;
+    }
+  }
+
+  /** Swap is not allowed. */
+  static withMemory(mib: number): Cgroup {
+    const bytes = String(mib * 2 ** 20);
+    const v1 = { "memory.limit_in_bytes": bytes, "memory.memsw.limit_in_bytes": bytes };
+    return new Cgroup("memory", IS_V2 ? { "memory.max": bytes, "memory.swap.max": "0" } : v1);
+  }
+
+  static withOneCpu(): Cgroup {
+    const v1 = { "cpu.cfs_period_us": "100000", "cpu.cfs_quota_us": "100000" };
+    return new Cgroup("cpu", IS_V2 ? { "cpu.max": "100000 100000" } : v1);
+  }
+
+  /** Returns the arguments for `sh` that run Node.js in this cgroup. */
+  shellArguments(nodeArguments: readonly string[]): readonly string[] {
+    const script = 'echo $$ > "$0" && exec "$@"';
+    return ["-c", script, join(this.#child, "cgroup.procs"), process.execPath, ...nodeArguments];
+  }
+
+  get oomKills(): number {
+    const file = IS_V2 ? join(this.#parent, "memory.events") : join(this.#child, "memory.oom_control");
+    return Number(/^oom_kill (\d+)$/m.exec(readFileSync(file, "utf8"))?.[1]);
+  }
+
+  /** Its processes must have exited. */
+  remove(): void {
+    rmdirSync(this.#child);
+    rmdirSync(this.#parent);
+  }
+}
+
+/** Returns why cgroups cannot be created here, or undefined if they can. */
+export function whyNoCgroups(): string | undefined {
+  try {
+    Cgroup.withMemory(512).remove();
+    Cgroup.withOneCpu().remove();
+    return undefined;
+  } catch (error) {
+    return `needs permission to create cgroups (${String(error)})`;
+  }
+}
