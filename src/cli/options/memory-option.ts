@@ -5,7 +5,7 @@ import { MEMORY_SIZE_HINT, parseMemorySize } from "../../runtime/memory-size.js"
 export const memoryOption = (): Option =>
   new Option(
     "--memory <size>",
-    "for groups, such as 512MB; more go to temporary files (default: half of the machine's, at most 4GiB)",
+    "limit memory use, such as 512MB; groups spill to disk (default: half of the available memory, at most 4GiB)",
   ).argParser(memoryBytes);
 
 function memoryBytes(text: string): number {

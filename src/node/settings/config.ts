@@ -106,7 +106,7 @@ export const NODE_SETTINGS = {
   memory: setting(
     "size",
     "SIZE",
-    "memory for GROUP BY; what does not fit goes to --data-dir (default: half of the machine's, at most 4GiB)",
+    "limit the memory of queries; groups spill to --data-dir (default: half of the available memory, at most 4GiB)",
   ),
   "part-size": setting(
     "part-size",

@@ -121,11 +121,12 @@ describe("a node's threads", () => {
     expect(Buffer.compare(handle.encoded(), whole)).toBe(0);
     const files = handle.written === undefined ? [] : [handle.written];
     expect(files).toHaveLength(1);
-    const expected = await awaited<AnswerTable>((events) => ample.finish(query, [whole], events));
+    const expected = encodeResult(await awaited<AnswerTable>((events) => ample.finish(query, [whole], events)));
     // With the smaller limit, the buckets do not fit and one thread takes over.
-    for (const outputBytes of [2 ** 30, encodeResult(expected).length * 2]) {
+    for (const outputBytes of [2 ** 30, expected.length * 2]) {
       const pool = new ThreadPool(2, { bytes: 2_000_000, outputBytes, directory: scratch, wayOut: "free some" });
-      expect(await awaited<AnswerTable>((events) => pool.finish(query, files, events))).toEqual(expected);
+      const table = await awaited<AnswerTable>((events) => pool.finish(query, files, events));
+      expect(Buffer.compare(encodeResult(table), expected)).toBe(0);
       await pool.close();
     }
   });
@@ -143,7 +144,7 @@ describe("a node's threads", () => {
 });
 
 test("the values of one group that do not fit are refused, and the message says what to do", async () => {
-  const asked = runEmbedded({ sql: "SELECT mode(url)", files: [log], threads: 1, memoryBytes: 2_000_000 });
+  const asked = runEmbedded({ sql: "SELECT mode(url)", files: [log], threads: 1, memoryBytes: 4_000_000 });
   await expect(asked).rejects.toMatchObject({ name: "SpillError", code: "memory" });
   await expect(asked).rejects.toThrow(/one group take .* a thread has 1\.9 MiB .*raise --memory/);
 });
