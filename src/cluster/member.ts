@@ -1,68 +1,68 @@
-/** What a cluster knows of each of its nodes. */
+/** Member records and views. */
 
 import type { NodeId } from "../base/ids.js";
 import type { BlockedPort } from "./reachability/blocked-port.js";
 
-/** Of the messages between nodes: raise it when an older node would not understand them. */
+/** Version of the messages between nodes. Raise it when an older node would not understand them. */
 export const PROTOCOL_VERSION = 3;
 
-/** Incarnations that one life of a node may use before it would meet those of its next one. */
+/** Number of incarnations reserved for each run of a node. */
 export const INCARNATIONS_PER_LIFE = 1_000_000;
 
-/** Which life of its node an incarnation is of: what the node says anew of itself meanwhile ends none. */
+/** Returns the generation of an incarnation. A generation is one run of a node; refutations do not change it. */
 export const lifeOf = (incarnation: number): number => Math.floor(incarnation / INCARNATIONS_PER_LIFE);
 
 export type MemberState = "alive" | "suspect" | "dead" | "left";
 
-/** A directory of logs that a node offers under a name; `shared` when every node that offers the name has the same files. */
+/** A named log directory on a node. `shared` means that every node with this source sees the same files. */
 export interface SourceOffer {
   readonly name: string;
   readonly shared: boolean;
-  /** The node sees other files of this shared source than the holders that queries ask. Absent or false otherwise. */
+  /** True if this node sees different files in the shared source than the holders that queries use. */
   readonly isUnlike?: boolean;
 }
 
-/** A node's own statement about itself; a higher incarnation replaces a lower one. */
+/** A node's description of itself. A higher incarnation replaces a lower one. */
 export interface NodeDescription {
   readonly id: NodeId;
   readonly name: string;
-  /** Grows with every start of the node, and by one with every refutation; survives restarts. */
+  /** Increases on every start and every refutation. Persisted across restarts. */
   readonly incarnation: number;
-  /** `HOST:PORT` of its libp2p, gRPC and HTTP listeners. */
+  /** `HOST:PORT` of the libp2p, gRPC and HTTP listeners. */
   readonly listen: string;
   readonly grpc: string;
   readonly http: string;
-  /** Scanning threads: its weight on the ring. */
+  /** Number of scan threads, which is the node's weight on the ring. */
   readonly threads: number;
   readonly zone: string;
   readonly sources: readonly SourceOffer[];
   readonly protocolVersion: number;
   readonly semanticsVersion: number;
-  /** It has noticed that it is slow: it is given work only where nobody else can do it. Absent when it is well. */
+  /** The node is degraded and gets only work that no other node can do. Absent when it is healthy. */
   readonly demoted?: boolean;
-  /** The cluster that the node belongs to: 20 hex digits. Absent in accounts of protocol version 2. */
+  /** The cluster ID: 20 hex digits. Absent in protocol version 2. */
   readonly cluster?: string;
-  /** It is new, and nobody has got through to its gRPC port yet. Absent or false afterwards. */
+  /** True until another member first reaches this node's gRPC port. */
   readonly isUntried?: boolean;
-  /** Ports of it that others cannot reach. Absent for none. */
+  /** Ports that other members cannot reach. Absent if there are none. */
   readonly blocked?: readonly BlockedPort[];
 }
 
-/** Beside `left`: the member was taken out for good. No later word replaces this one. */
+/** With the state `left`, marks a retired member. No other record can replace this incarnation. */
 const RETIRED_INCARNATION = Number.MAX_SAFE_INTEGER;
 
 export const isRetired = ({ state, incarnation }: Pick<Member, "state" | "incarnation">): boolean =>
   state === "left" && incarnation === RETIRED_INCARNATION;
 
-/** Who took a member out for good, and when. */
+/** Who retired a member, and when. */
 export interface Retirement {
-  /** Name of the node that was asked to. */
+  /** Name of the node that received the request. */
   readonly by: string;
-  /** Of that node's clock; milliseconds since 1970 UTC. */
+  /** Unix time in milliseconds, by that node's clock. */
   readonly atMs: number;
 }
 
-/** What stays of a member that is retired: it is kept for ever, by all. */
+/** Returns the tombstone of a retired member, which every node keeps forever. */
 export const retiredAccount = (member: NodeDescription, { by, atMs }: Retirement): Member => ({
   id: member.id,
   name: member.name,
@@ -74,30 +74,30 @@ export const retiredAccount = (member: NodeDescription, { by, atMs }: Retirement
   retired: { by, atMs },
 });
 
-/** Said by a node that stops in order: it is expected back, and queries over its own files wait for it. */
+/** Announced during a graceful shutdown: the node is expected back, and queries over its private files wait for it. */
 export interface Away {
-  /** For how long, counted from when it went. */
+  /** How long to wait, measured from the shutdown. */
   readonly returnMs: number;
 }
 
 export interface Member extends NodeDescription {
   readonly state: MemberState;
-  /** Only beside `dead`. */
+  /** Only with the state `dead`. */
   readonly away?: Away;
-  /** Only beside `left`, where a person took the member out. */
+  /** Only with the state `left`: an operator retired the member. */
   readonly retired?: Retirement;
-  /** Only beside `left`: nobody expects it back, but it may come. */
+  /** Only with the state `left`: the member timed out under `--gone-after`, but may still rejoin. */
   readonly gone?: boolean;
 }
 
-/** The cluster as one node sees it: everyone it remembers, itself included, sorted by id. */
+/** The cluster as one node sees it: all known members, including that node, sorted by ID. */
 export interface View {
   readonly self: NodeId;
   readonly members: readonly Member[];
-  /** Those of the absent that are expected back any moment. Absent for nobody. */
+  /** Absent members that are expected back soon. Omitted if there are none. */
   readonly awaited?: ReadonlySet<NodeId>;
 }
 
-/** Who can be called under the id. Undefined for a retired member: its addresses are forgotten. */
+/** Looks up a member to call. Returns undefined for a retired member, which has no addresses. */
 export const callableMember = ({ members }: View, id: string): Member | undefined =>
   members.find((member) => member.id === id && !isRetired(member));

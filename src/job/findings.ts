@@ -1,25 +1,27 @@
 /**
- * What a scan found of the types of columns: a sample of a file told them, and a value further on was wider. An answer with
- * such findings is void; the query is asked again with the wider types.
+ * A value that does not fit the column type inferred from the sample. It invalidates the result, and the query is rerun
+ * with wider types.
  */
 
 export interface Finding {
   readonly field: string;
-  /** The class of the value: a bit of formats/records/guessed-types.ts. */
+  /** The value's class, as a bit defined in formats/records/guessed-types.ts. */
   readonly tokenClass: number;
   /**
-   * Where the first row with such a value begins, as in a key of a row query, rounded beyond 2^53; 0 where the plan has no
-   * positions. A number, since answers travel as JSON.
+   * Position of the first row with such a value, encoded like the key of a row query and rounded above 2^53. It is 0 if
+   * the plan tracks no positions. A number rather than a bigint, because results are sent as JSON.
    */
   readonly position: number;
 }
 
-/** The columns that have values which their type does not take: as text every value is taken, whatever it speaks for. */
+/**
+ * Returns the columns with values that failed to convert. A string column accepts any value, even if it has findings.
+ */
 export function unfittingColumns(findings: readonly Finding[] = [], malformedFields: number): readonly string[] {
   return malformedFields === 0 ? [] : [...new Set(findings.map(({ field }) => field))].sort();
 }
 
-/** Findings of two parts of a scan: of each field and class the first, in one order, however the parts were cut. */
+/** Merges findings, keeping the first per field and class. The result does not depend on how the scan was split. */
 export function joinFindings(left: readonly Finding[] = [], right: readonly Finding[] = []): readonly Finding[] {
   if (left.length === 0 || right.length === 0) return left.length === 0 ? right : left;
   const first = new Map<string, Finding>();

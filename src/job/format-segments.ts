@@ -1,11 +1,11 @@
 /**
- * The format of a file that changes within it, such as a W3C log with a second `#Fields:` line. It is one text, so that it
- * goes wherever a format goes: `changing:[[0,"w3c:date time"],[4711,"w3c:date time c-ip"]]`.
+ * Formats that change within a file, such as a W3C log with a second `#Fields:` line. The segments are encoded as one
+ * string, usable wherever a format is: `changing:[[0,"w3c:date time"],[4711,"w3c:date time c-ip"]]`.
  */
 
 import type { ByteRange } from "./tree.js";
 
-/** From this offset of the file's text on, up to the next segment. */
+/** A format that applies from an offset in the decoded file to the next segment. */
 export interface FormatSegment {
   readonly start: number;
   readonly format: string;
@@ -13,13 +13,13 @@ export interface FormatSegment {
 
 const PREFIX = "changing:";
 
-/** The segments of a format, the first from 0; one for a format that does not change. */
+/** Returns the segments of a format, starting at offset 0. An ordinary format has one. */
 export function segmentsOf(format: string): readonly FormatSegment[] {
   const segments = format.startsWith(PREFIX) ? parseSegments(format.slice(PREFIX.length)) : undefined;
   return segments ?? [{ start: 0, format }];
 }
 
-/** The text of segments in the order of their offsets, the first from 0. */
+/** Encodes segments, which must be sorted and start at offset 0. */
 export function formatOfSegments(segments: readonly FormatSegment[]): string {
   const changes = segments.filter(({ format }, index) => format !== segments[index - 1]?.format);
   const [first] = changes;
@@ -27,7 +27,7 @@ export function formatOfSegments(segments: readonly FormatSegment[]): string {
   return `${PREFIX}${JSON.stringify(changes.map(({ start, format }) => [start, format]))}`;
 }
 
-/** What of a format decides how a range is read: a change elsewhere in the file leaves it as it is. */
+/** Restricts a format to a byte range, so that changes elsewhere in the file do not affect the result. */
 export function formatWithin(format: string, range: ByteRange): string {
   if (!format.startsWith(PREFIX)) return format;
   const segments = segmentsOf(format);

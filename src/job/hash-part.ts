@@ -1,24 +1,24 @@
-/** Parts of all groups by their hash: what one node merges of a value that is too large for one. */
+/** Hash partitioning of groups, used to merge a result that is too large for one node. */
 
 import type { NodeId } from "../base/ids.js";
 import type { Vertex } from "./tree.js";
 
-/** The groups whose hash begins with these bits; all of them for no bits. */
+/** The groups whose hash starts with `prefix`. With zero bits, all groups. */
 export interface HashPart {
   readonly bits: number;
   readonly prefix: number;
-  /** Of these only groups whose hash begins with one of these numbers of {@link MAX_PART_BITS} bits. Absent for all. */
+  /** If present, restricts the bucket to these hash prefixes of {@link MAX_BUCKET_BITS} bits. */
   readonly only?: readonly number[];
-  /** What the last row of the answer has at least, or else it has not all groups that it needs. */
+  /** Lower bound on the last row's sort value. A result below it is missing groups. */
   readonly least?: number;
 }
 
 export const ALL_PARTS: HashPart = { bits: 0, prefix: 0 };
 
-/** A value is cut into 2^10 parts at most. */
+/** Groups are split into at most 2^10 buckets. */
 export const MAX_PART_BITS = 10;
 
-/** All parts of so many bits: together they are the whole, and no two have a common group. */
+/** Returns all buckets with a given prefix length. They partition the groups. */
 export const hashParts = (bits: number): readonly HashPart[] =>
   Array.from({ length: 2 ** bits }, (_, prefix) => ({ bits, prefix }));
 
@@ -29,38 +29,41 @@ export function isHashPart({ bits, prefix, only = [] }: HashPart): boolean {
   return hasBits && isPrefix(prefix, bits) && only.every((each) => isPrefix(each, MAX_PART_BITS));
 }
 
-/** The groups of a partial that have most of an aggregate, in that order. */
+/** The groups of a partial with the largest values of an aggregate, in descending order. */
 export interface Leaders {
-  /** Number of the aggregate in the plan. */
+  /** Index of the aggregate in the plan. */
   readonly by: number;
-  /** The first {@link LEADER_BITS} bits of their hashes. */
+  /** The first {@link CANDIDATE_HASH_BITS} bits of each group's hash. */
   readonly groups: readonly number[];
   readonly values: readonly number[];
-  /** A partial of the first `count` of these groups alone. Absent where it is large, and where it took a look at all groups. */
+  /**
+   * A partial with only the first `count` groups. Absent if it would be large or would need a full pass over the
+   * groups.
+   */
   readonly rows?: { readonly count: number; readonly partial: Uint8Array };
 }
 
-/** The shown rows of an answer are those that have most of an aggregate. */
+/** Describes a top-k query: the result is the `rows` groups with the largest values of an aggregate. */
 export interface LeadingOrder {
-  /** Number of the aggregate in the plan. */
+  /** Index of the aggregate in the plan. */
   readonly by: number;
   readonly rows: number;
 }
 
-/** As many as a double can hold. */
+/** The number of hash bits must fit in a double. */
 export const LEADER_BITS = 48;
 
-/** What a node knows of a partial without looking at its rows. */
+/** Metadata of a partial, available without reading its rows. */
 export interface PartialSize {
   readonly bytes: number;
   readonly groups: number;
-  /** What tells the partial from any other one of its vertex: slices of two bases do not belong together. */
+  /** The partial digest. Slices with different digests must not be merged, even for the same vertex. */
   readonly basis: string;
-  /** Absent where nobody has looked for them. */
+  /** Absent unless they were computed. */
   readonly leaders?: Leaders;
 }
 
-/** A vertex whose partial lies finished at a node, as a part of a value that is too large to be sent whole. */
+/** The location of a partial that is too large to send whole. */
 export interface FinishedVertex extends PartialSize {
   readonly vertex: Vertex;
   readonly node: NodeId;

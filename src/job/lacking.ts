@@ -1,20 +1,21 @@
-/** What an answer lacks: holders that could not be asked when it was planned, and how much of it is there all the same. */
+/** Describes what a result is missing because holders were unavailable during planning. */
 
 import type { Lacking, Manifest, ManifestFile } from "./manifest.js";
 
-/** A file as clients name it: `NAME:path`, or the path alone when it was named on the command line. */
+/** Returns a file's display name: `NAME:path`, or just the path for a local file. */
 export const fileName = (file: Pick<ManifestFile, "source" | "path"> | undefined): string =>
   file === undefined ? "" : file.source === "" ? file.path : `${file.source}:${file.path}`;
 
-/** The files that the manifest lacks, as clients read them; a glob stands for those of any number of holders. */
+/** Returns the display names of the missing files. One glob may stand for the files of several holders. */
 export const lackingNames = (manifest: Manifest): readonly string[] => {
   const parts = manifest.lacking?.parts ?? [];
   return [...new Set(parts.flatMap(({ source, paths }) => paths.map((path) => fileName({ source, path }))))];
 };
 
 /**
- * The share of what was asked for that the manifest's files are, 0 to 1: by bytes; where nobody knows how many those are, by
- * holders if some are missing, else by files. Less than 1 whenever something is lacking.
+ * Returns the fraction of the requested input that the manifest covers, from 0 to 1. It is measured in bytes if their
+ * number is known, otherwise in holders if any are missing, otherwise in files. It is less than 1 whenever anything is
+ * missing.
  */
 export function plannedShare(manifest: Manifest): number {
   const { lacking } = manifest;
@@ -34,6 +35,6 @@ function shareOfUnits(manifest: Manifest, { holders, parts }: Lacking): number {
   return manifest.files.length / (manifest.files.length + parts.length);
 }
 
-/** Names of the holders that could not be asked. */
+/** Returns the names of the unavailable holders. */
 export const silentHolders = (lacking: Lacking | undefined): readonly string[] =>
   (lacking?.parts ?? []).flatMap((part) => part.holder ?? []);

@@ -1,6 +1,6 @@
 /**
- * The manifest: everything that decides a job's answer, frozen at submit. What there is to compute is a pure function of
- * it; who computes what is not in it.
+ * The manifest holds everything that determines a job's result, frozen at submission. It defines what to compute, but
+ * not where.
  */
 
 import { canonicalJson } from "../base/canonical-json.js";
@@ -11,20 +11,20 @@ import { mostSeen, type ScanCounters } from "./result.js";
 import type { SpanLevel, TreeShape } from "./tree.js";
 
 /**
- * Part of every vertex key: raise it when the same bytes and plan would give another partial, and when a query may name a
- * format or a function that older nodes lack. They decline its jobs.
+ * Part of every vertex key. Raise it when the same bytes and plan can produce a different partial, or when a query can
+ * use a format or function that older nodes lack. Older nodes then decline the job.
  */
 export const SEMANTICS_VERSION = 11;
 
 /**
- * What makes text of bytes. `cr` makes newlines of carriage returns that stand alone. `json` and `json-member` make JSON lines of JSON documents; with the second, the records are in
- * the one array that an object has.
+ * Steps that decode bytes into text. `cr` converts lone carriage returns to newlines. `json` and `json-member` convert
+ * JSON documents to JSON lines; `json-member` takes the records from an object's only array.
  */
 const ENCODING_STEPS = ["gzip", "bzip2", "xz", "zstd", "utf-16le", "utf-16be", "cr", "json", "json-member"] as const;
 
 export type EncodingStep = (typeof ENCODING_STEPS)[number];
 
-/** How the bytes of a file stand for its text, where they are not that: steps in the order they are undone, as in `gzip+json`. */
+/** The decoding steps of a file that is not plain text, in the order in which they are applied, as in `gzip+json`. */
 export type Encoding = EncodingStep | `${EncodingStep}+${string}`;
 
 export const stepsOf = (encoding: Encoding): readonly EncodingStep[] => encoding.split("+").filter(isStep);
@@ -34,26 +34,26 @@ const isStep = (name: string): name is EncodingStep => (ENCODING_STEPS as readon
 export const isEncoding = (name: string): name is Encoding => name.split("+").every(isStep);
 
 export interface ManifestFile {
-  /** Name of the source; the empty text for a file named on the command line. */
+  /** Name of the source. Empty for a local file. */
   readonly source: string;
-  /** Relative to the source's directory; as given on the command line when embedded. */
+  /** Relative to the source's directory. For a local query, as given on the command line. */
   readonly path: string;
-  /** The one node that holds it, for a private source; null when every node that offers the source does. */
+  /** The holder of a file in a private source. Null for a shared source. */
   readonly node: NodeId | null;
   readonly format: string;
-  /** Set if its bytes are not its text: sizes are those of the bytes, and it is one range, read whole. */
+  /** Set if the file must be decoded. Sizes then refer to the encoded bytes, and the file is read as one range. */
   readonly encoding?: Encoding;
-  /** Size when the job was planned. A holder whose copy is shorter is not eligible. */
+  /** Size at planning time. A holder with a shorter copy is not eligible. */
   readonly size: number;
-  /** Bytes the job reads: `size`, or less where the unterminated last line is still being written. */
+  /** Number of bytes to scan. Less than `size` if an unterminated last line is still being written. */
   readonly scanSize: number;
   /**
-   * Ranges that end before it never change again: the offset after the last newline within `scanSize`, less how far behind a
-   * range a record may go on that begins in it.
+   * Appending cannot change ranges that end before this offset. It is the offset after the last newline within
+   * `scanSize`, minus the distance that a record may extend past the range in which it starts.
    */
   readonly sealedSize: number;
   readonly mtimeMs: number;
-  /** One digest of sampled pages for each of the file's span ranges, in order; see `vertex-key.ts`. */
+  /** A digest of sampled pages for each span of the file, in order. See `vertex-key.ts`. */
   readonly spanDigests: readonly Digest[];
   /** Part of every vertex key. Changes when the file is replaced, truncated or rewritten, but not when it is appended to. */
   readonly generation?: string;
@@ -61,29 +61,29 @@ export interface ManifestFile {
   readonly linkedSource?: string;
 }
 
-/** Some files that were asked for and are not in the manifest, because the submitter allowed an incomplete answer. */
+/** Requested files that are omitted from the manifest because the client allowed an incomplete result. */
 export interface LackingPart {
   readonly source: string;
-  /** The private source's node; null for a shared one. */
+  /** The holder of a private source. Null for a shared source. */
   readonly node: NodeId | null;
-  /** Name of the holder that could not be asked; null for files that a holder named but could not read. */
+  /** Name of the unavailable holder. Null for files that a holder listed but could not read. */
   readonly holder: string | null;
-  /** The files, where somebody remembers them; otherwise the glob that was asked for. */
+  /** The last known file names, or else the requested glob. */
   readonly paths: readonly string[];
-  /** Their size when they were last seen; null if nobody remembers. */
+  /** The last known total size, or null if it is unknown. */
   readonly bytes: number | null;
 }
 
 export interface Lacking {
-  /** Holders that the answer needs in all: nodes with a private source, and one for a shared source. */
+  /** Number of holders required: one per node for a private source, and one for a shared source. */
   readonly holders: number;
   readonly parts: readonly LackingPart[];
 }
 
-/** The answer of a query within the one that was asked, which goes on with it. */
+/** The result of a subquery, used as input by the outer query. */
 export interface ManifestPart {
   readonly id: number;
-  /** As `encodeResult` writes it. */
+  /** Encoded with `encodeResult`. */
   readonly answer: string;
   readonly counters: ScanCounters;
 }
@@ -93,42 +93,45 @@ export interface Manifest {
   readonly clientKey: string;
   readonly request: JobRequest;
   readonly semanticsVersion: number;
-  /** What `now()` is, in milliseconds since 1970 UTC. */
+  /** The value of `now()`, as Unix time in milliseconds. */
   readonly nowMs: number;
-  /** When a job was submitted that has the `nowMs` of another one; absent where that is `nowMs`. */
+  /** Submission time of a job that inherits `nowMs` from another job. Absent if it equals `nowMs`. */
   readonly submittedMs?: number;
   readonly planner: NodeId;
   readonly planDigest: Digest;
   readonly spanLevel: SpanLevel;
-  /** Sorted by source, node, path. */
+  /** Sorted by source, node and path. */
   readonly files: readonly ManifestFile[];
-  /** What was asked for and could not be had; absent when nothing is lacking. */
+  /** Requested input that was unavailable. Absent if nothing is missing. */
   readonly lacking?: Lacking;
-  /** Absent for none. */
+  /** Results of the finished subqueries, if any. */
   readonly parts?: readonly ManifestPart[];
-  /** How often the job has begun anew: with wider types, because values did not fit, or with a part more. Absent for never. */
+  /** Number of restarts, either to widen types or to add a subquery result. Absent if zero. */
   readonly widenings?: number;
-  /** What the holders tell of the files, for whoever reads the answer; absent for nothing. */
+  /** Notes about the files, shown with the result. */
   readonly notes?: readonly string[];
 }
 
-/** By the clock of the node that took the job, in milliseconds since 1970 UTC. */
+/** Returns the submission time as Unix milliseconds, by the clock of the node that accepted the job. */
 export const submittedMsOf = ({ nowMs, submittedMs }: Manifest): number => submittedMs ?? nowMs;
 
 const digests = new WeakMap<Manifest, Digest>();
 
-/** Computed once for each manifest: every pull names it. `known`: what it is, where it was written down with the manifest. */
+/**
+ * Returns the manifest's digest, cached because every pull includes it. Pass `known` if it was stored with the
+ * manifest.
+ */
 export function manifestDigest(manifest: Manifest, known?: Digest): Digest {
   const digest = digests.get(manifest) ?? known ?? digestOf(canonicalJson(manifest));
   digests.set(manifest, digest);
   return digest;
 }
 
-/** What was seen of the job's files, in the scans for its parts and in the last one. */
+/** Combines the counters of the subquery scans with those of the final scan. */
 export const seenOf = ({ parts = [] }: Manifest, counters: ScanCounters): ScanCounters =>
   parts.reduce((seen, part) => mostSeen(part.counters, seen), counters);
 
-/** The order of `Manifest.files`. */
+/** Defines the order of `Manifest.files`. */
 export function compareFiles(
   left: Pick<ManifestFile, "source" | "node" | "path">,
   right: Pick<ManifestFile, "source" | "node" | "path">,
@@ -140,14 +143,14 @@ export function compareFiles(
   );
 }
 
-/** Who has to give the manifest's files: a node for each private source, one for a shared source. */
+/** Returns a key for the holder of a file: one per node for a private source, and one for a shared source. */
 export const holderOf = (file: Pick<ManifestFile, "source" | "node">): string => `${file.source}\0${file.node ?? ""}`;
 
 const compareText = (left: string, right: string): number => (left < right ? -1 : left > right ? 1 : 0);
 
 const shapes = new WeakMap<Manifest, TreeShape>();
 
-/** Built once for each manifest. */
+/** Cached per manifest. */
 export function treeShapeOf(manifest: Manifest): TreeShape {
   const shape = shapes.get(manifest) ?? {
     spanLevel: manifest.spanLevel,

@@ -1,4 +1,4 @@
-/** What a client asks for. A job is its client key: the same key with the same request is the same job. */
+/** A client's request. Submission is idempotent: the same client key with the same request identifies the same job. */
 
 import { canonicalJson } from "../base/canonical-json.js";
 import { digestOf } from "../base/digest.js";
@@ -7,42 +7,44 @@ import type { Submitter } from "./submitter.js";
 
 export interface JobRequest {
   readonly sql: string;
-  /** More queries that the same scan answers: each groups rows of the files that `sql` names. Absent for none. */
+  /** Additional aggregate queries over the same files, computed in the same scan. */
   readonly also?: readonly string[];
-  /** What lists call the job, such as `report of web:access*`; its query where absent. */
+  /** Display name in job lists, such as `report of web:access*`. Defaults to the query. */
   readonly title?: string;
-  /** A job over the same files: this one reads them as that one found them. Absent for none. */
+  /** An earlier job whose snapshot of the files this job reuses. */
   readonly continues?: JobId;
-  /** A format's name; detected per file when absent. */
+  /** Name of the format. If absent, it is detected per file. */
   readonly format?: string;
-  /** Only rows with `time` at or after it; milliseconds since 1970 UTC. */
+  /** Inclusive lower bound on `time`, as Unix milliseconds. */
   readonly sinceMs?: number;
-  /** Only rows with `time` before it; milliseconds since 1970 UTC. */
+  /** Exclusive upper bound on `time`, as Unix milliseconds. */
   readonly untilMs?: number;
-  /** Where days begin, and how times are shown: `Europe/Berlin`, `+02:00`; UTC when absent. */
+  /** Time zone for day boundaries and display, such as `Europe/Berlin` or `+02:00`. Defaults to UTC. */
   readonly timeZone?: string;
   readonly allowIncomplete: boolean;
-  /** How long the job may wait for what is missing: time in which its coverage does not grow. */
+  /** How long the job may run without its coverage increasing. */
   readonly deadlineMs: number;
-  /** Cap on the encoded result. */
+  /** Maximum size of the encoded result. */
   readonly maxResultBytes: number;
-  /** Durable copies the acknowledgement must state; without it min(2, members) are waited for, but fewer are accepted. */
+  /**
+   * Durable replicas required for the acknowledgment. By default, the node waits for min(2, members) but accepts fewer.
+   */
   readonly durability?: number;
-  /** Holders that the answer needs in all, as the submitter knows; fewer count as missing. */
+  /** Number of holders that the client expects. Any shortfall counts as missing. */
   readonly expectHolders?: number;
-  /** Tables for the files that the query joins; absent for none. */
+  /** Contents of the files that the query joins. */
   readonly lookups?: readonly LookupTable[];
-  /** Its share of the scanning threads beside other jobs; normal when absent. */
+  /** The job's share of the scan threads relative to other jobs. Defaults to normal. */
   readonly priority?: JobPriority;
   /** Absent for the node's own user, and on nodes without credentials. */
   readonly submitter?: Submitter;
 }
 
-/** A small table that travels with a job. */
+/** A small table that is sent with a job. */
 export interface LookupTable {
-  /** As the query names it: `JOIN 'hosts.csv'`. */
+  /** The name used in the query, as in `JOIN 'hosts.csv'`. */
   readonly name: string;
-  /** As `encodeResult` writes it. */
+  /** Encoded with `encodeResult`. */
   readonly table: string;
 }
 
@@ -52,7 +54,7 @@ export type JobPriority = (typeof JOB_PRIORITIES)[number];
 export const DEFAULT_DEADLINE_MS = 600_000;
 export const DEFAULT_MAX_RESULT_BYTES = 64 * 1024 * 1024;
 
-/** An incomplete answer names each holder that it lacks, in its manifest and in every status. */
+/** Bounds the size of the manifest and status, which list every missing holder. */
 export const MAX_EXPECTED_HOLDERS = 10_000;
 
 const digests = new WeakMap<JobRequest, Digest>();
@@ -64,8 +66,8 @@ export function requestDigest(request: JobRequest): Digest {
 }
 
 /**
- * The job's id. The key is hashed, so that ids are short, safe in paths and spread over the ring. Each submitter has keys of its
- * own; `name` is absent as in {@link JobRequest.submitter}.
+ * Derives a job ID from a client key. Hashing makes IDs short, safe in paths and evenly spread over the ring. Keys are
+ * scoped to the submitter's `name`; see {@link JobRequest.submitter}.
  */
 export function jobIdOf(clientKey: string, name?: string): JobId {
   const owner = name === undefined ? ["logmr job\0"] : ["logmr job of\0", name, "\0"];

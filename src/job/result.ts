@@ -1,8 +1,8 @@
-/** The final table of a job, as it is stored, replicated and printed. */
+/** The result table of a job, as it is stored, replicated and printed. */
 
 import { type Finding, joinFindings } from "./findings.js";
 
-/** i64 as bigint, timestamp as bigint microseconds since 1970 UTC, NULL as null. */
+/** An i64 is a bigint, a timestamp is a bigint of Unix microseconds, and NULL is null. */
 export type Value = bigint | number | string | boolean | null;
 
 export interface ResultColumn {
@@ -10,36 +10,36 @@ export interface ResultColumn {
   readonly type: "i64" | "f64" | "bool" | "string" | "timestamp";
 }
 
-/** What was seen on the way to an answer; shown with it, never left out. */
+/** Scan statistics, reported with every result. */
 export interface ScanCounters {
-  /** Every line read, rows or not. */
+  /** All lines read, including unparsed ones. */
   readonly lines: number;
   readonly bytes: number;
-  /** Lines whose format's required prefix did not parse. */
+  /** Lines whose required prefix did not parse. */
   readonly unparsed: number;
-  /** Fields behind the required prefix, or values, that did not convert and count as NULL. */
+  /** Optional fields that did not parse and values that did not convert. Both become NULL. */
   readonly malformedFields: number;
-  /** Absent where every value fitted the type that a sample told of its column. */
+  /** Absent if every value fit its column's inferred type. */
   readonly findings?: readonly Finding[];
 }
 
-/** The answer of a job. Its rows may be made while they are read; then they are good until their maker is closed. */
+/** A job's result. Rows may be produced lazily, and are then valid only until their producer is closed. */
 export interface AnswerTable {
   readonly columns: readonly ResultColumn[];
   readonly rows: RowSequence;
   readonly counters: ScanCounters;
-  /** Groups there are, before HAVING and LIMIT; absent for a job of one query. */
+  /** Number of groups before HAVING and LIMIT. Absent for a job with a single query. */
   readonly groups?: number;
-  /** The answers of the job's other queries, in their order. Absent for none. */
+  /** Results of the job's additional queries, in order. */
   readonly also?: readonly AnswerTable[];
 }
 
-/** May be gone through several times. */
+/** Can be iterated more than once. */
 export interface RowSequence extends Iterable<readonly Value[]> {
   readonly length: number;
 }
 
-/** An answer that is all in memory. */
+/** A result that is fully materialized in memory. */
 export interface ResultTable extends AnswerTable {
   readonly rows: readonly (readonly Value[])[];
   readonly also?: readonly ResultTable[];
@@ -53,7 +53,7 @@ export const inMemory = ({ columns, counters, rows }: AnswerTable): ResultTable 
 
 export const NO_COUNTERS: ScanCounters = { lines: 0, bytes: 0, unparsed: 0, malformedFields: 0 };
 
-/** Of several scans of the same files: what the one that read most has seen. */
+/** Combines several scans of the same files by taking the maximum of each counter. */
 export const mostSeen = (left: ScanCounters, right: ScanCounters): ScanCounters => ({
   ...(right.findings === undefined ? {} : { findings: right.findings }),
   lines: Math.max(left.lines, right.lines),

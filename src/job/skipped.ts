@@ -1,10 +1,10 @@
-/** Byte ranges that are left out of an answer because reading them ends whatever process reads them. */
+/** Byte ranges omitted from a result because reading them crashes the reader. */
 
 import { assert } from "../base/assert.js";
 import { fileName } from "./lacking.js";
 import { compareFiles, type Manifest } from "./manifest.js";
 
-/** The lines that begin in a byte range of the manifest's file of that number. */
+/** The lines that start in a byte range. `file` is an index into the manifest. */
 export interface SkippedRange {
   readonly file: number;
   readonly start: number;
@@ -14,8 +14,8 @@ export interface SkippedRange {
 export const NOTHING_SKIPPED: readonly SkippedRange[] = [];
 
 /**
- * Ranges of files of `from`, by the numbers that the same files have in `to`: jobs share the work on what has the same
- * content, and number its files each in their own way.
+ * Translates file indexes from one manifest to another. Jobs share work on identical content, but number their files
+ * independently.
  */
 export function renumberSkipped(
   ranges: readonly SkippedRange[],
@@ -31,7 +31,7 @@ export function renumberSkipped(
   });
 }
 
-/** The ranges of several values, in the order of the input, each once. */
+/** Returns the union of several lists, in input order. */
 export function joinSkipped(parts: readonly (readonly SkippedRange[])[]): readonly SkippedRange[] {
   const all = parts.flat();
   if (all.length === 0) return NOTHING_SKIPPED;
@@ -42,6 +42,6 @@ export function joinSkipped(parts: readonly (readonly SkippedRange[])[]): readon
 export const skippedBytes = (ranges: readonly SkippedRange[]): number =>
   ranges.reduce((sum, { start, end }) => sum + end - start, 0);
 
-/** As clients read it: `web:access.log, bytes 0 to 4194304`. */
+/** Returns display names such as `web:access.log, bytes 0 to 4194304`. */
 export const skippedNames = (manifest: Pick<Manifest, "files">, ranges: readonly SkippedRange[]): readonly string[] =>
   ranges.map(({ file, start, end }) => `${fileName(manifest.files[file])}, bytes ${start} to ${end}`);

@@ -1,8 +1,8 @@
-/** A job's progress and end, as any node reports them. */
+/** A job's progress and outcome, as reported by any node. */
 
 import type { JobId, NodeId } from "../base/ids.js";
 
-/** Ordered as a lattice: a job only ever moves to a later one. */
+/** In lattice order: a job only moves to a later state. */
 export const JOB_STATES = ["RUNNING", "FAILED", "CANCELLED", "INCOMPLETE", "COMPLETED"] as const;
 export type JobState = (typeof JOB_STATES)[number];
 
@@ -12,50 +12,52 @@ export interface JobStatus {
   readonly id: JobId;
   readonly state: JobState;
   readonly sql: string;
-  /** What lists call the job; null for its query. */
+  /** Display name in job lists. If null, the query is shown. */
   readonly title: string | null;
-  /** The job that it goes on from; null for none. */
+  /** The job whose snapshot this job reuses, if any. */
   readonly continues: JobId | null;
-  /** ISO 8601 in UTC, by the clock of the node that took the job; null from a node that does not tell. */
+  /** ISO 8601 in UTC, by the clock of the node that accepted the job. Null if the node does not report it. */
   readonly submitted: string | null;
-  /** As `submitted`, by the clock of the node that was asked: when it first knew of the end. Null while the job runs. */
+  /** When the reporting node first saw the job end, by its own clock. Null while the job runs. */
   readonly ended: string | null;
-  /** What the job was submitted with; null where the format of each file was detected. */
+  /** The requested format, or null if formats were detected. */
   readonly format: string | null;
-  /** Share of the job's bytes that the answer covers, or would cover now; 0 to 1. */
+  /** Fraction of the job's bytes that the result covers so far, from 0 to 1. */
   readonly coverage: number;
   readonly bytesDone: number;
   readonly bytesTotal: number;
-  /** Spans finished and in all. */
+  /** Number of finished spans, out of `chunksTotal`. */
   readonly chunksDone: number;
   readonly chunksTotal: number;
-  /** Names of the members that the job runs on. */
+  /** Names of the members that run the job. */
   readonly nodes: readonly string[];
-  /** Durable copies of the job's record that this node knows of. */
+  /** Number of durable replicas known to this node. */
   readonly copies: number;
-  /** Files that the answer lacks, or would lack now, as `NAME:path`; `NAME:glob` where nobody remembers which they are. */
+  /** Files currently missing from the result, as `NAME:path`, or as `NAME:glob` if their names are unknown. */
   readonly missing: readonly string[];
-  /** Holders that give their files, of `holdersTotal`: a node for each private source, one for a shared source. */
+  /** Available holders, out of `holdersTotal`. A private source counts once per node, and a shared source once. */
   readonly holders: number;
   readonly holdersTotal: number;
-  /** Names of the other holders; `a or b` for those of a shared source, `unknown` for one that only the submitter knows. */
+  /**
+   * Names of the missing holders: `a or b` for a shared source, and `unknown` for one implied by `--expect-holders`.
+   */
   readonly absentHolders: readonly string[];
-  /** Lines that are no rows and were meant to be; 0 until the job has ended. */
+  /** Number of unparsed lines. It is 0 until the job ends. */
   readonly unparsed: number;
-  /** Columns with values that did not fit the type that the first lines told, and are NULL in the answer. */
+  /** Columns with values that did not fit the inferred type and became NULL. */
   readonly unfitting: readonly string[];
-  /** What the holders told of the files when the job was planned, such as that a packed copy is left out. */
+  /** Notes from planning, for example that a compressed duplicate was skipped. */
   readonly notes: readonly string[];
   readonly manifestDigest: string;
-  /** The node that computes the root, as far as this node knows. */
+  /** The node believed to be computing the root. */
   readonly root: NodeId | null;
-  /** Why it failed; null otherwise. */
+  /** The reason for a failure, or null. */
   readonly error: string | null;
-  /** Null for a job of a node's own user, and on nodes without credentials. */
+  /** Null for the node's own user, and on nodes without credentials. */
   readonly submitter: string | null;
-  /** Names of the sources that it reads. */
+  /** Names of the sources that the job reads. */
   readonly sources: readonly string[];
-  /** How far each node is with its part, where the root is computed; empty elsewhere. */
+  /** Progress per node. Only the node that computes the root fills this in. */
   readonly nodeProgress: readonly NodeProgress[];
 }
 
@@ -63,6 +65,6 @@ export interface NodeProgress {
   /** Name of the member. */
   readonly node: string;
   readonly bytesDone: number;
-  /** Bytes of the spans that are the node's. */
+  /** Total size of the node's spans. */
   readonly bytesTotal: number;
 }

@@ -1,10 +1,10 @@
 /**
- * The shape of a job: ranges on an absolute grid within each file, and a tree of fan-in 16 over the files. It follows
- * from the manifest alone, never from the cluster.
+ * The reduction tree of a job: ranges on a fixed grid within each file, and a tree with a fan-in of 16 over the files.
+ * It depends only on the manifest.
  *
- * A range vertex of level j covers [index · 16^j MiB, (index + 1) · 16^j MiB) of its file. A file's top range is the first
- * level that covers it whole. A files vertex of level h ≥ 1 covers files [index · 16^h, (index + 1) · 16^h) of the sorted
- * list; below level 1 stand the files' top ranges.
+ * A range vertex at level j covers [index · 16^j MiB, (index + 1) · 16^j MiB) of its file. A file's top range is the
+ * lowest one that covers the whole file. A files vertex at level h ≥ 1 covers files [index · 16^h, (index + 1) · 16^h)
+ * of the sorted list. The children of level 1 are the files' top ranges.
  */
 
 import { assert } from "../base/assert.js";
@@ -27,7 +27,7 @@ export interface FilesVertex {
 
 export type Vertex = RangeVertex | FilesVertex;
 
-/** Which vertices are handed to nodes whole. Chosen at submit, so that each node gets several. */
+/** The level at which vertices are assigned to nodes. Chosen at submission so that each node gets several. */
 export interface SpanLevel {
   readonly kind: "range" | "files";
   readonly level: number;
@@ -36,19 +36,19 @@ export interface SpanLevel {
 export interface TreeShape {
   readonly spanLevel: SpanLevel;
   /**
-   * `group` names who can hold the file; a span never mixes groups. `isWhole`: it can only be read from its first byte to
-   * its last, so that its top range is a span whatever the span level.
+   * `group` identifies the file's holders; a span never mixes groups. `isWhole` marks a file that can only be read
+   * sequentially, so its top range is a span at any span level.
    */
   readonly files: readonly { readonly bytes: number; readonly group: string; readonly isWhole?: boolean }[];
 }
 
-/** Half-open byte range of a file. */
+/** A half-open byte range of a file. */
 export interface ByteRange {
   readonly start: number;
   readonly end: number;
 }
 
-/** Canonical name of a vertex within its job, such as `r0.1.3` (file 0, level 1, index 3) or `f1.0`. */
+/** Returns the canonical name of a vertex within its job, such as `r0.1.3` (file 0, level 1, index 3) or `f1.0`. */
 export function vertexName(vertex: Vertex): string {
   return vertex.kind === "range"
     ? `r${vertex.file}.${vertex.level}.${vertex.index}`
@@ -57,7 +57,10 @@ export function vertexName(vertex: Vertex): string {
 
 const VERTEX_NAME = /^(?:r(\d{1,9})\.(\d{1,2})\.(\d{1,9})|f(\d{1,2})\.(\d{1,9}))$/;
 
-/** Inverse of {@link vertexName}; undefined for anything else. Whether the job has such a vertex is {@link hasVertex}. */
+/**
+ * Inverse of {@link vertexName}. Returns undefined for invalid names. Use {@link hasVertex} to check that the vertex
+ * exists.
+ */
 export function parseVertexName(name: string): Vertex | undefined {
   const match = VERTEX_NAME.exec(name);
   if (match === null) return undefined;
@@ -70,7 +73,7 @@ export function parseVertexName(name: string): Vertex | undefined {
 
 const gridBytes = (level: number): number => LEAF_BYTES * FAN_IN ** level;
 
-/** The level of the smallest grid range that covers `bytes` from offset 0. */
+/** Returns the level of the smallest grid range that covers `bytes` from offset 0. */
 export function topLevelOf(bytes: number): number {
   let level = 0;
   while (gridBytes(level) < bytes) level += 1;
@@ -88,13 +91,13 @@ const topRange = (shape: TreeShape, file: number): RangeVertex => {
   return { kind: "range", file, level: topLevelOf(entry.bytes), index: 0 };
 };
 
-/** The vertex whose partial is the answer. A job without files has an empty files vertex. */
+/** Returns the vertex whose partial is the result. For a job without files, this is an empty files vertex. */
 export function rootOf(shape: TreeShape): Vertex {
   if (shape.files.length === 1) return topRange(shape, 0);
   return { kind: "files", level: levelOverFiles(shape.files.length), index: 0 };
 }
 
-/** The level of the lowest files vertex that covers so many files. */
+/** Returns the level of the lowest files vertex that covers `count` files. */
 function levelOverFiles(count: number): number {
   let level = 1;
   while (FAN_IN ** level < count) level += 1;
@@ -112,7 +115,7 @@ export function hasVertex(shape: TreeShape, vertex: Vertex): boolean {
   return vertex.index === 0 || vertex.index * FAN_IN ** vertex.level < shape.files.length;
 }
 
-/** The vertices whose partials merge into this one; none for a leaf and for an empty job. */
+/** Returns the children of a vertex. A leaf and an empty job have none. */
 export function childrenOf(shape: TreeShape, vertex: Vertex): readonly Vertex[] {
   if (vertex.kind === "range") {
     if (vertex.level === 0) return [];
@@ -135,14 +138,14 @@ export function childrenOf(shape: TreeShape, vertex: Vertex): readonly Vertex[] 
   );
 }
 
-/** The files below a vertex, as a half-open interval of the manifest's list. */
+/** Returns the files under a vertex, as a half-open range of manifest indexes. */
 export function filesOf(shape: TreeShape, vertex: Vertex): { readonly first: number; readonly end: number } {
   if (vertex.kind === "range") return { first: vertex.file, end: vertex.file + 1 };
   const width = FAN_IN ** vertex.level;
   return { first: vertex.index * width, end: Math.min((vertex.index + 1) * width, shape.files.length) };
 }
 
-/** Bytes below a vertex: the unit of coverage. */
+/** Returns the number of bytes under a vertex, which is the unit of coverage. */
 export function bytesOf(shape: TreeShape, vertex: Vertex): number {
   if (vertex.kind === "range") {
     const { start, end } = rangeOf(vertex, shape.files[vertex.file]?.bytes ?? 0);
@@ -155,8 +158,8 @@ export function bytesOf(shape: TreeShape, vertex: Vertex): number {
 }
 
 /**
- * Whether a vertex is computed by scanning. At the span level or below, a leaf, or a file that is only read whole; a files
- * vertex only when one group can hold everything below it. A job without files is one empty span.
+ * Tests whether a vertex is computed by scanning: it is at or below the span level, a leaf, or a file that must be read
+ * whole. A files vertex also needs all its files to be in one group. A job without files is one empty span.
  */
 export function isSpan(shape: TreeShape, vertex: Vertex): boolean {
   if (vertex.kind === "range") {
@@ -170,18 +173,18 @@ export function isSpan(shape: TreeShape, vertex: Vertex): boolean {
   return shape.files.slice(first, end).every((file) => file.group === group);
 }
 
-/** Whether a span can be computed from its children just as well: not a leaf, nor a file that is only read whole. */
+/** Tests whether a span can also be computed by merging its children. */
 export function isDivisible(shape: TreeShape, span: Vertex): boolean {
   return !(span.kind === "range" && shape.files[span.file]?.isWhole === true) && childrenOf(shape, span).length > 1;
 }
 
-/** Every span at or below a vertex, in manifest order. */
+/** Returns every span at or below a vertex, in manifest order. */
 export function spansOf(shape: TreeShape, vertex: Vertex): readonly Vertex[] {
   if (isSpan(shape, vertex)) return [vertex];
   return childrenOf(shape, vertex).flatMap((child) => spansOf(shape, child));
 }
 
-/** Tells the ranges that scanning a span reads: one for a range, one a file for a files vertex. */
+/** Visits the byte ranges of a span: one for a range vertex, and one per file for a files vertex. */
 export function eachScanRange(
   shape: TreeShape,
   span: Vertex,
@@ -196,21 +199,18 @@ export function eachScanRange(
   for (let file = first; file < end; file += 1) take(file, 0, shape.files[file]?.bytes ?? 0);
 }
 
-/** The same as a list. */
+/** Like {@link eachScanRange}, but returns a list. */
 export function scanRangesOf(shape: TreeShape, span: Vertex): readonly (ByteRange & { readonly file: number })[] {
   const ranges: (ByteRange & { readonly file: number })[] = [];
   eachScanRange(shape, span, (file, start, end) => ranges.push({ file, start, end }));
   return ranges;
 }
 
-/** Spans that each executing thread should get, so that a slow or lost one costs a fraction of the job. */
+/** Target number of spans per thread, so that a slow or lost span costs only a fraction of the job. */
 const SPANS_PER_THREAD = 4;
 const MAX_SPAN_BYTES = 256 * 1024 * 1024;
 
-/**
- * The span level for a job over `files` on `threads` threads of the whole cluster: the largest whose spans are small
- * enough that every thread gets several, and at most 256 MiB.
- */
+/** Returns the highest span level that gives each of the cluster's `threads` several spans of at most 256 MiB. */
 export function chooseSpanLevel(fileBytes: readonly number[], threads: number): SpanLevel {
   const total = fileBytes.reduce((sum, bytes) => sum + bytes, 0);
   const target = Math.min(MAX_SPAN_BYTES, Math.max(LEAF_BYTES, total / (SPANS_PER_THREAD * threads)));
@@ -223,7 +223,7 @@ export function chooseSpanLevel(fileBytes: readonly number[], threads: number): 
   return { kind: "range", level };
 }
 
-/** Embedded, the whole job is one span: its threads share the work by chunks, and no tree is built. */
+/** Returns the span level for a local query. The whole job is one span, which the threads share in chunks. */
 export function wholeJobSpan(fileBytes: readonly number[]): SpanLevel {
   const [first] = fileBytes;
   return fileBytes.length === 1 && first !== undefined

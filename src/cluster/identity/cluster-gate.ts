@@ -1,9 +1,9 @@
 /**
- * Stands before {@link Membership} and lets through what comes from nodes of this cluster. Two clusters that meet part before
- * either has taken over an account of the other, so that one wrong `--join` merges nothing.
+ * Filters the input of {@link Membership}, admitting only nodes of this cluster. Two clusters that meet disconnect
+ * before they exchange member records, so a wrong `--join` cannot merge them.
  *
- * Released nodes (protocol version 2) say no hello. They are let in if they are known here, if this node was told to join them
- * and has nobody, or if they know nobody.
+ * Legacy nodes (protocol version 2) send no hello. A legacy node is admitted if it is already a member, if this node is
+ * new and was configured to join it, or if it has no other members.
  */
 
 import type { NodeId } from "../../base/ids.js";
@@ -18,13 +18,13 @@ import type { OwnCluster } from "./own-cluster.js";
 export type GateInput = MembershipInput | { readonly kind: "hello"; readonly from: NodeId; readonly hello: Hello };
 
 export type GateEffect =
-  /** For the membership core: what comes from this cluster, in order. */
+  /** Forward this input to the membership core, preserving order. */
   | { readonly kind: "pass"; readonly input: MembershipInput }
   | { readonly kind: "hello"; readonly to: NodeId; readonly hello: Hello }
   | { readonly kind: "ask"; readonly to: NodeId; readonly message: MembershipMessage }
   | { readonly kind: "hang-up"; readonly peer: NodeId }
   | { readonly kind: "keep"; readonly cluster: Uint8Array }
-  /** `address`: what this node was told to join. */
+  /** The seed at `address` belongs to another cluster. */
   | {
       readonly kind: "parted";
       readonly address: string;
@@ -37,11 +37,11 @@ interface Peer {
   address: string | undefined;
   hello: Hello | undefined;
   isLetIn: boolean;
-  /** What came from it before it was let in. */
+  /** Input buffered until the peer is admitted. */
   held: MembershipInput[];
 }
 
-/** More from a peer that is not let in yet is dropped: all of it is said again. */
+/** Maximum buffered inputs per peer. Dropping more is safe because peers retransmit. */
 const MAX_HELD = 64;
 const PING_NUMBER = 0;
 
@@ -50,12 +50,12 @@ export class ClusterGate {
   readonly #own: OwnCluster;
   readonly #view: () => View;
   readonly #peers = new Map<NodeId, Peer>();
-  /** Addresses of other clusters, and when they may be dialled again. */
+  /** Addresses of other clusters, with the earliest time at which to redial each. */
   readonly #parted = new Map<string, number>();
   #seeds: readonly string[];
   #effects: GateEffect[] = [];
 
-  /** `view` gives what the membership core knows. */
+  /** `view` returns the current view of the membership core. */
   constructor(own: OwnCluster, seeds: readonly string[], protocol: Protocol, view: () => View) {
     this.#own = own;
     this.#seeds = seeds;
@@ -67,12 +67,12 @@ export class ClusterGate {
     return this.#own.claim.cluster;
   }
 
-  /** False for an address at which another cluster was found a short while ago. */
+  /** Returns false if another cluster recently answered at this address. */
   mayDial(nowMs: number, address: string): boolean {
     return nowMs >= (this.#parted.get(address) ?? Number.NEGATIVE_INFINITY);
   }
 
-  /** `nowMs` is monotonic. The effects are to be carried out in order. */
+  /** Handles one input and returns effects to apply in order. `nowMs` is monotonic. */
   step(nowMs: number, input: GateInput): readonly GateEffect[] {
     this.#effects = [];
     switch (input.kind) {
@@ -146,7 +146,10 @@ export class ClusterGate {
     this.#judge(nowMs, id, peer);
   }
 
-  /** The other side may be the first to part: this one must not dial it again and again, nor leave its operator without a word. */
+  /**
+   * The peer may reject the connection first. Treat that as a rejection here too, to back off and to notify the
+   * operator.
+   */
   #onDisconnected(nowMs: number, input: MembershipInput & { readonly kind: "disconnected" }): void {
     const peer = this.#peers.get(input.peer);
     this.#peers.delete(input.peer);
@@ -172,7 +175,7 @@ export class ClusterGate {
     if (peer !== undefined && peer.held.length < MAX_HELD) peer.held.push(input);
   }
 
-  /** Who was retired is no member any more. */
+  /** Retired members do not count. */
   #isMember(id: NodeId): boolean {
     const member = this.#view().members.find((known) => known.id === id);
     return member !== undefined && !isRetired(member);
@@ -224,7 +227,7 @@ export class ClusterGate {
         this.#part(nowMs, id, peer);
       else if (nowMs - peer.saidAtMs >= helloRetryMs) {
         this.#say(nowMs, id, peer);
-        // A released node answers with its own account, and learns nothing.
+        // A legacy node answers a ping with its own member record, and the ping reveals nothing about this cluster.
         if (peer.hello === undefined && isLate) {
           this.#effects.push({ kind: "ask", to: id, message: { kind: "ping", number: PING_NUMBER, about: null } });
         }
@@ -252,8 +255,9 @@ export class ClusterGate {
   }
 
   /**
-   * Accounts that say another cluster, of nodes that are unknown here, reach this one by gossip while two clusters are about to
-   * part. With released members in it a cluster has no common digits yet: its new nodes hear of each other by them alone.
+   * Drops the records of unknown nodes from other clusters, which gossip can deliver before the two clusters
+   * disconnect. A cluster with legacy members is exempt: it has no common ID yet, and its upgraded nodes discover each
+   * other only through legacy nodes.
    */
   #withoutStrangers(message: MembershipMessage): MembershipMessage {
     if (message.kind !== "news" && message.kind !== "sync") return message;
@@ -266,10 +270,10 @@ export class ClusterGate {
 
 const isReleased = ({ cluster, state }: Member): boolean => cluster === undefined && state !== "left";
 
-/** A peer without any hello is given up after this many times as long as one with another cluster's. */
+/** Timeout for a peer that sends no hello, as a multiple of `helloMs`. */
 const GIVE_UP = 5;
 
-/** Whether a released node knows nobody but itself: the digest of all that it knows is that of its own account. */
+/** Tests whether a legacy node has no other members: the digest of its table then equals that of its own record. */
 function isAlone(held: readonly MembershipInput[]): boolean {
   const messages = held.flatMap((input) => (input.kind === "message" ? input.message : []));
   const account = messages.flatMap((message) => (message.kind === "ack" ? message.from : [])).at(-1);

@@ -1,39 +1,42 @@
 /**
- * What two nodes say first on each connection, and whether they are of one cluster. Both sides decide by the same two messages,
- * before any account of a member is taken over.
+ * The handshake that opens every connection. Both nodes decide from the same two messages whether they belong to the
+ * same cluster, before they exchange any member records.
  */
 
 import { decodeJson, encodeJson } from "../../base/json-bytes.js";
 
 export interface Hello {
   readonly kind: "hello";
-  /** The sender's cluster: 20 hex digits. */
+  /** The sender's cluster ID: 20 hex digits. */
   readonly cluster: string;
-  /** The sender has always been alone, or met others that were so within the last minute. */
+  /** The sender has always been alone, or joined other such nodes within the last minute. */
   readonly isFresh: boolean;
-  /** `join`: the sender was told to join the address at which it found the receiver. */
+  /** `join` if the sender reached the receiver through one of its seed addresses. */
   readonly sought: "join" | "member";
-  /** The sender was told to join somebody, whoever that is. */
+  /** The sender has at least one seed. */
   readonly isSeeking: boolean;
-  /** The receiver is a member that the sender knows. */
+  /** The receiver is in the sender's member table. */
   readonly isKnown: boolean;
-  /** The sender has heard the receiver's hello. */
+  /** The sender has received the receiver's hello. */
   readonly isHeard: boolean;
 }
 
-/** Whether two nodes that meet belong together. */
+/** Decides whether two nodes belong to the same cluster. */
 export function areOneCluster(left: Hello, right: Hello): boolean {
   if (left.cluster === right.cluster || left.isKnown || right.isKnown) return true;
   return mayJoin(left, right) || mayJoin(right, left);
 }
 
-/** A node with a cluster of its own moves by nobody's `--join`; who is alone and seeks nobody is taken in by whoever seeks it. */
+/**
+ * `--join` never moves a node out of an established cluster. A new node without seeds is adopted by any node that joins
+ * it.
+ */
 const mayJoin = (guest: Hello, host: Hello): boolean =>
   guest.sought === "join" && (guest.isFresh || (host.isFresh && !host.isSeeking));
 
 export type ClusterClaim = Pick<Hello, "cluster" | "isFresh">;
 
-/** The digits that both have from then on: those of a grown cluster, or the lower ones. */
+/** Returns the ID that both nodes adopt: that of the established cluster, or else the lower one. */
 export function sharedCluster(left: ClusterClaim, right: ClusterClaim): string {
   if (left.isFresh !== right.isFresh) return left.isFresh ? right.cluster : left.cluster;
   return [left.cluster, right.cluster].sort()[0] ?? left.cluster;
@@ -48,7 +51,7 @@ const FLAGS = ["isFresh", "isSeeking", "isKnown", "isHeard"] as const;
 
 export const encodeHello = (hello: Hello): Uint8Array => encodeJson(hello);
 
-/** Undefined for anything that is no hello. */
+/** Returns undefined if the bytes are not a valid hello. */
 export function decodeHello(bytes: Uint8Array): Hello | undefined {
   if (bytes.length > MAX_BYTES) return undefined;
   try {

@@ -1,4 +1,4 @@
-/** The cluster that this node belongs to, as its data directory keeps it. */
+/** The identity of this node's cluster, as persisted in the data directory. */
 
 import { digestOf } from "../../base/digest.js";
 import type { NodeId } from "../../base/ids.js";
@@ -6,32 +6,36 @@ import { decodeJson, encodeJson } from "../../base/json-bytes.js";
 import type { Protocol } from "../protocol.js";
 import { areOneCluster, type ClusterClaim, type Hello, isClusterName, sharedCluster } from "./hello.js";
 
-/** The store's name for it. */
+/** Key in the store. */
 export const KEPT_CLUSTER = "cluster";
 
 const CLUSTER_DIGITS = 20;
 
-/** How often the time with others is written down while it counts, and what one tick adds to it at most. */
+/** Interval at which `metForMs` is persisted while the cluster is new. */
 const WRITE_MS = 10_000;
+/** Maximum time credited to one tick. */
 const LONGEST_TICK_MS = 1_000;
 
 interface KeptCluster {
   readonly cluster: string;
-  /** For how long this node has known others, over its lives; undefined while it was always alone. */
+  /** Total time with other members, across restarts. Undefined if the node has always been alone. */
   readonly metForMs?: number;
-  /** That was a minute, or the others had been together for that long. */
+  /** The cluster is established: `metForMs` reached a minute, or the node joined an established cluster. */
   readonly isGrown: boolean;
 }
 
-/** Methods that return a boolean say whether there is something new to be written down. */
+/** Methods that return a boolean return true if the state must be persisted. */
 export class OwnCluster {
   readonly #protocol: Protocol;
   #kept: KeptCluster;
-  /** Whether the data directory has it. */
+  /** Whether the state is in the data directory. */
   #isWritten: boolean;
   #tickedAtMs: number | undefined;
 
-  /** Without `kept` it is a cluster of this node alone, named after the node. `certified`: the digits that credentials prove. */
+  /**
+   * Without `kept`, starts a single-node cluster with an ID derived from the node ID. `certified` is the cluster ID in
+   * the node's credentials.
+   */
   constructor(self: NodeId, kept: Uint8Array | undefined, protocol: Protocol, certified?: string) {
     this.#protocol = protocol;
     const known = certified === undefined ? kept && decodeKept(kept) : { cluster: certified, isGrown: true };
@@ -48,19 +52,22 @@ export class OwnCluster {
     return encodeJson(this.#kept);
   }
 
-  /** Whether this node, which says `mine`, is of one cluster with one that says `theirs`. */
+  /** Decides from the two hellos whether the peer belongs to this cluster. */
   isOneWith(mine: Hello, theirs: Hello): boolean {
     return areOneCluster(mine, theirs);
   }
 
-  /** This node and another one are of one cluster. */
+  /** Adopts the cluster ID shared with an admitted peer. */
   unite(other: ClusterClaim): boolean {
     const { cluster, isGrown, metForMs = 0 } = this.#kept;
     this.#kept = { cluster: sharedCluster(this.claim, other), isGrown: isGrown || !other.isFresh, metForMs };
     return !this.#isWritten || this.#kept.cluster !== cluster || this.#kept.isGrown !== isGrown;
   }
 
-  /** An earlier life knew members. Released versions kept no cluster: one of theirs has always been there. */
+  /**
+   * Call when members were restored from disk. Legacy versions stored no cluster ID, so their clusters count as
+   * established.
+   */
   hasHistory(): boolean {
     return this.#isWritten ? false : this.#grow();
   }

@@ -1,6 +1,6 @@
 /**
- * How long members have been absent, and who of them is expected back. Each node counts by itself, in time that it was
- * running: no clocks are compared, and what a machine slept through counts for a second.
+ * Tracks how long members have been absent and which are expected back. Each node measures its own running time, so no
+ * clocks are compared, and a suspended machine adds at most one second.
  */
 
 import type { NodeId } from "../../base/ids.js";
@@ -9,13 +9,13 @@ import { isPlaced } from "../placement/ring.js";
 import type { Protocol } from "../protocol.js";
 import type { MemberTable } from "./member-table.js";
 
-/** More has not passed between two ticks, whatever the clock says. */
+/** Maximum time credited to one tick. */
 const LONGEST_TICK_MS = 1_000;
 
 export class Absences {
   readonly #protocol: Protocol;
   readonly #absentMs = new Map<NodeId, number>();
-  /** Members that were there in an earlier life of this node, and of which nobody has said anything in this one. */
+  /** Members that were up before this node restarted and have not been reported since. */
   readonly #unseen = new Set<NodeId>();
   #ranMs = 0;
   #writtenAtMs = 0;
@@ -26,17 +26,20 @@ export class Absences {
     this.#protocol = protocol;
   }
 
-  /** All nodes of a cluster may have been stopped together: who was there before is expected back for a while. */
+  /**
+   * Registers a restored member. The whole cluster may have been restarted, so members that were up are expected back
+   * for a while.
+   */
   remembered(member: Member): void {
     if (isPlaced(member)) this.#unseen.add(member.id);
   }
 
-  /** The member was met, or somebody knows what became of it: its account says the rest. */
+  /** The member connected, or a peer reported its state. */
   settled(member: NodeId): void {
     this.#unseen.delete(member);
   }
 
-  /** What this node says of a member that it takes for dead. */
+  /** Returns the record that declares a member dead. */
   deathOf(member: Member): Member {
     const isExpected = this.#unseen.delete(member.id);
     const dead = { ...member, state: "dead" as const };
@@ -44,8 +47,8 @@ export class Absences {
   }
 
   /**
-   * Nodes before protocol version 3 say `left` when they stop in order, which would take their files out of every answer.
-   * Whoever saw one running says instead that it is away, with an incarnation that replaces its word.
+   * Before protocol version 3, a node announces `left` on a graceful shutdown, which would drop its files from every
+   * result. A node that saw it running overrides that record with `away` at a higher incarnation.
    */
   farewellOf(account: Member, known: Member | undefined): Member {
     const isFarewell =
@@ -58,17 +61,17 @@ export class Absences {
     return { ...account, state: "dead", incarnation: account.incarnation + 1, away };
   }
 
-  /** Whether this node still looks for its cluster: for seeds that it has not met, or those who were there before. */
+  /** Tests whether this node is still looking for its seeds or for its previous members. */
   isLooking(isJoined: boolean): boolean {
     return this.#ranMs < this.#protocol.readyMs && (!isJoined || this.#unseen.size > 0);
   }
 
-  /** What an earlier life of this node counted. */
+  /** Restores the durations persisted before a restart. */
   recall(absentMs: ReadonlyMap<NodeId, number> = new Map()): void {
     for (const [id, ms] of absentMs) this.#absentMs.set(id, ms);
   }
 
-  /** How long members have been dead or away while this node was running; those that are there are not in it. */
+  /** How long each dead or away member has been absent while this node was running. */
   get all(): ReadonlyMap<NodeId, number> {
     return this.#absentMs;
   }
@@ -77,7 +80,7 @@ export class Absences {
     return this.#absentMs.get(member) ?? 0;
   }
 
-  /** Says whether to write the times down: now and then while somebody is absent. */
+  /** Advances the durations. Returns true periodically while any member is absent, to have them persisted. */
   tick(nowMs: number, members: readonly Member[]): boolean {
     const passedMs = Math.min(LONGEST_TICK_MS, nowMs - (this.#tickedAtMs ?? nowMs));
     this.#tickedAtMs = nowMs;
@@ -92,8 +95,8 @@ export class Absences {
   }
 
   /**
-   * What this node says of members that have been absent for `goneAfterMs`: their files are left out of answers. Those that
-   * have been gone for long are forgotten.
+   * Returns `left` records for members absent longer than `goneAfterMs`, whose files are then omitted from results.
+   * Removes members absent longer than `forgetGoneMs` from the table.
    */
   goneOf(table: MemberTable): readonly Member[] {
     const { goneAfterMs, forgetGoneMs } = this.#protocol;
@@ -106,7 +109,7 @@ export class Absences {
     return accounts;
   }
 
-  /** Who is expected back: the same set as before if nobody was added or is missing. */
+  /** Returns the members that are expected back. The set keeps its identity while it is unchanged. */
   awaitedOf({ members }: View): ReadonlySet<NodeId> {
     const awaited = members.filter((member) => this.#isAwaited(member)).map(({ id }) => id);
     const isSame = awaited.length === this.#awaited.size && awaited.every((id) => this.#awaited.has(id));

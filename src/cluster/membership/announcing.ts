@@ -1,6 +1,6 @@
 /**
- * How often members state themselves to everyone, for those without a connection to them: the more there are the more seldom,
- * so that what each hears a second grows with the logarithm of their number and not with the number.
+ * Paces the periodic announcements that keep a member alive for nodes without a direct connection to it. The interval
+ * grows with the cluster, so each node receives O(log n) announcements per second.
  */
 
 import type { NodeId } from "../../base/ids.js";
@@ -8,14 +8,14 @@ import type { View } from "../member.js";
 import { isPlaced } from "../placement/ring.js";
 import type { Protocol } from "../protocol.js";
 
-/** So many times log2 of the members may state themselves in one `announceMs`. */
+/** About SHARE × log2(members) members announce themselves per `announceMs`. */
 const SHARE = 3;
 
-/** By how much `announceMs` and `silenceMs` are stretched; 1 in a small cluster. */
+/** Returns the factor applied to `announceMs` and `silenceMs`. It is 1 in a small cluster. */
 export const announceStretch = (members: number): number =>
   members < 2 ? 1 : Math.max(1, members / (SHARE * Math.log2(members)));
 
-/** All other members, if the node is connected to each of them and to nobody else; otherwise undefined. */
+/** Returns all other members if the node is connected to exactly those, and undefined otherwise. */
 export function audienceOf({ self, members }: View, connected: ReadonlySet<NodeId>): readonly NodeId[] | undefined {
   const others = members.filter((member) => isPlaced(member) && member.id !== self);
   const isWhole = others.length === connected.size && others.every(({ id }) => connected.has(id));
@@ -30,7 +30,7 @@ export class Announcements {
     this.#protocol = protocol;
   }
 
-  /** Whether this node is to state itself again; counts as done then. */
+  /** Returns true if an announcement is due, and restarts the interval. */
   isDue(nowMs: number, members: number): boolean {
     if (nowMs - this.#atMs < this.#protocol.announceMs * announceStretch(members)) return false;
     this.#atMs = nowMs;

@@ -1,6 +1,6 @@
 /**
- * Whether this node may have missed newcomers, because it was frozen, alone or not running while others went on. Queries that
- * are planned then wait until it has compared lists with a peer: they would lack the files of members that it never heard of.
+ * Delays query planning after this node was frozen, isolated or stopped, until it has synchronized its member list with
+ * a peer. Otherwise a query would omit the files of members that joined in the meantime.
  */
 
 import type { NodeId } from "../../base/ids.js";
@@ -8,7 +8,7 @@ import type { Protocol } from "../protocol.js";
 import type { ListExchange } from "./list-exchange.js";
 import type { Sending } from "./prober.js";
 
-/** Who was frozen asks so many of its peers: some connections may have ended meanwhile. */
+/** Number of peers to contact after a freeze, since some connections may have closed. */
 const ASKED_PEERS = 3;
 
 export class CatchUp {
@@ -16,11 +16,11 @@ export class CatchUp {
   readonly #protocol: Pick<Protocol, "behindAfterMs" | "catchUpMs">;
   #steppedAtMs: number | undefined;
   #aloneSinceMs: number | undefined;
-  /** Until when queries wait at most; undefined while this node has missed nothing. */
+  /** Deadline for waiting queries. Undefined while this node is up to date. */
   #untilMs: number | undefined;
-  /** Peers that were asked since: what others sent may be older. */
+  /** Peers contacted since the gap. Lists from other peers may predate it. */
   readonly #asked = new Set<NodeId>();
-  /** Numbers of those that wait. */
+  /** IDs of the waiting requests. */
   #waiting: number[] = [];
 
   constructor(lists: ListExchange, protocol: Pick<Protocol, "behindAfterMs" | "catchUpMs">) {
@@ -28,13 +28,13 @@ export class CatchUp {
     this.#protocol = protocol;
   }
 
-  /** Others went on without this node. */
+  /** Marks the member list as possibly stale. */
   begin(nowMs: number): void {
     this.#untilMs = nowMs + this.#protocol.catchUpMs;
     this.#asked.clear();
   }
 
-  /** Called at every step: a node that runs has several a second. */
+  /** Detects a freeze. Called on every step, which happens several times per second on a running node. */
   wake(nowMs: number, connected: ReadonlySet<NodeId>): readonly Sending[] {
     const passedMs = nowMs - (this.#steppedAtMs ?? nowMs);
     this.#steppedAtMs = nowMs;
@@ -43,12 +43,12 @@ export class CatchUp {
     return [...connected].slice(0, ASKED_PEERS).flatMap((peer) => this.meet(nowMs, peer, true));
   }
 
-  /** The last connection has ended. */
+  /** Records that the last connection closed. */
   isAlone(nowMs: number): void {
     this.#aloneSinceMs = nowMs;
   }
 
-  /** A peer is there: what to ask it. */
+  /** Returns the messages to send to a newly connected peer. */
   meet(nowMs: number, peer: NodeId, isJoined: boolean): readonly Sending[] {
     if (nowMs - (this.#aloneSinceMs ?? nowMs) >= this.#protocol.behindAfterMs) this.begin(nowMs);
     this.#aloneSinceMs = undefined;
@@ -57,7 +57,7 @@ export class CatchUp {
     return this.#lists.meet(nowMs, peer, isJoined && !isBehind);
   }
 
-  /** The peer's list has come. */
+  /** Records that the peer's list arrived. */
   compared(peer: NodeId): void {
     if (this.#asked.has(peer)) this.#untilMs = undefined;
   }
@@ -66,7 +66,7 @@ export class CatchUp {
     this.#waiting.push(number);
   }
 
-  /** Those that need not wait any longer; `hasOthers`: there is somebody who may answer. */
+  /** Returns the requests that may proceed. `hasOthers` is true if any peer could still answer. */
   release(nowMs: number, hasOthers: boolean): readonly number[] {
     if (this.#untilMs !== undefined && (nowMs >= this.#untilMs || !hasOthers)) this.#untilMs = undefined;
     return this.#untilMs === undefined ? this.#waiting.splice(0) : [];

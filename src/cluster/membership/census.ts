@@ -1,4 +1,4 @@
-/** How many members there are to reckon with: counted once for each view, and only when it is asked for. */
+/** Counts live and suspect members, lazily and once per view. */
 
 import type { View } from "../member.js";
 import { isPlaced } from "../placement/ring.js";

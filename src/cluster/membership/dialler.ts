@@ -1,6 +1,6 @@
 /**
- * Whom to dial: seeds always, and everybody for a node that has nobody. Otherwise of two members the lower id, the higher one
- * only when no connection came for a while, so that connections do not double.
+ * Decides which addresses to dial. A node always dials its seeds, and an isolated node dials every member. Otherwise
+ * the member with the lower ID dials first and the other waits, which avoids duplicate connections.
  */
 
 import type { NodeId } from "../../base/ids.js";
@@ -9,7 +9,7 @@ import { isPlaced } from "../placement/ring.js";
 import type { Protocol } from "../protocol.js";
 import { Redial } from "./redial.js";
 
-/** `1.2.3.4:PORT` or `[::1]:PORT`; anything else is a name. */
+/** Matches `1.2.3.4:PORT` and `[::1]:PORT`. Anything else is a DNS name. */
 const IP_ADDRESS = /^(?:[\d.]+|\[[^\]]*\]):\d+$/;
 
 export class Dialler {
@@ -17,7 +17,7 @@ export class Dialler {
   #seeds: readonly string[];
   readonly #protocol: Protocol;
   readonly #redial: Redial;
-  /** Which peer answered at which seed's address. */
+  /** The peer that answered at each seed address. */
   readonly #seedPeers = new Map<string, NodeId>();
   readonly #dialledAtMs = new Map<string, number>();
 
@@ -28,12 +28,12 @@ export class Dialler {
     this.#redial = new Redial(protocol);
   }
 
-  /** The nodes to join are others now. */
+  /** Replaces the seeds. */
   join(seeds: readonly string[]): void {
     this.#seeds = seeds;
   }
 
-  /** A connection stands; `address` is what was dialled to get there, `listen` where the peer says it listens. */
+  /** Records a connection. `address` is the dialed address, and `listen` is the address that the peer advertises. */
   connected(peer: NodeId, address: string | undefined, listen: string | undefined): void {
     if (address !== undefined) {
       this.#redial.forget(address);
@@ -46,35 +46,39 @@ export class Dialler {
     this.#redial.failed(address, nowMs, random);
   }
 
-  /** The addresses to dial now; each counts as being dialled from then on. */
+  /** Returns the addresses to dial now and marks those dials as in progress. */
   due(nowMs: number, random: number, members: readonly Member[], connected: ReadonlySet<NodeId>): readonly string[] {
     const addresses = this.#seeds.filter((address) => {
       if (this.#isSeedConnected(address, members, connected) && !this.#isWorthAnotherLook(address, nowMs)) return false;
-      // Whoever has nobody, or has not found what it was told to join, is missed there, and so are its files.
+      // Retry sooner if this node is isolated or has never reached the seed: that cluster's queries lack this node's
+      // files.
       const isMissed = connected.size === 0 || !this.#isSeedKnown(address, members);
       return this.#redial.begin(address, nowMs, random, { isMissed });
     });
     for (const address of addresses) this.#dialledAtMs.set(address, nowMs);
-    // With a connection to each of the others there is nobody to look for.
+    // Already connected to every member.
     if (connected.size >= members.length - 1) return addresses;
     this.#redial.count(members.filter((member) => !isPlaced(member)).length);
     return [...addresses, ...this.dueOf(members, nowMs, random, connected)];
   }
 
-  /** The same for some members alone. Those that left are dialled too: two halves that gave each other up would stay apart. */
+  /**
+   * Like {@link due}, for the given members. Includes members that left, so that both sides of a long partition
+   * reconnect.
+   */
   dueOf(members: readonly Member[], nowMs: number, random: number, connected: ReadonlySet<NodeId>): readonly string[] {
     const addresses: string[] = [];
     for (const member of members) {
       const { id, listen } = member;
       if (connected.has(id) || id === this.#self || isRetired(member)) continue;
-      // Nobody looks for a node that has just started.
+      // An isolated node dials without delay, because no peer may be dialing it.
       const delayMs = this.#self < id || connected.size === 0 ? 0 : this.#protocol.higherIdDialDelayMs;
       if (this.#redial.begin(listen, nowMs, random, { delayMs })) addresses.push(listen);
     }
     return addresses;
   }
 
-  /** A name may lead to more nodes than the one that answered, and to others later: two halves of a cluster meet there. */
+  /** A DNS name may resolve to several nodes and change over time. Resolving it again reunites a split cluster. */
   #isWorthAnotherLook(address: string, nowMs: number): boolean {
     const dialledAtMs = this.#dialledAtMs.get(address) ?? Number.NEGATIVE_INFINITY;
     return !IP_ADDRESS.test(address) && nowMs - dialledAtMs >= this.#protocol.rediscoverMs;

@@ -1,4 +1,6 @@
-/** What speaks against members: their silence, the suspicions of all, and that only an earlier life of this node knew them. */
+/**
+ * Evidence that members have failed: silence, suspicions from any node, and restored members that remain unconfirmed.
+ */
 
 import type { NodeId } from "../../base/ids.js";
 import type { Member, MemberState, View } from "../member.js";
@@ -19,9 +21,9 @@ export class Doubts {
   readonly #census: Census;
   readonly #suspicions = new Suspicions();
   readonly #heardAtMs = new Map<NodeId, number>();
-  /** Members from an earlier life that nobody has vouched for in this one. */
+  /** Members restored from disk that no peer has confirmed yet. */
   readonly #unconfirmed = new Set<NodeId>();
-  /** Peers whose last connection has ended, and when. */
+  /** When each peer's last connection closed. */
   readonly #gone = new Map<NodeId, number>();
 
   constructor(table: MemberTable, census: Census, protocol: Protocol) {
@@ -49,7 +51,7 @@ export class Doubts {
     this.#gone.set(peer, nowMs);
   }
 
-  /** Whether its connection has just ended: later, what comes from it is of a new one that is not known yet. */
+  /** Tests whether the peer has just disconnected. Messages that arrive later come from a new connection. */
   isGone(nowMs: number, peer: NodeId): boolean {
     return nowMs - (this.#gone.get(peer) ?? Number.NEGATIVE_INFINITY) < this.#protocol.probeIntervalMs;
   }
@@ -58,30 +60,30 @@ export class Doubts {
     this.#unconfirmed.add(member);
   }
 
-  /** Takes those out of whom only an earlier life knew, and who were to be found at an address. */
+  /** Removes and returns the unconfirmed members that listen on an address. */
   takeUnconfirmed(address: string): readonly NodeId[] {
     const there = [...this.#unconfirmed].filter((id) => this.#table.get(id)?.listen === address);
     for (const id of there) this.#unconfirmed.delete(id);
     return there;
   }
 
-  /** An account of a member came from `by`. */
+  /** Records that `by` reported a member's state. */
   told(nowMs: number, by: NodeId, { id, state, incarnation }: Member): void {
     this.#unconfirmed.delete(id);
     if (state === "suspect") this.#suspicions.add(id, incarnation, by, nowMs);
   }
 
-  /** Says whether `by` had not suspected this life of the member before. */
+  /** Returns true if this is the first time that `by` suspects this incarnation. */
   suspect(nowMs: number, by: NodeId, { id, incarnation }: Member): boolean {
     return this.#suspicions.add(id, incarnation, by, nowMs);
   }
 
-  /** What was suspected of a member is settled. */
+  /** Clears the suspicion of a member. */
   settled(member: NodeId): void {
     this.#suspicions.forget(member);
   }
 
-  /** Peers whose connection stands though they have been dead for long, without a word from them. */
+  /** Returns peers that are still connected although they have long been dead and silent. */
   mute(nowMs: number, connected: ReadonlySet<NodeId>): readonly NodeId[] {
     return [...connected].filter((peer) => {
       if (this.#table.get(peer)?.state !== "dead") return false;
@@ -90,11 +92,14 @@ export class Doubts {
     });
   }
 
-  /** Suspects whose time is over are dead; members without connection or any news for long are suspects. */
+  /**
+   * Declares suspects dead when their timeout expires, and suspects members that have long been disconnected and
+   * silent.
+   */
   verdicts(nowMs: number, view: View, connected: ReadonlySet<NodeId>): readonly Verdict[] {
     const { self, members } = view;
     const { living, suspects } = this.#census.of(view);
-    // With a connection to each of the others, and no suspect, all is well.
+    // Fast path: fully connected, with no suspects.
     if (suspects === 0 && connected.size >= members.length - 1) return [];
     const verdicts: Verdict[] = [];
     const silenceMs = this.#protocol.silenceMs * announceStretch(living);

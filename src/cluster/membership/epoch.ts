@@ -1,19 +1,22 @@
 /**
- * A cluster with credentials gets a new issuer when a machine was stolen. With it begins an epoch: its members are those that stay,
- * and what members said of each other before is forgotten, for one lie can declare an honest node gone for good.
+ * A secured cluster gets a new certificate issuer when a machine is compromised, which starts a new epoch. Only the
+ * listed members remain. Earlier member records are discarded, because one forged record could retire an honest node
+ * permanently.
  */
 
 import type { NodeId } from "../../base/ids.js";
 import type { Member } from "../member.js";
 
 export interface Epoch {
-  /** Names the issuer. */
+  /** Identifies the issuer. */
   readonly issuer: string;
-  /** Empty for a cluster's first issuer: then nobody was there before. */
+  /** The remaining members. Empty for the cluster's first issuer. */
   readonly stays: readonly NodeId[];
 }
 
-/** Members as they enter an epoch: their names, addresses and sources. What each says of itself replaces that. */
+/**
+ * Returns the members that enter an epoch, reset to incarnation 0 so that each member's own record replaces the result.
+ */
 export const staying = (members: readonly Member[], { stays }: Epoch): readonly Member[] =>
   members
     .filter(({ id }) => stays.includes(id))

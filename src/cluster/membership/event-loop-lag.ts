@@ -1,24 +1,27 @@
-/** By how much this node's event loop was late of late: one pause is no illness, going on being late is. */
+/** Accumulates event loop lag in a leaky bucket. Sustained lag degrades a node; a single pause does not. */
 
 import type { Protocol } from "../protocol.js";
 
-/** Of the time since the loop was late, what is taken off: one that is late for less than half of the time is well. */
+/** Leak rate. A loop that lags less than half of the time stays healthy. */
 const FORGIVEN_SHARE = 0.5;
 
-/** Of what makes a node ill: a collection, or a large value that is stored, takes a node with little of a processor as long. */
+/**
+ * Maximum contribution of one pause, as a fraction of the threshold. With little CPU, one GC or large write can take
+ * that long.
+ */
 const MAX_OF_ONE_PAUSE = 0.75;
 
 export class EventLoopLag {
   readonly #protocol: Protocol;
   #atMs = Number.NEGATIVE_INFINITY;
-  /** In sum, less {@link FORGIVEN_SHARE} of the time since. */
+  /** Accumulated lag. */
   #lateMs = 0;
 
   constructor(protocol: Protocol) {
     this.#protocol = protocol;
   }
 
-  /** Whether the node is ill by now. */
+  /** Adds lag, and returns true if the node is now degraded. */
   noted(nowMs: number, lateMs: number): boolean {
     const countedMs = Math.min(lateMs, MAX_OF_ONE_PAUSE * this.#protocol.illMs);
     this.#lateMs = Math.max(0, this.#lateMs - FORGIVEN_SHARE * (nowMs - this.#atMs)) + countedMs;
@@ -26,7 +29,7 @@ export class EventLoopLag {
     return this.#lateMs >= this.#protocol.illMs;
   }
 
-  /** Whether the loop has been in time for so long that the node is well again. */
+  /** Tests whether enough time has passed without lag for the node to recover. */
   isOver(nowMs: number): boolean {
     return nowMs - this.#atMs >= this.#protocol.demotionMs;
   }

@@ -1,20 +1,20 @@
 /**
- * How newcomers are made known. Gossip takes a while to reach whom it has just met: those already here hear of newcomers
- * directly, as many of them as all are in a small cluster. In a large one gossip tells the rest.
+ * Introduces new members. Gossip is slow to reach a node that has just connected, so a few peers are notified directly.
+ * That covers a small cluster; in a large one, gossip reaches the rest.
  */
 
 import type { NodeId } from "../../base/ids.js";
 import type { Member } from "../member.js";
 import type { Sending } from "./prober.js";
 
-/** Peers that a node tells of a newcomer. */
+/** Maximum number of peers notified directly. */
 const MAX_INTRODUCTIONS = 8;
 
 export class Introductions {
-  /** The peer that introduces this node to the others; undefined while none was asked to. */
+  /** The peer asked to introduce this node, if any. */
   #host: NodeId | undefined;
 
-  /** What a node says that has met nobody yet: one peer suffices to tell the others. */
+  /** Marks the first sync message of a joining node, so that exactly one peer introduces it. */
   asNewcomer(sendings: readonly Sending[]): readonly Sending[] {
     return sendings.map(({ to, message }) => {
       if (this.#host !== undefined || message.kind !== "sync") return { to, message };
@@ -23,7 +23,7 @@ export class Introductions {
     });
   }
 
-  /** Tells some peers of strangers; `isAll` if those are all. `random` is in [0, 1). */
+  /** Notifies some peers of new members. `isAll` is true if every peer was notified. `random` is in [0, 1). */
   introduce(
     members: readonly Member[],
     peers: readonly NodeId[],

@@ -1,9 +1,10 @@
 /**
- * How what two nodes know of the members becomes the same: anti-entropy by digests (Demers et al., 1987), with the lower id
- * as the one who asks when they meet, and one peer by chance asked now and then, so that lost news heals. Digests of
- * everything come first; where they differ, those of buckets of a few members; the accounts of buckets that differ travel
- * last, and come back where the other one knows better. Peers that agree exchange two short messages, however many members
- * there are.
+ * Anti-entropy for member tables (Demers et al., 1987). Peers compare tables when they connect, and each node
+ * periodically compares with a random peer to repair lost updates.
+ *
+ * 1. Exchange one digest of the whole table. Peers that agree stop here, whatever the cluster size.
+ * 2. Exchange digests of small buckets.
+ * 3. Send the records in the buckets that differ. The receiver replies with any newer records.
  */
 
 import type { NodeId } from "../../base/ids.js";
@@ -21,16 +22,16 @@ import {
 } from "./messages.js";
 import type { Sending } from "./prober.js";
 
-/** Members of a bucket, about. */
+/** Target number of members per bucket. */
 const BUCKET_MEMBERS = 4;
-/** Buckets that are coarser than this for the receiver are answered with finer ones. */
+/** If the receiver would use more than this many times as many buckets, it replies with finer digests. */
 const MAX_COARSE = 4;
 
 export class ListExchange {
   readonly #self: NodeId;
   readonly #table: MemberTable;
   readonly #protocol: Protocol;
-  /** Connected peers of which it is not known yet that they know the same, and when they were asked or met. */
+  /** Connected peers that are not yet known to be in sync, with the time of the last attempt. */
   readonly #unsynced = new Map<NodeId, number>();
   #comparedAtMs: number | undefined;
 
@@ -40,13 +41,13 @@ export class ListExchange {
     this.#protocol = protocol;
   }
 
-  /** A peer is connected. Of two the lower id asks; who has not joined yet does not wait to be asked. */
+  /** Starts an exchange with a new peer. The lower ID initiates, and so does a node that has not joined yet. */
   meet(nowMs: number, peer: NodeId, isJoined: boolean): readonly Sending[] {
     this.#unsynced.set(peer, nowMs);
     return isJoined && this.#self > peer ? [] : [this.#ask(peer)];
   }
 
-  /** The peer's accounts came, or the peer is gone. */
+  /** Ends the exchange: the peer's records arrived, or it disconnected. */
   settled(peer: NodeId): void {
     this.#unsynced.delete(peer);
   }
@@ -71,7 +72,7 @@ export class ListExchange {
     return { to, message: { kind: "compare", digests: this.#table.digests(1).join("") } };
   }
 
-  /** What to answer; `isSame` if both know the same. */
+  /** Returns the reply to a peer's digests. `isSame` is true if the tables are equal. */
   compared(
     from: NodeId,
     { digests }: CompareMessage,
@@ -90,7 +91,7 @@ export class ListExchange {
     };
   }
 
-  /** The whole content of some buckets, in as many messages as the caps ask for. */
+  /** Sends every record in the given buckets, split to fit the message limits. */
   #accountsOf(to: NodeId, of: number, buckets: readonly number[]): readonly Sending[] {
     const sendings: Sending[] = [];
     let members: Member[] = [];
@@ -102,7 +103,8 @@ export class ListExchange {
     for (const [bucket, inside] of this.#table.inBuckets(of, buckets)) {
       if (members.length + inside.length > MAX_SYNC_MEMBERS || numbers.length === MAX_SYNC_BUCKETS) send();
       if (inside.length > MAX_SYNC_MEMBERS) {
-        // Too many for one message: what they lack is not told back, until their own buckets are compared.
+        // The bucket exceeds one message. Send it without bucket numbers; the peer's newer records arrive in a later
+        // exchange.
         for (const part of partsOf(inside)) sendings.push(syncTo(to, part));
         continue;
       }
@@ -113,7 +115,7 @@ export class ListExchange {
     return sendings;
   }
 
-  /** What this node knows better of the buckets that came, once they have been merged. */
+  /** Returns the records in the received buckets that are newer here. Call after merging the message. */
   correctionOf(from: NodeId, { members, buckets }: SyncMessage): readonly Sending[] {
     if (buckets === undefined) return [];
     const theirs = new Map(members.map((member) => [member.id, member]));
@@ -121,7 +123,7 @@ export class ListExchange {
       const known = theirs.get(member.id);
       return known === undefined || replaces(member, known);
     });
-    // Without any it says that both know the same now.
+    // An empty sync confirms that the tables agree.
     return better.length === 0 ? [syncTo(from, [])] : partsOf(better).map((part) => syncTo(from, part));
   }
 }

@@ -1,7 +1,4 @@
-/**
- * Everyone a node has heard of, the rule by which two accounts of a member become one, and digests of all accounts, so that
- * two nodes find out in a few bytes where they know otherwise.
- */
+/** All known members, the rule for merging two records of a member, and the digests used for anti-entropy. */
 
 import type { NodeId } from "../../base/ids.js";
 import { murmur3 } from "../../base/ring-hash.js";
@@ -10,24 +7,24 @@ import type { Member, MemberState } from "../member.js";
 const RANK: { readonly [state in MemberState]: number } = { alive: 0, suspect: 1, dead: 2, left: 3 };
 
 /**
- * Whether an account replaces another of the same member: the higher incarnation, then the worse state. A total order, so
- * nodes that have heard the same accounts, in any order, agree. Only the member itself raises its incarnation.
+ * Tests whether one record of a member supersedes another: the higher incarnation wins, then the worse state. This is a
+ * total order, so nodes converge regardless of delivery order. Only the member itself raises its incarnation.
  */
 export const replaces = (account: Member, known: Member): boolean =>
   account.incarnation !== known.incarnation
     ? account.incarnation > known.incarnation
     : RANK[account.state] > RANK[known.state];
 
-/** A digest has two words of 32 bits: the exclusive or of its accounts' hashes. */
+/** A digest is two 32-bit words: the XOR of the hashes of its records. */
 const HIGH_SEED = 0x6a09e667;
 const LOW_SEED = 0x3c6ef372;
 const PLACE_SEED = 0x510e527f;
 
 interface Known {
   readonly member: Member;
-  /** When the account last changed here. */
+  /** When the record last changed on this node. */
   readonly changedAtMs: number;
-  /** Hash of the id: its low bits are the member's bucket. */
+  /** Hash of the ID. Its low bits select the bucket. */
   readonly place: number;
   readonly high: number;
   readonly low: number;
@@ -37,7 +34,7 @@ const hexOf = (word: number): string => (word >>> 0).toString(16).padStart(8, "0
 
 export class MemberTable {
   readonly #known = new Map<NodeId, Known>();
-  /** By id; copied whenever it is handed out. */
+  /** Sorted by ID. Copied before it is returned. */
   readonly #order: Member[] = [];
   #sorted: readonly Member[] | undefined = [];
   #high = 0;
@@ -51,12 +48,12 @@ export class MemberTable {
     return this.#known.get(id)?.changedAtMs ?? Number.NEGATIVE_INFINITY;
   }
 
-  /** Takes an account over if it replaces what is known; says whether it did. */
+  /** Stores a record if it supersedes the current one, and returns whether it did. */
   merge(account: Member, nowMs: number): boolean {
     const before = this.#known.get(account.id);
     if (before !== undefined && !replaces(account, before.member)) return false;
     const text = `${account.id}\0${account.incarnation}\0${account.state}`;
-    // Each node forgets by itself who is gone: nobody is told of them again for that.
+    // Nodes expire gone members independently, so those must not affect the digests.
     const isCompared = account.gone !== true;
     const known: Known = {
       member: account,
@@ -83,7 +80,7 @@ export class MemberTable {
     this.#sorted = undefined;
   }
 
-  /** All members, sorted by id. */
+  /** Returns all members, sorted by ID. */
   sorted(): readonly Member[] {
     this.#sorted ??= [...this.#order];
     return this.#sorted;
@@ -97,7 +94,7 @@ export class MemberTable {
     return this.#known.size;
   }
 
-  /** The digest of each of `count` buckets of the members, a power of two: 16 hex digits each. */
+  /** Returns the digest of each bucket as 16 hex digits. `count` must be a power of two. */
   digests(count: number): readonly string[] {
     if (count === 1) return [hexOf(this.#high) + hexOf(this.#low)];
     const high = new Int32Array(count);
@@ -110,14 +107,14 @@ export class MemberTable {
     return Array.from(high, (word, bucket) => hexOf(word) + hexOf(low[bucket] ?? 0));
   }
 
-  /** The members of some of `count` buckets, by bucket. */
+  /** Returns the members of the given buckets, out of `count`. */
   inBuckets(count: number, buckets: readonly number[]): ReadonlyMap<number, readonly Member[]> {
     const found = new Map<number, Member[]>(buckets.map((bucket) => [bucket, []]));
     for (const { member, place } of this.#known.values()) found.get(place & (count - 1))?.push(member);
     return found;
   }
 
-  /** Where a member is in the order, or belongs. */
+  /** Returns the index of a member, or its insertion point. */
   #indexOf(id: NodeId): number {
     let low = 0;
     let high = this.#order.length;

@@ -1,67 +1,67 @@
-/** What comes into {@link Membership} and what goes out of it. */
+/** Inputs and effects of {@link Membership}. */
 
 import type { NodeId } from "../../base/ids.js";
 import type { Member, NodeDescription, Retirement, View } from "../member.js";
 import type { MembershipMessage } from "./messages.js";
 
 export interface RetireInput extends Retirement {
-  /** The driver's number for who asks. */
+  /** The driver's ID for the caller. */
   readonly caller: number;
   readonly member: NodeId;
 }
 
-/** What a node learns of itself while it runs. */
+/** Fields of a node's description that change at run time. */
 export type OwnChanges = Partial<Pick<NodeDescription, "blocked" | "cluster" | "isUntried" | "sources">>;
 
 export type MembershipInput =
-  /** `address`: what was dialled to get here, if known. */
+  /** `address` is the dialed address, if known. */
   | { readonly kind: "connected"; readonly peer: NodeId; readonly address: string | undefined }
   | { readonly kind: "disconnected"; readonly peer: NodeId }
   | { readonly kind: "dial-failed"; readonly address: string }
   | { readonly kind: "message"; readonly from: NodeId; readonly message: MembershipMessage }
   | { readonly kind: "gossip"; readonly from: NodeId; readonly message: MembershipMessage }
-  /** What an earlier life of this node wrote down; the first input, if there is any. */
+  /** State restored from disk. If present, this is the first input. */
   | {
       readonly kind: "remembered";
       readonly members: readonly Member[];
       readonly absentMs?: ReadonlyMap<NodeId, number>;
     }
-  /** The nodes to join are others now. */
+  /** The seeds changed. */
   | { readonly kind: "seeds"; readonly seeds: readonly string[] }
-  /** This node has something else to say of itself. */
+  /** This node's description changed. */
   | { readonly kind: "own"; readonly changes: OwnChanges }
   | { readonly kind: "tick" }
   /** This node has no membership history, but its credentials show that the cluster may have other members. */
   | { readonly kind: "await-peers" }
-  /** The event loop of this node was late, by `lagMs` of the protocol or more; or its scans are as if it were ill. */
+  /** The event loop lagged by at least `lagMs`, or this node's scans are abnormally slow. */
   | { readonly kind: "lagged"; readonly lateMs: number }
-  /** A person takes a member out for good; not this node itself. */
+  /** An operator retires another member. */
   | ({ readonly kind: "retire" } & RetireInput)
-  /** A query is to be planned; `caught-up` answers with its number once this node knows the members as others do. */
+  /** A query needs an up-to-date member list. The `caught-up` effect returns this number when it is. */
   | { readonly kind: "catch-up"; readonly number: number }
-  /** What was to be told once the members were written down. */
+  /** The members were persisted, as requested with `onDisk`. */
   | { readonly kind: "on-disk"; readonly to: NodeId; readonly number: number }
-  /** This node stops, and is expected back within this time. */
+  /** This node is shutting down and is expected back within `returnMs`. */
   | { readonly kind: "leave"; readonly returnMs: number; readonly retired?: Retirement };
 
 export type MembershipEffect =
   | { readonly kind: "dial"; readonly address: string }
-  /** Nothing comes through this connection any more. */
+  /** Close a connection that has gone silent. */
   | { readonly kind: "hang-up"; readonly peer: NodeId }
   | { readonly kind: "send"; readonly to: NodeId; readonly message: MembershipMessage }
   | { readonly kind: "publish"; readonly message: MembershipMessage }
-  /** Everyone but this node itself, to be written down for its next life. */
+  /** Persist all other members for the next start. */
   | {
       readonly kind: "remember";
       readonly members: readonly Member[];
-      /** To come back as an input when they are on disk. */
+      /** Fed back as an `on-disk` input once the write is durable. */
       readonly onDisk?: { readonly to: NodeId; readonly number: number };
     }
-  /** `copies` nodes, this one among them, have it on disk that the member is retired. */
+  /** The retirement is durable on `copies` nodes, including this one. */
   | { readonly kind: "retired"; readonly caller: number; readonly copies: number }
   | { readonly kind: "caught-up"; readonly numbers: readonly number[] }
-  /** This node was taken out for good: it ends, and does not come back. */
+  /** This node was retired and must shut down permanently. */
   | { readonly kind: "retire-self"; readonly retirement: Retirement }
   | { readonly kind: "view-changed"; readonly view: View; readonly joined: boolean }
-  /** The view by which work is placed; see `stable-view.ts`. */
+  /** The view used to place work. See `stable-view.ts`. */
   | { readonly kind: "placement-changed"; readonly view: View };

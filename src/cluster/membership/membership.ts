@@ -1,7 +1,7 @@
 /**
- * Membership: who belongs to the cluster and who can be reached. SWIM's rules (direct and indirect probes, suspicion,
- * refutation by incarnation, Lifeguard's local health) over lists that peers exchange when they connect, and gossip for what
- * changes afterwards. A state machine: time and randomness come in, effects go out.
+ * Tracks which nodes belong to the cluster and which are reachable. Implements SWIM (direct and indirect probes,
+ * suspicion, refutation by incarnation) with Lifeguard's local health. Peers exchange member lists on connect and
+ * gossip later changes. This is a sans-IO state machine: time and randomness are arguments, and effects are returned.
  */
 
 import type { NodeId } from "../../base/ids.js";
@@ -50,7 +50,9 @@ export class Membership {
   #news = new Set<NodeId>();
   #isChanged = false;
 
-  /** With `seeds` the node counts as joined once it has merged a peer's list; without, at once. */
+  /**
+   * A node with seeds counts as joined once it has merged a peer's list. A node without seeds is joined immediately.
+   */
   constructor(self: NodeDescription, seeds: readonly string[], protocol: Protocol) {
     this.#own = new OwnAccount(self, protocol);
     const others = this.#others(seeds);
@@ -74,7 +76,7 @@ export class Membership {
     return this.#view;
   }
 
-  /** For how long members have been dead or away, as far as this node knows; those that are there are not in it. */
+  /** How long each dead or away member has been absent. */
   get absentMs(): ReadonlyMap<NodeId, number> {
     return this.#absences.all;
   }
@@ -83,7 +85,7 @@ export class Membership {
     return this.#joined;
   }
 
-  /** Whether the node has met its cluster, or has looked for it long enough. */
+  /** Whether the node has reached its cluster or has stopped waiting for it. */
   get isReady(): boolean {
     if (this.isAwaitingPeers) return false;
     return (this.#joined && this.#connected.size > 0) || !this.#absences.isLooking(this.#joined);
@@ -98,7 +100,10 @@ export class Membership {
     return audienceOf(this.#view, this.#connected);
   }
 
-  /** `nowMs` is monotonic, `random` a fresh number in [0, 1). The effects are to be carried out in order. */
+  /**
+   * Handles one input and returns effects to apply in order. `nowMs` is monotonic, and `random` is a fresh number in
+   * [0, 1).
+   */
   step(nowMs: number, random: number, input: MembershipInput): readonly MembershipEffect[] {
     this.#effects = [];
     this.#sendAll(this.#catchUp.wake(nowMs, this.#connected));
@@ -190,7 +195,7 @@ export class Membership {
     this.#sendAll(this.#catchUp.meet(nowMs, peer, this.#joined));
   }
 
-  /** Takes over what an earlier life knew. It counts as it was until a dial shows otherwise: most of it still holds. */
+  /** Restores the persisted members. Their states are usually still correct, so they hold until a dial fails. */
   #onRemembered(nowMs: number, random: number, members: readonly Member[]): void {
     for (const member of members) {
       if (member.id === this.#view.self || !this.#table.merge(member, nowMs)) continue;
@@ -202,7 +207,7 @@ export class Membership {
     this.#dialAll(nowMs, random);
   }
 
-  /** Who was remembered and cannot be reached is a suspect at once; of others the probes and their silence tell. */
+  /** An unreachable restored member becomes suspect immediately. Other members are left to the failure detector. */
   #onDialFailed(nowMs: number, random: number, address: string): void {
     this.#dialler.failed(address, nowMs, random);
     for (const id of this.#doubts.takeUnconfirmed(address)) this.#judge(nowMs, id, "suspect");
@@ -220,7 +225,8 @@ export class Membership {
   #onMessage(nowMs: number, random: number, from: NodeId, message: MembershipMessage): void {
     this.#doubts.heard(nowMs, from);
     this.#takeMessage(nowMs, random, from, message);
-    // What was sent before the connection ended may be the first that is heard of a member, and does not bring it back.
+    // A message sent before the connection closed may be the first news of a member. It must not make that member
+    // alive.
     if (this.#doubts.isGone(nowMs, from)) this.#judge(nowMs, from, "suspect");
   }
 
@@ -266,7 +272,7 @@ export class Membership {
     if (isSame) this.#settle(from);
   }
 
-  /** What the peer knows is known here. */
+  /** Records that this node is in sync with the peer. */
   #settle(peer: NodeId): void {
     this.#lists.settled(peer);
     if (this.#joined) return;
@@ -286,7 +292,7 @@ export class Membership {
     if (strangers.length > 0) this.#introduce(strangers, from, random, message.isNew === true);
   }
 
-  /** Of somebody who has met nobody else gossip tells the rest; who was met by others as well meets the rest itself. */
+  /** Gossips only about a node that has just joined. A node that already has other peers contacts the rest itself. */
   #introduce(members: readonly Member[], from: NodeId, random: number, isNew: boolean): void {
     const peers = [...this.#connected].filter((peer) => peer !== from);
     const { sendings, isAll } = this.#introductions.introduce(members, peers, random);
@@ -317,7 +323,7 @@ export class Membership {
   #runProbe(nowMs: number, random: number): void {
     const { sendings, failed } = this.#prober.tick(nowMs, random, this.#table, this.#connected);
     this.#sendAll(sendings);
-    // Whatever else was heard from it meanwhile is as good as an answer.
+    // Any message received since the probe counts as an ack.
     if (failed === undefined || this.#doubts.wasHeardAfter(failed.sentAtMs, failed.target)) return;
     this.#awareness.worse();
     this.#judge(nowMs, failed.target, "suspect");
@@ -341,7 +347,7 @@ export class Membership {
     const account = state === "dead" ? this.#absences.deathOf(member) : { ...member, state };
     if (this.#table.merge(account, nowMs)) this.#isChanged = true;
     else if (!isNew) return;
-    // A suspicion that others had first is told all the same: agreement shortens it.
+    // Publish a suspicion even if others raised it first: confirmations shorten the timeout.
     this.#news.add(id);
   }
 
@@ -398,7 +404,7 @@ export class Membership {
     this.#restated(nowMs);
   }
 
-  /** This node says something else of itself. */
+  /** Publishes a change to this node's own record. */
   #restated(nowMs: number): void {
     this.#table.merge(this.#own.member, nowMs);
     this.#isChanged = true;

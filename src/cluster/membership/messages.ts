@@ -1,4 +1,4 @@
-/** What members tell each other, as JSON. Whatever does not decode is ignored: it came from outside. */
+/** Membership messages, encoded as JSON. They are untrusted input, and invalid messages are ignored. */
 
 import { type NodeId, nodeId } from "../../base/ids.js";
 import { decodeJson, encodeJson } from "../../base/json-bytes.js";
@@ -6,60 +6,60 @@ import { isClusterName } from "../identity/hello.js";
 import type { Member, MemberState, Retirement } from "../member.js";
 import { areBlockedPorts } from "../reachability/reach-messages.js";
 
-/** Digests of what the sender knows, of a power of two of buckets: 16 hex digits each. One bucket is everyone. */
+/** Concatenated bucket digests of the sender's table, 16 hex digits each. The number of buckets is a power of two. */
 export interface CompareMessage {
   readonly kind: "compare";
   readonly digests: string;
 }
 
-/** Some of the buckets, `of` so many, into which hashes of their ids put the members. */
+/** A subset of the `of` buckets into which members are hashed by ID. */
 export interface Buckets {
   readonly of: number;
   readonly numbers: readonly number[];
 }
 
-/** Accounts of members: all that the sender knows of those in `buckets`; without them, what the receiver lacked. */
+/** Member records: the full contents of `buckets`, or without `buckets`, the records that the receiver lacked. */
 export interface SyncMessage {
   readonly kind: "sync";
   readonly members: readonly Member[];
   readonly buckets?: Buckets;
-  /** The sender has met nobody else yet: the receiver is to tell the others of it. */
+  /** The sender has no other peers yet and asks the receiver to introduce it. */
   readonly isNew?: boolean;
 }
 
-/** News by gossip: members whose state changed, or the sender's own statement. */
+/** Gossip about members whose state changed, or the sender's periodic announcement. */
 export interface NewsMessage {
   readonly kind: "news";
   readonly members: readonly Member[];
 }
 
-/** `about`: the sender's account of the receiver, so that a false suspicion is refuted at once. */
+/** `about` is the sender's record of the receiver, so that a false suspicion is refuted immediately. */
 export interface PingMessage {
   readonly kind: "ping";
   readonly number: number;
   readonly about: Member | null;
 }
 
-/** Asks for a ping of a member that did not answer the sender itself. */
+/** Requests an indirect probe of a member that did not answer the sender. */
 export interface PingRequestMessage {
   readonly kind: "ping-request";
   readonly number: number;
   readonly target: NodeId;
 }
 
-/** `from`: who was pinged, directly or through the sender. */
+/** `from` is the probed member. For an indirect probe, it differs from the sender. */
 export interface AckMessage {
   readonly kind: "ack";
   readonly number: number;
   readonly from: Member;
 }
 
-/** Asks the receiver to go for good: a person has taken it out. */
+/** Asks the receiver to shut down permanently because an operator retired it. */
 export interface RetireMessage extends Retirement {
   readonly kind: "retire";
 }
 
-/** Asks for an account to be written down; {@link KeptMessage} answers once it is. */
+/** Asks the receiver to persist a record and reply with a {@link KeptMessage}. */
 export interface KeepMessage {
   readonly kind: "keep";
   readonly number: number;
@@ -83,17 +83,17 @@ export type MembershipMessage =
   | KeptMessage;
 
 export const MAX_MESSAGE_BYTES = 64 * 1024;
-/** Members in one sync message: with the caps below it stays under {@link MAX_MESSAGE_BYTES}. */
+/** Maximum members per sync message. With the limits below, this keeps it under {@link MAX_MESSAGE_BYTES}. */
 export const MAX_SYNC_MEMBERS = 48;
 export const MAX_SYNC_BUCKETS = 256;
-/** Digests in one message. */
+/** Maximum digests per message. */
 export const MAX_BUCKETS = 1024;
 const MAX_SOURCES = 64;
 const MAX_TEXT = 256;
 
 const STATES: readonly MemberState[] = ["alive", "suspect", "dead", "left"];
 
-/** Most messages are pings and their answers, with the same account as the one before: its text is made once. */
+/** Most messages are pings and acks that repeat the same member record, so its JSON is cached. */
 export function encodeMembershipMessage(message: MembershipMessage): Uint8Array {
   if (message.kind === "ack") return Buffer.from(textWith(message, "from", message.from));
   if (message.kind === "ping" && message.about !== null) return Buffer.from(textWith(message, "about", message.about));
@@ -108,7 +108,7 @@ function textWith({ kind, number }: PingMessage | AckMessage, name: "about" | "f
   return `{"kind":"${kind}","number":${number},"${name}":${known}}`;
 }
 
-/** Undefined for anything that is not a well-formed message within the cap. */
+/** Returns undefined for a malformed or oversized message. */
 export function decodeMembershipMessage(bytes: Uint8Array): MembershipMessage | undefined {
   if (bytes.length > MAX_MESSAGE_BYTES) return undefined;
   try {

@@ -1,11 +1,13 @@
-/** What this node says of itself. Only a member raises its incarnation, so its word is believed over that of all others. */
+/**
+ * This node's own member record. Only a member raises its incarnation, so its record overrides those of other nodes.
+ */
 
 import { type Member, type NodeDescription, type Retirement, retiredAccount } from "../member.js";
 import type { Protocol } from "../protocol.js";
 import { EventLoopLag } from "./event-loop-lag.js";
 import type { OwnChanges } from "./membership-events.js";
 
-/** Methods that return a boolean say whether the account is another one now, which the others are to hear of. */
+/** Methods that return a boolean return true if the record changed and must be published. */
 export class OwnAccount {
   readonly #lag: EventLoopLag;
   #member: Member;
@@ -19,7 +21,7 @@ export class OwnAccount {
     return this.#member;
   }
 
-  /** The event loop was late. If that goes on, this node had better do less. */
+  /** Records event loop lag. Sustained lag marks the node as degraded. */
   lagged(nowMs: number, lateMs: number): boolean {
     if (!this.#lag.noted(nowMs, lateMs) || this.#member.demoted === true) return false;
     return this.#restate({ ...this.#member, demoted: true });
@@ -35,7 +37,7 @@ export class OwnAccount {
     return this.#restate(well);
   }
 
-  /** Whoever thinks this node suspect, dead or gone hears of a higher incarnation. */
+  /** Refutes a record that reports this node as suspect, dead or gone by raising the incarnation. */
   refuted({ incarnation, state }: Member): boolean {
     if (incarnation < this.#member.incarnation) return false;
     if (incarnation === this.#member.incarnation && state === "alive") return false;
@@ -46,13 +48,13 @@ export class OwnAccount {
     return this.#member.state !== "alive";
   }
 
-  /** This node stops, and is back within `returnMs`. Nodes that do not know of being away take it for dead. */
+  /** Announces a shutdown with a return within `returnMs`. Nodes that do not support `away` treat this as dead. */
   leave({ returnMs, retired }: { readonly returnMs: number; readonly retired?: Retirement }): void {
     if (retired !== undefined) this.#member = retiredAccount(this.#member, retired);
     else this.#restate({ ...this.#member, state: "dead", away: { returnMs } });
   }
 
-  /** Who goes does not come back in the same life. */
+  /** Does nothing once the node is leaving. */
   #restate(member: Member): boolean {
     if (this.isLeaving) return false;
     this.#member = { ...member, incarnation: member.incarnation + 1 };

@@ -1,6 +1,6 @@
 /**
- * SWIM's probes, as one node makes and serves them. Every period one member, in an order that is shuffled anew when all
- * have had their turn; one that does not answer, or has no connection to here, is probed through others as well.
+ * Sends and relays SWIM probes. Each period probes one member in round-robin order, reshuffled after every round. A
+ * member that does not answer or is not connected is probed indirectly.
  */
 
 import type { NodeId } from "../../base/ids.js";
@@ -43,7 +43,7 @@ export class Prober {
   #probedAtMs = Number.NEGATIVE_INFINITY;
   #number = 0;
   #turns: NodeId[] = [];
-  /** Probes made for others, by this node's number of them. */
+  /** Probes relayed for other nodes, by local sequence number. */
   readonly #relayed = new Map<number, Relayed>();
 
   constructor(self: NodeId, protocol: Protocol, awareness: Awareness) {
@@ -52,7 +52,7 @@ export class Prober {
     this.#awareness = awareness;
   }
 
-  /** What to send now, and the probe that nobody answered, if one ended so. */
+  /** Returns the messages to send, and the probe that timed out, if any. */
   tick(
     nowMs: number,
     random: number,
@@ -77,7 +77,7 @@ export class Prober {
     return { sendings, failed };
   }
 
-  /** Somebody wants a member probed through here. */
+  /** Performs an indirect probe for another node. */
   relay(
     nowMs: number,
     to: NodeId,
@@ -91,7 +91,7 @@ export class Prober {
     return [{ to: target.id, message: { kind: "ping", number: this.#number, about: target } }];
   }
 
-  /** An answer, to a probe of this node's or to one that it relays. */
+  /** Handles an ack for a direct or relayed probe. */
   answered(number: number, from: Member): readonly Sending[] {
     if (this.#probe?.number === number && this.#probe.target.id === from.id) {
       this.#probe = undefined;
@@ -104,7 +104,7 @@ export class Prober {
   }
 
   #begin(nowMs: number, random: number, members: MemberTable, connected: ReadonlySet<NodeId>): readonly Sending[] {
-    // Without any connection there is nobody to ask, and nothing to learn but that.
+    // An isolated node cannot learn anything from a probe.
     const target = connected.size === 0 ? undefined : this.#next(members, random);
     if (target === undefined) return [];
     this.#probedAtMs = nowMs;
@@ -114,7 +114,7 @@ export class Prober {
     return [{ to: target.id, message: { kind: "ping", number: this.#number, about: target } }];
   }
 
-  /** Everyone alive or suspect but this node has its turn, then all again in another order. */
+  /** Returns the next alive or suspect member, reshuffling when the round is over. */
   #next(members: MemberTable, random: number): Member | undefined {
     const targetOf = (id: NodeId): Member | undefined => {
       const member = id === this.#self ? undefined : members.get(id);

@@ -1,23 +1,23 @@
-/** When to dial which address: at once the first time, then with growing pauses and full jitter, for ever. */
+/** Schedules dials: immediately at first, then with exponential backoff and full jitter, without ever giving up. */
 
 import { ringHash } from "../../base/ring-hash.js";
 import type { Protocol } from "../protocol.js";
 
 interface Dialling {
   failures: number;
-  /** Set while a dial is under way. */
+  /** Set while a dial is in progress. */
   sinceMs: number | undefined;
   nextAtMs: number;
-  /** The same for a node that is missed where the address leads. */
+  /** The earlier retry time that applies to urgent dials. */
   nextMissedAtMs: number;
 }
 
-/** So many dead members are dialled as often as one is; each of more has longer pauses, and all of them no more dials. */
+/** Above this many dead members, the backoff is scaled up to keep the total dial rate constant. */
 const UNCROWDED = 64;
 
 /**
- * The pause after a number of failures in a row: uniform between nothing and a bound that doubles from `redialMinMs` to
- * `redialMaxMs` ("full jitter"), so that a healed cluster does not dial in step. `random` is in [0, 1).
+ * Returns the delay after consecutive failures: uniform between zero and a bound that doubles from `redialMinMs` to
+ * `redialMaxMs` ("full jitter"), so that nodes do not redial in lockstep. `random` is in [0, 1).
  */
 export function redialPauseMs(
   failures: number,
@@ -31,23 +31,23 @@ export function redialPauseMs(
 export class Redial {
   readonly #protocol: Protocol;
   readonly #addresses = new Map<string, Dialling>();
-  /** Addresses that are being dialled, and since when; the oldest first. */
+  /** Start times of the dials in progress, oldest first. */
   readonly #underWay = new Map<string, number>();
-  /** Members that cannot be reached: machines that are replaced instead of repaired leave ever more of them. */
+  /** Number of unreachable members. It keeps growing where machines are replaced instead of repaired. */
   #dead = 0;
 
   constructor(protocol: Protocol) {
     this.#protocol = protocol;
   }
 
-  /** How many members are dead now. */
+  /** Sets the number of dead members. */
   count(dead: number): void {
     this.#dead = dead;
   }
 
   /**
-   * Says whether to dial now, and if so counts it as begun. `delayMs` holds the first dial of an address back; `isMissed`
-   * keeps the pauses as short as the first one.
+   * Returns true and marks the dial as started if it is due. `delayMs` postpones the first dial of an address.
+   * `isUrgent` disables the backoff.
    */
   begin(address: string, nowMs: number, random: number, { delayMs = 0, isMissed = false } = {}): boolean {
     let dialling = this.#addresses.get(address);
@@ -66,7 +66,7 @@ export class Redial {
     return true;
   }
 
-  /** Whether one more dial may begin now. Dials without any outcome count until `dialTimeoutMs`. */
+  /** Tests whether another dial may start. A dial without an outcome counts until `dialTimeoutMs`. */
   #hasRoom(nowMs: number): boolean {
     const { dialsAtOnce, dialTimeoutMs } = this.#protocol;
     for (const [address, sinceMs] of this.#underWay) {
@@ -82,14 +82,14 @@ export class Redial {
     if (dialling === undefined) return;
     dialling.failures += 1;
     dialling.sinceMs = undefined;
-    // One number serves many addresses: each takes its own share of it.
+    // Derive a separate jitter for each address from the one random number.
     const share = (random + ringHash(address) / 2 ** 53) % 1;
     const crowding = Math.max(1, this.#dead / UNCROWDED);
     dialling.nextAtMs = nowMs + crowding * redialPauseMs(dialling.failures, share, this.#protocol);
     dialling.nextMissedAtMs = nowMs + redialPauseMs(1, share, this.#protocol);
   }
 
-  /** Connected, or of no interest any more: the next dial is a first one again. */
+  /** Resets the backoff of an address. */
   forget(address: string): void {
     this.#underWay.delete(address);
     this.#addresses.delete(address);

@@ -1,11 +1,11 @@
-/** When the members are written down: once they have changed, and not again for a while. */
+/** Throttles writes of the member list to disk. */
 
 export class RememberPace {
   readonly #pauseMs: number;
   #writtenAtMs = Number.NEGATIVE_INFINITY;
   #isUnwritten = false;
 
-  /** Between two writes there are `pauseMs` at least: a flapping member must not wear the disk. */
+  /** `pauseMs` is the minimum time between writes, so that a flapping member does not cause constant disk I/O. */
   constructor(pauseMs: number) {
     this.#pauseMs = pauseMs;
   }
@@ -14,7 +14,7 @@ export class RememberPace {
     this.#isUnwritten = true;
   }
 
-  /** Whether to write now; asked once for each write. */
+  /** Returns true if the list must be written now, and marks it as written. */
   isDue(nowMs: number): boolean {
     if (!this.#isUnwritten || nowMs - this.#writtenAtMs < this.#pauseMs) return false;
     this.#isUnwritten = false;

@@ -1,6 +1,6 @@
 /**
- * What a node writes down of the members it knows, so that it finds the cluster again when whoever it was told to join is
- * gone, and so that a holder that died is still missed after everyone else was started anew.
+ * Encodes the persisted member list. It lets a node rejoin when its seeds are gone, and keeps a dead holder reported as
+ * missing after all other nodes restart.
  */
 
 import type { NodeId } from "../../base/ids.js";
@@ -8,10 +8,10 @@ import { decodeJson, encodeJson } from "../../base/json-bytes.js";
 import type { Member } from "../member.js";
 import { isMember } from "./messages.js";
 
-/** The store's name for it. */
+/** Store key of the member list. */
 export const REMEMBERED_MEMBERS = "members";
 
-/** The store's name for how long members have been absent. */
+/** Store key of the absence durations. */
 export const REMEMBERED_ABSENCES = "absences";
 
 export const encodeAbsences = (absentMs: ReadonlyMap<NodeId, number>): Uint8Array =>
@@ -28,7 +28,7 @@ export function decodeAbsences(bytes: Uint8Array): ReadonlyMap<NodeId, number> {
 
 export const encodeRemembered = (members: readonly Member[]): Uint8Array => encodeJson(members);
 
-/** What is not a well-formed member, as an older or newer version may have written it, is left out. */
+/** Skips malformed records, which another version may have written. */
 export function decodeRemembered(bytes: Uint8Array): readonly Member[] {
   try {
     const members: unknown = decodeJson(bytes);

@@ -1,6 +1,6 @@
 /**
- * Members that a person takes out for good. One that lives is asked to go: it ends first what running jobs need of it. Of
- * one that does not this node says it. Either way others write it down before the person hears that it is done.
+ * Retires members permanently. A live member is asked to drain and retire itself; this node retires a dead one on its
+ * behalf. Either way, the retirement is replicated before it is acknowledged.
  */
 
 import type { NodeId } from "../../base/ids.js";
@@ -11,11 +11,11 @@ import type { MemberTable } from "./member-table.js";
 import type { MembershipEffect, RetireInput } from "./membership-events.js";
 import type { Sending } from "./prober.js";
 
-/** Nodes of older versions neither go when they are asked nor confirm what they have written down. */
+/** Older protocol versions neither retire on request nor confirm writes. */
 const CONFIRMING_VERSION = 3;
-/** Besides this node: two lost disks lose nothing. */
+/** Replicas in addition to this node, enough to survive the loss of two disks. */
 const OTHER_COPIES = 2;
-/** Members that are told at once: some may not answer. */
+/** Maximum number of members asked for a replica. Some may not answer. */
 const MAX_TOLD = 8;
 
 interface Retirement {
@@ -23,7 +23,7 @@ interface Retirement {
   readonly number: number;
   readonly sinceMs: number;
   isAsked: boolean;
-  /** Since when the member is known as retired here; undefined while it ends its work. */
+  /** When this node first had the tombstone. Undefined while the member drains. */
   saidAtMs: number | undefined;
   readonly told: Set<NodeId>;
   readonly confirmed: Set<NodeId>;
@@ -49,19 +49,19 @@ export class Retirements {
     this.#open.set(number, { input, number, sinceMs: nowMs, isAsked: false, saidAtMs: undefined, told, confirmed });
   }
 
-  /** This node has written an account down; returns whom to tell. */
+  /** Handles a completed local write, and returns the confirmation to send. */
   written({ to, number }: { readonly to: NodeId; readonly number: number }): readonly Sending[] {
     if (to !== this.#self) return [{ to, message: { kind: "kept", number } }];
     this.confirm(to, number);
     return [];
   }
 
-  /** A member, or this node itself, has written it down. */
+  /** Records that a node, possibly this one, has persisted the retirement. */
   confirm(by: NodeId, number: number): void {
     this.#open.get(number)?.confirmed.add(by);
   }
 
-  /** Goes on with all that are under way. `say` takes over an account that this node makes. */
+  /** Advances all pending retirements. `publish` merges and gossips a record created here. */
   advance(nowMs: number, connected: ReadonlySet<NodeId>, say: (account: Member) => void): readonly MembershipEffect[] {
     return [...this.#open.values()].flatMap((retirement) => {
       const { input, sinceMs } = retirement;
@@ -105,7 +105,7 @@ export class Retirements {
     ];
   }
 
-  /** Has the members written down; `onDisk` is told afterwards. */
+  /** Returns the effect that persists the members. `onDisk` is notified afterward. */
   remember(onDisk?: { readonly to: NodeId; readonly number: number }): MembershipEffect {
     const members = this.#table.sorted().filter((member) => member.id !== this.#self);
     return { kind: "remember", members, ...(onDisk === undefined ? {} : { onDisk }) };

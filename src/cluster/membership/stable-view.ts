@@ -1,7 +1,7 @@
 /**
- * The view that work is placed by. It follows newcomers at once, and other changes when the members have kept still for a
- * while, so that one that flaps does not move the spans of everyone to and fro; but it never lags behind for long. Views that differ cost work, never
- * correctness: who is asked for records, and who computes roots, goes by the latest view.
+ * The debounced view used to place work. New members appear immediately. Other changes appear after a quiet period or a
+ * maximum delay, so that a flapping member does not keep moving spans. A stale view can waste work but never changes a
+ * result. Job replicas and roots use the latest view instead.
  */
 
 import type { Member, View } from "../member.js";
@@ -12,9 +12,9 @@ export class StableView {
   readonly #protocol: Protocol;
   #view: View;
   #latest: View;
-  /** When the latest view last changed in what placement looks at. */
+  /** When the latest view last changed in a way that affects placement. */
   #changedAtMs = 0;
-  /** Since when the two differ in that. */
+  /** When the two views began to differ in placement. */
   #differsSinceMs: number | undefined;
 
   constructor(view: View, protocol: Protocol) {
@@ -23,14 +23,14 @@ export class StableView {
     this.#protocol = protocol;
   }
 
-  /** The members have changed. */
+  /** Records a new view. */
   observe(nowMs: number, latest: View): void {
     if (!placesAlike(latest, this.#latest)) this.#changedAtMs = nowMs;
     this.#latest = latest;
     this.#differsSinceMs = placesAlike(latest, this.#view) ? undefined : (this.#differsSinceMs ?? nowMs);
   }
 
-  /** The view to place by from now on, if it is another one. */
+  /** Returns the new stable view, or undefined if it is unchanged. */
   advance(nowMs: number): View | undefined {
     if (this.#view === this.#latest || !this.#isDue(nowMs)) return undefined;
     this.#view = this.#latest;
@@ -45,7 +45,10 @@ export class StableView {
   }
 }
 
-/** Nobody that was known is placed otherwise: who is met for the first time does not flap, and all had better know it alike. */
+/**
+ * Tests whether the only change is new healthy members. They are not flapping, and all nodes should adopt them
+ * together.
+ */
 function onlyAddsNewcomers(before: View, after: View): boolean {
   return everyPair(before, after, (known, member) => {
     if (known !== undefined) return isPlacedAlike(known, member);
@@ -55,7 +58,7 @@ function onlyAddsNewcomers(before: View, after: View): boolean {
 
 const placesAlike = (left: View, right: View): boolean => everyPair(left, right, isPlacedAlike);
 
-/** Whether it holds of all that either view knows, each as both know it. Views are sorted by id, and share most accounts. */
+/** Tests a predicate on both records of every member in either view. Views are sorted by ID and share most records. */
 function everyPair(
   { members: lefts }: View,
   { members: rights }: View,

@@ -1,23 +1,23 @@
 /**
- * How long a suspect may take to refute before it counts as dead (SWIM: Das, Gupta, Motivala, 2002), and how the suspicions
- * of others shorten it (Lifeguard: Dadgar, Phillips, Currey, 2018): one node that suspects may be ill itself.
+ * The time that a suspect has to refute before it is declared dead (SWIM: Das, Gupta, Motivala, 2002). Independent
+ * confirmations shorten it, because a single accuser may be the faulty one (Lifeguard: Dadgar, Phillips, Currey, 2018).
  */
 
 import type { NodeId } from "../../base/ids.js";
 import type { Protocol } from "../protocol.js";
 
-/** suspicionFactor × max(1, log10 of the members) × the probe interval: news takes longer to spread among more. */
+/** Returns suspicionFactor × max(1, log10(members)) × probe interval. Gossip takes longer in a larger cluster. */
 export const suspicionTimeoutMs = (
   members: number,
   protocol: Pick<Protocol, "suspicionFactor" | "probeIntervalMs">,
 ): number => protocol.suspicionFactor * Math.max(1, Math.log10(Math.max(1, members))) * protocol.probeIntervalMs;
 
-/** Suspicions by others that make the shortest timeout do; fewer where there are not so many others. */
+/** Confirmations needed for the minimum timeout. Small clusters need fewer. */
 const CONFIRMATIONS = 3;
 
 /**
- * From `suspicionStretch` times the shortest timeout, when one node suspects alone, down to it when `CONFIRMATIONS` others
- * agree: max - (max - min) × log(confirmations + 1) / log(expected + 1). Where nobody is left to agree, the shortest.
+ * Returns max - (max - min) × log(confirmations + 1) / log(expected + 1), where max is `suspicionStretch` times the
+ * minimum timeout. Returns the minimum if no other member could confirm.
  */
 export function confirmedTimeoutMs(
   members: number,
@@ -38,11 +38,11 @@ interface Suspicion {
   readonly by: Set<NodeId>;
 }
 
-/** Who suspects whom, as far as this node has heard. */
+/** The known accusers of each suspect. */
 export class Suspicions {
   readonly #suspicions = new Map<NodeId, Suspicion>();
 
-  /** Says whether `by` had not suspected this life of the member before. */
+  /** Returns true if this is the first time that `by` suspects this incarnation. */
   add(suspect: NodeId, incarnation: number, by: NodeId, nowMs: number): boolean {
     const known = this.#suspicions.get(suspect);
     if (known === undefined || known.incarnation < incarnation) {
@@ -58,7 +58,7 @@ export class Suspicions {
     this.#suspicions.delete(member);
   }
 
-  /** Whether the suspect has had its time. Of one that nobody here has heard suspected, `sinceMs` is the beginning. */
+  /** Tests whether a suspicion has timed out. `sinceMs` is its start if no accuser is known. */
   isOver(suspect: NodeId, members: number, sinceMs: number, nowMs: number, protocol: Protocol): boolean {
     const known = this.#suspicions.get(suspect);
     const confirmations = Math.max(0, (known?.by.size ?? 1) - 1);

@@ -1,4 +1,4 @@
-/** Who computes the vertices of one job, in which order of preference, for one view. */
+/** Assigns the vertices of one job to members, in order of preference, for one view. */
 
 import type { NodeId } from "../../base/ids.js";
 import { ringHash } from "../../base/ring-hash.js";
@@ -20,13 +20,13 @@ import type { Member, View } from "../member.js";
 import { placesOf } from "./places.js";
 import { computes, isPlaced, ringOf, weightOf } from "./ring.js";
 
-/** No member is given more than this times its weighted share of the bytes that it can read, but for one span. */
+/** A member gets at most this multiple of its weighted share of the bytes that it can read, plus one span. */
 export const LOAD_BOUND = 1.25;
 
-/** Shares are sums of fractions: what should be a whole number of spans may come out a hair above it. */
+/** Tolerance for floating-point error, which can push a whole number of spans slightly higher. */
 const ROUNDING = 1e-9;
 
-/** Who may own spans that the same members can read. */
+/** The possible owners of spans that have the same holders. */
 interface Owners {
   readonly members: readonly Member[];
   readonly ids: ReadonlySet<NodeId>;
@@ -38,7 +38,7 @@ export class Placement {
   readonly #shape: TreeShape;
   readonly #view: View;
   readonly #doubtful: ReadonlySet<NodeId>;
-  /** Members that compute what the manifest asks for. */
+  /** Members that support the manifest's semantics version. */
   readonly #able: ReadonlySet<NodeId>;
   readonly #eligible = new Map<string, readonly Member[]>();
   readonly #ownersOf = new Map<readonly Member[], Owners>();
@@ -47,7 +47,7 @@ export class Placement {
   readonly #owners = new Map<string, NodeId>();
   readonly #owned = new Map<NodeId, Vertex[]>();
   #unreadable: readonly number[] | undefined;
-  /** Of each part, by how many bits tell the parts apart. */
+  /** The owner of each hash bucket, keyed by the number of prefix bits. */
   readonly #ownersOfParts = new Map<number, readonly (NodeId | undefined)[]>();
 
   constructor(manifest: Manifest, view: View) {
@@ -62,24 +62,25 @@ export class Placement {
     this.#assignSpans();
   }
 
-  /** The member that starts a span unasked; undefined while nobody can read it. */
+  /** Returns the member that starts a span eagerly, or undefined if no member can read it. */
   ownerOf(span: Vertex): NodeId | undefined {
     return this.#owners.get(vertexName(span));
   }
 
-  /** Those who own spans. */
+  /** Members that own at least one span. */
   get owners(): ReadonlySet<NodeId> {
     return new Set(this.#owned.keys());
   }
 
-  /** The spans that one member owns, in manifest order. */
+  /** Returns a member's spans in manifest order. */
   spansOwnedBy(member: NodeId): readonly Vertex[] {
     return this.#owned.get(member) ?? [];
   }
 
   /**
-   * Whom to ask for a vertex, in order; the doubtful last, none while nobody can. A span: its owner, then the other eligible
-   * holders in ring order. A higher vertex: the owner of its first child, then everyone in ring order.
+   * Returns the members to pull a vertex from, in order, with unhealthy members last. For a span, that is its owner and
+   * then the other holders in ring order. For a higher vertex, it is the owner of its first child and then all members
+   * in ring order.
    */
   candidatesOf(vertex: Vertex): readonly NodeId[] {
     const order = this.#ringOrder(vertex);
@@ -97,8 +98,8 @@ export class Placement {
   }
 
   /**
-   * Whom to ask for a part of all groups: the first member on the ring from the part's place that has not got its share of
-   * the parts yet, then everyone in ring order; the doubtful last.
+   * Returns the members to pull a hash bucket from: the first one on the ring with spare capacity, then the rest in
+   * ring order, with unhealthy members last.
    */
   candidatesOfPart(part: HashPart): readonly NodeId[] {
     return this.#doubtfulLast(preferring(this.#partOwners(part.bits)[part.prefix], this.#partOrder(part)));
@@ -125,7 +126,7 @@ export class Placement {
     return order.filter((id) => this.#able.has(id));
   }
 
-  /** Files that no placed member can read, as indices into the manifest. */
+  /** Returns the manifest indexes of files that no live member can read. */
   unreadableFiles(): readonly number[] {
     this.#unreadable ??= this.#manifest.files.flatMap((file, at) => (this.#holders(file).length === 0 ? [at] : []));
     return this.#unreadable;
@@ -146,7 +147,7 @@ export class Placement {
     return order.filter((id) => this.#able.has(id));
   }
 
-  /** Where on the ring a vertex lies. */
+  /** Returns a vertex's position on the ring. */
   #placeOf(vertex: Vertex): number {
     const { first } = filesOf(this.#shape, vertex);
     const file = this.#manifest.files[first];
@@ -164,7 +165,7 @@ export class Placement {
     return file === undefined ? this.#view.members.filter((member) => this.#isAble(member)) : this.#holders(file);
   }
 
-  /** Suspects, and nodes that say they are slow, own nothing that anybody else can read. Once for all spans of a group. */
+  /** Suspect and degraded members own a span only if no healthy member can read it. Cached per set of holders. */
   #ownersFor(span: Vertex): Owners {
     const eligible = this.#eligibleFor(span);
     const known = this.#ownersOf.get(eligible);
@@ -177,7 +178,7 @@ export class Placement {
     return owners;
   }
 
-  /** A shared source: whoever offers the name as shared. A private one: the file's node. */
+  /** Returns every node with a shared source, or the one node with a private file. */
   #holders(file: ManifestFile): readonly Member[] {
     const group = `${file.source}\0${file.node ?? ""}`;
     const known = this.#eligible.get(group);
@@ -192,7 +193,7 @@ export class Placement {
     return isPlaced(member) && this.#able.has(member.id);
   }
 
-  /** Gives every span to its first eligible holder on the ring whose load has room. */
+  /** Assigns each span to the first eligible holder on the ring that has spare capacity. */
   #assignSpans(): void {
     const ring = ringOf(this.#view);
     const room = this.#capacities(this.spans);
@@ -212,7 +213,7 @@ export class Placement {
     }
   }
 
-  /** Bytes each member may be given: its bounded share, rounded up to whole spans. */
+  /** Returns each member's capacity in bytes: its bounded share, rounded up to whole spans. */
   #capacities(spans: readonly Vertex[]): Map<NodeId, number> {
     const bytesOfOwners = new Map<Owners, number>();
     let largest = 0;
@@ -233,11 +234,14 @@ export class Placement {
   }
 }
 
-/** Views change far more often than the places in them; a node places by the latest one and by the one that work follows. */
+/**
+ * Placements cached per manifest. A node uses both the latest view and the stable view, and most view changes do not
+ * affect placement.
+ */
 const KNOWN_PLACEMENTS = 4;
 const placements = new WeakMap<Manifest, Map<string, Placement>>();
 
-/** The placement of a manifest in a view, computed once for all views that place alike. */
+/** Returns the placement of a manifest, cached across views with the same placement key. */
 export function placementOf(manifest: Manifest, view: View): Placement {
   const known = placements.get(manifest) ?? new Map<string, Placement>();
   placements.set(manifest, known);

@@ -1,11 +1,11 @@
-/** What of the members decides who owns and computes what: views that are equal in it place every job alike. */
+/** Placement keys. Views with equal keys place every job identically. */
 
 import type { Member, View } from "../member.js";
 import { isPlaced, weightOf } from "./ring.js";
 
 const ofMembers = new WeakMap<Member, string>();
 
-/** Equal for accounts of a member that place it alike; empty for who is not placed, and may as well be unknown. */
+/** Returns the fields of a member that affect placement, or an empty string if the member gets no work. */
 export function placeOf(member: Member | undefined): string {
   if (member === undefined || !isPlaced(member)) return "";
   const known = ofMembers.get(member);
@@ -18,7 +18,7 @@ export function placeOf(member: Member | undefined): string {
 
 const ofViews = new WeakMap<View, string>();
 
-/** The places of all members, seen from one of them. */
+/** Returns the placement key of a whole view. */
 export function placesOf(view: View): string {
   const known = ofViews.get(view);
   if (known !== undefined) return known;

@@ -1,7 +1,7 @@
 /**
- * Placement: which member does what. A consistent hash ring (Karger et al., 1997) with virtual nodes weighted by scanning
- * threads and loads bounded by a factor of 1.25 (Mirrokni, Thorup, Zadimoghaddam, 2018). Everything here is a pure
- * function of the manifest and the view: equal views place alike, and views that differ cost work, never correctness.
+ * A consistent hash ring (Karger et al., 1997) with virtual nodes weighted by scan threads, and loads bounded by a
+ * factor of 1.25 (Mirrokni, Thorup, Zadimoghaddam, 2018). Placement is a pure function of the manifest and the view.
+ * Nodes with different views may duplicate work but produce the same result.
  */
 
 import type { NodeId } from "../../base/ids.js";
@@ -10,35 +10,37 @@ import type { Member, View } from "../member.js";
 
 const VIRTUAL_NODES = 128;
 
-/** Beyond this many threads a member gets no more points: a ring of a hundred big machines stays under 2^18 points. */
+/** Maximum weight, which keeps a ring of 100 large machines under 2^18 points. */
 const MAX_WEIGHT = 16;
 
-/** A member's weight on the ring; spans and loads follow it. */
+/** Returns a member's weight on the ring, which determines its share of the spans. */
 export const weightOf = (member: Pick<Member, "threads">): number =>
   Math.max(1, Math.min(MAX_WEIGHT, Math.trunc(member.threads)));
 
-/** Members that can be given work. A suspect may be well: it keeps its place but is asked after the others. */
+/** Tests whether a member can be given work. A suspect may be healthy, so it stays on the ring but is tried last. */
 export const isPlaced = (member: Member): boolean => member.state === "alive" || member.state === "suspect";
 
-/** Members that compute the vertices of manifests of this semantics version; others decline them. */
+/** Returns a predicate for members with this semantics version. Other members decline the job. */
 export const computes =
   (semanticsVersion: number): ((member: Pick<Member, "semanticsVersion">) => boolean) =>
   (member) =>
     member.semanticsVersion === semanticsVersion;
 
 export interface Ring {
-  /** Every placed member once, in ring order from `hash` onwards (wrapping). */
+  /** Returns every member once, clockwise from `hash`. */
   orderFrom(hash: number): readonly NodeId[];
-  /** The first of {@link orderFrom} for which it is so: most are found within a few points, of however many. */
+  /** Returns the first match in {@link orderFrom} order. This usually visits only a few points. */
   firstFrom(hash: number, isWanted: (member: NodeId) => boolean): NodeId | undefined;
   readonly members: readonly NodeId[];
 }
 
-/** Members whose points are kept; their number only bounds memory. */
+/** Size limit of the cache of virtual nodes. */
 const MAX_KNOWN_MEMBERS = 2000;
 const hashes = new Map<string, Float64Array>();
 
-/** The places of a member's virtual nodes, sorted: they depend on its id alone, so they are computed once. */
+/**
+ * Returns the sorted positions of a member's virtual nodes. They depend only on its ID and weight, so they are cached.
+ */
 function hashesOf({ id, threads }: Pick<Member, "id" | "threads">): Float64Array {
   const count = VIRTUAL_NODES * weightOf({ threads });
   const name = `${count} ${id}`;
@@ -50,7 +52,7 @@ function hashesOf({ id, threads }: Pick<Member, "id" | "threads">): Float64Array
   return made;
 }
 
-/** The ring of some members; ties between points go to the lower id. */
+/** Builds a ring. Ties between points go to the lower ID. */
 export function buildRing(members: readonly Pick<Member, "id" | "threads">[]): Ring {
   const sorted = [...members].sort((left, right) => (left.id < right.id ? -1 : 1));
   const points = joined(sorted.map((member, index) => pointsOf(hashesOf(member), index)));
@@ -60,7 +62,7 @@ export function buildRing(members: readonly Pick<Member, "id" | "threads">[]): R
   );
 }
 
-/** Places on the ring in order, and of each the index of its member. */
+/** Sorted ring positions, with the member index of each. */
 interface RingPoints {
   readonly hashes: Float64Array;
   readonly owners: Uint32Array;
@@ -71,7 +73,7 @@ const pointsOf = (hashes: Float64Array, owner: number): RingPoints => ({
   owners: new Uint32Array(hashes.length).fill(owner),
 });
 
-/** Each member's points are sorted already, so they are merged, half with half: views change all the time. */
+/** Merges the members' sorted points pairwise, which is faster than sorting on every view change. */
 function joined(parts: readonly RingPoints[]): RingPoints {
   const [only = pointsOf(new Float64Array(), 0), ...others] = parts;
   if (others.length === 0) return only;
@@ -94,11 +96,11 @@ function mergePoints(left: RingPoints, right: RingPoints): RingPoints {
   return merged;
 }
 
-/** Places and members of all points, side by side in arrays: a walk passes hundreds of them, for each span of a job. */
+/** A ring stored in parallel typed arrays, because placing each span can visit hundreds of points. */
 class Points implements Ring {
   readonly members: readonly NodeId[];
   readonly #hashes: Float64Array;
-  /** Of each point, the index of its member. */
+  /** The member index of each point. */
   readonly #owners: Uint32Array;
 
   constructor({ hashes, owners }: RingPoints, members: readonly NodeId[]) {
@@ -147,11 +149,11 @@ class Points implements Ring {
 
 const rings = new WeakMap<View, Ring>();
 
-/** Views change far more often than who is placed in them: the rings of the last few memberships. */
+/** Size limit of the cache of rings. Most view changes leave the ring unchanged. */
 const MAX_KNOWN_RINGS = 64;
 const ringsByMembers = new Map<string, Ring>();
 
-/** The ring over a view's placed members, built once for each view, and once for all views that place the same. */
+/** Returns the ring of a view's live members, cached by view and by member set. */
 export function ringOf(view: View): Ring {
   const known = rings.get(view);
   if (known !== undefined) return known;

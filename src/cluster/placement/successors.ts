@@ -1,4 +1,4 @@
-/** Where a job lives: its ring successors keep its record, and the first of them computes its root. */
+/** A job's ring successors store its record, and the first successor computes its root. */
 
 import type { JobId, NodeId } from "../../base/ids.js";
 import { ringHash } from "../../base/ring-hash.js";
@@ -15,13 +15,13 @@ function idsOfAlive(view: View): ReadonlySet<NodeId> {
   return alive;
 }
 
-/** Jobs whose successors are kept of a view; their number only bounds memory, for a quiet cluster has one view for days. */
+/** Size limit of the per-view cache. A stable cluster can keep one view for days. */
 const MAX_KNOWN_JOBS = 4096;
 
-/** Every tick asks for those of each running job, and views last for many ticks. */
+/** Every tick looks up the successors of every running job, and a view lasts for many ticks. */
 const successorsIn = new WeakMap<View, Map<string, readonly NodeId[]>>();
 
-/** The `count` members that keep a job's record: the first alive ones in ring order from its id. */
+/** Returns the members that store a job's record: the first `count` alive members clockwise from its ID. */
 export function successorsOf(id: JobId, view: View, count: number): readonly NodeId[] {
   const ofView = successorsIn.get(view) ?? new Map<string, readonly NodeId[]>();
   successorsIn.set(view, ofView);
@@ -44,5 +44,8 @@ function findSuccessors(id: JobId, view: View, count: number): readonly NodeId[]
   return successors;
 }
 
-/** All alive members in ring order from the job's id. The root is computed by the first; the next take over in turn. */
+/**
+ * Returns all alive members clockwise from the job's ID. The first computes the root, and the others take over in
+ * order.
+ */
 export const rootRanks = (id: JobId, view: View): readonly NodeId[] => successorsOf(id, view, Number.POSITIVE_INFINITY);

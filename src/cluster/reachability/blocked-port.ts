@@ -1,24 +1,24 @@
-/** A port of a member that others cannot open connections to, as the member itself says once it has been told. */
+/** Ports that other members cannot connect to. The affected member publishes them in its own record. */
 
 import type { NodeId } from "../../base/ids.js";
 import { nameList } from "../../base/name-list.js";
 
-/** A peer-to-peer port is for news, a gRPC port for data. */
+/** The peer-to-peer port carries control messages, and the gRPC port carries data. */
 export type PortKind = "peer-to-peer" | "gRPC";
 
-/** What is wrong with a port, as one node found it. */
+/** A connection failure, as observed by one node. */
 export interface PortProblem {
   readonly port: PortKind;
-  /** `HOST:PORT`, as the member announces it. */
+  /** The advertised `HOST:PORT`. */
   readonly address: string;
-  /** Such as `timeout` or `refused`. */
+  /** For example, `timeout` or `refused`. */
   readonly why: string;
-  /** The host that the member's own connections come from, where that is another one than it announces. */
+  /** The source address of the member's connections, if it differs from the advertised host. */
   readonly cameFrom?: string;
 }
 
 export interface BlockedPort extends PortProblem {
-  /** Who cannot reach it, sorted. */
+  /** Sorted IDs of the members that cannot reach the port. */
   readonly from: readonly NodeId[];
 }
 
@@ -28,7 +28,7 @@ const problemText = ({ port, address, why, cameFrom }: PortProblem): string =>
 export const isSameProblem = (left: PortProblem | undefined, right: PortProblem | undefined): boolean =>
   left === right || (left !== undefined && right !== undefined && problemText(left) === problemText(right));
 
-/** One entry for each problem, with all who have it. */
+/** Groups identical problems. */
 export function blockedPorts(problems: ReadonlyMap<NodeId, PortProblem>): readonly BlockedPort[] {
   const found = new Map<string, BlockedPort>();
   for (const from of [...problems.keys()].sort()) {
@@ -41,8 +41,8 @@ export function blockedPorts(problems: ReadonlyMap<NodeId, PortProblem>): readon
 }
 
 /**
- * `web-1 and web-2 cannot reach 10.0.0.7:7401 (gRPC, timeout): is it blocked?`, or how to announce another address; `members` are
- * for the names.
+ * Describes a problem, as in `web-1 and web-2 cannot reach 10.0.0.7:7401 (gRPC, timeout): is it blocked?`. `members`
+ * supplies the names.
  */
 export function blockedText(
   { port, address, why, from, cameFrom }: BlockedPort,

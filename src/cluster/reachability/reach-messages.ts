@@ -1,17 +1,17 @@
-/** What members tell each other of ports that they cannot reach, as JSON. Whatever does not decode is ignored. */
+/** Messages about unreachable ports, encoded as JSON. Invalid messages are ignored. */
 
 import type { NodeId } from "../../base/ids.js";
 import { decodeJson, encodeJson } from "../../base/json-bytes.js";
 import type { PortKind, PortProblem } from "./blocked-port.js";
 
 export type ReachMessage =
-  /** The sender cannot reach `target`: is it alone with that? */
+  /** The sender cannot reach `target` and asks the receiver to try. */
   | { readonly kind: "try"; readonly target: NodeId }
-  /** The sender can reach `target`, of which the receiver asked. */
+  /** Reply to `try`: the sender can reach `target`. */
   | { readonly kind: "reaches"; readonly target: NodeId }
-  /** The sender cannot open connections to the receiver. Said again as long as that is so. */
+  /** The sender cannot connect to the receiver. Repeated while the problem lasts. */
   | ({ readonly kind: "unreached" } & PortProblem)
-  /** It can again. */
+  /** The sender can connect to the receiver again. */
   | { readonly kind: "reached" };
 
 const MAX_BYTES = 4096;
@@ -29,7 +29,7 @@ const isProblem = ({ port, address, why, cameFrom }: Fields): boolean =>
   isText(why) &&
   (cameFrom === undefined || isText(cameFrom));
 
-/** A kind without a check does not compile. */
+/** The mapped type forces a validator for every kind. */
 const CHECKS: { readonly [kind in ReachMessage["kind"]]: (message: Fields) => boolean } = {
   try: ({ target }) => isText(target),
   reaches: ({ target }) => isText(target),
@@ -57,7 +57,7 @@ export function decodeReachMessage(bytes: Uint8Array): ReachMessage | undefined 
 const MAX_PORTS = 64;
 const MAX_TELLERS = 4096;
 
-/** The ports that a member's account names. */
+/** Validates the `blocked` field of a member record. */
 export const areBlockedPorts = (value: unknown): boolean =>
   Array.isArray(value) &&
   value.length <= MAX_PORTS &&

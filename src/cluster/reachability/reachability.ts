@@ -1,10 +1,11 @@
 /**
- * Whether members can open new connections to each other's ports. A firewall may stop new connections and let open ones pass:
- * SWIM then takes a member for alive that nobody can ask for data.
+ * Checks that members can open new connections to each other. A firewall may block new connections but keep established
+ * ones, so SWIM can report a member as alive although no node can pull data from it.
  *
- * Each node checks one member in each `reachIntervalMs`, and at once newcomers and those that did not answer a call. What fails is
- * tried again, and by two others, who say so if they get through: clients go on with them.
- * Whoever fails twice tells the member, again and again until it gets through; the member says so in its own account.
+ * Each node checks one member per `reachIntervalMs`. It checks new members, and members that missed a call,
+ * immediately. After a failure it retries and asks two other members to try; clients are redirected to one that
+ * succeeds. After a second failure it notifies the member until the port is reachable, and the member publishes the
+ * problem in its record.
  */
 
 import type { NodeId } from "../../base/ids.js";
@@ -17,24 +18,24 @@ import type { ReachMessage } from "./reach-messages.js";
 export type ReachInput =
   | { readonly kind: "view"; readonly view: View }
   | { readonly kind: "tick" }
-  /** A call to the member did not get through. */
+  /** A call to the member failed to connect. */
   | { readonly kind: "missed"; readonly member: NodeId }
-  /** A check has ended; without `problem` the member was reached. */
+  /** A check finished. `problem` is undefined on success. */
   | { readonly kind: "checked"; readonly member: NodeId; readonly problem: PortProblem | undefined }
   | { readonly kind: "message"; readonly from: NodeId; readonly message: ReachMessage };
 
 export type ReachEffect =
-  /** Open new connections to the member's ports, and say how it went. */
+  /** Open new connections to the member's ports and report the outcome. */
   | { readonly kind: "check"; readonly member: Member }
   | { readonly kind: "send"; readonly to: NodeId; readonly message: ReachMessage }
-  /** What this node is to say of its own ports from now on. */
+  /** Publish this list of this node's blocked ports. */
   | { readonly kind: "blocked"; readonly ports: readonly BlockedPort[] };
 
 interface Failure {
   problem: PortProblem;
   retryAtMs: number;
   isTold: boolean;
-  /** Another member that can reach it. */
+  /** Another member that can connect. */
   reachedBy?: NodeId;
 }
 
@@ -43,25 +44,25 @@ interface Complaint {
   readonly atMs: number;
 }
 
-/** Members that are asked to try what failed here. */
+/** Number of members asked to repeat a failed check. */
 const HELPERS = 2;
-/** Members that check a newcomer as soon as they hear of it, about. */
+/** Approximate number of members that check a new member immediately. */
 const GREETERS = 8;
-/** A complaint that was not repeated for so many intervals is no longer true, or its sender is gone. */
+/** A complaint expires if it is not repeated within this many intervals. */
 const COMPLAINT_INTERVALS = 4;
 
 export class Reachability {
   readonly #protocol: Protocol;
   readonly #members = new Map<NodeId, Member>();
   readonly #self: NodeId;
-  /** Members that this node could not reach. */
+  /** Members that this node cannot reach. */
   readonly #failures = new Map<NodeId, Failure>();
-  /** Members that could not reach this node. */
+  /** Members that cannot reach this node. */
   readonly #complaints = new Map<NodeId, Complaint>();
   readonly #underWay = new Set<NodeId>();
-  /** Members to be checked next, one a tick. */
+  /** Members queued for a check, one per tick. */
   readonly #next = new Set<NodeId>();
-  /** Members that others could not reach, and who asked this node to try: it need ask nobody else. */
+  /** For each member checked on request, the nodes that asked. These checks are not delegated further. */
   readonly #askedAbout = new Map<NodeId, Set<NodeId>>();
   #turns: NodeId[] = [];
   #checkedAtMs: number | undefined;
@@ -72,7 +73,10 @@ export class Reachability {
     this.#protocol = protocol;
   }
 
-  /** `nowMs` is monotonic, `random` a fresh number in [0, 1). The effects are to be carried out in order. */
+  /**
+   * Handles one input and returns effects to apply in order. `nowMs` is monotonic, and `random` is a fresh number in
+   * [0, 1).
+   */
   step(nowMs: number, random: number, input: ReachInput): readonly ReachEffect[] {
     this.#effects = [];
     switch (input.kind) {
@@ -108,7 +112,7 @@ export class Reachability {
     for (const id of this.#failures.keys()) if (!this.#members.has(id)) this.#failures.delete(id);
   }
 
-  /** Whether this node is one of the few that check a newcomer at once. */
+  /** Tests whether this node is one of the few that check a new member immediately. */
   #isChosenFor(newcomer: NodeId, members: number): boolean {
     return ringHash(`${this.#self}#${newcomer}`) % members < GREETERS;
   }
@@ -130,7 +134,7 @@ export class Reachability {
     for (const [from, { atMs }] of this.#complaints) if (atMs < oldestMs) this.#withdraw(from);
   }
 
-  /** Everyone has its turn, then all again in another order. */
+  /** Returns the next member in round-robin order, reshuffling after every round. */
   #nextTurn(random: number): NodeId | undefined {
     this.#turns = this.#turns.filter((id) => this.#members.has(id));
     if (this.#turns.length === 0) this.#turns = this.#shuffled(random);
@@ -173,7 +177,7 @@ export class Reachability {
     this.#effects.push({ kind: "send", to, message });
   }
 
-  /** Another member that reaches one which this node cannot reach, as far as is known. */
+  /** Returns a member that is known to reach one that this node cannot. */
   reacherOf(id: NodeId): Member | undefined {
     const { reachedBy } = this.#failures.get(id) ?? {};
     const { blocked = [] } = this.#members.get(id) ?? {};
