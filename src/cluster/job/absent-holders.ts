@@ -1,6 +1,6 @@
 /**
- * Whether a submit that lacks holders waits for them. Members that were stopped in order are expected back; one that is
- * silent may be stopping, and is known to be dead or away soon.
+ * Decides whether a submission waits for missing holders. Members that shut down gracefully are expected back. A silent
+ * member may be shutting down, and will soon be known to be dead or away.
  */
 
 import type { NodeId } from "../../base/ids.js";
@@ -16,7 +16,7 @@ export class AbsentHolders {
   readonly #protocol: Protocol;
   readonly #submit: Submit;
   readonly #sinceMs: number;
-  /** Until when all that were missing were known to be away; then the silence of others begins to count. */
+  /** The last time at which every missing member was away. The timeout for silent members starts then. */
   #awayUntilMs: number;
   #triedAtMs: number;
   #groups: Groups | undefined;
@@ -29,24 +29,24 @@ export class AbsentHolders {
     this.#triedAtMs = nowMs;
   }
 
-  /** Whether the submit waits now and is not planned. */
+  /** Whether the submission is waiting instead of being planned. */
   get isWaiting(): boolean {
     return this.#groups !== undefined;
   }
 
-  /** Whether the submitter wants missing members waited for that nobody expects. */
+  /** Tests whether the client's explicit wait for missing members is still in effect. */
   isPatient(nowMs: number): boolean {
     return nowMs - this.#sinceMs < (this.#submit.patience?.waitMs ?? 0);
   }
 
-  /** A plan lacks one member of each group; says whether to wait for them. */
+  /** Records that planning needs one member of each group. Returns true if the submission should wait. */
   miss(nowMs: number, groups: Groups, view: View): boolean {
     this.#triedAtMs = nowMs;
     this.#groups = this.#isWorthIt(nowMs, groups, view) ? groups : undefined;
     return this.isWaiting;
   }
 
-  /** Whether to plan again: everybody may be there, or the time is over. */
+  /** Returns true if it is time to plan again, because the holders may be back or the wait has timed out. */
   isOver(nowMs: number, view: View): boolean {
     const groups = this.#groups;
     if (groups === undefined) return false;

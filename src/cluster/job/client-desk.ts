@@ -1,4 +1,4 @@
-/** The clients who ask this node about jobs, those it knows and those it has to look up. */
+/** Handles status, watch, result and cancel requests, looking up jobs that this node does not have. */
 
 import type { JobId, NodeId } from "../../base/ids.js";
 import { isRunning, type JobEntry } from "./job-entry.js";
@@ -15,7 +15,7 @@ export interface Question {
 export class ClientDesk {
   readonly #table: JobTable;
   readonly #lookups: Lookups;
-  /** Clients whose job is being looked up. */
+  /** Requests waiting for a lookup. */
   readonly #waiting = new Map<JobId, readonly Question[]>();
 
   constructor(table: JobTable, lookups: Lookups) {
@@ -37,13 +37,13 @@ export class ClientDesk {
     this.#table.effects.push(...this.#lookups.start(id, "everyone", this.#table.view, nowMs));
   }
 
-  /** A lookup has found the job. */
+  /** Answers the waiting requests after a successful lookup. */
   found(nowMs: number, entry: JobEntry): void {
     const questions = this.#take(entry.id);
     for (const question of questions) this.#answer(nowMs, entry, question);
   }
 
-  /** Nobody who answered knows the job; `silent` may. */
+  /** Fails the waiting requests. The members in `silent` did not answer and might have the job. */
   notFound(id: JobId, silent: readonly NodeId[]): void {
     for (const { caller, wish } of this.#take(id)) {
       const nothing = { caller, status: undefined, silent };

@@ -1,26 +1,26 @@
 /**
- * Copies of records that are on their way to peers. No peer is sent so much at once that everything else between the two would
- * wait for it; what is not answered is sent again the later, the more is on its way before it; and whoever has no room is asked
- * again the later, the longer that lasts.
+ * Flow control for replicating job records. It limits the bytes in flight per peer so that other traffic is not
+ * blocked, extends the retry timeout as the queue grows, and backs off exponentially from a peer that cannot store
+ * replicas.
  */
 
 import type { JobId, NodeId } from "../../base/ids.js";
 import type { Protocol } from "../protocol.js";
 
-/** What travels beside the result. */
+/** Estimated size of a record without its result. */
 const RECORD_BYTES = 2048;
-/** A copy with as much on its way as may be is given so many times the time of a lone one, more. */
+/** A full queue adds this many `replicateMs` intervals to the retry timeout. */
 const STRETCH = 4;
-/** No call lasts longer: what was not answered by then takes no room any more. */
+/** No call lasts longer than this, so older entries no longer count as in flight. */
 const FORGOTTEN_MS = 60_000;
-/** The longest that a peer which has no room is spared. */
+/** Maximum backoff from a peer that refuses replicas. */
 const MAX_PAUSE_MS = 60_000;
 
 export interface Copying {
   readonly id: JobId;
   readonly version: string;
   readonly resultBytes: number;
-  /** Somebody waits for the job, or for its end. */
+  /** A client is waiting for the job's acknowledgment or result. */
   readonly isUrgent: boolean;
 }
 
@@ -30,15 +30,15 @@ interface Sent {
   readonly sentAtMs: number;
 }
 
-/** Those to one peer, the one that was sent longest ago first. */
+/** Replicas in flight to one peer, oldest first. */
 interface Lane {
   readonly sent: Map<JobId, Sent>;
   bytes: number;
-  /** Some record did not find room. */
+  /** A record was held back because the queue was full. */
   isWanted: boolean;
 }
 
-/** A peer that did not take the last copy is sent only what somebody waits for, until then. */
+/** Until `untilMs`, a peer that refused the last replica gets only urgent ones. */
 interface Refusal {
   readonly pauseMs: number;
   readonly untilMs: number;
@@ -53,7 +53,7 @@ export class CopiesUnderWay {
     this.#protocol = protocol;
   }
 
-  /** Whether the record may be sent now; then it counts as under way. */
+  /** Returns true and counts the replica as in flight if it may be sent now. */
   begin(to: NodeId, { id, version, resultBytes, isUrgent }: Copying, nowMs: number): boolean {
     if (!isUrgent && nowMs < (this.#refusals.get(to)?.untilMs ?? 0)) return false;
     const lane = this.#lanes.get(to) ?? { sent: new Map<JobId, Sent>(), bytes: 0, isWanted: false };
@@ -64,7 +64,7 @@ export class CopiesUnderWay {
     remove(lane, id);
     const bytes = resultBytes + RECORD_BYTES;
     const isOneTooMany = !isUrgent && lane.sent.size >= this.#protocol.resendsAtOnce;
-    // What comes on top does not count: a large one would wait for as long as small ones keep coming.
+    // Ignore the new record's own size. Otherwise a stream of small records could starve a large one.
     if (isOneTooMany || lane.bytes >= this.#protocol.copiesBytes) {
       lane.isWanted = true;
       return false;
@@ -74,7 +74,7 @@ export class CopiesUnderWay {
     return true;
   }
 
-  /** The peer has answered, or cannot be reached. Whether another record has waited for the room. */
+  /** Records a reply or a failed call. Returns true if another record is waiting to be sent. */
   end(to: NodeId, id: JobId, isTaken: boolean, nowMs: number): boolean {
     this.#heed(to, isTaken, nowMs);
     const lane = this.#lanes.get(to);
@@ -84,7 +84,7 @@ export class CopiesUnderWay {
     return isWanted;
   }
 
-  /** Members have come, perhaps with another disk. */
+  /** Clears all backoffs after a view change, since a member may have returned with a new disk. */
   forgive(): void {
     this.#refusals.clear();
   }

@@ -1,4 +1,4 @@
-/** Copies of job records as they come and go: those that peers want kept here, and what became of this node's own. */
+/** Handles replicas received from peers, and the outcomes of this node's own writes and replications. */
 
 import type { NodeId } from "../../base/ids.js";
 import { isTerminal } from "../../job/status.js";
@@ -16,14 +16,14 @@ export class CopyDesk {
     this.#table = table;
   }
 
-  /** A peer wants a copy kept here. */
+  /** Stores a replica for a peer. */
   replicate(nowMs: number, { caller, record }: Input<"replicate">): void {
     if (this.#table.refusesRetired(caller, record)) return;
     const entry = this.#table.adopt(nowMs, record);
     entry.kept = true;
     if (!livesOnIn(entry.record, record)) {
-      // It was planned otherwise, or ended otherwise, and that stands: whoever hands out what does not is to hear of it before
-      // it counts copies.
+      // The local record has a different plan or outcome and wins the merge. Notify the sender before it counts its
+      // replicas.
       const message = announcementOf(entry, this.#table.view);
       this.#table.effects.push({ kind: "confirm", caller, durable: "declined" }, { kind: "publish", message });
       this.#table.settle(nowMs, entry);
@@ -39,7 +39,7 @@ export class CopyDesk {
     this.#table.direct(nowMs, entry);
   }
 
-  /** The record is on this node's disk, or could not be written. */
+  /** Handles the outcome of a local write. */
   stored(nowMs: number, { jobId, version, durable }: Input<"stored">): void {
     const entry = this.#table.get(jobId);
     if (entry === undefined) return;
@@ -55,7 +55,7 @@ export class CopyDesk {
     this.#table.settle(nowMs, entry);
   }
 
-  /** A peer has answered about a copy that it was handed. */
+  /** Handles a peer's reply to a replica. */
   replicated(nowMs: number, { jobId, version, to, incarnation, durable }: Input<"replicated">): void {
     const entry = this.#table.get(jobId);
     if (entry !== undefined && typeof durable === "boolean" && version === recordVersion(entry.record)) {
@@ -72,7 +72,10 @@ export class CopyDesk {
   }
 }
 
-/** Whether keeping `record` keeps what `handed` is there for: the job itself, or its very end. */
+/**
+ * Tests whether storing `record` also makes `incoming` durable: the same manifest, or for a finished job the same
+ * outcome.
+ */
 const livesOnIn = (record: JobRecord, handed: JobRecord): boolean =>
   isTerminal(handed.state)
     ? recordVersion(record) === recordVersion(handed)

@@ -1,4 +1,4 @@
-/** What of a view decides where copies of records belong, and which of those that were confirmed still count. */
+/** The part of a view that determines where replicas belong and which confirmations are still valid. */
 
 import { lifeOf, type View } from "../member.js";
 import { isPlaced, weightOf } from "../placement/ring.js";
@@ -6,8 +6,8 @@ import { isPlaced, weightOf } from "../placement/ring.js";
 const places = new WeakMap<View, string>();
 
 /**
- * Equal for views that place copies alike: the same members on the ring, each in the same life and as alive. Busy members say
- * so all the time, and no record need be looked at for that.
+ * Returns a key that is equal for views with the same ring members, generations and states. It ignores `demoted`, which
+ * changes often and does not affect replicas.
  */
 export function copyPlacesOf(view: View): string {
   const known = places.get(view);

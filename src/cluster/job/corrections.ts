@@ -1,12 +1,12 @@
 /**
- * Ends that took the place of others. Their news is told again and again, ever more seldom: whoever was out of reach shows the
- * other one still, and has no reason to ask.
+ * Job outcomes that replaced an earlier outcome. They are announced repeatedly with backoff, because a node that was
+ * unreachable still shows the old outcome and has no reason to ask.
  */
 
 import type { JobId } from "../../base/ids.js";
 import type { Protocol } from "../protocol.js";
 
-/** A lost one is missed by nobody for longer. */
+/** Maximum backoff, which bounds how long a lost announcement goes unrepaired. */
 const MAX_PAUSE_MS = 600_000;
 
 interface Correction {
@@ -30,7 +30,7 @@ export class Corrections {
     this.#jobs.delete(id);
   }
 
-  /** Members have come that may not have heard. */
+  /** Resets the backoff after a view change, since new members may have missed the announcements. */
   hurry(nowMs: number): void {
     for (const id of this.#jobs.keys()) this.add(id, nowMs);
   }

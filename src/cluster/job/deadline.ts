@@ -1,4 +1,4 @@
-/** The end of a job whose deadline has passed: with what there was of the answer, or saying which files nobody could read. */
+/** Ends a job at its deadline, either with an incomplete result or with an error that names the unreadable files. */
 
 import { fileName, plannedShare } from "../../job/lacking.js";
 import { type Manifest, treeShapeOf } from "../../job/manifest.js";
@@ -11,13 +11,16 @@ import type { CoverAnswer } from "./job-events.js";
 import { failedRecord, incompleteRecord, type JobFailure, type JobRecord } from "./job-record.js";
 import { endedRecord } from "./skipped-record.js";
 
-/** What the root could gather, if anything, and the numbers of the files that it lacks. */
+/** The result that the root could assemble, if any, and the indexes of the missing files. */
 export interface Covered {
   readonly answer?: CoverAnswer | undefined;
   readonly missing: readonly number[];
 }
 
-/** The end that a whole answer has; INCOMPLETE with a part of one, FAILED when there is nothing or no part was wanted. */
+/**
+ * Returns the final record: the usual one if nothing is missing, INCOMPLETE if that is allowed and there is a result,
+ * or FAILED.
+ */
 export function coveredRecord(record: JobRecord, { answer, missing }: Covered, view: View): JobRecord {
   const { manifest } = record;
   if (answer !== undefined && missing.length === 0) return endedRecord(record, answer);
@@ -31,15 +34,15 @@ export function coveredRecord(record: JobRecord, { answer, missing }: Covered, v
   return incompleteRecord(record, { result, counters, coverage, missing, skipped });
 }
 
-/** Whether a member is there that computes the job at all: during an upgrade the last of them may go. */
+/** Tests whether any member can run the job. A rolling upgrade may remove the last one. */
 export const isComputable = ({ semanticsVersion }: Manifest, view: View): boolean =>
   view.members.some((member) => isPlaced(member) && computes(semanticsVersion)(member));
 
-/** Numbers of the files that no member is there to read. */
+/** Returns the indexes of the files that no live member can read. */
 export const unreadableFiles = (manifest: Manifest, view: View): readonly number[] =>
   placementOf(manifest, view).unreadableFiles();
 
-/** Names of the files whose only holder was taken out for good. */
+/** Returns the names of the files whose only holder was retired. */
 export function retiredFiles({ files }: Manifest, { members }: View): readonly string[] {
   const retired = new Set(members.filter(isRetired).map(({ id }) => id));
   if (retired.size === 0) return [];

@@ -1,6 +1,4 @@
-/**
- * Jobs that have ended: how long a node keeps them, how many, and what it remembers of those that it let go.
- */
+/** Retention of finished jobs: age and size limits, eviction and tombstones. */
 
 import { assert } from "../../base/assert.js";
 import type { JobId } from "../../base/ids.js";
@@ -8,12 +6,12 @@ import type { Protocol } from "../protocol.js";
 import type { JobEntry } from "./job-entry.js";
 import type { JobMemory } from "./job-memory.js";
 
-/** So many ended jobs are remembered by id alone, so that late hints do not bring them back. */
+/** Number of evicted job IDs to keep, so that late gossip does not resurrect those jobs. */
 const MAX_ENDED = 10_000;
-/** Of how many a tick looks whether their time is over: all have their turn within some ticks. */
+/** Jobs checked for expiry per tick, in round-robin order. */
 const LOOKED_AT_ONCE = 100;
 
-/** A job and what its result takes, by which it is counted until it goes. */
+/** A finished job and the result size charged to it. */
 interface Ended {
   readonly entry: JobEntry;
   readonly endedAtMs: number;
@@ -22,13 +20,13 @@ interface Ended {
 
 export class EndedJobs {
   readonly #protocol: Protocol;
-  /** Those that are kept, the oldest first. */
+  /** Retained jobs, oldest first. */
   readonly #kept: Ended[] = [];
   #keptBytes = 0;
-  /** Whose turn it is to be looked at. */
+  /** Cursor of the expiry check. */
   #next = 0;
   readonly #gone = new Set<JobId>();
-  /** Jobs that were kept for their time: their records, by manifest, are not taken again. */
+  /** Manifest digests of expired jobs. Replicas of these records are refused. */
   readonly #tombstones = new Map<JobId, string>();
   #rememberedAtMs: number | undefined;
   #isUnwritten = false;
@@ -37,7 +35,7 @@ export class EndedJobs {
     this.#protocol = protocol;
   }
 
-  /** What an earlier life of this node let go. */
+  /** Restores the persisted tombstones. */
   recall({ tombstones }: JobMemory): void {
     for (const [id, digest] of tombstones) this.#tombstones.set(id, digest);
   }
@@ -50,7 +48,7 @@ export class EndedJobs {
     return this.#tombstones.get(id) === manifestDigest;
   }
 
-  /** The job is known again. */
+  /** Records that an evicted job is known again. */
   returned(id: JobId): void {
     this.#gone.delete(id);
   }
@@ -66,7 +64,7 @@ export class EndedJobs {
     this.#isUnwritten = true;
   }
 
-  /** The job has ended, and is kept from now on; one that it was kept for before counts as kept for so long. */
+  /** Starts retaining a finished job. Time retained before a restart counts toward its age. */
   add(entry: JobEntry, nowMs: number): void {
     const endedAtMs = nowMs - entry.agedMs;
     const resultBytes = entry.record.result?.sizeBytes ?? 0;
@@ -75,7 +73,7 @@ export class EndedJobs {
     this.#keptBytes += resultBytes;
   }
 
-  /** It is not kept any longer, or has ended otherwise. */
+  /** Removes a job that was evicted or whose outcome changed. */
   remove(entry: JobEntry): void {
     const { endedAtMs } = entry;
     if (endedAtMs === undefined) return;
@@ -87,7 +85,7 @@ export class EndedJobs {
     this.#keptBytes -= removed.resultBytes;
   }
 
-  /** The first place behind all that ended until then. */
+  /** Returns the index after all jobs that ended at or before this time. */
   #placeAfter(endedAtMs: number): number {
     let low = 0;
     let high = this.#kept.length;
@@ -100,7 +98,7 @@ export class EndedJobs {
     return low;
   }
 
-  /** At most so many, the one that ended last first. */
+  /** Returns the most recently finished jobs, newest first. */
   youngest(most: number): readonly JobEntry[] {
     return this.#kept
       .slice(Math.max(0, this.#kept.length - most))
@@ -108,7 +106,7 @@ export class EndedJobs {
       .map(({ entry }) => entry);
   }
 
-  /** The oldest of the ended jobs that are more, or have more bytes of results, than a node keeps; never the youngest. */
+  /** Returns the oldest jobs that exceed the count or size limit. The newest job is always kept. */
   surplus(): readonly JobEntry[] {
     const { endedJobs, endedResultBytes } = this.#protocol;
     let jobs = this.#kept.length;
@@ -123,7 +121,10 @@ export class EndedJobs {
     return surplus;
   }
 
-  /** Of the next few in turn, those whose time is over: a day where they are kept, less where they were only fetched. */
+  /**
+   * Checks the next batch of jobs and returns the expired ones. Jobs that were only fetched expire sooner than stored
+   * ones.
+   */
   overdue(nowMs: number): readonly JobEntry[] {
     const { retentionMs, fetchedMs } = this.#protocol;
     const overdue: JobEntry[] = [];
@@ -138,7 +139,7 @@ export class EndedJobs {
     return overdue;
   }
 
-  /** What to write down, if it is time; `isLast` when this life ends. */
+  /** Returns the state to persist, if a write is due. `isLast` is true during shutdown. */
   memory(nowMs: number, isLast: boolean): JobMemory | undefined {
     this.#rememberedAtMs ??= nowMs;
     const isDue = nowMs - this.#rememberedAtMs >= this.#protocol.rememberAgesMs;

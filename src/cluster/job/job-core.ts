@@ -1,9 +1,9 @@
 /**
- * Jobs as one node sees them: their records, copies, roots, and the clients who ask. A state machine: inputs in, effects
- * out, no clock and no network. Every node runs the same; none is special to a job but by its place on the ring.
+ * The job state machine of one node: records, replicas, roots and client requests. It has no clock or network. Every
+ * node runs the same code, and its role in a job depends only on its position on the ring.
  *
- * This file gives each input to whom it concerns: `submit-desk` and `client-desk` serve clients, `copy-desk` sees to the
- * records, `job-news` to gossip; `job-table` has the jobs and what follows from each change of one.
+ * This file dispatches inputs. `submit-handler` and `client-handler` serve clients, `replica-handler` handles
+ * replication, `job-gossip` handles gossip, and `job-table` holds the jobs and reacts to their changes.
  */
 
 import type { JobId } from "../../base/ids.js";
@@ -26,9 +26,9 @@ import { SubmitDesk } from "./submit-desk.js";
 type Input<Kind extends JobInput["kind"]> = Extract<JobInput, { kind: Kind }>;
 
 export interface JobBacklog {
-  /** When the oldest running job was submitted, in milliseconds since 1970 UTC; undefined without one. */
+  /** Submission time of the oldest running job, as Unix milliseconds. Undefined if none is running. */
   readonly oldestSubmitMs: number | undefined;
-  /** Jobs that this node keeps, and that some node that should have a copy has not confirmed. */
+  /** Number of stored jobs with an unconfirmed replica. */
   readonly lackingCopies: number;
 }
 
@@ -57,7 +57,7 @@ export class JobCore {
     this.#news = new JobNews(this.#table, protocol);
   }
 
-  /** `nowMs` is monotonic. The effects are to be carried out in order. */
+  /** Handles one input and returns effects to apply in order. `nowMs` is monotonic. */
   step(nowMs: number, input: JobInput): readonly JobEffect[] {
     this.#table.effects = [];
     this.#take(nowMs, input);
@@ -68,24 +68,24 @@ export class JobCore {
     return this.#table.effects;
   }
 
-  /** Whether ticks are urgent; on an idle node of a cluster rare ones see to the copies. */
+  /** Whether frequent ticks are needed. An idle node needs only occasional ticks to repair replicas. */
   get isBusy(): boolean {
     return this.#submits.isBusy || this.#clients.isBusy || this.#table.isBusy;
   }
 
-  /** The record that other nodes may see; see {@link JobEntry.shown}. */
+  /** Returns the record that is visible to other nodes. See {@link JobEntry.shown}. */
   shownRecord(id: JobId): JobRecord | undefined {
     return this.#table.get(id)?.shown;
   }
 
-  /** The record that work follows. */
+  /** Returns the latest record, which drives the work. */
   workingRecord(id: JobId): JobRecord | undefined {
     return this.#table.get(id)?.record;
   }
 
   /**
-   * What a status that was given here speaks of. It may be another plan than the record that work follows has: a peer's end
-   * of the job is shown only later. Undefined where the job is not known, or is shown otherwise by now.
+   * Returns the manifest that a status refers to. It may differ from the working record's, because an outcome from a
+   * peer becomes visible later. Returns undefined if the job is unknown or the status is stale.
    */
   manifestOf({ id, manifestDigest }: JobStatus): Manifest | undefined {
     const shown = this.shownRecord(id);
@@ -97,24 +97,24 @@ export class JobCore {
     return this.#table.isNeeded;
   }
 
-  /** Whether nothing that this node keeps would be lost with it. */
+  /** Whether every record stored here is also replicated elsewhere. */
   get isHandedOver(): boolean {
     return this.#table.isHandedOver;
   }
 
-  /** Of the jobs that run, and the youngest of those that have ended. */
+  /** Returns the statuses of running and recently finished jobs. */
   statuses(): readonly JobStatus[] {
     return this.#table.listed().map((entry) => this.#table.statusOf(entry));
   }
 
-  /** How many jobs there are in each state; a state that no job is in may lack. */
+  /** Counts jobs by state. States without jobs may be absent. */
   countByState(): ReadonlyMap<JobState, number> {
     const counts = new Map<JobState, number>();
     for (const { shown } of this.#table.all()) counts.set(shown.state, (counts.get(shown.state) ?? 0) + 1);
     return counts;
   }
 
-  /** What an operator watches of the jobs that this node knows. */
+  /** Returns the figures for the backlog metrics. */
   backlog(): JobBacklog {
     const submitted = this.#table
       .active()
@@ -213,7 +213,7 @@ export class JobCore {
     }
   }
 
-  /** The next in ring order begin the roots that end here as soon as they hear of it; copies are not waited with. */
+  /** Hands off this node's roots to the next members on the ring, and replicates its records without delay. */
   #onLeave(nowMs: number): void {
     this.#table.isLeaving = true;
     for (const entry of this.#table.all()) {
@@ -224,7 +224,7 @@ export class JobCore {
     this.#table.remember(nowMs);
   }
 
-  /** The job is looked up, or this node's manifest made known: of two the lower digest stays. */
+  /** Looks up an unknown job, or announces the local manifest so that the two nodes converge. */
   #onWanted(nowMs: number, id: JobId): void {
     const entry = this.#table.get(id);
     if (entry === undefined) {
@@ -239,7 +239,7 @@ export class JobCore {
       this.#lookups.unanswered(jobId, from);
       return;
     }
-    // A straggler may still show as running what everyone else has let go: it must not begin anew.
+    // A lagging peer may still report an expired job as running. Do not restart it.
     if (outcome === undefined || this.#table.isRetired(outcome)) {
       this.#lookups.answered(jobId, from);
       return;
@@ -247,7 +247,7 @@ export class JobCore {
     this.#lookups.finish(jobId);
     const entry = this.#table.adopt(nowMs, outcome);
     this.#news.found(entry);
-    // What a peer shows has its copies already, so it may be shown here.
+    // A record that a peer shows is already replicated, so it can be shown here too.
     if (entry.record === outcome) entry.shown = outcome;
     this.#submits.found(nowMs, entry);
     this.#clients.found(nowMs, entry);
@@ -287,7 +287,7 @@ export class JobCore {
     this.#table.remember(nowMs);
   }
 
-  /** Whoever waits for a job that nobody seems to run asks its successors: the news of its end may have been lost. */
+  /** Polls the successors of a job whose root is silent, in case the announcement of its outcome was lost. */
   #refresh(nowMs: number, entry: JobEntry): void {
     const { refreshMs } = this.#protocol;
     if (!isRunning(entry) || nowMs - entry.beaconAtMs < refreshMs || nowMs - entry.refreshedAtMs < refreshMs) return;
@@ -296,15 +296,15 @@ export class JobCore {
   }
 
   /**
-   * At the deadline the root alone decides: the best answer there is, where that is allowed, or none. It bounds the waiting
-   * for what is missing, not the work: a job that advances has time. Where every file has a reader, only an attempt to
-   * gather all there is tells which of them nobody gives. Where nobody can be the root, everyone decides alike.
+   * Enforces the deadline, which limits time without progress rather than total run time. The root ends the job, with
+   * an incomplete result if that is allowed. If every file has a live holder, the root must try a cover to find out
+   * what is missing. If no member can be the root, every node fails the job identically.
    */
   #expire(nowMs: number, entry: JobEntry): void {
     if (!isRunning(entry)) return;
     const { manifest } = entry.record;
     const { deadlineMs, allowIncomplete } = manifest.request;
-    // What went with a retired member does not come back: only work that is under way is waited for.
+    // Files of a retired member never return, so wait only for work that is in progress.
     const isShort = entry.isOverdue || retiredFiles(manifest, this.#table.view).length > 0;
     const patienceMs = isShort ? Math.min(deadlineMs, this.#protocol.overdueMs) : deadlineMs;
     if (nowMs - entry.grownAtMs < patienceMs) return;

@@ -1,4 +1,4 @@
-/** What one node knows and remembers of one job. */
+/** One node's state for one job. */
 
 import type { Digest, JobId, NodeId } from "../../base/ids.js";
 import { isTerminal } from "../../job/status.js";
@@ -10,7 +10,7 @@ import type { Caller, ClientWish } from "./job-events.js";
 import { type AnnouncedCopy, type JobAnnouncement, newsOf } from "./job-messages.js";
 import { type JobRecord, jobIdOfRecord, recordVersion } from "./job-record.js";
 
-/** Where a durable copy is known to be: which version, and an incarnation of the life of the node that has it. */
+/** A durable replica: the record version, and the incarnation of the node that confirmed it. */
 export interface Copy {
   readonly version: string;
   readonly incarnation: number;
@@ -18,9 +18,9 @@ export interface Copy {
 
 export interface PendingSubmit {
   readonly caller: Caller;
-  /** Digest of what was asked for: the record may become that of another request under the same key. */
+  /** Digest of the request. A different request with the same key may replace the record. */
   readonly request: Digest;
-  /** Copies asked for with `--durability`; undefined without it. */
+  /** The value of `--durability`, if given. */
   readonly wanted: number | undefined;
   readonly sinceMs: number;
 }
@@ -28,50 +28,50 @@ export interface PendingSubmit {
 export interface WaitingClient {
   readonly caller: Caller;
   readonly wish: ClientWish;
-  /** The last status that a watcher was told, as text. */
+  /** The last status sent to a watcher, as JSON. */
   told: string;
 }
 
 export interface JobEntry {
   readonly id: JobId;
-  /** The join of everything seen. */
+  /** The lattice join of all versions seen. */
   record: JobRecord;
-  /** How many copies of it the submitter asked for: looked at with each tick, where reading the record anew is dear. */
+  /** The requested durability, cached because every tick needs it and decoding the record is expensive. */
   durability: number;
-  /** What clients and other nodes are shown: a terminal record only once it has its durable copies. */
+  /** The version visible to clients and peers. A terminal record becomes visible only once it is replicated. */
   shown: JobRecord;
-  /** Whether this node keeps the record on disk and sees to its copies; otherwise it only works for the job. */
+  /** Whether this node stores and replicates the record. Otherwise it only works on the job. */
   kept: boolean;
-  /** Whether the current version was made here: its maker sees to the copies first, those who got one only later. */
+  /** Whether the current version originated here. The originator replicates immediately; other nodes wait. */
   isMaker: boolean;
   readonly copies: Map<NodeId, Copy>;
-  /** Who said of the current version that it cannot keep it: its disk is full or broken. It is asked again all the same. */
+  /** Members that could not store the current version because of a full or broken disk. They are still retried. */
   readonly refusals: Set<NodeId>;
-  /** The places in which every successor has confirmed the current version: until either changes there is nothing to send. */
+  /** The replica placement key under which all successors confirmed the current version. */
   settledIn: string | undefined;
-  /** When the current version was last sent to a successor. */
+  /** When the current version was last sent to each successor. */
   readonly sentAtMs: Map<NodeId, number>;
-  /** When the job was first known here to have ended, and was shown so. */
+  /** When the terminal record became visible here. */
   endedAtMs: number | undefined;
-  /** The same in milliseconds since 1970 UTC, found out once: each conversion of clocks gives another millisecond. */
+  /** The same as Unix milliseconds, cached because each clock conversion can give a different value. */
   endedWallMs: number | undefined;
-  /** How long an earlier life of this node kept it after its end. */
+  /** How long the finished job was retained before this node restarted. */
   agedMs: number;
   doneBytes: number;
   doneSpans: number;
-  /** Who was last heard to compute the root. */
+  /** The node last reported to be computing the root. */
   root: NodeId | null;
-  /** When published coverage last grew, or the job became known. */
+  /** When the published coverage last increased, or when the job first became known. */
   grownAtMs: number;
-  /** When someone was last heard to run the job; -Infinity if never. */
+  /** When a beacon for the job last arrived, or -Infinity. */
   beaconAtMs: number;
   rootHere: boolean;
-  /** Known from the announcement of its plan: nobody has done much of it. */
+  /** The job was announced as new, so little work has been done on it. */
   isNew: boolean;
   working: boolean;
-  /** The deadline has passed, and the root here gathers what there is. */
+  /** The deadline has passed, and the local root is assembling a cover. */
   covering: boolean;
-  /** The deadline passed under types that were too narrow: what was waited for is not waited for as long again. */
+  /** The deadline passed before a restart with wider types, so the next wait is shorter. */
   isOverdue: boolean;
   refreshedAtMs: number;
   readonly submits: PendingSubmit[];
@@ -79,7 +79,7 @@ export interface JobEntry {
   readonly confirmations: { readonly caller: Caller; readonly version: string }[];
 }
 
-/** 0 without such a wish. */
+/** Returns the requested durability, or 0 if none was requested. */
 export const durabilityOf = (record: JobRecord): number => record.manifest.request.durability ?? 0;
 
 export function createEntry(record: JobRecord, nowMs: number): JobEntry {
@@ -115,8 +115,8 @@ export function createEntry(record: JobRecord, nowMs: number): JobEntry {
 }
 
 /**
- * Durable copies of the record's current version that this node knows of, its own included. What a node had in an earlier
- * life does not count: it may have lost its disk.
+ * Counts the known durable replicas of the current version, including the local one. Confirmations from a node's
+ * earlier generation do not count, because it may have lost its disk.
  */
 export function copiesOf(entry: JobEntry, view: View): number {
   const version = recordVersion(entry.record);
@@ -133,7 +133,7 @@ function isOfThisLife(node: NodeId, copy: Copy, view: View): boolean {
   return member !== undefined && lifeOf(member.incarnation) === lifeOf(copy.incarnation);
 }
 
-/** The news of a job's record as it is shown, with the copies of it that are known. */
+/** Returns the announcement of the visible record and its known replicas. */
 export function announcementOf({ id, shown, copies: known }: JobEntry, view: View): JobAnnouncement {
   const version = recordVersion(shown);
   const copies: AnnouncedCopy[] = [];
@@ -149,8 +149,8 @@ export const aliveMembers = (view: View): readonly Member[] =>
   view.members.filter((member) => member.state === "alive");
 
 /**
- * Copies that a record needs before it is acknowledged or shown as ended: two, or as many as there are members asked whose
- * disks take one. Where all refuse it is none: the job is answered all the same, and how many copies there are is shown.
+ * Returns the number of replicas required before a record is acknowledged or shown as finished: two, or fewer if fewer
+ * members can store one. If all refuse, the job still runs and its status reports zero replicas.
  */
 export function neededCopies(entry: JobEntry, view: View, protocol: Protocol): number {
   const asked = new Set([view.self, ...successorsOf(entry.id, view, copyTargets(entry, protocol))]);
@@ -158,16 +158,16 @@ export function neededCopies(entry: JobEntry, view: View, protocol: Protocol): n
   return Math.min(protocol.acknowledgeCopies, able);
 }
 
-/** The ring successors that should hold the record: K, or as many as the submitter asked copies for. */
+/** Returns the number of successors that should store the record. */
 export const copyTargets = (entry: JobEntry, protocol: Protocol): number =>
   Math.max(protocol.recordCopies, entry.durability);
 
 export const isRunning = (entry: JobEntry): boolean => !isTerminal(entry.record.state);
 
-/** Whether time alone may change something for those who ask or wait. */
+/** Tests whether the job needs ticks, because time alone can change what its clients see. */
 export const isRestless = (entry: JobEntry): boolean =>
   isRunning(entry) || entry.shown !== entry.record || entry.submits.length > 0;
 
-/** Whether some successor has not confirmed the current version. */
+/** Tests whether any successor has not confirmed the current version. */
 export const lacksCopies = (entry: JobEntry, view: View): boolean =>
   entry.kept && entry.settledIn !== copyPlacesOf(view);

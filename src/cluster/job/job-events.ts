@@ -1,4 +1,4 @@
-/** What goes into the job core and what comes out of it. */
+/** Inputs and effects of the job core. */
 
 import type { JobId, NodeId } from "../../base/ids.js";
 import type { Manifest } from "../../job/manifest.js";
@@ -11,12 +11,12 @@ import type { JobMemory } from "./job-memory.js";
 import type { JobMessage } from "./job-messages.js";
 import type { JobFailure, JobRecord, JobResult } from "./job-record.js";
 
-/** The driver's number for one call of a client, or of a peer that waits for a confirmation. */
+/** The driver's ID for a client call, or for a peer waiting for a confirmation. */
 export type Caller = number;
 
 export type JobInput =
   | { readonly kind: "view"; readonly view: View; readonly joined: boolean }
-  /** What the store held when the node started. */
+  /** Records restored from the store at startup. */
   | { readonly kind: "loaded"; readonly records: readonly JobRecord[]; readonly memory: JobMemory | undefined }
   | {
       readonly kind: "submit";
@@ -25,17 +25,17 @@ export type JobInput =
       readonly clientKey: string;
       readonly request: JobRequest;
       readonly patience?: Patience;
-      /** Unfinished jobs that the submitter may have at a time; `personJobs` of the protocol when absent. */
+      /** The submitter's limit on unfinished jobs. Defaults to the protocol's `personJobs`. */
       readonly maxJobs?: number;
     }
-  /** This node will stop: submits that wait for a member had better wait elsewhere. */
+  /** This node is about to stop. Submissions that are waiting for a member must move to another node. */
   | { readonly kind: "turn-away" }
   | { readonly kind: "planned"; readonly jobId: JobId; readonly outcome: Manifest | PlanRefusal }
   | { readonly kind: "ask"; readonly what: ClientWish; readonly caller: Caller; readonly jobId: JobId }
   | { readonly kind: "caller-gone"; readonly caller: Caller }
-  /** A peer pulls for a manifest of this job that is not the one known here. */
+  /** A peer pulled for a manifest of this job that differs from the local one. */
   | { readonly kind: "wanted"; readonly jobId: JobId }
-  /** A peer wants a copy kept here. */
+  /** A peer asks this node to store a replica. */
   | { readonly kind: "replicate"; readonly caller: Caller; readonly record: JobRecord }
   | {
       readonly kind: "fetched";
@@ -50,11 +50,11 @@ export type JobInput =
       readonly version: string;
       readonly to: NodeId;
       readonly incarnation: number;
-      /** `false`: the node cannot keep it. `declined`: it has no use for it, and says so in a message. */
+      /** `false`: the peer cannot store it. `declined`: the peer has a better version and announces it. */
       readonly durable: boolean | "declined" | "unreachable";
     }
   | { readonly kind: "message"; readonly from: NodeId; readonly message: JobMessage }
-  /** How far the root that runs here has come. */
+  /** Progress of the local root. */
   | { readonly kind: "progress"; readonly jobId: JobId; readonly doneBytes: number; readonly doneSpans: number }
   | {
       readonly kind: "root-done";
@@ -62,19 +62,19 @@ export type JobInput =
       readonly manifestDigest: string;
       readonly result: JobResult;
       readonly counters: ScanCounters;
-      /** What no process survived reading: the result lacks it. Absent when nothing. */
+      /** Ranges omitted because reading them crashes the reader. */
       readonly skipped?: readonly SkippedRange[];
     }
-  /** What there was of the answer when its deadline had passed; undefined when nothing. */
+  /** The result assembled after the deadline, if any. */
   | {
       readonly kind: "root-covered";
       readonly jobId: JobId;
       readonly manifestDigest: string;
       readonly answer: CoverAnswer | undefined;
-      /** Files of the manifest that some bytes of were not had. */
+      /** Indexes of the files that were not fully read. */
       readonly missing: readonly number[];
     }
-  /** Values did not fit the types of the manifest: any answer to it is void, and `wider` takes its place. */
+  /** Values did not fit the manifest's types. Its result is invalid, and the manifest `wider` replaces it. */
   | {
       readonly kind: "root-void";
       readonly jobId: JobId;
@@ -90,13 +90,17 @@ export type JobInput =
   | { readonly kind: "tick" }
   /** Deletes all finished jobs, as if their retention period had ended. */
   | { readonly kind: "delete-finished" }
-  /** This node goes: its roots are for others, and it takes nothing new. */
+  /** This node is shutting down. It gives up its roots and accepts no new work. */
   | { readonly kind: "leave" };
 
 /**
- * Why a request cannot become a job. `invalid-query` and `invalid-argument` are the client's to mend; `source-unknown`
- * and `no-files` name what was asked for; `holders-missing` names what is lacking and may pass later;
- * `reached-elsewhere`: this node alone cannot ask a holder; `forbidden`: the submitter may not read the source.
+ * The reason why a request cannot become a job.
+ *
+ * - `invalid-query`, `invalid-argument`: the client must fix the request.
+ * - `source-unknown`, `no-files`: the input does not exist.
+ * - `holders-missing`: holders are unavailable, and a retry may succeed.
+ * - `reached-elsewhere`: this node cannot reach a holder, but others can.
+ * - `forbidden`: the submitter may not read the source.
  */
 export interface PlanRefusal {
   readonly code:
@@ -109,47 +113,52 @@ export interface PlanRefusal {
     | "forbidden";
   readonly message: string;
   /**
-   * Members whose return would let the plan succeed: one of each group, and of an empty one a member that nobody knows.
-   * Absent where waiting is of no use.
+   * Planning can succeed once one member of each group returns. An empty group stands for an unknown member. Absent if
+   * waiting cannot help.
    */
   readonly absent?: readonly (readonly NodeId[])[];
-  /** `HOST:PORT` of the gRPC port where the same submit would succeed. Absent for none. */
+  /** gRPC `HOST:PORT` of a node where the same submission would succeed. */
   readonly elsewhere?: string;
 }
 
-/** How long a submit waits for members that are missing. */
+/** How long a submission waits for missing members. */
 export interface Patience {
-  /** For whoever is missing, also where an incomplete answer is allowed. By default only for members that are expected back. */
+  /**
+   * Wait this long for any missing member, even if an incomplete result is allowed. By default, only members that are
+   * expected back are awaited.
+   */
   readonly waitMs?: number;
-  /** The caller is gone after this. */
+  /** The caller's own timeout. */
   readonly atMostMs?: number;
 }
 
-/** `status`: the state now. `watch`: now and at each change. `result`: once it has ended. `cancel`: end it. */
+/**
+ * `status` returns the current status, `watch` streams changes, `result` waits for the end, and `cancel` ends the job.
+ */
 export type ClientWish = "status" | "watch" | "result" | "cancel";
 
 export interface CoverAnswer {
   readonly result: JobResult;
   readonly counters: ScanCounters;
-  /** Of the bytes that are done: what no process survived reading. Absent when nothing. */
+  /** Ranges within `doneBytes` that were omitted because reading them crashes the reader. */
   readonly skipped?: readonly SkippedRange[];
   readonly doneBytes: number;
 }
 
-/** `copies`: durable copies of the record when the answer was given. */
+/** `copies` is the number of durable replicas at the time of the reply. */
 export type SubmitOutcome =
   | { readonly kind: "acknowledged"; readonly copies: number }
   | { readonly kind: "key-conflict" | "not-joined" | "leaving" }
-  /** `jobs` are under way at this node, and `most` is what it takes. */
+  /** This node has `jobs` active jobs and allows `limit`. */
   | { readonly kind: "full"; readonly jobs: number; readonly most: number }
-  /** The submitter has these unfinished jobs, and may have `most` at a time. */
+  /** The submitter has these unfinished jobs and is allowed `limit`. */
   | { readonly kind: "too-many-jobs"; readonly name: string; readonly jobs: readonly JobId[]; readonly most: number }
-  /** The request's cap on its result, and the highest that this node takes. */
+  /** The requested result limit exceeds this node's maximum. */
   | { readonly kind: "result-cap"; readonly askedBytes: number; readonly mostBytes: number }
   | { readonly kind: "too-few-copies"; readonly copies: number; readonly wanted: number };
 
 export type JobEffect =
-  /** `isPatient`: what is missing is rather waited for than left out. */
+  /** `shouldWait`: report missing holders instead of omitting their files. */
   | {
       readonly kind: "plan";
       readonly jobId: JobId;
@@ -157,11 +166,11 @@ export type JobEffect =
       readonly request: JobRequest;
       readonly isPatient: boolean;
     }
-  /** The submit waits for these members. */
+  /** The submission is waiting for these members. */
   | { readonly kind: "waiting"; readonly callers: readonly Caller[]; readonly absent: readonly NodeId[] }
-  /** The record's time is over. */
+  /** Delete an expired record. */
   | { readonly kind: "delete"; readonly jobId: JobId }
-  /** To be written down for the node's next life. */
+  /** Persist the retention state for the next start. */
   | { readonly kind: "remember-jobs"; readonly memory: JobMemory }
   | { readonly kind: "store"; readonly jobId: JobId; readonly record: JobRecord; readonly version: string }
   | {
@@ -172,12 +181,12 @@ export type JobEffect =
       readonly record: JobRecord;
       readonly version: string;
     }
-  /** `record`: what came with the news. */
+  /** `record` is set if the announcement included it. */
   | { readonly kind: "fetch"; readonly from: NodeId; readonly jobId: JobId; readonly record?: string }
-  /** `record`: what everyone will need, to go with the news if it is small. */
+  /** `record` is attached to the message if it is small, since every node needs it. */
   | { readonly kind: "publish"; readonly message: JobMessage; readonly record?: JobRecord }
   | { readonly kind: "send"; readonly to: NodeId; readonly message: JobMessage }
-  /** The peer's copy is on disk here, or could not be written; `declined`: the job ended otherwise here, or is retired. */
+  /** Reports whether a peer's replica was stored. `declined`: the job has a different outcome here, or has expired. */
   | { readonly kind: "confirm"; readonly caller: Caller; readonly durable: boolean | "declined" }
   | {
       readonly kind: "submitted";
@@ -186,14 +195,14 @@ export type JobEffect =
       readonly outcome: SubmitOutcome;
     }
   | { readonly kind: "refuse-plan"; readonly callers: readonly Caller[]; readonly refusal: PlanRefusal }
-  /** Undefined when nobody who answered knows the job; `silent` names who did not answer and may. */
+  /** `status` is undefined if the job was not found. The members in `silent` did not answer and might have it. */
   | {
       readonly kind: "status";
       readonly caller: Caller;
       readonly status: JobStatus | undefined;
       readonly silent?: readonly NodeId[];
     }
-  /** The terminal record and its status; undefined as above. */
+  /** The terminal record and its status, or undefined as for `status`. */
   | {
       readonly kind: "ended";
       readonly caller: Caller;
@@ -201,7 +210,7 @@ export type JobEffect =
       readonly status: JobStatus | undefined;
       readonly silent?: readonly NodeId[];
     }
-  /** Work for the job: its root if `root`, and, of one that `isNew`, the spans that this node owns. */
+  /** Work on the job: compute its root if `root` is set, and start this node's spans if `isNew` is set. */
   | {
       readonly kind: "work";
       readonly jobId: JobId;
@@ -209,6 +218,6 @@ export type JobEffect =
       readonly root: boolean;
       readonly isNew: boolean;
     }
-  /** The deadline of the root here has passed: give the best answer that can be had now. */
+  /** The local root's deadline has passed. Assemble the best result available now. */
   | { readonly kind: "cover"; readonly jobId: JobId; readonly record: JobRecord }
   | { readonly kind: "rest"; readonly jobId: JobId };

@@ -1,25 +1,25 @@
 /**
- * What a node writes down of the jobs that have ended here, so that their day is a day of running and not one a start: how
- * long each was kept so far, and which were kept for their time already.
+ * The persisted retention state: the age of each finished job, and tombstones of expired jobs. It keeps a restart from
+ * resetting the retention period.
  */
 
 import type { JobId } from "../../base/ids.js";
 import { decodeJson, encodeJson } from "../../base/json-bytes.js";
 
-/** The store's name for it. */
+/** Key in the store. */
 export const JOB_MEMORY = "jobs";
 
 export interface JobMemory {
-  /** How long each ended job was kept, in milliseconds of running. */
+  /** How long each finished job has been retained, in milliseconds of uptime. */
   readonly ages: ReadonlyMap<JobId, number>;
-  /** The manifests of jobs that are not taken again, oldest first. */
+  /** Manifest digests of expired jobs, oldest first. */
   readonly tombstones: ReadonlyMap<JobId, string>;
 }
 
 export const encodeJobMemory = ({ ages, tombstones }: JobMemory): Uint8Array =>
   encodeJson({ ages: [...ages], tombstones: [...tombstones] });
 
-/** What is not well-formed, as another version may have written it, is left out. */
+/** Skips malformed entries, which another version may have written. */
 export function decodeJobMemory(bytes: Uint8Array): JobMemory {
   const { ages, tombstones } = fieldsOf(bytes);
   return {

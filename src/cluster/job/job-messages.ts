@@ -1,6 +1,6 @@
 /**
- * What nodes tell each other about jobs by gossip: hints. Whoever lacks what a hint speaks of fetches the record, unless that is small
- * and has come with the news.
+ * Gossip messages about jobs. They are only hints: a node fetches the record itself unless it is small enough to be
+ * included.
  */
 
 import type { JobId, NodeId } from "../../base/ids.js";
@@ -8,43 +8,43 @@ import { decodeJson, encodeJson } from "../../base/json-bytes.js";
 import { JOB_STATES, type JobState } from "../../job/status.js";
 import { type JobRecord, recordVersion } from "./job-record.js";
 
-/** A durable copy of the announced record, in this life of the node. */
+/** A durable replica of the announced record, valid for this generation of the node. */
 export interface AnnouncedCopy {
   readonly node: NodeId;
   readonly incarnation: number;
 }
 
-/** The sender has this job's record in this state. */
+/** The sender has the job's record in this state. */
 export interface JobAnnouncement {
   readonly kind: "announce";
   readonly jobId: JobId;
   readonly state: JobState;
   readonly manifestDigest: string;
-  /** Of the record: two jobs that ended alike may have other answers. */
+  /** The record version. Two records in the same state may have different results. */
   readonly version: string;
-  /** Those that the sender knows of: who holds a copy need not make the same ones again. */
+  /** Replicas known to the sender, so that receivers do not create them again. */
   readonly copies: readonly AnnouncedCopy[];
-  /** The job was planned a moment ago: whoever owns spans of it may start them. */
+  /** The job was just planned, so owners may start their spans. */
   readonly isNew?: true;
-  /** The record itself if it is small and new, as the driver encodes it: all will need it. */
+  /** The record as encoded by the driver, included if it is new and small. */
   readonly record?: string;
 }
 
 export interface BeaconEntry {
   readonly jobId: JobId;
   readonly manifestDigest: string;
-  /** Bytes and spans that the root has seen finished. */
+  /** Finished bytes and spans, as seen by the root. */
   readonly doneBytes: number;
   readonly doneSpans: number;
 }
 
-/** The sender computes these jobs' roots right now. */
+/** The sender is computing the roots of these jobs. */
 export interface Beacon {
   readonly kind: "beacon";
   readonly jobs: readonly BeaconEntry[];
 }
 
-/** The sender kept this job for its time, and will not take it again: whoever still has it may let it go. */
+/** The job has expired on the sender, which refuses further replicas. Receivers may drop it too. */
 export interface Retirement {
   readonly kind: "retired";
   readonly jobId: JobId;
@@ -53,12 +53,12 @@ export interface Retirement {
 
 export type JobMessage = JobAnnouncement | Beacon | Retirement;
 
-/** So many entries keep a beacon under the gossip cap of 64 KiB. */
+/** Keeps a beacon under the gossip limit of 64 KiB. */
 export const MAX_BEACON_JOBS = 300;
-/** Copies that one announcement names. */
+/** Maximum replicas listed in one announcement. */
 const MAX_COPIES = 64;
 
-/** The news of a record, with the copies of it that are known. */
+/** Builds the announcement of a record and its known replicas. */
 export const newsOf = (jobId: JobId, record: JobRecord, copies: readonly AnnouncedCopy[] = []): JobAnnouncement => ({
   kind: "announce",
   jobId,
@@ -70,7 +70,7 @@ export const newsOf = (jobId: JobId, record: JobRecord, copies: readonly Announc
 
 export const encodeJobMessage = (message: JobMessage): Uint8Array => encodeJson(message);
 
-/** Undefined for anything that is not a well-formed message. */
+/** Returns undefined for a malformed message. */
 export function decodeJobMessage(bytes: Uint8Array): JobMessage | undefined {
   try {
     const message = decodeJson(bytes) as (Partial<JobMessage> & object) | null;
@@ -83,7 +83,7 @@ export function decodeJobMessage(bytes: Uint8Array): JobMessage | undefined {
   }
 }
 
-/** One beacon a second for all the jobs of a node, in as many messages as the cap asks for. */
+/** Splits a node's beacon entries into messages that fit the gossip limit. */
 export function beaconsOf(jobs: readonly BeaconEntry[]): readonly Beacon[] {
   const beacons: Beacon[] = [];
   for (let first = 0; first < jobs.length; first += MAX_BEACON_JOBS) {

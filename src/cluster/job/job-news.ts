@@ -1,6 +1,6 @@
 /**
- * What nodes tell each other of jobs by gossip, and how far the roots here have come. News is hints: whoever lacks what
- * a hint speaks of fetches the record, unless it has come with the news.
+ * Handles gossip about jobs, and publishes the progress of local roots. Gossip is only a hint: a node fetches a record
+ * that it lacks.
  */
 
 import type { JobId, NodeId } from "../../base/ids.js";
@@ -16,7 +16,7 @@ import type { JobTable } from "./job-table.js";
 export class JobNews {
   readonly #table: JobTable;
   readonly #protocol: Protocol;
-  /** Jobs that were announced as new, until their record is here. */
+  /** Jobs announced as new whose records have not arrived yet. */
   readonly #new = new Set<JobId>();
   #beaconAtMs = Number.NEGATIVE_INFINITY;
 
@@ -39,12 +39,12 @@ export class JobNews {
     }
   }
 
-  /** The record of a job has come from a peer. */
+  /** Called when a job's record arrives from a peer. */
   found(entry: JobEntry): void {
     if (this.#new.delete(entry.id)) entry.isNew = true;
   }
 
-  /** The root that `root` computes has come so far. */
+  /** Records the progress of the root on node `root`. */
   advance(nowMs: number, id: JobId, done: Pick<BeaconEntry, "doneBytes" | "doneSpans">, root: NodeId): void {
     const entry = this.#table.get(id);
     if (entry === undefined || !isRunning(entry)) return;
@@ -53,7 +53,8 @@ export class JobNews {
     const isGrown = done.doneBytes > entry.doneBytes || isAllScanned(entry);
     entry.doneBytes = Math.max(entry.doneBytes, done.doneBytes);
     entry.doneSpans = Math.max(entry.doneSpans, done.doneSpans);
-    // A root that is ill may take for ever: the next in rank begins another, which finds what is done.
+    // A degraded root may never finish. Ignore its progress, so that the next rank takes over and reuses the finished
+    // vertices.
     if (isGrown && !this.#isIll(root)) entry.grownAtMs = nowMs;
     this.#table.settle(nowMs, entry);
   }
@@ -63,7 +64,7 @@ export class JobNews {
     return root !== self && members.some(({ id, demoted }) => id === root && demoted === true);
   }
 
-  /** The coverage of the roots here, once a second. */
+  /** Publishes the coverage of the local roots once per `beaconMs`. */
   tick(nowMs: number): void {
     if (nowMs - this.#beaconAtMs < this.#protocol.beaconMs) return;
     const running = this.#table.rootsHere();
@@ -104,18 +105,18 @@ export class JobNews {
       entry.record.manifestDigest === message.manifestDigest &&
       compareStates(message.state, entry.record.state) < 0
     ) {
-      // A job may end in two ways on two nodes, as one that is cancelled while it completes: the later state stands. While it is
-      // not shown, there is nothing to tell; two nodes that told all the same would answer each other for ever.
+      // A job can have two outcomes, for example if it is canceled as it completes. The later state wins. Reply only
+      // once that state is visible, or two nodes could answer each other forever.
       if (!running && compareStates(message.state, entry.shown.state) < 0) this.#tell(from, entry);
       return;
     }
-    // An end that was shown here stays known: whoever asks again may otherwise be told by a peer that has not heard of it.
+    // Keep an outcome that was shown here. Otherwise a later request could get a stale answer from a peer.
     const concerned = entry.kept || entry.rootHere || entry.clients.length > 0 || isTerminal(entry.shown.state);
     if (running || concerned) this.#fetchFrom(from, message.jobId);
     else this.#table.drop(entry);
   }
 
-  /** Someone tells who has the version that is known here. */
+  /** Records the replicas that a peer reports for the local version. */
   #onCopies(nowMs: number, entry: JobEntry, { copies, version }: JobAnnouncement): void {
     for (const { node, incarnation } of copies) {
       if (node !== this.#table.view.self) entry.copies.set(node, { version, incarnation });
@@ -135,7 +136,7 @@ export class JobNews {
       return;
     }
     entry.beaconAtMs = nowMs;
-    // How far another plan has come says nothing of this one, which may have begun anew with wider types.
+    // Progress on another manifest does not apply: this one may have restarted with wider types.
     if (isSamePlan) this.advance(nowMs, heard.jobId, heard, from);
     this.#table.direct(nowMs, entry);
   }
@@ -151,8 +152,8 @@ export class JobNews {
 }
 
 /**
- * Then spans that are done tell how far merging is. Before, one root may see more of them done than another, though nobody
- * got on: of a vertex that a peer gathers it sees none.
+ * Once all bytes are scanned, finished spans measure merge progress. Before that, span counts are not comparable
+ * between roots, because a root sees no spans below a vertex that a peer merges.
  */
 function isAllScanned({ record, doneBytes }: JobEntry): boolean {
   const shape = treeShapeOf(record.manifest);

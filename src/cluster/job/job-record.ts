@@ -1,6 +1,6 @@
 /**
- * What the cluster keeps of a job: its manifest, how far it came, its result. Records merge as a lattice, so copies may
- * travel in any order, any number of times, and all holders end with the same one.
+ * The replicated record of a job: its manifest, state and result. Records form a lattice, so replicas converge
+ * regardless of delivery order and duplication.
  */
 
 import { digestOf } from "../../base/digest.js";
@@ -11,16 +11,16 @@ import { NO_COUNTERS, type ScanCounters } from "../../job/result.js";
 import { NOTHING_SKIPPED, type SkippedRange } from "../../job/skipped.js";
 import { JOB_STATES, type JobState } from "../../job/status.js";
 
-/** Why a job ended without an answer. `message` is what the client reads. */
+/** The reason why a job has no result. `message` is shown to the client. */
 export interface JobFailure {
   readonly code: "INPUT_CHANGED" | "INPUT_SKIPPED" | "DEADLINE" | "RESULT_TOO_LARGE" | "SCAN_FAILED" | "CANCELLED";
   readonly message: string;
 }
 
-/** An answer, encoded only when it leaves the process. */
+/** A result that is encoded only when it leaves the process. */
 export interface JobResult {
   encoded(): Uint8Array;
-  /** Of its encoding; 0 for one that has not been encoded, and is not to be for this. */
+  /** Encoded size, or 0 if the result stays in this process and is never encoded. */
   readonly sizeBytes: number;
 }
 
@@ -28,14 +28,14 @@ export interface JobRecord {
   readonly manifest: Manifest;
   readonly manifestDigest: Digest;
   readonly state: JobState;
-  /** Share of the manifest's bytes in the answer, 0 to 1. */
+  /** Fraction of the manifest's bytes covered by the result, from 0 to 1. */
   readonly coverage: number;
   readonly counters: ScanCounters;
   readonly failure: JobFailure | null;
   readonly result: JobResult | null;
-  /** Files of the manifest, by number, that an INCOMPLETE answer lacks some bytes of. */
+  /** Indexes of the files that an INCOMPLETE result does not fully cover. */
   readonly missing: readonly number[];
-  /** Ranges of the other files that it lacks because no process survived reading them. */
+  /** Ranges of other files that were omitted because reading them crashes the reader. */
   readonly skipped: readonly SkippedRange[];
 }
 
@@ -53,7 +53,10 @@ export const runningRecord = (manifest: Manifest): JobRecord => ({
   skipped: NOTHING_SKIPPED,
 });
 
-/** The end of a root that merged every byte its manifest names: COMPLETED, unless the plan itself lacked something. */
+/**
+ * Ends a job whose root covered the whole manifest. The state is COMPLETED unless input was already missing during
+ * planning.
+ */
 export const completedRecord = (record: JobRecord, result: JobResult, counters: ScanCounters): JobRecord => ({
   ...record,
   state: record.manifest.lacking === undefined ? "COMPLETED" : "INCOMPLETE",
@@ -62,7 +65,7 @@ export const completedRecord = (record: JobRecord, result: JobResult, counters: 
   result,
 });
 
-/** The best answer there was at the deadline. */
+/** Ends a job with the best result available at its deadline. */
 export const incompleteRecord = (
   record: JobRecord,
   answer: {
@@ -80,14 +83,19 @@ export const failedRecord = (record: JobRecord, failure: JobFailure): JobRecord 
   failure,
 });
 
-/** Positive where the left state is the later one. */
+/** Returns a positive number if `left` is the later state. */
 export const compareStates = (left: JobState, right: JobState): number =>
   JOB_STATES.indexOf(left) - JOB_STATES.indexOf(right);
 
 /**
- * The join of two records of one job: the later state wins. Between two INCOMPLETE ones the higher coverage; then the
- * manifest that lacks fewer parts, then the one whose types were widened more often, then the one with the lower digest; then,
- * for equal manifests, the lower content. A terminal state never gives way to an earlier one.
+ * Returns the lattice join of two records of one job. The winner has, in order of precedence:
+ *
+ * 1. the later state
+ * 2. the higher coverage, if both are INCOMPLETE
+ * 3. less missing input
+ * 4. more restarts
+ * 5. the lower manifest digest
+ * 6. the lower content digest
  */
 export function mergeRecords(left: JobRecord, right: JobRecord): JobRecord {
   if (left === right) return left;
@@ -110,7 +118,10 @@ const widenings = (record: JobRecord): number => record.manifest.widenings ?? 0;
 
 const contentDigests = new WeakMap<JobRecord, Digest>();
 
-/** Of the end of a job; empty before. A result that is not to be encoded never meets another. */
+/**
+ * Returns the digest of a job's outcome, or "" while it runs. A result that is never encoded is never compared with
+ * another.
+ */
 function contentDigest(record: JobRecord): Digest | "" {
   if (record.state === "RUNNING") return "";
   const known = contentDigests.get(record);
@@ -122,6 +133,6 @@ function contentDigest(record: JobRecord): Digest | "" {
   return digest;
 }
 
-/** Names the very record, so that copies of another one are told apart without comparing bytes. */
+/** Returns a string that identifies a record exactly, so that replicas can be compared without their bytes. */
 export const recordVersion = (record: JobRecord): string =>
   `${record.state}:${record.manifestDigest}:${contentDigest(record)}`;

@@ -1,4 +1,4 @@
-/** The entries of the jobs that one node knows, and which of them something is to be done for: with thousands, few are looked at. */
+/** All job entries of a node, with indexes of those that need attention, so that a tick does not visit thousands. */
 
 import type { JobId } from "../../base/ids.js";
 import type { View } from "../member.js";
@@ -6,11 +6,11 @@ import { isRestless, isRunning, type JobEntry, lacksCopies } from "./job-entry.j
 
 export class JobRegister {
   readonly #entries = new Map<JobId, JobEntry>();
-  /** Jobs that run, or whose end is not shown yet. */
+  /** Jobs that are running or whose outcome is not visible yet. */
   readonly #active = new Set<JobId>();
-  /** Jobs that a tick concerns: time alone may change them, or they have changed since the last one. */
+  /** Jobs for the next tick: they are time-dependent or have changed since the last tick. */
   readonly #awake = new Set<JobId>();
-  /** Jobs that some successor may lack the record of; those that were looked at longest ago first. */
+  /** Jobs that may be under-replicated, least recently checked first. */
   readonly #lacking = new Set<JobId>();
 
   get(id: JobId): JobEntry | undefined {
@@ -30,7 +30,7 @@ export class JobRegister {
     return [...this.#entries.values()];
   }
 
-  /** Those that run, or whose end is not shown yet. */
+  /** Returns the jobs that are running or whose outcome is not visible yet. */
   active(): readonly JobEntry[] {
     return this.#entriesOf(this.#active);
   }
@@ -39,7 +39,7 @@ export class JobRegister {
     return this.#active.size;
   }
 
-  /** Those that a tick is to look at. */
+  /** Returns the jobs that the next tick must visit. */
   awake(): readonly JobEntry[] {
     return this.#entriesOf(this.#awake);
   }
@@ -53,17 +53,17 @@ export class JobRegister {
     return entries;
   }
 
-  /** The next tick is to look at it. */
+  /** Schedules a job for the next tick. */
   wake(entry: JobEntry): void {
     this.#awake.add(entry.id);
   }
 
-  /** Ticks pass over what time alone does not change. */
+  /** Excludes a job from ticks unless it is time-dependent. */
   letSleep(entry: JobEntry): void {
     if (!isRestless(entry)) this.#awake.delete(entry.id);
   }
 
-  /** The entry has changed. */
+  /** Updates the indexes after an entry changed. */
   sort(entry: JobEntry, view: View): void {
     if (isRunning(entry) || entry.shown !== entry.record) this.#active.add(entry.id);
     else this.#active.delete(entry.id);
@@ -71,12 +71,12 @@ export class JobRegister {
     if (lacksCopies(entry, view)) this.#lacking.add(entry.id);
   }
 
-  /** Copies belong elsewhere now. */
+  /** Finds under-replicated jobs after the replica placement changed. */
   findLacking(view: View): void {
     for (const entry of this.#entries.values()) if (lacksCopies(entry, view)) this.#lacking.add(entry.id);
   }
 
-  /** The next few whose copies may be lacking. */
+  /** Returns the next jobs that may be under-replicated. */
   lacking(most: number): readonly JobEntry[] {
     const next: JobEntry[] = [];
     for (const id of this.#lacking) {

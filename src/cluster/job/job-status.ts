@@ -1,4 +1,4 @@
-/** A job's status as clients see it, put together from what this node knows. */
+/** Builds the status of a job from this node's state. */
 
 import type { JobId, NodeId } from "../../base/ids.js";
 import { isoTime } from "../../base/iso-time.js";
@@ -14,7 +14,7 @@ import type { View } from "../member.js";
 import { placementOf } from "../placement/placement.js";
 import { copiesOf, type JobEntry } from "./job-entry.js";
 
-/** Bytes that are done of the spans of each node, as the computation of a root here knows. */
+/** Returns the bytes scanned per node, as tracked by a local root. */
 export type DoneByNode = (id: JobId) => ReadonlyMap<NodeId, number>;
 
 export function statusOf(entry: JobEntry, view: View, doneByNode: DoneByNode): JobStatus {
@@ -63,7 +63,7 @@ export function statusOf(entry: JobEntry, view: View, doneByNode: DoneByNode): J
   };
 }
 
-/** Every node that owns spans, by name. */
+/** Returns the progress of every node that owns spans, sorted by name. */
 function progressByNode({ shown }: JobEntry, view: View, done: ReadonlyMap<NodeId, number>): readonly NodeProgress[] {
   const shape = treeShapeOf(shown.manifest);
   const placement = placementOf(shown.manifest, view);
@@ -95,7 +95,7 @@ function holdersOf({ files, lacking }: Manifest, unread: readonly number[], view
   return { holders: holdersTotal - absentHolders.length, holdersTotal, absentHolders };
 }
 
-/** Whoever could give the file, as far as this node remembers them. */
+/** Returns the names of a file's last known holders. */
 function holderNames({ source, node }: ManifestFile, { members }: View): string {
   const holders = members.filter(({ id, sources }) =>
     node === null ? sources.some(({ name, shared }) => shared && name === source) : id === node,

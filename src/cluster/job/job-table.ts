@@ -1,4 +1,7 @@
-/** The jobs that one node knows, and what follows from each change of one: copies, answers, work begun and ended. */
+/**
+ * The jobs known to one node, and the consequences of changing one: replication, replies, and starting or stopping
+ * work.
+ */
 
 import type { JobId, NodeId } from "../../base/ids.js";
 import type { Manifest } from "../../job/manifest.js";
@@ -29,19 +32,19 @@ import { ReadableRecords } from "./readable-records.js";
 import { isRootDue } from "./root-watch.js";
 import { settle } from "./settle.js";
 
-/** Jobs in one listing: of ten thousand nobody could read it, and it would hold up all else. */
+/** Maximum jobs per listing. A much longer list would be unreadable and would block the event loop. */
 const MAX_LISTED = 1000;
 
 export interface JobSurroundings {
-  /** Asked for the status of jobs whose root is computed here. */
+  /** Supplies the per-node progress of jobs with a local root. */
   readonly doneByNode: DoneByNode;
-  /** The record of a job that has ended as it is kept: where it has been encoded anyway, as its bytes. */
+  /** Compacts the record of a finished job to its encoded form, if it has one. */
   readonly pack: (record: JobRecord) => JobRecord;
-  /** Milliseconds since 1970 UTC of a moment of the monotonic clock that the inputs come with; now if it is undefined. */
+  /** Converts a monotonic time to Unix milliseconds. Undefined means now. */
   readonly wallMsAt: (atMs: number | undefined) => number;
 }
 
-/** Records whose copies are looked at when a peer has taken one, so that the next is on its way without waiting for a tick. */
+/** Records checked when a peer confirms a replica, so that the next one is sent without waiting for a tick. */
 const CHECKED_AT_AN_ANSWER = 4;
 
 export class JobTable {
@@ -56,11 +59,11 @@ export class JobTable {
   readonly #corrections: Corrections;
   view: View;
   joined: boolean;
-  /** When this node met the first member of its cluster; long ago for one that did not have to. */
+  /** When this node joined its cluster, or -Infinity if it did not have to join. */
   joinedAtMs = Number.NEGATIVE_INFINITY;
-  /** This node goes: it begins nothing, and whoever else has a job takes it on. */
+  /** This node is shutting down. It starts no work, and other nodes take over its jobs. */
   isLeaving = false;
-  /** What the methods below ask for, in order; whoever drives the table takes it away. */
+  /** Effects produced by the methods below, in order. The caller collects them. */
   effects: JobEffect[] = [];
 
   constructor(view: View, joined: boolean, protocol: Protocol, { doneByNode, pack, wallMsAt }: JobSurroundings) {
@@ -83,17 +86,17 @@ export class JobTable {
     return this.#register.all();
   }
 
-  /** Those that run, or whose end is not shown yet. */
+  /** Returns the jobs that are running or whose outcome is not visible yet. */
   active(): readonly JobEntry[] {
     return this.#register.active();
   }
 
-  /** Those that a tick is to look at. */
+  /** Returns the jobs that the next tick must visit. */
   awake(): readonly JobEntry[] {
     return this.#register.awake();
   }
 
-  /** Those that run or have just ended, then the youngest of the others. */
+  /** Returns the active jobs, followed by the most recently finished ones. */
   listed(): readonly JobEntry[] {
     const unsettled = this.all().filter((entry) => entry.endedAtMs === undefined);
     return [...unsettled, ...this.#ended.youngest(Math.max(0, MAX_LISTED - unsettled.length))];
@@ -103,12 +106,12 @@ export class JobTable {
     return this.activeJobs > 0;
   }
 
-  /** How many jobs run, or have not shown their end yet. */
+  /** Number of jobs that are running or whose outcome is not visible yet. */
   get activeJobs(): number {
     return this.#register.activeJobs;
   }
 
-  /** Whether everything that this node keeps has its copies at other nodes, or there is nobody to have them. */
+  /** Whether every stored record is replicated, or there is no other node to replicate to. */
   get isHandedOver(): boolean {
     if (!aliveMembers(this.view).some((member) => member.id !== this.view.self)) return true;
     return this.all().every((entry) => !lacksCopies(entry, this.view));
@@ -122,7 +125,7 @@ export class JobTable {
     );
   }
 
-  /** The running jobs whose root is computed here. */
+  /** Returns the running jobs with a local root. */
   rootsHere(): readonly JobEntry[] {
     return this.active().filter((entry) => entry.rootHere && isRunning(entry));
   }
@@ -137,7 +140,7 @@ export class JobTable {
     return statusOf(shown === entry.shown ? entry : { ...entry, shown }, this.view, this.#doneByNode);
   }
 
-  /** Starts, takes over and ends this node's work for a job. */
+  /** Starts, takes over or stops this node's work on a job. */
   direct(nowMs: number, entry: JobEntry): void {
     if (!isRunning(entry)) {
       if (entry.working) this.effects.push({ kind: "rest", jobId: entry.id });
@@ -172,7 +175,7 @@ export class JobTable {
     this.effects.push({ kind: "work", jobId: id, record, root: rootHere, isNew });
   }
 
-  /** Joins a record into what is known, which may be nothing. */
+  /** Merges a record into its entry, creating the entry if necessary. */
   adopt(nowMs: number, record: JobRecord): JobEntry {
     const id = jobIdOfRecord(record);
     const known = this.#register.get(id);
@@ -202,7 +205,7 @@ export class JobTable {
     if (entry.record.manifestDigest !== before.manifestDigest && isRunning(entry)) this.#supersede(nowMs, entry);
   }
 
-  /** Another manifest stays, of the other side of a split or with wider types: work starts over with it. */
+  /** Restarts the work because another manifest won, after a partition or a type widening. */
   #supersede(nowMs: number, entry: JobEntry): void {
     entry.grownAtMs = nowMs;
     if (entry.working) this.effects.push({ kind: "rest", jobId: entry.id });
@@ -213,7 +216,7 @@ export class JobTable {
     entry.doneSpans = 0;
   }
 
-  /** A new version of the record, made here: it is kept, copied and acted upon. */
+  /** Applies a record version that originated here, then stores and replicates it. */
   make(nowMs: number, entry: JobEntry, record: JobRecord): void {
     this.improve(nowMs, entry, record);
     entry.kept = true;
@@ -223,8 +226,8 @@ export class JobTable {
   }
 
   /**
-   * The job goes on under another plan, and its root stays here: whoever else has finished the plan before makes the very same
-   * one of it.
+   * Restarts a job with a new manifest and keeps the root here. Any other root that finishes the old manifest derives
+   * the same new one.
    */
   beginAnew(nowMs: number, entry: JobEntry, manifest: Manifest): void {
     entry.isOverdue ||= entry.covering;
@@ -244,7 +247,7 @@ export class JobTable {
     this.work(entry);
   }
 
-  /** Notices that a job has ended; from then on ticks pass it over, and it makes room for those that end later. */
+  /** Moves a finished job out of the tick loop and into retention, evicting older jobs if necessary. */
   age(nowMs: number, entry: JobEntry): void {
     this.#register.letSleep(entry);
     if (isRunning(entry) || entry.shown !== entry.record) {
@@ -257,7 +260,7 @@ export class JobTable {
     }
   }
 
-  /** Lets ended jobs go whose time is over, and those that were only fetched for a client when nobody asks again. */
+  /** Removes stored jobs whose retention has expired, and fetched jobs that are no longer requested. */
   retire(nowMs: number): void {
     for (const entry of this.#ended.overdue(nowMs)) {
       if (entry.kept) this.#retire(entry);
@@ -265,18 +268,21 @@ export class JobTable {
     }
   }
 
-  /** What an earlier life of this node knew of the jobs that had ended. */
+  /** Restores the persisted retention state. */
   recall(memory: JobMemory): void {
     this.#ended.recall(memory);
   }
 
-  /** Writes down what the next life needs to know of the jobs that have ended. */
+  /** Persists the retention state if a write is due. */
   remember(nowMs: number): void {
     const memory = this.#ended.memory(nowMs, this.isLeaving);
     if (memory !== undefined) this.effects.push({ kind: "remember-jobs", memory });
   }
 
-  /** A peer kept a job for its time. Nobody takes a copy any more: whoever waits for some, or for the end, is answered first. */
+  /**
+   * Handles a job that expired on a peer. No node accepts replicas of it any more, so waiting clients are answered
+   * first.
+   */
   onRetired(nowMs: number, { jobId, manifestDigest }: Retirement): void {
     const entry = this.#register.get(jobId);
     if (entry?.record.manifestDigest !== manifestDigest || isRunning(entry)) return;
@@ -285,17 +291,17 @@ export class JobTable {
     if (!isRestless(entry)) this.#retire(entry);
   }
 
-  /** A job runs, perhaps under a key that was used before. */
+  /** Records that a job has started, possibly under a key that was used before. */
   begun({ jobId, manifestDigest }: JobAnnouncement): void {
     if (!this.#ended.isBuried(jobId, manifestDigest)) this.#ended.returned(jobId);
   }
 
-  /** Whether the record was kept here for its time already. Another run under the same key is another record. */
+  /** Tests whether this record has expired here. Another run under the same key is a different record. */
   isRetired(record: JobRecord): boolean {
     return this.#ended.isBuried(jobIdOfRecord(record), record.manifestDigest);
   }
 
-  /** Says no to a copy of what was kept here for its time already, and tells whoever still has it. */
+  /** Declines a replica of an expired record and announces the expiry. Returns whether it did. */
   refusesRetired(caller: Caller, record: JobRecord): boolean {
     if (!this.isRetired(record)) return false;
     const jobId = jobIdOfRecord(record);
@@ -310,7 +316,7 @@ export class JobTable {
     this.#ended.bury(entry.id, entry.record.manifestDigest);
   }
 
-  /** Forgets a job and its record on disk; a later copy of it is taken again. */
+  /** Removes a job from memory and disk without a tombstone, so a later replica is accepted. */
   #letGo(entry: JobEntry): void {
     this.drop(entry);
     if (entry.kept) this.effects.push({ kind: "delete", jobId: entry.id });
@@ -335,7 +341,7 @@ export class JobTable {
     this.#register.sort(entry, this.view);
   }
 
-  /** The members are others, or in another state. Records that lie still are looked at only if their copies belong elsewhere. */
+  /** Applies a new view. Idle records are revisited only if the replica placement changed. */
   see(nowMs: number, view: View): void {
     const isMoved = copyPlacesOf(view) !== copyPlacesOf(this.view);
     this.view = view;
@@ -347,7 +353,7 @@ export class JobTable {
     this.checkCopies(nowMs);
   }
 
-  /** Tells of ends that are others than were known before, once they are shown. */
+  /** Announces changed outcomes once they are visible. */
   correct(nowMs: number): void {
     for (const id of this.#corrections.due(nowMs)) {
       const entry = this.#register.get(id);
@@ -357,12 +363,12 @@ export class JobTable {
     }
   }
 
-  /** Looks at the next few records whose copies may be lacking; the others have their turn at the next ticks. */
+  /** Checks the next batch of records that may be under-replicated. */
   checkCopies(nowMs: number, most = this.#protocol.recordsCheckedAtOnce): void {
     for (const entry of this.#register.lacking(most)) this.#settle(nowMs, entry);
   }
 
-  /** A peer has answered about a copy, or cannot be reached: there may be room for the next one. */
+  /** Handles a reply or failed call for a replica, which may free capacity for the next one. */
   answered(nowMs: number, by: NodeId, id: JobId, isTaken: boolean): void {
     if (this.#underWay.end(by, id, isTaken, nowMs)) this.checkCopies(nowMs, CHECKED_AT_AN_ANSWER);
   }

@@ -1,4 +1,4 @@
-/** Asking around for a job that this node does not know: its ring successors first, then everyone else. */
+/** Looks up unknown jobs, first at their ring successors and then at all other members. */
 
 import type { JobId, NodeId } from "../../base/ids.js";
 import type { View } from "../member.js";
@@ -7,20 +7,20 @@ import type { Protocol } from "../protocol.js";
 import { aliveMembers } from "./job-entry.js";
 import type { JobEffect } from "./job-events.js";
 
-/** How far to ask: a submit only needs the successors, a client's question everyone. */
+/** A submission checks only the successors. Other client requests check all members. */
 export type LookupReach = "successors" | "everyone";
 
-/** A lookup that found nothing, and who may know the job all the same. */
+/** A lookup that found nothing. */
 export interface VainLookup {
   readonly id: JobId;
-  /** Members that were asked and did not answer, and those that may be alive and could not be asked. */
+  /** Members that might have the job: those that did not answer, and suspects. */
   readonly silent: readonly NodeId[];
 }
 
 interface Lookup {
   reach: LookupReach;
   readonly asked: Set<NodeId>;
-  /** Those of the asked that said they do not know it. */
+  /** Members that replied that they do not have the job. */
   readonly answered: Set<NodeId>;
   readonly pending: Set<NodeId>;
   deadlineMs: number;
@@ -38,7 +38,7 @@ export class Lookups {
     return this.#open.has(id);
   }
 
-  /** Begins to ask, or widens what is under way. Nobody to ask: the next {@link expired} ends it. */
+  /** Starts a lookup, or widens one in progress. If there are no peers, the next {@link advance} ends it. */
   start(id: JobId, reach: LookupReach, view: View, nowMs: number): JobEffect[] {
     const open = this.#open.get(id);
     if (open !== undefined) {
@@ -51,23 +51,23 @@ export class Lookups {
     return this.#ask(id, lookup, successorsOf(id, view, this.#protocol.recordCopies), view);
   }
 
-  /** A peer does not know the job. */
+  /** Records that a peer does not have the job. */
   answered(id: JobId, from: NodeId): void {
     this.#open.get(id)?.answered.add(from);
     this.unanswered(id, from);
   }
 
-  /** A peer cannot be asked: nobody waits for it, and nobody knows what it would have said. */
+  /** Stops waiting for an unreachable peer, without counting that as a reply. */
   unanswered(id: JobId, from: NodeId): void {
     this.#open.get(id)?.pending.delete(from);
   }
 
-  /** Ends a lookup, found or not. */
+  /** Ends a lookup. */
   finish(id: JobId): void {
     this.#open.delete(id);
   }
 
-  /** Goes on with every lookup that has nobody left to wait for; returns those that ended without a record. */
+  /** Advances every lookup that is not waiting for a reply. Returns those that ended without a record. */
   advance(view: View, nowMs: number, effects: JobEffect[]): readonly VainLookup[] {
     const ended: VainLookup[] = [];
     for (const [id, lookup] of this.#open) {
@@ -94,7 +94,7 @@ export class Lookups {
   }
 }
 
-/** Nobody knows of a suspect whether it is gone. Of the dead the cluster does: what they alone knew is lost with them. */
+/** A suspect may still be alive and have the job. Dead members are excluded: a job known only to them is lost. */
 function silentOf({ asked, answered }: Lookup, view: View): readonly NodeId[] {
   const mayAnswer = view.members.filter(({ id, state }) => asked.has(id) || state === "suspect");
   return mayAnswer.map(({ id }) => id).filter((id) => id !== view.self && !answered.has(id));

@@ -1,7 +1,6 @@
 /**
- * How many unfinished jobs one person may have, so that a loop of heavy queries leaves room for those of others. It is looked at
- * twice. When a job is submitted, this node's own plans count. When it is planned, all jobs that run count, wherever they were
- * submitted: every node hears of them, and by then of the latest ends as well.
+ * Limits the unfinished jobs per user, so that one client cannot starve the others. The limit is checked twice: on
+ * submission, against the jobs being planned on this node, and after planning, against all running jobs in the cluster.
  */
 
 import type { JobId } from "../../base/ids.js";
@@ -14,8 +13,8 @@ interface KnownJob {
 }
 
 /**
- * Why a person who has some of these jobs gets no more; `personJobs` is for those whose certificate has no limit. Undefined for a
- * person with fewer jobs, and for the node's own user.
+ * Returns a refusal if the submitter has reached the limit. `personJobs` applies if the certificate sets no limit. The
+ * node's own user is exempt.
  */
 export function tooManyJobs(
   { request: { submitter }, maxJobs }: Pick<Extract<JobInput, { kind: "submit" }>, "request" | "maxJobs">,

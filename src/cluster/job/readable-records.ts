@@ -1,15 +1,17 @@
-/** Records of ended jobs are kept as bytes. Those asked for last stay readable: whoever asks for one mostly asks again. */
+/**
+ * Caches decoded records. Finished jobs are kept in encoded form, and clients tend to request the same one repeatedly.
+ */
 
 import type { JobRecord } from "./job-record.js";
 import { unpacked } from "./record-codec.js";
 
-/** Only bounds memory. */
+/** Size limit of the cache. */
 const MAX_READABLE = 16;
 
 export class ReadableRecords {
   readonly #readable = new Map<JobRecord, JobRecord>();
 
-  /** What there is in a record, as it is kept. */
+  /** Returns the decoded form of a record. */
   read(kept: JobRecord): JobRecord {
     const known = this.#readable.get(kept);
     if (known !== undefined) return known;

@@ -1,11 +1,11 @@
 /**
- * The bytes of a job record, in the store and between nodes:
+ * The encoding of a job record, in the store and between nodes:
  *
  *   0   4  magic "LJR2"
  *   4  16  first half of the SHA-256 of everything after it
- *  20   4  length of the header, little-endian
- *  24   h  header: JSON of everything but the result
- *  24+h    the encoded result; nothing when there is none
+ *  20   4  header length h, little-endian
+ *  24   h  header: JSON of everything except the result
+ *  24+h     the encoded result, if any
  */
 
 import { assert } from "../../base/assert.js";
@@ -23,7 +23,7 @@ const PREFIX_BYTES = 24;
 
 interface Header {
   readonly manifest: Manifest;
-  /** Absent in records of before it was written down. */
+  /** Absent in records written by older versions. */
   readonly manifestDigest?: Digest;
   readonly state: JobState;
   readonly coverage: number;
@@ -31,7 +31,7 @@ interface Header {
   readonly failure: JobFailure | null;
   readonly hasResult: boolean;
   readonly missing: readonly number[];
-  /** Absent when nothing was skipped. */
+  /** Absent if nothing was skipped. */
   readonly skipped?: readonly SkippedRange[];
 }
 
@@ -60,7 +60,7 @@ export function encodeRecord(record: JobRecord): Uint8Array {
   return bytes;
 }
 
-/** Undefined when the bytes are not a whole record: torn, flipped, or of another version. */
+/** Returns undefined if the record is truncated, corrupted or of another version. */
 export function decodeRecord(bytes: Uint8Array): JobRecord | undefined {
   if (bytes.length < PREFIX_BYTES) return undefined;
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
@@ -71,7 +71,7 @@ export function decodeRecord(bytes: Uint8Array): JobRecord | undefined {
   const header = parseHeader(bytes.subarray(PREFIX_BYTES, headerEnd));
   if (header === undefined) return undefined;
   const digest = manifestDigest(header.manifest, header.manifestDigest);
-  // A copy: what has come from a socket or the store may be a small part of a buffer, which it would keep in memory.
+  // Copy the result: a view into a socket or store buffer would keep that whole buffer alive.
   return recordOf(header, digest, new Uint8Array(bytes.subarray(headerEnd)));
 }
 
@@ -88,9 +88,8 @@ const recordOf = (header: Header, digest: Digest, result: Uint8Array): JobRecord
 });
 
 /**
- * A record as its bytes, and little more: what a node keeps of thousands of jobs that have ended takes a tenth of the memory
- * so. Each look at what is only in the bytes reads them anew; whoever looks at more than one thing takes the record
- * {@link unpacked}.
+ * A record held in encoded form, which takes a tenth of the memory. Most getters decode the header on every call, so
+ * use {@link unpacked} to read several fields.
  */
 class PackedRecord implements JobRecord {
   readonly bytes: Uint8Array;
@@ -140,7 +139,7 @@ class PackedRecord implements JobRecord {
   }
 }
 
-/** `bytes` are those of the record. */
+/** Compacts a record. `bytes` must be its encoding. */
 export const packed = (record: JobRecord, bytes: Uint8Array): JobRecord =>
   record instanceof PackedRecord ? record : new PackedRecord(record, bytes);
 

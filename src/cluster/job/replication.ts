@@ -1,7 +1,8 @@
 /**
- * Copies of job records: on this node's disk and at the current ring successors, and again wherever the current version
- * is not confirmed for the node's current life. Joins, lost messages and lost disks are all mended by the same repetition.
- * Whoever made the version sends it at once and tells the others who have it; they step in when that news does not come.
+ * Replicates a job record to the local disk and to the current ring successors, retrying until each has confirmed the
+ * current version in its current generation. The same retry repairs joins, lost messages and lost disks. The originator
+ * of a version sends it immediately and then announces the replicas; other nodes step in only if that announcement does
+ * not arrive.
  */
 
 import type { NodeId } from "../../base/ids.js";
@@ -43,7 +44,7 @@ export function replicationEffects(
   entry.settledIn = copyPlacesOf(view);
   if (!entry.isMaker) return effects;
   const message = announcementOf(entry, view);
-  // Only those who have a copy might make the same ones again.
+  // Only nodes that have a replica would repeat the replication.
   for (const to of targets) effects.push({ kind: "send", to, message });
   return effects;
 }
@@ -55,6 +56,6 @@ const copyingOf = (entry: JobEntry, version: string): Copying => ({
   isUrgent: isRestless(entry),
 });
 
-/** A node that came back may have lost its disk; this node's own copy is known first-hand, in any life. */
+/** A restarted peer may have lost its disk. The local replica is known directly, so its generation is irrelevant. */
 const incarnationOf = (id: NodeId, view: View): number =>
   id === view.self ? 0 : (view.members.find((member) => member.id === id)?.incarnation ?? 0);

@@ -1,7 +1,8 @@
 /**
- * The bytes of a result inside a job record: lines of JSON, the first with columns, counters and the number of rows, then a row
- * each. The results of a job's other queries are texts in the first line, which a node that knows of one query reads over. i64 and timestamp values are decimal text and the three non-finite doubles names, so that every value comes back as it
- * was. A table of millions of small values takes many times the memory of its bytes: whoever reads them makes one row at a time.
+ * The encoding of a result: JSON lines, with a header (columns, counters, row count) followed by one line per row.
+ * Results of additional queries are strings in the header, which older nodes ignore. To round-trip exactly, i64 and
+ * timestamp values are decimal strings, and non-finite doubles are names. Rows are decoded one at a time, because a
+ * decoded table takes many times the memory of its bytes.
  */
 
 import { decodeJson } from "../../base/json-bytes.js";
@@ -14,13 +15,13 @@ interface Header {
   readonly counters: ScanCounters;
   readonly rowCount: number;
   readonly groups?: number;
-  /** Each as `encodeResult` writes it. */
+  /** Each is encoded with `encodeResult`. */
   readonly also?: readonly string[];
 }
 
 const LINE_END = 0x0a;
 
-/** Text is encoded in pieces of about so many characters. */
+/** Approximate number of characters encoded at a time. */
 const PIECE_CHARACTERS = 64 * 1024;
 
 function* linesOf({ columns, counters, rows, groups, also }: AnswerTable): Iterable<string> {
@@ -38,7 +39,7 @@ function* linesOf({ columns, counters, rows, groups, also }: AnswerTable): Itera
 export const encodeResult = (table: AnswerTable): Uint8Array =>
   encodeWithin(table, Number.POSITIVE_INFINITY) ?? new Uint8Array();
 
-/** Undefined if there are more than `mostBytes`, of which no more are kept. */
+/** Returns undefined as soon as the encoding exceeds `maxBytes`. */
 export function encodeWithin(table: AnswerTable, mostBytes: number): Uint8Array | undefined {
   if (table instanceof EncodedTable) return table.bytes.length > mostBytes ? undefined : table.bytes;
   const pieces: Buffer[] = [];
@@ -58,7 +59,7 @@ export function encodeWithin(table: AnswerTable, mostBytes: number): Uint8Array 
   }
   encode();
   if (bytes > mostBytes) return undefined;
-  // Of its own: small buffers share one, which could not be handed to another thread.
+  // Allocate a dedicated buffer. Small Buffers share a pool, which cannot be transferred to another thread.
   const whole = new Uint8Array(bytes);
   let end = 0;
   for (const piece of pieces) {
@@ -68,7 +69,7 @@ export function encodeWithin(table: AnswerTable, mostBytes: number): Uint8Array 
   return whole;
 }
 
-/** Whether `encodeResult` would give more than `mostBytes`; keeps no row. */
+/** Tests whether the encoding would exceed `maxBytes`, without retaining any rows. */
 export function exceedsEncoded(table: AnswerTable, mostBytes: number): boolean {
   let bytes = 0;
   for (const line of linesOf(table)) {
@@ -81,12 +82,12 @@ export function exceedsEncoded(table: AnswerTable, mostBytes: number): boolean {
 export const tooLargeMessage = (mostBytes: number): string =>
   `the result has more than ${mostBytes} bytes, the cap; add LIMIT or raise --max-result`;
 
-/** Takes bytes from a record whose checksum held, or from a thread: they are what `encodeResult` wrote. */
+/** Decodes trusted output of `encodeResult`, from a record with a valid checksum or from a thread. */
 export function decodeResult(bytes: Uint8Array): AnswerTable {
   return bytes.includes(LINE_END) ? new EncodedTable(bytes) : decodeDocument(bytes);
 }
 
-/** A result of before rows had lines of their own: stores may have some for a day. */
+/** Decodes the older single-document format, which a store can still contain for a day after an upgrade. */
 function decodeDocument(bytes: Uint8Array): AnswerTable {
   const { columns, counters, rows } = decodeJson(bytes) as Header & { readonly rows: readonly (readonly Cell[])[] };
   const valuesOf = (row: readonly Cell[]): readonly Value[] =>

@@ -1,7 +1,8 @@
 /**
- * Who computes the root. The first alive member in ring order does, at once; the one of rank r does as well when published
- * coverage has not grown for r × 2 s. One who hears that another computes it, or cannot know because it has just joined,
- * counts one rank later. Two roots cost work and give the same answer; none would hang the job.
+ * Decides when a node computes a job's root. The first alive member in ring order starts immediately. The member of
+ * rank r also starts once coverage has not increased for r × 2 s. A node that sees another active root, or has only
+ * just joined, waits one rank longer. Two roots waste work but give the same result, whereas having none would hang the
+ * job.
  */
 
 import type { JobId } from "../../base/ids.js";
@@ -10,11 +11,11 @@ import { computes } from "../placement/ring.js";
 import { rootRanks } from "../placement/successors.js";
 import type { Protocol } from "../protocol.js";
 
-/** How long coverage may stand still before the member of this rank starts the root. */
+/** Returns how long coverage may stall before the member of this rank starts the root. */
 export const rootDelayMs = (rank: number, protocol: Protocol): number =>
   rank === 0 ? 0 : Math.min(rank * protocol.rankDelayMs, protocol.rankDelayMaxMs);
 
-/** What the watch looks at of a job. `semanticsVersion`: who computes another one has no rank. */
+/** Members with a different `semanticsVersion` have no rank. */
 interface Watched {
   readonly id: JobId;
   readonly isElsewhere: boolean;
@@ -22,8 +23,8 @@ interface Watched {
 }
 
 /**
- * Whether this node should start the root now. One that is not in its own ring, or has not joined yet and so sees only
- * itself, waits the longest; one of another semantics version never does.
+ * Tests whether this node should start the root now. A node that is not on its own ring, or has not joined yet, waits
+ * longest. A node with another semantics version never starts it.
  */
 export function isRootDue(
   { id, isElsewhere, semanticsVersion }: Watched,

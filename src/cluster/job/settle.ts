@@ -1,4 +1,7 @@
-/** What follows from an entry's state after each input: copies, acknowledgements, news for those who wait. */
+/**
+ * Derives the effects of an entry's state after each input: replication, acknowledgments and replies to waiting
+ * clients.
+ */
 
 import { requestDigest } from "../../job/request.js";
 import { isTerminal, type JobStatus } from "../../job/status.js";
@@ -29,7 +32,7 @@ export function settle(
   return effects;
 }
 
-/** A terminal record is shown once as many copies are durable as the loss of one disk asks for, or as disks take. */
+/** Makes a terminal record visible once it can survive the loss of one disk, or no more members can store it. */
 function show(entry: JobEntry, view: View, protocol: Protocol, effects: JobEffect[]): void {
   if (entry.shown === entry.record) return;
   if (!isRunning(entry) && copiesOf(entry, view) < neededCopies(entry, view, protocol)) return;
@@ -45,7 +48,7 @@ function acknowledge(entry: JobEntry, view: View, protocol: Protocol, nowMs: num
   const needed = neededCopies(entry, view, protocol);
   const request = requestDigest(entry.record.manifest.request);
   for (const submit of entry.submits.splice(0)) {
-    // Another node may have taken another request under the same key meanwhile, and its manifest be the one that stays.
+    // Another node may have accepted a different request under the same key, and its manifest may have won.
     const outcome =
       submit.request === request
         ? outcomeOf(submit, copies, needed, protocol, nowMs)
@@ -55,7 +58,7 @@ function acknowledge(entry: JobEntry, view: View, protocol: Protocol, nowMs: num
   }
 }
 
-/** Undefined while it waits for more copies. */
+/** Returns undefined while the submission waits for more replicas. */
 function outcomeOf(
   { wanted, sinceMs }: PendingSubmit,
   copies: number,
@@ -69,7 +72,7 @@ function outcomeOf(
   return waitedMs >= protocol.durabilityMs ? { kind: "too-few-copies", copies, wanted: wanted ?? 1 } : undefined;
 }
 
-/** Watchers hear every change; those who wait for the end hear it once, with the record. */
+/** Sends every change to watchers, and the final record once to clients waiting for the end. */
 function informClients(entry: JobEntry, statusOf: (entry: JobEntry) => JobStatus, effects: JobEffect[]): void {
   const isOfInterest = isTerminal(entry.shown.state) || entry.clients.some((client) => client.wish === "watch");
   if (entry.clients.length === 0 || !isOfInterest) return;

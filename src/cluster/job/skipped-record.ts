@@ -1,4 +1,4 @@
-/** The end of a job whose root merged what its manifest names, but for ranges that no process survived reading. */
+/** Ends a job whose root finished, possibly without some ranges that crash the reader. */
 
 import { plannedShare } from "../../job/lacking.js";
 import { treeShapeOf } from "../../job/manifest.js";
@@ -7,12 +7,14 @@ import { bytesOf, rootOf } from "../../job/tree.js";
 import type { JobInput } from "./job-events.js";
 import { completedRecord, failedRecord, incompleteRecord, type JobRecord } from "./job-record.js";
 
-/** How many ranges a message names. */
+/** Maximum number of ranges listed in an error message. */
 const MAX_NAMED = 5;
 
 export type WholeAnswer = Pick<Extract<JobInput, { kind: "root-done" }>, "result" | "counters" | "skipped">;
 
-/** COMPLETED, or as the plan says, when nothing was skipped; otherwise INCOMPLETE where that is allowed, or FAILED. */
+/**
+ * Returns the usual final record if nothing was skipped. Otherwise the job is INCOMPLETE if that is allowed, or FAILED.
+ */
 export function endedRecord(
   record: JobRecord,
   { result, counters, skipped = NOTHING_SKIPPED }: WholeAnswer,

@@ -1,6 +1,6 @@
 /**
- * The clients who submit at this node. A job is planned once however often it is submitted, and while it is planned its
- * ring successors are asked whether they know it: a retry through another node finds the job instead of making it anew.
+ * Handles submissions. A job is planned once, however often it is submitted. Its ring successors are queried during
+ * planning, so that a retry through another node finds the existing job.
  */
 
 import type { JobId, NodeId } from "../../base/ids.js";
@@ -17,11 +17,11 @@ import { tooManyJobs } from "./person-jobs.js";
 
 type Submit = Extract<JobInput, { kind: "submit" }>;
 
-/** A job that is not known here yet. */
+/** A submitted job that has no record here yet. */
 interface Planning {
-  /** One at least, all with the same request. */
+  /** At least one, all with the same request. */
   readonly submits: Submit[];
-  /** None of the nodes that keep such a job knows it. */
+  /** The lookup finished without finding the job. */
   isUnknown: boolean;
   outcome: Manifest | PlanRefusal | undefined;
   readonly holders: AbsentHolders;
@@ -32,7 +32,7 @@ export class SubmitDesk {
   readonly #lookups: Lookups;
   readonly #protocol: Protocol;
   readonly #planning = new Map<JobId, Planning>();
-  /** Of those, in the order in which they came, the ones that wait for others to be planned; and the ones that do not. */
+  /** Jobs queued for planning, in arrival order. */
   readonly #line: JobId[] = [];
   readonly #begun = new Set<JobId>();
   #isTurningAway = false;
@@ -66,7 +66,7 @@ export class SubmitDesk {
     }
   }
 
-  /** The files were found; the job is one when nobody else has it. */
+  /** Handles the outcome of planning. The job is created once the lookup confirms that it does not exist elsewhere. */
   planned(nowMs: number, jobId: JobId, outcome: Manifest | PlanRefusal): void {
     const planning = this.#planning.get(jobId);
     if (planning === undefined || ("files" in outcome && !isPlanOf(planning, outcome))) return;
@@ -80,7 +80,7 @@ export class SubmitDesk {
     this.#conclude(nowMs, jobId, planning);
   }
 
-  /** Waiting takes no place among those that are planned. */
+  /** Parks a submission and releases its planning slot. */
   #wait(nowMs: number, jobId: JobId, { submits }: Planning, absent: readonly NodeId[]): void {
     if (this.#isTurningAway) {
       for (const submit of this.#take(nowMs, jobId)) this.#answer(submit, { kind: "leaving" });
@@ -91,7 +91,7 @@ export class SubmitDesk {
     this.#beginNext(nowMs);
   }
 
-  /** Plans again what waited for members. */
+  /** Requeues submissions that were waiting for members. */
   tick(nowMs: number): void {
     for (const [jobId, planning] of this.#planning) {
       if (!planning.holders.isOver(nowMs, this.#table.view)) continue;
@@ -101,7 +101,7 @@ export class SubmitDesk {
     this.#beginNext(nowMs);
   }
 
-  /** This node will stop: whoever waits here for a member goes on elsewhere, with the same key. */
+  /** Rejects waiting submissions before a shutdown. Their clients retry elsewhere with the same key. */
   turnAway(nowMs: number): void {
     this.#isTurningAway = true;
     for (const [jobId, { holders }] of [...this.#planning]) {
@@ -110,7 +110,7 @@ export class SubmitDesk {
     }
   }
 
-  /** Whoever waited for a member has hung up. */
+  /** Removes a waiting caller that disconnected. */
   forget(nowMs: number, caller: Caller): void {
     for (const [jobId, { holders, submits }] of this.#planning) {
       const at = submits.findIndex((submit) => submit.caller === caller);
@@ -121,12 +121,12 @@ export class SubmitDesk {
     }
   }
 
-  /** A peer has the job: its manifest stands, whatever was planned here. */
+  /** A peer already has the job. Its manifest wins over any local plan. */
   found(nowMs: number, entry: JobEntry): void {
     for (const submit of this.#take(nowMs, entry.id)) this.#resubmit(nowMs, entry, submit);
   }
 
-  /** Nobody who could be asked knows the job. */
+  /** No reachable successor has the job. */
   notFound(nowMs: number, jobId: JobId): void {
     const planning = this.#planning.get(jobId);
     if (planning === undefined) return;
@@ -134,7 +134,7 @@ export class SubmitDesk {
     this.#conclude(nowMs, jobId, planning);
   }
 
-  /** All at once they would all be late: a few at a time, the first ones are acknowledged while the last ones wait. */
+  /** Starts queued plans. Limiting concurrency lets the first submissions of a burst finish on time. */
   #beginNext(nowMs: number): void {
     while (this.#begun.size < this.#protocol.plansAtOnce) {
       const at = this.#line.findIndex((id) => !this.#isPersonBusy(id));
@@ -156,7 +156,7 @@ export class SubmitDesk {
     }
   }
 
-  /** Of one person one job is planned at a time: until the next, this node hears of those that she has begun elsewhere. */
+  /** Each user's jobs are planned one at a time, which gives gossip about that user's other jobs time to arrive. */
   #isPersonBusy(id: JobId): boolean {
     const name = this.#submitterOf(id);
     return name !== undefined && [...this.#begun].some((begun) => this.#submitterOf(begun) === name);
@@ -166,7 +166,10 @@ export class SubmitDesk {
     return this.#planning.get(id)?.submits[0]?.request.submitter?.name;
   }
 
-  /** Why this node does not take a new job. A cap is not lowered for it: the same key would be another request elsewhere. */
+  /**
+   * Returns the reason for rejecting a new job, if any. An excessive result limit is not clamped, because that would
+   * change the request.
+   */
   #refusal(submit: Submit): SubmitOutcome | undefined {
     if (!this.#table.joined) return { kind: "not-joined" };
     const { maxResultBytes: askedBytes } = submit.request;
@@ -181,7 +184,10 @@ export class SubmitDesk {
     return tooManyJobs(submit, planned, this.#protocol.personJobs);
   }
 
-  /** Why a job that is planned is not begun. It may run already, where a peer has sent a copy meanwhile. */
+  /**
+   * Checks the user's limit after planning. The job itself is excluded, since a replica of it may have arrived
+   * meanwhile.
+   */
   #lateRefusal(submit: Submit): SubmitOutcome | undefined {
     const running = this.#table.active().filter((entry) => isRunning(entry) && entry.id !== submit.jobId);
     const known = running.map(({ id, record }) => ({ id, request: record.manifest.request }));
@@ -212,7 +218,9 @@ export class SubmitDesk {
     this.#table.direct(nowMs, entry);
   }
 
-  /** A submit for a job that is known: acknowledged when its copies suffice, refused when it asks for something else. */
+  /**
+   * Handles a submission for a known job: acknowledges it once it is replicated, or rejects it if the request differs.
+   */
   #resubmit(nowMs: number, entry: JobEntry, submit: Submit): void {
     const { caller } = submit;
     const request = requestDigest(submit.request);
@@ -245,6 +253,6 @@ function conflict(planning: Planning, submit: Submit): SubmitOutcome | undefined
   return isSame ? undefined : { kind: "key-conflict" };
 }
 
-/** A plan may come late, when its key has been given up and taken for another request. */
+/** A plan can arrive late, after its key was released and reused for another request. */
 const isPlanOf = ({ submits }: Planning, manifest: Manifest): boolean =>
   submits[0] !== undefined && requestDigest(submits[0].request) === requestDigest(manifest.request);

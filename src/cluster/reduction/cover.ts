@@ -1,6 +1,6 @@
 /**
- * The best answer that can be had when a job's deadline has passed. It is merged from the largest vertices whose files all have
- * a reader. If one of them does not come in time, its children take its place. A span that does not come is left out.
+ * The best result available after a job's deadline, merged from the largest vertices whose files are all readable. A
+ * vertex that does not arrive in time is replaced by its children, and a span that does not arrive is omitted.
  */
 
 import type { VertexKey } from "../../base/ids.js";
@@ -16,7 +16,7 @@ export class Cover {
   readonly #state: ReductionState;
   readonly #missing: Vertex[] = [];
   #fetches: readonly VertexFetch[];
-  /** When each fetch is given up. */
+  /** The deadline of each fetch. */
   readonly #untilMs = new WeakMap<VertexFetch, number>();
   #losses = 0;
   isOver = false;
@@ -35,7 +35,7 @@ export class Cover {
     return this.#fetches.every((fetch) => fetch.isDone);
   }
 
-  /** Replaces the fetches that are late by their children. Returns the late ones, which the caller has to end. */
+  /** Replaces late fetches with their children. Returns the late fetches, which the caller must end. */
   giveUp(): readonly VertexFetch[] {
     const late = this.#fetches.filter((fetch) => !fetch.isDone && this.#isLate(fetch));
     if (late.length === 0) return [];
@@ -45,7 +45,7 @@ export class Cover {
     return late;
   }
 
-  /** Fetches lost values again, with a new deadline. Returns the old fetches, which the caller has to end. */
+  /** Refetches lost values with a new deadline. Returns the old fetches, which the caller must end. */
   refetch(lost: readonly VertexKey[]): readonly VertexFetch[] | "too-often" {
     this.#losses += 1;
     if (this.#losses > MAX_LOSSES) return "too-often";
@@ -59,7 +59,7 @@ export class Cover {
     return new VertexFetch(this.context, vertex, undefined);
   }
 
-  /** The same fetches; those that are new begin now. */
+  /** Sets the deadline of each new fetch, and returns its argument. */
   #timed(fetches: readonly VertexFetch[]): readonly VertexFetch[] {
     const { nowMs, options } = this.#state;
     for (const fetch of fetches) {
@@ -68,14 +68,16 @@ export class Cover {
     return fetches;
   }
 
-  /** A span has until its deadline, unless all holders refuse it. A higher vertex is late as soon as it stands still. */
+  /**
+   * A span is late at its deadline, or when all holders refuse it. A higher vertex is also late as soon as it stalls.
+   */
   #isLate(fetch: VertexFetch): boolean {
     const { nowMs, view, options } = this.#state;
     const { attempts, bytes } = fetch;
     if (attempts.length === 0 && options.hasValue(fetch.key)) return false;
     if (nowMs >= (this.#untilMs.get(fetch) ?? 0)) return true;
     if (fetch.isSpan) return attempts.length === 0 && fetch.candidates(view).every((node) => fetch.isRefusedBy(node));
-    // Whoever has all of it is merging, and says nothing new meanwhile.
+    // A node that has all the children is merging, and reports no progress meanwhile.
     const isStill = ({ advancedAtMs, progress }: Attempt): boolean =>
       nowMs - advancedAtMs >= options.protocol.coverStillMs && (progress?.doneBytes ?? 0) < bytes;
     return attempts.length > 0 && attempts.every(isStill);
@@ -85,7 +87,7 @@ export class Cover {
     return this.#fetches.reduce((sum, fetch) => sum + this.context.bytesOf(fetch.vertex), 0);
   }
 
-  /** Files of the manifest that lack at least one span. */
+  /** Indexes of the files with at least one missing span. */
   get missingFiles(): readonly number[] {
     const files = new Set<number>();
     for (const span of this.#missing) {
@@ -95,7 +97,7 @@ export class Cover {
     return [...files].sort((left, right) => left - right);
   }
 
-  /** The largest vertices at or below this one that are here, or whose spans all have somebody who can read them. */
+  /** Returns the largest vertices at or below this one that are available locally or whose spans all have a holder. */
   #readable(vertex: Vertex): readonly Vertex[] {
     if (this.#state.options.hasValue(this.context.keyOf(vertex))) return [vertex];
     const placement = this.context.placement(this.#state.view);

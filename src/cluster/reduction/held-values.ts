@@ -1,4 +1,4 @@
-/** Counts how many fetches of this node need each value, so that a value is dropped when the last one is done. */
+/** Reference counts of the values needed by local fetches. */
 
 import type { VertexKey } from "../../base/ids.js";
 

@@ -1,4 +1,4 @@
-/** The vertices of one job, from its manifest: their shape, their keys, and whom to ask for them. */
+/** The vertices of one job: their shape, keys and candidate nodes, all derived from the manifest. */
 
 import type { NodeId, VertexKey } from "../../base/ids.js";
 import { type Manifest, treeShapeOf } from "../../job/manifest.js";
@@ -7,7 +7,7 @@ import { VertexKeys } from "../../job/vertex-key.js";
 import type { View } from "../member.js";
 import { type Placement, placementOf } from "../placement/placement.js";
 
-/** Above so many spans a vertex is merged by a node of its own. */
+/** A vertex with more spans than this is merged by its owner instead of its requester. */
 const MAX_SPANS_OF_SMALL = 4;
 
 export class JobContext {
@@ -35,7 +35,10 @@ export class JobContext {
     return bytesOf(this.shape, vertex);
   }
 
-  /** Names the kind of work that a scan is. Paces are only compared within one kind: a compressed byte takes far longer. */
+  /**
+   * Returns a key for the kind of scan. Rates are comparable only within one kind, because compressed input is much
+   * slower.
+   */
   workOf(vertex: Vertex): string {
     const { planDigest, files } = this.manifest;
     const file = files[filesOf(this.shape, vertex).first];
@@ -46,14 +49,16 @@ export class JobContext {
     return placementOf(this.manifest, view);
   }
 
-  /** Whom to ask for a vertex, in order. A root above the spans, and a vertex of few spans, is computed here. */
+  /**
+   * Returns the nodes to pull a vertex from, in order. A root above the spans and a small vertex are computed locally.
+   */
   candidatesOf(vertex: Vertex, view: View): readonly NodeId[] {
     const isOwnRoot = vertexName(vertex) === vertexName(this.root) && !this.isSpan(vertex);
     const placement = this.placement(view);
     return isOwnRoot || this.#isSmall(vertex, placement) ? [view.self] : placement.candidatesOf(vertex);
   }
 
-  /** Whether the vertex has so few spans, at several nodes, that merging them here is cheaper than asking another node to. */
+  /** Tests whether the vertex has a few spans on several nodes, so that merging locally is cheaper than delegating. */
   #isSmall(vertex: Vertex, placement: Placement): boolean {
     if (this.isSpan(vertex)) return false;
     const spans = spansOf(this.shape, vertex);

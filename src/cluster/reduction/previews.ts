@@ -1,6 +1,6 @@
 /**
- * Previews: the finished parts of a vertex, on whatever node they are. A preview starts no work. It takes the values that are
- * here, asks the nodes that gather the other parts what they have, and uses what comes in time.
+ * Collects the finished parts of a vertex from all nodes. A preview starts no work: it uses the local values, plus
+ * whatever the nodes merging the other parts return in time.
  */
 
 import type { NodeId, VertexKey } from "../../base/ids.js";
@@ -12,21 +12,21 @@ import type { JobContext } from "./job-context.js";
 import type { Pull, Puller, ReductionInput } from "./reduction-events.js";
 import type { ReductionState } from "./reduction-state.js";
 
-/** A node gives the nodes that it asks this share of its own time. */
+/** Fraction of its own timeout that a node passes on to its peers. */
 const SHARE_OF_TIME = 0.7;
 
 interface OpenPreview {
   readonly manifest: Manifest;
-  /** Values without a common byte. */
+  /** Values that cover disjoint bytes. */
   readonly keys: VertexKey[];
   readonly waiting: Set<Pull>;
-  /** Values that peers sent for this preview alone. */
+  /** Values that peers sent only for this preview. */
   readonly received: VertexKey[];
   readonly untilMs: number;
   doneBytes: number;
 }
 
-/** `context`: of the job that the vertex is one of; jobs share the work on what has the same content. */
+/** `context` is the job that names the vertex. Jobs share work on identical content. */
 interface Question {
   readonly node: NodeId;
   readonly context: JobContext;
@@ -79,7 +79,7 @@ export class Previews {
     this.#endIfComplete(asker, preview);
   }
 
-  /** A peer sent what it has, kept under `key`; undefined if it has nothing. */
+  /** Handles a peer's reply. `key` is undefined if the peer has nothing finished. */
   answered(pull: Pull, key: VertexKey | undefined, doneBytes: number): void {
     for (const [asker, preview] of this.#open) {
       if (!preview.waiting.delete(pull)) continue;
@@ -94,7 +94,7 @@ export class Previews {
     if (key !== undefined) this.#state.emit({ kind: "forget", key });
   }
 
-  /** Whoever asked is gone. */
+  /** Cancels a preview whose requester disconnected. */
   withdraw(asker: Puller): void {
     const preview = this.#open.get(asker);
     if (preview !== undefined) this.#close(asker, preview);
@@ -130,14 +130,14 @@ export class Previews {
     }
   }
 
-  /** A root here may be gathered under a key of its own, for what of it is shown. */
+  /** A local root may be computed under a separate key that covers only the rows of the result. */
   #rootTask({ manifest, root }: JobContext, vertex: Vertex): VertexTask | undefined {
     const { jobs, tasks } = this.#state;
     const fetch = vertexName(vertex) === vertexName(root) ? jobs.get(manifest.jobId)?.root : undefined;
     return fetch === undefined ? undefined : tasks.get(fetch.taskKey);
   }
 
-  /** What is too large to be sent on the way is all the same what there is of the answer. */
+  /** Includes finished partials that stayed on their nodes because they are too large to send. */
   #collectFinished(context: JobContext, finished: readonly FinishedVertex[], found: Found): void {
     for (const { node, vertex } of finished) {
       if (node === this.#state.view.self) this.#collect(context, vertex, found);

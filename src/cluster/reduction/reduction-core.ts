@@ -1,11 +1,11 @@
 /**
- * Reduction: how the vertices of a job's tree are computed. A node asks others for the vertices that it needs, and computes
- * those that it is asked for: it scans a span, or merges one copy of each child. If several wait for the same vertex, a node
- * computes it once.
+ * The state machine that computes the vertices of a job's tree. A node pulls the vertices that it needs and computes
+ * those that it is asked for, by scanning a span or by merging one copy of each child. Concurrent requests for a vertex
+ * share one computation.
  *
- * The core reads no clock and does no work itself. At every input, and at every tick, the driver does this:
+ * The core has no clock and does no I/O. For every input and tick, the driver runs:
  *
- *     for (const effect of core.step(nowMs, input)) carryOut(effect); // in this order
+ *     for (const effect of core.step(nowMs, input)) apply(effect);
  */
 
 import type { JobId, NodeId, VertexKey } from "../../base/ids.js";
@@ -29,7 +29,7 @@ import { type RunningJob, runningJob } from "./running-job.js";
 import { shortlistOf } from "./shortlist.js";
 import { keyOfWant, type VertexWant, WHOLE } from "./vertex-want.js";
 
-/** After so many failures to merge a root in parts it is merged whole. */
+/** After this many failed bucketed merges, the root is merged whole. */
 const MAX_PART_FAILURES = 2;
 
 type Input<Kind extends ReductionInput["kind"]> = Extract<ReductionInput, { kind: Kind }>;
@@ -51,7 +51,7 @@ export class ReductionCore {
     this.#previews = new Previews(this.#state);
   }
 
-  /** `nowMs` is monotonic. The effects are to be carried out in order. */
+  /** Handles one input and returns effects to apply in order. `nowMs` is monotonic. */
   step(nowMs: number, input: ReductionInput): readonly ReductionEffect[] {
     this.#state.effects = [];
     this.#state.nowMs = nowMs;
@@ -60,19 +60,19 @@ export class ReductionCore {
     return this.#state.effects;
   }
 
-  /** Bytes done of the spans of each node, for a job whose root is computed here. */
+  /** Returns the bytes scanned per node, for a job with a local root. */
   doneByNode(id: JobId): ReadonlyMap<NodeId, number> {
     const { jobs, tasks, view } = this.#state;
     const job = jobs.get(id);
     return job?.root === undefined ? new Map() : doneByNode(job.root, tasks, job.context.placement(view));
   }
 
-  /** Whether this node scans at less than a quarter of the usual pace: see own-slowness.ts. */
+  /** Tests whether this node scans below a quarter of the usual rate. See own-slowness.ts. */
   isSlow(nowMs: number): boolean {
     return this.#slowness.is(nowMs);
   }
 
-  /** Bytes of input that wait for a thread here. */
+  /** Bytes of input queued on this node. */
   get queuedBytes(): number {
     return queuedBytesOf(this.#state.tasks);
   }
@@ -170,12 +170,12 @@ export class ReductionCore {
   }
 
   /**
-   * What to ask for at the root:
+   * Chooses what to request for the root:
    *
-   * - `first`: a query with LIMIT and without ORDER BY needs the first rows only;
-   * - `answer`: an earlier job has left it in the store;
-   * - the whole value: it cannot be merged in parts, or that has failed;
-   * - otherwise the value, or where it lies if it is large.
+   * - `first`, for a query with LIMIT and no ORDER BY.
+   * - The whole value, if a bucketed merge is impossible or has failed.
+   * - `answer`, if an earlier job left it in the store.
+   * - Otherwise the value, or its locations if it is large.
    */
   #wantOfRoot({ context, partFailures }: RunningJob): VertexWant {
     const { options } = this.#state;
@@ -188,7 +188,7 @@ export class ReductionCore {
     return { kind: "value", inlineBytes: options.protocol.inlineBytes };
   }
 
-  /** The root is too large to be merged here, so that it is merged in parts. */
+  /** Merges a root that is too large for one node, from top-k candidates or by hash bucket. */
   #onPlaced(job: RunningJob, finished: readonly FinishedVertex[]): void {
     const { context } = job;
     const { options } = this.#state;
@@ -211,7 +211,7 @@ export class ReductionCore {
     this.#advanceParts(job);
   }
 
-  /** The answer has other groups than those that lead. */
+  /** The top-k candidates did not contain the whole result. */
   #onLeadersFailed(jobId: JobId): void {
     const job = this.#state.jobs.get(jobId);
     if (job?.root !== undefined) this.#abandonParts(job, job.partFailures + 1);
@@ -226,7 +226,7 @@ export class ReductionCore {
     this.#state.emit({ kind: "parts-ready", manifest: parts.context.manifest, key: parts.key, parts: keys });
   }
 
-  /** Begins the root again; after {@link MAX_PART_FAILURES} as a whole, which takes more memory here. */
+  /** Restarts the root. After {@link MAX_PART_FAILURES}, it is merged whole, which needs more local memory. */
   #abandonParts(job: RunningJob, failures: number): void {
     job.partFailures = failures;
     this.#endRoot(job);
@@ -240,8 +240,8 @@ export class ReductionCore {
   }
 
   /**
-   * Starts the spans that this node owns before anybody asks for them. Only for a new job: in the middle of a job others may
-   * have taken them. Not for a query that shows the first rows: most spans may not be needed.
+   * Speculatively starts the spans that this node owns. This applies only to a new job, since others may have taken
+   * over the spans of an older one, and not to a first-rows query, which may not need most spans.
    */
   #startOwnSpans(job: RunningJob): void {
     job.hasForesight = true;
@@ -322,7 +322,7 @@ export class ReductionCore {
 
   #compute({ puller, manifest, vertex, want }: Omit<Input<"value-lost">, "kind">): void {
     const { options, nowMs } = this.#state;
-    // The first report goes out with the next tick, so that whoever asked soon knows of a queue.
+    // Send the first report on the next tick, so that the requester learns about a queue early.
     const progressAtMs = nowMs - options.protocol.pullProgressMs;
     const context = this.#state.contextOf(manifest);
     const waiter = { kind: "puller" as const, puller, context, vertex, want, progressAtMs, knowsOfQueue: false };
@@ -345,7 +345,7 @@ export class ReductionCore {
     this.#fetches.advanceChildren();
   }
 
-  /** A root, or a part of a cover, is at hand. */
+  /** Handles the arrival of a root, a bucket or a vertex of a cover. */
   #delivered(fetch: VertexFetch): void {
     const { manifest } = fetch.context;
     const job = this.#state.jobs.get(manifest.jobId);
@@ -365,7 +365,7 @@ export class ReductionCore {
     this.#state.emit({ kind: "root-failed", manifest, failure, detail });
   }
 
-  /** Tells pullers that their vertex is worked for, and the job core how far the roots here are. */
+  /** Sends heartbeats to pullers, and the progress of local roots to the job core. */
   #report(): void {
     const { tasks, nowMs, options, scannedBytes } = this.#state;
     const queuedBytes = queuedBytesOf(tasks);

@@ -1,4 +1,4 @@
-/** What goes into the reduction core and what comes out of it. The core knows keys; the driver holds the values. */
+/** Inputs and effects of the reduction core. The core handles only keys; the driver holds the values. */
 
 import type { JobId, NodeId, VertexKey } from "../../base/ids.js";
 import type { FinishedVertex, HashPart } from "../../job/hash-part.js";
@@ -7,25 +7,25 @@ import type { Vertex } from "../../job/tree.js";
 import type { View } from "../member.js";
 import type { VertexWant } from "./vertex-want.js";
 
-/** The driver's number for a peer that pulls a vertex. */
+/** The driver's ID for an incoming pull. */
 export type Puller = number;
-/** This core's number for a pull that it has open at a peer. */
+/** The core's ID for an outgoing pull. */
 export type Pull = number;
 
-/** How a vertex fares at the node that was asked for it. */
+/** Progress of a vertex on the node that computes it. */
 export interface VertexProgress {
   readonly doneBytes: number;
-  /** Bytes of the spans that wait for a thread at the node, for all its work. */
+  /** Total bytes queued on that node, across all jobs. */
   readonly queuedBytes: number;
-  /** The vertex is a span that waits for a thread. */
+  /** The vertex is a span that is waiting for a thread. */
   readonly isWaiting: boolean;
-  /** Changes as long as the vertex is worked for, or waits for a thread of a node that gets on. */
+  /** A counter that changes while the vertex progresses, or while it is queued on a node that is making progress. */
   readonly activity: number;
 }
 
 export type VertexFailure = "unknown-job" | "not-holder" | "declined" | "input-changed" | "failed" | "unreachable";
 
-/** What a peer can ask for, as it comes over the network. */
+/** The requests that a peer can send over the network. */
 export type PulledWant =
   | Extract<VertexWant, { kind: "value" | "slice" | "slices" }>
   | Omit<Extract<VertexWant, { kind: "part" }>, "finish">;
@@ -33,17 +33,17 @@ export type PulledWant =
 export type ReductionInput =
   | { readonly kind: "view"; readonly view: View }
   /**
-   * As `root`, compute the job's root. When `isNew`, the job was planned a moment ago: start the spans that this node owns
-   * without being asked. Again for a job under way: whatever is new.
+   * Work on a job. With `root`, compute its root. With `isNew`, speculatively start the spans that this node owns.
+   * Repeating the input is harmless.
    */
   | { readonly kind: "work"; readonly manifest: Manifest; readonly root: boolean; readonly isNew: boolean }
-  /** The deadline of the root here has passed: gather what can be had. The root goes on meanwhile. */
+  /** The local root's deadline has passed. Assemble a cover while the root continues. */
   | { readonly kind: "cover"; readonly jobId: JobId }
-  /** Nothing was merged: the store has lost values that the cover found there. */
+  /** The cover was not merged, because the store lost these values. */
   | { readonly kind: "cover-lost"; readonly jobId: JobId; readonly keys: readonly VertexKey[] }
-  /** The job needs no more work here; open pulls of others go on. */
+  /** Stop local work on the job. Incoming pulls continue. */
   | { readonly kind: "rest"; readonly jobId: JobId }
-  /** `want`: the whole value where it is absent. Of a part, who merges it knows by itself what decides the answer. */
+  /** `want` defaults to the whole value. For a bucket, the receiver derives the finish digest itself. */
   | {
       readonly kind: "pulled";
       readonly puller: Puller;
@@ -51,7 +51,7 @@ export type ReductionInput =
       readonly vertex: Vertex;
       readonly want?: PulledWant;
     }
-  /** The value that was to be served had been lost from the store: it is computed anew. */
+  /** The value to serve was lost from the store and must be recomputed. */
   | {
       readonly kind: "value-lost";
       readonly puller: Puller;
@@ -62,7 +62,7 @@ export type ReductionInput =
   | { readonly kind: "puller-gone"; readonly puller: Puller }
   | { readonly kind: "task-progress"; readonly key: VertexKey; readonly doneBytes: number }
   | { readonly kind: "task-done"; readonly key: VertexKey }
-  /** Nothing was merged: the store has lost the values of these children, which it had. */
+  /** The merge did not run, because the store lost these children. */
   | { readonly kind: "children-lost"; readonly key: VertexKey; readonly children: readonly VertexKey[] }
   | {
       readonly kind: "task-failed";
@@ -70,12 +70,12 @@ export type ReductionInput =
       readonly failure: VertexFailure;
       readonly detail: string;
     }
-  /** The rows of a `leaders-ready` do not make the answer. */
+  /** The rows of a `candidates-ready` effect did not contain the whole result. */
   | { readonly kind: "leaders-failed"; readonly jobId: JobId }
   | { readonly kind: "pull-progress"; readonly pull: Pull; readonly progress: VertexProgress }
-  /** The value has arrived, and the driver holds it under the vertex's key. `isFound`: nothing was computed for this pull. */
+  /** The value arrived, and the driver holds it under the vertex's key. `isFound`: it was cached. */
   | { readonly kind: "pull-done"; readonly pull: Pull; readonly isFound: boolean }
-  /** The value is too large to be sent whole; this is what it is made of. */
+  /** The value is too large to send. These are the locations of its pieces. */
   | {
       readonly kind: "pull-placed";
       readonly pull: Pull;
@@ -84,8 +84,8 @@ export type ReductionInput =
     }
   | { readonly kind: "pull-failed"; readonly pull: Pull; readonly failure: VertexFailure; readonly detail: string }
   /**
-   * Gather what is finished of a vertex, within a time. `root` is the node to ask for it; null for what this one has and
-   * hears from those that it fetches from.
+   * Collect the finished parts of a vertex within a timeout. `root` is the node to ask, or null to start from this
+   * node's own tasks.
    */
   | {
       readonly kind: "preview";
@@ -96,7 +96,7 @@ export type ReductionInput =
       readonly withinMs: number;
     }
   | { readonly kind: "preview-gone"; readonly asker: Puller }
-  /** What a peer has of a vertex, held under `key`; undefined for nothing. */
+  /** A peer's finished parts, held under `key`. Undefined if it has none. */
   | {
       readonly kind: "preview-answered";
       readonly pull: Pull;
@@ -112,12 +112,12 @@ export type ReductionEffect =
       readonly key: VertexKey;
       readonly manifest: Manifest;
       readonly children: readonly VertexKey[];
-      /** Only these groups are merged, and of them only those are kept that can be in the answer. Undefined for all. */
+      /** If set, merge only this bucket, and keep only the groups that can be in the result. */
       readonly part: HashPart | undefined;
-      /** Only this node waits for it: it may stay what it is made of, to be merged when it is needed. */
+      /** Only this node needs the value, so the merge may be deferred until it is used. */
       readonly isOwn: boolean;
     }
-  /** Have values at hand together under `key`, where a part is merged: no other groups are read. */
+  /** Group local values under `key` as the input of a bucket merge, which reads only that bucket. */
   | { readonly kind: "slice"; readonly key: VertexKey; readonly of: readonly VertexKey[] }
   | { readonly kind: "cancel-task"; readonly key: VertexKey }
   | {
@@ -129,7 +129,7 @@ export type ReductionEffect =
       readonly want: VertexWant;
       readonly key: VertexKey;
     }
-  /** Answer a pull of this node itself with the groups of a part, cut from values at hand and merged. */
+  /** Complete a local pull with one bucket, cut from local values and merged. */
   | {
       readonly kind: "cut";
       readonly pull: Pull;
@@ -139,7 +139,7 @@ export type ReductionEffect =
       readonly part: HashPart;
     }
   | { readonly kind: "cancel-pull"; readonly pull: Pull }
-  /** Ask a peer for what it has of a vertex now, to be held under a key of its own. */
+  /** Request a peer's finished parts of a vertex, to be held under a temporary key. */
   | {
       readonly kind: "preview-pull";
       readonly pull: Pull;
@@ -149,7 +149,7 @@ export type ReductionEffect =
       readonly key: VertexKey;
       readonly previewMs: number;
     }
-  /** Distinct values without a common byte, perhaps none: merge them now, for this asker alone. */
+  /** Merge these disjoint values, possibly none, for this requester only. */
   | {
       readonly kind: "preview-ready";
       readonly asker: Puller;
@@ -157,11 +157,11 @@ export type ReductionEffect =
       readonly keys: readonly VertexKey[];
       readonly doneBytes: number;
     }
-  /** Have a value stay, as slices will be cut from it. */
+  /** Keep a value in memory, because slices will be cut from it. */
   | { readonly kind: "lend"; readonly key: VertexKey }
-  /** Keep a value that was computed here for later. */
+  /** Cache a locally computed value. */
   | { readonly kind: "keep"; readonly key: VertexKey }
-  /** `isFound`: the value was there when it was asked for. */
+  /** `isFound`: the value was cached. */
   | {
       readonly kind: "serve";
       readonly puller: Puller;
@@ -172,7 +172,7 @@ export type ReductionEffect =
       readonly want: VertexWant;
       readonly isFound: boolean;
     }
-  /** Answer with the groups of a part, cut from values at hand and merged. */
+  /** Reply with one bucket, cut from local values and merged. */
   | {
       readonly kind: "serve-slices";
       readonly puller: Puller;
@@ -180,7 +180,7 @@ export type ReductionEffect =
       readonly manifest: Manifest;
       readonly part: HashPart;
     }
-  /** Tell a puller where what it asked for lies. */
+  /** Reply with the locations of the value's pieces. */
   | {
       readonly kind: "serve-places";
       readonly puller: Puller;
@@ -191,17 +191,16 @@ export type ReductionEffect =
   | { readonly kind: "progress"; readonly puller: Puller; readonly progress: VertexProgress }
   | { readonly kind: "root-progress"; readonly jobId: JobId; readonly doneBytes: number; readonly doneSpans: number }
   | { readonly kind: "root-ready"; readonly manifest: Manifest; readonly key: VertexKey }
-  /** All parts of the root are here: merged, to be held under `key`, they have every group that can be in the answer. */
+  /**
+   * All buckets of the root have arrived. Merge them under `key`; they contain every group that can be in the result.
+   */
   | {
       readonly kind: "parts-ready";
       readonly manifest: Manifest;
       readonly key: VertexKey;
       readonly parts: readonly VertexKey[];
     }
-  /**
-   * The rows that came with the places of all partials make the answer, if its last row has `least` of what it is ordered by. Merged,
-   * they are held under `key`.
-   */
+  /** Merge the top-k candidate rows under `key`. They are the result if the last row's sort value reaches `least`. */
   | {
       readonly kind: "leaders-ready";
       readonly manifest: Manifest;
@@ -209,7 +208,7 @@ export type ReductionEffect =
       readonly partials: readonly Uint8Array[];
       readonly least: number;
     }
-  /** What there is of the root: distinct vertices without a common byte, none at all, or all of them. */
+  /** The available part of the root: disjoint vertices that may cover none, some or all of it. */
   | {
       readonly kind: "cover-ready";
       readonly manifest: Manifest;
@@ -223,5 +222,5 @@ export type ReductionEffect =
       readonly failure: VertexFailure;
       readonly detail: string;
     }
-  /** Nothing here needs the value any longer. */
+  /** Release a value that is no longer needed. */
   | { readonly kind: "forget"; readonly key: VertexKey };

@@ -1,4 +1,6 @@
-/** What the parts of the reduction core share: the view, the time, the work under way, and the effects of a step. */
+/**
+ * State shared within the reduction core: the view, the time, the work in progress and the effects of the current step.
+ */
 
 import type { Digest, JobId, NodeId, VertexKey } from "../../base/ids.js";
 import type { LeadingOrder, PartialSize } from "../../job/hash-part.js";
@@ -17,24 +19,24 @@ import type { RunningJob } from "./running-job.js";
 
 export interface ReductionOptions {
   readonly protocol: Protocol;
-  /** Spans scanned at a time. */
+  /** Number of spans scanned concurrently. */
   readonly scanSlots: number;
-  /** Nobody else can be asked: the first failure is the job's. */
+  /** There are no other nodes to try, so the first failure fails the job. */
   readonly failFast: boolean;
-  /** Whether the driver has the vertex's value at hand, from memory or store. */
+  /** Tests whether the driver has a value in memory or in the store. */
   readonly hasValue: (key: VertexKey) => boolean;
   /**
-   * Of a value at hand; undefined for one that lacks bytes of its vertex, or whose groups cannot be told apart by hash. With a
-   * manifest it has the leaders for that job's answer, if there are any and they are soon found.
+   * Returns the metadata of a local value, or undefined if it is incomplete or cannot be partitioned by hash. With a
+   * manifest, it includes that job's top-k candidates if they are cheap to compute.
    */
   readonly sizeOf: (key: VertexKey, manifest?: Manifest) => PartialSize | undefined;
-  /** The digest of what turns a job's partial into its answer; undefined where values are never merged in parts. */
+  /** Returns the digest of a job's finish step, or undefined if its values are never merged by bucket. */
   readonly finishOf: (manifest: Manifest) => Digest | undefined;
-  /** Of the partials that a root is made of, about how much one part takes. */
+  /** Returns the target input size of one bucket. */
   readonly partBytesOf: (manifest: Manifest) => number;
-  /** What the groups of the answer have most of; undefined where they are others. */
+  /** Returns the ordering of a top-k query, or undefined for other queries. */
   readonly leadingOrderOf: (manifest: Manifest) => LeadingOrder | undefined;
-  /** How many of the first rows of the input are all that the answer needs; undefined where it needs the whole input. */
+  /** Returns the number of leading rows that the result needs, or undefined if it needs the whole input. */
   readonly firstRowsOf: (manifest: Manifest) => number | undefined;
 }
 
@@ -53,16 +55,16 @@ export class ReductionState implements Moment {
   readonly loads = new MemberLoads();
   readonly paces = new KnownPaces();
   readonly refusals: FileRefusals;
-  /** Bytes that the threads here have scanned: while it grows, those who wait for one need not worry. */
+  /** Total bytes scanned on this node. Requesters of queued spans treat its growth as progress. */
   scannedBytes = 0;
   #nextPull = 1;
   #view: View;
-  /** Members of the view that are known to be alive. */
+  /** Members that are known to be alive. */
   alive: ReadonlySet<NodeId>;
-  /** Members that have not said that they lag. */
+  /** Members that are not degraded. */
   prompt: ReadonlySet<NodeId>;
   nowMs = 0;
-  /** Of the step under way, in order. */
+  /** Effects of the current step, in order. */
   effects: ReductionEffect[] = [];
 
   constructor(view: View, options: ReductionOptions) {
@@ -88,7 +90,10 @@ export class ReductionState implements Moment {
     this.effects.push(effect);
   }
 
-  /** Of the very manifest that was asked about: after a split another one of the same job may be worked on here. */
+  /**
+   * Returns the context of exactly this manifest. After a partition, this node may be working on another manifest of
+   * the same job.
+   */
   contextOf(manifest: Manifest): JobContext {
     const known = this.jobs.get(manifest.jobId)?.context;
     const isSame = known !== undefined && manifestDigest(known.manifest) === manifestDigest(manifest);
@@ -99,7 +104,7 @@ export class ReductionState implements Moment {
     return this.#nextPull++;
   }
 
-  /** Keeps a value in memory for those who will ask for slices of it, unless the job has its share of that. */
+  /** Keeps a value in memory for slicing, unless the job has used up its budget. */
   lend(jobId: JobId, key: VertexKey, bytes: number): void {
     const job = this.jobs.get(jobId);
     if (job === undefined || job.lent.has(key)) return;

@@ -1,7 +1,7 @@
 /**
- * A root that is too large for one node: the groups are cut into parts by their hashes, each merged by a member of its own
- * from slices of what the root is made of. A member sends no more of its part than can be in the answer, so that the root's
- * node is left with the last selection among those.
+ * Merges a root that is too large for one node. The groups are partitioned into hash buckets, and each bucket is merged
+ * by a different member from slices of the root's pieces. Each member returns only the groups that can be in the
+ * result, leaving the final selection to the root's node.
  */
 
 import type { Digest, VertexKey } from "../../base/ids.js";
@@ -10,15 +10,15 @@ import { VertexFetch } from "./fetching/vertex-fetch.js";
 import type { JobContext } from "./job-context.js";
 import { keyOfWant } from "./vertex-want.js";
 
-/** Slices of one job, at most: each is a request of its own, and costs its two nodes about a millisecond. */
+/** Maximum slices per job. Each is a separate request that costs both nodes about a millisecond. */
 const MAX_SLICES = 4096;
 
-/** Parts that are asked for at a time. */
+/** Number of buckets requested concurrently. */
 const OPEN_PARTS = 32;
 
 /**
- * Into how many parts, as a power of two, values of these sizes are cut: it follows from them alone. 0 where one node merges
- * them well.
+ * Returns log2 of the number of buckets, which depends only on the sizes of the pieces. Zero means that one node can
+ * merge them.
  */
 export function partBitsFor(finished: readonly FinishedVertex[], partBytes: number): number {
   const bytes = finished.reduce((sum, each) => sum + each.bytes, 0);
@@ -30,7 +30,7 @@ export function partBitsFor(finished: readonly FinishedVertex[], partBytes: numb
 export class RootParts {
   readonly context: JobContext;
   readonly fetches: readonly VertexFetch[];
-  /** Of what the parts merge to. */
+  /** Key of the merged buckets. */
   readonly key: VertexKey;
   isOver = false;
 
@@ -43,7 +43,7 @@ export class RootParts {
     });
   }
 
-  /** Those that may be asked for now. */
+  /** The buckets that may be requested now. */
   get wanted(): readonly VertexFetch[] {
     return this.fetches.filter((fetch) => !fetch.isDone).slice(0, OPEN_PARTS);
   }

@@ -1,4 +1,4 @@
-/** How far a vertex has come, as the node that fetches it sees it: from the tasks here and the attempts elsewhere. */
+/** Computes the progress of a vertex from local tasks and remote attempts. */
 
 import type { NodeId, VertexKey } from "../../base/ids.js";
 import { bytesOf, spansOf } from "../../job/tree.js";
@@ -19,8 +19,8 @@ export function doneSpansOf(fetch: VertexFetch, tasks: Tasks): number {
 }
 
 /**
- * The bytes done of the spans that each node owns. Of a vertex that another node merges only a sum is known: its spans
- * count as equally far.
+ * Returns the bytes scanned per span owner. A remotely merged vertex reports only a total, which is spread evenly over
+ * its spans.
  */
 export function doneByNode(root: VertexFetch, tasks: Tasks, placement: Placement): ReadonlyMap<NodeId, number> {
   const done = new Map<NodeId, number>();
@@ -43,7 +43,7 @@ export function doneByNode(root: VertexFetch, tasks: Tasks, placement: Placement
   return done;
 }
 
-/** Bytes of the spans that wait for a slot. */
+/** Returns the total size of the queued spans. */
 export function queuedBytesOf(tasks: Tasks): number {
   let bytes = 0;
   for (const task of tasks.values()) if (task.state === "queued") bytes += task.bytes;

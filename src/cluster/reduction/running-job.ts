@@ -1,4 +1,4 @@
-/** A job that this node works for, and the pulls that it has open at peers. */
+/** The state of a job that this node works on. */
 
 import type { VertexKey } from "../../base/ids.js";
 import type { Cover } from "./cover.js";
@@ -10,20 +10,20 @@ import type { RootParts } from "./root-parts.js";
 export interface RunningJob {
   readonly context: JobContext;
   readonly digest: string;
-  /** Undefined unless this node computes the root. */
+  /** Set only if this node computes the root. */
   root: VertexFetch | undefined;
-  /** Undefined unless the root is too large to be merged here. */
+  /** Set only if the root is too large to merge locally. */
   parts: RootParts | undefined;
-  /** How often merging the root in parts has failed. */
+  /** Number of failed bucketed merges. */
   partFailures: number;
-  /** Values that stay in memory, since others ask for slices of them. */
+  /** Values kept in memory because peers request slices of them. */
   readonly lent: Set<VertexKey>;
   lentBytes: number;
-  /** Set once the deadline has passed at the root, and an incomplete answer is allowed. */
+  /** Set once the root's deadline has passed, if an incomplete result is allowed. */
   cover: Cover | undefined;
-  /** Whether the spans that this node owns were started before anybody asked for them. */
+  /** Whether this node's own spans were started speculatively. */
   hasForesight: boolean;
-  /** The progress that the job core was last told. */
+  /** The progress last reported to the job core. */
   told: string;
 }
 

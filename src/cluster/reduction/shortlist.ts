@@ -1,7 +1,7 @@
 /**
- * The few groups that can be in the answer, told from the leaders of all partials. What a partial has of a group that is none of
- * its leaders is no more than what the last of these has. So it is known how much any group has at most, and how much the last
- * row of the answer has at least. After Cao, Wang: Efficient top-k query calculation in distributed networks (2004).
+ * Finds the few groups that can be in a top-k result, from the candidates of all partials. In each partial, an unlisted
+ * group has at most the value of the last candidate. That gives an upper bound for every group and a lower bound for
+ * the last row of the result. See Cao and Wang, "Efficient top-k query calculation in distributed networks" (2004).
  */
 
 import {
@@ -12,21 +12,21 @@ import {
   MAX_PART_BITS,
 } from "../../job/hash-part.js";
 
-/** To read as many small pieces of each partial takes as long as to read it whole. */
+/** Beyond this many prefixes, reading slices is as slow as reading the whole partial. */
 const MAX_PREFIXES = 48;
 
-/** Sums of doubles are that exact, and far better. */
+/** Relative tolerance, well above the rounding error of summed doubles. */
 const EXACTNESS = 1e-9;
 
-/** Groups that have all of the answer among them. */
+/** A superset of the result's groups. */
 export interface Shortlist extends Required<Pick<HashPart, "only" | "least">> {
-  /** Partials that merged have all rows of the answer. Undefined if some of its groups are not among the rows that came. */
+  /** Partials that together contain all rows of the result. Undefined if the candidates' rows are not enough. */
   readonly partials: readonly Uint8Array[] | undefined;
 }
 
-/** Undefined where the leaders do not tell, or not of this aggregate. */
+/** Returns undefined if the candidates are inconclusive or belong to another aggregate. */
 export function shortlistOf(finished: readonly FinishedVertex[], { by, rows }: LeadingOrder): Shortlist | undefined {
-  /** What a group has that leads nowhere. */
+  /** Upper bound for a group that no partial lists. */
   let mostUnnamed = 0;
   const known = new Map<number, { least: number; most: number }>();
   for (const { leaders, groups } of finished) {
@@ -45,7 +45,7 @@ export function shortlistOf(finished: readonly FinishedVertex[], { by, rows }: L
   const sums = [...known.values()].map((sum) => sum.least).sort((left, right) => right - left);
   const least = (sums[rows - 1] ?? 0) * (1 - EXACTNESS);
   if (least <= mostUnnamed) return undefined;
-  // The counts come with the groups of the first prefix.
+  // Always include prefix 0, which carries the scan counters.
   const only = new Set([0]);
   const few = new Set<number>();
   for (const [group, { most }] of known) {
@@ -57,8 +57,8 @@ export function shortlistOf(finished: readonly FinishedVertex[], { by, rows }: L
 }
 
 /**
- * The rows that came with all partials, if they have each of these groups in every partial. They have parts of other groups too.
- * Those are no harm: nothing of a group is negative, so that a part of one is less than the answer's groups have.
+ * Returns the candidate rows if they include every shortlisted group of every partial. They also contain incomplete
+ * sums of other groups. That is harmless: values are nonnegative, so those sums stay below the result's.
  */
 function partialsWith(
   few: ReadonlySet<number>,
@@ -68,7 +68,7 @@ function partialsWith(
   for (const { leaders, groups: count } of finished) {
     const { rows, groups = [], values = [] } = leaders ?? {};
     const isNegative = (values.at(-1) ?? 0) < 0;
-    // Groups of one partial that these bits of their hashes do not tell apart.
+    // Two groups of one partial may share a hash prefix.
     const hasTwins = new Set(groups).size < groups.length;
     if (rows === undefined || isNegative || hasTwins) return undefined;
     const sent = new Set(groups.slice(0, rows.count));

@@ -1,4 +1,4 @@
-/** What a node needs of a vertex: its whole partial, or some of the groups. */
+/** What a node requests of a vertex: its whole partial, or some of its groups. */
 
 import { canonicalJson } from "../../base/canonical-json.js";
 import { digestOf } from "../../base/digest.js";
@@ -6,15 +6,15 @@ import type { Digest, VertexKey } from "../../base/ids.js";
 import type { FinishedVertex, HashPart } from "../../job/hash-part.js";
 
 export type VertexWant =
-  /** Its partial. If that has more than `inlineBytes`, only the place where it lies. */
+  /** The partial, or only its location if it exceeds `inlineBytes`. */
   | { readonly kind: "value"; readonly inlineBytes?: number }
-  /** The groups of `part`, cut from its partial. `basis` is the digest of that partial; another one is refused. */
+  /** The groups of one bucket, cut from the partial. The request fails unless the partial has the given digest. */
   | { readonly kind: "slice"; readonly part: HashPart; readonly basis: string }
-  /** The same of several partials that lie at one node, merged there. They are the vertex's, or some of them. */
+  /** Like `slice`, for several of the vertex's pieces on one node, merged there. */
   | { readonly kind: "slices"; readonly part: HashPart; readonly finished: readonly FinishedVertex[] }
   /**
-   * The groups of `part` that can be in the answer, merged from slices of the `finished` partials. `finish` is the digest of
-   * HAVING, ORDER BY and LIMIT, which decide that.
+   * The groups of one bucket that can be in the result, merged from slices of the `finished` partials. `finish` is the
+   * digest of HAVING, ORDER BY and LIMIT.
    */
   | {
       readonly kind: "part";
@@ -22,17 +22,17 @@ export type VertexWant =
       readonly finished: readonly FinishedVertex[];
       readonly finish: Digest;
     }
-  /** The first `rows` rows of the input, for a root. The node that needs them computes them, and asks nobody. */
+  /** The first `rows` rows of the input. Used only for a root, and always computed locally. */
   | { readonly kind: "first"; readonly rows: number }
-  /** The groups that can be in the answer, of all parts. Only looked up in this node's store. */
+  /** The groups of all buckets that can be in the result. Only looked up in the local store. */
   | { readonly kind: "answer"; readonly finish: Digest };
 
 export const WHOLE: VertexWant = { kind: "value" };
 
-/** Whether only the bytes will do, and not the place where a large partial lies. */
+/** Tests whether the request needs the contents, as opposed to accepting a location. */
 export const isWhole = (want: VertexWant): boolean => want.kind !== "value" || want.inlineBytes === undefined;
 
-/** The key of what is wanted of the vertex with this key: equal keys mean equal bytes. */
+/** Returns the key of a requested value. Equal keys imply equal bytes. */
 export function keyOfWant(vertex: VertexKey, want: VertexWant): VertexKey {
   switch (want.kind) {
     case "value":
@@ -54,7 +54,7 @@ const keyOf = (...identity: readonly unknown[]): VertexKey => digestOf(canonical
 
 const known = new WeakMap<readonly FinishedVertex[], Digest>();
 
-/** The digest of which partials these are, wherever they lie. Computed once for all parts. */
+/** Returns a digest of the partials that is independent of their locations. Cached across buckets. */
 function basesOf(finished: readonly FinishedVertex[]): Digest {
   const digest = known.get(finished) ?? digestOf(canonicalJson(finished.map(({ vertex, basis }) => [vertex, basis])));
   known.set(finished, digest);

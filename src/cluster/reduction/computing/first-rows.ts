@@ -1,22 +1,24 @@
 /**
- * LIMIT without ORDER BY shows the first rows of the input. So the answer is merged from the first spans whose rows suffice, and
- * later spans are not needed. Which spans these are depends on their rows alone, never on which came first. So every root
- * gives the same answer with the same counters.
+ * Early termination for LIMIT without ORDER BY. The result is merged from the shortest prefix of spans that has enough
+ * rows. That prefix does not depend on completion order, so every root gives the same result and counters.
  */
 
 import type { VertexKey } from "../../../base/ids.js";
 import type { VertexFetch } from "../fetching/vertex-fetch.js";
 
-/** Asked for at first. Then one more for each that is done, so that about twice as much as needed is read at most. */
+/**
+ * Spans requested initially. The window grows by one per finished span, so at most about twice the necessary input is
+ * read.
+ */
 const SPANS_AT_FIRST = 4;
 const MAX_OPEN_SPANS = 256;
-/** With a large LIMIT: as many as a vertex has children, since each may hold as many rows as the LIMIT. */
+/** Minimum window for a large LIMIT, where each span can hold LIMIT rows. It equals the tree's fan-in. */
 const MIN_OPEN_SPANS = 16;
 const MAX_OPEN_ROWS = 2 ** 22;
 
 export class FirstRows {
   readonly #limit: number;
-  /** Finished spans from the front that are counted, and their rows. */
+  /** Length of the counted prefix of finished spans. */
   #spans = 0;
   #rows = 0;
 
@@ -24,20 +26,23 @@ export class FirstRows {
     this.#limit = limit;
   }
 
-  /** Values were lost: the spans are counted anew. */
+  /** Restarts the count after values were lost. */
   restart(): void {
     this.#spans = 0;
     this.#rows = 0;
   }
 
-  /** Spans to ask for now. */
+  /** Returns the spans to request now. */
   wanted(spans: readonly VertexFetch[]): readonly VertexFetch[] {
     const open = spans.filter((span) => !span.isDone);
     const most = Math.max(MIN_OPEN_SPANS, Math.min(MAX_OPEN_SPANS, Math.floor(MAX_OPEN_ROWS / this.#limit)));
     return open.slice(0, Math.min(most, spans.length - open.length + SPANS_AT_FIRST));
   }
 
-  /** How many spans the answer needs; undefined until that is certain. `rowsOf` counts the rows of a finished span. */
+  /**
+   * Returns the number of spans that the result needs, or undefined until that is known. `rowsOf` counts the rows of a
+   * finished span.
+   */
   needed(spans: readonly VertexFetch[], rowsOf: (key: VertexKey) => number): number | undefined {
     while (this.#rows < this.#limit && this.#spans < spans.length) {
       const span = spans[this.#spans];

@@ -1,28 +1,28 @@
 /**
- * Which span a free slot scans next: jobs take turns, so that a small one never waits for a large one to end. Stride
- * scheduling (Waldspurger, Weihl, 1995): each job has a pass that grows by what it is given over its share, and the lowest
- * pass is next. A job that comes begins where all would be if each had had its share. That grows with every turn, so that
- * nobody is put off for ever by those that come later. All jobs of one person share what one job would have.
+ * Chooses the next span to scan by stride scheduling (Waldspurger, Weihl, 1995), so that a small job never waits for a
+ * large one. A job's pass grows by the bytes scanned divided by its share, and the lowest pass runs next. A new job
+ * starts at the global pass, which advances on every turn, so new arrivals cannot starve older jobs. All jobs of one
+ * user split one share.
  */
 
 import type { JobId } from "../../../base/ids.js";
 import type { JobPriority, JobRequest } from "../../../job/request.js";
 import type { VertexTask } from "./vertex-task.js";
 
-/** Of the bytes that are scanned here while several jobs wait. */
+/** Relative shares of the scanned bytes while several jobs are waiting. */
 const SHARES: { readonly [priority in JobPriority]: number } = { low: 1, normal: 4, high: 16 };
 
 export class ScanTurns {
-  /** By job that has tasks here. */
+  /** The pass of each job with local tasks. */
   readonly #passes = new Map<JobId, number>();
-  /** Where all would be if each had had its share. */
+  /** The global pass. */
   #fair = 0;
-  /** The same before the latest turn, which is still being scanned. */
+  /** The global pass before the latest turn, which is still being scanned. */
   #fairBefore = 0;
 
   /**
-   * What somebody waits for before this node's own foresight; then the job with the lowest pass; then in the order in
-   * which they came. Undefined when nothing is queued.
+   * Returns the next queued span, if any. Requested spans come before speculative ones, then the lowest pass wins, then
+   * arrival order.
    */
   next(tasks: Iterable<VertexTask>): VertexTask | undefined {
     const spans = [...tasks].filter((task) => task.isSpan);
@@ -41,7 +41,7 @@ export class ScanTurns {
     return best;
   }
 
-  /** A job that comes, or comes back, has neither arrears nor credit: it begins where the turns are. */
+  /** Starts new and returning jobs at the global pass, with neither debt nor credit. */
   #keep(present: ReadonlyMap<JobId, number>): void {
     for (const id of this.#passes.keys()) if (!present.has(id)) this.#passes.delete(id);
     for (const id of present.keys()) if (!this.#passes.has(id)) this.#passes.set(id, this.#fairBefore);
@@ -53,7 +53,7 @@ function comesBefore(task: VertexTask, other: VertexTask, passOf: (task: VertexT
   return passOf(task) < passOf(other);
 }
 
-/** By job. */
+/** Returns the share of each job. */
 function sharesOf(tasks: readonly VertexTask[]): ReadonlyMap<JobId, number> {
   const requests = new Map(tasks.map((task) => [jobOf(task), task.context.manifest.request]));
   const jobsOf = new Map<string, number>();

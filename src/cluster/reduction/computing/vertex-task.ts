@@ -1,4 +1,4 @@
-/** Computing one vertex, or a part of all its groups, on this node, for everyone here who waits for it. */
+/** The local computation of one vertex or hash bucket, shared by all its waiters. */
 
 import type { JobId, NodeId, VertexKey } from "../../../base/ids.js";
 import type { FinishedVertex, HashPart } from "../../../job/hash-part.js";
@@ -12,13 +12,13 @@ import { keyOfWant, type VertexWant, WHOLE } from "../vertex-want.js";
 import { FirstRows } from "./first-rows.js";
 
 /**
- * Who waits for a vertex:
+ * A consumer of a vertex:
  *
- * - `puller`: a peer that asked for it;
- * - `fetch`: this node, which needs it for a root or to merge it;
- * - `own`: nobody yet. This node owns the span, and has started it before anybody asked.
+ * - `puller`: a peer that requested it.
+ * - `fetch`: this node, which needs it as a root or as a child to merge.
+ * - `own`: no consumer yet. This node owns the span and started it speculatively.
  *
- * Jobs over the same bytes share a task, but name its vertex differently: `context` and `vertex` are those of the waiter.
+ * Jobs over the same bytes share a task but name its vertex differently, so `context` and `vertex` are the waiter's.
  */
 export type Waiter =
   | {
@@ -33,13 +33,12 @@ export type Waiter =
   | { readonly kind: "fetch"; readonly fetch: VertexFetch; readonly attempt: Attempt }
   | { readonly kind: "own"; readonly jobId: JobId };
 
-/** `queued`: a span that waits for a slot. `gathering`: children are being fetched. `working`: at the map pool. */
+/** `queued`: a span waiting for a slot. `gathering`: fetching the children. `working`: running in the executor. */
 export type TaskState = "queued" | "gathering" | "working";
 
 /**
- * How much of a part is asked for at a time. Mostly that is all of it: waiting for single answers takes longer than the data.
- * There is a limit because slices have no progress reports. A node that has to send very much would seem silent, and others
- * would scan its spans again.
+ * Maximum bytes of a bucket's slices in flight, which usually covers all of them. Slices send no heartbeats, so a node
+ * with too much to send would appear silent and others would rescan its spans.
  */
 const OPEN_SLICE_BYTES = 16 * 1024 * 1024;
 const MIN_OPEN_SLICES = 16;
@@ -48,25 +47,25 @@ export class VertexTask {
   readonly context: JobContext;
   readonly vertex: Vertex;
   readonly key: VertexKey;
-  /** It is scanned. An opened span is merged from its children instead. */
+  /** The vertex is scanned. A split span is merged from its children instead. */
   readonly isSpan: boolean;
   readonly isOpened: boolean;
   readonly bytes: number;
   waiters: Waiter[] = [];
-  /** Whole values and parts have tasks. Slices are cut from values. */
+  /** Whole values and buckets have tasks. Slices are cut from values. */
   readonly want: VertexWant;
   children: readonly VertexFetch[];
-  /** Children that are asked for at a time. */
+  /** Maximum number of children requested concurrently. */
   readonly #openChildren: number;
-  /** For queries that need the first rows only; otherwise undefined. */
+  /** Set only for queries that need just the first rows. */
   readonly #first: FirstRows | undefined;
   state: TaskState;
-  /** How often values of its children were lost from the store. */
+  /** How often the store lost a child's value. */
   losses = 0;
   scannedBytes = 0;
-  /** When the scan began. */
+  /** When the scan started. */
   begunAtMs = 0;
-  /** Guards against asking for the children within asking for them. */
+  /** Guards against reentrant requests for the children. */
   isAsking = false;
 
   constructor(context: JobContext, vertex: Vertex, want: VertexWant, isOpened = false) {
@@ -90,7 +89,7 @@ export class VertexTask {
     return this.isSpan ? [] : childrenOf(context.shape, vertex).map((child) => this.#fetchOf(child, want));
   }
 
-  /** Slices of some partials of one node. */
+  /** Creates a fetch for slices of partials that are all on one node. */
   #fetchOfSlices(finished: readonly FinishedVertex[], part: HashPart): VertexFetch {
     const { context, vertex, key } = this;
     const [first] = finished;
@@ -100,7 +99,9 @@ export class VertexTask {
     return new VertexFetch(context, first.vertex, key, { kind: "slice", part, basis: first.basis }, first.node);
   }
 
-  /** Fetches slices one by one that do not come together: some other node may have a partial, or compute it. */
+  /**
+   * Replaces a failed batch with one fetch per slice, since other nodes may have those partials or can compute them.
+   */
   fetchApart(slices: VertexFetch): void {
     const { want } = slices;
     if (want.kind !== "slices") return;
@@ -112,14 +113,17 @@ export class VertexTask {
     return new VertexFetch(this.context, child, this.key, want);
   }
 
-  /** Children that may be asked for now. */
+  /** The children that may be requested now. */
   get wantedChildren(): readonly VertexFetch[] {
     if (this.#first !== undefined) return this.#first.wanted(this.children);
     if (this.want.kind !== "part") return this.children;
     return this.children.filter((child) => !child.isDone).slice(0, this.#openChildren);
   }
 
-  /** The children to merge, once they are all there; otherwise undefined. `rowsOf` counts the rows of a finished child. */
+  /**
+   * Returns the children to merge, or undefined until they are all available. `rowsOf` counts the rows of a finished
+   * child.
+   */
   childrenToMerge(rowsOf: (key: VertexKey) => number): readonly VertexFetch[] | undefined {
     if (this.#first === undefined) return this.children.every((child) => child.isDone) ? this.children : undefined;
     const needed = this.#first.needed(this.children, rowsOf);
@@ -133,14 +137,14 @@ export class VertexTask {
     this.state = "gathering";
   }
 
-  /** Asks for the bytes of the children of which only the place is known. */
+  /** Requests the contents of children for which only a location is known. */
   wantWholeChildren(): void {
     this.children = this.children.map((child) => {
       return child.finished === undefined ? child : this.#fetchOf(child.vertex, WHOLE);
     });
   }
 
-  /** Whether somebody has asked for it. */
+  /** Whether the task has been requested, as opposed to being speculative. */
   get isWanted(): boolean {
     return this.waiters.some((waiter) => waiter.kind !== "own");
   }
@@ -149,7 +153,7 @@ export class VertexTask {
     return this.isSpan ? this.scannedBytes : this.children.reduce((sum, child) => sum + child.doneBytes, 0);
   }
 
-  /** The report for pullers; `queuedBytes` and `scannedBytes` are those of the whole node. */
+  /** Builds a progress report. `queuedBytes` and `scannedBytes` are totals for the node. */
   progress(queuedBytes: number, scannedBytes: number): VertexProgress {
     const isWaiting = this.state === "queued";
     const { doneBytes } = this;
@@ -158,7 +162,7 @@ export class VertexTask {
   }
 }
 
-/** By the nodes that have them, in answers of {@link OPEN_SLICE_BYTES} at most, unless one slice has more. */
+/** Batches slices by node. A batch exceeds {@link OPEN_SLICE_BYTES} only if a single slice does. */
 function slicesOfNodes({ part, finished }: Extract<VertexWant, { kind: "part" }>): readonly FinishedVertex[][] {
   const answers: FinishedVertex[][] = [];
   const open = new Map<NodeId, { readonly slices: FinishedVertex[]; bytes: number }>();

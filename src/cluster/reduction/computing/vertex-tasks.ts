@@ -1,7 +1,7 @@
 /**
- * The vertices that this node computes: each once, however many wait for it, and only as long as somebody does. If a child is
- * too large to be sent, the vertex is merged only for those who need the whole value. The others are told where its pieces
- * lie.
+ * The vertices being computed on this node. Each is computed once for all its waiters and canceled when none remain. If
+ * a child is too large to send, the vertex is merged only for waiters that need the whole value. The others receive the
+ * locations of its pieces.
  */
 
 import type { VertexKey } from "../../../base/ids.js";
@@ -19,14 +19,17 @@ import { isWhole, keyOfWant, type VertexWant, WHOLE } from "../vertex-want.js";
 import { ScanTurns } from "./scan-turns.js";
 import { VertexTask, type Waiter } from "./vertex-task.js";
 
-/** If nobody waits for a scan any longer, it ends if it has read less than this share, and otherwise goes on. */
+/** A scan that loses its last requester is canceled only if it has read less than this fraction. */
 const YOUNG_SHARE = 0.1;
 
-/** Pieces that a vertex may be listed as; with more it is merged. Each node that merges a part gets the list. */
+/**
+ * Maximum number of piece locations for a vertex; beyond this, it is merged. Every node that merges a bucket receives
+ * the list.
+ */
 const MAX_FINISHED = 4096;
-/** Pieces that one message can list with their leaders, which take 2 KiB each. */
+/** Maximum number of pieces that one message can list with their top-k candidates, which take 2 KiB each. */
 const MAX_LED = 1024;
-/** What the rows of all leaders may add to that. */
+/** Maximum total size of the candidates' rows in one message. */
 const MAX_ROWS_BYTES = 1024 * 1024;
 
 function listed(pieces: readonly FinishedVertex[]): readonly FinishedVertex[] {
@@ -46,24 +49,24 @@ type ServedVertex = Pick<VertexTask, "context" | "vertex" | "key">;
 const wantOf = (waiter: Waiter): VertexWant =>
   waiter.kind === "puller" ? waiter.want : waiter.kind === "fetch" ? waiter.fetch.want : WHOLE;
 
-/** Whether the waiter and the task are of the same manifest, and so use the same names for vertices. */
+/** Tests whether the waiter and the task have the same manifest, and therefore the same vertex names. */
 function isOfSameJob(waiter: Waiter, task: VertexTask): boolean {
   if (waiter.kind === "own") return false;
   const { manifest } = waiter.kind === "puller" ? waiter.context : waiter.fetch.context;
   return manifestDigest(manifest) === manifestDigest(task.context.manifest);
 }
 
-/** The message for a slice of a partial with another basis. */
+/** Returns the error message for a slice whose partial digest does not match. */
 export const otherBasis = (vertex: Vertex): string =>
   `the partial of vertex ${vertexName(vertex)} is another one than was merged elsewhere`;
 
-/** What tasks ask of the fetches of this node: those of their children, and those that wait for them. */
+/** The operations that tasks need on fetches, both for their children and for their waiters. */
 export interface TaskFetches {
   advance(fetch: VertexFetch): void;
-  /** `by` computed the value of the fetch's vertex, or knows where it lies. */
+  /** The attempt `by` produced the vertex's value or its locations. */
   computed(fetch: VertexFetch, by: Attempt, finished?: readonly FinishedVertex[]): void;
   abandon(fetch: VertexFetch): void;
-  /** How an attempt fares. */
+  /** Reports the progress of an attempt. */
   heard(fetch: VertexFetch, attempt: Attempt, progress: VertexProgress): void;
   attemptFailed(fetch: VertexFetch, attempt: Attempt, failure: VertexFailure, detail: string): void;
 }
@@ -79,7 +82,7 @@ export class VertexTasks {
     this.#fetches = fetches;
   }
 
-  /** Adds a waiter to the task of a vertex. Starts the task if there is none. */
+  /** Adds a waiter to a vertex's task, starting the task if necessary. */
   join(context: JobContext, vertex: Vertex, waiter: Waiter): void {
     const { tasks } = this.#state;
     const want = this.#workFor(waiter);
@@ -96,7 +99,7 @@ export class VertexTasks {
     this.mergeIfComplete(task);
   }
 
-  /** Like {@link join}, but merges a span from its children instead of scanning it. A scan that has begun goes on. */
+  /** Like {@link join}, but merges a span from its children. A scan that has already started continues. */
   open(context: JobContext, vertex: Vertex, waiter: Waiter): void {
     const { tasks } = this.#state;
     const want = this.#workFor(waiter);
@@ -113,14 +116,14 @@ export class VertexTasks {
     this.mergeIfComplete(task);
   }
 
-  /** What to compute for a waiter. Who needs a whole vertex needs its children whole. */
+  /** Returns what to compute for a waiter. A whole vertex requires whole children. */
   #workFor(waiter: Waiter): VertexWant {
     const want = wantOf(waiter);
     if (want.kind === "part" || want.kind === "first") return want;
     return isWhole(want) ? WHOLE : { kind: "value", inlineBytes: this.#state.options.protocol.inlineBytes };
   }
 
-  /** Asks for children that were not asked for yet. Called again as answers come, if not all may be asked for at once. */
+  /** Requests the children that have not been requested yet. Called again on each reply if concurrency is limited. */
   askForChildren(task: VertexTask): void {
     if (task.isAsking) return;
     task.isAsking = true;
@@ -128,7 +131,7 @@ export class VertexTasks {
     const tried = new Set<VertexFetch>();
     const untried = (): readonly VertexFetch[] =>
       task.wantedChildren.filter((child) => child.attempts.length === 0 && !tried.has(child));
-    // What was here at once makes room for more.
+    // A child that is available immediately frees a slot for the next one.
     for (let next = untried(); isOpen() && next.length > 0; next = untried()) {
       for (const child of next) {
         tried.add(child);
@@ -138,7 +141,7 @@ export class VertexTasks {
     task.isAsking = false;
   }
 
-  /** Starts scans of waiting spans while there are free slots. */
+  /** Starts queued scans while there are free slots. */
   startScans(): void {
     while (this.#scanning < this.#state.options.scanSlots) {
       const task = this.#turns.next(this.#state.tasks.values());
@@ -152,7 +155,7 @@ export class VertexTasks {
     }
   }
 
-  /** Tells those who know that the span waits: they might move it to another node. */
+  /** Notifies waiters that last saw the span queued, so that they do not move it to another node. */
   #tellBegun(task: VertexTask): void {
     const { tasks, scannedBytes } = this.#state;
     const progress = task.progress(queuedBytesOf(tasks), scannedBytes);
@@ -181,7 +184,7 @@ export class VertexTasks {
     this.#state.emit({ kind: "merge", key: task.key, manifest, children, part, isOwn: this.#isOwn(task) });
   }
 
-  /** Whether only this node needs the vertex, and no other one will cut slices from it. */
+  /** Tests whether only this node needs the vertex and no peer will request slices of it. */
   #isOwn({ waiters, context: { manifest } }: VertexTask): boolean {
     const { options, view } = this.#state;
     const isCut = view.members.length > 1 && options.finishOf(manifest) !== undefined;
@@ -191,8 +194,8 @@ export class VertexTasks {
   }
 
   /**
-   * A child is too large to be sent. Waiters that accept it are told where the pieces of the vertex lie. The others need the
-   * whole value, and so do waiters of another job: the names of the pieces mean nothing to them.
+   * Handles a child that is too large to send by returning piece locations to the waiters that accept them. The others
+   * need the whole value, as do waiters from other jobs, for which the piece names are meaningless.
    */
   #tellWhere(task: VertexTask): void {
     const canBeTold = (waiter: Waiter): boolean => !isWhole(wantOf(waiter)) && isOfSameJob(waiter, task);
@@ -213,7 +216,7 @@ export class VertexTasks {
     }
   }
 
-  /** The pieces of a vertex; undefined if one cannot be cut into slices, or if they are too many for one message. */
+  /** Returns the pieces of a vertex, or undefined if one cannot be sliced or there are too many for a message. */
   #finishedBelow({ context, children }: VertexTask): readonly FinishedVertex[] | undefined {
     const { options, view } = this.#state;
     const all: FinishedVertex[] = [];
@@ -257,13 +260,13 @@ export class VertexTasks {
       if (waiter.kind === "puller") this.serve({ ...waiter, key }, waiter.puller, waiter.want, false);
       if (waiter.kind === "fetch") this.#fetches.computed(waiter.fetch, waiter.attempt);
     }
-    // Last, so that nobody who waits for the value waits for the store as well.
+    // Store the value last, so that waiters are not delayed by the write.
     if (task.want.kind === "value") this.#state.emit({ kind: "keep", key });
     held.release(key);
     this.#state.forgetUnheld(key);
   }
 
-  /** The store has lost values of children: fetches them again, up to {@link MAX_LOSSES} times. */
+  /** Refetches children whose values the store lost, up to {@link MAX_LOSSES} times. */
   childrenLost(key: VertexKey, lost: readonly VertexKey[]): void {
     const task = this.#state.tasks.get(key);
     if (task === undefined) return;
@@ -278,7 +281,7 @@ export class VertexTasks {
     this.mergeIfComplete(task);
   }
 
-  /** The keys of partials that are at hand as they were when they were listed, or one that is not. */
+  /** Returns the keys of the listed partials, or the first vertex whose partial is missing or has changed. */
   keysOf(context: JobContext, finished: readonly FinishedVertex[]): readonly VertexKey[] | Vertex {
     const keys: VertexKey[] = [];
     for (const { vertex, basis } of finished) {
@@ -289,14 +292,14 @@ export class VertexTasks {
     return keys;
   }
 
-  /** Answers with slices of several partials that are here. */
+  /** Replies with slices of several local partials. */
   serveSlices(context: JobContext, puller: Puller, want: Extract<VertexWant, { kind: "slices" }>): void {
     const keys = this.keysOf(context, want.finished);
     if ("kind" in keys) this.#state.emit({ kind: "refuse", puller, failure: "failed", detail: otherBasis(keys) });
     else this.#state.emit({ kind: "serve-slices", puller, keys, manifest: context.manifest, part: want.part });
   }
 
-  /** Answers a puller from a value that is here. */
+  /** Replies to a pull from a local value. */
   serve({ context, vertex, key }: ServedVertex, puller: Puller, want: VertexWant, isFound: boolean): void {
     const { options, view } = this.#state;
     if (want.kind === "slice") {
@@ -322,7 +325,7 @@ export class VertexTasks {
     const task = this.#state.tasks.get(key);
     if (task === undefined) return;
     this.#end(task);
-    // What a file is no longer is said of one manifest: another job's may have been made since.
+    // These failures are specific to one manifest. Another job may have been planned after the file changed.
     const isOfManifest = failure === "input-changed" || failure === "not-holder";
     for (const waiter of task.waiters) {
       if (isOfManifest && !isOfSameJob(waiter, task)) {
@@ -336,8 +339,8 @@ export class VertexTasks {
   }
 
   /**
-   * Peers no longer know the job of this task. If none of its waiters belong to that job either, the task starts again under the
-   * job of a waiter.
+   * Handles peers that no longer have this task's job. If none of the waiters belong to that job either, restarts the
+   * task under a waiter's job.
    */
   rename(task: VertexTask): void {
     const ofJob = task.waiters.filter((waiter) => isOfSameJob(waiter, task));
@@ -351,14 +354,14 @@ export class VertexTasks {
     for (const waiter of task.waiters) this.#joinAnew(waiter);
   }
 
-  /** Starts the vertex again for this waiter. Spans that nobody asked for are not started twice. */
+  /** Restarts the vertex for this waiter. Speculative scans are not restarted. */
   #joinAnew(waiter: Waiter): void {
     if (waiter.kind === "own") return;
     const { context, vertex } = waiter.kind === "puller" ? waiter : waiter.fetch;
     this.join(context, vertex, waiter);
   }
 
-  /** Removes waiters, and ends tasks that nobody waits for. */
+  /** Removes waiters, and cancels tasks that have none left. */
   leave(isLeaving: (waiter: Waiter) => boolean): void {
     for (const task of [...this.#state.tasks.values()]) this.leaveTask(task, isLeaving);
   }
@@ -367,13 +370,13 @@ export class VertexTasks {
     const at = task.waiters.findIndex(isLeaving);
     if (at < 0) return;
     const [left] = task.waiters.splice(at, 1);
-    // Whoever asked has it from elsewhere, or is gone and will be followed by one who asks: little is lost.
+    // The requester got the value elsewhere, or its successor will ask again. Canceling an early scan loses little.
     const isYoung = task.isSpan && task.scannedBytes < YOUNG_SHARE * task.bytes;
     const isPointless = left?.kind !== "own" && isYoung && !task.isWanted;
     if (task.waiters.length === 0 || isPointless) this.drop(task);
   }
 
-  /** Ends a task whose value nobody needs. */
+  /** Cancels a task whose value is no longer needed. */
   drop(task: VertexTask): void {
     if (this.#state.tasks.get(task.key) !== task) return;
     if (task.state === "working") this.#state.emit({ kind: "cancel-task", key: task.key });

@@ -1,4 +1,4 @@
-/** One node that was asked for a vertex: its latest report, its pace, and whether it is overdue. */
+/** One request to one node for a vertex, with its latest progress report and scan rate. */
 
 import type { NodeId } from "../../../base/ids.js";
 import type { View } from "../../member.js";
@@ -7,38 +7,37 @@ import type { Measure } from "../lateness/pace.js";
 import { PaceWindow } from "../lateness/pace-window.js";
 import type { Pull, VertexProgress } from "../reduction-events.js";
 
-/** What is needed to judge an attempt. */
+/** The state needed to evaluate an attempt. */
 export interface Moment {
   readonly nowMs: number;
   readonly view: View;
-  /** Members of the view that are known to be alive. */
+  /** Members that are known to be alive. */
   readonly alive: ReadonlySet<NodeId>;
   readonly protocol: Protocol;
 }
 
-/** A scan, and the node that it is at. */
+/** A scan measurement and the node that it came from. */
 export interface SpanMeasure extends Measure {
   readonly node: NodeId;
 }
 
-/** Over so long the pace of a scan is looked at, or longer: two reports of its progress. */
+/** Minimum window for measuring a scan rate: two progress reports. */
 const PACE_MS = 1000;
 
 export class Attempt {
   readonly node: NodeId;
-  /** Undefined for an attempt by this node itself. */
+  /** Undefined for a local attempt. */
   readonly pull: Pull | undefined;
-  /** Asked to take the span over from one who has no thread for it. */
+  /** This attempt takes over a span that is queued on a busy node. */
   readonly isMove: boolean;
-  /** When it was asked, or last heard to have no thread for it. */
+  /** When the request was sent, or when the span was last reported as queued. */
   startedAtMs: number;
   heardAtMs: number;
   advancedAtMs: number;
-  /** So slow that the vertex counts as if nobody scanned it. */
+  /** The scan is so slow that the vertex is treated as unassigned. */
   isVerySlow = false;
-  /** The latest report; undefined before the first one. */
+  /** The latest report, if any. */
   progress: VertexProgress | undefined;
-  /** Of a scan. */
   #pace: PaceWindow;
 
   constructor(node: NodeId, pull: Pull | undefined, isMove: boolean, nowMs: number) {
@@ -51,15 +50,15 @@ export class Attempt {
     this.#pace = new PaceWindow(nowMs, PACE_MS);
   }
 
-  /** Takes a report; false if a later one has overtaken it. */
+  /** Records a progress report. Returns false if it arrived out of order. */
   hear(progress: VertexProgress, nowMs: number): boolean {
     const { isWaiting, activity, doneBytes } = progress;
     const before = this.progress;
     this.heardAtMs = nowMs;
-    // What has begun never waits again.
+    // A scan that has started is never queued again.
     if (isWaiting && before?.isWaiting === false) return false;
     if (activity !== before?.activity || doneBytes !== before.doneBytes) this.advancedAtMs = nowMs;
-    // Time in the queue is none of the scan's.
+    // Time in the queue does not count toward the scan rate.
     if (isWaiting || (before?.isWaiting === true && doneBytes === 0)) {
       this.startedAtMs = nowMs;
       this.#pace = new PaceWindow(nowMs, PACE_MS);
@@ -70,7 +69,7 @@ export class Attempt {
     return true;
   }
 
-  /** The current pace of the scan, once it has run for `leastMs`. */
+  /** Returns the current scan rate, once the scan has run for `minMs`. */
   measure(leastMs: number): SpanMeasure | undefined {
     const progress = this.progress;
     if (progress === undefined || progress.isWaiting) return undefined;
@@ -79,7 +78,7 @@ export class Attempt {
     return { node: this.node, doneBytes: progress.doneBytes, pace };
   }
 
-  /** Whether the node is silent for `silenceMs`, reports no progress, or is not known to be alive. */
+  /** Tests whether the node has been silent for `silenceMs`, has stalled, or is not known to be alive. */
   isOverdue({ nowMs, protocol, alive }: Moment, silenceMs: number): boolean {
     if (nowMs - this.advancedAtMs >= protocol.pullStallMs) return true;
     if (this.pull === undefined) return false;

@@ -1,7 +1,7 @@
 /**
- * Nodes that cannot read a file now. A file that was truncated or rotated away has many spans. Each holder is asked once for
- * each of them, for it may have scanned some before. Who said no is asked again once in a while, for one span on behalf of
- * all: a thousand questions would be answered alike.
+ * Backoff for nodes that cannot read a file, for example after truncation or rotation. Each holder is asked once per
+ * span, because it may have cached some. After that, one span is retried periodically on behalf of all, since thousands
+ * of requests would get the same reply.
  */
 
 import type { NodeId } from "../../../base/ids.js";
@@ -10,7 +10,7 @@ import type { Protocol } from "../../protocol.js";
 
 interface Refusal {
   times: number;
-  /** Until then nobody asks again. */
+  /** Earliest time of the next retry. */
   untilMs: number;
 }
 
@@ -22,7 +22,7 @@ export class FileRefusals {
     this.#protocol = protocol;
   }
 
-  /** The node says that it has no such file. */
+  /** Records that the node does not have the file. */
   refused(file: ManifestFile, node: NodeId, nowMs: number): void {
     const nodes = this.#files.get(file) ?? new Map<NodeId, Refusal>();
     this.#files.set(file, nodes);
@@ -30,18 +30,18 @@ export class FileRefusals {
     nodes.set(node, { times, untilMs: nowMs + this.#pauseMs(times) });
   }
 
-  /** Somebody asks the node again: the others wait for what comes of it. */
+  /** Records a retry. Other spans wait for its outcome. */
   asked(file: ManifestFile, node: NodeId, nowMs: number): void {
     const known = this.#files.get(file)?.get(node);
     if (known !== undefined) known.untilMs = nowMs + this.#pauseMs(known.times);
   }
 
-  /** The node reads the file. */
+  /** Records that the node can read the file. */
   read(file: ManifestFile, node: NodeId): void {
     this.#files.get(file)?.delete(node);
   }
 
-  /** Whether it is too early to ask the node again for what it refused. */
+  /** Tests whether it is too early to retry the node. */
   isFresh(file: ManifestFile, node: NodeId, nowMs: number): boolean {
     const refusal = this.#files.get(file)?.get(node);
     return refusal !== undefined && nowMs < refusal.untilMs;

@@ -1,7 +1,7 @@
 /**
- * One vertex that this node needs, and the nodes that it asks for it. If all that were asked are overdue, {@link
- * VertexFetch.next} names the next candidate, whether they died, hang or are only slow. The first answer wins. After the last
- * candidate the first one is asked again, after a pause, for as long as the job runs.
+ * A vertex that this node needs, and its requests to other nodes. When all attempts are overdue, {@link
+ * VertexFetch.next} picks the next candidate, whether the others crashed, hung or are merely slow. The first reply
+ * wins. After the last candidate, it backs off and starts over for as long as the job runs.
  */
 
 import type { NodeId, VertexKey } from "../../../base/ids.js";
@@ -16,7 +16,7 @@ import { keyOfWant, type VertexWant, WHOLE } from "../vertex-want.js";
 import { Attempt, type Moment, type SpanMeasure } from "./attempt.js";
 import type { FileRefusals } from "./file-refusals.js";
 
-/** Why a node cannot give the vertex. */
+/** The reason why a node cannot supply the vertex. */
 export interface Complaint {
   readonly failure: VertexFailure;
   readonly detail: string;
@@ -24,7 +24,7 @@ export interface Complaint {
 
 const NONE: readonly Attempt[] = [];
 
-/** Rounds in which every candidate said `failed` before the vertex counts as impossible. */
+/** Rounds in which every candidate must reply `failed` before the vertex fails. */
 const FAILED_ROUNDS = 3;
 
 export class VertexFetch {
@@ -32,36 +32,36 @@ export class VertexFetch {
   readonly vertex: Vertex;
   readonly want: VertexWant;
   readonly key: VertexKey;
-  /** Key of the task that computes it, if this node does. A slice is cut from the value of its vertex. */
+  /** Key of the local task that would compute it. A slice is cut from the value of its vertex. */
   readonly taskKey: VertexKey;
-  /** Key of the task that needs it; undefined for a root. */
+  /** Key of the task that needs it. Undefined for a root. */
   readonly parent: VertexKey | undefined;
   readonly bytes: number;
   readonly isSpan: boolean;
-  /** The file of a span, the first one if it has several; undefined for a higher vertex. */
+  /** The first file of a span. Undefined for a higher vertex. */
   readonly file: ManifestFile | undefined;
   readonly work: string;
   readonly attempts: Attempt[] = [];
   isDone = false;
-  /** The span is merged from its children instead of being scanned. Its pace says nothing about any node. */
+  /** The span is merged from its children instead of being scanned, so its rate measures no single node. */
   isOpened = false;
-  /** How fast it was scanned; undefined if the value was found somewhere. */
+  /** The final scan rate. Undefined for a cached value. */
   #measured: SpanMeasure | undefined;
-  /** Where the value lies, if it is too large to be sent; otherwise undefined. */
+  /** The locations of a value that is too large to send. */
   finished: readonly FinishedVertex[] | undefined;
-  /** The node that the value came from. */
+  /** The node that supplied the value. */
   source: NodeId | undefined;
-  /** A node that is known to have it. */
+  /** A node that is known to have the value. */
   readonly #holder: NodeId | undefined;
-  /** Bytes that were scanned for it in vain. */
+  /** Bytes scanned by attempts that lost the race. */
   #wastedBytes = 0;
   #spans: number | undefined;
-  /** Kept for each view, since they are looked at in every tick. */
+  /** Cached per view, because every tick needs them. */
   #candidates: { readonly view: View; readonly nodes: readonly NodeId[] } | undefined;
   #round = 0;
   #tried = new Set<NodeId>();
   #pauseUntilMs = 0;
-  /** The last complaint of each node that could not give the vertex. */
+  /** The last failure reported by each node. */
   readonly #complaints = new Map<NodeId, Complaint>();
 
   constructor(
@@ -88,12 +88,12 @@ export class VertexFetch {
     this.work = context.workOf(vertex);
   }
 
-  /** A fetch of the same vertex that has asked nobody yet. */
+  /** Returns a fresh fetch of the same vertex. */
   anew(): VertexFetch {
     return new VertexFetch(this.context, this.vertex, this.parent, this.want, this.#holder);
   }
 
-  /** How many spans lie below the vertex, itself included. */
+  /** Number of spans at or below the vertex. */
   get spans(): number {
     this.#spans ??= spansOf(this.context.shape, this.vertex).length;
     return this.#spans;
@@ -106,7 +106,7 @@ export class VertexFetch {
     return most;
   }
 
-  /** Changes as long as somebody gets on with the vertex. */
+  /** A counter that changes as long as any attempt makes progress. */
   get activity(): number {
     if (this.isDone) return this.bytes;
     let sum = 0;
@@ -114,7 +114,7 @@ export class VertexFetch {
     return sum;
   }
 
-  /** The attempt at a node where the span waits for a thread; undefined if any other node works on it. */
+  /** Returns the attempt at which the span is queued, or undefined if any other node is working on it. */
   waiting(moment: Moment): Attempt | undefined {
     let only: Attempt | undefined;
     for (const attempt of this.attempts) {
@@ -125,7 +125,9 @@ export class VertexFetch {
     return only?.progress?.isWaiting === true ? only : undefined;
   }
 
-  /** The pace of the fastest scan, once it has taken `leastMs` or is done. Undefined for what was found or merged. */
+  /**
+   * Returns the rate of the fastest scan that is done or has run for `minMs`. Undefined for cached or merged values.
+   */
   measure(leastMs: number): SpanMeasure | undefined {
     if (this.isDone) return this.#measured;
     let fastest: SpanMeasure | undefined;
@@ -136,24 +138,24 @@ export class VertexFetch {
     return fastest;
   }
 
-  /** The pace that one scan has now. */
+  /** Returns the current rate of one attempt. */
   measureOf(attempt: Attempt, leastMs: number): SpanMeasure | undefined {
     return this.isSpan && !this.isOpened ? attempt.measure(leastMs) : undefined;
   }
 
-  /** Attempts that are not overdue: their nodes have reported lately, or were asked a moment ago. */
+  /** Returns the attempts that are not overdue. */
   heardOf(moment: Moment): readonly Attempt[] {
     return this.attempts.filter((attempt) => this.isHeardOf(attempt, moment));
   }
 
-  /** Whether its node has reported lately, or was asked a moment ago. */
+  /** Tests whether an attempt reported recently or has only just started. */
   isHeardOf(attempt: Attempt, moment: Moment): boolean {
     return !attempt.isOverdue(moment, moment.protocol.pullSilenceMs);
   }
 
   /**
-   * Other nodes that can be asked, the best first. Nodes that work on the vertex or have refused it are left out. Nodes that
-   * fell silent come last: the request may have been lost.
+   * Returns other nodes to try, best first, excluding those that are working on the vertex or refused it. Silent nodes
+   * come last, since their request may have been lost.
    */
   othersToAsk(moment: Moment): readonly NodeId[] {
     const heard = new Set(this.heardOf(moment).map(({ node }) => node));
@@ -164,7 +166,7 @@ export class VertexFetch {
     return [...others.filter((node) => !silent.has(node)), ...others.filter((node) => silent.has(node))];
   }
 
-  /** Bytes that are scanned twice, as far as is known now. */
+  /** Returns the number of bytes currently known to be scanned twice. */
   extraBytes(moment: Moment): number {
     if (this.isDone) return this.#wastedBytes;
     const heard = this.heardOf(moment);
@@ -172,7 +174,9 @@ export class VertexFetch {
     return Math.max(0, working.length - 1) * this.bytes;
   }
 
-  /** The value has come from `source`; `by` is the attempt that computed it, undefined for a value that was found. */
+  /**
+   * Records that `source` supplied the value. `by` is the attempt that computed it, or undefined for a cached value.
+   */
   finish(by: Attempt | undefined, source: NodeId, nowMs: number): void {
     this.isDone = true;
     this.source = source;
@@ -183,7 +187,7 @@ export class VertexFetch {
     this.#measured = { node: by.node, doneBytes: this.bytes, pace };
   }
 
-  /** Whom to ask, in order. */
+  /** Returns the nodes to try, in order. */
   candidates(view: View): readonly NodeId[] {
     if (this.#candidates?.view !== view) this.#candidates = { view, nodes: this.#findCandidates(view) };
     return this.#candidates.nodes;
@@ -199,7 +203,7 @@ export class VertexFetch {
     return holder === undefined ? nodes : [holder, ...nodes.filter((node) => node !== holder)];
   }
 
-  /** Whether slices do not come from their node together: it is gone, or gets nowhere. */
+  /** Tests whether a batch of slices has failed because its node is gone or stalled. */
   isBrokenOff(moment: Moment): boolean {
     if (this.want.kind !== "slices" || this.isDone) return false;
     const { pullStallMs } = moment.protocol;
@@ -207,13 +211,13 @@ export class VertexFetch {
     return isLate || this.candidates(moment.view).length === 0;
   }
 
-  /** The candidate to ask now, if it is time to ask anybody. */
+  /** Returns the next candidate, if another attempt is due. */
   next(moment: Moment, { slow, well }: Grades, refusals: FileRefusals): NodeId | undefined {
     const { nowMs, view, protocol } = moment;
     if (this.isDone || nowMs < this.#pauseUntilMs) return undefined;
     if (this.isOwnWordDue(view)) return view.self;
     if (this.#isHolderFirst(view, slow)) return this.#holder;
-    // Of a slice there is no progress to be sent, and whoever lacks its vertex would compute that anew.
+    // Slices send no heartbeats, and another node would have to recompute the whole vertex, so wait longer.
     const silenceMs = this.want.kind === "slice" ? protocol.pullStallMs : protocol.pullSilenceMs;
     let isAwaited = false;
     for (const attempt of this.attempts) {
@@ -224,7 +228,7 @@ export class VertexFetch {
     const candidates = this.candidates(view);
     const busy = this.#busyNodes(moment);
     const untried = candidates.filter((node) => !this.#tried.has(node) && !busy.has(node));
-    // Where all are slow, one of them is as good as another.
+    // Switching does not help if all candidates are slow.
     if (isAwaited && untried.every((node) => slow.has(node))) return undefined;
     const { file } = this;
     const isVain = (node: NodeId): boolean =>
@@ -239,9 +243,9 @@ export class VertexFetch {
   }
 
   /**
-   * Nodes that may be working on the vertex. A second request would abort that work, so they are not asked again. A node that
-   * has never reported counts as busy for a shorter time, since the request may have been lost. That time doubles with every
-   * round.
+   * Returns the nodes that may be working on the vertex. They are not asked again, because a second request would abort
+   * that work. A node that has never reported counts as busy for less time, since the request may have been lost. That
+   * time doubles with every round.
    */
   #busyNodes({ nowMs, protocol: { pullLostMs, pullSilenceMs } }: Moment): ReadonlySet<NodeId> {
     const unheardMs = Math.min(pullLostMs, pullSilenceMs * 2 ** Math.min(this.#round, 8));
@@ -250,14 +254,14 @@ export class VertexFetch {
     return new Set(this.attempts.filter(isBusy).map(({ node }) => node));
   }
 
-  /** Whether to ask the known holder, without looking for other candidates: that would take long for thousands of slices. */
+  /** Tests whether to go straight to the known holder. Computing candidates would be slow for thousands of slices. */
   #isHolderFirst(view: View, slow: ReadonlySet<NodeId>): boolean {
     const isFirst = this.#tried.size === 0 && this.attempts.length === 0;
     if (this.#holder === undefined || !isFirst || slow.has(this.#holder)) return false;
     return view.members.some(({ id, state }) => id === this.#holder && state === "alive");
   }
 
-  /** The owner of a span comes first, since it has started without being asked. After that, fast nodes are preferred. */
+  /** Prefers the owner of a span, which has already started it, and then fast nodes. */
   #choose(untried: readonly NodeId[], well: ReadonlySet<NodeId>, slow: ReadonlySet<NodeId>): NodeId | undefined {
     const isFirst = this.#tried.size === 0;
     if (isFirst && this.isSpan) return untried[0];
@@ -266,8 +270,8 @@ export class VertexFetch {
   }
 
   /**
-   * Whether this node should compute the vertex too, since another one says that the input changed. Nodes that cannot reach a
-   * holder never find that out, so waiting for them one after the other would take long.
+   * Tests whether this node should compute the vertex itself after a peer reported changed input. Nodes that cannot
+   * reach a holder never detect the change, so trying them one by one would be slow.
    */
   isOwnWordDue(view: View): boolean {
     const { self } = view;
@@ -281,7 +285,7 @@ export class VertexFetch {
     return this.want.kind === "value" && !this.isSpan;
   }
 
-  /** Notes that a node is asked. Returns the older attempt at that node, which the caller has to end. */
+  /** Records a new attempt. Returns the previous attempt at that node, which the caller must end. */
   begin(node: NodeId, pull: Pull | undefined, isMove: boolean, nowMs: number): Attempt | undefined {
     const at = this.attempts.findIndex((attempt) => attempt.node === node);
     const [replaced] = at < 0 ? [] : this.attempts.splice(at, 1);
@@ -291,8 +295,8 @@ export class VertexFetch {
   }
 
   /**
-   * Takes a node's report. Returns attempts that the caller has to end. If a span was moved to a second node, these are the one
-   * that still waits when the other begins, and the second one if it has no free thread either.
+   * Records a progress report and returns attempts that the caller must end. After a move, that is the attempt still
+   * queued when the other one starts, or the new attempt if it is queued as well.
    */
   heard(attempt: Attempt, progress: VertexProgress, nowMs: number): readonly Attempt[] {
     const wasWaiting = attempt.progress?.isWaiting === true;
@@ -304,7 +308,7 @@ export class VertexFetch {
     return wasWaiting ? others.filter((other) => other.isMove) : NONE;
   }
 
-  /** Forgets an attempt. */
+  /** Removes an attempt. */
   drop(attempt: Attempt): void {
     this.attempts.splice(this.attempts.indexOf(attempt), 1);
   }
@@ -314,20 +318,21 @@ export class VertexFetch {
     this.#complaints.set(attempt.node, { failure, detail });
   }
 
-  /** Whether the node has refused the vertex. A node that was only out of reach has not. */
+  /** Tests whether the node refused the vertex. Being unreachable is not a refusal. */
   isRefusedBy(node: NodeId): boolean {
     const failure = this.#complaints.get(node)?.failure;
     return failure === "not-holder" || failure === "input-changed" || failure === "failed";
   }
 
   /**
-   * Why the vertex can never be had; undefined while it may still come. It is lost if
+   * Returns the reason why the vertex is permanently unavailable, or undefined if it may still arrive. It is
+   * unavailable if:
    *
-   * - every candidate says that the input changed;
-   * - every candidate has said in {@link FAILED_ROUNDS} rounds that computing fails, or once where a shortlist may lack groups;
-   * - it lies above the spans, and this node says that the input changed, or another one does and all were asked. Such a node
-   *   has heard so from every holder;
-   * - anyone complains, with `failFast`.
+   * - Every candidate reports changed input.
+   * - Every candidate has failed for {@link FAILED_ROUNDS} rounds, or once for a shortlist.
+   * - It is above the spans, and changed input is reported by this node, or by a peer after a full round. Such a report
+   *   means that every holder confirmed the change.
+   * - `failFast` is set and any node fails.
    */
   verdict(view: View, failFast: boolean): Complaint | undefined {
     const complaints = this.candidates(view).map((node) => this.#complaints.get(node));
@@ -346,7 +351,7 @@ export class VertexFetch {
     return this.want.kind === "part" && this.want.part.only !== undefined;
   }
 
-  /** Whether the node has all children and only has to merge them. */
+  /** Tests whether the node has all the children and only has to merge them. */
   #isOnlyMerged({ progress }: Attempt): boolean {
     const { want, isSpan, bytes } = this;
     const isBounded = want.kind === "value" && want.inlineBytes !== undefined && !isSpan;

@@ -1,4 +1,6 @@
-/** All vertices that this node needs: sends the requests, takes the answers, and hands values to the tasks that wait. */
+/**
+ * All vertices that this node needs. Sends the requests, handles the replies, and passes values to the waiting tasks.
+ */
 
 import type { NodeId } from "../../../base/ids.js";
 import type { FinishedVertex } from "../../../job/hash-part.js";
@@ -12,7 +14,7 @@ import type { VertexWant } from "../vertex-want.js";
 import type { Attempt } from "./attempt.js";
 import type { VertexFetch } from "./vertex-fetch.js";
 
-/** For fetches without a parent task: a root, or a vertex of a cover. */
+/** Callbacks for fetches without a parent task: a root, or a vertex of a cover. */
 export interface FetchOutcomes {
   delivered(fetch: VertexFetch): void;
   hopeless(fetch: VertexFetch, failure: VertexFailure, detail: string): void;
@@ -44,7 +46,7 @@ export class VertexFetches {
     return this.#pulls.size > 0;
   }
 
-  /** Takes the value if it is here. Otherwise asks the next candidate, if that is due. */
+  /** Delivers the value if it is available locally. Otherwise tries the next candidate, if that is due. */
   advance(fetch: VertexFetch): void {
     if (fetch.isDone) return;
     if (fetch.isBrokenOff(this.#state)) {
@@ -53,13 +55,13 @@ export class VertexFetches {
     }
     const { nowMs, view, options, loads, refusals } = this.#state;
     const node = fetch.next(this.#state, loads.grades(view, nowMs), refusals);
-    // What is here needs nobody who could compute it.
+    // A local value is usable even if no node could compute it.
     const isWanted = node !== undefined || fetch.candidates(view).length === 0;
     if (isWanted && options.hasValue(fetch.key)) this.#deliver(fetch, undefined, view.self);
     else if (node !== undefined) this.#ask(fetch, node, false);
   }
 
-  /** Does the same for the children of all tasks here. */
+  /** Advances the children of all local tasks. */
   advanceChildren(): void {
     for (const task of [...this.#state.tasks.values()]) {
       if (task.state !== "gathering") continue;
@@ -68,7 +70,7 @@ export class VertexFetches {
     this.#late.advance();
   }
 
-  /** A task of this node has the value, or knows in `finished` where it lies. */
+  /** Handles a local task that produced the value, or its locations in `finished`. */
   computed(fetch: VertexFetch, by: Attempt, finished?: readonly FinishedVertex[]): void {
     const { options, view } = this.#state;
     const { want, taskKey, vertex, key } = fetch;
@@ -82,7 +84,7 @@ export class VertexFetches {
     this.#deliver(fetch, by, view.self, finished);
   }
 
-  /** Takes slices of partials that are all here. */
+  /** Takes slices of partials that are all local. */
   #takeSlices(fetch: VertexFetch, by: Attempt, want: Extract<VertexWant, { kind: "slices" }>): void {
     const of = this.tasks.keysOf(fetch.context, want.finished);
     if ("kind" in of) {
@@ -106,7 +108,10 @@ export class VertexFetches {
     this.tasks.askForChildren(parent);
   }
 
-  /** The value is there: computed `by` an attempt, or found at `source`. Ends the other attempts, and tells the parent. */
+  /**
+   * Completes a fetch, either computed `by` an attempt or cached at `source`. Cancels the other attempts and notifies
+   * the parent.
+   */
   #deliver(fetch: VertexFetch, by: Attempt | undefined, source: NodeId, finished?: readonly FinishedVertex[]): void {
     if (fetch.isDone) return;
     fetch.finished = finished;
@@ -130,7 +135,7 @@ export class VertexFetches {
     this.#state.paces.note(fetch.work, measure.node, measure.pace);
   }
 
-  /** Ends a fetch without its value. */
+  /** Ends a fetch without a value. */
   abandon(fetch: VertexFetch): void {
     if (fetch.isDone && fetch.finished === undefined) {
       this.#state.held.release(fetch.key);
@@ -151,7 +156,8 @@ export class VertexFetches {
       this.#fetchApart(fetch);
       return;
     }
-    // Of a span each holder says for itself whether its file changed: who asks this one for it must not wait for the others.
+    // For a split span, report a local file change immediately. The requester collects the other holders' reports
+    // itself.
     const isOwnWord = attempt.pull === undefined && failure === "input-changed" && parent?.isOpened === true;
     const verdict = isOwnWord ? { failure, detail } : fetch.verdict(this.#state.view, this.#state.options.failFast);
     if (verdict === undefined) {
@@ -169,7 +175,7 @@ export class VertexFetches {
     this.heard(open.fetch, open.attempt, progress);
   }
 
-  /** An attempt has reported, at a peer or here. */
+  /** Handles a progress report from a local or remote attempt. */
   heard(fetch: VertexFetch, attempt: Attempt, progress: VertexProgress): void {
     if (fetch.file !== undefined && progress.doneBytes > 0) this.#state.refusals.read(fetch.file, attempt.node);
     for (const unwanted of fetch.heard(attempt, progress, this.#state.nowMs)) {
@@ -178,7 +184,7 @@ export class VertexFetches {
     }
   }
 
-  /** `finished`: the answer was not the value, but where it lies. */
+  /** `finished` is set if the reply contained locations instead of the value. */
   pullDone(pull: Pull, isFound: boolean, finished?: readonly FinishedVertex[]): void {
     const open = this.#pulls.get(pull);
     if (open === undefined) return;
@@ -205,7 +211,7 @@ export class VertexFetches {
     if (fetch.file !== undefined) refusals.asked(fetch.file, node, nowMs);
     const { context, vertex, want, key } = fetch;
     const isOwn = node === view.self;
-    // Few groups of many are looked for here while others look for theirs, and not once these have answered.
+    // Cut shortlisted groups locally in parallel with the peers, rather than after they reply.
     const isCut = want.kind === "slices" && want.part.only !== undefined;
     const pull = isOwn && !isCut ? undefined : this.#state.numberPull();
     const replaced = fetch.begin(node, pull, isMove, nowMs);
@@ -223,7 +229,7 @@ export class VertexFetches {
     else this.#state.emit({ kind: "pull", pull, from: node, manifest: context.manifest, vertex, want, key });
   }
 
-  /** Merges a waiting span from its children, on this node. */
+  /** Splits a queued span, and merges it from its children on this node. */
   #open(fetch: VertexFetch): void {
     for (const attempt of fetch.attempts.splice(0)) this.#close(fetch, attempt);
     fetch.isOpened = true;

@@ -1,18 +1,18 @@
 /**
- * How fast each node last scanned each kind of work, as far as this node knows. A job with few spans is compared with that,
- * since its own spans are too few to show what is usual.
+ * The latest known scan rate of each node for each kind of scan. It is the baseline for jobs with too few spans to
+ * compare among themselves.
  */
 
 import type { NodeId } from "../../../base/ids.js";
 
-/** Kinds of work that are remembered; the oldest go first. */
+/** Number of kinds to keep. The least recently updated is evicted first. */
 const MAX_KINDS = 64;
 
 export class KnownPaces {
   readonly #byWork = new Map<string, Map<NodeId, number>>();
   readonly #last = new Map<NodeId, number>();
 
-  /** `pace` in bytes a millisecond. */
+  /** `rate` is in bytes per millisecond. */
   note(work: string, node: NodeId, pace: number): void {
     this.#last.set(node, pace);
     const paces = this.#byWork.get(work) ?? new Map<NodeId, number>();
@@ -24,12 +24,12 @@ export class KnownPaces {
     }
   }
 
-  /** The paces of all nodes. */
+  /** Returns the rates of all nodes. */
   of(work: string): readonly number[] {
     return [...(this.#byWork.get(work)?.values() ?? [])];
   }
 
-  /** The latest pace of a node, whatever the work was; 0 if nothing is known. */
+  /** Returns a node's latest rate for any kind of scan, or 0 if it is unknown. */
   lastOf(node: NodeId): number {
     return this.#last.get(node) ?? 0;
   }
@@ -38,7 +38,7 @@ export class KnownPaces {
     return this.#byWork.get(work)?.get(node);
   }
 
-  /** The paces of the nodes for which `isMeant` is true. */
+  /** Returns the rates of the nodes that match a predicate. */
   ofThose(work: string, isMeant: (node: NodeId) => boolean): readonly number[] {
     return [...(this.#byWork.get(work) ?? [])].flatMap(([id, pace]) => (isMeant(id) ? [pace] : []));
   }

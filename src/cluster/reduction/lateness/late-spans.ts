@@ -1,10 +1,10 @@
 /**
- * Spans that would be late although no node has failed:
+ * Straggler mitigation, for spans that would be late although no node has failed:
  *
- * - A span that waits in a very long queue goes to another node (queue-shares.ts).
- * - A span that waits at a busy node moves to an idle one that can read it.
- * - At the end of a job a large span that waits is opened: its children are scanned by several nodes.
- * - A span that is scanned too slowly is also asked of another node (slow-spans.ts).
+ * - A span in a very long queue moves to another node (queue-balancer.ts).
+ * - A span queued on a busy node moves to an idle holder.
+ * - Near the end of a job, a large queued span is split, so that several nodes scan its children.
+ * - A slow scan is duplicated on another node (slow-spans.ts).
  */
 
 import type { NodeId } from "../../../base/ids.js";
@@ -19,17 +19,17 @@ import { SlowSpans } from "./slow-spans.js";
 import { IdleThreads } from "./span-places.js";
 
 /**
- * A span counts as one of the last if less than this many of its size wait for each thread. With a lower number threads are idle
- * at the end of a job. With a higher one spans are opened for nothing.
+ * A span is one of the last if fewer than this many spans of its size are queued per thread. A lower value leaves
+ * threads idle at the end of a job, and a higher one splits spans needlessly.
  */
 const LAST_SPANS = 1.5;
 
 export interface LateSpanActions {
-  /** Asks a second node for a span. With `isMove` the node that begins first keeps it. */
+  /** Requests a span from a second node. With `isMove`, the node that starts first keeps it. */
   ask(fetch: VertexFetch, node: NodeId, isMove: boolean): void;
-  /** Takes a waiting span away from one node and asks another one for it. */
+  /** Moves a queued span to another node. */
   move(fetch: VertexFetch, from: Attempt, to: NodeId): void;
-  /** Computes a waiting span from its children. */
+  /** Computes a queued span from its children. */
   open(fetch: VertexFetch): void;
 }
 
@@ -38,7 +38,7 @@ export class LateSpans {
   readonly #actions: LateSpanActions;
   readonly #slow: SlowSpans;
   readonly #shares: QueueShares;
-  /** What waits on other nodes, and for how many threads; found out at most once in each round. */
+  /** Queued bytes and threads on other nodes, computed at most once per round. */
   #elsewhere: { readonly bytes: number; readonly threads: number } | undefined;
 
   constructor(state: ReductionState, actions: LateSpanActions) {
@@ -51,7 +51,7 @@ export class LateSpans {
   advance(): void {
     const groups: (readonly VertexFetch[])[] = [];
     for (const { state, children } of this.#state.tasks.values()) if (state === "gathering") groups.push(children);
-    // A job of a single span has it for its root.
+    // In a job with a single span, the root is that span.
     for (const { root } of this.#state.jobs.values()) if (root?.isSpan === true) groups.push([root]);
     const fetches: VertexFetch[] = [];
     for (const group of groups) for (const fetch of group) if (!fetch.isDone) fetches.push(fetch);
@@ -77,7 +77,7 @@ export class LateSpans {
     return waiting;
   }
 
-  /** Begins with the spans that were asked for last, since their nodes would come to them last. */
+  /** Starts with the most recently requested spans, which their nodes would scan last. */
   #moveToIdle(waiting: readonly Waiting[], idle: IdleThreads): void {
     for (const { fetch, attempt } of [...waiting].reverse()) {
       if (this.#isToBeOpened(fetch)) {
@@ -92,7 +92,7 @@ export class LateSpans {
     }
   }
 
-  /** Whether an idle node, which may be slow, would be done before the busy one. */
+  /** Tests whether an idle but possibly slow node would finish before the busy one. */
   #isSooner({ work, bytes }: VertexFetch, { node }: Attempt, idle: NodeId): boolean {
     const { paces, loads, nowMs } = this.#state;
     const pace = paces.at(work, idle);
@@ -100,7 +100,7 @@ export class LateSpans {
     return pace === undefined || queue === undefined || bytes * queue.pace < pace * (queue.bytes + bytes);
   }
 
-  /** Whether a span takes long, and others will have nothing to do while it is scanned. */
+  /** Tests whether a span takes long enough to leave other threads idle. */
   #isToBeOpened(fetch: VertexFetch): boolean {
     const { paces, view, options } = this.#state;
     const { context, vertex, bytes, isOpened } = fetch;
@@ -110,7 +110,7 @@ export class LateSpans {
     return isDivisible(context.shape, vertex) && fetch.candidates(view).length > 1;
   }
 
-  /** Bytes that wait for a thread to be free, on average over the nodes of which this one knows. */
+  /** Returns the average queued bytes per thread, over the nodes with recent reports. */
   #waitingPerThread(): number {
     const { tasks, options } = this.#state;
     this.#elsewhere ??= this.#findElsewhere();

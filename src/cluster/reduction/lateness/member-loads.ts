@@ -1,4 +1,4 @@
-/** How much work waits at each member, and how fast it works, from their latest reports. */
+/** The queue length and throughput of each member, from its latest progress reports. */
 
 import type { NodeId } from "../../../base/ids.js";
 import type { View } from "../../member.js";
@@ -6,16 +6,16 @@ import type { VertexProgress } from "../reduction-events.js";
 import { medianOf, VERY_SLOW_SHARE } from "./pace.js";
 import { PaceWindow } from "./pace-window.js";
 
-/** A report counts for so long. A node that serves pulls reports more often. */
+/** How long a report stays valid. A node that serves pulls reports more often than this. */
 const BUSY_MS = 2000;
 
-/** The pace of a node is known once it has reported a queue for so long. */
+/** A node's rate is trusted after it has reported a queue for this long. */
 const MIN_MS = 2000;
 
-/** A slow node counts as slow for so long, since it gets less work to be measured by. */
+/** How long a node stays classified as slow, since it then gets little work to be measured by. */
 const SLOW_MS = 30_000;
 
-/** With fewer other nodes to compare with, none counts as slow. */
+/** Minimum number of other nodes needed for a comparison. */
 const MIN_OTHERS = 3;
 
 interface Queue {
@@ -26,8 +26,8 @@ interface Queue {
 }
 
 /**
- * `slow`: nodes that say that they lag, or that work at less than a quarter of the usual pace. `well`: nodes that are known to be
- * faster. Nothing is known of the others. Without this, the last spans of a job would go from one slow node to the next.
+ * `slow`: nodes that are degraded or run below a quarter of the median rate. `fast`: nodes known to be faster. The rest
+ * are unknown. Without this classification, the last spans of a job could move from one slow node to the next.
  */
 export interface Grades {
   readonly slow: ReadonlySet<NodeId>;
@@ -37,16 +37,16 @@ export interface Grades {
 const ALL_UNKNOWN: Grades = { slow: new Set(), well: new Set() };
 
 export class MemberLoads {
-  /** What waited at each node when it was last heard. */
+  /** The last reported queue of each node. */
   readonly #waiting = new Map<NodeId, { readonly bytes: number; readonly heardAtMs: number }>();
   readonly #queues = new Map<NodeId, Queue>();
-  /** How fast each node last got on with a queue. */
+  /** The last measured throughput of each node. */
   readonly #paces = new Map<NodeId, { readonly pace: number; readonly atMs: number }>();
   #grades: { readonly view: View; readonly atMs: number; readonly grades: Grades } | undefined;
 
   heard(node: NodeId, progress: VertexProgress, nowMs: number): void {
     this.#waiting.set(node, { bytes: progress.queuedBytes, heardAtMs: nowMs });
-    // What waits says how much its node has scanned.
+    // For a queued span, `activity` is the total number of bytes that its node has scanned.
     if (progress.isWaiting) this.#heardQueue(node, progress.queuedBytes, progress.activity, nowMs);
     else if (progress.queuedBytes === 0) this.#queues.delete(node);
   }
@@ -54,7 +54,7 @@ export class MemberLoads {
   #heardQueue(node: NodeId, queuedBytes: number, scannedBytes: number, nowMs: number): void {
     const last = this.#queues.get(node);
     const known = last !== undefined && nowMs - last.heardAtMs < BUSY_MS ? last : undefined;
-    // A report that was overtaken by a later one; or the node has started anew, and counts as unknown in a moment.
+    // The report arrived out of order, or the node restarted and its old entry will soon expire.
     if (known !== undefined && scannedBytes < known.scannedBytes) return;
     const window = known?.window ?? new PaceWindow(nowMs, MIN_MS, scannedBytes);
     window.heard(nowMs, scannedBytes);
@@ -63,13 +63,13 @@ export class MemberLoads {
     if (pace !== undefined) this.#paces.set(node, { pace, atMs: nowMs });
   }
 
-  /** Whether spans still wait at a node, if it has scanned `pace` bytes a millisecond since its last report. */
+  /** Estimates whether a node still has a queue, assuming `rate` bytes per millisecond since its last report. */
   isBusy(node: NodeId, pace: number, nowMs: number): boolean {
     const heard = this.#heardOfLate(node, nowMs);
     return heard !== undefined && heard.bytes > pace * (nowMs - heard.heardAtMs);
   }
 
-  /** Bytes of the spans that wait at a node; undefined if it has not been heard of late. */
+  /** Returns the bytes queued on a node, or undefined without a recent report. */
   waitingAt(node: NodeId, nowMs: number): number | undefined {
     return this.#heardOfLate(node, nowMs)?.bytes;
   }
@@ -99,7 +99,7 @@ export class MemberLoads {
     return { slow, well: new Set(paces.flatMap(({ id }) => (slow.has(id) ? [] : [id]))) };
   }
 
-  /** Bytes that wait at a node, and how many it scans in a millisecond; undefined while that is not known. */
+  /** Returns a node's queued bytes and its rate in bytes per millisecond, if both are known. */
   queueOf(node: NodeId, nowMs: number): { readonly bytes: number; readonly pace: number } | undefined {
     const queue = this.#queues.get(node);
     if (queue === undefined || nowMs - queue.heardAtMs >= BUSY_MS) return undefined;

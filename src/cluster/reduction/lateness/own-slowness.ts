@@ -1,24 +1,24 @@
 /**
- * Whether this node scans at less than a quarter of the pace of those that it pulls from. It then says so to all members, and
- * they give it only what nobody else can do. Each of them alone would know too few other nodes to notice.
+ * Detects that this node scans at less than a quarter of its peers' rate. It then announces itself as degraded and gets
+ * only work that no other node can do. Each peer on its own may see too few nodes to detect this.
  */
 
 import type { ReductionState } from "../reduction-state.js";
 import { medianOf, VERY_SLOW_SHARE } from "./pace.js";
 
-/** The node counts as slow for so long after its last slow scan, since it gets no new scans to be measured by. */
+/** How long the node stays slow after its last slow scan, since it gets no new scans to be measured by. */
 const SLOW_MS = 30_000;
 
-/** Shorter scans are not judged: at first a node's code is not compiled yet. */
+/** Shorter scans are ignored, because they are dominated by JIT warm-up. */
 const MIN_MS = 3000;
 
-/** With fewer other nodes to compare with, none counts as slow. */
+/** Minimum number of other nodes needed for a comparison. */
 const MIN_OTHERS = 3;
 
 export class OwnSlowness {
   #untilMs = Number.NEGATIVE_INFINITY;
 
-  /** Judges the scans that run now, and the last finished ones of the same kind. */
+  /** Evaluates the running scans, and the last finished scans of the same kind. */
   look({ tasks, paces, nowMs, view }: ReductionState): void {
     for (const { isSpan, state, begunAtMs, scannedBytes, context, vertex } of tasks.values()) {
       if (!isSpan || state !== "working") continue;

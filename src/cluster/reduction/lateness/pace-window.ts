@@ -1,13 +1,13 @@
 /**
- * How fast something advances now, in bytes a millisecond. Progress is reported in jumps, so the pace is that since an earlier
- * jump, at least `leastMs` ago. While no report comes, the time grows and the pace falls.
+ * Measures a current rate in bytes per millisecond. Progress arrives in steps, so the window starts at a step at least
+ * `minMs` old. Without new reports, the window grows and the rate falls.
  */
 export class PaceWindow {
   readonly #leastMs: number;
   #older: Jump;
   #newer: Jump;
 
-  /** From now on, with nothing done. */
+  /** Starts measuring now. */
   constructor(nowMs: number, leastMs: number, doneBytes = 0) {
     this.#leastMs = leastMs;
     this.#older = { atMs: nowMs, doneBytes };
@@ -20,7 +20,7 @@ export class PaceWindow {
     this.#newer = { atMs: nowMs, doneBytes };
   }
 
-  /** Of the time until now, when so much was done; undefined while that is too short. */
+  /** Returns the rate given the current total, or undefined while the window is too short. */
   pace(nowMs: number, doneBytes: number): number | undefined {
     const elapsedMs = nowMs - this.#older.atMs;
     return elapsedMs < this.#leastMs ? undefined : (doneBytes - this.#older.doneBytes) / elapsedMs;

@@ -1,27 +1,30 @@
-/** How fast spans are scanned, in bytes a millisecond, and when one is slow beside its siblings. */
+/** Criteria for slow scans. Rates are in bytes per millisecond. */
 
-/** A scan under way. */
+/** A running scan. */
 export interface Measure {
   readonly doneBytes: number;
   readonly pace: number;
 }
 
-/** With fewer siblings there is no usual pace. */
+/** Minimum number of siblings needed for a meaningful median. */
 const MIN_SIBLINGS = 3;
 const SLOW_SHARE = 0.5;
-/** Compared with a few other nodes a scan has to be this slow. Paces differ in a healthy cluster too. */
+/** Threshold when comparing with only a few other nodes. Rates vary even in a healthy cluster. */
 export const VERY_SLOW_SHARE = 0.25;
 
 /**
- * Whether a span of `bytes` has less than half the median of `paces`, its own included, and a node with that median pace would be
- * done sooner if it began now.
+ * Tests whether a scan runs below half the median of `rates`, which include its own, and a median node starting now
+ * would finish sooner.
  */
 export function isSlow({ doneBytes, pace }: Measure, bytes: number, paces: readonly number[]): boolean {
   if (paces.length <= MIN_SIBLINGS) return false;
   return isBehind({ doneBytes, pace }, bytes, medianOf(paces), SLOW_SHARE);
 }
 
-/** The same with less than a quarter of the median of `others`, the latest paces of other nodes with the same work. */
+/**
+ * Like {@link isSlow}, but below a quarter of the median of `others`, the latest rates of other nodes on the same kind
+ * of scan.
+ */
 export function isVerySlow(measure: Measure, bytes: number, others: readonly number[]): boolean {
   return others.length > 0 && isBehind(measure, bytes, medianOf(others), VERY_SLOW_SHARE);
 }
@@ -30,7 +33,7 @@ function isBehind({ doneBytes, pace }: Measure, bytes: number, usual: number, sh
   return pace < share * usual && bytes - doneBytes > pace * (bytes / usual);
 }
 
-/** The lower of the two middle values, if there are two; 0 for no values. */
+/** Returns the lower median, or 0 for an empty list. */
 export function medianOf(values: readonly number[]): number {
   const sorted = [...values].sort((left, right) => left - right);
   return sorted[Math.floor((sorted.length - 1) / 2)] ?? 0;

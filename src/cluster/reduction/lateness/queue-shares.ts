@@ -1,7 +1,6 @@
 /**
- * Shortens very long queues before any node is idle: a node with a tenth of the usual pace keeps a tenth of its queue, and the
- * other spans go elsewhere. Which spans stay follows from their keys. So all nodes that wait for some of them decide alike, and
- * none is moved twice.
+ * Shortens very long queues before any node becomes idle. A node with a tenth of the usual rate keeps a tenth of its
+ * queue. The spans that stay are chosen by key, so all requesters agree and no span moves twice.
  */
 
 import type { NodeId } from "../../../base/ids.js";
@@ -10,14 +9,14 @@ import type { VertexFetch } from "../fetching/vertex-fetch.js";
 import type { ReductionState } from "../reduction-state.js";
 import { otherPlaces } from "./span-places.js";
 
-/** With fewer queues none is usual. */
+/** Minimum number of queues needed for a comparison. */
 const MIN_QUEUES = 3;
 
-/** A queue that takes so many times as long as the usual one, and so much longer, is too long. */
+/** A queue is too long if its drain time exceeds the average by both this factor and `LONG_MS`. */
 const LONG_FACTOR = 2;
 const LONG_MS = 2000;
 
-/** A span that waits at a node. */
+/** A queued span. */
 export interface Waiting {
   readonly fetch: VertexFetch;
   readonly attempt: Attempt;
@@ -32,7 +31,7 @@ export class QueueShares {
     this.#move = move;
   }
 
-  /** Moves spans out of long queues. Returns those that stay. */
+  /** Moves spans out of long queues, and returns those that stay. */
   balance(waiting: readonly Waiting[]): readonly Waiting[] {
     const kept = this.#keptShares(waiting);
     if (kept.size === 0) return waiting;
@@ -48,7 +47,7 @@ export class QueueShares {
     });
   }
 
-  /** For each node with too long a queue, the share that it keeps: what it can do in the usual time. */
+  /** Returns the fraction that each overloaded node keeps: what it can scan in the average drain time. */
   #keptShares(waiting: readonly Waiting[]): ReadonlyMap<NodeId, number> {
     const { loads, nowMs } = this.#state;
     const nodes = [...new Set(waiting.map(({ attempt }) => attempt.node))];
@@ -70,5 +69,5 @@ export class QueueShares {
 const sumOf = <Item>(items: readonly Item[], numberOf: (item: Item) => number): number =>
   items.reduce((sum, item) => sum + numberOf(item), 0);
 
-/** From 0 to 1, by the key alone. */
+/** Maps a span's key to [0, 1). */
 const placeInQueue = ({ key }: VertexFetch): number => Number.parseInt(key.slice(0, 8), 16) / 2 ** 32;

@@ -1,12 +1,12 @@
 /**
- * Spans that are scanned too slowly are asked of another node too:
+ * Speculative execution. A slow scan is duplicated on another node in these cases:
  *
- * - below half the pace of its siblings, as long as little is scanned twice ({@link EXTRA_SHARE});
- * - below a quarter of the pace of healthy nodes, always. What the slow node has read by then is little. If the second node is as
- *   slow, a third is asked;
- * - if nothing is known of other nodes, once the scan takes very long.
+ * - It runs below half the rate of its siblings, and little work is duplicated so far ({@link EXTRA_SHARE}).
+ * - It runs below a quarter of the rate of healthy nodes. Little is wasted then, so no limit applies, and a third node
+ *   is tried if the second is just as slow.
+ * - No other rates are known, and the scan takes very long.
  *
- * A scan that has just begun or is nearly done stays where it is, so that a healthy job scans everything once.
+ * A scan that has just started or is nearly done is left alone, so a healthy job scans everything once.
  */
 
 import type { NodeId } from "../../../base/ids.js";
@@ -16,10 +16,10 @@ import type { ReductionState } from "../reduction-state.js";
 import { isSlow, isVerySlow } from "./pace.js";
 import { type IdleThreads, otherPlaces } from "./span-places.js";
 
-/** The share of a vertex's bytes that may be scanned twice because nodes are slow. One span may be in any case. */
+/** Fraction of a vertex's bytes that may be scanned twice. One duplicate span is always allowed. */
 const EXTRA_SHARE = 0.1;
 
-/** If the paces of so many other nodes are known, they count, and not what the node says of itself. */
+/** With this many other rates known, measurements override a node's own report that it is degraded. */
 const TELLING_OTHERS = 3;
 
 export class SlowSpans {
@@ -31,14 +31,14 @@ export class SlowSpans {
     this.#ask = ask;
   }
 
-  /** Notes the pace of a scan that runs. */
+  /** Records the rate of a running scan. */
   notePace(fetch: VertexFetch): void {
     const { paces, protocol } = this.#state;
     const measure = fetch.measure(protocol.paceMs);
     if (measure !== undefined) paces.note(fetch.work, measure.node, measure.pace);
   }
 
-  /** Asks other nodes for those of `siblings` that are too slow; `idle` are threads that nobody uses. */
+  /** Duplicates the slow scans among `siblings`, preferably on `idle` threads. */
   double(siblings: readonly VertexFetch[], idle: () => IdleThreads): void {
     const { protocol } = this.#state;
     let known: readonly number[] | undefined;
@@ -57,7 +57,7 @@ export class SlowSpans {
     }
   }
 
-  /** Whether all nodes that work on the vertex are slow. */
+  /** Tests whether all nodes working on the vertex are slow. */
   #isAnotherNeeded(fetch: VertexFetch, siblings: readonly VertexFetch[], paces: () => readonly number[]): boolean {
     let heard = 0;
     let hopeful: Attempt | undefined;
@@ -85,7 +85,9 @@ export class SlowSpans {
     return twiceBytes === 0 || twiceBytes + fetch.bytes <= EXTRA_SHARE * allBytes;
   }
 
-  /** Whether the scan is far behind healthy nodes. If few of these are known, the node's own word that it lags counts too. */
+  /**
+   * Tests whether the scan is far slower than healthy nodes. If few rates are known, a degraded node also qualifies.
+   */
   #isVerySlow(fetch: VertexFetch, attempt: Attempt): boolean {
     const { paces, prompt, protocol } = this.#state;
     const measure = fetch.measureOf(attempt, protocol.paceMs);
@@ -96,7 +98,7 @@ export class SlowSpans {
     return others.length < TELLING_OTHERS && !prompt.has(attempt.node) && this.#takesLong(fetch, measure);
   }
 
-  /** Whether the scan has taken long and will take long: another node may be faster. */
+  /** Tests whether the scan has run long and still has long to go. */
   #isLong({ startedAtMs }: Attempt, { bytes }: VertexFetch, { doneBytes, pace }: SpanMeasure): boolean {
     const { nowMs, protocol } = this.#state;
     const longMs = protocol.pullStallMs;

@@ -1,11 +1,11 @@
-/** Which nodes could take a span over from the node that has it. */
+/** Finds nodes that can take over a span. */
 
 import type { NodeId } from "../../../base/ids.js";
 import type { Member } from "../../member.js";
 import type { VertexFetch } from "../fetching/vertex-fetch.js";
 import type { ReductionState } from "../reduction-state.js";
 
-/** Other nodes that can read a span and do not lag: first those known to be fast, last the slow ones. */
+/** Yields the other healthy holders of a span: fast nodes first, slow nodes last. */
 export function* otherPlaces(fetch: VertexFetch, state: ReductionState): Iterable<NodeId> {
   const { view, loads, nowMs } = state;
   const { slow, well } = loads.grades(view, nowMs);
@@ -22,7 +22,7 @@ export function* otherPlaces(fetch: VertexFetch, state: ReductionState): Iterabl
 
 const isWell = ({ state, demoted }: Member): boolean => state === "alive" && demoted !== true;
 
-/** How many more spans each healthy member could start at once, as far as this node knows. */
+/** Estimates how many more spans each healthy member could start immediately. */
 export class IdleThreads {
   readonly #state: ReductionState;
   readonly #known: ReadonlySet<NodeId>;
@@ -51,7 +51,7 @@ export class IdleThreads {
     return this.#threads.size > 0;
   }
 
-  /** An idle node that can read the span, preferably one that is known to be fast. */
+  /** Returns an idle holder of the span, preferably a fast one. */
   placeFor(fetch: VertexFetch, isMeant: (node: NodeId) => boolean = () => true): NodeId | undefined {
     if (!this.isAny) return undefined;
     const isFree = (node: NodeId): boolean => this.has(node) && isMeant(node);
@@ -63,7 +63,7 @@ export class IdleThreads {
     return this.#threads.has(node);
   }
 
-  /** One thread of the node has something to do now. */
+  /** Marks one of the node's threads as busy. */
   take(node: NodeId): void {
     const left = (this.#threads.get(node) ?? 0) - 1;
     if (left > 0) this.#threads.set(node, left);
