@@ -1,8 +1,8 @@
-/** The mark that some programs put before the first line of a UTF-8 text. It belongs to no line. */
+/** The UTF-8 byte order mark, which is not part of the first line. */
 
-/** Bytes of the longest mark. */
+/** Length of the mark in bytes. */
 export const MAX_MARK_BYTES = 3;
 
-/** Length of the mark that the beginning of a file has; 0 for none. */
+/** Returns the length of the mark at the start of a file, or 0 if there is none. */
 export const markBytes = (text: Uint8Array): number =>
   text[0] === 0xef && text[1] === 0xbb && text[2] === 0xbf ? MAX_MARK_BYTES : 0;

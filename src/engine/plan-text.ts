@@ -1,4 +1,4 @@
-/** Plans as people read them: the steps of a query, with expressions written in SQL. */
+/** Renders a plan for `--explain`, with expressions written in SQL. */
 
 import { unreachable } from "../base/assert.js";
 import { fieldsOfMap } from "./operators/expressions.js";
@@ -23,7 +23,7 @@ export interface PlanStep {
   readonly detail: string;
 }
 
-/** What is done, in order: for every line, with what merged of it, with what is shown; then the same with those rows. */
+/** Lists a plan's steps in execution order: the map half, the finish half, and then any further stages. */
 export function planSteps({ map, finish, steps = [], part }: QueryPlan): readonly PlanStep[] {
   const fields = { step: "fields", detail: [...fieldsOfMap(map)].sort().join(", ") || "none" };
   const listed: PlanStep[] = [fields];
@@ -40,7 +40,7 @@ export function planSteps({ map, finish, steps = [], part }: QueryPlan): readonl
 
 type Halves = Pick<QueryPlan, "map" | "finish">;
 type ExpressionText = (expression: Expression) => string;
-/** What the columns stand for that only the steps of one SELECT know. */
+/** The SQL text of each internal column of a SELECT. */
 type InnerTexts = ReadonlyMap<string, string>;
 
 function innerTexts(finish: FinishPlan, text: ExpressionText): InnerTexts {
@@ -173,7 +173,7 @@ function callText(call: CallExpression, map: MapPlan, inner: InnerTexts): string
   const [first = "", second = ""] = operands;
   const operator = OPERATORS.get(call.function);
   if (operator !== undefined && operands.length === 2) return `(${first} ${operator} ${second})`;
-  // Behind the name of a zone stand all its offsets.
+  // Omit the remaining arguments, which list the zone's offsets.
   if (call.function === "local_time" || call.function === "moment_of") return `(${first} AT TIME ZONE ${second})`;
   if (call.function === "zoned_text") return first;
   if (call.function === "not") return `NOT ${first}`;
@@ -183,7 +183,7 @@ function callText(call: CallExpression, map: MapPlan, inner: InnerTexts): string
   return `${call.function}(${operands.join(", ")})`;
 }
 
-/** Tables that go with a query are texts of many characters. */
+/** Long literals are truncated, because lookup tables are embedded as strings. */
 const MAX_SHOWN_CHARACTERS = 1000;
 
 function literalText({ type, value }: LiteralExpression): string {

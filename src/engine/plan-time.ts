@@ -1,6 +1,6 @@
 /**
- * What a plan says about time: which rows it can keep at all, and so which bytes it need not read once their times are
- * known. What is counted on the way has to be the same as if they had been read.
+ * Derives the time range that a plan can match, so that zone maps can skip input. Skipping must not change the scan
+ * counters.
  */
 
 import { conjunctsOf, mayFail } from "./operators/conditions.js";
@@ -9,32 +9,32 @@ import type { Expression, MapPlan } from "./plan.js";
 
 const TIME = "time";
 
-/** Microseconds since 1970 UTC, both ends included. */
+/** An inclusive range of Unix microseconds. */
 export interface TimeSpan {
   readonly least: bigint;
   readonly most: bigint;
 }
 
-/** What a scan saw of some bytes, whatever its filter kept. */
+/** Statistics of a scanned range, independent of the filter. */
 export interface Sight {
   readonly lines: number;
-  /** Of these lines. */
+  /** Total size of those lines. */
   readonly bytes: number;
   readonly unparsed: number;
-  /** Malformed values of the fields that the plan reads; none of its functions. */
+  /** Malformed values in the fields that the plan reads. Failures in functions are not included. */
   readonly malformedFields: number;
-  /** What the bytes count for in a partial's coverage. */
+  /** The range's contribution to the partial's coverage. */
   readonly coverageBytes: number;
-  /** Of the rows that have a time; null when none has. */
+  /** The range of the rows' timestamps, or null if no row has one. */
   readonly times: TimeSpan | null;
 }
 
-/** Those of an i64. */
+/** The full range of an i64. */
 const ANY_TIME: TimeSpan = { least: -(2n ** 63n), most: 2n ** 63n - 1n };
 
 /**
- * The times that rows of the answer can have, or of any answer of the plans that share the scan; undefined where any can, and
- * where what a row that is dropped adds to the counters is not known beforehand.
+ * Returns the time range that any plan of the scan can match. Returns undefined if it is unbounded, or if a skipped
+ * row's effect on the counters cannot be predicted.
  */
 export function timeLimitsOf(map: MapPlan): TimeSpan | undefined {
   const limits = [map, ...(map.also ?? [])].map(ownLimitsOf);
@@ -58,11 +58,14 @@ function ownLimitsOf({ filter, ofUnparsed }: MapPlan): TimeSpan | undefined {
   return least === ANY_TIME.least && most === ANY_TIME.most ? undefined : { least, most };
 }
 
-/** Whether no row with such times is within the limits. */
+/** Tests whether no row in `times` can be within the limits. */
 export const isOutside = (times: TimeSpan | null, limits: TimeSpan): boolean =>
   times === null || times.most < limits.least || times.least > limits.most;
 
-/** Names of the fields that a plan reads which has a use for the time, sorted: they decide what is counted as malformed. */
+/**
+ * Returns the sorted names of the fields that a plan reads, including the time. They determine the malformed-field
+ * count.
+ */
 export const fieldsReadBy = (map: MapPlan): readonly string[] => [...new Set([TIME, ...fieldsOfMap(map)])].sort();
 
 function limitsOf(condition: Expression): TimeSpan {

@@ -1,9 +1,8 @@
 /**
- * The plan of a query: what the SQL compiler produces and everything after it consumes. Plain JSON data, so that it
- * crosses threads and is digested as it is.
+ * The query plan, produced by the SQL compiler. It is plain JSON, so that it can be hashed and sent between threads.
  *
- * The map half decides the bytes of a partial and is part of every vertex key; the finish half (HAVING, ORDER BY, LIMIT,
- * output expressions) runs once, on the merged root, and never touches a key.
+ * The map half determines the bytes of a partial and is part of every vertex key. The finish half (HAVING, ORDER BY,
+ * LIMIT and output expressions) runs once on the merged root and does not affect any key.
  */
 
 import { assert } from "../base/assert.js";
@@ -13,12 +12,15 @@ import type { Digest } from "../base/ids.js";
 import type { Value } from "../job/result.js";
 
 /**
- * `i64`: 64-bit signed. `f64`: double. `bool`. `string`: bytes, by convention UTF-8. `timestamp`: i64 microseconds since
- * 1970 UTC. `interval`: i64 microseconds; only in plans, never a column of a result.
+ * - `i64`: signed 64-bit integer.
+ * - `f64`: double.
+ * - `string`: bytes, UTF-8 by convention.
+ * - `timestamp`: i64 Unix microseconds.
+ * - `interval`: i64 microseconds. It occurs only in plans, never as a result column.
  */
 export type ValueType = "i64" | "f64" | "bool" | "string" | "timestamp" | "interval";
 
-/** An i64, timestamp or interval travels as decimal text; a f64 as a number; NULL as null. */
+/** An i64, timestamp or interval is a decimal string, an f64 is a number, and NULL is null. */
 export interface LiteralExpression {
   readonly kind: "literal";
   readonly type: ValueType;
@@ -26,30 +28,30 @@ export interface LiteralExpression {
 }
 
 /**
- * What the text of a column is where its values are wanted: numbers, times or booleans. With `commas` and
- * `dates` it is none, but looks like numbers or times. `nothing`: a sample had no value of it.
+ * What the sampled values of a string column contain: numbers, timestamps or booleans (`truths`). `commas` and `dates`
+ * only resemble numbers and timestamps. `nothing` means that the sample had no value.
  */
 export type TextContent = "numbers" | "times" | "truths" | "commas" | "dates" | "nothing";
 
-/** A field of the format, by its contract name (`status`, `url`, `time`, `_raw`, …). */
+/** A field of the format, by its public name (`status`, `url`, `time`, `_raw`, …). */
 export interface FieldExpression {
   readonly kind: "field";
   readonly type: ValueType;
   readonly name: string;
-  /** Of text alone; see sql/text-values.ts. */
+  /** Only for strings. See sql/text-values.ts. */
   readonly holds?: TextContent;
 }
 
 /**
- * Where a row begins in the input: the place of its file in the manifest times {@link POSITION_FILE_BYTES}, plus the
- * offset of its line. Only as a key of a plan with `rows`.
+ * The position of a row in the input: its file's manifest index times {@link POSITION_FILE_BYTES}, plus its line's
+ * offset. Valid only as a key of a plan with `rows`.
  */
 export interface PositionExpression {
   readonly kind: "position";
   readonly type: "i64";
 }
 
-/** A scalar function or operator by its catalogue name (`functions/`), such as `eq`, `and`, `date_trunc`. */
+/** A scalar function or operator, by its name in the catalog (`functions/`), such as `eq`, `and` or `date_trunc`. */
 export interface CallExpression {
   readonly kind: "call";
   readonly type: ValueType;
@@ -57,14 +59,14 @@ export interface CallExpression {
   readonly arguments: readonly Expression[];
 }
 
-/** The group key at `index`; only in the finish half. */
+/** The group key at `index`. Valid only in the finish half. */
 export interface KeyExpression {
   readonly kind: "key";
   readonly type: ValueType;
   readonly index: number;
 }
 
-/** The final value of the aggregate at `index`; only in the finish half. */
+/** The final value of the aggregate at `index`. Valid only in the finish half. */
 export interface AggregateExpression {
   readonly kind: "aggregate";
   readonly type: ValueType;
@@ -79,42 +81,41 @@ export type Expression =
   | KeyExpression
   | AggregateExpression;
 
-/** `function` names an aggregate of `functions/`; `argument` is null for `count(*)`; `filter` is FILTER (WHERE …). */
+/**
+ * `function` names an aggregate in `functions/`. `argument` is null for `count(*)`, and `filter` is FILTER (WHERE …).
+ */
 export interface AggregateCall {
   readonly function: string;
   readonly argument: Expression | null;
   readonly filter: Expression | null;
-  /** Constants behind the argument, such as the share of a quantile; left out where there are none. */
+  /** Constant arguments after the first, such as the fraction of a quantile. */
   readonly parameters?: readonly number[];
-  /** What `first`, `last` and `list` go by instead of the time: 64 bits. */
+  /** A 64-bit sort key that `first`, `last` and `list` use instead of the time. */
   readonly order?: Expression;
 }
 
 export interface MapPlan {
-  /** Rows for which it is not true are dropped; null keeps all. `--since`/`--until` are folded in. */
+  /** The WHERE condition, including `--since` and `--until`. Null keeps all rows. */
   readonly filter: Expression | null;
   readonly keys: readonly Expression[];
   readonly aggregates: readonly AggregateCall[];
-  /** True: its rows are the lines that are no rows of their format. */
+  /** The plan reads the unparsed lines instead of the parsed records. */
   readonly ofUnparsed?: true;
-  /** For queries that show single rows: each is a group of its own, because its position is one of the keys. */
+  /** Set for a query without aggregation. Each row is its own group, because its position is one of the keys. */
   readonly rows?: RowSelection;
-  /** Plans that group the rows of the same scan in other ways; they have none of their own. Absent for none. */
+  /** Additional plans that aggregate the same scan. They cannot be nested. */
   readonly also?: readonly MapPlan[];
 }
 
-/** Which rows a partial of a row query keeps: of any that are merged, the first ones in a total order. */
+/** The rows that a partial of a row query keeps: the first ones in a total order. */
 export interface RowSelection {
-  /** LIMIT and OFFSET together; null keeps all. */
+  /** LIMIT plus OFFSET. Null keeps all rows. */
   readonly limit: number | null;
-  /** Over the keys, as in the finish half; the position comes last at the latest. */
+  /** Sort keys over the group keys, as in the finish half. The position is the final tiebreaker. */
   readonly orderBy: readonly SortKey[];
 }
 
-/**
- * What decides the order of single rows. Plans of earlier versions name calls too, which told rows apart that are equal for
- * the query.
- */
+/** Returns the sort keys of a row query, ignoring the tiebreaker calls found in plans of earlier versions. */
 export const sortKeysOf = ({ orderBy }: RowSelection): readonly SortKey[] =>
   orderBy.filter(({ expression }) => expression.kind === "key");
 
@@ -129,32 +130,32 @@ export interface SortKey {
   readonly nullsFirst: boolean;
 }
 
-/** One end of a frame; a distance is constant, an integer as decimal text. */
+/** One end of a window frame. An offset is a constant; integers are decimal strings. */
 export type FrameBound =
   | { readonly kind: "unbounded-preceding" | "current-row" | "unbounded-following" }
   | { readonly kind: "preceding" | "following"; readonly offset: string | number };
 
-/** The rows that a window function sees: counted, by groups of equal ones, or by the distance of their values. */
+/** The frame of a window function: ROWS, RANGE or GROUPS. */
 export interface WindowFrame {
   readonly unit: "rows" | "range" | "groups";
   readonly start: FrameBound;
   readonly end: FrameBound;
 }
 
-/** `function` names one of `functions/windows`; `arguments` are places of output columns. */
+/** `function` names a function in `functions/windows`. `arguments` are indexes of output columns. */
 export interface WindowCall {
   readonly name: string;
   readonly type: ValueType;
   readonly function: string;
   readonly arguments: readonly number[];
   readonly frame: WindowFrame;
-  /** Whether it can take a partition in several runs. */
+  /** Whether the function can process a partition incrementally, in several runs. */
   readonly takesRuns: boolean;
 }
 
-/** Window functions that see the rows in the same partitions and order, which is that of the rows. */
+/** Window functions that share their partitioning and order. The input rows are already sorted that way. */
 export interface WindowStep {
-  /** Places of output columns. */
+  /** Indexes of output columns. */
   readonly partition: readonly number[];
   readonly order: readonly {
     readonly column: number;
@@ -167,35 +168,35 @@ export interface WindowStep {
 export interface FinishPlan {
   readonly columns: readonly OutputColumn[];
   readonly having: Expression | null;
-  /** As written; ties go by the remaining output columns, then by the group keys, ascending, NULLS LAST. */
+  /** As written. Ties are broken by the remaining output columns and then the group keys, ascending with NULLS LAST. */
   readonly orderBy: readonly SortKey[];
   readonly limit: number | null;
   readonly offset: number;
-  /** Their values stand behind the output columns, for the next step. Absent for none. */
+  /** Window results are appended to the output columns for the next stage. */
   readonly windows?: WindowStep;
 }
 
 const INNER_MARK = "\u0000";
 
-/** The name of a column that only the steps of one SELECT know: no column of a log has it. */
+/** Returns the name of a column that is internal to one SELECT. It cannot collide with a log's columns. */
 export const innerName = (name: string): string => `${INNER_MARK}${name}`;
 
 export const isInnerName = (name: string): boolean => name.startsWith(INNER_MARK);
 
-/** A column of rows between two steps. */
+/** A column passed between two stages. */
 export interface RowColumn {
   readonly name: string;
   readonly type: ValueType;
 }
 
 /**
- * A query over the rows of another: of a subquery, or of one that is finished in several steps. It runs where the answer is
+ * A query over the rows of the previous stage, used for subqueries and multi-stage queries. It runs where the result is
  * finished.
  */
 export interface RowStep {
-  /** Of the rows that it reads; they are the fields of its map half. */
+  /** The input columns, which are the fields of the map half. */
   readonly columns: readonly RowColumn[];
-  /** Rows that come before those of the step before; absent for none. */
+  /** Rows to prepend to those of the previous stage. */
   readonly before?: readonly (readonly Value[])[];
   readonly map: MapPlan;
   readonly finish: FinishPlan;
@@ -204,17 +205,19 @@ export interface RowStep {
 export interface QueryPlan {
   readonly map: MapPlan;
   readonly finish: FinishPlan;
-  /** Each reads what the one before gave, the first what `finish` gives. Absent for none. */
+  /** Further stages. The first reads the output of `finish`, and each of the others reads its predecessor's. */
   readonly steps?: readonly RowStep[];
-  /** Plans of queries that are answered by the same scan; the map halves are in {@link MapPlan.also} too. Absent for none. */
+  /** Plans of additional queries computed in the same scan. Their map halves are also in {@link MapPlan.also}. */
   readonly also?: readonly QueryPlan[];
-  /** Set if its answer is that of a query within the one that was asked, which goes on with it: the number of that query. */
+  /** Set if this plan computes a subquery whose result the outer query needs: the ID of that subquery. */
   readonly part?: number;
-  /** The argument of FROM: null for `logs` or none, else the quoted text, a path glob or `NAME:glob`. */
+  /** The argument of FROM, a path glob or `NAME:glob`. Null for `logs` or no FROM. */
   readonly from: string | null;
 }
 
-/** One plan for all of them, each over groups. Its answer is the first one's; the others come with it. */
+/**
+ * Combines aggregate queries into one scan. The first plan gives the main result, and the others are attached to it.
+ */
 export function answeredTogether(plans: readonly QueryPlan[]): QueryPlan {
   const [first, ...also] = plans;
   assert(first !== undefined, "there is a query");
@@ -224,10 +227,13 @@ export function answeredTogether(plans: readonly QueryPlan[]): QueryPlan {
   return { ...first, map: { ...first.map, also: also.map(({ map }) => map) }, also };
 }
 
-/** Longest file that positions can tell apart, and what a place in the manifest counts in a position. */
+/** Maximum file size that positions can represent, and the multiplier of the file index in a position. */
 export const POSITION_FILE_BYTES = 2 ** 44;
 
-/** The LIMIT of a plan whose rows come in the order of the input, so that a scan may stop early; undefined for others. */
+/**
+ * Returns the LIMIT of a plan whose rows are in input order, which lets the scan stop early. Otherwise returns
+ * undefined.
+ */
 export function inputOrderLimit({ keys, rows }: MapPlan): number | undefined {
   const [first] = rows?.orderBy ?? [];
   if (rows === undefined || rows.limit === null || first?.expression.kind !== "key" || first.descending)

@@ -1,4 +1,4 @@
-/** Hands the lines of ranges of files to the programs that take them into the groups of an accumulator. */
+/** Feeds the lines of file ranges to the batch programs that aggregate them. */
 
 import { assert } from "../base/assert.js";
 import { formatWithin, segmentsOf } from "../job/format-segments.js";
@@ -22,17 +22,17 @@ import { noFailures } from "./operators/step.js";
 import type { PlanGroups } from "./partial/plan-groups.js";
 import type { ScanEvents } from "./scan-events.js";
 
-/** A range of a file to scan. */
+/** A file range to scan. */
 export interface VertexRange extends LineRange {
   readonly format: string;
   /** Values of `_file` and `_node`. */
   readonly fileName: string;
   readonly nodeName: string | null;
-  /** Place of the file in the manifest, by which rows are ordered; 0 for a single file. */
+  /** The file's index in the manifest, which orders rows. Defaults to 0. */
   readonly fileIndex?: number;
 }
 
-/** Where a scan puts what it counts. */
+/** Receives the counters of a scan. */
 interface ScanTotals {
   addCounters(counters: ScanCounters, coverageBytes: number): void;
   noteUnparsed(found: UnparsedLine): void;
@@ -55,7 +55,7 @@ export class RangeScanner {
     this.#totals = totals;
   }
 
-  /** Lines that are no rows are noted anew. */
+  /** Clears the recorded unparsed lines. */
   reset(): void {
     for (const program of this.#programs.values()) program.unparsed = undefined;
   }
@@ -92,7 +92,7 @@ export class RangeScanner {
     const coverageBytes = Number.isFinite(end) ? Math.max(0, end - range.start) : bytes;
     const { unparsed, malformedFields: malformed, findings } = failures;
     this.#totals.addCounters({ lines, bytes, unparsed, malformedFields: malformed, findings }, coverageBytes);
-    // A piece with findings is read again by every job, so that the types of an answer do not depend on what was known.
+    // A range with findings gets no zone map. Skipping it would make the result's types depend on the cache.
     if (program.zoneMap !== undefined && !isCutShort && findings.length === 0) {
       const { times, malformedFields } = program.zoneMap;
       events.onSeen?.({ lines, bytes, unparsed, malformedFields, coverageBytes, times });

@@ -1,11 +1,13 @@
 import type { Sight } from "./plan-time.js";
 
-/** What a scan tells while it runs. */
+/** Callbacks of a running scan. */
 export interface ScanEvents {
-  /** Bytes of the range that were read, about once a MiB. What it throws ends the scan, and the accumulator must be reset. */
+  /**
+   * Reports the bytes read, about once per MiB. An exception aborts the scan, and the accumulator must then be reset.
+   */
   onProgress?(doneBytes: number): void;
-  /** Asked after each batch, with the rows of the range that were part of the answer: true ends the scan there. */
+  /** Called after each batch with the number of result rows so far. Return true to stop the scan. */
   isEnough?(rows: number): boolean;
-  /** What the range was seen to be, where the plan reads every row's time and the range was read to its end. */
+  /** Reports zone map statistics, if the plan reads every row's time and the whole range was scanned. */
   onSeen?(sight: Sight): void;
 }

@@ -1,13 +1,13 @@
 /**
- * The port for temporary bytes: where a thread puts the rows that its memory has no room for. Synchronous, for scanning
- * threads only. Nothing of it outlives the process.
+ * Temporary storage for rows that do not fit in a thread's memory. It is synchronous, so use it only on scan threads.
+ * Its contents do not outlive the process.
  *
  * Contract suite: test/contract/spill-space.ts.
  */
 
 export type SpillErrorCode = "disk-full" | "io" | "memory";
 
-/** Rows could not be put out of memory, or too many must be in memory at once. */
+/** Rows could not be spilled, or too many must be in memory at once. */
 export class SpillError extends Error {
   readonly code: SpillErrorCode;
 
@@ -18,29 +18,32 @@ export class SpillError extends Error {
   }
 }
 
-/** Names the bytes of one space to the other threads of the process. */
+/** Identifies a spill space across the threads of a process. */
 export type SpillHandle = number;
 
 export interface SpillSpace {
-  /** By which other spaces of the process read what is in this one; valid after the first `append`. */
+  /** Lets other threads read this space. Valid after the first `append`. */
   readonly handle: SpillHandle;
-  /** Adds bytes behind those that are there; returns their position. Throws a {@link SpillError}, and drops everything. */
+  /** Appends bytes and returns their position. On failure, discards the contents and throws a {@link SpillError}. */
   append(bytes: Uint8Array): number;
-  /** Fills `target` with the bytes at `position` of a space. Throws a {@link SpillError}. */
+  /** Fills `target` with the bytes at `position` in the given space. Throws a {@link SpillError}. */
   read(handle: SpillHandle, target: Uint8Array, position: number): void;
-  /** Drops everything. */
+  /** Discards the contents. */
   clear(): void;
 }
 
-/** What the groups of a thread may take, and where the rest goes. */
+/** The memory available for a thread's groups, and the space that takes the overflow. */
 export interface MemoryBudget {
   readonly bytes: number;
   readonly space: SpillSpace;
-  /** Whether others leave so much of their budgets that more than `bytes` may be taken. */
+  /** Returns true if `bytes` may be exceeded because others are not using their budgets. */
   readonly hasRoom?: () => boolean;
 }
 
-/** The part of one of several; each may take what the others leave. `heldBytes`: what they take together. */
+/**
+ * Splits a budget into equal parts, each of which may borrow what the others leave unused. `heldBytes` returns their
+ * total use.
+ */
 export const sharedBudget = (budget: MemoryBudget, parts: number, heldBytes: () => number): MemoryBudget =>
   parts === 1
     ? budget

@@ -1,12 +1,12 @@
-/** Time for a node. Monotonic for everything that is measured; wall time only for display and for `now()`. */
+/** Time and randomness. Use monotonic time for all measurements, and wall time only for display and `now()`. */
 
-/** Undoes what the call that returned it began. Calling it again does nothing. */
+/** Cancels an operation. Idempotent. */
 export type Cancel = () => void;
 
 export interface Clock {
-  /** Monotonic milliseconds since an arbitrary moment. */
+  /** Monotonic milliseconds since an arbitrary origin. */
   nowMs(): number;
-  /** Milliseconds since 1970 UTC. */
+  /** Unix time in milliseconds. */
   wallMs(): number;
   setTimer(delayMs: number, fire: () => void): Cancel;
 }

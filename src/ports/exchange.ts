@@ -1,6 +1,6 @@
 /**
- * Data between nodes: copies of job records, pulls of vertices, descriptions of files. Each call ends in exactly one
- * outcome, or in silence if the other side is gone; callers keep their own timers. gRPC in production.
+ * The data plane between nodes: job replicas, vertex pulls and file descriptions. It uses gRPC in production. A call
+ * has at most one outcome, and may have none if the peer is gone, so callers need their own timeouts.
  *
  * Contract suite: test/contract/exchange.ts.
  */
@@ -15,54 +15,57 @@ import type { FileDescription, FileQuestion } from "./source-catalog.js";
 
 export interface PullRequest {
   readonly jobId: JobId;
-  /** `map`: the vertex is a span, computed by scanning. `reduce`: it is merged from its children. */
+  /** `map`: the vertex is a span and is scanned. `reduce`: it is merged from its children. */
   readonly kind: "map" | "reduce";
-  /** Name of the vertex in the job's tree: `vertexName`. */
+  /** The vertex, as returned by `vertexName`. */
   readonly vertex: string;
-  /** Of the manifest that the puller works for; a node that has another one fetches the puller's. */
+  /** Digest of the puller's manifest. A node with a different manifest fetches the puller's. */
   readonly manifestDigest: string;
-  /** Only what is finished of the vertex, gathered within this time; nothing is computed for it. */
+  /** Requests a preview: only the finished parts, collected within this time. Starts no work. */
   readonly previewMs?: number;
-  /** What of the vertex; absent for its whole partial. */
+  /** Defaults to the whole partial. */
   readonly want?: PulledWant;
 }
 
 export interface PullProgress {
   readonly doneBytes: number;
-  /** Work waiting at the node, in bytes to scan. */
+  /** Total bytes queued for scanning on the node. */
   readonly queuedBytes: number;
-  /** The vertex is a span that waits for a thread. */
+  /** The vertex is a span that is waiting for a thread. */
   readonly isWaiting: boolean;
-  /** Changes as long as the vertex is worked for, or waits at a node that gets on. */
+  /** A counter that changes while the vertex progresses, or while it is queued on a node that is making progress. */
   readonly activity: number;
 }
 
 /**
- * `unknown-job`: has no manifest yet. `not-holder`: cannot read the bytes. `declined`: other semantics version, or
- * shutting down. `input-changed`: the file is not the manifest's any more. `failed`: anything else.
+ * - `unknown-job`: the node does not have the manifest yet.
+ * - `not-holder`: it cannot read the file.
+ * - `declined`: it has another semantics version or is shutting down.
+ * - `input-changed`: the file no longer matches the manifest.
+ * - `failed`: any other error.
  */
 export type PullFailure = "unknown-job" | "not-holder" | "declined" | "input-changed" | "failed" | "unreachable";
 
 export interface PartialOrigin {
-  /** It was there when it was asked for. */
+  /** The partial was cached. */
   readonly isFound: boolean;
-  /** Of a preview: how much of the vertex it covers. */
+  /** For a preview, the number of bytes that it covers. */
   readonly coveredBytes?: number;
-  /** What it lacks of its vertex because no process survived reading it; absent when nothing. */
+  /** Ranges omitted because reading them crashes the reader. */
   readonly skipped?: readonly SkippedRange[];
 }
 
-/** At most one of `onPartial`, `onPlaces` and `onFailure`, and nothing after it. */
+/** At most one of `onPartial`, `onLocations` and `onFailure` is called, and nothing is called after it. */
 export interface PullEvents {
   onProgress(progress: PullProgress): void;
-  /** The sealed partial, whole and with its checksum verified. */
+  /** Receives the complete sealed partial, with its checksum verified. */
   onPartial(partial: Uint8Array, origin: PartialOrigin): void;
-  /** Instead of a partial that is larger than was wanted: what it is made of, and where that lies. */
+  /** Receives the locations of the pieces of a partial that exceeds the inline limit. */
   onPlaces?(finished: readonly FinishedVertex[], isFound: boolean): void;
   onFailure(failure: PullFailure, detail: string): void;
 }
 
-/** The serving side of a pull; calls after the puller went away do nothing. */
+/** The serving side of a pull. Calls are ignored once the puller has disconnected. */
 export interface PullResponder {
   progress(progress: PullProgress): void;
   partial(partial: Uint8Array, origin: PartialOrigin): void;
@@ -70,31 +73,33 @@ export interface PullResponder {
   fail(failure: PullFailure, detail: string): void;
 }
 
-/** Who answers at a node's gRPC port. */
+/** The identity of the node behind a gRPC port. */
 export interface Who {
   readonly id: NodeId;
-  /** 20 hex digits. */
+  /** The cluster ID: 20 hex digits. */
   readonly cluster: string;
 }
 
 export interface ExchangeHandlers {
   onWho(): Who;
-  /** Returns what to do when the puller goes away. */
+  /** Returns a function to call when the puller disconnects. */
   onPull(request: PullRequest, responder: PullResponder): Cancel;
-  /** Stores a copy of an encoded job record, durably, then says so. */
+  /** Stores a replica of an encoded job record, and replies once it is durable. */
   onReplicate(record: Uint8Array, done: (durable: boolean | "declined") => void): void;
-  /** The encoded record of a job, or undefined. */
+  /** Replies with the encoded record of a job, or undefined. */
   onFetchRecord(jobId: JobId, done: (record: Uint8Array | undefined) => void): void;
-  /** The files of a source that this node holds and that match the glob. `forbidden`: not for this submitter. */
+  /** Replies with this node's files that match the glob, or `forbidden` if the submitter may not read the source. */
   onDescribe(question: FileQuestion, done: (files: readonly FileDescription[] | "forbidden") => void): void;
 }
 
 export interface Exchange {
   start(handlers: ExchangeHandlers): void;
   pull(from: Member, request: PullRequest, events: PullEvents): Cancel;
-  /** `false`: the node cannot keep it. `declined`: it has no use for it. `unreachable`: it did not answer, and may have kept it. */
+  /**
+   * `false`: the peer cannot store it. `declined`: the peer does not want it. `unreachable`: the outcome is unknown.
+   */
   replicate(to: Member, record: Uint8Array, done: (durable: boolean | "declined" | "unreachable") => void): void;
-  /** `undefined`: the node has no such job. `unreachable`: it did not answer. */
+  /** `undefined`: the peer does not have the job. `unreachable`: it did not reply. */
   fetchRecord(from: Member, jobId: JobId, done: (record: Uint8Array | "unreachable" | undefined) => void): void;
   describe(
     from: Member,

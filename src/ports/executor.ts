@@ -1,4 +1,4 @@
-/** The CPU work of a node, off the event loop: scanning spans, merging partials, finishing the root. */
+/** CPU-bound work that runs off the event loop: scanning spans, merging partials and finishing the root. */
 
 import type { MapPlan, QueryPlan } from "../engine/plan.js";
 import type { Sight } from "../engine/plan-time.js";
@@ -9,7 +9,7 @@ import type { SkippedRange } from "../job/skipped.js";
 import type { Cancel } from "./clock.js";
 import type { PartialDraft, PartialSource, WrittenPartial } from "./stored-partial.js";
 
-/** Offsets of a part of a file. */
+/** A byte range within a file. */
 export interface ByteWindow {
   readonly start: number;
   readonly end: number;
@@ -24,95 +24,95 @@ export interface Locator {
   readonly within?: ByteWindow;
 }
 
-/** One piece of a span: a byte range of a file, in whose lines the records that begin there are read. */
+/** A byte range of a file. The scan reads the records that start in it. */
 export interface ScanRange {
   readonly locator: Locator;
-  /** How its bytes are encoded; the range is the whole file then. */
+  /** If set, the range is the whole file. */
   readonly encoding?: Encoding;
   readonly format: string;
   readonly start: number;
   readonly end: number;
-  /** Bytes of the file that the job may read; the record that begins before `end` may reach up to here. */
+  /** Readable size of the file. A record that starts before `end` may extend to this offset. */
   readonly scanSize: number;
-  /** Values of the fields `_file` and `_node` for every row of the range. */
+  /** Values of `_file` and `_node`. */
   readonly fileName: string;
   readonly nodeName: string | null;
-  /** Place of the file in the manifest, by which rows are ordered. */
+  /** The file's index in the manifest, which orders rows. */
   readonly fileIndex: number;
 }
 
-/** What a scan saw of a piece of one of its ranges. */
+/** Zone map statistics for part of a scanned range. */
 export interface SeenPiece extends Sight {
   readonly fileIndex: number;
   readonly start: number;
   readonly end: number;
 }
 
-/** Bytes that are known to hold no row of the answer: they are counted, and not read. */
+/** Counters of input that zone maps excluded, which is counted without being read. */
 export interface PassedOver {
   readonly counters: ScanCounters;
   readonly coverageBytes: number;
 }
 
-/** The work of a task that reads no log of anybody: a process that ends over it has no chunk to suspect. */
+/** The `work` of a warm-up task. It reads no real log, so a crash during it implicates no chunk. */
 export const REHEARSAL = "rehearsal";
 
 export interface ScanTask {
-  /** Names what is computed: equal for equal content and plan, so that a piece of it is known again after a restart. */
+  /** Identifies the computation by content and plan, so that its chunks are recognized after a restart. */
   readonly work: string;
   readonly map: MapPlan;
   readonly ranges: readonly ScanRange[];
-  /** Absent for nothing. */
   readonly passedOver?: PassedOver;
-  /** Where the partial may be written if it is large; absent for nowhere. */
+  /** The file to which a large partial may be written. */
   readonly draft?: PartialDraft;
 }
 
-/**
- * A partial aggregate, encoded when someone asks for its bytes: a result that never leaves the process is never encoded.
- */
+/** A partial that is encoded on demand, so that a value that never leaves the process is never encoded. */
 export interface PartialHandle {
   encoded(): Uint8Array;
-  /** The draft that it was written to; whoever has the handle keeps or discards that. Absent for one in memory. */
+  /** The draft file, if the partial was written to one. The handle's owner must commit or discard it. */
   readonly written?: WrittenPartial;
-  /** What the scan left out because no process survived it; absent when nothing. */
+  /** Ranges omitted because reading them crashes the reader. */
   readonly skipped?: readonly SkippedRange[];
-  /** What the scan saw on the way, of the pieces of which it knows; absent when nothing. */
+  /** Zone map statistics collected during the scan. */
   readonly seen?: readonly SeenPiece[];
 }
 
 export interface TaskEvents<Result> {
-  /** Bytes scanned so far. */
+  /** Reports the bytes scanned so far. */
   onProgress?(doneBytes: number): void;
   onDone(result: Result): void;
   onFailed(error: Error): void;
 }
 
-/** Name and code of the error of an answer that is beyond its cap; errors lose their class between threads. */
+/** Error code for a result over its size limit. A code is needed because errors lose their class between threads. */
 export const RESULT_TOO_LARGE = "result-too-large";
 
-/** What can be told of encoded partials at once. */
+/** Synchronous inspection of plans and encoded partials. */
 export interface PartialSlices {
-  /** Whether partials of the plan can be cut by the hashes of their groups. */
+  /** Tests whether the plan's partials can be partitioned by group hash. */
   isSliceable(map: MapPlan): boolean;
-  /** Whether they have more than the groups, such as distinct values. */
+  /** Tests whether the plan's partials have side tables, such as distinct values. */
   hasDetails(map: MapPlan): boolean;
-  /** What the answer's groups have most of, and how many there are; undefined where they are others. */
+  /** Returns the ordering of a top-k query, or undefined for other queries. */
   leadingOrder(plan: QueryPlan): LeadingOrder | undefined;
-  /** Throws an Error with a code where the bytes are no partial. */
+  /** Throws an Error with a `code` if the bytes are not a valid partial. */
   sizeOf(partial: PartialSource): PartialSize;
-  /** By an aggregate of the plan, after a look at all groups; undefined for groups with details. Throws as `sizeOf`. */
+  /**
+   * Finds the top-k candidates by one aggregate in a full pass. Returns undefined for partials with side tables. Throws
+   * like `sizeOf`.
+   */
   leadersOf(partial: Uint8Array, map: MapPlan, by: number): Leaders | undefined;
-  /** Bytes that the answer takes for the rows of a partial of its plan, or more; 0 where it need not have them all. */
+  /** Returns a lower bound on the result bytes that the partial's rows take, or 0 if the result may omit them. */
   leastAnswerBytes(plan: QueryPlan, partial: PartialSource): number;
 }
 
 export interface MergeOptions {
-  /** Only these groups are merged: those of all parts, merged, are what they were cut from. Absent for all groups. */
+  /** If set, merge only this hash bucket. */
   readonly part?: HashPart;
-  /** A query of the plan, over a part of all groups: only groups are kept that can be in its answer. */
+  /** If set, keep only the groups of the bucket that can be in this query's result. */
   readonly first?: QueryPlan;
-  /** As that of a {@link ScanTask}. */
+  /** See {@link ScanTask.draft}. */
   readonly draft?: PartialDraft;
 }
 
@@ -120,8 +120,8 @@ export interface Executor {
   readonly threads: number;
   scan(task: ScanTask, events: TaskEvents<PartialHandle>): Cancel;
   /**
-   * Merges encoded partials of one plan. The inputs may be one or none. Fails with a `PartialsLostError` if some of them are in
-   * files that are gone or damaged; so does `finish`.
+   * Merges any number of encoded partials of one plan. Like `finish`, it fails with a `PartialsLostError` if an input
+   * file is missing or corrupted.
    */
   merge(
     map: MapPlan,
@@ -130,8 +130,8 @@ export interface Executor {
     options?: MergeOptions,
   ): Cancel;
   /**
-   * The answer of partials that are merged for it alone, or of one that is here. An answer whose encoding has more than `mostBytes` may fail as a
-   * {@link RESULT_TOO_LARGE} before it is all made.
+   * Computes the result from a root, or from partials that are merged only for this purpose. May fail early with {@link
+   * RESULT_TOO_LARGE} if the encoded result would exceed `maxBytes`.
    */
   finish(
     plan: QueryPlan,

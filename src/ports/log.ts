@@ -1,4 +1,4 @@
-/** What a node tells its operator: a sentence that names whom it is about, and the same values as fields. */
+/** Writes a log entry: a self-contained message, and the same values as structured fields. */
 
 type Write = (fields: Readonly<Record<string, unknown>>, message: string) => void;
 

@@ -1,6 +1,6 @@
 /**
- * What a node keeps across restarts: job records, finished vertices, and a little about itself. Every value carries a checksum; a value that does
- * not verify is as if it were absent. LMDB in production, a map in memory when embedded.
+ * A node's persistent state: job records, cached vertices and small metadata. Every value has a checksum, and a value
+ * that fails verification is treated as absent. Nodes use LMDB, and local queries use a map in memory.
  *
  * Contract suite: test/contract/store.ts.
  */
@@ -9,20 +9,20 @@ import type { JobId, VertexKey } from "../base/ids.js";
 import type { VertexFiles } from "./stored-partial.js";
 
 export interface Store {
-  /** Large vertices in files of their own; absent where there are none. The calls below know them too. */
+  /** Large vertices stored as separate files, if supported. The methods below include them. */
   readonly files?: VertexFiles;
-  /** All stored records, read once at start. */
+  /** Returns all records. Called once at startup. */
   loadRecords(): ReadonlyMap<JobId, Uint8Array>;
-  /** `done(true)` only after the record would survive the loss of power. */
+  /** Calls `done(true)` only once the record would survive a power loss. */
   putRecord(id: JobId, record: Uint8Array, done: (durable: boolean) => void): void;
   deleteRecord(id: JobId): void;
-  /** A finished vertex, or what scans have seen of a range, whose keys are of the same kind. */
+  /** Returns a cached vertex or a zone map. They share one key space. */
   getVertex(key: VertexKey): Uint8Array | undefined;
   hasVertex(key: VertexKey): boolean;
-  /** A small value about the node itself, such as the members it knows. */
+  /** Returns a small metadata value, such as the member list. */
   getState(name: string): Uint8Array | undefined;
-  /** Best effort, in the order of the calls: a crash may lose the latest ones. `done(true)` once it is durable. */
+  /** Writes are ordered, but a crash may lose the latest ones. Calls `done(true)` once the value is durable. */
   putState(name: string, value: Uint8Array, done?: (durable: boolean) => void): void;
-  /** Best effort: a vertex that is lost is computed again. */
+  /** Best effort: a lost vertex is recomputed. */
   putVertex(key: VertexKey, partial: Uint8Array): void;
 }

@@ -1,4 +1,7 @@
-/** Large partials in files, which threads write and read by themselves: no copy passes the event loop. */
+/**
+ * Large partials in files. Worker threads read and write them directly, so the data never passes through the event
+ * loop.
+ */
 
 import type { VertexKey } from "../base/ids.js";
 import type { RowMarks } from "../engine/partial/row-marks.js";
@@ -9,19 +12,19 @@ import type { ScanCounters } from "../job/result.js";
 export interface StoredPartial {
   readonly key: VertexKey;
   readonly path: string;
-  /** Of the partial; the file has a checksum too. */
+  /** Size of the partial, excluding the file's checksum. */
   readonly bytes: number;
-  /** Of each table; absent where nobody knows them any more. */
+  /** Row marks of each table, if they are still known. */
   readonly marks?: readonly RowMarks[];
 }
 
-/** Where a thread may write a partial. What it writes is no vertex before {@link VertexFiles.keep} says so. */
+/** A file to which a thread may write a partial. It becomes a vertex only through {@link VertexFiles.keep}. */
 export interface PartialDraft {
   readonly key: VertexKey;
   readonly path: string;
-  /** A larger partial has no room. */
+  /** Maximum size of the partial. */
   readonly mostBytes: number;
-  /** Of which its leaders are told; absent for none. */
+  /** If set, also compute the top-k candidates for this ordering. */
   readonly leading?: LeadingOrder;
 }
 
@@ -31,12 +34,12 @@ export interface WrittenPartial extends StoredPartial {
   readonly size: PartialSize;
 }
 
-/** What partials are read from: memory, or a file. */
+/** An input partial, in memory or in a file. */
 export type PartialSource = Uint8Array | StoredPartial;
 
 const PARTIALS_LOST = "partials-lost";
 
-/** Inputs of a task are in files that are gone or damaged. */
+/** Input files of a task are missing or corrupted. */
 export class PartialsLostError extends Error {
   readonly code = PARTIALS_LOST;
   readonly keys: readonly VertexKey[];
@@ -48,21 +51,26 @@ export class PartialsLostError extends Error {
   }
 }
 
-/** The keys of a {@link PartialsLostError}, which loses its class between threads; undefined for any other error. */
+/**
+ * Returns the keys of a {@link PartialsLostError}, or undefined for other errors. It tests the code, because errors
+ * lose their class between threads.
+ */
 export const lostKeysOf = (error: Error): readonly VertexKey[] | undefined =>
   "code" in error && error.code === PARTIALS_LOST ? (error as PartialsLostError).keys : undefined;
 
-/** The vertices of a store that are in files of their own. */
+/** The vertices that a store keeps in separate files. */
 export interface VertexFiles {
-  /** For the next value of a vertex. */
+  /** Reserves a draft for a vertex's next value. */
   draft(key: VertexKey): PartialDraft;
-  /** Makes a draft the vertex's value, held as by {@link hold}. Undefined if there is no room: the draft is left alone. */
+  /**
+   * Commits a draft and pins it like {@link hold}. Returns undefined, leaving the draft in place, if the store is full.
+   */
   keep(draft: StoredPartial): StoredPartial | undefined;
-  /** Removes a draft. */
+  /** Deletes a draft. */
   discard(draft: StoredPartial): void;
-  /** The file of a vertex, if it has one. It stays until it is released as often as it was held. */
+  /** Pins and returns a vertex's file, if it has one. Each call needs a matching `release`. */
   hold(key: VertexKey): StoredPartial | undefined;
   release(key: VertexKey): void;
-  /** Removes a vertex whose file turned out to be gone or damaged. */
+  /** Removes a vertex whose file is missing or corrupted. */
   drop(key: VertexKey): void;
 }

@@ -1,7 +1,7 @@
 /**
- * The access report: what an access log says at a glance. Panels are queries over the engine; this folder states them,
- * shapes their answers into one model, and renders the model for a terminal, as a page or as JSON. It reads no files and runs
- * nothing itself: whoever wants a report brings a {@link QueryRunner}.
+ * The access report. Every panel is a SQL query. This directory defines the queries, shapes their results into one
+ * model, and renders the model for a terminal, as HTML or as JSON. The caller supplies a {@link QueryRunner} that
+ * executes them.
  */
 
 import { assert } from "../base/assert.js";
@@ -15,23 +15,26 @@ import { visitorFigures } from "./visitor-panels.js";
 
 export interface QueryAnswer {
   readonly table: ResultTable;
-  /** Groups before HAVING and LIMIT. */
+  /** Number of groups before HAVING and LIMIT. */
   readonly groups: number;
 }
 
-/** Answers several queries over the same files, in their order. With `isTimeless`, a report's range of time does not apply. */
+/**
+ * Runs several queries over the same files and returns their results in order. `isTimeless` ignores the report's time
+ * range.
+ */
 export type QueryRunner = (queries: readonly string[], isTimeless?: boolean) => Promise<readonly QueryAnswer[]>;
 
 export interface ReportOptions extends Question {
-  /** The files, as the reader knows them. */
+  /** Display names of the files. */
   readonly files: readonly string[];
-  /** Whether examples come without the lines around them, which take two scans to find. */
+  /** Omits the context lines of examples, which take two more scans to find. */
   readonly areExamplesBare?: boolean;
-  /** What the reader calls a file that a line is from; its path, if it is absent. */
+  /** Returns the display name of a file. Defaults to its path. */
   readonly nameOfFile?: (path: string) => string;
 }
 
-/** The report but for its verdict, and answers to more queries by the same scan. */
+/** Collects the report without its verdict, and runs additional queries in the same scan. */
 export async function collectWith<Name>(
   run: QueryRunner,
   options: ReportOptions,
@@ -59,7 +62,7 @@ function shapeReport(answers: Answers, options: ReportOptions): Omit<AccessRepor
   const hours = rows.flatMap((row) => hourOf(row) ?? []);
   const total = (column: string): number => rows.reduce((sum, row) => sum + row.number(column), 0);
   const requests = total("hits");
-  /** The group of requests without one is no host and no URL. */
+  /** Counts distinct values, excluding the NULL group. */
   const distinct = (name: QueryName, present: number): number =>
     answerOf(answers, name).groups - (present < requests ? 1 : 0);
   const hosts = distinct("hosts", total("with_host"));
@@ -74,7 +77,7 @@ function shapeReport(answers: Answers, options: ReportOptions): Omit<AccessRepor
     const answer = answers.get(name);
     if (answer === undefined) return [];
     const found = rowsOf(answer.table).map((row) => panelRow(row, requests));
-    // Formats that may have a field do not always have it.
+    // A format may define a field that this log never fills.
     if ((name === "virtualHosts" || name === "nodes") && found.every(({ label }) => label === null)) return [];
     return [{ id, title, kind: "ranking", rows: found, distinct: count ?? answer.groups }];
   };
@@ -130,9 +133,9 @@ function statusPanel(statuses: readonly PanelRow[]): Panel {
   return { id: "status", title: "Status codes", kind: "table", rows, distinct: rows.length };
 }
 
-/** A site that refers to so many of the style sheets and scripts is one's own. */
+/** A referrer of more than this fraction of the stylesheet and script requests is treated as the log's own site. */
 const OWN_SHARE = 0.25;
-/** As in the DNS (RFC 1035). Queries name the sites of one's own. */
+/** Maximum length of a DNS name (RFC 1035). It bounds the queries that list the own sites. */
 const LONGEST_HOST = 255;
 
 function referrers(
@@ -151,7 +154,7 @@ function referrers(
   return { own, panels: [{ id: "referrers", title: "Referring sites", kind: "ranking", rows, distinct }] };
 }
 
-/** What some queries know of their rows besides hits and bytes, by column. */
+/** Optional result columns, mapped to their {@link PanelRow} fields. */
 const MORE_FIGURES = {
   client_errors: "clientErrors",
   server_errors: "serverErrors",
@@ -174,7 +177,7 @@ function panelRow(row: AnswerRow, requests: number): PanelRow {
   };
 }
 
-/** Undefined for the row of requests without a time, as JSON may have them. */
+/** Returns undefined for the group of requests without a timestamp, which JSON logs can have. */
 function hourOf(row: AnswerRow): HourOfTraffic | undefined {
   const start = row.time("hour");
   if (start === null) return undefined;

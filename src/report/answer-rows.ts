@@ -1,16 +1,16 @@
-/** Rows of an answer, read by the names of their columns. */
+/** Access to result rows by column name. */
 
 import type { ResultTable, Value } from "../job/result.js";
 
 export interface AnswerRow {
-  /** Whether the answer has such a column. */
+  /** Tests whether the result has this column. */
   has(name: string): boolean;
-  /** Null for NULL, and for what is no text. */
+  /** Returns the value as a string, or null for NULL. */
   text(name: string): string | null;
   integer(name: string): bigint | null;
-  /** Microseconds since 1970: in UTC for a moment, as a clock shows it for a local time. */
+  /** Returns microseconds since 1970: in UTC for an instant, and as wall-clock time for a local time. */
   time(name: string): bigint | null;
-  /** 0 for NULL. */
+  /** Returns 0 for NULL. */
   number(name: string): number;
   isTrue(name: string): boolean;
 }
@@ -20,14 +20,14 @@ export function rowsOf({ columns, rows }: ResultTable): readonly AnswerRow[] {
   return rows.map((row) => new NamedRow(row, places));
 }
 
-/** As {@link AnswerRow.time}. */
+/** See {@link AnswerRow.time}. */
 function timeOf(value: Value): bigint | null {
-  // Local times are texts, such as 2026-03-02T10:00:00.
+  // Local times are strings such as 2026-03-02T10:00:00.
   if (typeof value === "string") return BigInt(Date.parse(`${value}Z`)) * 1000n;
   return typeof value === "bigint" ? value : null;
 }
 
-/** There may be 100,000 of them: a class makes no functions for each. */
+/** A class avoids allocating closures for each of up to 100,000 rows. */
 class NamedRow implements AnswerRow {
   readonly #row: readonly Value[];
   readonly #places: ReadonlyMap<string, number>;

@@ -1,4 +1,4 @@
-/** Everything that a page shows: the report, and the cube by which its panels follow a selection. */
+/** Collects the data of the HTML page: the report, and the cube that lets its panels follow a selection. */
 
 import { fitWidth } from "../base/safe-text.js";
 import { collectWith, type QueryRunner, type ReportOptions } from "./access-report.js";
@@ -11,12 +11,12 @@ import type { AccessReport } from "./report-model.js";
 import { collectVerdict } from "./verdict/collect-verdict.js";
 
 const MAX_UNPARSED_LINES = 20;
-/** Binary files have lines of megabytes. */
+/** Lines are truncated to this width, because binary files can have lines of several megabytes. */
 const LONGEST_UNPARSED_LINE = 2000;
 
 /**
- * One scan where a `sample` foresees all questions, otherwise two; and a short one for lines that are no rows. No cube for a log
- * without times. Throws what the runners throw.
+ * Takes one scan if `sample` predicts all the queries and two otherwise, plus a short scan for unparsed lines. A log
+ * without timestamps has no cube. Rethrows errors of the runners.
  */
 export async function collectPage(
   run: QueryRunner,
@@ -26,9 +26,9 @@ export async function collectPage(
 ): Promise<{ readonly report: AccessReport; readonly cube: Cube | undefined }> {
   const { run: answering, shape: foreseen } = await foresee(run, sample, options, true);
   const { report, more } = await collectWith(answering, options, rankingQueries(options));
-  // A scan ends with the last line that it is asked for.
+  // An exact LIMIT lets the scan stop at the last unparsed line.
   const sql = `SELECT _raw FROM unparsed() LIMIT ${Math.min(MAX_UNPARSED_LINES, report.summary.unparsed)}`;
-  // Nobody knows what is in such lines.
+  // Unparsed lines cannot be anonymized.
   const areLinesShown = report.summary.unparsed > 0 && options.isAnonymous !== true;
   const [unparsed] = !areLinesShown ? [] : await run([sql], true);
   const unparsedLines =
@@ -52,7 +52,7 @@ export async function collectPage(
   return { report: { verdict, ...report }, cube: cube && { ...cube, verdict } };
 }
 
-/** A runner that answers by one scan what is asked of it at a time. */
+/** Returns a runner that batches concurrent calls into one scan. */
 function scanTogether(run: QueryRunner): QueryRunner {
   let queries: string[] = [];
   let answers: ReturnType<QueryRunner> | undefined;

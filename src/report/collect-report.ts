@@ -1,14 +1,11 @@
-/** The report alone, for a terminal or as data; collect-page.ts is for a page. */
+/** Collects the report for a terminal or a data format. See collect-page.ts for HTML. */
 
 import { collectWith, type QueryRunner, type ReportOptions } from "./access-report.js";
 import { foresee, type LogSample } from "./foresight.js";
 import type { AccessReport } from "./report-model.js";
 import { collectVerdict } from "./verdict/collect-verdict.js";
 
-/**
- * Runs the report's queries and shapes their answers: one scan where a `sample` foresees all questions, otherwise two. Throws what
- * the runners throw.
- */
+/** Takes one scan if `sample` predicts all the queries, and two otherwise. Rethrows errors of the runners. */
 export async function collectReport(
   run: QueryRunner,
   options: ReportOptions,

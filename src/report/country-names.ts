@@ -1,9 +1,9 @@
-/** What requests have whose address has no country, in place of a code. */
+/** Placeholder code for addresses without a country. */
 export const NO_COUNTRY = "-";
 
 let names: Intl.DisplayNames | undefined;
 
-/** In English, by an ISO 3166 code; the empty text for an unknown one. */
+/** Returns the English name for an ISO 3166 code, or an empty string for an unknown code. */
 export function countryName(code: string | null): string {
   if (code === null || code === NO_COUNTRY) return "private or unknown";
   names ??= new Intl.DisplayNames(["en"], { type: "region", fallback: "none" });

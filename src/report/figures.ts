@@ -1,11 +1,11 @@
-/** Figures as people read them. */
+/** Formats numbers and times for display. */
 
-/** With a comma between thousands. */
+/** Adds thousands separators. */
 export const formatCount = (count: number | bigint): string => count.toString().replace(/\B(?=(\d{3})+$)/g, ",");
 
 const UNITS = ["B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB"];
 
-/** Such as `1.2 GiB`; three significant digits at least. */
+/** For example, `1.2 GiB`. */
 export function formatBytes(bytes: number | bigint): string {
   let value = Number(bytes);
   let unit = 0;
@@ -16,23 +16,23 @@ export function formatBytes(bytes: number | bigint): string {
   return `${unit === 0 ? value : value.toFixed(1)} ${UNITS[unit]}`;
 }
 
-/** Such as `12.3 %`; a share that is there but rounds to nothing is `<0.1 %`. */
+/** For example, `12.3 %`. A nonzero fraction that rounds to zero is `<0.1 %`. */
 export function formatShare(share: number): string {
   return share > 0 && share < 0.0005 ? "<0.1 %" : `${(share * 100).toFixed(1)} %`;
 }
 
 const MS_PER_SECOND = 1000;
 
-/** Such as `12 ms`, `1.25 s`, `48 s`. */
+/** For example, `12 ms`, `1.25 s` or `48 s`. */
 export function formatSeconds(seconds: number): string {
   if (seconds < 0.0995) return `${seconds === 0 ? 0 : Math.max(1, Math.round(seconds * MS_PER_SECOND))} ms`;
   return `${seconds < 9.95 ? seconds.toFixed(2) : Math.round(seconds)} s`;
 }
 
-/** `2026-03-02 00:00:13 UTC` of microseconds since 1970 UTC. */
+/** Formats Unix microseconds as in `2026-03-02 00:00:13 UTC`. */
 export function formatTime(micros: bigint, timeZone = "UTC"): string {
   return `${isoTime(micros).slice(0, 19).replace("T", " ")} ${timeZone}`;
 }
 
-/** ISO 8601 of microseconds since 1970 UTC, to the millisecond. */
+/** Formats Unix microseconds as ISO 8601 with millisecond precision. */
 export const isoTime = (micros: bigint): string => new Date(Math.floor(Number(micros) / 1000)).toISOString();

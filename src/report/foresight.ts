@@ -1,7 +1,7 @@
 /**
- * One scan instead of two: some questions of a report depend on what the log has, such as its first and last time. A sample tells
- * what they will be, so that the first scan can answer them too. The sample decides nothing else: what the whole log calls for
- * is asked as ever, and only known already if it is the same.
+ * Saves a scan by speculation. Some report queries depend on the log's contents, such as its time range. They are
+ * predicted from a sample and added to the first scan. This never affects the result: a speculative result is used only
+ * if the whole log leads to the identical query.
  */
 
 import { collectWith, type QueryAnswer, type QueryRunner, type ReportOptions } from "./access-report.js";
@@ -12,21 +12,21 @@ import { verdictQueries } from "./verdict/collect-verdict.js";
 
 export interface LogSample {
   readonly run: QueryRunner;
-  /** The part of the log that it is, 0 to 1. */
+  /** Fraction of the log in the sample, from 0 to 1. */
   readonly share: number;
 }
 
 interface Foreseen {
-  /** Answers to the questions that were foreseen are known once it was asked anything. */
+  /** A runner that includes the predicted queries in its first scan. */
   readonly run: QueryRunner;
-  /** Of the cells that were counted then. */
+  /** The predicted cube shape. */
   readonly shape?: CellShape | undefined;
 }
 
-/** Fewer say too little of the others. */
+/** A smaller sample is not representative. */
 const MIN_REQUESTS = 5000;
 
-/** `isPage`: whether the cells of a cube will be asked for too. Throws what the runners throw. */
+/** `isPage` also predicts the cube's queries. Rethrows errors of the runners. */
 export async function foresee(
   run: QueryRunner,
   sample: LogSample | undefined,
@@ -47,7 +47,7 @@ export async function foresee(
   return { run: askingAlso(run, queries), shape };
 }
 
-/** A runner that has `more` answered by its first scan, and scans no more for any of these. */
+/** Returns a runner that adds `more` to its first scan and caches their results. */
 function askingAlso(run: QueryRunner, more: readonly string[]): QueryRunner {
   const known = new Map<string, QueryAnswer>();
   let ahead = more;

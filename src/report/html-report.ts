@@ -1,6 +1,6 @@
 /**
- * The report as one HTML page that needs nothing else: no font, no request. What comes from the log is text in it and nothing
- * more: escaped, and a policy forbids the page to load anything, or to run any script but its own.
+ * Renders the report as one self-contained HTML page. Log content is escaped, and a Content Security Policy blocks all
+ * requests and any script other than the page's own.
  */
 
 import { createHash } from "node:crypto";
@@ -15,29 +15,31 @@ import type { Panel } from "./report-model.js";
 import { filesText, periodText, type Report, titleOf } from "./report-texts.js";
 import { noChangesText, type Verdict } from "./verdict/verdict.js";
 
-/** What a page needs to follow the reader's selection. */
+/** The parts that make the access report interactive. */
 export interface PageParts {
-  /** As `encodeCube` writes it. */
+  /** Output of `encodeCube`. */
   readonly cube: string;
   readonly script: string;
   readonly style: string;
 }
 
-/** What the page of a log of messages needs for that. */
+/** The parts that make the message log report interactive. */
 export interface LogPageParts {
-  /** As `packed` writes them. */
+  /** Output of `compressed`. */
   readonly cells: string;
   readonly script: string;
 }
 
-/** Nothing is loaded, and no script runs but the page's own. */
+/** Returns a policy that blocks all requests and allows only the page's own script. */
 function policyFor(parts: { readonly script: string } | undefined): string {
   const policy = "default-src 'none'; style-src 'unsafe-inline'";
   if (parts === undefined) return policy;
   return `${policy}; script-src 'sha256-${createHash("sha256").update(parts.script).digest("base64")}'`;
 }
 
-/** The whole page, with a newline at its end. Without `parts` or `log`, and where no scripts run, it shows tables alone. */
+/**
+ * Returns the page with a trailing newline. Without `parts` or `log`, or with scripts disabled, it shows static tables.
+ */
 export function renderHtml(report: Report, parts?: PageParts, log?: LogPageParts): string {
   const files = filesText(report);
   const period = periodText(report.summary);
@@ -76,11 +78,14 @@ ${parts === undefined ? own : ""}</main>${parts === undefined ? "" : `\n</noscri
 `;
 }
 
-/** Of the tables for readers without scripts: the cube needs the room. The hours of three months take twice as much. */
+/**
+ * Size limit of the static fallback tables, which leaves space for the cube. Hourly data for three months takes twice
+ * as much.
+ */
 const MAX_FALLBACK_CHARACTERS = 150_000;
 const MAX_FALLBACK_ROWS = 25;
 
-/** Without hours, with fewer rows and shorter names. */
+/** Drops the hourly data, and limits the rows and label lengths. */
 function shortened(panel: Panel): Panel {
   const rows = panel.kind === "ranking" ? panel.rows.slice(0, MAX_FALLBACK_ROWS) : panel.rows;
   const title = panel.title.replace(" and hour", "");
@@ -94,7 +99,7 @@ function shortened(panel: Panel): Panel {
 const LONGEST_NAME = 200;
 const shortName = (name: string): string => fitWidth(name, LONGEST_NAME);
 
-/** They are about the whole log, whatever is selected. */
+/** Renders user-defined panels. They cover the whole log, regardless of the selection. */
 function ownSections(panels: readonly OwnPanel[]): string {
   const sections = panels.map((panel) => {
     const { columns } = panel.table;

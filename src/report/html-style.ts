@@ -1,6 +1,6 @@
 /**
- * How the report's page looks without its script, and that of a log of messages: as the live page, in the colours of
- * page/styles/tokens.css. Light or dark as the reader's system is, on a phone as on paper.
+ * Styles of the static access report and the message log report, using the colors of page/styles/tokens.css. They
+ * follow the system's light or dark mode, and support phones and printing.
  */
 
 export const PAGE_STYLE = `

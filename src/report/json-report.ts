@@ -1,11 +1,14 @@
-/** The report as JSON, for programs: figures unrounded, integers with all their digits, times in ISO 8601 UTC. */
+/** Renders the report as JSON, with unrounded numbers, exact integers and ISO 8601 times in UTC. */
 
 import { safeJson } from "../base/safe-text.js";
 import { isoTime } from "./figures.js";
 import { ownPanelData } from "./own-panels.js";
 import type { Report } from "./report-texts.js";
 
-/** Indented JSON with a newline at its end: `{verdict: {…}, summary: {…}, panels: [{id, title, kind, distinct, rows: […]}]}`. */
+/**
+ * Returns indented JSON with a trailing newline: `{verdict: {…}, summary: {…}, panels: [{id, title, kind, distinct,
+ * rows: […]}]}`.
+ */
 export function renderJson(report: Report): string {
   const { firstTime, lastTime, ...summary } = report.summary;
   const times = {
@@ -16,7 +19,7 @@ export function renderJson(report: Report): string {
   return `${jsonText({ verdict: report.verdict, summary: { ...summary, ...times }, panels }, "")}\n`;
 }
 
-/** As `JSON.stringify` does, with bigints as numbers and lists of plain values on one line. */
+/** Like `JSON.stringify`, but writes bigints as numbers and keeps arrays of scalars on one line. */
 function jsonText(value: unknown, indent: string): string {
   if (typeof value === "bigint") return value.toString();
   if (value === null || typeof value !== "object") return safeJson(JSON.stringify(value) ?? "null");

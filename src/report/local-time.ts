@@ -1,8 +1,7 @@
-/** Times as clocks of a zone show them. */
 
 import { offsetsOf, timeZoneNamed } from "../engine/functions/scalar/time-zone.js";
 
-/** The local time at a moment, in microseconds since a local 1970; without a zone, that of UTC. */
+/** Converts Unix microseconds to wall-clock microseconds in a time zone, which defaults to UTC. */
 export function localTime(micros: bigint, timeZone: string | undefined): bigint {
   const zone = timeZone === undefined ? undefined : timeZoneNamed(timeZone);
   if (zone === undefined) return micros;

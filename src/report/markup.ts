@@ -1,8 +1,8 @@
-/** HTML from templates. Whatever stands in a template's places is text, and becomes markup only through another template. */
+/** HTML templates. Interpolated values are escaped unless they come from another template. */
 
 import { safeText } from "../base/safe-text.js";
 
-/** Text that a template made. */
+/** HTML produced by a template. */
 export class Markup {
   readonly text: string;
   constructor(text: string) {
@@ -20,7 +20,7 @@ const ENTITIES: { readonly [character: string]: string } = {
   "'": "&#39;",
 };
 
-/** Text as an element or a quoted attribute may hold it; what does not print is written as an escape. */
+/** Escapes text for an element or a quoted attribute. Nonprinting characters become visible escapes. */
 export const escaped = (text: string): string => safeText(text).replace(/[&<>"']/g, (found) => ENTITIES[found] ?? "");
 
 function textOf(part: Part): string {
@@ -30,7 +30,7 @@ function textOf(part: Part): string {
   return escaped(String(part));
 }
 
-/** `false` and `undefined` are nothing, lists are their parts. */
+/** Template tag. `false` and `undefined` render as nothing, and arrays are concatenated. */
 export function html(strings: TemplateStringsArray, ...parts: readonly Part[]): Markup {
   return new Markup(strings.map((text, index) => (index === 0 ? "" : textOf(parts[index - 1])) + text).join(""));
 }

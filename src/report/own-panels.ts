@@ -1,4 +1,4 @@
-/** Panels that people define: what a query answers, as a table or with a bar for its first number. */
+/** User-defined panels: a query result, shown as a table or with bars for its first numeric column. */
 
 import { isNumeric, plainText } from "../engine/finish/cell-text.js";
 import type { ResultTable } from "../job/result.js";
@@ -14,14 +14,14 @@ export interface OwnPanel {
 }
 
 export interface OwnRow {
-  /** As people read them, by the columns of the table. */
+  /** Formatted values, one per column. */
   readonly cells: readonly string[];
-  /** How long its bar is, 0 to 1; undefined without bars. */
+  /** Bar length from 0 to 1. Undefined without bars. */
   readonly share: number | undefined;
 }
 
 export function ownRows({ chart, table: { columns, rows } }: OwnPanel): readonly OwnRow[] {
-  // The first column says what a row is about, also where that is a number.
+  // The first column is the label, even if it is numeric.
   const measured = chart === "bars" ? columns.findIndex(({ type }, place) => place > 0 && isNumeric(type)) : -1;
   const measureOf = (row: (typeof rows)[number]): number => Math.max(0, Number(row[measured] ?? 0));
   const highest = rows.reduce((most, row) => Math.max(most, measureOf(row)), 0);
@@ -31,7 +31,7 @@ export function ownRows({ chart, table: { columns, rows } }: OwnPanel): readonly
   }));
 }
 
-/** As the JSON of a report has it: times as text, and numbers with all their digits. */
+/** Converts a panel for the JSON report, with timestamps as strings and exact numbers. */
 export const ownPanelData = ({ title, table: { columns, rows } }: OwnPanel, index: number): object => ({
   id: `own-${index + 1}`,
   title,

@@ -1,11 +1,14 @@
-/** Summary and panels of a report as plain HTML, for pages without a cube; also drawn anew in a browser. */
+/**
+ * Renders the summary and panels as static HTML, for pages without a cube. The message log page also uses it in the
+ * browser.
+ */
 
 import { formatCount } from "./figures.js";
 import { escaped } from "./markup.js";
 import type { Panel, PanelRow } from "./report-model.js";
 import { figureColumns, labelText, type Report, remarkOn, statusTone, summaryFigures } from "./report-texts.js";
 
-/** Figures of the whole, as the parts of a `<dl>`. */
+/** Returns the summary metrics as the contents of a `<dl>`. */
 export function summaryList(summary: Report["summary"]): string {
   const figures = summaryFigures(summary).map(({ name, value, tone = "plain" }) => {
     return `<div class="${tone}"><dt>${name}</dt><dd>${value}</dd></div>`;
@@ -13,7 +16,7 @@ export function summaryList(summary: Report["summary"]): string {
   return figures.join("\n");
 }
 
-/** A `<section>` with a table, and a chart where the panel is one of times. */
+/** Returns a `<section>` with a table, plus a chart for a timeline panel. */
 export function panelSection(panel: Panel, summary: Report["summary"]): string {
   const remark = remarkOn(panel, summary);
   const isDrawn = panel.id === "requests" || panel.id === "levels";
@@ -30,11 +33,11 @@ const COLUMN_WIDTH = 10;
 interface Column {
   readonly name: string;
   readonly hits: number;
-  /** How many of them are errors. */
+  /** Number of the hits that are errors. */
   readonly errors?: number | undefined;
 }
 
-/** A column for each hour where the rows tell them, otherwise for each row. Its figures show where the pointer rests on it. */
+/** Draws one bar per hour if the rows have hourly data, and one per row otherwise. Values appear as tooltips. */
 function timeline(rows: readonly PanelRow[]): string {
   const columns = rows.flatMap((row): readonly Column[] => {
     const name = labelText(row);
@@ -65,7 +68,7 @@ ${drawn.join("\n")}
 
 const hourText = (hour: number): string => `${String(hour).padStart(2, "0")}:00`;
 
-/** Of 0 to {@link CHART_HEIGHT}; anything above 0 shows. */
+/** Returns a height up to {@link CHART_HEIGHT}. Any nonzero value is visible. */
 const heightOf = (hits: number, highest: number): number =>
   hits <= 0 ? 0 : Math.max(1, Math.round((hits / highest) * CHART_HEIGHT));
 
@@ -93,7 +96,7 @@ ${rows.join("\n")}
 
 const LEVEL_TONES = { error: "failure", warning: "warning", other: undefined } as const;
 
-/** A line of the log between those around it, which opens on a click. */
+/** Renders a collapsible example line with its context. */
 function example({ example: found }: PanelRow): string {
   if (found === undefined) return "";
   const { file, line, before, after } = found;
@@ -104,10 +107,10 @@ function example({ example: found }: PanelRow): string {
 
 const escapedLines = (text: string): string => text.split("\n").map(escaped).join("\n");
 
-/** As long as its share of the longest. */
+/** `share` is the length relative to the longest bar. */
 export const bar = (share: number): string => (share > 0 ? `<i style="width:${(share * 100).toFixed(1)}%"></i>` : "");
 
-/** The hours of a day side by side, the darker the more requests. */
+/** Renders the hours of a day as a strip, darker for more requests. */
 function hoursOfDay(hours: readonly number[], highest: number): string {
   const cells = hours.map((hits, hour) => {
     const title = `${hourText(hour)}: ${formatCount(hits)}`;

@@ -1,43 +1,43 @@
-/** What a report says, before it is rendered: figures and texts as the log has them, nothing escaped or rounded. */
+/** The model of a report, before rendering. Nothing in it is escaped or rounded. */
 
 import type { OwnPanel } from "./own-panels.js";
 import type { Verdict } from "./verdict/verdict.js";
 
 export interface PanelRow {
-  /** Null where the log had none. */
+  /** Null if the log had no value. */
   readonly label: string | null;
   readonly hits: number;
-  /** Share of the report's requests, 0 to 1. */
+  /** Fraction of the report's requests, from 0 to 1. */
   readonly share: number;
-  /** Body bytes sent, as far as the log tells. */
+  /** Body bytes sent, if the log has them. */
   readonly bytes?: bigint;
-  /** What the label stands for, such as the name of a status code. */
+  /** A description of the label, such as the name of a status code. */
   readonly note?: string;
-  /** Hits of each hour of the row's day, 24 of them. */
+  /** Hits in each of the 24 hours of the row's day. */
   readonly hours?: readonly number[];
-  /** Different visitors: an address, a user agent and a day make one. */
+  /** Distinct visitors. A visitor is a combination of address, user agent and day. */
   readonly visitors?: number;
-  /** How many of the visitors are bots. */
+  /** Number of visitors that are bots. */
   readonly bots?: number;
-  /** Requests that were refused, or whose URL was not found: status 400 to 499. */
+  /** Requests with a status from 400 to 499. */
   readonly clientErrors?: number;
-  /** Requests with a status from 500. */
+  /** Requests with a status of 500 or higher. */
   readonly serverErrors?: number;
-  /** How long requests took. */
+  /** Response times. */
   readonly averageSeconds?: number;
   readonly p95Seconds?: number;
   readonly longestSeconds?: number;
-  /** Lines that are errors and warnings, in a log of messages. */
+  /** Error and warning counts of a message log. */
   readonly errors?: number;
   readonly warnings?: number;
-  /** Of a kind of message. */
+  /** Level of a message template. */
   readonly level?: "error" | "warning" | "other";
   /** ISO 8601 in UTC. */
   readonly firstSeen?: string;
   readonly example?: Example;
 }
 
-/** A line as the log has it, with the lines around it. */
+/** A raw log line with its context. */
 export interface Example {
   readonly file: string;
   readonly line: string;
@@ -64,7 +64,7 @@ export interface Panel {
     | "virtual-hosts"
     | "nodes"
     | "hours"
-    // Of logs of messages.
+    // Panels of message logs.
     | "levels"
     | "error-messages"
     | "new-messages"
@@ -72,10 +72,10 @@ export interface Panel {
     | "apps"
     | "files";
   readonly title: string;
-  /** `timeline` and `table` list every row, in the order of their labels; a `ranking` lists the largest first. */
+  /** `timeline` and `table` list every row in label order. A `ranking` lists the largest first. */
   readonly kind: "timeline" | "table" | "ranking";
   readonly rows: readonly PanelRow[];
-  /** Different labels in all, of which `rows` may list the first. */
+  /** Total number of distinct labels. `rows` may be truncated. */
   readonly distinct: number;
 }
 
@@ -85,25 +85,25 @@ export interface ReportSummary {
   readonly lines: number;
   readonly unparsed: number;
   readonly requests: number;
-  /** Requests by the first digit of their status: `2xx`, `3xx`, … */
+  /** Requests by status class: `2xx`, `3xx`, … */
   readonly statusClasses: Readonly<Record<string, number>>;
-  /** Body bytes sent, as far as the log tells. */
+  /** Body bytes sent, if the log has them. */
   readonly transferred: bigint;
-  /** Different client addresses. */
+  /** Distinct client addresses. */
   readonly hosts: number;
   readonly urls: number;
-  /** Microseconds since 1970 UTC; null without requests. */
+  /** Unix microseconds. Null without requests. */
   readonly firstTime: bigint | null;
   readonly lastTime: bigint | null;
-  /** Of the days and hours in the panels; absent for UTC. */
+  /** Time zone of the panels' days and hours. Absent for UTC. */
   readonly timeZone?: string;
-  /** As in {@link PanelRow}, summed up over the days. */
+  /** As in {@link PanelRow}, summed over all days. */
   readonly visitors: number;
-  /** Undefined where the log does not name user agents. */
+  /** Undefined if the log has no user agents. */
   readonly bots?: number;
-  /** Whether all numbers of visitors are estimates, within about 2 %. */
+  /** Whether visitor counts are estimates, accurate to about 2%. */
   readonly areVisitorsEstimated: boolean;
-  /** Sites that are taken for the log's own, and left out of those that refer to it. */
+  /** Sites treated as the log's own and excluded from the referrers. */
   readonly ownSites: readonly string[];
 }
 
@@ -111,6 +111,6 @@ export interface AccessReport {
   readonly verdict: Verdict;
   readonly summary: ReportSummary;
   readonly panels: readonly Panel[];
-  /** Of people who define some. */
+  /** User-defined panels. */
   readonly ownPanels?: readonly OwnPanel[];
 }

@@ -1,63 +1,63 @@
-/** What a report asks of the logs, in SQL. One scan answers all of it. */
+/** The SQL queries of the access report. They all run in one scan. */
 
-/** What decides the queries. */
+/** The parameters that determine the queries. */
 export interface Question {
-  /** How many rows a ranking lists. */
+  /** Number of rows in a ranking. */
   readonly top: number;
-  /** Names of the fields that the logs have, such as `bytes`. */
+  /** Names of the logs' fields, such as `bytes`. */
   readonly fields: ReadonlySet<string>;
-  /** A condition in SQL; only requests for which it is true are in the report. */
+  /** A SQL condition that requests must satisfy. */
   readonly where?: string | undefined;
-  /** In which days and hours begin, such as `Europe/Berlin`; undefined for UTC. */
+  /** Time zone for day and hour boundaries, such as `Europe/Berlin`. Defaults to UTC. */
   readonly timeZone?: string | undefined;
-  /** Whether visitors are estimated, which takes less memory. */
+  /** Estimate visitor counts, which takes less memory. */
   readonly areVisitorsEstimated: boolean;
-  /** Whether the report is to name no person: addresses are cut to their networks, and URLs have no query. */
+  /** Anonymize the report: truncate addresses to their networks, and remove query strings from URLs. */
   readonly isAnonymous?: boolean;
-  /** Whether the logs are a sample, of which nobody sees panels: its visitors have no days and no countries. */
+  /** The input is a sample whose panels are never shown, so visitors need no day or country. */
   readonly isSample?: boolean;
 }
 
-/** The time of a request as a clock shows it there. */
+/** Returns SQL for a request's time in the report's time zone. */
 export const clock = ({ timeZone }: Pick<Question, "timeZone">): string =>
   timeZone === undefined ? "time" : `(time AT TIME ZONE '${timeZone}')`;
 
-/** When the day of a request begins there, in microseconds since 1970. */
+/** Returns SQL for the start of a request's local day, in microseconds since 1970. */
 export const dayOf = (question: Question): string => `epoch_us(date_trunc('day', ${clock(question)}))`;
 
-/** What the report shows of an address, and of a URL. */
+/** Returns SQL for the displayed form of an address. */
 export const addressOf = ({ isAnonymous = false }: Pick<Question, "isAnonymous">): string =>
   isAnonymous ? "ip_prefix(remote_addr)" : "remote_addr";
 const urlOf = ({ isAnonymous = false }: Question): string => (isAnonymous ? "url_path(url)" : "url");
 
-/** A request without a user agent comes from a program too. */
+/** A request without a user agent also counts as a bot. */
 export const IS_BOT = "coalesce(is_bot(user_agent), true)";
 
 export const NO_AGENT_NAME = "No user agent";
-/** The name of a bot. */
+/** SQL for the name of a bot. */
 export const BOT = `coalesce(ua_bot(user_agent), '${NO_AGENT_NAME}')`;
 
 /**
- * What panels tell of a user agent, as one key: `Firefox/Linux` for a person, `/` and the whole user agent for a bot, NULL for none.
- * Names of bots are found in the answer: there are fewer user agents than requests.
+ * A single group key for the user agent panels: `Firefox/Linux` for a person, `/` plus the user agent for a bot, or
+ * NULL. Bot names are resolved after the scan, because there are far fewer user agents than requests.
  */
 const AGENT_KIND = `CASE WHEN ${IS_BOT} THEN '/' || user_agent ELSE ua_browser(user_agent) || '/' || ua_os(user_agent) END`;
 
-/** Pages ask for these with their own site as the referrer. */
+/** Pages request these files with their own site as the referrer. */
 const IS_PART_OF_PAGE = "ends_with(url, '.css') OR ends_with(url, '.js')";
 export const PARTS_OF_PAGES = `count_if(${IS_PART_OF_PAGE}) AS parts`;
 
-/** Of requests with a status of 400 or more. */
+/** Aggregates over requests with a status of 400 or higher. */
 export const ERROR_COUNTS = ["count_if(status < 500) AS client_errors", "count_if(status >= 500) AS server_errors"];
 
-/** Fewer requests tell nothing of how slow a URL is. */
+/** Minimum number of requests for a URL's response time to be meaningful. */
 export const MIN_TIMED_REQUESTS = 5;
 
 export const sent = ({ fields }: Question): string => (fields.has("bytes") ? "bytes" : "0");
 
 export function select(question: Question, columns: readonly string[], rest: { where?: string; tail: string }): string {
   const conditions = [question.where, rest.where].flatMap((condition) => condition ?? []);
-  // A condition may end in a comment. On a line of its own, a message about it quotes nothing else.
+  // A condition may end in a comment. Its own line also keeps an error message from quoting the rest of the query.
   const where = conditions.map((condition) => `(\n${condition}\n)`).join(" AND ");
   return `SELECT ${columns.join(", ")} FROM logs ${where === "" ? "" : `WHERE ${where} `}${rest.tail}`;
 }
@@ -75,7 +75,7 @@ function visitors(question: Question): string {
     : `${count}remote_addr) AS visitors`;
 }
 
-/** Each is undefined for logs that do not have its fields. */
+/** Each returns undefined if the logs lack its fields. */
 const QUERIES = {
   hours: (question: Question) => {
     const columns = [
@@ -96,15 +96,15 @@ const QUERIES = {
   },
   urls: (question: Question) => ranking(question, urlOf(question)),
   hosts: (question: Question) => ranking(question, addressOf(question)),
-  /** Where the panels do not list all addresses and URLs, these count them. */
+  /** Count the distinct URLs and addresses when the panels show anonymized ones. */
   allUrls: (question: Question) => (question.isAnonymous ? ranking({ ...question, top: 1 }, "url") : undefined),
   allHosts: (question: Question) =>
     question.isAnonymous ? ranking({ ...question, top: 1 }, "remote_addr") : undefined,
   notFound: (question: Question) =>
     question.isSample ? undefined : ranking(question, urlOf(question), "status = 404"),
   /**
-   * What is said of visitors, their browsers, systems and countries, and of bots. A visitor has one day, address and user agent,
-   * and so one row.
+   * Feeds the panels of visitors, browsers, systems, countries and bots. A visitor has one day, address and user agent,
+   * and therefore belongs to exactly one row.
    */
   visitors: (question: Question) => {
     const keys = [
@@ -117,7 +117,7 @@ const QUERIES = {
   },
   referrers: (question: Question) =>
     question.fields.has("referer")
-      ? // Sites of one's own are left out later.
+      ? // Fetch extra rows, because the log's own sites are removed later.
         ranking({ ...question, top: question.top + MAX_OWN_SITES }, "url_host(referer)", "referer IS NOT NULL", [
           PARTS_OF_PAGES,
         ])
@@ -141,12 +141,12 @@ const QUERIES = {
   virtualHosts: (question: Question) => (question.fields.has("host") ? ranking(question, "host") : undefined),
 } as const;
 
-/** Names under which a site may refer to itself. */
+/** Maximum number of host names under which a site refers to itself. */
 const MAX_OWN_SITES = 20;
 
 export type QueryName = keyof typeof QUERIES;
 
-/** The queries that the logs have the fields for, by name; `hours` comes first. */
+/** Returns the queries that apply to the logs, by name. `hours` comes first. */
 export function reportQueries(question: Question): ReadonlyMap<QueryName, string> {
   const names = Object.keys(QUERIES) as QueryName[];
   return new Map(

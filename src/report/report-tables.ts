@@ -1,11 +1,11 @@
-/** The report as tables, for spreadsheets and documents. */
+/** Converts the report to tables for CSV and Markdown. */
 
 import { safeText } from "../base/safe-text.js";
 import { NO_COUNTERS, type ResultTable, type Value } from "../job/result.js";
 import type { Panel, PanelRow } from "./report-model.js";
 import { figureColumns, labelText, type Report } from "./report-texts.js";
 
-/** The figures of a row by the names that they have as columns; in seconds, bytes, or as they are counted. */
+/** A numeric column, in seconds, bytes or counts. */
 interface FigureOfRow {
   readonly name: string;
   readonly type: "i64" | "f64";
@@ -33,7 +33,9 @@ const REQUEST_FIGURES: readonly FigureOfRow[] = [
   { name: "longest_seconds", type: "f64", of: ({ longestSeconds }) => longestSeconds },
 ];
 
-/** Every row of every panel in one table, labels printable, figures unrounded; NULL where a panel does not have a figure. */
+/**
+ * Returns all rows of all panels in one table, with printable labels and unrounded numbers. Missing metrics are NULL.
+ */
 export function tableOfRows({ summary, panels }: Report): ResultTable {
   const figures = [...COMMON_FIGURES, ...("requests" in summary ? REQUEST_FIGURES : MESSAGE_FIGURES)];
   const columns = [
@@ -55,7 +57,7 @@ export function tableOfRows({ summary, panels }: Report): ResultTable {
   return { columns, rows, counters: NO_COUNTERS };
 }
 
-/** A panel as people read it: its labels, then rounded figures. */
+/** Returns one panel as a table of labels and formatted numbers. */
 export function tableOfPanel(panel: Panel, { summary }: Report): ResultTable {
   const figures = figureColumns(panel, summary);
   const columns = ["", ...figures.map(({ title }) => title)].map((name) => ({ name, type: "string" as const }));

@@ -1,11 +1,11 @@
-/** What a report says in words and rounded figures, for all forms that people read. Nothing here is escaped for one of them. */
+/** Text and formatted numbers shared by all human-readable renderers. Nothing here is escaped. */
 
 import { formatBytes, formatCount, formatSeconds, formatShare, formatTime } from "./figures.js";
 import { localTime } from "./local-time.js";
 import type { LogReport, LogSummary } from "./logs/log-model.js";
 import type { AccessReport, Panel, PanelRow, ReportSummary } from "./report-model.js";
 
-/** How a figure is to look: whether it is good news. */
+/** The visual emphasis of a value. */
 export type Tone = "dim" | "good" | "moved" | "warning" | "failure";
 
 export interface Figure {
@@ -14,7 +14,7 @@ export interface Figure {
   readonly tone?: Tone;
 }
 
-/** A report of requests, or of messages. */
+/** An access report or a message log report. */
 export type Report = AccessReport | LogReport;
 
 export const titleOf = ({ summary }: Report): string => ("requests" in summary ? "Access report" : "Log report");
@@ -58,17 +58,17 @@ function requestFigures(summary: ReportSummary): readonly Figure[] {
   ];
 }
 
-/** With a mark where it is an estimate. */
+/** Formats a visitor count, marking estimates. */
 const visitorsText = (count: number, summary: Report["summary"]): string =>
   `${"requests" in summary && summary.areVisitorsEstimated && count > 0 ? "\u2248 " : ""}${formatCount(count)}`;
 
-/** A column of figures in a panel. */
+/** A numeric column of a panel. */
 export interface FigureColumn {
   readonly title: string;
   readonly text: (row: PanelRow) => string;
 }
 
-/** Whatever figures the panel's rows have, in the order in which people want them. */
+/** Returns the columns that the panel's rows have, in display order. */
 export function figureColumns({ id, rows }: Panel, summary: Report["summary"]): readonly FigureColumn[] {
   const hits = { title: "hits", text: (row: PanelRow) => formatCount(row.hits) };
   const count = (title: string, figure: (row: PanelRow) => number | undefined): FigureColumn => {
@@ -111,13 +111,13 @@ export function figureColumns({ id, rows }: Panel, summary: Report["summary"]): 
   ];
 }
 
-/** To the minute, in the report's zone. */
+/** Formats the time to the minute, in the report's time zone. */
 function firstSeenText({ firstSeen }: PanelRow, { timeZone }: Report["summary"]): string {
   if (firstSeen === undefined) return "";
   return formatTime(localTime(BigInt(Date.parse(firstSeen)) * 1000n, timeZone)).slice(0, "2026-03-02 10:15".length);
 }
 
-/** From the first request to the last; undefined without any. */
+/** Describes the time range of the report, or returns undefined without timestamps. */
 export function periodText({ firstTime, lastTime, timeZone }: Report["summary"]): string | undefined {
   if (firstTime === null || lastTime === null) return undefined;
   const [first, last] = [firstTime, lastTime].map((time) => formatTime(localTime(time, timeZone), timeZone));
@@ -129,7 +129,7 @@ export function filesText({ summary: { files } }: Report): string {
   return `${files.length} files`;
 }
 
-/** What there is to say of a panel as a whole; may be empty. */
+/** Returns the panel's subtitle, which may be empty. */
 export function remarkOn(panel: Panel, summary: Report["summary"]): string {
   if (panel.id === "status" && "requests" in summary) {
     const { statusClasses, requests } = summary;

@@ -1,4 +1,4 @@
-/** The reason phrases of HTTP status codes, after RFC 9110 and the codes that nginx adds. */
+/** Reason phrases of HTTP status codes, from RFC 9110 and the codes that nginx adds. */
 
 const NAMES: Readonly<Record<string, string>> = {
   "100": "Continue",
@@ -64,7 +64,7 @@ const CLASSES: Readonly<Record<string, string>> = {
   "5": "Server Error",
 };
 
-/** The name of a code, else of its class, else the empty text. */
+/** Returns the name of a code, or of its class, or an empty string. */
 export function statusName(code: string): string {
   return NAMES[code] ?? (code.length === 3 ? CLASSES[code.charAt(0)] : undefined) ?? "";
 }

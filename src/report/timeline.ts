@@ -1,14 +1,14 @@
-/** Requests over time: by hour for a short log, by day with the hours of each day for a longer one, by month beyond. */
+/** Requests over time: by hour for a short log, by day and hour for a longer one, and by month beyond that. */
 
 import type { Panel, PanelRow } from "./report-model.js";
 
-/** One hour in which there were requests. */
+/** An hour with at least one request. */
 export interface HourOfTraffic {
-  /** Milliseconds since 1970 UTC, on the hour. */
+  /** Start of the hour, as Unix milliseconds. */
   readonly startMs: number;
   readonly hits: number;
   readonly bytes: bigint;
-  /** Microseconds since 1970 UTC. */
+  /** Unix microseconds. */
   readonly firstTime: bigint;
   readonly lastTime: bigint;
 }
@@ -16,13 +16,13 @@ export interface HourOfTraffic {
 const HOURS_PER_DAY = 24;
 const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
-/** The most rows of the panel: two days of hours, a quarter of days. */
+/** Row limits of the panel: two days of hours, or three months of days. */
 const MAX_HOURS = 48;
 const MAX_DAYS = 92;
-/** Beyond it a gap is no pause but a wrong clock somewhere: only what has requests is listed. */
+/** A longer span suggests a wrong timestamp, so only months with requests are listed. */
 const MAX_MONTHS = 120;
 
-/** `hours` in time order. Hours, days and months without requests between the first and the last are listed with 0. */
+/** `hours` must be sorted. Gaps between the first and last request are filled with zeros. */
 export function timelinePanel(hours: readonly HourOfTraffic[], requests: number): Panel {
   const spanMs = (hours.at(-1)?.startMs ?? 0) - (hours[0]?.startMs ?? 0);
   if (spanMs < MAX_HOURS * HOUR_MS) {
@@ -39,7 +39,7 @@ export function timelinePanel(hours: readonly HourOfTraffic[], requests: number)
   return panelOf("Requests per month", requests, monthsOf(hours));
 }
 
-/** Requests by the hour of the day, in UTC, over all days; a log of a day has no more to say than its hours. */
+/** Sums requests by hour of the day over all days. The panel is empty for a log shorter than a day. */
 export function hoursOfDayPanel(hours: readonly HourOfTraffic[], requests: number): Panel {
   const spanMs = (hours.at(-1)?.startMs ?? 0) - (hours[0]?.startMs ?? 0);
   const rows = Array.from({ length: spanMs < DAY_MS ? 0 : HOURS_PER_DAY }, (_, hour): PanelRow => {
@@ -52,8 +52,8 @@ export function hoursOfDayPanel(hours: readonly HourOfTraffic[], requests: numbe
 }
 
 /**
- * Days, or months where those are too many: the title of a panel over them, the label of a time (milliseconds since 1970 UTC),
- * and all labels from the first time to the last.
+ * Chooses days, or months if there are too many days. Returns the panel's title, a function that labels a Unix time in
+ * milliseconds, and all labels in the range.
  */
 export function timelineLabels(
   subject: string,

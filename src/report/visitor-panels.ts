@@ -1,4 +1,4 @@
-/** Panels about who asked: visitors of each day, browsers and systems of people, bots, and countries. */
+/** The visitor panels: visitors per day, browsers, operating systems, bots and countries. */
 
 import { programName } from "../engine/functions/scalar/program-name.js";
 import type { AnswerRow } from "./answer-rows.js";
@@ -21,8 +21,8 @@ export interface VisitorFigures {
 }
 
 /**
- * Of rows `day, country, [agent,] hits, bytes, visitors`; `AGENT_KIND` in report-queries.ts says what `agent` is.
- * A visitor is in one of them, so that visitors add up.
+ * Takes rows of `day, country, [agent,] hits, bytes, visitors`. See `AGENT_KIND` in report-queries.ts for `agent`. Each
+ * visitor is in exactly one row, so the counts can be summed.
  */
 export function visitorFigures(
   rows: readonly AnswerRow[],
@@ -59,7 +59,7 @@ export function visitorFigures(
   };
 }
 
-/** None for a log that names no address with a country. */
+/** Returns no panel if no address has a country. */
 function countriesPanels(
   rows: readonly AnswerRow[],
   { top, requests }: { readonly top: number; readonly requests: number },
@@ -90,7 +90,7 @@ function largest(
   return { rows, distinct: labels.length };
 }
 
-/** As the SQL in `report-queries.ts` says it. */
+/** Must match `BOT` in report-queries.ts. */
 export const botNameOf = (agent: string | null): string => (agent === null ? NO_AGENT_NAME : programName(agent));
 
 function daysPanel(

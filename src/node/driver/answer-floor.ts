@@ -1,10 +1,10 @@
-/** What the answers of running jobs take at least, as far as their spans were scanned here. */
+/** Tracks a lower bound on the result size of each running job, from the spans scanned on this node. */
 
 import { type Manifest, treeShapeOf } from "../../job/manifest.js";
 import { rootOf, spansOf, type Vertex, vertexName } from "../../job/tree.js";
 
 interface Floor {
-  /** Spans by name that were not counted yet. What else is scanned is a part of one of them. */
+  /** Names of the spans not yet counted. Any other scanned vertex is part of one of them. */
   readonly open: Set<string>;
   bytes: number;
 }
@@ -12,7 +12,7 @@ interface Floor {
 export class AnswerFloor {
   readonly #floors = new WeakMap<Manifest, Floor>();
 
-  /** Whether the answer is beyond its cap, now that a vertex was scanned whose rows take `bytes` of it. */
+  /** Adds a scanned vertex whose rows take `bytes`, and tests whether the result exceeds its limit. */
   exceeds(manifest: Manifest, vertex: Vertex, bytes: number): boolean {
     const floor = this.#floors.get(manifest) ?? begin(manifest);
     this.#floors.set(manifest, floor);

@@ -1,4 +1,4 @@
-/** What clients ask of a node: each question becomes an input of a core, and its answer finds the caller by a number. */
+/** Translates client calls into core inputs, and routes the replies back by caller ID. */
 
 import type { JobId } from "../../base/ids.js";
 import type { Caller, ClientWish } from "../../cluster/job/job-events.js";
@@ -120,7 +120,7 @@ export class ClientCalls implements Pick<NodeService, "submit" | "status" | "wat
     this.#parts.inbox.job({ kind: "caller-gone", caller });
   }
 
-  /** A node of another version cannot even merge: it would give another value. */
+  /** A node with another semantics version cannot even merge, because it could produce a different value. */
   #computes(manifest: Manifest): boolean {
     return manifest.semanticsVersion === this.#parts.config.self.semanticsVersion;
   }

@@ -1,4 +1,4 @@
-/** Drives the gate that keeps nodes of other clusters away from the membership core. */
+/** Drives the {@link ClusterGate}, which keeps nodes of other clusters away from the membership core. */
 
 import { ClusterGate, type GateInput } from "../../cluster/identity/cluster-gate.js";
 import { KEPT_CLUSTER, OwnCluster } from "../../cluster/identity/own-cluster.js";
@@ -13,7 +13,7 @@ export class ClusterDoor {
   readonly #gate: ClusterGate;
   readonly #config: DriverConfig;
 
-  /** `view` gives what the membership core knows. */
+  /** `view` returns the current view of the membership core. */
   constructor(ports: DriverPorts, config: DriverConfig, view: () => View) {
     const { self, seeds, protocol, cluster } = config;
     this.#config = config;
@@ -24,17 +24,17 @@ export class ClusterDoor {
     this.#gate = new ClusterGate(own, others, protocol, view);
   }
 
-  /** 20 hex digits. */
+  /** The cluster ID: 20 hex digits. */
   get cluster(): string {
     return this.#gate.cluster;
   }
 
-  /** False for an address at which another cluster was found a short while ago. */
+  /** Returns false if another cluster recently answered at this address. */
   mayDial(address: string): boolean {
     return this.#gate.mayDial(this.#ports.clock.nowMs(), address);
   }
 
-  /** Hands on to `pass` what comes from nodes of this cluster. */
+  /** Forwards input from nodes of this cluster to `pass`. */
   take(nowMs: number, input: GateInput, pass: (input: MembershipInput) => void): void {
     if (input.kind === "message" || input.kind === "gossip") this.#lookForCopies(input.message);
     const { peerNetwork, store, log } = this.#ports;

@@ -1,4 +1,4 @@
-/** What a node is made of: its ports and its settings. */
+/** The ports and settings of a node driver. */
 
 import type { JobId } from "../../base/ids.js";
 import type { NodeDescription, Retirement, View } from "../../cluster/member.js";
@@ -18,10 +18,10 @@ import type { Store } from "../../ports/store.js";
 export interface DriverPorts {
   readonly clock: Clock;
   readonly random: Random;
-  /** Null for a node on its own, such as the embedded one. */
+  /** Null for a standalone driver, as used by a local query. */
   readonly peerNetwork: PeerNetwork | null;
   readonly exchange: Exchange;
-  /** Absent where nobody checks whether members can be reached. */
+  /** If absent, port reachability is not checked. */
   readonly memberCheck?: MemberCheck;
   readonly store: Store;
   readonly executor: Executor;
@@ -29,36 +29,36 @@ export interface DriverPorts {
   readonly planner: Planner;
   /** Absent where jobs do not outlive the process. */
   readonly jobGuard?: JobGuard;
-  /** What operators should know. Absent where there is none. */
+  /** The operator's log. */
   readonly log?: Log;
 }
 
 export interface DriverConfig {
   readonly self: NodeDescription;
-  /** `HOST:PORT` of the nodes to join; none for the first one. */
+  /** `HOST:PORT` of the nodes to join. Empty for the first node. */
   readonly seeds: readonly string[];
   readonly protocol: Protocol;
-  /** The cluster that this node's credentials are of: 20 hex digits. Without them nodes agree on one as they meet. */
+  /** The cluster ID in this node's credentials. Without credentials, nodes agree on an ID when they meet. */
   readonly cluster?: string;
   /** Absent without credentials. */
   readonly epoch?: Epoch;
-  /** How long others wait for this node once it was stopped in order; `returnMs` of the protocol when absent. */
+  /** How long other nodes wait for this one after a graceful shutdown. Defaults to the protocol's `returnMs`. */
   readonly backWithinMs?: number;
-  /** Called when a person has taken this node out of its cluster for good: it is to be stopped, and not started again. */
+  /** Called when an operator retires this node. It must then be stopped and not restarted. */
   readonly onRetired?: (retirement: Retirement) => void;
-  /** Called when members say that this node is at another gRPC address than it is: a copy of it may be there. */
+  /** Called when members report a different gRPC address for this node, which suggests that it was cloned. */
   readonly onOtherSelf?: (address: string) => void;
-  /** Spans scanned at a time. */
+  /** Number of spans scanned concurrently. */
   readonly scanSlots: number;
   /** Whether the cluster may have members even if the store lists none, as after a disk replacement. */
   readonly mayHavePeers?: boolean;
   /** Returns warnings about the cluster to attach to each new job. */
   readonly clusterNotes?: (view: View) => readonly string[];
   /**
-   * Whether records and vertices go to the store. Embedded they do not: nothing is encoded, and a record counts as kept as
-   * soon as it is known.
+   * Whether records and vertices are written to the store. A local query encodes nothing and treats every record as
+   * durable.
    */
   readonly isDurable: boolean;
-  /** Told when a job has ended whose answer this node computed. */
+  /** Called when a job whose result this node computed has ended. */
   readonly onJobEnd?: (id: JobId) => void;
 }

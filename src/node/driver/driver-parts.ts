@@ -1,4 +1,4 @@
-/** What the calls of clients and of peers reach of a node's driver. */
+/** The parts of the driver that client and peer calls use. */
 
 import type { NodeId } from "../../base/ids.js";
 import type { JobCore } from "../../cluster/job/job-core.js";
@@ -14,10 +14,10 @@ export interface DriverParts {
   readonly jobs: JobCore;
   readonly jobEffects: JobEffects;
   readonly reductionEffects: ReductionEffects;
-  /** A number that no other call has. */
+  /** Returns a unique call ID. */
   readonly nextNumber: () => number;
-  /** How a member looks that a submit waits for. */
+  /** Describes a member that a submission is waiting for. */
   readonly absentMember: (id: NodeId) => AbsentMember;
-  /** False once the node leaves. */
+  /** Returns false once the node is shutting down. */
   readonly isRunning: () => boolean;
 }

@@ -1,4 +1,4 @@
-/** The one queue of a node: inputs for its cores, taken in order, one at a time. */
+/** A node's single input queue. Inputs reach the cores in order, one at a time. */
 
 import type { GateInput } from "../../cluster/identity/cluster-gate.js";
 import type { JobInput } from "../../cluster/job/job-events.js";
@@ -15,7 +15,7 @@ export class Inbox {
   readonly #waiting: CoreInput[] = [];
   #isDraining = false;
 
-  /** `take` may put more inputs in; `afterwards` runs when none is left. */
+  /** `take` may enqueue more inputs. `afterwards` runs when the queue is empty. */
   constructor(take: (input: CoreInput) => void, afterwards: () => void) {
     this.#take = take;
     this.#afterwards = afterwards;

@@ -1,4 +1,4 @@
-/** Carries out the job core's effects: plans, copies on disk and at peers, answers to callers. */
+/** Applies the job core's effects: planning, storage, replication and replies. */
 
 import type { JobId, NodeId } from "../../base/ids.js";
 import { nameList } from "../../base/name-list.js";
@@ -28,7 +28,7 @@ export type EndedDone = (
   silent: readonly NodeId[] | undefined,
 ) => void;
 
-/** Who waits for an answer under a caller's number. */
+/** Pending callbacks, by caller ID. */
 export interface Callers {
   readonly submits: Map<Caller, SubmitCaller>;
   readonly statuses: Map<Caller, StatusDone>;
@@ -36,17 +36,17 @@ export interface Callers {
   readonly confirmations: Map<Caller, (durable: boolean | "declined") => void>;
 }
 
-/** A larger record is fetched by whoever needs it: gossip has a cap of 64 KiB. */
+/** Larger records are fetched instead of announced, because gossip messages are limited to 64 KiB. */
 const MAX_ANNOUNCED_BYTES = 16 * 1024;
 
-/** What is known of the members. */
+/** Access to the rest of the driver. */
 interface Surroundings {
   readonly view: () => View;
-  /** All other members, where each can be told directly. */
+  /** Returns all other members if each is directly connected. */
   readonly audience: () => readonly NodeId[] | undefined;
-  /** Another member that reaches one which this node cannot reach. */
+  /** Returns a member that can reach one that this node cannot. */
   readonly reacherOf: (member: NodeId) => Member | undefined;
-  /** Looks for a job, also at others. */
+  /** Looks up a job, locally and at peers. */
   readonly findManifest: (job: JobId, done: (found: Manifest | undefined) => void) => void;
 }
 
@@ -62,7 +62,7 @@ export class JobEffects {
   readonly #findManifest: Surroundings["findManifest"];
   readonly callers: Callers = { submits: new Map(), statuses: new Map(), ends: new Map(), confirmations: new Map() };
   #encoded = new WeakMap<JobRecord, Uint8Array>();
-  /** Plans that wait until this node knows the members as others do, by a number. */
+  /** Plans waiting for an up-to-date member list, by ID. */
   readonly #plans = new Map<number, PlanEffect>();
   #lastPlan = 0;
 
@@ -77,7 +77,7 @@ export class JobEffects {
     this.#findManifest = findManifest;
   }
 
-  /** `work` and `rest` are the reduction's; they are passed on. */
+  /** Applies one effect. `work`, `cover` and `rest` are forwarded to the reduction core. */
   run(effect: JobEffect): void {
     switch (effect.kind) {
       case "plan":
@@ -137,7 +137,7 @@ export class JobEffects {
     }
   }
 
-  /** Each node looks for itself whether the submitter may read the job's sources, before it reads or finds any of them. */
+  /** Every node checks the submitter's permissions itself before it reads or looks up any data. */
   #work({ jobId, record, root, isNew }: Extract<JobEffect, { kind: "work" }>): void {
     const { manifest, manifestDigest } = record;
     const forbidden = forbiddenReading(manifest);
@@ -155,7 +155,7 @@ export class JobEffects {
     return { ...message, record: Buffer.from(bytes).toString("base64") };
   }
 
-  /** Gossip is for those who cannot be told directly: it is signed, checked, passed on, and offered again. */
+  /** Sends directly where possible. Gossip costs more, because it is signed, verified, relayed and advertised again. */
   publish(message: JobMessage, record?: JobRecord): void {
     const { peerNetwork } = this.#ports;
     if (peerNetwork === null) return;
@@ -165,7 +165,7 @@ export class JobEffects {
     else for (const member of audience) peerNetwork.send(member, bytes);
   }
 
-  /** The record's bytes, made once however often they travel. */
+  /** Returns the record's encoding, which is cached. */
   encode(record: JobRecord): Uint8Array {
     const known = this.#encoded.get(record);
     if (known !== undefined) return known;
@@ -174,7 +174,7 @@ export class JobEffects {
     return bytes;
   }
 
-  /** As it is kept once its job has ended; embedded nothing is encoded. */
+  /** Compacts the record of a finished job. A local query encodes nothing. */
   pack(record: JobRecord): JobRecord {
     return this.#config.isDurable ? packed(record, this.encode(record)) : record;
   }
@@ -189,7 +189,7 @@ export class JobEffects {
     this.#inbox.membership({ kind: "catch-up", number: this.#lastPlan });
   }
 
-  /** This node knows the members as others do. */
+  /** Starts the plans that were waiting for an up-to-date member list. */
   caughtUp(numbers: readonly number[]): void {
     for (const number of numbers) {
       const effect = take(this.#plans, number);

@@ -1,4 +1,4 @@
-/** What a node's store keeps of the members for its next start. */
+/** Persists the member list for the next start. */
 
 import type { NodeId } from "../../base/ids.js";
 import type { Member } from "../../cluster/member.js";
@@ -13,7 +13,7 @@ import {
 } from "../../cluster/membership/remembered.js";
 import type { Store } from "../../ports/store.js";
 
-/** The store's name for the issuer in whose epoch the members were written down. */
+/** Store key of the issuer whose epoch the member list belongs to. */
 const REMEMBERED_EPOCH = "issuer";
 
 export class KeptMembers {
@@ -25,7 +25,7 @@ export class KeptMembers {
     this.#epoch = epoch;
   }
 
-  /** Undefined at the first start. A crash may have come between a new issuer and the members that stay. */
+  /** Returns undefined on the first start. Applies the current epoch if a crash came before the list was rewritten. */
   load(): { readonly members: readonly Member[]; readonly absentMs: ReadonlyMap<NodeId, number> } | undefined {
     const remembered = this.#store.getState(REMEMBERED_MEMBERS);
     if (remembered === undefined) return undefined;
@@ -40,7 +40,7 @@ export class KeptMembers {
     };
   }
 
-  /** Members written down from now on are of this epoch. */
+  /** Sets the epoch of subsequent writes. */
   begin(epoch: Epoch): void {
     this.#epoch = epoch;
   }

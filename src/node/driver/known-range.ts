@@ -1,4 +1,4 @@
-/** What is known of a range, piece by piece, as it lies in the store: JSON, for it is small and the store checks sums. */
+/** The stored form of a range's zone map. It is JSON, since it is small and the store adds a checksum. */
 
 import { decodeJson, encodeJson } from "../../base/json-bytes.js";
 import type { Sight, TimeSpan } from "../../engine/plan-time.js";
@@ -9,13 +9,13 @@ export interface KnownPiece extends Sight {
 }
 
 export interface KnownRange {
-  /** Names of the fields among which malformed ones were counted, sorted. */
+  /** Sorted names of the fields covered by the malformed-field counts. */
   readonly fields: readonly string[];
-  /** In the order of the range. */
+  /** In file order. */
   readonly pieces: readonly KnownPiece[];
 }
 
-/** A piece in the order of its fields in {@link encodeKnownRange}; times as decimal text, empty for none. */
+/** One zone, in the field order of {@link encodeZoneMap}. Timestamps are decimal strings, empty if there are none. */
 type Row = readonly [number, number, number, number, number, number, number, string, string];
 
 export function encodeKnownRange({ fields, pieces }: KnownRange): Uint8Array {
@@ -27,7 +27,7 @@ export function encodeKnownRange({ fields, pieces }: KnownRange): Uint8Array {
   return encodeJson({ fields, pieces: rows });
 }
 
-/** Undefined for what is none. */
+/** Returns undefined for malformed input. */
 export function decodeKnownRange(encoded: Uint8Array): KnownRange | undefined {
   try {
     const { fields, pieces } = decodeJson(encoded) as {

@@ -1,8 +1,9 @@
 /**
- * What earlier scans have seen of ranges, kept in the store beside their vertices under keys that no plan is part of: a
- * later scan passes over the pieces that hold no row of its time limits, and counts their lines as it would have.
+ * Zone maps: the time range and counters of scanned ranges, stored under plan-independent keys. A later scan skips the
+ * zones outside its time limits and adds their stored counters.
  *
- * It is taken for as true as the vertices are: a range is known by its digest, and one that may grow is not known at all.
+ * Zone maps are as trustworthy as cached vertices: they are keyed by content digest, and a range that can still grow
+ * has none.
  */
 
 import type { VertexKey } from "../../base/ids.js";
@@ -16,7 +17,7 @@ import type { PassedOver, ScanRange, SeenPiece } from "../../ports/executor.js";
 import type { Store } from "../../ports/store.js";
 import { decodeKnownRange, encodeKnownRange, type KnownRange } from "./known-range.js";
 
-/** What is left to read of some ranges, and what is known of the rest. */
+/** The ranges that must still be read, and the counters of those that were skipped. */
 export interface Remaining {
   readonly ranges: readonly ScanRange[];
   readonly passedOver: PassedOver | undefined;
@@ -30,7 +31,7 @@ export class KnownTimes {
     this.#store = store;
   }
 
-  /** Takes from the ranges of a span, in the order of its files, what holds no row of the answer. */
+  /** Removes the zones that cannot match from the ranges of a span. `ranges` must be in file order. */
   passOver(manifest: Manifest, map: MapPlan, span: Vertex, ranges: readonly ScanRange[]): Remaining {
     const limits = timeLimitsOf(map);
     if (limits === undefined) return { ranges, passedOver: undefined };
@@ -50,7 +51,7 @@ export class KnownTimes {
     return { ranges: left, passedOver };
   }
 
-  /** Keeps what a scan of a span saw of those ranges that it saw whole. */
+  /** Stores a zone map for each range that a scan read completely. */
   learn(manifest: Manifest, map: MapPlan, span: Vertex, seen: readonly SeenPiece[]): void {
     const byFile = new Map<number, SeenPiece[]>();
     for (const piece of seen) byFile.set(piece.fileIndex, [...(byFile.get(piece.fileIndex) ?? []), piece]);
@@ -75,7 +76,7 @@ export class KnownTimes {
     return bytes && decodeKnownRange(bytes);
   }
 
-  /** The ranges of a span's files, and what names their bytes; without a name, nothing can be known of them. */
+  /** Returns the ranges of a span with their content keys. A range without a key has no zone map. */
   #contentsOf(manifest: Manifest, span: Vertex): readonly Content[] {
     const keys = this.#keys.get(manifest) ?? new VertexKeys(manifest);
     this.#keys.set(manifest, keys);
@@ -95,8 +96,8 @@ interface Content {
 }
 
 /**
- * Whether it is known how many malformed fields a plan counts that reads these: they were counted together, or among others
- * none of which was malformed.
+ * Tests whether the zone map gives the malformed-field count for these fields. It does if it covers exactly these
+ * fields, or a superset without malformed values.
  */
 function answersFor(known: KnownRange, fields: readonly string[]): boolean {
   if (known.fields.length === fields.length && known.fields.every((name, at) => name === fields[at])) return true;
@@ -105,13 +106,13 @@ function answersFor(known: KnownRange, fields: readonly string[]): boolean {
 
 const isFlawless = ({ pieces }: KnownRange): boolean => pieces.every(({ malformedFields }) => malformedFields === 0);
 
-/** Where no field was malformed, neither of those read before nor of these, none is when they are read together. */
+/** Merges two zone maps. If neither has malformed values, the result covers the fields of both. */
 function joined(known: KnownRange | undefined, seen: KnownRange): KnownRange {
   if (known === undefined || !isFlawless(known) || !isFlawless(seen)) return seen;
   return { ...seen, fields: [...new Set([...known.fields, ...seen.fields])].sort() };
 }
 
-/** Whether the pieces, in order, are the range without a gap. */
+/** Tests whether the zones cover the range in order and without gaps. */
 function isTiledBy(start: number, end: number, pieces: KnownRange["pieces"]): boolean {
   let at = start;
   for (const piece of pieces) {
@@ -129,7 +130,7 @@ function withPiece(before: PassedOver | undefined, piece: KnownRange["pieces"][n
   };
 }
 
-/** Appends a piece of a range to what is to be read of it, as one with its neighbour. */
+/** Appends a zone to the ranges to read, coalescing it with an adjacent one. */
 function addPiece(rest: ScanRange[], range: ScanRange, { start, end }: KnownRange["pieces"][number]): void {
   const last = rest.at(-1);
   if (last?.end === start) rest[rest.length - 1] = { ...last, end };

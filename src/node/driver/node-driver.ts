@@ -1,7 +1,7 @@
 /**
- * The node's driver: feeds the cluster's cores with what the ports report and carries out the effects they answer with.
- * Callbacks throughout, no promises: with deterministic ports a node is deterministic, which the simulator relies on.
- * Inputs queue up and are taken one at a time, so that a port that answers at once never re-enters a core.
+ * Feeds events from the ports to the cluster's cores, and applies the resulting effects. It uses callbacks instead of
+ * promises, so that a node with deterministic ports is deterministic, which the simulator relies on. Inputs are queued,
+ * so a port that replies synchronously never reenters a core.
  */
 
 import type { JobId, NodeId } from "../../base/ids.js";
@@ -57,14 +57,14 @@ export class NodeDriver implements NodeService {
   readonly #reductionEffects: ReductionEffects;
   readonly #clients: ClientCalls;
   readonly #peers: PeerCalls;
-  /** Whether members get through to each other. */
+  /** Checks whether members can connect to each other. */
   readonly reach: ReachCalls;
   #timer: { readonly delayMs: number; readonly cancel: Cancel } | undefined;
   #membershipDueMs = 0;
   #lastNumber = 0;
-  /** Who waits for a member to be retired. */
+  /** Callers waiting for a retirement. */
   readonly #retirers = new Map<number, (copies: number) => void>();
-  /** Set once this node itself is. */
+  /** Set once this node is retired. */
   #retirement: Retirement | undefined;
   #state: "new" | "running" | "leaving" | "stopped" = "new";
 
@@ -128,7 +128,7 @@ export class NodeDriver implements NodeService {
     return this.#lastNumber;
   }
 
-  /** Opens the ports, loads what the store kept and goes on with it. */
+  /** Opens the ports, and resumes from the stored state. */
   start(): void {
     this.#state = "running";
     if (this.#config.isDurable) {
@@ -148,8 +148,8 @@ export class NodeDriver implements NodeService {
   }
 
   /**
-   * Stops in order: takes no more work, finishes what only it can do, says farewell, hands its records over, then is
-   * done. The ports are the caller's to close.
+   * Shuts down gracefully: refuses new work, finishes what only this node can do, announces the shutdown and hands off
+   * its records. The caller closes the ports.
    */
   stop(done: () => void): void {
     if (this.#state !== "running") {
@@ -186,14 +186,14 @@ export class NodeDriver implements NodeService {
     else clock.setTimer(tickMs, () => this.#drain(deadlineMs, farewellAtMs, end));
   }
 
-  /** The cluster has a new issuer. Jobs go on; the others are met anew, as after a restart. */
+  /** Starts the epoch of a new issuer. Jobs continue, and membership is rebuilt as after a restart. */
   begin(epoch: Epoch): void {
     if (this.#state !== "running") return;
     const { self, members } = this.#membership.view;
     const own = members.find(({ id }) => id === self) ?? this.#config.self;
     this.#kept.begin(epoch);
     this.#door = new ClusterDoor(this.#ports, this.#config, () => this.#membership.view);
-    // Without seeds it counts as joined: it goes on with those that stay.
+    // No seeds, so that the node counts as joined and continues with the remaining members.
     this.#membership = new Membership(
       { ...own, incarnation: this.#config.self.incarnation },
       [],
@@ -203,13 +203,13 @@ export class NodeDriver implements NodeService {
     this.join(this.#seeds);
   }
 
-  /** The nodes to join are others now. */
+  /** Replaces the seeds. */
   join(seeds: readonly string[]): void {
     this.#seeds = seeds;
     this.#inbox.membership({ kind: "seeds", seeds });
   }
 
-  /** This node says something else of itself from now on. */
+  /** Publishes a change to this node's description. */
   restate(changes: OwnChanges): void {
     this.#inbox.membership({ kind: "own", changes });
   }
@@ -313,7 +313,7 @@ export class NodeDriver implements NodeService {
     }
   }
 
-  /** Who computed the answer of a job is the first to tell of its end. */
+  /** The node that computed a job's result is the first to announce its end. */
   #noteEnd(message: JobMessage): void {
     if (message.kind === "announce" && isTerminal(message.state)) this.#config.onJobEnd?.(message.jobId);
   }
@@ -361,7 +361,9 @@ export class NodeDriver implements NodeService {
     }
   }
 
-  /** Ticks often while there is work, seldom for membership alone, and not at all on an idle node without peers. */
+  /**
+   * Ticks frequently while there is work, slowly for membership alone, and not at all on an idle node without peers.
+   */
   #setTimer(): void {
     if (this.#state !== "running" && this.#state !== "leaving") return;
     const { tickMs, idleTickMs } = this.#config.protocol;
@@ -388,7 +390,7 @@ export class NodeDriver implements NodeService {
     this.#setTimer();
   }
 
-  /** About as often as on an idle node: at the tick nearest to that time, be it a little before. */
+  /** Ticks membership at about the idle rate, on the nearest tick. */
   #tickMembership(): void {
     const nowMs = this.#ports.clock.nowMs();
     if (this.#ports.peerNetwork === null || nowMs < this.#membershipDueMs) return;

@@ -1,11 +1,11 @@
-/** Partials that a piece of work reads. Those in files stay where they are until they are given back. */
+/** The input partials of a task. Their files are pinned until the loan is returned. */
 
 import type { VertexKey } from "../../base/ids.js";
 import type { PartialSource, VertexFiles } from "../../ports/stored-partial.js";
 
 export class PartialLoan {
   readonly sources: PartialSource[] = [];
-  /** Vertices of which nothing can be had, or not all. */
+  /** Vertices that are partly or wholly unavailable. */
   readonly lost: VertexKey[] = [];
   readonly #files: VertexFiles | undefined;
   #held: { readonly file: VertexKey; readonly vertex: VertexKey }[] = [];
@@ -14,7 +14,7 @@ export class PartialLoan {
     this.#files = files;
   }
 
-  /** Bytes of what is in memory. */
+  /** Total size of the partials in memory. */
   get memoryBytes(): number {
     return this.sources.reduce((sum, source) => sum + (source instanceof Uint8Array ? source.length : 0), 0);
   }
@@ -23,7 +23,7 @@ export class PartialLoan {
     return this.sources.reduce((sum, source) => sum + (source instanceof Uint8Array ? source.length : source.bytes), 0);
   }
 
-  /** Borrows the file of one of the partials that a vertex is made of; false if there is none. */
+  /** Pins the file of one of a vertex's partials. Returns false if it does not exist. */
   addFile(vertex: VertexKey, file = vertex): boolean {
     const stored = this.#files?.hold(file);
     if (stored === undefined) return false;
@@ -32,7 +32,7 @@ export class PartialLoan {
     return true;
   }
 
-  /** The vertices for which these files were borrowed. */
+  /** Returns the vertices for which these files were pinned. */
   verticesOf(files: readonly VertexKey[]): readonly VertexKey[] {
     return [...new Set(this.#held.filter(({ file }) => files.includes(file)).map(({ vertex }) => vertex))];
   }

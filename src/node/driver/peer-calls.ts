@@ -1,4 +1,4 @@
-/** What peers ask of a node over the exchange: vertices, records to keep or to give, files to describe. */
+/** Handles calls from peers: pulling vertices, storing and fetching records, and describing files. */
 
 import { decodeRecord } from "../../cluster/job/record-codec.js";
 import { includesSource } from "../../job/submitter.js";

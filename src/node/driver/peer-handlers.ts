@@ -1,4 +1,4 @@
-/** What other nodes say, and what becomes of connections with them: each goes to the core that it is for. */
+/** Routes peer messages and connection events to the cores. */
 
 import type { PeerNetworkHandlers } from "../../ports/peer-network.js";
 import type { Inbox } from "./inbox.js";

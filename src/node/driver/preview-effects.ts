@@ -1,4 +1,4 @@
-/** Previews at the driver: what peers have is pulled, what was found is merged, and whoever asked is told. */
+/** Applies preview effects: pulls finished values from peers, merges them and replies. */
 
 import type { VertexKey } from "../../base/ids.js";
 import { encodeResult } from "../../cluster/job/result-codec.js";
@@ -16,15 +16,15 @@ import type { VertexWorker } from "./vertex-worker.js";
 
 type Effect<Kind extends ReductionEffect["kind"]> = Extract<ReductionEffect, { kind: Kind }>;
 
-/** What a preview is wanted of, and within what time. */
+/** The vertex to preview, and the timeout. */
 type Question = Omit<Extract<ReductionInput, { kind: "preview" }>, "kind" | "asker">;
 
-/** A peer that gathers a vertex above, or a client of this node. */
+/** A peer that is collecting a parent vertex, or a client of this node. */
 export type PreviewAsker =
   | { readonly kind: "peer"; readonly responder: PullResponder }
   | { readonly kind: "client"; readonly done: (outcome: Preview) => void };
 
-/** What there is of an answer, or why it cannot be shown. */
+/** A preliminary result, or the reason why there is none. */
 export type Preview =
   | { readonly table: AnswerTable; readonly doneBytes: number }
   | { readonly error: string; readonly doneBytes: number };
@@ -77,7 +77,7 @@ export class PreviewEffects {
     this.#pulls.delete(pull);
   }
 
-  /** Has a preview made for whoever asks under this number; returns what ends it. */
+  /** Starts a preview for the caller with this ID. Returns a function that cancels it. */
   ask(number: Puller, asker: PreviewAsker, question: Question): Cancel {
     this.#askers.set(number, asker);
     this.#inbox.reduction({ kind: "preview", asker: number, ...question });
@@ -89,8 +89,8 @@ export class PreviewEffects {
   }
 
   /**
-   * The merged value has a key of its own and is let go at once: what is less than its vertex is never kept. A peer merges
-   * what it is sent, so a single value is not merged for it.
+   * Merges the values under a temporary key, because an incomplete value must never be cached. A single value is sent
+   * to a peer as is, since the peer merges anyway.
    */
   ready({ asker: number, manifest, keys, doneBytes }: Effect<"preview-ready">): void {
     const asker = this.#askers.get(number);
@@ -141,7 +141,7 @@ export class PreviewEffects {
 
 const keyFor = (asker: Puller): VertexKey => `preview for ${asker}` as VertexKey;
 
-/** A preview is held to the cap of the result. */
+/** Applies the result size limit to a preview. */
 function withinCap(table: AnswerTable, manifest: Manifest, doneBytes: number): Preview {
   const { maxResultBytes } = manifest.request;
   const sizeBytes = encodeResult(table).length;

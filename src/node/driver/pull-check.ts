@@ -1,4 +1,4 @@
-/** Whether what a peer pulls is a vertex that can be had here. */
+/** Validates a pull request. */
 
 import type { JobRecord } from "../../cluster/job/job-record.js";
 import type { Manifest } from "../../job/manifest.js";
@@ -11,7 +11,7 @@ export type CheckedPull =
   | { readonly manifest: Manifest; readonly vertex: Vertex }
   | { readonly failure: PullFailure; readonly detail: string };
 
-/** `record`: what this node knows of the job; `semanticsVersion`: what it computes. */
+/** `record` is this node's record of the job, and `semanticsVersion` is this node's version. */
 export function checkPull(
   { jobId, manifestDigest, vertex: name, want }: PullRequest,
   record: JobRecord | undefined,
@@ -28,7 +28,7 @@ export function checkPull(
   }
   const forbidden = forbiddenReading(manifest);
   if (forbidden !== undefined) return { failure: "declined", detail: forbidden };
-  // A node of another version cannot even merge: it would give another value.
+  // A node with another semantics version cannot even merge, because it could produce a different value.
   if (manifest.semanticsVersion !== semanticsVersion) {
     return { failure: "declined", detail: `this node computes semantics version ${semanticsVersion}` };
   }

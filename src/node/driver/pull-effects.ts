@@ -1,4 +1,4 @@
-/** Asks peers for vertices, and tells the reduction core what came of it. */
+/** Pulls vertices from peers, and reports the outcomes to the reduction core. */
 
 import type { JobId } from "../../base/ids.js";
 import { newsOf } from "../../cluster/job/job-messages.js";
@@ -17,7 +17,7 @@ import type { Inbox } from "./inbox.js";
 import type { VertexWorker } from "./vertex-worker.js";
 import { encodeControl } from "./wire.js";
 
-/** How often, and after how long, a peer that lacks the job is asked again: the news of it is mostly on its way. */
+/** Retries for a peer that does not have the job yet. The announcement is usually in flight. */
 const INTRODUCTIONS = 3;
 const INTRODUCTION_MS = 50;
 
@@ -89,7 +89,7 @@ export class PullEffects {
     });
   }
 
-  /** Has a thread cut slices of what is here. */
+  /** Cuts slices from local values on a worker thread. */
   cut({ pull, key, of, manifest, part }: Extract<ReductionEffect, { kind: "cut" }>): void {
     this.#pulls.set(pull, () => undefined);
     const fail = (detail: string): void => {
@@ -106,7 +106,7 @@ export class PullEffects {
     });
   }
 
-  /** Asks again the one that does not know the job yet: to go elsewhere at once would have somebody else scan as well. */
+  /** Retries a peer that does not have the job yet. Failing over immediately would duplicate the scan. */
   #pullPatiently(from: Member, request: PullRequest, introductions: number, events: PullEvents): Cancel {
     let isWaiting = false;
     let cancel: Cancel = () => undefined;
@@ -127,7 +127,7 @@ export class PullEffects {
     return () => cancel();
   }
 
-  /** Tells a peer that lacks the job where to get it. */
+  /** Announces the job to a peer that does not have it. */
   #introduce(member: Member, jobId: JobId): void {
     const record = this.#recordOf(jobId);
     if (record === undefined) return;
@@ -140,7 +140,7 @@ export class PullEffects {
   }
 }
 
-/** How a want is asked for over the network: the whole value needs no words. */
+/** Converts a request to its wire form. A request for the whole value is the default and is omitted. */
 function askedOf(want: VertexWant): Pick<PullRequest, "want"> {
   if (want.kind === "answer" || want.kind === "first" || (want.kind === "value" && want.inlineBytes === undefined))
     return {};

@@ -16,7 +16,7 @@ export class ReachCalls {
   readonly #core: Reachability;
   readonly #onBlocked: (ports: readonly BlockedPort[]) => void;
 
-  /** `onBlocked` hears which ports of this node others cannot reach, whenever that changes. */
+  /** `onBlocked` receives this node's blocked ports whenever they change. */
   constructor(
     ports: DriverPorts,
     { self, protocol }: DriverConfig,
@@ -50,12 +50,12 @@ export class ReachCalls {
     }
   }
 
-  /** Another member that reaches one which this node cannot reach, as far as is known. */
+  /** Returns a member that is known to reach one that this node cannot. */
   reacherOf(member: NodeId): Member | undefined {
     return this.#core.reacherOf(member);
   }
 
-  /** Who announces an address that leads nowhere hears where its connections come from. */
+  /** Adds the peer's source address, which helps to diagnose a wrong advertised address. */
   #withHost({ to, message }: { readonly to: NodeId; readonly message: ReachMessage }): ReachMessage {
     const cameFrom = this.#ports.peerNetwork?.hostOf?.(to);
     const isElsewhere = message.kind === "unreached" && cameFrom !== parseHostPort(message.address).host;

@@ -1,4 +1,4 @@
-/** Carries out the reduction core's effects: work at the map pool, values for those who pull here, answers. */
+/** Applies the reduction core's effects: running executor tasks, serving pulls and finishing results. */
 
 import { digestOf } from "../../base/digest.js";
 import type { JobId, VertexKey } from "../../base/ids.js";
@@ -22,7 +22,7 @@ import { PullEffects } from "./pull-effects.js";
 import type { WorkEvents } from "./vertex-run.js";
 import type { VertexWorker } from "./vertex-worker.js";
 
-/** A result table that is encoded at most once, and only if someone wants its bytes. */
+/** A result table that is encoded lazily, at most once. */
 export class TableResult implements JobResult {
   readonly table: AnswerTable;
   #bytes: Uint8Array | undefined;
@@ -190,7 +190,7 @@ export class ReductionEffects {
     this.#cutSlices(slices, true, () => this.#failPull(slices.puller, "this node has lost partials that it had"));
   }
 
-  /** A thread cuts them. Who waits hears meanwhile that this node is at it. */
+  /** Cuts slices on a worker thread, sending heartbeats to the puller meanwhile. */
   #cutSlices(
     { puller, manifest, keys, part }: Omit<Extract<ReductionEffect, { kind: "serve-slices" }>, "kind">,
     isFound: boolean,
@@ -224,7 +224,7 @@ export class ReductionEffects {
     this.responders.delete(puller);
   }
 
-  /** Turns a merged partial into an answer and tells the job core. `isWhole`: nothing is missing from it. */
+  /** Turns a merged partial into a result and reports it to the job core. `isWhole` is true if nothing is missing. */
   #finish(manifest: Manifest, key: VertexKey, inputOf: (answer: Answer) => JobInput, isWhole = true): void {
     const skipped = this.#worker.values.skippedOf(key, manifest);
     this.#worker.finish(key, manifest, {
@@ -247,7 +247,7 @@ export class ReductionEffects {
     });
   }
 
-  /** Whether values did not fit the types of the manifest, and the job goes on with wider ones, or fails over them. */
+  /** Returns true if values did not fit the manifest's types. The job then restarts with wider types, or fails. */
   #isVoid(manifest: Manifest, { counters: { findings = [] } }: AnswerTable): boolean {
     const wider = findings.length === 0 ? undefined : this.#ports.planner.widen(manifest, findings);
     if (wider === undefined) return false;
@@ -256,7 +256,7 @@ export class ReductionEffects {
     return true;
   }
 
-  /** Whether it is the answer of a query within the one that was asked, and the job goes on with it, or fails over it. */
+  /** Returns true if this is a subquery result. The job then continues with the outer query, or fails. */
   #isPart(manifest: Manifest, table: AnswerTable, isWhole: boolean): boolean {
     const next = this.#ports.planner.proceed(manifest, table);
     if (next === undefined) return false;
@@ -270,13 +270,13 @@ export class ReductionEffects {
     return true;
   }
 
-  /** What was at hand and is no longer is computed anew. */
+  /** Restarts the root after a value was lost. */
   #beginAnew(manifest: Manifest): void {
     this.#inbox.reduction({ kind: "rest", jobId: manifest.jobId });
     this.#inbox.reduction({ kind: "work", manifest, root: true, isNew: false });
   }
 
-  /** What a merge for the answer alone does at its end. */
+  /** Returns the callbacks of a final merge. */
   #answered(manifest: Manifest, key: VertexKey): Pick<WorkEvents, "onProgress" | "onDone"> {
     return {
       onProgress: () => undefined,
@@ -301,7 +301,7 @@ export class ReductionEffects {
     for (const one of keys) values.forget(one);
   }
 
-  /** The parts have no common group; what can be in the answer is as much as the answer, and kept for whoever asks again. */
+  /** Merges the disjoint buckets. Their union is about as small as the result, and is cached for repeated queries. */
   #partsReady({ manifest, key, parts }: Extract<ReductionEffect, { kind: "parts-ready" }>): void {
     const ended = {
       ...this.#answered(manifest, key),
@@ -319,7 +319,7 @@ export class ReductionEffects {
     ended.onDone();
   }
 
-  /** Merges what a cover found under a key that no other job shares: a partial of less than its vertex is never kept. */
+  /** Merges a cover under a key that no other job shares, because an incomplete value must never be cached. */
   #cover({ manifest, keys, doneBytes, missing }: Extract<ReductionEffect, { kind: "cover-ready" }>): void {
     if (doneBytes === 0) {
       this.#inbox.job({ kind: "root-covered", ...identityOf(manifest), answer: undefined, missing });

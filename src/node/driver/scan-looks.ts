@@ -1,11 +1,11 @@
 /**
- * When a scan that takes long looks whether its files are still the manifest's: a node may be slow, and a span large, and
- * what is read of a file that was cut is read in vain.
+ * Schedules checks that the files of a long scan still match the manifest, so that a slow node does not keep reading a
+ * truncated file.
  */
 
 import type { Clock } from "../../ports/clock.js";
 
-/** The first look at a scan that takes so long; each further one after twice the pause. */
+/** Delay before the first check. It doubles after each one. */
 const FIRST_LOOK_MS = 1000;
 
 export class ScanLooks {
@@ -18,7 +18,7 @@ export class ScanLooks {
     this.#nextAtMs = clock.nowMs() + this.#pauseMs;
   }
 
-  /** Whether to look now; to be asked as the scan gets on. */
+  /** Returns true if a check is due. Call it as the scan progresses. */
   isDue(): boolean {
     const nowMs = this.#clock.nowMs();
     if (nowMs < this.#nextAtMs) return false;

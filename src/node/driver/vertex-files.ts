@@ -1,4 +1,4 @@
-/** The files that a vertex is made of: where its ranges are read, and whether they are still what the manifest says. */
+/** Opens the files of a vertex, and verifies that they still match the manifest. */
 
 import { assert } from "../../base/assert.js";
 import type { VertexFailure } from "../../cluster/reduction/reduction-events.js";
@@ -13,22 +13,22 @@ export interface FileProblem {
   readonly detail: string;
 }
 
-/** Where a range lies in which file of the manifest. */
+/** A byte range of a manifest file. */
 type FileRange = Pick<ScanRange, "fileIndex" | "start" | "end">;
-/** `index`: the place of the range among those of the vertex. */
+/** `index` is the range's position among those of the vertex. */
 type Take = (opened: OpenedFile, file: ManifestFile, range: FileRange, index: number) => void;
 
 export class VertexFiles {
   readonly #catalog: SourceCatalog;
   readonly #ownName: string;
 
-  /** `ownName`: this node's. */
+  /** `ownName` is the name of this node. */
   constructor(catalog: SourceCatalog, ownName: string) {
     this.#catalog = catalog;
     this.#ownName = ownName;
   }
 
-  /** What to scan for a vertex; `done` is called once, with the first problem if there is one. */
+  /** Resolves the ranges to scan. Calls `done` once, with the ranges or the first problem. */
   open(manifest: Manifest, vertex: Vertex, done: (opened: readonly ScanRange[] | FileProblem) => void): void {
     const ranges: ScanRange[] = [];
     const take: Take = (opened, file, { fileIndex, start, end }, index) => {
@@ -41,10 +41,10 @@ export class VertexFiles {
     this.check(manifest, vertex, (problem) => done(problem ?? ranges), take);
   }
 
-  /** The same without the ranges, for those that were opened before. */
+  /** Verifies the files without collecting their ranges. */
   check(manifest: Manifest, vertex: Vertex, done: (problem: FileProblem | undefined) => void, take?: Take): void {
     let count = 0;
-    // One more until all were asked for.
+    // The extra count keeps `done` from running before all files have been requested.
     let waiting = 1;
     let isOver = false;
     const finish = (problem?: FileProblem): void => {

@@ -1,4 +1,4 @@
-/** One piece of work for a vertex, and what is told of it. */
+/** One executor task for a vertex, and its callbacks. */
 
 import type { VertexKey } from "../../base/ids.js";
 import type { VertexFailure } from "../../cluster/reduction/reduction-events.js";
@@ -14,29 +14,29 @@ export interface WorkEvents {
 }
 
 export interface MergeEvents extends WorkEvents {
-  /** Values that were to be merged, and are no longer there. */
+  /** These input values are no longer available. */
   onLost(keys: readonly VertexKey[]): void;
 }
 
 export interface FinishEvents extends TaskEvents<AnswerTable> {
-  /** The value is no longer there. */
+  /** The value is no longer available. */
   onLost(): void;
 }
 
 export interface CutEvents extends TaskEvents<Uint8Array> {
-  /** A value that was to be cut is no longer there. */
+  /** An input value is no longer available. */
   onLost(): void;
 }
 
 type Keep = (handle: PartialHandle, skipped: readonly SkippedRange[]) => void;
 
-/** It tells its end once, and nothing after {@link end}. */
+/** Reports its outcome at most once, and nothing after {@link end}. */
 export class VertexRun {
   readonly #events: WorkEvents;
   readonly #keep: Keep;
   readonly #onEnd: () => void;
   isOver = false;
-  /** Stops the work at the map pool, once there is some. */
+  /** Cancels the executor task, once there is one. */
   cancel: Cancel = () => undefined;
 
   constructor(events: WorkEvents, keep: Keep, onEnd: () => void) {
@@ -54,7 +54,7 @@ export class VertexRun {
     try {
       this.#keep(handle, skipped);
     } catch (error) {
-      // There was no room for its file, which does not read either.
+      // The store had no space for the file, and reading it into memory failed too.
       this.#events.onFailed("failed", error instanceof Error ? error.message : String(error));
       return;
     }
@@ -65,7 +65,7 @@ export class VertexRun {
     if (this.end()) this.#events.onFailed(failure, detail);
   }
 
-  /** False if it was over before. */
+  /** Returns false if the run had already ended. */
   end(): boolean {
     const isFirst = !this.isOver;
     this.isOver = true;

@@ -1,4 +1,4 @@
-/** The values of vertices that are here: in memory, in files that threads read, and in the store. */
+/** The vertex values on this node: in memory, in files and in the store. */
 
 import type { VertexKey } from "../../base/ids.js";
 import type { Manifest } from "../../job/manifest.js";
@@ -8,10 +8,10 @@ import type { Store } from "../../ports/store.js";
 import type { PartialDraft, PartialSource, StoredPartial } from "../../ports/stored-partial.js";
 import { PartialLoan } from "./partial-loan.js";
 
-/** A loan: what the vertex is made of, to be merged by whoever needs it. */
+/** A loan represents a vertex whose merge is deferred until it is used. */
 type Value = PartialHandle | PartialSource | PartialLoan;
 
-/** Ranges of files of a manifest. */
+/** Skipped ranges, with the manifest that their file indexes refer to. */
 export interface SkippedOf {
   readonly manifest: Manifest;
   readonly ranges: readonly SkippedRange[];
@@ -22,9 +22,9 @@ const isStored = (value: Value): value is StoredPartial => "path" in value;
 export class VertexValues {
   readonly #store: Store;
   readonly #isDurable: boolean;
-  /** Files among them are held. */
+  /** Values in files are pinned. */
   readonly #values = new Map<VertexKey, Value>();
-  /** What of the values lacks bytes of its vertex. */
+  /** The ranges missing from each incomplete value. */
   readonly #skipped = new Map<VertexKey, SkippedOf>();
 
   constructor(store: Store, isDurable: boolean) {
@@ -36,7 +36,7 @@ export class VertexValues {
     return this.#values.has(key) || (this.#isDurable && this.#store.hasVertex(key));
   }
 
-  /** The encoded partial. Undefined when the store lost it meanwhile, and for one that was never merged: it is computed then. */
+  /** Returns the encoded partial, or undefined if it was lost or is not merged yet. The caller must then compute it. */
   bytesOf(key: VertexKey): Uint8Array | undefined {
     const value = this.#values.get(key);
     if (value instanceof PartialLoan) return undefined;
@@ -46,7 +46,7 @@ export class VertexValues {
     return bytes;
   }
 
-  /** Of a value in memory, without encoding it. */
+  /** Returns the handle of a value in memory, without encoding it. */
   handleOf(key: VertexKey): PartialHandle | undefined {
     const value = this.#values.get(key);
     return value !== undefined && "encoded" in value ? value : undefined;
@@ -77,12 +77,12 @@ export class VertexValues {
     return bytes !== undefined;
   }
 
-  /** Whether the vertex was never merged. */
+  /** Tests whether the vertex's merge was deferred. */
   isUnmerged(key: VertexKey): boolean {
     return this.#values.get(key) instanceof PartialLoan;
   }
 
-  /** Where a thread may write the value of a vertex; undefined where it is to hand it over. */
+  /** Returns a file that a thread may write the value to, or undefined if the value must be returned in memory. */
   draftFor(key: VertexKey): PartialDraft | undefined {
     return this.#isDurable ? this.#store.files?.draft(key) : undefined;
   }
@@ -94,7 +94,7 @@ export class VertexValues {
     if (lacks) this.#skipped.set(key, skipped);
   }
 
-  /** A draft becomes the vertex, or comes to memory: there is no room for it, or it is no vertex. */
+  /** Commits a draft file. It is loaded into memory instead if the value is incomplete or the store is full. */
   #placed(handle: PartialHandle, lacks: boolean): PartialHandle | PartialSource {
     const { written } = handle;
     if (written === undefined) return handle;
@@ -105,12 +105,12 @@ export class VertexValues {
     return partial;
   }
 
-  /** Nobody wants what a thread may have written. */
+  /** Deletes the draft file of a handle, if it has one. */
   discard({ written }: PartialHandle): void {
     if (written !== undefined) this.#store.files?.discard(written);
   }
 
-  /** Puts it into the store, unless it lacks something: that is this job's, and must not be taken for the vertex. */
+  /** Caches a value in the store. An incomplete value is specific to its job and is never cached. */
   keep(key: VertexKey): void {
     const value = this.#values.get(key);
     if (!this.#isDurable || this.#skipped.has(key) || (value !== undefined && isStored(value))) return;
@@ -118,21 +118,21 @@ export class VertexValues {
     if (bytes !== undefined) this.#store.putVertex(key, bytes);
   }
 
-  /** Has several values under one key, as long as they are needed. Of lost ones there is none, and a merge says so. */
+  /** Groups several values under one key. If any is lost, the key stays unset and the merge reports the loss. */
   gather(key: VertexKey, of: readonly VertexKey[]): void {
     const loan = this.borrow(of);
     if (loan.lost.length === 0) this.set(key, loan);
     else loan.giveBack();
   }
 
-  /** Has a value stay from now on: its file, or its bytes in memory. */
+  /** Pins a value's file, or loads its bytes into memory. */
   lend(key: VertexKey): void {
     if (this.#values.has(key)) return;
     const value = this.#store.files?.hold(key) ?? this.#store.getVertex(key);
     if (value !== undefined) this.#values.set(key, value);
   }
 
-  /** Files of a loan turned out to be gone or damaged. Returns the vertices that are lost with them. */
+  /** Drops files of a loan that are missing or corrupted. Returns the affected vertices. */
   lose(loan: PartialLoan, files: readonly VertexKey[]): readonly VertexKey[] {
     const vertices = loan.verticesOf(files);
     for (const vertex of vertices) this.forget(vertex);
@@ -156,7 +156,7 @@ export class VertexValues {
     return !this.#skipped.has(key);
   }
 
-  /** What the value lacks of its vertex, by the files of this manifest. */
+  /** Returns the ranges missing from a value, with the file indexes of the given manifest. */
   skippedOf(key: VertexKey, manifest: Manifest): readonly SkippedRange[] {
     const skipped = this.#skipped.get(key);
     return skipped === undefined ? NOTHING_SKIPPED : renumberSkipped(skipped.ranges, skipped.manifest, manifest);

@@ -1,4 +1,4 @@
-/** Carries out what the reduction core asks for: scans and merges at the map pool, values in memory and in the store. */
+/** Runs the reduction core's scans and merges on the executor, and manages their values. */
 
 import { canonicalJson } from "../../base/canonical-json.js";
 import { digestOf } from "../../base/digest.js";
@@ -23,28 +23,28 @@ interface BorrowEvents<Result> extends TaskEvents<Result> {
 }
 
 /**
- * - `whole`: the value of a vertex;
- * - a part of all groups: others are not merged, and none is kept that cannot be in the answer;
- * - `when needed`: nothing is merged before somebody needs the vertex, so that an answer is mostly merged once;
- * - `when needed if large`: what is small is merged and kept, so that it need not be gathered from other nodes again.
+ * - `whole`: merge the vertex now.
+ * - A hash bucket: merge only that bucket, and keep only the groups that can be in the result.
+ * - `when needed`: defer the merge, so that a result is usually merged only once.
+ * - `when needed if large`: merge and cache a small vertex, so that it need not be pulled again; defer a large one.
  */
 export type MergeKind = "whole" | HashPart | "when needed" | "when needed if large";
 
-/** Partials that a vertex may consist of unmerged: the spans of 4 GiB. */
+/** Maximum number of partials in a deferred merge: the spans of 4 GiB. */
 const MAX_UNMERGED = 256;
 
-/** What of them may be in memory, as it came from other nodes. */
+/** Maximum size of those that are in memory, having come from other nodes. */
 const MAX_UNMERGED_BYTES = 256 * 1024 * 1024;
 
 const MIN_UNMERGED_BYTES = 1024 * 1024;
 
-/** So many times as large as others are parts with details. */
+/** Size multiplier for buckets with side tables. */
 const DETAILED_PARTS = 4;
 
-/** The threads tell the leaders of larger partials: to look for them here would keep others waiting. */
+/** Top-k candidates of larger partials are computed on worker threads, to avoid blocking the event loop. */
 const MAX_SEARCHED_BYTES = 320 * 1024;
 
-/** Values whose sizes are remembered; they are found out again. */
+/** Size limit of the metadata cache. */
 const MAX_SIZES = 4096;
 
 export class VertexWorker {
@@ -52,7 +52,7 @@ export class VertexWorker {
   readonly #config: DriverConfig;
   readonly values: VertexValues;
   readonly #files: VertexFiles;
-  /** Of values here or in the store: each request for a slice asks for it, and to read a whole value for that takes long. */
+  /** Cached metadata of local values. Every slice request needs it, and reading the value each time would be slow. */
   readonly #sizes = new Map<VertexKey, PartialSize>();
   readonly #running = new Map<VertexKey, VertexRun>();
   readonly #plans = new WeakMap<Manifest, QueryPlan>();
@@ -71,15 +71,15 @@ export class VertexWorker {
     this.#known = config.isDurable ? new KnownTimes(ports.store) : undefined;
   }
 
-  /** Bytes of input that were scanned here, also by scans that came to nothing. */
+  /** Total bytes scanned on this node, including those of abandoned scans. */
   get scannedBytes(): number {
     return this.#scannedBytes;
   }
 
-  /** Bytes that the job's answer takes for a value here, or more. */
+  /** Returns a lower bound on a value's contribution to the result size. */
   leastAnswerBytes(key: VertexKey, manifest: Manifest): number {
     const plan = this.#planOf(manifest);
-    // Only rows without a LIMIT are all in the answer: of anything else the value need not be read.
+    // Only a row query without LIMIT returns every row, so other values need not be read.
     if (!this.#config.isDurable || plan.map.rows?.limit !== null) return 0;
     return this.#peek(key, (partial) => this.#ports.executor.slices.leastAnswerBytes(plan, partial)) ?? 0;
   }
@@ -96,12 +96,12 @@ export class VertexWorker {
     }
   }
 
-  /** A value that a peer computed for a job. */
+  /** Stores a value received from a peer. */
   receive(key: VertexKey, manifest: Manifest, partial: Uint8Array, skipped: readonly SkippedRange[]): void {
     this.#set(key, partial, { manifest, ranges: skipped });
   }
 
-  /** What turns the partials of a job into its answer, where they can be merged in parts. */
+  /** Returns the digest of the job's finish half, or undefined if its partials cannot be merged by bucket. */
   finishOf(manifest: Manifest): Digest | undefined {
     if (this.#ports.peerNetwork === null) return undefined;
     const known = this.#finishes.get(manifest);
@@ -112,7 +112,10 @@ export class VertexWorker {
     return digest;
   }
 
-  /** See `ReductionOptions`. A group takes more where it has details, and a part costs several requests however large it is. */
+  /**
+   * See `ReductionOptions`. Groups with side tables are larger, and every bucket costs several requests regardless of
+   * its size.
+   */
   partBytesOf(manifest: Manifest): number {
     const { partBytes } = this.#config.protocol;
     return this.#ports.executor.slices.hasDetails(this.#planOf(manifest).map) ? DETAILED_PARTS * partBytes : partBytes;
@@ -123,7 +126,7 @@ export class VertexWorker {
     return this.#ports.executor.slices.leadingOrder(this.#planOf(manifest));
   }
 
-  /** How many of the first rows of the input make the job's answer; undefined where the whole input does. */
+  /** See `ReductionOptions`. */
   firstRowsOf(manifest: Manifest): number | undefined {
     return this.#ports.peerNetwork === null ? undefined : inputOrderLimit(this.#planOf(manifest).map);
   }
@@ -140,7 +143,7 @@ export class VertexWorker {
     return leaders === undefined ? size : { ...size, leaders };
   }
 
-  /** Undefined for a value that lacks something: who asks for a slice must not miss what it lacks. */
+  /** Returns undefined for an incomplete value, because a slice of it would hide the skipped ranges. */
   #sizeOf(key: VertexKey): PartialSize | undefined {
     if (!this.values.isWhole(key)) return undefined;
     const known = this.values.has(key) ? this.#sizes.get(key) : undefined;
@@ -152,7 +155,7 @@ export class VertexWorker {
     return size;
   }
 
-  /** Cuts the groups of a part from values here, and merges them. Tells `onLost` if one of the values is gone. */
+  /** Cuts one bucket from local values and merges the slices. Calls `onLost` if a value is gone. */
   cutSlices(manifest: Manifest, keys: readonly VertexKey[], part: HashPart, events: CutEvents): void {
     const cut: BorrowEvents<PartialHandle> = {
       onDone: (handle) => events.onDone(handle.encoded()),
@@ -164,7 +167,7 @@ export class VertexWorker {
     });
   }
 
-  /** Lends values to some work for as long as it takes. Tells `onLost` if the store has lost one of them. */
+  /** Pins values for the duration of a task. Calls `onLost` if the store has lost one. */
   #borrow<Result>(
     keys: readonly VertexKey[],
     events: BorrowEvents<Result>,
@@ -191,7 +194,7 @@ export class VertexWorker {
     });
   }
 
-  /** A stored value whose checksum holds and that is no partial all the same is as if it were absent. */
+  /** Treats a stored value that passes its checksum but is not a valid partial as absent. */
   #cut<Result>(cut: () => Result): Result | undefined {
     try {
       return cut();
@@ -220,7 +223,7 @@ export class VertexWorker {
       const looks = new ScanLooks(this.#ports.clock);
       const all = { ranges: opened, passedOver: undefined };
       const { ranges, passedOver } = this.#known?.passOver(manifest, map, vertex, opened) ?? all;
-      // Of many files the ranges take much memory: what outlives the call of the pool must not refer to them.
+      // With many files the ranges are large, so the callbacks must not capture them.
       const scannedBytes = ranges.reduce((sum, { start, end }) => sum + end - start, 0);
       const name = onlyFileOf(opened);
       run.cancel = this.#ports.executor.scan(
@@ -237,7 +240,7 @@ export class VertexWorker {
           },
           onDone: (handle) => {
             count(scannedBytes);
-            // What was read counts only if it is still what the manifest says.
+            // The result is valid only if the files still match the manifest.
             this.#files.check(manifest, vertex, (problem) => {
               if (problem !== undefined) {
                 this.values.discard(handle);
@@ -249,7 +252,7 @@ export class VertexWorker {
             });
           },
           onFailed: (error) => {
-            // Whatever a scan stumbles over in a file that was cut or replaced meanwhile, that is why.
+            // If a file was truncated or replaced, report that as the cause of the failure.
             this.#files.check(manifest, vertex, (problem) => {
               if (problem !== undefined) run.fail(problem.failure, problem.detail);
               else run.fail("failed", namingFile(error.message, name));
@@ -260,7 +263,7 @@ export class VertexWorker {
     });
   }
 
-  /** Ends a scan whose files are no longer what the manifest says. */
+  /** Aborts a scan whose files no longer match the manifest. */
   #endIfInVain(run: VertexRun, manifest: Manifest, vertex: Vertex): void {
     this.#files.check(manifest, vertex, (problem) => {
       if (problem === undefined || run.isOver) return;
@@ -269,7 +272,7 @@ export class VertexWorker {
     });
   }
 
-  /** Takes how far one scan is, again and again. */
+  /** Returns a callback that adds one scan's cumulative progress to the node's total. */
   #scanCounter(): (doneBytes: number) => void {
     let countedBytes = 0;
     return (doneBytes) => {
@@ -279,7 +282,7 @@ export class VertexWorker {
     };
   }
 
-  /** Tells `onLost` of children whose values the store has lost meanwhile; then nothing was merged. */
+  /** Merges values. If the store has lost any of them, calls `onLost` instead. */
   merge(
     key: VertexKey,
     manifest: Manifest,
@@ -321,7 +324,7 @@ export class VertexWorker {
     });
   }
 
-  /** Children that were put off become values of their own, side by side; then the vertex is put off itself. */
+  /** Merges the deferred children in parallel, and then defers the vertex itself. */
   #mergeChildren(key: VertexKey, manifest: Manifest, children: readonly VertexKey[], events: MergeEvents): void {
     const unmerged = children.filter((child) => this.values.isUnmerged(child));
     const run = this.#begin(key, manifest, events);
@@ -352,12 +355,12 @@ export class VertexWorker {
 
   #draftFor(key: VertexKey, manifest: Manifest): { readonly draft?: PartialDraft } {
     const draft = this.values.draftFor(key);
-    // The leaders of a partial are of use to other nodes alone.
+    // Only other nodes use a partial's top-k candidates.
     const leading = this.#hasPeers() ? this.leadingOrderOf(manifest) : undefined;
     return draft === undefined ? {} : { draft: leading === undefined ? draft : { ...draft, leading } };
   }
 
-  /** Turns the root's partial into the answer; `onLost` hears when the store has lost it meanwhile. */
+  /** Turns the root's partial into the result. Calls `onLost` if the store has lost it. */
   finish(key: VertexKey, manifest: Manifest, events: FinishEvents): void {
     const handle = this.values.handleOf(key);
     this.#borrow(handle === undefined ? [key] : [], events, (sources, ended) => {
@@ -394,12 +397,12 @@ export class VertexWorker {
   }
 }
 
-/** The name of the one file that ranges are of; undefined for several. */
+/** Returns the name of the ranges' file, or undefined if there are several files. */
 function onlyFileOf(ranges: readonly ScanRange[]): string | undefined {
   const name = ranges[0]?.fileName;
   return ranges.every((range) => range.fileName === name) ? name : undefined;
 }
 
-/** The message of a failed scan, with its file if it can be only one and is not named yet. */
+/** Prefixes an error message with the file name, unless it is unknown or already included. */
 const namingFile = (message: string, name: string | undefined): string =>
   name === undefined || message.includes(name) ? message : `${name}: ${message}`;

@@ -1,24 +1,25 @@
 /**
- * What all cells are told apart by, as one key: the time at which the slot begins, and behind it as microseconds the status
- * class, whether a program asked, and the directory. A scan finds groups by one key sooner than by four.
+ * Packs the dimensions shared by all cells into one integer, because grouping by one key is faster than by four. The
+ * key is the slot's start time in microseconds, with the status class, bot flag and directory stored in the sub-second
+ * part.
  */
 
 import { clock, IS_BOT, type Question } from "../report-queries.js";
 
-/** Directories by which the page filters, `/` among them. */
+/** Maximum number of directories that the page can filter by, including `/`. */
 export const MAX_SECTIONS = 24;
 
-/** Where a cell belongs. */
+/** The decoded key of a cell. */
 export interface CellPlace {
-  /** When its slot begins, in seconds since 1970 in the zone of the report. */
+  /** Start of the slot, in seconds since 1970 in the report's time zone. */
   readonly startSeconds: number;
   /** See {@link kindOf} and {@link sectionOf}. */
   readonly place: number;
 }
 
-/** The first digit of the status, 0 for none, times 2; plus 1 for bots. */
+/** Returns twice the first digit of the status (0 if there is none), plus 1 for bots. */
 export const kindOf = (place: number): number => Math.floor(place / MAX_SECTIONS);
-/** The number of the directory. */
+/** Returns the index of the directory. */
 export const sectionOf = (place: number): number => place % MAX_SECTIONS;
 
 const MICROS_PER_SECOND = 1_000_000n;
@@ -31,7 +32,10 @@ const STATUS_CLASS = [
   `ELSE ${5 * CLASS} END`,
 ].join(" ");
 
-/** The key in SQL: an integer, since an answer has local times as texts, which take long to make. `section`: the number of the directory, in SQL. */
+/**
+ * Returns the key as a SQL expression. It is an integer, because local times are returned as strings, which are slow to
+ * produce. `section` is SQL for the directory index.
+ */
 export function cellKey(question: Question, slotSeconds: number, section: string): string {
   const parts = [STATUS_CLASS, section];
   if (question.fields.has("user_agent")) parts.push(`CASE WHEN ${IS_BOT} THEN ${BOT} ELSE 0 END`);
@@ -39,7 +43,7 @@ export function cellKey(question: Question, slotSeconds: number, section: string
   return `epoch_us(${slot}) + (${parts.join(" + ")})`;
 }
 
-/** Of the key in an answer. */
+/** Decodes a key. */
 export function placeOfCell(cell: bigint): CellPlace {
   // Slots before 1970 are negative.
   const place = ((cell % MICROS_PER_SECOND) + MICROS_PER_SECOND) % MICROS_PER_SECOND;

@@ -1,25 +1,25 @@
-/** Cells as a query gives them. There may be hundreds of thousands: they are columns of numbers, and no objects. */
+/** The cells returned by a query, in columnar form because there can be hundreds of thousands. */
 
 import type { ResultTable, Value } from "../../job/result.js";
 import { type CellPlace, placeOfCell } from "./cell-key.js";
 
-/** A column each, all of one length; and the labels. */
+/** Parallel columns, and the dictionary of labels. */
 export interface CellRows {
-  /** Each member once, as the query has it; empty for no member. */
+  /** The distinct members. An empty string means no member. */
   readonly labels: readonly string[];
-  /** When the slot begins, in seconds since 1970 in the zone of the report. */
+  /** Start of the slot, in seconds since 1970 in the report's time zone. */
   readonly starts: Float64Array;
   /** See `cell-key.ts`. */
   readonly places: Uint32Array;
-  /** Places in `labels`. */
+  /** Indexes into `labels`. */
   readonly members: Uint32Array;
   readonly hits: Float64Array;
   readonly bytes: Float64Array;
-  /** Of response times; undefined where the query does not tell. */
+  /** Response time buckets, if the query has them. */
   readonly buckets: Uint32Array | undefined;
 }
 
-/** Of rows `cell, member, [bucket,] hits[, bytes]`; those without a time are left out. */
+/** Converts rows of `cell, member, [bucket,] hits[, bytes]`, dropping those without a timestamp. */
 export function cellRows({ columns, rows }: ResultTable): CellRows {
   const column = (name: string): number => columns.findIndex((one) => one.name === name);
   const [cell, member, bucket] = [column("cell"), column("member"), column("bucket")];
@@ -27,7 +27,7 @@ export function cellRows({ columns, rows }: ResultTable): CellRows {
   const timed = rows.filter((row) => row[cell] !== null);
   const found = emptyColumns(timed.length, bucket >= 0);
   const members = new Map<Value | undefined, number>();
-  // Rows come in the order of their cells.
+  // Rows are sorted by cell, so the last decoded key is reused.
   let [key, place]: [Value, CellPlace] = [null, placeOfCell(0n)];
   timed.forEach((row, index) => {
     if (row[cell] !== key) {

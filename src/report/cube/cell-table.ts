@@ -1,17 +1,17 @@
-/** Makes a table of the cube from the cells that a query gave. */
+/** Builds a cube table from the cells returned by a query. */
 
 import { kindOf, sectionOf } from "./cell-key.js";
 import type { CellRows } from "./cell-rows.js";
 import type { CubeTable } from "./cube.js";
 
 export interface Grid {
-  /** When the first slot begins, in seconds since 1970 in the zone of the report. */
+  /** Start of the first slot, in seconds since 1970 in the report's time zone. */
   readonly start: number;
   readonly slotSeconds: number;
 }
 
 export interface TableRule {
-  /** The members, where they were asked for before; otherwise the `most` largest of the rows are named. */
+  /** The members to name, if they were ranked earlier. Otherwise the `limit` largest are named. */
   readonly known: readonly string[] | undefined;
   readonly distinct: number | undefined;
   readonly most: number;
@@ -21,7 +21,7 @@ export interface TableRule {
 export const slotOf = (startSeconds: number, { start, slotSeconds }: Grid): number =>
   Math.round((startSeconds - start) / slotSeconds);
 
-/** Its cells are in order, and each is there once: members without a name of their own are one. */
+/** Returns a table with sorted, unique cells. All unnamed members are merged into one. */
 export function tableOf(rows: CellRows, grid: Grid, rule: TableRule): Omit<CubeTable, "sql"> {
   const { known, distinct, most, nameOf } = rule;
   const labels = rows.labels.map((label) => (label === "" ? "" : (nameOf?.(label) ?? label)));
@@ -33,11 +33,11 @@ export function tableOf(rows: CellRows, grid: Grid, rule: TableRule): Omit<CubeT
   return { names, distinct: Math.max(names.length, distinct ?? ranked.length), ...cellsOf(rows, grid, members) };
 }
 
-/** `members`: of each row its place among the names. */
+/** `members` holds each row's index into the names. */
 function cellsOf(rows: CellRows, grid: Grid, members: Uint32Array): Omit<CubeTable, "sql" | "names" | "distinct"> {
   const slots = new Uint32Array(rows.starts.map((start) => slotOf(start, grid)));
   const keys = [members, slots, rows.places, ...(rows.buckets === undefined ? [] : [rows.buckets])];
-  /** Of each cell one of its rows, and the sums of all. */
+  /** One representative row per cell, and the cell's totals. */
   const [firsts, hits, bytes]: [number[], number[], number[]] = [[], [], []];
   orderBy(keys).forEach((row) => {
     const last = firsts.length - 1;
@@ -68,7 +68,7 @@ function areEqual(keys: readonly Uint32Array[], row: number, other: number): boo
   return true;
 }
 
-/** The numbers of the rows, ordered by columns of small integers: a radix sort, the last column first. */
+/** Returns the row indexes sorted by columns of small integers, using an LSD radix sort. */
 function orderBy(keys: readonly Uint32Array[]): Uint32Array {
   const unordered: Uint32Array = new Uint32Array(keys[0]?.length ?? 0).map((_, row) => row);
   return keys.reduceRight(countingSort, unordered);
@@ -102,7 +102,7 @@ function rankedNames(labels: readonly string[], { members, hits }: CellRows): re
   return [...totals].sort(([, one], [, other]) => other - one).map(([name]) => name);
 }
 
-/** To three digits. */
+/** Rounds to three significant digits. */
 function roundedBytes(bytes: number): number {
   let unit = 1;
   while (bytes >= 1000 * unit && Number.isFinite(unit)) unit *= 10;

@@ -1,4 +1,4 @@
-/** The cube of a report: one scan for its cells, once the members of its tables are known. */
+/** Collects a report's cube in one scan, once the members of its tables are known. */
 
 import { assert } from "../../base/assert.js";
 import type { QueryAnswer, QueryRunner } from "../access-report.js";
@@ -16,11 +16,11 @@ export interface CubeSource extends ShapeSource {
   readonly panels: readonly Panel[];
   readonly unparsedLines: readonly string[];
   readonly command: Pick<Cube, "arguments" | "range" | "from">;
-  /** What a sample of the log called for, if the runner knows the answers for that. */
+  /** The shape predicted from a sample, if the runner already has the results for it. */
   readonly foreseen?: CellShape | undefined;
 }
 
-/** All but the verdict. Undefined for a report without requests that have a time. Throws what the runner throws. */
+/** Returns the cube without its verdict, or undefined if no request has a timestamp. Rethrows errors of the runner. */
 export async function collectCube(run: QueryRunner, source: CubeSource): Promise<Omit<Cube, "verdict"> | undefined> {
   const { question, summary, members, unparsedLines } = source;
   const { ownSites } = summary;
@@ -36,7 +36,7 @@ export async function collectCube(run: QueryRunner, source: CubeSource): Promise
       return [name, cellRows(answer.table)];
     }),
   );
-  // Every request is in one cell of the table by status.
+  // Every request is in exactly one cell of the status table.
   const all = rows.get("status");
   assert(all !== undefined, "there is a table by status");
   const start = all.starts.reduce((least, one) => Math.min(least, one), Number.POSITIVE_INFINITY);

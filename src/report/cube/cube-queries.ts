@@ -1,4 +1,4 @@
-/** The queries of the cube: first which members the tables have, then the cells of these. */
+/** The cube's queries: first the members of each table, then their cells. */
 
 import { NO_COUNTRY } from "../country-names.js";
 import {
@@ -18,40 +18,40 @@ import type { TableName } from "./cube.js";
 import { BUCKET_COUNT, BUCKET_GROWTH, FILE_PATTERN, NO_BUCKET, SHORTEST_SECONDS } from "./cube.js";
 
 interface Asked extends Question {
-  /** The path of a request in SQL, where it is not to be as people write it. */
+  /** Overrides the SQL expression for a request's path. */
   readonly path?: string;
 }
 
 const pathIn = ({ fields, path }: Asked): string => path ?? (fields.has("path") ? "path" : "url_path(url)");
 const isFile = (asked: Asked): string => `${pathIn(asked)} ~ '${FILE_PATTERN}'`;
 
-/** A scan computes once for each different URL what follows from that alone. */
+/** Derives the path from `url`, so that the scan computes it once per distinct URL. */
 export const asScanned = (question: Question): Asked =>
   question.fields.has("path") ? { ...question, path: "split_part(url, '?', 1)" } : question;
 
 const NO_AGENT = "-";
 
 interface MemberRule {
-  /** The member in SQL. */
+  /** SQL expression for the member. */
   readonly sql: (asked: Asked) => string;
-  /** What the cells have in its place, where the member is named sooner in the answer than in the scan. */
+  /** A cheaper expression to group by. `nameOf` converts its values to members after the scan. */
   readonly cell?: string;
   readonly nameOf?: (cell: string) => string;
-  /** A field without which the logs have no such table. */
+  /** A field that the table requires. */
   readonly needs?: string;
-  /** Which requests are counted at all. */
+  /** The condition for counting a request. */
   readonly where?: (asked: Asked, ownSites: readonly string[]) => string;
-  /** How many members the table names. */
+  /** Maximum number of named members. */
   readonly most: number;
-  /** Whether there may be so many others that those with a name have to be known first. */
+  /** The table has unbounded cardinality, so its named members must be ranked first. */
   readonly isOpen?: true;
-  /** What the report counts of the members too: the scan answers equal questions once. */
+  /** Additional aggregates that match a report query, so that the scan computes both only once. */
   readonly figures?: readonly string[];
-  /** Whether the page shows how many visitors a member has. */
+  /** Whether the page shows visitor counts for the members. */
   readonly countsVisitors?: true;
 }
 
-/** What each table counts by. */
+/** The dimension of each table. */
 export const MEMBERS: Readonly<Record<Exclude<TableName, "total">, MemberRule>> = {
   page: {
     sql: pathIn,
@@ -110,14 +110,14 @@ export const MEMBERS: Readonly<Record<Exclude<TableName, "total">, MemberRule>> 
 
 export type MemberTable = keyof typeof MEMBERS;
 
-/** Tables that the logs have the fields for; that of the hours only where slots are longer. */
+/** Returns the tables whose fields the logs have. The hour table is needed only if slots exceed an hour. */
 export const tablesFor = ({ fields }: Question, areSlotsLong: boolean): readonly MemberTable[] =>
   (Object.keys(MEMBERS) as MemberTable[]).filter((name) => {
     const { needs } = MEMBERS[name];
     return (needs === undefined || fields.has(needs)) && (name !== "hour" || areSlotsLong);
   });
 
-/** The largest members of the tables that may have very many, by table: rows `label, hits`. */
+/** Returns queries for the largest members of each unbounded table. Their rows are `label, hits`. */
 export function memberQueries(question: Question): ReadonlyMap<MemberTable, string> {
   const asked = asScanned(question);
   const open = tablesFor(question, false).filter((name) => MEMBERS[name].isOpen === true);
@@ -135,21 +135,24 @@ export function memberQueries(question: Question): ReadonlyMap<MemberTable, stri
 export interface CellShape {
   readonly slotSeconds: number;
   readonly sections: readonly string[];
-  /** Members of open tables; all others are one. */
+  /** The named members of unbounded tables. All others are merged into one. */
   readonly members: ReadonlyMap<MemberTable, readonly string[]>;
   readonly ownSites: readonly string[];
-  /** One of so many visitors is followed. */
+  /** One in this many visitors is sampled. */
   readonly visitorStep: number;
 }
 
 const quoted = (text: string): string => `'${text.replaceAll("'", "''")}'`;
 
-/** For each member that a table may name. One query has the names of all tables that count visitors, and 64 KiB at most. */
+/**
+ * Query bytes allowed per member. One query lists the names of all tables that count visitors, and is limited to 64
+ * KiB.
+ */
 const BYTES_PER_NAME = 36;
-/** Longer names are seldom anything but attacks, and would leave no room for others. */
+/** Longer names are usually attacks and would crowd out the others. */
 const LONGEST_NAME_BYTES = 1000;
 
-/** The first names that fit into a query. The others are counted together. */
+/** Returns the leading names that fit in a query. The others are counted together. */
 export function askableNames(table: MemberTable, names: readonly string[]): readonly string[] {
   let leftBytes = MEMBERS[table].most * BYTES_PER_NAME;
   return names.filter((name) => {
@@ -167,9 +170,9 @@ function member(question: Question, { members }: CellShape, name: MemberTable): 
   return known.length === 0 ? "''" : `CASE WHEN ${sql} IN (${known.map(quoted).join(", ")}) THEN ${sql} END`;
 }
 
-/** The key `cell` by which all cells are told apart. */
+/** Returns the `cell` key column. */
 function cellColumn(question: Question, { slotSeconds, sections }: CellShape): string {
-  // The longest directories first: the first that fits is the nearest.
+  // Test the longest directories first, so that the most specific one matches.
   const nested = sections.map((section, place) => ({ section, place })).slice(1);
   nested.sort((one, other) => other.section.length - one.section.length);
   const cases = nested.map(({ section, place }) => `WHEN starts_with(url, ${quoted(section)}) THEN ${place}`);
@@ -180,10 +183,10 @@ function cellColumn(question: Question, { slotSeconds, sections }: CellShape): s
 const groupBy = (count: number): string =>
   `GROUP BY ${Array.from({ length: count }, (_, index) => index + 1).join(", ")}`;
 
-/** Tables whose bytes the page shows; the totals come from that by status. Bytes take more of a page than any other column. */
+/** Tables whose byte counts the page shows; totals come from the status table. Bytes are the page's largest column. */
 const WITH_BYTES: readonly MemberTable[] = ["page", "file", "status", "client", "host", "node"];
 
-/** Rows `cell, member, [bucket,] hits[, bytes]` of a table. */
+/** Returns the query for a table's cells: `cell, member, [bucket,] hits[, bytes]`. */
 export function cellQuery(question: Question, shape: CellShape, name: MemberTable): string {
   const isTimed = name === "route" && question.fields.has("request_time");
   const logarithm = `ln(greatest(request_time, ${SHORTEST_SECONDS}) / ${SHORTEST_SECONDS}) / ${Math.log(BUCKET_GROWTH)}`;
@@ -202,8 +205,8 @@ export function cellQuery(question: Question, shape: CellShape, name: MemberTabl
 }
 
 /**
- * Rows `cell, address, [agent,] day`, and `…_member` for each table that counts visitors, with
- * `is_in_…` where it leaves out requests.
+ * Returns the query for the sampled visitors: `cell, address, [agent,] day`, plus `…_member` for each table that counts
+ * visitors and `is_in_…` if that table has a condition.
  */
 export function visitorQuery(question: Question, shape: CellShape, tables: readonly MemberTable[]): string {
   const counted = tables.filter((name) => MEMBERS[name].countsVisitors === true);
@@ -212,14 +215,14 @@ export function visitorQuery(question: Question, shape: CellShape, tables: reado
     "remote_addr AS address",
     ...(question.fields.has("user_agent") ? ["user_agent AS agent"] : []),
     `${dayOf(question)} AS day`,
-    // The same that other queries of the scan ask for.
+    // Use the same expressions as the other queries, so that the scan shares them.
     ...counted.flatMap((name) => {
       const where = MEMBERS[name].where?.(asScanned(question), shape.ownSites);
       const column = `${member(question, shape, name)} AS ${name}_member`;
       return where === undefined ? [column] : [column, `(${where}) AS is_in_${name}`];
     }),
   ];
-  // Each day has other addresses: one that comes every day would stand for thousands that do.
+  // Sample different addresses each day. Otherwise one daily visitor could represent thousands.
   const step = shape.visitorStep;
   const where = step === 1 ? {} : { where: `(hash(remote_addr) % ${step} + ${dayOf(question)}) % ${step} = 0` };
   return select(question, [...keys, "count(*) AS hits"], { ...where, tail: groupBy(keys.length) });

@@ -1,4 +1,4 @@
-/** What a cube tells apart: slots of time, directories, and the members of its tables that have a name. */
+/** Chooses a cube's dimensions: time slots, directories and the named members of each table. */
 
 import type { QueryAnswer } from "../access-report.js";
 import { rowsOf } from "../answer-rows.js";
@@ -21,28 +21,30 @@ import { notableMembers, type Ranking, withNotable } from "./notable-members.js"
 
 const HOUR_SECONDS = 3600;
 const MICROS_PER_SECOND = 1_000_000;
-/** Up to so many requests every visitor is followed. */
+/** Up to this many requests, every visitor is included. */
 const MAX_FOLLOWED_REQUESTS = 24_000;
-/** About so many requests are of visitors who are followed in a larger log, whose tables need more of the page. */
+/** Approximate number of requests whose visitors are sampled in a larger log, where the tables need more space. */
 const FOLLOWED_OF_MANY = 12_000;
 const DEEPEST_SECTION = 3;
-/** Characters: each query names all directories. */
+/** Maximum length of a directory in characters, since every query lists all directories. */
 const LONGEST_SECTION = 100;
 const MIN_SECTION_SHARE = 0.01;
 
 export interface ShapeSource {
   readonly question: Question;
   readonly summary: ReportSummary;
-  /** Answers of the ranking queries. */
+  /** Results of the ranking queries. */
   readonly members: ReadonlyMap<Ranking, QueryAnswer>;
 }
 
 interface CubeShape extends CellShape {
-  /** Those of the members that are named for their size, the largest first. */
+  /** The members chosen by size, largest first. */
   readonly largest: CellShape["members"];
 }
 
-/** In seconds since 1970 in the zone of the report; undefined for a log without times. */
+/**
+ * Returns the first and last time, in seconds since 1970 in the report's time zone, or undefined without timestamps.
+ */
 export function timesOf({ question, summary }: Omit<ShapeSource, "members">): readonly [number, number] | undefined {
   const { firstTime, lastTime } = summary;
   if (firstTime === null || lastTime === null) return undefined;
@@ -51,8 +53,8 @@ export function timesOf({ question, summary }: Omit<ShapeSource, "members">): re
 }
 
 /**
- * What fits a page. Undefined for a log without times. `share`: the part of the log that the answers are of, 0 to 1. Of a part
- * more members are named than fit, so that those of the whole log are among them.
+ * Returns a shape that fits a page, or undefined without timestamps. `share` is the fraction of the log behind the
+ * results. For a sample, extra members are named so that they are likely to include those of the whole log.
  */
 export function shapeOf(source: ShapeSource, share = 1): CubeShape | undefined {
   const { summary, members } = source;
@@ -86,22 +88,25 @@ export function shapeOf(source: ShapeSource, share = 1): CubeShape | undefined {
   };
 }
 
-/** Microseconds of a day are a multiple of 2, 3 and 5: with such a step, few days would differ. Small steps leave enough visitors. */
+/**
+ * Avoids multiples of 2, 3 and 5, which divide the microseconds of a day, so that the sample varies by day. Small steps
+ * are kept, since they leave enough visitors.
+ */
 function stepFrom(least: number): number {
   let step = least;
   while (step > 7 && [2, 3, 5].some((factor) => step % factor === 0)) step += 1;
   return step;
 }
 
-/** Of so many members that fit, the page is not to miss these. */
+/** Returns how many of the members that fit must not be missing. */
 const neededMembers = (fitting: number): number => Math.max(MIN_MEMBERS, Math.ceil(fitting / 2));
 
-/** Chance makes a member of a sample smaller by more than so many standard deviations once in 700 times. */
+/** A member's sample count falls more than this many standard deviations below its mean once in 700 times. */
 const MAX_DEVIATIONS = 3;
-/** The last of those that fit may be missing, but most are not to be. */
+/** Headroom, so that most of the members that fit are included. */
 const MORE_MEMBERS = 1.5;
 
-/** How many of the members of a sample, the largest first, have all that are needed of the whole log among them. */
+/** Returns how many of a sample's largest members are likely to include all required members of the whole log. */
 function likelyMembers(all: readonly Counted[], fitting: number, share: number): number {
   const last = all[neededMembers(fitting) - 1];
   if (last === undefined) return all.length;
@@ -111,22 +116,22 @@ function likelyMembers(all: readonly Counted[], fitting: number, share: number):
   return Math.max(smaller < 0 ? all.length : smaller, Math.ceil(MORE_MEMBERS * fitting));
 }
 
-/** Tables that the logs have members for. */
+/** Returns the tables that have members in these logs. */
 export const tablesOf = (question: Question, { slotSeconds, members }: CellShape): readonly MemberTable[] =>
-  // Formats that may have a field do not always have it.
+  // A format may define a field that this log never fills.
   tablesFor(question, slotSeconds > HOUR_SECONDS).filter(
     (name) => MEMBERS[name].needs === undefined || members.get(name)?.length !== 0,
   );
 
-/** The cells of each table, and at the end the visitors. */
+/** Returns the cell query of each table, followed by the visitor query. */
 export function cubeQueries(question: Question, shape: CellShape): readonly string[] {
   const tables = tablesOf(question, shape);
   return [...tables.map((name) => cellQuery(question, shape, name)), visitorQuery(question, shape, tables)];
 }
 
 /**
- * The shape to ask for, where cells of a `foreseen` one were counted: that one, as far as it has what the whole log calls for.
- * `names`: the members to show.
+ * Chooses the shape to query, reusing the `predicted` shape wherever it covers what the whole log needs. `names` are
+ * the members to show.
  */
 export function chosenShape(
   source: ShapeSource,
@@ -158,7 +163,7 @@ export function chosenShape(
   };
 }
 
-/** A directory that is missing may be a little larger than one that is there. */
+/** A missing directory may be this much larger than the smallest included one. */
 const MAX_MISSING_SECTION = 1.5;
 
 function hasLargeSections(foreseen: CellShape, exact: CellShape, hits: ReadonlyMap<string, number>): boolean {
@@ -183,7 +188,7 @@ const largestMembers = (
     }),
   );
 
-/** Members with a name, the largest first. */
+/** Returns the members with a name, largest first. */
 const countedOf = ({ table }: QueryAnswer, ownSites: readonly string[], share: number): readonly Counted[] =>
   rowsOf(table).flatMap((row) => {
     const name = row.text("label");
@@ -196,7 +201,7 @@ function spreadOf({ requests, statusClasses, visitors, bots = 0 }: ReportSummary
   return { slots, kindShares: [1 - botShare, botShare].flatMap((of) => classShares.map((share) => share * of)) };
 }
 
-/** Requests in each directory, besides `/`. */
+/** Counts the requests in each directory other than `/`. */
 function sectionHits(counted: ReadonlyMap<MemberTable, readonly Counted[]>): ReadonlyMap<string, number> {
   const hits = new Map<string, number>();
   const paths = [...counted].flatMap(([name, members]) => (isOfPaths(name) ? members : []));
@@ -210,7 +215,7 @@ function sectionHits(counted: ReadonlyMap<MemberTable, readonly Counted[]>): Rea
   return hits;
 }
 
-/** Those that hold enough of the requests; the largest first. */
+/** Returns the directories with enough requests, largest first. */
 const largeSections = (hits: ReadonlyMap<string, number>, requests: number): readonly Counted[] =>
   [...hits]
     .filter(([section, count]) => count >= requests * MIN_SECTION_SHARE && section !== "//")
@@ -219,7 +224,7 @@ const largeSections = (hits: ReadonlyMap<string, number>, requests: number): rea
     .slice(0, MAX_SECTIONS - 1)
     .map(([name, count]) => ({ name, hits: count }));
 
-/** Parts of the requests in each directory, what is in none first. */
+/** Returns the fraction of requests in each directory, starting with the requests outside all of them. */
 function sharesOf(sections: readonly Counted[], requests: number): readonly number[] {
   const shares = sections.map(({ hits }) => hits / Math.max(1, requests));
   return [Math.max(0, 1 - shares.reduce((sum, share) => sum + share, 0)), ...shares];

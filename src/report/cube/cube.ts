@@ -1,48 +1,48 @@
 /**
- * The cube that a page holds: requests counted by time, status, who asked, directory, and the member of each panel. All panels
- * follow one selection by adding up its cells. Plain JSON data, made beside the log and read in a browser.
+ * The cube embedded in the HTML page: request counts by time, status, bot flag, directory and each panel's member.
+ * Panels follow a selection by summing its cells. It is plain JSON, built next to the log and read in the browser.
  */
 
 import type { Verdict } from "../verdict/verdict.js";
 
-/** Cells of one panel, a column each, all of one length. */
+/** The cells of one panel, as parallel columns. */
 export interface CubeTable {
-  /** A member in SQL, and the condition for a request to be counted; for the commands that the page shows. */
+  /** SQL for the member and the table's condition, used in the commands that the page shows. */
   readonly sql: string;
   readonly where?: string;
-  /** The largest and the notable members; a cell of any other has the place behind the last of them. */
+  /** The largest and the notable members. All others have the index `names.length`. */
   readonly names: readonly string[];
-  /** Members that the log has in all. */
+  /** Total number of distinct members. */
   readonly distinct: number;
-  /** Visitors of the largest members in the whole log, where the report has counted them. */
+  /** Whole-log visitor counts of the largest members, if the report has them. */
   readonly visitors?: readonly (readonly [name: string, visitors: number])[];
-  /** Places in `names`, ascending, each as its distance from the one before. */
+  /** Ascending indexes into `names`, delta-encoded. */
   readonly members: readonly number[];
   readonly slots: readonly number[];
-  /** The first digit of the status, 0 for none, times 2; plus 1 for bots. */
+  /** Twice the first digit of the status (0 if there is none), plus 1 for bots. */
   readonly kinds: readonly number[];
-  /** Places in {@link Cube.sections}. */
+  /** Indexes into {@link Cube.sections}. */
   readonly sections: readonly number[];
   readonly hits: readonly number[];
-  /** Bytes sent, to three digits; absent where the log does not tell, or the page does not show them. */
+  /** Bytes sent, to three significant digits. Absent if the log lacks them or the page does not show them. */
   readonly bytes?: readonly number[];
-  /** Numbers of response time buckets; see {@link bucketSeconds}. */
+  /** Response time buckets. See {@link bucketSeconds}. */
   readonly buckets?: readonly number[];
 }
 
-/** What visitors did, one entry for each different thing, ordered by visitor. */
+/** One entry per distinct combination of visitor and dimensions, sorted by visitor. */
 export interface CubeVisitors {
-  /** Part of all visitors that are listed, 0 to 1: beyond some size others are left out by chance. */
+  /** Fraction of visitors included, from 0 to 1. Large logs are sampled. */
   readonly share: number;
   readonly visitors: readonly number[];
   readonly slots: readonly number[];
   readonly kinds: readonly number[];
   readonly sections: readonly number[];
-  /** Places in the names of the tables that count visitors; -1 for none. */
+  /** Indexes into the names of each table that counts visitors, or -1. */
   readonly members: Readonly<Partial<Record<TableName, readonly number[]>>>;
 }
 
-/** `total` has one member; `hour` has the hours of the day, where slots are longer. */
+/** `total` has one member. `hour` has the hours of the day, and exists only if slots exceed an hour. */
 export type TableName =
   | "total"
   | "page"
@@ -60,39 +60,42 @@ export type TableName =
   | "hour";
 
 export interface Cube {
-  /** The files, as one name. */
+  /** Display name of the input. */
   readonly name: string;
   readonly logBytes: number;
   readonly lines: number;
   readonly unparsed: number;
-  /** The first of the lines that are no rows. */
+  /** The first unparsed lines. */
   readonly unparsedLines: readonly string[];
-  /** Of all times here; absent for UTC. */
+  /** Time zone of all times in the cube. Absent for UTC. */
   readonly timeZone?: string;
   /** Seconds since 1970 in that zone. */
   readonly firstTime: number;
   readonly lastTime: number;
-  /** When the first slot begins, in seconds since 1970 in that zone. */
+  /** Start of the first slot, in seconds since 1970 in that zone. */
   readonly start: number;
   readonly slotSeconds: number;
   readonly slotCount: number;
-  /** Directories by which requests are told apart, the first of which is `/`. */
+  /** The directories that requests are grouped by. The first is `/`. */
   readonly sections: readonly string[];
-  /** Fields that the logs have. */
+  /** The fields of the logs. */
   readonly fields: readonly string[];
-  /** Of the whole log, counted exactly up to some size. */
+  /** Whole-log count, exact up to a size limit. */
   readonly visitors: number;
   readonly bots: number;
   readonly areVisitorsEstimated: boolean;
-  /** How the logs are named in a command, behind the query. */
+  /** The input arguments of a `logmr query` command. */
   readonly arguments: string;
-  /** `--since` and `--until` in a command, each behind a space; lines that are no rows have no time. */
+  /**
+   * The `--since` and `--until` flags, each with a leading space. They are separate because unparsed lines have no
+   * time.
+   */
   readonly range?: string;
-  /** The source that the query names, where the logs are a cluster's. */
+  /** The FROM argument, for a cluster source. */
   readonly from?: string;
-  /** A condition that all requests of the report fulfil. */
+  /** The report's `--where` condition. */
   readonly where?: string;
-  /** What is said of the whole log. */
+  /** The verdict on the whole log. */
   readonly verdict: Pick<Verdict, "findings" | "changes">;
   readonly tables: Readonly<Partial<Record<TableName, CubeTable>>>;
   readonly who: CubeVisitors;
@@ -103,7 +106,7 @@ const HOUR = 60 * MINUTE;
 export const DAY = 24 * HOUR;
 const WEEK = 7 * DAY;
 
-/** Widths of slots in seconds, and up to which length of a log each is used: a few hundred slots at most. */
+/** Slot widths in seconds, with the longest log that each is used for. This gives at most a few hundred slots. */
 const SLOTS: readonly { readonly seconds: number; readonly upTo: number }[] = [
   { seconds: MINUTE, upTo: 3 * HOUR },
   { seconds: 5 * MINUTE, upTo: 12 * HOUR },
@@ -117,17 +120,17 @@ const SLOTS: readonly { readonly seconds: number; readonly upTo: number }[] = [
 export const slotSecondsOf = (spanSeconds: number): number =>
   SLOTS.find(({ upTo }) => spanSeconds <= upTo)?.seconds ?? WEEK;
 
-/** The next wider slots; undefined for the widest. */
+/** Returns the next slot width, or undefined after the widest. */
 export const widerSlots = (seconds: number): number | undefined =>
   SLOTS[SLOTS.findIndex((slot) => slot.seconds === seconds) + 1]?.seconds;
 
-/** Buckets of response times begin at a millisecond, and each is a tenth longer than the one before. */
+/** Response time buckets start at 1 ms and grow by 10% each. */
 export const SHORTEST_SECONDS = 0.001;
 export const BUCKET_GROWTH = 1.1;
 export const BUCKET_COUNT = 128;
-/** Of requests without a response time: the number behind the last bucket. */
+/** The bucket of requests without a response time. */
 export const NO_BUCKET = 128;
 export const bucketSeconds = (bucket: number): number => SHORTEST_SECONDS * BUCKET_GROWTH ** bucket;
 
-/** URLs of what pages are made of, by the ends of their paths. */
+/** Matches the paths of static files by their extension. */
 export const FILE_PATTERN = "[.](css|m?js|map|png|jpe?g|gif|svg|ico|webp|avif|woff2?|ttf|eot|otf|mp4|webm|mp3)$";

@@ -1,16 +1,19 @@
-/** The cube as the text that a page holds, no longer than a page should be. */
+/** Encodes the cube for the page, within a size limit. */
 
 import { constants, deflateRawSync } from "node:zlib";
 import { type Cube, type CubeTable, type CubeVisitors, type TableName, widerSlots } from "./cube.js";
 
-/** A report is mailed, and opened on phones. */
+/** Reports are sent by email and opened on phones. */
 export const MAX_CHARACTERS = 700_000;
-/** More cells than these are surely too large, which is known without packing them. */
+/** A cube with more cells is certain to be too large, so compressing it is skipped. */
 const MAX_CELLS = 400_000;
-/** How often members and visitors are halved before the slots become wider. */
+/** How often members and visitors are halved before the slots are widened. */
 const HALVINGS = 3;
 
-/** JSON, deflated, in base64. What is too large is thinned until it fits: what is left out is still counted, as others. */
+/**
+ * Returns deflated JSON in base64. An oversized cube is coarsened until it fits; dropped members are counted as
+ * "others".
+ */
 export function encodeCube(cube: Cube, mostCharacters = MAX_CHARACTERS): string {
   let thinned = cube;
   for (let step = 0; ; step += 1) {
@@ -23,16 +26,16 @@ export function encodeCube(cube: Cube, mostCharacters = MAX_CHARACTERS): string 
   }
 }
 
-/** Columns of numbers have few long repeats: this packs them as tightly as the default, in about half the time. */
+/** Numeric columns have few long repeats. These settings compress as well as the default in about half the time. */
 const PACKING = { level: 5, strategy: constants.Z_FILTERED };
 
-/** As a page holds its data. */
+/** Encodes data for embedding in a page. */
 export const packed = (data: object): string => deflateRawSync(JSON.stringify(data), PACKING).toString("base64");
 
 const cellsOf = ({ tables, who }: Cube): number =>
   Object.values(tables).reduce((sum, { hits }) => sum + hits.length, who.visitors.length);
 
-/** Half as many names in each table, and half the visitors. Hours and status codes are few, and none may be missing. */
+/** Halves the names of each table and the visitors. Hours and status codes are few and are always kept. */
 function halved(cube: Cube): Cube {
   const tables = mapTables(cube, (table) => {
     if (table === cube.tables.hour || table === cube.tables.status) return table;
@@ -60,7 +63,7 @@ function halfOf(who: CubeVisitors, tables: Cube["tables"]): CubeVisitors {
   };
 }
 
-/** Undefined where there are none. */
+/** Returns undefined if the slots are already the widest. */
 function withWiderSlots(cube: Cube): Cube | undefined {
   const slotSeconds = widerSlots(cube.slotSeconds);
   if (slotSeconds === undefined) return undefined;
@@ -83,7 +86,7 @@ function absolute(distances: readonly number[]): readonly number[] {
   });
 }
 
-/** Adds up the cells that have become equal. */
+/** Sums the cells whose keys have become equal. */
 function merged(table: CubeTable, members: readonly number[], slots: readonly number[]): CubeTable {
   const cells = new Map<string, { readonly row: number; hits: number; bytes: number }>();
   for (const [row, member] of members.entries()) {

@@ -1,18 +1,18 @@
 /**
- * Which directories and members a page can tell apart at every time. This is chosen before the cells are counted: a cell takes
- * about five characters of the page, and counting what does not fit takes longer than all else.
+ * Estimates which directories and members fit in a page at full time resolution. This is decided before counting,
+ * because a cell takes about five characters and counting cells that do not fit would dominate the run time.
  */
 
-/** Of the table without members; those of few members have about twice as many. */
+/** Limit for the total table. Tables with few members have about twice as many cells. */
 const MAX_TOTAL_CELLS = 4000;
 const MAX_TABLE_CELLS = 16_000;
-/** Whatever they take: panels show about so many. */
+/** Always keep this many members, which is about what a panel shows. */
 export const MIN_MEMBERS = 30;
 
-/** How the requests of a log are spread. */
+/** The distribution of a log's requests. */
 export interface Spread {
   readonly slots: number;
-  /** Parts of the requests that each status class has, of people and of bots; 1 together. */
+  /** Fraction of requests per status class and bot flag. They sum to 1. */
   readonly kindShares: readonly number[];
 }
 
@@ -21,11 +21,11 @@ export interface Counted {
   readonly hits: number;
 }
 
-/** Cells that so many requests fill, which come at random times. */
+/** Returns the expected number of cells filled by requests at uniformly random times. */
 const cellsOf = (hits: number, { slots, kindShares }: Spread): number =>
   kindShares.reduce((sum, share) => sum + slots * -Math.expm1((-hits * share) / slots), 0);
 
-/** As many directories as fit the table without members, the largest first. */
+/** Returns the largest directories that fit in the total table. */
 export function fittingSections<Section extends Counted>(
   sections: readonly Section[],
   requests: number,
@@ -34,7 +34,9 @@ export function fittingSections<Section extends Counted>(
   return firstWithin(sections, MAX_TOTAL_CELLS - cellsOf(requests, spread), 0, ({ hits }) => cellsOf(hits, spread));
 }
 
-/** The largest members. `sections`: requests of each directory that a member may be asked for in; 1 for a path. */
+/**
+ * Returns the largest members that fit. `sectionShares` is the fraction of requests per directory, or `[1]` for paths.
+ */
 export function fittingMembers(
   members: readonly Counted[],
   spread: Spread,
@@ -45,7 +47,7 @@ export function fittingMembers(
   return firstWithin(members, MAX_TABLE_CELLS, MIN_MEMBERS, cells).map(({ name }) => name);
 }
 
-/** The first ones whose sizes fit together, `least` of them in any case. */
+/** Returns the longest prefix whose total size fits, but at least `minCount` items. */
 function firstWithin<One>(
   all: readonly One[],
   most: number,

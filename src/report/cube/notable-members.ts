@@ -1,6 +1,6 @@
 /**
- * Members that a page names although they are not among the largest: those that fail most, and the slowest. In a large log, the
- * pages that scanners ask for and an endpoint that broke are far from the busiest ones.
+ * Members that the page names although they are not among the largest: the most failing and the slowest. In a large
+ * log, the paths that scanners probe and a broken endpoint are far from the busiest.
  */
 
 import type { QueryAnswer } from "../access-report.js";
@@ -8,22 +8,22 @@ import { rowsOf } from "../answer-rows.js";
 import { ERROR_COUNTS, MIN_TIMED_REQUESTS, type Question, select, sent } from "../report-queries.js";
 import { asScanned, MEMBERS, type MemberTable, memberQueries } from "./cube-queries.js";
 
-/** What a panel shows at first. */
+/** Rows that a panel shows initially. */
 const SHOWN_ROWS = 10;
-/** Of a sample so many are taken, so that those of the whole log are among them. */
+/** Rows taken from a sample, enough to include those of the whole log. */
 const SAMPLED_ROWS = 40;
-/** Fewer errors are no finding, and not worth another scan. */
+/** Fewer errors are not a finding and do not justify another scan. */
 const MIN_ERRORS = 20;
 
 const FAILING_TABLES = ["page", "file", "route"] as const;
-/** Columns to rank by. `hits` counts errors of both kinds. */
+/** Columns to rank by. `hits` counts both client and server errors. */
 const ERROR_RANKS = ["hits", "server_errors"] as const;
 const RANKS = [...ERROR_RANKS, "p95"] as const;
 
-/** The largest members of a table, or its first ones by a column. */
+/** A table ranked by size or by another column. */
 export type Ranking = MemberTable | `${MemberTable} by ${(typeof RANKS)[number]}`;
 
-/** All that decides which members the tables have. Each gives rows with a `label`. */
+/** Returns the queries that determine the members of the tables. Their rows have a `label`. */
 export function rankingQueries(question: Question): ReadonlyMap<Ranking, string> {
   const asked = asScanned(question);
   const queries = new Map<Ranking, string>(memberQueries(question));
@@ -31,7 +31,7 @@ export function rankingQueries(question: Question): ReadonlyMap<Ranking, string>
     `GROUP BY 1 HAVING ${having} ORDER BY ${rank} DESC, hits DESC, 1 LIMIT ${SAMPLED_ROWS}`;
   for (const table of FAILING_TABLES) {
     const { sql, where } = MEMBERS[table];
-    // The figures of the report's URLs with errors: a scan makes these groups from those.
+    // Use the aggregates of the report's error panel, so that the scan can derive these groups from it.
     const columns = [`${sql(asked)} AS label`, "count(*) AS hits", `sum(${sent(question)}) AS bytes`, ...ERROR_COUNTS];
     const failed = where === undefined ? "status >= 400" : `status >= 400 AND ${where(asked, [])}`;
     for (const rank of ERROR_RANKS) {
@@ -51,11 +51,11 @@ export function rankingQueries(question: Question): ReadonlyMap<Ranking, string>
 
 export interface NotableMember {
   readonly name: string;
-  /** Whether its cells are worth another scan, if a sample did not foresee it. */
+  /** Whether the member justifies another scan if the sample did not predict it. */
   readonly isNeeded: boolean;
 }
 
-/** From the answers of {@link rankingQueries}; the first of all rankings come first. A member may be there several times. */
+/** Interleaves the results of {@link rankingQueries} by rank. A member may appear more than once. */
 export function notableMembers(
   answers: ReadonlyMap<Ranking, QueryAnswer>,
   table: MemberTable,
@@ -73,7 +73,7 @@ export function notableMembers(
   return ranked.sort((one, other) => one.place - other.place);
 }
 
-/** Each name once, in the order in which a page that is too large keeps them. */
+/** Returns distinct names, in the order in which an oversized page keeps them. */
 export const withNotable = (largest: readonly string[], notable: readonly NotableMember[]): readonly string[] => [
   ...new Set([...largest.slice(0, SHOWN_ROWS), ...notable.map(({ name }) => name), ...largest]),
 ];

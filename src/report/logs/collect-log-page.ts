@@ -1,4 +1,4 @@
-/** The report of a log of messages for a page, with the cells by which its panels follow a selection. */
+/** Collects the HTML report of a message log, with the cells that let its panels follow a selection. */
 
 import type { QueryRunner, ReportOptions } from "../access-report.js";
 import { type AnswerRow, rowsOf } from "../answer-rows.js";
@@ -12,12 +12,12 @@ import { isNew } from "./log-findings.js";
 import type { LogReport } from "./log-model.js";
 import { cellsQuery, type LogFields, levelsQuery, MAX_CELLS } from "./log-queries.js";
 
-/** So many kinds of messages show their latest line, besides those that the report lists. */
+/** Number of templates that include their latest line, in addition to those that the report lists. */
 const MAX_LINES = 300;
 
 /**
- * Cells are undefined for a log that has too many kinds of messages at different times for a page. Throws what the runner
- * throws.
+ * `cells` is undefined if the log has too many combinations of template and time for a page. Rethrows errors of the
+ * runner.
  */
 export async function collectLogPage(
   run: QueryRunner,
@@ -55,7 +55,7 @@ function cellsOf(answers: LogAnswers<CellTableName>, options: ReportOptions): Lo
     const slot = grid === undefined ? null : row.time("slot");
     return slot === null ? -1 : placeOf(Number(slot / 1_000_000n));
   };
-  // Of hosts, programs and files the report leaves out what says nothing; there may be new messages in any part of the time.
+  // Drop empty panels, except those of messages: a selection can make any message new.
   const panels = report.panels.filter(({ id, rows }) => rows.length > 0 || id.endsWith("messages"));
   const isShown = (name: CellTableName): boolean => name === "all" || panels.some(({ id }) => id === name);
   const tables = [...more].flatMap(([name, { table }]) => {
@@ -74,11 +74,11 @@ function cellsOf(answers: LogAnswers<CellTableName>, options: ReportOptions): Lo
 
 interface Members {
   readonly members: readonly CellMember[];
-  /** Undefined for a row that no member has. */
+  /** Returns undefined for a row that belongs to no member. */
   readonly placeOf: (row: AnswerRow) => number | undefined;
 }
 
-/** Hosts, programs or files, in the order in which they are met; all lines have one member. */
+/** Collects hosts, programs or files in order of appearance. The `all` table has one member. */
 function named(name: CellTableName, { nameOfFile = (path: string) => path }: ReportOptions): Members {
   const members: CellMember[] = [];
   const places = new Map<string | null, number>();
@@ -100,7 +100,7 @@ function kindMembers({ report, messages, kindOf }: LogAnswers<CellTableName>, op
   };
 }
 
-/** Each kind as the report shows it; others with their latest line alone. */
+/** Reuses the report's example for each listed template. Other templates get their latest line without context. */
 function membersOf(
   { panels }: LogReport,
   messages: readonly Message[],
@@ -124,7 +124,7 @@ function membersOf(
   });
 }
 
-/** Rows of one member, time and level are one cell; those of no member are left out. */
+/** Sums rows into cells by member, time and level. Rows without a member are dropped. */
 function tableOf(
   rows: readonly AnswerRow[],
   timeOf: (row: AnswerRow) => number,

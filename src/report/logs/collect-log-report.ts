@@ -1,4 +1,4 @@
-/** Runs the queries of a report on messages, and shapes their answers. */
+/** Runs the queries of a message log report and shapes their results. */
 
 import type { QueryAnswer, QueryRunner, ReportOptions } from "../access-report.js";
 import { type AnswerRow, rowsOf } from "../answer-rows.js";
@@ -17,23 +17,23 @@ import { type LogFields, levelsQuery, logFieldsOf, rangeQuery, templatesQuery, w
 import { mergeTemplates } from "./merge-templates.js";
 import { withoutNames } from "./without-names.js";
 
-/** What the report was made of, for more than its tables. */
+/** The report and the intermediate results that the page also needs. */
 export interface LogAnswers<Name> {
   readonly report: LogReport;
-  /** Undefined for a log without times. */
+  /** Undefined for a log without timestamps. */
   readonly grid: SlotGrid | undefined;
   readonly periods: Periods | undefined;
-  /** All kinds, the most frequent first. */
+  /** All templates, most frequent first. */
   readonly messages: readonly Message[];
   readonly kindOf: KindOf;
   readonly more: ReadonlyMap<Name, QueryAnswer>;
 }
 
-/** Throws what the runner throws. */
+/** Rethrows errors of the runner. */
 export const collectLogReport = async (run: QueryRunner, options: ReportOptions): Promise<LogReport> =>
   (await collectLogWith(run, options, () => new Map<never, string>())).report;
 
-/** The report, and answers to more queries by the same scan. */
+/** Collects the report, and runs additional queries in the same scan. */
 export async function collectLogWith<Name>(
   run: QueryRunner,
   options: ReportOptions,
@@ -111,7 +111,7 @@ const sumOf = (messages: readonly LogMessage[], figure: "now" | "before"): numbe
 
 export interface Message extends LogMessage {
   readonly level: LevelClass;
-  /** The latest of its lines. */
+  /** The latest matching line. */
   readonly line: string;
   readonly file: string;
   readonly node: string | null;
@@ -124,16 +124,16 @@ const moveOf = ({ template, level, now, before }: Message): Move => {
   return { panel: "messages", what, name: template, now, before };
 };
 
-/** The kind of a message, by its template and level as the logs have them. */
+/** Maps a raw template and level to the merged template and level class. */
 type KindOf = (template: string | null, level: string | null) => Pick<Message, "template" | "level">;
 
-/** `shownOf`: what the report shows of a template. */
+/** `shownOf` converts a template to its displayed form. */
 function kindsOf(rows: readonly AnswerRow[], shownOf: (template: string) => string): KindOf {
   const merged = mergeTemplates(rows.map((row) => shownOf(row.text("template") ?? "")));
   return (template, level) => ({ template: merged.get(shownOf(template ?? "")) ?? "", level: levelClassOf(level) });
 }
 
-/** Kinds of messages, the most frequent first. */
+/** Aggregates rows by merged template, most frequent first. */
 function messagesOf(rows: readonly AnswerRow[], kindOf: KindOf): readonly Message[] {
   const found = new Map<string, Message>();
   for (const row of rows) {
@@ -219,7 +219,7 @@ function writersPanel(
   const rows = [...found]
     .map(([label, counts]): PanelRow => ({ label, share: records === 0 ? 0 : counts.hits / records, ...counts }))
     .sort((one, other) => other.hits - one.hits || ((one.label ?? "") < (other.label ?? "") ? -1 : 1));
-  // The title of the report names a single file.
+  // A single file is already named in the report's title.
   const hasAny = rows.some(({ label }) => label !== null) && (id !== "files" || rows.length > 1);
   return { id, title, kind: "ranking", rows: hasAny ? rows.slice(0, top) : [], distinct: rows.length };
 }

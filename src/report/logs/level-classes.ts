@@ -1,4 +1,4 @@
-/** How serious a line is, whatever its log calls that. */
+/** The severity of a line, normalized across logging conventions. */
 
 import type { AnswerRow } from "../answer-rows.js";
 
@@ -7,10 +7,10 @@ export type LevelClass = "error" | "warning" | "other";
 const ERRORS =
   /^(?:err|error|erro|eror|e|fatal|ftl|f|crit|critical|c|severe|alert|alrt|emerg|emergency|emgc|panic|pnc|fail|failure)$/i;
 const WARNINGS = /^(?:warn|warning|wrn|w)$/i;
-/** Of pino and Bunyan: 40 is a warning, 50 an error. */
+/** Numeric levels of pino and Bunyan. */
 const FIRST_WARNING = 40;
 const FIRST_ERROR = 50;
-/** Of syslog, where lower numbers are worse. */
+/** Syslog severities, where lower is worse. */
 const SYSLOG_LEVELS = 8;
 const SYSLOG_WARNING = 4;
 
@@ -31,7 +31,7 @@ export interface LevelCounts {
   warnings: number;
 }
 
-/** Of rows `level, hits`, added up by their keys. */
+/** Sums rows of `level, hits` by key. */
 export function countLevels<Key>(
   rows: readonly AnswerRow[],
   keyOf: (row: AnswerRow) => Key,

@@ -1,4 +1,4 @@
-/** How many errors, warnings and other lines each time has. */
+/** The timeline of errors, warnings and other lines. */
 
 import type { AnswerRow } from "../answer-rows.js";
 import { DAY } from "../cube/cube.js";
@@ -7,13 +7,13 @@ import type { SlotGrid } from "../verdict/periods.js";
 import { sqlTime } from "../verdict/times.js";
 import { countLevels } from "./level-classes.js";
 
-/** A row is that much of time, in seconds: each a multiple of the one before. */
+/** Possible row widths in seconds. Each is a multiple of the previous one. */
 const WIDTHS = [60, 300, 900, 3600, DAY / 4, DAY, 7 * DAY, 28 * DAY, 364 * DAY] as const;
 const MAX_ROWS = 40;
-/** In 1970. */
+/** The first Monday of 1970. */
 const FIRST_MONDAY = 4 * DAY;
 
-/** The parts of the log's time that the panel lists. `placeOf`: that of a time in seconds. */
+/** Returns the labels of the panel's intervals, and a function that maps a time in seconds to its interval. */
 export function levelBars(grid: SlotGrid): {
   readonly labels: readonly string[];
   readonly placeOf: (seconds: number) => number;
@@ -28,7 +28,7 @@ export function levelBars(grid: SlotGrid): {
   return { labels, placeOf };
 }
 
-/** `rows`: `slot, level, hits`, where a slot is a time. */
+/** `rows` are `slot, level, hits`, where a slot is a timestamp. */
 export function levelsPanel(rows: readonly AnswerRow[], grid: SlotGrid, records: number): Panel {
   const { labels, placeOf } = levelBars(grid);
   const found = countLevels(

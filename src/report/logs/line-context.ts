@@ -1,27 +1,27 @@
-/** The lines around a line. Logs are read by queries alone, so that this works for packed files and for other machines, too. */
+/** Finds the context of a line using only queries, so that it also works for compressed and remote files. */
 
 import type { QueryRunner } from "../access-report.js";
 import { rowsOf } from "../answer-rows.js";
 import { type Question, select } from "../report-queries.js";
 
-/** A line of a log, and where it is. */
+/** A log line and its location. */
 export interface FoundLine {
   readonly line: string;
   readonly file: string;
-  /** Of a cluster, whose nodes may have files of one name. */
+  /** Set on a cluster, where several nodes may have a file with the same name. */
   readonly node: string | null;
-  /** Microseconds since 1970 UTC. */
+  /** Unix microseconds. */
   readonly time: bigint;
 }
 
-/** Up to two on each side: lines of the same time, and of the times next to it. */
+/** Up to two lines on each side, taken from the same and the adjacent timestamps. */
 export interface LineContext {
   readonly before: readonly string[];
   readonly after: readonly string[];
 }
 
 const MAX_AROUND = 2;
-/** Of more lines, those around are not looked for: each takes time in both scans. */
+/** Maximum number of lines that get context, since each slows down both scans. */
 const MAX_LINES = 30;
 
 const quoted = (text: string): string => `'${text.replaceAll("'", "''")}'`;
@@ -31,8 +31,8 @@ const moment = (micros: bigint): string =>
   quoted(new Date(Number(micros / 1000n)).toISOString().replace("Z", `${String(micros % 1000n).padStart(3, "0")}Z`));
 
 /**
- * Two scans: one for the times next to those of the lines, and one for all lines from the time before to the time after. Undefined
- * for a line that is not found again.
+ * Takes two scans: one for the adjacent timestamps, and one for all lines between them. An entry is undefined if its
+ * line is not found again.
  */
 export async function contextsOf(
   run: QueryRunner,
@@ -45,7 +45,7 @@ export async function contextsOf(
     `max(time) FILTER (WHERE ${isIn(line)} AND time < ${moment(line.time)}) AS before_${index}`,
     `min(time) FILTER (WHERE ${isIn(line)} AND time > ${moment(line.time)}) AS after_${index}`,
   ]);
-  // What stands around a line does not depend on the report's condition.
+  // Context lines are not subject to the report's condition.
   const all = { ...question, where: undefined };
   const [found] = await run([select(all, neighbours, { tail: "" })]);
   const row = found && rowsOf(found.table)[0];

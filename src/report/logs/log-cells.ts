@@ -1,28 +1,28 @@
 /**
- * What the page of a log of messages holds besides its tables: how many lines each panel has by time and level. From these it makes
- * the panels anew for a selection. Plain JSON data, made beside the log and read in a browser.
+ * The data embedded in a message log's page: line counts per panel member, time and level. The page recomputes its
+ * panels from them for each selection. It is plain JSON, built next to the log and read in the browser.
  */
 
 import type { Example, Panel, PanelRow } from "../report-model.js";
 import type { LogSummary } from "./log-model.js";
 
-/** As {@link LevelClass}, by their numbers in the cells. */
+/** The {@link LevelClass} values, indexed as in the cells. */
 export const LEVELS = ["other", "warning", "error"] as const;
 
-/** One line of a table, whatever the selection. */
+/** A table row, independent of the selection. */
 export interface CellMember {
   readonly label: string | null;
-  /** Of kinds of messages. */
+  /** Only for message templates. */
   readonly firstSeen?: string;
   readonly example?: Example;
 }
 
-/** Cells a column each, all of one length. */
+/** Cells as parallel columns. */
 export interface CellTable {
   readonly members: readonly CellMember[];
-  /** Places in `members`. */
+  /** Indexes into `members`. */
   readonly member: readonly number[];
-  /** Places in {@link LogCells.times}; -1 for lines without a time. */
+  /** Indexes into {@link LogCells.times}, or -1 for lines without a timestamp. */
   readonly time: readonly number[];
   readonly level: readonly number[];
   readonly hits: readonly number[];
@@ -33,24 +33,24 @@ export type CellTableName = "all" | "messages" | "hosts" | "apps" | "files";
 
 export interface LogCells {
   readonly summary: Omit<LogSummary, "firstTime" | "lastTime">;
-  /** How many rows a ranking lists. */
+  /** Number of rows in a ranking. */
   readonly top: number;
-  /** Parts of the log's time, by the labels that the panel of levels has; none for a log without times. */
+  /** Labels of the timeline's intervals. Empty for a log without timestamps. */
   readonly times: readonly string[];
-  /** The panels that have something to show, without their rows. */
+  /** The nonempty panels, without their rows. */
   readonly panels: readonly Pick<Panel, "id" | "title" | "kind">[];
-  /** Kinds of messages that the compared time has, and the log before it does not. */
+  /** Indexes of the templates that first appear in the comparison period. */
   readonly fresh: readonly number[];
   readonly tables: Readonly<Partial<Record<CellTableName, CellTable>>>;
 }
 
 export interface LogSelection {
-  /** Places in {@link LogCells.times}, half-open. */
+  /** A half-open range of indexes into {@link LogCells.times}. */
   readonly from: number;
   readonly to: number;
-  /** Numbers of levels; none for all. */
+  /** Selected level indexes. Empty means all. */
   readonly levels: ReadonlySet<number>;
-  /** What the names in the tables must hold, in lower case. */
+  /** Lowercase text that row names must contain. */
   readonly find: string;
 }
 
@@ -63,7 +63,7 @@ interface Counted {
 export const isWholeTime = ({ from, to }: LogSelection, { times }: LogCells): boolean =>
   from === 0 && to === times.length;
 
-/** What the page shows of a selection. */
+/** Computes the summary and panels for a selection. */
 export function selectedReport(
   cells: LogCells,
   selection: LogSelection,
@@ -87,7 +87,7 @@ export function selectedReport(
   return { summary, panels };
 }
 
-/** By members, or by parts of the time. */
+/** Sums the selected cells by member or by interval. */
 function countedBy(
   cells: LogCells,
   name: CellTableName,
@@ -121,7 +121,7 @@ function timeRows(cells: LogCells, selection: LogSelection, records: number): Pi
   return { rows, distinct: rows.length };
 }
 
-/** The tables whose members a panel ranks. */
+/** The table that each panel ranks. */
 const TABLES: Readonly<Partial<Record<Panel["id"], CellTableName>>> = {
   "error-messages": "messages",
   "new-messages": "messages",
@@ -156,7 +156,7 @@ function rankedRows(
 const hasText = ({ label, example }: CellMember, find: string): boolean =>
   find === "" || `${label ?? ""}\n${example?.line ?? ""}`.toLowerCase().includes(find);
 
-/** Which kinds are new: in the compared time, or in the selected one if there is a time before it. */
+/** Returns a predicate for templates that are new in the selected time, or by default in the comparison period. */
 function freshIn(cells: LogCells, selection: LogSelection): (place: number) => boolean {
   if (isWholeTime(selection, cells)) return (place) => cells.fresh.includes(place);
   const before = countedBy(cells, "messages", { ...selection, from: 0, to: selection.from });

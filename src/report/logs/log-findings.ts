@@ -1,16 +1,16 @@
-/** What needs attention in a log of messages. */
+/** Finds what needs attention in a message log. */
 
 import { formatCount, formatShare } from "../figures.js";
 import { type Finding, strayEnd, unparsedLines } from "../verdict/findings.js";
 import type { Periods } from "../verdict/periods.js";
 import type { LevelClass } from "./level-classes.js";
 
-/** A kind of message. */
+/** A message template and its counts. */
 export interface LogMessage {
   readonly template: string;
   readonly level: LevelClass;
   readonly hits: number;
-  /** In the compared times. */
+  /** Counts in the two compared periods. */
   readonly now: number;
   readonly before: number;
 }
@@ -25,13 +25,15 @@ export interface LogState {
 const MIN_ERRORS = 10;
 const MUCH_ERROR_SHARE = 0.01;
 const MUCH_WARNING_SHARE = 0.1;
-/** A log with more errors than this is a log of errors, and their share says nothing; so it is with warnings. */
+/**
+ * Above this fraction, the log is assumed to contain only errors (or only warnings), so the fraction is not a finding.
+ */
 const ONE_LEVEL_SHARE = 0.9;
 const MUCH_MORE = 1.5;
 /** In standard deviations. */
 const MIN_DISTANCE = 2.6;
 const MAX_LISTED = 3;
-/** A new error that is seen less often may be an accident. */
+/** A new error with fewer occurrences is only a warning. */
 const SEVERAL = 3;
 
 export function logFindings(state: LogState): readonly Finding[] {
@@ -40,7 +42,7 @@ export function logFindings(state: LogState): readonly Finding[] {
   return [...stray, ...errorsOf(state), ...newErrors(state), ...warningsOf(state), ...unparsedLines(state)];
 }
 
-/** Whether a kind of message is there for the first time in the compared time. */
+/** Tests whether a template first appears in the comparison period. */
 export const isNew = ({ now, hits }: LogMessage, periods: Periods | undefined): boolean =>
   periods !== undefined && now > 0 && now === hits;
 
@@ -67,7 +69,7 @@ function errorsOf({ messages, periods }: LogState): readonly Finding[] {
   return [{ tone: "warn", subject: "Errors", text, panel: "levels" }];
 }
 
-/** Most logs have a few. */
+/** Reports warnings only if they are frequent, since most logs have a few. */
 function warningsOf({ messages, periods }: LogState): readonly Finding[] {
   const time = periods === undefined ? "hits" : "now";
   const warnings = count(

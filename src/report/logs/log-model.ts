@@ -1,4 +1,4 @@
-/** What a report of an application's, a system's or an error log says, before it is rendered. */
+/** The model of a report on an application, system or error log. */
 
 import type { OwnPanel } from "../own-panels.js";
 import type { Panel } from "../report-model.js";
@@ -9,14 +9,14 @@ export interface LogSummary {
   readonly logBytes: number;
   readonly lines: number;
   readonly unparsed: number;
-  /** Lines that are errors, and warnings: by their level, or by the words of those without one. */
+  /** Counted by level, or by keywords for lines without a level. */
   readonly errors: number;
   readonly warnings: number;
-  /** Records: a line and what belongs to it, such as a stack trace. */
+  /** A record is a line with its continuation lines, such as a stack trace. */
   readonly records: number;
-  /** Kinds of messages. */
+  /** Number of message templates. */
   readonly messages: number;
-  /** Microseconds since 1970 UTC; null for a log without times. */
+  /** Unix microseconds. Null for a log without timestamps. */
   readonly firstTime: bigint | null;
   readonly lastTime: bigint | null;
   readonly timeZone?: string;
@@ -26,6 +26,6 @@ export interface LogReport {
   readonly verdict: Verdict;
   readonly summary: LogSummary;
   readonly panels: readonly Panel[];
-  /** Of people who define some. */
+  /** User-defined panels. */
   readonly ownPanels?: readonly OwnPanel[];
 }

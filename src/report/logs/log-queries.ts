@@ -1,9 +1,9 @@
-/** What a report asks of logs that are no access logs: their levels, their messages, and who wrote them. */
+/** The queries for logs other than access logs: levels, messages and their origins. */
 
 import { clock, type Question, select } from "../report-queries.js";
 import type { SlotGrid } from "../verdict/periods.js";
 
-/** Fields that say these things, the first that the logs have. Names are in lower case. */
+/** Candidate field names in lowercase, in order of preference. */
 const FIELDS = {
   message: ["message", "msg", "@message", "log", "text", "body", "event"],
   level: ["level", "severity", "loglevel", "log.level", "levelname", "lvl", "severity_text", "@l"],
@@ -14,7 +14,7 @@ const FIELDS = {
   ],
 } as const;
 
-/** As SQL names them; undefined for what the logs do not say. */
+/** Quoted SQL identifiers. Undefined if the logs lack the field. */
 export interface LogFields {
   readonly message: string | undefined;
   readonly level: string | undefined;
@@ -38,7 +38,7 @@ export function logFieldsOf(fields: ReadonlySet<string>): LogFields {
   };
 }
 
-/** Words of messages that have no level. */
+/** Keywords that classify messages without a level. */
 const ERROR_WORDS = "error|errors|fail|failed|failure|fatal|panic|exception|critical|refused|denied|crashed|killed";
 const WARNING_WORDS = "warn|warning|timeout|timed out|retrying|deprecated";
 
@@ -47,7 +47,7 @@ const asText = (field: string): string => `CAST(${field} AS text)`;
 const messageOf = ({ message }: LogFields): string =>
   message === undefined ? "_raw" : `coalesce(${asText(message)}, _raw)`;
 
-/** The level, or what the words of the message say. */
+/** Returns SQL for the level, falling back to keywords in the message. */
 function levelOf(fields: LogFields): string {
   const message = messageOf(fields);
   const guessed =
@@ -56,7 +56,7 @@ function levelOf(fields: LogFields): string {
   return fields.level === undefined ? guessed : `coalesce(${asText(fields.level)}, ${guessed})`;
 }
 
-/** One row `first_time, last_time`. */
+/** Returns a query with one row: `hits, first_time, last_time`. */
 export const rangeQuery = (question: Question, { hasTimes }: LogFields): string => {
   const times = hasTimes ? ["min(time) AS first_time", "max(time) AS last_time"] : [];
   return select(question, ["count(*) AS hits", ...times], { tail: "" });
@@ -65,17 +65,20 @@ export const rangeQuery = (question: Question, { hasTimes }: LogFields): string 
 const slotOf = (question: Question, grid: SlotGrid | undefined): string =>
   grid === undefined ? "0" : `time_bucket('${grid.slotSeconds} seconds', ${clock(question)})`;
 
-/** Rows `slot, level, hits`. */
+/** Returns a query with rows of `slot, level, hits`. */
 export function levelsQuery(question: Question, fields: LogFields, grid: SlotGrid | undefined): string {
   return select(question, [`${slotOf(question, grid)} AS slot`, `${levelOf(fields)} AS level`, "count(*) AS hits"], {
     tail: "GROUP BY 1, 2",
   });
 }
 
-/** Kinds of messages that are looked at; most logs have some hundreds. */
+/** Maximum number of templates. Most logs have a few hundred. */
 const MAX_TEMPLATES = 10_000;
 
-/** `now` and `before`: conditions for the compared times. Rows of each template and level, the most frequent first. */
+/**
+ * Returns a query with one row per template and level, most frequent first. `now` and `before` are conditions for the
+ * compared periods.
+ */
 export function templatesQuery(question: Question, fields: LogFields, now: string, before: string): string {
   const columns = [
     `message_template(${messageOf(fields)}) AS template`,
@@ -91,16 +94,16 @@ export function templatesQuery(question: Question, fields: LogFields, now: strin
   return select(question, columns, { tail: `GROUP BY 1, 2 ORDER BY 3 DESC, 1 LIMIT ${MAX_TEMPLATES}` });
 }
 
-/** Rows `label, level, hits` of a field. */
+/** Returns a query with rows of `label, level, hits` for a field. */
 export const writersQuery = (question: Question, fields: LogFields, field: string): string =>
   select(question, [`${asText(field)} AS label`, `${levelOf(fields)} AS level`, "count(*) AS hits"], {
     tail: "GROUP BY 1, 2",
   });
 
-/** Of a table for a page; one that has as many may lack some. */
+/** Maximum cells per table. A result of this size may be truncated. */
 export const MAX_CELLS = 200_000;
 
-/** Rows `slot, label, level, hits` of a field, or of the templates of messages. */
+/** Returns a query with rows of `slot, label, level, hits` for a field, or for message templates. */
 export function cellsQuery(question: Question, fields: LogFields, grid: SlotGrid | undefined, field?: string): string {
   const label = field === undefined ? `message_template(${messageOf(fields)})` : asText(field);
   const columns = [

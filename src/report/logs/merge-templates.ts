@@ -1,26 +1,26 @@
 /**
- * Finds messages of one kind among templates: those that differ in a word or two, such as a user's name, become one. It follows
- * Drain (He et al., 2017), with one more rule: a word that has few values at its place, such as `started` and `stopped`, says
- * what kind of message it is. Over the labelled logs of LogHub, 88 % of the lines come into the right group.
+ * Merges templates that differ in only a word or two, such as a user name. It follows Drain (He et al., 2017) with one
+ * more rule: a position with few distinct words, such as `started` and `stopped`, distinguishes templates. It groups
+ * 88% of the lines in LogHub's labeled logs correctly.
  */
 
-/** Of the words of a template, so many are to be equal. */
+/** Minimum fraction of equal words. */
 const MIN_EQUAL = 0.7;
-/** So many different words at a place are still no names. */
+/** A position with at most this many distinct words is a keyword rather than a variable. */
 const MAX_KINDS = 3;
 const ANY = "<*>";
-/** A word of letters alone, in brackets or with punctuation. */
+/** An alphabetic word, optionally with brackets or punctuation. */
 const WORD = /^["'([]*[A-Za-z_]+["')\].,:;]*$/;
 
 interface Group {
-  /** Words that all members have at their places. */
+  /** The words shared by all members, with `<*>` elsewhere. */
   words: readonly string[];
   readonly members: (readonly string[])[];
 }
 
 const wordsOf = (template: string): readonly string[] => template.split(/\s+/);
 
-/** The merged template of each; the result follows from their order, so that the most frequent should come first. */
+/** Maps each template to its merged template. The result depends on the order, so pass the most frequent first. */
 export function mergeTemplates(templates: readonly string[]): ReadonlyMap<string, string> {
   const groups = new Map<string, Group[]>();
   for (const template of new Set(templates)) {
@@ -42,7 +42,7 @@ export function mergeTemplates(templates: readonly string[]): ReadonlyMap<string
 
 function nearestOf(groups: readonly Group[], words: readonly string[]): Group | undefined {
   let nearest: Group | undefined;
-  /** So many words may differ; less than of the nearest group so far. */
+  /** Maximum number of differing words. It shrinks as closer groups are found. */
   let most = Math.floor(words.length * (1 - MIN_EQUAL) + ROUNDING);
   for (const group of groups) {
     const different = differences(group.words, words, most);
@@ -54,17 +54,17 @@ function nearestOf(groups: readonly Group[], words: readonly string[]): Group | 
   return nearest;
 }
 
-/** Of 10 words, 3 may differ, though 10 * (1 - 0.7) is a little less. */
+/** Tolerance for floating-point error, so that 3 of 10 words may differ. */
 const ROUNDING = 1e-9;
 
-/** Stops counting beyond `most`: there may be thousands of groups. */
+/** Counts differing words, stopping early above `limit` because there may be thousands of groups. */
 function differences(words: readonly string[], others: readonly string[], most: number): number {
   let count = 0;
   for (let place = 0; place < words.length && count <= most; place += 1) if (words[place] !== others[place]) count += 1;
   return count;
 }
 
-/** Each member's words, and its template: members that differ in a word with few values have one for each. */
+/** Maps each member to its template, splitting the group at keyword positions. */
 function kindsOf(members: readonly (readonly string[])[]): readonly (readonly [string, string])[] {
   const values = (members[0] ?? []).map((_, place) => new Set(members.map((words) => words[place] ?? "")));
   const telling = values.findIndex(

@@ -1,10 +1,10 @@
-/** Messages that name no person, for reports that are shared. */
+/** Removes personal names from templates for anonymized reports. */
 
 const ANY = "<*>";
 const MAIL = /[\w.+-]+@[\w-]+(?:\.[\w-]+)*/g;
-/** Words behind which logs name a user, or a client's machine. */
+/** Matches a keyword followed by a user or client name. */
 const NAMED =
   /\b((?:password for(?: (?:invalid |illegal )?user)?|(?:user|username|login|logname|ruser|rhost|account|owner|client|email)(?: name)?)(?: ?[=:] ?| ))("[^"]*"|'[^']*'|[^\s,;)\]]+)/gi;
 
-/** Of a template, in which addresses and quoted texts are `<*>` already. */
+/** Masks names in a template. Addresses and quoted strings are already masked. */
 export const withoutNames = (template: string): string => template.replace(MAIL, ANY).replace(NAMED, `$1${ANY}`);

@@ -1,4 +1,4 @@
-/** What the buttons and fields of the page do. */
+/** Event handlers for the page's buttons and inputs. */
 
 import { download } from "./download.js";
 import { moreRows } from "./panel-view.js";
@@ -34,23 +34,26 @@ export function listenToClicks(page: ReportPage): void {
   });
 }
 
-/** Takes a place in `cube.sections`, since markup changes names with unprintable characters. Place 0 is all paths. */
+/**
+ * Takes an index into `cube.sections`, because escaping alters names with nonprinting characters. Index 0 means all
+ * paths.
+ */
 function selectSection({ selection, cube }: ReportPage, place: number): void {
   selection.section = place === 0 ? "" : (cube.sections[place] ?? "");
 }
 
-/** `12-24`, or nothing for the whole log. */
+/** `value` is a range such as `12-24`, or empty for the whole log. */
 function selectSlots({ selection, cube }: ReportPage, value: string): void {
   const [from = 0, to = cube.slotCount] = value === "" ? [] : value.split("-").map(Number);
   Object.assign(selection, { from, to });
 }
 
-/** By what follows `data-` in a button. */
+/** Button actions, keyed by the name of the `data-` attribute. */
 const ACTIONS: Readonly<Record<string, (page: ReportPage, value: string) => void>> = {
   copy: (page, text) => {
     const done = (): void => toast(page, "Copied. Paste it into a terminal.");
     const refused = (): void => toast(page, "The browser does not let the page copy.");
-    // A page that came over plain HTTP has no clipboard.
+    // The clipboard API is unavailable over plain HTTP.
     if (navigator.clipboard === undefined) refused();
     else navigator.clipboard.writeText(text).then(done, refused);
   },

@@ -1,4 +1,4 @@
-/** The commands behind what the page shows, with the filters in force. */
+/** Builds the commands that reproduce the page's panels with the current filters. */
 
 import { safeText } from "../../base/safe-text.js";
 import type { Cube, CubeTable } from "../cube/cube.js";
@@ -6,7 +6,10 @@ import { clock, IS_BOT } from "../report-queries.js";
 import { sqlTime } from "../verdict/times.js";
 import { isWhole, type Selection } from "./selection.js";
 
-/** A text in SQL. A page shows characters that do not print as escapes, so these are written as calls. */
+/**
+ * Returns a SQL string literal. Nonprinting characters become `chr()` calls, because the page would show them as
+ * escapes.
+ */
 function quoted(text: string): string {
   const literal = `'${text.replaceAll("'", "''")}'`;
   const isPrinted = (part: string): boolean => safeText(part) === part;
@@ -14,11 +17,11 @@ function quoted(text: string): string {
   return `(${[...literal].map((one) => (isPrinted(one) ? one : `' || chr(${one.codePointAt(0)}) || '`)).join("")})`;
 }
 
-/** A command has one line, in which a comment would hide all that follows. */
+/** Collapses SQL to one line, removing comments, which would hide the rest of the line. */
 const oneLine = (sql: string): string =>
   sql.replace(/('[^']*'|"[^"]*")|--.*|\/\*[\s\S]*?\*\/|\s+/g, (_, text?: string) => text ?? " ").trim();
 
-/** FROM for a cluster's source, and WHERE with the report's condition, the filters, and `own`; empty without any. */
+/** Returns the FROM and WHERE clauses for the source, the report's condition, the filters and `own`. May be empty. */
 function where(cube: Cube, selection: Selection, own: readonly (string | undefined)[]): string {
   const { from, to, classes, who, section } = selection;
   const timeOf = (slot: number): string => quoted(sqlTime(cube.start + slot * cube.slotSeconds));
@@ -37,12 +40,12 @@ function where(cube: Cube, selection: Selection, own: readonly (string | undefin
 
 export interface Listing {
   readonly label: string;
-  /** The member in SQL. */
+  /** SQL expression for the member. */
   readonly sql: string;
   readonly where: string | undefined;
-  /** Further columns. */
+  /** Additional columns. */
   readonly columns: readonly string[];
-  /** Members in whose notes the text to find is, such as `DE` for `germ`. */
+  /** Members whose note matches the search text, such as `DE` for `germ`. */
   readonly alsoFound: readonly string[];
   readonly having?: string | undefined;
   readonly orderBy: string;
@@ -52,7 +55,7 @@ export interface Listing {
 export function listingSql(cube: Cube, selection: Selection, listing: Listing): string {
   const { label, sql, columns, having, orderBy, limit } = listing;
   const head = `SELECT ${[`${sql} AS ${label}`, ...columns].join(", ")}`;
-  // A page lists no member without a name.
+  // The page does not list members with an empty name.
   const find = selection.find === "" ? `${sql} <> ''` : foundSql(listing, selection.find);
   const rest = `GROUP BY 1${having === undefined ? "" : ` HAVING ${having}`} ORDER BY ${orderBy} LIMIT ${limit}`;
   return `${head}${where(cube, selection, [listing.where, find])} ${rest}`;
@@ -63,7 +66,7 @@ function foundSql({ sql, alsoFound }: Listing, find: string): string {
   return alsoFound.length === 0 ? inName : `(${inName} OR ${sql} IN (${alsoFound.map(quoted).join(", ")}))`;
 }
 
-/** The lines of one member. */
+/** Returns a query for the lines of one member. */
 export const linesSql = (
   cube: Cube,
   selection: Selection,
@@ -74,15 +77,15 @@ export const linesSql = (
 export const unparsedSql = ({ from }: Cube): string =>
   `SELECT _raw FROM unparsed(${from === undefined ? "" : quoted(from)}) LIMIT 20`;
 
-/** Requests by weekday and hour. */
+/** Returns a query for requests by weekday and hour. */
 export const hoursSql = (cube: Cube, selection: Selection): string =>
   `SELECT date_part('dow', ${clock(cube)}) AS weekday, date_part('hour', ${clock(cube)}) AS hour, count(*) AS requests${where(cube, selection, [])} GROUP BY ALL`;
 
-/** What to type into a shell. Between double quotes, `!` would recall a command of its history. */
+/** Returns a shell command. `!` is quoted separately, because it triggers history expansion inside double quotes. */
 export const commandOf = ({ arguments: files, range = "" }: Pick<Cube, "arguments" | "range">, sql: string): string =>
   `logmr query "${sql.replace(/[\\"$`]/g, "\\$&").replaceAll("!", `"'!'"`)}" ${files}${range}`;
 
-/** A visitor has one day. */
+/** A visitor is counted once per day. */
 export const visitorsSql = (cube: Cube): string => {
   const agent = cube.fields.includes("user_agent") ? ", user_agent, ' '" : "";
   return `count(DISTINCT concat(remote_addr, ' '${agent}, CAST(date_trunc('day', ${clock(cube)}) AS text))) AS visitors`;

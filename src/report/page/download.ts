@@ -1,4 +1,4 @@
-/** What a panel lists, as a file. */
+/** Exports a panel's rows as a file. */
 
 import { WEEKDAYS } from "../verdict/times.js";
 import { hoursOfWeek } from "./heat-map.js";
@@ -25,7 +25,7 @@ function rowsOf({ sums, view, cube, periods }: ReportPage, id: string): readonly
   }));
 }
 
-/** A spreadsheet runs text that begins like this. */
+/** Spreadsheets evaluate cells that start with these characters. */
 const FORMULA = /^[=+\-@\t\r\n]/;
 
 function csvOf(rows: readonly Cells[]): string {
@@ -38,7 +38,7 @@ function csvOf(rows: readonly Cells[]): string {
     .join("");
 }
 
-/** Saves the rows; returns the file's name and how many there are. */
+/** Downloads the rows, and returns the file name and row count. */
 export function download(page: ReportPage, id: string, form: string): { readonly name: string; readonly rows: number } {
   const rows = rowsOf(page, id);
   const text = form === "json" ? `${JSON.stringify(rows, null, 1)}\n` : csvOf(rows);

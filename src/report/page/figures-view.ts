@@ -1,4 +1,4 @@
-/** The figures above the timeline. Each is a button that shows itself there. */
+/** The headline metrics. Each is a button that shows that metric in the timeline. */
 
 import { formatBytes, formatCount, formatSeconds, formatShare } from "../figures.js";
 import { html, type Markup } from "../markup.js";
@@ -14,16 +14,16 @@ interface Figure {
   readonly title: string;
   readonly text: string;
   readonly note?: string;
-  /** Now and before, in the compared times. */
+  /** The current and previous values. */
   readonly compared?: readonly [number, number];
-  /** Whether more of it is bad news. */
+  /** Whether an increase is bad. */
   readonly isBad?: boolean;
   readonly tone?: string;
 }
 
 export function figuresView(sums: CubeSums, slots: readonly Sums[], periods: Periods | undefined, view: View): Markup {
   const isOfEnd = periods !== undefined && isWhole(sums.selection, sums.cube);
-  // The figures are of the whole log then, and their changes only of its end.
+  // The metrics cover the whole log, but their changes cover only its last period.
   const time = isOfEnd && ` in ${lengthText((periods.now[1] - periods.now[0]) * sums.cube.slotSeconds)}`;
   const items = figuresOf(sums, slots, periods).map(({ metric, title, text, note, compared, isBad, tone = "" }) => {
     const change = compared === undefined ? "" : changeText(...compared);
@@ -35,11 +35,11 @@ export function figuresView(sums: CubeSums, slots: readonly Sums[], periods: Per
   return html`${items}`;
 }
 
-/** More than chance would have it, and by a tenth. */
+/** Tests for an increase that is both statistically significant and above 10%. */
 const isMuchMore = (now: number, before: number): boolean =>
   now > before * 1.1 && now - before > 2 * Math.sqrt(now + before);
 
-/** Whether two numbers of visitors, estimated from a `share` of them, differ by more than the choice of these explains. */
+/** Tests whether two visitor estimates differ by more than the error of sampling a fraction `share`. */
 const isTelling = (now: number, before: number, share: number): boolean =>
   share === 1 || Math.abs(now - before) > 2 * Math.sqrt(((now + before) * (1 - share)) / share);
 
@@ -105,7 +105,7 @@ function responseTime(sums: CubeSums, periods: Periods | undefined): readonly Fi
       title: "Response time, p95",
       text: formatSeconds(quantile(times, 0.95)),
       note: `avg ${formatSeconds(averageTime(times))}`,
-      // In milliseconds, so that a change is told of as of other figures.
+      // Use milliseconds, so that the minimum count in `changeText` does not hide the change.
       ...(periods === undefined ? {} : { compared: [1000 * p95(periods.now), 1000 * p95(periods.before)] }),
     },
   ];

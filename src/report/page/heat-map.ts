@@ -1,4 +1,4 @@
-/** Requests by weekday and hour of the day, on average over the weeks of the selection. */
+/** Requests by weekday and hour, averaged over the weeks of the selection. */
 
 import { type Cube, DAY } from "../cube/cube.js";
 import { html, type Markup } from "../markup.js";
@@ -18,13 +18,13 @@ const LEVELS = 5;
 export interface HourOfWeek {
   readonly weekday: number;
   readonly hour: number;
-  /** A hour, on average; undefined where the selection has no such hour. */
+  /** Average per hour. Undefined if the selection does not include this hour. */
   readonly requests: number | undefined;
-  /** In all such hours together. */
+  /** Total over all occurrences of this hour. */
   readonly total: number;
 }
 
-/** Whether the log has more than a day, and its cells tell weekdays and hours: a slot of a week does not. */
+/** Tests whether the log spans more than a day and its slots are fine enough to resolve weekdays and hours. */
 export const hasHeatMap = ({ firstTime, lastTime, slotSeconds, tables }: Cube): boolean =>
   lastTime - firstTime > DAY && slotSeconds <= (tables.hour === undefined ? HOUR : DAY);
 

@@ -1,4 +1,7 @@
-/** The page of a log of messages: its panels follow a time, levels and a text. Without a selection they are as they were written. */
+/**
+ * The interactive page of a message log, filtered by time, level and text. Without a selection, it shows the
+ * prerendered panels.
+ */
 
 import { isWholeTime, LEVELS, type LogCells, type LogSelection, selectedReport } from "../logs/log-cells.js";
 import { html, type Markup } from "../markup.js";
@@ -6,13 +9,13 @@ import { panelSection, summaryList } from "../plain-panels.js";
 import { decoded } from "./decode.js";
 
 const TYPING_MS = 120;
-/** By their numbers, as `LEVELS`. */
+/** Indexed like `LEVELS`. */
 const LEVEL_NAMES = ["Others", "Warnings", "Errors"] as const;
 
 class LogPage {
   readonly #cells: LogCells;
   readonly #main: HTMLElement;
-  /** What the page said at first. */
+  /** The prerendered HTML. */
   readonly #written: readonly [summary: string, panels: string];
   #selection: { -readonly [Key in keyof LogSelection]: LogSelection[Key] };
 
@@ -68,7 +71,7 @@ class LogPage {
     this.#change({ levels });
   }
 
-  /** The first part of the time, or the last: the other one moves along if it has to. */
+  /** Sets the start or end of the time range, moving the other end if necessary. */
   #choose(target: EventTarget | null): void {
     if (!(target instanceof HTMLSelectElement)) return;
     const { from, to } = this.#selection;
@@ -92,7 +95,7 @@ class LogPage {
     if (event.key === "e") this.#change({ levels: new Set(this.#selection.levels.size > 0 ? [] : [2]) });
   }
 
-  /** A drag over the bars takes their time. */
+  /** Dragging over the bars selects their time range. */
   #listenToChart(): void {
     const barAt = ({ target, clientX }: PointerEvent): number | undefined => {
       const chart = target instanceof Element ? target.closest("#levels svg") : null;

@@ -1,4 +1,4 @@
-/** Begins in the browser: reads the cube that the page holds, and shows it. */
+/** Browser entry point: decodes the embedded cube and renders it. */
 
 import type { Cube } from "../cube/cube.js";
 import { listenToClicks } from "./clicks.js";

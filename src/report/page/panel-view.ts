@@ -1,4 +1,4 @@
-/** A panel as HTML: its table, the command behind it, and the details of a row. */
+/** Renders a panel: its table, its command and the details of a row. */
 
 import type { TableName } from "../cube/cube.js";
 import { formatCount } from "../figures.js";
@@ -12,7 +12,7 @@ import type { Sorting, View } from "./view.js";
 
 interface Listed {
   readonly panel: Panel;
-  /** The place of the tab, and its table. */
+  /** Index of the active tab. */
   readonly tab: number;
   readonly table: TableName;
   readonly rows: readonly Row[];
@@ -20,12 +20,12 @@ interface Listed {
   readonly columns: readonly Column[];
 }
 
-/** `find` is in lower case. */
+/** `find` must be lowercase. */
 const has = (text: string, find: string): boolean => text.toLowerCase().includes(find);
 
 const byName = (one: Row, other: Row): number => ((one.name ?? "") < (other.name ?? "") ? -1 : 1);
 
-/** The rows that a panel has now, in its order. */
+/** Returns a panel's current rows, sorted. */
 export function listedIn(panel: Panel, sums: CubeSums, view: View, periods: Periods | undefined): Listed {
   const tab = view.tabs.get(panel.id) ?? Math.max(0, firstTabOf(panel, sums));
   const { table } = panel.tabs[tab] ?? panel.tabs[0];
@@ -98,7 +98,7 @@ export function moreView(id: string, all: number, shown: number, first: number):
   return shown > first ? html`<footer><button data-fewer="${id}">Show fewer</button></footer>` : undefined;
 }
 
-/** How many rows the next click adds. */
+/** Returns the number of rows that "Show more" adds. */
 export const moreRows = (shown: number): number => (shown < 50 ? 20 : 100);
 
 const SORT_SQL: Readonly<Partial<Record<Sorting["by"], string>>> = {
@@ -133,11 +133,11 @@ function sqlOf({ panel, table, sorting, columns }: Listed, sums: CubeSums, limit
 
 const HEADING_STYLES: Readonly<Partial<Record<Sorting["by"], string>>> = { change: "chg", bytes: "size" };
 
-/** Columns have room for `999,999`. */
+/** The default column width fits `999,999`. */
 const USUAL_DIGITS = 7;
 const DIGIT_PIXELS = 8;
 
-/** An attribute for a column whose figures have more characters than is `usual`. */
+/** Returns a width attribute if any value is longer than `usual` characters. */
 export function widthFor(texts: readonly string[], usual: number): Markup | undefined {
   const longest = Math.max(0, ...texts.map(({ length }) => length));
   return longest > usual ? html` style="width:${(longest + 2) * DIGIT_PIXELS}px"` : undefined;
@@ -194,7 +194,7 @@ function toneOf(panel: string, table: TableName, { name = "", figures }: Row): s
   return name.startsWith("5") ? "bad" : name.startsWith("4") ? "warn" : "";
 }
 
-/** Longer names lose their middle: the end of a path says most. */
+/** Longer names are elided in the middle, because the end of a path is the most informative part. */
 const LONGEST_NAME = 44;
 const KEPT_END = 14;
 

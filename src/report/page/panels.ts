@@ -1,4 +1,4 @@
-/** The panels of the page: which table each lists, with which figures, and the query that gives the same. */
+/** The page's panels: the table and columns of each, and the equivalent SQL. */
 
 import { countryName, NO_COUNTRY } from "../country-names.js";
 import type { TableName } from "../cube/cube.js";
@@ -9,13 +9,13 @@ import { visitorsSql } from "./commands.js";
 import { hasFilters, isWhole } from "./selection.js";
 import { averageTime, type CubeSums, longestTime, quantile, type Sums } from "./sums.js";
 
-/** One row, with whatever figures its panel may show. */
+/** One row, with every metric that a panel can show. */
 export interface Row {
   readonly place: number;
-  /** Undefined for all others together, of which there are `others`. */
+  /** Undefined for the row that combines the remaining `others` members. */
   readonly name: string | undefined;
   readonly others: number;
-  /** Whether its visitors were counted for the report, and do not come from those that the cube follows. */
+  /** Whether the visitor count comes from the report rather than from the cube's sample. */
   readonly isCounted: boolean;
   readonly figures: Readonly<Record<FigureName, number>>;
 }
@@ -40,7 +40,7 @@ export interface Column {
   readonly title: string;
   readonly text: (value: number, row: Row, sums: CubeSums) => string;
   readonly tone?: "warn" | "bad";
-  /** The figure in SQL, with its name; none for what a single query does not tell. */
+  /** The column in SQL, with its alias. Absent if one query cannot compute it. */
   readonly sql?: (sums: CubeSums) => string;
 }
 
@@ -67,7 +67,7 @@ const CHANGE: Column = {
   text: (_, { figures }) => changeText(figures.now, figures.before),
 };
 
-/** An estimate has no more digits than it knows. */
+/** Rounds an estimate to two significant digits. */
 const rounded = (value: number): string => count(Number(value.toPrecision(2)));
 
 function estimateText(value: number, { cube }: CubeSums): string {
@@ -75,10 +75,10 @@ function estimateText(value: number, { cube }: CubeSums): string {
   return `\u2248\u2009${rounded(value)}`;
 }
 
-/** Fewer requests in both times say nothing of a change. */
+/** With fewer requests in both periods combined, no change is shown. */
 const MIN_COMPARED = 8;
 
-/** Such as `+12 %`, `\u00d73.5`, `new`. */
+/** For example, `+12 %`, `×3.5` or `new`. */
 export function changeText(now: number, before: number): string {
   if (now + before < MIN_COMPARED) return "";
   if (before === 0) return "new";
@@ -97,19 +97,19 @@ interface Tab {
 export interface Panel {
   readonly id: string;
   readonly title: string;
-  /** More than one where the panel can list different things. */
+  /** More than one if the panel can list different tables. */
   readonly tabs: readonly [Tab, ...Tab[]];
-  /** What the first column has, in one word that SQL takes for a name. */
+  /** Name of the first column, which must be a valid SQL identifier. */
   readonly label: string;
   readonly rows: number;
   readonly columns: readonly Column[];
   readonly sortBy: FigureName;
-  /** Leaves out rows. */
+  /** Filters the rows. */
   readonly keeps?: (row: Row) => boolean;
   readonly having?: string;
   readonly remark?: string;
   readonly empty: string;
-  /** Out of 12. */
+  /** In grid columns, out of 12. */
   readonly width: number;
 }
 
@@ -218,18 +218,18 @@ export const PANELS: readonly Panel[] = [
   }),
 ];
 
-/** The first tab that the log has something for; -1 for none. A table without names has no field in this log. */
+/** Returns the index of the first tab with data, or -1. A table has no names if the log lacks its field. */
 export const firstTabOf = ({ tabs }: Panel, sums: CubeSums): number =>
   tabs.findIndex(({ table }) => sums.cells(table).names.some((name) => name !== NO_COUNTRY));
 
-/** Panels that the log has something for. */
+/** Returns the panels that have data. */
 export const panelsOf = (sums: CubeSums): readonly Panel[] =>
   PANELS.filter((panel) => {
     if (panel.id === "slowest") return sums.cells("route").buckets !== undefined;
     return panel.id === "sites" ? sums.has("site") : firstTabOf(panel, sums) >= 0;
   });
 
-/** All members of the table that the selection has, in no order. */
+/** Returns the table's members within the selection, unsorted. */
 export function rowsOf(sums: CubeSums, table: TableName, periods: Periods | undefined): readonly Row[] {
   const { selection } = sums;
   const range = [selection.from, selection.to] as const;
@@ -273,6 +273,6 @@ function figuresOf(
   };
 }
 
-/** What stands behind a member's name. */
+/** Returns the note shown after a member's name. */
 export const noteOf = (table: TableName, name: string): string =>
   table === "status" ? statusName(name) : table === "country" ? countryName(name) : "";

@@ -1,4 +1,4 @@
-/** The page: draws everything anew from the cube, the selection and the view whenever one of them changes. */
+/** The interactive page. It rerenders from the cube whenever the selection or the view changes. */
 
 import { type Cube, DAY } from "../cube/cube.js";
 import { formatBytes, formatCount, formatShare } from "../figures.js";
@@ -20,7 +20,7 @@ import { verdictView } from "./verdict-view.js";
 import { newView, type View } from "./view.js";
 
 const UNPARSED_ROWS = 5;
-/** The width of the timeline on A4 paper. Styles scale the drawing to other sheets. */
+/** Width of the timeline on A4 paper. CSS scales it to other paper sizes. */
 const PAPER_PIXELS = 670;
 
 export class ReportPage {
@@ -62,7 +62,7 @@ export class ReportPage {
     return found;
   }
 
-  /** Draws all, and leaves the reader where they were. */
+  /** Renders the page, preserving the scroll position and focus. */
   draw(): void {
     const { sums, view, cube, selection } = this;
     const focused = focusedIn(this.root);
@@ -112,7 +112,7 @@ export class ReportPage {
     this.part("[data-act=clear]").hidden = !isFiltered(selection, cube);
   }
 
-  /** That of the whole log was found when the report was made: the cube may lack what is rare. */
+  /** The unfiltered verdict is precomputed, because the cube may lack rare members. */
   #verdict(periods: Periods | undefined): Pick<Verdict, "findings" | "changes"> {
     const { sums, selection, cube, view } = this;
     if (!view.isNear && isWhole(selection, cube) && !hasFilters(selection)) return cube.verdict;
@@ -130,7 +130,7 @@ export class ReportPage {
   }
 }
 
-/** A selector for the element that has the focus; undefined where none has it that may be drawn anew. */
+/** Returns a selector that finds the focused element after rerendering, if there is one. */
 function focusedIn(root: HTMLElement): string | undefined {
   const { activeElement: element } = document;
   if (element === null || !root.contains(element)) return undefined;
@@ -160,7 +160,7 @@ ${sections.length > 0 ? html`<label><span class="sr">Path</span><select class="f
 <div class="panels"></div>${footView(cube)}<div class="tip" hidden></div><div class="toast" role="status"></div>`;
 }
 
-/** What the log lacks, and which setting adds it. */
+/** Fields that a log may lack, with a description for the footer. */
 const MISSING: readonly (readonly [field: string, text: string])[] = [
   ["request_time", "response times (nginx: $request_time, Apache: %D)"],
   ["bytes", "sizes"],
@@ -190,7 +190,7 @@ const selectedText = ({ cube, selection }: ReportPage): string =>
 const slotsText = (cube: Cube, from: number, to: number): string =>
   rangeText(cube.start + from * cube.slotSeconds, cube.start + to * cube.slotSeconds, cube.slotSeconds >= DAY);
 
-/** The whole log, its last days or hours, each of its days, and what is selected. */
+/** Returns the time presets: the whole log, recent periods, each day and the current selection. */
 function timeOptions({ cube, selection }: ReportPage): readonly (readonly [value: string, text: string])[] {
   const { slotCount, slotSeconds, start } = cube;
   const options: [string, string][] = [["", "Whole log"]];
@@ -234,7 +234,7 @@ ${key("f-4", "refused, not found")}${key("f-5", "server errors")}
 ${isWhole(selection, cube) && html`<span class="grow"></span><span class="hint muted">Drag to select a time</span>`}`;
 }
 
-/** Panels side by side, as wide as they are meant to be. */
+/** Lays out the panels in grid rows. */
 function panelRows(page: ReportPage): readonly Markup[] {
   const { sums, view, cube, periods } = page;
   const panels = panelsOf(sums).map((panel) => ({
@@ -251,7 +251,7 @@ function panelRows(page: ReportPage): readonly Markup[] {
   return all.map(({ content }, place) => html`<div style="--w:${widths[place] ?? 12}">${content}</div>`);
 }
 
-/** The last one of each row of 12 takes what is left there. */
+/** Widens the last panel of each row to fill all 12 columns. */
 function filledRows(widths: readonly number[]): readonly number[] {
   let taken = 0;
   return widths.map((width, place) => {

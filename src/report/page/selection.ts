@@ -1,17 +1,17 @@
-/** What the reader has chosen to see. All of the page follows it, and its address holds it. */
+/** The reader's filters. They apply to the whole page and are stored in its URL. */
 
 import type { Cube } from "../cube/cube.js";
 
 export interface Selection {
-  /** Slots, half-open. */
+  /** A half-open range of slots. */
   from: number;
   to: number;
-  /** First digits of the status; none for all. */
+  /** First digits of the selected statuses. Empty means all. */
   readonly classes: Set<number>;
   who: "" | "people" | "bots";
-  /** A directory, or empty. */
+  /** A directory, or empty for all. */
   section: string;
-  /** What names in the tables must hold, in lower case. */
+  /** Lowercase text that row names must contain. */
   find: string;
 }
 
@@ -20,7 +20,7 @@ export const isWhole = ({ from, to }: Selection, { slotCount }: Cube): boolean =
 export const isFiltered = (selection: Selection, cube: Cube): boolean =>
   !isWhole(selection, cube) || hasFilters(selection) || selection.find !== "";
 
-/** Whether some requests of the time are left out. */
+/** Tests whether any filter other than time and text is active. */
 export const hasFilters = ({ classes, who, section }: Selection): boolean =>
   classes.size > 0 || who !== "" || section !== "";
 

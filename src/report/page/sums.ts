@@ -1,20 +1,20 @@
-/** Adds up the cells of the cube for a selection. */
+/** Sums the cube's cells for a selection. */
 
 import { BUCKET_COUNT, bucketSeconds, type Cube, type CubeTable, NO_BUCKET, type TableName } from "../cube/cube.js";
 import type { SlotRange } from "../verdict/periods.js";
 import { hasFilters, isWhole, type Selection } from "./selection.js";
 
-/** Cells of a table that has been read: `members` are places now. */
+/** A decoded table, in which `members` are absolute indexes. */
 export type Cells = Omit<CubeTable, "members"> & { readonly members: readonly number[] };
 
-/** Figures of one member, or of one slot. */
+/** Totals of one member or one slot. */
 export interface Sums {
   hits: number;
   bots: number;
   bytes: number;
   clientErrors: number;
   serverErrors: number;
-  /** Hits by response time; empty where the log has none. */
+  /** Histogram of response times. Empty if the log has none. */
   readonly times: number[];
 }
 
@@ -54,7 +54,7 @@ export class CubeSums {
     return cells;
   }
 
-  /** Calls for each cell that the filters let through, whatever its time. */
+  /** Visits each cell that passes the filters, regardless of its time. */
   forEachCell(name: TableName, visit: (cell: number, cells: Cells) => void): void {
     const cells = this.cells(name);
     const [kinds, sections] = [this.#kinds(), this.#sections()];
@@ -63,7 +63,7 @@ export class CubeSums {
     }
   }
 
-  /** Of each member of a table in a time, the others behind the last. */
+  /** Returns the totals per member in a time range. The last entry covers all other members. */
   byMember(name: TableName, [from, to]: SlotRange): readonly Sums[] {
     const sums = Array.from({ length: this.cells(name).names.length + 1 }, noSums);
     this.forEachCell(name, (cell, cells) => {
@@ -74,7 +74,7 @@ export class CubeSums {
     return sums;
   }
 
-  /** Of each slot, over all members. */
+  /** Returns the totals per slot, for one member or all. */
   bySlot(name: TableName, member?: number): readonly Sums[] {
     const sums = Array.from({ length: this.cube.slotCount }, noSums);
     this.forEachCell(name, (cell, cells) => {
@@ -84,12 +84,12 @@ export class CubeSums {
     return sums;
   }
 
-  /** Whether numbers of visitors are estimates, but for those of the whole log. */
+  /** Whether visitor counts other than the whole log's are estimates. */
   get areVisitorsEstimated(): boolean {
     return this.cube.areVisitorsEstimated || this.cube.who.share < 1;
   }
 
-  /** People and bots in a time. Those of the whole log were counted when the report was made. */
+  /** Counts people and bots in a time range. Whole-log counts are precomputed. */
   visitors(range: SlotRange): Visitors {
     const { cube, selection, areVisitorsEstimated: isEstimate } = this;
     if (range[0] === 0 && range[1] === cube.slotCount && isWhole(selection, cube) && !hasFilters(selection)) {
@@ -103,7 +103,7 @@ export class CubeSums {
     return { people: seen.people.size / cube.who.share, bots: seen.bots.size / cube.who.share, isEstimate };
   }
 
-  /** Of each slot. */
+  /** Counts people and bots per slot. */
   visitorsBySlot(): readonly { readonly people: number; readonly bots: number }[] {
     const { who, slotCount } = this.cube;
     const found = Array.from({ length: slotCount }, () => ({ people: new Set<number>(), bots: new Set<number>() }));
@@ -114,7 +114,7 @@ export class CubeSums {
     return found.map(({ people, bots }) => ({ people: people.size / who.share, bots: bots.size / who.share }));
   }
 
-  /** Of each member of a table, the others behind the last; undefined where the table does not count them. */
+  /** Counts visitors per member, with all other members last. Undefined if the table has no visitor data. */
   visitorsByMember(name: TableName, range: SlotRange): readonly number[] | undefined {
     const { who } = this.cube;
     const members = who.members[name];
@@ -134,7 +134,7 @@ export class CubeSums {
     }
   }
 
-  /** Which kinds of requests the filters let through; see `CubeTable.kinds`. */
+  /** Returns which request kinds pass the filters. See `CubeTable.kinds`. */
   #kinds(): readonly boolean[] {
     const { classes, who } = this.selection;
     return Array.from({ length: 12 }, (_, kind) => {
@@ -186,7 +186,7 @@ export function addSums(sums: readonly Sums[], [from, to]: SlotRange = [0, sums.
   return total;
 }
 
-/** The response time in seconds that a share of requests did not exceed, within a tenth; 0 without any. */
+/** Returns a response time quantile in seconds, accurate to 10%, or 0 without data. */
 export function quantile(times: readonly number[], share: number): number {
   let left = share * times.reduce((sum, hits) => sum + (hits ?? 0), 0);
   if (left === 0) return 0;

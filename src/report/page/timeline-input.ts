@@ -1,4 +1,4 @@
-/** Choosing a time: by dragging over the timeline, and by keys anywhere. */
+/** Selects a time range by dragging over the timeline or with the keyboard. */
 
 import { formatCount } from "../figures.js";
 import { html } from "../markup.js";
@@ -8,9 +8,9 @@ import type { ReportPage } from "./report-page.js";
 import { isWhole } from "./selection.js";
 import { geometryOf } from "./timeline-view.js";
 
-/** A shorter move is a click. */
+/** A move of fewer pixels is a click. */
 const MIN_DRAG = 4;
-/** How near to an end of the selection a drag takes that end, in pixels. */
+/** A drag that starts within this many pixels of the selection's edge moves that edge. */
 const GRIP_REACH = 7;
 
 export function listenToPointer(page: ReportPage): void {
@@ -39,7 +39,7 @@ export function listenToPointer(page: ReportPage): void {
   });
   const end = ({ type }: PointerEvent): void => {
     if (drag === undefined) return;
-    // A browser cancels a touch that scrolls the page. That is no click.
+    // Browsers cancel a touch that scrolls the page. That is not a click.
     if (!drag.isMoved && type === "pointerup") Object.assign(selection, { from: 0, to: cube.slotCount });
     drag = undefined;
     page.draw();
@@ -52,7 +52,7 @@ export function listenToPointer(page: ReportPage): void {
   });
 }
 
-/** The last slot at the other end of the selection, if a drag begins at one of its ends. */
+/** If a drag starts at one edge of the selection, returns the slot at the opposite edge. */
 function fixedEnd(page: ReportPage, x: number): number | undefined {
   const { cube, selection } = page;
   if (isWhole(selection, cube)) return undefined;
@@ -103,7 +103,7 @@ export function listenToKeys(page: ReportPage): void {
   });
 }
 
-/** Whether a key is meant for the browser. Many keyboards type brackets with Option, or with AltGr (Control and Alt). */
+/** Tests whether a key press is a browser shortcut. Many layouts type brackets with Option or AltGr (Control+Alt). */
 const isShortcut = ({ key, altKey, ctrlKey, metaKey }: KeyboardEvent): boolean =>
   metaKey || (altKey ? key !== "[" && key !== "]" : ctrlKey);
 
@@ -122,7 +122,7 @@ const KEYS: Readonly<Record<string, (page: ReportPage) => void>> = {
   "]": (page) => shiftPeriod(page, 1),
 };
 
-/** Selects the compared time first, then the one before or after. */
+/** Selects the comparison period first, and then moves by one period at a time. */
 function shiftPeriod(page: ReportPage, direction: number): void {
   const { cube, selection, periods } = page;
   if (isWhole(selection, cube)) {
@@ -136,7 +136,7 @@ function shiftPeriod(page: ReportPage, direction: number): void {
   page.draw();
 }
 
-/** By a slot; `isResized` moves the end alone. */
+/** Moves the selection by one slot. With `isResized`, moves only its end. */
 function moveSelection(page: ReportPage, direction: number, isResized: boolean): void {
   const { cube, selection } = page;
   const length = selection.to - selection.from;

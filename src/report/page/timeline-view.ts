@@ -1,4 +1,4 @@
-/** The timeline: bars of what the reader chose, errors in a lane of their own below, and the selected time. */
+/** The timeline: bars for the chosen metric, a separate lane for errors, and the selection. */
 
 import { DAY } from "../cube/cube.js";
 import { formatBytes, formatCount, formatSeconds } from "../figures.js";
@@ -9,7 +9,7 @@ import { isWhole } from "./selection.js";
 import { type CubeSums, quantile, type Sums } from "./sums.js";
 import type { Metric, View } from "./view.js";
 
-/** Where slots lie in the drawing, in pixels. */
+/** Horizontal layout of the slots, in pixels. */
 export interface Geometry {
   readonly left: number;
   readonly slotWidth: number;
@@ -31,7 +31,7 @@ export const geometryOf = (width: number, slotCount: number): Geometry => {
   return { left, slotWidth: (width - left) / slotCount };
 };
 
-/** What the timeline stacks, from below. */
+/** Returns the stacked layers, bottom first. */
 function layersOf(sums: CubeSums, slots: readonly Sums[], metric: Metric): readonly Layer[] {
   const of = (style: string, value: (sum: Sums) => number): Layer => ({ values: slots.map(value), style });
   switch (metric) {
@@ -61,7 +61,7 @@ const metricText = (metric: Metric, value: number): string => {
   return metric === "p95" ? formatSeconds(value) : shortCount(value);
 };
 
-/** Such as `950`, `1.2k`, `15M`. */
+/** For example, `950`, `1.2k` or `15M`. */
 export function shortCount(value: number): string {
   for (const [unit, size] of [
     ["G", 1e9],
@@ -105,7 +105,7 @@ ${errorLane(sums, slots, geometry, { top: height, bottom, width })}${timeAxis(su
 ${selectionView(sums, geometry, { bottom, width })}<rect class="hov" y="0" height="${bottom}" width="${Math.max(1, geometry.slotWidth)}" visibility="hidden"/></svg>`;
 }
 
-/** Round values up to the highest: three or four. */
+/** Returns three or four round axis ticks that cover `highest`. */
 function marksUpTo(highest: number, metric: Metric): readonly number[] {
   if (highest <= 0) return [1];
   const unit = metric === "bytes" ? 1024 ** Math.floor(Math.log(highest) / Math.log(1024)) : 1;
@@ -138,7 +138,7 @@ function barsPath(
     .join("");
 }
 
-/** The time before, moved over the one that it is compared with. */
+/** Draws the previous period as a line over the current one. */
 function beforeLine(
   totals: readonly number[],
   { now: [from, to], before }: Periods,
@@ -174,7 +174,7 @@ function errorLane(sums: CubeSums, slots: readonly Sums[], geometry: Geometry, {
 <text x="${geometry.left}" y="${top + 17}" class="ax halo">${text}</text>`;
 }
 
-/** Such as `an hour`. */
+/** For example, `per hour`. */
 export function slotText(seconds: number): string {
   const texts: Readonly<Record<number, string>> = {
     60: "a minute",
@@ -205,7 +205,7 @@ function timeAxis({ cube }: CubeSums, { left, slotWidth }: Geometry, { top, bott
   return html`${marks}`;
 }
 
-/** Round times, as many as there is room for. */
+/** Returns as many round times as fit on the axis. */
 function timeMarks(start: number, end: number, isNarrow: boolean): readonly number[] {
   const span = end - start;
   if (span >= 70 * DAY) return monthsBetween(start, end, Math.ceil(span / DAY / (isNarrow ? 130 : 430)));

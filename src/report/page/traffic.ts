@@ -1,4 +1,4 @@
-/** What findings and changes are made of, from the cells of the cube. */
+/** Derives the input of findings and changes from the cube. */
 
 import { CHANGING, errorSlots, type FailingRoute, type Move, type Totals, type Traffic } from "../verdict/findings.js";
 import type { Periods, SlotRange } from "../verdict/periods.js";
@@ -41,7 +41,7 @@ function failingRoutes(sums: CubeSums, range: SlotRange): readonly FailingRoute[
   });
 }
 
-/** How often each member of the changing tables was there in the compared times. */
+/** Returns each member's request count in both compared periods. */
 export const movesOf = (sums: CubeSums, { now, before }: Periods): readonly Move[] =>
   CHANGING.flatMap(({ table, panel, what }) => {
     const { names } = sums.cells(table);

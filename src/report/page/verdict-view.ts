@@ -1,4 +1,4 @@
-/** The head of the page: whether everything is all right, and what changed. */
+/** The top of the page: the verdict and what changed. */
 
 import type { TableName } from "../cube/cube.js";
 import { formatCount, formatShare } from "../figures.js";

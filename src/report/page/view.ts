@@ -1,4 +1,4 @@
-/** How the reader has arranged the page, apart from what is selected. */
+/** Display state of the page, as opposed to its filters. */
 
 import type { FigureName } from "./panels.js";
 
@@ -9,18 +9,18 @@ export interface Sorting {
   readonly isDescending: boolean;
 }
 
-/** By the ids of panels, where it is not as at first. */
+/** Maps are keyed by panel ID and hold only nondefault values. */
 export interface View {
-  /** What the timeline shows. */
+  /** The metric shown in the timeline. */
   metric: Metric;
-  /** Whether times are compared with those just before, not a week before. */
+  /** Compare with the preceding period instead of the previous week. */
   isNear: boolean;
   readonly shown: Map<string, number>;
   readonly sorting: Map<string, Sorting>;
   readonly tabs: Map<string, number>;
-  /** Panels whose command is open. */
+  /** Panels whose command is expanded. */
   readonly commands: Set<string>;
-  /** The member whose details are open. */
+  /** The expanded member of each panel. */
   readonly open: Map<string, number>;
 }
 

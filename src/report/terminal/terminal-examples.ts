@@ -1,4 +1,4 @@
-/** Lines of a log on a terminal, each between the lines around it. */
+/** Renders example log lines with their context. */
 
 import { fitWidth, safeText } from "../../base/safe-text.js";
 import type { Panel, PanelRow } from "../report-model.js";
@@ -6,10 +6,10 @@ import { type Paint, rule } from "./terminal-style.js";
 import { wrapped } from "./terminal-verdict.js";
 
 const MAX_EXAMPLES = 3;
-/** Of a stack trace, or of a statement over several lines. */
+/** Maximum lines shown of a multiline record, such as a stack trace. */
 const MAX_LINES = 6;
 
-/** The first kinds of messages that have one, errors before others. */
+/** Returns the first templates that have an example, with errors first. */
 export function examplesOf(panels: readonly Panel[]): readonly PanelRow[] {
   const rows = panels.flatMap((panel) => panel.rows).filter(({ example }) => example !== undefined);
   const lines = new Map(rows.map((row) => [row.example?.line, row]));

@@ -1,4 +1,4 @@
-/** A panel of one's own on a terminal: its columns as they are, numbers to the right, and a bar. */
+/** Renders a user-defined panel, with right-aligned numbers and an optional bar. */
 
 import { displayWidth, safeText } from "../../base/safe-text.js";
 import { isNumeric } from "../../engine/finish/cell-text.js";
@@ -16,7 +16,7 @@ export function ownPanelLines(panel: OwnPanel, width: number, paint: Paint): rea
     Math.max(displayWidth(safeText(name)), ...rows.map(({ cells }) => displayWidth(cells[place] ?? ""))),
   );
   const room = width - (rows.some(({ share }) => share !== undefined) ? BAR_WIDTH + 2 : 0) - 2 * (columns.length - 1);
-  // Texts give way: the longest first.
+  // Shrink text columns to fit, widest first.
   for (let excess = sum(widths) - room; excess > 0; ) {
     const longest = widths.reduce((found, cells, place) => {
       return !isNumeric(columns[place]?.type ?? "i64") && cells > (widths[found] ?? 0) ? place : found;

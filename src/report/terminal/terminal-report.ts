@@ -1,4 +1,4 @@
-/** The report as text for a terminal: aligned columns, bars, and colours where the terminal has them. */
+/** Renders the report for a terminal, with aligned columns, bars and optional colors. */
 
 import { displayWidth, safeText } from "../../base/safe-text.js";
 import type { Panel, PanelRow } from "../report-model.js";
@@ -21,7 +21,7 @@ import { type Paint, renderBlocks, rule, type TerminalOptions } from "./terminal
 import { bar, leftAligned, rightAligned, sparkline } from "./terminal-text.js";
 import { SIGNS, verdictLines, wrapped } from "./terminal-verdict.js";
 
-/** The whole report, lines ended by newlines. */
+/** Returns the whole report, with a trailing newline. */
 export const renderTerminal = (report: Report, options: TerminalOptions): string =>
   renderBlocks(options, (paint) => ({
     head: (width) => headLines(report, width, paint),
@@ -49,7 +49,7 @@ function headLines(report: Report, width: number, paint: Paint): readonly string
 const FIGURE_WIDTH = 36;
 const NAME_WIDTH = 16;
 
-/** As many figures side by side as there is room for. */
+/** Lays out as many metrics per line as fit. */
 function figureLines(figures: readonly Figure[], width: number, paint: Paint): readonly string[] {
   const count = Math.floor(width / FIGURE_WIDTH);
   const cellWidth = Math.floor((width - 2 * (count - 1)) / count);
@@ -88,10 +88,10 @@ const RANKING_BAR_WIDTH = 10;
 const SHORTEST_BAR_WIDTH = 8;
 const NARROWEST_LABEL = 16;
 
-/** What a row's bar shows. */
+/** Returns the value that a row's bar represents. */
 const measureOf = (row: PanelRow): number => row.p95Seconds ?? row.hits;
 
-/** Labels of a timeline or table are short and stand before the bar; those of a ranking take what is left of the line. */
+/** Timeline and table labels are short and precede the bar. Ranking labels take the rest of the line. */
 function columnsOf(panel: Panel, summary: Report["summary"], width: number): Columns {
   const widest = (texts: readonly string[]): number => Math.max(...texts.map(displayWidth));
   const all = figureColumns(panel, summary).map((column) => {
@@ -110,7 +110,7 @@ function columnsOf(panel: Panel, summary: Report["summary"], width: number): Col
   return { figures, label, bar: hourly ? HOURS_PER_DAY : rest - label - 2, barTitle, highest };
 }
 
-/** Where there is little room, the last figures are left out first; the first one stays. */
+/** Drops trailing columns that do not fit. The first column always stays. */
 function fittingFigures(figures: Columns["figures"], width: number): Columns["figures"] {
   let left = width;
   return figures.filter((column, index) => {
@@ -135,7 +135,7 @@ function rowLine(panel: Panel, row: PanelRow, columns: Columns, paint: Paint): s
 const MAX_MESSAGE_LINES = 3;
 const LEVEL_SIGNS = { error: SIGNS.bad, warning: SIGNS.warn, other: [" ", "dim"] } as const;
 
-/** Messages say most in their words: these take all the room, over several lines. */
+/** Renders a message template across the full width, wrapped over several lines. */
 function messageLines(row: PanelRow, { figures }: Columns, width: number, paint: Paint): readonly string[] {
   const start = figures.map((figure) => rightAligned(figure.text(row), figure.width)).join("  ");
   const [sign, tone] = LEVEL_SIGNS[row.level ?? "other"];

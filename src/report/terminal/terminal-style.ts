@@ -1,19 +1,19 @@
-/** How the parts of a report look on a terminal: colours where it has them, and plain characters where it has no others. */
+/** Colors and layout for terminals, with an ASCII fallback. */
 
 import { displayWidth, fitWidth } from "../../base/safe-text.js";
 import type { Tone } from "../report-texts.js";
 
 export interface TerminalOptions {
-  /** Cells of a line; 60 to 240 are used. */
+  /** Width in columns, clamped to between 60 and 240. */
   readonly width: number;
   readonly colors: boolean;
-  /** Whether it shows characters of ASCII alone. */
+  /** Whether the terminal supports only ASCII. */
   readonly isAscii?: boolean;
 }
 
 const NARROWEST = 60;
 const WIDEST = 240;
-/** Blocks stand side by side where each has so many cells. */
+/** Blocks are placed side by side if each gets at least this many columns. */
 const NARROWEST_BLOCK = 72;
 const BETWEEN_BLOCKS = 4;
 
@@ -31,7 +31,7 @@ const STYLES: { readonly [style in Style]: string } = {
 
 export type Paint = (style: Style, text: string) => string;
 
-/** A title, a remark, and a line to the right edge. */
+/** Renders a title and subtitle, followed by a rule to the right edge. */
 export function rule(title: string, remark: string, width: number, paint: Paint): string {
   const fitting = fitWidth(remark, width - displayWidth(title) - 6);
   const space = width - displayWidth(title) - displayWidth(fitting) - 2 - (fitting === "" ? 0 : 1);
@@ -40,10 +40,10 @@ export function rule(title: string, remark: string, width: number, paint: Paint)
     .join(" ");
 }
 
-/** Lines for a width. */
+/** Renders lines for a given width. */
 export type Block = (width: number) => readonly string[];
 
-/** The head, then the blocks, as many side by side as there is room for. Lines are ended by newlines. */
+/** Renders the header and then the blocks, side by side where they fit. The result ends in a newline. */
 export function renderBlocks(
   { width, colors, isAscii = false }: TerminalOptions,
   draw: (paint: Paint) => { readonly head: Block; readonly blocks: readonly Block[] },
@@ -70,7 +70,7 @@ const COLOR = /\p{Cc}\[\d+m/gu;
 const padded = (line: string, width: number): string =>
   line + " ".repeat(Math.max(0, width - displayWidth(line.replace(COLOR, ""))));
 
-/** What stands for the characters with which reports are drawn. */
+/** ASCII replacements for the drawing characters. */
 const PLAIN: ReadonlyMap<string, string> = new Map([
   ...[..."─"].map((line) => [line, "-"] as const),
   ...[..."█▉▊▋▌"].map((bar) => [bar, "#"] as const),
@@ -87,6 +87,6 @@ const PLAIN: ReadonlyMap<string, string> = new Map([
   ["■", "!"],
 ]);
 
-/** Each character in as many cells as it had. */
+/** Converts text to ASCII, preserving display widths. */
 const asciiText = (text: string): string =>
   text.replace(/[^\p{Cc} -~]/gu, (found) => PLAIN.get(found) ?? "?".repeat(displayWidth(found)));

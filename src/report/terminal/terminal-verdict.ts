@@ -1,4 +1,4 @@
-/** The verdict on a terminal: in a word, what needs attention, and what changed. */
+/** Renders the verdict for a terminal: the headline, the findings and what changed. */
 
 import { displayWidth, fitWidth, safeText } from "../../base/safe-text.js";
 import { formatCount } from "../figures.js";
@@ -8,7 +8,7 @@ import { noChangesText, type Verdict } from "../verdict/verdict.js";
 import type { Paint } from "./terminal-style.js";
 import { leftAligned, rightAligned } from "./terminal-text.js";
 
-/** Colours never stand alone: each tone has a sign, too. */
+/** Every tone has a symbol, so that color is never the only cue. */
 export const SIGNS: Readonly<Record<Verdict["tone"], readonly [sign: string, tone: Tone]>> = {
   ok: ["●", "good"],
   unknown: ["?", "warning"],
@@ -49,7 +49,7 @@ function changeLines(changes: readonly Move[], width: number): readonly string[]
   });
 }
 
-/** Lines of whole words; longer words are cut, and so is what would take more lines. */
+/** Wraps text at word boundaries, truncating overlong words and anything beyond `maxLines`. */
 export function wrapped(text: string, width: number, mostLines = Number.POSITIVE_INFINITY): readonly string[] {
   const lines: string[] = [];
   for (const word of text.split(" ")) {

@@ -1,4 +1,4 @@
-/** The verdict on an access log, by queries of its own for the compared times. */
+/** Computes the verdict on an access log, with its own queries for the compared periods. */
 
 import type { QueryRunner } from "../access-report.js";
 import { type AnswerRow, rowsOf } from "../answer-rows.js";
@@ -22,15 +22,15 @@ import { sqlTime } from "./times.js";
 import { headlineOf, toneOf, type Verdict } from "./verdict.js";
 
 const MICROS_PER_SECOND = 1_000_000;
-/** A Monday, from which SQL's `time_bucket` counts. */
+/** The origin of SQL's `time_bucket`, a Monday. */
 const FIRST_BUCKET = Date.UTC(2000, 0, 3) / 1000;
-/** Members of a table whose numbers moved most; more are not told of. */
+/** Number of members with the largest changes that are fetched per table and direction. */
 const MAX_MOVES = 1000;
-/** Endpoints with fewer errors are no finding. */
+/** An endpoint with fewer errors is not a finding. */
 const MIN_ERRORS = 20;
 const MAX_ROUTES = 100;
 
-/** `summary`: that of the same report. Throws what the runner throws. */
+/** `summary` belongs to the same report. Rethrows errors of the runner. */
 export async function collectVerdict(run: QueryRunner, question: Question, summary: ReportSummary): Promise<Verdict> {
   const source = sourceOf(question, summary);
   const periods = source?.periods;
@@ -51,7 +51,7 @@ export async function collectVerdict(run: QueryRunner, question: Question, summa
   };
 }
 
-/** What {@link collectVerdict} asks of the logs. */
+/** Returns the queries that {@link collectVerdict} runs. */
 export function verdictQueries(question: Question, summary: ReportSummary): readonly string[] {
   const source = sourceOf(question, summary);
   return source === undefined ? [] : queriesOf(source).queries;
@@ -73,7 +73,7 @@ const NOTHING: Collected = {
   moves: [],
 };
 
-/** Undefined for a log without times. */
+/** Returns undefined for a log without timestamps. */
 export function gridOf(
   { firstTime, lastTime }: Pick<ReportSummary, "firstTime" | "lastTime">,
   { timeZone }: Pick<Question, "timeZone">,
@@ -88,7 +88,7 @@ export function gridOf(
   return { start, slotSeconds, slotCount: 1 + Math.floor((last - start) / slotSeconds), lastTime: last };
 }
 
-/** A condition in SQL for the time of some slots. */
+/** Returns a SQL condition for a range of slots. */
 export function isWithin(question: Pick<Question, "timeZone">, grid: SlotGrid, [from, to]: SlotRange): string {
   const [first, last] = [from, to].map((slot) => sqlTime(grid.start + slot * grid.slotSeconds));
   return `${clock(question)} >= '${first}' AND ${clock(question)} < '${last}'`;
@@ -101,7 +101,7 @@ interface Source {
   readonly periods: Periods | undefined;
 }
 
-/** Undefined for a log without times. */
+/** Returns undefined for a log without timestamps. */
 function sourceOf(question: Question, summary: ReportSummary): Source | undefined {
   const grid = gridOf(summary, question);
   return grid && { question, summary, grid, periods: periodsOf(grid) };
@@ -109,7 +109,7 @@ function sourceOf(question: Question, summary: ReportSummary): Source | undefine
 
 type Changing = (typeof CHANGING)[number];
 
-/** `changing`: the table that each of the queries behind the first three is of. */
+/** `changing` gives the table of each query after the first three. */
 function queriesOf(source: Source): { readonly queries: readonly string[]; readonly changing: readonly Changing[] } {
   const { question, grid, periods } = source;
   const now = isWithin(question, grid, periods?.now ?? [0, grid.slotCount]);
@@ -173,8 +173,8 @@ function failingQuery(question: Question, now: string): string {
 }
 
 /**
- * Rows `label, hits, moved`: requests of both times, and how many more those of the later one are. The members that grew most, and
- * those that shrank most.
+ * Returns queries for the members that grew and shrank most. Their rows are `label, hits, moved`: the requests in both
+ * periods, and the difference between the periods.
  */
 function movesQueries(
   { question, summary }: Source,
@@ -187,14 +187,14 @@ function movesQueries(
   const moved = `sum(CASE WHEN ${now} THEN 1 ELSE -1 END) AS moved`;
   const columns = [`${cell ?? sql(asked)} AS label`, "count(*) AS hits", moved];
   const conditions = [`((${now}) OR (${before}))`, ...(where === undefined ? [] : [where(asked, summary.ownSites)])];
-  // Cells have to be added up by their names first.
+  // Cells must be summed by name first, so they cannot be limited here.
   const tails = cell === undefined ? ["DESC", "ASC"].map((order) => `ORDER BY 3 ${order}, 1 LIMIT ${MAX_MOVES}`) : [""];
   return tails.map((tail) =>
     select(question, columns, { where: conditions.join(" AND "), tail: `GROUP BY 1 ${tail}` }),
   );
 }
 
-/** A member may be among those that grew and those that shrank. */
+/** Sums rows by name. A member may appear in both the growing and the shrinking list. */
 function addedUp(
   rows: readonly AnswerRow[],
   nameOf: (cell: string) => string,
@@ -214,7 +214,7 @@ function addedUp(
   return [...moves].map(([name, move]) => ({ name, ...move }));
 }
 
-/** `rows`: requests and errors by endpoint; `errors`: server errors by endpoint and slot. */
+/** `rows` are requests and errors by endpoint. `errors` are server errors by endpoint and slot. */
 function failingRoutes(
   rows: readonly AnswerRow[],
   errors: readonly AnswerRow[],

@@ -1,4 +1,4 @@
-/** What needs attention in the compared time, and what changed. */
+/** Finds what needs attention in the comparison period, and what changed. */
 
 import { formatCount, formatSeconds, formatShare } from "../figures.js";
 import type { SlotGrid, SlotRange } from "./periods.js";
@@ -8,18 +8,18 @@ export interface Finding {
   readonly tone: "bad" | "warn";
   readonly subject: string;
   readonly text: string;
-  /** The panel that says more. */
+  /** ID of the panel with the details. */
   readonly panel: string;
-  /** From when to when it was, in seconds since 1970 in the zone of the report. */
+  /** The affected time range, in seconds since 1970 in the report's time zone. */
   readonly time?: readonly [from: number, to: number];
 }
 
-/** Requests of a time. */
+/** Request totals of a period. */
 export interface Totals {
   readonly hits: number;
   readonly clientErrors: number;
   readonly serverErrors: number;
-  /** The response time that 95 % of the requests did not exceed; undefined where the log has none. */
+  /** The 95th percentile of the response time, if the log has one. */
   readonly p95Seconds?: number | undefined;
 }
 
@@ -28,40 +28,40 @@ export interface FailingRoute {
   readonly name: string;
   readonly hits: number;
   readonly serverErrors: number;
-  /** From the first slot with several errors to the last; absent if no slot has. */
+  /** The range of slots with several errors, if there are any. */
   readonly slots?: SlotRange;
 }
 
-/** What findings are made of. */
+/** The input for findings. */
 export interface Traffic {
   readonly grid: SlotGrid;
   readonly now: Totals;
-  /** Undefined where the log is too short to compare. */
+  /** Undefined if the log is too short to compare. */
   readonly before: Totals | undefined;
-  /** Endpoints with server errors now. */
+  /** Endpoints with server errors in the current period. */
   readonly routes: readonly FailingRoute[];
   readonly lines: number;
   readonly unparsed: number;
-  /** Requests of the whole log; absent where the reader has chosen a time. */
+  /** Requests in the whole log. Absent if the reader selected a time range. */
   readonly requests?: number;
 }
 
-/** Below these numbers of requests a share says little. */
+/** Below these counts, an error rate is not meaningful. */
 const MIN_SERVER_ERRORS = 10;
 const MIN_OTHER_ERRORS = 20;
 const MAX_SERVER_ERROR_SHARE = 0.01;
 const MAX_CLIENT_ERROR_SHARE = 0.05;
 const MAX_ROUTE_ERROR_SHARE = 0.1;
 const MAX_UNPARSED_SHARE = 0.01;
-/** A compared time with less than one in so many requests tells nothing of the log. */
+/** A period with less than one in this many requests is not representative of the log. */
 const MIN_SHARES = 100;
-/** Growth of a share, and of the response time, that is worth a look. */
+/** Growth factors of an error rate and of the response time that are worth reporting. */
 const MUCH_MORE = 1.5;
 const MUCH_SLOWER = 1.4;
 const NEVER_SLOW_SECONDS = 0.1;
-/** More failing endpoints than these become one finding. */
+/** More failing endpoints than this are combined into one finding. */
 const MAX_LISTED_ROUTES = 3;
-/** Errors of an endpoint in a slot that are no accident. */
+/** Minimum errors of an endpoint in one slot to count toward its time range. */
 const SEVERAL = 3;
 
 export const findingsOf = (traffic: Traffic): readonly Finding[] => [
@@ -104,7 +104,7 @@ function slowness({ now, before }: Traffic): readonly Finding[] {
   return [{ tone: "warn", subject: "The slowest 5 %", text, panel: "slowest" }];
 }
 
-/** A compared time with nearly nothing of the log: a line has a date far behind the others, or the others have stopped. */
+/** Reports a nearly empty comparison period: either one line has a much later date, or logging has stopped. */
 export function strayEnd(now: number, all: number | undefined = 0, panel: string): readonly Finding[] {
   if (now >= MIN_OTHER_ERRORS || now * MIN_SHARES >= all) return [];
   const lines = `${formatCount(now)} of ${formatCount(all)} lines`;
@@ -112,7 +112,7 @@ export function strayEnd(now: number, all: number | undefined = 0, panel: string
   return [{ tone: "warn", subject: "The end of the log", text, panel }];
 }
 
-/** Of lines that are in no format. */
+/** Reports a high fraction of unparsed lines. */
 export function unparsedLines({ lines, unparsed }: Pick<Traffic, "lines" | "unparsed">): readonly Finding[] {
   const part = lines === 0 ? 0 : unparsed / lines;
   if (part <= MAX_UNPARSED_SHARE) return [];
@@ -140,19 +140,19 @@ function failingRoutes({ routes, grid }: Traffic): readonly Finding[] {
 const timeOf = ({ start, slotSeconds }: SlotGrid, slots: SlotRange | undefined): Pick<Finding, "time"> =>
   slots === undefined ? {} : { time: [start + slots[0] * slotSeconds, start + slots[1] * slotSeconds] };
 
-/** From the least to the greatest number; undefined without any. */
+/** Returns the minimum and maximum, or undefined for an empty list. */
 const around = (numbers: readonly number[]): SlotRange | undefined =>
   numbers.length === 0
     ? undefined
     : [numbers.reduce((a, b) => Math.min(a, b)), numbers.reduce((a, b) => Math.max(a, b))];
 
-/** Given how many errors each slot has. */
+/** `errors` maps each slot to its error count. */
 export function errorSlots(errors: ReadonlyMap<number, number>): { readonly slots?: SlotRange } {
   const slots = around([...errors].flatMap(([slot, count]) => (count >= SEVERAL ? [slot, slot + 1] : [])));
   return slots === undefined ? {} : { slots };
 }
 
-/** Such as ` since 10:05`, ` between 10:05 and 10:20`; empty without slots. */
+/** For example, ` since 10:05` or ` between 10:05 and 10:20`. Empty without slots. */
 function whenText(grid: SlotGrid, slots: SlotRange | undefined): string {
   const { slotSeconds, slotCount } = grid;
   const { time } = timeOf(grid, slots);
@@ -164,11 +164,11 @@ function whenText(grid: SlotGrid, slots: SlotRange | undefined): string {
   return ` between ${text(from)} and ${text(slotSeconds > HOUR ? to - 1 : to)}`;
 }
 
-/** How often something was there in the compared times. */
+/** A member's counts in the two compared periods. */
 export interface Move {
-  /** The panel that lists it. */
+  /** ID of the panel that lists it. */
   readonly panel: string;
-  /** What it is, such as `page`. */
+  /** The kind of member, such as `page`. */
   readonly what: string;
   readonly name: string;
   readonly before: number;
@@ -180,7 +180,7 @@ const MIN_DISTANCE = 2.6;
 const MAX_CHANGES = 5;
 const MAX_OF_A_PANEL = 2;
 
-/** The largest moves beyond chance, given how much all moved. */
+/** Returns the largest statistically significant changes, relative to the overall trend. */
 export function changesOf<Found extends Move>(
   moves: readonly Found[],
   all: { readonly now: number; readonly before: number },
@@ -198,14 +198,16 @@ export function changesOf<Found extends Move>(
     .slice(0, MAX_CHANGES);
 }
 
-/** In standard deviations: how far it is from what it was, and from what it was to be as all moved; the smaller of both. */
+/**
+ * Returns the smaller of two z-scores: against the previous count, and against that count scaled by the overall growth.
+ */
 function distance({ now, before }: Move, growth: number): number {
   const [moved, beyond] = [before, before * growth].map((expected) => (now - expected) / Math.sqrt(now + expected + 1));
   if (moved === undefined || beyond === undefined || moved * beyond <= 0) return 0;
   return Math.min(Math.abs(moved), Math.abs(beyond));
 }
 
-/** The tables among whose members changes are looked for. */
+/** The tables that are searched for changes. */
 export const CHANGING = [
   { table: "page", panel: "pages", what: "page" },
   { table: "status", panel: "status", what: "status" },

@@ -1,32 +1,32 @@
-/** Which time is compared with which: the selection, or the last days or hours, with the same length before. */
+/** Chooses the periods to compare: the selection or the end of the log, and an earlier period of the same length. */
 
 import { type Cube, DAY } from "../cube/cube.js";
 import { HOUR, lengthText } from "./times.js";
 
-/** Slots, half-open. */
+/** A half-open range of slots. */
 export type SlotRange = readonly [from: number, to: number];
 
-/** Slots of equal width from a time on, up to the end of a log. */
+/** Slots of equal width that cover a log. */
 export type SlotGrid = Pick<Cube, "start" | "slotSeconds" | "slotCount" | "lastTime">;
 
 export interface Periods {
   readonly now: SlotRange;
   readonly before: SlotRange;
   readonly isWeekBefore: boolean;
-  /** Whether the log has both a week before and the time just before. */
+  /** Whether the log covers both the previous week's period and the directly preceding one. */
   readonly hasBoth: boolean;
-  /** Such as `the last 24 hours against a week before`. */
+  /** For example, `the last 24 hours against a week before`. */
   readonly text: string;
 }
 
 const WEEK = 7 * DAY;
 const LENGTHS = [28 * DAY, WEEK, DAY, 6 * HOUR, HOUR, HOUR / 2, HOUR / 4, HOUR / 12];
-/** A last slot that ends so much later than the log, as a part of the period, is left out. */
+/** The last slot is excluded if it extends past the log by more than this fraction of the period. */
 const MAX_MISSING = 0.05;
 
 /**
- * Undefined where the log is too short. `selected`: a part of the log that the reader has chosen. `isNear`: the reader wants the
- * time just before, not a week before.
+ * Returns undefined if the log is too short. `selected` is the reader's selection. `isNear` prefers the directly
+ * preceding period to the previous week.
  */
 export function periodsOf(grid: SlotGrid, selected?: SlotRange, isNear = false): Periods | undefined {
   const { slotSeconds, slotCount, start, lastTime } = grid;

@@ -1,4 +1,4 @@
-/** Times and lengths of time in the page's words. All times are local times of the cube's zone, in seconds since 1970. */
+/** Formats times and durations. All times are seconds since 1970 in the cube's time zone. */
 
 import { DAY } from "../cube/cube.js";
 
@@ -13,18 +13,18 @@ export const hourOfDay = (seconds: number): number => dateOf(seconds).getUTCHour
 export const weekdayOf = (seconds: number): number => dateOf(seconds).getUTCDay();
 export const yearOf = (seconds: number): number => dateOf(seconds).getUTCFullYear();
 
-/** Such as `17 May`. */
+/** For example, `17 May`. */
 const dateText = (seconds: number): string => `${dateOf(seconds).getUTCDate()} ${monthName(seconds)}`;
-/** Such as `Sun 17 May`. */
+/** For example, `Sun 17 May`. */
 export const dayText = (seconds: number): string => `${WEEKDAYS[weekdayOf(seconds)]} ${dateText(seconds)}`;
-/** Such as `10:05`. */
+/** For example, `10:05`. */
 export const clockText = (seconds: number): string =>
   `${twoDigits(hourOfDay(seconds))}:${twoDigits(dateOf(seconds).getUTCMinutes())}`;
 export const monthName = (seconds: number): string => MONTHS[dateOf(seconds).getUTCMonth()] ?? "";
-/** As SQL reads it. */
+/** Formats a time for a SQL literal. */
 export const sqlTime = (seconds: number): string => dateOf(seconds).toISOString().slice(0, 19).replace("T", " ");
 
-/** Beginnings of months between two times, every so many. */
+/** Returns the start of every `step`-th month between two times. */
 export function monthsBetween(from: number, to: number, step: number): readonly number[] {
   const first = dateOf(from);
   const found: number[] = [];
@@ -35,7 +35,7 @@ export function monthsBetween(from: number, to: number, step: number): readonly 
   }
 }
 
-/** Such as `24 hours`, `7 days`, `hour`. */
+/** For example, `24 hours`, `7 days` or `hour`. */
 export function lengthText(seconds: number): string {
   if (seconds % DAY === 0 && seconds > DAY) return `${seconds / DAY} days`;
   if (seconds === DAY) return "24 hours";
@@ -43,7 +43,7 @@ export function lengthText(seconds: number): string {
   return `${seconds / MINUTE} minutes`;
 }
 
-/** From one time to another one, with hours unless `areDays`. */
+/** Formats a time range, with times of day unless `areDays` is set. */
 export function rangeText(from: number, to: number, areDays: boolean): string {
   const last = dayText(to - 1);
   if (areDays) return dayText(from) === last ? last : `${dayText(from)} to ${last}`;

@@ -1,15 +1,15 @@
-/** The first thing that a report says, in any form: whether everything is all right, and what changed. */
+/** The opening of every report: whether anything is wrong, and what changed. */
 
 import { formatCount } from "../figures.js";
 import type { Finding, Move } from "./findings.js";
 
 export interface Verdict {
-  /** `unknown` if there are no records to judge. */
+  /** `unknown` if there are no records to evaluate. */
   readonly tone: "ok" | "unknown" | Finding["tone"];
-  /** Such as `Nothing looks wrong.` */
+  /** For example, `Nothing looks wrong.` */
   readonly headline: string;
   readonly findings: readonly Finding[];
-  /** Which times are compared; null where the log is too short. */
+  /** Describes the compared periods. Null if the log is too short. */
   readonly compared: string | null;
   readonly changes: readonly Move[];
 }
@@ -19,7 +19,7 @@ const NUMBERS = ["No", "One", "Two", "Three", "Four", "Five", "Six", "Seven"] as
 export const toneOf = (findings: readonly Finding[]): Exclude<Verdict["tone"], "unknown"> =>
   findings.some(({ tone }) => tone === "bad") ? "bad" : findings.length > 0 ? "warn" : "ok";
 
-/** `nothing`: what to say of a log without requests or messages. */
+/** `nothing` is the headline for a log without requests or messages. */
 export function headlineOf(findings: readonly Finding[], nothing?: string): string {
   const count = findings.length;
   const things = `${NUMBERS[count] ?? formatCount(count)} thing${count === 1 ? "" : "s"}`;
@@ -33,6 +33,6 @@ export function headlineOf(findings: readonly Finding[], nothing?: string): stri
   }
 }
 
-/** What stands in place of the changes where there are none. */
+/** Returns the text shown when there are no changes. */
 export const noChangesText = (compared: string | null): string =>
   compared === null ? "The log is too short to compare." : "Nothing beyond the usual ups and downs.";
