@@ -7,10 +7,10 @@ import type { BlockedPort } from "./reachability/blocked-port.js";
 export const PROTOCOL_VERSION = 3;
 
 /** Number of incarnations reserved for each run of a node. */
-export const INCARNATIONS_PER_LIFE = 1_000_000;
+export const INCARNATIONS_PER_GENERATION = 1_000_000;
 
 /** Returns the generation of an incarnation. A generation is one run of a node; refutations do not change it. */
-export const lifeOf = (incarnation: number): number => Math.floor(incarnation / INCARNATIONS_PER_LIFE);
+export const generationOf = (incarnation: number): number => Math.floor(incarnation / INCARNATIONS_PER_GENERATION);
 
 export type MemberState = "alive" | "suspect" | "dead" | "left";
 
@@ -63,7 +63,7 @@ export interface Retirement {
 }
 
 /** Returns the tombstone of a retired member, which every node keeps forever. */
-export const retiredAccount = (member: NodeDescription, { by, atMs }: Retirement): Member => ({
+export const retiredRecord = (member: NodeDescription, { by, atMs }: Retirement): Member => ({
   id: member.id,
   name: member.name,
   incarnation: RETIRED_INCARNATION,

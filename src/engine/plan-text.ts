@@ -29,12 +29,12 @@ export function planSteps({ map, finish, steps = [], part }: QueryPlan): readonl
   const listed: PlanStep[] = [fields];
   let inner: InnerTexts = new Map();
   for (const [index, halves] of [{ map, finish }, ...steps].entries()) {
-    if (index > 0) listed.push({ step: "then", detail: "over these rows, where the answer is finished" });
+    if (index > 0) listed.push({ step: "then", detail: "over the rows above" });
     const { text, steps: own } = halvesSteps(halves, inner);
     listed.push(...own);
     inner = innerTexts(halves.finish, text);
   }
-  if (part !== undefined) listed.push({ step: "then", detail: "the query goes on with this answer of a subquery" });
+  if (part !== undefined) listed.push({ step: "then", detail: "the outer query continues with this subquery result" });
   return listed;
 }
 
@@ -79,7 +79,7 @@ function halvesSteps(
   const orderBy = [...new Set(finish.orderBy.map((key) => sortText(key, text)))].join(", ");
   const columns = finish.columns.filter(({ name }) => !isInnerName(name));
   const steps: (PlanStep | undefined)[] = [
-    map.ofUnparsed === true ? { step: "lines", detail: "those that are no rows of their format" } : undefined,
+    map.ofUnparsed === true ? { step: "lines", detail: "those that do not parse" } : undefined,
     map.filter === null ? undefined : { step: "filter", detail: text(map.filter) },
     map.rows === undefined ? { step: "group", detail: map.keys.map(text).join(", ") || "all rows" } : rowStep(map),
     map.aggregates.length === 0
@@ -152,7 +152,7 @@ function expressionText(expression: Expression, map: MapPlan, inner: InnerTexts)
     case "field":
       return inner.get(expression.name) ?? quoted(expression.name);
     case "position":
-      return "place in the input";
+      return "input position";
     case "key": {
       const key = map.keys[expression.index];
       return key === undefined ? "?" : expressionText(key, map, inner);

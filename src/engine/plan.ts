@@ -223,7 +223,7 @@ export function answeredTogether(plans: readonly QueryPlan[]): QueryPlan {
   assert(first !== undefined, "there is a query");
   if (also.length === 0) return first;
   const areGrouped = plans.every(({ map }) => map.rows === undefined && map.ofUnparsed === undefined);
-  assert(areGrouped, "queries that show single rows, or lines that are none, are scans of their own");
+  assert(areGrouped, "only aggregate queries can share a scan");
   return { ...first, map: { ...first.map, also: also.map(({ map }) => map) }, also };
 }
 

@@ -180,7 +180,7 @@ export class RangeScanner {
     return answered;
   }
 
-  /** The program of a range; one that changes with the lines where the format may change within. */
+  /** Returns the program for a range. If the format can change within the range, the program switches with it. */
   #programFor(range: VertexRange): BatchProgram | SegmentedProgram {
     const format = formatWithin(range.format, range);
     const segments = segmentsOf(format);

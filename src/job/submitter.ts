@@ -28,4 +28,4 @@ export function forbiddenReading(manifest: Manifest): string | undefined {
 }
 
 export const forbiddenMessage = ({ name, sources }: Submitter, source: string): string =>
-  `${name} may not ask about ${source} (may: ${sources === "all" || sources.length === 0 ? "nothing" : sources.join(", ")})`;
+  `${name} may not read ${source} (allowed: ${sources === "all" || sources.length === 0 ? "nothing" : sources.join(", ")})`;

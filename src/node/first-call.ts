@@ -1,4 +1,4 @@
-import { REMEMBERED_MEMBERS } from "../cluster/membership/remembered.js";
+import { MEMBERS_STATE_KEY } from "../cluster/membership/stored-members.js";
 import type { Store } from "../ports/store.js";
 
 /** The store's name for whether others have got through to this node. */
@@ -20,7 +20,7 @@ export class FirstCall {
     this.#onFirst = onFirst;
     const kept = store.getState(REACHED);
     // Released versions wrote down members, and not this.
-    const isNew = kept === undefined ? store.getState(REMEMBERED_MEMBERS) === undefined : !isYes(kept);
+    const isNew = kept === undefined ? store.getState(MEMBERS_STATE_KEY) === undefined : !isYes(kept);
     this.#isUntried = isJoining && isNew;
     store.putState(REACHED, Buffer.from(this.#isUntried ? "no" : YES));
   }

@@ -45,7 +45,7 @@ export class PartialsLostError extends Error {
   readonly keys: readonly VertexKey[];
 
   constructor(keys: readonly VertexKey[]) {
-    super(`the store has lost ${keys.length} of the vertices that were to be merged, such as ${keys[0]}`);
+    super(`the store has lost ${keys.length} of the vertices to merge, such as ${keys[0]}`);
     this.name = "PartialsLostError";
     this.keys = keys;
   }

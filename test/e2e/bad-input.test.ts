@@ -91,8 +91,18 @@ describe("A node refuses, and lives on after", () => {
     ["a system file", ["query", "SELECT count(*) FROM 'web:../../etc/shadow'"], 3, /no file of "web" matches/],
     ["a system file by its path", ["query", "SELECT count(*) FROM 'web:/etc/shadow'"], 3, /no file of "web" matches/],
     ["more holders than there are", ["query", SQL, "--expect-holders", "2"], 5, /holders: 1 of 2/],
-    ["more copies than it can make", ["submit", `${SQL} LIMIT 9`, "--durability", "2"], 5, /1 durable copies of the 2/],
-    ["a query with more copies than it can make", ["query", SQL, "--durability", "2"], 5, /1 durable copies of the 2/],
+    [
+      "more copies than it can make",
+      ["submit", `${SQL} LIMIT 9`, "--durability", "2"],
+      5,
+      /1 of 2 requested durable replicas/,
+    ],
+    [
+      "a query with more copies than it can make",
+      ["query", SQL, "--durability", "2"],
+      5,
+      /1 of 2 requested durable replicas/,
+    ],
     ["a priority that there is not", ["submit", SQL, "--priority", "urgent"], 2, /low, normal, high/],
   ])("%s", async (_what, command, code, message) => {
     const refused = await runClient([...command, "--node", node.grpc]);

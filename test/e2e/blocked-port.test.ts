@@ -46,7 +46,7 @@ test("A gRPC port that others cannot reach is named by the members, and no longe
     { name: "first" },
     { name: "second", state: "alive", blocked: [{ why: "refused" }] },
   ]);
-  expect(second.log()).toContain("Others cannot reach this node");
+  expect(second.log()).toContain("Other members cannot reach this node");
   const health = await fetch(`http://127.0.1.2:${portOf(second.http)}/healthz`);
   expect(await health.text()).toBe(`ok\n${complaint.slice("second: ".length)}\n`);
   const ask = async () =>

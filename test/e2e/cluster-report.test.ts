@@ -114,9 +114,7 @@ test("a job that continues another one reads the logs as that one found them, by
   expect([continued.table, ...(continued.table.also ?? [])].map(({ rows }) => rows)).toEqual([[[2n]], [["two"]]]);
   expect(continued.status).toMatchObject({ state: "COMPLETED", continues: status.id });
   expect((await ask(second.grpc)).table.rows).toEqual([[4n]]);
-  await expect(ask(node, { continues: "0".repeat(20) as JobId })).rejects.toThrow(
-    /no node that answers knows job 0000/,
-  );
+  await expect(ask(node, { continues: "0".repeat(20) as JobId })).rejects.toThrow(/cannot continue job 0000/);
 });
 
 test("a source of other logs has a report of its messages", async () => {

@@ -116,7 +116,7 @@ describe.each<[string, Submitter | undefined, readonly string[]]>([
     const isAllowed = allowed.includes(source);
     expect(await describedTo(submitter, source)).toBe(isAllowed ? 1 : "unreachable");
     const may = Array.isArray(submitter?.sources) ? submitter.sources.join(", ") : "";
-    const refused = `ada may not ask about ${source} (may: ${may})`;
+    const refused = `ada may not read ${source} (allowed: ${may})`;
     const job = await handOver(submitter, source);
     expect(await pulledOf(job)).toBe(isAllowed ? "a finished partial" : `declined: ${refused}`);
     expect(await endOf(job)).toBe(isAllowed ? "COMPLETED" : refused);

@@ -69,7 +69,7 @@ test.skipIf(!isMounted)(
     });
     const wanted = await runClient(["submit", bytes, "--node", full.grpc, "--durability", "1", "--id", "durable"]);
     expect(wanted.code).toBe(5);
-    expect(wanted.stderr).toMatch(/0 durable copies of the 1 asked for.*--id durable/);
+    expect(wanted.stderr).toMatch(/0 of 1 requested durable replicas.*--id durable/);
 
     const other = await processes.node([...flags, "--join", full.listen]);
     await eventually(async () => {

@@ -65,7 +65,7 @@ describe("Once signed in", () => {
 
   test("sources of others are refused, and not listed", async () => {
     const refused = await as("ada", "query", lines("app"));
-    expect(refused).toMatchObject({ code: 2, stderr: "logmr: ada may not ask about app (may: web)\n" });
+    expect(refused).toMatchObject({ code: 2, stderr: "logmr: ada may not read app (allowed: web)\n" });
     const listed = await as("ada", "sources", "--output", "json");
     expect(JSON.parse(listed.stdout)).toMatchObject([{ name: "web", path: "access.log" }, { name: "web" }]);
   });

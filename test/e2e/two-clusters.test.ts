@@ -1,7 +1,7 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { KEPT_CLUSTER } from "../../src/cluster/identity/own-cluster.js";
+import { CLUSTER_STATE_KEY } from "../../src/cluster/identity/own-cluster.js";
 import { openLmdbStore } from "../../src/node/adapters/lmdb/store.js";
 import { eventually, type NodeProcess, Processes, runClient } from "./node-process.js";
 
@@ -31,7 +31,7 @@ const untilSeen = (node: NodeProcess, names: readonly string[]) =>
 async function belongTo(cluster: string, name: string): Promise<void> {
   mkdirSync(dataDirOf(name));
   const { store } = await openLmdbStore(dataDirOf(name));
-  store.putState(KEPT_CLUSTER, Buffer.from(JSON.stringify({ cluster, isGrown: true })));
+  store.putState(CLUSTER_STATE_KEY, Buffer.from(JSON.stringify({ cluster, isGrown: true })));
   await store.close();
 }
 
@@ -45,7 +45,7 @@ test("A node that is told to join another cluster stays in its own, and says how
     const seen = wrong.log();
     return seen.includes("take it out of --join") ? { found: seen, seen } : { seen };
   });
-  expect(log).toMatch(/127\.0\.0\.1:\d+ is of cluster a{20}, this node of d{20}: .*--new-identity/);
+  expect(log).toMatch(/127\.0\.0\.1:\d+ belongs to cluster a{20}, but this node belongs to d{20}; .*--new-identity/);
   expect(await namesAt(web)).toEqual(["web-1"]);
   expect(await namesAt(db)).toEqual(["db-1", "db-2"]);
   // With a new identity it is a new node, and belongs where it is told to.

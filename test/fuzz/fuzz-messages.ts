@@ -8,7 +8,7 @@ import { nodeId } from "../../src/base/ids.js";
 import { runningRecord } from "../../src/cluster/job/job-record.js";
 import { decodeRecord, encodeRecord } from "../../src/cluster/job/record-codec.js";
 import { encodeResult } from "../../src/cluster/job/result-codec.js";
-import { decodeRemembered } from "../../src/cluster/membership/remembered.js";
+import { decodeMembers } from "../../src/cluster/membership/stored-members.js";
 import * as adminMessages from "../../src/generated/logmr/v1/admin.js";
 import * as clusterMessages from "../../src/generated/logmr/v1/cluster.js";
 import * as exchangeMessages from "../../src/generated/logmr/v1/exchange.js";
@@ -126,7 +126,7 @@ function controlRound(random: RandomStream): void {
     ]),
   );
   unlessRefused([], bytes, () => decodeControl(bytes));
-  unlessRefused([], text, () => decodeRemembered(new Uint8Array(text)));
+  unlessRefused([], text, () => decodeMembers(new Uint8Array(text)));
 }
 
 const HEADER_AT = 24;

@@ -66,7 +66,7 @@ describe("Two clusters that are told to join each other by mistake", () => {
   ])("would be found if %s", (_rule, found, change) => {
     restore = replaceMethod(
       OwnCluster,
-      "isOneWith",
+      "isSameCluster",
       (isOneWith) =>
         function byOtherRules(this: OwnCluster, mine, theirs) {
           return isOneWith.call(this, { ...mine, ...change }, { ...theirs, ...change });

@@ -6,7 +6,7 @@
 
 import { type NodeId, nodeId } from "../../src/base/ids.js";
 import type { Member } from "../../src/cluster/member.js";
-import { encodeRemembered, REMEMBERED_MEMBERS } from "../../src/cluster/membership/remembered.js";
+import { encodeMembers, MEMBERS_STATE_KEY } from "../../src/cluster/membership/stored-members.js";
 import type { DriverPorts } from "../../src/node/driver/driver-config.js";
 import { idleNode } from "./idle-node.js";
 import { RandomStream } from "./random-stream.js";
@@ -55,7 +55,7 @@ function remembering(members: readonly Member[], ports: DriverPorts): DriverPort
   if (members.length === 0) return ports;
   const { store } = ports;
   const getState = (name: string): Uint8Array | undefined =>
-    store.getState(name) ?? (name === REMEMBERED_MEMBERS ? encodeRemembered(members) : undefined);
+    store.getState(name) ?? (name === MEMBERS_STATE_KEY ? encodeMembers(members) : undefined);
   return { ...ports, store: { ...store, getState } };
 }
 

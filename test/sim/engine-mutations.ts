@@ -56,7 +56,7 @@ export const ENGINE_MUTATIONS: { readonly [name: string]: NamedMutation } = {
     patch: () =>
       replaceMethod(
         VertexFetch,
-        "heard",
+        "applyProgress",
         (heard) =>
           function asSilent(this: VertexFetch, attempt, progress, nowMs) {
             const unwanted = heard.call(this, attempt, progress, nowMs);

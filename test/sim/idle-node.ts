@@ -1,7 +1,7 @@
 /** A simulated node that has no files: for tests of who belongs to a cluster. */
 
 import type { NodeId } from "../../src/base/ids.js";
-import { INCARNATIONS_PER_LIFE } from "../../src/cluster/member.js";
+import { INCARNATIONS_PER_GENERATION } from "../../src/cluster/member.js";
 import { protocolWith } from "../../src/cluster/protocol.js";
 import { RandomStream } from "./random-stream.js";
 import { type NodeSetup, SimulatedNode } from "./simulated-node.js";
@@ -18,7 +18,7 @@ export function idleNode(id: NodeId, seed: number, given: Given): SimulatedNode 
     random: stream("node"),
     lateness: stream("lateness"),
     skewMs: 0,
-    incarnationOf: (life) => life * INCARNATIONS_PER_LIFE,
+    incarnationOf: (life) => life * INCARNATIONS_PER_GENERATION,
     protocol: protocolWith(),
     toy: { files: [], spanLevel: { kind: "range", level: 0 }, taskMs: () => 1 },
     threads: 1,

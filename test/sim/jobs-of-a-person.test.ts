@@ -7,7 +7,7 @@ import type { SimulatedNode } from "./simulated-node.js";
 
 const FILES = [{ source: "web", path: "f0", node: null, sizeBytes: 90 * LEAF_BYTES }];
 const REFUSED =
-  /^ada has 3 unfinished jobs, and may have 3 at a time: wait until one ends, or end one with logmr cancel: \w+/;
+  /^ada has 3 unfinished jobs, and the limit is 3; wait for one to finish, or stop one with logmr cancel: \w+/;
 
 const requestOf = (name: string | undefined): JobRequest => ({
   ...{ sql: "SELECT key, count(*)", allowIncomplete: false, deadlineMs: DEFAULT_DEADLINE_MS },
@@ -77,7 +77,7 @@ describe("A person who has as many unfinished jobs as she may", () => {
   it("has the limit of her certificate, if that has one", () => {
     const { nodes, submit } = threeNodes();
     expect(submit(nodes[0], "job 0", "ada", 1)).toHaveProperty("jobId");
-    const message = expect.stringMatching(/^ada has 1 unfinished job, and may have 1 at a time/);
+    const message = expect.stringMatching(/^ada has 1 unfinished job, and the limit is 1/);
     expect(submit(nodes[1], "job 1", "ada", 1)).toEqual({ code: "too-many-jobs", message });
     for (const key of ["1", "2", "3"]) expect(submit(nodes[1], key, "ada", 4)).toHaveProperty("jobId");
   });

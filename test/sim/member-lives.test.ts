@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, test } from "vitest";
 import { isRetired } from "../../src/cluster/member.js";
 import { Absences } from "../../src/cluster/membership/absences.js";
-import { Dialler } from "../../src/cluster/membership/dialler.js";
+import { Dialer } from "../../src/cluster/membership/dialer.js";
 import { MemberTable } from "../../src/cluster/membership/member-table.js";
 import { MemberLives } from "./member-lives.js";
 import { replaceMethod } from "./mutation.js";
@@ -28,7 +28,7 @@ const MUTATIONS: readonly [string, RegExp, () => (() => void)[]][] = [
     "a node that stops says that it left",
     /leaves n\d out, which nobody retired/,
     () => [
-      replaceMethod(Absences, "farewellOf", () => (account) => account),
+      replaceMethod(Absences, "translateLegacyLeave", () => (account) => account),
       replaceMethod(
         MemberTable,
         "merge",
@@ -60,10 +60,10 @@ const MUTATIONS: readonly [string, RegExp, () => (() => void)[]][] = [
     /views disagree/,
     () => [
       replaceMethod(
-        Dialler,
+        Dialer,
         "dueOf",
         (dueOf) =>
-          function ofTheLiving(this: Dialler, members, ...given) {
+          function ofTheLiving(this: Dialer, members, ...given) {
             return dueOf.call(
               this,
               members.filter(({ state }) => state !== "left"),

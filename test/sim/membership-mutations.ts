@@ -66,7 +66,7 @@ export const MEMBERSHIP_MUTATIONS: { readonly [name: string]: NamedMutation } = 
   },
   "a farewell of an older node that nobody restates": {
     decorate: sayingLeft,
-    patch: () => replaceMethod(Absences, "farewellOf", () => (account) => account),
+    patch: () => replaceMethod(Absences, "translateLegacyLeave", () => (account) => account),
     options: { ...CALM, nodes: 5, leaves: 2 },
     found: /leaves n\d out, which nobody retired/,
     withinSeeds: 20,

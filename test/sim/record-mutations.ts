@@ -66,7 +66,7 @@ export const RECORD_MUTATIONS: { readonly [name: string]: NamedMutation } = {
   },
   "the last writer wins": {
     patch: () =>
-      replaceMethod(JobTable, "improve", () => (_nowMs, entry, record) => {
+      replaceMethod(JobTable, "merge", () => (_nowMs, entry, record) => {
         entry.record = record;
       }),
     options: { crashes: 3, loss: 0.1 },

@@ -4,7 +4,7 @@
  */
 
 import { type NodeId, nodeId } from "../../src/base/ids.js";
-import { INCARNATIONS_PER_LIFE } from "../../src/cluster/member.js";
+import { INCARNATIONS_PER_GENERATION } from "../../src/cluster/member.js";
 import { protocolWith } from "../../src/cluster/protocol.js";
 import { DEFAULT_MAX_RESULT_BYTES } from "../../src/job/request.js";
 import { RandomStream } from "./random-stream.js";
@@ -122,7 +122,7 @@ export class RollingRestart {
       random: stream("node"),
       lateness: stream("lateness"),
       skewMs: 0,
-      incarnationOf: (life) => life * INCARNATIONS_PER_LIFE,
+      incarnationOf: (life) => life * INCARNATIONS_PER_GENERATION,
       protocol: protocolWith(),
       toy: {
         files,

@@ -4,7 +4,7 @@
  */
 
 import { type NodeId, nodeId } from "../../src/base/ids.js";
-import { announceStretch } from "../../src/cluster/membership/announcing.js";
+import { announceFactor } from "../../src/cluster/membership/announcing.js";
 import { PROTOCOL_SETTINGS, protocolWith } from "../../src/cluster/protocol.js";
 import { LEAF_BYTES } from "../../src/job/tree.js";
 import { RandomStream } from "./random-stream.js";
@@ -176,7 +176,7 @@ export function membersAtScale(nodes: number, seed: number): MembersAtScale {
   const agreeMs = cluster.until(() => cluster.viewsAgree, 120_000);
   cluster.time.runUntil(cluster.time.nowMs + CALM_MS);
   const { announceMs } = PROTOCOL_SETTINGS;
-  const calm = cluster.traffic(Math.max(CALM_MS, announceMs.default * announceStretch(nodes)));
+  const calm = cluster.traffic(Math.max(CALM_MS, announceMs.default * announceFactor(nodes)));
   cluster.nodes.at(-1)?.process.freeze();
   const deathMs = cluster.until(() => cluster.viewsAgree, 120_000);
   return { agreeMs: agreeMs === undefined ? undefined : nodes * START_EVERY_MS + agreeMs, joining, calm, deathMs };

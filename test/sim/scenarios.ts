@@ -3,11 +3,11 @@
 import { nodeId, type VertexKey } from "../../src/base/ids.js";
 import { ClusterGate } from "../../src/cluster/identity/cluster-gate.js";
 import { JobTable } from "../../src/cluster/job/job-table.js";
-import { Doubts } from "../../src/cluster/membership/doubts.js";
+import { FailureDetector } from "../../src/cluster/membership/failure-detector.js";
 import { VertexTasks } from "../../src/cluster/reduction/computing/vertex-tasks.js";
 import { VertexFetch } from "../../src/cluster/reduction/fetching/vertex-fetch.js";
 import { VertexFetches } from "../../src/cluster/reduction/fetching/vertex-fetches.js";
-import { ScanLooks } from "../../src/node/driver/scan-looks.js";
+import { FileCheckSchedule } from "../../src/node/driver/file-check-schedule.js";
 import { VertexWorker } from "../../src/node/driver/vertex-worker.js";
 import type { Exchange } from "../../src/ports/exchange.js";
 import type { Store } from "../../src/ports/store.js";
@@ -49,7 +49,7 @@ const withoutSlices = (exchange: Exchange): Exchange =>
   });
 
 /** Whoever was asked counts as being at it, whether or not anything was ever heard. */
-const countSilentAttempts = () => replaceMethod(VertexFetch, "isHeardOf", () => () => true);
+const countSilentAttempts = () => replaceMethod(VertexFetch, "isLive", () => () => true);
 
 /** Spans that a slow node takes long for. */
 const SLOW = { ...CALM, maxFileLeaves: 40, jobs: 3, calmMs: 100 } as const;
@@ -79,7 +79,7 @@ export const SCENARIOS: { readonly [name: string]: NamedMutation } = {
     patch: () =>
       replaceMethod(
         JobTable,
-        "beginAnew",
+        "restart",
         (beginAnew) =>
           function coverAtOnce(this: JobTable, nowMs, entry, manifest) {
             beginAnew.call(this, nowMs, entry, manifest);
@@ -95,7 +95,7 @@ export const SCENARIOS: { readonly [name: string]: NamedMutation } = {
   "a member is first heard of when its connection has ended, and is held for alive": {
     patch: () => {
       const putBack = [
-        replaceMethod(Doubts, "isGone", () => () => false),
+        replaceMethod(FailureDetector, "hasJustDisconnected", () => () => false),
         // Messages of peers that are unknown and not connected do not come through the gate either.
         replaceMethod(
           ClusterGate,
@@ -156,7 +156,7 @@ export const SCENARIOS: { readonly [name: string]: NamedMutation } = {
   "whoever looked for itself that the input changed waits for those who cannot reach a holder": {
     patch: () => {
       const putBack = [
-        replaceMethod(VertexFetch, "isOwnWordDue", () => () => false),
+        replaceMethod(VertexFetch, "shouldCheckLocally", () => () => false),
         replaceMethod(
           VertexFetch,
           "verdict",
@@ -205,14 +205,14 @@ export const SCENARIOS: { readonly [name: string]: NamedMutation } = {
     withinSeeds: 200,
   },
   "slices that do not come together are never asked for one by one": {
-    patch: () => replaceMethod(VertexFetch, "isBrokenOff", () => () => false),
+    patch: () => replaceMethod(VertexFetch, "isBatchFailed", () => () => false),
     decorate: (ports) => ({ ...ports, exchange: withoutSlices(ports.exchange) }),
     options: { ...CALM, nodes: 3, files: 2, maxFileLeaves: 40, inlineBytes: 1 },
     found: /has no answer/,
     withinSeeds: 20,
   },
   "a slow node reads a large span of a file that was cut to its end": {
-    patch: () => replaceMethod(ScanLooks, "isDue", () => () => false),
+    patch: () => replaceMethod(FileCheckSchedule, "isDue", () => () => false),
     options: { ...SLOW, nodes: 3, files: 1, truncations: 2, slowNodes: 2 },
     found: /has no answer/,
     withinSeeds: 400,

@@ -1,7 +1,7 @@
 /** A simulated cluster: nodes, network, disks and files from one seed and its options, and what is wrong with them. */
 
 import { type JobId, type NodeId, nodeId } from "../../src/base/ids.js";
-import { INCARNATIONS_PER_LIFE } from "../../src/cluster/member.js";
+import { INCARNATIONS_PER_GENERATION } from "../../src/cluster/member.js";
 import { PROTOCOL_SETTINGS, type Protocol, protocolWith } from "../../src/cluster/protocol.js";
 import { SEMANTICS_VERSION } from "../../src/job/manifest.js";
 import { LEAF_BYTES } from "../../src/job/tree.js";
@@ -184,7 +184,7 @@ export class SimulatedCluster {
         protocol,
         toy,
         threads: random.integer(1, 4),
-        incarnationOf: this.mutation.incarnationOf ?? ((life) => life * INCARNATIONS_PER_LIFE),
+        incarnationOf: this.mutation.incarnationOf ?? ((life) => life * INCARNATIONS_PER_GENERATION),
         decorate: ports,
       });
     });

@@ -3,7 +3,7 @@
 import type { NodeId } from "../../src/base/ids.js";
 import { PROTOCOL_VERSION } from "../../src/cluster/member.js";
 import type { Epoch } from "../../src/cluster/membership/epoch.js";
-import { decodeRemembered, REMEMBERED_MEMBERS } from "../../src/cluster/membership/remembered.js";
+import { decodeMembers, MEMBERS_STATE_KEY } from "../../src/cluster/membership/stored-members.js";
 import type { Protocol } from "../../src/cluster/protocol.js";
 import { SEMANTICS_VERSION } from "../../src/job/manifest.js";
 import type { DriverPorts } from "../../src/node/driver/driver-config.js";
@@ -155,8 +155,8 @@ export class SimulatedNode {
 
   /** Whether its next life would know the other, even after a crash now. */
   remembers(other: NodeId): boolean {
-    const bytes = this.disk.stateOf(REMEMBERED_MEMBERS);
-    return bytes !== undefined && decodeRemembered(bytes).some((member) => member.id === other);
+    const bytes = this.disk.stateOf(MEMBERS_STATE_KEY);
+    return bytes !== undefined && decodeMembers(bytes).some((member) => member.id === other);
   }
 
   crash(): void {

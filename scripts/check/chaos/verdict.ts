@@ -32,9 +32,9 @@ export interface Circumstances {
   readonly without: (gap: Gap) => Promise<readonly string[]>;
 }
 
-const CHANGED = /changed while the job read it|is missing or shorter than when the job was planned/;
+const CHANGED = /changed while the job was reading it|is missing or shorter than when the job was planned/;
 const DEADLINE = /^the deadline of .* passed/;
-const RETIRED = / went with a member that was retired; /;
+const RETIRED = / was on a member that has been retired; /;
 
 const violation = (what: string): Verdict => ({ kind: "violation", what });
 

@@ -33,16 +33,16 @@ export type GateEffect =
 
 interface Peer {
   readonly sinceMs: number;
-  saidAtMs: number;
+  helloSentAtMs: number;
   address: string | undefined;
   hello: Hello | undefined;
-  isLetIn: boolean;
+  isAdmitted: boolean;
   /** Input buffered until the peer is admitted. */
-  held: MembershipInput[];
+  buffered: MembershipInput[];
 }
 
 /** Maximum buffered inputs per peer. Dropping more is safe because peers retransmit. */
-const MAX_HELD = 64;
+const MAX_BUFFERED = 64;
 const PING_NUMBER = 0;
 
 export class ClusterGate {
@@ -51,7 +51,7 @@ export class ClusterGate {
   readonly #view: () => View;
   readonly #peers = new Map<NodeId, Peer>();
   /** Addresses of other clusters, with the earliest time at which to redial each. */
-  readonly #parted = new Map<string, number>();
+  readonly #foreignAddresses = new Map<string, number>();
   #seeds: readonly string[];
   #effects: GateEffect[] = [];
 
@@ -69,7 +69,7 @@ export class ClusterGate {
 
   /** Returns false if another cluster recently answered at this address. */
   mayDial(nowMs: number, address: string): boolean {
-    return nowMs >= (this.#parted.get(address) ?? Number.NEGATIVE_INFINITY);
+    return nowMs >= (this.#foreignAddresses.get(address) ?? Number.NEGATIVE_INFINITY);
   }
 
   /** Handles one input and returns effects to apply in order. `nowMs` is monotonic. */
@@ -89,15 +89,15 @@ export class ClusterGate {
         this.#onMessage(input.from, input);
         break;
       case "gossip":
-        this.#pass({ ...input, message: this.#withoutStrangers(input.message) });
+        this.#pass({ ...input, message: this.#withoutForeignMembers(input.message) });
         break;
       case "remembered":
-        if (input.members.length > 0 && this.#own.hasHistory()) this.#keep();
+        if (input.members.length > 0 && this.#own.hasHistory()) this.#persist();
         this.#pass(input);
         break;
       case "seeds":
         this.#seeds = input.seeds;
-        this.#parted.clear();
+        this.#foreignAddresses.clear();
         this.#pass(input);
         break;
       case "tick":
@@ -114,7 +114,7 @@ export class ClusterGate {
     this.#effects.push({ kind: "pass", input });
   }
 
-  #keep(): void {
+  #persist(): void {
     this.#effects.push({ kind: "keep", cluster: this.#own.encode() });
   }
 
@@ -123,11 +123,11 @@ export class ClusterGate {
     if (known !== undefined) return known;
     const met: Peer = {
       sinceMs: nowMs,
-      saidAtMs: Number.NEGATIVE_INFINITY,
+      helloSentAtMs: Number.NEGATIVE_INFINITY,
       address: undefined,
       hello: undefined,
-      isLetIn: false,
-      held: [],
+      isAdmitted: false,
+      buffered: [],
     };
     this.#peers.set(id, met);
     return met;
@@ -137,13 +137,13 @@ export class ClusterGate {
     const peer = this.#peerOf(nowMs, id);
     const isFound = input.address !== undefined && peer.address !== input.address;
     peer.address = input.address ?? peer.address;
-    if (peer.isLetIn) {
+    if (peer.isAdmitted) {
       this.#pass(input);
       return;
     }
-    peer.held.push(input);
-    if (isFound || peer.saidAtMs === Number.NEGATIVE_INFINITY) this.#say(nowMs, id, peer);
-    this.#judge(nowMs, id, peer);
+    peer.buffered.push(input);
+    if (isFound || peer.helloSentAtMs === Number.NEGATIVE_INFINITY) this.#sendHello(nowMs, id, peer);
+    this.#evaluate(nowMs, id, peer);
   }
 
   /**
@@ -153,26 +153,26 @@ export class ClusterGate {
   #onDisconnected(nowMs: number, input: MembershipInput & { readonly kind: "disconnected" }): void {
     const peer = this.#peers.get(input.peer);
     this.#peers.delete(input.peer);
-    if (peer === undefined || peer.isLetIn) this.#pass(input);
+    if (peer === undefined || peer.isAdmitted) this.#pass(input);
     else if (peer.hello !== undefined && nowMs - peer.sinceMs >= this.#protocol.helloMs / 2)
-      this.#noteParted(nowMs, peer);
+      this.#noteRejected(nowMs, peer);
   }
 
   #onHello(nowMs: number, id: NodeId, hello: Hello): void {
     const peer = this.#peerOf(nowMs, id);
     peer.hello = hello;
-    this.#judge(nowMs, id, peer);
-    if (!hello.isHeard && nowMs - peer.saidAtMs >= this.#protocol.helloRetryMs) this.#say(nowMs, id, peer);
+    this.#evaluate(nowMs, id, peer);
+    if (!hello.isHeard && nowMs - peer.helloSentAtMs >= this.#protocol.helloRetryMs) this.#sendHello(nowMs, id, peer);
   }
 
   #onMessage(id: NodeId, input: MembershipInput & { readonly kind: "message" }): void {
     const peer = this.#peers.get(id);
-    if (peer === undefined ? this.#isMember(id) : peer.isLetIn) {
-      const isReleased = peer?.hello === undefined;
-      this.#pass(isReleased ? { ...input, message: this.#withoutStrangers(input.message) } : input);
+    if (peer === undefined ? this.#isMember(id) : peer.isAdmitted) {
+      const isLegacy = peer?.hello === undefined;
+      this.#pass(isLegacy ? { ...input, message: this.#withoutForeignMembers(input.message) } : input);
       return;
     }
-    if (peer !== undefined && peer.held.length < MAX_HELD) peer.held.push(input);
+    if (peer !== undefined && peer.buffered.length < MAX_BUFFERED) peer.buffered.push(input);
   }
 
   /** Retired members do not count. */
@@ -192,41 +192,41 @@ export class ClusterGate {
     };
   }
 
-  #say(nowMs: number, to: NodeId, peer: Peer): void {
-    peer.saidAtMs = nowMs;
+  #sendHello(nowMs: number, to: NodeId, peer: Peer): void {
+    peer.helloSentAtMs = nowMs;
     this.#effects.push({ kind: "hello", to, hello: this.#helloTo(to, peer) });
   }
 
-  #judge(nowMs: number, id: NodeId, peer: Peer): void {
+  #evaluate(nowMs: number, id: NodeId, peer: Peer): void {
     const { hello } = peer;
-    if (hello === undefined || !this.#own.isOneWith(this.#helloTo(id, peer), hello)) return;
+    if (hello === undefined || !this.#own.isSameCluster(this.#helloTo(id, peer), hello)) return;
     const before = this.cluster;
-    if (this.#own.unite(hello)) this.#keep();
+    if (this.#own.unite(hello)) this.#persist();
     if (this.cluster !== before) {
       this.#pass({ kind: "own", changes: { cluster: this.cluster } });
-      for (const [other, met] of this.#peers) if (other !== id) this.#say(nowMs, other, met);
+      for (const [other, met] of this.#peers) if (other !== id) this.#sendHello(nowMs, other, met);
     }
-    if (this.cluster !== hello.cluster) this.#say(nowMs, id, peer);
-    this.#letIn(peer);
+    if (this.cluster !== hello.cluster) this.#sendHello(nowMs, id, peer);
+    this.#admit(peer);
   }
 
-  #letIn(peer: Peer): void {
-    if (peer.isLetIn) return;
-    peer.isLetIn = true;
-    for (const input of peer.held.splice(0)) this.#pass(input);
+  #admit(peer: Peer): void {
+    if (peer.isAdmitted) return;
+    peer.isAdmitted = true;
+    for (const input of peer.buffered.splice(0)) this.#pass(input);
   }
 
   #onTick(nowMs: number): void {
-    if (this.#own.tick(nowMs)) this.#keep();
+    if (this.#own.tick(nowMs)) this.#persist();
     const { helloRetryMs, helloMs } = this.#protocol;
     for (const [id, peer] of this.#peers) {
-      if (peer.isLetIn) continue;
+      if (peer.isAdmitted) continue;
       const isLate = nowMs - peer.sinceMs >= helloMs;
-      if (peer.hello === undefined && isLate && this.#mayLetInReleased(id, peer)) this.#letIn(peer);
-      else if (isLate && (peer.hello !== undefined || nowMs - peer.sinceMs >= GIVE_UP * helloMs))
-        this.#part(nowMs, id, peer);
-      else if (nowMs - peer.saidAtMs >= helloRetryMs) {
-        this.#say(nowMs, id, peer);
+      if (peer.hello === undefined && isLate && this.#mayAdmitLegacy(id, peer)) this.#admit(peer);
+      else if (isLate && (peer.hello !== undefined || nowMs - peer.sinceMs >= NO_HELLO_TIMEOUT_FACTOR * helloMs))
+        this.#reject(nowMs, id, peer);
+      else if (nowMs - peer.helloSentAtMs >= helloRetryMs) {
+        this.#sendHello(nowMs, id, peer);
         // A legacy node answers a ping with its own member record, and the ping reveals nothing about this cluster.
         if (peer.hello === undefined && isLate) {
           this.#effects.push({ kind: "ask", to: id, message: { kind: "ping", number: PING_NUMBER, about: null } });
@@ -235,20 +235,20 @@ export class ClusterGate {
     }
   }
 
-  #mayLetInReleased(id: NodeId, peer: Peer): boolean {
+  #mayAdmitLegacy(id: NodeId, peer: Peer): boolean {
     const { isFresh, sought } = this.#helloTo(id, peer);
-    return this.#isMember(id) || (isFresh && sought === "join") || isAlone(peer.held);
+    return this.#isMember(id) || (isFresh && sought === "join") || isAlone(peer.buffered);
   }
 
-  #part(nowMs: number, id: NodeId, peer: Peer): void {
+  #reject(nowMs: number, id: NodeId, peer: Peer): void {
     this.#peers.delete(id);
     this.#effects.push({ kind: "hang-up", peer: id });
-    this.#noteParted(nowMs, peer);
+    this.#noteRejected(nowMs, peer);
   }
 
-  #noteParted(nowMs: number, { address, hello }: Peer): void {
+  #noteRejected(nowMs: number, { address, hello }: Peer): void {
     if (address === undefined) return;
-    this.#parted.set(address, nowMs + this.#protocol.partedMs);
+    this.#foreignAddresses.set(address, nowMs + this.#protocol.partedMs);
     if (!this.#seeds.includes(address)) return;
     const clusters = { theirs: hello?.cluster ?? "(a released version)", ours: this.cluster };
     this.#effects.push({ kind: "parted", address, clusters });
@@ -259,27 +259,27 @@ export class ClusterGate {
    * disconnect. A cluster with legacy members is exempt: it has no common ID yet, and its upgraded nodes discover each
    * other only through legacy nodes.
    */
-  #withoutStrangers(message: MembershipMessage): MembershipMessage {
+  #withoutForeignMembers(message: MembershipMessage): MembershipMessage {
     if (message.kind !== "news" && message.kind !== "sync") return message;
     const isOurs = ({ id, cluster }: Member): boolean =>
       cluster === undefined || cluster === this.cluster || this.#isMember(id);
-    const isWhole = message.members.every(isOurs) || this.#view().members.some(isReleased);
+    const isWhole = message.members.every(isOurs) || this.#view().members.some(isLegacy);
     return isWhole ? message : { ...message, members: message.members.filter(isOurs) };
   }
 }
 
-const isReleased = ({ cluster, state }: Member): boolean => cluster === undefined && state !== "left";
+const isLegacy = ({ cluster, state }: Member): boolean => cluster === undefined && state !== "left";
 
 /** Timeout for a peer that sends no hello, as a multiple of `helloMs`. */
-const GIVE_UP = 5;
+const NO_HELLO_TIMEOUT_FACTOR = 5;
 
 /** Tests whether a legacy node has no other members: the digest of its table then equals that of its own record. */
-function isAlone(held: readonly MembershipInput[]): boolean {
-  const messages = held.flatMap((input) => (input.kind === "message" ? input.message : []));
-  const account = messages.flatMap((message) => (message.kind === "ack" ? message.from : [])).at(-1);
+function isAlone(buffered: readonly MembershipInput[]): boolean {
+  const messages = buffered.flatMap((input) => (input.kind === "message" ? input.message : []));
+  const record = messages.flatMap((message) => (message.kind === "ack" ? message.from : [])).at(-1);
   const digests = messages.flatMap((message) => (message.kind === "compare" ? message.digests : [])).at(-1);
-  if (account === undefined || digests === undefined) return false;
+  if (record === undefined || digests === undefined) return false;
   const table = new MemberTable();
-  table.merge(account, 0);
+  table.merge(record, 0);
   return table.digests(1).join("") === digests;
 }

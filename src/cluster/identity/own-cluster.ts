@@ -7,16 +7,16 @@ import type { Protocol } from "../protocol.js";
 import { areOneCluster, type ClusterClaim, type Hello, isClusterName, sharedCluster } from "./hello.js";
 
 /** Key in the store. */
-export const KEPT_CLUSTER = "cluster";
+export const CLUSTER_STATE_KEY = "cluster";
 
 const CLUSTER_DIGITS = 20;
 
 /** Interval at which `metForMs` is persisted while the cluster is new. */
 const WRITE_MS = 10_000;
 /** Maximum time credited to one tick. */
-const LONGEST_TICK_MS = 1_000;
+const MAX_TICK_MS = 1_000;
 
-interface KeptCluster {
+interface StoredCluster {
   readonly cluster: string;
   /** Total time with other members, across restarts. Undefined if the node has always been alone. */
   readonly metForMs?: number;
@@ -27,7 +27,7 @@ interface KeptCluster {
 /** Methods that return a boolean return true if the state must be persisted. */
 export class OwnCluster {
   readonly #protocol: Protocol;
-  #kept: KeptCluster;
+  #stored: StoredCluster;
   /** Whether the state is in the data directory. */
   #isWritten: boolean;
   #tickedAtMs: number | undefined;
@@ -36,32 +36,32 @@ export class OwnCluster {
    * Without `kept`, starts a single-node cluster with an ID derived from the node ID. `certified` is the cluster ID in
    * the node's credentials.
    */
-  constructor(self: NodeId, kept: Uint8Array | undefined, protocol: Protocol, certified?: string) {
+  constructor(self: NodeId, stored: Uint8Array | undefined, protocol: Protocol, certified?: string) {
     this.#protocol = protocol;
-    const known = certified === undefined ? kept && decodeKept(kept) : { cluster: certified, isGrown: true };
+    const known = certified === undefined ? stored && decodeStored(stored) : { cluster: certified, isGrown: true };
     this.#isWritten = known !== undefined;
-    this.#kept = known ?? { cluster: digestOf("cluster\n", self).slice(0, CLUSTER_DIGITS), isGrown: false };
+    this.#stored = known ?? { cluster: digestOf("cluster\n", self).slice(0, CLUSTER_DIGITS), isGrown: false };
   }
 
   get claim(): ClusterClaim {
-    return { cluster: this.#kept.cluster, isFresh: !this.#kept.isGrown };
+    return { cluster: this.#stored.cluster, isFresh: !this.#stored.isGrown };
   }
 
   encode(): Uint8Array {
     this.#isWritten = true;
-    return encodeJson(this.#kept);
+    return encodeJson(this.#stored);
   }
 
   /** Decides from the two hellos whether the peer belongs to this cluster. */
-  isOneWith(mine: Hello, theirs: Hello): boolean {
+  isSameCluster(mine: Hello, theirs: Hello): boolean {
     return areOneCluster(mine, theirs);
   }
 
   /** Adopts the cluster ID shared with an admitted peer. */
   unite(other: ClusterClaim): boolean {
-    const { cluster, isGrown, metForMs = 0 } = this.#kept;
-    this.#kept = { cluster: sharedCluster(this.claim, other), isGrown: isGrown || !other.isFresh, metForMs };
-    return !this.#isWritten || this.#kept.cluster !== cluster || this.#kept.isGrown !== isGrown;
+    const { cluster, isGrown, metForMs = 0 } = this.#stored;
+    this.#stored = { cluster: sharedCluster(this.claim, other), isGrown: isGrown || !other.isFresh, metForMs };
+    return !this.#isWritten || this.#stored.cluster !== cluster || this.#stored.isGrown !== isGrown;
   }
 
   /**
@@ -69,29 +69,29 @@ export class OwnCluster {
    * established.
    */
   hasHistory(): boolean {
-    return this.#isWritten ? false : this.#grow();
+    return this.#isWritten ? false : this.#establish();
   }
 
   tick(nowMs: number): boolean {
-    const passedMs = Math.min(LONGEST_TICK_MS, nowMs - (this.#tickedAtMs ?? nowMs));
+    const elapsedMs = Math.min(MAX_TICK_MS, nowMs - (this.#tickedAtMs ?? nowMs));
     this.#tickedAtMs = nowMs;
-    const { metForMs, isGrown } = this.#kept;
+    const { metForMs, isGrown } = this.#stored;
     if (metForMs === undefined || isGrown) return false;
-    this.#kept = { ...this.#kept, metForMs: metForMs + passedMs };
-    if (metForMs + passedMs >= this.#protocol.freshMs) return this.#grow();
-    return Math.floor(metForMs / WRITE_MS) !== Math.floor((metForMs + passedMs) / WRITE_MS);
+    this.#stored = { ...this.#stored, metForMs: metForMs + elapsedMs };
+    if (metForMs + elapsedMs >= this.#protocol.freshMs) return this.#establish();
+    return Math.floor(metForMs / WRITE_MS) !== Math.floor((metForMs + elapsedMs) / WRITE_MS);
   }
 
-  #grow(): boolean {
-    if (this.#kept.isGrown) return false;
-    this.#kept = { ...this.#kept, isGrown: true };
+  #establish(): boolean {
+    if (this.#stored.isGrown) return false;
+    this.#stored = { ...this.#stored, isGrown: true };
     return true;
   }
 }
 
-function decodeKept(bytes: Uint8Array): KeptCluster | undefined {
+function decodeStored(bytes: Uint8Array): StoredCluster | undefined {
   try {
-    const value = decodeJson(bytes) as Partial<Record<keyof KeptCluster, unknown>> | null;
+    const value = decodeJson(bytes) as Partial<Record<keyof StoredCluster, unknown>> | null;
     const { cluster, isGrown, metForMs } = value ?? {};
     if (!isClusterName(cluster) || typeof isGrown !== "boolean") return undefined;
     return { cluster, isGrown, ...(typeof metForMs === "number" ? { metForMs } : {}) };

@@ -35,34 +35,34 @@ export class AbsentHolders {
   }
 
   /** Tests whether the client's explicit wait for missing members is still in effect. */
-  isPatient(nowMs: number): boolean {
+  shouldWait(nowMs: number): boolean {
     return nowMs - this.#sinceMs < (this.#submit.patience?.waitMs ?? 0);
   }
 
   /** Records that planning needs one member of each group. Returns true if the submission should wait. */
   miss(nowMs: number, groups: Groups, view: View): boolean {
     this.#triedAtMs = nowMs;
-    this.#groups = this.#isWorthIt(nowMs, groups, view) ? groups : undefined;
+    this.#groups = this.#isWorthWaiting(nowMs, groups, view) ? groups : undefined;
     return this.isWaiting;
   }
 
   /** Returns true if it is time to plan again, because the holders may be back or the wait has timed out. */
-  isOver(nowMs: number, view: View): boolean {
+  isReadyToReplan(nowMs: number, view: View): boolean {
     const groups = this.#groups;
     if (groups === undefined) return false;
-    if (this.#isWorthIt(nowMs, groups, view)) {
+    if (this.#isWorthWaiting(nowMs, groups, view)) {
       if (nowMs - this.#triedAtMs < this.#protocol.planAgainMs) return false;
-      const isThere = (id: NodeId): boolean => view.members.some((member) => member.id === id && isPlaced(member));
-      if (!groups.every((group) => group.length === 0 || group.some(isThere))) return false;
+      const isLive = (id: NodeId): boolean => view.members.some((member) => member.id === id && isPlaced(member));
+      if (!groups.every((group) => group.length === 0 || group.some(isLive))) return false;
     }
     this.#groups = undefined;
     return true;
   }
 
-  #isWorthIt(nowMs: number, groups: Groups, { members, awaited }: View): boolean {
+  #isWorthWaiting(nowMs: number, groups: Groups, { members, awaited }: View): boolean {
     const { request, patience = {} } = this.#submit;
-    if (nowMs - this.#sinceMs >= (patience.atMostMs ?? Number.POSITIVE_INFINITY)) return false;
-    if (patience.waitMs !== undefined) return this.isPatient(nowMs);
+    if (nowMs - this.#sinceMs >= (patience.timeoutMs ?? Number.POSITIVE_INFINITY)) return false;
+    if (patience.waitMs !== undefined) return this.shouldWait(nowMs);
     if (request.allowIncomplete) return false;
     const isAwaited = (id: NodeId): boolean => awaited?.has(id) === true;
     if (groups.every((group) => group.some(isAwaited))) {

@@ -7,10 +7,10 @@ import type { JobId } from "../../base/ids.js";
 import type { Protocol } from "../protocol.js";
 
 /** Maximum backoff, which bounds how long a lost announcement goes unrepaired. */
-const MAX_PAUSE_MS = 600_000;
+const MAX_BACKOFF_MS = 600_000;
 
 interface Correction {
-  readonly pauseMs: number;
+  readonly backoffMs: number;
   readonly dueAtMs: number;
 }
 
@@ -23,7 +23,7 @@ export class Corrections {
   }
 
   add(id: JobId, nowMs: number): void {
-    this.#jobs.set(id, { pauseMs: this.#protocol.antiEntropyMs, dueAtMs: nowMs });
+    this.#jobs.set(id, { backoffMs: this.#protocol.antiEntropyMs, dueAtMs: nowMs });
   }
 
   delete(id: JobId): void {
@@ -31,7 +31,7 @@ export class Corrections {
   }
 
   /** Resets the backoff after a view change, since new members may have missed the announcements. */
-  hurry(nowMs: number): void {
+  resetBackoff(nowMs: number): void {
     for (const id of this.#jobs.keys()) this.add(id, nowMs);
   }
 
@@ -39,8 +39,8 @@ export class Corrections {
     return [...this.#jobs].flatMap(([id, { dueAtMs }]) => (nowMs < dueAtMs ? [] : [id]));
   }
 
-  told(id: JobId, nowMs: number): void {
-    const { pauseMs = this.#protocol.antiEntropyMs } = this.#jobs.get(id) ?? {};
-    this.#jobs.set(id, { pauseMs: Math.min(MAX_PAUSE_MS, 2 * pauseMs), dueAtMs: nowMs + pauseMs });
+  announced(id: JobId, nowMs: number): void {
+    const { backoffMs = this.#protocol.antiEntropyMs } = this.#jobs.get(id) ?? {};
+    this.#jobs.set(id, { backoffMs: Math.min(MAX_BACKOFF_MS, 2 * backoffMs), dueAtMs: nowMs + backoffMs });
   }
 }

@@ -54,21 +54,21 @@ function deadlineFailure(manifest: Manifest, missing: readonly number[], view: V
     files.map((index) => fileName(manifest.files[index])).join(", ");
   const retired = retiredFiles(manifest, view);
   if (retired.length > 0) {
-    const wayOut = "submit again under a new key";
-    return { code: "DEADLINE", message: `${retired.join(", ")} went with a member that was retired; ${wayOut}` };
+    const advice = "resubmit with a new --id";
+    return { code: "DEADLINE", message: `${retired.join(", ")} was on a member that has been retired; ${advice}` };
   }
   const seconds = manifest.request.deadlineMs / 1000;
   const passed = `the deadline of ${seconds} s passed`;
   if (!isComputable(manifest, view)) {
-    const wayOut = "submit again under a new key";
-    return { code: "DEADLINE", message: `${passed} while no member ran the version that planned the job; ${wayOut}` };
+    const advice = "resubmit with a new --id";
+    return { code: "DEADLINE", message: `${passed}, and no member runs the version that planned the job; ${advice}` };
   }
   const unreadable = unreadableFiles(manifest, view);
   if (unreadable.length > 0) {
-    const wayOut = "raise --deadline or bring the holders back";
-    return { code: "DEADLINE", message: `${passed} while no member could read ${namesOf(unreadable)}; ${wayOut}` };
+    const advice = "raise --deadline or restart the holders";
+    return { code: "DEADLINE", message: `${passed} while no member could read ${namesOf(unreadable)}; ${advice}` };
   }
-  if (missing.length === 0) return { code: "DEADLINE", message: `${passed} before it was done; raise --deadline` };
-  const wayOut = "submit again under a new key if they were cut or replaced, or raise --deadline";
-  return { code: "DEADLINE", message: `${passed} while nobody gave all of ${namesOf(missing)}; ${wayOut}` };
+  if (missing.length === 0) return { code: "DEADLINE", message: `${passed} before the job finished; raise --deadline` };
+  const advice = "resubmit with a new --id if the files were truncated or replaced, or raise --deadline";
+  return { code: "DEADLINE", message: `${passed} before any member had read all of ${namesOf(missing)}; ${advice}` };
 }

@@ -4,12 +4,12 @@ import { assert } from "../../base/assert.js";
 import type { JobId } from "../../base/ids.js";
 import type { Protocol } from "../protocol.js";
 import type { JobEntry } from "./job-entry.js";
-import type { JobMemory } from "./job-memory.js";
+import type { RetentionState } from "./retention-state.js";
 
 /** Number of evicted job IDs to keep, so that late gossip does not resurrect those jobs. */
 const MAX_ENDED = 10_000;
 /** Jobs checked for expiry per tick, in round-robin order. */
-const LOOKED_AT_ONCE = 100;
+const CHECKED_PER_TICK = 100;
 
 /** A finished job and the result size charged to it. */
 interface Ended {
@@ -21,47 +21,47 @@ interface Ended {
 export class EndedJobs {
   readonly #protocol: Protocol;
   /** Retained jobs, oldest first. */
-  readonly #kept: Ended[] = [];
-  #keptBytes = 0;
+  readonly #retained: Ended[] = [];
+  #retainedBytes = 0;
   /** Cursor of the expiry check. */
   #next = 0;
-  readonly #gone = new Set<JobId>();
+  readonly #evicted = new Set<JobId>();
   /** Manifest digests of expired jobs. Replicas of these records are refused. */
   readonly #tombstones = new Map<JobId, string>();
-  #rememberedAtMs: number | undefined;
-  #isUnwritten = false;
+  #persistedAtMs: number | undefined;
+  #isDirty = false;
 
   constructor(protocol: Protocol) {
     this.#protocol = protocol;
   }
 
   /** Restores the persisted tombstones. */
-  recall({ tombstones }: JobMemory): void {
+  restore({ tombstones }: RetentionState): void {
     for (const [id, digest] of tombstones) this.#tombstones.set(id, digest);
   }
 
-  isGone(id: JobId): boolean {
-    return this.#gone.has(id);
+  isEvicted(id: JobId): boolean {
+    return this.#evicted.has(id);
   }
 
-  isBuried(id: JobId, manifestDigest: string): boolean {
+  hasTombstone(id: JobId, manifestDigest: string): boolean {
     return this.#tombstones.get(id) === manifestDigest;
   }
 
   /** Records that an evicted job is known again. */
   returned(id: JobId): void {
-    this.#gone.delete(id);
+    this.#evicted.delete(id);
   }
 
-  letGo(id: JobId): void {
-    this.#gone.add(id);
-    forgetOldest(this.#gone);
+  evict(id: JobId): void {
+    this.#evicted.add(id);
+    forgetOldest(this.#evicted);
   }
 
-  bury(id: JobId, manifestDigest: string): void {
+  addTombstone(id: JobId, manifestDigest: string): void {
     this.#tombstones.set(id, manifestDigest);
     forgetOldest(this.#tombstones);
-    this.#isUnwritten = true;
+    this.#isDirty = true;
   }
 
   /** Starts retaining a finished job. Time retained before a restart counts toward its age. */
@@ -69,8 +69,8 @@ export class EndedJobs {
     const endedAtMs = nowMs - entry.agedMs;
     const resultBytes = entry.record.result?.sizeBytes ?? 0;
     entry.endedAtMs = endedAtMs;
-    this.#kept.splice(this.#placeAfter(endedAtMs), 0, { entry, endedAtMs, resultBytes });
-    this.#keptBytes += resultBytes;
+    this.#retained.splice(this.#indexAfter(endedAtMs), 0, { entry, endedAtMs, resultBytes });
+    this.#retainedBytes += resultBytes;
   }
 
   /** Removes a job that was evicted or whose outcome changed. */
@@ -78,20 +78,20 @@ export class EndedJobs {
     const { endedAtMs } = entry;
     if (endedAtMs === undefined) return;
     entry.endedAtMs = undefined;
-    let at = this.#placeAfter(endedAtMs) - 1;
-    while (at >= 0 && this.#kept[at]?.entry !== entry) at -= 1;
-    const [removed] = this.#kept.splice(at, 1);
-    assert(removed?.entry === entry, "an ended job is among those that are kept");
-    this.#keptBytes -= removed.resultBytes;
+    let at = this.#indexAfter(endedAtMs) - 1;
+    while (at >= 0 && this.#retained[at]?.entry !== entry) at -= 1;
+    const [removed] = this.#retained.splice(at, 1);
+    assert(removed?.entry === entry, "a finished job is in the retention list");
+    this.#retainedBytes -= removed.resultBytes;
   }
 
   /** Returns the index after all jobs that ended at or before this time. */
-  #placeAfter(endedAtMs: number): number {
+  #indexAfter(endedAtMs: number): number {
     let low = 0;
-    let high = this.#kept.length;
+    let high = this.#retained.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
-      const ended = this.#kept[middle];
+      const ended = this.#retained[middle];
       if (ended !== undefined && ended.endedAtMs <= endedAtMs) low = middle + 1;
       else high = middle;
     }
@@ -99,9 +99,9 @@ export class EndedJobs {
   }
 
   /** Returns the most recently finished jobs, newest first. */
-  youngest(most: number): readonly JobEntry[] {
-    return this.#kept
-      .slice(Math.max(0, this.#kept.length - most))
+  newest(limit: number): readonly JobEntry[] {
+    return this.#retained
+      .slice(Math.max(0, this.#retained.length - limit))
       .reverse()
       .map(({ entry }) => entry);
   }
@@ -109,10 +109,10 @@ export class EndedJobs {
   /** Returns the oldest jobs that exceed the count or size limit. The newest job is always kept. */
   surplus(): readonly JobEntry[] {
     const { endedJobs, endedResultBytes } = this.#protocol;
-    let jobs = this.#kept.length;
-    let bytes = this.#keptBytes;
+    let jobs = this.#retained.length;
+    let bytes = this.#retainedBytes;
     const surplus: JobEntry[] = [];
-    for (const { entry, resultBytes } of this.#kept) {
+    for (const { entry, resultBytes } of this.#retained) {
       if (jobs <= 1 || (jobs <= endedJobs && bytes <= endedResultBytes)) break;
       surplus.push(entry);
       jobs -= 1;
@@ -125,29 +125,29 @@ export class EndedJobs {
    * Checks the next batch of jobs and returns the expired ones. Jobs that were only fetched expire sooner than stored
    * ones.
    */
-  overdue(nowMs: number): readonly JobEntry[] {
+  expired(nowMs: number): readonly JobEntry[] {
     const { retentionMs, fetchedMs } = this.#protocol;
-    const overdue: JobEntry[] = [];
-    for (let looked = Math.min(LOOKED_AT_ONCE, this.#kept.length); looked > 0; looked -= 1) {
-      if (this.#next >= this.#kept.length) this.#next = 0;
-      const ended = this.#kept[this.#next];
+    const expired: JobEntry[] = [];
+    for (let remaining = Math.min(CHECKED_PER_TICK, this.#retained.length); remaining > 0; remaining -= 1) {
+      if (this.#next >= this.#retained.length) this.#next = 0;
+      const ended = this.#retained[this.#next];
       this.#next += 1;
       if (ended === undefined) continue;
-      const lifeMs = ended.entry.kept ? retentionMs : fetchedMs;
-      if (nowMs - ended.endedAtMs >= lifeMs) overdue.push(ended.entry);
+      const ttlMs = ended.entry.kept ? retentionMs : fetchedMs;
+      if (nowMs - ended.endedAtMs >= ttlMs) expired.push(ended.entry);
     }
-    return overdue;
+    return expired;
   }
 
   /** Returns the state to persist, if a write is due. `isLast` is true during shutdown. */
-  memory(nowMs: number, isLast: boolean): JobMemory | undefined {
-    this.#rememberedAtMs ??= nowMs;
-    const isDue = nowMs - this.#rememberedAtMs >= this.#protocol.rememberAgesMs;
-    if (!(isDue || isLast || this.#isUnwritten)) return undefined;
-    const ended = this.#kept.filter(({ entry }) => entry.kept);
-    if (!this.#isUnwritten && ended.length === 0) return undefined;
-    this.#isUnwritten = false;
-    this.#rememberedAtMs = nowMs;
+  stateToPersist(nowMs: number, isLast: boolean): RetentionState | undefined {
+    this.#persistedAtMs ??= nowMs;
+    const isDue = nowMs - this.#persistedAtMs >= this.#protocol.rememberAgesMs;
+    if (!(isDue || isLast || this.#isDirty)) return undefined;
+    const ended = this.#retained.filter(({ entry }) => entry.kept);
+    if (!this.#isDirty && ended.length === 0) return undefined;
+    this.#isDirty = false;
+    this.#persistedAtMs = nowMs;
     const ages = new Map(ended.map(({ entry, endedAtMs }) => [entry.id, nowMs - endedAtMs]));
     return { ages, tombstones: new Map(this.#tombstones) };
   }

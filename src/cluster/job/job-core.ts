@@ -11,17 +11,17 @@ import { type Manifest, submittedMsOf } from "../../job/manifest.js";
 import type { JobState, JobStatus } from "../../job/status.js";
 import type { View } from "../member.js";
 import type { Protocol } from "../protocol.js";
-import { ClientDesk } from "./client-desk.js";
-import { CopyDesk } from "./copy-desk.js";
+import { ClientHandler } from "./client-handler.js";
 import { coveredRecord, isComputable, retiredFiles, unreadableFiles } from "./deadline.js";
-import { announcementOf, isRunning, type JobEntry, lacksCopies } from "./job-entry.js";
+import { announcementOf, isRunning, isUnderReplicated, type JobEntry } from "./job-entry.js";
 import type { JobEffect, JobInput } from "./job-events.js";
-import { JobNews } from "./job-news.js";
+import { JobGossip } from "./job-gossip.js";
 import { failedRecord, type JobRecord, recordVersion } from "./job-record.js";
-import { type JobSurroundings, JobTable } from "./job-table.js";
+import { type JobEnvironment, JobTable } from "./job-table.js";
 import { Lookups } from "./lookups.js";
+import { ReplicaHandler } from "./replica-handler.js";
 import { endedRecord } from "./skipped-record.js";
-import { SubmitDesk } from "./submit-desk.js";
+import { SubmitHandler } from "./submit-handler.js";
 
 type Input<Kind extends JobInput["kind"]> = Extract<JobInput, { kind: Kind }>;
 
@@ -32,7 +32,7 @@ export interface JobBacklog {
   readonly lackingCopies: number;
 }
 
-const ALONE: JobSurroundings = {
+const ALONE: JobEnvironment = {
   doneByNode: () => new Map(),
   pack: (record) => record,
   wallMsAt: (atMs = 0) => atMs,
@@ -42,25 +42,25 @@ export class JobCore {
   readonly #protocol: Protocol;
   readonly #table: JobTable;
   readonly #lookups: Lookups;
-  readonly #submits: SubmitDesk;
-  readonly #clients: ClientDesk;
-  readonly #copies: CopyDesk;
-  readonly #news: JobNews;
+  readonly #submits: SubmitHandler;
+  readonly #clients: ClientHandler;
+  readonly #replicas: ReplicaHandler;
+  readonly #gossip: JobGossip;
 
-  constructor(view: View, joined: boolean, protocol: Protocol, surroundings: JobSurroundings = ALONE) {
+  constructor(view: View, joined: boolean, protocol: Protocol, environment: JobEnvironment = ALONE) {
     this.#protocol = protocol;
-    this.#table = new JobTable(view, joined, protocol, surroundings);
+    this.#table = new JobTable(view, joined, protocol, environment);
     this.#lookups = new Lookups(protocol);
-    this.#submits = new SubmitDesk(this.#table, this.#lookups, protocol);
-    this.#clients = new ClientDesk(this.#table, this.#lookups);
-    this.#copies = new CopyDesk(this.#table);
-    this.#news = new JobNews(this.#table, protocol);
+    this.#submits = new SubmitHandler(this.#table, this.#lookups, protocol);
+    this.#clients = new ClientHandler(this.#table, this.#lookups);
+    this.#replicas = new ReplicaHandler(this.#table);
+    this.#gossip = new JobGossip(this.#table, protocol);
   }
 
   /** Handles one input and returns effects to apply in order. `nowMs` is monotonic. */
   step(nowMs: number, input: JobInput): readonly JobEffect[] {
     this.#table.effects = [];
-    this.#take(nowMs, input);
+    this.#handle(nowMs, input);
     for (const { id, silent } of this.#lookups.advance(this.#table.view, nowMs, this.#table.effects)) {
       this.#submits.notFound(nowMs, id);
       this.#clients.notFound(id, silent);
@@ -120,11 +120,11 @@ export class JobCore {
       .active()
       .filter(isRunning)
       .map(({ record }) => submittedMsOf(record.manifest));
-    const lackingCopies = this.#table.all().filter((entry) => lacksCopies(entry, this.#table.view)).length;
+    const lackingCopies = this.#table.all().filter((entry) => isUnderReplicated(entry, this.#table.view)).length;
     return { oldestSubmitMs: submitted.length === 0 ? undefined : Math.min(...submitted), lackingCopies };
   }
 
-  #take(nowMs: number, input: JobInput): void {
+  #handle(nowMs: number, input: JobInput): void {
     switch (input.kind) {
       case "view":
         this.#onView(nowMs, input);
@@ -142,7 +142,7 @@ export class JobCore {
         this.#submits.planned(nowMs, input.jobId, input.outcome);
         break;
       case "ask":
-        this.#clients.ask(nowMs, input.jobId, { caller: input.caller, wish: input.what });
+        this.#clients.handle(nowMs, input.jobId, { caller: input.caller, action: input.what });
         break;
       case "caller-gone":
         this.#clients.forget(input.caller);
@@ -152,22 +152,22 @@ export class JobCore {
         this.#onWanted(nowMs, input.jobId);
         break;
       case "replicate":
-        this.#copies.replicate(nowMs, input);
+        this.#replicas.replicate(nowMs, input);
         break;
       case "fetched":
         this.#onFetched(nowMs, input);
         break;
       case "stored":
-        this.#copies.stored(nowMs, input);
+        this.#replicas.stored(nowMs, input);
         break;
       case "replicated":
-        this.#copies.replicated(nowMs, input);
+        this.#replicas.replicated(nowMs, input);
         break;
       case "message":
-        this.#news.hear(nowMs, input.from, input.message);
+        this.#gossip.receive(nowMs, input.from, input.message);
         break;
       case "progress":
-        this.#news.advance(nowMs, input.jobId, input, this.#table.view.self);
+        this.#gossip.advance(nowMs, input.jobId, input, this.#table.view.self);
         break;
       case "root-done":
         this.#onRootEnd(nowMs, input, (record) => endedRecord(record, input));
@@ -199,11 +199,11 @@ export class JobCore {
   #onView(nowMs: number, input: Input<"view">): void {
     if (input.joined && !this.#table.joined) this.#table.joinedAtMs = nowMs;
     this.#table.joined = input.joined;
-    this.#table.see(nowMs, input.view);
+    this.#table.setView(nowMs, input.view);
   }
 
   #onLoaded(nowMs: number, { records, memory }: Input<"loaded">): void {
-    if (memory !== undefined) this.#table.recall(memory);
+    if (memory !== undefined) this.#table.restore(memory);
     for (const record of records) {
       const entry = this.#table.adopt(nowMs, record);
       entry.kept = true;
@@ -217,11 +217,11 @@ export class JobCore {
   #onLeave(nowMs: number): void {
     this.#table.isLeaving = true;
     for (const entry of this.#table.all()) {
-      entry.isMaker = true;
-      this.#table.direct(nowMs, entry);
+      entry.isOriginator = true;
+      this.#table.scheduleWork(nowMs, entry);
       this.#table.settle(nowMs, entry);
     }
-    this.#table.remember(nowMs);
+    this.#table.persist(nowMs);
   }
 
   /** Looks up an unknown job, or announces the local manifest so that the two nodes converge. */
@@ -246,13 +246,13 @@ export class JobCore {
     }
     this.#lookups.finish(jobId);
     const entry = this.#table.adopt(nowMs, outcome);
-    this.#news.found(entry);
+    this.#gossip.found(entry);
     // A record that a peer shows is already replicated, so it can be shown here too.
     if (entry.record === outcome) entry.shown = outcome;
     this.#submits.found(nowMs, entry);
     this.#clients.found(nowMs, entry);
     this.#table.settle(nowMs, entry);
-    this.#table.direct(nowMs, entry);
+    this.#table.scheduleWork(nowMs, entry);
   }
 
   #onRootEnd(
@@ -262,29 +262,29 @@ export class JobCore {
   ): void {
     const entry = this.#table.get(input.jobId);
     if (entry === undefined || entry.record.manifestDigest !== input.manifestDigest || !isRunning(entry)) return;
-    this.#table.make(nowMs, entry, end(entry.record));
+    this.#table.originate(nowMs, entry, end(entry.record));
   }
 
   #onRootVoid(nowMs: number, { jobId, manifestDigest, wider }: Input<"root-void">): void {
     const entry = this.#table.get(jobId);
     if (entry === undefined || entry.record.manifestDigest !== manifestDigest || !isRunning(entry)) return;
-    this.#table.beginAnew(nowMs, entry, wider);
+    this.#table.restart(nowMs, entry, wider);
   }
 
   #onTick(nowMs: number): void {
     this.#submits.tick(nowMs);
     for (const entry of this.#table.awake()) {
       this.#table.settle(nowMs, entry);
-      this.#table.direct(nowMs, entry);
+      this.#table.scheduleWork(nowMs, entry);
       this.#refresh(nowMs, entry);
       this.#expire(nowMs, entry);
       this.#table.age(nowMs, entry);
     }
-    this.#table.checkCopies(nowMs);
+    this.#table.checkReplicas(nowMs);
     this.#table.retire(nowMs);
-    this.#news.tick(nowMs);
-    this.#table.correct(nowMs);
-    this.#table.remember(nowMs);
+    this.#gossip.tick(nowMs);
+    this.#table.announceCorrections(nowMs);
+    this.#table.persist(nowMs);
   }
 
   /** Polls the successors of a job whose root is silent, in case the announcement of its outcome was lost. */
@@ -306,8 +306,8 @@ export class JobCore {
     const { deadlineMs, allowIncomplete } = manifest.request;
     // Files of a retired member never return, so wait only for work that is in progress.
     const isShort = entry.isOverdue || retiredFiles(manifest, this.#table.view).length > 0;
-    const patienceMs = isShort ? Math.min(deadlineMs, this.#protocol.overdueMs) : deadlineMs;
-    if (nowMs - entry.grownAtMs < patienceMs) return;
+    const timeoutMs = isShort ? Math.min(deadlineMs, this.#protocol.overdueMs) : deadlineMs;
+    if (nowMs - entry.progressedAtMs < timeoutMs) return;
     const hasRoot = isComputable(manifest, this.#table.view);
     if (hasRoot && !entry.rootHere) return;
     if (hasRoot && (allowIncomplete || unreadableFiles(manifest, this.#table.view).length === 0)) {
@@ -315,6 +315,6 @@ export class JobCore {
       entry.covering = true;
       return;
     }
-    this.#table.make(nowMs, entry, coveredRecord(entry.record, { missing: [] }, this.#table.view));
+    this.#table.originate(nowMs, entry, coveredRecord(entry.record, { missing: [] }, this.#table.view));
   }
 }

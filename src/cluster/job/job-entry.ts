@@ -2,16 +2,16 @@
 
 import type { Digest, JobId, NodeId } from "../../base/ids.js";
 import { isTerminal } from "../../job/status.js";
-import { lifeOf, type Member, type View } from "../member.js";
+import { generationOf, type Member, type View } from "../member.js";
 import { successorsOf } from "../placement/successors.js";
 import type { Protocol } from "../protocol.js";
-import { copyPlacesOf } from "./copy-places.js";
-import type { Caller, ClientWish } from "./job-events.js";
-import { type AnnouncedCopy, type JobAnnouncement, newsOf } from "./job-messages.js";
+import type { Caller, ClientAction } from "./job-events.js";
+import { type AnnouncedReplica, announcementFor, type JobAnnouncement } from "./job-messages.js";
 import { type JobRecord, jobIdOfRecord, recordVersion } from "./job-record.js";
+import { replicaPlacementKey } from "./replica-placement-key.js";
 
 /** A durable replica: the record version, and the incarnation of the node that confirmed it. */
-export interface Copy {
+export interface Replica {
   readonly version: string;
   readonly incarnation: number;
 }
@@ -27,9 +27,9 @@ export interface PendingSubmit {
 
 export interface WaitingClient {
   readonly caller: Caller;
-  readonly wish: ClientWish;
+  readonly action: ClientAction;
   /** The last status sent to a watcher, as JSON. */
-  told: string;
+  lastSent: string;
 }
 
 export interface JobEntry {
@@ -43,8 +43,8 @@ export interface JobEntry {
   /** Whether this node stores and replicates the record. Otherwise it only works on the job. */
   kept: boolean;
   /** Whether the current version originated here. The originator replicates immediately; other nodes wait. */
-  isMaker: boolean;
-  readonly copies: Map<NodeId, Copy>;
+  isOriginator: boolean;
+  readonly copies: Map<NodeId, Replica>;
   /** Members that could not store the current version because of a full or broken disk. They are still retried. */
   readonly refusals: Set<NodeId>;
   /** The replica placement key under which all successors confirmed the current version. */
@@ -62,7 +62,7 @@ export interface JobEntry {
   /** The node last reported to be computing the root. */
   root: NodeId | null;
   /** When the published coverage last increased, or when the job first became known. */
-  grownAtMs: number;
+  progressedAtMs: number;
   /** When a beacon for the job last arrived, or -Infinity. */
   beaconAtMs: number;
   rootHere: boolean;
@@ -89,7 +89,7 @@ export function createEntry(record: JobRecord, nowMs: number): JobEntry {
     durability: durabilityOf(record),
     shown: record,
     kept: false,
-    isMaker: false,
+    isOriginator: false,
     copies: new Map(),
     refusals: new Set(),
     settledIn: undefined,
@@ -100,7 +100,7 @@ export function createEntry(record: JobRecord, nowMs: number): JobEntry {
     doneBytes: 0,
     doneSpans: 0,
     root: null,
-    grownAtMs: nowMs,
+    progressedAtMs: nowMs,
     beaconAtMs: Number.NEGATIVE_INFINITY,
     rootHere: false,
     isNew: false,
@@ -118,31 +118,31 @@ export function createEntry(record: JobRecord, nowMs: number): JobEntry {
  * Counts the known durable replicas of the current version, including the local one. Confirmations from a node's
  * earlier generation do not count, because it may have lost its disk.
  */
-export function copiesOf(entry: JobEntry, view: View): number {
+export function replicaCount(entry: JobEntry, view: View): number {
   const version = recordVersion(entry.record);
   let copies = 0;
   for (const [node, copy] of entry.copies) {
-    if (copy.version === version && isOfThisLife(node, copy, view)) copies += 1;
+    if (copy.version === version && isCurrentGeneration(node, copy, view)) copies += 1;
   }
   return copies;
 }
 
-function isOfThisLife(node: NodeId, copy: Copy, view: View): boolean {
+function isCurrentGeneration(node: NodeId, copy: Replica, view: View): boolean {
   if (node === view.self) return true;
   const member = view.members.find(({ id }) => id === node);
-  return member !== undefined && lifeOf(member.incarnation) === lifeOf(copy.incarnation);
+  return member !== undefined && generationOf(member.incarnation) === generationOf(copy.incarnation);
 }
 
 /** Returns the announcement of the visible record and its known replicas. */
 export function announcementOf({ id, shown, copies: known }: JobEntry, view: View): JobAnnouncement {
   const version = recordVersion(shown);
-  const copies: AnnouncedCopy[] = [];
+  const copies: AnnouncedReplica[] = [];
   for (const [node, copy] of known) {
     const incarnation = view.members.find((member) => member.id === node)?.incarnation;
-    if (copy.version !== version || incarnation === undefined || !isOfThisLife(node, copy, view)) continue;
+    if (copy.version !== version || incarnation === undefined || !isCurrentGeneration(node, copy, view)) continue;
     copies.push({ node, incarnation });
   }
-  return newsOf(id, shown, copies);
+  return announcementFor(id, shown, copies);
 }
 
 export const aliveMembers = (view: View): readonly Member[] =>
@@ -152,22 +152,22 @@ export const aliveMembers = (view: View): readonly Member[] =>
  * Returns the number of replicas required before a record is acknowledged or shown as finished: two, or fewer if fewer
  * members can store one. If all refuse, the job still runs and its status reports zero replicas.
  */
-export function neededCopies(entry: JobEntry, view: View, protocol: Protocol): number {
-  const asked = new Set([view.self, ...successorsOf(entry.id, view, copyTargets(entry, protocol))]);
+export function requiredReplicas(entry: JobEntry, view: View, protocol: Protocol): number {
+  const asked = new Set([view.self, ...successorsOf(entry.id, view, replicaTargets(entry, protocol))]);
   const able = [...asked].filter((id) => !entry.refusals.has(id)).length;
   return Math.min(protocol.acknowledgeCopies, able);
 }
 
 /** Returns the number of successors that should store the record. */
-export const copyTargets = (entry: JobEntry, protocol: Protocol): number =>
+export const replicaTargets = (entry: JobEntry, protocol: Protocol): number =>
   Math.max(protocol.recordCopies, entry.durability);
 
 export const isRunning = (entry: JobEntry): boolean => !isTerminal(entry.record.state);
 
 /** Tests whether the job needs ticks, because time alone can change what its clients see. */
-export const isRestless = (entry: JobEntry): boolean =>
+export const isTimeDependent = (entry: JobEntry): boolean =>
   isRunning(entry) || entry.shown !== entry.record || entry.submits.length > 0;
 
 /** Tests whether any successor has not confirmed the current version. */
-export const lacksCopies = (entry: JobEntry, view: View): boolean =>
-  entry.kept && entry.settledIn !== copyPlacesOf(view);
+export const isUnderReplicated = (entry: JobEntry, view: View): boolean =>
+  entry.kept && entry.settledIn !== replicaPlacementKey(view);

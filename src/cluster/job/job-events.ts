@@ -7,9 +7,9 @@ import type { ScanCounters } from "../../job/result.js";
 import type { SkippedRange } from "../../job/skipped.js";
 import type { JobStatus } from "../../job/status.js";
 import type { View } from "../member.js";
-import type { JobMemory } from "./job-memory.js";
 import type { JobMessage } from "./job-messages.js";
 import type { JobFailure, JobRecord, JobResult } from "./job-record.js";
+import type { RetentionState } from "./retention-state.js";
 
 /** The driver's ID for a client call, or for a peer waiting for a confirmation. */
 export type Caller = number;
@@ -17,7 +17,7 @@ export type Caller = number;
 export type JobInput =
   | { readonly kind: "view"; readonly view: View; readonly joined: boolean }
   /** Records restored from the store at startup. */
-  | { readonly kind: "loaded"; readonly records: readonly JobRecord[]; readonly memory: JobMemory | undefined }
+  | { readonly kind: "loaded"; readonly records: readonly JobRecord[]; readonly memory: RetentionState | undefined }
   | {
       readonly kind: "submit";
       readonly caller: Caller;
@@ -31,7 +31,7 @@ export type JobInput =
   /** This node is about to stop. Submissions that are waiting for a member must move to another node. */
   | { readonly kind: "turn-away" }
   | { readonly kind: "planned"; readonly jobId: JobId; readonly outcome: Manifest | PlanRefusal }
-  | { readonly kind: "ask"; readonly what: ClientWish; readonly caller: Caller; readonly jobId: JobId }
+  | { readonly kind: "ask"; readonly what: ClientAction; readonly caller: Caller; readonly jobId: JobId }
   | { readonly kind: "caller-gone"; readonly caller: Caller }
   /** A peer pulled for a manifest of this job that differs from the local one. */
   | { readonly kind: "wanted"; readonly jobId: JobId }
@@ -129,13 +129,13 @@ export interface Patience {
    */
   readonly waitMs?: number;
   /** The caller's own timeout. */
-  readonly atMostMs?: number;
+  readonly timeoutMs?: number;
 }
 
 /**
  * `status` returns the current status, `watch` streams changes, `result` waits for the end, and `cancel` ends the job.
  */
-export type ClientWish = "status" | "watch" | "result" | "cancel";
+export type ClientAction = "status" | "watch" | "result" | "cancel";
 
 export interface CoverAnswer {
   readonly result: JobResult;
@@ -150,11 +150,11 @@ export type SubmitOutcome =
   | { readonly kind: "acknowledged"; readonly copies: number }
   | { readonly kind: "key-conflict" | "not-joined" | "leaving" }
   /** This node has `jobs` active jobs and allows `limit`. */
-  | { readonly kind: "full"; readonly jobs: number; readonly most: number }
+  | { readonly kind: "full"; readonly jobs: number; readonly limit: number }
   /** The submitter has these unfinished jobs and is allowed `limit`. */
-  | { readonly kind: "too-many-jobs"; readonly name: string; readonly jobs: readonly JobId[]; readonly most: number }
+  | { readonly kind: "too-many-jobs"; readonly name: string; readonly jobs: readonly JobId[]; readonly limit: number }
   /** The requested result limit exceeds this node's maximum. */
-  | { readonly kind: "result-cap"; readonly askedBytes: number; readonly mostBytes: number }
+  | { readonly kind: "result-cap"; readonly requestedBytes: number; readonly maxBytes: number }
   | { readonly kind: "too-few-copies"; readonly copies: number; readonly wanted: number };
 
 export type JobEffect =
@@ -171,7 +171,7 @@ export type JobEffect =
   /** Delete an expired record. */
   | { readonly kind: "delete"; readonly jobId: JobId }
   /** Persist the retention state for the next start. */
-  | { readonly kind: "remember-jobs"; readonly memory: JobMemory }
+  | { readonly kind: "remember-jobs"; readonly memory: RetentionState }
   | { readonly kind: "store"; readonly jobId: JobId; readonly record: JobRecord; readonly version: string }
   | {
       readonly kind: "replicate";

@@ -9,7 +9,7 @@ import { JOB_STATES, type JobState } from "../../job/status.js";
 import { type JobRecord, recordVersion } from "./job-record.js";
 
 /** A durable replica of the announced record, valid for this generation of the node. */
-export interface AnnouncedCopy {
+export interface AnnouncedReplica {
   readonly node: NodeId;
   readonly incarnation: number;
 }
@@ -23,7 +23,7 @@ export interface JobAnnouncement {
   /** The record version. Two records in the same state may have different results. */
   readonly version: string;
   /** Replicas known to the sender, so that receivers do not create them again. */
-  readonly copies: readonly AnnouncedCopy[];
+  readonly copies: readonly AnnouncedReplica[];
   /** The job was just planned, so owners may start their spans. */
   readonly isNew?: true;
   /** The record as encoded by the driver, included if it is new and small. */
@@ -59,7 +59,11 @@ export const MAX_BEACON_JOBS = 300;
 const MAX_COPIES = 64;
 
 /** Builds the announcement of a record and its known replicas. */
-export const newsOf = (jobId: JobId, record: JobRecord, copies: readonly AnnouncedCopy[] = []): JobAnnouncement => ({
+export const announcementFor = (
+  jobId: JobId,
+  record: JobRecord,
+  copies: readonly AnnouncedReplica[] = [],
+): JobAnnouncement => ({
   kind: "announce",
   jobId,
   state: record.state,
@@ -103,7 +107,7 @@ const isAnnouncement = (message: Partial<JobAnnouncement>): message is JobAnnoun
   Array.isArray(message.copies) &&
   message.copies.length <= MAX_COPIES &&
   message.copies.every(
-    (copy: Partial<AnnouncedCopy> | null) => isText(copy?.node) && Number.isSafeInteger(copy.incarnation),
+    (copy: Partial<AnnouncedReplica> | null) => isText(copy?.node) && Number.isSafeInteger(copy.incarnation),
   );
 
 const isRetirement = (message: Partial<Retirement>): message is Retirement =>

@@ -12,7 +12,7 @@ import { sourcesOfJob } from "../../job/submitter.js";
 import { bytesOf, rootOf } from "../../job/tree.js";
 import type { View } from "../member.js";
 import { placementOf } from "../placement/placement.js";
-import { copiesOf, type JobEntry } from "./job-entry.js";
+import { type JobEntry, replicaCount } from "./job-entry.js";
 
 /** Returns the bytes scanned per node, as tracked by a local root. */
 export type DoneByNode = (id: JobId) => ReadonlyMap<NodeId, number>;
@@ -44,7 +44,7 @@ export function statusOf(entry: JobEntry, view: View, doneByNode: DoneByNode): J
     chunksDone: hasAll ? spans.length : Math.min(entry.doneSpans, spans.length),
     chunksTotal: spans.length,
     nodes: view.members.filter((member) => owners.has(member.id)).map((member) => member.name),
-    copies: copiesOf(entry, view),
+    copies: replicaCount(entry, view),
     missing: [
       ...lackingNames(manifest),
       ...unread.map((index) => fileName(manifest.files[index])),

@@ -8,34 +8,34 @@ import type { Manifest } from "../../job/manifest.js";
 import { isTerminal, type JobStatus } from "../../job/status.js";
 import type { View } from "../member.js";
 import type { Protocol } from "../protocol.js";
-import { CopiesUnderWay } from "./copies-under-way.js";
-import { copyPlacesOf } from "./copy-places.js";
 import { Corrections } from "./corrections.js";
+import { DecodedRecords } from "./decoded-records.js";
 import { EndedJobs } from "./ended-jobs.js";
 import {
   aliveMembers,
   announcementOf,
   createEntry,
   durabilityOf,
-  isRestless,
   isRunning,
+  isTimeDependent,
+  isUnderReplicated,
   type JobEntry,
-  lacksCopies,
 } from "./job-entry.js";
 import type { Caller, JobEffect } from "./job-events.js";
-import type { JobMemory } from "./job-memory.js";
+import { JobIndex } from "./job-index.js";
 import type { JobAnnouncement, Retirement } from "./job-messages.js";
 import { type JobRecord, jobIdOfRecord, mergeRecords, recordVersion, runningRecord } from "./job-record.js";
-import { JobRegister } from "./job-register.js";
 import { type DoneByNode, statusOf } from "./job-status.js";
-import { ReadableRecords } from "./readable-records.js";
+import { ReplicaFlowControl } from "./replica-flow-control.js";
+import { replicaPlacementKey } from "./replica-placement-key.js";
+import type { RetentionState } from "./retention-state.js";
 import { isRootDue } from "./root-watch.js";
 import { settle } from "./settle.js";
 
 /** Maximum jobs per listing. A much longer list would be unreadable and would block the event loop. */
 const MAX_LISTED = 1000;
 
-export interface JobSurroundings {
+export interface JobEnvironment {
   /** Supplies the per-node progress of jobs with a local root. */
   readonly doneByNode: DoneByNode;
   /** Compacts the record of a finished job to its encoded form, if it has one. */
@@ -45,17 +45,17 @@ export interface JobSurroundings {
 }
 
 /** Records checked when a peer confirms a replica, so that the next one is sent without waiting for a tick. */
-const CHECKED_AT_AN_ANSWER = 4;
+const CHECKED_PER_REPLY = 4;
 
 export class JobTable {
   readonly #protocol: Protocol;
-  readonly #register = new JobRegister();
+  readonly #index = new JobIndex();
   readonly #ended: EndedJobs;
   readonly #doneByNode: DoneByNode;
   readonly #pack: (record: JobRecord) => JobRecord;
-  readonly #wallMsAt: JobSurroundings["wallMsAt"];
-  readonly #underWay: CopiesUnderWay;
-  readonly #records = new ReadableRecords();
+  readonly #wallMsAt: JobEnvironment["wallMsAt"];
+  readonly #flowControl: ReplicaFlowControl;
+  readonly #records = new DecodedRecords();
   readonly #corrections: Corrections;
   view: View;
   joined: boolean;
@@ -66,7 +66,7 @@ export class JobTable {
   /** Effects produced by the methods below, in order. The caller collects them. */
   effects: JobEffect[] = [];
 
-  constructor(view: View, joined: boolean, protocol: Protocol, { doneByNode, pack, wallMsAt }: JobSurroundings) {
+  constructor(view: View, joined: boolean, protocol: Protocol, { doneByNode, pack, wallMsAt }: JobEnvironment) {
     this.#doneByNode = doneByNode;
     this.#pack = pack;
     this.#wallMsAt = wallMsAt;
@@ -74,32 +74,32 @@ export class JobTable {
     this.joined = joined;
     this.#protocol = protocol;
     this.#ended = new EndedJobs(protocol);
-    this.#underWay = new CopiesUnderWay(protocol);
+    this.#flowControl = new ReplicaFlowControl(protocol);
     this.#corrections = new Corrections(protocol);
   }
 
   get(id: JobId): JobEntry | undefined {
-    return this.#register.get(id);
+    return this.#index.get(id);
   }
 
   all(): readonly JobEntry[] {
-    return this.#register.all();
+    return this.#index.all();
   }
 
   /** Returns the jobs that are running or whose outcome is not visible yet. */
   active(): readonly JobEntry[] {
-    return this.#register.active();
+    return this.#index.active();
   }
 
   /** Returns the jobs that the next tick must visit. */
   awake(): readonly JobEntry[] {
-    return this.#register.awake();
+    return this.#index.awake();
   }
 
   /** Returns the active jobs, followed by the most recently finished ones. */
   listed(): readonly JobEntry[] {
     const unsettled = this.all().filter((entry) => entry.endedAtMs === undefined);
-    return [...unsettled, ...this.#ended.youngest(Math.max(0, MAX_LISTED - unsettled.length))];
+    return [...unsettled, ...this.#ended.newest(Math.max(0, MAX_LISTED - unsettled.length))];
   }
 
   get isBusy(): boolean {
@@ -108,13 +108,13 @@ export class JobTable {
 
   /** Number of jobs that are running or whose outcome is not visible yet. */
   get activeJobs(): number {
-    return this.#register.activeJobs;
+    return this.#index.activeJobs;
   }
 
   /** Whether every stored record is replicated, or there is no other node to replicate to. */
   get isHandedOver(): boolean {
     if (!aliveMembers(this.view).some((member) => member.id !== this.view.self)) return true;
-    return this.all().every((entry) => !lacksCopies(entry, this.view));
+    return this.all().every((entry) => !isUnderReplicated(entry, this.view));
   }
 
   /** Whether a running job reads files that only this node has. */
@@ -131,7 +131,7 @@ export class JobTable {
   }
 
   hasEnded(id: JobId): boolean {
-    return this.#ended.isGone(id);
+    return this.#ended.isEvicted(id);
   }
 
   statusOf(entry: JobEntry): JobStatus {
@@ -141,7 +141,7 @@ export class JobTable {
   }
 
   /** Starts, takes over or stops this node's work on a job. */
-  direct(nowMs: number, entry: JobEntry): void {
+  scheduleWork(nowMs: number, entry: JobEntry): void {
     if (!isRunning(entry)) {
       if (entry.working) this.effects.push({ kind: "rest", jobId: entry.id });
       entry.working = false;
@@ -162,11 +162,11 @@ export class JobTable {
     entry.working = wanted;
   }
 
-  #isRootDue(nowMs: number, { id, record, root, isNew, beaconAtMs, grownAtMs }: JobEntry): boolean {
+  #isRootDue(nowMs: number, { id, record, root, isNew, beaconAtMs, progressedAtMs: grownAtMs }: JobEntry): boolean {
     const { rankDelayMs } = this.#protocol;
-    const isThere = this.view.members.some((member) => member.id === root && member.state === "alive");
-    const hearsRoot = isThere && root !== this.view.self && nowMs - beaconAtMs < rankDelayMs;
-    const isElsewhere = hearsRoot || (!isNew && nowMs - this.joinedAtMs < rankDelayMs);
+    const isRootAlive = this.view.members.some((member) => member.id === root && member.state === "alive");
+    const isRootActive = isRootAlive && root !== this.view.self && nowMs - beaconAtMs < rankDelayMs;
+    const isElsewhere = isRootActive || (!isNew && nowMs - this.joinedAtMs < rankDelayMs);
     const { semanticsVersion } = record.manifest;
     return isRootDue({ id, isElsewhere, semanticsVersion }, this.view, this.joined, nowMs - grownAtMs, this.#protocol);
   }
@@ -178,20 +178,20 @@ export class JobTable {
   /** Merges a record into its entry, creating the entry if necessary. */
   adopt(nowMs: number, record: JobRecord): JobEntry {
     const id = jobIdOfRecord(record);
-    const known = this.#register.get(id);
+    const known = this.#index.get(id);
     if (known !== undefined) {
-      this.improve(nowMs, known, record);
+      this.merge(nowMs, known, record);
       return known;
     }
     const entry = createEntry(record, nowMs);
-    this.#register.add(entry);
+    this.#index.add(entry);
     this.#ended.returned(id);
     if (!isRunning(entry)) entry.shown = runningRecord(record.manifest);
     else if (aliveMembers(this.view).length > 1) entry.beaconAtMs = nowMs;
     return entry;
   }
 
-  improve(nowMs: number, entry: JobEntry, record: JobRecord): void {
+  merge(nowMs: number, entry: JobEntry, record: JobRecord): void {
     const before = entry.record;
     if (recordVersion(record) === recordVersion(before)) return;
     entry.record = mergeRecords(before, record);
@@ -200,14 +200,14 @@ export class JobTable {
     entry.durability = durabilityOf(entry.record);
     entry.sentAtMs.clear();
     entry.refusals.clear();
-    entry.isMaker = false;
+    entry.isOriginator = false;
     entry.settledIn = undefined;
     if (entry.record.manifestDigest !== before.manifestDigest && isRunning(entry)) this.#supersede(nowMs, entry);
   }
 
   /** Restarts the work because another manifest won, after a partition or a type widening. */
   #supersede(nowMs: number, entry: JobEntry): void {
-    entry.grownAtMs = nowMs;
+    entry.progressedAtMs = nowMs;
     if (entry.working) this.effects.push({ kind: "rest", jobId: entry.id });
     entry.working = false;
     entry.rootHere = false;
@@ -217,25 +217,25 @@ export class JobTable {
   }
 
   /** Applies a record version that originated here, then stores and replicates it. */
-  make(nowMs: number, entry: JobEntry, record: JobRecord): void {
-    this.improve(nowMs, entry, record);
+  originate(nowMs: number, entry: JobEntry, record: JobRecord): void {
+    this.merge(nowMs, entry, record);
     entry.kept = true;
-    entry.isMaker = entry.record === record;
+    entry.isOriginator = entry.record === record;
     this.settle(nowMs, entry);
-    this.direct(nowMs, entry);
+    this.scheduleWork(nowMs, entry);
   }
 
   /**
    * Restarts a job with a new manifest and keeps the root here. Any other root that finishes the old manifest derives
    * the same new one.
    */
-  beginAnew(nowMs: number, entry: JobEntry, manifest: Manifest): void {
+  restart(nowMs: number, entry: JobEntry, manifest: Manifest): void {
     entry.isOverdue ||= entry.covering;
     const record = runningRecord(manifest);
-    this.improve(nowMs, entry, record);
+    this.merge(nowMs, entry, record);
     if (entry.record !== record) return;
     entry.kept = true;
-    entry.isMaker = true;
+    entry.isOriginator = true;
     entry.isNew = true;
     entry.rootHere = !this.isLeaving;
     entry.working = entry.rootHere;
@@ -249,33 +249,33 @@ export class JobTable {
 
   /** Moves a finished job out of the tick loop and into retention, evicting older jobs if necessary. */
   age(nowMs: number, entry: JobEntry): void {
-    this.#register.letSleep(entry);
+    this.#index.sleepIfIdle(entry);
     if (isRunning(entry) || entry.shown !== entry.record) {
       this.#ended.remove(entry);
-    } else if (entry.endedAtMs === undefined && this.#register.get(entry.id) === entry) {
+    } else if (entry.endedAtMs === undefined && this.#index.get(entry.id) === entry) {
       this.#ended.add(entry, nowMs);
       entry.record = this.#pack(entry.record);
       entry.shown = entry.record;
-      for (const surplus of this.#ended.surplus()) this.#letGo(surplus);
+      for (const surplus of this.#ended.surplus()) this.#evict(surplus);
     }
   }
 
   /** Removes stored jobs whose retention has expired, and fetched jobs that are no longer requested. */
   retire(nowMs: number): void {
-    for (const entry of this.#ended.overdue(nowMs)) {
+    for (const entry of this.#ended.expired(nowMs)) {
       if (entry.kept) this.#retire(entry);
       else this.drop(entry);
     }
   }
 
   /** Restores the persisted retention state. */
-  recall(memory: JobMemory): void {
-    this.#ended.recall(memory);
+  restore(memory: RetentionState): void {
+    this.#ended.restore(memory);
   }
 
   /** Persists the retention state if a write is due. */
-  remember(nowMs: number): void {
-    const memory = this.#ended.memory(nowMs, this.isLeaving);
+  persist(nowMs: number): void {
+    const memory = this.#ended.stateToPersist(nowMs, this.isLeaving);
     if (memory !== undefined) this.effects.push({ kind: "remember-jobs", memory });
   }
 
@@ -284,21 +284,21 @@ export class JobTable {
    * first.
    */
   onRetired(nowMs: number, { jobId, manifestDigest }: Retirement): void {
-    const entry = this.#register.get(jobId);
+    const entry = this.#index.get(jobId);
     if (entry?.record.manifestDigest !== manifestDigest || isRunning(entry)) return;
     for (const { id } of this.view.members) entry.refusals.add(id);
     this.settle(nowMs, entry);
-    if (!isRestless(entry)) this.#retire(entry);
+    if (!isTimeDependent(entry)) this.#retire(entry);
   }
 
   /** Records that a job has started, possibly under a key that was used before. */
   begun({ jobId, manifestDigest }: JobAnnouncement): void {
-    if (!this.#ended.isBuried(jobId, manifestDigest)) this.#ended.returned(jobId);
+    if (!this.#ended.hasTombstone(jobId, manifestDigest)) this.#ended.returned(jobId);
   }
 
   /** Tests whether this record has expired here. Another run under the same key is a different record. */
   isRetired(record: JobRecord): boolean {
-    return this.#ended.isBuried(jobIdOfRecord(record), record.manifestDigest);
+    return this.#ended.hasTombstone(jobIdOfRecord(record), record.manifestDigest);
   }
 
   /** Declines a replica of an expired record and announces the expiry. Returns whether it did. */
@@ -312,12 +312,12 @@ export class JobTable {
   }
 
   #retire(entry: JobEntry): void {
-    this.#letGo(entry);
-    this.#ended.bury(entry.id, entry.record.manifestDigest);
+    this.#evict(entry);
+    this.#ended.addTombstone(entry.id, entry.record.manifestDigest);
   }
 
   /** Removes a job from memory and disk without a tombstone, so a later replica is accepted. */
-  #letGo(entry: JobEntry): void {
+  #evict(entry: JobEntry): void {
     this.drop(entry);
     if (entry.kept) this.effects.push({ kind: "delete", jobId: entry.id });
   }
@@ -325,51 +325,51 @@ export class JobTable {
   drop(entry: JobEntry): void {
     if (entry.working) this.effects.push({ kind: "rest", jobId: entry.id });
     this.#corrections.delete(entry.id);
-    this.#register.delete(entry.id);
+    this.#index.delete(entry.id);
     this.#ended.remove(entry);
-    this.#ended.letGo(entry.id);
+    this.#ended.evict(entry.id);
   }
 
   settle(nowMs: number, entry: JobEntry): void {
-    this.#register.wake(entry);
+    this.#index.wake(entry);
     this.#settle(nowMs, entry);
   }
 
   #settle(nowMs: number, entry: JobEntry): void {
-    const surroundings = { view: this.view, protocol: this.#protocol, underWay: this.#underWay };
-    this.effects.push(...settle(entry, surroundings, nowMs, (told) => this.statusOf(told)));
-    this.#register.sort(entry, this.view);
+    const surroundings = { view: this.view, protocol: this.#protocol, flowControl: this.#flowControl };
+    this.effects.push(...settle(entry, surroundings, nowMs, (settled) => this.statusOf(settled)));
+    this.#index.reindex(entry, this.view);
   }
 
   /** Applies a new view. Idle records are revisited only if the replica placement changed. */
-  see(nowMs: number, view: View): void {
-    const isMoved = copyPlacesOf(view) !== copyPlacesOf(this.view);
+  setView(nowMs: number, view: View): void {
+    const isMoved = replicaPlacementKey(view) !== replicaPlacementKey(this.view);
     this.view = view;
     for (const entry of this.awake()) this.#settle(nowMs, entry);
     if (!isMoved) return;
-    this.#underWay.forgive();
-    this.#corrections.hurry(nowMs);
-    this.#register.findLacking(view);
-    this.checkCopies(nowMs);
+    this.#flowControl.resetBackoff();
+    this.#corrections.resetBackoff(nowMs);
+    this.#index.findUnderReplicated(view);
+    this.checkReplicas(nowMs);
   }
 
   /** Announces changed outcomes once they are visible. */
-  correct(nowMs: number): void {
+  announceCorrections(nowMs: number): void {
     for (const id of this.#corrections.due(nowMs)) {
-      const entry = this.#register.get(id);
+      const entry = this.#index.get(id);
       if (entry === undefined || entry.shown !== entry.record) continue;
-      this.#corrections.told(id, nowMs);
+      this.#corrections.announced(id, nowMs);
       this.effects.push({ kind: "publish", message: announcementOf(entry, this.view) });
     }
   }
 
   /** Checks the next batch of records that may be under-replicated. */
-  checkCopies(nowMs: number, most = this.#protocol.recordsCheckedAtOnce): void {
-    for (const entry of this.#register.lacking(most)) this.#settle(nowMs, entry);
+  checkReplicas(nowMs: number, limit = this.#protocol.recordsCheckedAtOnce): void {
+    for (const entry of this.#index.underReplicated(limit)) this.#settle(nowMs, entry);
   }
 
   /** Handles a reply or failed call for a replica, which may free capacity for the next one. */
-  answered(nowMs: number, by: NodeId, id: JobId, isTaken: boolean): void {
-    if (this.#underWay.end(by, id, isTaken, nowMs)) this.checkCopies(nowMs, CHECKED_AT_AN_ANSWER);
+  answered(nowMs: number, by: NodeId, id: JobId, isAccepted: boolean): void {
+    if (this.#flowControl.end(by, id, isAccepted, nowMs)) this.checkReplicas(nowMs, CHECKED_PER_REPLY);
   }
 }

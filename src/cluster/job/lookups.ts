@@ -8,17 +8,17 @@ import { aliveMembers } from "./job-entry.js";
 import type { JobEffect } from "./job-events.js";
 
 /** A submission checks only the successors. Other client requests check all members. */
-export type LookupReach = "successors" | "everyone";
+export type LookupScope = "successors" | "everyone";
 
 /** A lookup that found nothing. */
-export interface VainLookup {
+export interface FailedLookup {
   readonly id: JobId;
   /** Members that might have the job: those that did not answer, and suspects. */
   readonly silent: readonly NodeId[];
 }
 
 interface Lookup {
-  reach: LookupReach;
+  scope: LookupScope;
   readonly asked: Set<NodeId>;
   /** Members that replied that they do not have the job. */
   readonly answered: Set<NodeId>;
@@ -39,14 +39,14 @@ export class Lookups {
   }
 
   /** Starts a lookup, or widens one in progress. If there are no peers, the next {@link advance} ends it. */
-  start(id: JobId, reach: LookupReach, view: View, nowMs: number): JobEffect[] {
+  start(id: JobId, scope: LookupScope, view: View, nowMs: number): JobEffect[] {
     const open = this.#open.get(id);
     if (open !== undefined) {
-      if (reach === "everyone") open.reach = reach;
+      if (scope === "everyone") open.scope = scope;
       return [];
     }
     const deadlineMs = nowMs + this.#protocol.lookupMs;
-    const lookup: Lookup = { reach, asked: new Set(), answered: new Set(), pending: new Set(), deadlineMs };
+    const lookup: Lookup = { scope, asked: new Set(), answered: new Set(), pending: new Set(), deadlineMs };
     this.#open.set(id, lookup);
     return this.#ask(id, lookup, successorsOf(id, view, this.#protocol.recordCopies), view);
   }
@@ -68,12 +68,12 @@ export class Lookups {
   }
 
   /** Advances every lookup that is not waiting for a reply. Returns those that ended without a record. */
-  advance(view: View, nowMs: number, effects: JobEffect[]): readonly VainLookup[] {
-    const ended: VainLookup[] = [];
+  advance(view: View, nowMs: number, effects: JobEffect[]): readonly FailedLookup[] {
+    const ended: FailedLookup[] = [];
     for (const [id, lookup] of this.#open) {
       if (lookup.pending.size > 0 && nowMs < lookup.deadlineMs) continue;
       const rest = aliveMembers(view).map((member) => member.id);
-      const asking = lookup.reach === "everyone" ? this.#ask(id, lookup, rest, view) : [];
+      const asking = lookup.scope === "everyone" ? this.#ask(id, lookup, rest, view) : [];
       lookup.deadlineMs = nowMs + this.#protocol.lookupMs;
       effects.push(...asking);
       if (asking.length > 0) continue;

@@ -134,7 +134,7 @@ class PackedRecord implements JobRecord {
   unpacked(): JobRecord {
     const headerEnd = headerEndOf(this.bytes);
     const header = parseHeader(this.bytes.subarray(PREFIX_BYTES, headerEnd));
-    assert(header !== undefined, "a record that was encoded here can be read");
+    assert(header !== undefined, "a locally encoded record decodes");
     return recordOf(header, this.manifestDigest, this.bytes.subarray(headerEnd));
   }
 }

@@ -40,8 +40,8 @@ export const encodeResult = (table: AnswerTable): Uint8Array =>
   encodeWithin(table, Number.POSITIVE_INFINITY) ?? new Uint8Array();
 
 /** Returns undefined as soon as the encoding exceeds `maxBytes`. */
-export function encodeWithin(table: AnswerTable, mostBytes: number): Uint8Array | undefined {
-  if (table instanceof EncodedTable) return table.bytes.length > mostBytes ? undefined : table.bytes;
+export function encodeWithin(table: AnswerTable, maxBytes: number): Uint8Array | undefined {
+  if (table instanceof EncodedTable) return table.bytes.length > maxBytes ? undefined : table.bytes;
   const pieces: Buffer[] = [];
   let bytes = 0;
   let text = "";
@@ -55,10 +55,10 @@ export function encodeWithin(table: AnswerTable, mostBytes: number): Uint8Array 
     text += line;
     if (text.length < PIECE_CHARACTERS) continue;
     encode();
-    if (bytes > mostBytes) return undefined;
+    if (bytes > maxBytes) return undefined;
   }
   encode();
-  if (bytes > mostBytes) return undefined;
+  if (bytes > maxBytes) return undefined;
   // Allocate a dedicated buffer. Small Buffers share a pool, which cannot be transferred to another thread.
   const whole = new Uint8Array(bytes);
   let end = 0;
@@ -70,17 +70,17 @@ export function encodeWithin(table: AnswerTable, mostBytes: number): Uint8Array 
 }
 
 /** Tests whether the encoding would exceed `maxBytes`, without retaining any rows. */
-export function exceedsEncoded(table: AnswerTable, mostBytes: number): boolean {
+export function exceedsEncoded(table: AnswerTable, maxBytes: number): boolean {
   let bytes = 0;
   for (const line of linesOf(table)) {
     bytes += Buffer.byteLength(line);
-    if (bytes > mostBytes) return true;
+    if (bytes > maxBytes) return true;
   }
   return false;
 }
 
-export const tooLargeMessage = (mostBytes: number): string =>
-  `the result has more than ${mostBytes} bytes, the cap; add LIMIT or raise --max-result`;
+export const tooLargeMessage = (maxBytes: number): string =>
+  `the result exceeds the limit of ${maxBytes} bytes; add LIMIT or raise --max-result`;
 
 /** Decodes trusted output of `encodeResult`, from a record with a valid checksum or from a thread. */
 export function decodeResult(bytes: Uint8Array): AnswerTable {

@@ -30,13 +30,13 @@ export function isRootDue(
   { id, isElsewhere, semanticsVersion }: Watched,
   view: View,
   joined: boolean,
-  stillForMs: number,
+  stalledForMs: number,
   protocol: Protocol,
 ): boolean {
-  const able = new Set(view.members.filter(computes(semanticsVersion)).map((member) => member.id));
-  if (!able.has(view.self)) return false;
-  const ranks = rootRanks(id, view).filter((member) => able.has(member));
+  const compatible = new Set(view.members.filter(computes(semanticsVersion)).map((member) => member.id));
+  if (!compatible.has(view.self)) return false;
+  const ranks = rootRanks(id, view).filter((member) => compatible.has(member));
   const rank = ranks.indexOf(view.self) + Number(isElsewhere);
   const delayMs = rank < Number(isElsewhere) || !joined ? protocol.rankDelayMaxMs : rootDelayMs(rank, protocol);
-  return stillForMs >= delayMs;
+  return stalledForMs >= delayMs;
 }

@@ -7,26 +7,33 @@ import { requestDigest } from "../../job/request.js";
 import { isTerminal, type JobStatus } from "../../job/status.js";
 import type { View } from "../member.js";
 import type { Protocol } from "../protocol.js";
-import type { CopiesUnderWay } from "./copies-under-way.js";
-import { announcementOf, copiesOf, isRunning, type JobEntry, neededCopies, type PendingSubmit } from "./job-entry.js";
+import {
+  announcementOf,
+  isRunning,
+  type JobEntry,
+  type PendingSubmit,
+  replicaCount,
+  requiredReplicas,
+} from "./job-entry.js";
 import type { JobEffect, SubmitOutcome } from "./job-events.js";
+import type { ReplicaFlowControl } from "./replica-flow-control.js";
 import { replicationEffects } from "./replication.js";
 
-export interface Surroundings {
+export interface SettleContext {
   readonly view: View;
   readonly protocol: Protocol;
-  readonly underWay: CopiesUnderWay;
+  readonly flowControl: ReplicaFlowControl;
 }
 
 export function settle(
   entry: JobEntry,
-  { view, protocol, underWay }: Surroundings,
+  { view, protocol, flowControl }: SettleContext,
   nowMs: number,
   statusOf: (entry: JobEntry) => JobStatus,
 ): JobEffect[] {
   const effects: JobEffect[] = [];
   show(entry, view, protocol, effects);
-  effects.push(...replicationEffects(entry, view, protocol, underWay, nowMs));
+  effects.push(...replicationEffects(entry, view, protocol, flowControl, nowMs));
   acknowledge(entry, view, protocol, nowMs, effects);
   informClients(entry, statusOf, effects);
   return effects;
@@ -35,17 +42,17 @@ export function settle(
 /** Makes a terminal record visible once it can survive the loss of one disk, or no more members can store it. */
 function show(entry: JobEntry, view: View, protocol: Protocol, effects: JobEffect[]): void {
   if (entry.shown === entry.record) return;
-  if (!isRunning(entry) && copiesOf(entry, view) < neededCopies(entry, view, protocol)) return;
+  if (!isRunning(entry) && replicaCount(entry, view) < requiredReplicas(entry, view, protocol)) return;
   entry.shown = entry.record;
-  if (isTerminal(entry.shown.state) && entry.isMaker) {
+  if (isTerminal(entry.shown.state) && entry.isOriginator) {
     effects.push({ kind: "publish", message: announcementOf(entry, view) });
   }
 }
 
 function acknowledge(entry: JobEntry, view: View, protocol: Protocol, nowMs: number, effects: JobEffect[]): void {
   if (entry.submits.length === 0) return;
-  const copies = copiesOf(entry, view);
-  const needed = neededCopies(entry, view, protocol);
+  const copies = replicaCount(entry, view);
+  const needed = requiredReplicas(entry, view, protocol);
   const request = requestDigest(entry.record.manifest.request);
   for (const submit of entry.submits.splice(0)) {
     // Another node may have accepted a different request under the same key, and its manifest may have won.
@@ -74,18 +81,18 @@ function outcomeOf(
 
 /** Sends every change to watchers, and the final record once to clients waiting for the end. */
 function informClients(entry: JobEntry, statusOf: (entry: JobEntry) => JobStatus, effects: JobEffect[]): void {
-  const isOfInterest = isTerminal(entry.shown.state) || entry.clients.some((client) => client.wish === "watch");
+  const isOfInterest = isTerminal(entry.shown.state) || entry.clients.some((client) => client.action === "watch");
   if (entry.clients.length === 0 || !isOfInterest) return;
   const status = statusOf(entry);
   const ended = isTerminal(status.state);
   const text = JSON.stringify(status);
   for (const client of entry.clients) {
-    if (client.wish === "watch" && client.told !== text) {
-      client.told = text;
+    if (client.action === "watch" && client.lastSent !== text) {
+      client.lastSent = text;
       effects.push({ kind: "status", caller: client.caller, status });
-    } else if (client.wish === "result" && ended) {
+    } else if (client.action === "result" && ended) {
       effects.push({ kind: "ended", caller: client.caller, record: entry.shown, status });
-    } else if (client.wish === "cancel" && ended) {
+    } else if (client.action === "cancel" && ended) {
       effects.push({ kind: "status", caller: client.caller, status });
     }
   }

@@ -25,7 +25,7 @@ export function endedRecord(
     const names = skippedNames(manifest, skipped);
     const more = names.length > MAX_NAMED ? ` and ${names.length - MAX_NAMED} more` : "";
     const ranges = names.slice(0, MAX_NAMED).join("; ");
-    const message = `whatever reads them ends three times out of three: ${ranges}${more}; take --allow-incomplete for an answer without them`;
+    const message = `reading these ranges crashed three times in a row: ${ranges}${more}; pass --allow-incomplete to skip them`;
     return failedRecord(record, { code: "INPUT_SKIPPED", message });
   }
   const shape = treeShapeOf(manifest);

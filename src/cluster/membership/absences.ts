@@ -10,14 +10,14 @@ import type { Protocol } from "../protocol.js";
 import type { MemberTable } from "./member-table.js";
 
 /** Maximum time credited to one tick. */
-const LONGEST_TICK_MS = 1_000;
+const MAX_TICK_MS = 1_000;
 
 export class Absences {
   readonly #protocol: Protocol;
   readonly #absentMs = new Map<NodeId, number>();
   /** Members that were up before this node restarted and have not been reported since. */
   readonly #unseen = new Set<NodeId>();
-  #ranMs = 0;
+  #uptimeMs = 0;
   #writtenAtMs = 0;
   #tickedAtMs: number | undefined;
   #awaited: ReadonlySet<NodeId> = new Set();
@@ -30,7 +30,7 @@ export class Absences {
    * Registers a restored member. The whole cluster may have been restarted, so members that were up are expected back
    * for a while.
    */
-  remembered(member: Member): void {
+  restored(member: Member): void {
     if (isPlaced(member)) this.#unseen.add(member.id);
   }
 
@@ -50,24 +50,24 @@ export class Absences {
    * Before protocol version 3, a node announces `left` on a graceful shutdown, which would drop its files from every
    * result. A node that saw it running overrides that record with `away` at a higher incarnation.
    */
-  farewellOf(account: Member, known: Member | undefined): Member {
-    const isFarewell =
-      account.state === "left" &&
-      account.gone !== true &&
-      !isRetired(account) &&
-      account.incarnation >= (known?.incarnation ?? 0);
-    if (!isFarewell || known === undefined || known.state === "left") return account;
+  translateLegacyLeave(record: Member, known: Member | undefined): Member {
+    const isLegacyLeave =
+      record.state === "left" &&
+      record.gone !== true &&
+      !isRetired(record) &&
+      record.incarnation >= (known?.incarnation ?? 0);
+    if (!isLegacyLeave || known === undefined || known.state === "left") return record;
     const away = { returnMs: this.#protocol.returnMs };
-    return { ...account, state: "dead", incarnation: account.incarnation + 1, away };
+    return { ...record, state: "dead", incarnation: record.incarnation + 1, away };
   }
 
   /** Tests whether this node is still looking for its seeds or for its previous members. */
   isLooking(isJoined: boolean): boolean {
-    return this.#ranMs < this.#protocol.readyMs && (!isJoined || this.#unseen.size > 0);
+    return this.#uptimeMs < this.#protocol.readyMs && (!isJoined || this.#unseen.size > 0);
   }
 
   /** Restores the durations persisted before a restart. */
-  recall(absentMs: ReadonlyMap<NodeId, number> = new Map()): void {
+  restore(absentMs: ReadonlyMap<NodeId, number> = new Map()): void {
     for (const [id, ms] of absentMs) this.#absentMs.set(id, ms);
   }
 
@@ -82,15 +82,15 @@ export class Absences {
 
   /** Advances the durations. Returns true periodically while any member is absent, to have them persisted. */
   tick(nowMs: number, members: readonly Member[]): boolean {
-    const passedMs = Math.min(LONGEST_TICK_MS, nowMs - (this.#tickedAtMs ?? nowMs));
+    const elapsedMs = Math.min(MAX_TICK_MS, nowMs - (this.#tickedAtMs ?? nowMs));
     this.#tickedAtMs = nowMs;
-    this.#ranMs += passedMs;
+    this.#uptimeMs += elapsedMs;
     for (const member of members) {
       if (isPlaced(member)) this.#absentMs.delete(member.id);
-      else this.#absentMs.set(member.id, this.absentMs(member.id) + passedMs);
+      else this.#absentMs.set(member.id, this.absentMs(member.id) + elapsedMs);
     }
-    const isDue = this.#absentMs.size > 0 && this.#ranMs - this.#writtenAtMs >= this.#protocol.rememberAgesMs;
-    if (isDue) this.#writtenAtMs = this.#ranMs;
+    const isDue = this.#absentMs.size > 0 && this.#uptimeMs - this.#writtenAtMs >= this.#protocol.rememberAgesMs;
+    if (isDue) this.#writtenAtMs = this.#uptimeMs;
     return isDue;
   }
 
@@ -100,13 +100,13 @@ export class Absences {
    */
   goneOf(table: MemberTable): readonly Member[] {
     const { goneAfterMs, forgetGoneMs } = this.#protocol;
-    const accounts: Member[] = [];
+    const records: Member[] = [];
     for (const { away: _away, ...member } of table.sorted()) {
       const absentMs = this.absentMs(member.id);
-      if (member.state === "dead" && absentMs >= goneAfterMs) accounts.push({ ...member, state: "left", gone: true });
+      if (member.state === "dead" && absentMs >= goneAfterMs) records.push({ ...member, state: "left", gone: true });
       if (member.gone === true && absentMs >= forgetGoneMs) table.forget(member.id);
     }
-    return accounts;
+    return records;
   }
 
   /** Returns the members that are expected back. The set keeps its identity while it is unchanged. */
@@ -118,7 +118,7 @@ export class Absences {
   }
 
   #isAwaited({ id, state, away }: Member): boolean {
-    if (this.#unseen.has(id)) return this.#ranMs < this.#protocol.returnMs;
+    if (this.#unseen.has(id)) return this.#uptimeMs < this.#protocol.returnMs;
     return state === "dead" && away !== undefined && this.absentMs(id) < away.returnMs;
   }
 }

@@ -12,14 +12,14 @@ import type { Protocol } from "../protocol.js";
 const SHARE = 3;
 
 /** Returns the factor applied to `announceMs` and `silenceMs`. It is 1 in a small cluster. */
-export const announceStretch = (members: number): number =>
+export const announceFactor = (members: number): number =>
   members < 2 ? 1 : Math.max(1, members / (SHARE * Math.log2(members)));
 
 /** Returns all other members if the node is connected to exactly those, and undefined otherwise. */
 export function audienceOf({ self, members }: View, connected: ReadonlySet<NodeId>): readonly NodeId[] | undefined {
   const others = members.filter((member) => isPlaced(member) && member.id !== self);
-  const isWhole = others.length === connected.size && others.every(({ id }) => connected.has(id));
-  return isWhole ? others.map(({ id }) => id) : undefined;
+  const isFullMesh = others.length === connected.size && others.every(({ id }) => connected.has(id));
+  return isFullMesh ? others.map(({ id }) => id) : undefined;
 }
 
 export class Announcements {
@@ -32,7 +32,7 @@ export class Announcements {
 
   /** Returns true if an announcement is due, and restarts the interval. */
   isDue(nowMs: number, members: number): boolean {
-    if (nowMs - this.#atMs < this.#protocol.announceMs * announceStretch(members)) return false;
+    if (nowMs - this.#atMs < this.#protocol.announceMs * announceFactor(members)) return false;
     this.#atMs = nowMs;
     return true;
   }

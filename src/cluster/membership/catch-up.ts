@@ -6,10 +6,10 @@
 import type { NodeId } from "../../base/ids.js";
 import type { Protocol } from "../protocol.js";
 import type { ListExchange } from "./list-exchange.js";
-import type { Sending } from "./prober.js";
+import type { Outgoing } from "./prober.js";
 
 /** Number of peers to contact after a freeze, since some connections may have closed. */
-const ASKED_PEERS = 3;
+const SYNC_PEERS = 3;
 
 export class CatchUp {
   readonly #lists: ListExchange;
@@ -19,7 +19,7 @@ export class CatchUp {
   /** Deadline for waiting queries. Undefined while this node is up to date. */
   #untilMs: number | undefined;
   /** Peers contacted since the gap. Lists from other peers may predate it. */
-  readonly #asked = new Set<NodeId>();
+  readonly #contacted = new Set<NodeId>();
   /** IDs of the waiting requests. */
   #waiting: number[] = [];
 
@@ -31,35 +31,35 @@ export class CatchUp {
   /** Marks the member list as possibly stale. */
   begin(nowMs: number): void {
     this.#untilMs = nowMs + this.#protocol.catchUpMs;
-    this.#asked.clear();
+    this.#contacted.clear();
   }
 
   /** Detects a freeze. Called on every step, which happens several times per second on a running node. */
-  wake(nowMs: number, connected: ReadonlySet<NodeId>): readonly Sending[] {
-    const passedMs = nowMs - (this.#steppedAtMs ?? nowMs);
+  wake(nowMs: number, connected: ReadonlySet<NodeId>): readonly Outgoing[] {
+    const elapsedMs = nowMs - (this.#steppedAtMs ?? nowMs);
     this.#steppedAtMs = nowMs;
-    if (passedMs < this.#protocol.behindAfterMs) return [];
+    if (elapsedMs < this.#protocol.behindAfterMs) return [];
     this.begin(nowMs);
-    return [...connected].slice(0, ASKED_PEERS).flatMap((peer) => this.meet(nowMs, peer, true));
+    return [...connected].slice(0, SYNC_PEERS).flatMap((peer) => this.onConnected(nowMs, peer, true));
   }
 
   /** Records that the last connection closed. */
-  isAlone(nowMs: number): void {
+  markIsolated(nowMs: number): void {
     this.#aloneSinceMs = nowMs;
   }
 
   /** Returns the messages to send to a newly connected peer. */
-  meet(nowMs: number, peer: NodeId, isJoined: boolean): readonly Sending[] {
+  onConnected(nowMs: number, peer: NodeId, isJoined: boolean): readonly Outgoing[] {
     if (nowMs - (this.#aloneSinceMs ?? nowMs) >= this.#protocol.behindAfterMs) this.begin(nowMs);
     this.#aloneSinceMs = undefined;
-    const isBehind = this.#untilMs !== undefined;
-    if (isBehind) this.#asked.add(peer);
-    return this.#lists.meet(nowMs, peer, isJoined && !isBehind);
+    const isStale = this.#untilMs !== undefined;
+    if (isStale) this.#contacted.add(peer);
+    return this.#lists.onConnected(nowMs, peer, isJoined && !isStale);
   }
 
   /** Records that the peer's list arrived. */
   compared(peer: NodeId): void {
-    if (this.#asked.has(peer)) this.#untilMs = undefined;
+    if (this.#contacted.has(peer)) this.#untilMs = undefined;
   }
 
   wait(number: number): void {

@@ -3,13 +3,13 @@
 import type { Protocol } from "../protocol.js";
 
 /** Leak rate. A loop that lags less than half of the time stays healthy. */
-const FORGIVEN_SHARE = 0.5;
+const LEAK_RATE = 0.5;
 
 /**
  * Maximum contribution of one pause, as a fraction of the threshold. With little CPU, one GC or large write can take
  * that long.
  */
-const MAX_OF_ONE_PAUSE = 0.75;
+const MAX_PAUSE_FRACTION = 0.75;
 
 export class EventLoopLag {
   readonly #protocol: Protocol;
@@ -22,15 +22,15 @@ export class EventLoopLag {
   }
 
   /** Adds lag, and returns true if the node is now degraded. */
-  noted(nowMs: number, lateMs: number): boolean {
-    const countedMs = Math.min(lateMs, MAX_OF_ONE_PAUSE * this.#protocol.illMs);
-    this.#lateMs = Math.max(0, this.#lateMs - FORGIVEN_SHARE * (nowMs - this.#atMs)) + countedMs;
+  add(nowMs: number, lateMs: number): boolean {
+    const countedMs = Math.min(lateMs, MAX_PAUSE_FRACTION * this.#protocol.illMs);
+    this.#lateMs = Math.max(0, this.#lateMs - LEAK_RATE * (nowMs - this.#atMs)) + countedMs;
     this.#atMs = nowMs;
     return this.#lateMs >= this.#protocol.illMs;
   }
 
   /** Tests whether enough time has passed without lag for the node to recover. */
-  isOver(nowMs: number): boolean {
+  hasRecovered(nowMs: number): boolean {
     return nowMs - this.#atMs >= this.#protocol.demotionMs;
   }
 }

@@ -5,7 +5,7 @@
 
 import type { NodeId } from "../../base/ids.js";
 import type { Member } from "../member.js";
-import type { Sending } from "./prober.js";
+import type { Outgoing } from "./prober.js";
 
 /** Maximum number of peers notified directly. */
 const MAX_INTRODUCTIONS = 8;
@@ -15,8 +15,8 @@ export class Introductions {
   #host: NodeId | undefined;
 
   /** Marks the first sync message of a joining node, so that exactly one peer introduces it. */
-  asNewcomer(sendings: readonly Sending[]): readonly Sending[] {
-    return sendings.map(({ to, message }) => {
+  asNewcomer(outgoing: readonly Outgoing[]): readonly Outgoing[] {
+    return outgoing.map(({ to, message }) => {
       if (this.#host !== undefined || message.kind !== "sync") return { to, message };
       this.#host = to;
       return { to, message: { ...message, isNew: true } };
@@ -28,10 +28,10 @@ export class Introductions {
     members: readonly Member[],
     peers: readonly NodeId[],
     random: number,
-  ): { readonly sendings: readonly Sending[]; readonly isAll: boolean } {
+  ): { readonly outgoing: readonly Outgoing[]; readonly isAll: boolean } {
     const first = Math.floor(random * peers.length);
-    const told = [...peers.slice(first), ...peers.slice(0, first)].slice(0, MAX_INTRODUCTIONS);
-    const sendings = told.map((to): Sending => ({ to, message: { kind: "news", members } }));
-    return { sendings, isAll: peers.length <= MAX_INTRODUCTIONS };
+    const recipients = [...peers.slice(first), ...peers.slice(0, first)].slice(0, MAX_INTRODUCTIONS);
+    const outgoing = recipients.map((to): Outgoing => ({ to, message: { kind: "news", members } }));
+    return { outgoing, isAll: peers.length <= MAX_INTRODUCTIONS };
   }
 }

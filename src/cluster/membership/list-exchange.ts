@@ -20,7 +20,7 @@ import {
   type MembershipMessage,
   type SyncMessage,
 } from "./messages.js";
-import type { Sending } from "./prober.js";
+import type { Outgoing } from "./prober.js";
 
 /** Target number of members per bucket. */
 const BUCKET_MEMBERS = 4;
@@ -42,7 +42,7 @@ export class ListExchange {
   }
 
   /** Starts an exchange with a new peer. The lower ID initiates, and so does a node that has not joined yet. */
-  meet(nowMs: number, peer: NodeId, isJoined: boolean): readonly Sending[] {
+  onConnected(nowMs: number, peer: NodeId, isJoined: boolean): readonly Outgoing[] {
     this.#unsynced.set(peer, nowMs);
     return isJoined && this.#self > peer ? [] : [this.#ask(peer)];
   }
@@ -52,23 +52,23 @@ export class ListExchange {
     this.#unsynced.delete(peer);
   }
 
-  tick(nowMs: number, random: number, connected: ReadonlySet<NodeId>): readonly Sending[] {
-    const sendings: Sending[] = [];
+  tick(nowMs: number, random: number, connected: ReadonlySet<NodeId>): readonly Outgoing[] {
+    const outgoing: Outgoing[] = [];
     for (const [peer, askedAtMs] of this.#unsynced) {
       if (nowMs - askedAtMs < this.#protocol.syncRetryMs) continue;
       this.#unsynced.set(peer, nowMs);
-      sendings.push(this.#ask(peer));
+      outgoing.push(this.#ask(peer));
     }
     this.#comparedAtMs ??= nowMs;
-    if (nowMs - this.#comparedAtMs < this.#protocol.antiEntropyMs) return sendings;
+    if (nowMs - this.#comparedAtMs < this.#protocol.antiEntropyMs) return outgoing;
     this.#comparedAtMs = nowMs;
     const peers = [...connected].sort();
     const peer = peers[Math.floor(random * peers.length)];
-    if (peer !== undefined) sendings.push(this.#ask(peer));
-    return sendings;
+    if (peer !== undefined) outgoing.push(this.#ask(peer));
+    return outgoing;
   }
 
-  #ask(to: NodeId): Sending {
+  #ask(to: NodeId): Outgoing {
     return { to, message: { kind: "compare", digests: this.#table.digests(1).join("") } };
   }
 
@@ -76,28 +76,28 @@ export class ListExchange {
   compared(
     from: NodeId,
     { digests }: CompareMessage,
-  ): { readonly isSame: boolean; readonly sendings: readonly Sending[] } {
+  ): { readonly isSame: boolean; readonly outgoing: readonly Outgoing[] } {
     const theirs = digests.match(/.{16}/g) ?? [];
     const count = theirs.length;
     const differing = this.#table
       .digests(count)
       .flatMap((digest, bucket) => (digest === theirs[bucket] ? [] : [bucket]));
-    if (differing.length === 0) return { isSame: true, sendings: [syncTo(from, [])] };
+    if (differing.length === 0) return { isSame: true, outgoing: [syncTo(from, [])] };
     const wanted = bucketsFor(this.#table.size);
-    if (wanted <= count * MAX_COARSE) return { isSame: false, sendings: this.#accountsOf(from, count, differing) };
+    if (wanted <= count * MAX_COARSE) return { isSame: false, outgoing: this.#recordsOf(from, count, differing) };
     return {
       isSame: false,
-      sendings: [{ to: from, message: { kind: "compare", digests: this.#table.digests(wanted).join("") } }],
+      outgoing: [{ to: from, message: { kind: "compare", digests: this.#table.digests(wanted).join("") } }],
     };
   }
 
   /** Sends every record in the given buckets, split to fit the message limits. */
-  #accountsOf(to: NodeId, of: number, buckets: readonly number[]): readonly Sending[] {
-    const sendings: Sending[] = [];
+  #recordsOf(to: NodeId, of: number, buckets: readonly number[]): readonly Outgoing[] {
+    const outgoing: Outgoing[] = [];
     let members: Member[] = [];
     let numbers: number[] = [];
     const send = (): void => {
-      if (numbers.length > 0) sendings.push(syncTo(to, members, { of, numbers }));
+      if (numbers.length > 0) outgoing.push(syncTo(to, members, { of, numbers }));
       [members, numbers] = [[], []];
     };
     for (const [bucket, inside] of this.#table.inBuckets(of, buckets)) {
@@ -105,26 +105,26 @@ export class ListExchange {
       if (inside.length > MAX_SYNC_MEMBERS) {
         // The bucket exceeds one message. Send it without bucket numbers; the peer's newer records arrive in a later
         // exchange.
-        for (const part of partsOf(inside)) sendings.push(syncTo(to, part));
+        for (const part of batchesOf(inside)) outgoing.push(syncTo(to, part));
         continue;
       }
       members.push(...inside);
       numbers.push(bucket);
     }
     send();
-    return sendings;
+    return outgoing;
   }
 
   /** Returns the records in the received buckets that are newer here. Call after merging the message. */
-  correctionOf(from: NodeId, { members, buckets }: SyncMessage): readonly Sending[] {
+  correctionOf(from: NodeId, { members, buckets }: SyncMessage): readonly Outgoing[] {
     if (buckets === undefined) return [];
     const theirs = new Map(members.map((member) => [member.id, member]));
-    const better = [...this.#table.inBuckets(buckets.of, buckets.numbers).values()].flat().filter((member) => {
+    const newer = [...this.#table.inBuckets(buckets.of, buckets.numbers).values()].flat().filter((member) => {
       const known = theirs.get(member.id);
       return known === undefined || replaces(member, known);
     });
     // An empty sync confirms that the tables agree.
-    return better.length === 0 ? [syncTo(from, [])] : partsOf(better).map((part) => syncTo(from, part));
+    return newer.length === 0 ? [syncTo(from, [])] : batchesOf(newer).map((part) => syncTo(from, part));
   }
 }
 
@@ -134,14 +134,14 @@ function bucketsFor(members: number): number {
   return count;
 }
 
-function syncTo(to: NodeId, members: readonly Member[], buckets?: Buckets): Sending {
+function syncTo(to: NodeId, members: readonly Member[], buckets?: Buckets): Outgoing {
   return { to, message: { kind: "sync", members, ...(buckets === undefined ? {} : { buckets }) } };
 }
 
 export const newsOf = (members: readonly Member[]): readonly MembershipMessage[] =>
-  partsOf(members).map((part) => ({ kind: "news", members: part }));
+  batchesOf(members).map((part) => ({ kind: "news", members: part }));
 
-const partsOf = (members: readonly Member[]): readonly (readonly Member[])[] =>
+const batchesOf = (members: readonly Member[]): readonly (readonly Member[])[] =>
   Array.from({ length: Math.ceil(members.length / MAX_SYNC_MEMBERS) }, (_, part) =>
     members.slice(part * MAX_SYNC_MEMBERS, (part + 1) * MAX_SYNC_MEMBERS),
   );

@@ -10,22 +10,22 @@ const RANK: { readonly [state in MemberState]: number } = { alive: 0, suspect: 1
  * Tests whether one record of a member supersedes another: the higher incarnation wins, then the worse state. This is a
  * total order, so nodes converge regardless of delivery order. Only the member itself raises its incarnation.
  */
-export const replaces = (account: Member, known: Member): boolean =>
-  account.incarnation !== known.incarnation
-    ? account.incarnation > known.incarnation
-    : RANK[account.state] > RANK[known.state];
+export const replaces = (record: Member, known: Member): boolean =>
+  record.incarnation !== known.incarnation
+    ? record.incarnation > known.incarnation
+    : RANK[record.state] > RANK[known.state];
 
 /** A digest is two 32-bit words: the XOR of the hashes of its records. */
 const HIGH_SEED = 0x6a09e667;
 const LOW_SEED = 0x3c6ef372;
-const PLACE_SEED = 0x510e527f;
+const BUCKET_SEED = 0x510e527f;
 
-interface Known {
+interface Entry {
   readonly member: Member;
   /** When the record last changed on this node. */
   readonly changedAtMs: number;
   /** Hash of the ID. Its low bits select the bucket. */
-  readonly place: number;
+  readonly idHash: number;
   readonly high: number;
   readonly low: number;
 }
@@ -33,7 +33,7 @@ interface Known {
 const hexOf = (word: number): string => (word >>> 0).toString(16).padStart(8, "0");
 
 export class MemberTable {
-  readonly #known = new Map<NodeId, Known>();
+  readonly #known = new Map<NodeId, Entry>();
   /** Sorted by ID. Copied before it is returned. */
   readonly #order: Member[] = [];
   #sorted: readonly Member[] | undefined = [];
@@ -49,23 +49,23 @@ export class MemberTable {
   }
 
   /** Stores a record if it supersedes the current one, and returns whether it did. */
-  merge(account: Member, nowMs: number): boolean {
-    const before = this.#known.get(account.id);
-    if (before !== undefined && !replaces(account, before.member)) return false;
-    const text = `${account.id}\0${account.incarnation}\0${account.state}`;
+  merge(record: Member, nowMs: number): boolean {
+    const before = this.#known.get(record.id);
+    if (before !== undefined && !replaces(record, before.member)) return false;
+    const text = `${record.id}\0${record.incarnation}\0${record.state}`;
     // Nodes expire gone members independently, so those must not affect the digests.
-    const isCompared = account.gone !== true;
-    const known: Known = {
-      member: account,
+    const isCompared = record.gone !== true;
+    const known: Entry = {
+      member: record,
       changedAtMs: nowMs,
-      place: before?.place ?? murmur3(account.id, PLACE_SEED),
+      idHash: before?.idHash ?? murmur3(record.id, BUCKET_SEED),
       high: isCompared ? murmur3(text, HIGH_SEED) | 0 : 0,
       low: isCompared ? murmur3(text, LOW_SEED) | 0 : 0,
     };
-    this.#known.set(account.id, known);
+    this.#known.set(record.id, known);
     this.#high ^= known.high ^ (before?.high ?? 0);
     this.#low ^= known.low ^ (before?.low ?? 0);
-    this.#order.splice(this.#indexOf(account.id), before === undefined ? 0 : 1, account);
+    this.#order.splice(this.#indexOf(record.id), before === undefined ? 0 : 1, record);
     this.#sorted = undefined;
     return true;
   }
@@ -100,7 +100,7 @@ export class MemberTable {
     const high = new Int32Array(count);
     const low = new Int32Array(count);
     for (const known of this.#known.values()) {
-      const bucket = known.place & (count - 1);
+      const bucket = known.idHash & (count - 1);
       high[bucket] = (high[bucket] ?? 0) ^ known.high;
       low[bucket] = (low[bucket] ?? 0) ^ known.low;
     }
@@ -110,7 +110,7 @@ export class MemberTable {
   /** Returns the members of the given buckets, out of `count`. */
   inBuckets(count: number, buckets: readonly number[]): ReadonlyMap<number, readonly Member[]> {
     const found = new Map<number, Member[]>(buckets.map((bucket) => [bucket, []]));
-    for (const { member, place } of this.#known.values()) found.get(place & (count - 1))?.push(member);
+    for (const { member, idHash } of this.#known.values()) found.get(idHash & (count - 1))?.push(member);
     return found;
   }
 

@@ -12,31 +12,31 @@ import { Announcements, audienceOf } from "./announcing.js";
 import { Awareness } from "./awareness.js";
 import { CatchUp } from "./catch-up.js";
 import { Census } from "./census.js";
-import { Dialler } from "./dialler.js";
-import { Doubts } from "./doubts.js";
+import { Dialer } from "./dialer.js";
+import { FailureDetector } from "./failure-detector.js";
 import { Introductions } from "./introductions.js";
 import { ListExchange, newsOf } from "./list-exchange.js";
 import { MemberTable } from "./member-table.js";
 import type { MembershipEffect, MembershipInput } from "./membership-events.js";
 import type { CompareMessage, MembershipMessage, SyncMessage } from "./messages.js";
-import { OwnAccount } from "./own-account.js";
-import { Prober, type Sending } from "./prober.js";
-import { RememberPace } from "./remember-pace.js";
+import { OwnRecord } from "./own-record.js";
+import { PersistThrottle } from "./persist-throttle.js";
+import { type Outgoing, Prober } from "./prober.js";
 import { Retirements } from "./retirements.js";
 import { StableView } from "./stable-view.js";
 
 export class Membership {
   readonly #table = new MemberTable();
-  readonly #dialler: Dialler;
+  readonly #dialer: Dialer;
   readonly #connected = new Set<NodeId>();
   readonly #lists: ListExchange;
   readonly #stable: StableView;
   readonly #awareness = new Awareness();
   readonly #prober: Prober;
-  readonly #doubts: Doubts;
+  readonly #detector: FailureDetector;
   readonly #absences: Absences;
   readonly #catchUp: CatchUp;
-  readonly #own: OwnAccount;
+  readonly #own: OwnRecord;
   #view: View;
   readonly #census = new Census();
   #joined: boolean;
@@ -45,7 +45,7 @@ export class Membership {
   readonly #introductions = new Introductions();
   readonly #retirements: Retirements;
   readonly #announcements: Announcements;
-  readonly #rememberPace: RememberPace;
+  readonly #persistThrottle: PersistThrottle;
   #effects: MembershipEffect[] = [];
   #news = new Set<NodeId>();
   #isChanged = false;
@@ -54,14 +54,14 @@ export class Membership {
    * A node with seeds counts as joined once it has merged a peer's list. A node without seeds is joined immediately.
    */
   constructor(self: NodeDescription, seeds: readonly string[], protocol: Protocol) {
-    this.#own = new OwnAccount(self, protocol);
+    this.#own = new OwnRecord(self, protocol);
     const others = this.#others(seeds);
-    this.#doubts = new Doubts(this.#table, this.#census, protocol);
+    this.#detector = new FailureDetector(this.#table, this.#census, protocol);
     this.#absences = new Absences(protocol);
     this.#retirements = new Retirements(self.id, this.#table, protocol);
-    this.#rememberPace = new RememberPace(protocol.rememberMs);
+    this.#persistThrottle = new PersistThrottle(protocol.rememberMs);
     this.#announcements = new Announcements(protocol);
-    this.#dialler = new Dialler(self.id, others, protocol);
+    this.#dialer = new Dialer(self.id, others, protocol);
     this.#prober = new Prober(self.id, protocol, this.#awareness);
     this.#lists = new ListExchange(self.id, this.#table, protocol);
     this.#catchUp = new CatchUp(this.#lists, protocol);
@@ -107,11 +107,11 @@ export class Membership {
   step(nowMs: number, random: number, input: MembershipInput): readonly MembershipEffect[] {
     this.#effects = [];
     this.#sendAll(this.#catchUp.wake(nowMs, this.#connected));
-    this.#take(nowMs, random, input);
+    this.#handle(nowMs, random, input);
     this.#publishNews();
     if (this.#isChanged) {
       this.#isChanged = false;
-      this.#rememberPace.changed();
+      this.#persistThrottle.changed();
       const view = { self: this.#view.self, members: this.#table.sorted() };
       this.#view = { ...view, awaited: this.#absences.awaitedOf(view) };
       this.#effects.push({ kind: "view-changed", view: this.#view, joined: this.#joined });
@@ -125,7 +125,7 @@ export class Membership {
     return this.#effects;
   }
 
-  #take(nowMs: number, random: number, input: MembershipInput): void {
+  #handle(nowMs: number, random: number, input: MembershipInput): void {
     switch (input.kind) {
       case "connected":
         this.#onConnected(nowMs, input.peer, input.address);
@@ -140,35 +140,35 @@ export class Membership {
         this.#onMessage(nowMs, random, input.from, input.message);
         break;
       case "gossip":
-        this.#doubts.heard(nowMs, input.from);
+        this.#detector.markSeen(nowMs, input.from);
         if (input.message.kind === "news") this.#mergeAll(nowMs, random, input.from, input.message.members);
         return;
       case "remembered":
-        this.#absences.recall(input.absentMs);
-        this.#onRemembered(nowMs, random, input.members);
+        this.#absences.restore(input.absentMs);
+        this.#onRestored(nowMs, random, input.members);
         break;
       case "await-peers":
         // A node that has seeds to join refuses queries until it has joined.
         if (this.#joined) this.#awaitPeersUntilMs = nowMs + this.#awaitPeersMs;
         break;
       case "seeds":
-        this.#dialler.join(this.#others(input.seeds));
+        this.#dialer.join(this.#others(input.seeds));
         this.#dialAll(nowMs, random);
         break;
       case "own":
-        if (this.#own.change(input.changes)) this.#restated(nowMs);
+        if (this.#own.change(input.changes)) this.#publishSelf(nowMs);
         break;
       case "tick":
         this.#onTick(nowMs, random);
         break;
       case "lagged":
         this.#awareness.worse();
-        if (this.#own.lagged(nowMs, input.lateMs)) this.#restated(nowMs);
+        if (this.#own.lagged(nowMs, input.lateMs)) this.#publishSelf(nowMs);
         break;
       case "leave":
         this.#own.leave(input);
-        this.#restated(nowMs);
-        for (const to of this.#connected) this.#tell(to, { kind: "news", members: [this.#own.member] });
+        this.#publishSelf(nowMs);
+        for (const to of this.#connected) this.#send(to, { kind: "news", members: [this.#own.member] });
         break;
       case "retire":
         this.#retirements.begin(nowMs, input);
@@ -189,18 +189,18 @@ export class Membership {
 
   #onConnected(nowMs: number, peer: NodeId, address: string | undefined): void {
     this.#connected.add(peer);
-    this.#doubts.connected(nowMs, peer);
+    this.#detector.connected(nowMs, peer);
     this.#absences.settled(peer);
-    this.#dialler.connected(peer, address, this.#table.get(peer)?.listen);
-    this.#sendAll(this.#catchUp.meet(nowMs, peer, this.#joined));
+    this.#dialer.connected(peer, address, this.#table.get(peer)?.listen);
+    this.#sendAll(this.#catchUp.onConnected(nowMs, peer, this.#joined));
   }
 
   /** Restores the persisted members. Their states are usually still correct, so they hold until a dial fails. */
-  #onRemembered(nowMs: number, random: number, members: readonly Member[]): void {
+  #onRestored(nowMs: number, random: number, members: readonly Member[]): void {
     for (const member of members) {
       if (member.id === this.#view.self || !this.#table.merge(member, nowMs)) continue;
-      this.#doubts.remembered(member.id);
-      this.#absences.remembered(member);
+      this.#detector.restored(member.id);
+      this.#absences.restored(member);
       this.#isChanged = true;
       this.#catchUp.begin(nowMs);
     }
@@ -209,28 +209,28 @@ export class Membership {
 
   /** An unreachable restored member becomes suspect immediately. Other members are left to the failure detector. */
   #onDialFailed(nowMs: number, random: number, address: string): void {
-    this.#dialler.failed(address, nowMs, random);
-    for (const id of this.#doubts.takeUnconfirmed(address)) this.#judge(nowMs, id, "suspect");
+    this.#dialer.failed(address, nowMs, random);
+    for (const id of this.#detector.takeUnconfirmed(address)) this.#declare(nowMs, id, "suspect");
   }
 
   #onDisconnected(nowMs: number, random: number, peer: NodeId): void {
     this.#connected.delete(peer);
-    if (this.#connected.size === 0) this.#catchUp.isAlone(nowMs);
-    this.#doubts.disconnected(nowMs, peer);
+    if (this.#connected.size === 0) this.#catchUp.markIsolated(nowMs);
+    this.#detector.disconnected(nowMs, peer);
     this.#lists.settled(peer);
-    this.#judge(nowMs, peer, "suspect");
+    this.#declare(nowMs, peer, "suspect");
     this.#dialAll(nowMs, random);
   }
 
   #onMessage(nowMs: number, random: number, from: NodeId, message: MembershipMessage): void {
-    this.#doubts.heard(nowMs, from);
-    this.#takeMessage(nowMs, random, from, message);
+    this.#detector.markSeen(nowMs, from);
+    this.#handleMessage(nowMs, random, from, message);
     // A message sent before the connection closed may be the first news of a member. It must not make that member
     // alive.
-    if (this.#doubts.isGone(nowMs, from)) this.#judge(nowMs, from, "suspect");
+    if (this.#detector.hasJustDisconnected(nowMs, from)) this.#declare(nowMs, from, "suspect");
   }
 
-  #takeMessage(nowMs: number, random: number, from: NodeId, message: MembershipMessage): void {
+  #handleMessage(nowMs: number, random: number, from: NodeId, message: MembershipMessage): void {
     switch (message.kind) {
       case "compare":
         this.#onCompare(from, message);
@@ -243,13 +243,13 @@ export class Membership {
         break;
       case "ping":
         if (message.about !== null) this.#mergeAll(nowMs, random, from, [message.about]);
-        this.#tell(from, { kind: "ack", number: message.number, from: this.#own.member });
+        this.#send(from, { kind: "ack", number: message.number, from: this.#own.member });
         return;
       case "ping-request":
         if (this.#connected.has(message.target)) this.#sendAll(this.#prober.relay(nowMs, from, message, this.#table));
         return;
       case "ack":
-        this.#doubts.heard(nowMs, message.from.id);
+        this.#detector.markSeen(nowMs, message.from.id);
         this.#sendAll(this.#prober.answered(message.number, message.from));
         this.#mergeAll(nowMs, random, from, [message.from]);
         return;
@@ -258,7 +258,7 @@ export class Membership {
         return;
       case "keep":
         this.#mergeAll(nowMs, random, from, [message.member]);
-        this.#effects.push(this.#retirements.remember({ to: from, number: message.number }));
+        this.#effects.push(this.#retirements.persist({ to: from, number: message.number }));
         return;
       case "kept":
         this.#retirements.confirm(from, message.number);
@@ -267,8 +267,8 @@ export class Membership {
   }
 
   #onCompare(from: NodeId, message: CompareMessage): void {
-    const { isSame, sendings } = this.#lists.compared(from, message);
-    this.#sendAll(this.#joined ? sendings : this.#introductions.asNewcomer(sendings));
+    const { isSame, outgoing } = this.#lists.compared(from, message);
+    this.#sendAll(this.#joined ? outgoing : this.#introductions.asNewcomer(outgoing));
     if (isSame) this.#settle(from);
   }
 
@@ -284,68 +284,69 @@ export class Membership {
     const wasJoined = this.#joined;
     this.#awaitPeersUntilMs = undefined;
     this.#settle(from);
-    const strangers = message.members.filter((member) => this.#table.get(member.id) === undefined);
+    const newMembers = message.members.filter((member) => this.#table.get(member.id) === undefined);
     this.#mergeAll(nowMs, random, from, message.members);
     this.#catchUp.compared(from);
     const corrections = this.#lists.correctionOf(from, message);
     this.#sendAll(wasJoined ? corrections : this.#introductions.asNewcomer(corrections));
-    if (strangers.length > 0) this.#introduce(strangers, from, random, message.isNew === true);
+    if (newMembers.length > 0) this.#introduce(newMembers, from, random, message.isNew === true);
   }
 
   /** Gossips only about a node that has just joined. A node that already has other peers contacts the rest itself. */
   #introduce(members: readonly Member[], from: NodeId, random: number, isNew: boolean): void {
     const peers = [...this.#connected].filter((peer) => peer !== from);
-    const { sendings, isAll } = this.#introductions.introduce(members, peers, random);
-    this.#sendAll(sendings);
+    const { outgoing, isAll } = this.#introductions.introduce(members, peers, random);
+    this.#sendAll(outgoing);
     if (isNew && !isAll) for (const { id } of members) this.#news.add(id);
   }
 
   #onTick(nowMs: number, random: number): void {
     this.#dialAll(nowMs, random);
     this.#sendAll(this.#lists.tick(nowMs, random, this.#connected));
-    if (this.#own.recovered(nowMs)) this.#restated(nowMs);
+    if (this.#own.recovered(nowMs)) this.#publishSelf(nowMs);
     this.#runProbe(nowMs, random);
-    for (const { id, state } of this.#doubts.verdicts(nowMs, this.#view, this.#connected))
-      this.#judge(nowMs, id, state);
+    for (const { id, state } of this.#detector.verdicts(nowMs, this.#view, this.#connected))
+      this.#declare(nowMs, id, state);
     this.#countAbsences(nowMs);
-    for (const peer of this.#doubts.mute(nowMs, this.#connected)) this.#effects.push({ kind: "hang-up", peer });
+    for (const peer of this.#detector.silentPeers(nowMs, this.#connected))
+      this.#effects.push({ kind: "hang-up", peer });
     if (nowMs >= (this.#awaitPeersUntilMs ?? Number.POSITIVE_INFINITY)) {
       this.#awaitPeersUntilMs = undefined;
-      this.#rememberPace.changed();
+      this.#persistThrottle.changed();
     }
     // Stored members count as history, so nothing is stored until the wait is over.
-    if (!this.isAwaitingPeers && this.#rememberPace.isDue(nowMs)) this.#effects.push(this.#retirements.remember());
+    if (!this.isAwaitingPeers && this.#persistThrottle.isDue(nowMs)) this.#effects.push(this.#retirements.persist());
     this.#advanceRetirements(nowMs);
     const isDue = this.#announcements.isDue(nowMs, this.#census.of(this.#view).living);
     if (isDue && this.audience === undefined) this.#news.add(this.#view.self);
   }
 
   #runProbe(nowMs: number, random: number): void {
-    const { sendings, failed } = this.#prober.tick(nowMs, random, this.#table, this.#connected);
-    this.#sendAll(sendings);
+    const { outgoing, failed } = this.#prober.tick(nowMs, random, this.#table, this.#connected);
+    this.#sendAll(outgoing);
     // Any message received since the probe counts as an ack.
-    if (failed === undefined || this.#doubts.wasHeardAfter(failed.sentAtMs, failed.target)) return;
+    if (failed === undefined || this.#detector.wasSeenAfter(failed.sentAtMs, failed.target)) return;
     this.#awareness.worse();
-    this.#judge(nowMs, failed.target, "suspect");
+    this.#declare(nowMs, failed.target, "suspect");
   }
 
-  #tell(to: NodeId, message: MembershipMessage): void {
+  #send(to: NodeId, message: MembershipMessage): void {
     this.#effects.push({ kind: "send", to, message });
   }
 
-  #sendAll(sendings: readonly Sending[]): void {
-    for (const { to, message } of sendings) this.#tell(to, message);
+  #sendAll(outgoing: readonly Outgoing[]): void {
+    for (const { to, message } of outgoing) this.#send(to, message);
   }
 
-  #judge(nowMs: number, id: NodeId, state: MemberState): void {
+  #declare(nowMs: number, id: NodeId, state: MemberState): void {
     const member = this.#table.get(id);
     if (member === undefined) return;
     const isNew =
       state === "suspect" &&
       (member.state === "alive" || member.state === "suspect") &&
-      this.#doubts.suspect(nowMs, this.#view.self, member);
-    const account = state === "dead" ? this.#absences.deathOf(member) : { ...member, state };
-    if (this.#table.merge(account, nowMs)) this.#isChanged = true;
+      this.#detector.suspect(nowMs, this.#view.self, member);
+    const record = state === "dead" ? this.#absences.deathOf(member) : { ...member, state };
+    if (this.#table.merge(record, nowMs)) this.#isChanged = true;
     else if (!isNew) return;
     // Publish a suspicion even if others raised it first: confirmations shorten the timeout.
     this.#news.add(id);
@@ -353,66 +354,66 @@ export class Membership {
 
   #mergeAll(nowMs: number, random: number, from: NodeId, members: readonly Member[]): void {
     const moved: Member[] = [];
-    for (const told of members) {
-      if (told.id === this.#view.self) {
-        this.#refute(nowMs, told);
+    for (const received of members) {
+      if (received.id === this.#view.self) {
+        this.#refute(nowMs, received);
         continue;
       }
-      const known = this.#table.get(told.id);
-      if (told.gone === true && known === undefined) continue;
-      const member = this.#absences.farewellOf(told, known);
-      if (member !== told) this.#news.add(member.id);
-      this.#doubts.told(nowMs, from, member);
+      const known = this.#table.get(received.id);
+      if (received.gone === true && known === undefined) continue;
+      const member = this.#absences.translateLegacyLeave(received, known);
+      if (member !== received) this.#news.add(member.id);
+      this.#detector.reported(nowMs, from, member);
       if (known?.listen !== member.listen) moved.push(member);
       if (!this.#table.merge(member, nowMs)) continue;
       if (member.state !== "suspect") {
-        this.#doubts.settled(member.id);
+        this.#detector.settled(member.id);
         this.#absences.settled(member.id);
       }
       this.#isChanged = true;
-      if (this.#connected.has(member.id)) this.#dialler.connected(member.id, undefined, member.listen);
+      if (this.#connected.has(member.id)) this.#dialer.connected(member.id, undefined, member.listen);
     }
     const met = moved.flatMap(({ id }) => this.#table.get(id) ?? []);
-    this.#dial(this.#dialler.dueOf(met, nowMs, random, this.#connected));
+    this.#dial(this.#dialer.dueOf(met, nowMs, random, this.#connected));
   }
 
   #countAbsences(nowMs: number): void {
-    if (this.#absences.tick(nowMs, this.#view.members)) this.#rememberPace.changed();
+    if (this.#absences.tick(nowMs, this.#view.members)) this.#persistThrottle.changed();
     if (this.#absences.awaitedOf(this.#view) !== this.#view.awaited) this.#isChanged = true;
-    for (const account of this.#absences.goneOf(this.#table)) this.#say(nowMs, account);
+    for (const record of this.#absences.goneOf(this.#table)) this.#publishRecord(nowMs, record);
   }
 
   #advanceRetirements(nowMs: number): void {
-    const say = (account: Member): void => this.#say(nowMs, account);
-    this.#effects.push(...this.#retirements.advance(nowMs, this.#connected, say));
+    const publish = (record: Member): void => this.#publishRecord(nowMs, record);
+    this.#effects.push(...this.#retirements.advance(nowMs, this.#connected, publish));
   }
 
-  #say(nowMs: number, account: Member): void {
-    if (!this.#table.merge(account, nowMs)) return;
-    this.#news.add(account.id);
+  #publishRecord(nowMs: number, record: Member): void {
+    if (!this.#table.merge(record, nowMs)) return;
+    this.#news.add(record.id);
     this.#isChanged = true;
   }
 
-  #refute(nowMs: number, account: Member): void {
-    if (isRetired(account)) {
-      const { retired = { by: "", atMs: 0 } } = account;
+  #refute(nowMs: number, record: Member): void {
+    if (isRetired(record)) {
+      const { retired = { by: "", atMs: 0 } } = record;
       if (!this.#own.isLeaving) this.#effects.push({ kind: "retire-self", retirement: retired });
       return;
     }
-    if (!this.#own.refuted(account)) return;
-    if (account.state === "suspect") this.#awareness.worse();
-    this.#restated(nowMs);
+    if (!this.#own.refuted(record)) return;
+    if (record.state === "suspect") this.#awareness.worse();
+    this.#publishSelf(nowMs);
   }
 
   /** Publishes a change to this node's own record. */
-  #restated(nowMs: number): void {
+  #publishSelf(nowMs: number): void {
     this.#table.merge(this.#own.member, nowMs);
     this.#isChanged = true;
     this.#news.add(this.#view.self);
   }
 
   #dialAll(nowMs: number, random: number): void {
-    this.#dial(this.#dialler.due(nowMs, random, this.#table.values(), this.#connected));
+    this.#dial(this.#dialer.due(nowMs, random, this.#table.values(), this.#connected));
   }
 
   #dial(addresses: readonly string[]): void {

@@ -100,11 +100,11 @@ export function encodeMembershipMessage(message: MembershipMessage): Uint8Array 
   return encodeJson(message);
 }
 
-const accountTexts = new WeakMap<Member, string>();
+const recordTexts = new WeakMap<Member, string>();
 
-function textWith({ kind, number }: PingMessage | AckMessage, name: "about" | "from", account: Member): string {
-  const known = accountTexts.get(account) ?? JSON.stringify(account);
-  accountTexts.set(account, known);
+function textWith({ kind, number }: PingMessage | AckMessage, name: "about" | "from", record: Member): string {
+  const known = recordTexts.get(record) ?? JSON.stringify(record);
+  recordTexts.set(record, known);
   return `{"kind":"${kind}","number":${number},"${name}":${known}}`;
 }
 

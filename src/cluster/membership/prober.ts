@@ -25,7 +25,7 @@ interface Relayed {
   readonly sinceMs: number;
 }
 
-export interface Sending {
+export interface Outgoing {
   readonly to: NodeId;
   readonly message: MembershipMessage;
 }
@@ -42,7 +42,7 @@ export class Prober {
   #probe: Probe | undefined;
   #probedAtMs = Number.NEGATIVE_INFINITY;
   #number = 0;
-  #turns: NodeId[] = [];
+  #round: NodeId[] = [];
   /** Probes relayed for other nodes, by local sequence number. */
   readonly #relayed = new Map<number, Relayed>();
 
@@ -58,23 +58,23 @@ export class Prober {
     random: number,
     members: MemberTable,
     connected: ReadonlySet<NodeId>,
-  ): { readonly sendings: readonly Sending[]; readonly failed: FailedProbe | undefined } {
+  ): { readonly outgoing: readonly Outgoing[]; readonly failed: FailedProbe | undefined } {
     const { probeIntervalMs, probeTimeoutMs } = this.#protocol;
     const { factor } = this.#awareness;
-    const sendings: Sending[] = [];
+    const outgoing: Outgoing[] = [];
     let failed: FailedProbe | undefined;
     if (this.#probe !== undefined && nowMs - this.#probe.sentAtMs >= probeTimeoutMs * factor) {
-      if (!this.#probe.isIndirect) sendings.push(...this.#askOthers(this.#probe, random, connected));
+      if (!this.#probe.isIndirect) outgoing.push(...this.#probeIndirectly(this.#probe, random, connected));
       if (nowMs - this.#probe.sentAtMs >= probeIntervalMs * factor) {
         failed = { target: this.#probe.target.id, sentAtMs: this.#probe.sentAtMs };
         this.#probe = undefined;
       }
     }
     if (this.#probe === undefined && nowMs - this.#probedAtMs >= probeIntervalMs) {
-      sendings.push(...this.#begin(nowMs, random, members, connected));
+      outgoing.push(...this.#begin(nowMs, random, members, connected));
     }
     this.#forgetRelayed(nowMs);
-    return { sendings, failed };
+    return { outgoing, failed };
   }
 
   /** Performs an indirect probe for another node. */
@@ -83,7 +83,7 @@ export class Prober {
     to: NodeId,
     { number, target: id }: PingRequestMessage,
     members: MemberTable,
-  ): readonly Sending[] {
+  ): readonly Outgoing[] {
     const target = members.get(id);
     if (target === undefined) return [];
     this.#number += 1;
@@ -92,7 +92,7 @@ export class Prober {
   }
 
   /** Handles an ack for a direct or relayed probe. */
-  answered(number: number, from: Member): readonly Sending[] {
+  answered(number: number, from: Member): readonly Outgoing[] {
     if (this.#probe?.number === number && this.#probe.target.id === from.id) {
       this.#probe = undefined;
       this.#awareness.better();
@@ -103,14 +103,14 @@ export class Prober {
     return [{ to: relayed.to, message: { kind: "ack", number: relayed.number, from } }];
   }
 
-  #begin(nowMs: number, random: number, members: MemberTable, connected: ReadonlySet<NodeId>): readonly Sending[] {
+  #begin(nowMs: number, random: number, members: MemberTable, connected: ReadonlySet<NodeId>): readonly Outgoing[] {
     // An isolated node cannot learn anything from a probe.
     const target = connected.size === 0 ? undefined : this.#next(members, random);
     if (target === undefined) return [];
     this.#probedAtMs = nowMs;
     this.#number += 1;
     this.#probe = { target, number: this.#number, sentAtMs: nowMs, isIndirect: false };
-    if (!connected.has(target.id)) return this.#askOthers(this.#probe, random, connected);
+    if (!connected.has(target.id)) return this.#probeIndirectly(this.#probe, random, connected);
     return [{ to: target.id, message: { kind: "ping", number: this.#number, about: target } }];
   }
 
@@ -120,22 +120,22 @@ export class Prober {
       const member = id === this.#self ? undefined : members.get(id);
       return member !== undefined && isPlaced(member) ? member : undefined;
     };
-    if (!this.#turns.some((id) => targetOf(id) !== undefined)) {
-      const place = new Map(members.values().map(({ id }) => [id, ringHash(`${id}#${random}`)]));
-      this.#turns = [...place.keys()].sort((left, right) => (place.get(left) ?? 0) - (place.get(right) ?? 0));
+    if (!this.#round.some((id) => targetOf(id) !== undefined)) {
+      const rank = new Map(members.values().map(({ id }) => [id, ringHash(`${id}#${random}`)]));
+      this.#round = [...rank.keys()].sort((left, right) => (rank.get(left) ?? 0) - (rank.get(right) ?? 0));
     }
-    for (let id = this.#turns.shift(); id !== undefined; id = this.#turns.shift()) {
+    for (let id = this.#round.shift(); id !== undefined; id = this.#round.shift()) {
       const target = targetOf(id);
       if (target !== undefined) return target;
     }
     return undefined;
   }
 
-  #askOthers(probe: Probe, random: number, connected: ReadonlySet<NodeId>): readonly Sending[] {
+  #probeIndirectly(probe: Probe, random: number, connected: ReadonlySet<NodeId>): readonly Outgoing[] {
     probe.isIndirect = true;
     const { number, target } = probe;
-    const place = (id: NodeId): number => ringHash(`${id}#${number}#${random}`);
-    const helpers = [...connected].filter((id) => id !== target.id).sort((left, right) => place(left) - place(right));
+    const rank = (id: NodeId): number => ringHash(`${id}#${number}#${random}`);
+    const helpers = [...connected].filter((id) => id !== target.id).sort((left, right) => rank(left) - rank(right));
     return helpers
       .slice(0, this.#protocol.indirectProbes)
       .map((to) => ({ to, message: { kind: "ping-request", number, target: target.id } }));

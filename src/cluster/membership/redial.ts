@@ -3,23 +3,23 @@
 import { ringHash } from "../../base/ring-hash.js";
 import type { Protocol } from "../protocol.js";
 
-interface Dialling {
+interface DialState {
   failures: number;
   /** Set while a dial is in progress. */
   sinceMs: number | undefined;
   nextAtMs: number;
   /** The earlier retry time that applies to urgent dials. */
-  nextMissedAtMs: number;
+  nextUrgentAtMs: number;
 }
 
 /** Above this many dead members, the backoff is scaled up to keep the total dial rate constant. */
-const UNCROWDED = 64;
+const MAX_DEAD_AT_FULL_RATE = 64;
 
 /**
  * Returns the delay after consecutive failures: uniform between zero and a bound that doubles from `redialMinMs` to
  * `redialMaxMs` ("full jitter"), so that nodes do not redial in lockstep. `random` is in [0, 1).
  */
-export function redialPauseMs(
+export function redialDelayMs(
   failures: number,
   random: number,
   protocol: Pick<Protocol, "redialMinMs" | "redialMaxMs">,
@@ -30,9 +30,9 @@ export function redialPauseMs(
 
 export class Redial {
   readonly #protocol: Protocol;
-  readonly #addresses = new Map<string, Dialling>();
+  readonly #addresses = new Map<string, DialState>();
   /** Start times of the dials in progress, oldest first. */
-  readonly #underWay = new Map<string, number>();
+  readonly #inProgress = new Map<string, number>();
   /** Number of unreachable members. It keeps growing where machines are replaced instead of repaired. */
   #dead = 0;
 
@@ -49,49 +49,49 @@ export class Redial {
    * Returns true and marks the dial as started if it is due. `delayMs` postpones the first dial of an address.
    * `isUrgent` disables the backoff.
    */
-  begin(address: string, nowMs: number, random: number, { delayMs = 0, isMissed = false } = {}): boolean {
-    let dialling = this.#addresses.get(address);
-    if (dialling === undefined) {
+  begin(address: string, nowMs: number, random: number, { delayMs = 0, isMissed: isUrgent = false } = {}): boolean {
+    let state = this.#addresses.get(address);
+    if (state === undefined) {
       const nextAtMs = nowMs + delayMs;
-      dialling = { failures: 0, sinceMs: undefined, nextAtMs, nextMissedAtMs: nextAtMs };
-      this.#addresses.set(address, dialling);
+      state = { failures: 0, sinceMs: undefined, nextAtMs, nextUrgentAtMs: nextAtMs };
+      this.#addresses.set(address, state);
     }
-    if (dialling.sinceMs !== undefined && nowMs - dialling.sinceMs >= this.#protocol.dialTimeoutMs) {
+    if (state.sinceMs !== undefined && nowMs - state.sinceMs >= this.#protocol.dialTimeoutMs) {
       this.failed(address, nowMs, random);
     }
-    const nextAtMs = isMissed ? dialling.nextMissedAtMs : dialling.nextAtMs;
-    if (dialling.sinceMs !== undefined || nowMs < nextAtMs || !this.#hasRoom(nowMs)) return false;
-    dialling.sinceMs = nowMs;
-    this.#underWay.set(address, nowMs);
+    const nextAtMs = isUrgent ? state.nextUrgentAtMs : state.nextAtMs;
+    if (state.sinceMs !== undefined || nowMs < nextAtMs || !this.#hasCapacity(nowMs)) return false;
+    state.sinceMs = nowMs;
+    this.#inProgress.set(address, nowMs);
     return true;
   }
 
   /** Tests whether another dial may start. A dial without an outcome counts until `dialTimeoutMs`. */
-  #hasRoom(nowMs: number): boolean {
+  #hasCapacity(nowMs: number): boolean {
     const { dialsAtOnce, dialTimeoutMs } = this.#protocol;
-    for (const [address, sinceMs] of this.#underWay) {
-      if (this.#underWay.size < dialsAtOnce || nowMs - sinceMs < dialTimeoutMs) break;
-      this.#underWay.delete(address);
+    for (const [address, sinceMs] of this.#inProgress) {
+      if (this.#inProgress.size < dialsAtOnce || nowMs - sinceMs < dialTimeoutMs) break;
+      this.#inProgress.delete(address);
     }
-    return this.#underWay.size < dialsAtOnce;
+    return this.#inProgress.size < dialsAtOnce;
   }
 
   failed(address: string, nowMs: number, random: number): void {
-    this.#underWay.delete(address);
-    const dialling = this.#addresses.get(address);
-    if (dialling === undefined) return;
-    dialling.failures += 1;
-    dialling.sinceMs = undefined;
+    this.#inProgress.delete(address);
+    const state = this.#addresses.get(address);
+    if (state === undefined) return;
+    state.failures += 1;
+    state.sinceMs = undefined;
     // Derive a separate jitter for each address from the one random number.
-    const share = (random + ringHash(address) / 2 ** 53) % 1;
-    const crowding = Math.max(1, this.#dead / UNCROWDED);
-    dialling.nextAtMs = nowMs + crowding * redialPauseMs(dialling.failures, share, this.#protocol);
-    dialling.nextMissedAtMs = nowMs + redialPauseMs(1, share, this.#protocol);
+    const jitter = (random + ringHash(address) / 2 ** 53) % 1;
+    const slowdown = Math.max(1, this.#dead / MAX_DEAD_AT_FULL_RATE);
+    state.nextAtMs = nowMs + slowdown * redialDelayMs(state.failures, jitter, this.#protocol);
+    state.nextUrgentAtMs = nowMs + redialDelayMs(1, jitter, this.#protocol);
   }
 
   /** Resets the backoff of an address. */
   forget(address: string): void {
-    this.#underWay.delete(address);
+    this.#inProgress.delete(address);
     this.#addresses.delete(address);
   }
 }

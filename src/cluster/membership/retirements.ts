@@ -4,28 +4,28 @@
  */
 
 import type { NodeId } from "../../base/ids.js";
-import { isRetired, type Member, retiredAccount } from "../member.js";
+import { isRetired, type Member, retiredRecord } from "../member.js";
 import { isPlaced } from "../placement/ring.js";
 import type { Protocol } from "../protocol.js";
 import type { MemberTable } from "./member-table.js";
 import type { MembershipEffect, RetireInput } from "./membership-events.js";
-import type { Sending } from "./prober.js";
+import type { Outgoing } from "./prober.js";
 
 /** Older protocol versions neither retire on request nor confirm writes. */
 const CONFIRMING_VERSION = 3;
 /** Replicas in addition to this node, enough to survive the loss of two disks. */
 const OTHER_COPIES = 2;
 /** Maximum number of members asked for a replica. Some may not answer. */
-const MAX_TOLD = 8;
+const MAX_NOTIFIED = 8;
 
 interface Retirement {
   readonly input: RetireInput;
   readonly number: number;
   readonly sinceMs: number;
-  isAsked: boolean;
+  isRequested: boolean;
   /** When this node first had the tombstone. Undefined while the member drains. */
-  saidAtMs: number | undefined;
-  readonly told: Set<NodeId>;
+  retiredAtMs: number | undefined;
+  readonly notified: Set<NodeId>;
   readonly confirmed: Set<NodeId>;
 }
 
@@ -45,12 +45,20 @@ export class Retirements {
   begin(nowMs: number, input: RetireInput): void {
     this.#lastNumber += 1;
     const number = this.#lastNumber;
-    const [told, confirmed] = [new Set<NodeId>(), new Set<NodeId>()];
-    this.#open.set(number, { input, number, sinceMs: nowMs, isAsked: false, saidAtMs: undefined, told, confirmed });
+    const [notified, confirmed] = [new Set<NodeId>(), new Set<NodeId>()];
+    this.#open.set(number, {
+      input,
+      number,
+      sinceMs: nowMs,
+      isRequested: false,
+      retiredAtMs: undefined,
+      notified,
+      confirmed,
+    });
   }
 
   /** Handles a completed local write, and returns the confirmation to send. */
-  written({ to, number }: { readonly to: NodeId; readonly number: number }): readonly Sending[] {
+  written({ to, number }: { readonly to: NodeId; readonly number: number }): readonly Outgoing[] {
     if (to !== this.#self) return [{ to, message: { kind: "kept", number } }];
     this.confirm(to, number);
     return [];
@@ -62,7 +70,11 @@ export class Retirements {
   }
 
   /** Advances all pending retirements. `publish` merges and gossips a record created here. */
-  advance(nowMs: number, connected: ReadonlySet<NodeId>, say: (account: Member) => void): readonly MembershipEffect[] {
+  advance(
+    nowMs: number,
+    connected: ReadonlySet<NodeId>,
+    publish: (record: Member) => void,
+  ): readonly MembershipEffect[] {
     return [...this.#open.values()].flatMap((retirement) => {
       const { input, sinceMs } = retirement;
       const member = this.#table.get(input.member);
@@ -70,43 +82,43 @@ export class Retirements {
       if (!isRetired(member)) {
         const mayGo = isPlaced(member) && connected.has(member.id) && member.protocolVersion >= CONFIRMING_VERSION;
         if (mayGo && nowMs - sinceMs < this.#protocol.drainMs + this.#protocol.acknowledgeMs) {
-          if (retirement.isAsked) return [];
-          retirement.isAsked = true;
+          if (retirement.isRequested) return [];
+          retirement.isRequested = true;
           return [{ kind: "send", to: member.id, message: { kind: "retire", by: input.by, atMs: input.atMs } }];
         }
-        say(retiredAccount(member, input));
+        publish(retiredRecord(member, input));
       }
       return this.#spread(nowMs, retirement, connected);
     });
   }
 
   #spread(nowMs: number, retirement: Retirement, connected: ReadonlySet<NodeId>): readonly MembershipEffect[] {
-    const { input, number, told, confirmed } = retirement;
-    const account = this.#table.get(input.member);
+    const { input, number, notified, confirmed } = retirement;
+    const record = this.#table.get(input.member);
     const others = [...connected].filter((id) => {
       const other = this.#table.get(id);
       return other !== undefined && isPlaced(other) && other.protocolVersion >= CONFIRMING_VERSION;
     });
-    const isNew = retirement.saidAtMs === undefined;
-    retirement.saidAtMs ??= nowMs;
-    const isKept = confirmed.has(this.#self) && confirmed.size > Math.min(OTHER_COPIES, others.length);
-    if (isKept || nowMs - retirement.saidAtMs >= this.#protocol.durabilityMs) return this.#end(retirement);
-    const fresh = others.filter((id) => !told.has(id)).slice(0, MAX_TOLD - told.size);
-    for (const id of fresh) told.add(id);
-    const effects: MembershipEffect[] = isNew ? [this.remember({ to: this.#self, number })] : [];
-    if (account === undefined) return effects;
+    const isNew = retirement.retiredAtMs === undefined;
+    retirement.retiredAtMs ??= nowMs;
+    const isDurable = confirmed.has(this.#self) && confirmed.size > Math.min(OTHER_COPIES, others.length);
+    if (isDurable || nowMs - retirement.retiredAtMs >= this.#protocol.durabilityMs) return this.#end(retirement);
+    const fresh = others.filter((id) => !notified.has(id)).slice(0, MAX_NOTIFIED - notified.size);
+    for (const id of fresh) notified.add(id);
+    const effects: MembershipEffect[] = isNew ? [this.persist({ to: this.#self, number })] : [];
+    if (record === undefined) return effects;
     return [
       ...effects,
       ...fresh.map((to) => ({
         kind: "send" as const,
         to,
-        message: { kind: "keep" as const, number, member: account },
+        message: { kind: "keep" as const, number, member: record },
       })),
     ];
   }
 
   /** Returns the effect that persists the members. `onDisk` is notified afterward. */
-  remember(onDisk?: { readonly to: NodeId; readonly number: number }): MembershipEffect {
+  persist(onDisk?: { readonly to: NodeId; readonly number: number }): MembershipEffect {
     const members = this.#table.sorted().filter((member) => member.id !== this.#self);
     return { kind: "remember", members, ...(onDisk === undefined ? {} : { onDisk }) };
   }

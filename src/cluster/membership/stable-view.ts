@@ -5,7 +5,7 @@
  */
 
 import type { Member, View } from "../member.js";
-import { placeOf } from "../placement/places.js";
+import { memberPlacementKey } from "../placement/placement-key.js";
 import type { Protocol } from "../protocol.js";
 
 export class StableView {
@@ -79,4 +79,4 @@ function everyPair(
 }
 
 const isPlacedAlike = (left: Member | undefined, right: Member | undefined): boolean =>
-  placeOf(left) === placeOf(right);
+  memberPlacementKey(left) === memberPlacementKey(right);

@@ -24,12 +24,12 @@ export function confirmedTimeoutMs(
   confirmations: number,
   protocol: Pick<Protocol, "suspicionFactor" | "suspicionStretch" | "probeIntervalMs">,
 ): number {
-  const leastMs = suspicionTimeoutMs(members, protocol);
+  const minMs = suspicionTimeoutMs(members, protocol);
   const expected = Math.min(CONFIRMATIONS, members - 2);
-  if (expected < 1) return leastMs;
-  const mostMs = leastMs * protocol.suspicionStretch;
+  if (expected < 1) return minMs;
+  const maxMs = minMs * protocol.suspicionStretch;
   const share = Math.log(confirmations + 1) / Math.log(expected + 1);
-  return Math.max(leastMs, mostMs - (mostMs - leastMs) * share);
+  return Math.max(minMs, maxMs - (maxMs - minMs) * share);
 }
 
 interface Suspicion {
@@ -59,7 +59,7 @@ export class Suspicions {
   }
 
   /** Tests whether a suspicion has timed out. `sinceMs` is its start if no accuser is known. */
-  isOver(suspect: NodeId, members: number, sinceMs: number, nowMs: number, protocol: Protocol): boolean {
+  hasExpired(suspect: NodeId, members: number, sinceMs: number, nowMs: number, protocol: Protocol): boolean {
     const known = this.#suspicions.get(suspect);
     const confirmations = Math.max(0, (known?.by.size ?? 1) - 1);
     return nowMs - (known?.sinceMs ?? sinceMs) >= confirmedTimeoutMs(members, confirmations, protocol);

@@ -17,7 +17,7 @@ import {
   vertexName,
 } from "../../job/tree.js";
 import type { Member, View } from "../member.js";
-import { placesOf } from "./places.js";
+import { viewPlacementKey } from "./placement-key.js";
 import { computes, isPlaced, ringOf, weightOf } from "./ring.js";
 
 /** A member gets at most this multiple of its weighted share of the bytes that it can read, plus one span. */
@@ -37,9 +37,9 @@ export class Placement {
   readonly #manifest: Manifest;
   readonly #shape: TreeShape;
   readonly #view: View;
-  readonly #doubtful: ReadonlySet<NodeId>;
+  readonly #unhealthy: ReadonlySet<NodeId>;
   /** Members that support the manifest's semantics version. */
-  readonly #able: ReadonlySet<NodeId>;
+  readonly #compatible: ReadonlySet<NodeId>;
   readonly #eligible = new Map<string, readonly Member[]>();
   readonly #ownersOf = new Map<readonly Member[], Owners>();
   /** All spans, in manifest order. */
@@ -48,16 +48,16 @@ export class Placement {
   readonly #owned = new Map<NodeId, Vertex[]>();
   #unreadable: readonly number[] | undefined;
   /** The owner of each hash bucket, keyed by the number of prefix bits. */
-  readonly #ownersOfParts = new Map<number, readonly (NodeId | undefined)[]>();
+  readonly #ownersOfBuckets = new Map<number, readonly (NodeId | undefined)[]>();
 
   constructor(manifest: Manifest, view: View) {
     this.#manifest = manifest;
     this.#shape = treeShapeOf(manifest);
     this.#view = view;
-    const isDoubtful = (member: Member): boolean => member.state === "suspect" || member.demoted === true;
-    this.#doubtful = new Set(view.members.filter(isDoubtful).map((member) => member.id));
-    const able = view.members.filter(computes(manifest.semanticsVersion));
-    this.#able = new Set(able.map((member) => member.id));
+    const isUnhealthy = (member: Member): boolean => member.state === "suspect" || member.demoted === true;
+    this.#unhealthy = new Set(view.members.filter(isUnhealthy).map((member) => member.id));
+    const compatible = view.members.filter(computes(manifest.semanticsVersion));
+    this.#compatible = new Set(compatible.map((member) => member.id));
     this.spans = spansOf(this.#shape, rootOf(this.#shape));
     this.#assignSpans();
   }
@@ -87,43 +87,47 @@ export class Placement {
     if (isSpan(this.#shape, vertex)) {
       const eligible = new Set(this.#eligibleFor(vertex).map((member) => member.id));
       const owner = this.ownerOf(vertex);
-      return this.#doubtfulLast(
+      return this.#unhealthyLast(
         preferring(
           owner,
           order.filter((id) => eligible.has(id)),
         ),
       );
     }
-    return this.#doubtfulLast(preferring(this.#firstOwner(vertex), order));
+    return this.#unhealthyLast(preferring(this.#firstOwner(vertex), order));
   }
 
   /**
    * Returns the members to pull a hash bucket from: the first one on the ring with spare capacity, then the rest in
    * ring order, with unhealthy members last.
    */
-  candidatesOfPart(part: HashPart): readonly NodeId[] {
-    return this.#doubtfulLast(preferring(this.#partOwners(part.bits)[part.prefix], this.#partOrder(part)));
+  candidatesOfBucket(bucket: HashPart): readonly NodeId[] {
+    return this.#unhealthyLast(preferring(this.#bucketOwners(bucket.bits)[bucket.prefix], this.#bucketOrder(bucket)));
   }
 
-  #partOwners(bits: number): readonly (NodeId | undefined)[] {
-    const known = this.#ownersOfParts.get(bits);
+  #bucketOwners(bits: number): readonly (NodeId | undefined)[] {
+    const known = this.#ownersOfBuckets.get(bits);
     if (known !== undefined) return known;
-    const parts = hashParts(bits);
-    const able = this.#view.members.filter((member) => this.#isAble(member) && !this.#doubtful.has(member.id));
-    const weights = able.reduce((sum, member) => sum + weightOf(member), 0);
-    const room = new Map(able.map((member) => [member.id, Math.ceil((parts.length * weightOf(member)) / weights)]));
-    const owners = parts.map((part) => {
-      const owner = this.#partOrder(part).find((id) => (room.get(id) ?? 0) > 0);
-      if (owner !== undefined) room.set(owner, (room.get(owner) ?? 0) - 1);
+    const buckets = hashParts(bits);
+    const compatible = this.#view.members.filter(
+      (member) => this.#isCompatible(member) && !this.#unhealthy.has(member.id),
+    );
+    const weights = compatible.reduce((sum, member) => sum + weightOf(member), 0);
+    const capacity = new Map(
+      compatible.map((member) => [member.id, Math.ceil((buckets.length * weightOf(member)) / weights)]),
+    );
+    const owners = buckets.map((bucket) => {
+      const owner = this.#bucketOrder(bucket).find((id) => (capacity.get(id) ?? 0) > 0);
+      if (owner !== undefined) capacity.set(owner, (capacity.get(owner) ?? 0) - 1);
       return owner;
     });
-    this.#ownersOfParts.set(bits, owners);
+    this.#ownersOfBuckets.set(bits, owners);
     return owners;
   }
 
-  #partOrder({ bits, prefix }: HashPart): readonly NodeId[] {
+  #bucketOrder({ bits, prefix }: HashPart): readonly NodeId[] {
     const order = ringOf(this.#view).orderFrom(ringHash(`${this.#manifest.jobId}\0part\0${bits}\0${prefix}`));
-    return order.filter((id) => this.#able.has(id));
+    return order.filter((id) => this.#compatible.has(id));
   }
 
   /** Returns the manifest indexes of files that no live member can read. */
@@ -143,26 +147,26 @@ export class Placement {
   }
 
   #ringOrder(vertex: Vertex): readonly NodeId[] {
-    const order = ringOf(this.#view).orderFrom(this.#placeOf(vertex));
-    return order.filter((id) => this.#able.has(id));
+    const order = ringOf(this.#view).orderFrom(this.#positionOf(vertex));
+    return order.filter((id) => this.#compatible.has(id));
   }
 
   /** Returns a vertex's position on the ring. */
-  #placeOf(vertex: Vertex): number {
+  #positionOf(vertex: Vertex): number {
     const { first } = filesOf(this.#shape, vertex);
     const file = this.#manifest.files[first];
     const start = vertex.kind === "range" ? rangeOf(vertex, file?.scanSize ?? 0).start : 0;
     return ringHash(`${file?.source}\0${file?.path}\0${start}`);
   }
 
-  #doubtfulLast(order: readonly NodeId[]): readonly NodeId[] {
-    if (this.#doubtful.size === 0) return order;
-    return [...order.filter((id) => !this.#doubtful.has(id)), ...order.filter((id) => this.#doubtful.has(id))];
+  #unhealthyLast(order: readonly NodeId[]): readonly NodeId[] {
+    if (this.#unhealthy.size === 0) return order;
+    return [...order.filter((id) => !this.#unhealthy.has(id)), ...order.filter((id) => this.#unhealthy.has(id))];
   }
 
   #eligibleFor(span: Vertex): readonly Member[] {
     const file = this.#manifest.files[filesOf(this.#shape, span).first];
-    return file === undefined ? this.#view.members.filter((member) => this.#isAble(member)) : this.#holders(file);
+    return file === undefined ? this.#view.members.filter((member) => this.#isCompatible(member)) : this.#holders(file);
   }
 
   /** Suspect and degraded members own a span only if no healthy member can read it. Cached per set of holders. */
@@ -170,7 +174,7 @@ export class Placement {
     const eligible = this.#eligibleFor(span);
     const known = this.#ownersOf.get(eligible);
     if (known !== undefined) return known;
-    const alive = eligible.filter((member) => !this.#doubtful.has(member.id));
+    const alive = eligible.filter((member) => !this.#unhealthy.has(member.id));
     const members = alive.length > 0 ? alive : eligible;
     const weight = members.reduce((sum, member) => sum + weightOf(member), 0);
     const owners = { members, ids: new Set(members.map(({ id }) => id)), weight };
@@ -183,29 +187,29 @@ export class Placement {
     const group = `${file.source}\0${file.node ?? ""}`;
     const known = this.#eligible.get(group);
     if (known !== undefined) return known;
-    const able = this.#view.members.filter((member) => this.#isAble(member));
-    const holders = able.filter((member) => holds(member, file, this.#view.self));
+    const compatible = this.#view.members.filter((member) => this.#isCompatible(member));
+    const holders = compatible.filter((member) => holds(member, file, this.#view.self));
     this.#eligible.set(group, holders);
     return holders;
   }
 
-  #isAble(member: Member): boolean {
-    return isPlaced(member) && this.#able.has(member.id);
+  #isCompatible(member: Member): boolean {
+    return isPlaced(member) && this.#compatible.has(member.id);
   }
 
   /** Assigns each span to the first eligible holder on the ring that has spare capacity. */
   #assignSpans(): void {
     const ring = ringOf(this.#view);
-    const room = this.#capacities(this.spans);
+    const capacity = this.#capacities(this.spans);
     for (const span of this.spans) {
       const { ids } = this.#ownersFor(span);
-      const place = this.#placeOf(span);
+      const position = this.#positionOf(span);
       const bytes = bytesOf(this.#shape, span);
       const owner =
-        ring.firstFrom(place, (id) => ids.has(id) && (room.get(id) ?? 0) >= bytes) ??
-        ring.firstFrom(place, (id) => ids.has(id));
+        ring.firstFrom(position, (id) => ids.has(id) && (capacity.get(id) ?? 0) >= bytes) ??
+        ring.firstFrom(position, (id) => ids.has(id));
       if (owner === undefined) continue;
-      room.set(owner, (room.get(owner) ?? 0) - bytes);
+      capacity.set(owner, (capacity.get(owner) ?? 0) - bytes);
       this.#owners.set(vertexName(span), owner);
       const owned = this.#owned.get(owner);
       if (owned === undefined) this.#owned.set(owner, [span]);
@@ -238,17 +242,17 @@ export class Placement {
  * Placements cached per manifest. A node uses both the latest view and the stable view, and most view changes do not
  * affect placement.
  */
-const KNOWN_PLACEMENTS = 4;
+const MAX_CACHED_PLACEMENTS = 4;
 const placements = new WeakMap<Manifest, Map<string, Placement>>();
 
 /** Returns the placement of a manifest, cached across views with the same placement key. */
 export function placementOf(manifest: Manifest, view: View): Placement {
   const known = placements.get(manifest) ?? new Map<string, Placement>();
   placements.set(manifest, known);
-  const places = placesOf(view);
-  const placement = known.get(places) ?? new Placement(manifest, view);
-  if (!known.has(places) && known.size >= KNOWN_PLACEMENTS) known.clear();
-  known.set(places, placement);
+  const key = viewPlacementKey(view);
+  const placement = known.get(key) ?? new Placement(manifest, view);
+  if (!known.has(key) && known.size >= MAX_CACHED_PLACEMENTS) known.clear();
+  known.set(key, placement);
   return placement;
 }
 

@@ -35,7 +35,7 @@ export interface Ring {
 }
 
 /** Size limit of the cache of virtual nodes. */
-const MAX_KNOWN_MEMBERS = 2000;
+const MAX_CACHED_MEMBERS = 2000;
 const hashes = new Map<string, Float64Array>();
 
 /**
@@ -47,7 +47,7 @@ function hashesOf({ id, threads }: Pick<Member, "id" | "threads">): Float64Array
   const known = hashes.get(name);
   if (known !== undefined) return known;
   const made = Float64Array.from({ length: count }, (_, point) => ringHash(`${id}#${point}`)).sort();
-  if (hashes.size >= MAX_KNOWN_MEMBERS) hashes.clear();
+  if (hashes.size >= MAX_CACHED_MEMBERS) hashes.clear();
   hashes.set(name, made);
   return made;
 }
@@ -55,7 +55,7 @@ function hashesOf({ id, threads }: Pick<Member, "id" | "threads">): Float64Array
 /** Builds a ring. Ties between points go to the lower ID. */
 export function buildRing(members: readonly Pick<Member, "id" | "threads">[]): Ring {
   const sorted = [...members].sort((left, right) => (left.id < right.id ? -1 : 1));
-  const points = joined(sorted.map((member, index) => pointsOf(hashesOf(member), index)));
+  const points = mergeAll(sorted.map((member, index) => pointsOf(hashesOf(member), index)));
   return new Points(
     points,
     sorted.map(({ id }) => id),
@@ -74,11 +74,11 @@ const pointsOf = (hashes: Float64Array, owner: number): RingPoints => ({
 });
 
 /** Merges the members' sorted points pairwise, which is faster than sorting on every view change. */
-function joined(parts: readonly RingPoints[]): RingPoints {
+function mergeAll(parts: readonly RingPoints[]): RingPoints {
   const [only = pointsOf(new Float64Array(), 0), ...others] = parts;
   if (others.length === 0) return only;
   const half = parts.length >>> 1;
-  return mergePoints(joined(parts.slice(0, half)), joined(parts.slice(half)));
+  return mergePoints(mergeAll(parts.slice(0, half)), mergeAll(parts.slice(half)));
 }
 
 function mergePoints(left: RingPoints, right: RingPoints): RingPoints {
@@ -150,7 +150,7 @@ class Points implements Ring {
 const rings = new WeakMap<View, Ring>();
 
 /** Size limit of the cache of rings. Most view changes leave the ring unchanged. */
-const MAX_KNOWN_RINGS = 64;
+const MAX_CACHED_RINGS = 64;
 const ringsByMembers = new Map<string, Ring>();
 
 /** Returns the ring of a view's live members, cached by view and by member set. */
@@ -160,7 +160,7 @@ export function ringOf(view: View): Ring {
   const placed = view.members.filter(isPlaced);
   const name = placed.map((member) => `${weightOf(member)} ${member.id}`).join("\n");
   const ring = ringsByMembers.get(name) ?? buildRing(placed);
-  if (ringsByMembers.size >= MAX_KNOWN_RINGS) ringsByMembers.clear();
+  if (ringsByMembers.size >= MAX_CACHED_RINGS) ringsByMembers.clear();
   ringsByMembers.set(name, ring);
   rings.set(view, ring);
   return ring;

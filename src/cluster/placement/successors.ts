@@ -16,21 +16,21 @@ function idsOfAlive(view: View): ReadonlySet<NodeId> {
 }
 
 /** Size limit of the per-view cache. A stable cluster can keep one view for days. */
-const MAX_KNOWN_JOBS = 4096;
+const MAX_CACHED_JOBS = 4096;
 
 /** Every tick looks up the successors of every running job, and a view lasts for many ticks. */
 const successorsIn = new WeakMap<View, Map<string, readonly NodeId[]>>();
 
 /** Returns the members that store a job's record: the first `count` alive members clockwise from its ID. */
 export function successorsOf(id: JobId, view: View, count: number): readonly NodeId[] {
-  const ofView = successorsIn.get(view) ?? new Map<string, readonly NodeId[]>();
-  successorsIn.set(view, ofView);
+  const cache = successorsIn.get(view) ?? new Map<string, readonly NodeId[]>();
+  successorsIn.set(view, cache);
   const name = `${count} ${id}`;
-  const known = ofView.get(name);
+  const known = cache.get(name);
   if (known !== undefined) return known;
   const found = findSuccessors(id, view, count);
-  if (ofView.size >= MAX_KNOWN_JOBS) ofView.clear();
-  ofView.set(name, found);
+  if (cache.size >= MAX_CACHED_JOBS) cache.clear();
+  cache.set(name, found);
   return found;
 }
 

@@ -55,7 +55,7 @@ export function decodeReachMessage(bytes: Uint8Array): ReachMessage | undefined 
 }
 
 const MAX_PORTS = 64;
-const MAX_TELLERS = 4096;
+const MAX_REPORTERS = 4096;
 
 /** Validates the `blocked` field of a member record. */
 export const areBlockedPorts = (value: unknown): boolean =>
@@ -66,6 +66,6 @@ export const areBlockedPorts = (value: unknown): boolean =>
       isObject(port) &&
       isProblem(port) &&
       Array.isArray(port.from) &&
-      port.from.length <= MAX_TELLERS &&
+      port.from.length <= MAX_REPORTERS &&
       port.from.every(isText),
   );

@@ -34,7 +34,7 @@ export type ReachEffect =
 interface Failure {
   problem: PortProblem;
   retryAtMs: number;
-  isTold: boolean;
+  isReported: boolean;
   /** Another member that can connect. */
   reachedBy?: NodeId;
 }
@@ -47,7 +47,7 @@ interface Complaint {
 /** Number of members asked to repeat a failed check. */
 const HELPERS = 2;
 /** Approximate number of members that check a new member immediately. */
-const GREETERS = 8;
+const NEWCOMER_CHECKERS = 8;
 /** A complaint expires if it is not repeated within this many intervals. */
 const COMPLAINT_INTERVALS = 4;
 
@@ -59,12 +59,12 @@ export class Reachability {
   readonly #failures = new Map<NodeId, Failure>();
   /** Members that cannot reach this node. */
   readonly #complaints = new Map<NodeId, Complaint>();
-  readonly #underWay = new Set<NodeId>();
+  readonly #inProgress = new Set<NodeId>();
   /** Members queued for a check, one per tick. */
   readonly #next = new Set<NodeId>();
   /** For each member checked on request, the nodes that asked. These checks are not delegated further. */
-  readonly #askedAbout = new Map<NodeId, Set<NodeId>>();
-  #turns: NodeId[] = [];
+  readonly #requesters = new Map<NodeId, Set<NodeId>>();
+  #round: NodeId[] = [];
   #checkedAtMs: number | undefined;
   #effects: ReachEffect[] = [];
 
@@ -114,7 +114,7 @@ export class Reachability {
 
   /** Tests whether this node is one of the few that check a new member immediately. */
   #isChosenFor(newcomer: NodeId, members: number): boolean {
-    return ringHash(`${this.#self}#${newcomer}`) % members < GREETERS;
+    return ringHash(`${this.#self}#${newcomer}`) % members < NEWCOMER_CHECKERS;
   }
 
   #onTick(nowMs: number, random: number): void {
@@ -136,39 +136,39 @@ export class Reachability {
 
   /** Returns the next member in round-robin order, reshuffling after every round. */
   #nextTurn(random: number): NodeId | undefined {
-    this.#turns = this.#turns.filter((id) => this.#members.has(id));
-    if (this.#turns.length === 0) this.#turns = this.#shuffled(random);
-    return this.#turns.shift();
+    this.#round = this.#round.filter((id) => this.#members.has(id));
+    if (this.#round.length === 0) this.#round = this.#shuffled(random);
+    return this.#round.shift();
   }
 
   #shuffled(random: number): NodeId[] {
-    const place = (id: NodeId): number => ringHash(`${id}#${random}`);
-    return [...this.#members.keys()].sort((left, right) => place(left) - place(right));
+    const rank = (id: NodeId): number => ringHash(`${id}#${random}`);
+    return [...this.#members.keys()].sort((left, right) => rank(left) - rank(right));
   }
 
   #check(id: NodeId): void {
     const member = this.#members.get(id);
-    if (member === undefined || this.#underWay.has(id)) return;
-    this.#underWay.add(id);
+    if (member === undefined || this.#inProgress.has(id)) return;
+    this.#inProgress.add(id);
     this.#effects.push({ kind: "check", member });
   }
 
   #onChecked(nowMs: number, random: number, id: NodeId, problem: PortProblem | undefined): void {
-    this.#underWay.delete(id);
+    this.#inProgress.delete(id);
     const failure = this.#failures.get(id);
-    const askers = this.#askedAbout.get(id);
-    this.#askedAbout.delete(id);
+    const requesters = this.#requesters.get(id);
+    this.#requesters.delete(id);
     if (problem === undefined || !this.#members.has(id)) {
       this.#failures.delete(id);
-      if (failure?.isTold === true) this.#send(id, { kind: "reached" });
-      if (problem === undefined) for (const to of askers ?? []) this.#send(to, { kind: "reaches", target: id });
+      if (failure?.isReported === true) this.#send(id, { kind: "reached" });
+      if (problem === undefined) for (const to of requesters ?? []) this.#send(to, { kind: "reaches", target: id });
       return;
     }
     const isFirst = failure === undefined;
     const pauseMs = isFirst ? this.#protocol.reachRetryMs : this.#protocol.reachIntervalMs;
-    this.#failures.set(id, { ...failure, problem, retryAtMs: nowMs + pauseMs, isTold: !isFirst });
+    this.#failures.set(id, { ...failure, problem, retryAtMs: nowMs + pauseMs, isReported: !isFirst });
     if (!isFirst) this.#send(id, { kind: "unreached", ...problem });
-    if (askers !== undefined || this.reacherOf(id) !== undefined) return;
+    if (requesters !== undefined || this.reacherOf(id) !== undefined) return;
     const helpers = this.#shuffled(random).filter((helper) => helper !== id);
     for (const to of helpers.slice(0, HELPERS)) this.#send(to, { kind: "try", target: id });
   }
@@ -189,7 +189,7 @@ export class Reachability {
     switch (message.kind) {
       case "try":
         if (this.#failures.has(message.target)) return;
-        this.#askedAbout.set(message.target, (this.#askedAbout.get(message.target) ?? new Set()).add(from));
+        this.#requesters.set(message.target, (this.#requesters.get(message.target) ?? new Set()).add(from));
         this.#check(message.target);
         return;
       case "reaches": {
@@ -204,17 +204,17 @@ export class Reachability {
         const { kind: _kind, ...problem } = message;
         const known = this.#complaints.get(from)?.problem;
         this.#complaints.set(from, { problem, atMs: nowMs });
-        if (!isSameProblem(known, problem)) this.#restate();
+        if (!isSameProblem(known, problem)) this.#publishBlocked();
         return;
       }
     }
   }
 
   #withdraw(from: NodeId): void {
-    if (this.#complaints.delete(from)) this.#restate();
+    if (this.#complaints.delete(from)) this.#publishBlocked();
   }
 
-  #restate(): void {
+  #publishBlocked(): void {
     const problems = new Map([...this.#complaints].map(([from, { problem }]) => [from, problem]));
     this.#effects.push({ kind: "blocked", ports: blockedPorts(problems) });
   }

@@ -36,7 +36,7 @@ export class Cover {
   }
 
   /** Replaces late fetches with their children. Returns the late fetches, which the caller must end. */
-  giveUp(): readonly VertexFetch[] {
+  replaceLate(): readonly VertexFetch[] {
     const late = this.#fetches.filter((fetch) => !fetch.isDone && this.#isLate(fetch));
     if (late.length === 0) return [];
     const children = late.flatMap(({ vertex }) => this.#below(vertex)).flatMap((child) => this.#readable(child));
@@ -78,9 +78,9 @@ export class Cover {
     if (nowMs >= (this.#untilMs.get(fetch) ?? 0)) return true;
     if (fetch.isSpan) return attempts.length === 0 && fetch.candidates(view).every((node) => fetch.isRefusedBy(node));
     // A node that has all the children is merging, and reports no progress meanwhile.
-    const isStill = ({ advancedAtMs, progress }: Attempt): boolean =>
+    const isStalled = ({ advancedAtMs, progress }: Attempt): boolean =>
       nowMs - advancedAtMs >= options.protocol.coverStillMs && (progress?.doneBytes ?? 0) < bytes;
-    return attempts.length > 0 && attempts.every(isStill);
+    return attempts.length > 0 && attempts.every(isStalled);
   }
 
   get doneBytes(): number {

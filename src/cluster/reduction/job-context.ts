@@ -8,7 +8,7 @@ import type { View } from "../member.js";
 import { type Placement, placementOf } from "../placement/placement.js";
 
 /** A vertex with more spans than this is merged by its owner instead of its requester. */
-const MAX_SPANS_OF_SMALL = 4;
+const MAX_SMALL_VERTEX_SPANS = 4;
 
 export class JobContext {
   readonly manifest: Manifest;
@@ -62,6 +62,6 @@ export class JobContext {
   #isSmall(vertex: Vertex, placement: Placement): boolean {
     if (this.isSpan(vertex)) return false;
     const spans = spansOf(this.shape, vertex);
-    return spans.length <= MAX_SPANS_OF_SMALL && new Set(spans.map((span) => placement.ownerOf(span))).size > 1;
+    return spans.length <= MAX_SMALL_VERTEX_SPANS && new Set(spans.map((span) => placement.ownerOf(span))).size > 1;
   }
 }

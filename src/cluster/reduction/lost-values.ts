@@ -10,8 +10,8 @@ import type { VertexFetch } from "./fetching/vertex-fetch.js";
 export const MAX_LOSSES = 3;
 
 export const lostDetail = (keys: readonly VertexKey[]): string =>
-  `the store lost the value of vertex ${keys.join(", ")} ${MAX_LOSSES + 1} times; see to the disk of this node's data directory`;
+  `the store lost the value of vertex ${keys.join(", ")} ${MAX_LOSSES + 1} times; check the disk that holds this node's data directory`;
 
 /** Replaces the fetches of lost values with fresh ones. */
 export const refetched = (fetches: readonly VertexFetch[], lost: readonly VertexKey[]): readonly VertexFetch[] =>
-  fetches.map((fetch) => (lost.includes(fetch.key) ? fetch.anew() : fetch));
+  fetches.map((fetch) => (lost.includes(fetch.key) ? fetch.fresh() : fetch));

@@ -13,7 +13,7 @@ import type { Pull, Puller, ReductionInput } from "./reduction-events.js";
 import type { ReductionState } from "./reduction-state.js";
 
 /** Fraction of its own timeout that a node passes on to its peers. */
-const SHARE_OF_TIME = 0.7;
+const TIMEOUT_FRACTION = 0.7;
 
 interface OpenPreview {
   readonly manifest: Manifest;
@@ -27,7 +27,7 @@ interface OpenPreview {
 }
 
 /** `context` is the job that names the vertex. Jobs share work on identical content. */
-interface Question {
+interface PeerRequest {
   readonly node: NodeId;
   readonly context: JobContext;
   readonly vertex: Vertex;
@@ -35,7 +35,7 @@ interface Question {
 
 interface Found {
   readonly keys: VertexKey[];
-  readonly questions: Question[];
+  readonly requests: PeerRequest[];
   doneBytes: number;
 }
 
@@ -54,23 +54,23 @@ export class Previews {
   begin({ asker, manifest, vertex, root, withinMs }: Extract<ReductionInput, { kind: "preview" }>): void {
     const { view, nowMs } = this.#state;
     const context = this.#state.contextOf(manifest);
-    const found: Found = { keys: [], questions: [], doneBytes: 0 };
+    const found: Found = { keys: [], requests: [], doneBytes: 0 };
     if (root === null || root === view.self) this.#collect(context, vertex, found);
-    else found.questions.push({ node: root, context, vertex });
+    else found.requests.push({ node: root, context, vertex });
     const { keys, doneBytes } = found;
     const untilMs = nowMs + withinMs;
     const preview = { manifest, keys, doneBytes, waiting: new Set<Pull>(), received: [], untilMs };
     this.#open.set(asker, preview);
-    for (const { node, context: askedIn, vertex: asked } of found.questions) {
-      const pull = this.#state.numberPull();
+    for (const { node, context: peerContext, vertex: asked } of found.requests) {
+      const pull = this.#state.nextPull();
       preview.waiting.add(pull);
       const key = `preview ${pull}` as VertexKey;
-      const previewMs = withinMs * SHARE_OF_TIME;
+      const previewMs = withinMs * TIMEOUT_FRACTION;
       this.#state.emit({
         kind: "preview-pull",
         pull,
         from: node,
-        manifest: askedIn.manifest,
+        manifest: peerContext.manifest,
         vertex: asked,
         key,
         previewMs,
@@ -125,7 +125,7 @@ export class Previews {
         child.isDone || options.hasValue(child.key) || child.attempts.some(({ node }) => node === view.self);
       if (isHere || asked === undefined) this.#collect(child.context, child.vertex, found);
       else if (!child.isSpan) {
-        found.questions.push({ node: asked.node, context: child.context, vertex: child.vertex });
+        found.requests.push({ node: asked.node, context: child.context, vertex: child.vertex });
       }
     }
   }
@@ -141,7 +141,7 @@ export class Previews {
   #collectFinished(context: JobContext, finished: readonly FinishedVertex[], found: Found): void {
     for (const { node, vertex } of finished) {
       if (node === this.#state.view.self) this.#collect(context, vertex, found);
-      else found.questions.push({ node, context, vertex });
+      else found.requests.push({ node, context, vertex });
     }
   }
 

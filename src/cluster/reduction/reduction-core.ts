@@ -18,19 +18,19 @@ import { Cover } from "./cover.js";
 import { VertexFetch } from "./fetching/vertex-fetch.js";
 import { VertexFetches } from "./fetching/vertex-fetches.js";
 import { JobContext } from "./job-context.js";
-import { OwnSlowness } from "./lateness/own-slowness.js";
 import { lostDetail } from "./lost-values.js";
 import { Previews } from "./previews.js";
 import type { PulledWant, ReductionEffect, ReductionInput, VertexFailure } from "./reduction-events.js";
 import { type ReductionOptions, ReductionState } from "./reduction-state.js";
-import { partBitsFor, RootParts } from "./root-parts.js";
+import { bucketBitsFor, RootBuckets } from "./root-buckets.js";
 import { doneByNode, doneBytesOf, doneSpansOf, queuedBytesOf } from "./root-progress.js";
 import { type RunningJob, runningJob } from "./running-job.js";
 import { shortlistOf } from "./shortlist.js";
+import { OwnSlowness } from "./stragglers/own-slowness.js";
 import { keyOfWant, type VertexWant, WHOLE } from "./vertex-want.js";
 
 /** After this many failed bucketed merges, the root is merged whole. */
-const MAX_PART_FAILURES = 2;
+const MAX_BUCKET_FAILURES = 2;
 
 type Input<Kind extends ReductionInput["kind"]> = Extract<ReductionInput, { kind: Kind }>;
 
@@ -45,7 +45,7 @@ export class ReductionCore {
     this.#state = new ReductionState(view, options);
     this.#fetches = new VertexFetches(this.#state, {
       delivered: (fetch) => this.#delivered(fetch),
-      hopeless: (fetch, failure, detail) => this.#hopeless(fetch, failure, detail),
+      failed: (fetch, failure, detail) => this.#fetchFailed(fetch, failure, detail),
     });
     this.#tasks = this.#fetches.tasks;
     this.#previews = new Previews(this.#state);
@@ -55,7 +55,7 @@ export class ReductionCore {
   step(nowMs: number, input: ReductionInput): readonly ReductionEffect[] {
     this.#state.effects = [];
     this.#state.nowMs = nowMs;
-    this.#take(input);
+    this.#handle(input);
     this.#tasks.startScans();
     return this.#state.effects;
   }
@@ -69,7 +69,7 @@ export class ReductionCore {
 
   /** Tests whether this node scans below a quarter of the usual rate. See own-slowness.ts. */
   isSlow(nowMs: number): boolean {
-    return this.#slowness.is(nowMs);
+    return this.#slowness.isSlow(nowMs);
   }
 
   /** Bytes of input queued on this node. */
@@ -82,7 +82,7 @@ export class ReductionCore {
     return tasks.size > 0 || jobs.size > 0 || this.#fetches.hasOpenPulls || this.#previews.isBusy;
   }
 
-  #take(input: ReductionInput): void {
+  #handle(input: ReductionInput): void {
     switch (input.kind) {
       case "view":
         this.#state.view = input.view;
@@ -122,7 +122,7 @@ export class ReductionCore {
         this.#tasks.failed(input.key, input.failure, input.detail);
         break;
       case "leaders-failed":
-        this.#onLeadersFailed(input.jobId);
+        this.#onCandidatesFailed(input.jobId);
         break;
       case "pull-progress":
         this.#fetches.pullProgressed(input.pull, input.progress);
@@ -145,7 +145,7 @@ export class ReductionCore {
         break;
       case "tick":
         this.#report();
-        this.#slowness.look(this.#state);
+        this.#slowness.update(this.#state);
         this.#advanceAll();
         this.#previews.advance();
         break;
@@ -160,7 +160,7 @@ export class ReductionCore {
     const job = jobs.get(manifest.jobId) ?? runningJob(new JobContext(manifest), digest);
     jobs.set(manifest.jobId, job);
     if (root && job.root === undefined) this.#fetchRoot(job);
-    if (isNew && !job.hasForesight) this.#startOwnSpans(job);
+    if (isNew && !job.hasSpeculated) this.#startOwnSpans(job);
   }
 
   #fetchRoot(job: RunningJob): void {
@@ -177,28 +177,28 @@ export class ReductionCore {
    * - `answer`, if an earlier job left it in the store.
    * - Otherwise the value, or its locations if it is large.
    */
-  #wantOfRoot({ context, partFailures }: RunningJob): VertexWant {
+  #wantOfRoot({ context, bucketFailures: partFailures }: RunningJob): VertexWant {
     const { options } = this.#state;
     const rows = options.firstRowsOf(context.manifest);
     if (rows !== undefined && !context.isSpan(context.root)) return { kind: "first", rows };
     const finish = options.finishOf(context.manifest);
-    if (finish === undefined || partFailures >= MAX_PART_FAILURES) return WHOLE;
+    if (finish === undefined || partFailures >= MAX_BUCKET_FAILURES) return WHOLE;
     const answer: VertexWant = { kind: "answer", finish };
     if (options.hasValue(keyOfWant(context.keyOf(context.root), answer))) return answer;
     return { kind: "value", inlineBytes: options.protocol.inlineBytes };
   }
 
   /** Merges a root that is too large for one node, from top-k candidates or by hash bucket. */
-  #onPlaced(job: RunningJob, finished: readonly FinishedVertex[]): void {
+  #onLocated(job: RunningJob, finished: readonly FinishedVertex[]): void {
     const { context } = job;
     const { options } = this.#state;
     const finish = options.finishOf(context.manifest);
     if (finish === undefined) {
-      this.#abandonParts(job, MAX_PART_FAILURES);
+      this.#abandonBuckets(job, MAX_BUCKET_FAILURES);
       return;
     }
-    const parts = hashParts(partBitsFor(finished, options.partBytesOf(context.manifest)));
-    const order = parts.length > 1 && job.partFailures === 0 ? options.leadingOrderOf(context.manifest) : undefined;
+    const parts = hashParts(bucketBitsFor(finished, options.partBytesOf(context.manifest)));
+    const order = parts.length > 1 && job.bucketFailures === 0 ? options.leadingOrderOf(context.manifest) : undefined;
     const shortlist = order && shortlistOf(finished, order);
     if (shortlist?.partials !== undefined) {
       const { partials, least } = shortlist;
@@ -207,36 +207,36 @@ export class ReductionCore {
       return;
     }
     const few = shortlist && [{ ...ALL_PARTS, only: shortlist.only, least: shortlist.least }];
-    job.parts = new RootParts(context, finished, few ?? parts, finish);
-    this.#advanceParts(job);
+    job.buckets = new RootBuckets(context, finished, few ?? parts, finish);
+    this.#advanceBuckets(job);
   }
 
   /** The top-k candidates did not contain the whole result. */
-  #onLeadersFailed(jobId: JobId): void {
+  #onCandidatesFailed(jobId: JobId): void {
     const job = this.#state.jobs.get(jobId);
-    if (job?.root !== undefined) this.#abandonParts(job, job.partFailures + 1);
+    if (job?.root !== undefined) this.#abandonBuckets(job, job.bucketFailures + 1);
   }
 
-  #advanceParts({ parts }: RunningJob): void {
-    if (parts === undefined || parts.isOver) return;
-    for (const fetch of parts.wanted) this.#fetches.advance(fetch);
-    if (parts.isOver || !parts.isComplete) return;
-    parts.isOver = true;
-    const keys = parts.fetches.map((fetch) => fetch.key);
-    this.#state.emit({ kind: "parts-ready", manifest: parts.context.manifest, key: parts.key, parts: keys });
+  #advanceBuckets({ buckets }: RunningJob): void {
+    if (buckets === undefined || buckets.isOver) return;
+    for (const fetch of buckets.wanted) this.#fetches.advance(fetch);
+    if (buckets.isOver || !buckets.isComplete) return;
+    buckets.isOver = true;
+    const keys = buckets.fetches.map((fetch) => fetch.key);
+    this.#state.emit({ kind: "parts-ready", manifest: buckets.context.manifest, key: buckets.key, parts: keys });
   }
 
-  /** Restarts the root. After {@link MAX_PART_FAILURES}, it is merged whole, which needs more local memory. */
-  #abandonParts(job: RunningJob, failures: number): void {
-    job.partFailures = failures;
+  /** Restarts the root. After {@link MAX_BUCKET_FAILURES}, it is merged whole, which needs more local memory. */
+  #abandonBuckets(job: RunningJob, failures: number): void {
+    job.bucketFailures = failures;
     this.#endRoot(job);
     this.#fetchRoot(job);
   }
 
   #endRoot(job: RunningJob): void {
     if (job.root !== undefined) this.#fetches.abandon(job.root);
-    for (const fetch of job.parts?.fetches ?? []) this.#fetches.abandon(fetch);
-    job.parts = undefined;
+    for (const fetch of job.buckets?.fetches ?? []) this.#fetches.abandon(fetch);
+    job.buckets = undefined;
   }
 
   /**
@@ -244,7 +244,7 @@ export class ReductionCore {
    * over the spans of an older one, and not to a first-rows query, which may not need most spans.
    */
   #startOwnSpans(job: RunningJob): void {
-    job.hasForesight = true;
+    job.hasSpeculated = true;
     const { tasks, options, view } = this.#state;
     const { manifest } = job.context;
     const { jobId } = manifest;
@@ -279,7 +279,7 @@ export class ReductionCore {
 
   #advanceCover(cover: Cover): void {
     if (cover.isOver) return;
-    for (const late of cover.giveUp()) this.#fetches.abandon(late);
+    for (const late of cover.replaceLate()) this.#fetches.abandon(late);
     for (const fetch of cover.fetches) this.#fetches.advance(fetch);
     if (cover.isOver || !cover.isComplete) return;
     cover.isOver = true;
@@ -293,7 +293,7 @@ export class ReductionCore {
     if (job === undefined) return;
     this.#state.jobs.delete(jobId);
     this.#endRoot(job);
-    this.#state.takeBack(job);
+    this.#state.unpinAll(job);
     for (const fetch of job.cover?.fetches ?? []) this.#fetches.abandon(fetch);
     this.#tasks.leave((waiter) => waiter.kind === "own" && waiter.jobId === jobId);
   }
@@ -302,7 +302,7 @@ export class ReductionCore {
     const context = this.#state.contextOf(manifest);
     const want = this.#completed(manifest, pulled);
     if (want === undefined) {
-      const detail = `job ${manifest.jobId} is not merged in parts`;
+      const detail = `job ${manifest.jobId} cannot be merged by hash bucket`;
       this.#state.emit({ kind: "refuse", puller, failure: "declined", detail });
       return;
     }
@@ -325,7 +325,7 @@ export class ReductionCore {
     // Send the first report on the next tick, so that the requester learns about a queue early.
     const progressAtMs = nowMs - options.protocol.pullProgressMs;
     const context = this.#state.contextOf(manifest);
-    const waiter = { kind: "puller" as const, puller, context, vertex, want, progressAtMs, knowsOfQueue: false };
+    const waiter = { kind: "puller" as const, puller, context, vertex, want, progressAtMs, sawQueued: false };
     this.#tasks.join(context, vertex, waiter);
   }
 
@@ -339,7 +339,7 @@ export class ReductionCore {
   #advanceAll(): void {
     for (const job of this.#state.jobs.values()) {
       if (job.root !== undefined) this.#fetches.advance(job.root);
-      this.#advanceParts(job);
+      this.#advanceBuckets(job);
       if (job.cover !== undefined) this.#advanceCover(job.cover);
     }
     this.#fetches.advanceChildren();
@@ -350,17 +350,17 @@ export class ReductionCore {
     const { manifest } = fetch.context;
     const job = this.#state.jobs.get(manifest.jobId);
     if (job?.cover?.fetches.includes(fetch)) this.#advanceCover(job.cover);
-    if (job?.parts?.fetches.includes(fetch)) this.#advanceParts(job);
+    if (job?.buckets?.fetches.includes(fetch)) this.#advanceBuckets(job);
     if (job?.root !== fetch) return;
-    this.#tellRoot(job);
+    this.#reportRoot(job);
     if (fetch.finished === undefined) this.#state.emit({ kind: "root-ready", manifest, key: fetch.key });
-    else this.#onPlaced(job, fetch.finished);
+    else this.#onLocated(job, fetch.finished);
   }
 
-  #hopeless(fetch: VertexFetch, failure: VertexFailure, detail: string): void {
+  #fetchFailed(fetch: VertexFetch, failure: VertexFailure, detail: string): void {
     const { manifest } = fetch.context;
     const job = this.#state.jobs.get(manifest.jobId);
-    if (job?.parts?.fetches.includes(fetch)) this.#abandonParts(job, job.partFailures + 1);
+    if (job?.buckets?.fetches.includes(fetch)) this.#abandonBuckets(job, job.bucketFailures + 1);
     if (job?.root !== fetch) return;
     this.#state.emit({ kind: "root-failed", manifest, failure, detail });
   }
@@ -377,24 +377,24 @@ export class ReductionCore {
       if (due.length === 0) continue;
       const progress = task.progress(queuedBytes, scannedBytes);
       for (const waiter of due) {
-        if (waiter.kind === "fetch") this.#fetches.heard(waiter.fetch, waiter.attempt, progress);
+        if (waiter.kind === "fetch") this.#fetches.reportProgress(waiter.fetch, waiter.attempt, progress);
         if (waiter.kind !== "puller") continue;
         waiter.progressAtMs = nowMs;
-        waiter.knowsOfQueue = progress.isWaiting;
+        waiter.sawQueued = progress.isWaiting;
         this.#state.emit({ kind: "progress", puller: waiter.puller, progress });
       }
     }
-    for (const job of this.#state.jobs.values()) this.#tellRoot(job);
+    for (const job of this.#state.jobs.values()) this.#reportRoot(job);
   }
 
-  #tellRoot(job: RunningJob): void {
+  #reportRoot(job: RunningJob): void {
     if (job.root === undefined) return;
     const { tasks } = this.#state;
     const doneBytes = doneBytesOf(job.root, tasks);
     const doneSpans = doneSpansOf(job.root, tasks);
-    const told = `${doneBytes}:${doneSpans}`;
-    if (told === job.told) return;
-    job.told = told;
+    const progress = `${doneBytes}:${doneSpans}`;
+    if (progress === job.lastReported) return;
+    job.lastReported = progress;
     this.#state.emit({ kind: "root-progress", jobId: job.context.manifest.jobId, doneBytes, doneSpans });
   }
 }

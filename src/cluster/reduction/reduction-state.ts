@@ -8,14 +8,14 @@ import { type Manifest, manifestDigest } from "../../job/manifest.js";
 import type { View } from "../member.js";
 import type { Protocol } from "../protocol.js";
 import type { VertexTask } from "./computing/vertex-task.js";
-import type { Moment } from "./fetching/attempt.js";
+import type { AttemptContext } from "./fetching/attempt.js";
 import { FileRefusals } from "./fetching/file-refusals.js";
 import { HeldValues } from "./held-values.js";
 import { JobContext } from "./job-context.js";
-import { KnownPaces } from "./lateness/known-paces.js";
-import { MemberLoads } from "./lateness/member-loads.js";
 import type { Pull, ReductionEffect } from "./reduction-events.js";
 import type { RunningJob } from "./running-job.js";
+import { MemberLoads } from "./stragglers/member-loads.js";
+import { ScanRates } from "./stragglers/scan-rates.js";
 
 export interface ReductionOptions {
   readonly protocol: Protocol;
@@ -43,17 +43,17 @@ export interface ReductionOptions {
 const aliveIn = ({ members }: View): ReadonlySet<NodeId> =>
   new Set(members.filter(({ state }) => state === "alive").map(({ id }) => id));
 
-const promptIn = ({ members }: View): ReadonlySet<NodeId> =>
+const healthyIn = ({ members }: View): ReadonlySet<NodeId> =>
   new Set(members.filter(({ demoted }) => demoted !== true).map(({ id }) => id));
 
-export class ReductionState implements Moment {
+export class ReductionState implements AttemptContext {
   readonly options: ReductionOptions;
   readonly protocol: Protocol;
   readonly jobs = new Map<JobId, RunningJob>();
   readonly tasks = new Map<VertexKey, VertexTask>();
   readonly held = new HeldValues();
   readonly loads = new MemberLoads();
-  readonly paces = new KnownPaces();
+  readonly rates = new ScanRates();
   readonly refusals: FileRefusals;
   /** Total bytes scanned on this node. Requesters of queued spans treat its growth as progress. */
   scannedBytes = 0;
@@ -62,7 +62,7 @@ export class ReductionState implements Moment {
   /** Members that are known to be alive. */
   alive: ReadonlySet<NodeId>;
   /** Members that are not degraded. */
-  prompt: ReadonlySet<NodeId>;
+  healthy: ReadonlySet<NodeId>;
   nowMs = 0;
   /** Effects of the current step, in order. */
   effects: ReductionEffect[] = [];
@@ -70,7 +70,7 @@ export class ReductionState implements Moment {
   constructor(view: View, options: ReductionOptions) {
     this.#view = view;
     this.alive = aliveIn(view);
-    this.prompt = promptIn(view);
+    this.healthy = healthyIn(view);
     this.options = options;
     this.protocol = options.protocol;
     this.refusals = new FileRefusals(options.protocol);
@@ -83,7 +83,7 @@ export class ReductionState implements Moment {
   set view(view: View) {
     this.#view = view;
     this.alive = aliveIn(view);
-    this.prompt = promptIn(view);
+    this.healthy = healthyIn(view);
   }
 
   emit(effect: ReductionEffect): void {
@@ -100,28 +100,28 @@ export class ReductionState implements Moment {
     return isSame ? known : new JobContext(manifest);
   }
 
-  numberPull(): Pull {
+  nextPull(): Pull {
     return this.#nextPull++;
   }
 
   /** Keeps a value in memory for slicing, unless the job has used up its budget. */
-  lend(jobId: JobId, key: VertexKey, bytes: number): void {
+  pin(jobId: JobId, key: VertexKey, bytes: number): void {
     const job = this.jobs.get(jobId);
-    if (job === undefined || job.lent.has(key)) return;
-    if (job.lentBytes + bytes > this.options.protocol.lentBytes) return;
-    job.lent.add(key);
-    job.lentBytes += bytes;
+    if (job === undefined || job.pinned.has(key)) return;
+    if (job.pinnedBytes + bytes > this.options.protocol.lentBytes) return;
+    job.pinned.add(key);
+    job.pinnedBytes += bytes;
     this.held.hold(key);
     this.emit({ kind: "lend", key });
   }
 
-  takeBack(job: RunningJob): void {
-    for (const key of job.lent) {
+  unpinAll(job: RunningJob): void {
+    for (const key of job.pinned) {
       this.held.release(key);
       this.forgetUnheld(key);
     }
-    job.lent.clear();
-    job.lentBytes = 0;
+    job.pinned.clear();
+    job.pinnedBytes = 0;
   }
 
   forgetUnheld(key: VertexKey): void {

@@ -5,7 +5,7 @@ import type { Cover } from "./cover.js";
 import type { Attempt } from "./fetching/attempt.js";
 import type { VertexFetch } from "./fetching/vertex-fetch.js";
 import type { JobContext } from "./job-context.js";
-import type { RootParts } from "./root-parts.js";
+import type { RootBuckets } from "./root-buckets.js";
 
 export interface RunningJob {
   readonly context: JobContext;
@@ -13,31 +13,31 @@ export interface RunningJob {
   /** Set only if this node computes the root. */
   root: VertexFetch | undefined;
   /** Set only if the root is too large to merge locally. */
-  parts: RootParts | undefined;
+  buckets: RootBuckets | undefined;
   /** Number of failed bucketed merges. */
-  partFailures: number;
+  bucketFailures: number;
   /** Values kept in memory because peers request slices of them. */
-  readonly lent: Set<VertexKey>;
-  lentBytes: number;
+  readonly pinned: Set<VertexKey>;
+  pinnedBytes: number;
   /** Set once the root's deadline has passed, if an incomplete result is allowed. */
   cover: Cover | undefined;
   /** Whether this node's own spans were started speculatively. */
-  hasForesight: boolean;
+  hasSpeculated: boolean;
   /** The progress last reported to the job core. */
-  told: string;
+  lastReported: string;
 }
 
 export const runningJob = (context: JobContext, digest: string): RunningJob => ({
   context,
   digest,
   root: undefined,
-  parts: undefined,
-  partFailures: 0,
-  lent: new Set(),
-  lentBytes: 0,
+  buckets: undefined,
+  bucketFailures: 0,
+  pinned: new Set(),
+  pinnedBytes: 0,
   cover: undefined,
-  hasForesight: false,
-  told: "",
+  hasSpeculated: false,
+  lastReported: "",
 });
 
 export interface OpenPull {

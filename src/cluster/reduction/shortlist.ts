@@ -16,7 +16,7 @@ import {
 const MAX_PREFIXES = 48;
 
 /** Relative tolerance, well above the rounding error of summed doubles. */
-const EXACTNESS = 1e-9;
+const TOLERANCE = 1e-9;
 
 /** A superset of the result's groups. */
 export interface Shortlist extends Required<Pick<HashPart, "only" | "least">> {
@@ -27,33 +27,35 @@ export interface Shortlist extends Required<Pick<HashPart, "only" | "least">> {
 /** Returns undefined if the candidates are inconclusive or belong to another aggregate. */
 export function shortlistOf(finished: readonly FinishedVertex[], { by, rows }: LeadingOrder): Shortlist | undefined {
   /** Upper bound for a group that no partial lists. */
-  let mostUnnamed = 0;
+  let maxUnlisted = 0;
   const known = new Map<number, { least: number; most: number }>();
   for (const { leaders, groups } of finished) {
     if (leaders?.by !== by) return undefined;
-    const { groups: named, values } = leaders;
-    const unnamed = groups > named.length ? Math.max(0, values.at(-1) ?? 0) : 0;
-    mostUnnamed += unnamed;
-    for (const [index, group] of named.entries()) {
+    const { groups: listed, values } = leaders;
+    const unlisted = groups > listed.length ? Math.max(0, values.at(-1) ?? 0) : 0;
+    maxUnlisted += unlisted;
+    for (const [index, group] of listed.entries()) {
       const value = values[index] ?? 0;
       const sum = known.get(group) ?? { least: 0, most: 0 };
       sum.least += value;
-      sum.most += value - unnamed;
+      sum.most += value - unlisted;
       known.set(group, sum);
     }
   }
   const sums = [...known.values()].map((sum) => sum.least).sort((left, right) => right - left);
-  const least = (sums[rows - 1] ?? 0) * (1 - EXACTNESS);
-  if (least <= mostUnnamed) return undefined;
+  const least = (sums[rows - 1] ?? 0) * (1 - TOLERANCE);
+  if (least <= maxUnlisted) return undefined;
   // Always include prefix 0, which carries the scan counters.
   const only = new Set([0]);
-  const few = new Set<number>();
+  const shortlisted = new Set<number>();
   for (const [group, { most }] of known) {
-    if (most + mostUnnamed < least) continue;
-    few.add(group);
+    if (most + maxUnlisted < least) continue;
+    shortlisted.add(group);
     only.add(Math.floor(group / 2 ** (LEADER_BITS - MAX_PART_BITS)));
   }
-  return only.size > MAX_PREFIXES ? undefined : { only: [...only], least, partials: partialsWith(few, finished) };
+  return only.size > MAX_PREFIXES
+    ? undefined
+    : { only: [...only], least, partials: partialsWith(shortlisted, finished) };
 }
 
 /**
@@ -61,7 +63,7 @@ export function shortlistOf(finished: readonly FinishedVertex[], { by, rows }: L
  * sums of other groups. That is harmless: values are nonnegative, so those sums stay below the result's.
  */
 function partialsWith(
-  few: ReadonlySet<number>,
+  shortlisted: ReadonlySet<number>,
   finished: readonly FinishedVertex[],
 ): readonly Uint8Array[] | undefined {
   const partials: Uint8Array[] = [];
@@ -69,10 +71,10 @@ function partialsWith(
     const { rows, groups = [], values = [] } = leaders ?? {};
     const isNegative = (values.at(-1) ?? 0) < 0;
     // Two groups of one partial may share a hash prefix.
-    const hasTwins = new Set(groups).size < groups.length;
-    if (rows === undefined || isNegative || hasTwins) return undefined;
+    const hasCollisions = new Set(groups).size < groups.length;
+    if (rows === undefined || isNegative || hasCollisions) return undefined;
     const sent = new Set(groups.slice(0, rows.count));
-    if (count > rows.count && [...few].some((group) => !sent.has(group))) return undefined;
+    if (count > rows.count && [...shortlisted].some((group) => !sent.has(group))) return undefined;
     partials.push(rows.partial);
   }
   return partials;

@@ -1,7 +1,7 @@
 /** Translates client calls into core inputs, and routes the replies back by caller ID. */
 
 import type { JobId } from "../../base/ids.js";
-import type { Caller, ClientWish } from "../../cluster/job/job-events.js";
+import type { Caller, ClientAction } from "../../cluster/job/job-events.js";
 import type { JobRecord } from "../../cluster/job/job-record.js";
 import { decodeResult } from "../../cluster/job/result-codec.js";
 import { plannedShare } from "../../job/lacking.js";
@@ -99,7 +99,7 @@ export class ClientCalls implements Pick<NodeService, "submit" | "status" | "wat
   }
 
   #askStatus(
-    what: ClientWish,
+    what: ClientAction,
     id: JobId,
     onStatus: Told<JobStatus>,
     isLast: (status: JobStatus | undefined) => boolean,

@@ -3,10 +3,10 @@
 import type { JobId, NodeId } from "../../base/ids.js";
 import { nameList } from "../../base/name-list.js";
 import type { Caller, JobEffect, PlanRefusal, SubmitOutcome } from "../../cluster/job/job-events.js";
-import { encodeJobMemory, JOB_MEMORY } from "../../cluster/job/job-memory.js";
 import type { JobMessage } from "../../cluster/job/job-messages.js";
 import type { JobRecord } from "../../cluster/job/job-record.js";
 import { decodeRecord, encodeRecord, packed } from "../../cluster/job/record-codec.js";
+import { encodeRetentionState, RETENTION_STATE_KEY } from "../../cluster/job/retention-state.js";
 import { callableMember, type Member, type View } from "../../cluster/member.js";
 import type { Manifest } from "../../job/manifest.js";
 import type { JobStatus } from "../../job/status.js";
@@ -90,7 +90,8 @@ export class JobEffects {
         if (this.#config.isDurable) this.#ports.store.deleteRecord(effect.jobId);
         return;
       case "remember-jobs":
-        if (this.#config.isDurable) this.#ports.store.putState(JOB_MEMORY, encodeJobMemory(effect.memory));
+        if (this.#config.isDurable)
+          this.#ports.store.putState(RETENTION_STATE_KEY, encodeRetentionState(effect.memory));
         return;
       case "replicate":
         this.#replicate(effect);
@@ -211,7 +212,7 @@ export class JobEffects {
       return;
     }
     this.#findManifest(continues, (earlier) => {
-      const message = `no node that answers knows job ${continues}, which this one is to continue`;
+      const message = `cannot continue job ${continues}: no reachable node has it`;
       if (earlier === undefined) planned({ code: "invalid-argument", message });
       else this.#ports.planner.plan({ ...job, earlier }, planned);
     });
@@ -254,7 +255,7 @@ export class JobEffects {
 
 export const LEAVING: SubmitRefusal = {
   code: "leaving",
-  message: "this node is leaving its cluster; submit through another",
+  message: "this node is shutting down; submit to another node",
 };
 
 function outcomeOf(outcome: SubmitOutcome, jobId: JobId): Submitted | SubmitRefusal {
@@ -264,7 +265,7 @@ function outcomeOf(outcome: SubmitOutcome, jobId: JobId): Submitted | SubmitRefu
     case "key-conflict":
       return {
         code: "key-conflict",
-        message: "this client key belongs to a job with another request; choose another --id",
+        message: "this client key is already used by a different request; choose another --id",
       };
     case "leaving":
       return LEAVING;
@@ -274,23 +275,23 @@ function outcomeOf(outcome: SubmitOutcome, jobId: JobId): Submitted | SubmitRefu
         message: "this node was told to join a cluster and has not reached a member of it yet; submit through another",
       };
     case "full": {
-      const { jobs, most } = outcome;
-      const message = `${jobs} jobs are under way, and this node takes ${most}; submit again with the same key when some have ended`;
+      const { jobs, limit } = outcome;
+      const message = `${jobs} jobs are active, and this node allows ${limit}; retry with the same key when some have finished`;
       return { code: "full", message };
     }
     case "too-many-jobs": {
-      const { name, jobs, most } = outcome;
-      const message = `${name} has ${counted(jobs.length, "unfinished job")}, and may have ${most} at a time: wait until one ends, or end one with logmr cancel: ${nameList(jobs)}`;
+      const { name, jobs, limit } = outcome;
+      const message = `${name} has ${counted(jobs.length, "unfinished job")}, and the limit is ${limit}; wait for one to finish, or stop one with logmr cancel: ${nameList(jobs)}`;
       return { code: "too-many-jobs", message };
     }
     case "result-cap": {
-      const { askedBytes, mostBytes } = outcome;
-      const message = `max_result_bytes is ${askedBytes}, and this node takes at most ${mostBytes}; ask for less, or give its nodes a larger --max-result`;
+      const { requestedBytes, maxBytes } = outcome;
+      const message = `max_result_bytes is ${requestedBytes}, but this node allows at most ${maxBytes}; lower it, or raise --max-result on the nodes`;
       return { code: "result-cap", message };
     }
     case "too-few-copies": {
       const { copies, wanted } = outcome;
-      const message = `the job has ${copies} durable copies of the ${wanted} asked for; it stays, submit again with its key`;
+      const message = `the job has only ${copies} of ${wanted} requested durable replicas; it keeps running, so retry with the same key`;
       return { code: "too-few-copies", message, jobId, copies };
     }
   }

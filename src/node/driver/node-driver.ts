@@ -6,10 +6,10 @@
 
 import type { JobId, NodeId } from "../../base/ids.js";
 import { JobCore } from "../../cluster/job/job-core.js";
-import { decodeJobMemory, JOB_MEMORY } from "../../cluster/job/job-memory.js";
 import type { JobMessage } from "../../cluster/job/job-messages.js";
 import type { JobRecord } from "../../cluster/job/job-record.js";
 import { decodeRecord } from "../../cluster/job/record-codec.js";
+import { decodeRetentionState, RETENTION_STATE_KEY } from "../../cluster/job/retention-state.js";
 import type { Retirement, View } from "../../cluster/member.js";
 import { type Epoch, staying } from "../../cluster/membership/epoch.js";
 import { Membership } from "../../cluster/membership/membership.js";
@@ -29,12 +29,12 @@ import type {
   Told,
 } from "../node-service.js";
 import { ClientCalls } from "./client-calls.js";
-import { ClusterDoor } from "./cluster-door.js";
 import type { DriverConfig, DriverPorts } from "./driver-config.js";
 import type { DriverParts } from "./driver-parts.js";
+import { GateDriver } from "./gate-driver.js";
 import { type CoreInput, Inbox } from "./inbox.js";
 import { JobEffects } from "./job-effects.js";
-import { KeptMembers } from "./kept-members.js";
+import { MemberStore } from "./member-store.js";
 import { PeerCalls } from "./peer-calls.js";
 import { peerHandlers } from "./peer-handlers.js";
 import { ReachCalls } from "./reach-calls.js";
@@ -45,8 +45,8 @@ import { encodeControl } from "./wire.js";
 export class NodeDriver implements NodeService {
   readonly #ports: DriverPorts;
   readonly #config: DriverConfig;
-  readonly #kept: KeptMembers;
-  #door: ClusterDoor;
+  readonly #memberStore: MemberStore;
+  #gate: GateDriver;
   #membership: Membership;
   #seeds: readonly string[];
   readonly #jobs: JobCore;
@@ -74,9 +74,9 @@ export class NodeDriver implements NodeService {
     const { protocol } = config;
     const worker = new VertexWorker(ports, config, () => this.#membership.view.members.length > 1);
     this.#worker = worker;
-    this.#kept = new KeptMembers(ports.store, config.epoch);
-    this.#door = new ClusterDoor(ports, config, () => this.#membership.view);
-    const self = { ...config.self, cluster: this.#door.cluster };
+    this.#memberStore = new MemberStore(ports.store, config.epoch);
+    this.#gate = new GateDriver(ports, config, () => this.#membership.view);
+    const self = { ...config.self, cluster: this.#gate.cluster };
     this.#seeds = config.seeds;
     this.#membership = new Membership(self, config.seeds, protocol);
     this.#reduction = new ReductionCore(this.#membership.view, {
@@ -97,7 +97,7 @@ export class NodeDriver implements NodeService {
       wallMsAt: (atMs = ports.clock.nowMs()) => ports.clock.wallMs() - (ports.clock.nowMs() - atMs),
     });
     this.#inbox = new Inbox(
-      (input) => this.#take(input),
+      (input) => this.#handle(input),
       () => this.#setTimer(),
     );
     const view = (): View => this.#membership.view;
@@ -119,7 +119,7 @@ export class NodeDriver implements NodeService {
       isRunning: () => this.#state === "running",
     };
     this.#clients = new ClientCalls(parts);
-    this.#peers = new PeerCalls(parts, ports.catalog, () => this.#door.cluster);
+    this.#peers = new PeerCalls(parts, ports.catalog, () => this.#gate.cluster);
     this.reach = new ReachCalls(ports, config, (blocked) => this.restate({ blocked }));
   }
 
@@ -133,13 +133,13 @@ export class NodeDriver implements NodeService {
     this.#state = "running";
     if (this.#config.isDurable) {
       const records = [...this.#ports.store.loadRecords().values()].flatMap((bytes) => decodeRecord(bytes) ?? []);
-      const memory = this.#ports.store.getState(JOB_MEMORY);
-      this.#inbox.job({ kind: "loaded", records, memory: memory && decodeJobMemory(memory) });
+      const memory = this.#ports.store.getState(RETENTION_STATE_KEY);
+      this.#inbox.job({ kind: "loaded", records, memory: memory && decodeRetentionState(memory) });
     }
     this.#ports.exchange.start(this.#peers.handlers());
     this.#ports.peerNetwork?.start(peerHandlers(this.#inbox, this.reach));
     if (this.#ports.peerNetwork !== null) {
-      const kept = this.#kept.load();
+      const kept = this.#memberStore.load();
       if (kept !== undefined) this.#inbox.membership({ kind: "remembered", ...kept });
       else if (this.#config.mayHavePeers === true) this.#inbox.membership({ kind: "await-peers" });
       this.#inbox.membership({ kind: "tick" });
@@ -168,22 +168,22 @@ export class NodeDriver implements NodeService {
     else this.#drain(this.#ports.clock.nowMs() + this.#config.protocol.drainMs, undefined, end);
   }
 
-  #drain(deadlineMs: number, saidAtMs: number | undefined, end: () => void): void {
+  #drain(deadlineMs: number, announcedAtMs: number | undefined, end: () => void): void {
     const { clock } = this.#ports;
     const { tickMs, farewellMs, returnMs } = this.#config.protocol;
     const retired = this.#retirement === undefined ? {} : { retired: this.#retirement };
     const nowMs = clock.nowMs();
     const isOver = nowMs >= deadlineMs;
-    let farewellAtMs = saidAtMs;
-    if (farewellAtMs === undefined && (isOver || !this.#jobs.isNeeded)) {
-      farewellAtMs = nowMs;
+    let leftAtMs = announcedAtMs;
+    if (leftAtMs === undefined && (isOver || !this.#jobs.isNeeded)) {
+      leftAtMs = nowMs;
       this.#inbox.membership({ kind: "leave", returnMs: this.#config.backWithinMs ?? returnMs, ...retired });
       this.#inbox.job({ kind: "leave" });
     }
-    const isHeard = farewellAtMs !== undefined && nowMs - farewellAtMs >= farewellMs;
+    const hasPropagated = leftAtMs !== undefined && nowMs - leftAtMs >= farewellMs;
     const isIdle = this.#jobs.isHandedOver && this.#reductionEffects.responders.size === 0;
-    if (isHeard && (isOver || isIdle)) end();
-    else clock.setTimer(tickMs, () => this.#drain(deadlineMs, farewellAtMs, end));
+    if (hasPropagated && (isOver || isIdle)) end();
+    else clock.setTimer(tickMs, () => this.#drain(deadlineMs, leftAtMs, end));
   }
 
   /** Starts the epoch of a new issuer. Jobs continue, and membership is rebuilt as after a restart. */
@@ -191,8 +191,8 @@ export class NodeDriver implements NodeService {
     if (this.#state !== "running") return;
     const { self, members } = this.#membership.view;
     const own = members.find(({ id }) => id === self) ?? this.#config.self;
-    this.#kept.begin(epoch);
-    this.#door = new ClusterDoor(this.#ports, this.#config, () => this.#membership.view);
+    this.#memberStore.begin(epoch);
+    this.#gate = new GateDriver(this.#ports, this.#config, () => this.#membership.view);
     // No seeds, so that the node counts as joined and continues with the remaining members.
     this.#membership = new Membership(
       { ...own, incarnation: this.#config.self.incarnation },
@@ -291,12 +291,12 @@ export class NodeDriver implements NodeService {
     return { ...this.#jobs.backlog(), queuedBytes: this.#reduction.queuedBytes };
   }
 
-  #take({ core, input }: CoreInput): void {
+  #handle({ core, input }: CoreInput): void {
     if (this.#state === "stopped") return;
     const nowMs = this.#ports.clock.nowMs();
     switch (core) {
       case "membership":
-        this.#door.take(nowMs, input, (passed) => {
+        this.#gate.take(nowMs, input, (passed) => {
           for (const effect of this.#membership.step(nowMs, this.#ports.random.next(), passed))
             this.#runMembership(effect);
         });
@@ -321,7 +321,7 @@ export class NodeDriver implements NodeService {
   #runMembership(effect: MembershipEffect): void {
     switch (effect.kind) {
       case "dial":
-        if (this.#door.mayDial(effect.address)) this.#ports.peerNetwork?.dial(effect.address);
+        if (this.#gate.mayDial(effect.address)) this.#ports.peerNetwork?.dial(effect.address);
         break;
       case "hang-up":
         this.#ports.peerNetwork?.hangUp(effect.peer);
@@ -344,7 +344,7 @@ export class NodeDriver implements NodeService {
         const written = (durable: boolean): void => {
           if (durable && onDisk !== undefined) this.#inbox.membership({ kind: "on-disk", ...onDisk });
         };
-        this.#kept.keep(effect.members, this.#membership.absentMs, written);
+        this.#memberStore.save(effect.members, this.#membership.absentMs, written);
         return;
       }
       case "retired":

@@ -37,7 +37,7 @@ export class PartialLoan {
     return [...new Set(this.#held.filter(({ file }) => files.includes(file)).map(({ vertex }) => vertex))];
   }
 
-  giveBack(): void {
+  release(): void {
     for (const { file } of this.#held) this.#files?.release(file);
     this.#held = [];
   }

@@ -122,7 +122,7 @@ export class PreviewEffects {
 
   #show(done: (outcome: Preview) => void, key: VertexKey, manifest: Manifest, doneBytes: number): void {
     if (this.#ports.planner.queryPlanOf(manifest).part !== undefined) {
-      done({ error: "a subquery is answered first: there is a preview once the query around it has begun", doneBytes });
+      done({ error: "no preview is available until the subquery has finished", doneBytes });
       return;
     }
     this.#worker.finish(key, manifest, {
@@ -146,5 +146,5 @@ function withinCap(table: AnswerTable, manifest: Manifest, doneBytes: number): P
   const { maxResultBytes } = manifest.request;
   const sizeBytes = encodeResult(table).length;
   if (sizeBytes <= maxResultBytes) return { table, doneBytes };
-  return { error: `the preview has ${sizeBytes} bytes and the cap is ${maxResultBytes}; add LIMIT`, doneBytes };
+  return { error: `the preview has ${sizeBytes} bytes, and the limit is ${maxResultBytes}; add LIMIT`, doneBytes };
 }

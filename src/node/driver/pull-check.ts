@@ -5,7 +5,7 @@ import type { Manifest } from "../../job/manifest.js";
 import { forbiddenReading } from "../../job/submitter.js";
 import { parseVertexName, type Vertex } from "../../job/tree.js";
 import type { PullFailure, PullRequest } from "../../ports/exchange.js";
-import { isAskable } from "./askable.js";
+import { isPullable } from "./pullable.js";
 
 export type CheckedPull =
   | { readonly manifest: Manifest; readonly vertex: Vertex }
@@ -18,12 +18,12 @@ export function checkPull(
   semanticsVersion: number,
 ): CheckedPull {
   if (record === undefined || record.manifestDigest !== manifestDigest) {
-    return { failure: "unknown-job", detail: `job ${jobId} is not known here with manifest ${manifestDigest}` };
+    return { failure: "unknown-job", detail: `job ${jobId} is unknown on this node with manifest ${manifestDigest}` };
   }
   const { manifest } = record;
   const vertex = parseVertexName(name);
   const finished = want !== undefined && "finished" in want ? want.finished.map((each) => each.vertex) : [];
-  if (vertex === undefined || ![vertex, ...finished].every((each) => isAskable(manifest, each))) {
+  if (vertex === undefined || ![vertex, ...finished].every((each) => isPullable(manifest, each))) {
     return { failure: "failed", detail: `job ${jobId} has no vertex ${name}` };
   }
   const forbidden = forbiddenReading(manifest);

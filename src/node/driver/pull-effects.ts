@@ -1,7 +1,7 @@
 /** Pulls vertices from peers, and reports the outcomes to the reduction core. */
 
 import type { JobId } from "../../base/ids.js";
-import { newsOf } from "../../cluster/job/job-messages.js";
+import { announcementFor } from "../../cluster/job/job-messages.js";
 import type { JobRecord } from "../../cluster/job/job-record.js";
 import { callableMember, type Member, type View } from "../../cluster/member.js";
 import type { Pull, ReductionEffect } from "../../cluster/reduction/reduction-events.js";
@@ -11,15 +11,15 @@ import { NOTHING_SKIPPED } from "../../job/skipped.js";
 import { isSpan, vertexName } from "../../job/tree.js";
 import type { Cancel } from "../../ports/clock.js";
 import type { PullEvents, PullRequest } from "../../ports/exchange.js";
-import { isAskable } from "./askable.js";
 import type { DriverPorts } from "./driver-config.js";
 import type { Inbox } from "./inbox.js";
+import { isPullable } from "./pullable.js";
 import type { VertexWorker } from "./vertex-worker.js";
 import { encodeControl } from "./wire.js";
 
 /** Retries for a peer that does not have the job yet. The announcement is usually in flight. */
-const INTRODUCTIONS = 3;
-const INTRODUCTION_MS = 50;
+const UNKNOWN_JOB_RETRIES = 3;
+const UNKNOWN_JOB_RETRY_MS = 50;
 
 export class PullEffects {
   readonly #ports: DriverPorts;
@@ -53,7 +53,7 @@ export class PullEffects {
       kind: isSpan(treeShapeOf(manifest), vertex) ? ("map" as const) : ("reduce" as const),
       vertex: vertexName(vertex),
       manifestDigest: manifestDigest(manifest),
-      ...askedOf(want),
+      ...wireWantOf(want),
     };
     let isOver = false;
     const end = (): boolean => {
@@ -62,7 +62,7 @@ export class PullEffects {
       this.#pulls.delete(pull);
       return isFirst;
     };
-    const cancel = this.#pullPatiently(member, request, INTRODUCTIONS, {
+    const cancel = this.#pullWithRetry(member, request, UNKNOWN_JOB_RETRIES, {
       onProgress: (progress) => this.#inbox.reduction({ kind: "pull-progress", pull, progress }),
       onPartial: (partial, { isFound, skipped = NOTHING_SKIPPED }) => {
         if (!end()) return;
@@ -71,10 +71,10 @@ export class PullEffects {
       },
       onPlaces: (finished, isFound) => {
         if (!end()) return;
-        if (finished.every((each) => isAskable(manifest, each.vertex))) {
+        if (finished.every((each) => isPullable(manifest, each.vertex))) {
           this.#inbox.reduction({ kind: "pull-placed", pull, finished, isFound });
         } else {
-          const detail = `${member.name} says that vertex ${vertexName(vertex)} is made of others than there are`;
+          const detail = `${member.name} returned invalid locations for vertex ${vertexName(vertex)}`;
           this.#inbox.reduction({ kind: "pull-failed", pull, failure: "failed", detail });
         }
       },
@@ -102,12 +102,12 @@ export class PullEffects {
         this.#inbox.reduction({ kind: "pull-done", pull, isFound: true });
       },
       onFailed: (error) => fail(error.message),
-      onLost: () => fail("this node has lost partials that it had"),
+      onLost: () => fail("this node lost the requested partials"),
     });
   }
 
   /** Retries a peer that does not have the job yet. Failing over immediately would duplicate the scan. */
-  #pullPatiently(from: Member, request: PullRequest, introductions: number, events: PullEvents): Cancel {
+  #pullWithRetry(from: Member, request: PullRequest, retries: number, events: PullEvents): Cancel {
     let isWaiting = false;
     let cancel: Cancel = () => undefined;
     const stop = this.#ports.exchange.pull(from, request, {
@@ -116,10 +116,10 @@ export class PullEffects {
       onPlaces: (...places) => events.onPlaces?.(...places),
       onFailure: (failure, detail) => {
         if (failure === "unknown-job") this.#introduce(from, request.jobId);
-        if (failure !== "unknown-job" || introductions === 0) return events.onFailure(failure, detail);
+        if (failure !== "unknown-job" || retries === 0) return events.onFailure(failure, detail);
         isWaiting = true;
-        cancel = this.#ports.clock.setTimer(INTRODUCTION_MS, () => {
-          cancel = this.#pullPatiently(from, request, introductions - 1, events);
+        cancel = this.#ports.clock.setTimer(UNKNOWN_JOB_RETRY_MS, () => {
+          cancel = this.#pullWithRetry(from, request, retries - 1, events);
         });
       },
     });
@@ -131,7 +131,7 @@ export class PullEffects {
   #introduce(member: Member, jobId: JobId): void {
     const record = this.#recordOf(jobId);
     if (record === undefined) return;
-    this.#ports.peerNetwork?.send(member.id, encodeControl({ core: "job", message: newsOf(jobId, record) }));
+    this.#ports.peerNetwork?.send(member.id, encodeControl({ core: "job", message: announcementFor(jobId, record) }));
   }
 
   cancel(pull: Pull): void {
@@ -141,7 +141,7 @@ export class PullEffects {
 }
 
 /** Converts a request to its wire form. A request for the whole value is the default and is omitted. */
-function askedOf(want: VertexWant): Pick<PullRequest, "want"> {
+function wireWantOf(want: VertexWant): Pick<PullRequest, "want"> {
   if (want.kind === "answer" || want.kind === "first" || (want.kind === "value" && want.inlineBytes === undefined))
     return {};
   if (want.kind !== "part") return { want };

@@ -43,7 +43,7 @@ export class ReachCalls {
           peerNetwork?.send(effect.to, encodeControl({ core: "reach", message: this.#withHost(effect) }));
           break;
         case "blocked":
-          this.#tell(effect.ports);
+          this.#logBlocked(effect.ports);
           this.#onBlocked(effect.ports);
           break;
       }
@@ -62,9 +62,10 @@ export class ReachCalls {
     return isElsewhere && cameFrom !== undefined ? { ...message, cameFrom } : message;
   }
 
-  #tell(ports: readonly BlockedPort[]): void {
+  #logBlocked(ports: readonly BlockedPort[]): void {
     const { log } = this.#ports;
     if (ports.length === 0) log?.info({}, "All members can reach this node again");
-    for (const port of ports) log?.warn({ ...port }, "Others cannot reach this node: is the port blocked?");
+    for (const port of ports)
+      log?.warn({ ...port }, "Other members cannot reach this node; check whether the port is blocked");
   }
 }

@@ -14,11 +14,11 @@ import type { SkippedRange } from "../../job/skipped.js";
 import type { Cancel } from "../../ports/clock.js";
 import type { PullResponder } from "../../ports/exchange.js";
 import { RESULT_TOO_LARGE } from "../../ports/executor.js";
-import { AnswerFloor } from "./answer-floor.js";
 import type { DriverConfig, DriverPorts } from "./driver-config.js";
 import type { Inbox } from "./inbox.js";
 import { PreviewEffects } from "./preview-effects.js";
 import { PullEffects } from "./pull-effects.js";
+import { ResultSizeBound } from "./result-size-bound.js";
 import type { WorkEvents } from "./vertex-run.js";
 import type { VertexWorker } from "./vertex-worker.js";
 
@@ -50,7 +50,7 @@ export class ReductionEffects {
   readonly #pulls: PullEffects;
   readonly responders = new Map<Puller, PullResponder>();
   readonly previews: PreviewEffects;
-  readonly #floor = new AnswerFloor();
+  readonly #sizeBound = new ResultSizeBound();
 
   constructor(
     ports: DriverPorts,
@@ -127,10 +127,10 @@ export class ReductionEffects {
         this.#finish(effect.manifest, effect.key, (answer) => ({ kind: "root-done", ...answer }));
         break;
       case "parts-ready":
-        this.#partsReady(effect);
+        this.#bucketsReady(effect);
         break;
       case "leaders-ready":
-        this.#leadersReady(effect);
+        this.#candidatesReady(effect);
         break;
       case "cover-ready":
         this.#cover(effect);
@@ -152,20 +152,20 @@ export class ReductionEffects {
   #scan({ key, manifest, vertex }: Extract<ReductionEffect, { kind: "scan" }>): void {
     const events = this.#workEvents(key);
     const onDone = (): void => {
-      const bytes = this.#worker.leastAnswerBytes(key, manifest);
-      if (bytes > 0 && this.#floor.exceeds(manifest, vertex, bytes)) this.#refuseAnswer(manifest);
+      const bytes = this.#worker.minResultBytes(key, manifest);
+      if (bytes > 0 && this.#sizeBound.exceeds(manifest, vertex, bytes)) this.#failTooLarge(manifest);
       events.onDone();
     };
     this.#worker.scan(key, manifest, vertex, { ...events, onDone });
   }
 
   #merge({ key, manifest, children, part, isOwn }: Extract<ReductionEffect, { kind: "merge" }>): void {
-    const leastBytes = children.reduce((sum, child) => sum + this.#worker.leastAnswerBytes(child, manifest), 0);
-    if (leastBytes > manifest.request.maxResultBytes) this.#refuseAnswer(manifest);
+    const minBytes = children.reduce((sum, child) => sum + this.#worker.minResultBytes(child, manifest), 0);
+    if (minBytes > manifest.request.maxResultBytes) this.#failTooLarge(manifest);
     const onLost = (lost: readonly VertexKey[]): void =>
       this.#inbox.reduction({ kind: "children-lost", key, children: lost });
-    const putOff = this.#view().members.length === 1 ? "when needed" : "when needed if large";
-    const how = part ?? (isOwn && this.#config.isDurable ? putOff : "whole");
+    const deferred = this.#view().members.length === 1 ? "when needed" : "when needed if large";
+    const how = part ?? (isOwn && this.#config.isDurable ? deferred : "whole");
     this.#worker.merge(key, manifest, children, { ...this.#workEvents(key), onLost }, how);
   }
 
@@ -187,7 +187,7 @@ export class ReductionEffects {
   }
 
   #serveSlices(slices: Omit<Extract<ReductionEffect, { kind: "serve-slices" }>, "kind">): void {
-    this.#cutSlices(slices, true, () => this.#failPull(slices.puller, "this node has lost partials that it had"));
+    this.#cutSlices(slices, true, () => this.#failPull(slices.puller, "this node lost the requested partials"));
   }
 
   /** Cuts slices on a worker thread, sending heartbeats to the puller meanwhile. */
@@ -198,12 +198,12 @@ export class ReductionEffects {
   ): void {
     let activity = 0;
     let cancel: Cancel = () => undefined;
-    const tell = (): void => {
+    const heartbeat = (): void => {
       activity += 1;
       this.responders.get(puller)?.progress({ doneBytes: 0, queuedBytes: 0, isWaiting: false, activity });
-      cancel = this.#ports.clock.setTimer(this.#config.protocol.pullProgressMs, tell);
+      cancel = this.#ports.clock.setTimer(this.#config.protocol.pullProgressMs, heartbeat);
     };
-    cancel = this.#ports.clock.setTimer(this.#config.protocol.pullProgressMs, tell);
+    cancel = this.#ports.clock.setTimer(this.#config.protocol.pullProgressMs, heartbeat);
     const ended = (end: () => void) => (): void => {
       cancel();
       end();
@@ -229,13 +229,17 @@ export class ReductionEffects {
     const skipped = this.#worker.values.skippedOf(key, manifest);
     this.#worker.finish(key, manifest, {
       onDone: (table) => {
-        if (this.#isVoid(manifest, table) || this.#isPart(manifest, table, isWhole && skipped.length === 0)) return;
+        if (
+          this.#handleWidening(manifest, table) ||
+          this.#handleSubquery(manifest, table, isWhole && skipped.length === 0)
+        )
+          return;
         const counters = seenOf(manifest, table.counters);
         const result = new TableResult(manifest.parts === undefined ? table : { ...table, counters });
         const { maxResultBytes } = manifest.request;
         const sizeBytes = this.#config.isDurable ? result.encoded().length : 0;
         if (sizeBytes > maxResultBytes) {
-          return this.#refuseAnswer(manifest);
+          return this.#failTooLarge(manifest);
         }
         this.#inbox.job(inputOf({ ...identityOf(manifest), result, counters, skipped }));
       },
@@ -243,12 +247,12 @@ export class ReductionEffects {
         const isTooLarge = "code" in error && error.code === RESULT_TOO_LARGE;
         this.#rootFailed(manifest, { code: isTooLarge ? "RESULT_TOO_LARGE" : "SCAN_FAILED", message: error.message });
       },
-      onLost: () => this.#beginAnew(manifest),
+      onLost: () => this.#restartRoot(manifest),
     });
   }
 
   /** Returns true if values did not fit the manifest's types. The job then restarts with wider types, or fails. */
-  #isVoid(manifest: Manifest, { counters: { findings = [] } }: AnswerTable): boolean {
+  #handleWidening(manifest: Manifest, { counters: { findings = [] } }: AnswerTable): boolean {
     const wider = findings.length === 0 ? undefined : this.#ports.planner.widen(manifest, findings);
     if (wider === undefined) return false;
     if ("files" in wider) this.#inbox.job({ kind: "root-void", ...identityOf(manifest), wider });
@@ -257,21 +261,21 @@ export class ReductionEffects {
   }
 
   /** Returns true if this is a subquery result. The job then continues with the outer query, or fails. */
-  #isPart(manifest: Manifest, table: AnswerTable, isWhole: boolean): boolean {
+  #handleSubquery(manifest: Manifest, table: AnswerTable, isWhole: boolean): boolean {
     const next = this.#ports.planner.proceed(manifest, table);
     if (next === undefined) return false;
     if ("files" in next && isWhole) {
       this.#inbox.job({ kind: "root-void", ...identityOf(manifest), wider: next });
     } else {
       const message =
-        "files" in next ? "a subquery lacks some lines, and the query cannot go on without them" : next.message;
+        "files" in next ? "the query cannot continue because a subquery result is incomplete" : next.message;
       this.#rootFailed(manifest, { code: "SCAN_FAILED", message });
     }
     return true;
   }
 
   /** Restarts the root after a value was lost. */
-  #beginAnew(manifest: Manifest): void {
+  #restartRoot(manifest: Manifest): void {
     this.#inbox.reduction({ kind: "rest", jobId: manifest.jobId });
     this.#inbox.reduction({ kind: "work", manifest, root: true, isNew: false });
   }
@@ -288,7 +292,7 @@ export class ReductionEffects {
     };
   }
 
-  #leadersReady({ manifest, key, partials, least }: Extract<ReductionEffect, { kind: "leaders-ready" }>): void {
+  #candidatesReady({ manifest, key, partials, least }: Extract<ReductionEffect, { kind: "leaders-ready" }>): void {
     const { values } = this.#worker;
     const keys = partials.map((partial, index) => {
       const one = `${key} ${index}` as VertexKey;
@@ -302,12 +306,12 @@ export class ReductionEffects {
   }
 
   /** Merges the disjoint buckets. Their union is about as small as the result, and is cached for repeated queries. */
-  #partsReady({ manifest, key, parts }: Extract<ReductionEffect, { kind: "parts-ready" }>): void {
+  #bucketsReady({ manifest, key, parts }: Extract<ReductionEffect, { kind: "parts-ready" }>): void {
     const ended = {
       ...this.#answered(manifest, key),
       onFailed: (_failure: VertexFailure, detail: string) =>
         this.#rootFailed(manifest, { code: "SCAN_FAILED", message: detail }),
-      onLost: () => this.#beginAnew(manifest),
+      onLost: () => this.#restartRoot(manifest),
     };
     const [only, ...others] = parts;
     const whole = only === undefined || others.length > 0 ? undefined : this.#worker.values.bytesOf(only);
@@ -344,7 +348,7 @@ export class ReductionEffects {
     });
   }
 
-  #refuseAnswer(manifest: Manifest): void {
+  #failTooLarge(manifest: Manifest): void {
     const message = tooLargeMessage(manifest.request.maxResultBytes);
     this.#rootFailed(manifest, { code: "RESULT_TOO_LARGE", message });
   }
@@ -369,7 +373,10 @@ const identityOf = (manifest: Manifest): Pick<Answer, "jobId" | "manifestDigest"
 
 function failureOf(failure: VertexFailure, detail: string): JobFailure {
   if (failure === "input-changed") {
-    return { code: "INPUT_CHANGED", message: `${detail} changed while the job read it; submit again under a new key` };
+    return {
+      code: "INPUT_CHANGED",
+      message: `${detail} changed while the job was reading it; resubmit with a new --id`,
+    };
   }
   if (failure === "not-holder") {
     return { code: "INPUT_CHANGED", message: `${detail} is missing or shorter than when the job was planned` };

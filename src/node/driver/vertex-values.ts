@@ -88,17 +88,17 @@ export class VertexValues {
   }
 
   set(key: VertexKey, value: PartialHandle | Uint8Array | PartialLoan, skipped?: SkippedOf): void {
-    const lacks = skipped !== undefined && skipped.ranges.length > 0;
+    const isIncomplete = skipped !== undefined && skipped.ranges.length > 0;
     this.forget(key);
-    this.#values.set(key, "encoded" in value ? this.#placed(value, lacks) : value);
-    if (lacks) this.#skipped.set(key, skipped);
+    this.#values.set(key, "encoded" in value ? this.#commit(value, isIncomplete) : value);
+    if (isIncomplete) this.#skipped.set(key, skipped);
   }
 
   /** Commits a draft file. It is loaded into memory instead if the value is incomplete or the store is full. */
-  #placed(handle: PartialHandle, lacks: boolean): PartialHandle | PartialSource {
+  #commit(handle: PartialHandle, isIncomplete: boolean): PartialHandle | PartialSource {
     const { written } = handle;
     if (written === undefined) return handle;
-    const kept = lacks ? undefined : this.#store.files?.keep(written);
+    const kept = isIncomplete ? undefined : this.#store.files?.keep(written);
     if (kept !== undefined) return kept;
     const partial = handle.encoded();
     this.discard(handle);
@@ -122,7 +122,7 @@ export class VertexValues {
   gather(key: VertexKey, of: readonly VertexKey[]): void {
     const loan = this.borrow(of);
     if (loan.lost.length === 0) this.set(key, loan);
-    else loan.giveBack();
+    else loan.release();
   }
 
   /** Pins a value's file, or loads its bytes into memory. */
@@ -148,7 +148,7 @@ export class VertexValues {
 
   #release(key: VertexKey): void {
     const value = this.#values.get(key);
-    if (value instanceof PartialLoan) value.giveBack();
+    if (value instanceof PartialLoan) value.release();
     else if (value !== undefined && isStored(value)) this.#store.files?.release(key);
   }
 

@@ -11,12 +11,12 @@ import type { Vertex } from "../../job/tree.js";
 import type { PartialHandle, ScanRange, TaskEvents } from "../../ports/executor.js";
 import { lostKeysOf, type PartialDraft, type PartialSource } from "../../ports/stored-partial.js";
 import type { DriverConfig, DriverPorts } from "./driver-config.js";
-import { KnownTimes } from "./known-times.js";
+import { FileCheckSchedule } from "./file-check-schedule.js";
 import type { PartialLoan } from "./partial-loan.js";
-import { ScanLooks } from "./scan-looks.js";
 import { VertexFiles } from "./vertex-files.js";
 import { type CutEvents, type FinishEvents, type MergeEvents, VertexRun, type WorkEvents } from "./vertex-run.js";
 import { type SkippedOf, VertexValues } from "./vertex-values.js";
+import { ZoneMaps } from "./zone-maps.js";
 
 interface BorrowEvents<Result> extends TaskEvents<Result> {
   onLost(): void;
@@ -39,7 +39,7 @@ const MAX_UNMERGED_BYTES = 256 * 1024 * 1024;
 const MIN_UNMERGED_BYTES = 1024 * 1024;
 
 /** Size multiplier for buckets with side tables. */
-const DETAILED_PARTS = 4;
+const SIDE_TABLE_BUCKET_FACTOR = 4;
 
 /** Top-k candidates of larger partials are computed on worker threads, to avoid blocking the event loop. */
 const MAX_SEARCHED_BYTES = 320 * 1024;
@@ -56,7 +56,7 @@ export class VertexWorker {
   readonly #sizes = new Map<VertexKey, PartialSize>();
   readonly #running = new Map<VertexKey, VertexRun>();
   readonly #plans = new WeakMap<Manifest, QueryPlan>();
-  readonly #known: KnownTimes | undefined;
+  readonly #zoneMaps: ZoneMaps | undefined;
   #scannedBytes = 0;
   readonly #finishes = new WeakMap<Manifest, { readonly digest: Digest | undefined }>();
 
@@ -68,7 +68,7 @@ export class VertexWorker {
     this.#hasPeers = hasPeers;
     this.values = new VertexValues(ports.store, config.isDurable);
     this.#files = new VertexFiles(ports.catalog, config.self.name);
-    this.#known = config.isDurable ? new KnownTimes(ports.store) : undefined;
+    this.#zoneMaps = config.isDurable ? new ZoneMaps(ports.store) : undefined;
   }
 
   /** Total bytes scanned on this node, including those of abandoned scans. */
@@ -77,7 +77,7 @@ export class VertexWorker {
   }
 
   /** Returns a lower bound on a value's contribution to the result size. */
-  leastAnswerBytes(key: VertexKey, manifest: Manifest): number {
+  minResultBytes(key: VertexKey, manifest: Manifest): number {
     const plan = this.#planOf(manifest);
     // Only a row query without LIMIT returns every row, so other values need not be read.
     if (!this.#config.isDurable || plan.map.rows?.limit !== null) return 0;
@@ -90,9 +90,9 @@ export class VertexWorker {
     const loan = this.values.borrow([key]);
     try {
       const [partial] = loan.sources;
-      return partial && this.#cut(() => read(partial));
+      return partial && this.#inspect(() => read(partial));
     } finally {
-      loan.giveBack();
+      loan.release();
     }
   }
 
@@ -118,7 +118,9 @@ export class VertexWorker {
    */
   partBytesOf(manifest: Manifest): number {
     const { partBytes } = this.#config.protocol;
-    return this.#ports.executor.slices.hasDetails(this.#planOf(manifest).map) ? DETAILED_PARTS * partBytes : partBytes;
+    return this.#ports.executor.slices.hasDetails(this.#planOf(manifest).map)
+      ? SIDE_TABLE_BUCKET_FACTOR * partBytes
+      : partBytes;
   }
 
   /** See `ReductionOptions`. */
@@ -139,7 +141,7 @@ export class VertexWorker {
     if (size.leaders?.by === by || size.bytes > MAX_SEARCHED_BYTES) return size;
     const bytes = this.values.bytesOf(key);
     const { map } = this.#planOf(manifest);
-    const leaders = bytes && this.#cut(() => this.#ports.executor.slices.leadersOf(bytes, map, by));
+    const leaders = bytes && this.#inspect(() => this.#ports.executor.slices.leadersOf(bytes, map, by));
     return leaders === undefined ? size : { ...size, leaders };
   }
 
@@ -175,19 +177,19 @@ export class VertexWorker {
   ): void {
     const loan = this.values.borrow(keys);
     if (loan.lost.length > 0) {
-      loan.giveBack();
+      loan.release();
       events.onLost();
       return;
     }
     work(loan.sources, {
       onDone: (result) => {
-        loan.giveBack();
+        loan.release();
         events.onDone(result);
       },
       onFailed: (error) => {
         const lost = lostKeysOf(error);
         if (lost !== undefined) this.values.lose(loan, lost);
-        loan.giveBack();
+        loan.release();
         if (lost === undefined) events.onFailed(error);
         else events.onLost();
       },
@@ -195,7 +197,7 @@ export class VertexWorker {
   }
 
   /** Treats a stored value that passes its checksum but is not a valid partial as absent. */
-  #cut<Result>(cut: () => Result): Result | undefined {
+  #inspect<Result>(cut: () => Result): Result | undefined {
     try {
       return cut();
     } catch (error) {
@@ -220,9 +222,9 @@ export class VertexWorker {
       }
       const { map } = this.#planOf(manifest);
       const count = this.#scanCounter();
-      const looks = new ScanLooks(this.#ports.clock);
+      const checks = new FileCheckSchedule(this.#ports.clock);
       const all = { ranges: opened, passedOver: undefined };
-      const { ranges, passedOver } = this.#known?.passOver(manifest, map, vertex, opened) ?? all;
+      const { ranges, passedOver } = this.#zoneMaps?.prune(manifest, map, vertex, opened) ?? all;
       // With many files the ranges are large, so the callbacks must not capture them.
       const scannedBytes = ranges.reduce((sum, { start, end }) => sum + end - start, 0);
       const name = onlyFileOf(opened);
@@ -236,7 +238,7 @@ export class VertexWorker {
           onProgress: (doneBytes) => {
             count(doneBytes);
             run.progress(doneBytes);
-            if (looks.isDue()) this.#endIfInVain(run, manifest, vertex);
+            if (checks.isDue()) this.#abortIfChanged(run, manifest, vertex);
           },
           onDone: (handle) => {
             count(scannedBytes);
@@ -247,7 +249,7 @@ export class VertexWorker {
                 run.fail(problem.failure, problem.detail);
                 return;
               }
-              this.#known?.learn(manifest, map, vertex, handle.seen ?? []);
+              this.#zoneMaps?.record(manifest, map, vertex, handle.seen ?? []);
               this.#done(run, handle, handle.skipped ?? NOTHING_SKIPPED);
             });
           },
@@ -264,7 +266,7 @@ export class VertexWorker {
   }
 
   /** Aborts a scan whose files no longer match the manifest. */
-  #endIfInVain(run: VertexRun, manifest: Manifest, vertex: Vertex): void {
+  #abortIfChanged(run: VertexRun, manifest: Manifest, vertex: Vertex): void {
     this.#files.check(manifest, vertex, (problem) => {
       if (problem === undefined || run.isOver) return;
       run.cancel();
@@ -292,24 +294,24 @@ export class VertexWorker {
   ): void {
     const loan = this.values.borrow(children);
     if (loan.lost.length > 0) {
-      loan.giveBack();
+      loan.release();
       events.onLost(loan.lost);
       return;
     }
     const plan = this.#planOf(manifest);
     const skipped = joinSkipped(children.map((child) => this.values.skippedOf(child, manifest)));
-    const isPutOff = how === "when needed" || (how === "when needed if large" && loan.bytes >= MIN_UNMERGED_BYTES);
-    if (isPutOff && plan.map.rows === undefined && loan.memoryBytes <= MAX_UNMERGED_BYTES) {
+    const isDeferred = how === "when needed" || (how === "when needed if large" && loan.bytes >= MIN_UNMERGED_BYTES);
+    if (isDeferred && plan.map.rows === undefined && loan.memoryBytes <= MAX_UNMERGED_BYTES) {
       if (loan.sources.length <= MAX_UNMERGED) {
         this.#set(key, loan, { manifest, ranges: skipped });
         events.onDone();
       } else {
-        loan.giveBack();
+        loan.release();
         this.#mergeChildren(key, manifest, children, events);
       }
       return;
     }
-    const run = this.#begin(key, manifest, events, () => loan.giveBack());
+    const run = this.#begin(key, manifest, events, () => loan.release());
     const ended = {
       onDone: (handle: PartialHandle) => this.#done(run, handle, skipped),
       onFailed: (error: Error) => {

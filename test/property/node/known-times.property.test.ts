@@ -12,7 +12,7 @@ import { VertexAccumulator } from "../../../src/engine/vertex-accumulator.js";
 import type { Manifest } from "../../../src/job/manifest.js";
 import { treeShapeOf } from "../../../src/job/manifest.js";
 import { rootOf } from "../../../src/job/tree.js";
-import { KnownTimes } from "../../../src/node/driver/known-times.js";
+import { ZoneMaps } from "../../../src/node/driver/zone-maps.js";
 import type { ScanRange } from "../../../src/ports/executor.js";
 import { manifestOf } from "../../unit/cluster/cluster-cores.js";
 import { aggregate, BYTES, call, field, literal, memoryReader, plan, STATUS, TIME } from "../../unit/engine/plans.js";
@@ -109,15 +109,15 @@ describe("What earlier scans saw of a range", () => {
           fc.pre(text.length > 0);
           const manifest = manifestOver(text.length);
           const span = rootOf(treeShapeOf(manifest));
-          const known = new KnownTimes(memory());
+          const known = new ZoneMaps(memory());
           const edges = [0, ...cuts.map((cut) => cut % text.length), text.length].sort((left, right) => left - right);
           const pieces = edges.slice(1).flatMap((end, at) => {
             const start = edges[at] ?? 0;
             return end > start ? [rangeOf(start, end, text.length)] : [];
           });
-          for (const map of earlier) known.learn(manifest, map, span, scan(text, map, pieces).seen);
+          for (const map of earlier) known.record(manifest, map, span, scan(text, map, pieces).seen);
           const all = [rangeOf(0, text.length, text.length)];
-          const { ranges, passedOver } = known.passOver(manifest, later, span, all);
+          const { ranges, passedOver } = known.prune(manifest, later, span, all);
           const rest = scan(text, later, ranges, passedOver);
           passedOverBytes += text.length - rest.readBytes;
           expect(Buffer.compare(rest.sealed, scan(text, later, all).sealed)).toBe(0);
@@ -134,10 +134,10 @@ describe("What earlier scans saw of a range", () => {
     const all = [rangeOf(0, text.length, text.length)];
     const { seen } = scan(text, late, [rangeOf(0, 700, text.length), rangeOf(700, text.length, text.length)]);
     const leftOver = (manifest: Manifest, pieces: Scan["seen"]): readonly ScanRange[] => {
-      const known = new KnownTimes(memory());
+      const known = new ZoneMaps(memory());
       const span = rootOf(treeShapeOf(manifest));
-      known.learn(manifest, late, span, pieces);
-      return known.passOver(manifest, late, span, all).ranges;
+      known.record(manifest, late, span, pieces);
+      return known.prune(manifest, late, span, all).ranges;
     };
     const manifest = manifestOver(text.length);
     const [file] = manifest.files;

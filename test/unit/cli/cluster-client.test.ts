@@ -38,7 +38,7 @@ const slowNode = (keys: string[]): RoamingClient =>
   clientOf({
     submit: async (key) => {
       keys.push(key);
-      if (keys.length === 1) throw new NodeClientError("unavailable", "a:1", "0 durable copies of the 1 asked for");
+      if (keys.length === 1) throw new NodeClientError("unavailable", "a:1", "0 of 1 requested durable replicas");
       return { jobId: "job", copies: 1 };
     },
   });

@@ -2,9 +2,9 @@ import { describe, expect, it } from "vitest";
 import { nodeId } from "../../../src/base/ids.js";
 import { JobCore } from "../../../src/cluster/job/job-core.js";
 import type { JobEffect } from "../../../src/cluster/job/job-events.js";
-import { decodeJobMemory, encodeJobMemory } from "../../../src/cluster/job/job-memory.js";
-import { decodeJobMessage, encodeJobMessage, newsOf } from "../../../src/cluster/job/job-messages.js";
+import { announcementFor, decodeJobMessage, encodeJobMessage } from "../../../src/cluster/job/job-messages.js";
 import { type JobRecord, mergeRecords, runningRecord } from "../../../src/cluster/job/job-record.js";
+import { decodeRetentionState, encodeRetentionState } from "../../../src/cluster/job/retention-state.js";
 import { protocolWith } from "../../../src/cluster/protocol.js";
 import { jobIdOf } from "../../../src/job/request.js";
 import { NO_COUNTERS } from "../../../src/job/result.js";
@@ -77,7 +77,7 @@ describe("A job that ended", () => {
 
     it("fetches the later end from whoever announces it, and shows it", () => {
       const node = knowing(cancelled());
-      const heard = node.step({ kind: "message", from: nodeId("c"), message: newsOf(JOB, ended()) });
+      const heard = node.step({ kind: "message", from: nodeId("c"), message: announcementFor(JOB, ended()) });
       expect(heard).toEqual([{ kind: "fetch", from: nodeId("c"), jobId: JOB }]);
       node.step({ kind: "fetched", jobId: JOB, from: nodeId("c"), outcome: ended() });
       expect(node.core.shownRecord(JOB)?.state).toBe("COMPLETED");
@@ -103,7 +103,11 @@ describe("A job that ended", () => {
     });
 
     it("tells the later end to whoever announces the lesser one", () => {
-      const heard = knowing(ended()).step({ kind: "message", from: nodeId("c"), message: newsOf(JOB, cancelled()) });
+      const heard = knowing(ended()).step({
+        kind: "message",
+        from: nodeId("c"),
+        message: announcementFor(JOB, cancelled()),
+      });
       expect(heard).toEqual([
         { kind: "send", to: nodeId("c"), message: expect.objectContaining({ state: "COMPLETED" }) },
       ]);
@@ -132,12 +136,12 @@ describe("A job that ended", () => {
     it("says no to a copy of the other one, and tells everyone of its own", () => {
       expect(knowing(stays).step({ kind: "replicate", caller: 9, record: goes })).toEqual([
         { kind: "confirm", caller: 9, durable: "declined" },
-        { kind: "publish", message: newsOf(JOB, stays) },
+        { kind: "publish", message: announcementFor(JOB, stays) },
       ]);
     });
 
     it("fetches the other one from whoever announces it", () => {
-      const message = newsOf(JOB, stays);
+      const message = announcementFor(JOB, stays);
       expect(kinds(knowing(goes).step({ kind: "message", from: nodeId("c"), message }))).toEqual(["fetch"]);
       expect(kinds(knowing(stays).step({ kind: "message", from: nodeId("c"), message }))).toEqual([]);
     });
@@ -158,7 +162,9 @@ describe("A job that ended", () => {
     const node = kept();
     node.at(DAY_MS);
     const hears = (record: JobRecord) =>
-      kinds(node.step({ kind: "message", from: nodeId("b"), message: { ...newsOf(JOB, record), isNew: true } }));
+      kinds(
+        node.step({ kind: "message", from: nodeId("b"), message: { ...announcementFor(JOB, record), isNew: true } }),
+      );
     expect(hears(runningRecord(manifestOf([2])))).toEqual([]);
     expect(hears(runningRecord(manifestOf([2], { nowMs: DAY_MS })))).toEqual(["fetch"]);
   });
@@ -188,7 +194,11 @@ describe("A job that ended", () => {
     const node = coreOf(viewOf("a", "a b c"));
     node.step({ kind: "ask", what: "result", caller: 3, jobId: JOB });
     node.step({ kind: "fetched", jobId: JOB, from: nodeId("b"), outcome: ended() });
-    const message = newsOf(JOB, { ...ended(), ...runningRecord(manifestOf([2], { nowMs: 99 })), state: "COMPLETED" });
+    const message = announcementFor(JOB, {
+      ...ended(),
+      ...runningRecord(manifestOf([2], { nowMs: 99 })),
+      state: "COMPLETED",
+    });
     const heard = node.step({ kind: "message", from: nodeId("c"), message });
     expect(kinds(heard)).toContain("fetch");
     expect(node.core.shownRecord(JOB)?.state).toBe("COMPLETED");
@@ -199,7 +209,9 @@ describe("A job that ended", () => {
     const { rememberAgesMs } = PROTOCOL;
     expect(kinds(node.at(rememberAgesMs - 1))).not.toContain("remember-jobs");
     const [written] = node.at(rememberAgesMs).filter((effect) => effect.kind === "remember-jobs");
-    const memory = decodeJobMemory(encodeJobMemory(written?.memory ?? { ages: new Map(), tombstones: new Map() }));
+    const memory = decodeRetentionState(
+      encodeRetentionState(written?.memory ?? { ages: new Map(), tombstones: new Map() }),
+    );
     const next = coreOf(viewOf("a", "a"));
     next.step({ kind: "loaded", records: [ended()], memory });
     next.at(0);
@@ -209,7 +221,9 @@ describe("A job that ended", () => {
 
   it("is not taken again by the next life of a node that kept it for its time", () => {
     const [written] = [...kept().at(DAY_MS)].filter((effect) => effect.kind === "remember-jobs");
-    const memory = decodeJobMemory(encodeJobMemory(written?.memory ?? { ages: new Map(), tombstones: new Map() }));
+    const memory = decodeRetentionState(
+      encodeRetentionState(written?.memory ?? { ages: new Map(), tombstones: new Map() }),
+    );
     const next = coreOf(viewOf("a", "a"));
     next.step({ kind: "loaded", records: [], memory });
     expect(next.step({ kind: "replicate", caller: 9, record: ended() })).toEqual([
@@ -258,7 +272,7 @@ describe("A job that ended", () => {
   it.each(["", "null", "7", '{"ages":7,"tombstones":[["a"],[1,2],null]}'])(
     "has a memory that ignores what is malformed: %s",
     (text) => {
-      const memory = decodeJobMemory(new TextEncoder().encode(text));
+      const memory = decodeRetentionState(new TextEncoder().encode(text));
       expect([memory.ages.size, memory.tombstones.size]).toEqual([0, 0]);
     },
   );

@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import { nodeId } from "../../../src/base/ids.js";
 import type { Epoch } from "../../../src/cluster/membership/epoch.js";
 import { MemoryStore } from "../../../src/node/adapters/memory/store.js";
-import { KeptMembers } from "../../../src/node/driver/kept-members.js";
+import { MemberStore } from "../../../src/node/driver/member-store.js";
 import { member, node } from "./membership-node.js";
 
 const FIRST: Epoch = { issuer: "first", stays: [] };
@@ -16,13 +16,13 @@ function afterLie(): MemoryStore {
   a.meet("thief");
   a.hear("thief", { kind: "news", members: [member("b", "dead", Number.MAX_SAFE_INTEGER - 1), member("thief")] });
   const store = new MemoryStore();
-  new KeptMembers(store, FIRST).keep(a.core.view.members, new Map(), () => undefined);
+  new MemberStore(store, FIRST).save(a.core.view.members, new Map(), () => undefined);
   return store;
 }
 
 describe("The members of a new epoch", () => {
   it("are those that stay, and the next that each says of itself is believed", () => {
-    const kept = new KeptMembers(afterLie(), SECOND).load();
+    const kept = new MemberStore(afterLie(), SECOND).load();
     expect(kept?.members.map(({ id, state }) => [id, state])).toEqual([
       ["a", "alive"],
       ["b", "alive"],
@@ -35,9 +35,9 @@ describe("The members of a new epoch", () => {
 
   it("are remembered as they are once they were written down in it", () => {
     const store = afterLie();
-    expect(new KeptMembers(store, FIRST).load()?.members).toHaveLength(3);
+    expect(new MemberStore(store, FIRST).load()?.members).toHaveLength(3);
     const members = [member("a"), member("b", "dead", 7), member("joined-later")];
-    new KeptMembers(store, SECOND).keep(members, new Map(), () => undefined);
-    expect(new KeptMembers(store, SECOND).load()?.members).toEqual(members);
+    new MemberStore(store, SECOND).save(members, new Map(), () => undefined);
+    expect(new MemberStore(store, SECOND).load()?.members).toEqual(members);
   });
 });

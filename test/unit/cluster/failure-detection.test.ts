@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { nodeId } from "../../../src/base/ids.js";
-import { announceStretch } from "../../../src/cluster/membership/announcing.js";
+import { announceFactor } from "../../../src/cluster/membership/announcing.js";
 import { Awareness } from "../../../src/cluster/membership/awareness.js";
 import type { MembershipEffect } from "../../../src/cluster/membership/membership-events.js";
 import type { MembershipMessage } from "../../../src/cluster/membership/messages.js";
-import { Redial, redialPauseMs } from "../../../src/cluster/membership/redial.js";
+import { Redial, redialDelayMs } from "../../../src/cluster/membership/redial.js";
 import { confirmedTimeoutMs, suspicionTimeoutMs } from "../../../src/cluster/membership/suspicion.js";
 
 import { dials, member, node, PROTOCOL, sync } from "./membership-node.js";
@@ -17,7 +17,7 @@ describe("Formulas", () => {
     [64, 64 / 18],
     [1024, 1024 / 30],
   ])("of %i members, statements come %d times as seldom as in a small cluster", (members, stretch) => {
-    expect(announceStretch(members)).toBeCloseTo(stretch);
+    expect(announceFactor(members)).toBeCloseTo(stretch);
   });
 
   it.each([
@@ -36,8 +36,8 @@ describe("Formulas", () => {
     [4, 30_000],
     [400, 30_000],
   ])("after %i failures the pause is under %i ms, with full jitter", (failures, boundMs) => {
-    expect(redialPauseMs(failures, 0, PROTOCOL)).toBe(0);
-    expect(redialPauseMs(failures, 0.5, PROTOCOL)).toBe(boundMs / 2);
+    expect(redialDelayMs(failures, 0, PROTOCOL)).toBe(0);
+    expect(redialDelayMs(failures, 0.5, PROTOCOL)).toBe(boundMs / 2);
   });
 });
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { nodeId } from "../../../src/base/ids.js";
 import type { JobEffect, JobInput } from "../../../src/cluster/job/job-events.js";
-import { newsOf } from "../../../src/cluster/job/job-messages.js";
+import { announcementFor } from "../../../src/cluster/job/job-messages.js";
 import { mergeRecords, runningRecord } from "../../../src/cluster/job/job-record.js";
 import { manifestDigest } from "../../../src/job/manifest.js";
 import { NO_COUNTERS } from "../../../src/job/result.js";
@@ -64,7 +64,7 @@ describe("The end of a job", () => {
     node.copied(node.record(), "c");
     node.step({ kind: "replicate", caller: 9, record: rank0 });
     expect([node.record().state, node.core.shownRecord(JOB)?.state]).toEqual(["COMPLETED", "CANCELLED"]);
-    const message = newsOf(JOB, { ...node.record(), state: "CANCELLED" });
+    const message = announcementFor(JOB, { ...node.record(), state: "CANCELLED" });
     const answers = (): readonly string[] => kinds(node.step({ kind: "message", from: nodeId("b"), message }));
     expect(answers()).not.toContain("send");
     node.stored(node.record());
@@ -99,7 +99,7 @@ describe("The end of a job", () => {
     node.at(59_999);
     expect(node.record().state).toBe("RUNNING");
     node.at(60_000);
-    expect(node.record().failure?.message).toContain("while no member ran the version that planned the job");
+    expect(node.record().failure?.message).toContain("and no member runs the version that planned the job");
   });
 
   it("does not come with the deadline while the job advances", () => {
@@ -199,7 +199,7 @@ describe("The deadline of a job that everybody is there to read, and takes the w
     expect(node.record().state).toBe("RUNNING");
     node.step({ ...identity(node), answer, missing: [0] });
     expect(node.record()).toMatchObject({ state: "FAILED", failure: { code: "DEADLINE" }, result: null });
-    expect(node.record().failure?.message).toContain("60 s passed while nobody gave all of web:f0");
+    expect(node.record().failure?.message).toContain("60 s passed before any member had read all of web:f0");
   });
 
   it("completes it when all of it was gathered", () => {

@@ -3,7 +3,7 @@ import { nodeId } from "../../../src/base/ids.js";
 import { JobCore } from "../../../src/cluster/job/job-core.js";
 import type { JobEffect } from "../../../src/cluster/job/job-events.js";
 import { recordVersion, runningRecord } from "../../../src/cluster/job/job-record.js";
-import { INCARNATIONS_PER_LIFE, type View } from "../../../src/cluster/member.js";
+import { INCARNATIONS_PER_GENERATION, type View } from "../../../src/cluster/member.js";
 import { protocolWith } from "../../../src/cluster/protocol.js";
 import { jobIdOf } from "../../../src/job/request.js";
 import { manifestOf, requestOf, viewOf } from "./cluster-cores.js";
@@ -204,7 +204,7 @@ describe("Copies", () => {
   });
 
   it.each([
-    ["are forgotten when the node that had one comes back in a new life", 1 + INCARNATIONS_PER_LIFE, true],
+    ["are forgotten when the node that had one comes back in a new life", 1 + INCARNATIONS_PER_GENERATION, true],
     ["stay when the node that has one only says something new of itself: all records would go to it again", 2, false],
   ])("%s", (_what, incarnation, isSentAgain) => {
     const node = submitted();

@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { nodeId } from "../../../src/base/ids.js";
-import { CopiesUnderWay } from "../../../src/cluster/job/copies-under-way.js";
 import { JobCore } from "../../../src/cluster/job/job-core.js";
 import type { JobEffect } from "../../../src/cluster/job/job-events.js";
 import { type JobRecord, runningRecord } from "../../../src/cluster/job/job-record.js";
-import { INCARNATIONS_PER_LIFE, type View } from "../../../src/cluster/member.js";
+import { ReplicaFlowControl } from "../../../src/cluster/job/replica-flow-control.js";
+import { INCARNATIONS_PER_GENERATION, type View } from "../../../src/cluster/member.js";
 import { type Protocol, protocolWith } from "../../../src/cluster/protocol.js";
 import { jobIdOf } from "../../../src/job/request.js";
 import { manifestOf, memberOf, viewOf } from "./cluster-cores.js";
@@ -22,7 +22,7 @@ const together = viewOf("a", "a b");
 /** The other member says something new of itself. */
 const busy: View = { ...together, members: [memberOf("a"), { ...memberOf("b", "alive", 2), demoted: true }] };
 /** The other member was away, and may have lost its disk. */
-const back: View = { ...together, members: [memberOf("a"), memberOf("b", "alive", INCARNATIONS_PER_LIFE)] };
+const back: View = { ...together, members: [memberOf("a"), memberOf("b", "alive", INCARNATIONS_PER_GENERATION)] };
 
 /** A node that keeps `jobs` jobs that have ended; the other member has a copy of each. */
 function nodeWith(jobs: number, changes: Partial<Protocol> = {}) {
@@ -106,7 +106,7 @@ describe("A node that keeps many jobs that have ended", () => {
   });
 
   it("sends a large one that somebody waits for, though small ones keep coming", () => {
-    const copies = new CopiesUnderWay(protocolWith());
+    const copies = new ReplicaFlowControl(protocolWith());
     const to = nodeId("b");
     const begins = (key: string, resultBytes: number, nowMs: number): boolean =>
       copies.begin(to, { id: jobIdOf(key), version: "", resultBytes, isUrgent: true }, nowMs);

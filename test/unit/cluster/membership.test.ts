@@ -10,7 +10,7 @@ import {
   MAX_SYNC_MEMBERS,
   type MembershipMessage,
 } from "../../../src/cluster/membership/messages.js";
-import { decodeRemembered, encodeRemembered } from "../../../src/cluster/membership/remembered.js";
+import { decodeMembers, encodeMembers } from "../../../src/cluster/membership/stored-members.js";
 
 import { comparisons, dials, member, node, PROTOCOL, sync } from "./membership-node.js";
 
@@ -188,9 +188,9 @@ describe("What a node remembers", () => {
   });
 
   it("comes back from its bytes, without what is no member", () => {
-    const bytes = encodeRemembered([member("a"), { ...member("b"), name: "x".repeat(300) }, member("c", "left", 7)]);
-    expect(decodeRemembered(bytes)).toEqual([member("a"), member("c", "left", 7)]);
-    expect(decodeRemembered(new TextEncoder().encode("{"))).toEqual([]);
+    const bytes = encodeMembers([member("a"), { ...member("b"), name: "x".repeat(300) }, member("c", "left", 7)]);
+    expect(decodeMembers(bytes)).toEqual([member("a"), member("c", "left", 7)]);
+    expect(decodeMembers(new TextEncoder().encode("{"))).toEqual([]);
   });
 });
 

@@ -159,7 +159,7 @@ describe("A node on its own", () => {
   });
 
   it.each([
-    ["changed", "a.log changed while the job read it; submit again under a new key"],
+    ["changed", "a.log changed while the job was reading it; resubmit with a new --id"],
     ["absent", "b.log is missing or shorter than when the job was planned"],
   ] as const)("fails at once when a file is %s, naming it", (what, message) => {
     const { driver, catalog, finished } = embedded();
@@ -182,7 +182,7 @@ describe("A node on its own", () => {
 describe("A node that works for a job whose submitter may not read its source", () => {
   const files = FILES.map((file) => ({ ...file, source: "app" }));
   const submitter = { name: "ada", sources: ["web"] };
-  const reason = "ada may not ask about app (may: web)";
+  const reason = "ada may not read app (allowed: web)";
 
   it("fails the job instead of reading or finding anything, though another job has left the answer", () => {
     const { driver, executor, finished, peers } = embedded(files);

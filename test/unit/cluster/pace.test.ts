@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { isSlow, isVerySlow } from "../../../src/cluster/reduction/lateness/pace.js";
+import { isSlow, isVerySlow } from "../../../src/cluster/reduction/stragglers/slowness.js";
 
 describe("A span is slow", () => {
   it.each([
@@ -10,8 +10,8 @@ describe("A span is slow", () => {
     ["beside the median, not beside the fastest", 4, 40, [4, 6, 6, 6, 100], false],
     ["when it stands still", 0, 0, [0, 10, 10, 10], true],
     ["and not when all stand still", 0, 0, [0, 0, 0, 0], false],
-  ])("%s", (_, pace, doneBytes, paces, expected) => {
-    expect(isSlow({ doneBytes, pace }, 100, paces)).toBe(expected);
+  ])("%s", (_, rate, doneBytes, rates, expected) => {
+    expect(isSlow({ doneBytes, rate }, 100, rates)).toBe(expected);
   });
 });
 
@@ -22,7 +22,7 @@ describe("A span is very slow", () => {
     ["beside the median of several", 2, 0, [1, 10, 12], true],
     ["and not when it is nearly done, so that anybody else would come later", 2, 81, [10], false],
     ["and not when nothing is known of others", 0, 0, [], false],
-  ])("%s", (_, pace, doneBytes, others, expected) => {
-    expect(isVerySlow({ doneBytes, pace }, 100, others)).toBe(expected);
+  ])("%s", (_, rate, doneBytes, others, expected) => {
+    expect(isVerySlow({ doneBytes, rate }, 100, others)).toBe(expected);
   });
 });

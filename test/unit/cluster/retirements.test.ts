@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { nodeId } from "../../../src/base/ids.js";
-import { isRetired, type Member, retiredAccount } from "../../../src/cluster/member.js";
+import { isRetired, type Member, retiredRecord } from "../../../src/cluster/member.js";
 import type { MembershipEffect } from "../../../src/cluster/membership/membership-events.js";
 import { member, node, PROTOCOL, sync } from "./membership-node.js";
 
@@ -61,7 +61,7 @@ describe("Retiring a living member", () => {
     a.meet("d");
     expect(sent(a.step(retire("d")), "retire")).toEqual(["d"]);
     expect(isRetiredAt(a, "d")).toBe(false);
-    a.hear("d", { kind: "news", members: [retiredAccount(current("d"), RETIREMENT)] });
+    a.hear("d", { kind: "news", members: [retiredRecord(current("d"), RETIREMENT)] });
     expect(sent(a.tickAfter(250), "keep")).toEqual(["b", "c"]);
   });
 
@@ -77,7 +77,7 @@ describe("Retiring a living member", () => {
 describe("A member that was retired", () => {
   it.each([
     ["is asked to go", { kind: "retire" as const, ...RETIREMENT }],
-    ["hears of it after it was away", sync(retiredAccount(current("a"), RETIREMENT))],
+    ["hears of it after it was away", sync(retiredRecord(current("a"), RETIREMENT))],
   ])("ends when it %s", (_how, message) => {
     const a = node("a");
     a.meet("b");
@@ -93,7 +93,7 @@ describe("A member that was retired", () => {
   it("writes an account down for whoever asks, and then says so", () => {
     const b = node("b");
     b.meet("a");
-    const effects = b.hear("a", { kind: "keep", number: 3, member: retiredAccount(current("d"), RETIREMENT) });
+    const effects = b.hear("a", { kind: "keep", number: 3, member: retiredRecord(current("d"), RETIREMENT) });
     expect(effects).toContainEqual(expect.objectContaining({ kind: "remember", onDisk: { to: "a", number: 3 } }));
     const told = b.step({ kind: "on-disk", to: nodeId("a"), number: 3 });
     expect(told).toContainEqual({ kind: "send", to: "a", message: { kind: "kept", number: 3 } });

@@ -5,7 +5,7 @@ import { protocolWith } from "../../../src/cluster/protocol.js";
 import { VertexTask } from "../../../src/cluster/reduction/computing/vertex-task.js";
 import { JobContext } from "../../../src/cluster/reduction/job-context.js";
 import type { PulledWant, ReductionEffect } from "../../../src/cluster/reduction/reduction-events.js";
-import { partBitsFor } from "../../../src/cluster/reduction/root-parts.js";
+import { bucketBitsFor } from "../../../src/cluster/reduction/root-buckets.js";
 import { keyOfWant } from "../../../src/cluster/reduction/vertex-want.js";
 import {
   type FinishedVertex,
@@ -56,12 +56,12 @@ describe("How many parts there are", () => {
     [[1e15], 10],
   ])("follows from the sizes %o: 2^%i", (sizes, bits) => {
     const finished = sizes.map((bytes) => finishedAt("a", "r0.0.0", bytes));
-    expect(partBitsFor(finished, PART_BYTES)).toBe(bits);
+    expect(bucketBitsFor(finished, PART_BYTES)).toBe(bits);
   });
 
   it("is less where there are very many partials to cut", () => {
     const finished = Array.from({ length: 2048 }, () => finishedAt("a", "r0.0.0", PART_BYTES));
-    expect(partBitsFor(finished, PART_BYTES)).toBe(1);
+    expect(bucketBitsFor(finished, PART_BYTES)).toBe(1);
   });
 });
 
@@ -84,7 +84,7 @@ describe("A part that is merged here", () => {
     ["some of each node, however large they are", 64, 100 * MIB, 16],
   ])("asks for %s of its slices at a time", (_, partials, sliceBytes, open) => {
     const task = partOf(partials, sliceBytes);
-    for (const together of task.children) task.fetchApart(together);
+    for (const together of task.children) task.fetchSeparately(together);
     expect(task.wantedChildren).toHaveLength(open);
   });
 
@@ -100,7 +100,7 @@ describe("The owners of parts", () => {
     const placement = new Placement(manifestOf([1]), viewOf("n0", names.join(" ")));
     const owned = new Map<string, number>();
     for (const part of hashParts(5)) {
-      const candidates = placement.candidatesOfPart(part);
+      const candidates = placement.candidatesOfBucket(part);
       expect([...candidates].sort()).toEqual([...names].sort());
       const owner = candidates[0] ?? "";
       owned.set(owner, (owned.get(owner) ?? 0) + 1);
@@ -111,7 +111,7 @@ describe("The owners of parts", () => {
   it("are those of the same share by threads, and never the suspect", () => {
     const members = [{ ...memberOf("a"), threads: 3 }, memberOf("b"), memberOf("c", "suspect")];
     const placement = new Placement(manifestOf([1]), { self: nodeId("a"), members });
-    const owners = hashParts(3).map((part) => placement.candidatesOfPart(part)[0]);
+    const owners = hashParts(3).map((part) => placement.candidatesOfBucket(part)[0]);
     expect(owners.filter((owner) => owner === "a")).toHaveLength(6);
     expect(owners.filter((owner) => owner === "b")).toHaveLength(2);
   });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { Vertex } from "../../../src/job/tree.js";
-import { AnswerFloor } from "../../../src/node/driver/answer-floor.js";
+import { ResultSizeBound } from "../../../src/node/driver/result-size-bound.js";
 import { manifestOf, requestOf } from "../cluster/cluster-cores.js";
 
 describe("What an answer takes at least", () => {
@@ -9,7 +9,7 @@ describe("What an answer takes at least", () => {
   const manifest = (key: string) => manifestOf([33], { key, request: requestOf({ maxResultBytes: 100 }), level: 1 });
 
   it("is what the spans that were scanned take together, each once", () => {
-    const [floor, job] = [new AnswerFloor(), manifest("one")];
+    const [floor, job] = [new ResultSizeBound(), manifest("one")];
     expect(floor.exceeds(job, span(0), 60)).toBe(false);
     expect(floor.exceeds(job, span(0), 60)).toBe(false);
     expect(floor.exceeds(manifest("another"), span(1), 60)).toBe(false);
@@ -18,7 +18,7 @@ describe("What an answer takes at least", () => {
   });
 
   it("does not count the pieces of a span that is scanned in pieces: it may be scanned whole as well", () => {
-    const [floor, job] = [new AnswerFloor(), manifest("one")];
+    const [floor, job] = [new ResultSizeBound(), manifest("one")];
     expect(floor.exceeds(job, { kind: "range", file: 0, level: 0, index: 0 }, 1000)).toBe(false);
   });
 });

@@ -42,7 +42,7 @@ describe("an explanation", () => {
   });
 
   it("says that a query is about the lines that did not parse", async () => {
-    expect(await stepsOf("SELECT _raw FROM unparsed()")).toContain("lines: those that are no rows of their format");
+    expect(await stepsOf("SELECT _raw FROM unparsed()")).toContain("lines: those that do not parse");
   });
 
   it("refuses what the query itself would be refused for", async () => {

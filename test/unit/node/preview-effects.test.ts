@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { nodeId, type VertexKey } from "../../../src/base/ids.js";
-import { retiredAccount, type View } from "../../../src/cluster/member.js";
+import { retiredRecord, type View } from "../../../src/cluster/member.js";
 import { protocolWith } from "../../../src/cluster/protocol.js";
 import { Inbox } from "../../../src/node/driver/inbox.js";
 import { type PreviewAsker, PreviewEffects } from "../../../src/node/driver/preview-effects.js";
@@ -34,7 +34,7 @@ function previews() {
     ({ input }) => told.push(input.kind),
     () => undefined,
   );
-  const retired = retiredAccount(memberOf("b"), { by: "a", atMs: 0 });
+  const retired = retiredRecord(memberOf("b"), { by: "a", atMs: 0 });
   const alone = viewOf("a", "a");
   const view = (): View => ({ ...alone, members: [...alone.members, retired] });
   const effects = new PreviewEffects(ports, inbox, worker, view);

@@ -45,5 +45,5 @@ test("--explain says that a subquery comes first", async () => {
     files: [log],
     threads: 1,
   });
-  expect(rows.at(-1)).toEqual(["then", "the query goes on with this answer of a subquery"]);
+  expect(rows.at(-1)).toEqual(["then", "the outer query continues with this subquery result"]);
 });

@@ -64,12 +64,12 @@ describe("What became of a question", () => {
   });
   const part = { state: "INCOMPLETE", coverage: 0.5, missing: ["app:a.log"] } as const;
   const away = { allowIncomplete: true, isHolderAway: true };
-  const late = { state: "FAILED", error: "the deadline of 12 s passed before it was done" } as const;
+  const late = { state: "FAILED", error: "the deadline of 12 s passed before the job finished" } as const;
   const gone = {
     state: "FAILED",
-    error: "app:a.log went with a member that was retired; submit again under a new key",
+    error: "app:a.log was on a member that has been retired; resubmit with a new --id",
   } as const;
-  const changed = { state: "FAILED", error: "live:a.log changed while the job read it; submit again" } as const;
+  const changed = { state: "FAILED", error: "live:a.log changed while the job was reading it; submit again" } as const;
 
   test.each<[string, JobEnd, Partial<Circumstances>, string]>([
     ["the right answer", end({}, "whole"), {}, "exact"],

@@ -10,7 +10,7 @@ import type { VertexFetch } from "../fetching/vertex-fetch.js";
  * Spans requested initially. The window grows by one per finished span, so at most about twice the necessary input is
  * read.
  */
-const SPANS_AT_FIRST = 4;
+const INITIAL_WINDOW = 4;
 const MAX_OPEN_SPANS = 256;
 /** Minimum window for a large LIMIT, where each span can hold LIMIT rows. It equals the tree's fan-in. */
 const MIN_OPEN_SPANS = 16;
@@ -35,8 +35,8 @@ export class FirstRows {
   /** Returns the spans to request now. */
   wanted(spans: readonly VertexFetch[]): readonly VertexFetch[] {
     const open = spans.filter((span) => !span.isDone);
-    const most = Math.max(MIN_OPEN_SPANS, Math.min(MAX_OPEN_SPANS, Math.floor(MAX_OPEN_ROWS / this.#limit)));
-    return open.slice(0, Math.min(most, spans.length - open.length + SPANS_AT_FIRST));
+    const maxOpen = Math.max(MIN_OPEN_SPANS, Math.min(MAX_OPEN_SPANS, Math.floor(MAX_OPEN_ROWS / this.#limit)));
+    return open.slice(0, Math.min(maxOpen, spans.length - open.length + INITIAL_WINDOW));
   }
 
   /**

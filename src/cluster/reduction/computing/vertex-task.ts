@@ -28,7 +28,7 @@ export type Waiter =
       readonly vertex: Vertex;
       readonly want: VertexWant;
       progressAtMs: number;
-      knowsOfQueue: boolean;
+      sawQueued: boolean;
     }
   | { readonly kind: "fetch"; readonly fetch: VertexFetch; readonly attempt: Attempt }
   | { readonly kind: "own"; readonly jobId: JobId };
@@ -49,7 +49,7 @@ export class VertexTask {
   readonly key: VertexKey;
   /** The vertex is scanned. A split span is merged from its children instead. */
   readonly isSpan: boolean;
-  readonly isOpened: boolean;
+  readonly isSplit: boolean;
   readonly bytes: number;
   waiters: Waiter[] = [];
   /** Whole values and buckets have tasks. Slices are cut from values. */
@@ -64,17 +64,17 @@ export class VertexTask {
   losses = 0;
   scannedBytes = 0;
   /** When the scan started. */
-  begunAtMs = 0;
+  startedAtMs = 0;
   /** Guards against reentrant requests for the children. */
-  isAsking = false;
+  isRequesting = false;
 
-  constructor(context: JobContext, vertex: Vertex, want: VertexWant, isOpened = false) {
+  constructor(context: JobContext, vertex: Vertex, want: VertexWant, isSplit = false) {
     this.context = context;
     this.vertex = vertex;
     this.want = want;
     this.key = keyOfWant(context.keyOf(vertex), want);
-    this.isOpened = isOpened;
-    this.isSpan = want.kind === "value" && context.isSpan(vertex) && !isOpened;
+    this.isSplit = isSplit;
+    this.isSpan = want.kind === "value" && context.isSpan(vertex) && !isSplit;
     this.bytes = context.bytesOf(vertex);
     this.children = this.#childrenFor(want);
     this.#openChildren = want.kind === "part" ? openSlices(want) : this.children.length;
@@ -102,11 +102,11 @@ export class VertexTask {
   /**
    * Replaces a failed batch with one fetch per slice, since other nodes may have those partials or can compute them.
    */
-  fetchApart(slices: VertexFetch): void {
+  fetchSeparately(slices: VertexFetch): void {
     const { want } = slices;
     if (want.kind !== "slices") return;
-    const apart = want.finished.map((finished) => this.#fetchOfSlices([finished], want.part));
-    this.children = this.children.flatMap((child) => (child === slices ? apart : [child]));
+    const separate = want.finished.map((finished) => this.#fetchOfSlices([finished], want.part));
+    this.children = this.children.flatMap((child) => (child === slices ? separate : [child]));
   }
 
   #fetchOf(child: Vertex, want: VertexWant): VertexFetch {

@@ -16,11 +16,11 @@ import type { Puller, VertexFailure, VertexProgress } from "../reduction-events.
 import type { ReductionState } from "../reduction-state.js";
 import { queuedBytesOf } from "../root-progress.js";
 import { isWhole, keyOfWant, type VertexWant, WHOLE } from "../vertex-want.js";
-import { ScanTurns } from "./scan-turns.js";
+import { ScanScheduler } from "./scan-scheduler.js";
 import { VertexTask, type Waiter } from "./vertex-task.js";
 
 /** A scan that loses its last requester is canceled only if it has read less than this fraction. */
-const YOUNG_SHARE = 0.1;
+const EARLY_SCAN_FRACTION = 0.1;
 
 /**
  * Maximum number of piece locations for a vertex; beyond this, it is merged. Every node that merges a bucket receives
@@ -28,12 +28,12 @@ const YOUNG_SHARE = 0.1;
  */
 const MAX_FINISHED = 4096;
 /** Maximum number of pieces that one message can list with their top-k candidates, which take 2 KiB each. */
-const MAX_LED = 1024;
+const MAX_WITH_CANDIDATES = 1024;
 /** Maximum total size of the candidates' rows in one message. */
 const MAX_ROWS_BYTES = 1024 * 1024;
 
 function listed(pieces: readonly FinishedVertex[]): readonly FinishedVertex[] {
-  if (pieces.length > MAX_LED) return pieces.map(({ leaders: _, ...piece }) => piece);
+  if (pieces.length > MAX_WITH_CANDIDATES) return pieces.map(({ leaders: _, ...piece }) => piece);
   const rowsBytes = pieces.reduce((sum, { leaders }) => sum + (leaders?.rows?.partial.length ?? 0), 0);
   return rowsBytes > MAX_ROWS_BYTES ? pieces.map(withoutRows) : pieces;
 }
@@ -50,15 +50,15 @@ const wantOf = (waiter: Waiter): VertexWant =>
   waiter.kind === "puller" ? waiter.want : waiter.kind === "fetch" ? waiter.fetch.want : WHOLE;
 
 /** Tests whether the waiter and the task have the same manifest, and therefore the same vertex names. */
-function isOfSameJob(waiter: Waiter, task: VertexTask): boolean {
+function isSameJob(waiter: Waiter, task: VertexTask): boolean {
   if (waiter.kind === "own") return false;
   const { manifest } = waiter.kind === "puller" ? waiter.context : waiter.fetch.context;
   return manifestDigest(manifest) === manifestDigest(task.context.manifest);
 }
 
 /** Returns the error message for a slice whose partial digest does not match. */
-export const otherBasis = (vertex: Vertex): string =>
-  `the partial of vertex ${vertexName(vertex)} is another one than was merged elsewhere`;
+export const digestMismatchMessage = (vertex: Vertex): string =>
+  `the partial of vertex ${vertexName(vertex)} differs from the one that was merged elsewhere`;
 
 /** The operations that tasks need on fetches, both for their children and for their waiters. */
 export interface TaskFetches {
@@ -67,14 +67,14 @@ export interface TaskFetches {
   computed(fetch: VertexFetch, by: Attempt, finished?: readonly FinishedVertex[]): void;
   abandon(fetch: VertexFetch): void;
   /** Reports the progress of an attempt. */
-  heard(fetch: VertexFetch, attempt: Attempt, progress: VertexProgress): void;
+  reportProgress(fetch: VertexFetch, attempt: Attempt, progress: VertexProgress): void;
   attemptFailed(fetch: VertexFetch, attempt: Attempt, failure: VertexFailure, detail: string): void;
 }
 
 export class VertexTasks {
   readonly #state: ReductionState;
   readonly #fetches: TaskFetches;
-  readonly #turns = new ScanTurns();
+  readonly #scheduler = new ScanScheduler();
   #scanning = 0;
 
   constructor(state: ReductionState, fetches: TaskFetches) {
@@ -95,12 +95,12 @@ export class VertexTasks {
     const task = new VertexTask(context, vertex, want);
     task.waiters.push(waiter);
     tasks.set(key, task);
-    this.askForChildren(task);
+    this.requestChildren(task);
     this.mergeIfComplete(task);
   }
 
   /** Like {@link join}, but merges a span from its children. A scan that has already started continues. */
-  open(context: JobContext, vertex: Vertex, waiter: Waiter): void {
+  split(context: JobContext, vertex: Vertex, waiter: Waiter): void {
     const { tasks } = this.#state;
     const want = this.#workFor(waiter);
     const key = keyOfWant(context.keyOf(vertex), want);
@@ -112,7 +112,7 @@ export class VertexTasks {
     const task = new VertexTask(context, vertex, want, true);
     task.waiters = [...(queued?.waiters ?? []), waiter];
     tasks.set(key, task);
-    this.askForChildren(task);
+    this.requestChildren(task);
     this.mergeIfComplete(task);
   }
 
@@ -124,9 +124,9 @@ export class VertexTasks {
   }
 
   /** Requests the children that have not been requested yet. Called again on each reply if concurrency is limited. */
-  askForChildren(task: VertexTask): void {
-    if (task.isAsking) return;
-    task.isAsking = true;
+  requestChildren(task: VertexTask): void {
+    if (task.isRequesting) return;
+    task.isRequesting = true;
     const isOpen = (): boolean => task.state === "gathering" && this.#state.tasks.get(task.key) === task;
     const tried = new Set<VertexFetch>();
     const untried = (): readonly VertexFetch[] =>
@@ -138,31 +138,31 @@ export class VertexTasks {
         if (isOpen()) this.#fetches.advance(child);
       }
     }
-    task.isAsking = false;
+    task.isRequesting = false;
   }
 
   /** Starts queued scans while there are free slots. */
   startScans(): void {
     while (this.#scanning < this.#state.options.scanSlots) {
-      const task = this.#turns.next(this.#state.tasks.values());
+      const task = this.#scheduler.next(this.#state.tasks.values());
       if (task === undefined) return;
       task.state = "working";
-      task.begunAtMs = this.#state.nowMs;
+      task.startedAtMs = this.#state.nowMs;
       this.#scanning += 1;
-      this.#tellBegun(task);
+      this.#notifyStarted(task);
       const { manifest } = task.context;
       this.#state.emit({ kind: "scan", key: task.key, manifest, vertex: task.vertex });
     }
   }
 
   /** Notifies waiters that last saw the span queued, so that they do not move it to another node. */
-  #tellBegun(task: VertexTask): void {
+  #notifyStarted(task: VertexTask): void {
     const { tasks, scannedBytes } = this.#state;
     const progress = task.progress(queuedBytesOf(tasks), scannedBytes);
     for (const waiter of [...task.waiters]) {
-      if (waiter.kind === "fetch") this.#fetches.heard(waiter.fetch, waiter.attempt, progress);
-      if (waiter.kind !== "puller" || !waiter.knowsOfQueue) continue;
-      waiter.knowsOfQueue = false;
+      if (waiter.kind === "fetch") this.#fetches.reportProgress(waiter.fetch, waiter.attempt, progress);
+      if (waiter.kind !== "puller" || !waiter.sawQueued) continue;
+      waiter.sawQueued = false;
       this.#state.emit({ kind: "progress", puller: waiter.puller, progress });
     }
   }
@@ -174,7 +174,7 @@ export class VertexTasks {
     for (const child of task.children.slice(needed.length)) this.#fetches.abandon(child);
     task.children = needed;
     if (task.children.some((child) => child.finished !== undefined)) {
-      this.#tellWhere(task);
+      this.#replyWithLocations(task);
       return;
     }
     task.state = "working";
@@ -197,18 +197,18 @@ export class VertexTasks {
    * Handles a child that is too large to send by returning piece locations to the waiters that accept them. The others
    * need the whole value, as do waiters from other jobs, for which the piece names are meaningless.
    */
-  #tellWhere(task: VertexTask): void {
-    const canBeTold = (waiter: Waiter): boolean => !isWhole(wantOf(waiter)) && isOfSameJob(waiter, task);
-    const finished = task.waiters.some(canBeTold) ? this.#finishedBelow(task) : undefined;
-    const told = finished === undefined ? [] : task.waiters.filter(canBeTold);
-    task.waiters = task.waiters.filter((waiter) => !told.includes(waiter));
+  #replyWithLocations(task: VertexTask): void {
+    const acceptsLocations = (waiter: Waiter): boolean => !isWhole(wantOf(waiter)) && isSameJob(waiter, task);
+    const finished = task.waiters.some(acceptsLocations) ? this.#finishedBelow(task) : undefined;
+    const notified = finished === undefined ? [] : task.waiters.filter(acceptsLocations);
+    task.waiters = task.waiters.filter((waiter) => !notified.includes(waiter));
     if (task.waiters.length === 0) {
       this.#end(task);
     } else {
       task.wantWholeChildren();
-      this.askForChildren(task);
+      this.requestChildren(task);
     }
-    for (const waiter of told) {
+    for (const waiter of notified) {
       if (finished === undefined || waiter.kind === "own") continue;
       if (waiter.kind === "fetch") this.#fetches.computed(waiter.fetch, waiter.attempt, finished);
       else
@@ -228,7 +228,7 @@ export class VertexTasks {
       const size = options.sizeOf(key, context.manifest);
       if (size === undefined) return undefined;
       all.push({ ...size, vertex, node: source ?? view.self });
-      if (source === view.self) this.#state.lend(context.manifest.jobId, key, size.bytes);
+      if (source === view.self) this.#state.pin(context.manifest.jobId, key, size.bytes);
     }
     return all.length > MAX_FINISHED ? undefined : all;
   }
@@ -244,9 +244,9 @@ export class VertexTasks {
   }
 
   #scannedWhole(task: VertexTask): void {
-    const { paces, view, nowMs } = this.#state;
+    const { rates, view, nowMs } = this.#state;
     this.#scanned(task, task.bytes);
-    paces.note(task.context.workOf(task.vertex), view.self, task.bytes / Math.max(1, nowMs - task.begunAtMs));
+    rates.record(task.context.workOf(task.vertex), view.self, task.bytes / Math.max(1, nowMs - task.startedAtMs));
   }
 
   done(key: VertexKey): void {
@@ -277,7 +277,7 @@ export class VertexTasks {
     }
     for (const child of task.children) if (lost.includes(child.key)) this.#fetches.abandon(child);
     task.refetch(lost);
-    this.askForChildren(task);
+    this.requestChildren(task);
     this.mergeIfComplete(task);
   }
 
@@ -295,7 +295,8 @@ export class VertexTasks {
   /** Replies with slices of several local partials. */
   serveSlices(context: JobContext, puller: Puller, want: Extract<VertexWant, { kind: "slices" }>): void {
     const keys = this.keysOf(context, want.finished);
-    if ("kind" in keys) this.#state.emit({ kind: "refuse", puller, failure: "failed", detail: otherBasis(keys) });
+    if ("kind" in keys)
+      this.#state.emit({ kind: "refuse", puller, failure: "failed", detail: digestMismatchMessage(keys) });
     else this.#state.emit({ kind: "serve-slices", puller, keys, manifest: context.manifest, part: want.part });
   }
 
@@ -304,16 +305,16 @@ export class VertexTasks {
     const { options, view } = this.#state;
     if (want.kind === "slice") {
       if (options.sizeOf(key)?.basis !== want.basis) {
-        this.#state.emit({ kind: "refuse", puller, failure: "failed", detail: otherBasis(vertex) });
+        this.#state.emit({ kind: "refuse", puller, failure: "failed", detail: digestMismatchMessage(vertex) });
         return;
       }
     }
     if (want.kind === "value" && want.inlineBytes !== undefined) {
       const size = options.sizeOf(key);
       if (size !== undefined && size.bytes > want.inlineBytes) {
-        const led = options.sizeOf(key, context.manifest) ?? size;
-        this.#state.lend(context.manifest.jobId, key, size.bytes);
-        const finished = [{ ...led, vertex, node: view.self }];
+        const withCandidates = options.sizeOf(key, context.manifest) ?? size;
+        this.#state.pin(context.manifest.jobId, key, size.bytes);
+        const finished = [{ ...withCandidates, vertex, node: view.self }];
         this.#state.emit({ kind: "serve-places", puller, finished, isFound });
         return;
       }
@@ -326,10 +327,10 @@ export class VertexTasks {
     if (task === undefined) return;
     this.#end(task);
     // These failures are specific to one manifest. Another job may have been planned after the file changed.
-    const isOfManifest = failure === "input-changed" || failure === "not-holder";
+    const isManifestSpecific = failure === "input-changed" || failure === "not-holder";
     for (const waiter of task.waiters) {
-      if (isOfManifest && !isOfSameJob(waiter, task)) {
-        this.#joinAnew(waiter);
+      if (isManifestSpecific && !isSameJob(waiter, task)) {
+        this.#rejoin(waiter);
       } else if (waiter.kind === "puller") {
         this.#state.emit({ kind: "refuse", puller: waiter.puller, failure, detail });
       } else if (waiter.kind === "fetch") {
@@ -343,7 +344,7 @@ export class VertexTasks {
    * task under a waiter's job.
    */
   rename(task: VertexTask): void {
-    const ofJob = task.waiters.filter((waiter) => isOfSameJob(waiter, task));
+    const ofJob = task.waiters.filter((waiter) => isSameJob(waiter, task));
     for (const waiter of ofJob) {
       const key = waiter.kind === "fetch" ? waiter.fetch.parent : undefined;
       const parent = key === undefined ? undefined : this.#state.tasks.get(key);
@@ -351,11 +352,11 @@ export class VertexTasks {
     }
     if (ofJob.length > 0 || this.#state.tasks.get(task.key) !== task) return;
     this.#end(task);
-    for (const waiter of task.waiters) this.#joinAnew(waiter);
+    for (const waiter of task.waiters) this.#rejoin(waiter);
   }
 
   /** Restarts the vertex for this waiter. Speculative scans are not restarted. */
-  #joinAnew(waiter: Waiter): void {
+  #rejoin(waiter: Waiter): void {
     if (waiter.kind === "own") return;
     const { context, vertex } = waiter.kind === "puller" ? waiter : waiter.fetch;
     this.join(context, vertex, waiter);
@@ -371,8 +372,8 @@ export class VertexTasks {
     if (at < 0) return;
     const [left] = task.waiters.splice(at, 1);
     // The requester got the value elsewhere, or its successor will ask again. Canceling an early scan loses little.
-    const isYoung = task.isSpan && task.scannedBytes < YOUNG_SHARE * task.bytes;
-    const isPointless = left?.kind !== "own" && isYoung && !task.isWanted;
+    const isEarly = task.isSpan && task.scannedBytes < EARLY_SCAN_FRACTION * task.bytes;
+    const isPointless = left?.kind !== "own" && isEarly && !task.isWanted;
     if (task.waiters.length === 0 || isPointless) this.drop(task);
   }
 

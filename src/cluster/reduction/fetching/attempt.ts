@@ -3,12 +3,12 @@
 import type { NodeId } from "../../../base/ids.js";
 import type { View } from "../../member.js";
 import type { Protocol } from "../../protocol.js";
-import type { Measure } from "../lateness/pace.js";
-import { PaceWindow } from "../lateness/pace-window.js";
 import type { Pull, VertexProgress } from "../reduction-events.js";
+import { RateWindow } from "../stragglers/rate-window.js";
+import type { Measurement } from "../stragglers/slowness.js";
 
 /** The state needed to evaluate an attempt. */
-export interface Moment {
+export interface AttemptContext {
   readonly nowMs: number;
   readonly view: View;
   /** Members that are known to be alive. */
@@ -17,12 +17,12 @@ export interface Moment {
 }
 
 /** A scan measurement and the node that it came from. */
-export interface SpanMeasure extends Measure {
+export interface SpanMeasurement extends Measurement {
   readonly node: NodeId;
 }
 
 /** Minimum window for measuring a scan rate: two progress reports. */
-const PACE_MS = 1000;
+const RATE_WINDOW_MS = 1000;
 
 export class Attempt {
   readonly node: NodeId;
@@ -32,57 +32,57 @@ export class Attempt {
   readonly isMove: boolean;
   /** When the request was sent, or when the span was last reported as queued. */
   startedAtMs: number;
-  heardAtMs: number;
+  reportedAtMs: number;
   advancedAtMs: number;
   /** The scan is so slow that the vertex is treated as unassigned. */
   isVerySlow = false;
   /** The latest report, if any. */
   progress: VertexProgress | undefined;
-  #pace: PaceWindow;
+  #rate: RateWindow;
 
   constructor(node: NodeId, pull: Pull | undefined, isMove: boolean, nowMs: number) {
     this.node = node;
     this.pull = pull;
     this.isMove = isMove;
     this.startedAtMs = nowMs;
-    this.heardAtMs = nowMs;
+    this.reportedAtMs = nowMs;
     this.advancedAtMs = nowMs;
-    this.#pace = new PaceWindow(nowMs, PACE_MS);
+    this.#rate = new RateWindow(nowMs, RATE_WINDOW_MS);
   }
 
   /** Records a progress report. Returns false if it arrived out of order. */
-  hear(progress: VertexProgress, nowMs: number): boolean {
+  update(progress: VertexProgress, nowMs: number): boolean {
     const { isWaiting, activity, doneBytes } = progress;
     const before = this.progress;
-    this.heardAtMs = nowMs;
+    this.reportedAtMs = nowMs;
     // A scan that has started is never queued again.
     if (isWaiting && before?.isWaiting === false) return false;
     if (activity !== before?.activity || doneBytes !== before.doneBytes) this.advancedAtMs = nowMs;
     // Time in the queue does not count toward the scan rate.
     if (isWaiting || (before?.isWaiting === true && doneBytes === 0)) {
       this.startedAtMs = nowMs;
-      this.#pace = new PaceWindow(nowMs, PACE_MS);
+      this.#rate = new RateWindow(nowMs, RATE_WINDOW_MS);
     } else {
-      this.#pace.heard(nowMs, doneBytes);
+      this.#rate.record(nowMs, doneBytes);
     }
     this.progress = progress;
     return true;
   }
 
   /** Returns the current scan rate, once the scan has run for `minMs`. */
-  measure(leastMs: number): SpanMeasure | undefined {
+  measure(minMs: number): SpanMeasurement | undefined {
     const progress = this.progress;
     if (progress === undefined || progress.isWaiting) return undefined;
-    const pace = this.#pace.pace(this.heardAtMs, progress.doneBytes);
-    if (pace === undefined || this.heardAtMs - this.startedAtMs < leastMs) return undefined;
-    return { node: this.node, doneBytes: progress.doneBytes, pace };
+    const rate = this.#rate.rate(this.reportedAtMs, progress.doneBytes);
+    if (rate === undefined || this.reportedAtMs - this.startedAtMs < minMs) return undefined;
+    return { node: this.node, doneBytes: progress.doneBytes, rate };
   }
 
   /** Tests whether the node has been silent for `silenceMs`, has stalled, or is not known to be alive. */
-  isOverdue({ nowMs, protocol, alive }: Moment, silenceMs: number): boolean {
+  isOverdue({ nowMs, protocol, alive }: AttemptContext, silenceMs: number): boolean {
     if (nowMs - this.advancedAtMs >= protocol.pullStallMs) return true;
     if (this.pull === undefined) return false;
-    if (nowMs - this.heardAtMs >= silenceMs) return true;
+    if (nowMs - this.reportedAtMs >= silenceMs) return true;
     return !alive.has(this.node);
   }
 }

@@ -27,13 +27,13 @@ export class FileRefusals {
     const nodes = this.#files.get(file) ?? new Map<NodeId, Refusal>();
     this.#files.set(file, nodes);
     const times = (nodes.get(node)?.times ?? 0) + 1;
-    nodes.set(node, { times, untilMs: nowMs + this.#pauseMs(times) });
+    nodes.set(node, { times, untilMs: nowMs + this.#backoffMs(times) });
   }
 
   /** Records a retry. Other spans wait for its outcome. */
-  asked(file: ManifestFile, node: NodeId, nowMs: number): void {
+  retried(file: ManifestFile, node: NodeId, nowMs: number): void {
     const known = this.#files.get(file)?.get(node);
-    if (known !== undefined) known.untilMs = nowMs + this.#pauseMs(known.times);
+    if (known !== undefined) known.untilMs = nowMs + this.#backoffMs(known.times);
   }
 
   /** Records that the node can read the file. */
@@ -42,12 +42,12 @@ export class FileRefusals {
   }
 
   /** Tests whether it is too early to retry the node. */
-  isFresh(file: ManifestFile, node: NodeId, nowMs: number): boolean {
+  isBackingOff(file: ManifestFile, node: NodeId, nowMs: number): boolean {
     const refusal = this.#files.get(file)?.get(node);
     return refusal !== undefined && nowMs < refusal.untilMs;
   }
 
-  #pauseMs(times: number): number {
+  #backoffMs(times: number): number {
     const { retryMinMs, retryMaxMs } = this.#protocol;
     return Math.min(retryMaxMs, retryMinMs * 2 ** Math.min(times - 1, 8));
   }

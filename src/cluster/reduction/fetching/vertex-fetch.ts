@@ -10,14 +10,14 @@ import type { ManifestFile } from "../../../job/manifest.js";
 import { filesOf, spansOf, type Vertex } from "../../../job/tree.js";
 import type { View } from "../../member.js";
 import type { JobContext } from "../job-context.js";
-import type { Grades } from "../lateness/member-loads.js";
 import type { Pull, VertexFailure, VertexProgress } from "../reduction-events.js";
+import type { SpeedClasses } from "../stragglers/member-loads.js";
 import { keyOfWant, type VertexWant, WHOLE } from "../vertex-want.js";
-import { Attempt, type Moment, type SpanMeasure } from "./attempt.js";
+import { Attempt, type AttemptContext, type SpanMeasurement } from "./attempt.js";
 import type { FileRefusals } from "./file-refusals.js";
 
 /** The reason why a node cannot supply the vertex. */
-export interface Complaint {
+export interface ReportedFailure {
   readonly failure: VertexFailure;
   readonly detail: string;
 }
@@ -44,9 +44,9 @@ export class VertexFetch {
   readonly attempts: Attempt[] = [];
   isDone = false;
   /** The span is merged from its children instead of being scanned, so its rate measures no single node. */
-  isOpened = false;
+  isSplit = false;
   /** The final scan rate. Undefined for a cached value. */
-  #measured: SpanMeasure | undefined;
+  #measured: SpanMeasurement | undefined;
   /** The locations of a value that is too large to send. */
   finished: readonly FinishedVertex[] | undefined;
   /** The node that supplied the value. */
@@ -62,7 +62,7 @@ export class VertexFetch {
   #tried = new Set<NodeId>();
   #pauseUntilMs = 0;
   /** The last failure reported by each node. */
-  readonly #complaints = new Map<NodeId, Complaint>();
+  readonly #failures = new Map<NodeId, ReportedFailure>();
 
   constructor(
     context: JobContext,
@@ -89,7 +89,7 @@ export class VertexFetch {
   }
 
   /** Returns a fresh fetch of the same vertex. */
-  anew(): VertexFetch {
+  fresh(): VertexFetch {
     return new VertexFetch(this.context, this.vertex, this.parent, this.want, this.#holder);
   }
 
@@ -101,9 +101,9 @@ export class VertexFetch {
 
   get doneBytes(): number {
     if (this.isDone) return this.bytes;
-    let most = 0;
-    for (const { progress } of this.attempts) if (progress !== undefined) most = Math.max(most, progress.doneBytes);
-    return most;
+    let max = 0;
+    for (const { progress } of this.attempts) if (progress !== undefined) max = Math.max(max, progress.doneBytes);
+    return max;
   }
 
   /** A counter that changes as long as any attempt makes progress. */
@@ -115,10 +115,10 @@ export class VertexFetch {
   }
 
   /** Returns the attempt at which the span is queued, or undefined if any other node is working on it. */
-  waiting(moment: Moment): Attempt | undefined {
+  waiting(context: AttemptContext): Attempt | undefined {
     let only: Attempt | undefined;
     for (const attempt of this.attempts) {
-      if (attempt.isVerySlow || !this.isHeardOf(attempt, moment)) continue;
+      if (attempt.isVerySlow || !this.isLive(attempt, context)) continue;
       if (only !== undefined) return undefined;
       only = attempt;
     }
@@ -128,49 +128,49 @@ export class VertexFetch {
   /**
    * Returns the rate of the fastest scan that is done or has run for `minMs`. Undefined for cached or merged values.
    */
-  measure(leastMs: number): SpanMeasure | undefined {
+  measure(minMs: number): SpanMeasurement | undefined {
     if (this.isDone) return this.#measured;
-    let fastest: SpanMeasure | undefined;
+    let fastest: SpanMeasurement | undefined;
     for (const attempt of this.attempts) {
-      const measure = this.measureOf(attempt, leastMs);
-      if (measure !== undefined && (fastest === undefined || measure.pace > fastest.pace)) fastest = measure;
+      const measure = this.measureOf(attempt, minMs);
+      if (measure !== undefined && (fastest === undefined || measure.rate > fastest.rate)) fastest = measure;
     }
     return fastest;
   }
 
   /** Returns the current rate of one attempt. */
-  measureOf(attempt: Attempt, leastMs: number): SpanMeasure | undefined {
-    return this.isSpan && !this.isOpened ? attempt.measure(leastMs) : undefined;
+  measureOf(attempt: Attempt, minMs: number): SpanMeasurement | undefined {
+    return this.isSpan && !this.isSplit ? attempt.measure(minMs) : undefined;
   }
 
   /** Returns the attempts that are not overdue. */
-  heardOf(moment: Moment): readonly Attempt[] {
-    return this.attempts.filter((attempt) => this.isHeardOf(attempt, moment));
+  liveAttempts(context: AttemptContext): readonly Attempt[] {
+    return this.attempts.filter((attempt) => this.isLive(attempt, context));
   }
 
   /** Tests whether an attempt reported recently or has only just started. */
-  isHeardOf(attempt: Attempt, moment: Moment): boolean {
-    return !attempt.isOverdue(moment, moment.protocol.pullSilenceMs);
+  isLive(attempt: Attempt, context: AttemptContext): boolean {
+    return !attempt.isOverdue(context, context.protocol.pullSilenceMs);
   }
 
   /**
    * Returns other nodes to try, best first, excluding those that are working on the vertex or refused it. Silent nodes
    * come last, since their request may have been lost.
    */
-  othersToAsk(moment: Moment): readonly NodeId[] {
-    const heard = new Set(this.heardOf(moment).map(({ node }) => node));
-    const busy = this.#busyNodes(moment);
-    const isOpen = (node: NodeId): boolean => !heard.has(node) && !busy.has(node) && !this.isRefusedBy(node);
-    const others = this.candidates(moment.view).filter(isOpen);
+  otherCandidates(context: AttemptContext): readonly NodeId[] {
+    const applyProgress = new Set(this.liveAttempts(context).map(({ node }) => node));
+    const busy = this.#busyNodes(context);
+    const isOpen = (node: NodeId): boolean => !applyProgress.has(node) && !busy.has(node) && !this.isRefusedBy(node);
+    const others = this.candidates(context.view).filter(isOpen);
     const silent = new Set(this.attempts.map(({ node }) => node));
     return [...others.filter((node) => !silent.has(node)), ...others.filter((node) => silent.has(node))];
   }
 
   /** Returns the number of bytes currently known to be scanned twice. */
-  extraBytes(moment: Moment): number {
+  extraBytes(context: AttemptContext): number {
     if (this.isDone) return this.#wastedBytes;
-    const heard = this.heardOf(moment);
-    const working = heard.filter(({ progress, isVerySlow }) => progress?.isWaiting !== true && !isVerySlow);
+    const applyProgress = this.liveAttempts(context);
+    const working = applyProgress.filter(({ progress, isVerySlow }) => progress?.isWaiting !== true && !isVerySlow);
     return Math.max(0, working.length - 1) * this.bytes;
   }
 
@@ -182,9 +182,9 @@ export class VertexFetch {
     this.source = source;
     const losers = this.attempts.filter((attempt) => attempt !== by);
     this.#wastedBytes = losers.reduce((sum, { progress }) => sum + (progress?.doneBytes ?? 0), 0);
-    if (by === undefined || this.isOpened) return;
-    const pace = this.bytes / Math.max(1, nowMs - by.startedAtMs);
-    this.#measured = { node: by.node, doneBytes: this.bytes, pace };
+    if (by === undefined || this.isSplit) return;
+    const rate = this.bytes / Math.max(1, nowMs - by.startedAtMs);
+    this.#measured = { node: by.node, doneBytes: this.bytes, rate };
   }
 
   /** Returns the nodes to try, in order. */
@@ -196,7 +196,7 @@ export class VertexFetch {
   #findCandidates(view: View): readonly NodeId[] {
     const { want, context, vertex } = this;
     if (want.kind === "part")
-      return this.#isShortlisted ? [view.self] : context.placement(view).candidatesOfPart(want.part);
+      return this.#isShortlisted ? [view.self] : context.placement(view).candidatesOfBucket(want.part);
     const holder = view.members.find(({ id, state }) => id === this.#holder && state === "alive")?.id;
     if (want.kind === "slices") return holder === undefined ? [] : [holder];
     const nodes = context.candidatesOf(vertex, view);
@@ -204,37 +204,37 @@ export class VertexFetch {
   }
 
   /** Tests whether a batch of slices has failed because its node is gone or stalled. */
-  isBrokenOff(moment: Moment): boolean {
+  isBatchFailed(context: AttemptContext): boolean {
     if (this.want.kind !== "slices" || this.isDone) return false;
-    const { pullStallMs } = moment.protocol;
-    const isLate = this.attempts.some((attempt) => attempt.isOverdue(moment, pullStallMs));
-    return isLate || this.candidates(moment.view).length === 0;
+    const { pullStallMs } = context.protocol;
+    const isLate = this.attempts.some((attempt) => attempt.isOverdue(context, pullStallMs));
+    return isLate || this.candidates(context.view).length === 0;
   }
 
   /** Returns the next candidate, if another attempt is due. */
-  next(moment: Moment, { slow, well }: Grades, refusals: FileRefusals): NodeId | undefined {
-    const { nowMs, view, protocol } = moment;
+  next(context: AttemptContext, { slow, fast }: SpeedClasses, refusals: FileRefusals): NodeId | undefined {
+    const { nowMs, view, protocol } = context;
     if (this.isDone || nowMs < this.#pauseUntilMs) return undefined;
-    if (this.isOwnWordDue(view)) return view.self;
+    if (this.shouldCheckLocally(view)) return view.self;
     if (this.#isHolderFirst(view, slow)) return this.#holder;
     // Slices send no heartbeats, and another node would have to recompute the whole vertex, so wait longer.
     const silenceMs = this.want.kind === "slice" ? protocol.pullStallMs : protocol.pullSilenceMs;
     let isAwaited = false;
     for (const attempt of this.attempts) {
-      if (attempt.isOverdue(moment, silenceMs)) continue;
+      if (attempt.isOverdue(context, silenceMs)) continue;
       if (!slow.has(attempt.node) || !this.#isOnlyMerged(attempt)) return undefined;
       isAwaited = true;
     }
     const candidates = this.candidates(view);
-    const busy = this.#busyNodes(moment);
+    const busy = this.#busyNodes(context);
     const untried = candidates.filter((node) => !this.#tried.has(node) && !busy.has(node));
     // Switching does not help if all candidates are slow.
     if (isAwaited && untried.every((node) => slow.has(node))) return undefined;
     const { file } = this;
-    const isVain = (node: NodeId): boolean =>
-      file !== undefined && this.isRefusedBy(node) && refusals.isFresh(file, node, nowMs);
-    const open = untried.filter((node) => !isVain(node));
-    if (open.length > 0) return this.#choose(open, well, slow);
+    const isBackingOff = (node: NodeId): boolean =>
+      file !== undefined && this.isRefusedBy(node) && refusals.isBackingOff(file, node, nowMs);
+    const open = untried.filter((node) => !isBackingOff(node));
+    if (open.length > 0) return this.#choose(open, fast, slow);
     if (untried.length > 0 || candidates.every((node) => busy.has(node))) return undefined;
     this.#round += 1;
     this.#tried = new Set();
@@ -247,10 +247,10 @@ export class VertexFetch {
    * that work. A node that has never reported counts as busy for less time, since the request may have been lost. That
    * time doubles with every round.
    */
-  #busyNodes({ nowMs, protocol: { pullLostMs, pullSilenceMs } }: Moment): ReadonlySet<NodeId> {
-    const unheardMs = Math.min(pullLostMs, pullSilenceMs * 2 ** Math.min(this.#round, 8));
-    const isBusy = ({ pull, progress, heardAtMs }: Attempt): boolean =>
-      pull === undefined || nowMs - heardAtMs < (progress === undefined ? unheardMs : pullLostMs);
+  #busyNodes({ nowMs, protocol: { pullLostMs, pullSilenceMs } }: AttemptContext): ReadonlySet<NodeId> {
+    const firstReportMs = Math.min(pullLostMs, pullSilenceMs * 2 ** Math.min(this.#round, 8));
+    const isBusy = ({ pull, progress, reportedAtMs }: Attempt): boolean =>
+      pull === undefined || nowMs - reportedAtMs < (progress === undefined ? firstReportMs : pullLostMs);
     return new Set(this.attempts.filter(isBusy).map(({ node }) => node));
   }
 
@@ -262,10 +262,10 @@ export class VertexFetch {
   }
 
   /** Prefers the owner of a span, which has already started it, and then fast nodes. */
-  #choose(untried: readonly NodeId[], well: ReadonlySet<NodeId>, slow: ReadonlySet<NodeId>): NodeId | undefined {
+  #choose(untried: readonly NodeId[], fast: ReadonlySet<NodeId>, slow: ReadonlySet<NodeId>): NodeId | undefined {
     const isFirst = this.#tried.size === 0;
     if (isFirst && this.isSpan) return untried[0];
-    const known = isFirst ? undefined : untried.find((node) => well.has(node));
+    const known = isFirst ? undefined : untried.find((node) => fast.has(node));
     return known ?? untried.find((node) => !slow.has(node)) ?? untried[0];
   }
 
@@ -273,12 +273,12 @@ export class VertexFetch {
    * Tests whether this node should compute the vertex itself after a peer reported changed input. Nodes that cannot
    * reach a holder never detect the change, so trying them one by one would be slow.
    */
-  isOwnWordDue(view: View): boolean {
+  shouldCheckLocally(view: View): boolean {
     const { self } = view;
-    if (this.#complaints.size === 0 || !this.#isAboveSpans) return false;
+    if (this.#failures.size === 0 || !this.#isAboveSpans) return false;
     if (this.#tried.has(self) || !this.candidates(view).includes(self)) return false;
     if (this.attempts.some((attempt) => attempt.pull === undefined)) return false;
-    return [...this.#complaints.values()].some(({ failure }) => failure === "input-changed");
+    return [...this.#failures.values()].some(({ failure }) => failure === "input-changed");
   }
 
   get #isAboveSpans(): boolean {
@@ -298,9 +298,9 @@ export class VertexFetch {
    * Records a progress report and returns attempts that the caller must end. After a move, that is the attempt still
    * queued when the other one starts, or the new attempt if it is queued as well.
    */
-  heard(attempt: Attempt, progress: VertexProgress, nowMs: number): readonly Attempt[] {
+  applyProgress(attempt: Attempt, progress: VertexProgress, nowMs: number): readonly Attempt[] {
     const wasWaiting = attempt.progress?.isWaiting === true;
-    if (!attempt.hear(progress, nowMs)) return NONE;
+    if (!attempt.update(progress, nowMs)) return NONE;
     if (progress.isWaiting) return attempt.isMove ? [attempt] : NONE;
     if (this.attempts.length === 1 && this.attempts[0] === attempt) return NONE;
     const others = this.attempts.filter((other) => other !== attempt);
@@ -315,12 +315,12 @@ export class VertexFetch {
 
   failed(attempt: Attempt, failure: VertexFailure, detail: string): void {
     this.drop(attempt);
-    this.#complaints.set(attempt.node, { failure, detail });
+    this.#failures.set(attempt.node, { failure, detail });
   }
 
   /** Tests whether the node refused the vertex. Being unreachable is not a refusal. */
   isRefusedBy(node: NodeId): boolean {
-    const failure = this.#complaints.get(node)?.failure;
+    const failure = this.#failures.get(node)?.failure;
     return failure === "not-holder" || failure === "input-changed" || failure === "failed";
   }
 
@@ -334,15 +334,15 @@ export class VertexFetch {
    *   means that every holder confirmed the change.
    * - `failFast` is set and any node fails.
    */
-  verdict(view: View, failFast: boolean): Complaint | undefined {
-    const complaints = this.candidates(view).map((node) => this.#complaints.get(node));
-    const first = complaints.find((complaint) => complaint !== undefined);
+  verdict(view: View, failFast: boolean): ReportedFailure | undefined {
+    const failures = this.candidates(view).map((node) => this.#failures.get(node));
+    const first = failures.find((reported) => reported !== undefined);
     if (first === undefined) return undefined;
-    const areAll = (failure: VertexFailure): boolean => complaints.every((complaint) => complaint?.failure === failure);
+    const areAll = (failure: VertexFailure): boolean => failures.every((reported) => reported?.failure === failure);
     if (failFast || areAll("input-changed")) return first;
-    const own = this.#complaints.get(view.self);
+    const own = this.#failures.get(view.self);
     if (this.#isAboveSpans && own?.failure === "input-changed") return own;
-    const changed = complaints.find((complaint) => complaint?.failure === "input-changed");
+    const changed = failures.find((reported) => reported?.failure === "input-changed");
     if (changed !== undefined && !this.isSpan && this.#round > 0) return changed;
     return areAll("failed") && (this.#isShortlisted || this.#round >= FAILED_ROUNDS) ? first : undefined;
   }

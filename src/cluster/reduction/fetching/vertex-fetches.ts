@@ -5,11 +5,11 @@
 import type { NodeId } from "../../../base/ids.js";
 import type { FinishedVertex } from "../../../job/hash-part.js";
 import type { VertexTask } from "../computing/vertex-task.js";
-import { otherBasis, VertexTasks } from "../computing/vertex-tasks.js";
-import { LateSpans } from "../lateness/late-spans.js";
+import { digestMismatchMessage, VertexTasks } from "../computing/vertex-tasks.js";
 import type { Pull, VertexFailure, VertexProgress } from "../reduction-events.js";
 import type { ReductionState } from "../reduction-state.js";
 import type { OpenPull } from "../running-job.js";
+import { LateSpans } from "../stragglers/late-spans.js";
 import type { VertexWant } from "../vertex-want.js";
 import type { Attempt } from "./attempt.js";
 import type { VertexFetch } from "./vertex-fetch.js";
@@ -17,7 +17,7 @@ import type { VertexFetch } from "./vertex-fetch.js";
 /** Callbacks for fetches without a parent task: a root, or a vertex of a cover. */
 export interface FetchOutcomes {
   delivered(fetch: VertexFetch): void;
-  hopeless(fetch: VertexFetch, failure: VertexFailure, detail: string): void;
+  failed(fetch: VertexFetch, failure: VertexFailure, detail: string): void;
 }
 
 export class VertexFetches {
@@ -29,13 +29,13 @@ export class VertexFetches {
 
   constructor(state: ReductionState, outcomes: FetchOutcomes) {
     this.#late = new LateSpans(state, {
-      ask: (fetch, node, isMove) => this.#ask(fetch, node, isMove),
+      ask: (fetch, node, isMove) => this.#request(fetch, node, isMove),
       move: (fetch, from, to) => {
         fetch.drop(from);
         this.#close(fetch, from);
-        this.#ask(fetch, to, false);
+        this.#request(fetch, to, false);
       },
-      open: (fetch) => this.#open(fetch),
+      split: (fetch) => this.#split(fetch),
     });
     this.#state = state;
     this.#outcomes = outcomes;
@@ -49,16 +49,16 @@ export class VertexFetches {
   /** Delivers the value if it is available locally. Otherwise tries the next candidate, if that is due. */
   advance(fetch: VertexFetch): void {
     if (fetch.isDone) return;
-    if (fetch.isBrokenOff(this.#state)) {
-      this.#fetchApart(fetch);
+    if (fetch.isBatchFailed(this.#state)) {
+      this.#fetchSeparately(fetch);
       return;
     }
     const { nowMs, view, options, loads, refusals } = this.#state;
-    const node = fetch.next(this.#state, loads.grades(view, nowMs), refusals);
+    const node = fetch.next(this.#state, loads.speedClasses(view, nowMs), refusals);
     // A local value is usable even if no node could compute it.
     const isWanted = node !== undefined || fetch.candidates(view).length === 0;
     if (isWanted && options.hasValue(fetch.key)) this.#deliver(fetch, undefined, view.self);
-    else if (node !== undefined) this.#ask(fetch, node, false);
+    else if (node !== undefined) this.#request(fetch, node, false);
   }
 
   /** Advances the children of all local tasks. */
@@ -76,7 +76,7 @@ export class VertexFetches {
     const { want, taskKey, vertex, key } = fetch;
     if (want.kind === "slice" && finished === undefined) {
       if (options.sizeOf(taskKey)?.basis !== want.basis) {
-        this.attemptFailed(fetch, by, "failed", otherBasis(vertex));
+        this.attemptFailed(fetch, by, "failed", digestMismatchMessage(vertex));
         return;
       }
       this.#state.emit({ kind: "slice", key, of: [taskKey] });
@@ -88,7 +88,7 @@ export class VertexFetches {
   #takeSlices(fetch: VertexFetch, by: Attempt, want: Extract<VertexWant, { kind: "slices" }>): void {
     const of = this.tasks.keysOf(fetch.context, want.finished);
     if ("kind" in of) {
-      this.attemptFailed(fetch, by, "failed", otherBasis(of));
+      this.attemptFailed(fetch, by, "failed", digestMismatchMessage(of));
       return;
     }
     const { key, context } = fetch;
@@ -100,12 +100,12 @@ export class VertexFetches {
     this.#deliver(fetch, by, this.#state.view.self);
   }
 
-  #fetchApart(slices: VertexFetch): void {
+  #fetchSeparately(slices: VertexFetch): void {
     const parent = this.#parentOf(slices);
     this.abandon(slices);
     if (parent === undefined) return;
-    parent.fetchApart(slices);
-    this.tasks.askForChildren(parent);
+    parent.fetchSeparately(slices);
+    this.tasks.requestChildren(parent);
   }
 
   /**
@@ -118,7 +118,7 @@ export class VertexFetches {
     if (finished === undefined) this.#state.held.hold(fetch.key);
     fetch.finish(by, source, this.#state.nowMs);
     if (fetch.file !== undefined) this.#state.refusals.read(fetch.file, source);
-    this.#notePace(fetch);
+    this.#recordRate(fetch);
     for (const attempt of fetch.attempts.splice(0)) this.#close(fetch, attempt);
     const parent = this.#parentOf(fetch);
     if (parent === undefined) {
@@ -126,13 +126,13 @@ export class VertexFetches {
       return;
     }
     this.tasks.mergeIfComplete(parent);
-    if (parent.want.kind !== "value") this.tasks.askForChildren(parent);
+    if (parent.want.kind !== "value") this.tasks.requestChildren(parent);
   }
 
-  #notePace(fetch: VertexFetch): void {
+  #recordRate(fetch: VertexFetch): void {
     const measure = fetch.measure(0);
     if (measure === undefined || measure.node === this.#state.view.self) return;
-    this.#state.paces.note(fetch.work, measure.node, measure.pace);
+    this.#state.rates.record(fetch.work, measure.node, measure.rate);
   }
 
   /** Ends a fetch without a value. */
@@ -153,32 +153,32 @@ export class VertexFetches {
     if (failure === "unknown-job" && parent !== undefined) this.tasks.rename(parent);
     if (fetch.isDone) return;
     if (fetch.want.kind === "slices") {
-      this.#fetchApart(fetch);
+      this.#fetchSeparately(fetch);
       return;
     }
     // For a split span, report a local file change immediately. The requester collects the other holders' reports
     // itself.
-    const isOwnWord = attempt.pull === undefined && failure === "input-changed" && parent?.isOpened === true;
-    const verdict = isOwnWord ? { failure, detail } : fetch.verdict(this.#state.view, this.#state.options.failFast);
+    const isLocalChange = attempt.pull === undefined && failure === "input-changed" && parent?.isSplit === true;
+    const verdict = isLocalChange ? { failure, detail } : fetch.verdict(this.#state.view, this.#state.options.failFast);
     if (verdict === undefined) {
       this.advance(fetch);
       return;
     }
-    if (parent === undefined) this.#outcomes.hopeless(fetch, verdict.failure, verdict.detail);
+    if (parent === undefined) this.#outcomes.failed(fetch, verdict.failure, verdict.detail);
     else this.tasks.failed(parent.key, verdict.failure, verdict.detail);
   }
 
   pullProgressed(pull: Pull, progress: VertexProgress): void {
     const open = this.#pulls.get(pull);
     if (open === undefined) return;
-    this.#state.loads.heard(open.attempt.node, progress, this.#state.nowMs);
-    this.heard(open.fetch, open.attempt, progress);
+    this.#state.loads.report(open.attempt.node, progress, this.#state.nowMs);
+    this.reportProgress(open.fetch, open.attempt, progress);
   }
 
   /** Handles a progress report from a local or remote attempt. */
-  heard(fetch: VertexFetch, attempt: Attempt, progress: VertexProgress): void {
+  reportProgress(fetch: VertexFetch, attempt: Attempt, progress: VertexProgress): void {
     if (fetch.file !== undefined && progress.doneBytes > 0) this.#state.refusals.read(fetch.file, attempt.node);
-    for (const unwanted of fetch.heard(attempt, progress, this.#state.nowMs)) {
+    for (const unwanted of fetch.applyProgress(attempt, progress, this.#state.nowMs)) {
       fetch.drop(unwanted);
       this.#close(fetch, unwanted);
     }
@@ -206,14 +206,14 @@ export class VertexFetches {
     return task?.children.includes(fetch) ? task : undefined;
   }
 
-  #ask(fetch: VertexFetch, node: NodeId, isMove: boolean): void {
+  #request(fetch: VertexFetch, node: NodeId, isMove: boolean): void {
     const { nowMs, view, refusals } = this.#state;
-    if (fetch.file !== undefined) refusals.asked(fetch.file, node, nowMs);
+    if (fetch.file !== undefined) refusals.retried(fetch.file, node, nowMs);
     const { context, vertex, want, key } = fetch;
     const isOwn = node === view.self;
     // Cut shortlisted groups locally in parallel with the peers, rather than after they reply.
     const isCut = want.kind === "slices" && want.part.only !== undefined;
-    const pull = isOwn && !isCut ? undefined : this.#state.numberPull();
+    const pull = isOwn && !isCut ? undefined : this.#state.nextPull();
     const replaced = fetch.begin(node, pull, isMove, nowMs);
     if (replaced !== undefined) this.#close(fetch, replaced);
     const attempt = fetch.attempts.at(-1);
@@ -230,12 +230,12 @@ export class VertexFetches {
   }
 
   /** Splits a queued span, and merges it from its children on this node. */
-  #open(fetch: VertexFetch): void {
+  #split(fetch: VertexFetch): void {
     for (const attempt of fetch.attempts.splice(0)) this.#close(fetch, attempt);
-    fetch.isOpened = true;
+    fetch.isSplit = true;
     fetch.begin(this.#state.view.self, undefined, false, this.#state.nowMs);
     const attempt = fetch.attempts.at(-1);
-    if (attempt !== undefined) this.tasks.open(fetch.context, fetch.vertex, { kind: "fetch", fetch, attempt });
+    if (attempt !== undefined) this.tasks.split(fetch.context, fetch.vertex, { kind: "fetch", fetch, attempt });
   }
 
   #close(fetch: VertexFetch, attempt: Attempt): void {

@@ -5,7 +5,7 @@
 
 import { connectivityState, status } from "@grpc/grpc-js";
 import type { JobId, NodeId } from "../../../base/ids.js";
-import { lifeOf, type Member } from "../../../cluster/member.js";
+import { generationOf, type Member } from "../../../cluster/member.js";
 import { ExchangeClient, type ExchangeServer } from "../../../generated/logmr/v1/exchange.js";
 import type { Cancel } from "../../../ports/clock.js";
 import type { Exchange, ExchangeHandlers, PullEvents, PullRequest } from "../../../ports/exchange.js";
@@ -130,7 +130,7 @@ export class GrpcExchange implements Exchange {
   }
 
   #channel(member: Member): PeerChannel {
-    const life = lifeOf(member.incarnation);
+    const life = generationOf(member.incarnation);
     const known = this.#channels.get(member.grpc);
     if (known !== undefined && known.id === member.id && known.life >= life) return known;
     // A channel to a node that was started again may pause for seconds before it tries to connect.

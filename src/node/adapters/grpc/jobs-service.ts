@@ -161,7 +161,7 @@ function patienceOf(waitMs: bigint | undefined, deadline: Deadline): Patience {
   const leftMs = Number(deadline) - Date.now() - REFUSE_AHEAD_MS;
   return {
     ...(waitMs === undefined ? {} : { waitMs: Number(waitMs) }),
-    ...(Number.isFinite(leftMs) ? { atMostMs: Math.max(0, leftMs) } : {}),
+    ...(Number.isFinite(leftMs) ? { timeoutMs: Math.max(0, leftMs) } : {}),
   };
 }
 

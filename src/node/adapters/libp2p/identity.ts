@@ -6,7 +6,7 @@ import { generateKeyPair, privateKeyFromProtobuf, privateKeyToProtobuf } from "@
 import type { PrivateKey } from "@libp2p/interface";
 import { peerIdFromPrivateKey } from "@libp2p/peer-id";
 import { type NodeId, nodeId } from "../../../base/ids.js";
-import { INCARNATIONS_PER_LIFE } from "../../../cluster/member.js";
+import { INCARNATIONS_PER_GENERATION } from "../../../cluster/member.js";
 import { overwriteFile, replaceFile } from "../../../runtime/replace-file.js";
 
 const KEY_FILE = "identity.key";
@@ -45,5 +45,5 @@ export function nextIncarnation(dataDir: string): number {
     if (!isFull || !existsSync(path)) throw error;
     overwriteFile(path, text);
   }
-  return (starts + 1) * INCARNATIONS_PER_LIFE;
+  return (starts + 1) * INCARNATIONS_PER_GENERATION;
 }

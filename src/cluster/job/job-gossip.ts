@@ -1,0 +1,161 @@
+/**
+ * Handles gossip about jobs, and publishes the progress of local roots. Gossip is only a hint: a node fetches a record
+ * that it lacks.
+ */
+
+import type { JobId, NodeId } from "../../base/ids.js";
+import { treeShapeOf } from "../../job/manifest.js";
+import { isTerminal } from "../../job/status.js";
+import { bytesOf, rootOf } from "../../job/tree.js";
+import type { Protocol } from "../protocol.js";
+import { announcementOf, isRunning, type JobEntry } from "./job-entry.js";
+import { type BeaconEntry, beaconsOf, type JobAnnouncement, type JobMessage } from "./job-messages.js";
+import { compareStates, recordVersion } from "./job-record.js";
+import type { JobTable } from "./job-table.js";
+
+export class JobGossip {
+  readonly #table: JobTable;
+  readonly #protocol: Protocol;
+  /** Jobs announced as new whose records have not arrived yet. */
+  readonly #new = new Set<JobId>();
+  #beaconAtMs = Number.NEGATIVE_INFINITY;
+
+  constructor(table: JobTable, protocol: Protocol) {
+    this.#table = table;
+    this.#protocol = protocol;
+  }
+
+  receive(nowMs: number, from: NodeId, message: JobMessage): void {
+    switch (message.kind) {
+      case "beacon":
+        for (const beacon of message.jobs) this.#onBeacon(nowMs, from, beacon);
+        break;
+      case "retired":
+        this.#table.onRetired(nowMs, message);
+        break;
+      case "announce":
+        this.#onAnnouncement(nowMs, from, message);
+        break;
+    }
+  }
+
+  /** Called when a job's record arrives from a peer. */
+  found(entry: JobEntry): void {
+    if (this.#new.delete(entry.id)) entry.isNew = true;
+  }
+
+  /** Records the progress of the root on node `root`. */
+  advance(nowMs: number, id: JobId, done: Pick<BeaconEntry, "doneBytes" | "doneSpans">, root: NodeId): void {
+    const entry = this.#table.get(id);
+    if (entry === undefined || !isRunning(entry)) return;
+    entry.root = root;
+    if (done.doneBytes <= entry.doneBytes && done.doneSpans <= entry.doneSpans) return;
+    const hasProgressed = done.doneBytes > entry.doneBytes || isAllScanned(entry);
+    entry.doneBytes = Math.max(entry.doneBytes, done.doneBytes);
+    entry.doneSpans = Math.max(entry.doneSpans, done.doneSpans);
+    // A degraded root may never finish. Ignore its progress, so that the next rank takes over and reuses the finished
+    // vertices.
+    if (hasProgressed && !this.#isDegraded(root)) entry.progressedAtMs = nowMs;
+    this.#table.settle(nowMs, entry);
+  }
+
+  #isDegraded(root: NodeId): boolean {
+    const { self, members } = this.#table.view;
+    return root !== self && members.some(({ id, demoted }) => id === root && demoted === true);
+  }
+
+  /** Publishes the coverage of the local roots once per `beaconMs`. */
+  tick(nowMs: number): void {
+    if (nowMs - this.#beaconAtMs < this.#protocol.beaconMs) return;
+    const running = this.#table.rootsHere();
+    if (running.length === 0) return;
+    this.#beaconAtMs = nowMs;
+    const beacons = beaconsOf(
+      running.map((entry) => ({
+        jobId: entry.id,
+        manifestDigest: entry.record.manifestDigest,
+        doneBytes: entry.doneBytes,
+        doneSpans: entry.doneSpans,
+      })),
+    );
+    for (const message of beacons) this.#table.effects.push({ kind: "publish", message });
+  }
+
+  #onAnnouncement(nowMs: number, from: NodeId, message: JobAnnouncement): void {
+    const entry = this.#table.get(message.jobId);
+    const running = message.state === "RUNNING";
+    if (entry === undefined) {
+      if (running && message.isNew === true) {
+        this.#new.add(message.jobId);
+        this.#table.begun(message);
+      }
+      if (running) this.#fetchFrom(from, message.jobId, message.record);
+      return;
+    }
+    if (message.isNew === true && !entry.isNew && isRunning(entry)) {
+      entry.isNew = true;
+      if (entry.working) this.#table.work(entry);
+      this.#table.scheduleWork(nowMs, entry);
+    }
+    if (recordVersion(entry.record) === message.version) {
+      this.#onCopies(nowMs, entry, message);
+      return;
+    }
+    if (
+      entry.record.manifestDigest === message.manifestDigest &&
+      compareStates(message.state, entry.record.state) < 0
+    ) {
+      // A job can have two outcomes, for example if it is canceled as it completes. The later state wins. Reply only
+      // once that state is visible, or two nodes could answer each other forever.
+      if (!running && compareStates(message.state, entry.shown.state) < 0) this.#announceTo(from, entry);
+      return;
+    }
+    // Keep an outcome that was shown here. Otherwise a later request could get a stale answer from a peer.
+    const concerned = entry.kept || entry.rootHere || entry.clients.length > 0 || isTerminal(entry.shown.state);
+    if (running || concerned) this.#fetchFrom(from, message.jobId);
+    else this.#table.drop(entry);
+  }
+
+  /** Records the replicas that a peer reports for the local version. */
+  #onCopies(nowMs: number, entry: JobEntry, { copies, version }: JobAnnouncement): void {
+    for (const { node, incarnation } of copies) {
+      if (node !== this.#table.view.self) entry.copies.set(node, { version, incarnation });
+    }
+    this.#table.settle(nowMs, entry);
+  }
+
+  #onBeacon(nowMs: number, from: NodeId, beacon: BeaconEntry): void {
+    const entry = this.#table.get(beacon.jobId);
+    const isSamePlan = entry?.record.manifestDigest === beacon.manifestDigest;
+    if (entry === undefined || !isSamePlan) {
+      if (entry === undefined || isRunning(entry)) this.#fetchFrom(from, beacon.jobId);
+      if (entry === undefined) return;
+    }
+    if (!isRunning(entry)) {
+      this.#announceTo(from, entry);
+      return;
+    }
+    entry.beaconAtMs = nowMs;
+    // Progress on another manifest does not apply: this one may have restarted with wider types.
+    if (isSamePlan) this.advance(nowMs, beacon.jobId, beacon, from);
+    this.#table.scheduleWork(nowMs, entry);
+  }
+
+  #announceTo(to: NodeId, entry: JobEntry): void {
+    this.#table.effects.push({ kind: "send", to, message: announcementOf(entry, this.#table.view) });
+  }
+
+  #fetchFrom(from: NodeId, id: JobId, record?: string): void {
+    if (this.#table.hasEnded(id) || from === this.#table.view.self) return;
+    this.#table.effects.push({ kind: "fetch", from, jobId: id, ...(record === undefined ? {} : { record }) });
+  }
+}
+
+/**
+ * Once all bytes are scanned, finished spans measure merge progress. Before that, span counts are not comparable
+ * between roots, because a root sees no spans below a vertex that a peer merges.
+ */
+function isAllScanned({ record, doneBytes }: JobEntry): boolean {
+  const shape = treeShapeOf(record.manifest);
+  return doneBytes >= bytesOf(shape, rootOf(shape));
+}

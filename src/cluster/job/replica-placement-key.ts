@@ -1,0 +1,21 @@
+/** The part of a view that determines where replicas belong and which confirmations are still valid. */
+
+import { generationOf, type View } from "../member.js";
+import { isPlaced, weightOf } from "../placement/ring.js";
+
+const keys = new WeakMap<View, string>();
+
+/**
+ * Returns a key that is equal for views with the same ring members, generations and states. It ignores `demoted`, which
+ * changes often and does not affect replicas.
+ */
+export function replicaPlacementKey(view: View): string {
+  const known = keys.get(view);
+  if (known !== undefined) return known;
+  const key = view.members
+    .filter(isPlaced)
+    .map((member) => `${member.id} ${weightOf(member)} ${member.state} ${generationOf(member.incarnation)}`)
+    .join("\n");
+  keys.set(view, key);
+  return key;
+}

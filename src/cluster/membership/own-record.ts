@@ -1,0 +1,63 @@
+/**
+ * This node's own member record. Only a member raises its incarnation, so its record overrides those of other nodes.
+ */
+
+import { type Member, type NodeDescription, type Retirement, retiredRecord } from "../member.js";
+import type { Protocol } from "../protocol.js";
+import { EventLoopLag } from "./event-loop-lag.js";
+import type { OwnChanges } from "./membership-events.js";
+
+/** Methods that return a boolean return true if the record changed and must be published. */
+export class OwnRecord {
+  readonly #lag: EventLoopLag;
+  #member: Member;
+
+  constructor(self: NodeDescription, protocol: Protocol) {
+    this.#lag = new EventLoopLag(protocol);
+    this.#member = { ...self, state: "alive" };
+  }
+
+  get member(): Member {
+    return this.#member;
+  }
+
+  /** Records event loop lag. Sustained lag marks the node as degraded. */
+  lagged(nowMs: number, lateMs: number): boolean {
+    if (!this.#lag.add(nowMs, lateMs) || this.#member.demoted === true) return false;
+    return this.#update({ ...this.#member, demoted: true });
+  }
+
+  change(changes: OwnChanges): boolean {
+    return this.#update({ ...this.#member, ...changes });
+  }
+
+  recovered(nowMs: number): boolean {
+    if (this.#member.demoted !== true || !this.#lag.hasRecovered(nowMs)) return false;
+    const { demoted, ...healthy } = this.#member;
+    return this.#update(healthy);
+  }
+
+  /** Refutes a record that reports this node as suspect, dead or gone by raising the incarnation. */
+  refuted({ incarnation, state }: Member): boolean {
+    if (incarnation < this.#member.incarnation) return false;
+    if (incarnation === this.#member.incarnation && state === "alive") return false;
+    return this.#update({ ...this.#member, incarnation });
+  }
+
+  get isLeaving(): boolean {
+    return this.#member.state !== "alive";
+  }
+
+  /** Announces a shutdown with a return within `returnMs`. Nodes that do not support `away` treat this as dead. */
+  leave({ returnMs, retired }: { readonly returnMs: number; readonly retired?: Retirement }): void {
+    if (retired !== undefined) this.#member = retiredRecord(this.#member, retired);
+    else this.#update({ ...this.#member, state: "dead", away: { returnMs } });
+  }
+
+  /** Does nothing once the node is leaving. */
+  #update(member: Member): boolean {
+    if (this.isLeaving) return false;
+    this.#member = { ...member, incarnation: member.incarnation + 1 };
+    return true;
+  }
+}

@@ -1,0 +1,132 @@
+/**
+ * Straggler mitigation, for spans that would be late although no node has failed:
+ *
+ * - A span in a very long queue moves to another node (queue-balancer.ts).
+ * - A span queued on a busy node moves to an idle holder.
+ * - Near the end of a job, a large queued span is split, so that several nodes scan its children.
+ * - A slow scan is duplicated on another node (slow-spans.ts).
+ */
+
+import type { NodeId } from "../../../base/ids.js";
+import { isDivisible } from "../../../job/tree.js";
+import type { Attempt } from "../fetching/attempt.js";
+import type { VertexFetch } from "../fetching/vertex-fetch.js";
+import type { ReductionState } from "../reduction-state.js";
+import { queuedBytesOf } from "../root-progress.js";
+import { QueueBalancer, type Waiting } from "./queue-balancer.js";
+import { SlowSpans } from "./slow-spans.js";
+import { medianOf } from "./slowness.js";
+import { IdleThreads } from "./takeover-candidates.js";
+
+/**
+ * A span is one of the last if fewer than this many spans of its size are queued per thread. A lower value leaves
+ * threads idle at the end of a job, and a higher one splits spans needlessly.
+ */
+const LAST_SPANS = 1.5;
+
+export interface LateSpanActions {
+  /** Requests a span from a second node. With `isMove`, the node that starts first keeps it. */
+  ask(fetch: VertexFetch, node: NodeId, isMove: boolean): void;
+  /** Moves a queued span to another node. */
+  move(fetch: VertexFetch, from: Attempt, to: NodeId): void;
+  /** Computes a queued span from its children. */
+  split(fetch: VertexFetch): void;
+}
+
+export class LateSpans {
+  readonly #state: ReductionState;
+  readonly #actions: LateSpanActions;
+  readonly #slow: SlowSpans;
+  readonly #balancer: QueueBalancer;
+  /** Queued bytes and threads on other nodes, computed at most once per round. */
+  #elsewhere: { readonly bytes: number; readonly threads: number } | undefined;
+
+  constructor(state: ReductionState, actions: LateSpanActions) {
+    this.#state = state;
+    this.#actions = actions;
+    this.#slow = new SlowSpans(state, (fetch, node) => actions.ask(fetch, node, false));
+    this.#balancer = new QueueBalancer(state, (fetch, from, to) => actions.move(fetch, from, to));
+  }
+
+  advance(): void {
+    const groups: (readonly VertexFetch[])[] = [];
+    for (const { state, children } of this.#state.tasks.values()) if (state === "gathering") groups.push(children);
+    // In a job with a single span, the root is that span.
+    for (const { root } of this.#state.jobs.values()) if (root?.isSpan === true) groups.push([root]);
+    const fetches: VertexFetch[] = [];
+    for (const group of groups) for (const fetch of group) if (!fetch.isDone) fetches.push(fetch);
+    if (fetches.length === 0) return;
+    let known: IdleThreads | undefined;
+    const idle = (): IdleThreads => {
+      known ??= new IdleThreads(this.#state, fetches);
+      return known;
+    };
+    for (const fetch of fetches) this.#slow.recordRate(fetch);
+    for (const group of groups) this.#slow.duplicateSlow(group, idle);
+    this.#elsewhere = undefined;
+    const waiting = this.#balancer.balance(this.#waiting(fetches));
+    if (waiting.length > 0) this.#moveToIdle(waiting, idle());
+  }
+
+  #waiting(fetches: readonly VertexFetch[]): readonly Waiting[] {
+    const waiting: Waiting[] = [];
+    for (const fetch of fetches) {
+      const attempt = fetch.isSpan ? fetch.waiting(this.#state) : undefined;
+      if (attempt !== undefined) waiting.push({ fetch, attempt });
+    }
+    return waiting;
+  }
+
+  /** Starts with the most recently requested spans, which their nodes would scan last. */
+  #moveToIdle(waiting: readonly Waiting[], idle: IdleThreads): void {
+    for (const { fetch, attempt } of [...waiting].reverse()) {
+      if (this.#shouldSplit(fetch)) {
+        this.#actions.split(fetch);
+        continue;
+      }
+      if (!idle.isAny) continue;
+      const node = idle.nodeFor(fetch, (id) => this.#isSooner(fetch, attempt, id));
+      if (node === undefined) continue;
+      idle.take(node);
+      this.#actions.ask(fetch, node, true);
+    }
+  }
+
+  /** Tests whether an idle but possibly slow node would finish before the busy one. */
+  #isSooner({ work, bytes }: VertexFetch, { node }: Attempt, idle: NodeId): boolean {
+    const { rates, loads, nowMs } = this.#state;
+    const rate = rates.at(work, idle);
+    const queue = loads.queueOf(node, nowMs);
+    return rate === undefined || queue === undefined || bytes * queue.rate < rate * (queue.bytes + bytes);
+  }
+
+  /** Tests whether a span takes long enough to leave other threads idle. */
+  #shouldSplit(fetch: VertexFetch): boolean {
+    const { rates, view, options } = this.#state;
+    const { context, vertex, bytes, isSplit } = fetch;
+    if (isSplit || this.#waitingPerThread() > LAST_SPANS * bytes) return false;
+    const rate = medianOf(rates.of(fetch.work));
+    if (rate === 0 || bytes <= rate * options.protocol.openSpanMs) return false;
+    return isDivisible(context.shape, vertex) && fetch.candidates(view).length > 1;
+  }
+
+  /** Returns the average queued bytes per thread, over the nodes with recent reports. */
+  #waitingPerThread(): number {
+    const { tasks, options } = this.#state;
+    this.#elsewhere ??= this.#findElsewhere();
+    const { bytes, threads } = this.#elsewhere;
+    return (bytes + queuedBytesOf(tasks)) / (threads + options.scanSlots);
+  }
+
+  #findElsewhere(): { readonly bytes: number; readonly threads: number } {
+    const { loads, view, nowMs } = this.#state;
+    let [bytes, threads] = [0, 0];
+    for (const member of view.members) {
+      const waiting = member.id === view.self ? undefined : loads.waitingAt(member.id, nowMs);
+      if (waiting === undefined) continue;
+      bytes += waiting;
+      threads += member.threads;
+    }
+    return { bytes, threads };
+  }
+}

@@ -1,0 +1,117 @@
+/**
+ * Speculative execution. A slow scan is duplicated on another node in these cases:
+ *
+ * - It runs below half the rate of its siblings, and little work is duplicated so far ({@link EXTRA_SHARE}).
+ * - It runs below a quarter of the rate of healthy nodes. Little is wasted then, so no limit applies, and a third node
+ *   is tried if the second is just as slow.
+ * - No other rates are known, and the scan takes very long.
+ *
+ * A scan that has just started or is nearly done is left alone, so a healthy job scans everything once.
+ */
+
+import type { NodeId } from "../../../base/ids.js";
+import type { Attempt, SpanMeasurement } from "../fetching/attempt.js";
+import type { VertexFetch } from "../fetching/vertex-fetch.js";
+import type { ReductionState } from "../reduction-state.js";
+import { isSlow, isVerySlow } from "./slowness.js";
+import { type IdleThreads, takeoverCandidates } from "./takeover-candidates.js";
+
+/** Fraction of a vertex's bytes that may be scanned twice. One duplicate span is always allowed. */
+const EXTRA_SHARE = 0.1;
+
+/** With this many other rates known, measurements override a node's own report that it is degraded. */
+const CONCLUSIVE_OTHERS = 3;
+
+export class SlowSpans {
+  readonly #state: ReductionState;
+  readonly #ask: (fetch: VertexFetch, node: NodeId) => void;
+
+  constructor(state: ReductionState, ask: (fetch: VertexFetch, node: NodeId) => void) {
+    this.#state = state;
+    this.#ask = ask;
+  }
+
+  /** Records the rate of a running scan. */
+  recordRate(fetch: VertexFetch): void {
+    const { rates, protocol } = this.#state;
+    const measure = fetch.measure(protocol.paceMs);
+    if (measure !== undefined) rates.record(fetch.work, measure.node, measure.rate);
+  }
+
+  /** Duplicates the slow scans among `siblings`, preferably on `idle` threads. */
+  duplicateSlow(siblings: readonly VertexFetch[], idle: () => IdleThreads): void {
+    const { protocol } = this.#state;
+    let known: readonly number[] | undefined;
+    const rates = (): readonly number[] => {
+      known ??= siblings.flatMap((sibling) => sibling.measure(protocol.paceMs)?.rate ?? []);
+      return known;
+    };
+    for (const fetch of siblings) {
+      if (fetch.isDone) continue;
+      for (const attempt of fetch.attempts) attempt.isVerySlow = this.#isVerySlow(fetch, attempt);
+      if (!this.#isAnotherNeeded(fetch, siblings, rates)) continue;
+      const other = idle().nodeFor(fetch) ?? firstOf(takeoverCandidates(fetch, this.#state));
+      if (other === undefined) continue;
+      idle().take(other);
+      this.#ask(fetch, other);
+    }
+  }
+
+  /** Tests whether all nodes working on the vertex are slow. */
+  #isAnotherNeeded(fetch: VertexFetch, siblings: readonly VertexFetch[], rates: () => readonly number[]): boolean {
+    let live = 0;
+    let healthy: Attempt | undefined;
+    for (const attempt of fetch.attempts) {
+      if (!fetch.isLive(attempt, this.#state)) continue;
+      live += 1;
+      if (attempt.isVerySlow) continue;
+      if (healthy !== undefined) return false;
+      healthy = attempt;
+    }
+    if (healthy === undefined) return live > 0;
+    return live === 1 && this.#isSlow(fetch, healthy, siblings, rates);
+  }
+
+  #isSlow(
+    fetch: VertexFetch,
+    attempt: Attempt,
+    siblings: readonly VertexFetch[],
+    rates: () => readonly number[],
+  ): boolean {
+    const measure = fetch.measureOf(attempt, this.#state.protocol.paceMs);
+    if (measure === undefined || !isSlow(measure, fetch.bytes, rates())) return false;
+    const allBytes = siblings.reduce((sum, { bytes }) => sum + bytes, 0);
+    const duplicatedBytes = siblings.reduce((sum, sibling) => sum + sibling.extraBytes(this.#state), 0);
+    return duplicatedBytes === 0 || duplicatedBytes + fetch.bytes <= EXTRA_SHARE * allBytes;
+  }
+
+  /**
+   * Tests whether the scan is far slower than healthy nodes. If few rates are known, a degraded node also qualifies.
+   */
+  #isVerySlow(fetch: VertexFetch, attempt: Attempt): boolean {
+    const { rates, healthy: prompt, protocol } = this.#state;
+    const measure = fetch.measureOf(attempt, protocol.paceMs);
+    if (measure === undefined) return false;
+    const others = rates.matching(fetch.work, (id) => id !== attempt.node && prompt.has(id));
+    if (isVerySlow(measure, fetch.bytes, others)) return true;
+    if (others.length === 0 && this.#isLong(attempt, fetch, measure)) return true;
+    return others.length < CONCLUSIVE_OTHERS && !prompt.has(attempt.node) && this.#takesLong(fetch, measure);
+  }
+
+  /** Tests whether the scan has run long and still has long to go. */
+  #isLong({ startedAtMs }: Attempt, { bytes }: VertexFetch, { doneBytes, rate }: SpanMeasurement): boolean {
+    const { nowMs, protocol } = this.#state;
+    const longMs = protocol.pullStallMs;
+    return nowMs - startedAtMs >= longMs && bytes - doneBytes > rate * longMs;
+  }
+
+  #takesLong({ bytes }: VertexFetch, { doneBytes, rate }: SpanMeasurement): boolean {
+    const leftBytes = bytes - doneBytes;
+    return leftBytes > bytes / 2 || leftBytes > rate * this.#state.protocol.pullStallMs;
+  }
+}
+
+function firstOf<Item>(items: Iterable<Item>): Item | undefined {
+  for (const item of items) return item;
+  return undefined;
+}

@@ -1,0 +1,138 @@
+/**
+ * Zone maps: the time range and counters of scanned ranges, stored under plan-independent keys. A later scan skips the
+ * zones outside its time limits and adds their stored counters.
+ *
+ * Zone maps are as trustworthy as cached vertices: they are keyed by content digest, and a range that can still grow
+ * has none.
+ */
+
+import type { VertexKey } from "../../base/ids.js";
+import type { MapPlan } from "../../engine/plan.js";
+import { fieldsReadBy, isOutside, timeLimitsOf } from "../../engine/plan-time.js";
+import { type Manifest, treeShapeOf } from "../../job/manifest.js";
+import { addCounters, NO_COUNTERS } from "../../job/result.js";
+import { type RangeVertex, scanRangesOf, topLevelOf, type Vertex } from "../../job/tree.js";
+import { VertexKeys } from "../../job/vertex-key.js";
+import type { PassedOver, ScanRange, SeenPiece } from "../../ports/executor.js";
+import type { Store } from "../../ports/store.js";
+import { decodeZoneMap, encodeZoneMap, type ZoneMap } from "./zone-map-codec.js";
+
+/** The ranges that must still be read, and the counters of those that were skipped. */
+export interface Remaining {
+  readonly ranges: readonly ScanRange[];
+  readonly passedOver: PassedOver | undefined;
+}
+
+export class ZoneMaps {
+  readonly #store: Pick<Store, "getVertex" | "putVertex">;
+  readonly #keys = new WeakMap<Manifest, VertexKeys>();
+
+  constructor(store: Pick<Store, "getVertex" | "putVertex">) {
+    this.#store = store;
+  }
+
+  /** Removes the zones that cannot match from the ranges of a span. `ranges` must be in file order. */
+  prune(manifest: Manifest, map: MapPlan, span: Vertex, ranges: readonly ScanRange[]): Remaining {
+    const limits = timeLimitsOf(map);
+    if (limits === undefined) return { ranges, passedOver: undefined };
+    const fields = fieldsReadBy(map);
+    let passedOver: PassedOver | undefined;
+    const contents = this.#contentsOf(manifest, span);
+    const left = ranges.flatMap((range, index) => {
+      const known = this.#zoneMapOf(contents[index]);
+      if (known === undefined || !coversFields(known, fields)) return [range];
+      const rest: ScanRange[] = [];
+      for (const zone of known.pieces) {
+        if (isOutside(zone.times, limits)) passedOver = withZone(passedOver, zone);
+        else addZone(rest, range, zone);
+      }
+      return rest;
+    });
+    return { ranges: left, passedOver };
+  }
+
+  /** Stores a zone map for each range that a scan read completely. */
+  record(manifest: Manifest, map: MapPlan, span: Vertex, seen: readonly SeenPiece[]): void {
+    const byFile = new Map<number, SeenPiece[]>();
+    for (const zone of seen) byFile.set(zone.fileIndex, [...(byFile.get(zone.fileIndex) ?? []), zone]);
+    const fields = fieldsReadBy(map);
+    for (const { key, fileIndex, start, end } of this.#contentsOf(manifest, span)) {
+      const pieces = (byFile.get(fileIndex) ?? []).sort((left, right) => left.start - right.start);
+      if (key === undefined || !isTiledBy(start, end, pieces)) continue;
+      const known = this.#read(key);
+      if (known !== undefined && coversFields(known, fields)) continue;
+      this.#store.putVertex(key, encodeZoneMap(mergeZoneMaps(known, { fields, pieces })));
+    }
+  }
+
+  #zoneMapOf(content: Content | undefined): ZoneMap | undefined {
+    if (content?.key === undefined) return undefined;
+    const known = this.#read(content.key);
+    return known !== undefined && isTiledBy(content.start, content.end, known.pieces) ? known : undefined;
+  }
+
+  #read(key: VertexKey): ZoneMap | undefined {
+    const bytes = this.#store.getVertex(key);
+    return bytes && decodeZoneMap(bytes);
+  }
+
+  /** Returns the ranges of a span with their content keys. A range without a key has no zone map. */
+  #contentsOf(manifest: Manifest, span: Vertex): readonly Content[] {
+    const keys = this.#keys.get(manifest) ?? new VertexKeys(manifest);
+    this.#keys.set(manifest, keys);
+    const shape = treeShapeOf(manifest);
+    return scanRangesOf(shape, span).map(({ file, start, end }) => {
+      const top: RangeVertex = { kind: "range", file, level: topLevelOf(shape.files[file]?.bytes ?? 0), index: 0 };
+      return { key: keys.contentKeyOf(span.kind === "range" ? span : top), fileIndex: file, start, end };
+    });
+  }
+}
+
+interface Content {
+  readonly key: VertexKey | undefined;
+  readonly fileIndex: number;
+  readonly start: number;
+  readonly end: number;
+}
+
+/**
+ * Tests whether the zone map gives the malformed-field count for these fields. It does if it covers exactly these
+ * fields, or a superset without malformed values.
+ */
+function coversFields(known: ZoneMap, fields: readonly string[]): boolean {
+  if (known.fields.length === fields.length && known.fields.every((name, at) => name === fields[at])) return true;
+  return hasNoMalformed(known) && fields.every((name) => known.fields.includes(name));
+}
+
+const hasNoMalformed = ({ pieces }: ZoneMap): boolean => pieces.every(({ malformedFields }) => malformedFields === 0);
+
+/** Merges two zone maps. If neither has malformed values, the result covers the fields of both. */
+function mergeZoneMaps(known: ZoneMap | undefined, seen: ZoneMap): ZoneMap {
+  if (known === undefined || !hasNoMalformed(known) || !hasNoMalformed(seen)) return seen;
+  return { ...seen, fields: [...new Set([...known.fields, ...seen.fields])].sort() };
+}
+
+/** Tests whether the zones cover the range in order and without gaps. */
+function isTiledBy(start: number, end: number, pieces: ZoneMap["pieces"]): boolean {
+  let at = start;
+  for (const zone of pieces) {
+    if (zone.start !== at) return false;
+    at = zone.end;
+  }
+  return at === end && pieces.length > 0;
+}
+
+function withZone(before: PassedOver | undefined, zone: ZoneMap["pieces"][number]): PassedOver {
+  const { lines, bytes, unparsed, malformedFields, coverageBytes } = zone;
+  return {
+    counters: addCounters(before?.counters ?? NO_COUNTERS, { lines, bytes, unparsed, malformedFields }),
+    coverageBytes: (before?.coverageBytes ?? 0) + coverageBytes,
+  };
+}
+
+/** Appends a zone to the ranges to read, coalescing it with an adjacent one. */
+function addZone(rest: ScanRange[], range: ScanRange, { start, end }: ZoneMap["pieces"][number]): void {
+  const last = rest.at(-1);
+  if (last?.end === start) rest[rest.length - 1] = { ...last, end };
+  else rest.push({ ...range, start, end });
+}
