@@ -1,4 +1,3 @@
-
 import { offsetsOf, timeZoneNamed } from "../engine/functions/scalar/time-zone.js";
 
 /** Converts Unix microseconds to wall-clock microseconds in a time zone, which defaults to UTC. */

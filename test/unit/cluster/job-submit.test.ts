@@ -180,7 +180,7 @@ describe("A submit", () => {
 
   it("is refused when another node has taken another request under its key, whose manifest stays", () => {
     const node = submitted();
-    const others = Array.from({ length: 8 }, (_, query) => {
+    const others = Array.from({ length: 256 }, (_, query) => {
       return runningRecord({ ...manifestOf([2]), request: requestOf({ sql: `SELECT ${2 + query}` }) });
     });
     const staying = others.find(({ manifestDigest }) => manifestDigest < node.record().manifestDigest);
