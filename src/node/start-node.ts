@@ -308,7 +308,7 @@ const protocolOf = ({ goneAfterMs, partBytes, maxResultBytes, maxJobs, memoryByt
     ...partLimits(partBytes),
     ...resultLimit(maxResultBytes),
     ...retentionLimits(memoryBytes),
-    ...(maxJobs === undefined ? {} : { personJobs: maxJobs }),
+    ...(maxJobs === undefined ? {} : { jobsPerUser: maxJobs }),
   });
 
 const offersOf = (sources: NodeConfig["sources"]): readonly SourceOffer[] =>

@@ -47,7 +47,7 @@ export const ENGINE_MUTATIONS: { readonly [name: string]: NamedMutation } = {
     withinSeeds: 200,
   },
   "a slow node that nobody stands in for": {
-    protocol: { paceMs: NEVER_MS },
+    protocol: { rateWindowMs: NEVER_MS },
     options: { ...CALM, nodes: 3, files: 2, maxFileLeaves: 40, jobs: 3, slowNodes: 2, calmMs: 100 },
     found: /has no answer/,
     withinSeeds: 400,

@@ -17,7 +17,7 @@ const requestOf = (name: string | undefined): JobRequest => ({
 
 /** Three nodes that take three jobs of a person, and whose work takes long. */
 function threeNodes() {
-  const cluster = new PeacefulCluster(FILES, 4000, { personJobs: 3 });
+  const cluster = new PeacefulCluster(FILES, 4000, { jobsPerUser: 3 });
   const first = cluster.start("a");
   const nodes = [first, cluster.start("b", "a"), cluster.start("c", "a")] as const;
   cluster.time.runUntil(8000);
@@ -33,7 +33,7 @@ function threeNodes() {
 
 test("A person who asks all nodes at the same moment gets hardly more jobs than she may", () => {
   const files = [{ source: "web", path: "f0", node: null, sizeBytes: 1000 * LEAF_BYTES }];
-  const cluster = new PeacefulCluster(files, 5, { personJobs: 8 });
+  const cluster = new PeacefulCluster(files, 5, { jobsPerUser: 8 });
   const nodes = ["a", "b", "c", "d", "e", "f"].map((name) => cluster.start(name, name === "a" ? undefined : "a"));
   cluster.time.runUntil(8000);
   const answers: (Submitted | SubmitRefusal)[] = [];

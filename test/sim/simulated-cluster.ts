@@ -130,7 +130,7 @@ export class SimulatedCluster {
     const { inlineBytes, maxFileLeaves } = this.options;
     // A root of some four parts: slices are counted in vertices times parts.
     const partBytes = 50 + 60 * maxFileLeaves;
-    const small = inlineBytes === 0 ? {} : { inlineBytes, partBytes, lentBytes: 2000 };
+    const small = inlineBytes === 0 ? {} : { inlineBytes, partBytes, pinnedBytes: 2000 };
     return protocolWith({ retentionMs, ...small, ...this.mutation.protocol });
   }
 

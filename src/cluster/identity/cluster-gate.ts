@@ -248,7 +248,7 @@ export class ClusterGate {
 
   #noteRejected(nowMs: number, { address, hello }: Peer): void {
     if (address === undefined) return;
-    this.#foreignAddresses.set(address, nowMs + this.#protocol.partedMs);
+    this.#foreignAddresses.set(address, nowMs + this.#protocol.foreignRedialMs);
     if (!this.#seeds.includes(address)) return;
     const clusters = { theirs: hello?.cluster ?? "(a released version)", ours: this.cluster };
     this.#effects.push({ kind: "parted", address, clusters });

@@ -51,7 +51,7 @@ export class AbsentHolders {
     const groups = this.#groups;
     if (groups === undefined) return false;
     if (this.#isWorthWaiting(nowMs, groups, view)) {
-      if (nowMs - this.#triedAtMs < this.#protocol.planAgainMs) return false;
+      if (nowMs - this.#triedAtMs < this.#protocol.replanMs) return false;
       const isLive = (id: NodeId): boolean => view.members.some((member) => member.id === id && isPlaced(member));
       if (!groups.every((group) => group.length === 0 || group.some(isLive))) return false;
     }

@@ -142,7 +142,7 @@ export class EndedJobs {
   /** Returns the state to persist, if a write is due. `isLast` is true during shutdown. */
   stateToPersist(nowMs: number, isLast: boolean): RetentionState | undefined {
     this.#persistedAtMs ??= nowMs;
-    const isDue = nowMs - this.#persistedAtMs >= this.#protocol.rememberAgesMs;
+    const isDue = nowMs - this.#persistedAtMs >= this.#protocol.persistAgesMs;
     if (!(isDue || isLast || this.#isDirty)) return undefined;
     const ended = this.#retained.filter(({ entry }) => entry.kept);
     if (!this.#isDirty && ended.length === 0) return undefined;

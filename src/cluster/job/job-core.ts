@@ -188,7 +188,7 @@ export class JobCore {
         for (const { id, record } of this.#table.all()) {
           this.#table.onRetired(nowMs, { kind: "retired", jobId: id, manifestDigest: record.manifestDigest });
         }
-        this.#table.remember(nowMs);
+        this.#table.persist(nowMs);
         break;
       case "leave":
         this.#onLeave(nowMs);

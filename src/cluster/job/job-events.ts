@@ -25,7 +25,7 @@ export type JobInput =
       readonly clientKey: string;
       readonly request: JobRequest;
       readonly patience?: Patience;
-      /** The submitter's limit on unfinished jobs. Defaults to the protocol's `personJobs`. */
+      /** The submitter's limit on unfinished jobs. Defaults to the protocol's `jobsPerUser`. */
       readonly maxJobs?: number;
     }
   /** This node is about to stop. Submissions that are waiting for a member must move to another node. */

@@ -364,7 +364,7 @@ export class JobTable {
   }
 
   /** Checks the next batch of records that may be under-replicated. */
-  checkReplicas(nowMs: number, limit = this.#protocol.recordsCheckedAtOnce): void {
+  checkReplicas(nowMs: number, limit = this.#protocol.recordsCheckedPerTick): void {
     for (const entry of this.#index.underReplicated(limit)) this.#settle(nowMs, entry);
   }
 

@@ -63,7 +63,7 @@ export class ReplicaFlowControl {
     this.#forgetLost(lane, nowMs);
     remove(lane, id);
     const bytes = resultBytes + RECORD_BYTES;
-    const isOneTooMany = !isUrgent && lane.sent.size >= this.#protocol.resendsAtOnce;
+    const isOneTooMany = !isUrgent && lane.sent.size >= this.#protocol.concurrentResends;
     // Ignore the new record's own size. Otherwise a stream of small records could starve a large one.
     if (isOneTooMany || lane.bytes >= this.#protocol.copiesBytes) {
       lane.hasBacklog = true;

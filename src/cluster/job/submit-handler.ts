@@ -136,7 +136,7 @@ export class SubmitHandler {
 
   /** Starts queued plans. Limiting concurrency lets the first submissions of a burst finish on time. */
   #beginNext(nowMs: number): void {
-    while (this.#inProgress.size < this.#protocol.plansAtOnce) {
+    while (this.#inProgress.size < this.#protocol.concurrentPlans) {
       const at = this.#queue.findIndex((id) => !this.#isUserBusy(id));
       const [id] = at < 0 ? [] : this.#queue.splice(at, 1);
       if (id === undefined) return;
@@ -181,7 +181,7 @@ export class SubmitHandler {
     const planned = [...this.#planning].flatMap(([id, { submits }]) =>
       submits.slice(0, 1).map(({ request }) => ({ id, request })),
     );
-    return tooManyJobs(submit, planned, this.#protocol.personJobs);
+    return tooManyJobs(submit, planned, this.#protocol.jobsPerUser);
   }
 
   /**
@@ -191,7 +191,7 @@ export class SubmitHandler {
   #lateRefusal(submit: Submit): SubmitOutcome | undefined {
     const running = this.#table.active().filter((entry) => isRunning(entry) && entry.id !== submit.jobId);
     const known = running.map(({ id, record }) => ({ id, request: record.manifest.request }));
-    return tooManyJobs(submit, known, this.#protocol.personJobs);
+    return tooManyJobs(submit, known, this.#protocol.jobsPerUser);
   }
 
   #conclude(nowMs: number, jobId: JobId, { isUnknown, outcome }: Planning): void {

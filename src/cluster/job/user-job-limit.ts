@@ -13,7 +13,7 @@ interface KnownJob {
 }
 
 /**
- * Returns a refusal if the submitter has reached the limit. `personJobs` applies if the certificate sets no limit. The
+ * Returns a refusal if the submitter has reached the limit. `jobsPerUser` applies if the certificate sets no limit. The
  * node's own user is exempt.
  */
 export function tooManyJobs(

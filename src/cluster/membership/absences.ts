@@ -89,7 +89,7 @@ export class Absences {
       if (isPlaced(member)) this.#absentMs.delete(member.id);
       else this.#absentMs.set(member.id, this.absentMs(member.id) + elapsedMs);
     }
-    const isDue = this.#absentMs.size > 0 && this.#uptimeMs - this.#writtenAtMs >= this.#protocol.rememberAgesMs;
+    const isDue = this.#absentMs.size > 0 && this.#uptimeMs - this.#writtenAtMs >= this.#protocol.persistAgesMs;
     if (isDue) this.#writtenAtMs = this.#uptimeMs;
     return isDue;
   }

@@ -13,7 +13,7 @@ const SYNC_PEERS = 3;
 
 export class CatchUp {
   readonly #lists: ListExchange;
-  readonly #protocol: Pick<Protocol, "behindAfterMs" | "catchUpMs">;
+  readonly #protocol: Pick<Protocol, "staleAfterMs" | "catchUpMs">;
   #steppedAtMs: number | undefined;
   #aloneSinceMs: number | undefined;
   /** Deadline for waiting queries. Undefined while this node is up to date. */
@@ -23,7 +23,7 @@ export class CatchUp {
   /** IDs of the waiting requests. */
   #waiting: number[] = [];
 
-  constructor(lists: ListExchange, protocol: Pick<Protocol, "behindAfterMs" | "catchUpMs">) {
+  constructor(lists: ListExchange, protocol: Pick<Protocol, "staleAfterMs" | "catchUpMs">) {
     this.#lists = lists;
     this.#protocol = protocol;
   }
@@ -38,7 +38,7 @@ export class CatchUp {
   wake(nowMs: number, connected: ReadonlySet<NodeId>): readonly Outgoing[] {
     const elapsedMs = nowMs - (this.#steppedAtMs ?? nowMs);
     this.#steppedAtMs = nowMs;
-    if (elapsedMs < this.#protocol.behindAfterMs) return [];
+    if (elapsedMs < this.#protocol.staleAfterMs) return [];
     this.begin(nowMs);
     return [...connected].slice(0, SYNC_PEERS).flatMap((peer) => this.onConnected(nowMs, peer, true));
   }
@@ -50,7 +50,7 @@ export class CatchUp {
 
   /** Returns the messages to send to a newly connected peer. */
   onConnected(nowMs: number, peer: NodeId, isJoined: boolean): readonly Outgoing[] {
-    if (nowMs - (this.#aloneSinceMs ?? nowMs) >= this.#protocol.behindAfterMs) this.begin(nowMs);
+    if (nowMs - (this.#aloneSinceMs ?? nowMs) >= this.#protocol.staleAfterMs) this.begin(nowMs);
     this.#aloneSinceMs = undefined;
     const isStale = this.#untilMs !== undefined;
     if (isStale) this.#contacted.add(peer);

@@ -23,10 +23,10 @@ export class EventLoopLag {
 
   /** Adds lag, and returns true if the node is now degraded. */
   add(nowMs: number, lateMs: number): boolean {
-    const countedMs = Math.min(lateMs, MAX_PAUSE_FRACTION * this.#protocol.illMs);
+    const countedMs = Math.min(lateMs, MAX_PAUSE_FRACTION * this.#protocol.degradedLagMs);
     this.#lateMs = Math.max(0, this.#lateMs - LEAK_RATE * (nowMs - this.#atMs)) + countedMs;
     this.#atMs = nowMs;
-    return this.#lateMs >= this.#protocol.illMs;
+    return this.#lateMs >= this.#protocol.degradedLagMs;
   }
 
   /** Tests whether enough time has passed without lag for the node to recover. */

@@ -59,7 +59,7 @@ export class Membership {
     this.#detector = new FailureDetector(this.#table, this.#census, protocol);
     this.#absences = new Absences(protocol);
     this.#retirements = new Retirements(self.id, this.#table, protocol);
-    this.#persistThrottle = new PersistThrottle(protocol.rememberMs);
+    this.#persistThrottle = new PersistThrottle(protocol.persistMembersMs);
     this.#announcements = new Announcements(protocol);
     this.#dialer = new Dialer(self.id, others, protocol);
     this.#prober = new Prober(self.id, protocol, this.#awareness);

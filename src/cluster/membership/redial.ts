@@ -68,12 +68,12 @@ export class Redial {
 
   /** Tests whether another dial may start. A dial without an outcome counts until `dialTimeoutMs`. */
   #hasCapacity(nowMs: number): boolean {
-    const { dialsAtOnce, dialTimeoutMs } = this.#protocol;
+    const { concurrentDials, dialTimeoutMs } = this.#protocol;
     for (const [address, sinceMs] of this.#inProgress) {
-      if (this.#inProgress.size < dialsAtOnce || nowMs - sinceMs < dialTimeoutMs) break;
+      if (this.#inProgress.size < concurrentDials || nowMs - sinceMs < dialTimeoutMs) break;
       this.#inProgress.delete(address);
     }
-    return this.#inProgress.size < dialsAtOnce;
+    return this.#inProgress.size < concurrentDials;
   }
 
   failed(address: string, nowMs: number, random: number): void {

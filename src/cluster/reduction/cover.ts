@@ -79,7 +79,7 @@ export class Cover {
     if (fetch.isSpan) return attempts.length === 0 && fetch.candidates(view).every((node) => fetch.isRefusedBy(node));
     // A node that has all the children is merging, and reports no progress meanwhile.
     const isStalled = ({ advancedAtMs, progress }: Attempt): boolean =>
-      nowMs - advancedAtMs >= options.protocol.coverStillMs && (progress?.doneBytes ?? 0) < bytes;
+      nowMs - advancedAtMs >= options.protocol.coverStallMs && (progress?.doneBytes ?? 0) < bytes;
     return attempts.length > 0 && attempts.every(isStalled);
   }
 

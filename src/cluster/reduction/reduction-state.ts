@@ -108,7 +108,7 @@ export class ReductionState implements AttemptContext {
   pin(jobId: JobId, key: VertexKey, bytes: number): void {
     const job = this.jobs.get(jobId);
     if (job === undefined || job.pinned.has(key)) return;
-    if (job.pinnedBytes + bytes > this.options.protocol.lentBytes) return;
+    if (job.pinnedBytes + bytes > this.options.protocol.pinnedBytes) return;
     job.pinned.add(key);
     job.pinnedBytes += bytes;
     this.held.hold(key);

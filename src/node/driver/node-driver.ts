@@ -170,7 +170,7 @@ export class NodeDriver implements NodeService {
 
   #drain(deadlineMs: number, announcedAtMs: number | undefined, end: () => void): void {
     const { clock } = this.#ports;
-    const { tickMs, farewellMs, returnMs } = this.#config.protocol;
+    const { tickMs, leaveNoticeMs, returnMs } = this.#config.protocol;
     const retired = this.#retirement === undefined ? {} : { retired: this.#retirement };
     const nowMs = clock.nowMs();
     const isOver = nowMs >= deadlineMs;
@@ -180,7 +180,7 @@ export class NodeDriver implements NodeService {
       this.#inbox.membership({ kind: "leave", returnMs: this.#config.backWithinMs ?? returnMs, ...retired });
       this.#inbox.job({ kind: "leave" });
     }
-    const hasPropagated = leftAtMs !== undefined && nowMs - leftAtMs >= farewellMs;
+    const hasPropagated = leftAtMs !== undefined && nowMs - leftAtMs >= leaveNoticeMs;
     const isIdle = this.#jobs.isHandedOver && this.#reductionEffects.responders.size === 0;
     if (hasPropagated && (isOver || isIdle)) end();
     else clock.setTimer(tickMs, () => this.#drain(deadlineMs, leftAtMs, end));
@@ -380,10 +380,10 @@ export class NodeDriver implements NodeService {
   #tick(dueMs: number): void {
     this.#timer = undefined;
     const lateMs = this.#ports.clock.nowMs() - dueMs;
-    const { lagMs, illMs } = this.#config.protocol;
+    const { lagMs, degradedLagMs } = this.#config.protocol;
     const isLate = lateMs >= lagMs;
     if (isLate && this.#ports.peerNetwork !== null) this.#inbox.membership({ kind: "lagged", lateMs });
-    if (this.#reduction.isSlow(dueMs)) this.#inbox.membership({ kind: "lagged", lateMs: illMs });
+    if (this.#reduction.isSlow(dueMs)) this.#inbox.membership({ kind: "lagged", lateMs: degradedLagMs });
     this.#tickMembership();
     this.#inbox.job({ kind: "tick" });
     if (this.#reduction.isBusy) this.#inbox.reduction({ kind: "tick" });

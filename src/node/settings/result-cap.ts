@@ -24,7 +24,7 @@ export const resultLimit = (maxResultBytes: number | undefined): Partial<Protoco
 
 /** Lowers the limits on results and partials that a node retains in memory to what `--memory` allows. */
 export function retentionLimits(memoryBytes: number = defaultMemoryBytes()): Partial<Protocol> {
-  const { endedResultBytes, lentBytes } = protocolWith({});
+  const { endedResultBytes, pinnedBytes } = protocolWith({});
   const maxBytes = resultMemoryBytes(outputMemoryBytes(memoryBytes));
-  return { endedResultBytes: Math.min(endedResultBytes, maxBytes), lentBytes: Math.min(lentBytes, maxBytes) };
+  return { endedResultBytes: Math.min(endedResultBytes, maxBytes), pinnedBytes: Math.min(pinnedBytes, maxBytes) };
 }

@@ -22,7 +22,7 @@ describe("A query is planned", () => {
 
   it("by one that was frozen when it has a peer's list, not by what was sent before", () => {
     const a = memberOfTwo();
-    expect(comparisons(a.tickAfter(PROTOCOL.behindAfterMs))).toEqual(["b"]);
+    expect(comparisons(a.tickAfter(PROTOCOL.staleAfterMs))).toEqual(["b"]);
     expect(begun(a.step({ kind: "catch-up", number: 1 }))).toEqual([]);
     expect(begun(a.hear("b", { kind: "news", members: [member("b")] }))).toEqual([]);
     expect(begun(a.hear("c", sync(member("b"))))).toEqual([]);
@@ -36,7 +36,7 @@ describe("A query is planned", () => {
   it("by one that was alone, or restarts, when it has met a peer", () => {
     const alone = memberOfTwo();
     alone.step({ kind: "disconnected", peer: member("b").id });
-    for (let passedMs = 0; passedMs < PROTOCOL.behindAfterMs; passedMs += 1000) alone.tickAfter(1000);
+    for (let passedMs = 0; passedMs < PROTOCOL.staleAfterMs; passedMs += 1000) alone.tickAfter(1000);
     expect(comparisons(alone.meet("b"))).toEqual(["b"]);
     const restarted = node("z");
     restarted.step({ kind: "remembered", members: [member("b")] });
@@ -49,7 +49,7 @@ describe("A query is planned", () => {
 
   it("without any list when nobody answers", () => {
     const a = memberOfTwo();
-    a.tickAfter(PROTOCOL.behindAfterMs);
+    a.tickAfter(PROTOCOL.staleAfterMs);
     a.step({ kind: "catch-up", number: 1 });
     expect(begun(a.tickAfter(PROTOCOL.catchUpMs / 2))).toEqual([]);
     expect(begun(a.tickAfter(PROTOCOL.catchUpMs / 2))).toEqual([1]);

@@ -206,17 +206,17 @@ describe("A job that ended", () => {
 
   it("is as old after a restart as before, to the last time that its age was written down", () => {
     const node = kept();
-    const { rememberAgesMs } = PROTOCOL;
-    expect(kinds(node.at(rememberAgesMs - 1))).not.toContain("remember-jobs");
-    const [written] = node.at(rememberAgesMs).filter((effect) => effect.kind === "remember-jobs");
+    const { persistAgesMs } = PROTOCOL;
+    expect(kinds(node.at(persistAgesMs - 1))).not.toContain("remember-jobs");
+    const [written] = node.at(persistAgesMs).filter((effect) => effect.kind === "remember-jobs");
     const memory = decodeRetentionState(
       encodeRetentionState(written?.memory ?? { ages: new Map(), tombstones: new Map() }),
     );
     const next = coreOf(viewOf("a", "a"));
     next.step({ kind: "loaded", records: [ended()], memory });
     next.at(0);
-    expect(kinds(next.at(DAY_MS - rememberAgesMs - 1))).not.toContain("delete");
-    expect(kinds(next.at(DAY_MS - rememberAgesMs))).toContain("delete");
+    expect(kinds(next.at(DAY_MS - persistAgesMs - 1))).not.toContain("delete");
+    expect(kinds(next.at(DAY_MS - persistAgesMs))).toContain("delete");
   });
 
   it("is not taken again by the next life of a node that kept it for its time", () => {

@@ -85,7 +85,7 @@ describe("A submit", () => {
   });
 
   it("waits for its turn to be planned while others are, in the order in which they came", () => {
-    const core = new JobCore(viewOf("a", "a"), true, protocolWith({ plansAtOnce: 2 }));
+    const core = new JobCore(viewOf("a", "a"), true, protocolWith({ concurrentPlans: 2 }));
     const planned = (effects: readonly JobEffect[]) =>
       effects.flatMap((effect) => (effect.kind === "plan" ? [effect.clientKey] : []));
     const submit = (key: string) =>

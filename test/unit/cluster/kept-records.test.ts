@@ -53,7 +53,7 @@ describe("A node that keeps many jobs that have ended", () => {
   });
 
   it("sends a member that comes back a few records at a time, the next when it has taken one", () => {
-    const node = nodeWith(8, { resendsAtOnce: 3 });
+    const node = nodeWith(8, { concurrentResends: 3 });
     node.sees(back);
     const first = node.at(5000);
     expect(first).toHaveLength(3);
@@ -66,7 +66,7 @@ describe("A node that keeps many jobs that have ended", () => {
   });
 
   it("has sent it all of them in the end, each once", () => {
-    const node = nodeWith(20, { resendsAtOnce: 3 });
+    const node = nodeWith(20, { concurrentResends: 3 });
     node.sees(back);
     const sent: Replicate[] = [];
     for (let copied = node.at(5000); copied.length > 0; copied = copied.flatMap((copy) => node.answers(copy)))
@@ -78,7 +78,7 @@ describe("A node that keeps many jobs that have ended", () => {
   });
 
   it("sends as few again when a member never answers", () => {
-    const node = nodeWith(8, { resendsAtOnce: 3 });
+    const node = nodeWith(8, { concurrentResends: 3 });
     node.sees(back);
     const counts = [5000, 6999, 7000, 9000].map((ms) => node.at(ms).length);
     expect(counts).toEqual([3, 0, 3, 3]);
@@ -127,13 +127,13 @@ describe("A node that keeps many jobs that have ended", () => {
       }
       return copies;
     });
-    expect(perMinute.at(-1)).toBeLessThanOrEqual(PROTOCOL.resendsAtOnce);
+    expect(perMinute.at(-1)).toBeLessThanOrEqual(PROTOCOL.concurrentResends);
     node.sees(together);
     expect(node.sees(back).length + node.at(400_000).length).toBeGreaterThan(0);
   });
 
   it("sends those that somebody waits for all the same", () => {
-    const node = nodeWith(4, { resendsAtOnce: 1 });
+    const node = nodeWith(4, { concurrentResends: 1 });
     node.sees(back);
     expect(node.at(5000)).toHaveLength(1);
     const { request } = manifestOf([2]);
@@ -145,7 +145,7 @@ describe("A node that keeps many jobs that have ended", () => {
   });
 
   it("looks at some of them with each tick when members come and go, and at all within a few", () => {
-    const node = nodeWith(10, { recordsCheckedAtOnce: 4 });
+    const node = nodeWith(10, { recordsCheckedPerTick: 4 });
     const [atOnce, ...later] = [node.sees(back), ...[2100, 2200, 4100, 4200, 4300].map(node.at)];
     expect(atOnce).toEqual([]);
     expect(later.flat()).toHaveLength(10);

@@ -19,7 +19,7 @@ it("dials others in the place of those that never end", () => {
   const a = node("a");
   a.meet("b");
   a.hear("b", sync(...NAMES.map((name) => member(name))));
-  expect(dials(a.tickAfter(PROTOCOL.dialTimeoutMs))).toHaveLength(PROTOCOL.dialsAtOnce);
+  expect(dials(a.tickAfter(PROTOCOL.dialTimeoutMs))).toHaveLength(PROTOCOL.concurrentDials);
 });
 
 it("closes the connection to a member that stays dead, and to nobody who speaks", () => {

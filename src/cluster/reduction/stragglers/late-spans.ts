@@ -106,7 +106,7 @@ export class LateSpans {
     const { context, vertex, bytes, isSplit } = fetch;
     if (isSplit || this.#waitingPerThread() > LAST_SPANS * bytes) return false;
     const rate = medianOf(rates.of(fetch.work));
-    if (rate === 0 || bytes <= rate * options.protocol.openSpanMs) return false;
+    if (rate === 0 || bytes <= rate * options.protocol.splitSpanMs) return false;
     return isDivisible(context.shape, vertex) && fetch.candidates(view).length > 1;
   }
 

@@ -34,7 +34,7 @@ export class SlowSpans {
   /** Records the rate of a running scan. */
   recordRate(fetch: VertexFetch): void {
     const { rates, protocol } = this.#state;
-    const measure = fetch.measure(protocol.paceMs);
+    const measure = fetch.measure(protocol.rateWindowMs);
     if (measure !== undefined) rates.record(fetch.work, measure.node, measure.rate);
   }
 
@@ -43,7 +43,7 @@ export class SlowSpans {
     const { protocol } = this.#state;
     let known: readonly number[] | undefined;
     const rates = (): readonly number[] => {
-      known ??= siblings.flatMap((sibling) => sibling.measure(protocol.paceMs)?.rate ?? []);
+      known ??= siblings.flatMap((sibling) => sibling.measure(protocol.rateWindowMs)?.rate ?? []);
       return known;
     };
     for (const fetch of siblings) {
@@ -78,7 +78,7 @@ export class SlowSpans {
     siblings: readonly VertexFetch[],
     rates: () => readonly number[],
   ): boolean {
-    const measure = fetch.measureOf(attempt, this.#state.protocol.paceMs);
+    const measure = fetch.measureOf(attempt, this.#state.protocol.rateWindowMs);
     if (measure === undefined || !isSlow(measure, fetch.bytes, rates())) return false;
     const allBytes = siblings.reduce((sum, { bytes }) => sum + bytes, 0);
     const duplicatedBytes = siblings.reduce((sum, sibling) => sum + sibling.extraBytes(this.#state), 0);
@@ -90,7 +90,7 @@ export class SlowSpans {
    */
   #isVerySlow(fetch: VertexFetch, attempt: Attempt): boolean {
     const { rates, healthy: prompt, protocol } = this.#state;
-    const measure = fetch.measureOf(attempt, protocol.paceMs);
+    const measure = fetch.measureOf(attempt, protocol.rateWindowMs);
     if (measure === undefined) return false;
     const others = rates.matching(fetch.work, (id) => id !== attempt.node && prompt.has(id));
     if (isVerySlow(measure, fetch.bytes, others)) return true;
