@@ -131,6 +131,8 @@ export class CountryTable {
 
   /** An ISO 3166 code in capitals. */
   find(high: number, low: number): string | null {
+    // A 6to4 address (2002::/16, RFC 3056) belongs to the IPv4 address that follows the prefix.
+    if (high >>> 16 === 0x2002) return this.find(0, ((high << 16) | (low >>> 16)) >>> 0);
     if (high === 0) {
       this.#v4 ??= wordsOf(this.v4Planes);
       const starts = this.#v4;

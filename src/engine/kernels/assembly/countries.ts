@@ -56,6 +56,8 @@ function decodeV6(table: Countries): void {
 
 /** Like {@link codeOf}, for the first 64 bits of an IPv6 address. */
 function codeOfV6(table: Countries, network: u64): u64 {
+  // A 6to4 address (2002::/16) belongs to the IPv4 address that follows the prefix.
+  if (network >> 48 == 0x2002) return codeOf(table, u32(network >> 16));
   if (table.v6Planes != 0) decodeV6(table);
   let from: u32 = 0;
   let to = table.v6Count;

@@ -18,6 +18,7 @@ describe("a database in MaxMind's format", () => {
     const networks = { [v4Bits(10)]: iso("DE"), "0010101000000001": iso("NL") };
     const table = new CountryTable(readMmdb(mmdbFile(networks, { version: 6, recordBits: 28 })).stored());
     expect(table.find(0, 0x0a01_0203)).toBe("DE");
+    expect(table.find(0x2002_0a01, 0x0203_0000), "6to4").toBe("DE");
     expect(table.find(0x2a01_04f8, 5)).toBe("NL");
     expect(table.find(0x2a02_0000, 0)).toBeNull();
   });

@@ -10,6 +10,8 @@ it.each([
   ["91.0.0.1", "DE"],
   ["::ffff:91.0.0.1", "DE"],
   ["2a01:4f8::1", "DE"],
+  ["2002:5b00:1::1", "DE"],
+  ["2002:c0a8:101::1", null],
   ["10.1.2.3", null],
   ["192.168.1.1", null],
   ["127.0.0.1", null],
@@ -26,5 +28,5 @@ it.each([
 test("nodes of one semantics version have the same countries", () => {
   // With another table the same query has another answer: raise SEMANTICS_VERSION, once a release.
   const digest = digestOf(readFileSync(builtFile("countries.bin")));
-  expect({ SEMANTICS_VERSION, digest }).toEqual({ SEMANTICS_VERSION: 10, digest: "d7571287063a53b64047fd703cb53f6d" });
+  expect({ SEMANTICS_VERSION, digest }).toEqual({ SEMANTICS_VERSION: 11, digest: "d7571287063a53b64047fd703cb53f6d" });
 });
