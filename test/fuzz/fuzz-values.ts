@@ -118,7 +118,15 @@ function valueOfType(type: ValueType, random: RandomStream): Value {
 }
 
 /** Patterns and formats must be constants that the binder has checked. */
-const CHECKED = new Set(["regexp_matches", "regexp_extract", "strftime", "date_trunc", "date_part", "time_bucket"]);
+const CHECKED = new Set([
+  "regexp_matches",
+  "regexp_extract",
+  "regexp_replace",
+  "strftime",
+  "date_trunc",
+  "date_part",
+  "time_bucket",
+]);
 const FUNCTION_NAMES = CALLABLE_FUNCTIONS.filter((name) => !CHECKED.has(name));
 const TYPES: readonly ValueType[] = ["i64", "f64", "bool", "string", "timestamp"];
 
