@@ -23,10 +23,11 @@ export function hintsOnConditions(sql: string): readonly string[] {
 }
 
 /** Comparisons, wherever they stand. */
-function* conditionsIn(syntax: unknown): Iterable<Condition> {
-  if (typeof syntax !== "object" || syntax === null) return;
+function* conditionsIn(syntax: unknown, visited = new Set<unknown>()): Iterable<Condition> {
+  if (typeof syntax !== "object" || syntax === null || visited.has(syntax)) return;
+  visited.add(syntax);
   if ("kind" in syntax && COMPARISONS.has(syntax.kind)) yield syntax as Condition;
-  for (const part of Object.values(syntax)) yield* conditionsIn(part);
+  for (const part of Object.values(syntax)) yield* conditionsIn(part, visited);
 }
 
 const COMPARISONS: ReadonlySet<unknown> = new Set<Condition["kind"]>(["binary", "in", "between", "like", "ilike"]);

@@ -4,6 +4,7 @@ import type { Value } from "../../job/result.js";
 import { synonymsOf } from "../formats/synonyms.js";
 import type { TimeZone } from "../functions/scalar/time-zone.js";
 import type { AggregateCall, Expression, TextContent, ValueType } from "../plan.js";
+import type { ExpansionBudget } from "./expansion-budget.js";
 import type { BoundWindow } from "./expressions/bind-window.js";
 import type { SyntaxItem, SyntaxQuery, SyntaxWindow } from "./parsing/syntax.js";
 import type { TimeForm } from "./time-forms.js";
@@ -29,12 +30,12 @@ export class FieldNames {
   readonly #byLowerCase: ReadonlyMap<string, FieldName>;
   /** Whether a name that is none of them is a column too, and NULL. */
   readonly areOpen: boolean;
-  readonly #tables: ReadonlyMap<string, readonly FieldName[]> | undefined;
+  readonly #tables: ReadonlyMap<string, FieldNames>;
 
   /** `tables`: the columns of each table of a JOIN. */
   constructor(fields: readonly FieldName[], areOpen = false, tables?: ReadonlyMap<string, readonly FieldName[]>) {
     this.areOpen = areOpen;
-    this.#tables = tables;
+    this.#tables = new Map([...(tables ?? [])].map(([table, columns]) => [table, new FieldNames(columns, areOpen)]));
     this.#byName = new Map(fields.map((field) => [field.name, field]));
     // Of equal keys a map keeps the last.
     this.#byLowerCase = new Map(fields.toReversed().map((field) => [field.name.toLowerCase(), field]));
@@ -46,15 +47,14 @@ export class FieldNames {
 
   /** Those of one table of a JOIN; all of them without one. */
   ofTable(qualifier: string): FieldNames {
-    const fields = this.#tables?.get(qualifier.toLowerCase());
-    return fields === undefined ? this : new FieldNames(fields, this.areOpen);
+    return this.#tables.get(qualifier.toLowerCase()) ?? this;
   }
 
   /** Tables of a JOIN that each have a column of this name, where there are several. */
   tablesWith(name: string): readonly string[] {
     if (this.get(name)?.isShared === true) return [];
-    const found = [...(this.#tables ?? [])].flatMap(([table, fields]) => {
-      const field = fields.find((entry) => entry.name.toLowerCase() === name.toLowerCase());
+    const found = [...this.#tables].flatMap(([table, fields]) => {
+      const field = fields.#byLowerCase.get(name.toLowerCase());
       return field === undefined ? [] : [{ table, field }];
     });
     // The last name of a table is its alias.
@@ -130,6 +130,7 @@ export interface BindingContext {
   /** A window with what the one that it names adds to it. Throws a QueryError for an unknown name. */
   windowNamed(window: SyntaxWindow): SyntaxWindow;
   readonly subqueries: Subqueries;
+  readonly budget: ExpansionBudget;
   /** The user's own table for `country()`; undefined for the one that comes with logmr. */
   readonly countries: string | undefined;
 }

@@ -137,9 +137,8 @@ describe("the compiler's limits", () => {
   });
 
   it("refuses aliases that stand for aliases without bound", () => {
-    const long = `lower(${"url".padEnd(3000)})`;
-    const uses = Array.from({ length: 200 }, () => "a = 'x'").join(" OR ");
-    expect(errorOf(`SELECT ${long} AS a WHERE ${uses} GROUP BY 1`).code).toBe("too-deep");
+    const aliases = Array.from({ length: 40 }, (_, n) => `a${n} || a${n} AS a${n + 1}`).join(", ");
+    expect(errorOf(`SELECT url AS a0, ${aliases}`).code).toBe("too-deep");
   });
 
   it("ends with a plan or a QueryError for any sequence of tokens", () => {

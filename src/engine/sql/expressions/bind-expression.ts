@@ -22,7 +22,6 @@ import { columnHint } from "../column-hints.js";
 import { isLiteral, isNull, literalOf, numberLiteral, TYPE_NAMES } from "../literals.js";
 import { nearestName } from "../nearest-name.js";
 import type { Place, SyntaxExpression, SyntaxNode } from "../parsing/syntax.js";
-import { MAX_NESTING } from "../parsing/token-cursor.js";
 import { QueryError, type QueryErrorCode } from "../query-error.js";
 import type { BindingContext, Scope } from "../scope.js";
 import { textAs } from "../text-values.js";
@@ -53,8 +52,8 @@ const TYPES: ReadonlyMap<string, ValueType> = new Map([
   ["interval", "interval"],
 ]);
 
-/** Text that aliases may stand for in all: they are copied in, and copies of copies must not grow without bound. */
-const MAX_ALIAS_CHARACTERS = 256 * 1024;
+/** Limit on a string that constant folding produces. It becomes part of the plan. */
+const MAX_CONSTANT_LENGTH = 4 * 2 ** 20;
 
 /** Functions that may have a value where an argument is NULL. */
 const KEEPS_NULL: ReadonlySet<string> = new Set([
@@ -73,7 +72,6 @@ export class ExpressionBinder {
   readonly context: BindingContext;
   /** Where a field or call stands; for messages about expressions that are bound already. */
   readonly #positions = new WeakMap<Expression, number>();
-  #aliasCharacters = 0;
 
   constructor(context: BindingContext) {
     this.context = context;
@@ -88,6 +86,12 @@ export class ExpressionBinder {
   }
 
   bind(node: SyntaxExpression, scope: Scope): Expression {
+    const { budget } = this.context;
+    const expression = budget.nested(node.start, () => this.#bindNode(node, scope));
+    return budget.spend(node.start, expression);
+  }
+
+  #bindNode(node: SyntaxExpression, scope: Scope): Expression {
     switch (node.kind) {
       case "number":
         return this.#number(node);
@@ -176,6 +180,13 @@ export class ExpressionBinder {
       try {
         const types = { arguments: operands.map((operand) => operand.type), result: type };
         const value = definition.evaluate(operands.filter(isLiteral).map(literalValue), types);
+        if (typeof value === "string" && value.length > MAX_CONSTANT_LENGTH) {
+          throw this.failure(
+            "too-long",
+            place.start,
+            `this constant is longer than ${MAX_CONSTANT_LENGTH / 2 ** 20} MiB`,
+          );
+        }
         if (typeof value !== "number" || Number.isFinite(value)) {
           return withForm(literalOf(type, value), formOf(call(name, type, ...operands), []));
         }
@@ -230,11 +241,6 @@ export class ExpressionBinder {
     const isOpenField = fields.areOpen && !scope.aggregates && scope.clause !== "GROUP BY";
     const isAlias = item !== undefined && !isOpenField && !scope.within.includes(item);
     if (isAlias && (scope.aliases === "first" || named === undefined)) {
-      const { start, end } = item.expression;
-      this.#aliasCharacters += end - start;
-      if (this.#aliasCharacters > MAX_ALIAS_CHARACTERS || scope.within.length >= MAX_NESTING) {
-        throw this.failure("too-deep", node.start, "the aliases stand for too much text in all; simplify the query");
-      }
       return this.bind(item.expression, { ...scope, aliases: "last", within: [...scope.within, item] });
     }
     const field = named ?? (isKnownQualifier ? fields.synonym(node.name) : undefined);

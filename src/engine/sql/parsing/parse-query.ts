@@ -8,7 +8,7 @@ import { parseExpression } from "./parse-expression.js";
 import { parseColumnNames } from "./parse-from.js";
 import { parseSubquery } from "./parse-primary.js";
 import { CLAUSE_ORDER, CLAUSES, NO_TAIL, parseSelect, parseTail, refuseRest } from "./parse-select.js";
-import type { NamedQuery, SyntaxComparison, SyntaxLogs, SyntaxQuery } from "./syntax.js";
+import type { NamedQuery, SyntaxComparison, SyntaxLogs, SyntaxQuery, SyntaxSource } from "./syntax.js";
 import { type QueryReader, TokenCursor } from "./token-cursor.js";
 
 export interface SyntaxStatement {
@@ -68,6 +68,9 @@ function takeAll(cursor: TokenCursor): boolean {
   return isAll;
 }
 
+/** A UNION of a CTE with itself doubles the rows. This many arms may come from reuse, beyond those that the query spells out. */
+const MAX_REPEATED_ARMS = 256;
+
 class StatementReader implements QueryReader {
   readonly logs: SyntaxLogs[] = [];
   /** Those on the right of a JOIN. */
@@ -79,7 +82,9 @@ class StatementReader implements QueryReader {
   readonly uses = new Map<number, number>();
   hasStars = false;
   hasStages = false;
-  #lastNumber = 0;
+  #selectCount = 0;
+  /** By query number: the UNION arms that feed it, counting each use of a CTE. */
+  readonly #arms = new Map<number, number>();
   /** Queries of WITH that can be named here, in lower case. */
   #named: ReadonlyMap<string, NamedQuery> = new Map();
 
@@ -157,7 +162,12 @@ class StatementReader implements QueryReader {
       }
       const isSame = isOpen && query.kind === "union" && query.isAll === isAll;
       const arms: readonly SyntaxQuery[] = isSame && query.kind === "union" ? [...query.arms, right] : [query, right];
-      query = { kind: "union", id: this.#nextNumber(), isAll, arms, start, ...NO_TAIL };
+      const armCount = this.#armsOf(query) + this.#armsOf(right);
+      if (armCount > this.#selectCount + MAX_REPEATED_ARMS) {
+        const problem = `this UNION reuses CTEs so often that it expands to ${armCount} SELECTs`;
+        throw cursor.failure("too-deep", `${problem}; simplify the query`, start);
+      }
+      query = { kind: "union", id: this.#nextNumber(armCount), isAll, arms, start, ...NO_TAIL };
       isOpen = true;
     }
     const tail = parseTail(cursor);
@@ -166,7 +176,7 @@ class StatementReader implements QueryReader {
     const isFree = query.orderBy.length === 0 && query.limit === null && query.offset === 0;
     return isFree
       ? { ...query, ...tail }
-      : { kind: "union", id: this.#nextNumber(), isAll: true, arms: [query], start, ...tail };
+      : { kind: "union", id: this.#nextNumber(this.#armsOf(query)), isAll: true, arms: [query], start, ...tail };
   }
 
   /** They bind more tightly than UNION and EXCEPT. */
@@ -189,20 +199,35 @@ class StatementReader implements QueryReader {
     // Once each is enough, and that is grouped where the rows are read.
     const once = (arm: SyntaxQuery): SyntaxQuery =>
       isAll ? arm : { kind: "union", id: this.#nextNumber(), isAll: false, arms: [arm], start, ...NO_TAIL };
-    return { kind, id: this.#nextNumber(), isAll, arms: [once(left), once(right)], start, ...NO_TAIL };
+    return {
+      kind,
+      id: this.#nextNumber(this.#armsOf(left)),
+      isAll,
+      arms: [once(left), once(right)],
+      start,
+      ...NO_TAIL,
+    };
   }
 
-  #nextNumber(): number {
-    this.#lastNumber += 1;
-    this.hasStages ||= this.#lastNumber > 1;
-    return this.#lastNumber;
+  #nextNumber(arms = 1): number {
+    const id = this.#arms.size + 1;
+    this.#arms.set(id, arms);
+    this.hasStages ||= id > 1;
+    return id;
+  }
+
+  #armsOf(node: SyntaxQuery | SyntaxSource): number {
+    if (node.kind === "logs") return 1;
+    if (node.kind === "join") return this.#armsOf(node.left);
+    return this.#arms.get(node.kind === "query" ? node.query.id : node.id) ?? 1;
   }
 
   #readTerm(cursor: TokenCursor): SyntaxQuery {
     if (cursor.isSymbol("(")) return parseSubquery(cursor);
     const select = parseSelect(cursor);
     this.hasStars ||= select.stars.length > 0 && select.source.kind === "logs";
-    return { ...select, id: this.#nextNumber() };
+    this.#selectCount += 1;
+    return { ...select, id: this.#nextNumber(this.#armsOf(select.source)) };
   }
 }
 

@@ -8,6 +8,7 @@ import { type TimeZone, timeZoneNamed } from "../../functions/scalar/time-zone.j
 import type { Expression, QueryPlan } from "../../plan.js";
 import { innerName } from "../../plan.js";
 import { type CompileOptions, OWN_COUNTRIES } from "../compile-options.js";
+import { ExpansionBudget } from "../expansion-budget.js";
 import { isUtc } from "../expressions/bind-zone.js";
 import { literalOf, TYPE_NAMES } from "../literals.js";
 import type { SyntaxStatement } from "../parsing/parse-query.js";
@@ -61,11 +62,15 @@ export class QueryBinder implements Subqueries {
   readonly #statement: SyntaxStatement;
   readonly #options: CompileOptions;
   readonly #parts = new Map<number, Part>();
+  /** By query number. A CTE is bound once, however often it is referenced, and a failed subquery is not retried. */
+  readonly #bound = new Map<number, BoundQuery | QueryError>();
+  readonly #budget: ExpansionBudget;
   /** The plan of the first part whose rows are not known. */
   pending: QueryPlan | undefined;
 
   constructor(sql: string, statement: SyntaxStatement, options: CompileOptions) {
     this.#sql = sql;
+    this.#budget = new ExpansionBudget(sql);
     this.#statement = statement;
     this.#options = options;
     this.zone = zoneOf(sql, options);
@@ -73,6 +78,20 @@ export class QueryBinder implements Subqueries {
 
   /** Throws a QueryError. */
   bind(query: SyntaxQuery): BoundQuery {
+    const known = this.#bound.get(query.id);
+    if (known instanceof QueryError) throw known;
+    if (known !== undefined) return known;
+    try {
+      const bound = this.#budget.nested(query.start, () => this.#bindQuery(query));
+      this.#bound.set(query.id, bound);
+      return bound;
+    } catch (error) {
+      if (error instanceof QueryError) this.#bound.set(query.id, error);
+      throw error;
+    }
+  }
+
+  #bindQuery(query: SyntaxQuery): BoundQuery {
     if (query.kind === "select") return this.#bindSelect(query, this.#relationOf(query.source));
     return this.#bindSelect(allOf(query), query.kind === "union" ? this.#unionOf(query) : this.#comparisonOf(query));
   }
@@ -108,7 +127,14 @@ export class QueryBinder implements Subqueries {
   get #surroundings(): Surroundings {
     const { nowMs, lookups } = this.#options;
     const [[countries] = []] = lookups?.get(OWN_COUNTRIES)?.rows ?? [];
-    return { sql: this.#sql, nowMs, zone: this.zone, subqueries: this, countries: countries?.toString() };
+    return {
+      sql: this.#sql,
+      nowMs,
+      zone: this.zone,
+      subqueries: this,
+      budget: this.#budget,
+      countries: countries?.toString(),
+    };
   }
 
   /** A table on the right of a JOIN: a file that came with the query, or a subquery. */

@@ -12,11 +12,8 @@ const POSITION: PositionExpression = { kind: "position", type: "i64" };
 
 /** Gathers the keys of a row query, the position first. */
 export class RowKeys {
-  readonly #keys = new Map<string, Expression>([[canonicalJson(POSITION), POSITION]]);
-
-  get keys(): readonly Expression[] {
-    return [...this.#keys.values()];
-  }
+  readonly keys: Expression[] = [POSITION];
+  readonly #indexes = new Map([[canonicalJson(POSITION), 0]]);
 
   get position(): Expression {
     return this.#reference(POSITION);
@@ -36,8 +33,9 @@ export class RowKeys {
 
   #reference(expression: Expression): Expression {
     const text = canonicalJson(expression);
-    if (!this.#keys.has(text)) this.#keys.set(text, expression);
-    return { kind: "key", type: expression.type, index: [...this.#keys.keys()].indexOf(text) };
+    const index = this.#indexes.get(text) ?? this.keys.push(expression) - 1;
+    this.#indexes.set(text, index);
+    return { kind: "key", type: expression.type, index };
   }
 }
 

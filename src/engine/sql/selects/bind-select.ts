@@ -42,7 +42,7 @@ interface BoundClauses {
 }
 
 /** What all SELECTs of a query have in common: also when and where it is asked. */
-export type Surroundings = Pick<BindingContext, "sql" | "nowMs" | "zone" | "subqueries" | "countries">;
+export type Surroundings = Pick<BindingContext, "sql" | "nowMs" | "zone" | "subqueries" | "budget" | "countries">;
 
 /** Throws a QueryError. */
 export function bindSelect(surroundings: Surroundings, select: SyntaxSelect, relation: Relation): BoundQuery {
@@ -94,7 +94,7 @@ function columnOf(
 function bindClauses(binder: ExpressionBinder, select: SyntaxSelect, relation: Relation): BoundClauses {
   const where = select.where === null ? TRUE : binder.predicate(select.where, WHERE);
   refuseExcluded(binder, select, relation);
-  const items = expandStars(select, relation.columns).map((item) => ({
+  const items = expandStars(binder, select, relation.columns).map((item) => ({
     item,
     expression: binder.bind(item.expression, SELECT),
   }));
@@ -199,14 +199,17 @@ function contextOf(surroundings: Surroundings, select: SyntaxSelect, relation: R
     const name = item.alias?.toLowerCase();
     if (name !== undefined && !aliases.has(name)) aliases.set(name, item);
   }
-  const windowNamed = (window: SyntaxWindow): SyntaxWindow => {
+  const windowNamed = (window: SyntaxWindow, depth = 0): SyntaxWindow => {
     if (window.base === null) return window;
     const named = select.windows.get(window.base.toLowerCase());
     if (named === undefined) {
       const problem = `there is no window "${window.base}"; write WINDOW ${window.base} AS (…) behind HAVING`;
       throw new QueryError("grouping", surroundings.sql, window.start, problem);
     }
-    const known = windowNamed(named);
+    if (depth === select.windows.size) {
+      throw new QueryError("grouping", surroundings.sql, window.start, `window "${window.base}" refers to itself`);
+    }
+    const known = windowNamed(named, depth + 1);
     return {
       ...known,
       orderBy: window.orderBy.length > 0 ? window.orderBy : known.orderBy,
@@ -280,7 +283,7 @@ function bindOverGroups(
     if (!isOfRows) new FinishRewriter(binder, keys, []).rewrite(expression, scope.clause);
     return expression;
   } catch (error) {
-    if (!(error instanceof QueryError)) throw error;
+    if (!(error instanceof QueryError) || error.code === "too-deep") throw error;
     [aggregates.length, windows.length] = gathered;
     return bind({ ...scope, aliases: "first" });
   }

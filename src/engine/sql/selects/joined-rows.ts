@@ -24,6 +24,7 @@ type Row = readonly Value[];
 const LEFT_MARK = innerName("left ");
 /** They are constants of the plan. */
 const MAX_ROWS = 1_000_000;
+const MAX_VALUES = 10_000_000;
 
 interface JoinedRows {
   /** Their rows, with columns of inner names. */
@@ -53,7 +54,14 @@ export function joinedRows(
     LOOKUP_MARK,
     rightRows,
   );
-  const matches = matchesOf(surroundings.sql, join, [leftRows.length, leftKeys], [rightRows.length, rightKeys]);
+  const maxRows = Math.min(MAX_ROWS, Math.floor(MAX_VALUES / (left.columns.length + right.columns.length)));
+  const matches = matchesOf(
+    surroundings.sql,
+    join,
+    maxRows,
+    [leftRows.length, leftKeys],
+    [rightRows.length, rightKeys],
+  );
   const nothing = (columns: readonly FieldName[]): Row => columns.map(() => null);
   const shared = join.using.map((name) => [placeOf(left.columns, name), placeOf(right.columns, name)] as const);
   const rows = matches.map(([leftRow, rightRow]): Row => {
@@ -118,6 +126,7 @@ type Match = readonly [left: number | undefined, right: number | undefined];
 function matchesOf(
   sql: string,
   { keeps, start }: SyntaxJoin,
+  maxRows: number,
   [leftCount, leftKeys]: KeyedRows,
   [rightCount, rightKeys]: KeyedRows,
 ): readonly Match[] {
@@ -132,8 +141,8 @@ function matchesOf(
   const matched = new Set<number>();
   for (let row = 0; row < leftCount; row += 1) {
     const found = byKey.get(keyOf(leftKeys, row) ?? "") ?? [];
-    if (matches.length + found.length > MAX_ROWS) {
-      const problem = `this JOIN gives more than ${MAX_ROWS} rows`;
+    if (matches.length + found.length > maxRows) {
+      const problem = `this JOIN returns more than ${maxRows} rows`;
       throw new QueryError("too-long", sql, start, `${problem}; group or filter the tables in their subqueries`);
     }
     for (const other of found) {

@@ -7,6 +7,7 @@ import { listedAggregate } from "../../functions/aggregates/aggregates.js";
 import { isPlaced } from "../../functions/aggregates/listed-aggregate.js";
 import type { AggregateCall, Expression, MapPlan, RowStep } from "../../plan.js";
 import { asFilter, connected, TRUE } from "../canonical.js";
+import { MAX_EXPRESSION_NODES, sizeOf } from "../expansion-budget.js";
 
 /** `second`, which reads what `first` gives, in terms of what that reads; undefined where the rows are needed one by one. */
 export function joinedSteps(first: RowStep, second: RowStep): RowStep | undefined {
@@ -17,10 +18,13 @@ export function joinedSteps(first: RowStep, second: RowStep): RowStep | undefine
   const known = new Map(
     second.columns.map(({ name }, index) => [name, writtenOf(finish.columns[index]?.expression, first.map)]),
   );
+  let copiedNodes = 0;
   const rewrite = (expression: Expression): Expression => {
     if (expression.kind === "field") {
       const written = known.get(expression.name);
       if (written === undefined) throw new NeedsRows();
+      copiedNodes += sizeOf(written);
+      if (copiedNodes > MAX_EXPRESSION_NODES) throw new NeedsRows();
       return written;
     }
     return expression.kind === "call" ? { ...expression, arguments: expression.arguments.map(rewrite) } : expression;

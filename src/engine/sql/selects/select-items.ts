@@ -7,13 +7,20 @@ import type { SyntaxExpression, SyntaxItem, SyntaxSelect } from "../parsing/synt
 import type { FieldName } from "../scope.js";
 import { isCommon } from "./relation.js";
 
+/** `SELECT *, *` and self-joins double the columns at every level of subqueries. */
+const MAX_STAR_COLUMNS = 16_384;
+
 export interface BoundItem {
   readonly item: SyntaxItem;
   readonly expression: Expression;
 }
 
 /** The select list with each `*` replaced by all columns; those of lines as such only where there are no others. */
-export function expandStars(select: SyntaxSelect, columns: readonly FieldName[]): readonly SyntaxItem[] {
+export function expandStars(
+  binder: ExpressionBinder,
+  select: SyntaxSelect,
+  columns: readonly FieldName[],
+): readonly SyntaxItem[] {
   const { source } = select;
   const isOfLogs = source.kind !== "query";
   const shown = isOfLogs ? shownFields(columns, source.kind === "logs" && source.isOfUnparsed) : columns;
@@ -25,7 +32,12 @@ export function expandStars(select: SyntaxSelect, columns: readonly FieldName[])
         if (left.has(name.toLowerCase())) continue;
         if (qualifier !== null && table !== null && table.toLowerCase() !== qualifier.toLowerCase()) continue;
         const expression: SyntaxExpression = { kind: "name", qualifier: qualifier ?? table, name, start, end };
-        items.push({ expression, alias: null, start, end });
+        if (items.push({ expression, alias: null, start, end }) <= MAX_STAR_COLUMNS) continue;
+        throw binder.failure(
+          "too-long",
+          start,
+          `* expands to more than ${MAX_STAR_COLUMNS} columns; name the ones you need`,
+        );
       }
     }
     const item = select.items[before];
