@@ -46,6 +46,8 @@ export interface PlanFamily {
 }
 
 export class VertexAccumulator {
+  /** The memory budget of the thread, if it has one. */
+  readonly budgetBytes: number | undefined;
   readonly #plan: MapPlan;
   readonly #batch: Batch;
   readonly #scanner: RangeScanner;
@@ -73,6 +75,7 @@ export class VertexAccumulator {
     this.#batch = new Batch(kernels);
     const also = plan.also ?? [];
     const heldBytes = (): number => this.#groupings.reduce((sum, one) => sum + one.heldBytes, 0);
+    this.budgetBytes = budget?.bytes;
     const share = budget && sharedBudget(budget, 1 + also.length, heldBytes);
     const groupsOf = (one: MapPlan): PlanGroups => new PlanGroups(this.#batch, one, slotSeed, share);
     this.#groups = groupsOf(plan);

@@ -114,15 +114,15 @@ export class EmbeddedPool implements Executor {
 
   /** Starts the threads that a scan of such inputs will want, so that they are ready once it is planned. */
   expect<Input>(inputs: readonly Input[], sourceOf: (input: Input) => ScanSource): void {
+    const count = helpersFor(inputs, sourceOf, this.threads);
+    const memoryBytes = threadMemoryBytes(this.#memoryBytes, 1 + count);
     const [first] = inputs.slice(0, 1).map(sourceOf);
     if (first?.encoding !== undefined) {
       this.#begun = {
         source: first,
-        reader: openReader({ ...first, scanSize: first.end }),
+        reader: openReader({ ...first, scanSize: first.end, memoryBytes }),
       };
     }
-    const count = helpersFor(inputs, sourceOf, this.threads);
-    const memoryBytes = threadMemoryBytes(this.#memoryBytes, 1 + count);
     for (let helper = 0; helper < count; helper += 1) this.#waiting.push(this.#startHelper(memoryBytes));
   }
 

@@ -188,7 +188,7 @@ export class ChunkScanner {
     if (this.#reader !== undefined && this.#source !== undefined && isSameFile(this.#source, range))
       return this.#reader;
     this.close();
-    this.#reader = this.#takeReader(range) ?? openReader(range);
+    this.#reader = this.#takeReader(range) ?? openReader({ ...range, memoryBytes: this.#accumulator.budgetBytes });
     this.#source = range;
     return this.#reader;
   }

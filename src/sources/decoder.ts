@@ -10,9 +10,9 @@ import { compileKernels, Kernels } from "../engine/kernels/kernels.js";
 import type { Encoding } from "../job/manifest.js";
 import type { ByteWindow } from "../ports/executor.js";
 import { BLOCKS, RingWriter, type SharedRing } from "./block-ring.js";
-import { isTooCompressed, TOO_COMPRESSED } from "./decoder-limits.js";
 import { decodedText } from "./decoding/decoded-text.js";
 import { DecodingError, writeError } from "./decoding/decoding-error.js";
+import { ExpansionGuard } from "./decoding/expansion-guard.js";
 import { partsOf } from "./decoding/parts.js";
 import { type BlockSink, GzipMembers } from "./gzip-members.js";
 import { isBeingWritten } from "./quiet-time.js";
@@ -22,7 +22,9 @@ export interface DecoderStart {
   readonly encoding: Encoding;
   readonly ring: SharedRing;
   /** Where the file lies in what `path` names, if that is an archive. */
-  readonly within?: ByteWindow;
+  readonly within?: ByteWindow | undefined;
+  /** Limit on the window of a decompressor, in bytes. */
+  readonly memoryBytes?: number | undefined;
 }
 
 /** In the one memory that all files of this thread are handed over in. */
@@ -34,48 +36,29 @@ const WHOLE: ByteWindow = { start: 0, end: Number.POSITIVE_INFINITY };
 const BLOCK_BYTES = 256 * 1024;
 
 /** Reads and decodes one file; how it ends, the ring says. */
-async function decode({ path, encoding, ring, within = WHOLE }: DecoderStart): Promise<void> {
-  const writer = new RingWriter(ring);
-  let readBytes = 0;
-  let madeBytes = 0;
-  const note = (bytes: number): void => {
-    madeBytes += bytes;
-    if (isTooCompressed(encoding, readBytes, madeBytes)) throw new Error(TOO_COMPRESSED);
-  };
+async function decode(start: DecoderStart): Promise<void> {
+  const writer = new RingWriter(start.ring);
   let descriptor: number | undefined;
   try {
-    descriptor = openSync(path, "r");
-    const onRead = (bytes: number): void => {
-      readBytes += bytes;
-    };
-    const task: DecodingTask = { descriptor, within, ring, writer, onRead, onMade: note };
-    if (encoding === "gzip") inflate(task);
-    else await decodeAny(encoding, task);
+    descriptor = openSync(start.path, "r");
+    if (start.encoding === "gzip") inflate(descriptor, start, writer);
+    else await decodeAny(descriptor, start, writer);
     writer.end();
   } catch (error) {
-    const isBomb = error instanceof Error && error.message === TOO_COMPRESSED;
-    writer.fail(writeError(isBomb ? new DecodingError("gzip", error) : error));
+    writer.fail(writeError(error));
   } finally {
     if (descriptor !== undefined) closeSync(descriptor);
   }
 }
 
-interface DecodingTask {
-  readonly descriptor: number;
-  readonly within: ByteWindow;
-  readonly ring: SharedRing;
-  readonly writer: RingWriter;
-  readonly onRead: (bytes: number) => void;
-  /** Throws for a file that was made to burst. */
-  readonly onMade: (bytes: number) => void;
-}
-
-/** The usual case, by the kernel, which makes the text where the other thread reads it. */
-function inflate({ descriptor, within, ring, writer, onRead, onMade }: DecodingTask): void {
+/** The common case: the kernel inflates directly into the memory that the other thread reads. */
+function inflate(descriptor: number, { ring, within = WHOLE }: DecoderStart, writer: RingWriter): void {
+  const memory = new Uint8Array(ring.memory.buffer);
+  const guard = new ExpansionGuard();
   const sink: BlockSink = {
     waitForRoom: () => writer.waitForRoom(),
     take: (block, check) => {
-      onMade(block.bytes);
+      guard.check(memory.subarray(block.start, block.start + block.bytes), position - within.start);
       writer.take(block, check);
     },
   };
@@ -83,7 +66,6 @@ function inflate({ descriptor, within, ring, writer, onRead, onMade }: DecodingT
   const read = (target: Uint8Array): number => {
     const count = readSync(descriptor, target, 0, Math.min(target.length, within.end - position), position);
     position += count;
-    onRead(count);
     return count;
   };
   kernels ??= Kernels.instantiate(compileKernels(), ring.memory);
@@ -96,17 +78,16 @@ function inflate({ descriptor, within, ring, writer, onRead, onMade }: DecodingT
   }
 }
 
-async function decodeAny(encoding: Encoding, task: DecodingTask): Promise<void> {
-  const { descriptor, within, ring, writer, onRead, onMade } = task;
+async function decodeAny(descriptor: number, task: DecoderStart, writer: RingWriter): Promise<void> {
+  const { encoding, within, ring, memoryBytes } = task;
   const memory = new Uint8Array(ring.memory.buffer);
   // The blocks overwrite what the kernels have there.
   kernels = undefined;
-  const options = { isBeingWritten: isBeingWritten(fstatSync(descriptor).mtimeMs, Date.now()) };
+  const options = { isBeingWritten: isBeingWritten(fstatSync(descriptor).mtimeMs, Date.now()), memoryBytes };
   let blocks = 0;
-  for await (const text of decodedText(encoding, partsOf(descriptor, { ...within, onRead }), options)) {
+  for await (const text of decodedText(encoding, partsOf(descriptor, within), options)) {
     for (let at = 0; at < text.length; at += BLOCK_BYTES) {
       const part = text.subarray(at, at + BLOCK_BYTES);
-      onMade(part.length);
       writer.waitForRoom();
       const start = (blocks % BLOCKS) * BLOCK_BYTES;
       blocks += 1;

@@ -13,6 +13,7 @@ import { takeAhead } from "../runtime/thread-ahead.js";
 import { newSharedRing, RingReader, type SharedRing } from "./block-ring.js";
 import type { DecoderStart } from "./decoder.js";
 import { readError, writeError } from "./decoding/decoding-error.js";
+import { readPastLeadingNuls } from "./decoding/leading-nuls.js";
 
 const DECODER_FILE = builtFile("bin/decoder.js");
 /** After which an idle thread ends. One file follows the other at once, and a node has other uses for the memory. */
@@ -68,10 +69,10 @@ export class EncodedReader implements ByteReader {
   #isAtEnd = false;
 
   /** `name` is the file's in messages. */
-  constructor({ locator: { path, within }, encoding }: EncodedFile, name = path) {
+  constructor({ locator: { path, within }, encoding }: EncodedFile, name = path, memoryBytes?: number) {
     this.#decoder = takeDecoder();
     const { ring, worker } = this.#decoder;
-    const start: DecoderStart = { path, encoding, ring, ...(within === undefined ? {} : { within }) };
+    const start: DecoderStart = { path, encoding, ring, within, memoryBytes };
     this.#name = name;
     this.#ring = new RingReader(ring);
     worker.postMessage(start);
@@ -82,7 +83,8 @@ export class EncodedReader implements ByteReader {
     assert(position === this.#position, "an encoded file is read in order");
     if (target.length === 0) return 0;
     try {
-      const count = this.#ring.read(target);
+      const read = (into: Uint8Array): number => this.#ring.read(into);
+      const count = position === 0 ? readPastLeadingNuls(read, target) : read(target);
       this.#position += count;
       this.#isAtEnd = count === 0;
       return count;

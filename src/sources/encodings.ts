@@ -7,6 +7,7 @@ import { endLines, hasCarriageReturns } from "./decoding/carriage-returns.js";
 import { decodedText } from "./decoding/decoded-text.js";
 import { DecodingError, readError, writeError } from "./decoding/decoding-error.js";
 import { jsonFormOf } from "./decoding/json-form.js";
+import { skipLeadingNuls } from "./decoding/leading-nuls.js";
 import { beginningOf, partsOf } from "./decoding/parts.js";
 import { InputError } from "./input-error.js";
 import { stepOf } from "./known-bytes.js";
@@ -54,14 +55,14 @@ export async function sampleText(
     for (let step = stepOf(path, bytes); step !== undefined; step = stepOf(path, bytes)) {
       if (steps.length === MAX_STEPS || (step === "xz" && steps.includes(step))) throw packedTooOften(path);
       steps.push(step);
-      if (steps.length === 1 && step === "gzip") {
-        bytes = gunzipHead(head).subarray(0, sampleBytes);
+      const inflated = steps.length === 1 && step === "gzip" ? gunzipHead(head) : undefined;
+      if (inflated !== undefined && inflated[0] !== 0) {
+        bytes = inflated.subarray(0, sampleBytes);
         isWhole = size <= GZIP_HEAD_BYTES && bytes.length < sampleBytes;
-      } else
-        ({ bytes, isWhole } = await beginningOf(
-          decodedText(joined(steps), partsOf(descriptor, window), SAMPLING),
-          sampleBytes,
-        ));
+      } else {
+        const text = decodedText(joined(steps), partsOf(descriptor, window), SAMPLING);
+        ({ bytes, isWhole } = await beginningOf(skipLeadingNuls(text), sampleBytes));
+      }
     }
     if (isTar(bytes)) return { encoding: encodingOf(steps), bytes, isWhole, isArchive: true };
     if (hasCarriageReturns(bytes)) {

@@ -9,8 +9,8 @@ import { EncodedReader } from "./encoded-reader.js";
 import { FileReader } from "./file-reader.js";
 import { openStdin, STDIN } from "./stdin-reader.js";
 
-/** `scanSize` is how far the caller will read. `fileName` appears in errors. */
-type ReadTarget = OpenedFile & Pick<ScanRange, "scanSize" | "fileName">;
+/** `scanSize` is how far the caller will read. `fileName` appears in errors. `memoryBytes` limits a decompressor's window. */
+type ReadTarget = OpenedFile & Pick<ScanRange, "scanSize" | "fileName"> & { readonly memoryBytes?: number | undefined };
 
 interface LocatorKind {
   open(target: ReadTarget): ByteReader;
@@ -20,10 +20,10 @@ interface LocatorKind {
 
 const KINDS: Readonly<Record<string, LocatorKind>> = {
   file: {
-    open: ({ locator, encoding, scanSize, fileName }) =>
+    open: ({ locator, encoding, scanSize, fileName, memoryBytes }) =>
       encoding === undefined
         ? new FileReader(locator, scanSize, fileName)
-        : new EncodedReader({ locator, encoding }, fileName),
+        : new EncodedReader({ locator, encoding }, fileName, memoryBytes),
     isOneShot: false,
   },
   stdin: { open: () => openStdin(0), isOneShot: true },

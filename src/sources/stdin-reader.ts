@@ -13,6 +13,7 @@ import { endLines, hasCarriageReturns } from "./decoding/carriage-returns.js";
 import { DecodingError, readError, writeError } from "./decoding/decoding-error.js";
 import { jsonFormOf } from "./decoding/json-form.js";
 import { JsonLines } from "./decoding/json-lines.js";
+import { readPastLeadingNuls } from "./decoding/leading-nuls.js";
 import { UNEXPECTED_END } from "./decoding/parts.js";
 import { asInputError } from "./input-error.js";
 
@@ -40,7 +41,7 @@ class StdinReader implements ByteReader {
     const block = new Uint8Array(sampleBytes);
     let filled = 0;
     while (filled < sampleBytes) {
-      const count = readBlocking(block.subarray(filled));
+      const count = filled === 0 ? readPastLeadingNuls(readBlocking, block) : readBlocking(block.subarray(filled));
       if (count === 0) break;
       filled += count;
     }

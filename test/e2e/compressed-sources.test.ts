@@ -18,7 +18,7 @@ beforeAll(async () => {
     "good.gz": zipped,
     "cut.gz": zipped.subarray(0, zipped.length / 2),
     "broken.gz": Buffer.from(zipped).fill(0xff, zipped.length / 2, zipped.length / 2 + 64),
-    "bomb.gz": gzipSync(Buffer.alloc(2 ** 27)),
+    "bomb.gz": gzipSync(Buffer.alloc(2 ** 27, "\n")),
     "other.zip": Buffer.from("PK\x03\x04"),
   };
   for (const [name, bytes] of Object.entries(files)) writeFileSync(join(logs, name), bytes);
@@ -37,7 +37,7 @@ describe("A node that offers compressed files", () => {
   test.each([
     ["cut.gz", /app:cut\.gz" ends in the middle of its gzip data/],
     ["broken.gz", /app:broken\.gz" is damaged/],
-    ["bomb.gz", /app:bomb\.gz" expands to more than 500 times its size/],
+    ["bomb.gz", /app:bomb\.gz" expands to more than 64 MiB of nearly empty lines/],
     ["other.zip", /app:other\.zip on one .*ZIP archive/],
   ])("fails a job over %s, and says why", async (file, message) => {
     const outcome = await ask(file);

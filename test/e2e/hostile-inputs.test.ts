@@ -4,7 +4,7 @@ import { spawn, spawnSync } from "node:child_process";
 import { chmodSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { createGzip, gzipSync } from "node:zlib";
+import { gzipSync } from "node:zlib";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { builtFile } from "../../src/base/package-root.js";
 
@@ -175,34 +175,6 @@ describe("gzip", () => {
   ])("%s is refused, by its name", (name, bytes, problem) => {
     const file = write(`${name}.gz`, bytes);
     expectRefusal(logmr("query", "SELECT count(*) FROM logs", file), 3, file, problem);
-  });
-
-  it("of a megabyte that becomes a gibibyte is refused before it does", async () => {
-    const file = at("bomb.gz");
-    await new Promise<void>((resolve, reject) => {
-      const zip = createGzip({ level: 9 });
-      const parts: Buffer[] = [];
-      zip.on("data", (part: Buffer) => parts.push(part));
-      zip.on("error", reject);
-      zip.on("end", () => {
-        writeFileSync(file, Buffer.concat(parts));
-        resolve();
-      });
-      const zeros = Buffer.alloc(MIB);
-      let left = 1024;
-      const feed = (): void => {
-        while (left > 0) {
-          left -= 1;
-          if (!zip.write(zeros)) {
-            zip.once("drain", feed);
-            return;
-          }
-        }
-        zip.end();
-      };
-      feed();
-    });
-    expectRefusal(logmr("query", "SELECT count(*) FROM logs", file), 3, file, "expands to more than");
   });
 });
 

@@ -12,7 +12,7 @@ import type { Region } from "../kernels/linear-memory.js";
 import { csvBlocks } from "./csv-blocks.js";
 import { type LineEvents, type LineRange, LineSplitter, type RowKind, type SplitText } from "./line-splitter.js";
 import { findRecordBefore } from "./record-before.js";
-import { inputEnded } from "./scan-error.js";
+import { inputEnded, lineTooLong } from "./scan-error.js";
 
 /** 256 and 512 KiB take the same time, and asynchronous reads gain nothing. */
 const READ_BYTES = 1024 * 1024;
@@ -20,6 +20,8 @@ const READ_BYTES = 1024 * 1024;
 const OVERLAP_BYTES = 4096;
 /** A line of the cache. */
 const READ_ALIGNMENT = 64;
+/** A line must fit in the read buffer, which doubles as needed. This limit keeps the buffer at 128 MiB. */
+const MAX_LINE_BYTES = 120 * 1024 * 1024;
 
 export class LineReader {
   readonly #kernels: Kernels;
@@ -46,7 +48,7 @@ export class LineReader {
     for (const block of csvBlocks(this.#kernels, this.#splitter, this.#room, reader, range, kind)) {
       const onProgress = (doneBytes: number) =>
         events.onProgress?.(Math.min(block.start + doneBytes, range.end) - range.start);
-      this.#readLines(reader, block, { ...events, onProgress }, kind);
+      this.#readLines(reader, { ...range, ...block }, { ...events, onProgress }, kind);
       if (events.isEnough?.() === true) return;
     }
   }
@@ -113,6 +115,7 @@ export class LineReader {
         if (text.lineStart >= text.rangeEnd || events.isEnough?.() === true) isLastText = true;
       }
       events.onProgress?.(Math.max(0, Math.min(position, end) - range.start));
+      if (filled - text.lineStart > MAX_LINE_BYTES) throw lineTooLong(range.fileName, MAX_LINE_BYTES);
       const moved = this.#makeRoom(text.lineStart, filled, position) - filled;
       filled += moved;
       text.lineStart += moved;

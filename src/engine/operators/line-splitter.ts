@@ -12,6 +12,8 @@ export interface LineRange {
   readonly start: number;
   readonly end: number;
   readonly scanSize: number;
+  /** For error messages. */
+  readonly fileName?: string;
 }
 
 /** How text is split into rows. The default is one row per line. */

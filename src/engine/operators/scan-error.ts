@@ -1,6 +1,6 @@
 /** Errors raised while scanning a range, other than those from its reader. */
 
-export type ScanErrorCode = "input-ended" | "fields-changed";
+export type ScanErrorCode = "input-ended" | "fields-changed" | "line-too-long";
 
 export class ScanError extends Error {
   readonly code: ScanErrorCode;
@@ -17,4 +17,10 @@ export const inputEnded = (position: number, scanSize: number): ScanError =>
   new ScanError(
     "input-ended",
     `The input ended at byte ${position}, but ${scanSize} bytes were expected; run the query again`,
+  );
+
+export const lineTooLong = (fileName: string | undefined, maxBytes: number): ScanError =>
+  new ScanError(
+    "line-too-long",
+    `${fileName === undefined ? "The input" : `"${fileName}"`} has a line longer than ${maxBytes / 2 ** 20} MiB. Leave the file out, or split its lines: fold -b -w 1000000 FILE | logmr query "…" -`,
   );

@@ -1,5 +1,6 @@
 /** Patterns ready to be matched, by their text. */
 
+import { checkStringLength } from "../functions/scalar-error.js";
 import { GroupMatcher } from "./group-matcher.js";
 import { parsePattern } from "./parse-pattern.js";
 import type { PatternNode } from "./pattern.js";
@@ -53,23 +54,14 @@ export function replaceMatches(text: string, pattern: string, replacement: strin
   const parts = partsOfReplacement(replacement);
   let replaced = "";
   let copied = 0;
-  let lastEnd = -1;
-  for (let from = 0; from <= length; ) {
-    const marks = matcher.find(room, length, from);
-    const [start = -1, end = -1] = marks ?? [];
-    if (marks === undefined) break;
-    // Behind a match no empty one begins, as in RE2.
-    if (start === end && start === lastEnd) {
-      from = nextCharacter(length, from);
-      continue;
-    }
+  for (const marks of matcher.findAll(room, length)) {
+    const [start = 0, end = 0] = marks;
     replaced += room.toString("utf8", copied, start);
     for (const part of parts) {
       replaced += typeof part === "string" ? part : groupText(marks, part);
     }
     copied = end;
-    lastEnd = end;
-    from = end === start ? nextCharacter(length, end) : end;
+    checkStringLength("regexp_replace", replaced.length);
     if (!isGlobal) break;
   }
   return replaced + room.toString("utf8", copied, length);
@@ -79,13 +71,6 @@ const groupText = (marks: MatchMarks, group: number): string => {
   const [start = -1, end = -1] = [marks[2 * group], marks[2 * group + 1]];
   return start < 0 ? "" : room.toString("utf8", start, end);
 };
-
-/** Where the character behind the one at `at` begins; behind the last one is behind the text. */
-function nextCharacter(length: number, at: number): number {
-  let next = at + 1;
-  while (next < length && ((room[next] ?? 0) & 0xc0) === 0x80) next += 1;
-  return next;
-}
 
 /** Texts and numbers of groups. */
 export const partsOfReplacement = (replacement: string): readonly (string | number)[] =>

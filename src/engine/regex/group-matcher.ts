@@ -16,6 +16,8 @@ const END = 256;
 interface State {
   /** Places in the program, of which the first is preferred. */
   readonly threads: readonly number[];
+  /** How many of the first threads are known never to match. See {@link GroupMatcher.findAll}. */
+  readonly doomed: number;
   /** Whether there is a match already: no more threads begin. */
   readonly isFound: boolean;
   /** A byte that stands for the one before; undefined at the start of the text. */
@@ -30,6 +32,8 @@ interface Step {
   readonly descents: readonly Descent[];
   /** Of the match that is completed here. */
   readonly match: Descent | undefined;
+  /** The active threads that are preferred over that match. */
+  readonly preferred: readonly number[];
   /** Every thread stays as it is. */
   readonly isStill: boolean;
 }
@@ -41,6 +45,8 @@ export class GroupMatcher {
   #marks: Int32Array;
   #nextMarks: Int32Array;
   readonly #found: Int32Array;
+  /** The threads that were preferred over the last match at its end, and then failed. */
+  #failed: readonly number[] = [];
 
   constructor(program: PatternProgram) {
     this.#program = program;
@@ -49,23 +55,53 @@ export class GroupMatcher {
     this.#nextMarks = this.#marks;
   }
 
-  /** The marks of the leftmost match in the first `length` bytes that begins at `from` or behind it, or undefined. */
-  find(text: Uint8Array, length = text.length, from = 0): MatchMarks | undefined {
-    const before = from === 0 ? undefined : standInFor(text[from - 1] ?? END);
-    let state = this.#stateOf([], false, before);
+  /** Returns the marks of the leftmost match in the first `length` bytes, or undefined. */
+  find(text: Uint8Array, length = text.length): MatchMarks | undefined {
+    return this.#search(text, length, 0, this.#stateOf([], 0, false, undefined));
+  }
+
+  /**
+   * Yields all nonoverlapping matches, in linear time. A search may read far past its match to rule out a preferred one, as
+   * `a*b|a` does in a run of `a`. The threads that failed there are carried into the next search, where they eliminate any new
+   * thread that reaches the same instruction. So each byte is read at most once per instruction.
+   */
+  *findAll(text: Uint8Array, length = text.length): Generator<MatchMarks> {
+    let lastEnd = -1;
+    for (let marks = this.find(text, length); marks !== undefined; ) {
+      const [start = 0, end = 0] = marks;
+      // As in RE2, an empty match cannot directly follow another match.
+      if (start < end || start !== lastEnd) yield marks;
+      lastEnd = end;
+      const from = start < end ? end : nextCharacter(text, length, end);
+      if (from > length) return;
+      const before = end === 0 ? undefined : standInFor(text[end - 1] ?? END);
+      let state = this.#stateOf(this.#failed, this.#failed.length, from > end, before);
+      if (from > end) {
+        for (const byte of text.subarray(end, from)) state = (state.steps[byte] ?? this.#addStep(state, byte)).next;
+        state = this.#stateOf(state.threads, state.doomed, false, state.before);
+      }
+      marks = this.#search(text, length, from, state);
+    }
+  }
+
+  #search(text: Uint8Array, length: number, from: number, start: State): MatchMarks | undefined {
+    let state = start;
     for (let place = from; place <= length; place += 1) {
       const byte = place < length ? (text[place] ?? END) : END;
       const step = state.steps[byte] ?? this.#addStep(state, byte);
       if (!step.isStill) this.#follow(step, state.threads.length, place);
       state = step.next;
-      if (state.isFound && state.threads.length === 0) break;
+      if (state.isFound && state.threads.length === state.doomed) break;
     }
     return state.isFound ? Array.from(this.#found) : undefined;
   }
 
-  #follow({ descents, match }: Step, fresh: number, place: number): void {
+  #follow({ descents, match, preferred }: Step, fresh: number, place: number): void {
     const { slots } = this.#program;
-    if (match !== undefined) this.#descend(match, fresh, place, this.#found, 0);
+    if (match !== undefined) {
+      this.#descend(match, fresh, place, this.#found, 0);
+      this.#failed = preferred;
+    }
     if (this.#nextMarks.length < descents.length * slots) {
       this.#nextMarks = new Int32Array(2 * descents.length * slots);
     }
@@ -89,7 +125,7 @@ export class GroupMatcher {
     const after = byte === END ? undefined : byte;
     const active = this.#closure(state, { before: state.before, after });
     const next: Thread[] = [];
-    let match: Descent | undefined;
+    let match: Thread | undefined;
     for (const thread of active) {
       const instruction = this.#program.instructions[thread.at];
       if (instruction?.kind === "match") {
@@ -104,11 +140,13 @@ export class GroupMatcher {
     const step: Step = {
       next: this.#stateOf(
         next.map(({ at }) => at),
+        next.filter(({ source }) => source < state.doomed).length,
         state.isFound || match !== undefined,
         before,
       ),
       descents: next,
       match,
+      preferred: match === undefined ? [] : active.slice(0, active.indexOf(match)).map(({ at }) => at),
       isStill: match === undefined && next.every(({ source, slots }, index) => source === index && slots.length === 0),
     };
     state.steps[byte] = step;
@@ -123,13 +161,20 @@ export class GroupMatcher {
     return closureOf(instructions, entered, around).active;
   }
 
-  #stateOf(threads: readonly number[], isFound: boolean, before: number | undefined): State {
-    const name = `${threads.join(" ")},${isFound},${before}`;
+  #stateOf(threads: readonly number[], doomed: number, isFound: boolean, before: number | undefined): State {
+    const name = `${threads.join(" ")},${doomed},${isFound},${before}`;
     const known = this.#states.get(name);
     if (known !== undefined) return known;
     if (this.#states.size >= MAX_STATES) this.#states.clear();
-    const state: State = { threads, isFound, before, steps: [] };
+    const state: State = { threads, doomed, isFound, before, steps: [] };
     this.#states.set(name, state);
     return state;
   }
+}
+
+/** Returns the offset of the character after the one at `at`. After the last character, that is beyond the text. */
+function nextCharacter(text: Uint8Array, length: number, at: number): number {
+  let next = at + 1;
+  while (next < length && ((text[next] ?? 0) & 0xc0) === 0x80) next += 1;
+  return next;
 }

@@ -53,11 +53,11 @@ interface Thread {
 }
 
 /** The marks of the leftmost match, or undefined. */
-export function findMatch(program: PatternProgram, text: Uint8Array): MatchMarks | undefined {
+export function findMatch(program: PatternProgram, text: Uint8Array, from = 0): MatchMarks | undefined {
   let threads: readonly Thread[] = [];
   let found: MatchMarks | undefined;
   const noMarks = Array.from({ length: program.slots }, () => -1);
-  for (let place = 0; place <= text.length; place += 1) {
+  for (let place = from; place <= text.length; place += 1) {
     const around = { before: text[place - 1], after: text[place] };
     const entered = found === undefined ? [...threads, { at: program.start, marks: noMarks }] : threads;
     if (entered.length === 0) break;

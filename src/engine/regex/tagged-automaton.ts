@@ -178,3 +178,21 @@ class TaggedBuilder {
     return { classes, samples };
   }
 }
+
+/**
+ * Returns whether a search can read arbitrarily far past its last match, as `a*b|a` does in a run of `a`. Restarting such a
+ * search after each match would take quadratic time.
+ */
+export function readsFarPastMatches({ states }: TaggedAutomaton): boolean {
+  const onPath = new Set<number>();
+  const visited = new Set<number>();
+  const reachesCycle = (state: number): boolean => {
+    if (state < START || visited.has(state)) return onPath.has(state);
+    visited.add(state);
+    onPath.add(state);
+    const isFound = states[state]?.steps.some(({ match, next }) => match === undefined && reachesCycle(next));
+    onPath.delete(state);
+    return isFound === true;
+  };
+  return states.some(({ steps }) => steps.some(({ match, next }) => match !== undefined && reachesCycle(next)));
+}

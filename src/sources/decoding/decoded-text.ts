@@ -6,23 +6,26 @@ import { type Encoding, type EncodingStep, stepsOf } from "../../job/manifest.js
 import { bunzip2 } from "./bunzip2.js";
 import { linesOfCarriageReturns } from "./carriage-returns.js";
 import { DecodingError } from "./decoding-error.js";
+import { ExpansionGuard } from "./expansion-guard.js";
 import { jsonLines } from "./json-lines.js";
 import type { Parts } from "./parts.js";
 import { utf8Of } from "./utf16.js";
+import { withinMemory, xzWindowBytes, zstdWindowBytes } from "./window-limit.js";
 
 const BLOCK_BYTES = 256 * 1024;
 
 export interface DecodingOptions {
   /** Whether somebody still writes the file, so that its last record may be half there. */
   readonly isBeingWritten: boolean;
+  /** Limit on the window of a decompressor, in bytes. */
+  readonly memoryBytes?: number | undefined;
 }
 
 const STEPS: Readonly<Record<EncodingStep, (parts: Parts, options: DecodingOptions) => Parts>> = {
   gzip: (parts) => through(parts, createGunzip({ chunkSize: BLOCK_BYTES })),
   bzip2: bunzip2,
-  // What these load is large, and a short query is mostly loading.
-  xz: (parts) => later(async () => (await import("./unxz.js")).unxz(parts)),
-  zstd: (parts) => later(async () => (await import("./unzstd.js")).unzstd(parts)),
+  xz: (parts, { memoryBytes }) => withinMemory(parts, unxz, xzWindowBytes, memoryBytes),
+  zstd: (parts, { memoryBytes }) => withinMemory(parts, unzstd, zstdWindowBytes, memoryBytes),
   "utf-16le": (parts) => utf8Of("utf-16le", parts),
   "utf-16be": (parts) => utf8Of("utf-16be", parts),
   cr: linesOfCarriageReturns,
@@ -32,31 +35,40 @@ const STEPS: Readonly<Record<EncodingStep, (parts: Parts, options: DecodingOptio
 
 /** Throws a {@link DecodingError} for what is damaged or cut off; what `bytes` throw comes as it is. */
 export function decodedText(encoding: Encoding, bytes: Parts, options: DecodingOptions): Parts {
-  const failures = new WeakSet<object>();
-  const source = noting(bytes, failures);
-  return stepsOf(encoding).reduce((parts, step) => naming(step, STEPS[step](parts, options), failures), source);
-}
-
-async function* noting(parts: Parts, failures: WeakSet<object>): Parts {
-  try {
-    yield* parts;
-  } catch (error) {
-    if (typeof error === "object" && error !== null) failures.add(error);
-    throw error;
+  let inputBytes = 0;
+  let readFailure: unknown;
+  async function* source(): Parts {
+    try {
+      for await (const part of bytes) {
+        inputBytes += part.length;
+        yield part;
+      }
+    } catch (error) {
+      readFailure = error;
+      throw error;
+    }
   }
-}
-
-async function* naming(step: EncodingStep, parts: Parts, failures: WeakSet<object>): Parts {
-  try {
-    yield* parts;
-  } catch (error) {
-    if (error instanceof DecodingError || (error instanceof Error && failures.has(error))) throw error;
-    throw new DecodingError(step, error);
+  async function* decode(parts: Parts, step: EncodingStep): Parts {
+    const guard = new ExpansionGuard();
+    try {
+      for await (const part of STEPS[step](parts, options)) {
+        guard.check(part, inputBytes);
+        yield part;
+      }
+    } catch (error) {
+      throw error instanceof DecodingError || error === readFailure ? error : new DecodingError(step, error);
+    }
   }
+  return stepsOf(encoding).reduce(decode, source());
 }
 
-async function* later(open: () => Promise<Parts>): Parts {
-  yield* await open();
+// These two libraries are loaded on demand: they are large, and loading dominates the time of a short query.
+async function* unxz(parts: Parts): Parts {
+  yield* (await import("./unxz.js")).unxz(parts);
+}
+
+async function* unzstd(parts: Parts): Parts {
+  yield* (await import("./unzstd.js")).unzstd(parts);
 }
 
 /** An error on either side ends both, and so does whoever stops reading. */

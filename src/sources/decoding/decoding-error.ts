@@ -1,11 +1,11 @@
 /** Why a file could not be decoded, in a form that passes between threads as text. */
 
 import { type EncodingStep, isEncoding, stepsOf } from "../../job/manifest.js";
-import { TOO_COMPRESSED } from "../decoder-limits.js";
 import { InputError } from "../input-error.js";
-import { UNEXPECTED_END, UnsupportedDataError } from "./parts.js";
+import { ExpansionError } from "./expansion-guard.js";
+import { MemoryLimitError, UNEXPECTED_END, UnsupportedDataError } from "./parts.js";
 
-type Fault = "cut-off" | "corrupt" | "unsupported" | "too-compressed";
+type Fault = "cut-off" | "corrupt" | "unsupported" | "too-compressed" | "too-large";
 
 export class DecodingError extends Error {
   readonly step: EncodingStep;
@@ -23,7 +23,8 @@ export class DecodingError extends Error {
 
 function faultOf(message: string, cause: unknown): Fault {
   if (message === UNEXPECTED_END) return "cut-off";
-  if (message === TOO_COMPRESSED) return "too-compressed";
+  if (cause instanceof ExpansionError) return "too-compressed";
+  if (cause instanceof MemoryLimitError) return "too-large";
   return cause instanceof UnsupportedDataError ? "unsupported" : "corrupt";
 }
 
@@ -40,20 +41,24 @@ export function readError(path: string, text: string): InputError {
   const [, step = "", fault = "", detail = ""] = /^(\S+) (\S+) (.*)$/s.exec(text) ?? [];
   const known = isEncoding(step) ? stepsOf(step)[0] : undefined;
   if (known === undefined) return new InputError("unreadable", path, `Cannot read "${path}": ${text}.`);
-  return new InputError(fault as Fault, path, `"${path}" ${complaint(known, fault as Fault, detail)}`);
+  const code = fault === "too-large" ? "unsupported" : (fault as Exclude<Fault, "too-large">);
+  return new InputError(code, path, `"${path}" ${problemOf(known, fault as Fault, detail)}`);
 }
 
 const isJson = (step: EncodingStep): boolean => step === "json" || step === "json-member";
 
-function complaint(step: EncodingStep, fault: Fault, detail: string): string {
-  if (fault === "too-compressed") return detail;
+function problemOf(step: EncodingStep, fault: Fault, detail: string): string {
+  const pipe = (command: string): string => `${command} FILE | logmr query "…" -`;
+  if (fault === "too-large") return `${detail}. Raise --memory or lower --threads.`;
+  if (fault === "too-compressed") {
+    return `${detail} and looks like a decompression bomb. If it is a log, decompress it first, or pipe it: ${pipe("zcat")}`;
+  }
   if (isJson(step)) {
     return fault === "cut-off"
       ? "ends in the middle of its JSON document. Fetch it again, or close its brackets."
-      : `has ${detail}. Pipe the records: jq -c '.NAME[]' FILE | logmr query "…" -`;
+      : `has ${detail}. Pipe the records: ${pipe("jq -c '.NAME[]'")}`;
   }
   if (fault === "cut-off") return `ends in the middle of its ${step} data. Fetch it again.`;
-  if (fault === "unsupported")
-    return `has ${step} data with ${detail}. Pipe it: ${step} -dc${step === "zstd" ? " --long=31" : ""} FILE | logmr query "…" -`;
-  return `is damaged: its ${step} data says "${detail}". Fetch it again.`;
+  if (fault === "corrupt") return `is damaged: ${step} decoding failed with "${detail}". Fetch it again.`;
+  return `has ${step} data with ${detail}. Pipe it: ${pipe(step === "zstd" ? "zstd -dc --long=31" : `${step} -dc`)}`;
 }

@@ -101,7 +101,7 @@ describe.skipIf(!existsSync(builtFile("bin/decoder.js")))("encoded files (skippe
     ["corrupt", "with a wrong length", Buffer.from(zipped).fill(0, zipped.length - 4)],
     ["corrupt", "with text behind", Buffer.concat([zipped, Buffer.from("junk")])],
     ["corrupt", "with a broken header", Buffer.from(zipped).fill(0xff, 2, 4)],
-    ["too-compressed", "made to burst", gzipSync(Buffer.alloc(2 ** 28))],
+    ["too-compressed", "a decompression bomb", gzipSync(Buffer.alloc(2 ** 27, "\n"))],
     ["cut-off", "of xz, cut in its header", Buffer.from([0xfd, 0x37, 0x7a, 0x58, 0x5a, 0])],
     ["cut-off", "of bzip2, cut in its header", Buffer.from("BZh91AY&SY")],
     ["unsupported", "a ZIP archive", Buffer.from("PK\x03\x04")],

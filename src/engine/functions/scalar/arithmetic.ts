@@ -52,12 +52,13 @@ function operationType(name: string, [left = "i64", right = "i64"]: readonly Val
   return left;
 }
 
+/** Adding 0 turns -0 into 0. Grouping does the same, so the sign of a zero must not affect a result. */
 const divide: ScalarFunction = {
   name: "div",
   rule: { kind: "exactly", types: ["f64", "f64"] },
   resultType: () => "f64",
   evaluate: ([left = null, right = null]) =>
-    typeof left === "number" && typeof right === "number" ? left / right : null,
+    typeof left === "number" && typeof right === "number" ? left / (right + 0) : null,
   inKernels: true,
 };
 

@@ -76,7 +76,7 @@ function doubleText(value: number): string {
   const [, mantissa = "", sign = "", exponent = ""] = /^(.*)e([+-])(\d+)$/.exec(value.toExponential()) ?? [];
   const power = Number(sign + exponent);
   if (power >= LARGE_EXPONENT || power < SMALL_EXPONENT) return `${mantissa}e${sign}${exponent.padStart(2, "0")}`;
-  const text = Object.is(value, -0) ? "-0" : String(value);
+  const text = String(value);
   return /^-?\d+$/.test(text) ? `${text}.0` : text;
 }
 

@@ -2,7 +2,7 @@
 
 import type { Value } from "../../../job/result.js";
 import type { ValueType } from "../../plan.js";
-import { ScalarError } from "../scalar-error.js";
+import { checkStringLength } from "../scalar-error.js";
 import type { ScalarFunction } from "../scalar-function.js";
 
 type Present = Exclude<Value, null>;
@@ -24,13 +24,9 @@ export const onPresent = (
   evaluate: (values) => {
     const present = values.filter((value): value is Present => value !== null);
     if (present.length < values.length) return null;
-    try {
-      return compute(...present);
-    } catch (error) {
-      // The runtime's longest text has half a GiB.
-      if (!(error instanceof RangeError && error.message.includes("string length"))) throw error;
-      throw new ScalarError("too-long", `the text that ${name}() makes is too long`);
-    }
+    const value = compute(...present);
+    if (typeof value === "string" && value.length > String(present[0]).length) checkStringLength(name, value.length);
+    return value;
   },
   inKernels: false,
 });

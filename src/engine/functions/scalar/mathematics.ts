@@ -113,7 +113,7 @@ const TRIGONOMETRY: readonly ScalarFunction[] = [
   onNumber("atan", "The angle of a tangent, in radians.", ["0", "0"], Math.atan),
   documented(
     ["atan2(y, x)", "The angle of a point, in radians.", "degrees(atan2(1, 1))", "45"],
-    onPresent("atan2", ["f64", "f64"], "f64", (y, x) => Math.atan2(Number(y), Number(x)) + 0),
+    onPresent("atan2", ["f64", "f64"], "f64", (y, x) => Math.atan2(Number(y) + 0, Number(x) + 0) + 0),
   ),
   onNumber("sinh", "The hyperbolic sine.", ["0", "0"], Math.sinh),
   onNumber("cosh", "The hyperbolic cosine.", ["0", "1"], Math.cosh),
@@ -162,7 +162,7 @@ export const MATHEMATICS: readonly ScalarFunction[] = [
   documented(
     ["power(x, y)", "x to the power of y.", "power(2, 10)", "1024"],
     onPresent("power", ["f64", "f64"], "f64", (base, exponent) =>
-      numberOrNull(Number(base) ** Number(exponent), Number.isNaN(base) || Number.isNaN(exponent)),
+      numberOrNull((Number(base) + 0) ** Number(exponent), Number.isNaN(base) || Number.isNaN(exponent)),
     ),
     "pow",
   ),

@@ -1,6 +1,7 @@
 /** Functions that take texts apart and put them together. Places count code points, from 1. */
 
 import type { Value } from "../../../job/result.js";
+import { checkStringLength } from "../scalar-error.js";
 import type { ScalarFunction } from "../scalar-function.js";
 import { documented, onOneText, onPresent } from "./lifted.js";
 
@@ -106,19 +107,39 @@ function editsBetween(left: string, right: string): bigint {
 const characterOf = (code: number): string | null =>
   code > 0 && code <= 0x10ffff && !(code >= 0xd800 && code < 0xe000) ? String.fromCodePoint(code) : null;
 
+/** Joins the values that are not NULL. `name` is the function or operator, for error messages. */
+export function concatenate(name: string, values: readonly Value[], separator = ""): string {
+  const parts = values.filter((value) => value !== null).map(String);
+  checkStringLength(
+    name,
+    parts.reduce((length, part) => length + part.length + separator.length, 0),
+  );
+  return parts.join(separator);
+}
+
+function replace(text: string, search: string, replacement: string): string {
+  if (search === "") return text;
+  let length = text.length;
+  return text.replaceAll(search, () => {
+    length += replacement.length - search.length;
+    checkStringLength("replace", length);
+    return replacement;
+  });
+}
+
 export const TEXT_PARTS: readonly ScalarFunction[] = [
   {
     name: "join",
     rule: { kind: "same", least: 2, most: 2 },
     resultType: () => "string",
-    evaluate: ([first = null, second = null]) => (first === null || second === null ? null : `${first}${second}`),
+    evaluate: (values) => (values.includes(null) ? null : concatenate("||", values)),
     inKernels: true,
   },
   documented(["concat(a, b, …)", "Joins values as text; NULLs are left out.", "concat('/cart/', 7)", "/cart/7"], {
     name: "concat",
     rule: { kind: "same", least: 1, most: Number.POSITIVE_INFINITY, among: ["string"] },
     resultType: () => "string",
-    evaluate: (values) => values.filter((value) => value !== null).join(""),
+    evaluate: (values) => concatenate("concat", values),
     inKernels: false,
   }),
   documented(
@@ -169,7 +190,7 @@ export const TEXT_PARTS: readonly ScalarFunction[] = [
   documented(
     ["replace(text, part, other)", "Replaces a part wherever it occurs.", "replace('a-b-c', '-', '+')", "a+b+c"],
     onPresent("replace", ["string", "string", "string"], "string", (text, part, other) =>
-      part === "" ? text : String(text).replaceAll(String(part), () => String(other)),
+      replace(String(text), String(part), String(other)),
     ),
   ),
   trimming("trim", true, true, "at both ends", "trim('  ok ')", "ok"),
@@ -181,11 +202,10 @@ export const TEXT_PARTS: readonly ScalarFunction[] = [
     "instr",
     "position",
   ),
-  documented(
-    ["strlen(text)", "The number of bytes.", "strlen('café')", "5"],
-    // Over rows the kernel counts the bytes of the log: text that is no UTF-8 is longer once it is decoded.
-    { ...onOneText("strlen", "i64", (text) => BigInt(Buffer.byteLength(text))), inKernels: true },
-  ),
+  documented(["strlen(text)", "The number of bytes.", "strlen('café')", "5"], {
+    ...onOneText("strlen", "i64", (text) => BigInt(Buffer.byteLength(text))),
+    inKernels: true,
+  }),
   documented(
     ["chr(code)", "The character of a Unicode number; NULL if there is none.", "chr(65)", "A"],
     onPresent("chr", ["i64"], "string", (code) => characterOf(Number(code))),

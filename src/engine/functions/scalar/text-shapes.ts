@@ -1,12 +1,9 @@
 /** Functions that fill, repeat and translate texts, and parts of paths of files. Lengths count code points. */
 
-import type { Value } from "../../../job/result.js";
-import { ScalarError } from "../scalar-error.js";
+import { checkStringLength } from "../scalar-error.js";
 import type { ScalarFunction } from "../scalar-function.js";
 import { documented, onOneText, onPresent } from "./lifted.js";
-
-/** Of the runtime's texts, less a margin: beyond it a repetition takes all memory before it fails. */
-const LONGEST_TEXT = 2 ** 28;
+import { concatenate } from "./text-parts.js";
 
 /** What a text needs in front or behind it to have `length` code points; NULL where there is nothing to fill it with. */
 function filling(text: readonly string[], length: number, fill: string): string | null {
@@ -14,8 +11,8 @@ function filling(text: readonly string[], length: number, fill: string): string 
   const points = Array.from(fill);
   if (missing <= 0) return "";
   if (points.length === 0) return null;
-  if (missing > LONGEST_TEXT) throw new ScalarError("too-long", `a text of ${length} characters is too long`);
-  return Array.from({ length: missing }, (_, index) => points[index % points.length]).join("");
+  checkStringLength("padding", missing);
+  return fill.repeat(Math.floor(missing / points.length)) + points.slice(0, missing % points.length).join("");
 }
 
 const padding = (name: string, isInFront: boolean, example: string, value: string): ScalarFunction =>
@@ -36,9 +33,7 @@ const padding = (name: string, isInFront: boolean, example: string, value: strin
   );
 
 function repeat(text: string, count: number): string {
-  if (text.length * count > LONGEST_TEXT) {
-    throw new ScalarError("too-long", `a text that is repeated ${count} times is too long`);
-  }
+  checkStringLength("repeat", text.length * count);
   return text.repeat(Math.max(0, count));
 }
 
@@ -64,11 +59,6 @@ const fileNameStart = (path: string): number => Math.max(path.lastIndexOf("/"), 
 
 const fileNameOf = (path: string): string => path.slice(fileNameStart(path));
 
-/** Joins what is not NULL; NULL without a separator. */
-function joinWith([separator = null, ...values]: readonly Value[]): Value {
-  return separator === null ? null : values.filter((value) => value !== null).join(String(separator));
-}
-
 export const TEXT_SHAPES: readonly ScalarFunction[] = [
   // Of `string_agg`: a list of texts as one text.
   onPresent("join_list", ["string", "string"], "string", (list, separator) =>
@@ -91,7 +81,8 @@ export const TEXT_SHAPES: readonly ScalarFunction[] = [
       name: "concat_ws",
       rule: { kind: "same", least: 2, most: Number.POSITIVE_INFINITY, among: ["string"] },
       resultType: () => "string",
-      evaluate: joinWith,
+      evaluate: ([separator = null, ...values]) =>
+        separator === null ? null : concatenate("concat_ws", values, String(separator)),
       inKernels: false,
     },
   ),

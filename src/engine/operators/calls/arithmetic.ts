@@ -46,7 +46,9 @@ function calculate(
 
 function compileDivision(compiler: Compilation, call: CallExpression): Column {
   const left = compiler.compile(argumentOf(call, 0));
-  const right = compiler.compile(argumentOf(call, 1));
+  const divisor = compiler.compile(argumentOf(call, 1));
+  // Adding 0 turns -0 into 0, as grouping does.
+  const right = calculate(compiler, "add", divisor, compiler.batch.constant("f64", 0), call);
   const out = compiler.batch.newColumn("f64");
   compiler.addStep((rows) =>
     compiler.batch.kernels.call.calculateDoubles(DOUBLE_OPERATION.div, left.vector, right.vector, out.vector, rows),

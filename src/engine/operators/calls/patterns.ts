@@ -1,5 +1,6 @@
 /** `regexp_matches(text, pattern literal)`, which `~` is too. */
 
+import { checkStringLength } from "../../functions/scalar-error.js";
 import { BATCH_ROWS, VECTOR } from "../../kernels/layout.js";
 import type { CallExpression } from "../../plan.js";
 import { buildAutomaton } from "../../regex/automaton.js";
@@ -8,7 +9,7 @@ import { compilePattern, matchesPattern, partsOfReplacement } from "../../regex/
 import { compileProgram, type PatternProgram } from "../../regex/pattern-program.js";
 import { buildPositions } from "../../regex/positions.js";
 import { beginningOf, requiredLiteral } from "../../regex/required-literal.js";
-import { buildTaggedAutomaton } from "../../regex/tagged-automaton.js";
+import { buildTaggedAutomaton, readsFarPastMatches } from "../../regex/tagged-automaton.js";
 import type { Batch, Column } from "../batch.js";
 import { literalText } from "../literals.js";
 import type { Step } from "../step.js";
@@ -98,6 +99,8 @@ function compileExtract(compiler: Compilation, call: CallExpression): Column {
 const PART_GROUP = 0xffffffff;
 /** Room for the strings of a batch that is doubled until it does. */
 const FIRST_ROOM_BYTES = 256 * 1024;
+/** The kernel reserves space for a match at every byte, so the buffer may exceed the limit on strings by this factor. */
+const MAX_OVERESTIMATE = 8;
 
 /** `regexp_replace(text, pattern, replacement, options)`. */
 function compileReplacement(compiler: Compilation, call: CallExpression): Column {
@@ -112,7 +115,7 @@ function compileReplacement(compiler: Compilation, call: CallExpression): Column
   // Behind a match the table begins anew, and takes that place for the start of the text.
   const seesPlace = program.instructions.some((entry) => entry.kind === "assert" && entry.assertion !== "text-end");
   const automaton = isGlobal && seesPlace ? undefined : buildTaggedAutomaton(behindAnything(program));
-  if (automaton === undefined) return compileRemembered(compiler, call);
+  if (automaton === undefined || (isGlobal && readsFarPastMatches(automaton))) return compileRemembered(compiler, call);
   const { batch } = compiler;
   const parts = partsOfReplacement(replacement);
   const groups = [...new Set([0, ...parts.filter((part) => typeof part === "number")])];
@@ -140,7 +143,11 @@ function compileReplacement(compiler: Compilation, call: CallExpression): Column
     return replaceMatches(text.vector, table, stored, target, target + roomBytes, out.vector, rows) === rows;
   };
   compiler.addStep((rows) => {
-    while (!isDone(rows)) roomBytes *= 2;
+    while (!isDone(rows)) {
+      roomBytes *= 2;
+      checkStringLength("regexp_replace", roomBytes / MAX_OVERESTIMATE);
+    }
+    checkStringLength("regexp_replace", Number(batch.kernels.call.stringBytes(out.vector, rows)));
   });
   return out;
 }

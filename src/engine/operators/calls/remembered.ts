@@ -8,6 +8,7 @@ import type { Value } from "../../../job/result.js";
 import { isPlaceholder } from "../../formats/records/guessed-types.js";
 import { scalarFunction } from "../../functions/catalogue.js";
 import { literalValue } from "../../functions/literal-value.js";
+import { checkStringLength } from "../../functions/scalar-error.js";
 import type { CallTypes, ScalarFunction } from "../../functions/scalar-function.js";
 import { GroupTable } from "../../kernels/group-table.js";
 import { RESULT, RESULT_FLAG } from "../../kernels/layout.js";
@@ -103,7 +104,13 @@ class MemoizedResults {
     // Evaluate all rows before storing any result, because storing may grow the memory and invalidate the reader's
     // views.
     const keys = new KeyReader(this.#batch.kernels, this.#schema);
-    const results = rows.map((row) => this.#evaluate(row, keys));
+    let length = 0;
+    const results = rows.map((row) => {
+      const result = this.#evaluate(row, keys);
+      if (typeof result.value === "string") length += result.value.length;
+      checkStringLength(this.#definition.name, length);
+      return result;
+    });
     rows.forEach((row, index) => {
       const { value, isMalformed } = results[index] ?? { value: null, isMalformed: false };
       this.#store(row, value);

@@ -1,5 +1,6 @@
 /** Compiles substring functions. Calls whose other arguments are not constant fall back to memoized evaluation. */
 
+import { checkStringLength } from "../../functions/scalar-error.js";
 import type { CallExpression, Expression } from "../../plan.js";
 import type { Column } from "../batch.js";
 import { BatchRoom } from "./batch-room.js";
@@ -77,7 +78,9 @@ function compileReplace(compiler: Compilation, call: CallExpression): Column {
     const growth = to.length - from.length;
     const added =
       growth > 0 ? Number(kernels.countOccurrences(text.vector, storedFrom, from.length, rows)) * growth : 0;
-    const target = buffer.take(Number(kernels.stringBytes(text.vector, rows)) + added);
+    const bytes = Number(kernels.stringBytes(text.vector, rows)) + added;
+    checkStringLength("replace", bytes);
+    const target = buffer.take(bytes);
     kernels.replaceOccurrences(text.vector, storedFrom, from.length, storedTo, to.length, target, out.vector, rows);
   });
   return out;
@@ -156,7 +159,8 @@ function compileReverse(compiler: Compilation, call: CallExpression): Column {
 
 function compileStrlen(compiler: Compilation, call: CallExpression): Column {
   const { batch } = compiler;
-  const text = compiler.compile(argumentOf(call, 0));
+  // An invalid sequence counts as U+FFFD, as it does after grouping, where strings are already decoded.
+  const text = repaired(compiler, compiler.compile(argumentOf(call, 0)));
   const out = batch.newColumn("i64");
   compiler.addStep((rows) => batch.kernels.call.countBytes(text.vector, out.vector, rows));
   return out;

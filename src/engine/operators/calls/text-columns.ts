@@ -1,5 +1,6 @@
 /** Helpers for call compilers that derive string columns from other columns. */
 
+import { checkStringLength } from "../../functions/scalar-error.js";
 import type { Address, VectorAddress } from "../../kernels/kernel-exports.js";
 import type { Column } from "../batch.js";
 import { BatchRoom } from "./batch-room.js";
@@ -11,9 +12,9 @@ export function joinColumns(compiler: Compilation, left: Column, right: Column):
   const out = compiler.batch.newColumn("string");
   const buffer = new BatchRoom(compiler.batch);
   compiler.addStep((rows) => {
-    const target = buffer.take(
-      Number(kernels.stringBytes(left.vector, rows) + kernels.stringBytes(right.vector, rows)),
-    );
+    const bytes = Number(kernels.stringBytes(left.vector, rows) + kernels.stringBytes(right.vector, rows));
+    checkStringLength("||", bytes);
+    const target = buffer.take(bytes);
     kernels.joinStrings(left.vector, right.vector, target, out.vector, rows);
   });
   return out;

@@ -8,7 +8,7 @@ import { PlanError } from "../plan-error.js";
 import { BatchRoom } from "./batch-room.js";
 import { argumentOf, type CallCompiler, type Compilation } from "./call-compiler.js";
 import { compileRemembered } from "./remembered.js";
-import { joinColumns } from "./text-columns.js";
+import { joinColumns, repaired } from "./text-columns.js";
 
 /** A LIKE pattern split at each `%`. */
 interface LikeSegments {
@@ -79,7 +79,7 @@ const search =
   };
 
 function compileLength(compiler: Compilation, call: CallExpression): Column {
-  const text = compiler.compile(argumentOf(call, 0));
+  const text = repaired(compiler, compiler.compile(argumentOf(call, 0)));
   const out = compiler.batch.newColumn("i64");
   compiler.addStep((rows) => compiler.batch.kernels.call.measureStrings(text.vector, out.vector, rows));
   return out;

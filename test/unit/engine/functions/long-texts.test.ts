@@ -5,6 +5,6 @@ test("a text that grows beyond what the runtime can hold is an error of the quer
   const [text, part, other] = ["a".repeat(2 ** 16), "a", "b".repeat(2 ** 14)];
   const types = { arguments: ["string", "string", "string"], result: "string" } as const;
   expect(() => scalarFunction("replace")?.evaluate([text, part, other], types)).toThrowError(
-    expect.objectContaining({ name: "ScalarError", message: "the text that replace() makes is too long" }),
+    expect.objectContaining({ name: "ScalarError", message: "the result of replace is longer than 64 MiB" }),
   );
 });
