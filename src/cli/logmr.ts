@@ -7,8 +7,8 @@ import { existsSync } from "node:fs";
 import { CommanderError } from "commander";
 import { safeLines } from "../base/safe-text.js";
 import { CommandError, EXIT, exitCodeOf } from "../client/exit-codes.js";
+import { isQuestion } from "./options/written-order.js";
 import { standardError } from "./output/standard-streams.js";
-import { isQuestion } from "./output/written-order.js";
 import { programWith } from "./program/client-program.js";
 import { COMMANDS } from "./program/lazy-commands.js";
 

@@ -28,7 +28,7 @@ export class InputError extends Error {
 }
 
 /** Whether a name may be that of a cluster's source, such as `web:access*`. A file may have such a name, too. */
-export const isLikeSource = (name: string): boolean => /^[\w.-]+:./.test(name);
+export const isLikeSource = (name: string): boolean => /^[\w.-]+:/.test(name);
 
 /** The error of a system call on `path`, as an input error; anything that is not one is returned as it is. */
 export function asInputError(error: unknown, path: string): Error {

@@ -147,7 +147,7 @@ test("a report that may lack a node is of the others throughout, and says so", a
   const { code, stdout, stderr } = await runClient(args);
   expect({ code, stderr }).toMatchObject({
     code: 4,
-    stderr: expect.stringContaining("missing: web:access.log of web-2"),
+    stderr: expect.stringContaining("missing: web:access.log on web-2"),
   });
   const { summary, panels } = JSON.parse(stdout);
   const nodes = panels.find(({ id }: { id: string }) => id === "nodes");

@@ -65,7 +65,7 @@ test.skipIf(!isMounted)(
     ]);
     expect({ code: alone.code, stderr: alone.stderr }).toMatchObject({
       code: 0,
-      stderr: expect.stringMatching(/^logmr: job [0-9a-f]{20} runs, but no disk has taken it yet.*--durability N/),
+      stderr: expect.stringMatching(/^logmr: job [0-9a-f]{20} is running but is not stored yet.*--durability N/),
     });
     const wanted = await runClient(["submit", bytes, "--node", full.grpc, "--durability", "1", "--id", "durable"]);
     expect(wanted.code).toBe(5);

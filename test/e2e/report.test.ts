@@ -71,7 +71,7 @@ describe("logmr report", () => {
 
   it("says that a log has nothing of the time that was asked for", () => {
     const { status, stderr } = report([log, "--until", "2001-01-01", "--output", "json"]);
-    expect(stderr).toMatch(/^logmr: no line fits --until; without it, the report is of the whole log\n$/m);
+    expect(stderr).toMatch(/^logmr: no line matches --until; omit it to report on the whole log\n$/m);
     expect(status).toBe(0);
   });
 
@@ -174,7 +174,7 @@ describe("logmr report", () => {
     symlinkSync(source, join(folder, "link"));
     for (const output of [source, join(folder, "link")]) {
       const { status, stdout, stderr } = report([folder, "-o", output]);
-      expect(stderr).toMatch(/it is one of the files to read; choose another -o/);
+      expect(stderr).toMatch(/it is one of the input files; choose another -o/);
       expect({ status, stdout }).toEqual({ status: 2, stdout: "" });
     }
     expect(readFileSync(source, "utf8")).toBe(text.slice(0, text.indexOf("\n") + 1));
@@ -227,7 +227,7 @@ describe("logmr report", () => {
     });
 
     it("refuses them in an anonymous report, and a file that is missing", () => {
-      expect(reportWith(PANELS, "--anonymize").stderr).toMatch(/cannot know what your panels show/);
+      expect(reportWith(PANELS, "--anonymize").stderr).toMatch(/cannot be used with --panels/);
       expect(report([log, "--panels", "no-such.yaml"])).toMatchObject({
         status: 2,
         stderr: expect.stringContaining("no-such.yaml"),
@@ -300,9 +300,9 @@ describe("logmr report", () => {
 
   it.each([
     { what: "a missing file", args: ["no-such.log"], exit: 3, message: /no-such\.log/ },
-    { what: "to follow logs in a pipe", args: ["a.log", "--live"], exit: 2, message: /--live draws on a terminal/ },
-    { what: "to follow standard input", args: ["-", "--live"], exit: 2, message: /--live reads files again/ },
-    { what: "no file", args: [], exit: 2, message: /No input: name files/ },
+    { what: "to follow logs in a pipe", args: ["a.log", "--live"], exit: 2, message: /--live needs a terminal/ },
+    { what: "to follow standard input", args: ["-", "--live"], exit: 2, message: /--live rereads its input/ },
+    { what: "no file", args: [], exit: 2, message: /no input; name files/ },
     { what: "an output that there is not", args: ["a.log", "--output", "pdf"], exit: 2, message: /pdf/ },
     { what: "a number of rows that is none", args: ["a.log", "--top", "many"], exit: 2, message: /many/ },
   ])("refuses $what", ({ args, exit, message }) => {
@@ -362,12 +362,12 @@ describe("logmr report", () => {
     const { status, stdout, stderr } = report([folder, "--output", "json"]);
     expect({ status, stdout }).toEqual({ status: 0, stdout: alone.stdout.replace(join(folder, "access.log"), folder) });
     expect(stderr).toBe(
-      `logmr: the report leaves out 2 files that are no access logs: ${join(folder, "error.log")} (nginx-error), ` +
+      `logmr: skipped 2 files that are not access logs: ${join(folder, "error.log")} (nginx-error), ` +
         `${join(folder, "notes.txt")} (plain)\n`,
     );
     expect(report([folder, "--quiet"]).stderr).toBe("");
     const piped = report(["-", log, "--output", "json"], error);
-    expect(piped.stderr).toMatch(/leaves out 1 file that is no access log: - \(nginx-error\)/);
+    expect(piped.stderr).toMatch(/skipped 1 file that is not an access log: - \(nginx-error\)/);
     expect(piped.stdout).toBe(report([log, "--output", "json"]).stdout);
   });
 });

@@ -28,21 +28,18 @@ function limitedText(members: readonly AbsentMember[], waitedMs: number, waitMs:
 
 export class WaitingNote {
   readonly #stream: OutputStream;
-  readonly #isQuiet: boolean;
   readonly #waitMs: number | undefined;
   readonly #startMs = monotonicMs();
   #timer: NodeJS.Timeout | undefined;
 
   /** `waitMs`: what `--wait` says, if it was given. */
-  constructor(stream: OutputStream, isQuiet: boolean, waitMs?: number) {
+  constructor(stream: OutputStream, waitMs?: number) {
     this.#stream = stream;
-    this.#isQuiet = isQuiet;
     this.#waitMs = waitMs;
   }
 
   show(members: readonly AbsentMember[]): void {
     this.clear();
-    if (this.#isQuiet) return;
     const sinceMs = monotonicMs();
     const text = (): string =>
       this.#waitMs === undefined

@@ -1,7 +1,7 @@
 /** `logmr cancel`: stops a job; one that has ended stays as it is. */
 
 import { Command } from "commander";
-import { withNode } from "../cluster/cluster-client.js";
+import { withNode } from "../../client/remote/connect.js";
 import { nodeOption } from "../output/listing.js";
 import { standardOutput } from "../output/standard-streams.js";
 

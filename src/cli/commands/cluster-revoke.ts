@@ -3,7 +3,7 @@
 import { Command } from "commander";
 import { nameList } from "../../base/name-list.js";
 import { safeText } from "../../base/safe-text.js";
-import { withNode } from "../cluster/cluster-client.js";
+import { withNode } from "../../client/remote/connect.js";
 import { withDataDir } from "../options/data-dir-option.js";
 import { nodeOption } from "../output/listing.js";
 import { standardError, standardOutput } from "../output/standard-streams.js";

@@ -8,7 +8,7 @@ import { withAdmin } from "../cluster/local-admin.js";
 import { unreachableNote } from "../cluster/others-reach.js";
 import { dataDirOption } from "../options/data-dir-option.js";
 import { parseDuration } from "../options/durations.js";
-import { wholeNumber } from "../options/whole-number.js";
+import { wholeNumber } from "../options/value-parsers.js";
 import { standardError, standardOutput } from "../output/standard-streams.js";
 
 interface TokenFlags {

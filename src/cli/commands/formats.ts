@@ -9,19 +9,14 @@ import { wrappedText } from "../../engine/formats/wrappers.js";
 import { NO_COUNTERS, type ResultTable } from "../../job/result.js";
 import type { NamedFormat } from "../options/formats-file.js";
 import type { OwnFormatFlags } from "../options/formats-option.js";
-import { OUTPUT_FORMATS, type OutputFormat, printTable } from "../output/print-table.js";
+import { tableFormatOption } from "../options/query-options.js";
+import { type OutputFormat, printTable } from "../output/print-table.js";
 import { standardError, standardOutput } from "../output/standard-streams.js";
-import { outputFormat } from "./query.js";
 
 export function formatsCommand(): Command {
   return new Command("formats")
-    .description("the known formats and their fields")
-    .argument("[name]", "one format, or a template of nginx or Apache: its fields with example values")
-    .option(
-      "--output <format>",
-      `${OUTPUT_FORMATS.join(", ")} (default: table on a terminal, else ndjson)`,
-      outputFormat,
-    )
+    .argument("[name]", "a format name, or an nginx or Apache template, to show with example values")
+    .addOption(tableFormatOption())
     .action(async (name: string | undefined, flags: OwnFormatFlags & { readonly output?: OutputFormat }) => {
       const own = flags.ownFormats ?? [];
       const text = own.find((format) => format.name === name)?.text ?? name;
@@ -44,7 +39,7 @@ function formatTable(name: string): ResultTable {
   const columns = ["format", "field", "type", "description", "example"];
   const sampled = SAMPLED_FORMATS.find((format) => format.name === name.toLowerCase());
   if (sampled !== undefined && sampled.name !== "syslog") {
-    standardError().write(`logmr: the fields of ${sampled.name} are those of a file: see logmr detect FILE\n`);
+    standardError().write(`logmr: the fields of ${sampled.name} depend on the file; run logmr detect FILE\n`);
     return textTable(columns, [[sampled.name, null, null, sampled.description, null]]);
   }
   // Where a year is not written, the time of the file tells it.

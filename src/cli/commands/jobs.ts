@@ -1,7 +1,7 @@
 /** `logmr jobs`: the jobs that a node remembers. */
 
 import { Command } from "commander";
-import { withNode } from "../cluster/cluster-client.js";
+import { withNode } from "../../client/remote/connect.js";
 import { JOB_COLUMNS, withoutContinued } from "../cluster/job-listing.js";
 import { type ListingFormat, listingOutputOption, listingText, nodeOption } from "../output/listing.js";
 import { standardOutput } from "../output/standard-streams.js";

@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { Command } from "commander";
 import { isHostPort } from "../../base/host-port.js";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
+import { withNode } from "../../client/remote/connect.js";
 import { keepSignedIn } from "../../client/remote/signed-in.js";
 import { tokenProblem } from "../../node/adapters/grpc/node-problem.js";
 import { signIn } from "../../node/adapters/libp2p/apply.js";
@@ -13,7 +14,6 @@ import { AdmissionError } from "../../node/security/admission.js";
 import { type Credential, holderOf, serverName, type UserHolder } from "../../node/security/certificates.js";
 import { decodeToken } from "../../node/security/tokens.js";
 import { replaceFile } from "../../runtime/replace-file.js";
-import { withNode } from "../cluster/cluster-client.js";
 import { standardOutput } from "../output/standard-streams.js";
 import { shellWord } from "../shell-word.js";
 

@@ -2,13 +2,13 @@
 
 import { Command, InvalidArgumentError } from "commander";
 import { safeText } from "../../base/safe-text.js";
+import { withNode } from "../../client/remote/connect.js";
 import type { ListedCluster } from "../../client/remote/node-client.js";
 import { blockedText } from "../../cluster/reachability/blocked-port.js";
 import type { ListedMember } from "../../node/adapters/grpc/wire-cluster.js";
 import { describeSkew } from "../../node/clock-skew.js";
-import { withNode } from "../cluster/cluster-client.js";
 import { memberLines } from "../cluster/member-lines.js";
-import { LISTING_FORMATS, type ListingColumn, type ListingFormat, listingText, nodeOption } from "../output/listing.js";
+import { type ListingColumn, type ListingFormat, listingText, nodeOption } from "../output/listing.js";
 import { standardError, standardOutput } from "../output/standard-streams.js";
 import { retireCommand } from "./retire.js";
 
@@ -25,7 +25,7 @@ const COLUMNS: readonly ListingColumn<ListedMember>[] = [
   { name: "id", type: "string", value: (member) => member.id },
 ];
 
-const FORMATS = ["text", ...LISTING_FORMATS] as const;
+const FORMATS = ["text", "table", "json"] as const;
 
 interface MembersFlags {
   readonly node?: string;

@@ -1,80 +1,52 @@
-/** `logmr result`: the answer of a job; waits for a running one. */
+/** `logmr result`: prints the result of a job, waiting for it if it is still running. */
 
 import { setTimeout } from "node:timers/promises";
 import { Command } from "commander";
-import { EXIT } from "../../client/exit-codes.js";
-import type { ResultTable } from "../../job/result.js";
-import { isTerminal, type JobStatus } from "../../job/status.js";
-import { awaitResult, withNode } from "../cluster/cluster-client.js";
+import { withNode } from "../../client/remote/connect.js";
+import { queryResultOf } from "../../client/remote/job-result.js";
+import { awaitResult } from "../../client/remote/jobs.js";
+import type { ResultOfJob } from "../../client/remote/node-client.js";
+import type { RoamingClient } from "../../client/remote/roaming-client.js";
+import { isTerminal } from "../../job/status.js";
+import { addNoteOptions, type QueryFlags, tableFormatOption } from "../options/query-options.js";
 import { nodeOption } from "../output/listing.js";
-import { noteIncomplete } from "../output/note-incomplete.js";
-import { type LeftOutFlags, noteLeftOutOfCluster, strictOption } from "../output/note-left-out.js";
-import { type OutputFormat, printTable } from "../output/print-table.js";
+import { printTable } from "../output/print-table.js";
+import { noteLeftOut, noteWarnings } from "../output/result-notes.js";
 import { standardOutput } from "../output/standard-streams.js";
-import { outputFormat } from "./query.js";
+import { stderrObserver } from "../output/stderr-observer.js";
 
-/** How often a preview on a terminal is drawn anew. */
-const REFRESH_MS = 1000;
+const PREVIEW_INTERVAL_MS = 1000;
 /** Moves the cursor to the top left and clears the screen below it. */
 const CLEAR_SCREEN = "\x1b[H\x1b[J";
 
-interface ResultFlags {
-  readonly node?: string;
-  readonly preview: boolean;
-  readonly output?: OutputFormat;
-  readonly quiet: boolean;
-  readonly strict: boolean;
-}
-
 export function resultCommand(): Command {
-  return new Command("result")
-    .description("the answer of a job; waits for a running one")
-    .argument("<job>", "the job's id, as submit printed it")
+  const command = new Command("result").argument("<job>", "the job ID that submit printed");
+  return addNoteOptions(command.addOption(tableFormatOption()))
+    .option("--preview", "print the partial result now; on a terminal, refresh it every second until the job ends")
     .addOption(nodeOption())
-    .option(
-      "--output <format>",
-      "table, json, ndjson, csv, markdown (default: table on a terminal, else ndjson)",
-      outputFormat,
-    )
-    .option("--preview", "what there is of the answer now; on a terminal every second, until the job ends", false)
-    .addOption(strictOption())
-    .option("--quiet", "no notes and no progress", false)
-    .action(async (job: string, flags: ResultFlags) => {
-      if (flags.preview) return await showPreviews(job, flags);
-      await withNode(flags.node, async (client) => {
-        await printResult(await awaitResult(client, job, flags.quiet), { ...flags, node: client.address });
-      });
-    });
+    .action((job: string, flags: QueryFlags & { readonly preview?: boolean }) =>
+      withNode(flags.node, async (client) => {
+        if (flags.preview) await showPreviews(client, job, flags);
+        else await printResult(await awaitResult(client, job, stderrObserver(flags)), client.address, flags);
+      }),
+    );
 }
 
-/** Once, or on a terminal again and again; the result itself once the job has ended. */
-async function showPreviews(job: string, flags: ResultFlags): Promise<void> {
-  await withNode(flags.node, async (client) => {
-    for (;;) {
-      const answer = await client.result(job, true);
-      const isOver = isTerminal(answer.status.state);
-      if (standardOutput().isTTY) standardOutput().write(CLEAR_SCREEN);
-      await printResult(answer, { ...flags, node: client.address });
-      if (isOver || !standardOutput().isTTY) return;
-      await setTimeout(REFRESH_MS);
-      process.exitCode = EXIT.done;
-    }
-  });
+async function showPreviews(client: RoamingClient, job: string, flags: QueryFlags): Promise<void> {
+  for (;;) {
+    const result = await client.result(job, true);
+    if (standardOutput().isTTY) standardOutput().write(CLEAR_SCREEN);
+    await printResult(result, client.address, flags);
+    if (isTerminal(result.status.state) || !standardOutput().isTTY) return;
+    await setTimeout(PREVIEW_INTERVAL_MS);
+    process.exitCode = undefined;
+  }
 }
 
-/** How a result is shown, and whom it is from. */
-interface ResultView extends LeftOutFlags {
-  readonly output?: OutputFormat;
-  readonly node: string;
-}
-
-/** Prints a table; stderr and the exit code say if it is a preview, lacks files or left out lines. */
-export async function printResult(
-  { table, status }: { readonly table: ResultTable; readonly status: JobStatus },
-  view: ResultView,
-): Promise<void> {
-  await printTable(table, view.output, standardOutput());
-  noteIncomplete(status);
-  if (!isTerminal(status.state)) return;
-  await noteLeftOutOfCluster(table.counters, status, view.node, view);
+/** Prints a job's table. stderr and the exit code show whether it is a preview, is incomplete, or skipped lines. */
+export async function printResult(job: ResultOfJob, node: string, flags: QueryFlags): Promise<void> {
+  const result = await queryResultOf(job);
+  await printTable(result.table, flags.output, standardOutput());
+  noteWarnings(result, flags);
+  if (isTerminal(job.status.state)) noteLeftOut(result, { ...flags, node, format: job.status.format ?? undefined });
 }

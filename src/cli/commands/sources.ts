@@ -2,8 +2,8 @@
 
 import { Command } from "commander";
 import { safeText } from "../../base/safe-text.js";
+import { unreachableNote, withNode } from "../../client/remote/connect.js";
 import { shortName } from "../../engine/formats/formats.js";
-import { noteUnreachable, withNode } from "../cluster/cluster-client.js";
 import {
   type ListingColumn,
   type ListingFormat,
@@ -11,6 +11,7 @@ import {
   listingText,
   nodeOption,
 } from "../output/listing.js";
+import { printNotes } from "../output/result-notes.js";
 import { standardError, standardOutput } from "../output/standard-streams.js";
 
 interface ListedFile {
@@ -55,6 +56,6 @@ export function sourcesCommand(): Command {
       standardOutput().write(listingText(listed, COLUMNS, flags.output, standardOutput()));
       if (omitted > 0) standardError().write(`logmr: ${omitted} more files are not listed: an answer takes no more\n`);
       for (const note of notes) standardError().write(`logmr: ${safeText(note)}\n`);
-      noteUnreachable(unreachable);
+      printNotes(unreachable.map(unreachableNote));
     });
 }

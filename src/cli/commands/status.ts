@@ -2,38 +2,36 @@
 
 import { Command } from "commander";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
+import { withNode } from "../../client/remote/connect.js";
+import { warningsOf } from "../../client/remote/job-result.js";
 import type { RoamingClient } from "../../client/remote/roaming-client.js";
 import type { JobStatus } from "../../job/status.js";
-import { withNode } from "../cluster/cluster-client.js";
 import { JOB_COLUMNS } from "../cluster/job-listing.js";
 import { LiveStatus } from "../cluster/live-status.js";
+import { GROUP } from "../options/option-groups.js";
 import { jsonLine, type ListingFormat, listingOutputOption, listingText, nodeOption } from "../output/listing.js";
-import { noteLeftOutOfCluster } from "../output/note-left-out.js";
+import { noteLeftOut, printNotes } from "../output/result-notes.js";
 import { standardOutput } from "../output/standard-streams.js";
 
 interface StatusFlags {
   readonly node?: string;
   readonly output?: ListingFormat;
-  readonly follow: boolean;
+  readonly follow?: boolean;
 }
 
 export function statusCommand(): Command {
   return new Command("status")
-    .description("how far a job is")
-    .argument("[job]", "the job's id; all jobs that the node remembers when left out")
-    .addOption(nodeOption())
+    .argument("[job]", "the job ID (default: list all jobs)")
     .addOption(listingOutputOption())
-    .option(
-      "--follow",
-      "show how it goes until it ends: on a terminal a live view, else a line of JSON a change",
-      false,
-    )
+    .optionsGroup(GROUP.output)
+    .option("--follow", "show progress until the job ends: a live view on a terminal, else one line of JSON per change")
+    .addOption(nodeOption())
     .action(runStatus);
 }
 
 async function runStatus(job: string | undefined, flags: StatusFlags): Promise<void> {
   if (job === undefined && flags.follow)
-    throw new CommandError(EXIT.usage, "--follow needs a job: status JOB --follow");
+    throw new CommandError(EXIT.usage, "--follow needs a job ID: logmr status JOB --follow");
   await withNode(flags.node, async (client) => {
     if (job === undefined) {
       standardOutput().write(listingText(await client.jobs(), JOB_COLUMNS, flags.output, standardOutput()));
@@ -42,7 +40,9 @@ async function runStatus(job: string | undefined, flags: StatusFlags): Promise<v
     if (flags.follow) await follow(client, job, flags.output);
     const status = await client.status(job);
     if (!flags.follow) show(status, flags.output, false);
-    await noteLeftOutOfCluster(status, status, client.address, { quiet: false, strict: false });
+    const warnings = await warningsOf(status);
+    printNotes(warnings.notes);
+    noteLeftOut(warnings, { node: client.address, format: status.format ?? undefined });
   });
 }
 

@@ -1,97 +1,59 @@
-/** `logmr submit`: hands a query to a cluster and prints the job's id; with `--wait` the result instead. */
+/** `logmr submit`: submits a query to a cluster and prints the job ID, or with `--wait` the result. */
 
 import { Command } from "commander";
-import type { JobPriority } from "../../job/request.js";
-import { awaitResult, type ClusterQuery, submitQuery, withNode } from "../cluster/cluster-client.js";
-import { durabilityOption, expectHoldersOption, priorityOption } from "../cluster/job-options.js";
-import { withCountries } from "../options/countries-option.js";
-import { parseDuration } from "../options/durations.js";
-import { maxResultOption } from "../options/result-cap.js";
-import { type TimeFlags, timeOptions, timesOf } from "../options/time-options.js";
+import { CommandError, EXIT } from "../../client/exit-codes.js";
+import { nodeFor } from "../../client/open-client.js";
+import { withNode } from "../../client/remote/connect.js";
+import { awaitResult, jobRequestOf, submitJob } from "../../client/remote/jobs.js";
+import { RemoteQueryClient } from "../../client/remote/remote-client.js";
+import { timesOf } from "../../client/time-range.js";
+import {
+  addJobOptions,
+  addNoteOptions,
+  addSqlOptions,
+  clientOptionsOf,
+  type QueryFlags,
+} from "../options/query-options.js";
 import { nodeOption } from "../output/listing.js";
-import { strictOption } from "../output/note-left-out.js";
-import { type OutputFormat, printTable } from "../output/print-table.js";
-import { standardError, standardOutput } from "../output/standard-streams.js";
-import { outputFormat } from "./query.js";
+import { printTable } from "../output/print-table.js";
+import { printNotes } from "../output/result-notes.js";
+import { standardOutput } from "../output/standard-streams.js";
 import { printResult } from "./result.js";
-
-interface SubmitFlags extends TimeFlags {
-  readonly node?: string;
-  readonly format?: string;
-  readonly id?: string;
-  readonly deadline?: number;
-  readonly durability?: number;
-  readonly expectHolders?: number;
-  readonly priority?: JobPriority;
-  readonly maxResult?: number;
-  readonly allowIncomplete: boolean;
-  readonly wait: boolean;
-  readonly explain: boolean;
-  readonly output?: OutputFormat;
-  readonly quiet: boolean;
-  readonly strict: boolean;
-}
 
 export function submitCommand(): Command {
   const command = new Command("submit")
-    .description("submit a question to a cluster; prints the job's id")
-    .argument("<sql>", "SELECT … FROM 'NAME:glob' …")
-    .addOption(nodeOption())
-    .option("--format <name>", "the files' format (default: detect)")
-    .option("--id <key>", "client key: the same key with the same request is the same job, so that retries are safe")
-    .option("--deadline <time>", "how long the job may wait for what is missing: 30s, 2h (default: 10m)", parseDuration)
-    .addOption(durabilityOption())
-    .addOption(expectHoldersOption())
-    .addOption(priorityOption())
-    .addOption(maxResultOption())
-    .option("--allow-incomplete", "take an answer that lacks files", false)
-    .option("--wait", "wait for the job and print its result", false)
-    .option("--explain", "show the plan, the files, who holds them and what will be read; submit nothing", false)
-    .option("--output <format>", "of the result with --wait (default: table on a terminal, else ndjson)", outputFormat)
-    .addOption(strictOption())
-    .option("--quiet", "no notes and no progress", false)
+    .argument("<sql>", "a SELECT statement; without FROM, it reads the inputs")
+    .argument("[inputs...]", "a cluster source: web:, web:access*")
     .action(runSubmit);
-  for (const option of timeOptions()) command.addOption(option);
-  return withCountries(command);
+  addNoteOptions(addSqlOptions(command)).option("--wait", "wait for the job and print its result instead of its ID");
+  return addJobOptions(command.addOption(nodeOption()));
 }
 
-async function runSubmit(sql: string, flags: SubmitFlags): Promise<void> {
-  await withNode(flags.node, async (client) => {
-    const query = queryOf(sql, client.address, flags);
+async function runSubmit(
+  sql: string,
+  inputs: readonly string[],
+  flags: QueryFlags & { wait?: boolean },
+): Promise<void> {
+  const options = clientOptionsOf(inputs, flags);
+  const node = inputs.length === 0 ? flags.node : await nodeFor(options);
+  if (inputs.length > 0 && node === undefined) {
+    const advice = "name a source such as web:access.log and pass --node, or use logmr query for local files";
+    throw new CommandError(EXIT.usage, `submit reads only a cluster's sources; ${advice}`);
+  }
+  await withNode(node, async (client) => {
+    const query = { sql, ...timesOf(flags) };
     if (flags.explain) {
-      const { explainOnCluster } = await import("../cluster/explain-on-cluster.js");
-      await printTable(await explainOnCluster(client.address, query), flags.output, standardOutput());
-      return;
+      const plan = await new RemoteQueryClient({ ...options, node: client.address }).explain(query);
+      return await printTable(plan, flags.output, standardOutput());
     }
-    const { jobId, copies } = await submitQuery(client, query);
-    if (copies === 0) standardError().write(uncopiedNote(jobId));
-    if (!flags.wait) {
-      standardOutput().write(`${jobId}\n`);
-      return;
-    }
-    await printResult(await awaitResult(client, jobId, flags.quiet), { ...flags, node: client.address });
+    const { jobId, copies } = await submitJob(client, await jobRequestOf(options, query), options);
+    if (copies === 0) printNotes([notStoredNote(jobId)]);
+    if (flags.wait) await printResult(await awaitResult(client, jobId, options.observer), client.address, flags);
+    else standardOutput().write(`${jobId}\n`);
   });
 }
 
-/** A job that runs and that a crash of its node would lose. */
-const uncopiedNote = (jobId: string): string =>
-  `logmr: job ${jobId} runs, but no disk has taken it yet: those of the nodes that keep it are full, failing or slow. ` +
-  "Its node keeps trying (see copies in logmr status JOB); until then it is lost when that node ends. Give the disks " +
-  "room, or submit with --durability N, which is refused where N nodes cannot write it down\n";
-
-function queryOf(sql: string, node: string, flags: SubmitFlags): ClusterQuery {
-  return {
-    node,
-    sql,
-    allowIncomplete: flags.allowIncomplete,
-    quiet: flags.quiet,
-    ...(flags.format === undefined ? {} : { format: flags.format }),
-    ...timesOf(flags),
-    ...(flags.id === undefined ? {} : { id: flags.id }),
-    ...(flags.deadline === undefined ? {} : { deadlineMs: flags.deadline }),
-    ...(flags.durability === undefined ? {} : { durability: flags.durability }),
-    ...(flags.expectHolders === undefined ? {} : { expectHolders: flags.expectHolders }),
-    ...(flags.priority === undefined ? {} : { priority: flags.priority }),
-    ...(flags.maxResult === undefined ? {} : { maxResultBytes: flags.maxResult }),
-  };
-}
+const notStoredNote = (jobId: string): string =>
+  `job ${jobId} is running but is not stored yet, because the disks of its nodes are full, failing or slow. ` +
+  "It is lost if its node stops before a retry succeeds (see copies in logmr status JOB). " +
+  "Free some disk space, or submit with --durability N to fail unless N nodes have stored the job";

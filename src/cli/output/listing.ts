@@ -1,33 +1,30 @@
 /** Listings other than query results: a table for people, JSON for programs, from the same objects. */
 
-import { InvalidArgumentError, Option } from "commander";
+import { Option } from "commander";
 import { safeDocument } from "../../base/safe-text.js";
 import type { ResultColumn, Value } from "../../job/result.js";
+import { GROUP } from "../options/option-groups.js";
+import { oneOf } from "../options/value-parsers.js";
 import { formatTable } from "./print-table.js";
 import type { OutputStream } from "./standard-streams.js";
 import { terminalColumns } from "./terminal-columns.js";
 
-export const LISTING_FORMATS = ["table", "json"] as const;
-export type ListingFormat = (typeof LISTING_FORMATS)[number];
+export type ListingFormat = "table" | "json";
 
-/** The `--output` option of a listing; the default is a table on a terminal, JSON in a pipe. */
-export function listingOutputOption(): Option {
-  return new Option("--output <format>", "table or json (default: table on a terminal, else json)").argParser(
-    (text: string): ListingFormat => {
-      const format = LISTING_FORMATS.find((known) => known === text);
-      if (format === undefined) throw new InvalidArgumentError(`It is one of ${LISTING_FORMATS.join(", ")}.`);
-      return format;
-    },
-  );
-}
+export const listingOutputOption = (): Option =>
+  new Option("--output <format>", "print a table or json (default: table on a terminal, else json)")
+    .argParser(oneOf(["table", "json"]))
+    .helpGroup(GROUP.output);
 
-/** Several addresses become one text with commas, as `$LOGMR_NODE` has them. */
+/** Repeated addresses are joined with commas, as in `$LOGMR_NODE`. */
 export const nodeOption = (
-  description = "gRPC address of any node of the cluster; of several the first that answers (default: $LOGMR_NODE, else this machine's node)",
+  description = "connect to this gRPC address; repeat for fallbacks (default: $LOGMR_NODE, the local node, or the cluster you signed in to)",
 ): Option =>
-  new Option("--node <host:port>", description).argParser((address: string, earlier: string | undefined) =>
-    earlier === undefined ? address : `${earlier},${address}`,
-  );
+  new Option("--node <host:port>", description)
+    .argParser((address: string, earlier: string | undefined) =>
+      earlier === undefined ? address : `${earlier},${address}`,
+    )
+    .helpGroup(GROUP.cluster);
 
 /** A column of a listing's table. */
 export interface ListingColumn<Item> extends ResultColumn {

@@ -1,55 +1,61 @@
-/** A file that a command writes its answer to, as `-o FILE`: it appears whole or not at all. */
+/** `-o FILE`. The file is replaced atomically, so readers never see partial output. */
 
-import { accessSync, constants, realpathSync, type Stats, statSync, writeFileSync } from "node:fs";
+import { accessSync, constants, realpathSync, renameSync, type Stats, statSync } from "node:fs";
 import { dirname } from "node:path";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
-import { replaceFile } from "../../runtime/replace-file.js";
+import { removingAfterward } from "../../runtime/remove-on-exit.js";
 
 const FILE_MODE = 0o644;
 
-/** Throws a {@link CommandError} for a path that cannot be written: before the work, not after it. */
+/** Throws a {@link CommandError} if `path` cannot be written, so that the command fails before it does any work. */
 export function checkOutputFile(path: string): void {
-  refusing(path, () => {
-    const there = statOf(path);
-    if (there?.isDirectory()) throw new Error("it is a directory");
-    accessSync(there === undefined || there.isFile() ? dirname(realPathOf(path)) : path, constants.W_OK);
-  });
-}
-
-/** Throws a {@link CommandError} if `path` is one of the files that are read: the answer would take the place of its own source. */
-export function checkNotRead(path: string, read: readonly string[]): void {
-  refusing(path, () => {
-    const there = statOf(path);
-    if (there === undefined) return;
-    const target = realpathSync(path);
-    // Of thousands of files hardly any is worth a look at its whole path.
-    const isTarget = (file: string): boolean => statOf(file)?.ino === there.ino && realpathSync(file) === target;
-    if (read.some(isTarget)) {
-      throw new Error("it is one of the files to read");
-    }
-  });
-}
-
-/** Throws a {@link CommandError} when the file cannot be written, and leaves what was there before. */
-export function writeOutputFile(path: string, text: string): void {
-  refusing(path, () => {
-    const there = statOf(path);
-    // A device or a pipe is written to: in its place a file would surprise everyone else who uses it.
-    if (there !== undefined && !there.isFile()) writeFileSync(path, text);
-    else replaceFile(realPathOf(path), text, FILE_MODE);
-  });
-}
-
-function refusing(path: string, step: () => void): void {
   try {
-    step();
+    const existing = statOf(path);
+    if (existing?.isDirectory()) throw new Error("it is a directory");
+    accessSync(existing === undefined || existing.isFile() ? dirname(realPathOf(path)) : path, constants.W_OK);
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
-    throw new CommandError(EXIT.usage, `cannot write ${JSON.stringify(path)}: ${reason}; choose another -o`, error);
+    throw cannotWrite(path, error);
   }
+}
+
+/** Throws a {@link CommandError} if `path` is one of the input files, which the output would overwrite. */
+export function checkNotRead(path: string, inputs: readonly string[]): void {
+  const existing = statOf(path);
+  if (existing === undefined) return;
+  const target = realpathSync(path);
+  // Comparing inode numbers first avoids resolving thousands of paths.
+  const isTarget = (file: string): boolean => statOf(file)?.ino === existing.ino && realpathSync(file) === target;
+  if (inputs.some(isTarget)) throw cannotWrite(path, "it is one of the input files");
+}
+
+/**
+ * Writes the chunks that `render` returns; `isDevice` is true for a character device, which may be a terminal. Throws a
+ * {@link CommandError} if writing fails, and leaves the previous file in place.
+ */
+export async function writeOutputFile(path: string, render: (isDevice: boolean) => Iterable<string>): Promise<void> {
+  const { writeFile } = await import("node:fs/promises");
+  try {
+    const existing = statOf(path);
+    // A device or pipe is written to directly: replacing it with a file would break its other users.
+    if (existing !== undefined && !existing.isFile())
+      return await writeFile(path, render(existing.isCharacterDevice()));
+    const target = realPathOf(path);
+    const temporary = `${target}.${process.pid}.new`;
+    await removingAfterward(temporary, async () => {
+      await writeFile(temporary, render(false), { mode: FILE_MODE, flush: true });
+      renameSync(temporary, target);
+    });
+  } catch (error) {
+    throw error instanceof Error && "syscall" in error ? cannotWrite(path, error) : error;
+  }
+}
+
+function cannotWrite(path: string, cause: unknown): CommandError {
+  const reason = cause instanceof Error ? cause.message : String(cause);
+  return new CommandError(EXIT.usage, `cannot write ${JSON.stringify(path)}: ${reason}; choose another -o`, cause);
 }
 
 const statOf = (path: string): Stats | undefined => statSync(path, { throwIfNoEntry: false });
 
-/** Behind symbolic links, so that the file is replaced and not the link. */
+/** Resolves symbolic links, so that the target is replaced rather than the link. */
 const realPathOf = (path: string): string => (statOf(path) === undefined ? path : realpathSync(path));

@@ -10,9 +10,6 @@ import { csvFormat, jsonFormat, markdownFormat, ndjsonFormat } from "./text-form
 export const OUTPUT_FORMATS = ["table", "json", "ndjson", "csv", "markdown"] as const;
 export type OutputFormat = (typeof OUTPUT_FORMATS)[number];
 
-export const isOutputFormat = (name: string): name is OutputFormat =>
-  (OUTPUT_FORMATS as readonly string[]).includes(name);
-
 /** Rows are written in blocks of about this many characters. */
 const BLOCK_CHARACTERS = 64 * 1024;
 
@@ -35,23 +32,29 @@ export function formatTable(table: AnswerTable, format: OutputFormat, columns: n
   }
 }
 
-/** Writes a table; ends when the stream has taken it all, no faster than the reader reads. */
+/** Formats a table in blocks. For a terminal, control characters are escaped in every format. */
+export function* tableBlocks(
+  table: AnswerTable,
+  format: OutputFormat,
+  target: Pick<OutputStream, "isTTY" | "columns">,
+): Iterable<string> {
+  let block = "";
+  for (const chunk of formatTable(table, format, target.isTTY ? terminalColumns(target) : Number.POSITIVE_INFINITY)) {
+    block += target.isTTY ? safeDocument(chunk, format !== "csv") : chunk;
+    if (block.length < BLOCK_CHARACTERS) continue;
+    yield block;
+    block = "";
+  }
+  if (block !== "") yield block;
+}
+
+/** Writes a table with backpressure, and resolves when the stream has accepted all of it. */
 export async function printTable(
   table: AnswerTable,
   format: OutputFormat | undefined,
   stream: OutputStream,
 ): Promise<void> {
-  const columns = stream.isTTY ? terminalColumns(stream) : Number.POSITIVE_INFINITY;
-  const chosen = format ?? defaultFormat(stream);
-  let block = "";
-  for (const chunk of formatTable(table, chosen, columns)) {
-    block += stream.isTTY ? safeDocument(chunk, chosen !== "csv") : chunk;
-    if (block.length < BLOCK_CHARACTERS) continue;
-    await taken(stream, block);
-    block = "";
+  for (const block of tableBlocks(table, format ?? defaultFormat(stream), stream)) {
+    await new Promise<void>((resolve) => stream.write(block, () => resolve()));
   }
-  if (block !== "") await taken(stream, block);
 }
-
-const taken = (stream: OutputStream, block: string): Promise<void> =>
-  new Promise((resolve) => stream.write(block, () => resolve()));

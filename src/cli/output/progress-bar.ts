@@ -10,18 +10,15 @@ const BYTES_PER_MB = 1_000_000;
 
 export class ProgressBar {
   readonly #stream: OutputStream;
-  readonly #isShown: boolean;
   #drawnAtMs = Number.NEGATIVE_INFINITY;
   #isDrawn = false;
 
-  constructor(stream: OutputStream, isQuiet: boolean) {
+  constructor(stream: OutputStream) {
     this.#stream = stream;
-    this.#isShown = stream.isTTY === true && !isQuiet;
   }
 
   /** The total is undefined for a stream without a known end. */
   update(doneBytes: number, totalBytes: number | undefined): void {
-    if (!this.#isShown) return;
     const nowMs = monotonicMs();
     if (nowMs - this.#drawnAtMs < REDRAW_MS) return;
     this.#drawnAtMs = nowMs;

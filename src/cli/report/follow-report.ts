@@ -1,49 +1,41 @@
-/** `logmr report --live`: the report again whenever its logs have changed, until somebody ends it. */
+/** `logmr report --live`: rebuilds the report whenever its logs change, until the process is stopped. */
 
 import { safeText } from "../../base/safe-text.js";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
-import { KeptGroups } from "../../client/local/kept-groups.js";
-import { FollowedLogs } from "../../sources/local/followed-logs.js";
-import { stateOfInputs } from "../../sources/local/inputs.js";
-import { STDIN } from "../../sources/stdin-reader.js";
-import { timesOf } from "../options/time-options.js";
+import type { QueryClient } from "../../client/query-client.js";
+import { timesOf } from "../../client/time-range.js";
 import { drawScreen } from "../output/live-screen.js";
 import { writeOutputFile } from "../output/output-file.js";
-import type { ReportForm } from "../output/report-forms.js";
 import { standardError, standardOutput } from "../output/standard-streams.js";
 import { followLogs } from "./follow-logs.js";
-import type { ReportFlags } from "./report-flags.js";
-import { reportText } from "./report-text.js";
+import { type ReportSettings, reportText } from "./report-text.js";
 
-/** How often a cluster is asked again. */
-const CLUSTER_MS = 5000;
-/** How often `--since 1h` moves on: each time, all of the logs is read. */
-const RANGE_MS = 60_000;
+/** How often a relative time range such as `--since 1h` advances. Each step rereads all of the logs. */
+const RANGE_STEP_MS = 60_000;
 
-/** Throws what a report throws; after the first one, missing files and nodes are noted and tried again. */
-export async function followReport(names: readonly string[], flags: ReportFlags, form: ReportForm): Promise<never> {
-  const { o, node, since, until } = flags;
+/** Throws if the first report fails. After that, missing files and nodes are reported and retried. */
+export async function followReport(client: QueryClient, settings: ReportSettings): Promise<never> {
+  const { o, form, since, until } = settings;
   const screen = standardOutput();
-  if (names.includes(STDIN)) throw new CommandError(EXIT.usage, "--live reads files again and again: name them, not -");
+  await client.poll();
   if (o === undefined && (screen.isTTY !== true || form !== "terminal")) {
-    throw new CommandError(EXIT.usage, "--live draws on a terminal; name a file with -o, which it writes anew");
+    throw new CommandError(
+      EXIT.usage,
+      "--live needs a terminal and the terminal format, or a file to rewrite: pass -o",
+    );
   }
-  const [logs, kept] = [new FollowedLogs(names), new KeptGroups()];
-  let [files, nowMs, text] = [names, 0, ""];
-  const look = async (): Promise<string> => {
-    if (Date.now() - nowMs >= RANGE_MS) nowMs = Date.now();
-    if (node === undefined) files = logs.files();
-    const state = node === undefined ? await stateOfInputs(files) : Math.floor(Date.now() / CLUSTER_MS);
-    const range = since === undefined && until === undefined ? undefined : timesOf({ ...flags, nowMs }, "UTC");
-    return JSON.stringify([state, range, screen.columns, screen.rows]);
+  let [nowMs, text] = [0, ""];
+  const poll = async (): Promise<string> => {
+    if (Date.now() - nowMs >= RANGE_STEP_MS) nowMs = Date.now();
+    const range = since === undefined && until === undefined ? undefined : timesOf({ ...settings, nowMs }, "UTC");
+    return JSON.stringify([await client.poll(), range, screen.columns, screen.rows]);
   };
   const show = async (): Promise<void> => {
-    text = await reportText(files, { ...flags, nowMs, kept }, form);
-    kept.sweep();
+    text = await reportText(client, { ...settings, nowMs });
     if (o === undefined) drawScreen(screen, text);
-    else writeOutputFile(o, text);
+    else await writeOutputFile(o, () => [text]);
   };
-  return await followLogs(look, show, ({ message }) => {
+  return await followLogs(poll, show, ({ message }) => {
     const note = `logmr: the report is not up to date: ${safeText(message)}`;
     if (o === undefined) drawScreen(screen, text, note);
     else standardError().write(`${note}\n`);

@@ -1,68 +1,65 @@
-/** A report as the text of one of its forms, of files or of a cluster. */
+/** Builds a report and renders it in one of its output formats. */
 
 import { nameList } from "../../base/name-list.js";
-import { safeDocument, safeText } from "../../base/safe-text.js";
-import { CommandError, EXIT } from "../../client/exit-codes.js";
+import { EXIT } from "../../client/exit-codes.js";
+import { zoneOfLog } from "../../client/log-zone.js";
+import type { QueryClient } from "../../client/query-client.js";
+import { timesOf } from "../../client/time-range.js";
 import { hintsOnConditions } from "../../engine/sql/condition-hints.js";
+import { buildReport, type PanelQuery } from "../../report/build-report.js";
 import type { Report } from "../../report/report-texts.js";
-import { queryArguments } from "../options/query-arguments.js";
-import { timesOf } from "../options/time-options.js";
-import { REPORT_FORMS, type ReportForm } from "../output/report-forms.js";
-import { reportTerminal } from "../output/report-terminal.js";
-import { standardError, standardOutput } from "../output/standard-streams.js";
-import { type Collected, collectWithPanels, MAX_BYTES_FOR_EXACT_VISITORS, usualZone } from "./collect-panels.js";
-import type { ReportFlags } from "./report-flags.js";
-import { reportOfFiles } from "./report-of-files.js";
+import type { QueryFlags } from "../options/query-options.js";
+import { checkNotRead } from "../output/output-file.js";
+import { noteLeftOut, noteWarnings, printNotes } from "../output/result-notes.js";
+import { standardOutput } from "../output/standard-streams.js";
+import { queryArguments } from "./query-arguments.js";
+import { REPORT_FORMS, type ReportForm } from "./report-forms.js";
+import { reportTerminal } from "./report-terminal.js";
 
-/** Throws what queries throw. */
-export async function reportText(files: readonly string[], flags: ReportFlags, form: ReportForm): Promise<string> {
-  const { report, ...ofPage } =
-    flags.node === undefined
-      ? await reportOfFiles(files, flags, form)
-      : await reportOfCluster(files, { ...flags, node: flags.node }, form);
-  noteNothingFits(report, flags);
-  const terminal = reportTerminal(flags.o === undefined ? standardOutput() : undefined);
+export interface ReportSettings extends Omit<QueryFlags, "output"> {
+  readonly form: ReportForm;
+  readonly top: number;
+  readonly where?: string;
+  readonly anonymize: boolean;
+  readonly live: boolean;
+  readonly check: boolean;
+  readonly panels: readonly PanelQuery[] | undefined;
+}
+
+export async function reportText(client: QueryClient, settings: ReportSettings): Promise<string> {
+  const { form, o, top, where, panels, countries, allowIncomplete } = settings;
+  const { node } = client;
+  const { report, ...pageData } = await client.snapshot("report", async (snapshot) => {
+    if (o !== undefined) checkNotRead(o, snapshot.paths);
+    const onNote = (note: string): void => printNotes([note], settings);
+    const times = timesOf(settings, settings.tz === "log" ? await zoneOfLog(snapshot.peek, null, onNote) : undefined);
+    return await buildReport(snapshot, {
+      ...{ times, top, where, panels },
+      kind: form === "html" ? "page" : form === "json" ? "data" : "text",
+      isAnonymous: settings.anonymize,
+      isLive: settings.live,
+      command: queryArguments({ ...snapshot.equivalent, node, countries, allowIncomplete }, times),
+      onFirstResult(result) {
+        noteWarnings(result, settings);
+        noteLeftOut(result, { ...settings, node });
+      },
+    });
+  });
+  printNotes(notesOnNoMatch(report, settings), settings);
   const { tone } = report.verdict;
-  if (flags.check && (tone === "bad" || tone === "unknown")) process.exitCode = EXIT[tone];
-  const text = REPORT_FORMS[form](report, { terminal, cube: undefined, ...ofPage });
-  return form === "csv" && flags.o === undefined && standardOutput().isTTY ? safeDocument(text, false) : text;
+  if (settings.check && (tone === "bad" || tone === "unknown")) process.exitCode = EXIT[tone];
+  const terminal = reportTerminal(o === undefined ? standardOutput() : undefined);
+  return REPORT_FORMS[form](report, { terminal, ...pageData });
 }
 
-/** `--since 24h` counts from now, and many a log has ended before. */
-function noteNothingFits({ summary }: Report, flags: ReportFlags): void {
+/** A common cause of an empty report: `--since 24h` counts from now, and the log ended earlier. */
+function notesOnNoMatch({ summary }: Report, settings: ReportSettings): readonly string[] {
   const found = "requests" in summary ? summary.requests : summary.records;
-  const filters = (["since", "until", "where"] as const).filter((name) => flags[name] !== undefined);
-  if (found > 0 || summary.lines === 0 || filters.length === 0 || flags.quiet) return;
+  const filters = (["since", "until", "where"] as const).filter((name) => settings[name] !== undefined);
+  if (found > 0 || summary.lines === 0 || filters.length === 0) return [];
   const names = nameList(filters.map((name) => `--${name}`));
-  standardError().write(
-    `logmr: no line fits ${names}; without ${filters.length === 1 ? "it" : "them"}, the report is of the whole log\n`,
-  );
-  const hints = flags.where === undefined ? [] : hintsOnConditions(`SELECT 1 WHERE (${flags.where}\n)`);
-  for (const hint of hints) standardError().write(`logmr: ${safeText(hint)}\n`);
-}
-
-async function reportOfCluster(
-  sources: readonly string[],
-  flags: ReportFlags & { readonly node: string },
-  form: ReportForm,
-): Promise<Collected> {
-  const [source, other] = sources;
-  if (source === undefined || other !== undefined) {
-    throw new CommandError(EXIT.usage, "with --node, name one source, such as 'web:access*'");
-  }
-  const { clusterSource, zoneOfSource } = await import("./cluster-source.js");
-  const { timeZone, ...range } = timesOf(flags, flags.tz === "log" ? await zoneOfSource(source, flags) : undefined);
-  const { run, peek, areAccessLogs, fields, bytes } = await clusterSource(source, flags, range);
-  const areVisitorsEstimated = bytes > MAX_BYTES_FOR_EXACT_VISITORS;
-  const options = {
-    files: [source],
-    fields,
-    top: flags.top,
-    where: flags.where,
-    isAnonymous: flags.anonymize,
-    timeZone: timeZone ?? (await usualZone(peek, form, fields)),
-    areVisitorsEstimated,
-  };
-  const command = { ...queryArguments([], { ...flags, ...range }), from: source };
-  return await collectWithPanels(run, options, { areAccessLogs, form, command, flags });
+  return [
+    `no line matches ${names}; omit ${filters.length === 1 ? "it" : "them"} to report on the whole log`,
+    ...(settings.where === undefined ? [] : hintsOnConditions(`SELECT 1 WHERE (${settings.where}\n)`)),
+  ];
 }

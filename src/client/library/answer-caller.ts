@@ -1,13 +1,14 @@
 /** The other end of `answering-process.ts`: answers the one question that the parent process sends, a block of rows at a time. */
 
 import { once } from "node:events";
-import { timesOf as flagsToTimes } from "../../cli/options/time-options.js";
 import { isoTimestamp } from "../../engine/functions/scalar/calendar.js";
-import type { AnswerTable, Value as InnerValue, ResultColumn } from "../../job/result.js";
-import type { JobStatus } from "../../job/status.js";
+import type { Value as InnerValue, ResultColumn } from "../../job/result.js";
 import { MEMORY_SIZE_HINT, parseMemorySize } from "../../runtime/memory-size.js";
 import { CommandError, EXIT, exitCodeOf } from "../exit-codes.js";
 import { useCountriesOf } from "../local/own-countries.js";
+import { openClient } from "../open-client.js";
+import type { ClientOptions, QueryResult } from "../query-client.js";
+import { timesOf } from "../time-range.js";
 import type { Question, Reply } from "./messages.js";
 import type { Summary, Value } from "./types.js";
 
@@ -47,18 +48,12 @@ function failure(error: unknown): Reply {
 async function answer({ sql, options }: Question): Promise<Summary> {
   refuseUnknown(options);
   useCountriesOf(options.countries);
-  const files = typeof options.files === "string" ? [options.files] : (options.files ?? []);
-  const asked = { sql, allowIncomplete: options.allowIncomplete ?? false, ...timesOf(options), ...formatOf(options) };
-  if (options.node !== undefined) {
-    if (files.length > 0) throw usage("files are of this machine, and node names a cluster: leave one of them out");
-    const { runOnCluster } = await import("../../cli/cluster/cluster-client.js");
-    const { table, status } = await runOnCluster({ ...asked, node: options.node, quiet: true });
-    return await deliver(table, status, []);
-  }
-  const { askEmbedded } = await import("../local/embedded.js");
-  return await askEmbedded({ ...asked, files, ...sizesOf(options) }, ({ table, status, notes }) =>
-    deliver(table, status, notes),
-  );
+  const { files = [], node, format, allowIncomplete, since, until, tz } = options;
+  const asText = (time: string | Date | undefined) => (time instanceof Date ? time.toISOString() : time);
+  const times = timesOf({ since: asText(since), until: asText(until), tz }, undefined, "");
+  const settings = { inputs: [files].flat(), node, format, allowIncomplete, ...sizesOf(options) };
+  const client = await openClient({ ...settings, cancelsOnInterrupt: true }, sql);
+  return await client.query({ sql, ...times }, deliver);
 }
 
 const usage = (problem: string): CommandError => new CommandError(EXIT.usage, problem);
@@ -71,33 +66,18 @@ function refuseUnknown(options: Options): void {
   );
 }
 
-const formatOf = ({ format }: Options): { format?: string } => (format === undefined ? {} : { format });
-
-function timesOf({ since, until, tz }: Options): ReturnType<typeof flagsToTimes> {
-  const written = (time: string | Date): string => (time instanceof Date ? time.toISOString() : time);
-  const flags = {
-    ...(since === undefined ? {} : { since: written(since) }),
-    ...(until === undefined ? {} : { until: written(until) }),
-    ...(tz === undefined ? {} : { tz }),
-  };
-  return flagsToTimes(flags, undefined, "");
-}
-
-function sizesOf({ threads, memory }: Options): { threads?: number; memoryBytes?: number } {
+function sizesOf({ threads, memory }: Options): Pick<ClientOptions, "threads" | "memoryBytes"> {
   if (threads !== undefined && !(Number.isInteger(threads) && threads >= 1 && threads <= MAX_THREADS)) {
     throw usage(`threads is a whole number from 1 to ${MAX_THREADS}, not ${threads}`);
   }
   const memoryBytes = memory === undefined ? undefined : parseMemorySize(memory);
   if (memory !== undefined && memoryBytes === undefined) throw usage(`memory: ${MEMORY_SIZE_HINT}`);
-  return { ...(threads === undefined ? {} : { threads }), ...(memoryBytes === undefined ? {} : { memoryBytes }) };
+  return { threads, memoryBytes };
 }
 
 /** The first reply has the columns; each that follows waits for the caller to ask for it. */
-async function deliver(
-  { columns, rows, counters }: AnswerTable,
-  { missing }: Pick<JobStatus, "missing">,
-  notes: readonly string[],
-): Promise<Summary> {
+async function deliver({ table, status: { missing }, notes }: QueryResult): Promise<Summary> {
+  const { columns, rows, counters } = table;
   await sayAndWait({ kind: "columns", columns });
   let block: (readonly Value[])[] = [];
   let characters = 0;

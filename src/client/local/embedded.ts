@@ -6,21 +6,20 @@
 import { nodeId } from "../../base/ids.js";
 import type { NodeDescription } from "../../cluster/member.js";
 import { protocolWith } from "../../cluster/protocol.js";
-import type { GroupedAnswer } from "../../engine/finish/answer-also.js";
-import { areRowsWritable, type RowFormat } from "../../engine/finish/row-writer.js";
+import { areRowsWritable } from "../../engine/finish/row-writer.js";
 import { detectionAmong } from "../../engine/formats/detect-own.js";
 import { OWN_COUNTRIES } from "../../engine/sql/compile-options.js";
 import { hasStages, tablesOfQuery } from "../../engine/sql/compile-query.js";
 import { EmbeddedPool } from "../../executor/embedded-pool.js";
 import { newOutputState, type RowOutputOrder, writtenRows } from "../../executor/row-output.js";
 import { SEMANTICS_VERSION } from "../../job/manifest.js";
-import { DEFAULT_DEADLINE_MS, type JobRequest } from "../../job/request.js";
+import { DEFAULT_DEADLINE_MS, type JobRequest, jobIdOf } from "../../job/request.js";
 import { type AnswerTable, inMemory, type ResultTable } from "../../job/result.js";
-import type { JobStatus } from "../../job/status.js";
 import { MemoryExchanges } from "../../node/adapters/memory/exchange.js";
 import { MemoryStore } from "../../node/adapters/memory/store.js";
 import { NodeDriver } from "../../node/driver/node-driver.js";
 import type { FinishedJob } from "../../node/node-service.js";
+import { noteOnSkipped } from "../../planner/access-logs.js";
 import { EmbeddedPlanner, type LookupTables } from "../../planner/local/embedded-planner.js";
 import { GIVEN_FILES } from "../../planner/local/given-files.js";
 import { notesOn } from "../../planner/local/input-notes.js";
@@ -32,15 +31,14 @@ import { InputError } from "../../sources/input-error.js";
 import { type InputFile, scanSourceOf } from "../../sources/local/inputs.js";
 import { refuseChanged } from "../../sources/local/unchanged-inputs.js";
 import { openStdin, STDIN } from "../../sources/stdin-reader.js";
+import type { QueryRequest, QueryResult } from "../query-client.js";
+import { selectAccessLogs } from "./access-logs.js";
 import type { KeptGroups } from "./kept-groups.js";
 import { LackingInputs } from "./lacking-inputs.js";
-import { type LeftOut, leftOutOf } from "./left-out.js";
+import { leftOutOf } from "./left-out.js";
 import { ownCountries } from "./own-countries.js";
 
-export interface EmbeddedOptions {
-  readonly sql: string;
-  /** More queries over the same files, which the same scan answers. Each groups rows; its FROM is `logs`, or left out. */
-  readonly also?: readonly string[];
+export interface EmbeddedOptions extends QueryRequest {
   /** Paths, globs, directories, `-`; empty when the query's FROM names the files. */
   readonly files: readonly string[];
   /** What `files` mean, looked at before, where several queries are to read the same bytes. */
@@ -49,18 +47,13 @@ export interface EmbeddedOptions {
   readonly kept?: KeptGroups | undefined;
   /** Overrides detection. */
   readonly format?: string;
-  readonly sinceMs?: number;
-  readonly untilMs?: number;
-  /** Where days begin, and how times are shown; UTC if absent. */
-  readonly timeZone?: string;
+  readonly accessLogsOnly?: boolean;
   /** Whether an answer may lack ranges that no process survives reading. */
   readonly allowIncomplete?: boolean;
   /** Defaults to the processors this process may use. */
   readonly threads?: number;
   /** For the groups of all threads together; what is beyond goes to temporary files. */
   readonly memoryBytes?: number;
-  /** Where rows may be written as they are read, before the answer is whole; see `isWritten` of the answer. */
-  readonly writing?: { readonly format: RowFormat; readonly descriptor: number };
   /** Called while the answer is computed; the total is undefined for standard input. */
   readonly onProgress?: (doneBytes: number, totalBytes: number | undefined) => void;
 }
@@ -86,21 +79,10 @@ class FailedJobError extends Error {
   }
 }
 
-export interface EmbeddedAnswer<Table extends AnswerTable = ResultTable> {
-  readonly table: Table;
-  /** The answers of {@link EmbeddedOptions.also}, in their order. */
-  readonly also: readonly GroupedAnswer[];
-  /** INCOMPLETE when something was left out, which `missing` names; otherwise COMPLETED. */
-  readonly status: Pick<JobStatus, "state" | "coverage" | "missing">;
+export interface EmbeddedAnswer<Table extends AnswerTable = ResultTable> extends QueryResult<Table> {
   readonly stats: EmbeddedStats;
-  /** The format of the file at a place of the inputs, and why it is taken to have that. */
+  /** Returns the format of the input at an index, and why it was chosen. */
   readonly formatAt: (index: number) => { readonly format: string; readonly reason: string };
-  /** Undefined where nothing was, and where the query is of such lines. */
-  readonly leftOut: LeftOut | undefined;
-  /** Remarks for the person who asked, such as a file of no known format. */
-  readonly notes: readonly string[];
-  /** Whether its rows went to where `writing` said: the table has none then. */
-  readonly isWritten: boolean;
 }
 
 type Run = Pick<EmbeddedAnswer<AnswerTable>, "table" | "also" | "status" | "stats">;
@@ -180,7 +162,9 @@ async function askOnce<Used>(
           threads: options.threads ?? availableCpus(),
         })
       : { inputs: options.inputs, sources: undefined };
-  let { inputs } = found;
+  const selected = options.accessLogsOnly ? selectAccessLogs(found.inputs, options.format) : undefined;
+  const skipped = noteOnSkipped(selected?.skipped ?? []);
+  let inputs = selected?.logs ?? found.inputs;
   lacking.check(inputs);
   const lookups = await readLookups([options.sql, ...(options.also ?? [])], tablesOfQuery(options.sql));
   let planner: EmbeddedPlanner | undefined;
@@ -199,7 +183,7 @@ async function askOnce<Used>(
       const answer = await answerWith(options, inputs, planner, pool, (answer) => {
         isAnswered = true;
         const status = lacking.complete(answer.status, inputs);
-        return use({ ...answer, status, notes: [...lacking.reasons, ...answer.notes] });
+        return use({ ...answer, status, notes: [...lacking.reasons, ...skipped, ...answer.notes] });
       });
       if (answer !== AGAIN) return answer;
     } catch (reason) {
@@ -269,7 +253,8 @@ async function answerWith<Used>(
       reason: planner.reasonOf(index),
     });
     const stats = rows === 0 ? run.stats : { ...run.stats, groups: rows };
-    return await use({ ...run, table, stats, formatAt, leftOut, notes, isWritten: rows > 0 });
+    const read = { patterns: inputPatterns(options), paths: inputs.map(({ path }) => path) };
+    return await use({ ...run, ...read, table, stats, formatAt, leftOut, notes, isWritten: rows > 0 });
   });
   return await answer.catch((error: unknown) => {
     const isOfColumns = error instanceof Error && "code" in error && error.code === "fields-changed";
@@ -317,15 +302,21 @@ async function execute<Used>(
     },
     { self: SELF, seeds: [], protocol: PROTOCOL, scanSlots: 1, isDurable: false },
   );
+  const { signal } = options;
+  signal?.throwIfAborted();
+  const cancel = (): void => driver.cancel(jobIdOf(ONLY_JOB), () => undefined);
+  signal?.addEventListener("abort", cancel);
   driver.start();
   try {
     const { status, table } = await submitAndWait(driver, options);
+    signal?.throwIfAborted();
     if (failure !== undefined) throw failure;
     if (table === undefined) throw new FailedJobError(status.error ?? "it ended without a result");
     const { threadsUsed: threads, groups, also, spilledBytes, scanMs, mergeMs } = pool;
     const { coverage } = status;
     return await use({ table, also, status, stats: { threads, groups, coverage, spilledBytes, scanMs, mergeMs } });
   } finally {
+    signal?.removeEventListener("abort", cancel);
     driver.stop(() => undefined);
   }
 }

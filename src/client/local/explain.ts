@@ -8,13 +8,16 @@ import type { ResultTable } from "../../job/result.js";
 import { counted, type ExplainedStep, explanation } from "../../planner/explanation.js";
 import { EmbeddedPlanner } from "../../planner/local/embedded-planner.js";
 import { inspectQuery } from "../../planner/local/query-inputs.js";
+import { availableCpus } from "../../runtime/cgroup-limits.js";
 import { processClock } from "../../runtime/clock.js";
 import { scanSourceOf } from "../../sources/local/inputs.js";
+import { selectAccessLogs } from "./access-logs.js";
 import { type EmbeddedOptions, readLookups } from "./embedded.js";
 
 /** A table of steps. Reads the beginning of each file, to know its format. Throws what `runEmbedded` throws before it scans. */
-export async function explainEmbedded(options: EmbeddedOptions & { readonly threads: number }): Promise<ResultTable> {
-  const { inputs, sources: ofEach } = await inspectQuery(options, { format: options.format });
+export async function explainEmbedded(options: EmbeddedOptions): Promise<ResultTable> {
+  const { inputs: found, sources: ofEach } = await inspectQuery(options, { format: options.format });
+  const inputs = options.accessLogsOnly ? selectAccessLogs(found, options.format).logs : found;
   const lookups = await readLookups([options.sql], tablesOfQuery(options.sql));
   const planner = new EmbeddedPlanner(nodeId("embedded"), processClock.wallMs(), inputs, options.format, {
     lookups,
@@ -22,7 +25,7 @@ export async function explainEmbedded(options: EmbeddedOptions & { readonly thre
   });
   const plan = planner.compile(options);
   const sources = inputs.map(scanSourceOf);
-  const { threads, chunks } = scanShape(sources, options.threads);
+  const { threads, chunks } = scanShape(sources, options.threads ?? availableCpus());
   const files = inputs.map(({ path, size, encoding }, index): ExplainedStep => {
     const format = planner.formats[index] ?? "plain";
     const amount = size === undefined ? "a stream" : formatByteSize(size);

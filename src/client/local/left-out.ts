@@ -7,21 +7,7 @@ import type { UnparsedLine } from "../../engine/operators/first-unparsed.js";
 import { POSITION_FILE_BYTES } from "../../engine/plan.js";
 import type { ScanCounters } from "../../job/result.js";
 import type { InputFile } from "../../sources/local/inputs.js";
-
-export interface LeftOut extends Pick<ScanCounters, "lines" | "unparsed"> {
-  /** Undefined where only a child process could read it. */
-  readonly first: FirstLeftOut | undefined;
-}
-
-export interface FirstLeftOut {
-  readonly path: string;
-  /** Such as `line 7`. */
-  readonly place: string;
-  /** As `logmr detect` names it. */
-  readonly format: string;
-  /** Why the line is no row, for a person. */
-  readonly reason: string;
-}
+import type { LeftOut } from "../query-client.js";
 
 /** How far into a file lines are counted again to number one of them; a place further down is given in bytes. */
 const MAX_COUNTED_BYTES = 16 * 1024 * 1024;

@@ -6,7 +6,7 @@
 import type { InputFile } from "./inputs.js";
 
 /** Smaller logs are read again as quickly. */
-export const LARGE_LIVE_BYTES = 8 * 1024 * 1024;
+const LARGE_LIVE_BYTES = 8 * 1024 * 1024;
 /** A file that was not written for so long ends as it is. */
 const QUIET_MS = 60_000;
 const NEWLINE = 0x0a;

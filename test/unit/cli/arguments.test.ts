@@ -1,10 +1,10 @@
 import { describe, expect, it, vi } from "vitest";
-import { wholeNumber } from "../../../src/cli/options/whole-number.js";
+import { wholeNumber } from "../../../src/cli/options/value-parsers.js";
 import { percent } from "../../../src/cli/output/percent.js";
 import { progressText } from "../../../src/cli/output/progress-bar.js";
 import { COMMANDS } from "../../../src/cli/program/lazy-commands.js";
 import { CommandError, EXIT, exitCodeOf } from "../../../src/client/exit-codes.js";
-import { parseTime } from "../../../src/client/parse-time.js";
+import { parseTime } from "../../../src/client/time-range.js";
 import { FormatError } from "../../../src/engine/formats/format-error.js";
 import { ScalarError } from "../../../src/engine/functions/scalar-error.js";
 import { ScanError } from "../../../src/engine/operators/scan-error.js";
@@ -26,12 +26,14 @@ describe("a time on the command line", () => {
   ])("%s is %s", (text, iso) => expect(new Date(parseTime(text, NOW_MS, "--since")).toISOString()).toBe(iso));
 
   it.each(["", "soon", "2024-02-30", "1 month", "--1h"])("%j is refused with the ways to write one", (text) => {
-    expect(() => parseTime(text, NOW_MS, "--since")).toThrow(/^--since ".*" is no time; write 2024-01-31T12:00:00Z/);
+    expect(() => parseTime(text, NOW_MS, "--since")).toThrow(
+      /^--since ".*" is not a valid time; write 2024-01-31T12:00:00Z/,
+    );
   });
 
   it("asks for the day of a time of day, which is not how long ago", () => {
     expect(() => parseTime("9:30", NOW_MS, "--since")).toThrow(
-      /^--since 9:30 has no day; write \d{4}-\d\d-\d\dT09:30$/,
+      /^--since 9:30 has no date; write \d{4}-\d\d-\d\dT09:30$/,
     );
   });
 });
@@ -40,7 +42,7 @@ describe("a whole number on the command line", () => {
   const read = wholeNumber(1, 256);
   it.each(["1", "256", "007"])("%s is one", (text) => expect(read(text)).toBe(Number(text)));
   it.each(["", "0", "257", "-1", "1.0", "1e1", "0x10", " 5", "many"])("%j is refused with its limits", (text) => {
-    expect(() => read(text)).toThrow("It is a whole number from 1 to 256.");
+    expect(() => read(text)).toThrow("Expected an integer from 1 to 256.");
   });
 });
 

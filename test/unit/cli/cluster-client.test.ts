@@ -1,12 +1,12 @@
 import { status } from "@grpc/grpc-js";
 import { describe, expect, it } from "vitest";
-import { type ClusterQuery, submitQuery, withdraw } from "../../../src/cli/cluster/cluster-client.js";
 import { EXIT } from "../../../src/client/exit-codes.js";
+import { jobRequestOf, submitJob, withdraw } from "../../../src/client/remote/jobs.js";
 import { NodeClientError, type SubmittedJob } from "../../../src/client/remote/node-client.js";
 import { type NodeCalls, RoamingClient } from "../../../src/client/remote/roaming-client.js";
 import { refusal } from "../../../src/node/adapters/grpc/error-details.js";
 
-const QUERY: ClusterQuery = { node: "a:1", sql: "SELECT count(*) FROM 'web:*'", allowIncomplete: false, quiet: true };
+const REQUEST = await jobRequestOf({ inputs: ["web:"] }, { sql: "SELECT count(*)" });
 
 const notAsked = (): never => {
   throw new Error("this test does not ask for that");
@@ -46,14 +46,14 @@ const slowNode = (keys: string[]): RoamingClient =>
 describe("A submit that was not acknowledged in time", () => {
   it("is sent again under its key", async () => {
     const keys: string[] = [];
-    expect(await submitQuery(slowNode(keys), QUERY)).toEqual({ jobId: "job", copies: 1 });
+    expect(await submitJob(slowNode(keys), REQUEST, {})).toEqual({ jobId: "job", copies: 1 });
     expect(keys).toHaveLength(2);
     expect(keys[0]).toBe(keys[1]);
   });
 
   it("is an error where a number of copies was asked for", async () => {
     const keys: string[] = [];
-    await expect(submitQuery(slowNode(keys), { ...QUERY, durability: 2 })).rejects.toMatchObject({
+    await expect(submitJob(slowNode(keys), { ...REQUEST, durability: 2 }, {})).rejects.toMatchObject({
       code: "unavailable",
     });
     expect(keys).toHaveLength(1);
@@ -68,7 +68,7 @@ describe("A submit that was not acknowledged in time", () => {
         throw new NodeClientError("unavailable", "a:1", refused.details, Object.assign(new Error(), refused));
       },
     });
-    const submission = submitQuery(client, { ...QUERY, durability: 2 });
+    const submission = submitJob(client, { ...REQUEST, durability: 2 }, {});
     await expect(submission).rejects.toMatchObject({ code: EXIT.failed });
     await expect(submission).rejects.toThrow(`1 of 2: --id ${keys[0]}`);
   });

@@ -3,7 +3,8 @@
 import { afterEach, beforeEach, expect, test } from "vitest";
 import type { JobId } from "../../../src/base/ids.js";
 import { withoutContinued } from "../../../src/cli/cluster/job-listing.js";
-import { clusterSource } from "../../../src/cli/report/cluster-source.js";
+import type { Snapshot } from "../../../src/client/query-client.js";
+import { RemoteQueryClient } from "../../../src/client/remote/remote-client.js";
 import type { JobRequest } from "../../../src/job/request.js";
 import { NO_COUNTERS, type ResultTable } from "../../../src/job/result.js";
 import type { JobStatus } from "../../../src/job/status.js";
@@ -12,8 +13,10 @@ import { type GrpcServer, openGrpcServer } from "../../../src/node/adapters/grpc
 import { answerWith } from "../node/answering-node.js";
 import { runningStatus } from "./running-status.js";
 
-const FLAGS = { allowIncomplete: false, quiet: true, strict: false };
-const QUERIES = ["SELECT count(*) FROM logs", "SELECT max(bytes) FROM logs", "SELECT min(bytes) FROM logs"];
+const QUERIES = {
+  sql: "SELECT count(*) FROM logs",
+  also: ["SELECT max(bytes) FROM logs", "SELECT min(bytes) FROM logs"],
+};
 const TABLE: ResultTable = { columns: [{ name: "url", type: "string" }], rows: [["/"]], counters: NO_COUNTERS };
 
 let server: GrpcServer;
@@ -41,29 +44,33 @@ function serve(knowsSeveral: boolean): readonly JobRequest[] {
   return asked;
 }
 
+const withSnapshot = (source: string, use: (snapshot: Snapshot) => Promise<unknown>): Promise<unknown> =>
+  new RemoteQueryClient({ inputs: [source], node: server.address }).snapshot("report", use);
+
 test("the queries of a scan are one job, which goes on from the one before", async () => {
   const asked = serve(true);
-  const { run, fields } = await clusterSource("web:*", { ...FLAGS, node: server.address }, {});
-  expect([...fields]).toEqual(["url", "_node"]);
-  expect((await run(QUERIES)).map(({ groups }) => groups)).toEqual([7, 7, 7]);
-  await run(["SELECT sum(bytes) FROM logs"]);
+  await withSnapshot("web:*", async ({ query, fields }) => {
+    expect([...fields]).toEqual(["url", "_node"]);
+    const { stats, also } = await query(QUERIES);
+    expect([stats, ...also].map(({ groups }) => groups)).toEqual([7, 7, 7]);
+    await query({ sql: "SELECT sum(bytes) FROM logs" });
+  });
   expect(asked.map(({ sql, also, continues, title }) => ({ sql, also, continues: Number(continues), title }))).toEqual([
     { sql: "SELECT * FROM 'web:*' LIMIT 1", also: undefined, continues: Number.NaN, title: "report of web:*" },
-    { sql: "SELECT count(*) FROM 'web:*'", also: QUERIES.slice(1), continues: 1, title: "report of web:*" },
+    { sql: "SELECT count(*) FROM 'web:*'", also: QUERIES.also, continues: 1, title: "report of web:*" },
     { sql: "SELECT sum(bytes) FROM 'web:*'", also: undefined, continues: 2, title: "report of web:*" },
   ]);
 });
 
 test("a title is as short as nodes take it, however long the name of the files is", async () => {
   const asked = serve(true);
-  await clusterSource(`web:{${"ä.log,".repeat(100)}}`, { ...FLAGS, node: server.address }, {});
+  await withSnapshot(`web:{${"ä.log,".repeat(100)}}`, async () => undefined);
   expect(asked.map(({ title }) => title?.slice(0, 20))).toEqual(["report of web:{ä.log"]);
 });
 
 test("a node that answers the first query alone is of an earlier version, and no report is made of it", async () => {
   serve(false);
-  const { run } = await clusterSource("web:*", { ...FLAGS, node: server.address }, {});
-  await expect(run(QUERIES)).rejects.toThrow(/is of an earlier version, .* upgrade it/);
+  await expect(withSnapshot("web:*", ({ query }) => query(QUERIES))).rejects.toThrow(/older version, .* upgrade it/);
 });
 
 test("a list has the last of the jobs that continue each other, unless somebody else continued one", () => {

@@ -26,7 +26,7 @@ function run(arguments_: readonly string[], input = "") {
 
 /** The output of the command that a message names, pasted into a shell. */
 function paste(stderr: string, input = ""): string {
-  const [, command = ""] = /(?:See them: |send the same input to )logmr (.*)\n$/.exec(stderr) ?? [];
+  const [, command = ""] = /To see them, (?:run|pipe the same input to): logmr (.*)\n$/.exec(stderr) ?? [];
   const shown = spawnSync("bash", ["-c", `"$NODE" "$CLIENT" ${command} --output csv`], {
     cwd: directory,
     encoding: "utf8",
@@ -46,7 +46,7 @@ describe.skipIf(!existsSync(CLIENT))("lines that are left out (skipped where it 
     const file = write("shop's first.log", `${HIT}\n${HIT}nginx: ready\nnginx: done\n${HIT}`);
     const { status, stdout, stderr } = run([...COUNT, file]);
     expect({ status, stdout }).toEqual({ status: 0, stdout: '{"n":3}\n' });
-    expect(stderr).toContain("2 of 6 lines left out");
+    expect(stderr).toContain("skipped 2 of 6 lines");
     expect(stderr).toMatch(/line 4 of shop's first\.log, read as combined: ".*ready" stands where/);
     expect(paste(stderr)).toBe("_raw\r\nnginx: ready\r\nnginx: done\r\n");
   });
@@ -56,7 +56,7 @@ describe.skipIf(!existsSync(CLIENT))("lines that are left out (skipped where it 
     const far = write("b.log", `${HIT.repeat(60_000)}started\n${HIT.repeat(60_000)}stopped\n`);
     for (const threads of ["1", "3"]) {
       const { stderr } = run([...COUNT, good, far, "--threads", threads]);
-      expect(stderr).toMatch(/^logmr: 2 of 120003 lines left out.* line 60001 of b\.log, read as combined: "started"/);
+      expect(stderr).toMatch(/^logmr: skipped 2 of 120003 lines.* line 60001 of b\.log, read as combined: "started"/);
       expect(paste(stderr)).toBe("_file,_raw\r\nb.log,started\r\nb.log,stopped\r\n");
     }
     const packed = write("c.log.gz", gzipSync(`${HIT.repeat(60_000)}started\n`));
@@ -103,6 +103,6 @@ describe.skipIf(!existsSync(CLIENT))("lines that are left out (skipped where it 
   it("are told by a report, which reads standard input more than once", () => {
     const reported = run(["report", "-", "--strict", "--output", "json"], `${HIT}started\n`);
     expect(reported).toMatchObject({ status: 3, stdout: expect.stringMatching(/^\{/) });
-    expect(reported.stderr).toMatch(/^logmr: 1 of 2 lines left out.* line 2 of standard input/);
+    expect(reported.stderr).toMatch(/^logmr: skipped 1 of 2 lines.* line 2 of standard input/);
   });
 });

@@ -24,7 +24,9 @@ describe.skipIf(!existsSync(CLIENT))("logmr (skipped where it is not built)", ()
   it("prints NDJSON into a pipe, and on stderr nothing but what was left out", () => {
     const answer = run(["query", "SELECT status, count(*) AS n GROUP BY status LIMIT 2", LOG]);
     expect(answer).toMatchObject({ status: 0, stdout: '{"status":200,"n":3}\n{"status":302,"n":1}\n' });
-    expect(answer.stderr).toMatch(/^logmr: 1 of 9 lines left out: .*\n {2}See them: logmr query .*\n$/);
+    expect(answer.stderr).toMatch(
+      /^logmr: skipped 1 of 9 lines that did not parse.*\n {2}To see them, run: logmr query .*\n$/,
+    );
   });
 
   it("ends stderr with the statistics", () => {
@@ -58,13 +60,13 @@ describe.skipIf(!existsSync(CLIENT))("logmr (skipped where it is not built)", ()
       "no line could be read as the format that was asked for",
       LOG,
       ["--format", "squid"],
-      /9 of 9 lines left out.* read as squid: .*\n {2}See what the files are: logmr detect /,
+      /skipped 9 of 9 lines.* read as squid: .*\n {2}To check the format, run: logmr detect /,
     ],
     [
       "--until is not later than --since",
       LOG,
       ["--since", "2026-03-02", "--until", "2026-03-02"],
-      /no time is between them/,
+      /the time range is empty/,
     ],
     [
       "a file has no known format",
@@ -97,24 +99,29 @@ describe.skipIf(!existsSync(CLIENT))("logmr (skipped where it is not built)", ()
   it.each([
     ["a misspelt column", ["query", "SELECT statsu, count(*) GROUP BY 1", LOG], 2, /did you mean "status"/],
     ["--node together with files", ["query", "--node", "localhost:1", "SELECT count(*)", LOG], 2, /--node/],
-    ["--id together with files", ["query", "--id", "k", "SELECT count(*)", LOG], 2, /--id is for a cluster, and FILEs/],
-    ["--deadline together with files", ["query", "--deadline", "1m", "SELECT count(*)", LOG], 2, /--deadline is/],
-    ["--durability together with files", ["query", "--durability", "2", "SELECT count(*)", LOG], 2, /--durability is/],
+    ["--id together with files", ["query", "--id", "k", "SELECT count(*)", LOG], 2, /--id applies only to a cluster/],
+    ["--deadline together with files", ["query", "--deadline", "1m", "SELECT count(*)", LOG], 2, /--deadline applies/],
+    [
+      "--durability together with files",
+      ["query", "--durability", "2", "SELECT count(*)", LOG],
+      2,
+      /--durability applies/,
+    ],
     [
       "--expect-holders together with files",
       ["query", "--expect-holders", "2", "SELECT 1", LOG],
       2,
-      /--expect-holders is/,
+      /--expect-holders applies/,
     ],
-    ["--priority together with files", ["query", "--priority", "low", "SELECT count(*)", LOG], 2, /--priority is/],
-    ["--id with files in FROM", ["query", "--id", "k", `SELECT 1 FROM '${LOG}'`], 2, /name a node of it with --node/],
+    ["--priority together with files", ["query", "--priority", "low", "SELECT count(*)", LOG], 2, /--priority applies/],
+    ["--id with files in FROM", ["query", "--id", "k", `SELECT 1 FROM '${LOG}'`], 2, /query a source with --node/],
     ["an unknown flag", ["query", "--bogus", "SELECT count(*)", LOG], 2, /--bogus/],
     ["an unknown command", ["frob"], 2, /frob/],
     ["a misspelt command", ["submitt", "SELECT 1"], 2, /Did you mean submit\?/],
     ["an unknown format", ["query", "--format", "combind", "SELECT count(*)", LOG], 2, /combind/],
     ["an unknown output", ["query", "--output", "xml", "SELECT count(*)", LOG], 2, /csv/],
     ["a bad time", ["query", "--since", "soon", "SELECT count(*)", LOG], 2, /--since "soon"/],
-    ["a file in the place of the query", ["query", LOG], 2, /is a file, and the query comes first/],
+    ["a file in the place of the query", ["query", LOG], 2, /is a file, but a query is expected first/],
     ["no files", ["query", "SELECT count(*)"], 2, /No input/],
     ["a missing file", ["query", "SELECT count(*)", `${LOG}.missing`], 3, /shop\.log\.missing/],
     ["a name that is not UTF-8", ["query", "SELECT count(*)", "caf\ufffd.log"], 3, /not UTF-8: rename it/],

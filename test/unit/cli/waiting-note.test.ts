@@ -16,12 +16,11 @@ it.each([
   expect(waitingText(members, waitedMs)).toBe(text);
 });
 
-it("is one line in a pipe, and nothing where notes are not wanted", () => {
+it("is one line in a pipe", () => {
   const written: string[] = [];
   const stream = { write: (text: string) => written.push(text) };
-  new WaitingNote(stream, true).show([five]);
-  new WaitingNote(stream, false).show([five]);
-  new WaitingNote(stream, false, 2_000).show([five]);
+  new WaitingNote(stream).show([five]);
+  new WaitingNote(stream, 2_000).show([five]);
   expect(written).toEqual([
     "waiting for web-5, which restarts: 4 s of at most 60 s\n",
     "waiting for web-5: 0 s of 2 s\n",

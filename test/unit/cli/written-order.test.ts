@@ -1,7 +1,7 @@
 /** Command lines as people write them. */
 
 import { describe, expect, it } from "vitest";
-import { questionFirst } from "../../../src/cli/output/written-order.js";
+import { questionFirst } from "../../../src/cli/options/written-order.js";
 
 describe("a question and files", () => {
   const sql = "SELECT count(*)";

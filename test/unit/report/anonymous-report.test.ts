@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { REPORT_FORMS } from "../../../src/cli/output/report-forms.js";
+import { REPORT_FORMS } from "../../../src/cli/report/report-forms.js";
 import type { Report } from "../../../src/report/report-texts.js";
 import { logReportOf, pageOf } from "./report-of.js";
 

@@ -1,8 +1,8 @@
 /** What a report is drawn for: a terminal, or a file or pipe, which has no colours and the width of a small one. */
 
 import type { TerminalOptions } from "../../report/terminal/terminal-style.js";
-import type { OutputStream } from "./standard-streams.js";
-import { terminalColumns } from "./terminal-columns.js";
+import type { OutputStream } from "../output/standard-streams.js";
+import { terminalColumns } from "../output/terminal-columns.js";
 
 const WIDTH_WITHOUT_TERMINAL = 80;
 

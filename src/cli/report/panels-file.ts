@@ -4,20 +4,14 @@ import { readFileSync } from "node:fs";
 import type { Node } from "yaml";
 import { nameList } from "../../base/name-list.js";
 import { CommandError, EXIT, exitCodeOf } from "../../client/exit-codes.js";
-import type { QueryRunner } from "../../report/access-report.js";
-import { isChart, OWN_CHARTS, type OwnPanel } from "../../report/own-panels.js";
-import { YamlFile } from "./yaml-file.js";
-
-export interface AskedPanel extends Omit<OwnPanel, "table"> {
-  readonly sql: string;
-  /** What to say if the query is wrong. */
-  mistake(error: Error): CommandError;
-}
+import type { PanelQuery } from "../../report/build-report.js";
+import { isChart, OWN_CHARTS } from "../../report/own-panels.js";
+import { YamlFile } from "../options/yaml-file.js";
 
 const KEYS = ["title", "sql", "chart"];
 
 /** Throws a {@link CommandError} that names the file, the line and what is wrong there. */
-export function readPanelsFile(path: string): readonly AskedPanel[] {
+export function readPanelsFile(path: string): readonly PanelQuery[] {
   let content: string;
   try {
     content = readFileSync(path, "utf8");
@@ -28,7 +22,7 @@ export function readPanelsFile(path: string): readonly AskedPanel[] {
   return parsePanels(path, content);
 }
 
-function parsePanels(path: string, content: string): readonly AskedPanel[] {
+function parsePanels(path: string, content: string): readonly PanelQuery[] {
   const yaml = new YamlFile(path, content);
   if (yaml.contents === null) return [];
   return yaml.items(yaml.contents, 'here stands a list of panels: each begins with "- title:"').map((node) => {
@@ -49,22 +43,8 @@ function parsePanels(path: string, content: string): readonly AskedPanel[] {
       title: yaml.text(title),
       sql: yaml.text(sql),
       chart,
-      mistake: (error) => yaml.mistake(sql, error.message, error),
+      locate: (error) =>
+        error instanceof Error && exitCodeOf(error) === EXIT.usage ? yaml.mistake(sql, error.message, error) : error,
     };
   });
-}
-
-/** Each query is a scan of its own, so that a mistake is known by its panel. Throws a {@link CommandError} for one. */
-export async function answerPanels(run: QueryRunner, panels: readonly AskedPanel[]): Promise<readonly OwnPanel[]> {
-  const answered: OwnPanel[] = [];
-  for (const { title, sql, chart, mistake } of panels) {
-    try {
-      const [answer] = await run([sql]);
-      if (answer !== undefined) answered.push({ title, chart, table: answer.table });
-    } catch (error) {
-      if (!(error instanceof Error) || exitCodeOf(error) !== EXIT.usage) throw error;
-      throw mistake(error);
-    }
-  }
-  return answered;
 }

@@ -14,12 +14,12 @@ import { tableOfPanel, tableOfRows } from "../../report/report-tables.js";
 import { filesText, periodText, type Report, summaryFigures, titleOf } from "../../report/report-texts.js";
 import { renderTerminal } from "../../report/terminal/terminal-report.js";
 import type { TerminalOptions } from "../../report/terminal/terminal-style.js";
-import { csvFormat, markdownFormat, markdownText } from "./text-formats.js";
+import { csvFormat, markdownFormat, markdownText } from "../output/text-formats.js";
 
 interface Surroundings {
   readonly terminal: TerminalOptions;
   /** For the page of an access log alone. */
-  readonly cube: Cube | undefined;
+  readonly cube?: Cube | undefined;
   /** For that of other logs. */
   readonly cells?: LogCells | undefined;
 }

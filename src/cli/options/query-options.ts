@@ -1,0 +1,149 @@
+/** The options that `query`, `report`, `submit` and `result` share, and their translation to client settings. */
+
+import { type Command, InvalidArgumentError, Option } from "commander";
+import { parseByteSize } from "../../base/byte-size.js";
+import { useCountriesOf } from "../../client/local/own-countries.js";
+import type { ClientOptions } from "../../client/query-client.js";
+import type { TimeFlags } from "../../client/time-range.js";
+import { JOB_PRIORITIES, type JobPriority, MAX_EXPECTED_HOLDERS } from "../../job/request.js";
+import { parseMemorySize } from "../../runtime/memory-size.js";
+import { checkOutputFile } from "../output/output-file.js";
+import { OUTPUT_FORMATS, type OutputFormat } from "../output/print-table.js";
+import { stderrObserver } from "../output/stderr-observer.js";
+import { parseDuration } from "./durations.js";
+import { GROUP } from "./option-groups.js";
+import { oneOf, wholeNumber } from "./value-parsers.js";
+
+export interface QueryFlags extends TimeFlags {
+  readonly format?: string;
+  readonly countries?: string;
+  readonly accessLogs?: boolean;
+  readonly allowIncomplete?: boolean;
+  readonly output?: OutputFormat;
+  readonly o?: string;
+  readonly maxResult?: number;
+  readonly explain?: boolean;
+  readonly quiet?: boolean;
+  readonly strict?: boolean;
+  readonly threads?: number;
+  readonly memory?: number;
+  readonly node?: string;
+  readonly id?: string;
+  readonly deadline?: number;
+  readonly durability?: number;
+  readonly expectHolders?: number;
+  readonly priority?: JobPriority;
+}
+
+export const INPUTS_HELP = 'files, directories, globs, "-" for standard input, or a cluster source: web:, web:access*';
+
+const MAX_THREADS = 256;
+const MAX_REPLICAS = 16;
+
+export function clientOptionsOf(
+  inputs: readonly string[],
+  flags: Omit<QueryFlags, "output">,
+  waitMs?: number,
+): ClientOptions {
+  const { node, format, allowIncomplete, threads, durability, expectHolders, priority } = flags;
+  return {
+    ...{ inputs, node, format, allowIncomplete, threads, durability, expectHolders, priority, waitMs },
+    accessLogsOnly: flags.accessLogs,
+    maxResultBytes: flags.maxResult,
+    memoryBytes: flags.memory,
+    clientKey: flags.id,
+    deadlineMs: flags.deadline,
+    observer: stderrObserver(flags, waitMs),
+    cancelsOnInterrupt: true,
+  };
+}
+
+/** `--format` comes last, so that the help lists `--formats` directly after it. */
+export const addInputOptions = (command: Command, defaultZone = "UTC"): Command =>
+  command
+    .optionsGroup(GROUP.input)
+    .option("--since <time>", "read only rows at or after this time: ISO 8601, epoch seconds, or an age such as 1h")
+    .option("--until <time>", "read only rows before this time")
+    .option(
+      "--tz <zone>",
+      `use this time zone for days, displayed times and --since: Europe/Berlin, +02:00, local or log (default: ${defaultZone})`,
+    )
+    .option("--countries <file>", "use this .mmdb database for country() (default: $LOGMR_COUNTRIES, else built in)")
+    .option("--format <format>", "parse with this format name, nginx or Apache template, or re:REGEX (default: detect)")
+    .hook("preAction", (_program, action) => {
+      useCountriesOf(action.opts<QueryFlags>().countries ?? (process.env.LOGMR_COUNTRIES || undefined));
+    });
+
+export const tableFormatOption = (): Option =>
+  new Option("--output <format>", `print ${OUTPUT_FORMATS.join(", ")} (default: table on a terminal, else ndjson)`)
+    .argParser(oneOf(OUTPUT_FORMATS, { md: "markdown" }))
+    .helpGroup(GROUP.output);
+
+/** `-o -` means standard output. */
+export const addOutputFileOption = (command: Command): Command =>
+  command
+    .optionsGroup(GROUP.output)
+    .option("-o <file>", "write to this file atomically; its extension sets the default for --output")
+    .hook("preAction", (_program, action) => {
+      const { o } = action.opts<QueryFlags>();
+      if (o === "-") action.setOptionValue("o", undefined);
+      else if (o !== undefined) checkOutputFile(o);
+    });
+
+export const addNoteOptions = (command: Command): Command =>
+  command
+    .optionsGroup(GROUP.output)
+    .option("--strict", "print the result, then exit with code 3 if any line did not parse")
+    .option("--quiet", "suppress notes and progress");
+
+export const addResourceOptions = (command: Command): Command =>
+  command
+    .optionsGroup(GROUP.local)
+    .option("--threads <count>", "scan with this many threads (default: one per CPU)", wholeNumber(1, MAX_THREADS))
+    .option(
+      "--memory <size>",
+      "limit the query's memory, and spill to temporary files above it (default: half of available memory, up to 4GiB)",
+      memoryBytes,
+    );
+
+/** Adds the options of a single SQL query, for `query` and `submit`. */
+export function addSqlOptions(command: Command): Command {
+  command
+    .optionsGroup(GROUP.input)
+    .option("--allow-incomplete", "return a partial result if some input is unavailable, and exit with code 4")
+    .option("--access-logs", "skip the inputs that are not access logs, as logmr report does");
+  return addInputOptions(command)
+    .addOption(tableFormatOption())
+    .optionsGroup(GROUP.output)
+    .option("--max-result <size>", "fail if the result is larger than this (default: 64MiB on a cluster)", resultBytes)
+    .option("--explain", "print the plan and the files to read, without running the query");
+}
+
+export const addJobOptions = (command: Command): Command =>
+  command
+    .optionsGroup(GROUP.cluster)
+    .option("--id <key>", "set an idempotency key: the same request with the same key is the same job")
+    .option("--deadline <time>", "fail the job after this long without progress (default: 10m)", parseDuration)
+    .option("--durability <count>", "fail unless this many nodes have stored the job", wholeNumber(1, MAX_REPLICAS))
+    .option(
+      "--expect-holders <count>",
+      "fail unless at least this many nodes provide the source; a shared source counts as one",
+      wholeNumber(1, MAX_EXPECTED_HOLDERS),
+    )
+    .option(
+      "--priority <priority>",
+      "set the job's share of a busy cluster: low (a quarter of normal), normal, or high (four times normal)",
+      oneOf(JOB_PRIORITIES),
+    );
+
+function memoryBytes(text: string): number {
+  const bytes = parseMemorySize(text);
+  if (bytes !== undefined) return bytes;
+  throw new InvalidArgumentError("Expected a size of 64MiB or more, such as 512MB or 4GiB.");
+}
+
+function resultBytes(text: string): number {
+  const bytes = parseByteSize(text);
+  if (bytes !== undefined && bytes >= 1 && Number.isSafeInteger(bytes)) return bytes;
+  throw new InvalidArgumentError("Expected a size such as 100MB or 256MiB.");
+}

@@ -1,0 +1,23 @@
+/** Parsers for option values. They throw commander's error, which is printed after the option's name. */
+
+import { InvalidArgumentError } from "commander";
+
+export function wholeNumber(min: number, max: number): (text: string) => number {
+  return (text) => {
+    const value = Number(text);
+    if (/^\d{1,15}$/.test(text) && value >= min && value <= max) return value;
+    throw new InvalidArgumentError(`Expected an integer from ${min} to ${max}.`);
+  };
+}
+
+/** Accepts one of `choices`, or an alias for one. */
+export function oneOf<Choice extends string>(
+  choices: readonly Choice[],
+  aliases: Readonly<Record<string, Choice>> = {},
+): (text: string) => Choice {
+  return (text) => {
+    const choice = choices.find((known) => known === text || known === aliases[text]);
+    if (choice !== undefined) return choice;
+    throw new InvalidArgumentError(`Expected one of ${choices.join(", ")}.`);
+  };
+}

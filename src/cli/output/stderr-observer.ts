@@ -1,0 +1,21 @@
+import type { QueryObserver } from "../../client/query-client.js";
+import { WaitingNote } from "../cluster/waiting-note.js";
+import { ProgressBar } from "./progress-bar.js";
+import { type NoteFlags, printNotes } from "./result-notes.js";
+import { standardError } from "./standard-streams.js";
+
+/** Shows a query's progress and notes on stderr. `waitMs` is the value of `--wait`. */
+export function stderrObserver(flags: NoteFlags, waitMs?: number): QueryObserver {
+  if (flags.quiet) return {};
+  const stream = standardError();
+  const [progress, waiting] = [new ProgressBar(stream), new WaitingNote(stream, waitMs)];
+  return {
+    onProgress: stream.isTTY ? (doneBytes, totalBytes) => progress.update(doneBytes, totalBytes) : undefined,
+    onWaiting: (members) => waiting.show(members),
+    onNote: (note) => printNotes([note], flags),
+    onIdle() {
+      progress.clear();
+      waiting.clear();
+    },
+  };
+}

@@ -1,0 +1,82 @@
+/** Queries local files in this process. Code that only some commands need is loaded on demand. */
+
+import { definedOnly } from "../../base/defined-only.js";
+import { exceedsEncoded, tooLargeMessage } from "../../cluster/job/result-codec.js";
+import type { ResultTable } from "../../job/result.js";
+import type { FollowedLogs } from "../../sources/local/followed-logs.js";
+import { stateOfInputs } from "../../sources/local/inputs.js";
+import { STDIN } from "../../sources/stdin-reader.js";
+import { CommandError, EXIT } from "../exit-codes.js";
+import type { ClientOptions, DetectedFile, QueryClient, QueryRequest, QueryResult, Snapshot } from "../query-client.js";
+import { askEmbedded, type EmbeddedOptions } from "./embedded.js";
+import type { KeptGroups } from "./kept-groups.js";
+
+export class LocalQueryClient implements QueryClient {
+  readonly node = undefined;
+  readonly #options: ClientOptions;
+  #files: readonly string[];
+  /** Set by the first {@link poll}. */
+  #followed: { readonly logs: FollowedLogs; readonly kept: KeptGroups } | undefined;
+
+  constructor(options: ClientOptions) {
+    this.#options = options;
+    this.#files = options.inputs;
+  }
+
+  async query<Output>(request: QueryRequest, consume: (result: QueryResult) => Promise<Output>): Promise<Output> {
+    const { observer, maxResultBytes } = this.#options;
+    try {
+      return await askEmbedded(this.#optionsFor(request), (result) => {
+        observer?.onIdle?.();
+        if (maxResultBytes !== undefined && exceedsEncoded(result.table, maxResultBytes)) {
+          throw new CommandError(EXIT.failed, tooLargeMessage(maxResultBytes));
+        }
+        return consume(result);
+      });
+    } finally {
+      observer?.onIdle?.();
+    }
+  }
+
+  async explain(request: QueryRequest): Promise<ResultTable> {
+    const { explainEmbedded } = await import("./explain.js");
+    return await explainEmbedded(this.#optionsFor(request));
+  }
+
+  async detect(): Promise<readonly DetectedFile[]> {
+    const { detectFiles } = await import("./detect-files.js");
+    return await detectFiles(this.#files, this.#options.format);
+  }
+
+  async snapshot<Output>(_title: string, use: (snapshot: Snapshot) => Promise<Output>): Promise<Output> {
+    const { withLocalSnapshot } = await import("./local-snapshot.js");
+    const kept = this.#followed?.kept;
+    const output = await withLocalSnapshot({ ...this.#options, inputs: this.#files }, kept, use);
+    kept?.sweep();
+    return output;
+  }
+
+  async poll(): Promise<string> {
+    const { inputs } = this.#options;
+    if (inputs.includes(STDIN)) {
+      throw new CommandError(EXIT.usage, "--live rereads its input, so it cannot read standard input; name the files");
+    }
+    this.#followed ??= {
+      logs: new (await import("../../sources/local/followed-logs.js")).FollowedLogs(inputs),
+      kept: new (await import("./kept-groups.js")).KeptGroups(),
+    };
+    this.#files = this.#followed.logs.files();
+    return await stateOfInputs(this.#files);
+  }
+
+  #optionsFor({ writing, ...request }: QueryRequest): EmbeddedOptions {
+    const { format, accessLogsOnly, allowIncomplete, threads, memoryBytes, maxResultBytes, observer } = this.#options;
+    return {
+      ...request,
+      files: this.#files,
+      ...definedOnly({ format, accessLogsOnly, allowIncomplete, threads, memoryBytes }),
+      // The size limit applies to the whole result, so no row may be written before it is checked.
+      ...definedOnly({ writing: maxResultBytes === undefined ? writing : undefined, onProgress: observer?.onProgress }),
+    };
+  }
+}

@@ -1,0 +1,50 @@
+/** Decides whether inputs are local files or cluster sources, and loads only the client that is needed. */
+
+import { existsSync } from "node:fs";
+import { splitGlob } from "../base/glob.js";
+import { isLikeSource } from "../sources/input-error.js";
+import { CommandError, EXIT } from "./exit-codes.js";
+import type { ClientOptions, QueryClient } from "./query-client.js";
+
+/** `sql` matters only without input arguments, when its FROM decides. Throws a {@link CommandError} for mixed inputs. */
+export async function openClient(options: ClientOptions, sql?: string): Promise<QueryClient> {
+  const node = await nodeFor(options, sql);
+  if (node === undefined) return new (await import("./local/local-client.js")).LocalQueryClient(options);
+  return new (await import("./remote/remote-client.js")).RemoteQueryClient({ ...options, node });
+}
+
+/** Returns the node to query, or undefined for a local query. Throws a {@link CommandError} for mixed inputs. */
+export async function nodeFor({ inputs, node }: ClientOptions, sql?: string): Promise<string | undefined> {
+  if (inputs.length === 0 && node !== undefined) return node;
+  const names = inputs.length > 0 || sql === undefined ? inputs : await firstFrom(sql);
+  let [file, source]: (string | undefined)[] = [];
+  for (const name of names) {
+    if (isLikeSource(name) && !(await existsLocally(name))) source ??= name;
+    else file ??= name;
+  }
+  if (file !== undefined && source !== undefined) {
+    const problem = `cannot read the local input "${file}" and the cluster source "${source}" together`;
+    throw new CommandError(EXIT.usage, `${problem}; run a separate command for each`);
+  }
+  if (file !== undefined && node !== undefined) {
+    const problem = `--node selects a cluster, but "${file}" is a local input`;
+    throw new CommandError(EXIT.usage, `${problem}; omit --node, or name a source such as web:access.log`);
+  }
+  if (source === undefined) return file === undefined ? process.env.LOGMR_NODE || undefined : undefined;
+  return node ?? (await import("./remote/default-node.js")).defaultNode();
+}
+
+async function firstFrom(sql: string): Promise<readonly string[]> {
+  const { sourcesOfQuery } = await import("../engine/sql/compile-query.js");
+  const [from = null] = sourcesOfQuery(sql);
+  return from === null ? [] : [from];
+}
+
+/** Existing files take precedence over sources: `app-10:00*.log` may be a local glob. */
+async function existsLocally(name: string): Promise<boolean> {
+  if (existsSync(name)) return true;
+  const { directory, below } = splitGlob(name);
+  if (!/[*?[{]/.test(name) || !existsSync(directory || ".")) return false;
+  const { walkFiles } = await import("../sources/walk-files.js");
+  return (await walkFiles(directory, below)).paths.length > 0;
+}

@@ -1,0 +1,164 @@
+/**
+ * The one way to run a query. Commands, reports and the library get a {@link QueryClient} from `open-client.ts` and do not
+ * depend on whether it reads local files (`local/`) or a cluster's sources (`remote/`).
+ */
+
+import type { RowFormat } from "../engine/finish/row-writer.js";
+import type { FieldExample } from "../engine/formats/field-examples.js";
+import type { JobPriority } from "../job/request.js";
+import type { AnswerTable, ResultTable } from "../job/result.js";
+import type { JobStatus } from "../job/status.js";
+import type { AbsentMember } from "../node/node-service.js";
+
+export interface QueryClient {
+  /** gRPC addresses of the cluster, separated by commas. Undefined for local files. */
+  readonly node: string | undefined;
+  /**
+   * Runs a query and passes its result to `consume`. Rows are streamed: they are produced as `consume` iterates over them,
+   * and are valid only until it returns. A remote client buffers them first, so that it can fail over to another node.
+   */
+  query<Output>(request: QueryRequest, consume: (result: QueryResult) => Promise<Output>): Promise<Output>;
+  /** Returns the plan of a query and the files that it would read, without running it. */
+  explain(request: QueryRequest): Promise<ResultTable>;
+  /** Scans each input file and returns its format and columns. */
+  detect(): Promise<readonly DetectedFile[]>;
+  /** Freezes the inputs while `use` runs, so that several queries read the same bytes. `title` labels a cluster's jobs. */
+  snapshot<Output>(title: string, use: (snapshot: Snapshot) => Promise<Output>): Promise<Output>;
+  /** Returns a token that changes when the inputs may have changed. Later snapshots follow log rotation. */
+  poll(): Promise<string>;
+}
+
+/** Settings that apply to all queries of a client. */
+export interface ClientOptions {
+  /** Files, directories, globs, `-`, or sources such as `web:access.log`. Empty if the query's FROM names the inputs. */
+  readonly inputs: readonly string[];
+  readonly node?: string | undefined;
+  /** Overrides format detection. */
+  readonly format?: string | undefined;
+  /** If some of the inputs are access logs, skips the others. */
+  readonly accessLogsOnly?: boolean | undefined;
+  readonly allowIncomplete?: boolean | undefined;
+  readonly maxResultBytes?: number | undefined;
+  readonly observer?: QueryObserver | undefined;
+
+  // Local queries only.
+  readonly threads?: number | undefined;
+  readonly memoryBytes?: number | undefined;
+
+  // Cluster queries only; see JobRequest.
+  /** Idempotency key. Submitting the same request with the same key returns the same job. */
+  readonly clientKey?: string | undefined;
+  readonly deadlineMs?: number | undefined;
+  readonly durability?: number | undefined;
+  readonly expectHolders?: number | undefined;
+  readonly priority?: JobPriority | undefined;
+  /** How long to wait for any missing node. By default, only restarting nodes are waited for. */
+  readonly waitMs?: number | undefined;
+  /** Fills in `stats.threads`, which costs another call. */
+  readonly countsThreads?: boolean | undefined;
+  /** On SIGINT, cancels the running job and then exits the process. */
+  readonly cancelsOnInterrupt?: boolean | undefined;
+}
+
+export interface QueryObserver {
+  /** `totalBytes` is undefined for standard input. */
+  onProgress?: ((doneBytes: number, totalBytes: number | undefined) => void) | undefined;
+  /** The cluster is waiting for missing nodes before it accepts the job. */
+  onWaiting?(members: readonly AbsentMember[]): void;
+  /** The wait or the scan has ended, successfully or not. */
+  onIdle?(): void;
+  /** A note that is not part of a query result. */
+  onNote?(note: string): void;
+}
+
+export interface TimeRange {
+  /** Inclusive, in milliseconds since 1970 UTC. */
+  readonly sinceMs?: number;
+  /** Exclusive. */
+  readonly untilMs?: number;
+  /** Time zone for day boundaries and displayed times. The default is UTC. */
+  readonly timeZone?: string;
+}
+
+export interface QueryRequest extends TimeRange {
+  readonly sql: string;
+  /** More aggregate queries to compute in the same scan. Each reads `FROM logs`. */
+  readonly also?: readonly string[];
+  /**
+   * Cancels the query, which then rejects with the signal's reason. A local scan occupies the calling thread, so abort it
+   * from `onProgress`, or run it in a child process as the library does.
+   */
+  readonly signal?: AbortSignal;
+  /** Allows a local scan to write rows directly to a file descriptor. `isWritten` in the result says whether it did. */
+  readonly writing?: { readonly format: RowFormat; readonly descriptor: number };
+}
+
+export interface QueryResult<Table extends AnswerTable = AnswerTable> {
+  readonly table: Table;
+  /** The results of {@link QueryRequest.also}, in order. `groups` is counted before HAVING and LIMIT. */
+  readonly also: readonly { readonly table: ResultTable; readonly groups: number }[];
+  readonly status: Pick<JobStatus, "state" | "coverage" | "missing"> & Partial<Pick<JobStatus, "absentHolders">>;
+  readonly stats: { readonly threads: number; readonly groups: number; readonly spilledBytes: number };
+  /** Warnings for the user, such as a file with an unknown format. */
+  readonly notes: readonly string[];
+  /** Undefined if all lines parsed, or if the query reads `unparsed()`. */
+  readonly leftOut: LeftOut | undefined;
+  /** The inputs as the arguments or FROM name them. */
+  readonly patterns: readonly string[];
+  /** The local files that were read. */
+  readonly paths: readonly string[];
+  /** Whether the rows were written as {@link QueryRequest.writing} allows. If so, `table` has no rows. */
+  readonly isWritten: boolean;
+}
+
+/** Lines that were skipped because they did not parse. */
+export interface LeftOut {
+  readonly unparsed: number;
+  /** All lines read. A job's status does not have this count. */
+  readonly lines?: number;
+  /** Undefined on a cluster, and if only a child process could read the line. */
+  readonly first: FirstLeftOut | undefined;
+}
+
+export interface FirstLeftOut {
+  readonly path: string;
+  /** For example, `line 7`. */
+  readonly place: string;
+  /** The short name of the format, as in `logmr detect`. */
+  readonly format: string;
+  readonly reason: string;
+}
+
+export interface DetectedFile {
+  readonly file: string;
+  /** The short name of the format, such as `json`. */
+  readonly format: string;
+  readonly lines: number;
+  readonly parsed: number;
+  /** Why this format was chosen. */
+  readonly reason: string;
+  readonly columns: readonly Pick<FieldExample, "name" | "type" | "example">[];
+  readonly leftOut: LeftOut | undefined;
+}
+
+/** Runs a query and buffers its rows. */
+export type BufferedQuery = (request: QueryRequest) => Promise<QueryResult<ResultTable>>;
+
+/** The inputs of a client at one point in time. */
+export interface Snapshot {
+  /** The input arguments, without those that were skipped entirely. */
+  readonly names: readonly string[];
+  /** The local files that were found. */
+  readonly paths: readonly string[];
+  /** The arguments with which `logmr query` reads the same files in the same way. */
+  readonly equivalent: Pick<ClientOptions, "inputs" | "format" | "accessLogsOnly">;
+  readonly fields: ReadonlySet<string>;
+  readonly bytes: number;
+  readonly query: BufferedQuery;
+  /** Runs a cheap query for the first rows. It may read only the first file. */
+  readonly peek: BufferedQuery;
+  /** Maps a value of `_file` to the name that the user gave. */
+  nameOfFile(path: string): string;
+  /** Returns a sample spread over large inputs, with the fraction of bytes in it, or undefined if sampling does not pay. */
+  sample(): { readonly query: BufferedQuery; readonly share: number } | undefined;
+}

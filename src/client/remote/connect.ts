@@ -1,0 +1,63 @@
+/** Connects to a cluster, and maps the errors of its nodes to exit codes. */
+
+import { isHostPort } from "../../base/host-port.js";
+import { isSocketAddress } from "../../node/adapters/grpc/node-address.js";
+import { CommandError, EXIT, type ExitCode } from "../exit-codes.js";
+import { defaultNode } from "./default-node.js";
+import { noNodeAnswers } from "./find-node.js";
+import { SignedAccess } from "./node-access.js";
+import { NodeClientError, type NodeRefusal } from "./node-client.js";
+import { RoamingClient } from "./roaming-client.js";
+
+const EXIT_CODES: Readonly<Record<NodeRefusal, ExitCode>> = {
+  unreachable: EXIT.unreachable,
+  unavailable: EXIT.unreachable,
+  invalid: EXIT.usage,
+  conflict: EXIT.usage,
+  limit: EXIT.usage,
+  forbidden: EXIT.usage,
+  unknown: EXIT.input,
+  precondition: EXIT.failed,
+  internal: EXIT.internal,
+};
+
+/** Runs `use` with a connection to `node`, or to the default node. Errors from the node become a {@link CommandError}. */
+export async function withNode<Result>(
+  node: string | undefined,
+  use: (client: RoamingClient) => Promise<Result>,
+): Promise<Result> {
+  const client = await connect(node);
+  try {
+    return await use(client);
+  } catch (error) {
+    if (error instanceof NodeClientError) throw new CommandError(EXIT_CODES[error.code], error.message, error);
+    throw error;
+  } finally {
+    client.close();
+  }
+}
+
+/** The note for a file listing that may be incomplete. */
+export const unreachableNote = (source: string): string =>
+  `some nodes that provide ${source} did not respond, so files may be missing; check logmr members`;
+
+/** Connects to the first of the comma-separated addresses that responds. */
+async function connect(node: string | undefined): Promise<RoamingClient> {
+  const addresses = (node ?? defaultNode() ?? "").split(",").flatMap((text) => text.trim() || []);
+  if (addresses.length === 0) {
+    throw new CommandError(
+      EXIT.usage,
+      "no node was specified, and none runs on this machine as this user; pass --node HOST:PORT (its gRPC address) or set LOGMR_NODE",
+    );
+  }
+  for (const address of addresses) {
+    if (isHostPort(address) || isSocketAddress(address)) continue;
+    const problem = `the node address ${JSON.stringify(address)} is not HOST:PORT`;
+    throw new CommandError(EXIT.usage, `${problem}; use its gRPC address, such as 10.0.0.5:7401`);
+  }
+  const access = new SignedAccess();
+  const found = await access.find(addresses);
+  if (typeof found !== "string") throw new CommandError(EXIT.unreachable, noNodeAnswers(found));
+  const others = addresses.filter((address) => address !== found);
+  return new RoamingClient(found, others, access);
+}

@@ -1,0 +1,45 @@
+import { compileGlob, exactOr } from "../../base/glob.js";
+import { nameList } from "../../base/name-list.js";
+import { shortName } from "../../engine/formats/formats.js";
+import type { ClientOptions, DetectedFile } from "../query-client.js";
+import { sourceOfInputs } from "./bind-inputs.js";
+import { runJob } from "./jobs.js";
+import type { RoamingClient } from "./roaming-client.js";
+
+/** Number of rows from which example values are taken. */
+const EXAMPLE_ROWS = 100;
+
+/** Describes each path of the sources. If several nodes have a file with that path, their counts are added up. */
+export async function detectSources(client: RoamingClient, options: ClientOptions): Promise<DetectedFile[]> {
+  const run = (input: string, sql: string) => runJob(client, { ...options, inputs: [input] }, { sql });
+  const { files, omitted } = await client.sources();
+  if (omitted > 0) options.observer?.onNote?.(`the cluster's listing is truncated: ${omitted} files are not checked`);
+  const detected: DetectedFile[] = [];
+  for (const source of options.inputs.map((input) => sourceOfInputs([input]))) {
+    // Fails like any query if the source is unknown, no file matches, or a node is missing.
+    await run(source, "SELECT _file LIMIT 1");
+    const [name, glob] = [source.slice(0, source.indexOf(":")), source.slice(source.indexOf(":") + 1)];
+    const { matches } = compileGlob(glob);
+    const matching = files.filter((file) => file.name === name && file.format !== "" && matches(file.path));
+    for (const path of new Set(exactOr(glob, matching, (file) => file.path).map((file) => file.path))) {
+      const file = `${name}:${path}`;
+      const copies = matching.filter((copy) => copy.path === path);
+      const { lines, unparsed } = (await run(file, "SELECT count(*)")).table.counters;
+      const { columns, rows } = (await run(file, `SELECT * LIMIT ${EXAMPLE_ROWS}`)).table;
+      const examples = columns.map((column, index) => ({
+        ...column,
+        example: rows.find((row) => row[index] !== null)?.[index] ?? null,
+      }));
+      detected.push({
+        file,
+        format: [...new Set(copies.map(({ format }) => shortName(format)))].join(", "),
+        lines,
+        parsed: lines - unparsed,
+        reason: `detected by ${nameList(copies.flatMap(({ holders }) => holders).sort())}`,
+        columns: examples.filter((column) => column.name !== "_raw"),
+        leftOut: undefined,
+      });
+    }
+  }
+  return detected;
+}

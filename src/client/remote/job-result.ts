@@ -1,0 +1,38 @@
+/** Converts what a node reports about a job to the result that a local query has too. */
+
+import { nameList } from "../../base/name-list.js";
+import type { ResultTable } from "../../job/result.js";
+import type { JobStatus } from "../../job/status.js";
+import type { LeftOut, QueryResult } from "../query-client.js";
+import type { ResultOfJob } from "./node-client.js";
+
+export async function queryResultOf({ table, status }: ResultOfJob): Promise<QueryResult<ResultTable>> {
+  return {
+    ...(await warningsOf(status, table.counters)),
+    table,
+    also: (table.also ?? []).map((other) => ({ table: other, groups: other.groups ?? 0 })),
+    status,
+    stats: { threads: 0, groups: table.groups ?? table.rows.length, spilledBytes: 0 },
+    paths: [],
+    isWritten: false,
+  };
+}
+
+export async function warningsOf(
+  status: JobStatus,
+  { lines, unparsed }: Omit<LeftOut, "first"> = status,
+): Promise<Pick<QueryResult, "notes" | "leftOut" | "patterns">> {
+  const notes = [...status.notes];
+  if (status.unfitting.length > 0) {
+    const columns = nameList(status.unfitting);
+    notes.push(
+      `values of ${columns} do not fit their type and are NULL here: --explain shows types, --format sets them.`,
+    );
+  }
+  if (unparsed === 0) return { notes, leftOut: undefined, patterns: [] };
+  // Most jobs have no unparsed lines, so the parser is loaded only here.
+  const { isOfUnparsed, sourcesOfQuery } = await import("../../engine/sql/compile-query.js");
+  const leftOut = { unparsed, ...(lines === undefined ? {} : { lines }), first: undefined };
+  const patterns = sourcesOfQuery(status.sql).flatMap((from) => from ?? []);
+  return { notes, leftOut: isOfUnparsed(status.sql) ? undefined : leftOut, patterns };
+}

@@ -1,0 +1,129 @@
+/** Submits queries as jobs, waits for their results and cancels them. */
+
+import { randomUUID } from "node:crypto";
+import { setTimeout } from "node:timers/promises";
+import { definedOnly } from "../../base/defined-only.js";
+import { DEFAULT_DEADLINE_MS, DEFAULT_MAX_RESULT_BYTES, type JobRequest, jobIdOf } from "../../job/request.js";
+import { isTerminal } from "../../job/status.js";
+import type { AbsentMember } from "../../node/node-service.js";
+import { CommandError, EXIT } from "../exit-codes.js";
+import type { ClientOptions, QueryObserver, QueryRequest } from "../query-client.js";
+import { bindInputs } from "./bind-inputs.js";
+import { lookupsOf } from "./joined-files.js";
+import { NodeClientError, type ResultOfJob, type SubmittedJob } from "./node-client.js";
+import type { RoamingClient } from "./roaming-client.js";
+
+export type JobQuery = QueryRequest & Pick<JobRequest, "title" | "continues">;
+
+const SUBMIT_RETRIES = 3;
+const RETRY_AFTER_MS = 500;
+/** An error reason from proto/logmr/v1/jobs.proto. */
+const TOO_FEW_COPIES = "TOO_FEW_COPIES";
+/** The exit code that a shell reports after Ctrl-C. */
+const EXIT_AFTER_INTERRUPT = 130;
+
+export async function jobRequestOf(options: ClientOptions, query: JobQuery): Promise<JobRequest> {
+  const { format, durability, expectHolders, priority } = options;
+  const { also = [], title, continues, sinceMs, untilMs, timeZone } = query;
+  const sql = await bindInputs(query.sql, options.inputs);
+  return {
+    sql,
+    ...definedOnly({ format, durability, expectHolders, priority, title, continues, sinceMs, untilMs, timeZone }),
+    ...(also.length === 0 ? {} : { also }),
+    ...(options.accessLogsOnly === true ? { accessLogsOnly: true } : {}),
+    ...(await lookupsOf([sql, ...also])),
+    allowIncomplete: options.allowIncomplete ?? false,
+    deadlineMs: options.deadlineMs ?? DEFAULT_DEADLINE_MS,
+    maxResultBytes: options.maxResultBytes ?? DEFAULT_MAX_RESULT_BYTES,
+  };
+}
+
+/**
+ * Submits a job. If a busy disk delays the acknowledgment, the job is submitted again with the same key, which adds the
+ * missing replicas. A request with an explicit durability is not retried.
+ */
+export async function submitJob(
+  client: RoamingClient,
+  request: JobRequest,
+  { clientKey = randomUUID(), waitMs, observer }: Pick<ClientOptions, "clientKey" | "waitMs" | "observer">,
+): Promise<SubmittedJob> {
+  const onWaiting = (members: readonly AbsentMember[]): void => observer?.onWaiting?.(members);
+  for (let retries = 0; ; retries += 1) {
+    try {
+      return await client.submit(clientKey, request, { ...definedOnly({ waitMs }), onWaiting });
+    } catch (error) {
+      if (!(error instanceof NodeClientError) || error.code !== "unavailable") throw error;
+      if (request.durability !== undefined && error.reason === TOO_FEW_COPIES) {
+        // The job keeps running. The user needs its key, which may be a generated one, to submit it again.
+        throw new CommandError(EXIT.failed, `${error.message}: --id ${clientKey}`, error);
+      }
+      if (request.durability !== undefined || retries === SUBMIT_RETRIES) throw error;
+    } finally {
+      observer?.onIdle?.();
+    }
+    await setTimeout(RETRY_AFTER_MS);
+  }
+}
+
+export async function awaitResult(
+  client: RoamingClient,
+  jobId: string,
+  observer?: QueryObserver,
+): Promise<ResultOfJob> {
+  const onProgress = observer?.onProgress;
+  try {
+    if (onProgress !== undefined) {
+      const watching = client.watch(jobId, ({ state, bytesDone, bytesTotal }) => {
+        if (!isTerminal(state)) onProgress(bytesDone, bytesTotal);
+      });
+      // A failure to report progress must not fail the query.
+      await watching.catch(() => undefined);
+    }
+    return await client.result(jobId);
+  } finally {
+    observer?.onIdle?.();
+  }
+}
+
+/** Submits a job and waits for its result. A job with a key from the user is never canceled: others may be waiting for it. */
+export async function runJob(client: RoamingClient, options: ClientOptions, query: JobQuery): Promise<ResultOfJob> {
+  const request = await jobRequestOf(options, query);
+  const { signal } = query;
+  signal?.throwIfAborted();
+  const isPrivate = options.clientKey === undefined;
+  const { clientKey = randomUUID() } = options;
+  const submission = submitJob(client, request, { ...options, clientKey });
+  const cancel = async (): Promise<void> => (isPrivate ? withdraw(client, submission, jobIdOf(clientKey)) : undefined);
+  // The listener runs once, so a second Ctrl-C ends the process immediately.
+  const onInterrupt = (): void => void cancel().finally(() => process.exit(EXIT_AFTER_INTERRUPT));
+  if (isPrivate && options.cancelsOnInterrupt === true) process.once("SIGINT", onInterrupt);
+  let onAbort = (): void => undefined;
+  const aborted = new Promise<never>((_, reject) => {
+    onAbort = () => void cancel().finally(() => reject(signal?.reason));
+  });
+  signal?.addEventListener("abort", onAbort);
+  try {
+    const running = submission.then(({ jobId }) => awaitResult(client, jobId, options.observer));
+    const result = await Promise.race([running, aborted]).finally(() => (signal?.aborted ? aborted : undefined));
+    if (result.status.sql === request.sql) return result;
+    // Nodes that are partitioned from each other may each accept a request with the same key. Only one job survives.
+    const problem = `the key ${JSON.stringify(clientKey)} was used concurrently for another query: ${result.status.sql}`;
+    throw new CommandError(EXIT.usage, `${problem}; use a different --id`);
+  } finally {
+    process.removeListener("SIGINT", onInterrupt);
+    signal?.removeEventListener("abort", onAbort);
+  }
+}
+
+/**
+ * Cancels a job. It cannot be canceled while it is being planned, so this waits for the submission first. `jobId` is the
+ * fallback if the submission fails; the jobs of a signed-in user have different IDs.
+ */
+export async function withdraw(
+  client: Pick<RoamingClient, "cancel">,
+  submission: Promise<SubmittedJob>,
+  jobId: string,
+): Promise<void> {
+  const submitted = await submission.catch(() => undefined);
+  await client.cancel(submitted?.jobId ?? jobId).catch(() => undefined);
+}

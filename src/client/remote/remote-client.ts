@@ -1,0 +1,58 @@
+/** Queries a cluster's sources through any of its nodes. Each operation opens its own connection. */
+
+import type { ResultTable } from "../../job/result.js";
+import { CommandError, EXIT } from "../exit-codes.js";
+import type { ClientOptions, DetectedFile, QueryClient, QueryRequest, QueryResult, Snapshot } from "../query-client.js";
+import { unreachableNote, withNode } from "./connect.js";
+import { queryResultOf } from "./job-result.js";
+import { jobRequestOf, runJob } from "./jobs.js";
+
+/** A cluster does not announce changes to its files, so they are assumed to change this often. */
+const POLL_INTERVAL_MS = 5000;
+
+export class RemoteQueryClient implements QueryClient {
+  readonly node: string;
+  readonly #options: ClientOptions;
+
+  constructor(options: ClientOptions & { readonly node: string }) {
+    this.node = options.node;
+    this.#options = options;
+  }
+
+  async query<Output>(request: QueryRequest, consume: (result: QueryResult) => Promise<Output>): Promise<Output> {
+    const result = await withNode(this.node, async (client) => {
+      const job = await runJob(client, this.#options, request);
+      const members = this.#options.countsThreads === true ? await client.members() : [];
+      const workers = members.filter(({ name }) => job.status.nodes.includes(name));
+      const { stats, ...rest } = await queryResultOf(job);
+      return { ...rest, stats: { ...stats, threads: workers.reduce((sum, { threads }) => sum + threads, 0) } };
+    });
+    return await consume(result);
+  }
+
+  /** Plans the query from one node's file listing, without creating a job. */
+  async explain(request: QueryRequest): Promise<ResultTable> {
+    const { explainSources } = await import("../../planner/explain-sources.js");
+    const [{ files, unreachable }, members] = await withNode(this.node, (client) =>
+      Promise.all([client.sources(), client.members()]),
+    );
+    for (const source of unreachable) this.#options.observer?.onNote?.(unreachableNote(source));
+    const explained = explainSources(await jobRequestOf(this.#options, request), { files, members }, Date.now());
+    if (!("code" in explained)) return explained;
+    throw new CommandError(explained.code === "invalid-argument" ? EXIT.usage : EXIT.input, explained.message);
+  }
+
+  async detect(): Promise<readonly DetectedFile[]> {
+    const { detectSources } = await import("./detect-sources.js");
+    return await withNode(this.node, (client) => detectSources(client, this.#options));
+  }
+
+  async snapshot<Output>(title: string, use: (snapshot: Snapshot) => Promise<Output>): Promise<Output> {
+    const { remoteSnapshot } = await import("./remote-snapshot.js");
+    return await withNode(this.node, async (client) => await use(await remoteSnapshot(client, this.#options, title)));
+  }
+
+  async poll(): Promise<string> {
+    return String(Math.floor(Date.now() / POLL_INTERVAL_MS));
+  }
+}

@@ -1,0 +1,39 @@
+/** A snapshot of a cluster's source: each job continues the previous one, so all read the files that the first found. */
+
+import type { JobRequest } from "../../job/request.js";
+import { CommandError, EXIT } from "../exit-codes.js";
+import type { BufferedQuery, ClientOptions, Snapshot } from "../query-client.js";
+import { sourceOfInputs } from "./bind-inputs.js";
+import { queryResultOf } from "./job-result.js";
+import { type JobQuery, runJob } from "./jobs.js";
+import type { ResultOfJob } from "./node-client.js";
+import type { RoamingClient } from "./roaming-client.js";
+
+/** Maximum number of characters of a source in a job title. Nodes accept titles of up to 256 bytes. */
+const MAX_TITLE_SOURCE = 72;
+
+export async function remoteSnapshot(client: RoamingClient, options: ClientOptions, label: string): Promise<Snapshot> {
+  const source = sourceOfInputs(options.inputs);
+  const title = `${label} of ${source.length > MAX_TITLE_SOURCE ? `${source.slice(0, MAX_TITLE_SOURCE)}…` : source}`;
+  let previous: Pick<JobRequest, "continues"> = {};
+  const run = async (request: JobQuery): Promise<ResultOfJob> => {
+    const job = await runJob(client, options, { ...request, title, ...previous });
+    previous = { continues: job.status.id };
+    if ((job.table.also?.length ?? 0) === (request.also?.length ?? 0)) return job;
+    const problem = `the node at ${client.address} runs an older version, which cannot combine queries in one job`;
+    throw new CommandError(EXIT.failed, `${problem}; upgrade it`);
+  };
+  const query: BufferedQuery = async (request) => await queryResultOf(await run(request));
+  const { table, status } = await run({ sql: "SELECT * FROM logs LIMIT 1" });
+  return {
+    names: options.inputs,
+    paths: [],
+    equivalent: options,
+    fields: new Set([...table.columns.map(({ name }) => name), "_node"]),
+    bytes: status.bytesTotal,
+    query,
+    peek: query,
+    nameOfFile: (path) => path,
+    sample: () => undefined,
+  };
+}

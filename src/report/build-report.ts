@@ -1,0 +1,93 @@
+/** Chooses the report that suits the logs, requests or messages, and runs its queries over a snapshot. */
+
+import { offsetOfLog } from "../client/log-zone.js";
+import type { BufferedQuery, QueryResult, Snapshot, TimeRange } from "../client/query-client.js";
+import { isAccessLog } from "../planner/access-logs.js";
+import type { QueryRunner, ReportOptions } from "./access-report.js";
+import { collectPage } from "./collect-page.js";
+import { collectReport } from "./collect-report.js";
+import type { Cube } from "./cube/cube.js";
+import { collectLogPage } from "./logs/collect-log-page.js";
+import { collectLogReport } from "./logs/collect-log-report.js";
+import type { LogCells } from "./logs/log-cells.js";
+import type { OwnPanel } from "./own-panels.js";
+import type { Report } from "./report-texts.js";
+
+/** Above this size, visitors are estimated, because counting them exactly takes too much memory. */
+const MAX_BYTES_FOR_EXACT_VISITORS = 1024 ** 3;
+/** Above this size, a live report omits the lines around its examples, which take two full scans to find. */
+const MAX_LIVE_BYTES_FOR_CONTEXT = 8 * 1024 * 1024;
+
+export interface ReportRequest extends Pick<ReportOptions, "top" | "where" | "isAnonymous"> {
+  /** A page needs extra queries. Without a time zone, `data` is in UTC and the others use the log's own offset. */
+  readonly kind: "page" | "text" | "data";
+  readonly times: TimeRange;
+  readonly isLive: boolean;
+  readonly panels: readonly PanelQuery[] | undefined;
+  /** The arguments for the commands that a page shows. */
+  readonly command: Pick<Cube, "arguments" | "range">;
+  /** Receives the result of the first scan, whose notes apply to the whole report. */
+  onFirstResult(result: QueryResult): void;
+}
+
+/** A user-defined panel. */
+export interface PanelQuery extends Omit<OwnPanel, "table"> {
+  readonly sql: string;
+  /** Adds the location of the panel's definition to an error in its query. */
+  locate(error: unknown): unknown;
+}
+
+export interface BuiltReport {
+  readonly report: Report;
+  /** The data for the page of an access log. */
+  readonly cube?: Cube | undefined;
+  /** The data for the page of other logs. */
+  readonly cells?: LogCells | undefined;
+}
+
+export async function buildReport(snapshot: Snapshot, request: ReportRequest): Promise<BuiltReport> {
+  const { fields, bytes } = snapshot;
+  const { kind, top, where, isAnonymous = false } = request;
+  const { timeZone, ...range } = request.times;
+  const usesLogZone = timeZone === undefined && kind !== "data" && fields.has("time");
+  const options: ReportOptions = {
+    ...{ fields, top, where, isAnonymous },
+    files: snapshot.names,
+    nameOfFile: snapshot.nameOfFile,
+    timeZone: usesLogZone ? await offsetOfLog(snapshot.peek) : timeZone,
+    areExamplesBare: request.isLive && bytes >= MAX_LIVE_BYTES_FOR_CONTEXT,
+    areVisitorsEstimated: bytes > MAX_BYTES_FOR_EXACT_VISITORS,
+  };
+  const run = runnerOf(snapshot.query, range, request.onFirstResult);
+  let built: BuiltReport;
+  if (isAccessLog(fields)) {
+    const sampled = snapshot.sample();
+    const sample = sampled && { run: runnerOf(sampled.query, range), share: sampled.share };
+    if (kind === "page") built = await collectPage(run, options, request.command, sample);
+    else built = { report: await collectReport(run, options, sample) };
+  } else {
+    built = kind === "page" ? await collectLogPage(run, options) : { report: await collectLogReport(run, options) };
+  }
+  if (request.panels === undefined) return built;
+  return { ...built, report: { ...built.report, ownPanels: await runPanels(run, request.panels) } };
+}
+
+function runnerOf(query: BufferedQuery, range: TimeRange, onFirst?: (result: QueryResult) => void): QueryRunner {
+  let isFirst = true;
+  return async ([sql = "", ...also], ignoresRange = false) => {
+    const result = await query({ sql, also, ...(ignoresRange ? {} : range) });
+    if (isFirst) onFirst?.(result);
+    isFirst = false;
+    return [{ table: result.table, groups: result.stats.groups }, ...result.also];
+  };
+}
+
+/** Runs each panel in its own scan, so that an error can be attributed to it. */
+async function runPanels(run: QueryRunner, panels: readonly PanelQuery[]): Promise<readonly OwnPanel[]> {
+  const results: OwnPanel[] = [];
+  for (const { title, sql, chart, locate } of panels) {
+    const [result] = await run([sql]).catch((error: unknown) => Promise.reject(locate(error)));
+    if (result !== undefined) results.push({ title, chart, table: result.table });
+  }
+  return results;
+}
