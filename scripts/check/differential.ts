@@ -14,7 +14,6 @@ const HELP = `Usage: npm run differential -- [options]
   --seed S      decides the queries and their logs (default 1)
   --only K      the K-th query alone, counted from 0: replays a difference
   --keep FILE   with --only: where to put its log
-  --optional    compare nothing, with exit code 0, where DuckDB cannot be installed
 `;
 
 const values = readFlags(HELP, {
@@ -22,7 +21,6 @@ const values = readFlags(HELP, {
   seed: { type: "string", default: "1" },
   only: { type: "string" },
   keep: { type: "string" },
-  optional: { type: "boolean", default: false },
 });
 
 const startMs = performance.now();
@@ -31,13 +29,7 @@ const numbers =
   values.only === undefined
     ? Array.from({ length: wholeNumber("--queries", values.queries, 1) }, (_, number) => number)
     : [wholeNumber("--only", values.only, 0)];
-try {
-  installDuckDb();
-} catch (error) {
-  if (!values.optional) throw error;
-  console.log(`skipped: ${String(error)}`);
-  process.exit(0);
-}
+installDuckDb();
 const judge = await DuckDb.open();
 const differential = new Differential(seed, judge);
 let differences = 0;

@@ -14,15 +14,19 @@ const LINES = 100_000;
 const directory = mkdtempSync(join(tmpdir(), "logmr-repeated-"));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-test(`${QUERIES} queries over a directory of plain and gzip logs all give the right answer`, async () => {
-  for (let file = 0; file < FILES; file++) {
-    const line = `10.0.0.${file} - - [1${file}/Oct/2024:13:00:00 +0000] "GET / HTTP/1.1" 200 7\n`;
-    // Without compression, the files are large enough to be given a thread each.
-    if (file < 2) writeFileSync(join(directory, `access.log.${file}`), line.repeat(LINES));
-    else writeFileSync(join(directory, `access.log.${file}.gz`), gzipSync(line.repeat(LINES), { level: 0 }));
-  }
-  for (let query = 0; query < QUERIES; query++) {
-    const result = await runClient(["query", "SELECT sum(bytes) AS bytes", directory, "--threads", "4"]);
-    expect(result, `query ${query}`).toEqual({ code: 0, stdout: `{"bytes":${7 * FILES * LINES}}\n`, stderr: "" });
-  }
-}, 900_000);
+test(
+  `${QUERIES} queries over a directory of plain and gzip logs all give the right answer`,
+  async () => {
+    for (let file = 0; file < FILES; file++) {
+      const line = `10.0.0.${file} - - [1${file}/Oct/2024:13:00:00 +0000] "GET / HTTP/1.1" 200 7\n`;
+      // Without compression, the files are large enough to be given a thread each.
+      if (file < 2) writeFileSync(join(directory, `access.log.${file}`), line.repeat(LINES));
+      else writeFileSync(join(directory, `access.log.${file}.gz`), gzipSync(line.repeat(LINES), { level: 0 }));
+    }
+    for (let query = 0; query < QUERIES; query++) {
+      const result = await runClient(["query", "SELECT sum(bytes) AS bytes", directory, "--threads", "4"]);
+      expect(result, `query ${query}`).toEqual({ code: 0, stdout: `{"bytes":${7 * FILES * LINES}}\n`, stderr: "" });
+    }
+  },
+  QUERIES * 30_000,
+);
