@@ -1,7 +1,4 @@
-/**
- * Sets up, then runs a compiled script of this folder: `node scripts/run.mjs bench --size 64MiB`. Without a name it only
- * sets up.
- */
+/** Builds, then runs the named script: `node scripts/run.mjs bench --size 64MiB`. Without a name, only builds. */
 
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";

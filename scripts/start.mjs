@@ -1,4 +1,6 @@
-/** `npm start`: sets up, then runs `logmr` with the given arguments, or the report of a generated sample without any. */
+/**
+ * `npm start`: builds, then runs `logmr` with the given arguments. Without arguments, shows a report of a sample log.
+ */
 
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
@@ -12,7 +14,7 @@ if (args.length === 0) {
   const { ensureSampleLog } = await import(sample);
   args = ["report", await ensureSampleLog(join(root, ".cache/sample"))];
 }
-// Where the command was typed: npm itself goes to the root of the package, where a relative FILE would mean another.
+// npm changes to the package root, but relative paths must resolve against the user's directory.
 const cwd = process.env.INIT_CWD ?? process.cwd();
 const outcome = spawnSync(process.execPath, [join(root, "dist/bin/logmr.js"), ...args], { cwd, stdio: "inherit" });
 process.exit(outcome.status ?? 1);

@@ -1,6 +1,6 @@
 /**
- * Measures the cluster's bars on this machine: nodes on loopback, a connected client, a table of bar and figure. Exit code 1
- * if one does not hold. Needs /proc, for the bytes that nodes read.
+ * Measures cluster performance against its targets, with nodes on loopback. Exits with code 1 if a target is missed.
+ * Needs /proc to count the bytes that nodes read.
  *
  *     npm run bench:cluster -- --size 256MiB --only small
  */
@@ -12,25 +12,25 @@ import { byteSize, choice, onSignals, readFlags, run, ScriptError, wholeNumber }
 import { Workspace } from "../demo/lib/workspace.js";
 import { DEFAULT_LOG_OPTIONS } from "../generate/log/log-generator.js";
 import { ensureLog } from "../generate/log/write-log.js";
-import { processorTime } from "./cluster/cpu-time.js";
+import { cpuTime } from "./cluster/cpu-time.js";
 import { type Figure, type Inputs, joining, largeLog, restart, smallJob } from "./cluster/targets.js";
 import { textTable } from "./local/text-table.js";
 
-const BARS: Readonly<Record<string, (inputs: Inputs) => Promise<readonly Figure[]>>> = {
+const TARGETS: Readonly<Record<string, (inputs: Inputs) => Promise<readonly Figure[]>>> = {
   small: smallJob,
   large: largeLog,
   restart,
   joining,
-  processor: processorTime,
+  cpu: cpuTime,
 };
 
 const HELP = `Usage: npm run bench:cluster -- [options]
 
-  --size SIZE   bytes of the large log, generated and kept in .cache/bench (default 1GiB)
-  --log FILE    an access log to take instead
+  --size SIZE   size of the large log, which is generated and cached in .cache/bench (default 1GiB)
+  --log FILE    use this access log instead
   --runs N      rounds; the median is shown (default 5)
-  --threads N   threads of a lone node and of logmr query (default 2)
-  --only BAR    ${Object.keys(BARS).join(", ")}
+  --threads N   threads for a single node and for logmr query (default 2)
+  --only NAME   ${Object.keys(TARGETS).join(", ")}
 `;
 
 const SMALL_BYTES = 10_000_000;
@@ -43,13 +43,13 @@ function parseOptions() {
     threads: { type: "string", default: "2" },
     only: { type: "string" },
   });
-  if (!existsSync("/proc/self/io")) throw new ScriptError("the bytes that nodes read are known on Linux only");
+  if (!existsSync("/proc/self/io")) throw new ScriptError("this benchmark needs Linux, because it reads /proc");
   return {
     sizeBytes: byteSize("--size", values.size),
     log: values.log,
     runs: wholeNumber("--runs", values.runs, 1),
     threads: wholeNumber("--threads", values.threads, 1),
-    bars: choice("--only", values.only, Object.entries(BARS), ([name]) => name),
+    bars: choice("--only", values.only, Object.entries(TARGETS), ([name]) => name),
   };
 }
 
@@ -69,8 +69,8 @@ async function main(): Promise<void> {
       process.stderr.write(`${name} …\n`);
       figures.push(...(await measure(inputs)));
     }
-    const rows = figures.map(({ name, bar, figure, holds }) => [name, bar, figure, holds ? "holds" : "broken"]);
-    process.stdout.write(`${textTable(["", "bar", "measured", ""], rows)}\n`);
+    const rows = figures.map(({ name, bar, figure, holds }) => [name, bar, figure, holds ? "met" : "missed"]);
+    process.stdout.write(`${textTable(["", "target", "measured", ""], rows)}\n`);
     process.exitCode = figures.every(({ holds }) => holds) ? 0 : 1;
   } finally {
     workspace.clear();

@@ -1,6 +1,6 @@
 /**
- * Many groups in little memory: `npm run bench:memory`. Writes a log of as many URLs, asks for some and for all of them,
- * checks every row, and shows the peak of the process's resident memory.
+ * `npm run bench:memory`: runs GROUP BY with many groups under a small memory limit, verifies every row, and reports
+ * the peak resident memory.
  */
 
 import { spawn } from "node:child_process";
@@ -16,13 +16,13 @@ import { PEAK_HOOK, peakBytesOf } from "./local/peak-memory.js";
 const HELP = `Usage: npm run bench:memory -- [options]
 
   --groups N      URLs in the log (default 10000000)
-  --memory SIZE   what logmr query may take for them (default 512MB)
-  --threads N     of logmr query (default 2)
+  --memory SIZE   memory limit of logmr query (default 512MB)
+  --threads N     threads of logmr query (default 2)
 `;
 
-/** Prime to any number of groups that is no multiple of it: multiplied by it, groups come in no order. */
+/** A prime. Multiplying by it modulo the number of groups shuffles the groups. */
 const STRIDE = 2_654_435_761n;
-/** One group in so many has two lines. */
+/** Every Nth group has two lines. */
 const TWICE_EVERY = 10;
 const MAX_BYTES = 5_000;
 const LINES_PER_WRITE = 20_000;
@@ -61,7 +61,7 @@ function writeLog(path: string): void {
   closeSync(file);
 }
 
-/** Reads the rows of an answer one by one; throws at the end, or before, if they are not what the log holds. */
+/** Verifies a result row by row. Both methods throw if the result does not match the log. */
 interface Check {
   readonly sql: string;
   row(cells: readonly string[]): void;
@@ -85,7 +85,7 @@ function someGroups(): Check {
     sql: `SELECT url, count(*) AS n, sum(bytes) AS sent GROUP BY url ORDER BY sent DESC, url LIMIT ${TOP}`,
     row(cells) {
       checkRow(cells);
-      if (groupOf(cells[0] ?? "") !== expected[index]) throw wrong(`${cells[0]} is in place ${index}`);
+      if (groupOf(cells[0] ?? "") !== expected[index]) throw wrong(`${cells[0]} is at position ${index}`);
       index += 1;
     },
     end() {
@@ -106,7 +106,7 @@ function allGroups(): Check {
       checkRow(cells);
       const [url = ""] = cells;
       const group = groupOf(url);
-      if (url <= before || seen[group] !== 0) throw wrong(`${url} comes behind ${before}`);
+      if (url <= before || seen[group] !== 0) throw wrong(`${url} comes after ${before}`);
       before = url;
       seen[group] = 1;
       count += 1;
@@ -138,7 +138,7 @@ function distinctGroups(): Check {
   };
 }
 
-async function ask(log: string, { sql, row, end }: Check): Promise<string> {
+async function runCheck(log: string, { sql, row, end }: Check): Promise<string> {
   const flags = ["--memory", values.memory, "--threads", values.threads, "--output", "csv", "--stats", "--quiet"];
   const child = spawn(
     process.execPath,
@@ -152,10 +152,10 @@ async function ask(log: string, { sql, row, end }: Check): Promise<string> {
     stderr += String(text);
   });
   const exited = new Promise<number | null>((resolve) => child.on("close", resolve));
-  let isHead = true;
+  let isHeader = true;
   for await (const line of createInterface({ input: child.stdout })) {
-    if (!isHead) row(line.split(","));
-    isHead = false;
+    if (!isHeader) row(line.split(","));
+    isHeader = false;
   }
   const code = await exited;
   const stats = /^\{.*\}$/m.exec(stderr)?.[0];
@@ -173,7 +173,7 @@ try {
   process.stderr.write(`Writing a log of ${groups} URLs …\n`);
   writeLog(log);
   for (const check of [someGroups, distinctGroups, allGroups]) {
-    process.stdout.write(`${await ask(log, check())}\n`);
+    process.stdout.write(`${await runCheck(log, check())}\n`);
   }
 } finally {
   rmSync(directory, { recursive: true });

@@ -1,6 +1,6 @@
 /**
- * Measures the page of an access log beside that of GoAccess: whole processes over the same generated log. logmr runs before and
- * after each run of GoAccess, which takes long enough for a shared machine to change its speed. Then how soon `--live` shows a line.
+ * Compares the time to generate an HTML report with GoAccess, then measures the latency of `--live`. logmr runs before
+ * and after each GoAccess run, because the speed of a shared machine can change during one.
  *
  *     npm run bench:report -- --size 256MiB
  */
@@ -20,12 +20,12 @@ import { textTable } from "./local/text-table.js";
 
 const HELP = `Usage: npm run bench:report -- [options]
 
-  --size SIZE   bytes of generated combined log (default 1GiB), kept in .cache/bench between runs
+  --size SIZE   size of the generated combined log (default 1GiB), cached in .cache/bench
   --runs N      runs of GoAccess; medians are shown (default 1)
 `;
 
-/** Of logmr, before and after each run of GoAccess. */
-const RUNS_BESIDE = 3;
+/** Number of logmr runs before and after each GoAccess run. */
+const LOGMR_RUNS = 3;
 
 const secondsOf = (runs: readonly Run[]): number => median(runs.map(({ seconds }) => seconds));
 
@@ -36,11 +36,11 @@ function measure(log: string, directory: string, rounds: number): string {
     return runOnce({ name, command, args, answerOf: String });
   };
   const report = ["--import", PEAK_HOOK, builtFile("bin/logmr.js"), "report", log, "-o", ourPage, "--quiet"];
-  const beside = (): Run[] => Array.from({ length: RUNS_BESIDE }, () => timed("logmr", process.execPath, report));
-  const [ours, theirs]: [Run[], Run[]] = [beside(), []];
+  const runLogmr = (): Run[] => Array.from({ length: LOGMR_RUNS }, () => timed("logmr", process.execPath, report));
+  const [ours, theirs]: [Run[], Run[]] = [runLogmr(), []];
   for (let round = 0; round < rounds; round += 1) {
     theirs.push(timed("GoAccess", "goaccess", [log, "--log-format=COMBINED", "--no-progress", "-o", theirPage]));
-    ours.push(...beside());
+    ours.push(...runLogmr());
   }
   const rowOf = (name: string, runs: readonly Run[], page: string): readonly string[] => [
     name,
@@ -63,9 +63,9 @@ await run("bench:report", async () => {
   try {
     process.stdout.write(measure(log, directory, rounds));
     const delays = await liveDelays(log, directory);
-    const [usual, longest] = [median(delays), Math.max(...delays)].map((seconds) => seconds.toFixed(2));
+    const [medianDelay, longest] = [median(delays), Math.max(...delays)].map((seconds) => seconds.toFixed(2));
     process.stdout.write(
-      `--live shows a new line after ${usual} s (median of ${delays.length}), ${longest} s at most.\n`,
+      `--live shows a new line after ${medianDelay} s (median of ${delays.length}), ${longest} s at most.\n`,
     );
   } finally {
     rmSync(directory, { recursive: true });

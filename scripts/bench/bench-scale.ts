@@ -1,8 +1,8 @@
 /**
- * Measures how a cluster scales: nodes that are limited to a share of a core each, so that 1, 2, 4 and 8 of them on one
- * machine show what as many machines would; fixed and growing work, shared and private files, a small and a large
- * group-by, nodes that join in mid-job; and one thread, one node and several beside tools without a cluster. Exit code 1
- * if a bar does not hold. Needs Linux and the right to make control groups.
+ * Measures how a cluster scales. Each node is limited to a fraction of a core, so that 1, 2, 4 and 8 nodes on one
+ * machine approximate that many machines. Covers strong and weak scaling, shared and private files, small and large
+ * GROUP BY, nodes that join during a job, and single-machine tools. Exits with code 1 if a target is missed. Needs
+ * Linux and permission to create cgroups.
  *
  *     npm run bench:scale -- --quick
  */
@@ -19,31 +19,31 @@ import { type CostFigure, costOf } from "./scale/cost.js";
 import { CpuGroups } from "./scale/cpu-groups.js";
 import { doubling } from "./scale/doubling.js";
 import { cutLog, logsParent } from "./scale/input-files.js";
-import { besideEmbedded } from "./scale/local-baseline.js";
+import { compareWithLocal } from "./scale/local-baseline.js";
 import { type Inputs, manyGroups, type Outcome, privateFiles, SIZES, sharedFiles } from "./scale/parts.js";
 import { joinedReport, markdownReport, plotsOf, type ScalingReport, terminalReport } from "./scale/scaling-report.js";
 import { NODES } from "./scale/series.js";
-import { shareGiven } from "./scale/spare-cores.js";
+import { quotaDelivered } from "./scale/spare-cores.js";
 
 const MEASUREMENTS: Readonly<Record<string, (inputs: Inputs) => Promise<Outcome>>> = {
   shared: sharedFiles,
   private: privateFiles,
   groups: manyGroups,
   doubling,
-  embedded: besideEmbedded,
+  local: compareWithLocal,
 };
 const PART_NAMES = [...Object.keys(MEASUREMENTS), "cost"];
 
 const HELP = `Usage: npm run bench:scale -- [options]
 
-  --quick         small logs and few trials: shows that it works, not how fast
+  --quick         use small logs and few trials, as a smoke test
   --only PART     ${PART_NAMES.join(", ")}; may be repeated
-  --nodes N,…     sizes of the clusters (default ${SIZES}); one node is what others are told beside
-  --share CORES   of a core for each of ${NODES} nodes (default 0.22)
-  --trials N      trials of each median, at least (default 5)
-  --size SIZE     of the log that is asked about (default 1GiB), generated and kept in .cache/bench
-  --output DIR    keep the tables as scaling.md, the plots and figures.json there; figures that are there already,
-                  and are not measured now, stay
+  --nodes N,…     cluster sizes (default ${SIZES}); one node is the baseline
+  --share CORES   fraction of a core for each of the ${NODES} nodes (default 0.22)
+  --trials N      minimum number of trials per median (default 5)
+  --size SIZE     size of the generated log (default 1GiB), cached in .cache/bench
+  --output DIR    write scaling.md, figures.json and the plots to DIR; existing figures of parts
+                  that are not measured are kept
 `;
 
 const WARM_UP_BYTES = 32 * 1024 ** 2;
@@ -71,29 +71,29 @@ function parseOptions(): Options {
     output: { type: "string" },
   });
   const share = Number(values.share);
-  const most = availableParallelism() / NODES;
-  if (!(share > 0 && share <= most)) {
-    refuse(`--share ${values.share}: ${NODES} nodes on this machine get more than 0 and up to ${most} of a core`);
+  const max = availableParallelism() / NODES;
+  if (!(share > 0 && share <= max)) {
+    refuse(`--share ${values.share}: must be above 0 and at most ${max} for ${NODES} nodes on this machine`);
   }
   const parts = values.only ?? PART_NAMES;
   const unknown = parts.find((part) => !PART_NAMES.includes(part));
-  if (unknown !== undefined) refuse(`--only ${unknown}: there are ${PART_NAMES.join(", ")}`);
+  if (unknown !== undefined) refuse(`--only ${unknown}: must be one of ${PART_NAMES.join(", ")}`);
   const sizes = SIZES.filter((size) => values.nodes.split(",").includes(`${size}`));
   if (sizes.length !== values.nodes.split(",").length || sizes[0] !== 1) {
-    refuse(`--nodes ${values.nodes}: 1 and others of ${SIZES}, separated by commas`);
+    refuse(`--nodes ${values.nodes}: must be a comma-separated subset of ${SIZES} that includes 1`);
   }
   const trials = wholeNumber("--trials", values.trials ?? (values.quick ? "1" : "5"), 1);
   const sizeBytes = byteSize("--size", values.size);
   return { isQuick: values.quick, parts, sizes, share, trials, sizeBytes, output: values.output };
 }
 
-/** What nodes keep lies on the disk; their logs in memory, where there is a place for that. */
+/** Node data is on disk. Logs are on tmpfs if it is available. */
 interface Workspaces {
   readonly nodes: Workspace;
   readonly logs: Workspace;
 }
 
-const say = (text: string): void => void process.stderr.write(`${text} …\n`);
+const logProgress = (text: string): void => void process.stderr.write(`${text} …\n`);
 
 async function measure(options: Options, workspaces: Workspaces, groups: CpuGroups): Promise<ScalingReport> {
   const scale = options.isQuick ? QUICK_SHARE : 1;
@@ -102,24 +102,24 @@ async function measure(options: Options, workspaces: Workspaces, groups: CpuGrou
   const warmUpLog = await new BenchInputs(CACHE, warmUpBytes).prepare("combined");
   const files = cutLog(log, warmUpLog, workspaces.logs);
   const machine = { workspace: workspaces.nodes, groups, share: options.share };
-  const inputs: Inputs = { machine, files, trials: options.trials, sizes: options.sizes, say };
-  const given = await shareGiven(groups, options.share, NODES);
+  const inputs: Inputs = { machine, files, trials: options.trials, sizes: options.sizes, logProgress };
+  const given = await quotaDelivered(groups, options.share, NODES);
   const outcomes: Outcome[] = [];
   for (const [name, run] of Object.entries(MEASUREMENTS)) {
     if (options.parts.includes(name)) outcomes.push(await run(inputs));
   }
   let cost: readonly CostFigure[] = [];
   if (options.parts.includes("cost")) {
-    const engines = installEngines(say);
+    const engines = installEngines(logProgress);
     const whole = join(workspaces.logs.directory, "whole.log");
     copyFileSync(log, whole);
-    cost = await costOf({ machine, log: whole, files, rounds: Math.min(options.trials, 3), engines, say });
+    cost = await costOf({ machine, log: whole, files, rounds: Math.min(options.trials, 3), engines, logProgress });
   }
   return {
     conditions: {
       processor: `${availableParallelism()} × ${cpus()[0]?.model ?? "unknown"}`,
-      "cores for each node": options.share,
-      [`of which ${NODES} busy loops at once got`]: `${(100 * given).toFixed(0)} %`,
+      "cores per node": options.share,
+      [`share of the quota that ${NODES} concurrent busy loops got`]: `${(100 * given).toFixed(0)} %`,
       Node: process.version,
     },
     series: outcomes.flatMap(({ series }) => series),
@@ -128,7 +128,7 @@ async function measure(options: Options, workspaces: Workspaces, groups: CpuGrou
   };
 }
 
-/** Parts that were not measured now keep the figures that are there. */
+/** Keeps the existing figures of parts that were not measured in this run. */
 function writeReport(directory: string, measured: ScalingReport, isWhole: boolean): void {
   const path = join(directory, "figures.json");
   mkdirSync(directory, { recursive: true });

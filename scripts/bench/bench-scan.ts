@@ -1,7 +1,6 @@
 /**
- * Times the engine alone on one thread: `node dist/scripts/bench-scan.js ACCESS.LOG [RUNS] [QUESTION]`. No process start, no
- * threads, no finishing: what the kernels make of a file in the page cache. The CPU time of the best run is that of this
- * thread and of what the operating system does for it.
+ * Times the engine on one thread, without process startup or finalization: `node dist/scripts/bench-scan.js ACCESS.LOG
+ * [RUNS] [QUERY]`. Reports the best run over a file in the page cache. CPU time includes system time.
  */
 
 import { closeSync, openSync, readSync, statSync } from "node:fs";
@@ -14,7 +13,7 @@ import { VertexAccumulator } from "../../src/engine/vertex-accumulator.js";
 const field = (name: string, type: Expression["type"]): Expression => ({ kind: "field", type, name });
 const count = { function: "count", argument: null, filter: null };
 
-const QUESTIONS: Readonly<Record<string, MapPlan>> = {
+const QUERIES: Readonly<Record<string, MapPlan>> = {
   "count of lines": { filter: null, keys: [], aggregates: [count] },
   "count by status": { filter: null, keys: [field("status", "i64")], aggregates: [count] },
   "sum of bytes by url": {
@@ -43,7 +42,7 @@ const QUESTIONS: Readonly<Record<string, MapPlan>> = {
 };
 
 const [path, runsText = "3", only] = process.argv.slice(2);
-if (path === undefined) throw new Error("Usage: bench-scan ACCESS.LOG [RUNS] [QUESTION]");
+if (path === undefined) throw new Error("Usage: bench-scan ACCESS.LOG [RUNS] [QUERY]");
 const { size } = statSync(path);
 const descriptor = openSync(path, "r");
 const reader: ByteReader = {
@@ -51,8 +50,8 @@ const reader: ByteReader = {
   close: () => closeSync(descriptor),
 };
 
-for (const [question, plan] of Object.entries(QUESTIONS)) {
-  if (only !== undefined && !question.includes(only)) continue;
+for (const [query, plan] of Object.entries(QUERIES)) {
+  if (only !== undefined && !query.includes(only)) continue;
   const times: number[] = [];
   const cpuTimes: number[] = [];
   let groups = 0;
@@ -76,7 +75,7 @@ for (const [question, plan] of Object.entries(QUESTIONS)) {
   const bestMs = Math.min(...times);
   const megabytesPerSecond = Math.round(size / 1e3 / bestMs);
   process.stdout.write(
-    `${question.padEnd(22)} ${bestMs.toFixed(0).padStart(6)} ms ${Math.min(...cpuTimes)
+    `${query.padEnd(22)} ${bestMs.toFixed(0).padStart(6)} ms ${Math.min(...cpuTimes)
       .toFixed(0)
       .padStart(6)} ms CPU ${String(megabytesPerSecond).padStart(6)} MB/s ${groups} groups\n`,
   );

@@ -1,6 +1,6 @@
 /**
- * Answers a question as `logmr query` does, in this process, and prints how many milliseconds the scan took, and then the
- * merging of the threads' groups. `node dist/scripts/scan-time.js SQL FILE THREADS [FORMAT]`
+ * Runs a local query in this process and prints the scan time and the merge time, in milliseconds: `node
+ * dist/scripts/scan-time.js SQL FILE THREADS [FORMAT]`.
  */
 
 import { createRequire } from "node:module";
@@ -12,7 +12,7 @@ const [sql, file, threads, format] = process.argv.slice(2);
 if (sql === undefined || file === undefined || threads === undefined) {
   throw new Error("Usage: scan-time SQL FILE THREADS [FORMAT]");
 }
-// As the launcher does, before the client is loaded.
+// Start the threads before the client loads, as the launcher does.
 const ahead = startAhead(["query", sql, file, "--threads", threads], builtFile("bin"));
 const { keepAhead, runEmbedded } = createRequire(import.meta.url)(builtFile("bin/client.js")) as typeof client;
 keepAhead(ahead);

@@ -1,6 +1,6 @@
 /**
- * `npm run build`: the kernels to WebAssembly, the sources to a few bundled modules in `dist/`. Node loads one file in the
- * time that a hundred small ones take to be looked up, and a short query is mostly start-up. Types are checked apart.
+ * `npm run build`: compiles the kernels to WebAssembly and bundles the sources into `dist/`. Bundling matters because a
+ * short query is mostly startup time. Types are checked separately.
  */
 
 import { spawnSync } from "node:child_process";
@@ -13,13 +13,13 @@ import { writeLibraryTypes } from "./library.mjs";
 import { writeLicenses } from "./licenses.mjs";
 import { fingerprintOf, once, root, run } from "./setup.mjs";
 import {
+  copyProtos,
   LMDB,
-  loadOwnCopies,
   loadRedeeming,
+  loadSplitBundles,
   prepareLmdb,
-  protosBeside,
+  RARELY_USED,
   REDEEMING,
-  SELDOM_USED,
 } from "./split-bundles.mjs";
 
 const kernelInputs = [
@@ -48,14 +48,13 @@ const modules = {
   chunkNames: "chunks/[name]-[hash]",
 };
 /**
- * CommonJS files with all that they need; packages that few commands load are files of their own. Node starts them
- * 5 ms sooner than modules. Short names save as much again: a trace from a user is read by
- * building the same commit with `sourcemap: true`.
+ * Self-contained CommonJS bundles, which Node starts 5 ms faster than ES modules. Minification saves another 5 ms. To
+ * decode a user's stack trace, build the same commit with `sourcemap: true`.
  */
 const commonJs = {
   ...shared,
   format: "cjs",
-  plugins: [lazyBuiltins, loadOwnCopies],
+  plugins: [lazyBuiltins, loadSplitBundles],
   minify: true,
   // See src/cli/launch/code-cache.ts.
   supported: { "dynamic-import": false },
@@ -76,16 +75,16 @@ const product = {
   solo: "src/executor/isolation/solo.ts",
 };
 /**
- * To look up the thousand modules of libp2p takes Node most of a second. Its lines stay as they are, for the traces in a
- * node's log.
+ * The node is bundled because resolving libp2p's thousand modules takes almost a second. Names and lines are preserved
+ * for the stack traces in its log.
  */
 const node = {
   ...commonJs,
-  plugins: [loadOwnCopies, protosBeside],
+  plugins: [loadSplitBundles, copyProtos],
   minify: false,
   minifySyntax: true,
 };
-/** What a report's page brings along; see src/report/page. */
+/** The script and styles that are embedded in HTML reports. See src/report/page. */
 const page = {
   absWorkingDir: root,
   bundle: true,
@@ -110,7 +109,7 @@ const built = await Promise.all([
   build({ ...node, outdir: "dist/bin", entryPoints: { redeeming: REDEEMING } }),
   build({ ...node, outdir: "dist/bin", entryPoints: { "logmr-node": "src/cli/logmr-node.ts" } }),
   build({ ...commonJs, outdir: "dist/library", entryPoints: { query: "src/client/library/query.ts" } }),
-  build({ ...whole, outdir: "dist/bin", entryPoints: SELDOM_USED }),
+  build({ ...whole, outdir: "dist/bin", entryPoints: RARELY_USED }),
   build({ ...whole, outdir: "dist/lmdb", entryPoints: { index: LMDB } }),
 ]);
 for (const [name, file] of [

@@ -1,6 +1,6 @@
 /**
- * `npm run lock`: adds to package-lock.json the optional packages of other platforms that a registry mirror did not offer
- * when the lock was made. Without them `npm ci` refuses the lock, here and on those platforms.
+ * `npm run lock`: adds optional packages for other platforms to package-lock.json. A registry mirror may not offer them
+ * when the lockfile is generated, and `npm ci` rejects a lockfile without them.
  */
 
 import { readFileSync, writeFileSync } from "node:fs";
@@ -19,17 +19,17 @@ const OPERATING_SYSTEMS = [
   "win32",
   "aix",
 ];
-const PROCESSORS = ["arm64", "arm", "x64", "ia32", "riscv64", "ppc64", "s390x", "loong64", "mips64el", "wasm32"];
-/** Packages whose names do not say their platform. */
+const ARCHITECTURES = ["arm64", "arm", "x64", "ia32", "riscv64", "ppc64", "s390x", "loong64", "mips64el", "wasm32"];
+/** Packages whose names do not include their platform. */
 const PLATFORMS = { fsevents: { os: ["darwin"] } };
 
 const path = join(root, "package-lock.json");
 const lock = JSON.parse(readFileSync(path, "utf8"));
 let added = 0;
-for (const [place, entry] of Object.entries(lock.packages)) {
+for (const [directory, entry] of Object.entries(lock.packages)) {
   for (const [name, range] of Object.entries(entry.optionalDependencies ?? {})) {
     const target = `node_modules/${name}`;
-    if (lock.packages[target] !== undefined || lock.packages[`${place}/${target}`] !== undefined) continue;
+    if (lock.packages[target] !== undefined || lock.packages[`${directory}/${target}`] !== undefined) continue;
     lock.packages[target] = {
       version: range.replace(/^[~^]/, ""),
       ...(entry.dev ? { dev: true } : {}),
@@ -47,6 +47,6 @@ function platformOf(name) {
   if (PLATFORMS[name] !== undefined) return PLATFORMS[name];
   const words = name.split(/[-/]/);
   const os = OPERATING_SYSTEMS.filter((system) => words.includes(system));
-  const cpu = PROCESSORS.filter((processor) => words.includes(processor));
+  const cpu = ARCHITECTURES.filter((architecture) => words.includes(architecture));
   return { ...(os.length > 0 ? { os } : {}), ...(cpu.length > 0 ? { cpu } : {}) };
 }

@@ -1,4 +1,4 @@
-/** Compiles the AssemblyScript kernels to `dist/kernels.wasm`. Plain JavaScript: it runs before anything is built. */
+/** Compiles the AssemblyScript kernels to `dist/kernels.wasm`. */
 
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
@@ -7,7 +7,7 @@ import { root } from "./setup.mjs";
 
 mkdirSync(join(root, "dist"), { recursive: true });
 
-// The memory is the host's: shared, so that other threads merge its rows without a copy through messages.
+// Memory is imported and shared, so that other threads can merge rows without copying them.
 const { error, stderr } = await asc.main([
   "src/engine/kernels/assembly/index.ts",
   "--baseDir",

@@ -1,14 +1,14 @@
 /**
- * A plugin for esbuild: Node's own modules that take milliseconds to load are loaded when something of them is used. Most
- * queries use none of child_process, fs/promises and zlib, which what they import would load all the same.
+ * An esbuild plugin that defers loading slow built-in modules until their first use. Most queries import child_process,
+ * fs/promises and zlib indirectly but never call them.
  */
 
 const LAZY = /^(?:node:)?(?:child_process|crypto|fs\/promises|worker_threads|zlib)$/;
 const NAMESPACE = "lazy-builtin";
 
 /**
- * A CommonJS module without exports, and a prototype that has those of `name`: what imports it inherits from the same
- * prototype, and looks names up where it uses them.
+ * Returns a CommonJS module whose prototype is a proxy for the built-in `name`. esbuild's import wrapper keeps that
+ * prototype, so each export is looked up when it is used.
  */
 const moduleText = (name) => `
   let loaded;

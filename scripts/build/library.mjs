@@ -1,11 +1,11 @@
-/** What `import { query } from "logmr"` loads, with the types that an editor shows: `dist/library/`. */
+/** Generates the library's type declarations in `dist/library/`. */
 
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import typescript from "typescript";
 import { root } from "./setup.mjs";
 
-/** Files of `src/client/library/` whose types callers see. They import nothing but each other, as far as those say. */
+/** The files in `src/client/library/` with public types. Their declarations may import only each other. */
 const PUBLIC = ["query", "types", "logmr-error"];
 
 export function writeLibraryTypes() {

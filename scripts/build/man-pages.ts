@@ -1,4 +1,4 @@
-/** Writes the manual pages of both programs to `dist/man`; the build runs it. */
+/** Writes the man pages of both programs to `dist/man`. Run by the build. */
 
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,6 +1,6 @@
 /**
- * What npm runs once it has installed this package's own dependencies: in a clone, and where `npm install git+…` made one.
- * Without the development packages there is nothing to build with, and a clone stays as it is.
+ * Builds after npm has installed the dependencies, in a clone or for `npm install git+…`. Does nothing without the
+ * development dependencies.
  */
 
 import { existsSync } from "node:fs";
@@ -8,4 +8,4 @@ import { join } from "node:path";
 import { buildIfChanged, root } from "./setup.mjs";
 
 if (existsSync(join(root, "node_modules/esbuild"))) buildIfChanged();
-else process.stderr.write("logmr: not built, for want of the development packages (npm ci installs them)\n");
+else process.stderr.write("logmr: not built, because the development dependencies are missing; run npm ci\n");

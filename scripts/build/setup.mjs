@@ -1,6 +1,6 @@
 /**
- * Makes a clone ready to run: installs the packages and builds, each only when something changed since the last time.
- * Plain JavaScript on Node's own modules, since it runs before anything is installed.
+ * Installs the packages and builds, skipping each step if its inputs are unchanged. Uses only built-in modules, because
+ * it runs before anything is installed.
  */
 
 import { spawnSync } from "node:child_process";
@@ -13,7 +13,7 @@ export const root = join(dirname(fileURLToPath(import.meta.url)), "../..");
 
 const MINIMUM_NODE = [20, 19];
 
-/** Runs a command with its output on our stderr, and ends this process with its code if it fails. */
+/** Runs a command with its output on stderr. If it fails, exits with the same code. */
 export function run(command, args) {
   const isNpm = command === "npm";
   const outcome = spawnSync(command, args, {
@@ -35,7 +35,7 @@ function requireNode() {
   process.exit(1);
 }
 
-/** Does the work unless `stampFile` already holds `fingerprint`. */
+/** Calls `work` unless `stampFile` already contains `fingerprint`. */
 export function once(stampFile, fingerprint, work) {
   if (existsSync(stampFile) && readFileSync(stampFile, "utf8") === fingerprint) return;
   work();
@@ -43,7 +43,7 @@ export function once(stampFile, fingerprint, work) {
   writeFileSync(stampFile, fingerprint);
 }
 
-/** Changes whenever a file at or below one of these paths is written. */
+/** Returns a hash that changes whenever a file under one of the paths is modified. */
 export function fingerprintOf(paths) {
   const hash = createHash("sha256");
   const visit = (path) => {
@@ -58,7 +58,7 @@ export function fingerprintOf(paths) {
   return hash.digest("hex");
 }
 
-/** Whether `npm ci` was run by hand: npm notes what it installed, in the form of the lock. */
+/** Checks whether the installed packages match the lockfile, as they do after a manual `npm ci`. */
 function isInstalled() {
   const noted = join(root, "node_modules/.package-lock.json");
   if (!existsSync(noted)) return false;

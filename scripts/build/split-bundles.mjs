@@ -1,14 +1,17 @@
 /**
- * Plugins for esbuild: packages that have files beside them, made part of the product. Left as dependencies, gRPC and LMDB
- * would bring fifty packages, of which npm warns because some have install scripts.
+ * esbuild plugins for packages that are bundled separately or need data files. As regular dependencies, gRPC and LMDB
+ * would add fifty packages, and npm would warn about their install scripts.
  */
 
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { root } from "./setup.mjs";
 
-/** What few commands need, by the name of its file in `dist/bin/`: V8 reads each bundle whole before it runs a line of it. */
-export const SELDOM_USED = {
+/**
+ * Rarely used packages, by file name in `dist/bin/`. They are split off because V8 parses a whole bundle before running
+ * it.
+ */
+export const RARELY_USED = {
   grpc: "@grpc/grpc-js",
   yaml: "yaml",
   zstd: "zstddec/stream",
@@ -17,16 +20,16 @@ export const SELDOM_USED = {
   "reflect-metadata": "reflect-metadata",
 };
 
-/** Built once, and loaded by whichever bundle uses them, when it does. Paths are those from `dist/bin/`. */
-const OWN_COPIES = new Map([
-  ...Object.entries(SELDOM_USED).map(([file, name]) => [name, `./${file}.js`]),
+/** Maps each package to its bundle, relative to `dist/bin/`. */
+const SPLIT_BUNDLES = new Map([
+  ...Object.entries(RARELY_USED).map(([file, name]) => [name, `./${file}.js`]),
   ["lmdb", "../lmdb/index.js"],
 ]);
 
-/** What redeems tokens needs libp2p, larger than all of the client, and is used once. */
+/** Redeeming a token is rare and needs libp2p, which is larger than the whole client. */
 export const REDEEMING = "src/node/adapters/libp2p/apply.ts";
 
-/** The client loads it from a bundle of its own. */
+/** Makes the client load that code from a separate bundle. */
 export const loadRedeeming = {
   name: "load-redeeming",
   setup(build) {
@@ -34,27 +37,27 @@ export const loadRedeeming = {
   },
 };
 
-/** Its modules hang when they are bundled; the same as CommonJS works. */
+/** lmdb's ES modules hang when bundled, so its CommonJS build is used. */
 export const LMDB = "node_modules/lmdb/dist/index.cjs";
 
-/** Bundles load our copies of these. */
-export const loadOwnCopies = {
-  name: "load-own-copies",
+/** Redirects imports of these packages to their bundles. */
+export const loadSplitBundles = {
+  name: "load-split-bundles",
   setup(build) {
     build.onResolve({ filter: /^[@a-z]/ }, ({ path }) =>
-      OWN_COPIES.has(path) ? { path: OWN_COPIES.get(path), external: true } : undefined,
+      SPLIT_BUNDLES.has(path) ? { path: SPLIT_BUNDLES.get(path), external: true } : undefined,
     );
   },
 };
 
-/** The services that read their `.proto` files when they are loaded: these lie in `dist/bin/proto/`. */
+/** These packages read `.proto` files at load time. The files are copied to `dist/bin/proto/`. */
 const PROTO_FOLDERS = ["node_modules/grpc-health-check/proto/health", "node_modules/@grpc/reflection/build/proto/grpc"];
 
-export const protosBeside = {
-  name: "protos-beside",
+export const copyProtos = {
+  name: "copy-protos",
   setup(build) {
     build.onLoad({ filter: /(?:grpc-health-check|@grpc.reflection).build.src.*\.js$/ }, ({ path }) => ({
-      // They look for `../../proto` from their own folder.
+      // They resolve `../../proto` relative to their own directory.
       contents: readFileSync(path, "utf8").replaceAll("__dirname", '(__dirname + "/build/src")'),
     }));
     build.onEnd(() => {
@@ -68,8 +71,8 @@ export const protosBeside = {
 };
 
 /**
- * The machine code of LMDB stays in packages of its own, one a platform: ours names them as LMDB's does, which looks for
- * them by the name of the package that it finds itself in.
+ * LMDB's native addon stays in one package per platform, which package.json must list as lmdb does. The loader derives
+ * that package's name from the enclosing package.json, so `dist/lmdb` gets one with the name lmdb.
  */
 export function prepareLmdb() {
   const read = (path) => JSON.parse(readFileSync(join(root, path), "utf8"));

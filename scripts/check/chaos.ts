@@ -1,7 +1,7 @@
 /**
- * Attacks a cluster of real processes: seeded schedules of kills, freezes, cut and slow links, full and corrupted disks,
- * and logs that change, each of which has to leave every answer exact or correctly marked. Exit code 1 after the
- * first violation, with what replays it.
+ * Runs seeded fault schedules against a cluster of real processes: kills, freezes, cut and slow links, full and corrupt
+ * disks, and changing logs. Every result must be exact or correctly marked as incomplete. At the first violation,
+ * prints a command to replay it and exits with code 1.
  *
  *     npm run chaos -- --schedules 100 --seed 1
  */
@@ -15,31 +15,31 @@ import { Campaign, summaryOf } from "./chaos/campaign.js";
 import { cpuSeconds } from "./chaos/cpu-seconds.js";
 import { enterNamespaces, insideDirectory, namespaceProblem, onOuterEnd } from "./chaos/enter-namespaces.js";
 import { FAULT_KINDS } from "./chaos/faults.js";
-import type { Place } from "./chaos/host.js";
+import type { Host } from "./chaos/host.js";
 import { CHAOS_SIZES, Inputs } from "./chaos/inputs.js";
 import { openLoopback } from "./chaos/loopback-host.js";
 import { openNamespaces } from "./chaos/namespace-host.js";
 
 const HELP = `Usage: npm run chaos -- [options]
 
-  --schedules N    schedules one after the other; number i has the seed S + i (default 1)
-  --seed S         decides what is asked and what goes wrong (default 1)
-  --lives N        schedules on one cluster before a fresh one is started (default 10)
-  --only KINDS     kinds of fault, separated by commas: ${FAULT_KINDS.map(({ kind }) => kind).join(", ")}
-  --credentials X  yes or no: whether clusters have credentials (default: every other cluster)
-  --loopback       all nodes on 127.0.0.1, without faults of links and disks
-  --go-on          after a violation too, on a fresh cluster
+  --schedules N    number of schedules; schedule i uses the seed S + i (default 1)
+  --seed S         seed for the queries and faults (default 1)
+  --lives N        number of schedules per cluster (default 10)
+  --only KINDS     comma-separated kinds of fault: ${FAULT_KINDS.map(({ kind }) => kind).join(", ")}
+  --credentials X  yes or no: whether clusters are secured (default: every other cluster)
+  --loopback       run all nodes on 127.0.0.1, without link or disk faults
+  --go-on          continue on a fresh cluster after a violation
   --keep           keep the work directory
 `;
 
 const CACHE = join(packageRoot(), ".cache/chaos");
-/** A file in the work directory that says that it stays. */
+/** A marker file that prevents removal of the work directory. */
 const KEPT = "kept";
 
-/** So many schedules have to have met every kind of fault. */
+/** A run with at least this many schedules must exercise every kind of fault. */
 const COVERING_SCHEDULES = 50;
 
-const say = (text: string): void => void process.stdout.write(`${text}\n`);
+const print = (text: string): void => void process.stdout.write(`${text}\n`);
 
 function parseOptions() {
   const values = readFlags(HELP, {
@@ -55,62 +55,62 @@ function parseOptions() {
   const only = values.only?.split(",").map((kind) => kind.trim());
   const unknown = only?.find((kind) => !FAULT_KINDS.some((known) => known.kind === kind));
   if (unknown !== undefined) {
-    refuse(`--only ${unknown}: there are ${FAULT_KINDS.map(({ kind }) => kind).join(", ")}`);
+    refuse(`--only ${unknown}: must be one of ${FAULT_KINDS.map(({ kind }) => kind).join(", ")}`);
   }
   const { credentials } = values;
   if (credentials !== undefined && credentials !== "yes" && credentials !== "no") {
-    refuse(`--credentials ${credentials}: take yes or no`);
+    refuse(`--credentials ${credentials}: must be yes or no`);
   }
   return {
     schedules: wholeNumber("--schedules", values.schedules, 1),
     seed: wholeNumber("--seed", values.seed, 0),
-    lives: wholeNumber("--lives", values.lives, 1),
+    schedulesPerCluster: wholeNumber("--lives", values.lives, 1),
     only,
     credentials: credentials === undefined ? undefined : credentials === "yes",
     loopback: values.loopback,
-    goesOn: values["go-on"],
+    continueOnViolation: values["go-on"],
     keep: values.keep,
   };
 }
 
 type Options = ReturnType<typeof parseOptions>;
 
-/** Kinds of fault that are wanted and that the place can do. */
-const kindsOf = ({ only }: Options, { links }: Place): readonly string[] =>
+/** Returns the selected kinds of fault that the host supports. */
+const kindsOf = ({ only }: Options, { links }: Host): readonly string[] =>
   FAULT_KINDS.filter(({ needs }) => links !== undefined || needs.every((need) => need === "processes"))
     .map(({ kind }) => kind)
     .filter((kind) => only === undefined || only.includes(kind));
 
-/** Whether every schedule held. What is to be kept of the directory is marked by {@link KEPT}. */
-async function attack(options: Options, directory: string): Promise<boolean> {
-  const { schedules, seed, lives, only, credentials, goesOn, loopback, keep } = options;
+/** Returns true if no schedule had a violation. Writes {@link KEPT} if the directory should be kept. */
+async function runCampaign(options: Options, directory: string): Promise<boolean> {
+  const { schedules, seed, schedulesPerCluster, only, credentials, continueOnViolation, loopback, keep } = options;
   const names = [...NODE_NAMES];
-  const place =
+  const host =
     insideDirectory() === undefined
       ? await openLoopback(names.length + 1)
       : await openNamespaces(join(directory, "net"), names.length + 1);
   const inputs = await Inputs.create(CACHE, join(directory, "logs"), names, CHAOS_SIZES);
   const onlyFlag = only === undefined ? "" : ` --only "${only.join(",")}"`;
   const replayFlags = `${onlyFlag}${loopback ? " --loopback" : ""}`;
-  const campaign = new Campaign(directory, place, inputs, {
-    ...{ seed, schedules, lives, only, credentials, goesOn, say, replayFlags },
+  const campaign = new Campaign(directory, host, inputs, {
+    ...{ seed, schedules, schedulesPerCluster, only, credentials, continueOnViolation, print, replayFlags },
     nodes: names.length,
   });
-  const kinds = kindsOf(options, place);
-  const sumUp = async (): Promise<void> => {
+  const kinds = kindsOf(options, host);
+  const printSummary = async (): Promise<void> => {
     await campaign.close();
-    say(`\n${summaryOf(campaign.reports, kinds, cpuSeconds())}`);
+    print(`\n${summaryOf(campaign.reports, kinds, cpuSeconds())}`);
   };
-  const endEarly = (code: number): void => void sumUp().finally(() => process.exit(code));
+  const endEarly = (code: number): void => void printSummary().finally(() => process.exit(code));
   onSignals(endEarly);
   if (insideDirectory() !== undefined) onOuterEnd(() => endEarly(EXIT_AFTER_SIGNAL.SIGINT));
   try {
     const holds = await campaign.run();
     if (keep || !holds) writeFileSync(join(directory, KEPT), "");
-    await sumUp();
-    const met = new Set(campaign.reports.flatMap(({ faults }) => faults));
-    const missed = schedules < COVERING_SCHEDULES ? [] : kinds.filter((kind) => !met.has(kind));
-    if (missed.length > 0) say(`never met: ${missed.join(", ")}`);
+    await printSummary();
+    const exercised = new Set(campaign.reports.flatMap(({ faults }) => faults));
+    const missed = schedules < COVERING_SCHEDULES ? [] : kinds.filter((kind) => !exercised.has(kind));
+    if (missed.length > 0) print(`never exercised: ${missed.join(", ")}`);
     return holds && missed.length === 0;
   } finally {
     await campaign.close();
@@ -120,7 +120,7 @@ async function attack(options: Options, directory: string): Promise<boolean> {
 async function main(): Promise<number> {
   const options = parseOptions();
   const inside = insideDirectory();
-  if (inside !== undefined) return (await attack(options, inside)) ? 0 : 1;
+  if (inside !== undefined) return (await runCampaign(options, inside)) ? 0 : 1;
   mkdirSync(CACHE, { recursive: true });
   const directory = mkdtempSync(join(CACHE, "run-"));
   process.once("exit", () => {
@@ -129,9 +129,9 @@ async function main(): Promise<number> {
   if (!options.loopback) {
     const problem = namespaceProblem();
     if (problem === undefined) return await enterNamespaces(directory);
-    say(`All nodes on loopback, without faults of links and disks, for namespaces cannot be had here: ${problem}`);
+    print(`Namespaces are unavailable, so all nodes run on loopback without link or disk faults: ${problem}`);
   }
-  return (await attack(options, directory)) ? 0 : 1;
+  return (await runCampaign(options, directory)) ? 0 : 1;
 }
 
 await run("chaos", async () => process.exit(await main()));

@@ -1,6 +1,7 @@
 /**
- * Holds generated queries against DuckDB's answers: `npm run differential -- --queries N --seed S`. DuckDB is installed on
- * demand, outside the product's dependencies. A difference prints what replays it; exit code 1 if there is any.
+ * Compares the results of generated queries with DuckDB: `npm run differential -- --queries N --seed S`. DuckDB is
+ * installed on demand and is not a dependency. For each difference, prints a command to replay it and exits with code
+ * 1.
  */
 
 import { copyFileSync } from "node:fs";
@@ -10,10 +11,10 @@ import { readFlags, wholeNumber } from "../command-line.js";
 
 const HELP = `Usage: npm run differential -- [options]
 
-  --queries N   (default 300)
-  --seed S      decides the queries and their logs (default 1)
-  --only K      the K-th query alone, counted from 0: replays a difference
-  --keep FILE   with --only: where to put its log
+  --queries N   number of queries (default 300)
+  --seed S      seed for the queries and logs (default 1)
+  --only K      replay only query K, counting from 0
+  --keep FILE   with --only, save the log to FILE
 `;
 
 const values = readFlags(HELP, {
@@ -30,8 +31,8 @@ const numbers =
     ? Array.from({ length: wholeNumber("--queries", values.queries, 1) }, (_, number) => number)
     : [wholeNumber("--only", values.only, 0)];
 installDuckDb();
-const judge = await DuckDb.open();
-const differential = new Differential(seed, judge);
+const duckDb = await DuckDb.open();
+const differential = new Differential(seed, duckDb);
 let differences = 0;
 for (const number of numbers) {
   const difference = await differential.run(number);
@@ -40,15 +41,15 @@ for (const number of numbers) {
   differences += 1;
   console.log(`query ${number} over ${difference.format} differs: ${difference.problem}`);
   console.log(`  logmr:  ${difference.query.ours}\n  DuckDB: ${difference.query.theirs}`);
-  console.log(`  again with: npm run differential -- --seed ${seed} --only ${number} --keep generated.log`);
+  console.log(`  replay with: npm run differential -- --seed ${seed} --only ${number} --keep generated.log`);
 }
 differential.close();
-judge.close();
-if (differential.skipped > 0) console.log(`${differential.skipped} more were not answered, for reasons that are known`);
+duckDb.close();
+if (differential.skipped > 0) console.log(`${differential.skipped} more were skipped because of known limitations`);
 const seconds = ((performance.now() - startMs) / 1000).toFixed(1);
 const { rows, empty } = differential.compared;
 console.log(
-  `seed ${seed}: ${numbers.length - differential.skipped} queries with ${rows} rows compared, ${empty} without any, ` +
+  `seed ${seed}: ${numbers.length - differential.skipped} queries with ${rows} rows compared, ${empty} empty results, ` +
     `${differences} differences, ${seconds} s`,
 );
 process.exitCode = differences > 0 ? 1 : 0;

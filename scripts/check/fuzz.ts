@@ -1,6 +1,6 @@
 /**
- * Fuzzes what reads the input of strangers: `npm run fuzz -- --executions N --seed S`. Prints the seed, the executions of
- * each target and their rate; a failure prints what replays it, and exit code 1.
+ * Fuzzes the code that reads untrusted input: `npm run fuzz -- --executions N --seed S`. For each failure, prints a
+ * command to replay it and exits with code 1.
  */
 
 import { type FuzzFailure, fuzz, runRound, TARGETS } from "../../test/fuzz/fuzz.js";
@@ -8,10 +8,10 @@ import { choice, readFlags, wholeNumber } from "../command-line.js";
 
 const HELP = `Usage: npm run fuzz -- [options]
 
-  --executions N   of all targets together (default 100000)
-  --seed S         decides what they read (default 1)
+  --executions N   total over all targets (default 100000)
+  --seed S         seed for the inputs (default 1)
   --target NAME    ${TARGETS.map(({ name }) => name).join(", ")}
-  --round K        of that target alone: replays a failure
+  --round K        replay only round K of that target
 `;
 
 const values = readFlags(HELP, {
@@ -26,7 +26,7 @@ const targets = choice("--target", values.target, TARGETS, ({ name }) => name);
 
 function report({ target, round, error }: FuzzFailure): void {
   console.log(`${target} failed in round ${round}: ${error instanceof Error ? error.message : String(error)}`);
-  console.log(`  again with: npm run fuzz -- --seed ${seed} --target ${target} --round ${round}`);
+  console.log(`  replay with: npm run fuzz -- --seed ${seed} --target ${target} --round ${round}`);
 }
 
 const [only] = targets;
@@ -41,7 +41,7 @@ if (values.round !== undefined && only !== undefined) {
   const seconds = (performance.now() - startMs) / 1000;
   for (const [name, count] of executions) console.log(`${name}: ${count}`);
   console.log(
-    `seed ${seed}: ${total} executions, ${failures.length} failures, ${seconds.toFixed(1)} s, ${Math.round(total / seconds)} a second`,
+    `seed ${seed}: ${total} executions, ${failures.length} failures, ${seconds.toFixed(1)} s, ${Math.round(total / seconds)} per second`,
   );
   process.exitCode = failures.length > 0 ? 1 : 0;
 }

@@ -1,6 +1,6 @@
 /**
- * Many clients, many jobs, on nodes of this machine: how many jobs get done, how long calls take, whether memory grows,
- * whether clients are served alike; then more jobs at once than a node takes. Exit code 1 if a bar does not hold.
+ * Load test with local nodes. Measures throughput, latency, memory growth and fairness, then submits more jobs than a
+ * node accepts. Exits with code 1 if a target is missed.
  *
  *     npm run load -- --minutes 1
  */
@@ -25,21 +25,21 @@ import { fairnessOf, type Percentiles, Tally } from "./load/tally.js";
 const HELP = `Usage: npm run load -- [options]
 
   --minutes N    how long clients submit (default 10)
-  --clients N    each with a connection of its own (default 50)
-  --jobs N       under way at a time, of all clients (default 200)
-  --nodes N      with one thread each (default 3)
-  --size SIZE    of the log, which all nodes share (default 2MB), generated and kept in .cache/bench
+  --clients N    number of clients, each with its own connection (default 50)
+  --jobs N       total number of concurrent jobs (default 200)
+  --nodes N      number of nodes, each with one thread (default 3)
+  --size SIZE    size of the generated log (default 2MB), cached in .cache/bench
   --json         print one JSON object, with memory over time, instead of tables
 `;
 
 const WARM_UP_MS = 60_000;
 const MAX_GROWTH = 1.1;
 const MAX_STATUS_MS = 500;
-/** Within which every node answers again after too many jobs. */
+/** Deadline for all nodes to be alive after the burst. */
 const RECOVERY_MS = 30_000;
-const SAY_EVERY_MS = 10_000;
-/** Beyond what a node takes, in the burst at the end. */
-const TOO_MANY = 100;
+const PROGRESS_INTERVAL_MS = 10_000;
+/** Number of jobs in the final burst that exceed the node's limit. */
+const EXCESS_JOBS = 100;
 
 interface Options {
   readonly minutes: number;
@@ -77,7 +77,7 @@ interface Outcome {
   readonly seconds: number;
   readonly memory: MemoryWatch;
   readonly burst: Burst;
-  /** Nodes that answer after all that. */
+  /** Number of nodes that are alive after the burst. */
   readonly alive: number;
 }
 
@@ -95,25 +95,25 @@ async function measure(options: Options, workspace: Workspace): Promise<Outcome>
   const memory = new MemoryWatch(cluster.nodes.map(({ pid }) => pid));
   const tally = new Tally(options.clients);
   const startMs = performance.now();
-  const saying = setInterval(() => sayProgress(tally, startMs), SAY_EVERY_MS);
+  const progressTimer = setInterval(() => printProgress(tally, startMs), PROGRESS_INTERVAL_MS);
   try {
     const { clients, jobs, minutes } = options;
     await runLoad({ nodes: addresses, clients, jobs, durationMs: minutes * 60_000 }, tally);
     memory.stop();
     const seconds = (performance.now() - startMs) / 1000;
-    sayProgress(tally, startMs);
-    process.stderr.write("now more jobs than a node takes\n");
-    const burst = await runBurst(addresses[0] ?? "", protocolWith().activeJobs + TOO_MANY);
-    return { tally, seconds, memory, burst, alive: await aliveSoon(cluster) };
+    printProgress(tally, startMs);
+    process.stderr.write("submitting more jobs than a node accepts\n");
+    const burst = await runBurst(addresses[0] ?? "", protocolWith().activeJobs + EXCESS_JOBS);
+    return { tally, seconds, memory, burst, alive: await waitUntilAlive(cluster) };
   } finally {
-    clearInterval(saying);
+    clearInterval(progressTimer);
     memory.stop();
     await cluster.kill();
   }
 }
 
-/** Members that the first node sees alive, as soon as it is all of them; a node that was late may be suspected first. */
-async function aliveSoon(cluster: WarmCluster): Promise<number> {
+/** Waits for all members to be alive, since an overloaded node may be suspected briefly. Returns how many are. */
+async function waitUntilAlive(cluster: WarmCluster): Promise<number> {
   const endMs = performance.now() + RECOVERY_MS;
   for (;;) {
     const members = await cluster.client.members();
@@ -123,7 +123,7 @@ async function aliveSoon(cluster: WarmCluster): Promise<number> {
   }
 }
 
-function sayProgress(tally: Tally, startMs: number): void {
+function printProgress(tally: Tally, startMs: number): void {
   const seconds = (performance.now() - startMs) / 1000;
   const { status, submit } = tally.takeRecent();
   const slowest = (calls: Percentiles | undefined): string =>
@@ -133,58 +133,58 @@ function sayProgress(tally: Tally, startMs: number): void {
   );
 }
 
-interface Bar {
+interface Target {
   readonly name: string;
   readonly bar: string;
   readonly figure: string;
   readonly holds: boolean;
 }
 
-function barsOf({ tally, memory, burst, alive }: Outcome, { nodes }: Options): readonly Bar[] {
+function targetsOf({ tally, memory, burst, alive }: Outcome, { nodes }: Options): readonly Target[] {
   const statusMs = tally.latencies().status?.p99 ?? Number.NaN;
   const growth = memory.growthSince(WARM_UP_MS);
   const errors = tally.errorCount;
   return [
-    { name: "errors but admission", bar: "none", figure: `${errors}`, holds: errors === 0 },
+    { name: "errors other than rejections", bar: "none", figure: `${errors}`, holds: errors === 0 },
     {
-      name: "99 of 100 calls of GetStatus take",
+      name: "p99 latency of GetStatus",
       bar: `≤ ${MAX_STATUS_MS} ms`,
       figure: `${statusMs.toFixed(0)} ms`,
       holds: statusMs <= MAX_STATUS_MS,
     },
     {
-      name: "memory of the node that grew most, over that after a minute",
+      name: "largest memory growth of a node after the first minute",
       bar: `≤ ${MAX_GROWTH}`,
       figure: Number.isNaN(growth)
-        ? "too short to say"
-        : `${growth.toFixed(2)} (${memory.residentGrowthSince(WARM_UP_MS).toFixed(2)} with pages of files)`,
+        ? "run too short"
+        : `${growth.toFixed(2)} (${memory.residentGrowthSince(WARM_UP_MS).toFixed(2)} with file-backed pages)`,
       holds: Number.isNaN(growth) || growth <= MAX_GROWTH,
     },
     {
-      name: "jobs beyond what a node takes are refused, nothing else fails",
-      bar: `≥ ${TOO_MANY} refused`,
-      figure: `${burst.refused} refused, ${burst.accepted} taken`,
-      holds: burst.refused >= TOO_MANY && burst.errors.length === 0,
+      name: "excess jobs are rejected and nothing else fails",
+      bar: `≥ ${EXCESS_JOBS} refused`,
+      figure: `${burst.refused} refused, ${burst.accepted} accepted`,
+      holds: burst.refused >= EXCESS_JOBS && burst.errors.length === 0,
     },
-    { name: "nodes that are alive after that", bar: `${nodes}`, figure: `${alive}`, holds: alive === nodes },
+    { name: "nodes alive after the burst", bar: `${nodes}`, figure: `${alive}`, holds: alive === nodes },
   ];
 }
 
-function report(outcome: Outcome, options: Options, bars: readonly Bar[]): string {
+function report(outcome: Outcome, options: Options, bars: readonly Target[]): string {
   const { tally, seconds, memory, burst } = outcome;
   const { clients, jobs, nodes } = options;
   const ms = (value: number): string => `${value.toFixed(0)} ms`;
   const summary = [
-    ["clients, jobs at a time, nodes", `${clients}, ${jobs}, ${nodes}`],
+    ["clients, concurrent jobs, nodes", `${clients}, ${jobs}, ${nodes}`],
     ["jobs done", `${tally.jobs}`],
-    ["jobs a second", (tally.jobs / seconds).toFixed(1)],
-    ["refused for lack of room", `${tally.refused}`],
-    ["evenness among clients (Jain)", fairnessOf(tally.finished).toFixed(3)],
-    ["jobs of a client, least and most", `${Math.min(...tally.finished)}, ${Math.max(...tally.finished)}`],
-    ["most memory of a node, without pages of files", formatByteSize(memory.mostBytes)],
-    ["most memory of a node, with pages of its store and programs", formatByteSize(memory.mostResidentBytes)],
-    ["submitting too many jobs at once", `${burst.submitSeconds.toFixed(0)} s`],
-    ["cancelling those that were taken", `${burst.cancelSeconds.toFixed(0)} s`],
+    ["jobs per second", (tally.jobs / seconds).toFixed(1)],
+    ["rejected at capacity", `${tally.refused}`],
+    ["fairness (Jain's index)", fairnessOf(tally.finished).toFixed(3)],
+    ["jobs per client, min and max", `${Math.min(...tally.finished)}, ${Math.max(...tally.finished)}`],
+    ["peak private memory of a node", formatByteSize(memory.peakBytes)],
+    ["peak resident memory of a node", formatByteSize(memory.peakResidentBytes)],
+    ["time to submit the burst", `${burst.submitSeconds.toFixed(0)} s`],
+    ["time to cancel the burst", `${burst.cancelSeconds.toFixed(0)} s`],
   ];
   const latencies = Object.entries(tally.latencies()).map(([name, { count, p50, p90, p99, most }]) => [
     name,
@@ -194,10 +194,10 @@ function report(outcome: Outcome, options: Options, bars: readonly Bar[]): strin
   const errors = [...tally.errors, ...burst.errors].map((message) => `error: ${message}\n`).join("");
   return [
     textTable(["load", ""], summary),
-    textTable(["call", "times", "p50", "p90", "p99", "most"], latencies),
+    textTable(["call", "count", "p50", "p90", "p99", "max"], latencies),
     textTable(
-      ["", "bar", "measured", ""],
-      bars.map(({ name, bar, figure, holds }) => [name, bar, figure, holds ? "holds" : "broken"]),
+      ["", "target", "measured", ""],
+      bars.map(({ name, bar, figure, holds }) => [name, bar, figure, holds ? "met" : "missed"]),
     ),
     errors,
   ].join("\n\n");
@@ -211,7 +211,7 @@ async function main(): Promise<void> {
   const workspace = new Workspace(cache);
   try {
     const outcome = await measure(options, workspace);
-    const bars = barsOf(outcome, options);
+    const bars = targetsOf(outcome, options);
     const { tally, seconds, memory, burst } = outcome;
     const figures = {
       ...options,

@@ -1,6 +1,7 @@
 /**
- * Simulated clusters of many nodes: `npm run sim:scale`. Prints what members cost without any job, then a long job in peace,
- * with a tenth of the nodes slow, and with a tenth killed in the middle. Exit code 1 where a bar does not hold.
+ * `npm run sim:scale`: simulates large clusters. Reports the membership traffic of an idle cluster, then the duration
+ * of a long job without faults, with 10% slow nodes, and with 10% of the nodes killed. Exits with code 1 if a target is
+ * missed.
  */
 
 import { jobAtScale, membersAtScale, type Traffic, type Trouble } from "../../test/sim/scale.js";
@@ -8,16 +9,16 @@ import { readFlags, wholeNumber } from "../command-line.js";
 
 const HELP = `Usage: npm run sim:scale -- [options]
 
-  --members N,…   sizes of the clusters without a job (default 10,30,100,300,1000)
-  --nodes N       of the cluster with a job; 0: none (default 100)
-  --seconds N     what the job takes in peace (default 60)
-  --seed S        (default 1)
+  --members N,…   sizes of the idle clusters (default 10,30,100,300,1000)
+  --nodes N       size of the cluster that runs a job; 0 skips it (default 100)
+  --seconds N     duration of the job without faults (default 60)
+  --seed S        random seed (default 1)
 `;
 
-const SLOW_BAR = 1.25;
-const KILLED_BAR = 1.15;
-/** Noise of a few messages: what is drawn by chance differs between runs. */
-const GROWTH_ROOM = 1.1;
+const MAX_SLOW_RATIO = 1.25;
+const MAX_KILLED_RATIO = 1.15;
+/** Allows for random variation between runs. */
+const GROWTH_TOLERANCE = 1.1;
 
 const values = readFlags(HELP, {
   members: { type: "string", default: "10,30,100,300,1000" },
@@ -30,46 +31,56 @@ const seed = wholeNumber("--seed", values.seed, 0);
 const nodes = wholeNumber("--nodes", values.nodes, 0);
 const jobSeconds = wholeNumber("--seconds", values.seconds, 1);
 const seconds = (ms: number | undefined): string => (ms === undefined ? "never" : `${(ms / 1000).toFixed(1)} s`);
-const told = ({ messages, bytes }: Traffic): string => `${messages.toFixed(1)} (${(bytes / 1024).toFixed(1)} KiB)`;
+const formatTraffic = ({ messages, bytes }: Traffic): string =>
+  `${messages.toFixed(1)} (${(bytes / 1024).toFixed(1)} KiB)`;
 let failures = 0;
 
-function check(what: string, isHeld: boolean): void {
-  if (!isHeld) failures += 1;
-  console.log(`  ${isHeld ? "holds" : "DOES NOT HOLD"}: ${what}`);
+function check(what: string, isMet: boolean): void {
+  if (!isMet) failures += 1;
+  console.log(`  ${isMet ? "met" : "MISSED"}: ${what}`);
 }
 
 const sizes = values.members
   .split(",")
   .filter(Boolean)
   .map((size) => wholeNumber("--members", size, 2));
-console.log("members | agree after | messages a node and second: joining | calm | a death is known after");
+console.log("members | convergence | messages per node per second: joining | idle | failure detection");
 const calm = sizes.map((size) => {
   const found = membersAtScale(size, seed);
-  const cells = [size, seconds(found.agreeMs), told(found.joining), told(found.calm), seconds(found.deathMs)];
+  const cells = [
+    size,
+    seconds(found.agreeMs),
+    formatTraffic(found.joining),
+    formatTraffic(found.calm),
+    seconds(found.deathMs),
+  ];
   console.log(cells.join(" | "));
   return { size, ...found.calm };
 });
-const [least] = calm;
+const [smallest] = calm;
 for (const { size, messages, bytes } of calm.slice(1)) {
-  if (least === undefined) break;
-  const growth = (Math.log(size) / Math.log(least.size)) * GROWTH_ROOM;
-  check(`${size} members: messages grow by no more than log N`, messages <= least.messages * growth);
-  check(`${size} members: bytes grow by no more than log N`, bytes <= least.bytes * growth);
+  if (smallest === undefined) break;
+  const growth = (Math.log(size) / Math.log(smallest.size)) * GROWTH_TOLERANCE;
+  check(`${size} members: messages grow by no more than log N`, messages <= smallest.messages * growth);
+  check(`${size} members: bytes grow by no more than log N`, bytes <= smallest.bytes * growth);
 }
 
 if (nodes > 0) {
   const run = (trouble: Trouble): number => {
     const { elapsedMs, work, state, traffic } = jobAtScale(nodes, jobSeconds, trouble, seed);
-    const cells = [trouble, state, seconds(elapsedMs), `work ${work.toFixed(3)}`, `control ${told(traffic)}`];
+    const cells = [trouble, state, seconds(elapsedMs), `work ${work.toFixed(3)}`, `control ${formatTraffic(traffic)}`];
     console.log(cells.join(" | "));
     return elapsedMs;
   };
   console.log(`a job of ${jobSeconds} s on ${nodes} nodes`);
-  const peaceMs = run("none");
-  const share = (ms: number): string => `${((ms / peaceMs - 1) * 100).toFixed(1)} %`;
+  const baselineMs = run("none");
+  const share = (ms: number): string => `${((ms / baselineMs - 1) * 100).toFixed(1)} %`;
   const slowMs = run("a tenth 10 times slower");
-  check(`a slow tenth costs ${share(slowMs)} time, at most 25 %`, slowMs <= peaceMs * SLOW_BAR);
+  check(`10% slow nodes add ${share(slowMs)} to the duration, at most 25 %`, slowMs <= baselineMs * MAX_SLOW_RATIO);
   const killedMs = run("a tenth killed");
-  check(`a killed tenth costs ${share(killedMs)} time, at most 15 %`, killedMs <= peaceMs * KILLED_BAR);
+  check(
+    `10% killed nodes add ${share(killedMs)} to the duration, at most 15 %`,
+    killedMs <= baselineMs * MAX_KILLED_RATIO,
+  );
 }
 process.exitCode = failures > 0 ? 1 : 0;

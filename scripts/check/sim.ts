@@ -1,6 +1,6 @@
 /**
- * The simulator: `npm run sim -- --seeds N`. Failures print what replays them; exit code 1 if there are any, or if a long run
- * missed a kind of fault.
+ * `npm run sim -- --seeds N`: runs the cluster simulator. Prints a command to replay each failure. Exits with code 1 if
+ * a seed fails or a long run misses a kind of fault.
  */
 
 import { type ExecFileSyncOptionsWithStringEncoding, execFileSync } from "node:child_process";
@@ -14,19 +14,19 @@ import { readFlags, refuse, wholeNumber } from "../command-line.js";
 
 const HELP = `Usage: npm run sim -- [options]
 
-  --seeds N         runs, one after the other (default 1)
-  --seed S          of the first one (default 1)
-  --set JSON        options of the run instead of those that the seed draws (test/sim/sim-options.ts)
-  --mutation NAME   with a bug: ${Object.keys(MUTATIONS).join(", ")}
-  --trace           print what happens
-  --shrink          look for the fewest options with which a failure remains
+  --seeds N         number of runs (default 1)
+  --seed S          seed of the first run (default 1)
+  --set JSON        override the options drawn from the seed (test/sim/sim-options.ts)
+  --mutation NAME   inject a bug: ${Object.keys(MUTATIONS).join(", ")}
+  --trace           print every event
+  --shrink          find a minimal set of options that still fails
 `;
 
-/** From so many seeds on, every kind of fault has to have happened. */
+/** A run with at least this many seeds must exercise every kind of fault. */
 const COVERING_SEEDS = 500;
-/** One seed in so many runs twice: the same seed has to give the same trace. */
+/** Every Nth seed runs twice to verify that the simulation is deterministic. */
 const REPEAT_EVERY = 100;
-const TELL_EVERY = 5000;
+const PROGRESS_EVERY = 5000;
 
 const values = readFlags(HELP, {
   seeds: { type: "string", default: "1" },
@@ -53,7 +53,7 @@ let distinctLeaves = 0;
 function mutationNamed(name: string | undefined): NamedMutation | undefined {
   const found = name === undefined ? undefined : MUTATIONS[name];
   if (name === undefined || found !== undefined) return found;
-  return refuse(`--mutation ${name} is none of: ${Object.keys(MUTATIONS).join(", ")}`);
+  return refuse(`--mutation ${name} is not one of: ${Object.keys(MUTATIONS).join(", ")}`);
 }
 
 function optionsIn(json: string): Partial<SimOptions> {
@@ -61,11 +61,11 @@ function optionsIn(json: string): Partial<SimOptions> {
   try {
     options = JSON.parse(json) as Partial<SimOptions>;
   } catch {
-    return refuse(`--set ${json} is no JSON`);
+    return refuse(`--set ${json} is not valid JSON`);
   }
   const known = Object.keys(optionsOf(first));
   const unknown = Object.keys(options ?? {}).find((name) => !known.includes(name));
-  return unknown === undefined ? options : refuse(`--set: ${unknown} is none of: ${known.join(", ")}`);
+  return unknown === undefined ? options : refuse(`--set: ${unknown} is not one of: ${known.join(", ")}`);
 }
 
 function replayOf(seed: number, options: Partial<SimOptions>): string {
@@ -75,8 +75,8 @@ function replayOf(seed: number, options: Partial<SimOptions>): string {
 
 function currentCommit(): string {
   try {
-    const told: ExecFileSyncOptionsWithStringEncoding = { encoding: "utf8", stdio: ["ignore", "pipe", "ignore"] };
-    return execFileSync("git", ["rev-parse", "--short", "HEAD"], told).trim();
+    const options: ExecFileSyncOptionsWithStringEncoding = { encoding: "utf8", stdio: ["ignore", "pipe", "ignore"] };
+    return execFileSync("git", ["rev-parse", "--short", "HEAD"], options).trim();
   } catch {
     return "unknown";
   }
@@ -93,17 +93,17 @@ function report(run: SimReport): void {
   failures += 1;
   console.log(`seed ${run.seed} failed at commit ${commit}: ${run.failure}`);
   console.log(
-    `  options ${JSON.stringify(run.options)}\n  trace ${run.traceHash}; again with: ${replayOf(run.seed, set)}`,
+    `  options ${JSON.stringify(run.options)}\n  trace ${run.traceHash}; replay with: ${replayOf(run.seed, set)}`,
   );
   if (!values.shrink) return;
   const { options, runs } = shrink(run.seed, run.options, mutation ?? {});
-  console.log(`  the same with less, found in ${runs} runs: ${replayOf(run.seed, options)}`);
+  console.log(`  minimal reproduction, found in ${runs} runs: ${replayOf(run.seed, options)}`);
 }
 
 for (let seed = first; seed < first + count; seed += 1) {
   const run = new ClusterSimulation(seed, mutation, changes, trace).run();
   report(run);
-  if ((seed - first + 1) % TELL_EVERY === 0) console.error(`${seed - first + 1} seeds, ${failures} failures`);
+  if ((seed - first + 1) % PROGRESS_EVERY === 0) console.error(`${seed - first + 1} seeds, ${failures} failures`);
   if (seed % REPEAT_EVERY !== 0) continue;
   const again = new ClusterSimulation(seed, mutation, changes).run();
   if (again.traceHash === run.traceHash) continue;
@@ -118,11 +118,9 @@ console.log(`${count} seeds at commit ${commit}, ${failures} failures, ${seconds
 console.log(
   `from the last fault to the answer: p50 ${percentile(0.5)} s, p99 ${percentile(0.99)} s, longest ${percentile(1)} s`,
 );
-console.log(
-  `work: ${(scannedLeaves / Math.max(1, distinctLeaves)).toFixed(3)} times what one scan of everything takes`,
-);
+console.log(`work: ${(scannedLeaves / Math.max(1, distinctLeaves)).toFixed(3)} times the work of a single full scan`);
 console.log(tally.toString());
 const missed = tally.missed();
-const lacks = count >= COVERING_SEEDS && values.mutation === undefined && values.set === "{}" && missed.length > 0;
-if (lacks) console.log(`never met: ${missed.join(", ")}`);
-process.exitCode = failures > 0 || lacks ? 1 : 0;
+const hasGaps = count >= COVERING_SEEDS && values.mutation === undefined && values.set === "{}" && missed.length > 0;
+if (hasGaps) console.log(`never exercised: ${missed.join(", ")}`);
+process.exitCode = failures > 0 || hasGaps ? 1 : 0;

@@ -1,6 +1,6 @@
 /**
- * Shows what logmr is for: three nodes answer a question about logs that they share, one of them is killed in the middle,
- * and the answer is the same, byte for byte. Leaves nothing running and nothing behind but the generated log.
+ * Runs a query on three nodes, kills one during the job, and shows that the result still equals that of a local query.
+ * Only the generated log remains afterward.
  *
  *     npm run demo -- --runs 10
  */
@@ -11,15 +11,15 @@ import { packageRoot } from "../../src/base/package-root.js";
 import { byteSize, onSignals, readFlags, run, wholeNumber } from "../command-line.js";
 import { DEFAULT_LOG_OPTIONS } from "../generate/log/log-generator.js";
 import { ensureLog } from "../generate/log/write-log.js";
-import { showKilling } from "./lib/killing.js";
+import { runDemo } from "./lib/killing.js";
 import { Workspace } from "./lib/workspace.js";
 
 const HELP = `Usage: npm run demo -- [options]
 
-  --size SIZE    bytes of the generated log, kept in .cache/demo between runs (default 256MiB)
-  --copies N     names under which the nodes see it, so that the job lasts (default 12)
-  --runs N       showings one after the other, each with a fresh cluster (default 1)
-  --seed N       decides who is asked, who is killed and when (default 1); run r uses seed + r - 1
+  --size SIZE    size of the generated log, cached in .cache/demo between runs (default 256MiB)
+  --copies N     number of hard links to the log, to make the job longer (default 12)
+  --runs N       number of runs, each with a fresh cluster (default 1)
+  --seed N       seed that picks the nodes and the time of the kill (default 1); run r uses seed + r - 1
 `;
 
 interface Options {
@@ -44,27 +44,27 @@ function parseOptions(): Options {
   };
 }
 
-const say = (text: string): void => void process.stdout.write(`${text}\n`);
+const print = (text: string): void => void process.stdout.write(`${text}\n`);
 
 async function main(): Promise<void> {
   const { sizeBytes, copies, runs, seed } = parseOptions();
   const options = { ...DEFAULT_LOG_OPTIONS, length: { bytes: sizeBytes } };
-  say(`A generated access log of ${formatByteSize(sizeBytes)}, seen ${copies} times.\n`);
+  print(`A generated access log of ${formatByteSize(sizeBytes)}, linked ${copies} times.\n`);
   const directory = join(packageRoot(), ".cache/demo");
   const log = await ensureLog(directory, options, () => undefined);
   onSignals();
   let equal = 0;
   for (let run = 1; run <= runs; run += 1) {
-    if (runs > 1) say(`── run ${run} of ${runs}, seed ${seed + run - 1} ──`);
+    if (runs > 1) print(`── run ${run} of ${runs}, seed ${seed + run - 1} ──`);
     const workspace = new Workspace(directory);
     try {
-      if (await showKilling(workspace, { seed: seed + run - 1, log, copies, say })) equal += 1;
+      if (await runDemo(workspace, { seed: seed + run - 1, log, copies, print })) equal += 1;
     } finally {
       workspace.clear();
     }
-    say("");
+    print("");
   }
-  say(`${equal} of ${runs} answers were equal, each with a node killed.`);
+  print(`${equal} of ${runs} answers were equal, each with a node killed.`);
   process.exitCode = equal === runs ? 0 : 1;
 }
 

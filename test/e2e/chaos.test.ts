@@ -28,12 +28,12 @@ test("A short schedule of kills, freezes and growing logs leaves every answer ex
   arena = new Arena(directory, await openLoopback(NODES + 1), inputs, NODES);
   await arena.open();
   expect(await arena.unsettled()).toEqual([]);
-  const schedule = drawSchedule(SEED, { nodes: NODES, facilities: arena.facilities, only: KINDS });
+  const schedule = drawSchedule(SEED, { nodes: NODES, capabilities: arena.capabilities, only: KINDS });
   const oracleDirectory = join(directory, "oracle");
   mkdirSync(oracleDirectory);
   const report = await runSchedule(arena, new Oracle(oracleDirectory), schedule);
   expect(report.violations).toEqual([]);
   expect([...new Set(report.faults)].sort()).toEqual([...KINDS].sort());
   expect(report.verdicts).toContain("exact");
-  expect(report.verdicts).toHaveLength(schedule.questions.length + 1);
+  expect(report.verdicts).toHaveLength(schedule.queries.length + 1);
 });

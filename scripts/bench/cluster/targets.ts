@@ -1,4 +1,4 @@
-/** The bars of a cluster's speed, each measured on a cluster of its own: what it did beside what it may do. */
+/** Cluster performance targets. Each is measured on a fresh cluster. */
 
 import { appendFileSync, closeSync, copyFileSync, linkSync, openSync, readSync, statSync } from "node:fs";
 import { join } from "node:path";
@@ -25,17 +25,17 @@ export interface Figure {
 }
 
 const MIB = 1024 * 1024;
-/** In which threads load their code and V8 compiles it. */
+/** Runs during which threads load their code and V8 optimizes it. */
 const WARM_UP_RUNS = 3;
 const POLL_MS = 20;
-/** What one thread needs ten seconds for at least. */
+/** Enough input to keep one thread busy for at least ten seconds. */
 const JOINING_BYTES = 32 * 1024 * MIB;
 
-/** Each its own plan, so that nothing of it is stored. */
-let questions = 0;
-function freshQuestion(from: string): string {
-  questions += 1;
-  return `SELECT status, count(*) AS n, sum(bytes) AS bytes FROM ${from} WHERE bytes <> -${questions} GROUP BY status`;
+/** Makes each plan unique, so that it is not cached. */
+let queries = 0;
+function uniqueQuery(from: string): string {
+  queries += 1;
+  return `SELECT status, count(*) AS n, sum(bytes) AS bytes FROM ${from} WHERE bytes <> -${queries} GROUP BY status`;
 }
 
 const FROM = "'web:*.log'";
@@ -45,60 +45,60 @@ export async function smallJob({ workspace, smallLog, runs }: Inputs): Promise<r
   linkSync(smallLog, join(cluster.logs, "access.log"));
   for (let node = 0; node < 5; node += 1) await cluster.start();
   await cluster.settle();
-  for (let run = 0; run < WARM_UP_RUNS; run += 1) await cluster.run(freshQuestion(FROM));
+  for (let run = 0; run < WARM_UP_RUNS; run += 1) await cluster.run(uniqueQuery(FROM));
   const times: number[] = [];
-  for (let run = 0; run < runs * 4; run += 1) times.push((await cluster.run(freshQuestion(FROM))).milliseconds);
+  for (let run = 0; run < runs * 4; run += 1) times.push((await cluster.run(uniqueQuery(FROM))).milliseconds);
   await cluster.kill();
   const p50 = median(times);
   const name = `${sizeOf(smallLog)} over 5 warm nodes, submit to result, p50`;
   return [{ name, bar: "≤ 250 ms", figure: ms(p50), holds: p50 <= 250 }];
 }
 
-/** One node and `logmr query` in turns; then the same question again, and once more after the log grew. */
+/** Alternates between one node and `logmr query`, then repeats the query before and after the log grows. */
 export async function largeLog({ workspace, largeLog: log, runs, threads }: Inputs): Promise<readonly Figure[]> {
   const cluster = new WarmCluster(workspace, "large", threads);
   const grown = join(cluster.logs, "access.log");
   copyFileSync(log, grown);
   const node = await cluster.start();
   await cluster.settle();
-  await cluster.run(freshQuestion(FROM));
-  const [embedded, clustered]: [number[], number[]] = [[], []];
-  let question = "";
+  await cluster.run(uniqueQuery(FROM));
+  const [local, clustered]: [number[], number[]] = [[], []];
+  let query = "";
   for (let run = 0; run < runs; run += 1) {
-    question = freshQuestion(FROM);
+    query = uniqueQuery(FROM);
     const startMs = performance.now();
-    await runLogmr(["query", question.replace(FROM, "logs"), grown, "--threads", `${threads}`, "--quiet"]);
-    embedded.push(performance.now() - startMs);
-    clustered.push((await cluster.run(question)).milliseconds);
+    await runLogmr(["query", query.replace(FROM, "logs"), grown, "--threads", `${threads}`, "--quiet"]);
+    local.push(performance.now() - startMs);
+    clustered.push((await cluster.run(query)).milliseconds);
   }
   const size = statSync(grown).size;
   const again: number[] = [];
   const readBefore = bytesReadBy(node);
-  for (let run = 0; run < runs; run += 1) again.push((await cluster.run(question)).milliseconds);
+  for (let run = 0; run < runs; run += 1) again.push((await cluster.run(query)).milliseconds);
   const readAgain = (bytesReadBy(node) - readBefore) / runs;
   appendFileSync(grown, wholeLines(log, size / 100));
   const readBeforeGrowth = bytesReadBy(node);
-  await cluster.run(question);
+  await cluster.run(query);
   const readGrown = bytesReadBy(node) - readBeforeGrowth;
   await cluster.kill();
-  const most = 1.15 * median(embedded) + 50;
+  const max = 1.15 * median(local) + 50;
   const [repeated, whole] = [median(again), sizeOf(log)];
   return [
     {
       name: `${whole} on one warm node`,
-      bar: `≤ 1.15 × embedded + 50 ms = ${ms(most)}`,
+      bar: `≤ 1.15 × local query + 50 ms = ${ms(max)}`,
       figure: ms(median(clustered)),
-      holds: median(clustered) <= most,
+      holds: median(clustered) <= max,
     },
-    { name: `${whole} asked again`, bar: "≤ 60 ms", figure: ms(repeated), holds: repeated <= 60 },
-    share("bytes read when it is asked again", readAgain, size, 50),
+    { name: `${whole}, repeated query`, bar: "≤ 60 ms", figure: ms(repeated), holds: repeated <= 60 },
+    share("bytes read by the repeated query", readAgain, size, 50),
     share("bytes read after 1 % was appended", readGrown, size, 20),
   ];
 }
 
 /**
- * The only node is killed in the middle of a job and started again: what its next life scans of what was scanned. What the
- * first scanned is told by what it has read when it stands still, less what such a job reads besides.
+ * Kills the only node during a job, restarts it, and measures how much is scanned twice. The amount scanned before the
+ * kill is the number of bytes read until the node was frozen, minus a job's overhead.
  */
 export async function restart({ workspace, largeLog: log, threads }: Inputs): Promise<readonly Figure[]> {
   const cluster = new WarmCluster(workspace, "restart", threads);
@@ -106,40 +106,40 @@ export async function restart({ workspace, largeLog: log, threads }: Inputs): Pr
   const first = await cluster.start();
   await cluster.settle();
   const size = statSync(log).size;
-  await cluster.run(freshQuestion(FROM));
+  await cluster.run(uniqueQuery(FROM));
   const readFor = async (): Promise<number> => {
     const before = bytesReadBy(first);
-    await cluster.run(freshQuestion(FROM));
+    await cluster.run(uniqueQuery(FROM));
     return bytesReadBy(first) - before;
   };
-  const readBesides = (await readFor()) - size;
+  const overheadBytes = (await readFor()) - size;
   const readBefore = bytesReadBy(first);
   const scannedBefore = await bytesScannedBy(first);
-  const job = await cluster.submit(freshQuestion(FROM));
+  const job = await cluster.submit(uniqueQuery(FROM));
   while ((await bytesScannedBy(first)) < scannedBefore + size / 2) await pause(POLL_MS);
   process.kill(first.pid, "SIGSTOP");
-  const scannedFirst = bytesReadBy(first) - readBefore - readBesides;
+  const scannedFirst = bytesReadBy(first) - readBefore - overheadBytes;
   await cluster.kill();
   const second = await cluster.start(0);
   await cluster.client.result(job);
   const scannedSecond = await bytesScannedBy(second);
   await cluster.kill();
   const level = chooseSpanLevel([size], threads).level;
-  const most = threads * LEAF_BYTES * FAN_IN ** level;
+  const max = threads * LEAF_BYTES * FAN_IN ** level;
   const twice = Math.max(0, scannedFirst + scannedSecond - size);
-  const name = "bytes scanned twice by a node that was killed and started again";
-  const bar = `≤ a span for each thread = ${mib(most)}`;
-  return [{ name, bar, figure: mib(twice), holds: twice <= most }];
+  const name = "bytes scanned twice by a node that was killed and restarted";
+  const bar = `≤ one span per thread = ${mib(max)}`;
+  return [{ name, bar, figure: mib(twice), holds: twice <= max }];
 }
 
-/** A second node joins while the queue of the first is full. */
+/** Measures how soon a second node starts scanning when it joins while the first node's queue is full. */
 export async function joining({ workspace, largeLog: log }: Inputs): Promise<readonly Figure[]> {
   const cluster = new WarmCluster(workspace, "joining", 1);
   const copies = Math.ceil(JOINING_BYTES / statSync(log).size);
   for (let copy = 0; copy < copies; copy += 1) linkSync(log, join(cluster.logs, `access-${copy}.log`));
   await cluster.start();
   await cluster.settle();
-  const job = await cluster.submit(freshQuestion(FROM));
+  const job = await cluster.submit(uniqueQuery(FROM));
   await pause(500);
   const joined = await cluster.start();
   const startMs = performance.now();
@@ -147,7 +147,7 @@ export async function joining({ workspace, largeLog: log }: Inputs): Promise<rea
   const tookMs = performance.now() - startMs;
   await cluster.client.cancel(job);
   await cluster.kill();
-  const name = "a node that joins in the middle of a job scans, after its ready line";
+  const name = "time from ready to first scan for a node that joins during a job";
   return [{ name, bar: "≤ 5000 ms", figure: ms(tookMs), holds: tookMs <= 5000 }];
 }
 
@@ -155,7 +155,7 @@ function share(name: string, read: number, size: number, part: number): Figure {
   return { name, bar: `≤ 1/${part} = ${mib(size / part)}`, figure: mib(read), holds: read <= size / part };
 }
 
-/** The first bytes of a log up to a line's end. */
+/** Returns the complete lines within the first `bytes` of a log. */
 function wholeLines(path: string, bytes: number): Uint8Array {
   const buffer = Buffer.alloc(Math.floor(bytes));
   const descriptor = openSync(path, "r");

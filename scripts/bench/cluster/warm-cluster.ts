@@ -1,4 +1,4 @@
-/** Nodes on loopback over one directory of logs, a connected client, and what the nodes have read so far. */
+/** A cluster on loopback that serves one log directory, with a connected client. */
 
 import { randomUUID } from "node:crypto";
 import { mkdirSync, readFileSync } from "node:fs";
@@ -18,13 +18,13 @@ const requestOf = (sql: string): JobRequest => ({
   maxResultBytes: DEFAULT_MAX_RESULT_BYTES,
 });
 
-/** Bytes that a process has asked its kernel for; the store's are mapped and not among them. */
+/** Returns the bytes that a process has read through system calls. The store is memory-mapped and is not included. */
 export function bytesReadBy({ pid }: Pick<LocalNode, "pid">): number {
   const found = /^rchar: (\d+)$/m.exec(readFileSync(`/proc/${pid}/io`, "utf8"));
   return Number(found?.[1] ?? Number.NaN);
 }
 
-/** Bytes of input that a node says it has scanned in this life. */
+/** Returns the input bytes that a node reports having scanned since it started. */
 export async function bytesScannedBy({ http }: Pick<LocalNode, "http">): Promise<number> {
   const metrics = await (await fetch(`http://${http}/metrics`)).text();
   return Number(/^logmr_scanned_bytes_total (\d+)$/m.exec(metrics)?.[1] ?? Number.NaN);
@@ -38,7 +38,7 @@ export class WarmCluster {
   readonly #threads: number;
   #client: NodeClient | undefined;
 
-  /** `name` sets its files apart from those of other clusters in the workspace. */
+  /** `name` distinguishes this cluster's files from others in the workspace. */
   constructor(workspace: Workspace, name: string, threads: number) {
     this.#workspace = workspace;
     this.#name = name;
@@ -47,7 +47,7 @@ export class WarmCluster {
     mkdirSync(this.logs);
   }
 
-  /** Starts one more node; a name that was used before is that node's next life. */
+  /** Starts a node. Passing the index of an earlier node restarts that node. */
   async start(index = this.nodes.length): Promise<LocalNode> {
     const [first] = this.nodes;
     const joins = first === undefined || index === 0 ? {} : { join: first.listen };
@@ -62,7 +62,7 @@ export class WarmCluster {
     return this.#client;
   }
 
-  /** Waits until the first node sees all of them. */
+  /** Waits until the first node sees all nodes as alive. */
   async settle(): Promise<void> {
     for (;;) {
       const members = await this.client.members();
@@ -75,7 +75,7 @@ export class WarmCluster {
     return (await this.client.submit(randomUUID(), requestOf(sql))).jobId;
   }
 
-  /** From the call of submit to the last row. */
+  /** Runs a query and measures the time from submission to the last row. */
   async run(sql: string): Promise<{ readonly milliseconds: number; readonly answer: ResultOfJob }> {
     const startMs = performance.now();
     const answer = await this.client.result(await this.submit(sql));
@@ -86,7 +86,7 @@ export class WarmCluster {
     return this.nodes.reduce((sum, node) => sum + bytesReadBy(node), 0);
   }
 
-  /** Ends every node, and forgets the client of the first. */
+  /** Kills every node and closes the client. */
   async kill(): Promise<void> {
     this.#client?.close();
     this.#client = undefined;

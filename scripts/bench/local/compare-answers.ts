@@ -1,8 +1,8 @@
-/** Whether two answers to one question are the same; no time counts before they are. */
+/** Compares the results of two tools. A timing is meaningful only if they match. */
 
 const SHOWN_DIFFERENCES = 5;
 
-/** Whether lines are equal but for numbers that lie apart by no more than a share of the larger one. */
+/** Checks whether two lines are equal, allowing numbers to differ by a relative `tolerance`. */
 function isSameLine(left: string, right: string, tolerance: number): boolean {
   if (left === right) return true;
   const [leftWords, rightWords] = [left.split(" "), right.split(" ")];
@@ -19,7 +19,7 @@ function isSameWord(left: string, right: string, tolerance: number): boolean {
   return Math.abs(first - second) <= tolerance * Math.max(Math.abs(first), Math.abs(second));
 }
 
-/** The first lines that differ, as a text; undefined if none do. The lines of both answers are sorted. */
+/** Describes the first lines that differ, or returns undefined if none do. Both results must be sorted. */
 export function differenceOf(
   left: { readonly name: string; readonly answer: string },
   right: { readonly name: string; readonly answer: string },

@@ -1,4 +1,4 @@
-/** The files that are asked about: generated once, and kept for the next run. */
+/** The benchmark's input files, which are generated once and cached. */
 
 import {
   closeSync,
@@ -19,14 +19,14 @@ import { ensureLog } from "../../generate/log/write-log.js";
 import type { Input } from "./queries.js";
 import { rewritten, sampleOf } from "./rewritten-logs.js";
 
-/** Shares of the combined log's size: 600 MB, and 256 MiB of log that is packed or rewritten, beside 1 GiB. */
+/** Sizes relative to the combined log. For 1 GiB, they are 600 MB of JSON and 256 MiB to compress or convert. */
 const JSON_SHARE = 600e6 / 2 ** 30;
 const SMALL_SHARE = 1 / 4;
 const READ_BYTES = 4 * 1024 * 1024;
 
 const COMBINED_LINE = '192.0.2.1 - - [02/Mar/2026:00:00:00 +0000] "GET / HTTP/1.1" 200 1 "-" "-"';
 
-/** A line of what each input is made of, with all fields that the questions name. */
+/** A sample line for each input, with every field that the queries use. */
 export const SAMPLE_LINES: Readonly<Record<Input, string>> = {
   combined: COMBINED_LINE,
   json: '{"time":"2026-03-02T00:00:00Z","level":"info","path":"/","status":200,"bytes":1,"latency_ms":1.5}',
@@ -43,13 +43,13 @@ export class Inputs {
   readonly #combinedBytes: number;
   readonly #files = new Map<Input, string>();
 
-  /** `combinedBytes`: of the combined log; the others are in proportion. */
+  /** `combinedBytes` is the size of the combined log. The other inputs are scaled to match. */
   constructor(directory: string, combinedBytes: number) {
     this.#directory = directory;
     this.#combinedBytes = combinedBytes;
   }
 
-  /** The path of an input, which lies in the page cache. */
+  /** Generates an input if necessary, loads it into the page cache, and returns its path. */
   async prepare(input: Input): Promise<string> {
     const known = this.#files.get(input);
     if (known !== undefined) return known;
@@ -59,7 +59,7 @@ export class Inputs {
     return path;
   }
 
-  /** Of those prepared. */
+  /** Returns the sizes of the prepared inputs, in bytes. */
   sizes(): Readonly<Record<string, number>> {
     return Object.fromEntries([...this.#files].map(([input, path]) => [input, statSync(path).size]));
   }
@@ -91,7 +91,7 @@ export class Inputs {
   }
 }
 
-/** The path of a file beside `path` with its gzip data, which appears when it is whole. */
+/** Creates `path`.gz atomically if it does not exist, and returns its path. */
 async function compressed(path: string): Promise<string> {
   const target = `${path}.gz`;
   if (existsSync(target)) return target;
@@ -101,7 +101,7 @@ async function compressed(path: string): Promise<string> {
   return target;
 }
 
-/** Brings a file into the page cache. */
+/** Loads a file into the page cache. */
 export function readThrough(path: string): void {
   const block = Buffer.allocUnsafe(READ_BYTES);
   const descriptor = openSync(path, "r");

@@ -1,4 +1,4 @@
-/** How long `logmr report --live` takes to show a line that is appended to a log. */
+/** Measures how long `logmr report --live` takes to show an appended line. */
 
 import { spawn } from "node:child_process";
 import { appendFileSync, closeSync, copyFileSync, openSync, readFileSync, readSync, statSync } from "node:fs";
@@ -8,33 +8,36 @@ import { builtFile } from "../../../src/base/package-root.js";
 import { BenchError } from "./measure.js";
 
 const LINES = 20;
-const LOOK_MS = 5;
-/** Lines come at all moments between two looks of logmr. */
+const POLL_MS = 5;
+/** Staggers the appends across logmr's polling interval. */
 const PAUSE_STEP_MS = 17;
 const END_BYTES = 4096;
 
-/** Seconds for each of some lines. The log is copied to `directory`. Throws a {@link BenchError} if logmr ends. */
+/**
+ * Returns one delay per appended line, in seconds. Works on a copy in `directory`. Throws a {@link BenchError} if logmr
+ * exits.
+ */
 export async function liveDelays(original: string, directory: string): Promise<readonly number[]> {
   const [log, output] = [join(directory, "live.log"), join(directory, "live.json")];
   copyFileSync(original, log);
   const line = lastLine(log);
   const args = [builtFile("bin/logmr.js"), "report", log, "--live", "-o", output];
   const child = spawn(process.execPath, args, { stdio: "inherit" });
-  const linesBeyond = async (known: number): Promise<number> => {
+  const waitForMoreLines = async (known: number): Promise<number> => {
     while (child.exitCode === null && child.signalCode === null) {
       const lines = linesOf(output);
       if (lines > known) return lines;
-      await sleep(LOOK_MS);
+      await sleep(POLL_MS);
     }
-    throw new BenchError("logmr report --live has ended");
+    throw new BenchError("logmr report --live exited unexpectedly");
   };
   try {
     const delays: number[] = [];
-    for (let known = await linesBeyond(0); delays.length < LINES; ) {
+    for (let known = await waitForMoreLines(0); delays.length < LINES; ) {
       await sleep(delays.length * PAUSE_STEP_MS);
       const startedMs = performance.now();
       appendFileSync(log, line);
-      known = await linesBeyond(known);
+      known = await waitForMoreLines(known);
       delays.push((performance.now() - startedMs) / 1000);
     }
     return delays;
@@ -49,9 +52,12 @@ function linesOf(report: string): number {
 }
 
 function lastLine(log: string): Buffer {
-  const room = Buffer.alloc(END_BYTES);
+  const buffer = Buffer.alloc(END_BYTES);
   const descriptor = openSync(log, "r");
-  const end = room.subarray(0, readSync(descriptor, room, 0, END_BYTES, Math.max(0, statSync(log).size - END_BYTES)));
+  const end = buffer.subarray(
+    0,
+    readSync(descriptor, buffer, 0, END_BYTES, Math.max(0, statSync(log).size - END_BYTES)),
+  );
   closeSync(descriptor);
   return end.subarray(end.lastIndexOf("\n", -2) + 1);
 }

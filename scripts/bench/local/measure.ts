@@ -1,11 +1,11 @@
-/** Whole-process times: from the start of a command to its end, its output read. */
+/** Times whole processes, from start until exit. */
 
 import { execFile, spawnSync } from "node:child_process";
 import { promisify } from "node:util";
 import { ScriptError } from "../../command-line.js";
 import type { Contender } from "./contenders.js";
 
-/** A contender that ended with an error, or answered differently. */
+/** A contender failed or returned a different result. */
 export class BenchError extends ScriptError {}
 
 export interface Run {
@@ -31,7 +31,7 @@ export function runOnce(contender: Contender): Run {
   return { seconds, answer: contender.answerOf(stdout), stderr };
 }
 
-/** Answers of several processes of one command that run at the same time. Throws if one of them fails. */
+/** Runs several copies of a command concurrently and returns their results. Throws if one fails. */
 export async function runAtOnce(contender: Contender, processes: number): Promise<readonly string[]> {
   const runs = Array.from({ length: processes }, async () => {
     const { stdout } = await promisify(execFile)(contender.command, [...contender.args], {
@@ -44,15 +44,18 @@ export async function runAtOnce(contender: Contender, processes: number): Promis
 }
 
 /**
- * The environment of all contenders. Where a machine has certificates of its own, Node parses them at each start, for which no
- * question asks: 45 ms where it was measured, of logmr and of the engines alike.
+ * Returns the environment for all contenders. With NODE_EXTRA_CA_CERTS set, Node parses certificates at every start,
+ * which added 45 ms to logmr and the other engines alike.
  */
 export function environment(): NodeJS.ProcessEnv {
   const { NODE_EXTRA_CA_CERTS: _, ...rest } = process.env;
   return { ...rest, LC_ALL: "C" };
 }
 
-/** Seconds of each contender, in rounds: each round runs every contender once, so that all see the same machine. */
+/**
+ * Returns each contender's times in seconds. Every round runs each contender once, so that all see the same machine
+ * load.
+ */
 export function runInterleaved(
   contenders: readonly Contender[],
   rounds: number,

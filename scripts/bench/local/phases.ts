@@ -1,8 +1,8 @@
-/** Which phase of a query a function belongs to: by the kernel's name, by the folder of its source, or by what Node does. */
+/** Assigns each profiled function to a query phase, by kernel name or source directory. */
 
 import { Kernels } from "../../../src/engine/kernels/kernels.js";
 
-/** The first pattern that matches a kernel's name decides. */
+/** The first matching pattern wins. */
 const KERNEL_PHASES: readonly (readonly [RegExp, string])[] = [
   [/^(splitLines|noteNewlines|findNewline|copyLines)$/, "split lines"],
   [/^(take|takeOther|parse)(ClfTime|Integer)$/, "convert"],
@@ -13,7 +13,7 @@ const KERNEL_PHASES: readonly (readonly [RegExp, string])[] = [
   [/^(checkRows|listRows|sortEntries|gatherRows)$/, "seal"],
 ];
 
-/** The longest prefix of a source's path below `src/` decides. */
+/** Keyed by directory under `src/`. The longest matching prefix wins. */
 const FOLDER_PHASES: Readonly<Record<string, string>> = {
   "engine/sql": "compile",
   "engine/functions": "compile",
@@ -32,7 +32,7 @@ const FOLDER_PHASES: Readonly<Record<string, string>> = {
   base: "command line and output",
 };
 
-/** Names of the exported kernels by their place in the module, which is what a profile calls them by. */
+/** Maps the names that profiles use, such as `wasm-function[7]`, to the names of exported kernels. */
 export function kernelNames(): ReadonlyMap<string, string> {
   const kernels = Object.entries(Kernels.instantiate().call) as readonly (readonly [string, unknown])[];
   const functions = kernels.flatMap(([name, value]) =>
@@ -41,13 +41,13 @@ export function kernelNames(): ReadonlyMap<string, string> {
   return new Map(functions.map(([index, name]) => [`wasm-function[${index}]`, name]));
 }
 
-/** The phase of a kernel, given its exported name; a function that is not exported serves several. */
+/** Returns the phase of an exported kernel. Internal functions have no name and are shared by several phases. */
 export function phaseOfKernel(name: string | undefined): string {
-  if (name === undefined) return "kernels, shared parts";
+  if (name === undefined) return "shared kernel code";
   return KERNEL_PHASES.find(([pattern]) => pattern.test(name))?.[1] ?? "filter and compute";
 }
 
-/** The phase of a JavaScript function of a profile, by the URL of its source. */
+/** Returns the phase of a JavaScript function, given the URL of its source. */
 export function phaseOfScript(url: string, functionName: string): string {
   if (/^(read|readSync|fstat|fstatSync)$/.test(functionName)) return "read";
   const path = /\/src\/(.+)\/[^/]+$/.exec(url)?.[1];

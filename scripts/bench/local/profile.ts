@@ -1,4 +1,4 @@
-/** Where the time of a query goes: V8's sampling profiler in every thread, added up by phase. */
+/** Profiles a query with V8's sampling profiler in every thread, and sums the time by phase. */
 
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
@@ -7,30 +7,30 @@ import { join } from "node:path";
 import type { Contender } from "./contenders.js";
 import { BenchError, environment } from "./measure.js";
 import { kernelNames, phaseOfKernel, phaseOfScript } from "./phases.js";
-import { type BundledPlace, SourceLocator } from "./source-locator.js";
+import { type BundlePosition, SourceLocator } from "./source-locator.js";
 
 export interface ProfileEntry {
   readonly phase: string;
   readonly function: string;
-  /** CPU milliseconds of all threads, the waiting of a thread left out. */
+  /** CPU time of all threads, excluding idle time. */
   readonly milliseconds: number;
 }
 
-/** The fields used of a V8 `.cpuprofile`. */
+/** The fields of a `.cpuprofile` file that are used here. */
 interface CpuProfile {
   readonly nodes: readonly {
     readonly id: number;
-    readonly callFrame: BundledPlace & { readonly functionName: string };
+    readonly callFrame: BundlePosition & { readonly functionName: string };
   }[];
   readonly samples: readonly number[];
-  /** Microseconds since the sample before. */
+  /** Microseconds since the previous sample. */
   readonly timeDeltas: readonly number[];
 }
 
 const SAMPLING_MICROSECONDS = 200;
 const WAITING = new Set(["(idle)", "(root)"]);
 
-/** Runs a Node command once under the profiler; the largest entries first. */
+/** Runs a Node command once under the profiler. Returns the largest entries first. */
 export function profileOf(contender: Contender): readonly ProfileEntry[] {
   const directory = mkdtempSync(join(tmpdir(), "logmr-profile-"));
   try {
@@ -72,7 +72,7 @@ function addProfile(entries: Map<string, ProfileEntry>, profile: CpuProfile, { k
   });
 }
 
-/** Sums of the entries by phase, the largest first. */
+/** Sums the entries by phase, largest first. */
 export function byPhase(entries: readonly ProfileEntry[]): readonly (readonly [string, number])[] {
   const sums = new Map<string, number>();
   for (const { phase, milliseconds } of entries) sums.set(phase, (sums.get(phase) ?? 0) + milliseconds);

@@ -1,35 +1,35 @@
 /**
- * What is asked of every contender. Each peer has the fastest SQL found for it: ClickHouse cuts lines by position, DuckDB
- * by separator; neither parses what the question does not need. The log has no broken lines, so that equal answers do not
- * ask the peers to validate.
+ * The main benchmark queries. Each engine gets the fastest SQL found for it: ClickHouse slices lines by position and
+ * DuckDB by separator, and neither parses unused fields. The logs have no malformed lines, so the engines need not
+ * validate them.
  */
 
 import type { Form } from "./rewritten-logs.js";
 
 /**
- * 1 GiB of combined log, 600 MB of JSON lines, 1 GiB of Java's with stack traces; 256 MiB of combined log as gzip data, and in
- * other forms.
+ * By default: 1 GiB of combined log, 600 MB of JSON lines, 1 GiB of Java log with stack traces, and 256 MiB of combined
+ * log compressed with gzip or converted to another format.
  */
 export type Input = "combined" | "json" | "gzip" | "traces" | Form;
 
-export interface Question {
+export interface Query {
   readonly id: string;
   readonly title: string;
   readonly input: Input;
-  /** For logmr, instead of the detected one. */
+  /** Overrides logmr's format detection. */
   readonly format?: string;
-  /** For logmr, over `logs`. */
+  /** The query for logmr, over `logs`. */
   readonly sql: string;
-  /** `{file}` stands for the path. */
+  /** `{file}` is replaced by the path. */
   readonly clickhouse: string;
   readonly duckdb: string;
   /** Fields are separated by double quotes. */
   readonly awk?: string;
-  /** For ripgrep, over whole lines: only where that gives the same count. */
+  /** A pattern for whole lines. Set only if it gives the same count. */
   readonly ripgrep?: string;
-  /** How far apart numbers of two answers may lie, as a share: for approximate functions. */
+  /** Allowed relative difference between results, for approximate functions. */
   readonly tolerance?: number;
-  /** A peer's line in the words of logmr. */
+  /** Converts a line of another tool's output to logmr's format. */
   readonly normalize?: (line: string) => string;
 }
 
@@ -37,28 +37,28 @@ export const CLICKHOUSE_LINES = "file('{file}', 'LineAsString', 'line String')";
 export const DUCKDB_LINES =
   "read_csv('{file}', header=false, columns={'line':'VARCHAR'}, delim=chr(1), quote='', escape='', auto_detect=false)";
 
-/** What follows the request: ` status bytes "referer" "user agent"`. */
+/** The text after the request: ` status bytes "referer" "user agent"`. */
 const CLICKHOUSE_ANSWER = "substring(line, position(line, '\" ') + 2) AS answer";
 const DUCKDB_STATUS = "split_part(split_part(line, '\"', 3), ' ', 2)";
 
-/** ClickHouse's fast functions for JSON; its reader of JSON lines takes twice as long. */
+/** Uses ClickHouse's fast JSON functions. Its JSON lines reader takes twice as long. */
 export const clickhouseText = (key: string): string => `simpleJSONExtractString(line, '${key}')`;
 export const duckdbJson = (columns: string): string =>
   `read_json('{file}', format='newline_delimited', columns={${columns}})`;
 
-/** logmr promises 1 % of the value; the digests of the engines bound ranks, and came within 2 % of it. */
+/** logmr guarantees 1% relative error. The other engines bound the rank error instead, and were within 2%. */
 const APPROXIMATE = 0.03;
 
 const MONTHS = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
 
-/** `02/Mar/2026:10` as `2026-03-02T10:00:00Z`. */
+/** Converts `02/Mar/2026:10` to `2026-03-02T10:00:00Z`. */
 const hourAsIso = (line: string): string =>
   line.replace(/(\d\d)\/(\w{3})\/(\d{4}):(\d\d)/, (_, day: string, month: string, year: string, hour: string) => {
     const number = String(MONTHS.indexOf(month) + 1).padStart(2, "0");
     return `${year}-${number}-${day}T${hour}:00:00Z`;
   });
 
-/** ClickHouse writes a missing value as `\\N`. */
+/** ClickHouse prints NULL as `\N`. */
 const withoutNull = (line: string): string => line.replace("\\N", "");
 
 const COUNT_BY_STATUS = {
@@ -68,7 +68,7 @@ const COUNT_BY_STATUS = {
   awk: '{ split($3, answer, " "); hits[answer[1]]++ } END { for (status in hits) print status, hits[status] }',
 };
 
-export const QUESTIONS: readonly Question[] = [
+export const QUERIES: readonly Query[] = [
   {
     id: "status",
     title: "count by status",
@@ -99,7 +99,8 @@ export const QUESTIONS: readonly Question[] = [
     id: "word",
     title: "lines with a word",
     input: "combined",
-    // The peers look at plain lines too. As combined log each line would have to parse before it may count.
+    // The other tools also read plain lines. In the combined format, each line would have to parse before it is
+    // counted.
     format: "plain",
     sql: "SELECT count(*) FROM logs WHERE _raw LIKE '%lantern%'",
     clickhouse: `SELECT count() FROM ${CLICKHOUSE_LINES} WHERE line LIKE '%lantern%'`,

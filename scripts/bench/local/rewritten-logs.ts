@@ -1,4 +1,4 @@
-/** The requests of a combined log in other forms that servers write: what engines without that format are asked about too. */
+/** Converts a combined log to other formats that servers write. */
 
 import { createReadStream, createWriteStream, existsSync, renameSync } from "node:fs";
 import { createInterface } from "node:readline";
@@ -50,7 +50,7 @@ const SAMPLE_REQUEST: Request = {
   ...{ client: "192.0.2.1", method: "GET", url: "/", status: "200", bytes: "1" },
 };
 
-/** A line of a form, after its head. */
+/** Returns the format's header and one line. */
 export const sampleOf = (form: Form): string => WRITERS[form].head + WRITERS[form].line(SAMPLE_REQUEST).trimEnd();
 
 const LINE = /^(\S+) \S+ \S+ \[(\d\d)\/(\w{3})\/(\d{4}):([\d:]{8}) [^\]]*\] "([A-Z]+) (\S+) [^"]*" (\d{3}) (\d+) /;
@@ -75,7 +75,7 @@ function requestOf(line: string): Request | undefined {
   return { time: `${year}-${number}-${date}T${clock}`, day, client, method, url, status, bytes };
 }
 
-/** The path of a file beside a combined log with its requests in another form, which appears when it is whole. */
+/** Creates a converted copy next to the log, atomically and only if it does not exist. Returns its path. */
 export async function rewritten(path: string, form: Form): Promise<string> {
   const target = `${path}.${form}`;
   if (existsSync(target)) return target;

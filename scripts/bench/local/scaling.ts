@@ -1,48 +1,47 @@
 /**
- * What a second thread is worth: the time of the scan alone, in new processes that answer with one thread and with several;
- * and what it could be worth on this machine, whose cores may share more than they seem to: the time of processes of one
- * thread each, as many as there would be threads, that scan at once.
+ * Measures the scan's speedup from additional threads, in fresh processes. Cores may share hardware, so the machine's
+ * own limit is measured too, by running the same number of single-threaded processes concurrently.
  *
- * Least times are shown, and beside their ratio that of the medians. Whoever else uses a machine only ever adds to a time, and
- * more often where all cores are needed: the one says what the code can do, the other what this machine had left for it.
+ * Other load only ever adds time, especially when all cores are needed. The minimum times therefore show what the code
+ * can do, and the medians show what the machine delivered.
  */
 
 import { builtFile } from "../../../src/base/package-root.js";
 import type { Contender } from "./contenders.js";
 import { median, runAtOnce, runOnce } from "./measure.js";
-import type { Question } from "./queries.js";
+import type { Query } from "./queries.js";
 import { textTable } from "./text-table.js";
 
 const SCAN_TIME = builtFile("scripts/scan-time.js");
 
-/** A scan takes a part of a second: so many times as many rounds as of whole queries find the machine undisturbed. */
-const ROUNDS_FOR_EACH = 3;
+/** A scan takes less than a second, so it gets this many times more rounds to catch the machine idle. */
+const ROUNDS_FACTOR = 3;
 
-/** Least times, in milliseconds. */
+/** Minimum times, in milliseconds. */
 export interface Scaling {
   readonly question: string;
   readonly threads: number;
   readonly oneThread: number;
   readonly allThreads: number;
-  /** How many times as fast all threads are by the medians. */
+  /** Speedup computed from the medians. */
   readonly fasterByMedians: number;
-  /** To merge the groups of all threads after that. */
+  /** Time to merge the groups of all threads after the scan. */
   readonly merging: number;
-  /** The slowest scan of several processes with one thread each. */
+  /** The slowest scan among concurrent single-threaded processes. */
   readonly besideOthers: number;
 }
 
-/** Undefined where one thread is all that can scan: alone, or on a stream. */
+/** Returns undefined if only one thread can scan: with `--threads 1`, or for a compressed stream. */
 export async function measureScaling(
-  question: Question,
+  query: Query,
   file: string,
   { threads, runs }: { readonly threads: number; readonly runs: number },
 ): Promise<Scaling | undefined> {
-  if (threads === 1 || question.input === "gzip") return undefined;
-  const [one, all] = [scanOf(question, file, 1), scanOf(question, file, threads)];
+  if (threads === 1 || query.input === "gzip") return undefined;
+  const [one, all] = [scanOf(query, file, 1), scanOf(query, file, threads)];
   const times = { oneThread: [] as number[], allThreads: [] as number[], merging: [] as number[] };
   const besideOthers: number[] = [];
-  for (let round = 0; round < runs * ROUNDS_FOR_EACH; round += 1) {
+  for (let round = 0; round < runs * ROUNDS_FACTOR; round += 1) {
     times.oneThread.push(timesIn(runOnce(one).answer).scan);
     const { scan, merging } = timesIn(runOnce(all).answer);
     times.allThreads.push(scan);
@@ -50,7 +49,7 @@ export async function measureScaling(
     besideOthers.push(Math.max(...(await runAtOnce(one, threads)).map((answer) => timesIn(answer).scan)));
   }
   return {
-    question: question.title,
+    question: query.title,
     threads,
     oneThread: Math.min(...times.oneThread),
     allThreads: Math.min(...times.allThreads),
@@ -65,21 +64,21 @@ function timesIn(answer: string): { readonly scan: number; readonly merging: num
   return { scan, merging };
 }
 
-function scanOf(question: Question, file: string, threads: number): Contender {
-  const format = question.format === undefined ? [] : [question.format];
+function scanOf(query: Query, file: string, threads: number): Contender {
+  const format = query.format === undefined ? [] : [query.format];
   return {
     name: `the scan with --threads ${threads}`,
     command: process.execPath,
-    args: [SCAN_TIME, question.sql, file, String(threads), ...format],
+    args: [SCAN_TIME, query.sql, file, String(threads), ...format],
     answerOf: (output) => output.trim(),
   };
 }
 
-/** How many times as fast all threads are as one, for the median question. */
+/** Summarizes the median speedup over all queries. */
 export function scalingSummary(scalings: readonly Scaling[]): string {
-  const least = median(scalings.map(({ oneThread, allThreads }) => oneThread / allThreads));
+  const min = median(scalings.map(({ oneThread, allThreads }) => oneThread / allThreads));
   const byMedians = median(scalings.map(({ fasterByMedians }) => fasterByMedians));
-  return `all threads : one thread, median question ${least.toFixed(2)} × by least times, ${byMedians.toFixed(2)} × by medians`;
+  return `all threads : one thread, median query ${min.toFixed(2)} × by minimum times, ${byMedians.toFixed(2)} × by medians`;
 }
 
 const milliseconds = (value: number): string => `${value.toFixed(0)} ms`;
@@ -99,11 +98,11 @@ export function scalingTable(scalings: readonly Scaling[]): string {
     "scan alone",
     "1 thread",
     "all threads",
-    "of them",
-    "faster",
+    "threads",
+    "speedup",
     "by medians",
-    "as many processes",
-    "merging then",
+    "separate processes",
+    "merge",
   ];
   return textTable(columns, rows);
 }

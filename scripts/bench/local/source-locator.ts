@@ -1,12 +1,12 @@
-/** From a place in a bundled module back to the source it was built from, by the source map beside it. */
+/** Maps a position in a bundle to its source file, using the source map next to the bundle. */
 
 import { existsSync, readFileSync } from "node:fs";
 import { SourceMap } from "node:module";
 import { fileURLToPath } from "node:url";
 
-export interface BundledPlace {
+export interface BundlePosition {
   readonly url: string;
-  /** Both count from 0, as a V8 profile has them. */
+  /** Line and column are zero-based, as in V8 profiles. */
   readonly lineNumber: number;
   readonly columnNumber: number;
 }
@@ -14,8 +14,8 @@ export interface BundledPlace {
 export class SourceLocator {
   readonly #maps = new Map<string, SourceMap | undefined>();
 
-  /** Path or URL of the source; the place's own URL where no map is beside it. */
-  sourceOf({ url, lineNumber, columnNumber }: BundledPlace): string {
+  /** Returns the path or URL of the source, or the bundle's URL if it has no source map. */
+  sourceOf({ url, lineNumber, columnNumber }: BundlePosition): string {
     const entry = this.#mapOf(url)?.findEntry(lineNumber, columnNumber);
     return entry !== undefined && "originalSource" in entry ? entry.originalSource : url;
   }

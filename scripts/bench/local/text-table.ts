@@ -1,4 +1,4 @@
-/** A table for the terminal: the first column at the left, the others at the right. */
+/** Formats a table for the terminal. The first column is left-aligned and the others are right-aligned. */
 
 export function textTable(header: readonly string[], rows: readonly (readonly string[])[]): string {
   const widths = header.map((name, column) => Math.max(name.length, ...rows.map((row) => row[column]?.length ?? 0)));

@@ -1,10 +1,9 @@
 /**
- * The questions of the second table: what analysts type beside those of the first one, each function over a column with very
- * many distinct texts. Answers are a few lines, so that nobody is measured on writing them. The rules are those of
- * questions.ts.
+ * The queries of the second table: other common analyses, and string functions over high-cardinality columns. Results
+ * are short, so that output time is not measured. The rules in queries.ts apply.
  */
 
-import { CLICKHOUSE_LINES, clickhouseText, DUCKDB_LINES, duckdbJson, type Question } from "./queries.js";
+import { CLICKHOUSE_LINES, clickhouseText, DUCKDB_LINES, duckdbJson, type Query } from "./queries.js";
 
 const CLICKHOUSE_URL = "splitByChar(' ', line)[7]";
 const DUCKDB_URL = "split_part(line, ' ', 7)";
@@ -17,12 +16,12 @@ const DUCKDB_STATUS = "split_part(split_part(line, '\"', 3), ' ', 2)";
 const CLICKHOUSE_METHOD = "substring(splitByChar(' ', line)[6], 2)";
 const DUCKDB_METHOD = "substr(split_part(line, ' ', 6), 2)";
 
-/** Requests that are none have no URL, and other words in its place: servers answer them with 400, or with 408. */
+/** Excludes malformed requests, which have no URL and get status 400 or 408. */
 const VALID = "status NOT IN (400, 408)";
 const CLICKHOUSE_VALID = `${CLICKHOUSE_STATUS} NOT IN ('400', '408')`;
 const DUCKDB_VALID = `${DUCKDB_STATUS} NOT IN ('400', '408')`;
 
-/** An expression over a column of text, as each contender writes it. */
+/** A string expression in each contender's dialect. */
 interface TextFunction {
   readonly id: string;
   readonly logmr: string;
@@ -30,8 +29,8 @@ interface TextFunction {
   readonly duckdb: string;
 }
 
-/** The bytes of all results tell whether they are the same, and every one of them has to be there. */
-const lengthOf = ({ id, logmr, clickhouse, duckdb }: TextFunction, column: "url" | "_raw"): Question => ({
+/** Sums the lengths of the results, which forces every row to be computed and makes the results comparable. */
+const lengthOf = ({ id, logmr, clickhouse, duckdb }: TextFunction, column: "url" | "_raw"): Query => ({
   id,
   title: `${logmr.replaceAll("{}", column)}`,
   input: "combined",
@@ -44,7 +43,7 @@ const lengthOf = ({ id, logmr, clickhouse, duckdb }: TextFunction, column: "url"
 
 const same = (id: string, text: string): TextFunction => ({ id, logmr: text, clickhouse: text, duckdb: text });
 
-const OF_URLS: readonly TextFunction[] = [
+const URL_FUNCTIONS: readonly TextFunction[] = [
   same("upper", "upper({})"),
   same("concat", "concat({}, '?', {})"),
   same("left", "left({}, 12)"),
@@ -60,7 +59,7 @@ const OF_URLS: readonly TextFunction[] = [
   },
 ];
 
-const OF_LINES: readonly TextFunction[] = [
+const LINE_FUNCTIONS: readonly TextFunction[] = [
   { ...same("trim", "trim({})"), clickhouse: "trimBoth({})" },
   same("reverse", "reverse({})"),
   {
@@ -71,13 +70,13 @@ const OF_LINES: readonly TextFunction[] = [
   },
 ];
 
-/** The same question of every contender, but for the names of columns and for the source. */
+/** Builds the same query for every contender, substituting the column expressions and the source. */
 function grouped(
   id: string,
   title: string,
   select: (columns: Readonly<Record<"url" | "client" | "bytes" | "status" | "method" | "valid", string>>) => string,
   lag = { logmr: "", clickhouse: "", duckdb: "" },
-): Question {
+): Query {
   const logmr = { url: "url", client: "remote_addr", bytes: "bytes", status: "status", method: "method", valid: VALID };
   const clickhouse = {
     url: CLICKHOUSE_URL,
@@ -105,12 +104,12 @@ function grouped(
   };
 }
 
-/** So many values of a list as people paste them from elsewhere. */
+/** Length of the IN lists, which model values pasted from elsewhere. */
 const LISTED = 1000;
 const LISTED_URLS = Array.from({ length: LISTED }, (_, index) => `'/products/tools/stone-orchid-${index}'`).join(", ");
 const LISTED_LATENCIES = Array.from({ length: LISTED }, (_, index) => `${index}.5`).join(", ");
 
-export const WIDE_QUESTIONS: readonly Question[] = [
+export const WIDE_QUERIES: readonly Query[] = [
   grouped(
     "largest",
     "largest 100",
@@ -118,7 +117,7 @@ export const WIDE_QUESTIONS: readonly Question[] = [
   ),
   grouped(
     "page",
-    "page behind the largest 100 000",
+    "page after the largest 100 000",
     ({ bytes }) => `SELECT ${bytes} AS size FROM {source} ORDER BY size DESC LIMIT 10 OFFSET 100000`,
   ),
   grouped(
@@ -166,8 +165,8 @@ export const WIDE_QUESTIONS: readonly Question[] = [
     ({ url, status, valid }) => `SELECT s, max(hits) FROM
       (SELECT ${status} AS s, ${url} AS u, count(*) AS hits FROM {source} WHERE ${valid} GROUP BY s, u) AS counted GROUP BY s`,
   ),
-  ...OF_URLS.map((entry) => lengthOf(entry, "url")),
-  ...OF_LINES.map((entry) => lengthOf(entry, "_raw")),
+  ...URL_FUNCTIONS.map((entry) => lengthOf(entry, "url")),
+  ...LINE_FUNCTIONS.map((entry) => lengthOf(entry, "_raw")),
   {
     id: "networks",
     title: "distinct /24 networks",

@@ -1,24 +1,24 @@
 /**
- * What distribution costs: one thread, one node and several nodes beside tools that need no cluster, on the same machine,
- * with the same question. After McSherry, Isard, Murray: Scalability! But at what COST? (2015).
+ * Measures the cost of distribution by comparing one thread, one node and several nodes with single-machine tools. See
+ * McSherry, Isard and Murray, "Scalability! But at what COST?" (2015).
  */
 
 import { differenceOf } from "../local/compare-answers.js";
 import { type Contender, engineContender, isPresent, logmrContender, mawkContender } from "../local/contenders.js";
 import { BenchError, median, runOnce } from "../local/measure.js";
 import type { Engine } from "../local/peers.js";
-import { QUESTIONS, type Question } from "../local/queries.js";
+import { QUERIES, type Query } from "../local/queries.js";
 import type { CpuGroup } from "./cpu-groups.js";
 import { ALL_FILES, type InputFiles, sharedSource } from "./input-files.js";
-import { asked } from "./jobs.js";
+import { clusterQuery } from "./jobs.js";
 import { LimitedCluster, type Machine } from "./limited-cluster.js";
 import { NODES } from "./series.js";
 
-/** One contender's answer to one question; medians. */
+/** Median times of one contender for one query. */
 export interface CostFigure {
   readonly question: string;
   readonly contender: string;
-  /** That it may use. */
+  /** Number of cores that the contender may use. */
   readonly cores: number;
   readonly seconds: number;
   readonly cpuSeconds: number;
@@ -26,13 +26,13 @@ export interface CostFigure {
 
 export interface CostInputs {
   readonly machine: Machine;
-  /** A combined log without broken lines. */
+  /** A combined log without malformed lines. */
   readonly log: string;
-  /** The same, cut into files. */
+  /** The same log, split into files. */
   readonly files: InputFiles;
   readonly rounds: number;
   readonly engines: ReadonlyMap<Engine, string>;
-  readonly say: (text: string) => void;
+  readonly logProgress: (text: string) => void;
 }
 
 export interface Measured {
@@ -45,16 +45,16 @@ export interface Measured {
 interface Competitor {
   readonly name: string;
   readonly cores: number;
-  readonly run: (question: Question) => Promise<Measured>;
+  readonly run: (query: Query) => Promise<Measured>;
 }
 
-const QUESTION_IDS = ["status", "urls"];
+const QUERY_IDS = ["status", "urls"];
 const CLUSTERS = [1, 2] as const;
 
-/** Throws a {@link BenchError} if two of them answer differently. */
+/** Throws a {@link BenchError} if two results differ. */
 export async function costOf(inputs: CostInputs): Promise<readonly CostFigure[]> {
-  const { machine, log, rounds, say } = inputs;
-  const questions = QUESTIONS.filter(({ id }) => QUESTION_IDS.includes(id));
+  const { machine, log, rounds, logProgress } = inputs;
+  const queries = QUERIES.filter(({ id }) => QUERY_IDS.includes(id));
   const clusters: LimitedCluster[] = [];
   try {
     const clustered: Competitor[] = [];
@@ -63,9 +63,9 @@ export async function costOf(inputs: CostInputs): Promise<readonly CostFigure[]>
     const group = machine.groups.create("alone");
     const competitors = [...programs(inputs, group), ...clustered];
     const figures: CostFigure[] = [];
-    for (const question of questions) {
-      say(`${question.title}, ${competitors.length} contenders over ${log}`);
-      figures.push(...(await compare(question, competitors, rounds)));
+    for (const query of queries) {
+      logProgress(`${query.title}, ${competitors.length} contenders over ${log}`);
+      figures.push(...(await compare(query, competitors, rounds)));
     }
     return figures;
   } finally {
@@ -73,10 +73,10 @@ export async function costOf(inputs: CostInputs): Promise<readonly CostFigure[]>
   }
 }
 
-async function compare(question: Question, competitors: readonly Competitor[], rounds: number): Promise<CostFigure[]> {
+async function compare(query: Query, competitors: readonly Competitor[], rounds: number): Promise<CostFigure[]> {
   const measured = new Map<Competitor, Measured[]>(competitors.map((competitor) => [competitor, []]));
   for (let round = 0; round < rounds; round += 1) {
-    for (const competitor of competitors) measured.get(competitor)?.push(await competitor.run(question));
+    for (const competitor of competitors) measured.get(competitor)?.push(await competitor.run(query));
   }
   const answers = competitors.map(({ name }, index) => ({
     name,
@@ -84,11 +84,11 @@ async function compare(question: Question, competitors: readonly Competitor[], r
   }));
   const [first, ...others] = answers;
   for (const other of others) {
-    const difference = first && differenceOf(first, other, question.tolerance ?? 0);
-    if (difference !== undefined) throw new BenchError(`"${question.title}": the answers differ. Only ${difference}`);
+    const difference = first && differenceOf(first, other, query.tolerance ?? 0);
+    if (difference !== undefined) throw new BenchError(`"${query.title}": the answers differ. Only ${difference}`);
   }
   return [...measured].map(([{ name, cores }, runs]) => ({
-    question: question.title,
+    question: query.title,
     contender: name,
     cores,
     seconds: median(runs.map(({ seconds }) => seconds)),
@@ -96,41 +96,39 @@ async function compare(question: Question, competitors: readonly Competitor[], r
   }));
 }
 
-/** Whole processes, their start included. */
-function programs({ log, engines, say }: CostInputs, group: CpuGroup): readonly Competitor[] {
-  const program = (name: string, cores: number, contenderOf: (question: Question) => Contender): Competitor => ({
+/** Returns the contenders that run as whole processes, including startup. */
+function programs({ log, engines, logProgress }: CostInputs, group: CpuGroup): readonly Competitor[] {
+  const program = (name: string, cores: number, contenderOf: (query: Query) => Contender): Competitor => ({
     name,
     cores,
-    run: (question) => Promise.resolve(runInGroup(contenderOf(question), group)),
+    run: (query) => Promise.resolve(runInGroup(contenderOf(query), group)),
   });
-  const mawk = (question: Question): Contender => {
-    const contender = mawkContender(question, log);
-    if (contender === undefined) throw new BenchError(`"${question.title}" is not for awk`);
+  const mawk = (query: Query): Contender => {
+    const contender = mawkContender(query, log);
+    if (contender === undefined) throw new BenchError(`"${query.title}" has no awk program`);
     return contender;
   };
   const others = [...engines].flatMap(([engine, runner]) =>
-    [1, 2].map((threads) =>
-      program(engine, threads, (question) => engineContender(engine, runner, question, log, threads)),
-    ),
+    [1, 2].map((threads) => program(engine, threads, (query) => engineContender(engine, runner, query, log, threads))),
   );
-  if (!isPresent("mawk")) say("skipped: mawk is not installed here");
+  if (!isPresent("mawk")) logProgress("skipped: mawk is not installed here");
   return [
     ...(isPresent("mawk") ? [program("mawk", 1, mawk)] : []),
     ...others,
-    ...[1, 2].map((threads) => program("logmr query", threads, (question) => logmrContender(question, log, threads))),
+    ...[1, 2].map((threads) => program("logmr query", threads, (query) => logmrContender(query, log, threads))),
   ];
 }
 
-/** A shell enters the group and becomes the program. */
+/** Runs a contender through a shell that joins the cgroup and then calls exec. */
 export function runInGroup(contender: Contender, group: CpuGroup): Measured {
   const enter = 'for entrance in $0; do echo $$ >"$entrance"; done; exec "$@"';
-  const args = ["-c", enter, group.entrances.join(" "), contender.command, ...contender.args];
+  const args = ["-c", enter, group.procsFiles.join(" "), contender.command, ...contender.args];
   const before = group.cpuSeconds();
   const { seconds, answer } = runOnce({ ...contender, command: "sh", args });
   return { seconds, cpuSeconds: group.cpuSeconds() - before, answer };
 }
 
-/** Nodes that run already, as nodes do, each with one thread. */
+/** Starts and warms up a cluster with one thread per node. */
 async function clusterOf(
   { machine, files }: CostInputs,
   nodes: number,
@@ -142,19 +140,19 @@ async function clusterOf(
   clusters.push(cluster);
   for (let node = 0; node < nodes; node += 1) await cluster.start();
   await cluster.settle();
-  for (const { sql, id } of QUESTIONS) if (QUESTION_IDS.includes(id)) await cluster.run(asked(sql, ALL_FILES));
+  for (const { sql, id } of QUERIES) if (QUERY_IDS.includes(id)) await cluster.run(clusterQuery(sql, ALL_FILES));
   cluster.limit();
   return {
     name: nodes === 1 ? "one node" : `${nodes} nodes`,
     cores: nodes * share,
     run: async ({ sql }) => {
-      const { seconds, cpuSeconds, answer } = await cluster.run(asked(sql, ALL_FILES));
+      const { seconds, cpuSeconds, answer } = await cluster.run(clusterQuery(sql, ALL_FILES));
       return { seconds, cpuSeconds: cpuSeconds.reduce((sum, one) => sum + one, 0), answer: sortedRows(answer) };
     },
   };
 }
 
-/** The rows of a trial as {@link Measured} has them. */
+/** Converts a trial's rows to the format of {@link Measured}. */
 export function sortedRows(answer: string): string {
   const [rows] = JSON.parse(answer) as readonly [readonly (readonly unknown[])[]];
   return rows

@@ -1,13 +1,13 @@
 /**
- * Control groups of Linux, versions 1 and 2: a share of the processors for each group of processes, and what it used of
- * it. The kernel holds a group to `quota` microseconds of processor time in each `period`.
+ * Limits and measures CPU time with Linux cgroups v1 or v2. The kernel allows a group `quota` microseconds of CPU time
+ * per `period`.
  */
 
 import { existsSync, mkdirSync, readFileSync, rmdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { ScriptError } from "../../command-line.js";
 
-/** Control groups cannot be used here. The message says why and what would do. */
+/** Thrown if cgroups are unavailable. */
 export class CpuGroupError extends ScriptError {
   readonly code: "no-controller" | "not-permitted";
 
@@ -19,23 +19,23 @@ export class CpuGroupError extends ScriptError {
 }
 
 /**
- * Short, so that a throttled node answers within milliseconds as a slower processor would, and not in bursts. The kernel
- * takes 1 ms to 1 s.
+ * A short period makes a throttled node behave like a slower CPU instead of running in bursts. The kernel accepts 1 ms
+ * to 1 s.
  */
 const PERIOD_MICROSECONDS = 20_000;
 
-/** The most there is: what others do on the machine must not take what the quota promises. */
+/** The maximum weight, so that other processes cannot take a group's quota. */
 const WEIGHTS = { 1: ["cpu.shares", 262_144], 2: ["cpu.weight", 10_000] } as const;
 
-/** Where the groups of one version are made, and what their files are called. */
+/** The location of a cgroup. */
 interface Hierarchy {
-  /** Of the group that takes quotas, and of the one that counts; the same in version 2. */
+  /** Directories for the quota and for accounting. They are the same in v2. */
   readonly limiting: string;
   readonly counting: string;
   readonly version: 1 | 2;
 }
 
-/** The group of some processes, without a limit at first. */
+/** One cgroup, initially without a limit. */
 export class CpuGroup {
   readonly #hierarchy: Hierarchy;
 
@@ -46,17 +46,17 @@ export class CpuGroup {
     writeFileSync(join(hierarchy.limiting, name), `${weight}`);
   }
 
-  /** The files that take a process's number, for a process that enters by itself. */
-  get entrances(): readonly string[] {
+  /** The files to which a process writes its PID to join the group. */
+  get procsFiles(): readonly string[] {
     return this.#directories().map((directory) => join(directory, "cgroup.procs"));
   }
 
-  /** Takes a process in with all its threads; what it starts from then on is in it as well. */
+  /** Moves a process and all its threads into the group. Its future children inherit the group. */
   adopt(pid: number): void {
-    for (const entrance of this.entrances) writeFileSync(entrance, `${pid}`);
+    for (const procsFile of this.procsFiles) writeFileSync(procsFile, `${pid}`);
   }
 
-  /** `cores` of processor time per second, such as 0.2; undefined for no limit. */
+  /** Sets the limit in cores, such as 0.2. Undefined removes the limit. */
   limit(cores: number | undefined): void {
     const { limiting, version } = this.#hierarchy;
     const quota = cores === undefined ? undefined : Math.round(cores * PERIOD_MICROSECONDS);
@@ -68,7 +68,7 @@ export class CpuGroup {
     writeFileSync(join(limiting, "cpu.cfs_quota_us"), `${quota ?? -1}`);
   }
 
-  /** Processor time of all its processes since the group exists, those that have ended included. */
+  /** Returns the group's total CPU time, including that of processes that have exited. */
   cpuSeconds(): number {
     const { counting, version } = this.#hierarchy;
     if (version === 1) return Number(readFileSync(join(counting, "cpuacct.usage"), "utf8")) / 1e9;
@@ -76,7 +76,7 @@ export class CpuGroup {
     return Number(found?.[1] ?? Number.NaN) / 1e6;
   }
 
-  /** Ends the group; processes that are still in it go on in the one above. */
+  /** Removes the group and moves any remaining processes to its parent. */
   remove(): void {
     for (const directory of this.#directories()) {
       if (!existsSync(directory)) continue;
@@ -92,7 +92,7 @@ export class CpuGroup {
   }
 }
 
-/** A process that ended meanwhile needs no other group. */
+/** Ignores a process that has already exited. */
 function moveOut(pid: string, directory: string): void {
   try {
     writeFileSync(join(dirname(directory), "cgroup.procs"), pid);
@@ -101,7 +101,7 @@ function moveOut(pid: string, directory: string): void {
   }
 }
 
-/** Makes groups whose names begin with `prefix`, and removes them all. */
+/** Creates cgroups with a common name prefix and removes them together. */
 export class CpuGroups {
   readonly #hierarchy: Hierarchy;
   readonly #groups: CpuGroup[] = [];
@@ -110,9 +110,7 @@ export class CpuGroups {
     this.#hierarchy = hierarchy;
   }
 
-  /**
-   * Throws a {@link CpuGroupError} where processes cannot be limited. `mounts` is what `/proc/self/mounts` says.
-   */
+  /** Throws a {@link CpuGroupError} if processes cannot be limited. `mounts` is the content of `/proc/self/mounts`. */
   static open(prefix: string, mounts = readFileSync("/proc/self/mounts", "utf8")): CpuGroups {
     const hierarchy = findHierarchy(prefix, mounts);
     const groups = new CpuGroups(hierarchy);
@@ -123,7 +121,7 @@ export class CpuGroups {
       probe.remove();
     } catch (error) {
       const reason = error instanceof Error ? error.message : String(error);
-      const message = `control groups cannot be made in ${dirname(hierarchy.limiting)} (${reason}): run as root, outside of a container`;
+      const message = `cannot create cgroups in ${dirname(hierarchy.limiting)} (${reason}): run as root, outside of a container`;
       throw new CpuGroupError("not-permitted", message, error);
     }
     return groups;
@@ -141,7 +139,7 @@ export class CpuGroups {
   }
 }
 
-/** Version 1 where it has the processor controller, version 2 otherwise; never both. */
+/** Uses v1 if it has the CPU controller, and v2 otherwise. */
 function findHierarchy(prefix: string, mounts: string): Hierarchy {
   const entries = mounts.split("\n").map((line) => line.split(" "));
   const mountOf = (controller: string): string | undefined =>

@@ -1,8 +1,8 @@
-/** Four nodes become eight in the middle of a job: how much faster it gets on. */
+/** Measures the speedup when a cluster grows from four to eight nodes during a job. */
 
 import { setTimeout as pause } from "node:timers/promises";
 import { median } from "../local/measure.js";
-import { spreadOverProcessors } from "./cpus.js";
+import { pinToCpus } from "./cpus.js";
 import { ALL_FILES, type InputFiles, sharedSource } from "./input-files.js";
 import { mapHeavy } from "./jobs.js";
 import type { LimitedCluster, Machine } from "./limited-cluster.js";
@@ -10,43 +10,43 @@ import { atLeast, type Inputs, type Outcome } from "./parts.js";
 import { makeReady, NODES, startCluster } from "./series.js";
 
 const FIRST_NODES = NODES / 2;
-/** For the job to be planned and every thread to be at work. */
-const UNDER_WAY_MS = 3_000;
-/** The rate is that of so long a time; the last one ends ten seconds after the last ready line. */
+/** Time for the job to be planned and for every thread to become busy. */
+const RAMP_UP_MS = 3_000;
+/** The rate is averaged over this window. The last window ends ten seconds after the last node is ready. */
 const WINDOW_MS = 4_000;
-const IN_TIME_MS = 10_000;
-/** Each takes two minutes, most of it to warm new nodes. */
+const DEADLINE_MS = 10_000;
+/** Each trial takes two minutes, mostly to warm up new nodes. */
 const MAX_TRIALS = 3;
 
-export async function doubling({ machine, files, trials, say }: Inputs): Promise<Outcome> {
-  say(`${FIRST_NODES} nodes become ${NODES} in mid-job`);
+export async function doubling({ machine, files, trials, logProgress }: Inputs): Promise<Outcome> {
+  logProgress(`${FIRST_NODES} nodes grow to ${NODES} during a job`);
   const gains: number[] = [];
   for (let trial = 0; trial < Math.min(trials, MAX_TRIALS); trial += 1) {
     const gain = await gainInMidJob(machine, files);
     if (gain === undefined) {
-      say("the job ended before its rate with all nodes was known: a larger --size shows it");
+      logProgress("the job finished before the rate with all nodes could be measured; use a larger --size");
       return { series: [], bars: [] };
     }
     gains.push(gain);
   }
-  const name = `rate with ${NODES} nodes beside ${FIRST_NODES}, ${IN_TIME_MS / 1000} s after they joined in mid-job`;
+  const name = `rate with ${NODES} nodes relative to ${FIRST_NODES}, ${DEADLINE_MS / 1000} s after they joined`;
   return { series: [], bars: [atLeast(name, median(gains), 1.8)] };
 }
 
-/** The rate with all nodes over that with half of them; undefined if the job ended too soon. */
+/** Returns the ratio of the rates after and before doubling, or undefined if the job finished too early. */
 async function gainInMidJob(machine: Machine, files: InputFiles): Promise<number | undefined> {
   const cluster = await startCluster(machine, sharedSource(files), FIRST_NODES);
   try {
     await makeReady([cluster], mapHeavy);
     const job = await cluster.submit(mapHeavy(ALL_FILES));
-    await pause(UNDER_WAY_MS);
+    await pause(RAMP_UP_MS);
     const before = await rateOf(cluster);
     await Promise.all(Array.from({ length: FIRST_NODES }, () => cluster.start()));
     cluster.limit();
-    spreadOverProcessors(cluster.nodes);
-    await pause(IN_TIME_MS - WINDOW_MS);
+    pinToCpus(cluster.nodes);
+    await pause(DEADLINE_MS - WINDOW_MS);
     const after = await rateOf(cluster);
-    // A job that has ended says nothing of the rate.
+    // The rate is meaningless if the job has already finished.
     const { state } = await cluster.client.status(job);
     await cluster.client.cancel(job);
     return state === "RUNNING" ? after / before : undefined;
@@ -55,7 +55,7 @@ async function gainInMidJob(machine: Machine, files: InputFiles): Promise<number
   }
 }
 
-/** Bytes a millisecond that the nodes read of their logs. */
+/** Returns the cluster's read rate, in bytes per millisecond. */
 async function rateOf(cluster: LimitedCluster): Promise<number> {
   const startMs = performance.now();
   const before = cluster.bytesRead();

@@ -1,6 +1,6 @@
 /**
- * The logs of a cluster: one generated log, cut into files at ends of lines. No two of them have the same content, or a
- * node would remember for one what it computed for another.
+ * Splits a generated log into files at line boundaries. All files differ, because a node would reuse cached results for
+ * identical content.
  */
 
 import {
@@ -18,14 +18,14 @@ import {
 import { basename, join } from "node:path";
 import type { Workspace } from "../../demo/lib/workspace.js";
 
-/** Parts of equal numbers of files, from which a job may take some. */
+/** The files are divided into equal parts, so that a job can read a subset. */
 export const PARTS = 8;
 const FILES_PER_PART = 3;
 
 export const ALL_FILES = "access-*.log";
 export const WARM_UP_FILES = "warm.log";
 
-/** A glob of the files of the first parts. */
+/** Returns a glob for the files of the first `parts` parts. */
 export const filesOfParts = (parts: number): string => `access-[1-${parts}]-*.log`;
 
 const NEWLINE = 0x0a;
@@ -33,28 +33,27 @@ const COPY_BYTES = 4 * 1024 * 1024;
 /** Longer than any line of a generated log. */
 const LINE_BYTES = 64 * 1024;
 
-/** Where the bench may put files that nothing takes out of memory. */
+/** A tmpfs, whose files are never evicted from the page cache. */
 const MEMORY_DIRECTORY = "/dev/shm";
 
-/** For the logs: in memory if the system has a place for that, otherwise `fallback`. */
+/** Returns the directory for the logs: a tmpfs if there is one, otherwise `fallback`. */
 export const logsParent = (fallback: string): string => (existsSync(MEMORY_DIRECTORY) ? MEMORY_DIRECTORY : fallback);
 
-/** Files as clusters are asked about. */
 export interface InputFiles {
   readonly workspace: Workspace;
-  /** By part. */
+  /** File paths, grouped by part. */
   readonly parts: readonly (readonly string[])[];
-  /** Asked about before anything is measured. */
+  /** Queried before any measurement. */
   readonly warmUpLog: string;
 }
 
-/** What the nodes of a cluster offer as "web". */
+/** The directories that a cluster's nodes serve as the source "web". */
 export interface Source {
   readonly isPrivate: boolean;
   readonly directoryOf: (node: number) => string;
 }
 
-/** Cuts a log, and copies another one for warming up, into a workspace that is theirs. */
+/** Splits `log` and copies `warmUpLog` into the workspace. */
 export function cutLog(log: string, warmUpLog: string, workspace: Workspace): InputFiles {
   const pieces = join(workspace.directory, "pieces");
   mkdirSync(pieces);
@@ -77,7 +76,7 @@ export function cutLog(log: string, warmUpLog: string, workspace: Workspace): In
   }
 }
 
-/** Behind the first newline at or behind each equal share of the bytes. */
+/** Returns the offset after the first newline at or after each equal fraction of the file. */
 function endsOfPieces(log: number, bytes: number, pieces: number): readonly number[] {
   const line = Buffer.alloc(LINE_BYTES);
   return Array.from({ length: pieces }, (_, piece) => {
@@ -104,13 +103,13 @@ function copyRange(source: number, start: number, end: number, path: string): vo
 
 let directories = 0;
 
-/** All nodes, of any number of clusters, have the same files. */
+/** Returns a source in which every node has all files. */
 export function sharedSource(input: InputFiles): Source {
   const directory = linkFiles(input, input.parts);
   return { isPrivate: false, directoryOf: () => directory };
 }
 
-/** Each of some nodes has its parts of the files, and nobody else. */
+/** Returns a source in which each file is on exactly one node. */
 export function privateSource(input: InputFiles, nodes: number): Source {
   const each = PARTS / nodes;
   const own = Array.from({ length: nodes }, (_, node) =>

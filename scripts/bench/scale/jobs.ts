@@ -1,16 +1,18 @@
-/** What the clusters are asked. Each call gives another plan with the same answer, so that nothing of it is stored. */
+/**
+ * The queries of the scaling benchmark. Each call returns a different plan with the same result, to bypass the cache.
+ */
 
-let questions = 0;
+let queries = 0;
 
-/** True of every row: it changes the plan, and no answer. */
-function anything(): string {
-  questions += 1;
-  return `status <> ${1000 + questions}`;
+/** Returns a unique predicate that is true for every row. */
+function uniquePredicate(): string {
+  queries += 1;
+  return `status <> ${1000 + queries}`;
 }
 
 /**
- * Heavy for each line and small in its answer: nearly all of the work is scanning. No two lines are alike, so that nothing of
- * what is computed of them is remembered, however many lines a node has seen. `files` is a glob.
+ * A query that is expensive per line and has a small result, so that scanning dominates. All lines differ, so
+ * memoization does not help. `files` is a glob.
  */
 export function mapHeavy(files: string): string {
   return `SELECT split_part(split_part(_raw, '"', 6), '/', 1) AS product,
@@ -19,16 +21,16 @@ export function mapHeavy(files: string): string {
       max(length(regexp_extract(_raw, '"([^"]*)"$', 1))) AS agent,
       max(length(split_part(_raw, '"', 4))) AS referer
     FROM 'web:${files}'
-    WHERE ${anything()}
+    WHERE ${uniquePredicate()}
     GROUP BY product ORDER BY product`;
 }
 
-/** About as many groups as there are URLs for each day, so that the partials are a good part of the input. */
+/** A query with about one group per URL and day, so that the partials are a large fraction of the input. */
 export function largeGroupBy(files: string): string {
   return `SELECT url, status, date_trunc('day', time) AS day, count(*) AS hits, sum(bytes) AS bytes FROM 'web:${files}'
-    WHERE ${anything()} GROUP BY url, status, day ORDER BY bytes DESC, url, status, day LIMIT 20`;
+    WHERE ${uniquePredicate()} GROUP BY url, status, day ORDER BY bytes DESC, url, status, day LIMIT 20`;
 }
 
-/** A question of the bench beside other tools, of a cluster. */
-export const asked = (sql: string, files: string): string =>
-  sql.replace("FROM logs", `FROM 'web:${files}' WHERE ${anything()}`);
+/** Adapts a query of the local benchmark to a cluster. */
+export const clusterQuery = (sql: string, files: string): string =>
+  sql.replace("FROM logs", `FROM 'web:${files}' WHERE ${uniquePredicate()}`);

@@ -1,6 +1,5 @@
 /**
- * Nodes on loopback, each in a control group of its own that gives it a fixed share of a core, so that several on one
- * machine show what as many machines would.
+ * A cluster on loopback in which a cgroup limits each node to a fraction of a core, to approximate separate machines.
  */
 
 import { randomUUID } from "node:crypto";
@@ -18,20 +17,20 @@ import { trafficAmong } from "./traffic.js";
 
 const POLL_MS = 50;
 const SETTLE_TIMEOUT_MS = 30_000;
-/** Work is placed by members that have kept still for a second. */
+/** Work is placed only on a view that has been stable for a second. */
 const STABLE_MS = 1_200;
 const RECOVERY_MS = 5_000;
 
-/** One job on a cluster. */
+/** Measurements of one job. */
 export interface Trial {
   readonly seconds: number;
-  /** Of each node. */
+  /** Per node. */
   readonly cpuSeconds: readonly number[];
-  /** By all nodes: more than there is in the logs where something was scanned twice. */
+  /** Total for all nodes. Exceeds the size of the logs if a range was scanned twice. */
   readonly readBytes: number;
-  /** What each node received from others; undefined where that is not known. */
+  /** Bytes that each node received from its peers. Undefined if unknown. */
   readonly receivedBytes: readonly number[] | undefined;
-  /** Rows and counters, to be compared. */
+  /** Rows and counters, for comparison. */
   readonly answer: string;
 }
 
@@ -42,7 +41,7 @@ interface LimitedNode extends LocalNode {
 export interface Machine {
   readonly workspace: Workspace;
   readonly groups: CpuGroups;
-  /** Of a core, for each node. */
+  /** Fraction of a core per node. */
   readonly share: number;
 }
 
@@ -70,7 +69,7 @@ export class LimitedCluster {
     this.#source = source;
   }
 
-  /** Starts one more node with one thread, without a limit as yet. */
+  /** Starts a node with one thread and no CPU limit yet. */
   async start(): Promise<void> {
     const index = this.#started;
     this.#started += 1;
@@ -87,13 +86,13 @@ export class LimitedCluster {
     this.nodes.push({ ...node, group });
   }
 
-  /** As users have it: what a busy machine breaks off is asked again. */
+  /** The same client that the CLI uses. It retries calls that fail on a busy machine. */
   get client(): RoamingClient {
     this.#client ??= new RoamingClient(this.nodes[0]?.grpc ?? "");
     return this.#client;
   }
 
-  /** Waits until every node sees all of them, and places work accordingly. */
+  /** Waits until every node sees all nodes and the view is stable. */
   async settle(): Promise<void> {
     const startMs = performance.now();
     for (const node of this.nodes) {
@@ -112,12 +111,15 @@ export class LimitedCluster {
     await pause(STABLE_MS);
   }
 
-  /** Stops all processes where they are: nodes that wait for their turn take nothing from those that have it. */
+  /** Suspends all nodes, so that they take no CPU time from the cluster being measured. */
   freeze(): void {
     for (const { pid } of this.nodes) process.kill(pid, "SIGSTOP");
   }
 
-  /** They find each other again, and are well: who has just stood still is given no work for seconds. */
+  /**
+   * Resumes the nodes and waits for them to recover. A node that was just suspended receives no work for several
+   * seconds.
+   */
   async thaw(): Promise<void> {
     for (const { pid } of this.nodes) process.kill(pid, "SIGCONT");
     await this.settle();
@@ -132,7 +134,7 @@ export class LimitedCluster {
     return (await this.client.submit(randomUUID(), requestOf(sql))).jobId;
   }
 
-  /** From the call of submit to the last row. Throws a {@link BenchError} for an answer that is not whole. */
+  /** Measures a job from submission to the last row. Throws a {@link BenchError} if it does not complete. */
   async run(sql: string): Promise<Trial> {
     const receivedBefore = this.#received();
     const readBefore = this.bytesRead();
@@ -164,7 +166,7 @@ export class LimitedCluster {
     }
   }
 
-  /** What the nodes have asked their kernel for so far, logs above all. */
+  /** Returns the bytes that the nodes have read through system calls, mostly from logs. */
   bytesRead(): number {
     return this.nodes.reduce((sum, node) => sum + bytesReadBy(node), 0);
   }

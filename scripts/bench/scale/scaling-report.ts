@@ -1,17 +1,17 @@
-/** What the scaling benchmark shows: tables for the terminal and for Markdown, plots, and all figures as JSON. */
+/** Formats the scaling benchmark's results as terminal tables, Markdown and plots. */
 
 import { formatByteSize } from "../../../src/base/byte-size.js";
 import { textTable } from "../local/text-table.js";
 import type { CostFigure } from "./cost.js";
 import { linePlot } from "./line-plot.js";
-import type { Bar, Series } from "./parts.js";
+import type { Series, Target } from "./parts.js";
 import { efficiencyOf } from "./series.js";
 
 export interface ScalingReport {
-  /** Such as the processor, and what each node is given of it. */
+  /** For example, the CPU model and each node's quota. */
   readonly conditions: Readonly<Record<string, string | number>>;
   readonly series: readonly Series[];
-  readonly bars: readonly Bar[];
+  readonly bars: readonly Target[];
   readonly cost: readonly CostFigure[];
 }
 
@@ -24,13 +24,13 @@ interface Table {
 const SERIES_HEADER = [
   "nodes",
   "time",
-  "speed-up",
+  "speedup",
   "efficiency",
   "CPU",
-  "beside one",
+  "CPU ratio",
   "read",
   "moved",
-  "most : mean",
+  "max : mean",
   "busy",
 ];
 
@@ -44,7 +44,7 @@ function seriesTable({ title, work, figures }: Series): Table {
   const [first] = figures;
   const rows = figures.map((figure) => {
     const efficiency = first === undefined ? Number.NaN : efficiencyOf(figure, first, work);
-    // Of work that grows, each node has what the lone one had.
+    // In weak scaling, each node has as much work as the single node.
     const cpu = figure.cpuSeconds / (first?.cpuSeconds ?? Number.NaN) / (work === "growing" ? figure.nodes : 1);
     return [
       `${figure.nodes}`,
@@ -63,20 +63,20 @@ function seriesTable({ title, work, figures }: Series): Table {
 }
 
 function costTable(cost: readonly CostFigure[]): Table {
-  const questions = [...new Set(cost.map(({ question }) => question))];
+  const queries = [...new Set(cost.map(({ question }) => question))];
   const competitors = [...new Set(cost.map(({ contender, cores }) => `${contender}\t${cores}`))];
   const rows = competitors.map((key) => {
     const [name = "", cores = ""] = key.split("\t");
-    const figures = questions.map((question) =>
-      cost.find((one) => one.question === question && `${one.contender}\t${one.cores}` === key),
+    const figures = queries.map((query) =>
+      cost.find((one) => one.question === query && `${one.contender}\t${one.cores}` === key),
     );
     const cells = figures.flatMap((figure) =>
       figure === undefined ? ["", ""] : [seconds(figure.seconds), seconds(figure.cpuSeconds)],
     );
     return [name, Number(Number(cores).toFixed(2)).toString(), ...cells];
   });
-  const header = ["", "cores", ...questions.flatMap((question) => [question, "CPU"])];
-  return { title: "Beside tools without a cluster", header, rows };
+  const header = ["", "cores", ...queries.flatMap((query) => [query, "CPU"])];
+  return { title: "Compared with single-machine tools", header, rows };
 }
 
 function tablesOf({ series, bars, cost }: ScalingReport): readonly Table[] {
@@ -84,9 +84,9 @@ function tablesOf({ series, bars, cost }: ScalingReport): readonly Table[] {
     ...series.map(seriesTable),
     ...(cost.length === 0 ? [] : [costTable(cost)]),
     {
-      title: "Bars",
-      header: ["", "bar", "measured", ""],
-      rows: bars.map(({ name, bar, figure, holds }) => [name, bar, figure, holds ? "holds" : "broken"]),
+      title: "Targets",
+      header: ["", "target", "measured", ""],
+      rows: bars.map(({ name, bar, figure, holds }) => [name, bar, figure, holds ? "met" : "missed"]),
     },
   ];
 }
@@ -107,19 +107,19 @@ export function markdownReport(report: ScalingReport): string {
   return `${[conditions.join("\n"), ...plots, ...tables].join("\n\n")}\n`;
 }
 
-/** What was measured now, and of an earlier report what was not. */
+/** Merges two reports. Figures in `now` take precedence. */
 export function joinedReport(earlier: ScalingReport, now: ScalingReport): ScalingReport {
   const titles = new Set(now.series.map(({ title }) => title));
   const names = new Set(now.bars.map(({ name }) => name));
   return {
-    conditions: { ...now.conditions, parts: "measured in runs of their own" },
+    conditions: { ...now.conditions, parts: "measured in separate runs" },
     series: [...now.series, ...earlier.series.filter(({ title }) => !titles.has(title))],
     bars: [...now.bars, ...earlier.bars.filter(({ name }) => !names.has(name))],
     cost: now.cost.length > 0 ? now.cost : earlier.cost,
   };
 }
 
-/** By file name. */
+/** Returns SVG text by file name. */
 export function plotsOf({ series }: ScalingReport): Readonly<Record<string, string>> {
   const plotted = series.flatMap(({ title, work, figures }) => {
     const [first] = figures;
@@ -136,16 +136,16 @@ export function plotsOf({ series }: ScalingReport): Readonly<Record<string, stri
     }));
   return {
     "speed-up.svg": linePlot({
-      title: "Speed-up over one node",
+      title: "Speedup over one node",
       xTitle: "nodes",
-      yTitle: "times as much in the same time",
+      yTitle: "speedup",
       ideal: (nodes) => nodes,
       series: points((nodes, efficiency) => nodes * efficiency),
     }),
     "efficiency.svg": linePlot({
       title: "Efficiency",
       xTitle: "nodes",
-      yTitle: "speed-up, for each node",
+      yTitle: "speedup per node",
       ideal: () => 1,
       series: points((_, efficiency) => efficiency),
     }),

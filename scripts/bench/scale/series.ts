@@ -1,51 +1,57 @@
 /**
- * One job on clusters of several sizes. Eight nodes always work at a time, and clusters of different sizes side by side where
- * they fit: a shared machine may be half as fast again in one minute as in the next, and is as slow for one of them as for
- * the other.
+ * Runs one job on clusters of several sizes. Eight nodes are always active, and smaller clusters run concurrently. The
+ * speed of a shared machine can vary by 50% from one minute to the next, and this way it affects them all equally.
  */
 
 import { BenchError, median } from "../local/measure.js";
-import { spreadOverProcessors } from "./cpus.js";
+import { pinToCpus } from "./cpus.js";
 import { ALL_FILES, filesOfParts, type Source, WARM_UP_FILES } from "./input-files.js";
 import { LimitedCluster, type Machine, type Trial } from "./limited-cluster.js";
 
-/** Nodes that work at a time, whatever the size of their clusters. */
+/** Number of nodes that are active at a time. */
 export const NODES = 8;
 
-/** For each node: what a lone one does in three runs takes a cluster as many more to do on all of its nodes. */
+/** Runs per node. A cluster needs proportionally more runs to warm up all its nodes. */
 const WARM_UP_RUNS = 3;
 
 /**
- * In the first minutes of its jobs V8 compiles what a node does now and then: its event loop takes up to twice the time, and
- * the compiler's threads half as much again. Nodes run for months.
+ * During a node's first minutes, V8 is still optimizing rarely used code. The event loop then takes up to twice as
+ * long, and the compiler threads add another 50%. Real nodes run for months, so these runs are excluded.
  */
 const WHOLE_RUNS = 6;
 
-/** A job on one size of cluster; medians over its trials. */
+/** Medians over the trials for one cluster size. */
 export interface Figure {
   readonly nodes: number;
   readonly trials: number;
   readonly seconds: number;
   readonly cpuSeconds: number;
-  /** See {@link Trial}; undefined in reports that do not have it. */
+  /** See {@link Trial}. Missing in older reports. */
   readonly readBytes?: number;
-  /** Of all nodes together; null where it is not known. */
+  /** Total for all nodes. Null if unknown. */
   readonly movedBytes: number | null;
-  /** What the node that received most received, over the mean of all. */
+  /** Ratio of the maximum to the mean of bytes received per node. */
   readonly mostReceived: number | null;
-  /** The share of its processor time that the least busy, and the busiest node used. */
+  /** Fraction of the CPU quota used by the least busy and the busiest node. */
   readonly leastBusy: number;
   readonly mostBusy: number;
 }
 
-/** A question over files that match a glob. */
-export type Ask = (files: string) => string;
+/** Builds a query over the files that match a glob. */
+export type QueryBuilder = (files: string) => string;
 
-/** Warms clusters side by side, with so many runs over an eighth of the logs for each node, and limits them then. */
-export async function makeReady(clusters: readonly LimitedCluster[], ask: Ask, wholeRuns = WHOLE_RUNS): Promise<void> {
-  await Promise.all(clusters.map((cluster) => warmUp(cluster, ask, wholeRuns)));
+/**
+ * Warms up clusters concurrently with `wholeRuns` runs over an eighth of the logs per node, then applies the CPU
+ * limits.
+ */
+export async function makeReady(
+  clusters: readonly LimitedCluster[],
+  makeQuery: QueryBuilder,
+  wholeRuns = WHOLE_RUNS,
+): Promise<void> {
+  await Promise.all(clusters.map((cluster) => warmUp(cluster, makeQuery, wholeRuns)));
   for (const cluster of clusters) cluster.limit();
-  spreadOverProcessors(clusters.flatMap(({ nodes }) => nodes));
+  pinToCpus(clusters.flatMap(({ nodes }) => nodes));
 }
 
 export async function startCluster(machine: Machine, source: Source, nodes: number): Promise<LimitedCluster> {
@@ -55,61 +61,58 @@ export async function startCluster(machine: Machine, source: Source, nodes: numb
   return cluster;
 }
 
-/**
- * The code of the question is compiled, that for large answers too, and the files are described, as those of any source that was
- * asked about before.
- */
-async function warmUp(cluster: LimitedCluster, ask: Ask, wholeRuns: number): Promise<void> {
+/** Gets the query's code optimized, including the code for large results, and the files inspected. */
+async function warmUp(cluster: LimitedCluster, makeQuery: QueryBuilder, wholeRuns: number): Promise<void> {
   const nodes = cluster.nodes.length;
-  for (let run = 0; run < WARM_UP_RUNS * nodes; run += 1) await cluster.run(ask(WARM_UP_FILES));
-  for (let run = 0; run < wholeRuns; run += 1) await cluster.run(ask(filesOfParts(nodes)));
-  await cluster.client.cancel(await cluster.submit(ask(ALL_FILES)));
+  for (let run = 0; run < WARM_UP_RUNS * nodes; run += 1) await cluster.run(makeQuery(WARM_UP_FILES));
+  for (let run = 0; run < wholeRuns; run += 1) await cluster.run(makeQuery(filesOfParts(nodes)));
+  await cluster.client.cancel(await cluster.submit(makeQuery(ALL_FILES)));
 }
 
-/** The sizes of clusters that work at the same time: {@link NODES} nodes together. */
-export type Company = readonly number[];
+/** Sizes of the clusters that run concurrently. They add up to {@link NODES}. */
+export type Cohort = readonly number[];
 
 /**
- * A cluster of each size that leaves room for others, with lone nodes for the rest; and the one that needs all nodes by
- * itself. `sizes` are ascending and begin with 1.
+ * Returns one cohort with a cluster of each smaller size, padded with single nodes, and one with the full-size cluster.
+ * `sizes` must be ascending and start with 1.
  */
-export function companiesOf(sizes: readonly number[]): readonly Company[] {
-  const sociable = sizes.filter((nodes) => nodes > 1 && nodes < NODES);
-  const lone = Array.from({ length: NODES - sum(sociable) }, () => 1);
-  return [[...lone, ...sociable], ...(sizes.includes(NODES) ? [[NODES]] : [])];
+export function cohortsOf(sizes: readonly number[]): readonly Cohort[] {
+  const smallSizes = sizes.filter((nodes) => nodes > 1 && nodes < NODES);
+  const singles = Array.from({ length: NODES - sum(smallSizes) }, () => 1);
+  return [[...singles, ...smallSizes], ...(sizes.includes(NODES) ? [[NODES]] : [])];
 }
 
-/** What a part of the benchmark measures in turns. */
-export interface Contest {
+/** Describes one part of the benchmark. */
+export interface Experiment {
   readonly title: string;
   readonly sizes: readonly number[];
-  /** Turns of each company. */
+  /** Number of turns per cohort. */
   readonly trials: number;
   readonly sourceOf: (nodes: number) => Source;
-  readonly ask: Ask;
+  readonly makeQuery: QueryBuilder;
   /** See {@link makeReady}. */
   readonly wholeRuns?: number;
-  /** One turn of clusters that work side by side. */
+  /** Measures one turn of a cohort. */
   readonly turn: (clusters: readonly LimitedCluster[]) => Promise<void>;
-  readonly say: (text: string) => void;
+  readonly logProgress: (text: string) => void;
 }
 
-/** Starts all clusters, and gives each company its turns while the others are frozen. Ends them all. */
-export async function inTurns(machine: Machine, contest: Contest): Promise<void> {
-  const { title, sizes, trials, sourceOf, ask, wholeRuns, turn, say } = contest;
+/** Starts all clusters, measures each cohort in turn while the others are suspended, and finally kills all nodes. */
+export async function inTurns(machine: Machine, experiment: Experiment): Promise<void> {
+  const { title, sizes, trials, sourceOf, makeQuery, wholeRuns, turn, logProgress } = experiment;
   const started: (readonly LimitedCluster[])[] = [];
-  const namesOf = (company: Company): string => `${company.join(" + ")} nodes`;
+  const namesOf = (cohort: Cohort): string => `${cohort.join(" + ")} nodes`;
   try {
-    for (const company of companiesOf(sizes)) {
-      say(`${title}: starting ${namesOf(company)}`);
+    for (const cohort of cohortsOf(sizes)) {
+      logProgress(`${title}: starting ${namesOf(cohort)}`);
       const clusters: LimitedCluster[] = [];
       started.push(clusters);
-      for (const nodes of company) clusters.push(await startCluster(machine, sourceOf(nodes), nodes));
-      await makeReady(clusters, ask, wholeRuns);
+      for (const nodes of cohort) clusters.push(await startCluster(machine, sourceOf(nodes), nodes));
+      await makeReady(clusters, makeQuery, wholeRuns);
       for (const cluster of clusters) cluster.freeze();
     }
     for (const clusters of Array.from({ length: trials }, () => started).flat()) {
-      say(`${title}: the turn of ${namesOf(clusters.map(({ nodes }) => nodes.length))}`);
+      logProgress(`${title}: measuring ${namesOf(clusters.map(({ nodes }) => nodes.length))}`);
       await Promise.all(clusters.map((cluster) => cluster.thaw()));
       await turn(clusters);
       for (const cluster of clusters) cluster.freeze();
@@ -119,17 +122,17 @@ export async function inTurns(machine: Machine, contest: Contest): Promise<void>
   }
 }
 
-/** Trials by the size of their clusters. */
+/** Trials by cluster size. */
 export class TrialsBySize extends Map<number, Trial[]> {
   /**
-   * Clusters answer at the same time, which is a trial of each size. Of fixed work each cluster does as many jobs as it has
-   * nodes for one of the smallest cluster's, so that all of them work about as long; their mean counts. Clusters of one size
-   * make one trial, as fast as they are on average: they are on processors of which one may be slower than the next.
+   * Queries all clusters concurrently and records one trial per size. In strong scaling, larger clusters run
+   * proportionally more jobs, so that all stay busy about equally long, and the mean is recorded. Clusters of the same
+   * size are averaged because their CPUs may differ in speed.
    */
   async run(
     clusters: readonly LimitedCluster[],
     work: "fixed" | "growing",
-    ask: (nodes: number) => string,
+    makeQuery: (nodes: number) => string,
   ): Promise<void> {
     const smallest = Math.min(...clusters.map(({ nodes }) => nodes.length));
     const trials = await Promise.all(
@@ -137,13 +140,13 @@ export class TrialsBySize extends Map<number, Trial[]> {
         const nodes = cluster.nodes.length;
         const jobs: Trial[] = [];
         for (let job = 0; job < (work === "fixed" ? nodes / smallest : 1); job += 1)
-          jobs.push(await cluster.run(ask(nodes)));
+          jobs.push(await cluster.run(makeQuery(nodes)));
         return { nodes, trial: meanOf(jobs) };
       }),
     );
     for (const size of new Set(trials.map(({ nodes }) => nodes))) {
       const alike = trials.filter(({ nodes }) => nodes === size).map(({ trial }) => trial);
-      this.set(size, [...(this.get(size) ?? []), meanOf(alike, meanOfRates)]);
+      this.set(size, [...(this.get(size) ?? []), meanOf(alike, harmonicMean)]);
     }
   }
 }
@@ -152,19 +155,19 @@ type Mean = (values: readonly number[]) => number;
 
 const meanOfValues: Mean = (values) => sum(values) / values.length;
 
-/** What a job takes where as much is done in a second as on average: the harmonic mean. */
-export const meanOfRates: Mean = (values) => values.length / sum(values.map((value) => 1 / value));
+/** The harmonic mean, which is the duration at the average rate. */
+export const harmonicMean: Mean = (values) => values.length / sum(values.map((value) => 1 / value));
 
-/** Of at least one. Throws a {@link BenchError} if two of them answered differently. */
+/** Averages one or more trials. Throws a {@link BenchError} if their results differ. */
 export function meanOf(jobs: readonly Trial[], mean = meanOfValues): Trial {
-  const ofEachNode = (jobsOfNodes: readonly (readonly number[])[]): readonly number[] =>
+  const perNode = (jobsOfNodes: readonly (readonly number[])[]): readonly number[] =>
     (jobsOfNodes[0] ?? []).map((_, node) => mean(jobsOfNodes.map((nodes) => nodes[node] ?? Number.NaN)));
   const received = jobs.flatMap(({ receivedBytes }) => (receivedBytes === undefined ? [] : [receivedBytes]));
   return {
     seconds: mean(jobs.map(({ seconds }) => seconds)),
-    cpuSeconds: ofEachNode(jobs.map(({ cpuSeconds }) => cpuSeconds)),
+    cpuSeconds: perNode(jobs.map(({ cpuSeconds }) => cpuSeconds)),
     readBytes: mean(jobs.map(({ readBytes }) => readBytes)),
-    receivedBytes: received.length === jobs.length ? ofEachNode(received) : undefined,
+    receivedBytes: received.length === jobs.length ? perNode(received) : undefined,
     answer: answerOfAll(jobs),
   };
 }
@@ -176,7 +179,7 @@ function answerOfAll(trials: readonly Trial[]): string {
   return first?.answer ?? "";
 }
 
-/** Throws a {@link BenchError} if two trials answered differently. */
+/** Throws a {@link BenchError} if the results of two trials differ. */
 export function figureOf(nodes: number, trials: readonly Trial[], share: number): Figure {
   answerOfAll(trials);
   const medianOf = (pick: (trial: Trial) => number): number => median(trials.map(pick));
@@ -199,7 +202,7 @@ function mostReceivedOf({ receivedBytes = [] }: Trial): number {
   return Math.max(...receivedBytes) / Math.max(1, sum(receivedBytes) / receivedBytes.length);
 }
 
-/** How many times faster than the first figure's, for each node; 1 is all that nodes can add. */
+/** Returns the speedup over the first figure, per node. Perfect scaling is 1. */
 export function efficiencyOf(figure: Figure, first: Figure, work: "fixed" | "growing"): number {
   const faster = first.seconds / figure.seconds;
   return work === "growing" ? faster : (faster * first.nodes) / figure.nodes;

@@ -1,4 +1,4 @@
-/** Bytes that processes of this machine received from each other over TCP, from what the kernel counts for each socket. */
+/** Measures TCP traffic between local processes from the kernel's per-socket counters. */
 
 import { spawnSync } from "node:child_process";
 
@@ -13,7 +13,7 @@ interface Socket {
 const SOCKET = /^(?:ESTAB\s+)?\d+\s+\d+\s+(\S+)\s+(\S+)\s+users:\(\(.*?pid=(\d+)/;
 const RECEIVED = /\bbytes_received:(\d+)/;
 
-/** The output of `ss --tcp --info --processes --numeric --no-header`, one or two lines a socket. */
+/** Parses the output of `ss --tcp --info --processes --numeric --no-header`, which has one or two lines per socket. */
 export function parseSockets(text: string): readonly Socket[] {
   const sockets: Socket[] = [];
   for (const entry of text.split(/\n(?=\S)/)) {
@@ -24,7 +24,7 @@ export function parseSockets(text: string): readonly Socket[] {
   return sockets;
 }
 
-/** By process, what came over the connections that two of `pids` have with each other. */
+/** Returns the bytes that each process received from the others in `pids`. */
 export function receivedAmong(pids: readonly number[], sockets: readonly Socket[]): ReadonlyMap<number, number> {
   const ends = new Set(sockets.filter(({ pid }) => pids.includes(pid)).map(({ local, peer }) => `${local} ${peer}`));
   const received = new Map(pids.map((pid) => [pid, 0]));
@@ -35,7 +35,7 @@ export function receivedAmong(pids: readonly number[], sockets: readonly Socket[
   return received;
 }
 
-/** Undefined where there is no `ss`. Connections that were closed are not counted. */
+/** Returns undefined if `ss` is not installed. Closed connections are not counted. */
 export function trafficAmong(pids: readonly number[]): ReadonlyMap<number, number> | undefined {
   const flags = ["--tcp", "--info", "--processes", "--numeric", "--no-header", "state", "established"];
   const { status, stdout } = spawnSync("ss", flags, { encoding: "utf8", maxBuffer: 64 * 1024 * 1024 });

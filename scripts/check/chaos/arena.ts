@@ -1,4 +1,4 @@
-/** The cluster that a chaos run attacks: five nodes, one that may join them, their links, disks and logs. */
+/** The cluster under test: five nodes, a sixth that may join, and their links, disks and logs. */
 
 import { mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
@@ -7,40 +7,40 @@ import { socketAddress } from "../../../src/node/adapters/grpc/node-address.js";
 import { adminSocket } from "../../../src/node/data-dir/admin-socket.js";
 import { ChaosNode } from "./chaos-node.js";
 import { type ArenaCredentials, CHAOS_USER } from "./credentials.js";
-import type { Facility, Place } from "./host.js";
+import type { Capability, Host } from "./host.js";
 import type { Inputs } from "./inputs.js";
 import { PacedClock } from "./paced-clock.js";
 
 export const NODE_NAMES = ["anna", "bert", "cleo", "dora", "emil"] as const;
 const JOINER_NAME = "fina";
 
-/** A node's disk where it has one of its own: some jobs' vertices, and little beside them. */
+/** Size of a node's private disk: enough for the vertices of a few jobs. */
 const DISK_BYTES = 96 * 1024 * 1024;
-/** All nodes see each other alive so long after everything was healed, at the latest. */
+/** Deadline for all nodes to see each other as alive after the last fault ends. */
 export const SETTLE_MS = 60_000;
 
 export class Arena {
   readonly nodes: readonly ChaosNode[];
-  /** Starts late and leaves again; it shares the common logs and has none of its own. */
+  /** Joins late and leaves again. It serves only the shared logs. */
   readonly joiner: ChaosNode;
-  readonly place: Place;
+  readonly host: Host;
   readonly inputs: Inputs;
   readonly clock: PacedClock;
-  readonly facilities: ReadonlySet<Facility>;
+  readonly capabilities: ReadonlySet<Capability>;
   readonly #directory: string;
   readonly #clients = new Map<string, NodeClient>();
-  /** Node data directories with a disk of their own. */
+  /** Data directories that are on a private disk. */
   readonly #disks: string[] = [];
 
   readonly #credentials: ArenaCredentials | undefined;
 
-  /** `size` nodes of the names, and the joiner after them in the place; open ones without `credentials`. */
-  constructor(directory: string, place: Place, inputs: Inputs, size: number, credentials?: ArenaCredentials) {
+  /** Creates `size` nodes and the joiner. Without `credentials`, the cluster is unsecured. */
+  constructor(directory: string, host: Host, inputs: Inputs, size: number, credentials?: ArenaCredentials) {
     this.#directory = directory;
     this.#credentials = credentials;
-    this.place = place;
+    this.host = host;
     this.inputs = inputs;
-    this.facilities = new Set(place.links === undefined ? ["processes"] : ["processes", "links", "disks"]);
+    this.capabilities = new Set(host.links === undefined ? ["processes"] : ["processes", "links", "disks"]);
     const names = [...NODE_NAMES.slice(0, size), JOINER_NAME];
     const all = names.map((name, index) => this.#nodeOf(name, index, names.length));
     this.nodes = all.slice(0, size);
@@ -52,38 +52,38 @@ export class Arena {
     return this.#credentials !== undefined;
   }
 
-  /** Under whose name jobs are submitted: it is part of their ids. */
+  /** The user who submits jobs. Job IDs depend on it. */
   get submitter(): string | undefined {
     return this.isSecured ? CHAOS_USER : undefined;
   }
 
-  /** Starts the nodes on empty disks, and waits until they know each other. */
+  /** Starts the nodes on empty disks. */
   async open(): Promise<void> {
     this.clock.start();
     for (const { dataDir } of [...this.nodes, this.joiner]) {
-      if (await this.place.mountDisk(dataDir, DISK_BYTES)) this.#disks.push(dataDir);
+      if (await this.host.mountDisk(dataDir, DISK_BYTES)) this.#disks.push(dataDir);
     }
     await Promise.all(this.nodes.map((node) => node.start()));
   }
 
-  /** Kills every node, and removes what they wrote but their logs. */
+  /** Kills every node and removes its data directory. The nodes' own log output is kept. */
   async close(): Promise<void> {
     this.clock.stop();
     for (const client of this.#clients.values()) client.close();
     this.#clients.clear();
     for (const node of [...this.nodes, this.joiner]) await node.kill();
-    for (const disk of this.#disks.splice(0)) await this.place.unmountDisk(disk);
+    for (const disk of this.#disks.splice(0)) await this.host.unmountDisk(disk);
     for (const { dataDir } of [...this.nodes, this.joiner]) rmSync(dataDir, { recursive: true, force: true });
   }
 
-  /** The connection to a node is kept: it has to survive what happens to the node. */
+  /** Reuses one client per node, to test that the connection survives the node's faults. */
   clientOf(node: ChaosNode): NodeClient {
     const client = this.#clients.get(node.grpc) ?? new NodeClient(node.grpc, this.#credentials?.client);
     this.#clients.set(node.grpc, client);
     return client;
   }
 
-  /** Has the node take a member out for good. Where there are credentials, only the user of a node's machine may ask for it. */
+  /** Retires a member through `node`. In a secured cluster, this requires the node's local admin socket. */
   async retireAt(node: ChaosNode, id: string): Promise<void> {
     const socket = this.isSecured ? adminSocket(node.dataDir) : undefined;
     const client = new NodeClient(socket === undefined ? node.grpc : socketAddress(socket));
@@ -94,7 +94,7 @@ export class Arena {
     }
   }
 
-  /** Which nodes do not see all of them alive in time, with what they see. */
+  /** Waits for the views to converge, and describes each node whose view did not. */
   async unsettled(): Promise<readonly string[]> {
     const views = await Promise.all(
       this.nodes.map(async (node) => {
@@ -115,11 +115,11 @@ export class Arena {
 
   get #securityFlags(): readonly string[] {
     if (this.#credentials !== undefined) return ["--trust", this.#credentials.trust];
-    return this.place.name === "loopback" ? [] : ["--insecure"];
+    return this.host.name === "loopback" ? [] : ["--insecure"];
   }
 
   #nodeOf(name: string, index: number, count: number): ChaosNode {
-    const { addressesOf, commandOf } = this.place;
+    const { addressesOf, commandOf } = this.host;
     const dataDir = join(this.#directory, "data", name);
     const logs = join(this.#directory, "log");
     mkdirSync(logs, { recursive: true });

@@ -1,4 +1,4 @@
 import { ScriptError } from "../../command-line.js";
 
-/** Something that the chaos run itself relies on did not happen: no finding about the cluster. */
+/** A failure of the test harness, not of the cluster. */
 export class ChaosError extends ScriptError {}

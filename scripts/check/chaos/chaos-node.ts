@@ -1,4 +1,4 @@
-/** One node of a chaos run over all its lives: what starts it, and everything that can be done to its process. */
+/** Controls the process of one node across restarts. */
 
 import { type ChildProcess, spawn } from "node:child_process";
 import { appendFileSync, closeSync, openSync, readFileSync } from "node:fs";
@@ -6,19 +6,19 @@ import { createInterface } from "node:readline";
 import { builtFile } from "../../../src/base/package-root.js";
 import type { NodeAddresses } from "./host.js";
 
-/** How a life ended that nobody had asked to end. */
-export interface SuddenEnd {
+/** A process exit that the harness did not request. */
+export interface UnexpectedExit {
   readonly node: string;
   readonly code: number | NodeJS.Signals | null;
   readonly lastLines: string;
 }
 
-interface Life {
+interface NodeRun {
   readonly child: ChildProcess;
-  /** Whether it wrote its ready line before it ended. */
+  /** Resolves to true if the node printed its ready line before exiting. */
   readonly ready: Promise<boolean>;
   readonly ended: Promise<void>;
-  isEndAsked: boolean;
+  isExitExpected: boolean;
 }
 
 export interface ChaosNodeOptions {
@@ -28,13 +28,13 @@ export interface ChaosNodeOptions {
   readonly logPath: string;
   readonly addresses: NodeAddresses;
   readonly command: readonly string[];
-  /** The flags but those of its name, addresses and data directory. */
+  /** All flags except the name, addresses and data directory. */
   readonly flags: readonly string[];
 }
 
 const SHOWN_LOG_LINES = 15;
 
-/** The environment without what a developer may have set for logmr. */
+/** The environment without the developer's LOGMR_ variables. */
 const environment = (): NodeJS.ProcessEnv =>
   Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith("LOGMR_")));
 
@@ -45,10 +45,10 @@ export class ChaosNode {
   readonly logPath: string;
   readonly grpc: string;
   readonly listen: string;
-  /** Ends since they were last taken. */
-  #suddenEnds: SuddenEnd[] = [];
+  /** Accumulated since the last call of `takeUnexpectedExits`. */
+  #unexpectedExits: UnexpectedExit[] = [];
   readonly #options: ChaosNodeOptions;
-  #life: Life | undefined;
+  #run: NodeRun | undefined;
   #isPaused = false;
 
   constructor(options: ChaosNodeOptions) {
@@ -62,47 +62,48 @@ export class ChaosNode {
   }
 
   get isRunning(): boolean {
-    return this.#life !== undefined;
+    return this.#run !== undefined;
   }
 
-  /** Undefined while it does not run, or is paused: then it waits for nothing. */
+  /** Undefined while the node is stopped or paused, because it is not waiting for a CPU then. */
   get pid(): number | undefined {
-    return this.#isPaused ? undefined : this.#life?.child.pid;
+    return this.#isPaused ? undefined : this.#run?.child.pid;
   }
 
-  /** Starts it unless it runs; whether it became ready. `onceFlags` are for this start alone. */
+  /**
+   * Starts the node unless it is running, and returns whether it became ready. `onceFlags` apply to this start only.
+   */
   async start(onceFlags: readonly string[] = []): Promise<boolean> {
-    this.#life ??= this.#spawn(onceFlags);
-    return await this.#life.ready;
+    this.#run ??= this.#spawn(onceFlags);
+    return await this.#run.ready;
   }
 
-  /** Ends it on the spot, as `kill -9` does. */
   async kill(): Promise<void> {
     await this.#end("SIGKILL");
   }
 
-  /** Stops it in order: it is expected back, and its own logs stay part of every answer. */
+  /** Shuts the node down gracefully. It is expected to return, so its logs remain part of every query. */
   async leave(): Promise<void> {
     this.resume();
     await this.#end("SIGTERM");
   }
 
   pause(): void {
-    if (this.#life?.child.kill("SIGSTOP") === true) this.#isPaused = true;
+    if (this.#run?.child.kill("SIGSTOP") === true) this.#isPaused = true;
   }
 
   resume(): void {
-    if (this.#isPaused) this.#life?.child.kill("SIGCONT");
+    if (this.#isPaused) this.#run?.child.kill("SIGCONT");
     this.#isPaused = false;
   }
 
-  takeSuddenEnds(): readonly SuddenEnd[] {
-    const ends = this.#suddenEnds;
-    this.#suddenEnds = [];
+  takeUnexpectedExits(): readonly UnexpectedExit[] {
+    const ends = this.#unexpectedExits;
+    this.#unexpectedExits = [];
     return ends;
   }
 
-  /** Writes a line of our own between those of the node. */
+  /** Appends a marker to the node's log. */
   note(text: string): void {
     appendFileSync(this.logPath, `── ${text}\n`);
   }
@@ -111,7 +112,7 @@ export class ChaosNode {
     return readFileSync(this.logPath, "utf8").trimEnd().split("\n").slice(-SHOWN_LOG_LINES).join("\n");
   }
 
-  #spawn(onceFlags: readonly string[]): Life {
+  #spawn(onceFlags: readonly string[]): NodeRun {
     const { addresses, command, flags, dataDir, name, logPath } = this.#options;
     const listeners = Object.entries(addresses).flatMap(([flag, address]) => [`--${flag}`, String(address)]);
     const own = [...listeners, "--name", name, "--data-dir", dataDir];
@@ -128,29 +129,34 @@ export class ChaosNode {
       if (child.stdout === null) resolve(false);
       else createInterface({ input: child.stdout }).once("line", () => resolve(true));
     });
-    const life: Life = { child, ended, isEndAsked: false, ready: Promise.race([readyLine, ended.then(() => false)]) };
-    void ended.then(() => this.#ended(life));
-    return life;
+    const run: NodeRun = {
+      child,
+      ended,
+      isExitExpected: false,
+      ready: Promise.race([readyLine, ended.then(() => false)]),
+    };
+    void ended.then(() => this.#ended(run));
+    return run;
   }
 
-  #ended(life: Life): void {
-    if (this.#life === life) {
-      this.#life = undefined;
+  #ended(run: NodeRun): void {
+    if (this.#run === run) {
+      this.#run = undefined;
       this.#isPaused = false;
     }
-    if (life.isEndAsked) return;
-    const code = life.child.exitCode ?? life.child.signalCode;
-    this.#suddenEnds.push({ node: this.name, code, lastLines: this.lastLines() });
+    if (run.isExitExpected) return;
+    const code = run.child.exitCode ?? run.child.signalCode;
+    this.#unexpectedExits.push({ node: this.name, code, lastLines: this.lastLines() });
   }
 
   async #end(signal: NodeJS.Signals): Promise<void> {
-    const life = this.#life;
-    if (life === undefined) return;
-    life.isEndAsked = true;
+    const run = this.#run;
+    if (run === undefined) return;
+    run.isExitExpected = true;
     this.note(signal);
-    life.child.kill(signal);
-    await life.ended;
-    if (this.#life === life) this.#life = undefined;
+    run.child.kill(signal);
+    await run.ended;
+    if (this.#run === run) this.#run = undefined;
     this.#isPaused = false;
   }
 }

@@ -1,16 +1,14 @@
-/** What a run costs. */
-
 import { existsSync, readFileSync } from "node:fs";
 
-/** Linux counts in hundredths of a second here, on every machine. */
+/** Linux uses this unit in /proc on every architecture. */
 const TICKS_PER_SECOND = 100;
 const STAT = "/proc/self/stat";
 
-/** Processor time of this process and of all that it started and saw end; undefined where the kernel does not say. */
+/** Returns the CPU time of this process and its exited children, or undefined without /proc. */
 export function cpuSeconds(): number | undefined {
   if (!existsSync(STAT)) return undefined;
   const stat = readFileSync(STAT, "utf8");
-  // The 14th to the 17th field: user and system time, of the process and of its children.
+  // Fields 14 to 17: user and system time of the process and of its children.
   const times = stat
     .slice(stat.lastIndexOf(")") + 2)
     .split(" ")

@@ -1,4 +1,4 @@
-/** The credentials of a cluster that is attacked: half of the clusters have some. */
+/** Creates the credentials for a secured test cluster. */
 
 import { generateKeyPairSync } from "node:crypto";
 import { mkdirSync, writeFileSync } from "node:fs";
@@ -7,9 +7,8 @@ import { type Credential, issueUserCertificate } from "../../../src/node/securit
 import { encodeClusterFile, makeCluster } from "../../../src/node/security/cluster-file.js";
 
 export interface ArenaCredentials {
-  /** The cluster's file, for `--trust`. */
+  /** Path of the file for `--trust`. */
   readonly trust: string;
-  /** Of who asks. */
   readonly client: Credential;
 }
 

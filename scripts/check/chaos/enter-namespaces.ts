@@ -1,16 +1,18 @@
 /**
- * Starts this program again in network, mount and process namespaces of its own. All that it does there ends with its
- * first process, even if that is killed: nodes, links, mounts.
+ * Re-executes this program in new network, mount and PID namespaces. All nodes, links and mounts disappear when the
+ * inner process exits, even if it is killed.
  */
 
 import { spawn, spawnSync } from "node:child_process";
 
-/** In the environment of the inner process: the work directory, which the outer one makes and removes. */
+/**
+ * Environment variable that passes the work directory to the inner process. The outer process creates and removes it.
+ */
 const DIRECTORY = "CHAOS_DIRECTORY";
 
 const UNSHARE = ["--net", "--mount", "--pid", "--fork", "--kill-child=SIGKILL", "--mount-proc"];
-/** What the run needs inside; each is tried before the program is started there. */
-const TRIAL = [
+/** Operations that the run needs. They are tried before the program is re-executed. */
+const PROBE = [
   "ip link set lo up",
   "ip rule add from 10.77.1.2 to 10.77.2.2 blackhole",
   "ip link add trial0 type veth peer name trial1",
@@ -19,29 +21,29 @@ const TRIAL = [
   "mount -t tmpfs tmpfs /tmp",
 ].join(" && ");
 
-/** The work directory of a process that runs inside; undefined outside. */
+/** Returns the work directory in the inner process, and undefined in the outer one. */
 export const insideDirectory = (): string | undefined => process.env[DIRECTORY];
 
 const unshareFlags = (): readonly string[] => (process.getuid?.() === 0 ? UNSHARE : [...UNSHARE, "--map-root-user"]);
 
-/** Why namespaces cannot be had on this machine; undefined when they can. */
+/** Returns the reason why namespaces are unavailable, or undefined if they work. */
 export function namespaceProblem(): string | undefined {
-  const trial = spawnSync("unshare", [...unshareFlags(), "sh", "-c", TRIAL], { encoding: "utf8" });
-  if (trial.error !== undefined) return trial.error.message;
-  if (trial.status === 0) return undefined;
-  return trial.stderr.trim().split("\n").at(-1) ?? `the trial ended with ${trial.status}`;
+  const probe = spawnSync("unshare", [...unshareFlags(), "sh", "-c", PROBE], { encoding: "utf8" });
+  if (probe.error !== undefined) return probe.error.message;
+  if (probe.status === 0) return undefined;
+  return probe.stderr.trim().split("\n").at(-1) ?? `the namespace check exited with ${probe.status}`;
 }
 
-/** Runs the same command inside, and resolves with its exit code. Signals end it as they end this process. */
+/** Runs the same command in the namespaces and resolves with its exit code. Termination signals are forwarded. */
 export function enterNamespaces(directory: string): Promise<number> {
   const command = [...unshareFlags(), process.execPath, ...process.execArgv, ...process.argv.slice(1)];
-  // The inner process watches its input: it ends when this one does, whatever became of it.
+  // The inner process exits when its stdin closes, however this process ends.
   const child = spawn("unshare", command, {
     stdio: ["pipe", "inherit", "inherit"],
     env: { ...process.env, [DIRECTORY]: directory },
     detached: true,
   });
-  // In a process group of its own, the inner process is told to end by the end of its input alone, once.
+  // The inner process has its own process group, so closing stdin is the only notification that it gets.
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) process.on(signal, () => child.stdin?.end());
   return new Promise((resolve, reject) => {
     child.once("error", reject);
@@ -49,7 +51,7 @@ export function enterNamespaces(directory: string): Promise<number> {
   });
 }
 
-/** Calls `end` when the outer process has gone, or was told to go. */
+/** Calls `end` when the outer process exits or receives a termination signal. */
 export function onOuterEnd(end: () => void): void {
   process.stdin.on("end", end).on("error", end).resume();
 }

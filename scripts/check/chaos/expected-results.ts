@@ -1,4 +1,4 @@
-/** Which answers are right for a question: over the logs as they are, or as they were while it was planned. */
+/** Computes the acceptable results of a query, over any state that the logs had while it was planned. */
 
 import { basename } from "node:path";
 import { decodeResult } from "../../../src/cluster/job/result-codec.js";
@@ -6,10 +6,10 @@ import type { Retirements } from "./fault.js";
 import type { Inputs } from "./inputs.js";
 import type { LiveLog } from "./live-log.js";
 import type { Oracle } from "./oracle.js";
-import type { AskedQuestion } from "./submitted-query.js";
+import type { SubmittedQuery } from "./submitted-query.js";
 import type { Gap } from "./verdict.js";
 
-export class RightAnswers {
+export class ExpectedResults {
   readonly #oracle: Oracle;
   readonly #inputs: Inputs;
   readonly #liveLog: LiveLog;
@@ -23,44 +23,47 @@ export class RightAnswers {
   }
 
   /**
-   * Over all that was asked for. `text` is the answer that was given: of a log that grew, it says how many lines it is
-   * over, and if the log ever had so many while the question was planned, the right answer over those is known.
+   * Returns the acceptable complete results. `text` is the actual result. For a growing log, its line count identifies
+   * the prefix that was read, which must have existed while the query was planned.
    */
-  async whole(asked: AskedQuestion, text: string | undefined): Promise<readonly string[]> {
-    const { question } = asked.planned;
-    switch (question.source) {
+  async whole(tracked: SubmittedQuery, text: string | undefined): Promise<readonly string[]> {
+    const { query } = tracked.planned;
+    switch (query.source) {
       case "web":
-        return [await this.#oracle.answer(question, this.#inputs.files.web)];
+        return [await this.#oracle.answer(query, this.#inputs.files.web)];
       case "app":
-        return await this.#overEach(asked, [this.#inputs.files.app]);
+        return await this.#overEach(tracked, [this.#inputs.files.app]);
       case "live": {
-        const versions = this.#liveLog.withLines(linesOf(text), asked.submittedAtMs, asked.plannedUntilMs);
-        return await Promise.all(versions.map((content) => this.#oracle.answerOver(question, content)));
+        const versions = this.#liveLog.withLines(linesOf(text), tracked.submittedAtMs, tracked.plannedUntilMs);
+        return await Promise.all(versions.map((content) => this.#oracle.answerOver(query, content)));
       }
     }
   }
 
-  /** Without some private logs: those that are named, and where `NAME:glob` stands for some, all of the absent holders. */
-  async without(asked: AskedQuestion, gap: Gap): Promise<readonly string[]> {
-    if (asked.planned.question.source !== "app") return [];
+  /**
+   * Returns the acceptable results without the missing files. A missing `NAME:glob` means all files of the absent
+   * holders.
+   */
+  async without(tracked: SubmittedQuery, gap: Gap): Promise<readonly string[]> {
+    if (tracked.planned.query.source !== "app") return [];
     const named = new Set(gap.missing.map((name) => name.slice(name.indexOf(":") + 1)));
     const silent = new Set(gap.missing.some((name) => name.includes("*")) ? gap.absentHolders : []);
     const isKnown = (path: string): boolean => !named.has(basename(path)) && !silent.has(ownerOf(path));
     const { app } = this.#inputs.files;
-    // What the old member of a replaced node lacks, its new one may have.
+    // The new member of a replaced node may have served the files that the old member lacks.
     const replaced = app.filter((path) => isKnown(path) || this.#retirements.has(ownerOf(path)));
-    return await this.#overEach(asked, [app.filter(isKnown), replaced]);
+    return await this.#overEach(tracked, [app.filter(isKnown), replaced]);
   }
 
-  /** Over the private logs, and over those without a node's whose old member was retired before the new one was known. */
+  /** Evaluates each file list, with and without the nodes whose old member was retired before the new one joined. */
   async #overEach(
-    { planned: { question }, plannedUntilMs }: AskedQuestion,
+    { planned: { query }, plannedUntilMs }: SubmittedQuery,
     choices: readonly (readonly string[])[],
   ): Promise<readonly string[]> {
     const isRetired = (path: string): boolean =>
       (this.#retirements.get(ownerOf(path)) ?? Number.POSITIVE_INFINITY) <= plannedUntilMs;
     const all = choices.flatMap((files) => [files, files.filter((path) => !isRetired(path))]);
-    return [...new Set(await Promise.all(all.map((files) => this.#oracle.answer(question, files))))];
+    return [...new Set(await Promise.all(all.map((files) => this.#oracle.answer(query, files))))];
   }
 }
 

@@ -1,5 +1,3 @@
-/** Every kind of fault there is. */
-
 import type { FaultKind } from "./fault.js";
 import { appendLog } from "./faults/append-log.js";
 import { changeLog } from "./faults/change-log.js";

@@ -1,13 +1,13 @@
-/** Where the nodes of a chaos run live: each in a network namespace of its own, or all on loopback. */
+/** The environment in which the nodes run: one network namespace per node, or loopback. */
 
-/** The network between the nodes, where it can be had. Nodes are numbered as in the arena. */
+/** Controls the network between nodes, which are identified by their index in the arena. */
 export interface Links {
-  /** From now on, packets from one node to another vanish, those of open connections too. */
+  /** Drops all packets from one node to another, including those of open connections. */
   cut(from: number, to: number): Promise<void>;
   restore(from: number, to: number): Promise<void>;
-  /** Limits what the node sends and what it receives. */
-  slow(node: number, bitsPerSecond: number): Promise<void>;
-  unslow(node: number): Promise<void>;
+  /** Limits the node's bandwidth in both directions. */
+  limitBandwidth(node: number, bitsPerSecond: number): Promise<void>;
+  restoreBandwidth(node: number): Promise<void>;
 }
 
 export interface NodeAddresses {
@@ -16,17 +16,17 @@ export interface NodeAddresses {
   readonly http: string;
 }
 
-export interface Place {
+export interface Host {
   readonly name: "namespaces" | "loopback";
-  /** Undefined where packets cannot be kept from anyone. */
+  /** Undefined if the network cannot be controlled. */
   readonly links: Links | undefined;
   readonly addressesOf: (node: number) => NodeAddresses;
-  /** Runs in the node's place what follows it: a command and its first arguments. */
+  /** Returns a command prefix that runs a program in the node's namespace. */
   readonly commandOf: (node: number) => readonly string[];
-  /** An empty data directory on a disk of its own, which is small; false where there is only the common disk. */
+  /** Mounts a small, empty disk at `directory`. Returns false if the host cannot mount disks. */
   mountDisk(directory: string, bytes: number): Promise<boolean>;
   unmountDisk(directory: string): Promise<void>;
 }
 
-/** The fault kinds need different things of the place. */
-export type Facility = "processes" | "links" | "disks";
+/** A capability of the host that a fault may require. */
+export type Capability = "processes" | "links" | "disks";

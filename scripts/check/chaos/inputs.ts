@@ -1,4 +1,4 @@
-/** The logs of a chaos run: frozen ones that all nodes share, frozen ones of each node, and one that changes. */
+/** The logs of a chaos run: static shared logs, static private logs for each node, and one live log. */
 
 import { copyFileSync, linkSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
@@ -6,10 +6,12 @@ import { DEFAULT_LOG_OPTIONS } from "../../generate/log/log-generator.js";
 import { ensureLog } from "../../generate/log/write-log.js";
 
 export interface InputSizes {
-  /** The large common log, and the names under which it is seen. */
+  /** Size of the shared log, which is hard-linked under `copies` names. */
   readonly commonBytes: number;
   readonly copies: number;
-  /** Each of the nodes' own logs; below 1 MiB it is read whole or not at all, so what an answer lacks is known. */
+  /**
+   * Size of each private log. A file below 1 MiB is read entirely or not at all, so incomplete results can be verified.
+   */
   readonly privateBytes: number;
   readonly liveBytes: number;
 }
@@ -30,9 +32,9 @@ export class Inputs {
   /** Directories of the shared sources. */
   readonly web: string;
   readonly live: string;
-  /** What the live log begins with, and is extended by. */
+  /** Path of the log that supplies the live log's lines. */
   readonly liveSeed: string;
-  /** Paths of the frozen logs, by source; private ones have names that tell whose they are. */
+  /** Paths of the static logs, by source. The name of a private log starts with its node's name. */
   readonly files: { readonly web: readonly string[]; readonly app: readonly string[] };
   readonly #directory: string;
 
@@ -44,7 +46,7 @@ export class Inputs {
     this.files = files;
   }
 
-  /** Generated logs are kept in `cache`, on the same file system as `directory`. */
+  /** Generated logs are kept in `cache`, which must be on the same file system as `directory`. */
   static async create(cache: string, directory: string, names: readonly string[], sizes: InputSizes): Promise<Inputs> {
     const generate = (seed: number, bytes: number): Promise<string> =>
       ensureLog(cache, { ...DEFAULT_LOG_OPTIONS, seed, length: { bytes } }, () => undefined);

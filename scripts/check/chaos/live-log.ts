@@ -1,6 +1,6 @@
 /**
- * A log that its application writes while jobs read it: it grows by whole lines, and is rotated, truncated or rewritten.
- * What it ever was is kept with the time in which it was that, so that an answer can be held against it.
+ * A log that is written while jobs read it. It grows by whole lines and can be rotated, truncated or rewritten. Its
+ * history is recorded, so that results can be verified.
  */
 
 import {
@@ -16,10 +16,10 @@ import {
 } from "node:fs";
 import { basename } from "node:path";
 
-/** The log between two changes that are not growth. */
+/** The log between two changes other than appends. */
 interface Generation {
   content: Buffer;
-  /** When it had how many lines: at each moment the last entry before it counts, or one that is under way. */
+  /** Line counts over time. The latest entry may belong to a write that is still in progress. */
   readonly growth: { readonly fromMs: number; readonly lines: number }[];
   untilMs: number;
 }
@@ -34,7 +34,7 @@ export class LiveLog {
   readonly #changesMs: number[] = [];
   #supplied = 0;
 
-  /** Begins with the first half of `seed`, cut at a line; the rest is for what is appended. */
+  /** Starts with the first half of the file `seed`. Appends take lines from the rest. */
   constructor(path: string, seed: string, nowMs: () => number) {
     this.path = path;
     this.#nowMs = nowMs;
@@ -51,12 +51,12 @@ export class LiveLog {
     const generation = this.#current;
     const lines = this.#nextLines(bytes);
     generation.content = Buffer.concat([generation.content, lines]);
-    // Counts from before the write: who looks meanwhile may see any part of it.
+    // Record the time before writing, because a concurrent reader may see any part of the write.
     generation.growth.push({ fromMs: this.#nowMs(), lines: countLines(generation.content) });
     appendFileSync(this.path, lines);
   }
 
-  /** As logrotate does: the old file under another name, a new one in its place. */
+  /** Renames the file and creates a new one, as logrotate does. */
   rotate(bytes: number): void {
     this.#change(() => {
       renameSync(this.path, `${this.path}.1`);
@@ -65,7 +65,7 @@ export class LiveLog {
     });
   }
 
-  /** As logrotate's copytruncate does: the same file, emptied, goes on. */
+  /** Copies and truncates the file, as logrotate's copytruncate does. */
   copyTruncate(bytes: number): void {
     this.#change(() => {
       copyFileSync(this.path, `${this.path}.1`);
@@ -75,7 +75,7 @@ export class LiveLog {
     });
   }
 
-  /** Other lines of the same length, in the same file. */
+  /** Overwrites the file in place with different lines of the same length. */
   rewrite(): void {
     this.#change(() => {
       const other = Buffer.from(withOtherSizes(this.#current.content.toString("latin1")), "latin1");
@@ -86,19 +86,19 @@ export class LiveLog {
     });
   }
 
-  /** What the log was at some moment between the two, with exactly so many lines; several where it was changed. */
+  /** Returns every content with exactly `lines` lines that the log had during an interval. */
   withLines(lines: number, fromMs: number, untilMs: number): readonly Buffer[] {
     return this.#generations.flatMap((generation) => {
       const { content, growth } = generation;
       const [first] = growth;
       if (first === undefined || first.fromMs > untilMs || generation.untilMs < fromMs) return [];
-      const least = growth.filter((step) => step.fromMs <= fromMs).at(-2)?.lines ?? 0;
-      const most = growth.filter((step) => step.fromMs <= untilMs).at(-1)?.lines ?? 0;
-      return lines >= least && lines <= most ? [content.subarray(0, endOfLines(content, lines))] : [];
+      const min = growth.filter((step) => step.fromMs <= fromMs).at(-2)?.lines ?? 0;
+      const max = growth.filter((step) => step.fromMs <= untilMs).at(-1)?.lines ?? 0;
+      return lines >= min && lines <= max ? [content.subarray(0, endOfLines(content, lines))] : [];
     });
   }
 
-  /** Whether it changed in another way than growing. */
+  /** Checks whether the log was rotated, truncated or rewritten during an interval. */
   isChangedBetween(fromMs: number, untilMs: number): boolean {
     return this.#changesMs.some((atMs) => atMs >= fromMs && atMs <= untilMs);
   }
@@ -107,7 +107,7 @@ export class LiveLog {
     return this.#generations.at(-1) ?? { content: Buffer.alloc(0), growth: [], untilMs: 0 };
   }
 
-  /** A change that is under way counts from its beginning to its end. */
+  /** Records both the start and the end of a change. */
   #change(make: () => void): void {
     this.#changesMs.push(this.#nowMs());
     make();
@@ -122,7 +122,7 @@ export class LiveLog {
     if (lines === 0) writeFileSync(this.path, "");
   }
 
-  /** Whole lines of about so many bytes; from the beginning again where the supply ends. */
+  /** Returns whole lines totaling about `bytes`, wrapping around at the end of the supply. */
   #nextLines(bytes: number): Buffer {
     if (this.#supplied + bytes > this.#supply.length) this.#supplied = 0;
     const end = this.#supply.indexOf(NEWLINE, this.#supplied + Math.floor(bytes) - 1) + 1;
@@ -144,6 +144,6 @@ function endOfLines(content: Buffer, lines: number): number {
   return end;
 }
 
-/** The first digit of each response's size is another one; every line keeps its form and its length. */
+/** Changes the first digit of each response size, preserving each line's format and length. */
 const withOtherSizes = (text: string): string =>
   text.replace(/(" \d{3} )([1-8])/g, (_all, before: string, digit: string) => `${before}${9 - Number(digit)}`);

@@ -1,11 +1,11 @@
-/** All nodes on 127.0.0.1, where namespaces are not permitted: nothing can be kept from anyone. */
+/** Runs all nodes on 127.0.0.1 when namespaces are unavailable. Links and disks cannot fail. */
 
 import { createServer } from "node:net";
 import { ChaosError } from "./chaos-error.js";
-import type { NodeAddresses, Place } from "./host.js";
+import type { Host, NodeAddresses } from "./host.js";
 
-/** Picks free ports for so many nodes; they stay theirs over all their lives. */
-export async function openLoopback(nodes: number): Promise<Place> {
+/** Picks free ports for the nodes, which keep them across restarts. */
+export async function openLoopback(nodes: number): Promise<Host> {
   const ports = await freePorts(nodes * 3);
   const address = (index: number): string => `127.0.0.1:${ports[index] ?? 0}`;
   return {
@@ -22,7 +22,7 @@ export async function openLoopback(nodes: number): Promise<Place> {
   };
 }
 
-/** Ports that were free at once, so that they differ. */
+/** Holds all ports open at once, so that they are distinct. */
 async function freePorts(count: number): Promise<readonly number[]> {
   const servers = await Promise.all(
     Array.from({ length: count }, async () => {

@@ -1,19 +1,19 @@
 /**
- * Nodes in network namespaces of their own, joined by a router: this process's own namespace. Every node has a link to
- * the router alone, so whatever one sends to another passes it, and a routing rule there is a packet filter by direction:
- * `from A to B blackhole` drops without a word, open connections included. Token buckets at both ends make a link slow.
+ * Runs each node in its own network namespace, with this process's namespace as the router. All traffic between nodes
+ * passes the router, where the rule `from A to B blackhole` silently drops one direction, including open connections.
+ * Token buckets at both ends slow a link down.
  *
- * The namespaces are files in the work directory that are mounted in this process's own mount namespace. They end with it,
- * like the disks: nothing is left on the machine, however the process dies.
+ * The namespaces and disks are mounts in this process's private mount namespace, so they disappear however the process
+ * ends.
  */
 
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Links, Place } from "./host.js";
+import type { Host, Links } from "./host.js";
 import { runCommand } from "./run-command.js";
 
 const PORTS = { listen: 7400, grpc: 7401, http: 7402 } as const;
-/** A bucket of one large frame and a few small ones; what waits longer than this in it is dropped. */
+/** The bucket holds one large frame and a few small ones. Packets queued for longer than QUEUE_MS are dropped. */
 const BURST_BYTES = 32 * 1024;
 const QUEUE_MS = 400;
 
@@ -21,8 +21,8 @@ const hostOf = (node: number): string => `10.77.${node + 1}.2`;
 const routerOf = (node: number): string => `10.77.${node + 1}.1`;
 const deviceOf = (node: number): string => `node${node}`;
 
-/** Must be called in a network and a mount namespace of this run's own: see {@link enterNamespaces}. */
-export async function openNamespaces(directory: string, nodes: number): Promise<Place> {
+/** Must be called in private network and mount namespaces. See {@link enterNamespaces}. */
+export async function openNamespaces(directory: string, nodes: number): Promise<Host> {
   mkdirSync(directory, { recursive: true });
   await runCommand("ip", ["link", "set", "lo", "up"]);
   writeFileSync("/proc/sys/net/ipv4/ip_forward", "1");
@@ -74,7 +74,7 @@ function linksOf(namespaceOf: (node: number) => string): Links {
     const [command = "", ...args] = end === "router" ? shape : ["nsenter", `--net=${namespaceOf(node)}`, ...shape];
     return runCommand(command, args);
   };
-  /** How many faults keep a direction cut. */
+  /** Number of active faults that cut each direction. */
   const cuts = new Map<string, number>();
   const count = (from: number, to: number, step: number): number => {
     const name = `${from} ${to}`;
@@ -88,12 +88,12 @@ function linksOf(namespaceOf: (node: number) => string): Links {
     restore: async (from, to) => {
       if (count(from, to, -1) === 0) await rule("del", from, to);
     },
-    slow: async (node, bitsPerSecond) => {
+    limitBandwidth: async (node, bitsPerSecond) => {
       const bucket = ["tbf", "rate", `${bitsPerSecond}bit`, "burst", `${BURST_BYTES}`, "latency", `${QUEUE_MS}ms`];
       await shaping(node, "router", "replace", bucket);
       await shaping(node, "node", "replace", bucket);
     },
-    unslow: async (node) => {
+    restoreBandwidth: async (node) => {
       await shaping(node, "router", "del", []);
       await shaping(node, "node", "del", []);
     },

@@ -1,14 +1,14 @@
-/** The right answers: the same questions without a cluster, in this process, over files that rest. */
+/** Computes expected results by running local queries over static files. */
 
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { runEmbedded } from "../../../src/client/local/embedded.js";
 import { encodeResult } from "../../../src/cluster/job/result-codec.js";
 import { type AnswerTable, NO_COUNTERS } from "../../../src/job/result.js";
-import type { Question } from "./queries.js";
+import type { Query } from "./queries.js";
 
-/** An answer as bytes: rows and columns, and what was seen on the way where that is the same for everyone. */
-export const textOf = (table: AnswerTable, { countsLines }: Question): string =>
+/** Serializes a result for comparison. Counters are included only if they are deterministic. */
+export const textOf = (table: AnswerTable, { countsLines }: Query): string =>
   Buffer.from(encodeResult({ ...table, counters: countsLines ? table.counters : NO_COUNTERS })).toString();
 
 export class Oracle {
@@ -16,27 +16,27 @@ export class Oracle {
   readonly #known = new Map<string, Promise<string>>();
   #frozen = 0;
 
-  /** `directory` is for the copies of a log that changes. */
+  /** `directory` holds snapshots of the live log. */
   constructor(directory: string) {
     this.#directory = directory;
   }
 
-  answer(question: Question, files: readonly string[]): Promise<string> {
-    const name = `${question.sql}\0${files.join("\0")}`;
-    const known = this.#known.get(name) ?? this.#ask(question, files);
+  answer(query: Query, files: readonly string[]): Promise<string> {
+    const name = `${query.sql}\0${files.join("\0")}`;
+    const known = this.#known.get(name) ?? this.#runQuery(query, files);
     this.#known.set(name, known);
     return known;
   }
 
-  async answerOver(question: Question, content: Buffer): Promise<string> {
+  async answerOver(query: Query, content: Buffer): Promise<string> {
     this.#frozen += 1;
     const path = join(this.#directory, `frozen-${this.#frozen}.log`);
     writeFileSync(path, content);
-    return await this.#ask(question, [path]);
+    return await this.#runQuery(query, [path]);
   }
 
-  async #ask(question: Question, files: readonly string[]): Promise<string> {
-    const { table } = await runEmbedded({ sql: question.sql.replace("{from}", "logs"), files });
-    return textOf(table, question);
+  async #runQuery(query: Query, files: readonly string[]): Promise<string> {
+    const { table } = await runEmbedded({ sql: query.sql.replace("{from}", "logs"), files });
+    return textOf(table, query);
   }
 }

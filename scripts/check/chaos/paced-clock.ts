@@ -1,17 +1,17 @@
 /**
- * Time for deadlines on a machine that others use too. A moment in which the event loop of a node was ready to run and had
- * to wait for a processor counts for nobody: deadlines scale with what the machine had time for, not with the wall.
+ * A clock for deadlines on a shared machine. It stops while a node's event loop is waiting for a CPU, so that machine
+ * load does not cause false timeouts.
  */
 
 import { readFileSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
 
 const TICK_MS = 100;
-/** However busy the machine is, this share of the elapsed time counts: a wait ends. */
+/** Minimum fraction of elapsed time that counts, so that every wait ends. */
 const MIN_SHARE = 1 / 20;
 const POLL_MS = 100;
 
-/** Time that a process's main thread has waited for a processor so far; 0 where the kernel does not say. */
+/** Returns how long a process's main thread has waited for a CPU, or 0 if unknown. */
 function waitedMsOf(pid: number): number {
   try {
     return Number(readFileSync(`/proc/${pid}/schedstat`, "utf8").split(" ")[1]) / 1e6;
@@ -20,7 +20,7 @@ function waitedMsOf(pid: number): number {
   }
 }
 
-/** What of `elapsedMs` counts when the processes waited so long in it. */
+/** Returns how much of `elapsedMs` counts, given each process's wait time during it. */
 export function countedMs(elapsedMs: number, waitedMs: readonly number[]): number {
   return Math.max(elapsedMs * MIN_SHARE, elapsedMs - Math.max(0, ...waitedMs));
 }
@@ -32,7 +32,7 @@ export class PacedClock {
   #tickedAtMs = performance.now();
   #nowMs = 0;
 
-  /** `pids` are the processes whose waiting stops the clock. */
+  /** `pids` returns the processes whose wait time stops the clock. */
   constructor(pids: () => readonly number[]) {
     this.#pids = pids;
   }
@@ -46,7 +46,7 @@ export class PacedClock {
     clearInterval(this.#timer);
   }
 
-  /** Monotonic; the epoch is the start of the clock. */
+  /** Monotonic time since the clock was started. */
   nowMs(): number {
     return this.#nowMs;
   }
@@ -56,11 +56,11 @@ export class PacedClock {
     while (this.#nowMs < endMs) await pause(Math.min(TICK_MS, endMs - this.#nowMs));
   }
 
-  /** Looks until `look` gives something; undefined when that takes longer than `timeoutMs`. */
-  async until<Found>(look: () => Promise<Found | undefined>, timeoutMs: number): Promise<Found | undefined> {
+  /** Polls until `poll` returns a value. Returns undefined after `timeoutMs`. */
+  async until<Found>(poll: () => Promise<Found | undefined>, timeoutMs: number): Promise<Found | undefined> {
     const endMs = this.#nowMs + timeoutMs;
     for (;;) {
-      const found = await look();
+      const found = await poll();
       if (found !== undefined) return found;
       if (this.#nowMs > endMs) return undefined;
       await pause(POLL_MS);

@@ -1,14 +1,14 @@
-/** What is asked in a chaos run: every shape of plan, over the common, the private and the live logs. */
+/** The queries of a chaos run: every plan shape, over the shared, private and live logs. */
 
 import type { SeededRandom } from "../../generate/log/random.js";
 
 export type SourceName = "web" | "app" | "live";
 
-export interface Question {
+export interface Query {
   readonly source: SourceName;
-  /** `{from}` stands where the cluster's and the embedded query differ. */
+  /** `{from}` is replaced by the input, which differs between cluster and local queries. */
   readonly sql: string;
-  /** A row query may stop early, and then has seen fewer lines. */
+  /** False for row queries, which may stop early. */
   readonly countsLines: boolean;
 }
 
@@ -33,18 +33,18 @@ const AGGREGATES: readonly Shape[] = [
 const ROWS: Shape = (number) =>
   `SELECT time, remote_addr, url, bytes + ${number} AS size FROM {from} WHERE status >= 500 ORDER BY time, url, remote_addr LIMIT 40`;
 
-/** Numbers of questions that may have been asked before, so that some of the answer is stored. */
+/** A small range of constants makes queries repeat, which exercises the cache. */
 const REPEATED_NUMBERS = 3;
 const FRESH_NUMBERS = 1_000_000;
 const FRESH_CHANCE = 0.6;
 const ROW_CHANCE = 0.1;
 
-export function drawQuestion(random: SeededRandom, source: SourceName): Question {
+export function drawQuery(random: SeededRandom, source: SourceName): Query {
   const number = random.chance(FRESH_CHANCE) ? random.below(FRESH_NUMBERS) : random.below(REPEATED_NUMBERS);
   const isRows = random.chance(ROW_CHANCE) && source === "web";
   const shape = isRows ? ROWS : (AGGREGATES[random.below(AGGREGATES.length)] ?? ROWS);
   return { source, sql: shape(number), countsLines: !isRows };
 }
 
-export const clusterSql = ({ sql, source }: Question, liveName: string): string =>
+export const clusterSql = ({ sql, source }: Query, liveName: string): string =>
   sql.replace("{from}", source === "live" ? `'live:${liveName}'` : `'${source}:*.log'`);

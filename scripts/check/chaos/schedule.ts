@@ -1,80 +1,80 @@
-/** What happens in a schedule, as its seed says: who is asked what and when, which faults begin when and for how long. */
+/** Derives a schedule from a seed: which queries go to which nodes, and when each fault starts and ends. */
 
 import { SeededRandom } from "../../generate/log/random.js";
 import type { DrawnFault, FaultKind } from "./fault.js";
 import { FAULT_KINDS } from "./faults.js";
-import type { Facility } from "./host.js";
-import { drawQuestion, type Question, type SourceName } from "./queries.js";
+import type { Capability } from "./host.js";
+import { drawQuery, type Query, type SourceName } from "./queries.js";
 
-/** At a time, or as soon as that question was taken by a node, or is being computed. */
+/** A fault starts at a fixed time, when a query is acknowledged, or when a query has made progress. */
 export type Trigger =
   | { readonly kind: "time"; readonly atMs: number }
-  | { readonly kind: "acknowledged" | "progress"; readonly asked: number };
+  | { readonly kind: "acknowledged" | "progress"; readonly queryIndex: number };
 
-export interface PlannedQuestion {
+export interface PlannedQuery {
   readonly number: number;
   readonly atMs: number;
-  /** The node that is asked. */
+  /** Index of the node that receives the query. */
   readonly via: number;
-  readonly question: Question;
+  readonly query: Query;
   readonly allowIncomplete: boolean;
   readonly durability: number | undefined;
-  /** Its client cancels it so long after it was acknowledged. */
+  /** Delay between the acknowledgment and the cancellation. */
   readonly cancelAfterMs: number | undefined;
 }
 
 export interface PlannedFault {
   readonly trigger: Trigger;
-  readonly lastsMs: number;
+  readonly durationMs: number;
   readonly fault: DrawnFault;
 }
 
 export interface Schedule {
   readonly seed: number;
-  readonly lastsMs: number;
-  readonly questions: readonly PlannedQuestion[];
+  readonly durationMs: number;
+  readonly queries: readonly PlannedQuery[];
   readonly faults: readonly PlannedFault[];
 }
 
 export interface ScheduleLimits {
   readonly nodes: number;
-  readonly facilities: ReadonlySet<Facility>;
-  /** Only these, where given. */
+  readonly capabilities: ReadonlySet<Capability>;
+  /** If set, restricts the kinds of fault. */
   readonly only: readonly string[] | undefined;
 }
 
-const LASTS_MS = [4_000, 7_000] as const;
-const QUESTIONS = [4, 7] as const;
+const DURATION_MS = [4_000, 7_000] as const;
+const QUERIES = [4, 7] as const;
 const FAULTS = [2, 5] as const;
-/** Of ten schedules, so many do not have a given kind of fault. */
+/** Each kind of fault is disabled in this many out of ten schedules. */
 const ABSENT_OF_TEN = 3;
 const SOURCES: readonly SourceName[] = ["web", "web", "web", "app", "app", "live"];
-const FAULT_LASTS_MS = [300, 4_000] as const;
+const FAULT_DURATION_MS = [300, 4_000] as const;
 
-export function drawSchedule(seed: number, { nodes, facilities, only }: ScheduleLimits): Schedule {
-  // A stream for each concern: another kind of fault does not change what is asked.
-  const asking = new SeededRandom(seed);
-  const harming = new SeededRandom(seed + 2 ** 32);
-  const lastsMs = asking.between(...LASTS_MS);
-  const questions = Array.from({ length: asking.between(...QUESTIONS) }, (_, number) =>
-    drawPlannedQuestion(asking, number, nodes, lastsMs),
+export function drawSchedule(seed: number, { nodes, capabilities, only }: ScheduleLimits): Schedule {
+  // Separate random streams keep the queries the same when the kinds of fault change.
+  const queryRandom = new SeededRandom(seed);
+  const faultRandom = new SeededRandom(seed + 2 ** 32);
+  const durationMs = queryRandom.between(...DURATION_MS);
+  const queries = Array.from({ length: queryRandom.between(...QUERIES) }, (_, number) =>
+    drawPlannedQuery(queryRandom, number, nodes, durationMs),
   );
   const kinds = FAULT_KINDS.filter(
     ({ kind, needs }) =>
-      needs.every((facility) => facilities.has(facility)) && (only === undefined || only.includes(kind)),
+      needs.every((capability) => capabilities.has(capability)) && (only === undefined || only.includes(kind)),
   );
-  const present = kinds.filter(() => harming.below(10) >= ABSENT_OF_TEN);
-  const faults = drawFaults(harming, present.length === 0 ? kinds : present, questions.length, nodes, lastsMs);
-  return { seed, lastsMs, questions, faults };
+  const present = kinds.filter(() => faultRandom.below(10) >= ABSENT_OF_TEN);
+  const faults = drawFaults(faultRandom, present.length === 0 ? kinds : present, queries.length, nodes, durationMs);
+  return { seed, durationMs, queries, faults };
 }
 
-function drawPlannedQuestion(random: SeededRandom, number: number, nodes: number, lastsMs: number): PlannedQuestion {
+function drawPlannedQuery(random: SeededRandom, number: number, nodes: number, durationMs: number): PlannedQuery {
   const source = SOURCES[random.below(SOURCES.length)] ?? "web";
   return {
     number,
-    atMs: random.below(Math.round(lastsMs * 0.7)),
+    atMs: random.below(Math.round(durationMs * 0.7)),
     via: random.below(nodes),
-    question: drawQuestion(random, source),
+    query: drawQuery(random, source),
     allowIncomplete: random.chance(0.5),
     durability: random.chance(0.3) ? random.between(2, 3) : undefined,
     cancelAfterMs: random.chance(0.05) ? random.below(500) : undefined,
@@ -84,47 +84,47 @@ function drawPlannedQuestion(random: SeededRandom, number: number, nodes: number
 function drawFaults(
   random: SeededRandom,
   kinds: readonly FaultKind[],
-  questions: number,
+  queries: number,
   nodes: number,
-  lastsMs: number,
+  durationMs: number,
 ): readonly PlannedFault[] {
   const faults: PlannedFault[] = [];
   const taken = new Set<string>();
   const count = random.between(...FAULTS);
   for (let draw = 0; draw < count; draw += 1) {
     const kind = kinds[random.below(kinds.length)];
-    const trigger = drawTrigger(random, questions, lastsMs);
-    const faultLastsMs = random.between(...FAULT_LASTS_MS);
+    const trigger = drawTrigger(random, queries, durationMs);
+    const faultDurationMs = random.between(...FAULT_DURATION_MS);
     const fault = kind?.draw(random, nodes);
-    if (kind === undefined || fault === undefined || (kind.isOnce && taken.has(kind.kind))) continue;
+    if (kind === undefined || fault === undefined || (kind.isExclusive && taken.has(kind.kind))) continue;
     taken.add(kind.kind);
-    faults.push({ trigger, lastsMs: faultLastsMs, fault });
+    faults.push({ trigger, durationMs: faultDurationMs, fault });
   }
   return faults;
 }
 
-function drawTrigger(random: SeededRandom, questions: number, lastsMs: number): Trigger {
-  const atMs = random.below(Math.round(lastsMs * 0.8));
-  const asked = random.below(questions);
+function drawTrigger(random: SeededRandom, queries: number, durationMs: number): Trigger {
+  const atMs = random.below(Math.round(durationMs * 0.8));
+  const queryIndex = random.below(queries);
   const choice = random.below(4);
-  if (choice === 0) return { kind: "acknowledged", asked };
-  if (choice === 1) return { kind: "progress", asked };
+  if (choice === 0) return { kind: "acknowledged", queryIndex };
+  if (choice === 1) return { kind: "progress", queryIndex };
   return { kind: "time", atMs };
 }
 
-/** The schedule as a person reads it. */
-export function describeSchedule({ seed, lastsMs, questions, faults }: Schedule): string {
-  const asked = questions.map(({ number, atMs, via, question, allowIncomplete, durability, cancelAfterMs }) => {
+/** Formats a schedule for display. */
+export function describeSchedule({ seed, durationMs, queries, faults }: Schedule): string {
+  const queryLines = queries.map(({ number, atMs, via, query, allowIncomplete, durability, cancelAfterMs }) => {
     const flags = [
       ...(allowIncomplete ? ["incomplete allowed"] : []),
       ...(durability === undefined ? [] : [`durability ${durability}`]),
       ...(cancelAfterMs === undefined ? [] : [`cancelled after ${cancelAfterMs} ms`]),
     ];
-    return `  ${atMs} ms: question ${number} at node ${via}, ${question.source}: ${question.sql} ${flags.join(", ")}`;
+    return `  ${atMs} ms: query ${number} at node ${via}, ${query.source}: ${query.sql} ${flags.join(", ")}`;
   });
-  const harm = faults.map(({ trigger, lastsMs: faultMs, fault }) => {
-    const when = trigger.kind === "time" ? `${trigger.atMs} ms` : `question ${trigger.asked} in ${trigger.kind}`;
+  const faultLines = faults.map(({ trigger, durationMs: faultMs, fault }) => {
+    const when = trigger.kind === "time" ? `${trigger.atMs} ms` : `query ${trigger.queryIndex} in ${trigger.kind}`;
     return `  ${when}: ${fault.kind}, ${fault.detail}, for ${faultMs} ms`;
   });
-  return [`schedule ${seed}, ${lastsMs} ms`, ...asked, ...harm].join("\n");
+  return [`schedule ${seed}, ${durationMs} ms`, ...queryLines, ...faultLines].join("\n");
 }

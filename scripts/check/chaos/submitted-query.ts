@@ -1,4 +1,4 @@
-/** One question of a schedule, from the first submit to the end of its job, as a client sees it. */
+/** Tracks one query as a client would, from its first submission to the end of its job. */
 
 import type { JobId } from "../../../src/base/ids.js";
 import { NodeClientError } from "../../../src/client/remote/node-client.js";
@@ -8,49 +8,49 @@ import type { Arena } from "./arena.js";
 import type { ChaosNode } from "./chaos-node.js";
 import { textOf } from "./oracle.js";
 import { clusterSql } from "./queries.js";
-import type { PlannedQuestion } from "./schedule.js";
+import type { PlannedQuery } from "./schedule.js";
 import type { JobEnd } from "./verdict.js";
 
-/** How long a question over files that may be missing waits for them. */
+/** Deadline for queries whose files may be unavailable. */
 const WAITING_DEADLINE_MS = 12_000;
 
-/** Reasons to refuse a submit that are in order while something is wrong, or was until just now. */
+/** Rejections that are expected during or shortly after a fault. */
 const REFUSALS: ReadonlySet<string> = new Set(["NOT_JOINED", "LEAVING", "TOO_FEW_COPIES", "HOLDERS_MISSING", "FULL"]);
-/** And this one while the log is another one. */
+/** Expected while the live log is being rotated. */
 const NO_FILES = "NO_FILES";
 
-/** A submit is taken so long after everything was healed, and its job has ended so long after that, at the latest. */
+/** Deadline for a query to be accepted after the last fault, and again for its job to end. */
 export const END_MS = 60_000;
 
-export class AskedQuestion {
-  readonly planned: PlannedQuestion;
+export class SubmittedQuery {
+  readonly planned: PlannedQuery;
   readonly id: JobId;
-  /** When it was first submitted; wall time, as the live log's. */
+  /** Time of the first submission. Uses the same clock as the live log. */
   submittedAtMs = Number.POSITIVE_INFINITY;
   copies = 0;
   isCancelled = false;
-  /** Nobody knows its job any more, and as many disks were lost as had it. */
+  /** True if no node has the job and as many disks were lost as it had replicas. */
   isLost = false;
-  /** How submits were refused, in the node's words. */
+  /** The reasons for expected rejections. */
   readonly refusals: string[] = [];
   readonly problems: string[] = [];
   readonly #arena: Arena;
   readonly #key: string;
   readonly #request: JobRequest;
-  /** Submits that no node has answered yet, and when the last one was answered. */
+  /** Number of submissions in flight. */
   #unanswered = 0;
   #answeredAtMs = 0;
 
-  constructor(arena: Arena, planned: PlannedQuestion, key: string, liveName: string) {
-    const { question, allowIncomplete, durability } = planned;
+  constructor(arena: Arena, planned: PlannedQuery, key: string, liveName: string) {
+    const { query, allowIncomplete, durability } = planned;
     this.#arena = arena;
     this.planned = planned;
     this.#key = key;
     this.id = jobIdOf(key, arena.submitter);
     this.#request = {
-      sql: clusterSql(question, liveName),
+      sql: clusterSql(query, liveName),
       allowIncomplete,
-      deadlineMs: question.source === "web" ? DEFAULT_DEADLINE_MS : WAITING_DEADLINE_MS,
+      deadlineMs: query.source === "web" ? DEFAULT_DEADLINE_MS : WAITING_DEADLINE_MS,
       maxResultBytes: DEFAULT_MAX_RESULT_BYTES,
       ...(durability === undefined ? {} : { durability }),
     };
@@ -60,12 +60,12 @@ export class AskedQuestion {
     return this.copies > 0;
   }
 
-  /** After this no node plans it any more, as far as its client knows. */
+  /** The latest time at which a node may have planned the query. */
   get plannedUntilMs(): number {
     return this.#unanswered > 0 ? performance.now() : this.#answeredAtMs;
   }
 
-  /** Whether a node took it. A refusal in order is noted; any other is a problem. */
+  /** Returns whether the node accepted the query. Unexpected rejections are recorded as problems. */
   async submit(node: ChaosNode | undefined): Promise<boolean> {
     if (node === undefined) return false;
     this.submittedAtMs = Math.min(this.submittedAtMs, performance.now());
@@ -85,25 +85,23 @@ export class AskedQuestion {
 
   #refused(error: unknown): void {
     const reason = error instanceof NodeClientError ? (error.reason ?? error.code) : String(error);
-    const isInOrder =
-      REFUSALS.has(reason) ||
-      reason === "unreachable" ||
-      (reason === NO_FILES && this.planned.question.source === "live");
-    if (isInOrder) this.refusals.push(reason);
-    else this.problems.push(`its submit was refused: ${error instanceof Error ? error.message : String(error)}`);
+    const isExpected =
+      REFUSALS.has(reason) || reason === "unreachable" || (reason === NO_FILES && this.planned.query.source === "live");
+    if (isExpected) this.refusals.push(reason);
+    else this.problems.push(`its submission was rejected: ${error instanceof Error ? error.message : String(error)}`);
   }
 
   async cancel(node: ChaosNode | undefined): Promise<void> {
     if (node === undefined) return;
     this.isCancelled = true;
-    // A node that does not answer has cancelled nothing, and the job goes on: both are in order.
+    // If the node does not respond, the job keeps running. Either outcome is valid.
     await this.#arena
       .clientOf(node)
       .cancel(this.id)
       .catch(() => undefined);
   }
 
-  /** What the node says of it now; undefined if it does not answer or does not know it. */
+  /** Returns undefined if the node does not respond or does not have the job. */
   async status(node: ChaosNode | undefined): Promise<JobStatus | undefined> {
     if (node === undefined) return undefined;
     return await this.#arena
@@ -112,8 +110,8 @@ export class AskedQuestion {
       .catch(() => undefined);
   }
 
-  /** Submits it again at one node after the other until one takes it, as a client does; false when none does in time. */
-  async insist(): Promise<boolean> {
+  /** Retries on each node in turn until one accepts the query. Returns false on timeout. */
+  async submitWithRetries(): Promise<boolean> {
     const { nodes, clock } = this.#arena;
     let turn = this.planned.via;
     const taken = await clock.until(async () => {
@@ -123,7 +121,7 @@ export class AskedQuestion {
     return taken === true;
   }
 
-  /** Its end as every node tells it, asked until all tell one; undefined when that takes too long. */
+  /** Polls until all nodes report the same final state. Returns undefined on timeout. */
   async end(): Promise<JobStatus | undefined> {
     const { nodes, clock } = this.#arena;
     return await clock.until(async () => {
@@ -133,14 +131,14 @@ export class AskedQuestion {
     }, END_MS);
   }
 
-  /** What the nodes say of it, for a report. */
-  async account(): Promise<string> {
+  /** Describes the job's status on every node, for a violation report. */
+  async describeStatus(): Promise<string> {
     const { nodes } = this.#arena;
-    const told = await Promise.all(nodes.map((node) => this.#tell(node)));
-    return nodes.map(({ name }, index) => `${name}: ${told[index]}`).join("; ");
+    const descriptions = await Promise.all(nodes.map((node) => this.#describeOn(node)));
+    return nodes.map(({ name }, index) => `${name}: ${descriptions[index]}`).join("; ");
   }
 
-  async #tell(node: ChaosNode): Promise<string> {
+  async #describeOn(node: ChaosNode): Promise<string> {
     try {
       const { state, coverage, copies, missing } = await this.#arena.clientOf(node).status(this.id);
       return `${state} ${coverage.toFixed(3)}, ${copies} copies, lacks [${missing.join(", ")}]`;
@@ -149,11 +147,11 @@ export class AskedQuestion {
     }
   }
 
-  /** The end with its table, from one node. */
+  /** Fetches the final status and the result from one node. */
   async result(node: ChaosNode): Promise<JobEnd> {
     const status = await this.#arena.clientOf(node).status(this.id);
     if (status.state !== "COMPLETED" && status.state !== "INCOMPLETE") return { status, text: undefined };
     const answer = await this.#arena.clientOf(node).result(this.id);
-    return { status: answer.status, text: textOf(answer.table, this.planned.question) };
+    return { status: answer.status, text: textOf(answer.table, this.planned.query) };
   }
 }

@@ -1,34 +1,34 @@
-/** Judges what became of a question: exact, correctly marked, or a violation. Pure but for the answers it asks for. */
+/** Classifies the outcome of a query as exact, correctly marked as incomplete or failed, or a violation. */
 
 import type { JobStatus } from "../../../src/job/status.js";
 
-/** `lost`: no node knows the job, and as many disks were lost as its acknowledgement promised to be enough. */
+/** `lost` means that no node has the job, and as many disks were lost as it had replicas. */
 export type Verdict =
   | { readonly kind: "exact" | "incomplete" | "input-changed" | "deadline" | "holder-retired" | "cancelled" | "lost" }
   | { readonly kind: "violation"; readonly what: string };
 
-/** What an answer says that it lacks: files, and whose they may be. */
+/** The files and holders that a result reports as missing. */
 export type Gap = Pick<JobStatus, "missing" | "absentHolders">;
 
-/** How a job ended, as one node told it. `text` is its table; undefined where it has none. */
+/** A job's outcome as reported by one node. `text` is the serialized result, if there is one. */
 export interface JobEnd {
   readonly status: Pick<JobStatus, "state" | "coverage" | "error"> & Gap;
   readonly text: string | undefined;
 }
 
-/** What is right, and what may have been in the way. */
-export interface Circumstances {
+/** The acceptable results, and the faults that may explain another outcome. */
+export interface Expectations {
   readonly allowIncomplete: boolean;
   readonly isCancelled: boolean;
-  /** The log was rotated, truncated or rewritten between the submit and the end. */
+  /** The log was rotated, truncated or rewritten while the job ran. */
   readonly isChanged: boolean;
-  /** A node with files of its own was away at some time: killed, frozen, or cut off. */
+  /** A node with private files was killed, frozen or unreachable at some point. */
   readonly isHolderAway: boolean;
-  /** A member with files of its own was retired, and another one has them now. */
+  /** A member with private files was retired and replaced. */
   readonly isHolderRetired: boolean;
-  /** Every answer that is right for all that was asked for. */
+  /** Returns the acceptable complete results. */
   readonly whole: () => Promise<readonly string[]>;
-  /** Those that are right with such a gap. */
+  /** Returns the acceptable results given a gap. */
   readonly without: (gap: Gap) => Promise<readonly string[]>;
 }
 
@@ -38,7 +38,7 @@ const RETIRED = / was on a member that has been retired; /;
 
 const violation = (what: string): Verdict => ({ kind: "violation", what });
 
-export async function judge({ status, text }: JobEnd, facts: Circumstances): Promise<Verdict> {
+export async function judge({ status, text }: JobEnd, facts: Expectations): Promise<Verdict> {
   switch (status.state) {
     case "COMPLETED":
       return await judgeCompleted(status, text, await facts.whole());
@@ -49,7 +49,7 @@ export async function judge({ status, text }: JobEnd, facts: Circumstances): Pro
     case "CANCELLED":
       return facts.isCancelled ? { kind: "cancelled" } : violation("it is CANCELLED, and nobody cancelled it");
     case "RUNNING":
-      return violation("it still runs");
+      return violation("it is still running");
   }
 }
 
@@ -68,7 +68,7 @@ async function judgeCompleted(
 async function judgeIncomplete(
   { coverage, missing, absentHolders }: JobEnd["status"],
   text: string | undefined,
-  { allowIncomplete, isHolderAway, without }: Circumstances,
+  { allowIncomplete, isHolderAway, without }: Expectations,
 ): Promise<Verdict> {
   if (!allowIncomplete) return violation("it is INCOMPLETE, which was not allowed");
   if (!isHolderAway) return violation(`it lacks ${missing.join(", ")}, and no holder was away`);
@@ -79,16 +79,16 @@ async function judgeIncomplete(
   return right.includes(text) ? { kind: "incomplete" } : wrong(text, right);
 }
 
-function judgeFailed(error: string, { isChanged, isHolderAway, isHolderRetired }: Circumstances): Verdict {
+function judgeFailed(error: string, { isChanged, isHolderAway, isHolderRetired }: Expectations): Verdict {
   if (CHANGED.test(error) && isChanged) return { kind: "input-changed" };
   if (DEADLINE.test(error) && (isChanged || isHolderAway)) return { kind: "deadline" };
   if (RETIRED.test(error) && isHolderRetired) return { kind: "holder-retired" };
-  return violation(`it FAILED, for no reason that this schedule gives: ${error}`);
+  return violation(`it FAILED, which no fault in this schedule explains: ${error}`);
 }
 
 const SHOWN_CHARACTERS = 600;
 
 function wrong(text: string, right: readonly string[]): Verdict {
-  const shown = right.map((one) => `  or rather ${one.slice(0, SHOWN_CHARACTERS)}`);
+  const shown = right.map((one) => `  expected ${one.slice(0, SHOWN_CHARACTERS)}`);
   return violation(["the answer is wrong:", `  ${text.slice(0, SHOWN_CHARACTERS)}`, ...shown].join("\n"));
 }

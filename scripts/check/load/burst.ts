@@ -1,10 +1,10 @@
-/** More jobs at once than a node takes: the rest is refused for lack of room, and the node goes on. */
+/** Submits more jobs than a node accepts. The node must reject the excess and keep running. */
 
 import { LoadClient } from "./load-client.js";
 import { Tally } from "./tally.js";
 
-/** The last of a thousand is acknowledged when all before it were planned, and cancelled when they were. */
-const PATIENCE_MS = 120_000;
+/** The last of a thousand calls waits for all earlier ones. */
+const TIMEOUT_MS = 120_000;
 
 export interface Burst {
   readonly accepted: number;
@@ -14,7 +14,7 @@ export interface Burst {
   readonly cancelSeconds: number;
 }
 
-/** Submits `jobs` jobs that take long, to one node, and cancels those that it took. */
+/** Submits `jobs` long-running jobs to one node, then cancels those that were accepted. */
 export async function runBurst(node: string, jobs: number): Promise<Burst> {
   const tally = new Tally(1);
   const client = new LoadClient(node, tally);
@@ -25,7 +25,7 @@ export async function runBurst(node: string, jobs: number): Promise<Burst> {
         client
           .submit(
             `SELECT url, count(*) AS hits FROM 'web:*' WHERE status <> ${1_000_000 + index} GROUP BY url`,
-            PATIENCE_MS,
+            TIMEOUT_MS,
           )
           .catch((error: unknown) => tally.failed(error)),
       ),
@@ -33,7 +33,7 @@ export async function runBurst(node: string, jobs: number): Promise<Burst> {
     const submittedMs = performance.now();
     const accepted = submitted.filter((id) => typeof id === "string");
     await Promise.all(
-      accepted.map((id) => client.cancel(id, PATIENCE_MS).catch((error: unknown) => tally.failed(error))),
+      accepted.map((id) => client.cancel(id, TIMEOUT_MS).catch((error: unknown) => tally.failed(error))),
     );
     return {
       accepted: accepted.length,

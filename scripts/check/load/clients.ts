@@ -1,4 +1,4 @@
-/** Many clients with several jobs each: they submit, ask how far it is, take the result, and compare it with the first one. */
+/** Simulates clients that submit jobs, poll their status, fetch the results and verify them. */
 
 import { setTimeout as pause } from "node:timers/promises";
 import { JobState } from "../../../src/generated/logmr/v1/jobs.js";
@@ -6,31 +6,31 @@ import { LoadClient } from "./load-client.js";
 import type { Tally } from "./tally.js";
 
 export interface Load {
-  /** `HOST:PORT` of the nodes' gRPC listeners; each client has one of them. */
+  /** gRPC addresses of the nodes. Each client connects to one. */
   readonly nodes: readonly string[];
   readonly clients: number;
-  /** That are under way at a time, of all clients. */
+  /** Total number of concurrent jobs. */
   readonly jobs: number;
   readonly durationMs: number;
 }
 
 const STATUS_EVERY_MS = 500;
-/** A client that was refused tries again after this. */
+/** Retry delay after a rejection. */
 const REFUSED_MS = 500;
 
-/** Each call gives another plan with the same answer, so that it is computed. */
-const QUESTIONS: readonly ((anything: string) => string)[] = [
-  (anything) => `SELECT status, count(*) AS hits, sum(bytes) AS bytes FROM 'web:*' WHERE ${anything} GROUP BY status`,
-  (anything) =>
-    `SELECT url, count(*) AS hits FROM 'web:*' WHERE ${anything} GROUP BY url ORDER BY hits DESC, url LIMIT 10`,
-  (anything) => `SELECT count(DISTINCT remote_addr) AS clients, p99(bytes) AS p99 FROM 'web:*' WHERE ${anything}`,
-  (anything) => `SELECT time, url, status FROM 'web:*' WHERE status >= 500 AND ${anything} LIMIT 20`,
+/** A unique predicate changes the plan but not the result, which bypasses the cache. */
+const QUERIES: readonly ((predicate: string) => string)[] = [
+  (predicate) => `SELECT status, count(*) AS hits, sum(bytes) AS bytes FROM 'web:*' WHERE ${predicate} GROUP BY status`,
+  (predicate) =>
+    `SELECT url, count(*) AS hits FROM 'web:*' WHERE ${predicate} GROUP BY url ORDER BY hits DESC, url LIMIT 10`,
+  (predicate) => `SELECT count(DISTINCT remote_addr) AS clients, p99(bytes) AS p99 FROM 'web:*' WHERE ${predicate}`,
+  (predicate) => `SELECT time, url, status FROM 'web:*' WHERE status >= 500 AND ${predicate} LIMIT 20`,
 ];
 
-/** Resolves when the time is over and every job has ended. What goes wrong is in the tally. */
+/** Resolves when the duration has elapsed and every job has ended. Errors are recorded in the tally. */
 export async function runLoad({ nodes, clients, jobs, durationMs }: Load, tally: Tally): Promise<void> {
   const endMs = performance.now() + durationMs;
-  const desk = new QuestionDesk();
+  const generator = new QueryGenerator();
   const connected = Array.from(
     { length: clients },
     (_, index) => new LoadClient(nodes[index % nodes.length] ?? "", tally),
@@ -41,7 +41,7 @@ export async function runLoad({ nodes, clients, jobs, durationMs }: Load, tally:
       const client = connected[index];
       if (client === undefined) return;
       for (let turn = lane; performance.now() < endMs; turn += 1) {
-        const done = await ask(client, desk, turn, tally);
+        const done = await runQuery(client, generator, turn, tally);
         if (done) tally.finished[index] = (tally.finished[index] ?? 0) + 1;
         else await pause(REFUSED_MS);
       }
@@ -50,31 +50,31 @@ export async function runLoad({ nodes, clients, jobs, durationMs }: Load, tally:
   for (const client of connected) client.close();
 }
 
-/** Gives out questions, and knows the first answer to each kind of them. */
-class QuestionDesk {
+/** Generates queries and remembers the first result of each kind. */
+class QueryGenerator {
   readonly #answers = new Map<number, string>();
-  #asked = 0;
+  #count = 0;
 
   next(turn: number): { readonly kind: number; readonly sql: string } {
-    this.#asked += 1;
-    const kind = turn % QUESTIONS.length;
-    return { kind, sql: QUESTIONS[kind]?.(`status <> ${1000 + this.#asked}`) ?? "" };
+    this.#count += 1;
+    const kind = turn % QUERIES.length;
+    return { kind, sql: QUERIES[kind]?.(`status <> ${1000 + this.#count}`) ?? "" };
   }
 
-  isAsBefore(kind: number, digest: string): boolean {
+  matchesFirstResult(kind: number, digest: string): boolean {
     const known = this.#answers.get(kind) ?? digest;
     this.#answers.set(kind, known);
     return known === digest;
   }
 }
 
-/** Whether a job was done; if not, it was refused for lack of room, or failed, which is counted. */
-async function ask(client: LoadClient, desk: QuestionDesk, turn: number, tally: Tally): Promise<boolean> {
-  const { kind, sql } = desk.next(turn);
+/** Returns whether the job completed. Rejections and failures are recorded in the tally. */
+async function runQuery(client: LoadClient, generator: QueryGenerator, turn: number, tally: Tally): Promise<boolean> {
+  const { kind, sql } = generator.next(turn);
   try {
     const digest = await runJob(client, sql, tally);
     if (digest === undefined) return false;
-    if (!desk.isAsBefore(kind, digest)) tally.failed(new Error(`another answer than before to: ${sql}`));
+    if (!generator.matchesFirstResult(kind, digest)) tally.failed(new Error(`the result changed for: ${sql}`));
     return true;
   } catch (error) {
     tally.failed(error);
@@ -82,7 +82,7 @@ async function ask(client: LoadClient, desk: QuestionDesk, turn: number, tally: 
   }
 }
 
-/** The digest of the answer; undefined for a job that was refused for lack of room. */
+/** Returns the digest of the result, or undefined if the node was at capacity. */
 async function runJob(client: LoadClient, sql: string, tally: Tally): Promise<string | undefined> {
   const startMs = performance.now();
   const jobId = await client.submit(sql);
@@ -97,13 +97,13 @@ async function runJob(client: LoadClient, sql: string, tally: Tally): Promise<st
       isOver = true;
     },
   );
-  // Whoever waits looks how far it is; each job is asked about once at least.
+  // Poll while waiting, at least once per job.
   do {
     const status = await client.status(jobId);
     if (status?.state !== JobState.RUNNING) break;
     await Promise.race([pause(STATUS_EVERY_MS), result]);
   } while (!isOver);
   const { digest } = await result;
-  tally.took("job", performance.now() - startMs);
+  tally.recordLatency("job", performance.now() - startMs);
   return digest;
 }

@@ -1,4 +1,4 @@
-/** A client as the load test has many: a connection of its own, and how long each of its calls took. */
+/** A load test client with its own connection. Records the latency of each call. */
 
 import { randomUUID } from "node:crypto";
 import { credentials, Metadata, type ServiceError, status } from "@grpc/grpc-js";
@@ -7,11 +7,11 @@ import { JobPriority, JobState, type JobStatus, JobsClient } from "../../../src/
 import type { Tally } from "./tally.js";
 
 const CALL_TIMEOUT_MS = 30_000;
-/** Clients in one process would share a connection otherwise. */
+/** By default, clients in one process share a connection. */
 const OWN_CONNECTION = { "grpc.use_local_subchannel_pool": 1, "grpc.enable_http_proxy": 0 };
 
 export interface Finished {
-  /** Of the rows and counters. */
+  /** Covers the rows and counters. */
   readonly digest: string;
 }
 
@@ -27,7 +27,7 @@ export class LoadClient {
     this.#tally = tally;
   }
 
-  /** The job's id; undefined if the node has no room for it, which is counted and no error. */
+  /** Returns the job ID, or undefined if the node is at capacity. */
   async submit(sql: string, timeoutMs = CALL_TIMEOUT_MS): Promise<string | undefined> {
     const request = { sql, allowIncomplete: false, priority: JobPriority.NORMAL, lookups: [], also: [] };
     const key = randomUUID();
@@ -87,7 +87,7 @@ export class LoadClient {
         start((error, response) => (error === null ? resolve(response) : reject(error)));
       });
     } finally {
-      this.#tally.took(name, performance.now() - startMs);
+      this.#tally.recordLatency(name, performance.now() - startMs);
     }
   }
 }

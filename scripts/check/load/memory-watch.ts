@@ -1,6 +1,6 @@
 /**
- * Memory of some processes over time: what is theirs alone. Pages of files that they have mapped, as a node its store, are the
- * system's, which takes them back when somebody needs the room; how many there are is told apart.
+ * Samples the private memory of processes. File-backed pages, such as a node's memory-mapped store, are tracked
+ * separately because the kernel can reclaim them.
  */
 
 import { readFileSync } from "node:fs";
@@ -8,15 +8,15 @@ import { median } from "../../bench/local/measure.js";
 
 const EVERY_MS = 2_000;
 /**
- * Growth is that of the median over so long a time. V8 keeps pages that it has emptied and gives many back at once, every one
- * to three minutes; the median over less depends on when that is.
+ * Growth compares medians over windows of this length. V8 releases empty pages in batches every one to three minutes,
+ * so a shorter window would be noisy.
  */
 const WINDOW_MS = 120_000;
 
 interface Sample {
   readonly atMs: number;
   readonly bytes: number;
-  /** With the pages of files. */
+  /** Includes file-backed pages. */
   readonly residentBytes: number;
 }
 
@@ -26,44 +26,47 @@ export class MemoryWatch {
 
   constructor(pids: readonly number[]) {
     this.#samples = new Map(pids.map((pid) => [pid, []]));
-    this.#timer = setInterval(() => this.#look(), EVERY_MS);
-    this.#look();
+    this.#timer = setInterval(() => this.#sample(), EVERY_MS);
+    this.#sample();
   }
 
   stop(): void {
     clearInterval(this.#timer);
   }
 
-  get mostBytes(): number {
+  get peakBytes(): number {
     return Math.max(...[...this.#samples.values()].flat().map(({ bytes }) => bytes));
   }
 
-  get mostResidentBytes(): number {
+  get peakResidentBytes(): number {
     return Math.max(...[...this.#samples.values()].flat().map(({ residentBytes }) => residentBytes));
   }
 
-  /** What the process that grew most has at the end, over what it had after `warmUpMs`; NaN where the two overlap. */
+  /**
+   * Returns the largest ratio of a process's final memory to its memory after `warmUpMs`. NaN if the two windows
+   * overlap.
+   */
   growthSince(warmUpMs: number): number {
     return Math.max(...[...this.#samples.values()].map((samples) => growthOf(samples, warmUpMs)));
   }
 
-  /** The same with pages of files. */
+  /** Like `growthSince`, but includes file-backed pages. */
   residentGrowthSince(warmUpMs: number): number {
     const resident = (samples: readonly Sample[]) => samples.map(({ atMs, residentBytes: bytes }) => ({ atMs, bytes }));
     return Math.max(...[...this.#samples.values()].map((samples) => growthOf(resident(samples), warmUpMs)));
   }
 
-  /** Mebibytes of all processes together, a value for each look. */
+  /** Returns the total memory of all processes at each sample, in MiB. */
   series(): readonly number[] {
     const all = [...this.#samples.values()];
-    const looks = Math.min(...all.map((samples) => samples.length));
-    return Array.from({ length: looks }, (_, look) => {
-      const bytes = all.reduce((sum, samples) => sum + (samples[look]?.bytes ?? 0), 0);
+    const sampleCount = Math.min(...all.map((samples) => samples.length));
+    return Array.from({ length: sampleCount }, (_, sample) => {
+      const bytes = all.reduce((sum, samples) => sum + (samples[sample]?.bytes ?? 0), 0);
       return Math.round(bytes / 1024 ** 2);
     });
   }
 
-  #look(): void {
+  #sample(): void {
     const atMs = performance.now();
     for (const [pid, samples] of this.#samples) {
       const memory = memoryOf(pid);
@@ -81,7 +84,7 @@ export function growthOf(samples: readonly Pick<Sample, "atMs" | "bytes">[], war
   return between(endMs - WINDOW_MS, endMs) / between(firstMs, firstMs + WINDOW_MS);
 }
 
-/** Undefined for a process that has ended. */
+/** Returns undefined if the process has exited. */
 function memoryOf(pid: number): Omit<Sample, "atMs"> | undefined {
   try {
     const status = readFileSync(`/proc/${pid}/status`, "utf8");

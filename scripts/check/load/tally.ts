@@ -1,4 +1,4 @@
-/** What a load test counts: calls and how long they took, jobs of each client, refusals and errors. */
+/** Statistics of a load test: latencies, jobs per client, rejections and errors. */
 
 const SHOWN_ERRORS = 5;
 
@@ -12,10 +12,10 @@ export interface Percentiles {
 
 export class Tally {
   refused = 0;
-  /** Jobs that were finished, by client. */
+  /** Number of finished jobs per client. */
   readonly finished: number[];
   readonly #durations = new Map<string, number[]>();
-  /** Of the current interval, by kind of call. */
+  /** Latencies in the current interval, by kind of call. */
   #recent = new Map<string, number[]>();
   readonly #errors: string[] = [];
   #errorCount = 0;
@@ -24,7 +24,7 @@ export class Tally {
     this.finished = Array.from({ length: clients }, () => 0);
   }
 
-  took(name: string, durationMs: number): void {
+  recordLatency(name: string, durationMs: number): void {
     for (const durations of [this.#durations, this.#recent]) {
       const known = durations.get(name);
       if (known === undefined) durations.set(name, [durationMs]);
@@ -32,7 +32,7 @@ export class Tally {
     }
   }
 
-  /** Of the calls that ended since this was asked last. */
+  /** Returns the latencies recorded since the previous call. */
   takeRecent(): Readonly<Record<string, Percentiles>> {
     const recent = this.#recent;
     this.#recent = new Map();
@@ -48,7 +48,7 @@ export class Tally {
     return this.#errorCount;
   }
 
-  /** The first few. */
+  /** The first few error messages. */
   get errors(): readonly string[] {
     return this.#errors;
   }
@@ -63,7 +63,7 @@ export class Tally {
   }
 }
 
-/** By nearest rank. */
+/** Uses the nearest-rank method. */
 export function percentilesOf(values: readonly number[]): Percentiles {
   const sorted = [...values].sort((left, right) => left - right);
   const at = (share: number): number => sorted[Math.max(0, Math.ceil(share * sorted.length) - 1)] ?? Number.NaN;
@@ -71,7 +71,8 @@ export function percentilesOf(values: readonly number[]): Percentiles {
 }
 
 /**
- * How evenly clients were served: 1 if all had the same, 1/n if one of n had everything (Jain, Chiu, Hawe, 1984).
+ * Jain's fairness index (Jain, Chiu and Hawe, 1984): 1 if all counts are equal, and 1/n if one of n clients has
+ * everything.
  */
 export function fairnessOf(counts: readonly number[]): number {
   const sum = counts.reduce((total, count) => total + count, 0);

@@ -1,4 +1,4 @@
-/** Looks at the cluster over gRPC, as any client can: who is there, and how far a job is. */
+/** Reads membership and job status from a node over gRPC. */
 
 import { credentials, Metadata } from "@grpc/grpc-js";
 import { ClusterClient, MemberState } from "../../../src/generated/logmr/v1/cluster.js";
@@ -18,7 +18,7 @@ export class ClusterView {
     this.#jobs = new JobsClient(node.grpc, credentials.createInsecure());
   }
 
-  /** How many members the node sees alive, itself included; 0 if it does not answer. */
+  /** Returns the number of alive members, including the node itself, or 0 if it does not respond. */
   async aliveMembers(): Promise<number> {
     return await new Promise((resolve) => {
       this.#cluster.listMembers({ all: false }, new Metadata(), deadline(), (error, response) => {
@@ -27,7 +27,7 @@ export class ClusterView {
     });
   }
 
-  /** The job as the node sees it; undefined if it does not answer or does not know the job. */
+  /** Returns undefined if the node does not respond or does not have the job. */
   async status(jobId: string): Promise<JobStatus | undefined> {
     return await new Promise((resolve) => {
       this.#jobs.getStatus({ jobId }, new Metadata(), deadline(), (error, response) => {

@@ -1,4 +1,4 @@
-/** Runs the two commands of logmr as a user does, and shows how. */
+/** Runs `logmr` and `logmr-node` as child processes. */
 
 import { execFile, spawn } from "node:child_process";
 import { closeSync, mkdirSync, openSync, readFileSync } from "node:fs";
@@ -9,7 +9,7 @@ import { builtFile } from "../../../src/base/package-root.js";
 import { ScriptError } from "../../command-line.js";
 import type { Workspace } from "./workspace.js";
 
-/** Something that the demo relies on did not happen. */
+/** A step of the demo failed. */
 export class DemoError extends ScriptError {}
 
 const READY_TIMEOUT_MS = 20_000;
@@ -23,9 +23,9 @@ export interface LocalNode {
   readonly listen: string;
   readonly grpc: string;
   readonly http: string;
-  /** What became of the process, and the last lines of its log. */
+  /** Returns the process's state and the last lines of its log. */
   report(): string;
-  /** Ends it on the spot, as `kill -9` does, and waits until it is gone. */
+  /** Sends SIGKILL and waits for the process to exit. */
   kill(): Promise<void>;
 }
 
@@ -35,7 +35,7 @@ export async function startNode(
   options: {
     readonly name: string;
     readonly logs: string;
-    /** The logs are this node's own; otherwise every node has the same. */
+    /** Serve the logs with `--logs` instead of `--shared-logs`. */
     readonly isPrivate?: boolean;
     readonly join?: string;
     readonly threads?: number;
@@ -85,7 +85,7 @@ function lastLines(path: string): string {
   return readFileSync(path, "utf8").split("\n").slice(-SHOWN_LOG_LINES).join("\n");
 }
 
-/** Runs `logmr` and returns what it printed. Throws a {@link DemoError} unless it exits 0. */
+/** Runs `logmr` and returns its output. Throws a {@link DemoError} if it fails. */
 export async function runLogmr(args: readonly string[]): Promise<string> {
   const command = [builtFile("bin/logmr.js"), ...args];
   return await new Promise((resolve, reject) => {

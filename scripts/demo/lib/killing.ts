@@ -1,4 +1,4 @@
-/** One showing: three nodes, a job, one node killed in the middle of it, and the same question asked without a cluster. */
+/** One run of the demo: starts three nodes, kills one during a job, and compares the result with a local query. */
 
 import { linkSync, mkdirSync, readdirSync } from "node:fs";
 import { join } from "node:path";
@@ -9,46 +9,46 @@ import { ClusterView } from "./cluster-view.js";
 import { DemoError, type LocalNode, runLogmr, startNode } from "./commands.js";
 import type { Workspace } from "./workspace.js";
 
-export interface Showing {
+export interface DemoRun {
   readonly seed: number;
-  /** A generated log; it is linked under several names, so that the job lasts long enough to be disturbed. */
+  /** A generated log. It is hard-linked under `copies` names to make the job last long enough. */
   readonly log: string;
   readonly copies: number;
-  readonly say: (text: string) => void;
+  readonly print: (text: string) => void;
 }
 
 const NODE_NAMES = ["anna", "bert", "cleo"] as const;
-const QUESTION = (from: string): string =>
+const QUERY = (from: string): string =>
   `SELECT url, count(*) AS hits, sum(bytes) AS bytes FROM ${from} WHERE status < 500 ` +
   "GROUP BY url ORDER BY bytes DESC LIMIT 20";
 
 const POLL_MS = 20;
 const MEMBERS_TIMEOUT_MS = 15_000;
 const KILL_TIMEOUT_MS = 30_000;
-/** The kill comes when the job's coverage passes a point drawn between these. */
+/** The node is killed when the job's coverage passes a random point in this range. */
 const EARLIEST_KILL = 0.1;
 const LATEST_KILL = 0.5;
 
-/** Whether the cluster's answer was the embedded one, byte for byte. Throws a {@link DemoError} if it cannot be shown. */
-export async function showKilling(workspace: Workspace, { seed, log, copies, say }: Showing): Promise<boolean> {
+/** Returns whether the two results are identical. Throws a {@link DemoError} if a step fails. */
+export async function runDemo(workspace: Workspace, { seed, log, copies, print }: DemoRun): Promise<boolean> {
   const random = new SeededRandom(seed);
   const logs = linkLogs(workspace, log, copies);
-  say(`1. Three nodes start on this machine; all hold the same ${copies} log files as "web".`);
-  const nodes = await startNodes(workspace, logs, say);
+  print(`1. Three nodes start on this machine; all hold the same ${copies} log files as "web".`);
+  const nodes = await startNodes(workspace, logs, print);
   const views = nodes.map((node) => new ClusterView(node));
   try {
-    await meet(views, say);
-    const [asked, doomed, witness] = castRoles(nodes, random);
-    const jobId = await submit(asked, say);
+    await waitForMembers(views, print);
+    const [entryNode, victim, witness] = pickNodes(nodes, random);
+    const jobId = await submit(entryNode, print);
     const point = EARLIEST_KILL + ((LATEST_KILL - EARLIEST_KILL) * random.below(1000)) / 1000;
     const reached = await coverageBeyond(point, views, jobId);
-    await doomed.kill();
-    say(`3. kill -9 of ${doomed.name} (pid ${doomed.pid}) while the job had covered ${percent(reached)}.`);
+    await victim.kill();
+    print(`3. kill -9 of ${victim.name} (pid ${victim.pid}) while the job had covered ${percent(reached)}.`);
     const start = performance.now();
-    say(`4. logmr result ${jobId} --node ${witness.grpc} (${witness.name}, which was not told about the job)`);
+    print(`4. logmr result ${jobId} --node ${witness.grpc} (${witness.name}, which did not receive the query)`);
     const clustered = await runLogmr(["result", jobId, "--node", witness.grpc, "--output", "json"]);
-    say(`   The answer came ${seconds(start)} after the kill.`);
-    return await compareWithEmbedded(logs, clustered, say);
+    print(`   The answer came ${seconds(start)} after the kill.`);
+    return await compareWithLocal(logs, clustered, print);
   } catch (error) {
     if (!(error instanceof DemoError)) throw error;
     throw new DemoError([error.message, ...nodes.map((node) => node.report())].join("\n\n"));
@@ -69,7 +69,7 @@ function linkLogs(workspace: Workspace, log: string, copies: number): string {
 async function startNodes(
   workspace: Workspace,
   logs: string,
-  say: (text: string) => void,
+  print: (text: string) => void,
 ): Promise<readonly LocalNode[]> {
   const nodes: LocalNode[] = [];
   for (const name of NODE_NAMES) {
@@ -77,12 +77,12 @@ async function startNodes(
     const node = await startNode(workspace, { name, logs, ...(first === undefined ? {} : { join: first.listen }) });
     nodes.push(node);
     const joined = first === undefined ? "" : ` --join ${first.listen}`;
-    say(`   logmr-node --name ${name} --shared-logs web=logs --threads 1${joined}   (pid ${node.pid}, ${node.grpc})`);
+    print(`   logmr-node --name ${name} --shared-logs web=logs --threads 1${joined}   (pid ${node.pid}, ${node.grpc})`);
   }
   return nodes;
 }
 
-async function meet(views: readonly ClusterView[], say: (text: string) => void): Promise<void> {
+async function waitForMembers(views: readonly ClusterView[], print: (text: string) => void): Promise<void> {
   const start = performance.now();
   for (;;) {
     const counts = await Promise.all(views.map((view) => view.aliveMembers()));
@@ -92,11 +92,11 @@ async function meet(views: readonly ClusterView[], say: (text: string) => void):
     }
     await pause(POLL_MS);
   }
-  say(`   Each sees the other two ${seconds(start)} after the last one was ready.`);
+  print(`   Each sees the other two ${seconds(start)} after the last one was ready.`);
 }
 
-/** Who is asked, who is killed, and who is asked for the answer: three different nodes. */
-function castRoles(nodes: readonly LocalNode[], random: SeededRandom): readonly [LocalNode, LocalNode, LocalNode] {
+/** Picks three different nodes: one to receive the query, one to kill, and one to fetch the result from. */
+function pickNodes(nodes: readonly LocalNode[], random: SeededRandom): readonly [LocalNode, LocalNode, LocalNode] {
   const shift = random.below(nodes.length);
   const turn = random.below(2);
   const at = (index: number): LocalNode => {
@@ -107,15 +107,15 @@ function castRoles(nodes: readonly LocalNode[], random: SeededRandom): readonly 
   return [at(0), at(1 + turn), at(2 - turn)];
 }
 
-async function submit(asked: LocalNode, say: (text: string) => void): Promise<string> {
-  const sql = QUESTION("'web:*.log'");
-  say(`2. logmr submit "${sql}" --node ${asked.grpc} (${asked.name})`);
-  const jobId = (await runLogmr(["submit", sql, "--node", asked.grpc])).trim();
-  say(`   The job is ${jobId}.`);
+async function submit(entryNode: LocalNode, print: (text: string) => void): Promise<string> {
+  const sql = QUERY("'web:*.log'");
+  print(`2. logmr submit "${sql}" --node ${entryNode.grpc} (${entryNode.name})`);
+  const jobId = (await runLogmr(["submit", sql, "--node", entryNode.grpc])).trim();
+  print(`   The job is ${jobId}.`);
   return jobId;
 }
 
-/** Waits until some node reports more than `point` of the job covered; returns what it reported. */
+/** Waits until a node reports a coverage of at least `point`, and returns that coverage. */
 async function coverageBeyond(point: number, views: readonly ClusterView[], jobId: string): Promise<number> {
   const start = performance.now();
   for (;;) {
@@ -133,21 +133,21 @@ async function coverageBeyond(point: number, views: readonly ClusterView[], jobI
   }
 }
 
-async function compareWithEmbedded(logs: string, clustered: string, say: (text: string) => void): Promise<boolean> {
+async function compareWithLocal(logs: string, clustered: string, print: (text: string) => void): Promise<boolean> {
   const files = readdirSync(logs).sort();
-  say("5. The same question without a cluster: logmr query … logs/*.log");
-  const embedded = await runLogmr([
+  print("5. The same query without a cluster: logmr query … logs/*.log");
+  const local = await runLogmr([
     "query",
-    QUESTION("logs"),
+    QUERY("logs"),
     ...files.map((file) => join(logs, file)),
     "--output",
     "json",
     "--quiet",
   ]);
-  const equal = clustered === embedded;
-  say(`   ${Buffer.byteLength(clustered)} and ${Buffer.byteLength(embedded)} bytes of JSON; first rows:`);
-  for (const line of clustered.split("\n").slice(0, 4)) say(`     ${line}`);
-  say(equal ? "   EQUAL, byte for byte." : `   NOT EQUAL. Without a cluster it is:\n${embedded.slice(0, 2000)}`);
+  const equal = clustered === local;
+  print(`   ${Buffer.byteLength(clustered)} and ${Buffer.byteLength(local)} bytes of JSON; first rows:`);
+  for (const line of clustered.split("\n").slice(0, 4)) print(`     ${line}`);
+  print(equal ? "   EQUAL, byte for byte." : `   NOT EQUAL. Without a cluster it is:\n${local.slice(0, 2000)}`);
   return equal;
 }
 

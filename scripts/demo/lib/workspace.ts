@@ -1,4 +1,4 @@
-/** What a demo leaves behind: nothing. Its processes and its directory go when it ends, however it ends. */
+/** A temporary directory and a set of child processes, which are cleaned up when this process exits. */
 
 import type { ChildProcess } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
@@ -9,19 +9,19 @@ export class Workspace {
   readonly #children = new Set<ChildProcess>();
   readonly #onExit = (): void => this.clear();
 
-  /** `parent` is on the file system of the logs, which are hard-linked into the workspace. */
+  /** `parent` must be on the same file system as the logs, which are hard-linked into the workspace. */
   constructor(parent: string) {
     this.directory = mkdtempSync(join(parent, "run-"));
     process.once("exit", this.#onExit);
   }
 
-  /** Ends the process with the workspace. */
+  /** Registers a process to be killed during cleanup. */
   adopt(child: ChildProcess): void {
     this.#children.add(child);
     child.once("exit", () => this.#children.delete(child));
   }
 
-  /** Ends the processes that are left and removes the directory. */
+  /** Kills the remaining processes and removes the directory. */
   clear(): void {
     process.off("exit", this.#onExit);
     for (const child of this.#children) child.kill("SIGKILL");

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { processorsIn } from "../../../scripts/bench/scale/cpus.js";
-import { asked, largeGroupBy, mapHeavy } from "../../../scripts/bench/scale/jobs.js";
+import { allowedCpus } from "../../../scripts/bench/scale/cpus.js";
+import { clusterQuery, largeGroupBy, mapHeavy } from "../../../scripts/bench/scale/jobs.js";
 import type { Trial } from "../../../scripts/bench/scale/limited-cluster.js";
 import { linePlot, niceCeiling } from "../../../scripts/bench/scale/line-plot.js";
 import {
@@ -10,7 +10,7 @@ import {
   type ScalingReport,
   terminalReport,
 } from "../../../scripts/bench/scale/scaling-report.js";
-import { companiesOf, efficiencyOf, figureOf, meanOf, meanOfRates } from "../../../scripts/bench/scale/series.js";
+import { cohortsOf, efficiencyOf, figureOf, harmonicMean, meanOf } from "../../../scripts/bench/scale/series.js";
 import { parseSockets, receivedAmong } from "../../../scripts/bench/scale/traffic.js";
 
 const trial = (seconds: number, cpuSeconds: readonly number[], receivedBytes?: readonly number[]): Trial => ({
@@ -73,7 +73,7 @@ describe("Clusters of several sizes", () => {
       [[1, 1, 2, 4], [8]],
     ],
   ])("such as %j always fill the machine, side by side where they can", (sizes, expected) => {
-    expect(companiesOf(sizes)).toEqual(expected);
+    expect(cohortsOf(sizes)).toEqual(expected);
   });
 });
 
@@ -84,7 +84,7 @@ describe("Jobs of one turn", () => {
   });
 
   it("on a fast and a slow processor are as fast as both together for each", () => {
-    expect(meanOf([trial(10, [1]), trial(30, [3])], meanOfRates)).toEqual(trial(15, [1.5]));
+    expect(meanOf([trial(10, [1]), trial(30, [3])], harmonicMean)).toEqual(trial(15, [1.5]));
   });
 
   it("do not say what moved where one of them does not", () => {
@@ -102,14 +102,14 @@ describe("The processors that may be used", () => {
     ["3", [3]],
     ["0,4-6,9", [0, 4, 5, 6, 9]],
   ])("are read from a list such as %s", (list, expected) => {
-    expect(processorsIn(`Cpus_allowed:\tff\nCpus_allowed_list:\t${list}\nMems_allowed_list:\t7\n`)).toEqual(expected);
+    expect(allowedCpus(`Cpus_allowed:\tff\nCpus_allowed_list:\t${list}\nMems_allowed_list:\t7\n`)).toEqual(expected);
   });
 });
 
 describe("Questions", () => {
   it("are another plan with each call", () => {
-    for (const ask of [mapHeavy, largeGroupBy]) expect(ask("*.log")).not.toBe(ask("*.log"));
-    expect(asked("SELECT status FROM logs GROUP BY status", "a.log")).toMatch(
+    for (const makeQuery of [mapHeavy, largeGroupBy]) expect(makeQuery("*.log")).not.toBe(makeQuery("*.log"));
+    expect(clusterQuery("SELECT status FROM logs GROUP BY status", "a.log")).toMatch(
       /^SELECT status FROM 'web:a\.log' WHERE status <> \d{4} GROUP BY status$/,
     );
   });
@@ -162,9 +162,9 @@ describe("A line plot", () => {
       ideal: () => 1,
       series: [{ name: "one & all", points: [1, 2, 4].map((x) => ({ x, y: 1 })) }],
     });
-    const places = [...svg.matchAll(/<circle cx="([\d.]+)" cy="48\.0"/g)].map(([, x]) => Number(x));
-    expect(places).toHaveLength(3);
-    expect((places[1] ?? 0) - (places[0] ?? 0)).toBeCloseTo((places[2] ?? 0) - (places[1] ?? 0), 0);
+    const coordinates = [...svg.matchAll(/<circle cx="([\d.]+)" cy="48\.0"/g)].map(([, x]) => Number(x));
+    expect(coordinates).toHaveLength(3);
+    expect((coordinates[1] ?? 0) - (coordinates[0] ?? 0)).toBeCloseTo((coordinates[2] ?? 0) - (coordinates[1] ?? 0), 0);
     expect(svg).toContain("a &lt; b");
     expect(svg).toContain("one &amp; all");
   });
@@ -228,7 +228,7 @@ describe("The scaling report", () => {
   it("has a table for each series, the tools and the bars", () => {
     expect(markdownReport(REPORT).match(/^### .*$/gm)).toEqual([
       "### map-heavy",
-      "### Beside tools without a cluster",
+      "### Compared with single-machine tools",
       "### Bars",
     ]);
     expect(markdownReport(REPORT)).toContain("| mawk | 1 | 1.50 s | 1.40 s |");

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { differenceOf } from "../../../scripts/bench/local/compare-answers.js";
 import { BenchError, median, runInterleaved, runOnce } from "../../../scripts/bench/local/measure.js";
 import { phaseOfKernel, phaseOfScript } from "../../../scripts/bench/local/phases.js";
-import { QUESTIONS } from "../../../scripts/bench/local/queries.js";
+import { QUERIES } from "../../../scripts/bench/local/queries.js";
 import { textTable } from "../../../scripts/bench/local/text-table.js";
 
 const printing = (name: string, script: string) => ({
@@ -55,7 +55,7 @@ describe("phases", () => {
     ["sumValues", "aggregate"],
     ["mergeSums", "merge"],
     ["compareStrings", "filter and compute"],
-    [undefined, "kernels, shared parts"],
+    [undefined, "shared kernel code"],
   ])("puts the kernel %s under %s", (name, phase) => {
     expect(phaseOfKernel(name)).toBe(phase);
   });
@@ -116,11 +116,11 @@ describe("differenceOf", () => {
 
 describe("the questions", () => {
   it("have names of their own", () => {
-    expect(new Set(QUESTIONS.map(({ id }) => id)).size).toBe(QUESTIONS.length);
+    expect(new Set(QUERIES.map(({ id }) => id)).size).toBe(QUERIES.length);
   });
 
   it("ask ripgrep only for what logmr counts", () => {
-    for (const { ripgrep, sql } of QUESTIONS) {
+    for (const { ripgrep, sql } of QUERIES) {
       if (ripgrep !== undefined) expect(sql).toMatch(/^SELECT count\(\*\) FROM logs WHERE/);
     }
   });

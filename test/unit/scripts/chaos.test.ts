@@ -2,17 +2,17 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it, test } from "vitest";
-import { RightAnswers } from "../../../scripts/check/chaos/expected-results.js";
+import { ExpectedResults } from "../../../scripts/check/chaos/expected-results.js";
 import { FAULT_KINDS } from "../../../scripts/check/chaos/faults.js";
 import type { Inputs } from "../../../scripts/check/chaos/inputs.js";
 import { LiveLog } from "../../../scripts/check/chaos/live-log.js";
 import type { Oracle } from "../../../scripts/check/chaos/oracle.js";
 import { countedMs } from "../../../scripts/check/chaos/paced-clock.js";
 import { describeSchedule, drawSchedule } from "../../../scripts/check/chaos/schedule.js";
-import type { AskedQuestion } from "../../../scripts/check/chaos/submitted-query.js";
-import { type Circumstances, type JobEnd, judge } from "../../../scripts/check/chaos/verdict.js";
+import type { SubmittedQuery } from "../../../scripts/check/chaos/submitted-query.js";
+import { type Expectations, type JobEnd, judge } from "../../../scripts/check/chaos/verdict.js";
 
-const EVERYTHING = { nodes: 5, facilities: new Set(["processes", "links", "disks"] as const), only: undefined };
+const EVERYTHING = { nodes: 5, capabilities: new Set(["processes", "links", "disks"] as const), only: undefined };
 
 describe("A schedule", () => {
   const texts = Array.from({ length: 200 }, (_, seed) => describeSchedule(drawSchedule(seed, EVERYTHING)));
@@ -27,14 +27,18 @@ describe("A schedule", () => {
   });
 
   it("has no fault that its place cannot do, and none that was not asked for", () => {
-    const limits = { nodes: 3, facilities: new Set(["processes"] as const), only: ["kill -9", "partition", "append"] };
+    const limits = {
+      nodes: 3,
+      capabilities: new Set(["processes"] as const),
+      only: ["kill -9", "partition", "append"],
+    };
     const kinds = new Set(texts.flatMap((_, seed) => drawSchedule(seed, limits).faults.map(({ fault }) => fault.kind)));
     expect([...kinds].sort()).toEqual(["append", "kill -9"]);
   });
 
   it("asks the same questions whatever may go wrong", () => {
     const harmless = drawSchedule(7, { ...EVERYTHING, only: ["append"] });
-    expect(harmless.questions).toEqual(drawSchedule(7, EVERYTHING).questions);
+    expect(harmless.queries).toEqual(drawSchedule(7, EVERYTHING).queries);
   });
 });
 
@@ -49,7 +53,7 @@ describe("Paced time", () => {
 });
 
 describe("What became of a question", () => {
-  const facts: Circumstances = {
+  const facts: Expectations = {
     allowIncomplete: false,
     isCancelled: false,
     isChanged: false,
@@ -71,7 +75,7 @@ describe("What became of a question", () => {
   } as const;
   const changed = { state: "FAILED", error: "live:a.log changed while the job was reading it; submit again" } as const;
 
-  test.each<[string, JobEnd, Partial<Circumstances>, string]>([
+  test.each<[string, JobEnd, Partial<Expectations>, string]>([
     ["the right answer", end({}, "whole"), {}, "exact"],
     ["one of several right answers", end({}, "another"), {}, "exact"],
     ["a wrong answer", end({}, "smaller"), {}, "violation"],
@@ -100,19 +104,19 @@ describe("What became of a question", () => {
 describe("What is right without some private logs", () => {
   const app = ["anna-0.log", "anna-1.log", "bert-0.log", "cleo-0.log", "dora-0.log"];
   const answer = async (_question: unknown, files: readonly string[]): Promise<string> => files.join(" ");
-  const right = new RightAnswers(
+  const right = new ExpectedResults(
     { answer } as unknown as Oracle,
     { files: { app } } as unknown as Inputs,
     {} as LiveLog,
     new Map(),
   );
-  const asked = { planned: { question: { source: "app" } } } as AskedQuestion;
+  const tracked = { planned: { query: { source: "app" } } } as SubmittedQuery;
 
   test.each([
     [["app:anna-1.log"], ["anna"], "anna-0.log bert-0.log cleo-0.log dora-0.log"],
     [["app:*.log"], ["bert", "dora"], "anna-0.log anna-1.log cleo-0.log"],
   ])("lacks %j of %j, and nothing else", async (missing, absentHolders, expected) => {
-    expect(await right.without(asked, { missing, absentHolders })).toEqual([expected]);
+    expect(await right.without(tracked, { missing, absentHolders })).toEqual([expected]);
   });
 
   test.each([
@@ -121,8 +125,8 @@ describe("What is right without some private logs", () => {
   ])("has those of a replaced node, if planned %s", async (_when, plannedUntilMs, expected) => {
     const oracle = { answer } as unknown as Oracle;
     const inputs = { files: { app } } as unknown as Inputs;
-    const replaced = new RightAnswers(oracle, inputs, {} as LiveLog, new Map([["bert", 10]]));
-    expect(await replaced.whole({ ...asked, plannedUntilMs } as AskedQuestion, undefined)).toEqual(expected);
+    const replaced = new ExpectedResults(oracle, inputs, {} as LiveLog, new Map([["bert", 10]]));
+    expect(await replaced.whole({ ...tracked, plannedUntilMs } as SubmittedQuery, undefined)).toEqual(expected);
   });
 });
 

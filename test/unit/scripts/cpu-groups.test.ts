@@ -27,7 +27,7 @@ describe("A group of version 1", () => {
   it("takes processes into both of its hierarchies, and counts what they used", () => {
     const group = groupOf();
     group.adopt(4711);
-    expect(group.entrances.map((path) => readFileSync(path, "utf8"))).toEqual(["4711", "4711"]);
+    expect(group.procsFiles.map((path) => readFileSync(path, "utf8"))).toEqual(["4711", "4711"]);
     writeFileSync(join(root, "cpuacct/nodes-a/cpuacct.usage"), "2500000000\n");
     expect(group.cpuSeconds()).toBe(2.5);
   });

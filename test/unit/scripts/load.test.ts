@@ -29,9 +29,9 @@ describe("A tally", () => {
 
   it("keeps the durations of each kind of call apart", () => {
     const tally = new Tally(1);
-    tally.took("submit", 4);
-    tally.took("status", 1);
-    tally.took("status", 3);
+    tally.recordLatency("submit", 4);
+    tally.recordLatency("status", 1);
+    tally.recordLatency("status", 3);
     expect(tally.latencies()).toMatchObject({ submit: { count: 1, p50: 4 }, status: { count: 2, p99: 3 } });
   });
 });
@@ -39,9 +39,9 @@ describe("A tally", () => {
 describe("Growth of memory", () => {
   const MINUTE_MS = 60_000;
   const samples = (minutes: number, bytesAt: (minute: number) => number) =>
-    Array.from({ length: minutes * 12 }, (_, look) => ({
-      atMs: look * 5000,
-      bytes: bytesAt((look * 5000) / MINUTE_MS),
+    Array.from({ length: minutes * 12 }, (_, sample) => ({
+      atMs: sample * 5000,
+      bytes: bytesAt((sample * 5000) / MINUTE_MS),
     }));
 
   it("leaves the first minute out", () => {

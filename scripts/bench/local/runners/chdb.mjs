@@ -1,4 +1,6 @@
-/** Answers one query with ClickHouse in-process: `node chdb.mjs SQL THREADS`, a line a row, values separated by spaces. */
+/**
+ * Runs one query with embedded ClickHouse: `node chdb.mjs SQL THREADS`. Prints one row per line, separated by spaces.
+ */
 
 import { query } from "chdb";
 

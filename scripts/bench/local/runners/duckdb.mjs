@@ -1,4 +1,4 @@
-/** Answers one query with DuckDB: `node duckdb.mjs SQL THREADS`, a line a row, values separated by spaces. */
+/** Runs one query with DuckDB: `node duckdb.mjs SQL THREADS`. Prints one row per line, separated by spaces. */
 
 import { DuckDBInstance } from "@duckdb/node-api";
 

@@ -1,4 +1,4 @@
-/** The live log grows, line by line or by many lines at once, for as long as the fault lasts. */
+/** Appends to the live log at regular intervals while the fault lasts. */
 
 import { setTimeout as pause } from "node:timers/promises";
 import type { FaultKind } from "../fault.js";
@@ -9,7 +9,7 @@ const EVERY_MS = [30, 300] as const;
 export const appendLog: FaultKind = {
   kind: "append",
   needs: ["processes"],
-  isOnce: false,
+  isExclusive: false,
   draw: (random) => {
     const [bytes, everyMs] = [random.between(...BYTES), random.between(...EVERY_MS)];
     return {

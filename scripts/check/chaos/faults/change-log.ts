@@ -1,4 +1,4 @@
-/** The live log is rotated, truncated or rewritten, as tools and people do. */
+/** Rotates, truncates or rewrites the live log. */
 
 import type { FaultKind } from "../fault.js";
 import type { LiveLog } from "../live-log.js";
@@ -14,7 +14,7 @@ const CHANGES: Readonly<Record<string, (log: LiveLog, bytes: number) => void>> =
 export const changeLog: FaultKind = {
   kind: "rotation",
   needs: ["processes"],
-  isOnce: false,
+  isExclusive: false,
   draw: (random) => {
     const names = Object.keys(CHANGES);
     const name = names[random.below(names.length)] ?? "";

@@ -1,26 +1,26 @@
-/** The node dies, and a file of its store is not what it was when it comes back: flipped bits, a lost end, pages of zeros. */
+/** Kills a node and corrupts a file of its store: flips bits, truncates it, or zeroes pages. */
 
 import { closeSync, existsSync, fstatSync, openSync, readdirSync, readSync, truncateSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import type { SeededRandom } from "../../../generate/log/random.js";
 import type { FaultKind } from "../fault.js";
 
-/** Of a directory, its first file. */
+/** For a directory, its first file is corrupted. */
 const STORE_FILES = ["store.lmdb", "vertices.lmdb", "vertices"] as const;
 const PAGE_BYTES = 4096;
 const MAX_FLIPS = 40;
 const MILLIONTHS = 1_000_000;
 
-/** Places are parts per million of the file, whose size only the fault itself meets. */
+/** Offsets are in millionths of the file size, which is unknown when the fault is drawn. */
 type Damage =
-  | { readonly kind: "bits"; readonly places: readonly (readonly [millionth: number, bit: number])[] }
+  | { readonly kind: "bits"; readonly flips: readonly (readonly [millionth: number, bit: number])[] }
   | { readonly kind: "cut"; readonly millionth: number }
   | { readonly kind: "zeros"; readonly millionth: number; readonly pages: number };
 
 export const corruptStore: FaultKind = {
   kind: "corrupt store",
   needs: ["processes"],
-  isOnce: true,
+  isExclusive: true,
   draw: (random, nodes) => {
     const number = random.below(nodes);
     const file = STORE_FILES[random.below(STORE_FILES.length)] ?? "store.lmdb";
@@ -34,7 +34,7 @@ export const corruptStore: FaultKind = {
         await node?.kill();
         const path = join(node?.dataDir ?? "", file);
         const [first] = file === "vertices" && existsSync(path) ? readdirSync(path) : [""];
-        if (first !== undefined && existsSync(path)) inflict(join(path, first), damage);
+        if (first !== undefined && existsSync(path)) corrupt(join(path, first), damage);
         return async () => void (await node?.start());
       },
     };
@@ -45,10 +45,10 @@ function drawDamage(random: SeededRandom): Damage {
   const millionth = random.below(MILLIONTHS);
   switch (random.below(3)) {
     case 0: {
-      const places = Array.from({ length: random.between(1, MAX_FLIPS) }, () => {
+      const flips = Array.from({ length: random.between(1, MAX_FLIPS) }, () => {
         return [random.below(MILLIONTHS), random.below(8)] as const;
       });
-      return { kind: "bits", places };
+      return { kind: "bits", flips };
     }
     case 1:
       return { kind: "cut", millionth };
@@ -57,20 +57,20 @@ function drawDamage(random: SeededRandom): Damage {
   }
 }
 
-function inflict(path: string, damage: Damage): void {
+function corrupt(path: string, damage: Damage): void {
   const file = openSync(path, "r+");
   try {
     const { size } = fstatSync(file);
-    const placeOf = (millionth: number): number => Math.floor((size * millionth) / MILLIONTHS);
+    const offsetOf = (millionth: number): number => Math.floor((size * millionth) / MILLIONTHS);
     switch (damage.kind) {
       case "bits":
-        for (const [millionth, bit] of damage.places) flip(file, placeOf(millionth), bit);
+        for (const [millionth, bit] of damage.flips) flip(file, offsetOf(millionth), bit);
         break;
       case "cut":
-        truncateSync(path, placeOf(damage.millionth));
+        truncateSync(path, offsetOf(damage.millionth));
         break;
       case "zeros": {
-        const page = Math.floor(placeOf(damage.millionth) / PAGE_BYTES) * PAGE_BYTES;
+        const page = Math.floor(offsetOf(damage.millionth) / PAGE_BYTES) * PAGE_BYTES;
         writeSync(file, Buffer.alloc(Math.min(damage.pages * PAGE_BYTES, size - page)), 0, undefined, page);
       }
     }

@@ -1,8 +1,7 @@
-/** Directed cuts, from the beginning to the end of a fault. */
+/** Cuts directed links for the duration of a fault. */
 
 import type { Arena } from "../arena.js";
 
-/** From one node to another. */
 export type Cut = readonly [from: number, to: number];
 
 export const bothWays = (from: number, to: number): readonly Cut[] => [
@@ -10,10 +9,10 @@ export const bothWays = (from: number, to: number): readonly Cut[] => [
   [to, from],
 ];
 
-export async function cutAll({ place }: Arena, cuts: readonly Cut[]): Promise<() => Promise<void>> {
-  for (const [from, to] of cuts) await place.links?.cut(from, to);
+export async function cutAll({ host }: Arena, cuts: readonly Cut[]): Promise<() => Promise<void>> {
+  for (const [from, to] of cuts) await host.links?.cut(from, to);
   return async () => {
-    for (const [from, to] of cuts) await place.links?.restore(from, to);
+    for (const [from, to] of cuts) await host.links?.restore(from, to);
   };
 }
 

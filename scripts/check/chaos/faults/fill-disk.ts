@@ -1,4 +1,4 @@
-/** Something else fills the disk of a node's data directory to the last byte. */
+/** Fills the disk of a node's data directory completely. */
 
 import { closeSync, openSync, rmSync, writeSync } from "node:fs";
 import { join } from "node:path";
@@ -9,7 +9,7 @@ const BLOCKS_BYTES = [1024 * 1024, 4096, 1] as const;
 export const fillDisk: FaultKind = {
   kind: "full disk",
   needs: ["disks"],
-  isOnce: true,
+  isExclusive: true,
   draw: (random, nodes) => {
     const number = random.below(nodes);
     return {

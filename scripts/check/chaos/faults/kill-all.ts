@@ -1,11 +1,11 @@
-/** A power cut: every node at once. */
+/** Simulates a power failure by killing every node at once. */
 
 import type { FaultKind } from "../fault.js";
 
 export const killAll: FaultKind = {
   kind: "power cut",
   needs: ["processes"],
-  isOnce: true,
+  isExclusive: true,
   draw: () => ({
     kind: "power cut",
     detail: "every node",

@@ -1,16 +1,16 @@
-/** A sixth node joins in the middle of it all, and leaves again. */
+/** Adds a sixth node for the duration of the fault. */
 
 import type { FaultKind } from "../fault.js";
 
 export const lateJoin: FaultKind = {
   kind: "late join",
   needs: ["processes"],
-  isOnce: true,
+  isExclusive: true,
   draw: (random) => {
     const isKilled = random.chance(0.3);
     return {
       kind: "late join",
-      detail: isKilled ? "killed in the end" : "leaves in the end",
+      detail: isKilled ? "then killed" : "then shut down",
       losesDisk: false,
       begin: async ({ arena: { joiner } }) => {
         await joiner.start();

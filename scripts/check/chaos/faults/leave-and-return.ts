@@ -1,19 +1,19 @@
-/** A restart as an operator does it: the node leaves the cluster with SIGTERM, and comes back. */
+/** Restarts a node gracefully with SIGTERM. */
 
 import { drawVictim, type FaultKind, victimOf, victimText } from "../fault.js";
 
 export const leaveAndReturn: FaultKind = {
   kind: "restart",
   needs: ["processes"],
-  isOnce: false,
+  isExclusive: false,
   draw: (random, nodes) => {
     const victim = drawVictim(random, nodes);
     return {
       kind: "restart",
       detail: victimText(victim),
       losesDisk: false,
-      begin: async (scene) => {
-        const node = victimOf(victim, scene);
+      begin: async (context) => {
+        const node = victimOf(victim, context);
         const left = node?.leave();
         return async () => {
           await left;

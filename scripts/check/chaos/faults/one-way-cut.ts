@@ -1,4 +1,4 @@
-/** A link that carries packets one way only: from one node to another, to all, or from all. */
+/** Drops packets in one direction: from one node to another, from one to all, or from all to one. */
 
 import type { FaultKind } from "../fault.js";
 import { type Cut, cutAll, cutsText } from "./cut-links.js";
@@ -6,7 +6,7 @@ import { type Cut, cutAll, cutsText } from "./cut-links.js";
 export const oneWayCut: FaultKind = {
   kind: "one-way cut",
   needs: ["links"],
-  isOnce: false,
+  isExclusive: false,
   draw: (random, nodes) => {
     const one = random.below(nodes);
     const other = (one + random.between(1, nodes - 1)) % nodes;

@@ -1,4 +1,4 @@
-/** Some pairs of nodes do not hear each other, while both hear the others. */
+/** Disconnects some pairs of nodes, which can still reach all other nodes. */
 
 import type { FaultKind } from "../fault.js";
 import { bothWays, type Cut, cutAll, cutsText } from "./cut-links.js";
@@ -8,7 +8,7 @@ const MAX_PAIRS = 3;
 export const partialCut: FaultKind = {
   kind: "partial cut",
   needs: ["links"],
-  isOnce: false,
+  isExclusive: false,
   draw: (random, nodes) => {
     const pairs = new Map<string, readonly Cut[]>();
     const count = random.between(1, MAX_PAIRS);

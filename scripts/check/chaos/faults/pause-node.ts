@@ -1,4 +1,4 @@
-/** SIGSTOP and SIGCONT, several times: a process that is frozen, swapped out, or moved to another machine. */
+/** Suspends a node several times with SIGSTOP, as if it were swapped out or being migrated. */
 
 import { setTimeout as pause } from "node:timers/promises";
 import { drawVictim, type FaultKind, victimOf, victimText } from "../fault.js";
@@ -10,7 +10,7 @@ const MAX_BURSTS = 6;
 export const pauseNode: FaultKind = {
   kind: "SIGSTOP",
   needs: ["processes"],
-  isOnce: false,
+  isExclusive: false,
   draw: (random, nodes) => {
     const victim = drawVictim(random, nodes);
     const bursts = Array.from({ length: random.between(1, MAX_BURSTS) }, () => ({
@@ -21,8 +21,8 @@ export const pauseNode: FaultKind = {
       kind: "SIGSTOP",
       detail: `${victimText(victim)}, ${bursts.map(({ pausedMs }) => pausedMs).join(" and ")} ms`,
       losesDisk: false,
-      begin: async (scene) => {
-        const node = victimOf(victim, scene);
+      begin: async (context) => {
+        const node = victimOf(victim, context);
         let isEnded = false;
         const burst = async (): Promise<void> => {
           for (const { pausedMs, runningMs } of bursts) {

@@ -1,4 +1,4 @@
-/** A machine loses its disk and comes back as a new member; the old member is retired before or after that. */
+/** Wipes a node's disk and restarts it as a new member. The old member is retired before or after the restart. */
 
 import { readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
@@ -10,7 +10,7 @@ import type { FaultKind } from "../fault.js";
 export const replaceDisk: FaultKind = {
   kind: "replaced disk",
   needs: ["processes"],
-  isOnce: true,
+  isExclusive: true,
   draw: (random, nodes) => {
     const number = random.below(nodes);
     const isRetiredFirst = random.chance(0.5);
@@ -21,7 +21,7 @@ export const replaceDisk: FaultKind = {
       begin: async ({ arena, retirements }) => {
         const node = arena.nodes[number];
         if (node === undefined) return async () => undefined;
-        // Another fault may start it again meanwhile.
+        // Another fault may restart the node concurrently.
         do await node.kill();
         while (node.isRunning);
         const { id } = await loadIdentity(node.dataDir);
@@ -42,7 +42,7 @@ export const replaceDisk: FaultKind = {
   },
 };
 
-/** Asks the other nodes in turn until one has retired the member: they may be down or cut off too. */
+/** Tries the other nodes in turn until one retires the member, because they may be down or unreachable too. */
 async function retire(arena: Arena, old: ChaosNode, id: string): Promise<void> {
   const others = arena.nodes.filter((node) => node !== old);
   let turn = 0;
@@ -54,7 +54,7 @@ async function retire(arena: Arena, old: ChaosNode, id: string): Promise<void> {
       await arena.retireAt(other, id);
       return true;
     } catch (error) {
-      old.note(`${other.name} does not retire it: ${String(error)}`);
+      old.note(`${other.name} did not retire it: ${String(error)}`);
       return undefined;
     }
   }, SETTLE_MS);

@@ -1,4 +1,4 @@
-/** A node at the end of a thin line: a token bucket each way. */
+/** Limits a node's bandwidth with a token bucket in each direction. */
 
 import type { FaultKind } from "../fault.js";
 
@@ -7,7 +7,7 @@ const BITS_PER_SECOND = [200_000, 1_000_000, 10_000_000] as const;
 export const slowLink: FaultKind = {
   kind: "slow link",
   needs: ["links"],
-  isOnce: true,
+  isExclusive: true,
   draw: (random, nodes) => {
     const node = random.below(nodes);
     const bitsPerSecond = BITS_PER_SECOND[random.below(BITS_PER_SECOND.length)] ?? BITS_PER_SECOND[0];
@@ -15,9 +15,9 @@ export const slowLink: FaultKind = {
       kind: "slow link",
       detail: `node ${node}, ${bitsPerSecond / 1000} kbit/s`,
       losesDisk: false,
-      begin: async ({ arena: { place } }) => {
-        await place.links?.slow(node, bitsPerSecond);
-        return async () => void (await place.links?.unslow(node));
+      begin: async ({ arena: { host } }) => {
+        await host.links?.limitBandwidth(node, bitsPerSecond);
+        return async () => void (await host.links?.restoreBandwidth(node));
       },
     };
   },

@@ -1,4 +1,4 @@
-/** A partition: two groups that do not hear each other at all. */
+/** Partitions the cluster into two sides. */
 
 import type { FaultKind } from "../fault.js";
 import { bothWays, cutAll } from "./cut-links.js";
@@ -6,7 +6,7 @@ import { bothWays, cutAll } from "./cut-links.js";
 export const splitNetwork: FaultKind = {
   kind: "partition",
   needs: ["links"],
-  isOnce: false,
+  isExclusive: false,
   draw: (random, nodes) => {
     const numbers = Array.from({ length: nodes }, (_, number) => number);
     const size = random.between(1, Math.floor(nodes / 2));
