@@ -6,16 +6,16 @@
 import { createRequire } from "node:module";
 import { builtFile } from "../../src/base/package-root.js";
 import type * as client from "../../src/cli/launch/client.js";
-import { startAhead } from "../../src/cli/launch/start-ahead.js";
+import { prestartThreads } from "../../src/cli/launch/prestart-threads.js";
 
 const [sql, file, threads, format] = process.argv.slice(2);
 if (sql === undefined || file === undefined || threads === undefined) {
   throw new Error("Usage: scan-time SQL FILE THREADS [FORMAT]");
 }
 // Start the threads before the client loads, as the launcher does.
-const ahead = startAhead(["query", sql, file, "--threads", threads], builtFile("bin"));
-const { keepAhead, runEmbedded } = createRequire(import.meta.url)(builtFile("bin/client.js")) as typeof client;
-keepAhead(ahead);
+const prestarted = prestartThreads(["query", sql, file, "--threads", threads], builtFile("bin"));
+const { registerPrestarted, runEmbedded } = createRequire(import.meta.url)(builtFile("bin/client.js")) as typeof client;
+registerPrestarted(prestarted);
 const { stats } = await runEmbedded({
   sql,
   files: [file],

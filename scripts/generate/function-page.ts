@@ -1,4 +1,4 @@
-/** Writes docs/functions.md from the function definitions; with `--check` says whether it is what they say. */
+/** Generates docs/functions.md from the function definitions. With `--check`, verifies that it is up to date. */
 
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -8,7 +8,7 @@ import { functionPage } from "./function-page/page-text.js";
 
 const HELP = `Usage: npm run generate
 
-  --check   compare only
+  --check   fail if the file is out of date, without writing it
 `;
 
 const { check } = readFlags(HELP, { check: { type: "boolean", default: false } });
@@ -16,6 +16,6 @@ const path = join(packageRoot(), "docs/functions.md");
 if (!check) {
   writeFileSync(path, functionPage());
 } else if (readFileSync(path, "utf8") !== functionPage()) {
-  console.error("docs/functions.md is not what the function definitions say: run npm run generate");
+  console.error("docs/functions.md is out of date: run npm run generate");
   process.exitCode = 1;
 }

@@ -14,13 +14,13 @@ import { writeBlocks, writeLogFile } from "./log/write-log.js";
 
 const HELP = `Usage: generate-log (--bytes SIZE | --lines N) --output FILE|- [options]
 
-  --bytes SIZE         stop with the line that reaches it: 1GiB, 20MB, 4096
-  --lines N            stop after so many lines
+  --bytes SIZE         stop after reaching SIZE, such as 1GiB, 20MB, 4096
+  --lines N            stop after N lines
   --output FILE|-      where to write; - is stdout
   --seed N             the same seed and options give the same bytes (default ${DEFAULT_LOG_OPTIONS.seed})
   --format NAME        ${LOG_FORMATS.join(", ")} (default ${DEFAULT_LOG_OPTIONS.format})
-  --broken-rate SHARE  lines that no parser can read, 0 to 1 (default ${DEFAULT_LOG_OPTIONS.brokenRate})
-  --days N             how long the log spans (default ${DEFAULT_LOG_OPTIONS.days})
+  --broken-rate SHARE  fraction of unparsable lines, 0 to 1 (default ${DEFAULT_LOG_OPTIONS.brokenRate})
+  --days N             number of days that the log spans (default ${DEFAULT_LOG_OPTIONS.days})
   --force              replace an existing FILE
 `;
 
@@ -52,7 +52,7 @@ function parseOptions() {
 function lengthOf(bytes: string | undefined, lines: string | undefined): LogLength {
   if (lines !== undefined && bytes === undefined) return { lines: wholeNumber("--lines", lines, 0) };
   if (bytes !== undefined && lines === undefined) return { bytes: byteSize("--bytes", bytes) };
-  return refuse("give either --bytes or --lines");
+  return refuse("pass either --bytes or --lines");
 }
 
 function numberOf(flag: string, text: string, low: number, high: number): number {
@@ -83,7 +83,7 @@ await run("generate-log", async () => {
   try {
     await write(options);
   } catch (error) {
-    // Whoever reads a pipe has had enough.
+    // The reader closed the pipe.
     if (error instanceof Error && "code" in error && error.code === "EPIPE") return;
     throw new ScriptError(error instanceof Error ? error.message : String(error), { cause: error });
   }

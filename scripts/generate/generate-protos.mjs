@@ -1,8 +1,9 @@
 /**
- * Generates src/generated from proto/: types and service definitions by ts-proto, and the descriptor set that server
- * reflection serves. `--check` compares with what is there instead and fails on a difference, as it does on what `buf
- * lint` finds and on a change that clients written against proto/accepted.binpb would not survive. `--accept` makes that
- * image anew: a decision to be written down when it breaks any.
+ * Generates src/generated from proto/: ts-proto types and services, and the descriptor set for server reflection.
+ *
+ * `--check` fails if the generated code is out of date, if `buf lint` reports a problem, or if a change would break
+ * clients written against proto/accepted.binpb. `--accept` regenerates that file. Record a decision if this accepts a
+ * breaking change.
  */
 
 import { execFileSync } from "node:child_process";
@@ -56,7 +57,7 @@ function describeDifference(expected, actual) {
   return [...names].filter((name) => read(expected, name) !== read(actual, name));
 }
 
-/** The descriptor set that clients may have been written against; committed, so that a clone without history can compare. */
+/** The baseline for compatibility checks. It is committed so that a shallow clone can run them. */
 const ACCEPTED = "accepted.binpb";
 
 function checkContract() {
@@ -78,7 +79,7 @@ try {
     checkContract();
     const different = describeDifference(scratch, generated);
     if (different.length > 0) {
-      console.error(`src/generated is not what proto/ says (${different.join(", ")}): run npm run generate`);
+      console.error(`src/generated is out of date (${different.join(", ")}): run npm run generate`);
       process.exitCode = 1;
     }
   } else {

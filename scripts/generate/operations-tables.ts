@@ -1,4 +1,7 @@
-/** Writes the tables of settings and metrics in docs/operations.md from the code; with `--check` says whether they are there. */
+/**
+ * Generates the tables of settings and metrics in docs/operations.md. With `--check`, verifies that they are up to
+ * date.
+ */
 
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -10,7 +13,7 @@ import { readFlags } from "../command-line.js";
 
 const HELP = `Usage: npm run generate
 
-  --check   compare only
+  --check   fail if the file is out of date, without writing it
 `;
 
 function settingsTable(): readonly string[] {
@@ -22,7 +25,7 @@ function settingsTable(): readonly string[] {
   return ["| flag | environment | what it does |", "|---|---|---|", ...rows];
 }
 
-/** The metrics of logmr itself, with their labels. */
+/** Lists logmr's own metrics with their labels. */
 async function metricsTable(): Promise<readonly string[]> {
   const metrics = new NodeMetrics("", () => ({ freeBytes: 0, totalBytes: 0, storeBytes: { records: 0, vertices: 0 } }));
   metrics.serve({
@@ -49,13 +52,13 @@ for (const [name, lines] of Object.entries(tables)) {
   const begin = `<!-- ${name}: written by npm run generate -->\n`;
   const start = wanted.indexOf(begin);
   const end = wanted.indexOf("<!-- end -->", start);
-  if (start < 0 || end < 0) throw new Error(`${path} has no place for the table of ${name}`);
+  if (start < 0 || end < 0) throw new Error(`${path} has no markers for the ${name} table`);
   wanted = `${wanted.slice(0, start)}${begin}${lines.join("\n")}\n${wanted.slice(end)}`;
 }
 if (!check) {
   writeFileSync(path, wanted);
 } else if (page !== wanted) {
-  console.error("docs/operations.md does not have today's settings and metrics: run npm run generate");
+  console.error("docs/operations.md has outdated settings or metrics: run npm run generate");
   process.exitCode = 1;
 }
 process.exit();

@@ -1,7 +1,7 @@
-/** Programmer errors: a broken invariant stops the work at once, with the sentence that was believed. */
+/** Throws if an invariant is violated. `invariant` states what should be true. */
 
-export function assert(condition: unknown, sentence: string): asserts condition {
-  if (!condition) throw new Error(`Broken invariant: ${sentence}`);
+export function assert(condition: unknown, invariant: string): asserts condition {
+  if (!condition) throw new Error(`Broken invariant: ${invariant}`);
 }
 
 /** For the default branch of an exhaustive switch over a tagged union. */

@@ -1,4 +1,4 @@
-/** Sizes as people write them, and back. */
+/** Parses and formats human-readable byte sizes. */
 
 const UNITS: Readonly<Record<string, number>> = {
   "": 1,
@@ -13,7 +13,7 @@ const UNITS: Readonly<Record<string, number>> = {
   tib: 2 ** 40,
 };
 
-/** Bytes of `1GiB`, `20 MB`, `4096`; undefined for anything else. */
+/** Parses a size such as `1GiB`, `20 MB` or `4096`. Returns undefined if it is invalid. */
 export function parseByteSize(text: string): number | undefined {
   const match = /^(\d+(?:\.\d+)?)\s*([a-z]*)$/i.exec(text.trim());
   const unit = UNITS[match?.[2]?.toLowerCase() ?? ""];
@@ -21,7 +21,7 @@ export function parseByteSize(text: string): number | undefined {
   return Math.round(Number(match[1]) * unit);
 }
 
-/** Such as `1.0 GiB`, `268.4 MiB`, `512 B`. */
+/** Formats a size, such as `1.0 GiB` or `512 B`. */
 export function formatByteSize(bytes: number): string {
   if (bytes < 1024) return `${bytes} B`;
   const exponent = Math.min(4, Math.floor(Math.log2(bytes) / 10));

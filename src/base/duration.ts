@@ -7,14 +7,16 @@ const UNIT_MS: Readonly<Record<string, number>> = {
   y: 31_536_000_000,
 };
 
-/** Milliseconds of `250ms`, `30s`, `10m`, `2h`, `7d` or `1y` (365 days); undefined for any other text. */
+/**
+ * Parses `250ms`, `30s`, `10m`, `2h`, `7d` or `1y` (365 days) into milliseconds. Returns undefined if it is invalid.
+ */
 export function durationMs(text: string): number | undefined {
   const match = /^(\d{1,9})\s*(ms|s|m|h|d|y)$/.exec(text);
   const unitMs = UNIT_MS[match?.[2] ?? ""];
   return match === null || unitMs === undefined ? undefined : Number(match[1]) * unitMs;
 }
 
-/** `0.4 s`, `12 s`, `3 min 5 s`, `2 h 10 min`, `4 d 3 h`: the two largest units. */
+/** Formats a duration with its two largest units, such as `0.4 s`, `3 min 5 s` or `4 d 3 h`. */
 export function shortDuration(ms: number): string {
   if (ms < 10_000) return `${(ms / 1000).toFixed(1)} s`;
   const seconds = Math.round(ms / 1000);

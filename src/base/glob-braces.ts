@@ -1,6 +1,6 @@
-/** Braces in globs: `{a,b}` stands for each of its texts, `{8..12}` for each of its numbers; others are characters. */
+/** Brace expansion for globs: `{a,b}` and `{8..12}`. Any other braces are literal. */
 
-/** Of all globs that one with braces stands for: they come from strangers, and each one is matched. */
+/** Limit on the total length of an expansion, because globs are untrusted input. */
 const MAX_CHARACTERS = 16 * 1024;
 
 interface Choice {
@@ -9,7 +9,7 @@ interface Choice {
   readonly texts: readonly string[];
 }
 
-/** The globs without braces; none where they would be too many to match. */
+/** Returns the expanded globs, or an empty list if the expansion exceeds the limit. */
 export function expandBraces(glob: string): readonly string[] {
   const expanded = new Set<string>();
   const open = [glob];
@@ -31,7 +31,7 @@ export function expandBraces(glob: string): readonly string[] {
   return [...expanded];
 }
 
-/** The braces that close first, with a comma or a range of numbers in them. */
+/** Finds the first closing brace pair that contains a comma or a numeric range. */
 function firstChoice(glob: string): Choice | undefined {
   const opened: { readonly start: number; readonly commas: number[] }[] = [];
   for (let at = 0; at < glob.length; at += 1) {

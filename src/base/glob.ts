@@ -1,12 +1,12 @@
 /**
- * Globs over paths with `/`: `*`, `?` and `[a-z]` (`[!…]` negates) within a segment, `**` for any number of segments,
- * `{a,b}` and `{1..9}` for one of several texts. A wildcard does not match a leading dot. Matching never backtracks more
- * than segment length times pattern length, for globs come from strangers.
+ * Glob matching for slash-separated paths. Supports `*`, `?` and `[a-z]` (negated by `[!…]`) within a segment, `**` for
+ * any number of segments, and the braces `{a,b}` and `{1..9}`. Wildcards do not match a leading dot. Globs are
+ * untrusted input, so matching a segment takes at most its length times the pattern's length.
  */
 
 import { expandBraces } from "./glob-braces.js";
 
-/** Longest glob that is looked at. */
+/** Longer globs match only literally. */
 const MAX_GLOB_LENGTH = 1024;
 
 type Element =
@@ -18,9 +18,9 @@ type Element =
 type Segment = "any-depth" | readonly Element[];
 
 export interface Glob {
-  /** A path that is the glob to the letter matches too: `a[1].log` is a name. See {@link exactOr}. */
+  /** A path that equals the glob also matches, because `a[1].log` is a valid file name. See {@link preferExactMatch}. */
   matches(path: string): boolean;
-  /** Whether anything below this directory could match; below a link to one, where it is more than a part of `**`. */
+  /** Checks whether a path under `directory` could match. `**` does not follow symbolic links. */
   reachesInto(directory: string, kind?: "directory" | "link"): boolean;
 }
 
@@ -42,13 +42,17 @@ export function compileGlob(glob: string): Glob {
  * If a file is literally named `glob`, drops the files that match only through wildcards. Entries that do not match at all
  * are kept: they report problems, such as a directory that cannot be listed.
  */
-export function exactOr<File>(glob: string, files: readonly File[], pathOf: (file: File) => string): readonly File[] {
+export function preferExactMatch<File>(
+  glob: string,
+  files: readonly File[],
+  pathOf: (file: File) => string,
+): readonly File[] {
   if (!files.some((file) => pathOf(file) === glob)) return files;
   const { matches } = compileGlob(glob);
   return files.filter((file) => pathOf(file) === glob || !matches(pathOf(file)));
 }
 
-/** A glob's directory without wildcards, with its slash or empty, and the glob below it. */
+/** Splits a glob into its literal directory prefix (empty or ending in a slash) and the rest. */
 export function splitGlob(glob: string): { readonly directory: string; readonly below: string } {
   const wildcard = glob.search(/[*?[{]/);
   const start = glob.lastIndexOf("/", wildcard < 0 ? glob.length : wildcard) + 1;
@@ -74,7 +78,7 @@ function parseSegment(text: string): readonly Element[] {
   return elements;
 }
 
-/** Index of the `]` that closes the class at `start`, or -1: then the bracket is a character like others. */
+/** Returns the index of the `]` that closes the class at `start`, or -1 if the bracket is literal. */
 function classEnd(characters: readonly string[], start: number): number {
   const first = characters[start + 1] === "!" || characters[start + 1] === "^" ? start + 3 : start + 2;
   return characters.indexOf("]", first);
@@ -95,7 +99,10 @@ function parseClass(content: readonly string[]): Element {
   return { kind: "class", negated, ranges };
 }
 
-/** Row by row: which prefixes of the path the prefix of the glob can match. Of a directory, all before the glob's end. */
+/**
+ * Dynamic programming over which path prefixes each glob prefix matches. A directory need only match a proper prefix of
+ * the glob.
+ */
 function matchSegments(
   segments: readonly Segment[],
   path: readonly string[],
@@ -122,7 +129,7 @@ function matchSegments(
   return kind === "path" || (kind === "directory" && segments.at(-1) === "any-depth");
 }
 
-/** Two pointers, and one place to return to: the last star takes one character more. */
+/** Matches greedily. On a mismatch, only the most recent star consumes one more character. */
 function matchSegment(elements: readonly Element[], name: string): boolean {
   if (name.startsWith(".") && elements[0]?.kind !== "text") return false;
   if (elements.length === 1 && elements[0]?.kind === "star") return true;

@@ -1,4 +1,4 @@
-/** Addresses as users write them: `HOST:PORT`, with an IPv6 host in brackets. */
+/** Parses and formats `HOST:PORT` addresses. An IPv6 host is written in brackets. */
 
 import { isIPv6 } from "node:net";
 
@@ -9,7 +9,7 @@ export interface HostPort {
 
 const HOST_PORT = /^(?:\[([0-9a-fA-F:.%]+)\]|([^:\s[\]]+)):(\d{1,5})$/;
 
-/** Throws a RangeError that quotes the text when it is not `HOST:PORT`. */
+/** Throws a RangeError if `text` is not `HOST:PORT`. */
 export function parseHostPort(text: string): HostPort {
   const match = HOST_PORT.exec(text);
   const host = match?.[1] ?? match?.[2];
@@ -20,7 +20,6 @@ export function parseHostPort(text: string): HostPort {
   return { host, port };
 }
 
-/** Whether {@link parseHostPort} takes a text. */
 export function isHostPort(text: string): boolean {
   try {
     parseHostPort(text);
@@ -33,10 +32,10 @@ export function isHostPort(text: string): boolean {
 export const formatHostPort = ({ host, port }: HostPort): string =>
   host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;
 
-/** Whether a text is the host of an address: a name, or an IP address without brackets; no port. */
+/** Checks for a host name or an IP address, without brackets or a port. */
 export const isHost = (text: string): boolean => isIPv6(text) || /^[^:\s[\]/]+$/.test(text);
 
-/** Whether a host names this machine alone: 127.0.0.0/8, ::1, localhost. */
+/** Checks for 127.0.0.0/8, ::1 or localhost. */
 export function isLoopback(host: string): boolean {
   return host === "localhost" || host === "::1" || /^(?:::ffff:)?127(?:\.\d{1,3}){3}$/i.test(host);
 }

@@ -3,13 +3,13 @@
 declare const brand: unique symbol;
 type Branded<Name extends string> = string & { readonly [brand]: Name };
 
-/** A node's identity: its libp2p peer id in production, any unique text in the simulator. */
+/** The libp2p peer ID in production, or any unique string in the simulator. */
 export type NodeId = Branded<"NodeId">;
-/** A job's identity, derived from its client key: `jobIdOf` in `job/request.ts`. */
+/** Derived from the client key by `jobIdOf` in `job/request.ts`. */
 export type JobId = Branded<"JobId">;
-/** 128 bits of SHA-256 as 32 lower-case hex digits. */
+/** 128 bits of SHA-256 as 32 lowercase hex digits. */
 export type Digest = Branded<"Digest">;
-/** The content key of a vertex, a {@link Digest} over what decides its value. */
+/** The content key of a vertex: a {@link Digest} of everything that determines its value. */
 export type VertexKey = Branded<"VertexKey">;
 
 export const nodeId = (text: string): NodeId => text as NodeId;

@@ -1,11 +1,12 @@
 /**
- * JSON as UTF-8 bytes. Small ones share a buffer, which lives as long as any of them: what is kept for long is to be copied.
+ * Converts between JSON values and UTF-8. Small results are slices of a pooled buffer, so copy any that are kept for
+ * long.
  */
 
 const decoder = new TextDecoder();
 
-/** `Buffer.from` takes a fifth of the time of `TextEncoder`: nodes encode hundreds of small messages a second. */
+/** `Buffer.from` is five times as fast as `TextEncoder`, and nodes encode hundreds of messages per second. */
 export const encodeJson = (value: unknown): Uint8Array => Buffer.from(JSON.stringify(value));
 
-/** Throws a SyntaxError for what is not JSON. */
+/** Throws a SyntaxError for invalid JSON. */
 export const decodeJson = (bytes: Uint8Array): unknown => JSON.parse(decoder.decode(bytes));

@@ -1,4 +1,4 @@
-/** Where the package lies, so that built assets are found from sources (tests) and from `dist` (production) alike. */
+/** Locates the package, so that built assets are found both from the sources (in tests) and from `dist`. */
 
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -11,7 +11,7 @@ interface Package {
 
 let cached: Package | undefined;
 
-/** The first one above this code that has a name: beside built files lies one that says what kind of modules they are. */
+/** Searches upward for logmr's package.json, skipping those in `dist` that only set the module type. */
 function findPackage(): Package {
   let root = dirname(fileURLToPath(import.meta.url));
   while (true) {
@@ -31,11 +31,10 @@ function ownPackage(): Package {
   return cached;
 }
 
-/** Absolute path of the directory that holds logmr's package.json. */
+/** Returns the absolute path of the directory that contains logmr's package.json. */
 export const packageRoot = (): string => ownPackage().root;
 
-/** Path of a built file, given relative to `dist/`. */
+/** Resolves a path relative to `dist/`. */
 export const builtFile = (relative: string): string => join(packageRoot(), "dist", relative);
 
-/** The version in logmr's package.json. */
 export const packageVersion = (): string => ownPackage().version;

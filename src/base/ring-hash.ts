@@ -1,5 +1,6 @@
 /**
- * The hash that places things on the ring: fast, pure, the same on every node for ever. Not for content (see `digest.ts`).
+ * The hash function of the consistent hash ring. It must never change, because all nodes have to agree on it. For
+ * content, use `digest.ts`.
  */
 
 /** MurmurHash3, 32 bits, by Austin Appleby (public domain), over UTF-16 code units taken as 16-bit little-endian. */
@@ -23,7 +24,10 @@ function scramble(block: number): number {
   return Math.imul((mixed << 15) | (mixed >>> 17), 0x1b873593);
 }
 
-/** 53 bits, the most that a double holds exactly: collisions on rings of a million points stay under one in 10^4. */
+/**
+ * Returns 53 bits, the most that a double holds exactly. A ring of a million points has a collision with probability
+ * below 10^-4.
+ */
 export function ringHash(text: string): number {
   const high = murmur3(text, 0x9747b28c) >>> 11;
   return high * 2 ** 32 + murmur3(text, 0x3c6ef372);

@@ -1,6 +1,6 @@
 /**
- * Values as they lie in the store: four bytes of CRC-32, little-endian, over content and key, then the content. LMDB
- * itself notices almost no corruption, and the key in the sum keeps a value from answering for another.
+ * The format of stored values: a little-endian CRC-32 of the content and the key, followed by the content. LMDB detects
+ * almost no corruption by itself. Including the key detects a value that is returned for the wrong key.
  */
 
 import { crc32 } from "node:zlib";
@@ -9,7 +9,7 @@ export const CHECKSUM_BYTES = 4;
 
 export const sealedBytes = (content: Uint8Array): number => CHECKSUM_BYTES + content.length;
 
-/** `value`: memory of {@link sealedBytes} for it. */
+/** `value` is the output buffer and must have the size returned by {@link sealedBytes}. */
 export function sealValue(
   key: string,
   content: Uint8Array,
@@ -20,7 +20,7 @@ export function sealValue(
   return value;
 }
 
-/** The content, or undefined when the value is not what was sealed under this key. A view, not a copy. */
+/** Returns a view of the content, or undefined if the checksum does not match. */
 export function openValue(key: string, value: Uint8Array): Uint8Array | undefined {
   if (value.length < CHECKSUM_BYTES) return undefined;
   const content = value.subarray(CHECKSUM_BYTES);

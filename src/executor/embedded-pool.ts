@@ -21,8 +21,8 @@ import type { Executor, PartialHandle, ScanTask, TaskEvents } from "../ports/exe
 import type { PartialSource } from "../ports/stored-partial.js";
 import { monotonicMs } from "../runtime/clock.js";
 import { threadMemoryBytes, threadsWithin } from "../runtime/memory-size.js";
+import { MIN_BYTES_PER_THREAD } from "../runtime/prestarted-threads.js";
 import { SpillFile } from "../runtime/spill-file.js";
-import { MIN_BYTES_PER_THREAD } from "../runtime/thread-ahead.js";
 import { isOneShot, isSameFile, isStream, openReader } from "../sources/open-reader.js";
 import { chunksOf, joinFiles, type ScanSource } from "./chunks.js";
 import { canGrow, type GroupsShelf, GrowingGroups } from "./growing-groups.js";
@@ -264,7 +264,7 @@ export class EmbeddedPool implements Executor {
     const budget = { bytes: memoryBytes, space: this.#space };
     this.#accumulators.setBudget(budget);
     return {
-      patienceMs: this.#program.patienceMs,
+      patienceMs: this.#program.stallTimeoutMs,
       memoryBytes,
       takeReader: (range) => {
         const begun = this.#begun;

@@ -18,7 +18,7 @@ export class HelperThread {
   #onReply: (reply: ThreadReply) => void = () => {};
 
   constructor(program: ThreadProgram, start: ThreadStart) {
-    this.#patienceMs = program.patienceMs;
+    this.#patienceMs = program.stallTimeoutMs;
     const { port1, port2 } = new MessageChannel();
     this.#replies = port1;
     this.#worker = startHelper(program, { ...start, replies: port2 });

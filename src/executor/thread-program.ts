@@ -1,51 +1,51 @@
-/** What the threads and child processes of a pool run; and how long a thread may make no step before it counts as hung. */
+/** Starts scan threads, and defines the programs that threads and child processes run. */
 
 import { Worker, type WorkerOptions } from "node:worker_threads";
 import { builtFile } from "../base/package-root.js";
-import { HELPER_OPTIONS, keepAhead, THREAD_OPTIONS, takeAhead } from "../runtime/thread-ahead.js";
+import { HELPER_OPTIONS, registerPrestarted, THREAD_OPTIONS, takePrestarted } from "../runtime/prestarted-threads.js";
 import type { HeadOrder } from "../sources/file-heads.js";
 import type { ThreadStart } from "./protocol.js";
 
 export interface ThreadProgram {
   readonly workerFile: string;
-  /** Runs one scan in a process of its own. */
+  /** Runs one scan in a separate process. */
   readonly soloFile: string;
-  /** Flags of Node for both. */
+  /** Node flags for both programs. */
   readonly nodeFlags: readonly string[];
   /**
-   * A step is the reading and scanning of a MiB at most. A disk may be slow, and a machine busy, but two minutes for one
-   * step is neither.
+   * A thread that makes no progress for this long is considered hung. One step reads and scans at most 1 MiB, which
+   * takes far less even on a slow disk or a busy machine.
    */
-  readonly patienceMs: number;
+  readonly stallTimeoutMs: number;
 }
 
 export const THREAD_PROGRAM: ThreadProgram = {
   workerFile: builtFile("bin/worker.js"),
   soloFile: builtFile("bin/solo.js"),
   nodeFlags: [],
-  patienceMs: 120_000,
+  stallTimeoutMs: 120_000,
 };
 
-/** Starts a worker thread for the tasks of a node; the caller listens to it. */
+/** Starts a long-lived worker thread for a node. The caller attaches the listeners. */
 export function startThread(program: ThreadProgram, start: ThreadStart): Worker {
   return begin(newThread(program, THREAD_OPTIONS), { ...start, yields: true });
 }
 
-/** The same for one task of a process that scans too: the thread that was started ahead, if there is one. */
+/** Starts a helper thread for one local scan, reusing the prestarted thread if there is one. */
 export function startHelper(program: ThreadProgram, start: ThreadStart): Worker {
-  return begin(takeAhead("scan") ?? newThread(program, HELPER_OPTIONS), start);
+  return begin(takePrestarted("scan") ?? newThread(program, HELPER_OPTIONS), start);
 }
 
-/** Has the thread that will help with the scan look at files before that. */
-export function askHelper(order: HeadOrder): void {
-  const worker = takeAhead("scan") ?? newThread(THREAD_PROGRAM, HELPER_OPTIONS);
+/** Has the helper thread read the heads of files before the scan begins. */
+export function requestFileHeads(order: HeadOrder): void {
+  const worker = takePrestarted("scan") ?? newThread(THREAD_PROGRAM, HELPER_OPTIONS);
   worker.postMessage(order, [order.replies]);
   worker.unref();
-  keepAhead(new Map([["scan", worker]]));
+  registerPrestarted(new Map([["scan", worker]]));
 }
 
 const newThread = ({ workerFile, nodeFlags }: ThreadProgram, options: WorkerOptions): Worker =>
-  // Without flags of its own it has those of this process.
+  // Without `execArgv`, the thread inherits the flags of this process.
   new Worker(workerFile, { ...options, ...(nodeFlags.length === 0 ? {} : { execArgv: [...nodeFlags] }) });
 
 function begin(worker: Worker, start: ThreadStart): Worker {

@@ -122,7 +122,9 @@ export class ThreadSet {
     worker.on("error", (error) => {
       cause = error;
     });
-    worker.on("exit", (code) => this.#replace(slot, thread, deathOf(thread, code, cause, this.#program.patienceMs)));
+    worker.on("exit", (code) =>
+      this.#replace(slot, thread, deathOf(thread, code, cause, this.#program.stallTimeoutMs)),
+    );
     return thread;
   }
 
@@ -152,7 +154,7 @@ export class ThreadSet {
       this.#watch = undefined;
       for (const thread of this.#threads) this.#look(thread);
       this.#setWatch();
-    }, this.#program.patienceMs / LOOKS);
+    }, this.#program.stallTimeoutMs / LOOKS);
     this.#watch.unref();
   }
 
@@ -165,7 +167,7 @@ export class ThreadSet {
       thread.steps = steps;
       thread.advancedAtMs = nowMs;
     }
-    if (nowMs - thread.advancedAtMs < this.#program.patienceMs * (task.patience ?? 1)) return;
+    if (nowMs - thread.advancedAtMs < this.#program.stallTimeoutMs * (task.patience ?? 1)) return;
     thread.hasHung = true;
     void thread.worker.terminate();
   }

@@ -18,7 +18,7 @@ import { REHEARSAL, RESULT_TOO_LARGE, type SeenPiece } from "../ports/executor.j
 import type { PartialDraft } from "../ports/stored-partial.js";
 import { resultMemoryBytes } from "../runtime/memory-size.js";
 import { SpillFile } from "../runtime/spill-file.js";
-import { yieldToEventLoop } from "../runtime/thread-priority.js";
+import { lowerThreadPriority } from "../runtime/thread-priority.js";
 import { type HeadOrder, helpReadHeads } from "../sources/file-heads.js";
 import { ChunkLedger } from "./chunk-ledger.js";
 import { bytesOf } from "./chunks.js";
@@ -59,7 +59,7 @@ port.on("message", function begin(message: HeadOrder | ThreadStart) {
   port.off("message", begin);
   const { kernels, memory, notes, yields, replies: otherPort } = message;
   if (otherPort !== undefined) replies = otherPort;
-  if (yields === true) yieldToEventLoop();
+  if (yields === true) lowerThreadPriority();
   const space = new SpillFile(memory.directory, memory.wayOut);
   const accumulators = new ThreadAccumulator(Kernels.instantiate(kernels), { bytes: memory.bytes, space });
   const writer = notes === undefined ? undefined : new NoteWriter(notes);

@@ -21,7 +21,7 @@ import type { Log } from "../ports/log.js";
 import type { PeerNetwork } from "../ports/peer-network.js";
 import type { Store } from "../ports/store.js";
 import { processClock, processRandom } from "../runtime/clock.js";
-import { fewOpenFiles } from "../runtime/open-files.js";
+import { openFilesWarning } from "../runtime/open-files.js";
 import { DirectoryCatalog } from "../sources/catalog/source-catalog.js";
 import { openAdminServer } from "./adapters/grpc/admin-server.js";
 import { adminService } from "./adapters/grpc/admin-service.js";
@@ -281,7 +281,7 @@ interface DataDir extends GainedTrust {
 
 async function openDataDir(config: NodeConfig, log: Log, closers: (() => unknown)[]): Promise<DataDir> {
   const { dataDir, newIdentity, cacheBytes } = config;
-  const openFiles = fewOpenFiles();
+  const openFiles = openFilesWarning();
   if (openFiles !== undefined) log.warn({}, openFiles);
   refuseNetworkDisk(dataDir);
   if (process.getuid?.() === 0) {

@@ -1,7 +1,7 @@
 /** What a query over a cluster's sources would do and read, from what any of its nodes lists. */
 
 import { formatByteSize } from "../base/byte-size.js";
-import { compileGlob, exactOr } from "../base/glob.js";
+import { compileGlob, preferExactMatch } from "../base/glob.js";
 import type { PlanRefusal } from "../cluster/job/job-events.js";
 import type { Member } from "../cluster/member.js";
 import type { ResultTable } from "../job/result.js";
@@ -33,7 +33,7 @@ export function explainSources(request: Question, { files, members }: Offer, now
   if ("code" in asked) return asked;
   const glob = compileGlob(asked.glob);
   const matching = files.filter(({ name, path }) => name === asked.source && glob.matches(path));
-  const read = exactOr(asked.glob, matching, ({ path }) => path);
+  const read = preferExactMatch(asked.glob, matching, ({ path }) => path);
   if (read.length === 0) return noFilesIn(asked);
   const formats = formatsOf(
     request,

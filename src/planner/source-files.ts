@@ -3,7 +3,7 @@
  * every node that offers it, since the same path on ten machines is ten files.
  */
 
-import { compileGlob, exactOr } from "../base/glob.js";
+import { compileGlob, preferExactMatch } from "../base/glob.js";
 import type { NodeId } from "../base/ids.js";
 import { nameList } from "../base/name-list.js";
 import type { Member, View } from "../cluster/member.js";
@@ -117,7 +117,7 @@ export class SourceFinder {
     const unreachable: UnreachableHolder[] = [];
     const notes = [...goneNotes(view, source)];
     const found = (): FoundFiles => ({
-      files: exactOr(glob, files, ({ description }) => description.path),
+      files: preferExactMatch(glob, files, ({ description }) => description.path),
       unreachable,
       holders: asked.length - untriedHolders,
       notes: notes.sort(),

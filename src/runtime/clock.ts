@@ -1,8 +1,8 @@
-/** The process's own time and randomness. */
+/** The real clock and random number generator. */
 
 import type { Clock, Random } from "../ports/clock.js";
 
-/** Of a clock that only advances. Node's `performance` takes 0.8 ms to load, of a client that is there for 60. */
+/** Monotonic time. Avoids `performance`, which takes 0.8 ms to load. */
 export const monotonicMs = (): number => process.uptime() * 1000;
 
 export const processClock: Clock = {

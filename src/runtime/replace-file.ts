@@ -1,13 +1,10 @@
 import { closeSync, existsSync, fsyncSync, openSync, readdirSync, renameSync, rmSync, writeSync } from "node:fs";
 import { dirname, join } from "node:path";
 
-/** Of files that are being written, after the names that they will have. */
+/** Suffix of the temporary files that {@link replaceFile} creates. */
 const UNFINISHED = /\.\d+\.new$/;
 
-/**
- * Writes a file so that a crash leaves the old content or the new, durably, never a part. `mode` as for chmod. Throws an
- * Error of the operating system, and leaves nothing beside the file then.
- */
+/** Replaces a file atomically and durably. On failure, removes the temporary file and throws the system error. */
 export function replaceFile(path: string, content: Uint8Array | string, mode: number): void {
   const temporary = `${path}.${process.pid}.new`;
   try {
@@ -22,13 +19,16 @@ export function replaceFile(path: string, content: Uint8Array | string, mode: nu
   closeSync(directory);
 }
 
-/** Removes what processes that crashed have left of {@link replaceFile} in this directory. No other process may write there. */
+/**
+ * Removes the temporary files that {@link replaceFile} left after a crash. No other process may be writing to
+ * `directory`.
+ */
 export function removeUnfinished(directory: string): void {
   if (!existsSync(directory)) return;
   for (const name of readdirSync(directory)) if (UNFINISHED.test(name)) rmSync(join(directory, name), { force: true });
 }
 
-/** Writes over the beginning of a file, in the room that it has: what is within one sector is written whole or not at all. */
+/** Overwrites the start of a file without allocating disk space. A write within one sector is atomic. */
 export function overwriteFile(path: string, content: string): void {
   const file = openSync(path, "r+");
   try {

@@ -1,6 +1,6 @@
 /**
- * Temporary bytes in a file that has no name any more: whatever ends the process, the system takes it back. Threads read
- * each other's files by their descriptors, which belong to the process.
+ * Spill space in an unlinked temporary file, which the kernel frees however the process ends. Threads read each other's
+ * files through their descriptors, which are shared across the process.
  */
 
 import { randomUUID } from "node:crypto";
@@ -14,21 +14,21 @@ const OWNER_ONLY = 0o600;
 
 export class SpillFile implements SpillSpace {
   readonly #directory: string;
-  readonly #wayOut: string;
+  readonly #remedy: string;
   #descriptor: number | undefined;
   #length = 0;
 
-  /** No file is made before it is needed. `wayOut`: how another directory is chosen, for messages. */
-  constructor(directory: string, wayOut: string) {
+  /** The file is created on first use. `remedy` explains in error messages how to choose another directory. */
+  constructor(directory: string, remedy: string) {
     this.#directory = directory;
-    this.#wayOut = wayOut;
+    this.#remedy = remedy;
   }
 
   get handle(): SpillHandle {
     return this.#descriptor ?? -1;
   }
 
-  /** Bytes that are there. */
+  /** Number of bytes written. */
   get length(): number {
     return this.#length;
   }
@@ -83,16 +83,16 @@ export class SpillFile implements SpillSpace {
   #failure(error: unknown, position: number): SpillError {
     const { code, message } = error as NodeJS.ErrnoException;
     const isFull = code === "ENOSPC" || code === "EDQUOT" || code === "EFBIG";
-    const what = isFull ? `has no room left after ${formatByteSize(position)}` : `cannot be used (${message})`;
+    const what = isFull ? `ran out of space after ${formatByteSize(position)}` : `cannot be used (${message})`;
     return new SpillError(
       isFull ? "disk-full" : "io",
-      `Groups beyond the memory budget go to a temporary file in ${this.#directory}, which ${what}: ${this.#wayOut}, or raise --memory`,
+      `Groups beyond the memory budget go to a temporary file in ${this.#directory}, which ${what}: ${this.#remedy}, or raise --memory`,
       { cause: error },
     );
   }
 }
 
-/** Removes what a process left behind that was killed between making a file and taking its name away. */
+/** Removes files left by a process that was killed between creating and unlinking them. */
 export function removeStaleSpills(directory: string): void {
   for (const name of readdirSync(directory)) {
     if (name.startsWith(PREFIX)) rmSync(join(directory, name), { force: true });

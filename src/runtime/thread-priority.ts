@@ -1,14 +1,17 @@
 /**
- * Whose turn it is where there are fewer cores than threads. A node that scans with all it has would answer late: peers would
- * wait for the partials that it holds, and take it for ill.
+ * Lowers the priority of scan threads. Otherwise a node that scans on all cores would respond slowly, and its peers
+ * would wait for its partials and consider it degraded.
  */
 
 import { setPriority } from "node:os";
 
-/** As `nice` counts: beside the event loop such a thread gets a tenth of a core, and all of it when nobody else wants it. */
+/**
+ * At this nice value, a thread gets about a tenth of a core that it shares with the event loop, and all of an idle
+ * core.
+ */
 const NICENESS = 10;
 
-/** Has the calling thread go last. Only Linux tells the threads of a process apart. */
-export function yieldToEventLoop(): void {
+/** Applies to the calling thread. Only Linux has per-thread priorities. */
+export function lowerThreadPriority(): void {
   if (process.platform === "linux") setPriority(NICENESS);
 }

@@ -9,7 +9,7 @@ import { builtFile } from "../base/package-root.js";
 import type { ByteReader } from "../engine/byte-reader.js";
 import type { Encoding } from "../job/manifest.js";
 import type { OpenedFile } from "../ports/source-catalog.js";
-import { takeAhead } from "../runtime/thread-ahead.js";
+import { takePrestarted } from "../runtime/prestarted-threads.js";
 import { newSharedRing, RingReader, type SharedRing } from "./block-ring.js";
 import type { DecoderStart } from "./decoder.js";
 import { readError, writeError } from "./decoding/decoding-error.js";
@@ -38,7 +38,7 @@ function takeDecoder(): Decoder {
     clearTimeout(known.ending);
     return known;
   }
-  const worker = takeAhead("decode") ?? new Worker(DECODER_FILE);
+  const worker = takePrestarted("decode") ?? new Worker(DECODER_FILE);
   worker.unref();
   worker.once("exit", () => {
     if (idle?.worker === worker) idle = undefined;

@@ -1,11 +1,11 @@
-/** Countries of addresses out of two sources: where the first knows none, the second is asked. */
+/** Merges two IP-to-country tables. The second fills the gaps in the first. */
 
 import { CountryRanges } from "../../../src/engine/countries/country-table.js";
 import { wordsOfAddress } from "../../../src/engine/functions/scalar/addresses.js";
 
 const WORDS = 2 ** 32;
 
-/** `lines`: `first address,last address,code` in the order of the addresses, those of IPv4 first. Others are no ranges. */
+/** Parses lines of `first address,last address,code`, sorted by address with IPv4 first. Other lines are ignored. */
 export function rangesOfCsv(lines: Iterable<string>): CountryRanges {
   const ranges = new CountryRanges();
   let next: readonly [high: number, low: number] = [0, 0];

@@ -1,11 +1,11 @@
-/** docs/functions.md, made of the manuals of the function definitions. */
+/** Renders docs/functions.md from the documentation in the function definitions. */
 
 import { AGGREGATE_MANUALS } from "../../../src/engine/functions/aggregate-catalogue.js";
 import { SCALAR_MANUALS } from "../../../src/engine/functions/catalogue.js";
 import { TIME_LETTER_MANUALS } from "../../../src/engine/functions/scalar/time-format.js";
 import type { FunctionManual } from "../../../src/engine/functions/scalar-function.js";
 
-/** The log that the examples ask. */
+/** The log that the examples query. */
 export const REQUESTS = `time,client,url,status,bytes,took
 2024-03-04T08:58:00Z,ada,/cart/17,200,300,0.25
 2024-03-04T09:10:00Z,ada,/cart/23,404,100,0.5
@@ -13,7 +13,6 @@ export const REQUESTS = `time,client,url,status,bytes,took
 2024-03-04T10:05:00Z,alan,/pay/23,200,100,2.5
 `;
 
-/** Each section of the page with its functions. */
 export const SECTIONS: readonly (readonly [title: string, manuals: readonly FunctionManual[]])[] = [
   ["Aggregates", AGGREGATE_MANUALS],
   ...SCALAR_MANUALS,
@@ -31,58 +30,58 @@ const section = ([title, manuals]: (typeof SECTIONS)[number]): string =>
     `## ${title}`,
     ...(title === "Aggregates" ? ["", AGGREGATES] : []),
     "",
-    "| function | what it gives | example | result |",
+    "| function | description | example | result |",
     "|---|---|---|---|",
     ...manuals.map(row),
-    ...(title === "Time" ? ["", ZONES, "", "### Letters of `strftime`", "", LETTERS] : []),
+    ...(title === "Time" ? ["", ZONES, "", "### Format codes of `strftime`", "", LETTERS] : []),
     ...(title === "Patterns" ? ["", PATTERNS] : []),
     ...(title === "Logs" ? ["", COUNTRIES] : []),
   ].join("\n");
 
-const AGGREGATES = `An aggregate makes one value of many rows. \`FILTER (WHERE …)\` behind it takes some of the rows:
+const AGGREGATES = `An aggregate computes one value from many rows. Add \`FILTER (WHERE …)\` to aggregate only some of them:
 \`count(*) FILTER (WHERE status >= 500)\`.`;
 
 const ZONES = `### Local time
 
-Days and hours are those of UTC unless you pass \`--tz\`:
+Days and hours are in UTC unless you pass \`--tz\`:
 
 | flag | days, hours and dates |
 |---|---|
-| \`--tz Europe/Berlin\` | as in Berlin: the day on which summer time begins has 23 hours |
+| \`--tz Europe/Berlin\` | Berlin time; the day on which daylight saving time begins has 23 hours |
 | \`--tz +02:00\` | two hours ahead of UTC |
-| \`--tz local\` | as on this machine |
-| \`--tz log\` | by the offset of the first row; a note names other offsets among the first 10,000 rows |
+| \`--tz local\` | this machine's time zone |
+| \`--tz log\` | the offset of the first row; a note lists any other offsets among the first 10,000 rows |
 
-Times are then shown with their offset, and \`--since 2025-03-30\` and \`time >= '2025-03-30'\` mean midnight there. A zone's
-rules are known from 1970 to 2050.`;
+Times are then shown with their offset, and \`--since 2025-03-30\` and \`time >= '2025-03-30'\` mean midnight in that zone.
+Time zone rules cover the years 1970 to 2050.`;
 
 const COUNTRIES = `### Countries
 
-\`country()\` tells where the operator of a network is registered, which is the country of most visitors. Databases of MaxMind
-and DB-IP know more. Name their file with \`--countries GeoLite2-Country.mmdb\`, or in \`LOGMR_COUNTRIES\`. On a cluster it goes with
-the query, so all nodes have the same countries.`;
+\`country()\` returns the country in which a network's operator is registered, which is also the country of most of its users.
+The MaxMind and DB-IP databases are more precise. To use one, pass \`--countries GeoLite2-Country.mmdb\` or set
+\`LOGMR_COUNTRIES\`. On a cluster, the database is sent with the query, so all nodes use the same one.`;
 
 const LETTERS = [
-  "| letter | stands for |",
+  "| code | meaning |",
   "|---|---|",
   ...TIME_LETTER_MANUALS.map(
     ([letters, about]) => `| ${letters.map((letter) => code(`%${letter}`)).join(" ")} | ${about} |`,
   ),
 ].join("\n");
 
-const PATTERNS = `Patterns have the syntax of RE2: \`. [a-z] [^"] [[:alpha:]] \\d \\w \\s \\b ^ $ | ( ) (?:…) (?<name>…) (?i) (?m) (?s)\` and
-\`* + ? {2,5}\`, lazy with a \`?\` behind. A pattern is a constant. Looking ahead or behind and \`\\1\` within a pattern are
-refused: they cannot be done in linear time. Case, \`\\w\` and \`\\b\` are those of ASCII.`;
+const PATTERNS = `Patterns use RE2 syntax: \`. [a-z] [^"] [[:alpha:]] \\d \\w \\s \\b ^ $ | ( ) (?:…) (?<name>…) (?i) (?m) (?s)\` and
+\`* + ? {2,5}\`. Append \`?\` to make a quantifier lazy. A pattern must be a constant. Lookaround and backreferences are not
+supported, because they cannot be matched in linear time. Case folding, \`\\w\` and \`\\b\` cover ASCII only.`;
 
 export const functionPage =
-  (): string => `<!-- npm run generate writes this page: each function's text stands beside its code in src/engine/functions -->
+  (): string => `<!-- Generated by npm run generate from the definitions in src/engine/functions -->
 
 # Functions
 
-Functions work in every clause of a query. Their names ignore case. If an argument is NULL, so is the result, unless the
-table says otherwise. What DuckDB has and logmr does not is refused, with what to write instead.
+Functions work in every clause of a query. Their names are case-insensitive. If an argument is NULL, the result is NULL
+unless the table says otherwise. For a DuckDB function that logmr lacks, the error message suggests an alternative.
 
-The examples with columns ask this log:
+Examples that use columns query this log:
 
 \`\`\`csv
 ${REQUESTS}\`\`\`

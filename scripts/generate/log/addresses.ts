@@ -1,11 +1,11 @@
-/** Who asks: each rank of the Zipf law over clients is one address, IPv4 mostly, and one kind of client for ever. */
+/** Derives a client's address and kind from its Zipf rank. Most addresses are IPv4. */
 
 import type { ByteCanvas } from "./byte-canvas.js";
 import { mix32 } from "./random.js";
 
 export type ClientKind = "browser" | "crawler" | "program" | "scanner";
 
-/** One client in this many speaks IPv6. */
+/** One client in this many uses IPv6. */
 const IPV6_ONE_IN = 48;
 
 /** First octets that are neither private, loopback, link-local, multicast nor reserved. */
@@ -13,7 +13,7 @@ const PUBLIC_FIRST_OCTETS = Array.from({ length: 223 }, (_, index) => index + 1)
   (octet) => ![10, 100, 127, 169, 172, 192, 198, 203].includes(octet),
 );
 
-/** All that is fixed about a client follows from these 32 bits. */
+/** Returns 32 bits that determine all fixed properties of a client. */
 export const clientBits = (rank: number, seed: number): number => mix32(rank ^ mix32(seed));
 
 export function clientKindOf(bits: number): ClientKind {
@@ -23,7 +23,7 @@ export function clientKindOf(bits: number): ClientKind {
   return share < 132 ? "scanner" : "browser";
 }
 
-/** Writes the client's address; two ranks may share one, as clients behind one gateway do. */
+/** Writes the client's address. Two ranks may share one, like clients behind a NAT gateway. */
 export function writeAddress(canvas: ByteCanvas, bits: number): void {
   const host = mix32(bits ^ 0x51ed270b);
   if (host % IPV6_ONE_IN === 0) {

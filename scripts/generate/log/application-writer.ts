@@ -1,4 +1,4 @@
-/** What an application logs of its requests: one JSON object a line, with a level and a fractional latency. */
+/** Writes an application's request log: one JSON object per line, with a level and a fractional latency. */
 
 import type { ByteCanvas, Piece } from "./byte-canvas.js";
 import { DAY_MS, type LineWriter, type LogEvent, writeTimeOfDay } from "./line-writer.js";
@@ -48,8 +48,8 @@ export class ApplicationWriter implements LineWriter {
 
   write(event: LogEvent): void {
     const canvas = this.#canvas;
-    const { session, answer, timeMs } = event;
-    const level = levelOf(answer.status, session.request);
+    const { session, response, timeMs } = event;
+    const level = levelOf(response.status, session.request);
     const microseconds = Math.floor((timeMs % 1) * 1000);
     this.#time(timeMs);
     canvas.copy(this.#heads[level][session.request]);
@@ -57,15 +57,15 @@ export class ApplicationWriter implements LineWriter {
     canvas.text('","client":"');
     canvas.copy(session.address);
     canvas.text('","method":"');
-    canvas.text(answer.method);
+    canvas.text(response.method);
     canvas.text('","path":"');
     this.#path(session.target);
     canvas.text('","status":');
-    canvas.padded(answer.status, 3);
+    canvas.padded(response.status, 3);
     canvas.text(',"bytes":');
-    canvas.decimal(Math.max(0, answer.bytes));
+    canvas.decimal(Math.max(0, response.bytes));
     canvas.text(',"latency_ms":');
-    canvas.decimal(answer.durationMs);
+    canvas.decimal(response.durationMs);
     canvas.byte(0x2e);
     canvas.padded(microseconds, 3);
     canvas.copy(this.#tails[level]);

@@ -1,9 +1,9 @@
 /**
- * One array that holds the rendered pieces (user agents, paths), the scratch space of the sessions and, last, the block of
- * log that is being written. Lines are composed by copying bytes within it: no string is made per line.
+ * One array that holds prerendered pieces (user agents, paths), the sessions' scratch space, and the current output
+ * block. Lines are composed by copying bytes within the array, which avoids allocating a string per line.
  */
 
-/** Where some rendered bytes lie in the canvas. */
+/** A byte range in the canvas. */
 export interface Piece {
   readonly offset: number;
   readonly length: number;
@@ -13,14 +13,14 @@ const ZERO = 0x30;
 
 export class ByteCanvas {
   readonly bytes: Uint8Array;
-  /** Where the next byte goes. */
+  /** The write offset. */
   position = 0;
 
   constructor(sizeBytes: number) {
     this.bytes = new Uint8Array(sizeBytes);
   }
 
-  /** Renders a text of printable ASCII and returns where it lies. */
+  /** Writes printable ASCII and returns its range. */
   piece(text: string): Piece {
     const offset = this.position;
     this.text(text);
@@ -45,21 +45,21 @@ export class ByteCanvas {
     this.copyRange(piece.offset, piece.length);
   }
 
-  /** A plain loop: for pieces of this size it beats `copyWithin`. */
+  /** A plain loop is faster than `copyWithin` for short pieces. */
   copyRange(offset: number, length: number): void {
     const { bytes, position } = this;
     for (let index = 0; index < length; index += 1) bytes[position + index] = bytes[offset + index] ?? 0;
     this.position = position + length;
   }
 
-  /** A non-negative integer in decimal. */
+  /** Writes a non-negative integer in decimal. */
   decimal(value: number): void {
     let digits = 1;
     for (let rest = value; rest >= 10; rest = Math.floor(rest / 10)) digits += 1;
     this.padded(value, digits);
   }
 
-  /** The last `digits` digits of a non-negative integer. */
+  /** Writes the last `digits` digits of a non-negative integer. */
   padded(value: number, digits: number): void {
     let rest = value;
     for (let index = this.position + digits - 1; index >= this.position; index -= 1) {
@@ -70,7 +70,7 @@ export class ByteCanvas {
     this.position += digits;
   }
 
-  /** Up to eight hexadecimal digits of a 32-bit integer, without leading zeros. */
+  /** Writes a 32-bit integer in hexadecimal, without leading zeros. */
   hex(value: number): void {
     this.text((value >>> 0).toString(16));
   }

@@ -1,4 +1,4 @@
-/** The notations in which a web server writes a request: NCSA combined and common, and one JSON object a line. */
+/** Writers for web server log formats: NCSA combined and common, and JSON lines. */
 
 import { ApplicationWriter } from "./application-writer.js";
 import type { ByteCanvas, Piece } from "./byte-canvas.js";
@@ -42,17 +42,17 @@ class NcsaWriter implements LineWriter {
 
   write(event: LogEvent): void {
     const canvas = this.#canvas;
-    const { session, answer } = event;
+    const { session, response } = event;
     canvas.copy(session.address);
     canvas.text(" - ");
     canvas.copy(session.user);
     this.#time(event.timeMs);
     this.#request(event);
     this.requiredEnd = canvas.position;
-    canvas.padded(answer.status, 3);
+    canvas.padded(response.status, 3);
     canvas.byte(SPACE);
-    if (answer.bytes < 0) canvas.byte(DASH);
-    else canvas.decimal(answer.bytes);
+    if (response.bytes < 0) canvas.byte(DASH);
+    else canvas.decimal(response.bytes);
     if (this.#combined) {
       canvas.text(' "');
       canvas.copy(session.referrer);
@@ -77,18 +77,18 @@ class NcsaWriter implements LineWriter {
     canvas.text(' +0000] "');
   }
 
-  #request({ session, answer, foreign }: LogEvent): void {
+  #request({ session, response, foreign }: LogEvent): void {
     const canvas = this.#canvas;
-    const strange = foreign === null ? undefined : this.#foreign[foreign];
-    if (strange !== undefined) {
-      canvas.copy(strange);
+    const foreignRequest = foreign === null ? undefined : this.#foreign[foreign];
+    if (foreignRequest !== undefined) {
+      canvas.copy(foreignRequest);
       canvas.text('" ');
       return;
     }
-    copyKnown(canvas, this.#methods.get(answer.method));
+    copyIfDefined(canvas, this.#methods.get(response.method));
     canvas.byte(SPACE);
     canvas.copy(session.target);
-    copyKnown(canvas, this.#protocols[session.request === "api" ? 0 : 1]);
+    copyIfDefined(canvas, this.#protocols[session.request === "api" ? 0 : 1]);
   }
 }
 
@@ -124,7 +124,7 @@ class JsonWriter implements LineWriter {
 
   write(event: LogEvent): void {
     const canvas = this.#canvas;
-    const { session, answer } = event;
+    const { session, response } = event;
     this.#time(event.timeMs);
     canvas.copy(this.#keys.address);
     canvas.copy(session.address);
@@ -132,19 +132,19 @@ class JsonWriter implements LineWriter {
     canvas.copy(session.user);
     this.#request(event);
     canvas.copy(this.#keys.status);
-    canvas.padded(answer.status, 3);
+    canvas.padded(response.status, 3);
     canvas.copy(this.#keys.bytes);
-    canvas.decimal(Math.max(0, answer.bytes));
+    canvas.decimal(Math.max(0, response.bytes));
     this.#tail(event);
     this.requiredEnd = canvas.position - 1;
   }
 
-  #tail({ session, answer }: LogEvent): void {
+  #tail({ session, response }: LogEvent): void {
     const canvas = this.#canvas;
     canvas.copy(this.#tailKeys.duration);
-    canvas.decimal(Math.floor(answer.durationMs / 1000));
+    canvas.decimal(Math.floor(response.durationMs / 1000));
     canvas.byte(0x2e);
-    canvas.padded(answer.durationMs % 1000, 3);
+    canvas.padded(response.durationMs % 1000, 3);
     canvas.copy(this.#tailKeys.referrer);
     canvas.copy(session.referrer);
     canvas.copy(this.#tailKeys.agent);
@@ -152,13 +152,13 @@ class JsonWriter implements LineWriter {
     canvas.text('"}');
   }
 
-  #request({ session, answer, foreign }: LogEvent): void {
+  #request({ session, response, foreign }: LogEvent): void {
     const canvas = this.#canvas;
-    const strange = foreign === null ? undefined : this.#foreign[foreign];
+    const foreignRequest = foreign === null ? undefined : this.#foreign[foreign];
     canvas.copy(this.#keys.method);
-    if (strange === undefined) copyKnown(canvas, this.#methods.get(answer.method));
+    if (foreignRequest === undefined) copyIfDefined(canvas, this.#methods.get(response.method));
     canvas.copy(this.#keys.url);
-    canvas.copy(strange ?? session.target);
+    canvas.copy(foreignRequest ?? session.target);
   }
 
   #time(timeMs: number): void {
@@ -177,7 +177,7 @@ class JsonWriter implements LineWriter {
   }
 }
 
-function copyKnown(canvas: ByteCanvas, piece: Piece | undefined): void {
+function copyIfDefined(canvas: ByteCanvas, piece: Piece | undefined): void {
   if (piece !== undefined) canvas.copy(piece);
 }
 

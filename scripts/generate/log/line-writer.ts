@@ -1,13 +1,13 @@
-/** What the notations of a log share: the request that they write, and where a line may break. */
+/** The interface shared by the writers of all log formats. */
 
 import type { ByteCanvas } from "./byte-canvas.js";
-import type { Answer } from "./responses.js";
+import type { HttpResponse } from "./responses.js";
 import type { Session } from "./session.js";
 
-/** A request that is about to be written. `foreign`: what was sent is not HTTP; its index among the known ones. */
+/** A request to write. For a request that is not HTTP, `foreign` is its index in `FOREIGN_REQUESTS`. */
 export interface LogEvent {
   readonly session: Session;
-  readonly answer: Answer;
+  readonly response: HttpResponse;
   readonly timeMs: number;
   readonly foreign: number | null;
 }
@@ -15,15 +15,15 @@ export interface LogEvent {
 export interface LineWriter {
   /** Writes a line without its newline. */
   write(event: LogEvent): void;
-  /** In the line last written: it is broken if everything before this position is lost. */
+  /** The last line becomes unparsable if everything before this offset is removed. */
   readonly headEnd: number;
-  /** In the line last written: it is broken if everything from this position on, or from one before it, is lost. */
+  /** The last line becomes unparsable if it is truncated at or before this offset. */
   readonly requiredEnd: number;
 }
 
 export const DAY_MS = 86_400_000;
 
-/** `HH:MM:SS`. */
+/** Writes `HH:MM:SS`. */
 export function writeTimeOfDay(canvas: ByteCanvas, dayMs: number): void {
   const seconds = Math.floor(dayMs / 1000);
   canvas.padded(Math.floor(seconds / 3600), 2);

@@ -1,7 +1,7 @@
 /**
- * A realistic access log from a seed: Zipf clients and pages, visits with referrers, crawlers and scanners, nights and
- * weekends, incidents full of 5xx, requests that are not HTTP, and lines that are broken at a stated rate. The same
- * options give the same bytes everywhere.
+ * Generates a realistic access log from a seed: Zipf-distributed clients and pages, visits with referrers, crawlers,
+ * scanners, daily and weekly cycles, 5xx incidents, non-HTTP requests, and corrupt lines. The same options produce the
+ * same bytes on every machine.
  */
 
 import { assert } from "../../../src/base/assert.js";
@@ -9,22 +9,22 @@ import { ByteCanvas } from "./byte-canvas.js";
 import { createLineWriter, type LogFormat } from "./line-formats.js";
 import type { LineWriter } from "./line-writer.js";
 import { SeededRandom } from "./random.js";
-import { type Answer, drawAnswer } from "./responses.js";
+import { drawResponse, type HttpResponse } from "./responses.js";
 import { SESSION_SCRATCH_BYTES, Session, SessionPool } from "./session.js";
 import { Site } from "./site.js";
 import { LOG_START_MS, spanMs, TrafficClock } from "./traffic-clock.js";
 import { FOREIGN_REQUESTS } from "./vocabulary.js";
 
-/** When the log ends: with the line that reaches so many bytes, or after so many lines. */
+/** The log ends with the line that reaches this number of bytes or lines. */
 export type LogLength = { readonly bytes: number } | { readonly lines: number };
 
 export interface LogOptions {
   readonly length: LogLength;
   readonly seed: number;
   readonly format: LogFormat;
-  /** Share of lines that no parser can take for a row, 0 to 1. */
+  /** Fraction of lines that are unparsable, from 0 to 1. */
   readonly brokenRate: number;
-  /** Days over which the requests spread. */
+  /** Number of days that the log spans. */
   readonly days: number;
 }
 
@@ -47,7 +47,7 @@ const PIECES_BYTES = 1024 * 1024;
 const SESSIONS = 512;
 const FOREIGN_RATE = 0.0006;
 const NEWLINE = 0x0a;
-/** Mean length of a line, from which the pace of a log of so many bytes follows. */
+/** Used to estimate the request rate when the length is given in bytes. */
 const MEAN_LINE_BYTES: Readonly<Record<LogFormat, number>> = {
   combined: 245,
   common: 106,
@@ -62,7 +62,7 @@ const NOISE = [
   "%{host}i %{ident}x 200",
 ];
 
-/** Yields the log in blocks of about 1 MiB that end with a whole line; returns what it wrote. */
+/** Yields the log in blocks of about 1 MiB that end at a line boundary, and returns a summary. */
 export function* generateLog(options: LogOptions): Generator<Uint8Array, LogSummary, undefined> {
   const composer = new LogComposer(options);
   const lineLimit = "lines" in options.length ? options.length.lines : Number.POSITIVE_INFINITY;
@@ -85,7 +85,7 @@ class LogComposer {
   readonly #clock: TrafficClock;
   readonly #writer: LineWriter;
   readonly #blockStart: number;
-  readonly #answer: Answer = { method: "GET", status: 200, bytes: 0, durationMs: 0 };
+  readonly #response: HttpResponse = { method: "GET", status: 200, bytes: 0, durationMs: 0 };
   brokenLines = 0;
 
   constructor(options: LogOptions) {
@@ -107,7 +107,7 @@ class LogComposer {
     this.#clock = new TrafficClock(this.#random, LOG_START_MS, spanMs(options.days) / Math.max(1, lines));
   }
 
-  /** A block of whole lines, cut after the line that reaches one of the limits. */
+  /** Returns a block of whole lines, ending with the line that reaches either limit. */
   nextBlock(lineLimit: number, byteLimit: number): { readonly bytes: Uint8Array; readonly lines: number } {
     const end = this.#blockStart + Math.min(BLOCK_BYTES, byteLimit);
     let at = this.#blockStart;
@@ -125,11 +125,11 @@ class LogComposer {
     if (session === undefined) return start;
     this.#clock.advance();
     session.next();
-    drawAnswer(this.#answer, session.request, this.#clock.inIncident, random);
+    drawResponse(this.#response, session.request, this.#clock.inIncident, random);
     const foreign = random.chance(FOREIGN_RATE) ? random.below(FOREIGN_REQUESTS.length) : null;
     if (foreign !== null) this.#refuse(foreign);
     this.#canvas.position = start;
-    const event = { session, answer: this.#answer, timeMs: this.#clock.nowMs, foreign };
+    const event = { session, response: this.#response, timeMs: this.#clock.nowMs, foreign };
     this.#writer.write(event);
     if (random.chance(this.#options.brokenRate)) this.#breakLine(start);
     this.#canvas.byte(NEWLINE);
@@ -137,12 +137,12 @@ class LogComposer {
   }
 
   #refuse(foreign: number): void {
-    this.#answer.method = "GET";
-    this.#answer.status = foreign === 0 ? 408 : 400;
-    this.#answer.bytes = foreign === 0 ? -1 : 157;
+    this.#response.method = "GET";
+    this.#response.status = foreign === 0 ? 408 : 400;
+    this.#response.bytes = foreign === 0 ? -1 : 157;
   }
 
-  /** As found in the wild: the end lost, the beginning lost, or something else altogether. */
+  /** Corrupts a line as real logs do: removes its end, removes its start, or replaces it with noise. */
   #breakLine(start: number): void {
     const canvas = this.#canvas;
     const { headEnd, requiredEnd } = this.#writer;

@@ -1,6 +1,8 @@
-/** Seeded randomness: the same seed gives the same log on every machine and Node version, so integers only. */
+/**
+ * Seeded random numbers. Uses integer arithmetic, so that a seed gives the same log on every machine and Node version.
+ */
 
-/** Chris Doty-Humphrey's sfc32: 128 bits of state, about one nanosecond a draw. */
+/** Chris Doty-Humphrey's sfc32: 128 bits of state, about one nanosecond per draw. */
 export class SeededRandom {
   #a: number;
   #b: number;
@@ -52,13 +54,13 @@ const BIN_BITS = 12;
 const BINS = 2 ** BIN_BITS;
 
 /**
- * Ranks of a Zipf law: rank r of `size` is drawn about in proportion to 1 / (r + 1)^exponent. The inverse of the
- * cumulative distribution is cut into {@link BINS} equally likely bins, within which ranks are uniform.
+ * A Zipf distribution: rank r is drawn roughly in proportion to 1 / (r + 1)^exponent. The inverse CDF is approximated
+ * by {@link BINS} equally likely bins, within which ranks are uniform.
  */
 export class ZipfRanks {
   readonly #edges: Uint32Array;
 
-  /** `exponent` must not be 1, where the closed form has no value; 1.001 serves. */
+  /** `exponent` must not be 1, for which the closed form is undefined. Use 1.001 instead. */
   constructor(size: number, exponent: number) {
     const power = 1 - exponent;
     const reach = (size + 1) ** power - 1;
@@ -71,7 +73,7 @@ export class ZipfRanks {
     return this.rankOf(random.next());
   }
 
-  /** The rank at a quantile given as 32 uniform bits; equal bits give equal ranks. */
+  /** Returns the rank at a quantile given as 32 uniform bits. */
   rankOf(bits: number): number {
     const bin = bits >>> (32 - BIN_BITS);
     const low = this.#edges[bin] ?? 0;

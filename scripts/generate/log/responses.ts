@@ -1,14 +1,14 @@
-/** How the server answers: method, status and size, by what was asked for and whether an incident is going on. */
+/** Draws the method, status and response size, given the kind of request and whether an incident is in progress. */
 
 import type { SeededRandom } from "./random.js";
 import type { RequestKind } from "./session.js";
 
 export type Method = "GET" | "POST" | "HEAD" | "PUT" | "DELETE";
 
-export interface Answer {
+export interface HttpResponse {
   method: Method;
   status: number;
-  /** Bytes of the body; -1 where the log has none to tell. */
+  /** Body size, or -1 if the log omits it. */
   bytes: number;
   durationMs: number;
 }
@@ -16,12 +16,17 @@ export interface Answer {
 const INCIDENT_FAILURE_RATE = 0.35;
 const CALM_FAILURE_RATE = 0.0004;
 
-export function drawAnswer(answer: Answer, request: RequestKind, inIncident: boolean, random: SeededRandom): void {
-  answer.method = drawMethod(request, random);
-  answer.status = drawStatus(request, answer.method, inIncident, random);
-  answer.bytes = drawBytes(request, answer.status, answer.method, random);
-  const slow = answer.status >= 500 ? 2_000 : 0;
-  answer.durationMs = slow + random.below(request === "asset" ? 12 : 300);
+export function drawResponse(
+  response: HttpResponse,
+  request: RequestKind,
+  inIncident: boolean,
+  random: SeededRandom,
+): void {
+  response.method = drawMethod(request, random);
+  response.status = drawStatus(request, response.method, inIncident, random);
+  response.bytes = drawBytes(request, response.status, response.method, random);
+  const slow = response.status >= 500 ? 2_000 : 0;
+  response.durationMs = slow + random.below(request === "asset" ? 12 : 300);
 }
 
 function drawMethod(request: RequestKind, random: SeededRandom): Method {

@@ -1,11 +1,11 @@
-/** The log that `npm start` shows its report of. */
+/** The sample log for `npm start`. */
 
 import { DEFAULT_LOG_OPTIONS } from "./log-generator.js";
 import { ensureLog } from "./write-log.js";
 
 const SAMPLE_BYTES = 20_000_000;
 
-/** Path of a seeded log of 20 MB within `directory`; made once, then reused. */
+/** Returns the path of a 20 MB log in `directory`, generating it if necessary. */
 export async function ensureSampleLog(directory: string): Promise<string> {
   return await ensureLog(directory, { ...DEFAULT_LOG_OPTIONS, length: { bytes: SAMPLE_BYTES } }, () => undefined);
 }

@@ -1,6 +1,6 @@
 /**
- * A visit of one client: a person who opens pages with their assets and follows links, a crawler, a program that calls the
- * API, or a scanner. Some hundred visits are under way at any time.
+ * One client's visit: a person who loads pages and follows links, a crawler, an API client, or a scanner. Several
+ * hundred sessions are active at a time.
  */
 
 import { type ClientKind, clientBits, clientKindOf, writeAddress } from "./addresses.js";
@@ -20,7 +20,7 @@ import {
 
 export type RequestKind = "page" | "asset" | "api" | "probe";
 
-/** Scratch bytes of a visit: its address, the page it is on (with the site's name), and what it asks for now. */
+/** A session's scratch space holds its address, the URL of the current page, and the current request target. */
 export const SESSION_SCRATCH_BYTES = 1024;
 const PAGE_AT = 64;
 const TARGET_AT = 512;
@@ -30,7 +30,7 @@ const clientRanks = new ZipfRanks(CLIENTS, 0.86);
 const browserRanks = new ZipfRanks(BROWSER_AGENTS.length, 1.1);
 const QUOTED_AGENT_ONE_IN = 1_000;
 
-/** What every visit shares: the rendered texts and the source of randomness. */
+/** State shared by all sessions: prerendered strings and the random number generator. */
 export class SessionPool {
   readonly canvas: ByteCanvas;
   readonly random: SeededRandom;
@@ -97,7 +97,7 @@ export class Session {
       : { offset: this.#scratch + TARGET_AT, length: this.#targetLength };
   }
 
-  /** Moves on to the visit's next request; a visit that has ended becomes another client's. */
+  /** Advances to the next request. When the visit ends, the session is reused for another client. */
   next(): void {
     if (this.#requestsLeft === 0) this.#begin();
     this.#requestsLeft -= 1;
@@ -109,10 +109,10 @@ export class Session {
         this.#openPage(this.#pool.none);
         break;
       case "program":
-        this.#ask("api", this.#pool.none);
+        this.#fetch("api", this.#pool.none);
         break;
       case "scanner":
-        this.#ask("probe", this.#pool.none);
+        this.#fetch("probe", this.#pool.none);
     }
   }
 
@@ -161,14 +161,14 @@ export class Session {
   #browse(): void {
     if (this.#assetsLeft > 0) {
       this.#assetsLeft -= 1;
-      this.#ask("asset", { offset: this.#scratch + PAGE_AT, length: this.#pageLength });
+      this.#fetch("asset", { offset: this.#scratch + PAGE_AT, length: this.#pageLength });
       return;
     }
     this.#followLink();
     this.#assetsLeft = this.#pool.random.below(8);
   }
 
-  /** The page of before is the referrer of the new one: it is set aside in the space of the other requests. */
+  /** The previous page becomes the referrer, so it is first copied to the target's scratch space. */
   #followLink(): void {
     const { canvas } = this.#pool;
     if (!this.#onPage) {
@@ -192,7 +192,7 @@ export class Session {
     this.#onPage = true;
   }
 
-  #ask(request: "asset" | "api" | "probe", referrer: Piece): void {
+  #fetch(request: "asset" | "api" | "probe", referrer: Piece): void {
     const { canvas, site, random, probes } = this.#pool;
     const start = this.#scratch + TARGET_AT;
     this.request = request;

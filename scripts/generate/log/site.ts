@@ -1,4 +1,4 @@
-/** What is asked for: the pages, assets, searches and API resources of an invented shop. */
+/** Generates the URLs of a fictional shop: pages, assets, searches and API resources. */
 
 import type { ByteCanvas, Piece } from "./byte-canvas.js";
 import { mix32, type SeededRandom, ZipfRanks } from "./random.js";
@@ -41,7 +41,7 @@ export class Site {
     else this.#writeSearch();
   }
 
-  /** Writes the path of a style sheet, script, font or picture. */
+  /** Writes the path of a style sheet, script, font or image. */
   writeAsset(): void {
     if (this.#random.below(100) < 91) {
       this.#copy(this.#assets, this.#assetRanks.draw(this.#random));
@@ -52,7 +52,7 @@ export class Site {
     this.#canvas.text(this.#random.below(2) === 0 ? "/large.webp" : "/thumbnail.webp");
   }
 
-  /** Writes the path and query of a call that a program makes. */
+  /** Writes the path and query of an API call. */
   writeApiCall(): void {
     const canvas = this.#canvas;
     canvas.text("/api/v2/");

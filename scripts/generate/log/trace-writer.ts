@@ -1,10 +1,10 @@
-/** What a Java application logs of its requests: a line each, and a stack trace behind those that failed. */
+/** Writes a Java application's log: one line per request, followed by a stack trace if the request failed. */
 
 import type { ByteCanvas, Piece } from "./byte-canvas.js";
 import { DAY_MS, type LineWriter, type LogEvent, writeTimeOfDay } from "./line-writer.js";
 
 const THREADS = 16;
-/** With the share of requests that fail, about a tenth of all lines belong to stack traces. */
+/** Chosen so that about a tenth of all lines belong to stack traces. */
 const FRAMES = 48;
 
 export class TraceWriter implements LineWriter {
@@ -30,7 +30,7 @@ export class TraceWriter implements LineWriter {
     this.#trace = canvas.piece(`\njava.lang.IllegalStateException: no connection is free${frames.join("")}`);
   }
 
-  write({ session, answer, timeMs }: LogEvent): void {
+  write({ session, response, timeMs }: LogEvent): void {
     const canvas = this.#canvas;
     const day = Math.floor(timeMs / DAY_MS);
     if (day !== this.#day) {
@@ -45,17 +45,17 @@ export class TraceWriter implements LineWriter {
     canvas.padded(Math.floor(dayMs % 1000), 3);
     canvas.text(" [http-exec-");
     canvas.decimal(Math.floor(timeMs) % THREADS);
-    canvas.copy(this.#heads[levelOf(answer.status)]);
+    canvas.copy(this.#heads[levelOf(response.status)]);
     this.requiredEnd = canvas.position;
-    canvas.text(answer.method);
+    canvas.text(response.method);
     canvas.byte(0x20);
     canvas.copy(session.target);
     canvas.text(" answered ");
-    canvas.padded(answer.status, 3);
+    canvas.padded(response.status, 3);
     canvas.text(" in ");
-    canvas.decimal(answer.durationMs);
+    canvas.decimal(response.durationMs);
     canvas.text(" ms");
-    if (answer.status >= 500) canvas.copy(this.#trace);
+    if (response.status >= 500) canvas.copy(this.#trace);
   }
 }
 

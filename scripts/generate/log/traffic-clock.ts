@@ -1,4 +1,4 @@
-/** When requests come: day and night, calm weekends, and incidents in which the servers fail. */
+/** Generates request times, with daily and weekly cycles and occasional incidents. */
 
 import type { SeededRandom } from "./random.js";
 
@@ -6,7 +6,7 @@ const DAY_MS = 86_400_000;
 const HOUR_MS = 3_600_000;
 const MINUTE_MS = 60_000;
 
-/** Relative traffic of each hour of a day, UTC. */
+/** Relative traffic per hour of the day, in UTC. */
 const HOUR_WEIGHTS = [
   30, 22, 17, 15, 16, 22, 38, 62, 88, 104, 110, 112, 106, 108, 112, 110, 104, 98, 96, 102, 108, 98, 74, 48,
 ];
@@ -25,7 +25,7 @@ export class TrafficClock {
   #hourEndMs = 0;
   #incidentStartMs: number;
   #incidentEndMs: number;
-  /** Milliseconds since 1970 UTC, with a fraction. */
+  /** Fractional milliseconds since the Unix epoch. */
   nowMs: number;
 
   /** `meanGapMs` is the time between two requests, averaged over a week. */
@@ -37,7 +37,7 @@ export class TrafficClock {
     this.#incidentEndMs = this.#incidentStartMs + LONGEST_INCIDENT_MS;
   }
 
-  /** Moves on to the next request. */
+  /** Advances to the next request. */
   advance(): void {
     if (this.nowMs >= this.#hourEndMs) this.#enterHour();
     this.nowMs += this.#uniform(2 * this.#gapMs);
@@ -68,7 +68,7 @@ export class TrafficClock {
   }
 }
 
-/** Monday, 2 March 2026: generated logs begin here. */
+/** Generated logs start on Monday, March 2, 2026. */
 export const LOG_START_MS = Date.UTC(2026, 2, 2);
 
 export const spanMs = (days: number): number => days * DAY_MS;

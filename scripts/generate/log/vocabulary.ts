@@ -1,4 +1,4 @@
-/** The words from which the log's pages, assets, user agents and referrers are made. */
+/** Word lists for the generated URLs, user agents and referrers. */
 
 export const SITE = "https://www.example.com";
 
@@ -32,7 +32,7 @@ export const REFERRERS = [
   "https://mail.example.net/campaigns/spring?recipient=8812&utm_medium=email",
 ];
 
-/** What vulnerability scanners ask every server for. */
+/** Paths that vulnerability scanners request. */
 export const PROBES = [
   "/wp-login.php",
   "/xmlrpc.php",
@@ -46,7 +46,7 @@ export const PROBES = [
   "/boaform/admin/formLogin?username=user&psd=user",
 ];
 
-/** Request lines that are not HTTP, as a server escapes them in a plain log and in a JSON log. */
+/** Non-HTTP request lines, escaped as in a plain log and in a JSON log. */
 export const FOREIGN_REQUESTS: readonly { readonly plain: string; readonly json: string }[] = [
   { plain: "-", json: "-" },
   {
@@ -78,7 +78,7 @@ export const API_AGENTS = [
   "curl/8.5.0",
 ];
 
-/** A user agent with quotes in it, as a log escapes them: rare, and the bane of line splitters. */
+/** A user agent with escaped quotes, which break naive parsers. */
 export const QUOTED_AGENT = 'Mozilla/5.0 (Linux; Android 13; \\"KFTRWI\\" Build/PS7327) AppleWebKit/537.36 Silk/108.4';
 
 const PLATFORMS = [
@@ -104,5 +104,5 @@ function* browserAgents(): Iterable<string> {
   }
 }
 
-/** Some two hundred browsers, the most usual first. */
+/** About 200 browser user agents, most common first. */
 export const BROWSER_AGENTS: readonly string[] = [...browserAgents()];

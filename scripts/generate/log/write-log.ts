@@ -1,4 +1,4 @@
-/** Generated logs as files: written whole or not at all, and kept for the next run where that is wanted. */
+/** Writes generated logs to files atomically, and caches them between runs. */
 
 import { closeSync, existsSync, mkdirSync, openSync, renameSync, rmSync, writeSync } from "node:fs";
 import { join } from "node:path";
@@ -7,13 +7,13 @@ import { canonicalJson } from "../../../src/base/canonical-json.js";
 import { digestOf } from "../../../src/base/digest.js";
 import { generateLog, type LogOptions, type LogSummary } from "./log-generator.js";
 
-/** Part of a kept log's name: raise it when the same options would give other bytes. */
+/** Part of the cache key. Increment it when the same options produce different output. */
 const GENERATOR_VERSION = 1;
 
-/** How long a writer waits for the reader of a full pipe before it tries again. */
+/** Retry delay when a pipe is full. */
 const PIPE_RETRY_MS = 5;
 
-/** Writes the blocks to an open file; signals get in between them. `onProgress` hears of the bytes written so far. */
+/** Writes the log to an open file, yielding to signal handlers between blocks. */
 export async function writeBlocks(
   options: LogOptions,
   descriptor: number,
@@ -30,7 +30,7 @@ export async function writeBlocks(
   }
 }
 
-/** Writes a log that appears under its name only when it is whole; nothing is left of one that was interrupted. */
+/** Writes a log atomically. An interrupted write leaves no file behind. */
 export async function writeLogFile(
   path: string,
   options: LogOptions,
@@ -56,7 +56,7 @@ export async function writeLogFile(
   }
 }
 
-/** The path of a log with these options within `directory`, generated if it is not there yet. */
+/** Returns the path of a cached log with these options, generating it if necessary. */
 export async function ensureLog(
   directory: string,
   options: LogOptions,
@@ -70,7 +70,7 @@ export async function ensureLog(
   return path;
 }
 
-/** A pipe takes what fits and says EAGAIN while it is full. */
+/** A nonblocking pipe accepts partial writes and fails with EAGAIN while it is full. */
 function writeFully(descriptor: number, block: Uint8Array): void {
   for (let offset = 0; offset < block.length; ) {
     try {

@@ -1,22 +1,20 @@
-/** What `dist/bin/client.js` is bundled from: the client, without its scanning threads. */
+/** Entry point of the client bundle, `dist/bin/client.js`. */
 
-import { keepAhead, type ThreadsAhead } from "../../runtime/thread-ahead.js";
+import { type PrestartedThreads, registerPrestarted } from "../../runtime/prestarted-threads.js";
 import { runClient } from "../logmr.js";
 
 export { answerCaller } from "../../client/library/answer-caller.js";
 export { runEmbedded } from "../../client/local/embedded.js";
-export { keepAhead };
+export { registerPrestarted };
 
-/** What else a command may have to put away after its answer, such as files and threads, is done by then. */
+/** Time allowed for cleanup, such as closing files and stopping threads, after a command has finished. */
 const LINGER_MS = 1_000;
 
-/**
- * Runs the command of this process to its end; `process.exitCode` says how it went. `ahead` are threads that were
- * started while this was loaded.
- */
-export async function runCommand(ahead?: ThreadsAhead): Promise<void> {
-  if (ahead !== undefined) keepAhead(ahead);
+/** Runs the command line and sets `process.exitCode`. `prestarted` are the threads that the launcher has started. */
+export async function runCommand(prestarted?: PrestartedThreads): Promise<void> {
+  if (prestarted !== undefined) registerPrestarted(prestarted);
   await runClient(process.argv.slice(2));
-  // A connection that is being made keeps the process for two minutes where packets are dropped. All output is written by now.
+  // If packets are dropped, a pending connection would keep the process alive for two minutes. All output is written by
+  // now.
   setTimeout(() => process.exit(), LINGER_MS).unref();
 }

@@ -5,7 +5,7 @@ import { spawn } from "node:child_process";
 import { accessSync, constants, existsSync } from "node:fs";
 import { join } from "node:path";
 import { CODE_CACHE, loadClient } from "./code-cache.js";
-import { startAhead } from "./start-ahead.js";
+import { prestartThreads } from "./prestart-threads.js";
 
 /** Creates the code cache in the background if the package has none for this version of Node and is writable. */
 function ensureCodeCache(): void {
@@ -20,5 +20,5 @@ function ensureCodeCache(): void {
     .unref();
 }
 
-const ahead = startAhead(process.argv.slice(2), __dirname);
-void loadClient().runCommand(ahead).then(ensureCodeCache);
+const prestarted = prestartThreads(process.argv.slice(2), __dirname);
+void loadClient().runCommand(prestarted).then(ensureCodeCache);

@@ -1,4 +1,4 @@
-import { compileGlob, exactOr } from "../../base/glob.js";
+import { compileGlob, preferExactMatch } from "../../base/glob.js";
 import { nameList } from "../../base/name-list.js";
 import { shortName } from "../../engine/formats/formats.js";
 import type { ClientOptions, DetectedFile } from "../query-client.js";
@@ -21,7 +21,7 @@ export async function detectSources(client: RoamingClient, options: ClientOption
     const [name, glob] = [source.slice(0, source.indexOf(":")), source.slice(source.indexOf(":") + 1)];
     const { matches } = compileGlob(glob);
     const matching = files.filter((file) => file.name === name && file.format !== "" && matches(file.path));
-    for (const path of new Set(exactOr(glob, matching, (file) => file.path).map((file) => file.path))) {
+    for (const path of new Set(preferExactMatch(glob, matching, (file) => file.path).map((file) => file.path))) {
       const file = `${name}:${path}`;
       const copies = matching.filter((copy) => copy.path === path);
       const { lines, unparsed } = (await run(file, "SELECT count(*)")).table.counters;

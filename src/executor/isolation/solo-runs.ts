@@ -136,7 +136,7 @@ class SoloChild {
   #hasHung = false;
 
   constructor(program: ThreadProgram, memory: ThreadMemory, { map, chunk }: Run, onEnd: (end: SoloEnd) => void) {
-    this.#patienceMs = program.patienceMs;
+    this.#patienceMs = program.stallTimeoutMs;
     const { locator, descriptor } = forChildProcess(chunk.locator, CHILD_DESCRIPTOR);
     this.#child = fork(program.soloFile, [], {
       serialization: "advanced",

@@ -6,7 +6,7 @@ import { join, resolve } from "node:path";
 import { splitGlob } from "../../base/glob.js";
 import { nameList } from "../../base/name-list.js";
 import { FormatError } from "../../engine/formats/format-error.js";
-import { askHelper } from "../../executor/thread-program.js";
+import { requestFileHeads } from "../../executor/thread-program.js";
 import type { Encoding } from "../../job/manifest.js";
 import type { Locator, ScanRange } from "../../ports/executor.js";
 import type { OpenedFile } from "../../ports/source-catalog.js";
@@ -151,7 +151,7 @@ function inspectPlain(look: FileLook, threads: number): readonly (PlainInput | u
   const inputs = new Array<PlainInput | undefined>(paths.length).fill(undefined);
   const versions = new FileVersions(paths.length);
   const formats = new Map<string, KnownFormat>();
-  readHeads(paths, listed, { threads, askHelper }, (place, { format, crc32, isUtf8 }) => {
+  readHeads(paths, listed, { threads, askHelper: requestFileHeads }, (place, { format, crc32, isUtf8 }) => {
     const [path, seen] = [paths[place], listed[place]];
     if (path === undefined || seen === undefined) return;
     versions.set(place, versionWith(seen, crc32, Math.min(seen.size, HEAD_BYTES)));

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { compileGlob, exactOr, splitGlob } from "../../../src/base/glob.js";
+import { compileGlob, preferExactMatch, splitGlob } from "../../../src/base/glob.js";
 
 describe("a glob", () => {
   test.each([
@@ -31,8 +31,8 @@ describe("a glob", () => {
 
   test("of the files that match, the one is meant that is called so to the letter", () => {
     const pathOf = (path: string): string => path;
-    expect(exactOr("a[1].log", ["a1.log", "a[1].log"], pathOf)).toEqual(["a[1].log"]);
-    expect(exactOr("a[1].log", ["a1.log"], pathOf)).toEqual(["a1.log"]);
+    expect(preferExactMatch("a[1].log", ["a1.log", "a[1].log"], pathOf)).toEqual(["a[1].log"]);
+    expect(preferExactMatch("a[1].log", ["a1.log"], pathOf)).toEqual(["a1.log"]);
   });
 
   test("answers at once however many stars a stranger writes", () => {

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { fewOpenFiles } from "../../../src/runtime/open-files.js";
+import { openFilesWarning } from "../../../src/runtime/open-files.js";
 
 const limits = (soft: string): string =>
   `Limit                     Soft Limit           Hard Limit           Units
@@ -7,11 +7,11 @@ Max cpu time              unlimited            unlimited            seconds
 Max open files            ${soft}                 4096                 files\n`;
 
 it.each([
-  ["1024", 'This node may open 1024 files, enough for a cluster of 341 nodes; for more raise "ulimit -n"'],
+  ["1024", 'This node may open 1024 files, enough for a cluster of 341 nodes. For a larger cluster, raise "ulimit -n"'],
   ["3000", undefined],
   ["unlimited", undefined],
 ])("of a limit of %s open files it says %s", (soft, said) => {
-  const text = fewOpenFiles(limits(soft));
+  const text = openFilesWarning(limits(soft));
   if (said === undefined) expect(text).toBeUndefined();
   else expect(text).toContain(said);
 });

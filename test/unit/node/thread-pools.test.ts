@@ -16,7 +16,7 @@ import { fieldsOfFormats } from "../../../src/sources/format-fields.js";
 const FAULTS = join(packageRoot(), "test/faults/deadly-reads.cjs");
 /** Far more than a step takes, also on a busy machine, and short enough to wait for four times. */
 const PATIENCE_MS = 3_000;
-const PROGRAM = { ...THREAD_PROGRAM, nodeFlags: ["--require", FAULTS], patienceMs: PATIENCE_MS };
+const PROGRAM = { ...THREAD_PROGRAM, nodeFlags: ["--require", FAULTS], stallTimeoutMs: PATIENCE_MS };
 const CHUNK_BYTES = 4 * 1024 * 1024;
 const MEMORY_BYTES = 2 ** 30;
 const DEADLY_BYTE = CHUNK_BYTES + 1_500_000;

@@ -1,0 +1,62 @@
+/**
+ * Predicts from the command line, before the client is loaded, which worker threads a query will need. A wrong guess
+ * only starts an idle thread or starts a thread later.
+ */
+
+import { statSync } from "node:fs";
+import { join } from "node:path";
+import { Worker } from "node:worker_threads";
+import { availableCpus } from "../../runtime/cgroup-limits.js";
+import {
+  HELPER_OPTIONS,
+  MIN_BYTES_PER_THREAD,
+  type PrestartedKind,
+  type PrestartedThreads,
+} from "../../runtime/prestarted-threads.js";
+
+/** Commands that scan local files. */
+const SCANNING = ["query", "report"];
+/** A compressed file is scanned by one thread and decompressed by another. */
+const COMPRESSED = /\.(?:gz|tgz|zst|xz|bz2)$/;
+/** With more arguments, the total size is estimated from a sample. */
+const MAX_STAT_CALLS = 100;
+/** Flags with which no local file is scanned. */
+const NO_LOCAL_SCAN = /^--(?:explain|node|help)$/;
+
+/** Starts the predicted threads from the bundles in `directory`. They do not keep the process alive. */
+export function prestartThreads(arguments_: readonly string[], directory: string): PrestartedThreads {
+  const threads = new Map<PrestartedKind, Worker>();
+  if (needsDecoder(arguments_)) threads.set("decode", new Worker(join(directory, "decoder.js")));
+  if (needsScanHelper(arguments_) && availableCpus() > 1) {
+    threads.set("scan", new Worker(join(directory, "worker.js"), HELPER_OPTIONS));
+  }
+  for (const worker of threads.values()) worker.unref();
+  return threads;
+}
+
+/** Checks whether the named files are large enough for a second scan thread. */
+export function needsScanHelper([command = "", ...rest]: readonly string[]): boolean {
+  if (!isScanning(command, rest) || rest.includes("--threads=1")) return false;
+  if (rest[rest.indexOf("--threads") + 1] === "1") return false;
+  const step = Math.ceil(rest.length / MAX_STAT_CALLS);
+  const bytes = rest.map((argument, at) => (at % step > 0 || COMPRESSED.test(argument) ? 0 : fileBytes(argument)));
+  return step * bytes.reduce((sum, size) => sum + size, 0) >= 2 * MIN_BYTES_PER_THREAD;
+}
+
+/** Checks whether the command line names a compressed file. */
+export function needsDecoder([command = "", ...rest]: readonly string[]): boolean {
+  return isScanning(command, rest) && rest.some((argument) => COMPRESSED.test(argument) && fileBytes(argument) > 0);
+}
+
+const isScanning = (command: string, rest: readonly string[]): boolean =>
+  SCANNING.includes(command) && !rest.some((argument) => NO_LOCAL_SCAN.test(argument));
+
+/** Returns 0 for an argument that is not a file, such as a query, a flag or a glob. */
+function fileBytes(path: string): number {
+  try {
+    const info = statSync(path, { throwIfNoEntry: false });
+    return info?.isFile() === true ? info.size : 0;
+  } catch {
+    return 0;
+  }
+}
