@@ -1,6 +1,6 @@
 /**
- * Blocks of bytes from one thread to another, in order, through shared memory. Both sides wait in place, so that the one
- * that reads may be in the middle of a scan. One thread writes, one reads.
+ * A single-producer, single-consumer ring of blocks in shared memory. Both sides block synchronously, because the
+ * consumer reads in the middle of a scan.
  */
 
 import { INFLATED_BLOCKS, INFLATER_MEMORY_PAGES, type InflatedBlock } from "../engine/kernels/inflater.js";
@@ -9,34 +9,34 @@ import type { BlockSink } from "./gzip-members.js";
 import { type MemberCheck, TextCheck } from "./text-check.js";
 
 export const BLOCKS = INFLATED_BLOCKS;
-/** Longer than any disk keeps a read waiting: past it the other thread is taken to be gone. */
-const SILENCE_MS = 120_000;
+/** Longer than any disk stalls a read. After this time, the other thread is presumed dead. */
+const TIMEOUT_MS = 120_000;
 
-/** Slots of the control words. `EVENTS` counts every change, so that a wait cannot miss one. */
+/** Indexes of the control words. `EVENTS` counts every change, so that a waiter cannot miss one. */
 const WRITTEN = 0;
 const TAKEN = 1;
 const EVENTS = 2;
 const STATE = 3;
 const BLOCK_SLOTS = 4;
-/** Of a block: where it lies, its length, and what the text that ends with it must have, if anything. */
+/** The slots of a block: its position, its length, and the gzip trailer if it ends a member. */
 const START = 0;
 const LENGTH = 1;
 const HAS_CHECK = 2;
 const CRC = 3;
 const TEXT_BYTES = 4;
 const SLOTS_PER_BLOCK = 5;
-/** What HAS_CHECK says: a cut one lacks the length of the text, as the file ends before it. */
+/** Values of HAS_CHECK. A truncated trailer has a checksum but no length. */
 const NO_CHECK = 0;
 const WHOLE_CHECK = 1;
-const CUT_CHECK = 2;
-/** Room for the message of a failure, which its length in bytes precedes. */
+const TRUNCATED_CHECK = 2;
+/** Space for an error message. Its length in bytes precedes it. */
 const MESSAGE_BYTES = 1024;
 
-/** States; an open ring has 0. */
+/** Values of STATE, which is 0 while the ring is open. */
 const ENDED = 1;
 const FAILED = 2;
 
-/** The blocks lie where the writer makes them: in the memory of its kernels. */
+/** The blocks stay where the producer creates them: in the memory of its kernels. */
 export interface SharedRing {
   readonly control: SharedArrayBuffer;
   readonly memory: WebAssembly.Memory;
@@ -68,9 +68,9 @@ class RingSide {
     Atomics.notify(this.control, EVENTS);
   }
 
-  /** Waits for a change since `seen`; false if there was none for too long. */
+  /** Waits for a change since `seen`. Returns false on a timeout. */
   protected wait(seen: number): boolean {
-    return Atomics.wait(this.control, EVENTS, seen, SILENCE_MS) !== "timed-out";
+    return Atomics.wait(this.control, EVENTS, seen, TIMEOUT_MS) !== "timed-out";
   }
 
   protected slot(count: number, slot: number): number {
@@ -79,8 +79,8 @@ class RingSide {
 }
 
 export class RingWriter extends RingSide implements BlockSink {
-  /** Waits until the next block may be made, and what lies behind it be overwritten. */
-  waitForRoom(): void {
+  /** Waits until the next block, and the slack after it, may be overwritten. */
+  waitForSpace(): void {
     while (true) {
       const seen = Atomics.load(this.control, EVENTS);
       if (this.#written() - Atomics.load(this.control, TAKEN) < BLOCKS - 1) return;
@@ -88,7 +88,7 @@ export class RingWriter extends RingSide implements BlockSink {
     }
   }
 
-  /** Hands over a block; `check` is of the text that ends with it. */
+  /** Publishes a block. `check` is present if the block ends a gzip member. */
   take({ start, bytes }: InflatedBlock, check?: MemberCheck): void {
     const written = this.#written();
     const set = (slot: number, value: number): void => {
@@ -96,7 +96,7 @@ export class RingWriter extends RingSide implements BlockSink {
     };
     set(START, start);
     set(LENGTH, bytes);
-    set(HAS_CHECK, check === undefined ? NO_CHECK : check.bytes === undefined ? CUT_CHECK : WHOLE_CHECK);
+    set(HAS_CHECK, check === undefined ? NO_CHECK : check.bytes === undefined ? TRUNCATED_CHECK : WHOLE_CHECK);
     set(CRC, check?.crc32 ?? 0);
     set(TEXT_BYTES, check?.bytes ?? 0);
     Atomics.store(this.control, WRITTEN, written + 1);
@@ -112,7 +112,7 @@ export class RingWriter extends RingSide implements BlockSink {
     this.signal();
   }
 
-  /** Ends with a message instead of an end; of a long one, the beginning. */
+  /** Ends the stream with an error. A long message is truncated. */
   fail(message: string): void {
     const text = new TextEncoder().encode(message).subarray(0, MESSAGE_BYTES);
     this.message.setUint32(0, text.length, true);
@@ -127,17 +127,19 @@ export class RingReader extends RingSide {
   #offset = 0;
   readonly #check = new TextCheck();
 
-  /** Begins anew: whoever writes has not begun, or has ended. */
+  /** Resets the ring. The producer must not be running. */
   constructor(ring: SharedRing) {
     super(ring);
     this.control.fill(0);
   }
 
-  /** Up to `target.length` bytes, waiting for at least one; 0 at the end. Throws an Error with the message of a failure. */
+  /**
+   * Reads up to `target.length` bytes, waiting for at least one. Returns 0 at the end, and throws the producer's error.
+   */
   read(target: Uint8Array): number {
     while (true) {
       const seen = Atomics.load(this.control, EVENTS);
-      // The state is read first: all blocks that were written before an end are seen then.
+      // Reading the state first guarantees that all blocks written before the end are visible.
       const state = Atomics.load(this.control, STATE);
       if (Atomics.load(this.control, WRITTEN) > this.#taken) {
         const count = this.#take(target);
@@ -146,11 +148,11 @@ export class RingReader extends RingSide {
       }
       if (state === ENDED) return 0;
       if (state === FAILED) throw new Error(this.#message());
-      if (!this.wait(seen)) throw new Error("the thread that decodes it is silent");
+      if (!this.wait(seen)) throw new Error("the decoder thread is not responding");
     }
   }
 
-  /** Of the next block, which may be empty. */
+  /** Copies from the current block, which may be empty. */
   #take(target: Uint8Array): number {
     const length = this.#get(LENGTH);
     const start = this.#get(START) + this.#offset;
@@ -167,7 +169,7 @@ export class RingReader extends RingSide {
     const check = this.#get(HAS_CHECK);
     if (check !== NO_CHECK) {
       try {
-        const bytes = check === CUT_CHECK ? undefined : this.#get(TEXT_BYTES) >>> 0;
+        const bytes = check === TRUNCATED_CHECK ? undefined : this.#get(TEXT_BYTES) >>> 0;
         this.#check.finish({ crc32: this.#get(CRC) >>> 0, bytes });
       } catch (error) {
         throw new DecodingError("gzip", error);

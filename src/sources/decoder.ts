@@ -1,6 +1,6 @@
 /**
- * The thread of encoded readers: reads a file, makes text of it, and hands the blocks over, then the next file. It may be
- * started before the first is known.
+ * The thread of an encoded reader. It decodes one file at a time and passes the blocks on through a ring. It may be
+ * started before the first file is known.
  */
 
 import { closeSync, fstatSync, openSync, readSync } from "node:fs";
@@ -11,7 +11,7 @@ import type { Encoding } from "../job/manifest.js";
 import type { ByteWindow } from "../ports/executor.js";
 import { BLOCKS, RingWriter, type SharedRing } from "./block-ring.js";
 import { decodedText } from "./decoding/decoded-text.js";
-import { DecodingError, writeError } from "./decoding/decoding-error.js";
+import { DecodingError, serializeError } from "./decoding/decoding-error.js";
 import { ExpansionGuard } from "./decoding/expansion-guard.js";
 import { partsOf } from "./decoding/parts.js";
 import { type BlockSink, GzipMembers } from "./gzip-members.js";
@@ -21,21 +21,21 @@ export interface DecoderStart {
   readonly path: string;
   readonly encoding: Encoding;
   readonly ring: SharedRing;
-  /** Where the file lies in what `path` names, if that is an archive. */
+  /** The file's position inside `path`, if that is an archive. */
   readonly within?: ByteWindow | undefined;
   /** Limit on the window of a decompressor, in bytes. */
   readonly memoryBytes?: number | undefined;
 }
 
-/** In the one memory that all files of this thread are handed over in. */
+/** Instantiated in the shared memory of the ring, which all files of this thread use. */
 let kernels: Kernels | undefined;
 
 const WHOLE: ByteWindow = { start: 0, end: Number.POSITIVE_INFINITY };
 
-/** So many blocks of this size fit the shared memory. */
+/** {@link BLOCKS} blocks of this size fit in the shared memory. */
 const BLOCK_BYTES = 256 * 1024;
 
-/** Reads and decodes one file; how it ends, the ring says. */
+/** Decodes one file, and reports success or failure through the ring. */
 async function decode(start: DecoderStart): Promise<void> {
   const writer = new RingWriter(start.ring);
   let descriptor: number | undefined;
@@ -45,7 +45,7 @@ async function decode(start: DecoderStart): Promise<void> {
     else await decodeAny(descriptor, start, writer);
     writer.end();
   } catch (error) {
-    writer.fail(writeError(error));
+    writer.fail(serializeError(error));
   } finally {
     if (descriptor !== undefined) closeSync(descriptor);
   }
@@ -56,7 +56,7 @@ function inflate(descriptor: number, { ring, within = WHOLE }: DecoderStart, wri
   const memory = new Uint8Array(ring.memory.buffer);
   const guard = new ExpansionGuard();
   const sink: BlockSink = {
-    waitForRoom: () => writer.waitForRoom(),
+    waitForSpace: () => writer.waitForSpace(),
     take: (block, check) => {
       guard.check(memory.subarray(block.start, block.start + block.bytes), position - within.start);
       writer.take(block, check);
@@ -81,14 +81,14 @@ function inflate(descriptor: number, { ring, within = WHOLE }: DecoderStart, wri
 async function decodeAny(descriptor: number, task: DecoderStart, writer: RingWriter): Promise<void> {
   const { encoding, within, ring, memoryBytes } = task;
   const memory = new Uint8Array(ring.memory.buffer);
-  // The blocks overwrite what the kernels have there.
+  // The blocks overwrite the kernels' data.
   kernels = undefined;
   const options = { isBeingWritten: isBeingWritten(fstatSync(descriptor).mtimeMs, Date.now()), memoryBytes };
   let blocks = 0;
   for await (const text of decodedText(encoding, partsOf(descriptor, within), options)) {
     for (let at = 0; at < text.length; at += BLOCK_BYTES) {
       const part = text.subarray(at, at + BLOCK_BYTES);
-      writer.waitForRoom();
+      writer.waitForSpace();
       const start = (blocks % BLOCKS) * BLOCK_BYTES;
       blocks += 1;
       memory.set(part, start);

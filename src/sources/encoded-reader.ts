@@ -12,7 +12,7 @@ import type { OpenedFile } from "../ports/source-catalog.js";
 import { takePrestarted } from "../runtime/prestarted-threads.js";
 import { newSharedRing, RingReader, type SharedRing } from "./block-ring.js";
 import type { DecoderStart } from "./decoder.js";
-import { readError, writeError } from "./decoding/decoding-error.js";
+import { inputErrorOf, serializeError } from "./decoding/decoding-error.js";
 import { readPastLeadingNuls } from "./decoding/leading-nuls.js";
 
 const DECODER_FILE = builtFile("bin/decoder.js");
@@ -89,7 +89,7 @@ export class EncodedReader implements ByteReader {
       this.#isAtEnd = count === 0;
       return count;
     } catch (error) {
-      throw readError(this.#name, writeError(error));
+      throw inputErrorOf(this.#name, serializeError(error));
     }
   }
 

@@ -3,12 +3,12 @@
 import { constants, gunzipSync } from "node:zlib";
 import { type Encoding, type EncodingStep, isEncoding } from "../job/manifest.js";
 import { isTar } from "./archives/tar.js";
-import { endLines, hasCarriageReturns } from "./decoding/carriage-returns.js";
+import { hasCarriageReturns, replaceCarriageReturns } from "./decoding/carriage-returns.js";
 import { decodedText } from "./decoding/decoded-text.js";
-import { DecodingError, readError, writeError } from "./decoding/decoding-error.js";
+import { DecodingError, inputErrorOf, serializeError } from "./decoding/decoding-error.js";
 import { jsonFormOf } from "./decoding/json-form.js";
 import { skipLeadingNuls } from "./decoding/leading-nuls.js";
-import { beginningOf, partsOf } from "./decoding/parts.js";
+import { partsOf, readPrefix } from "./decoding/parts.js";
 import { InputError } from "./input-error.js";
 import { stepOf } from "./known-bytes.js";
 
@@ -61,22 +61,22 @@ export async function sampleText(
         isWhole = size <= GZIP_HEAD_BYTES && bytes.length < sampleBytes;
       } else {
         const text = decodedText(joined(steps), partsOf(descriptor, window), SAMPLING);
-        ({ bytes, isWhole } = await beginningOf(skipLeadingNuls(text), sampleBytes));
+        ({ bytes, isWhole } = await readPrefix(skipLeadingNuls(text), sampleBytes));
       }
     }
     if (isTar(bytes)) return { encoding: encodingOf(steps), bytes, isWhole, isArchive: true };
     if (hasCarriageReturns(bytes)) {
       steps.push("cr");
-      bytes = endLines(Buffer.from(bytes));
+      bytes = replaceCarriageReturns(Buffer.from(bytes));
     }
     const place = readsJson ? jsonFormOf(bytes, isWhole) : undefined;
     if (place !== undefined) {
       const step = place === "member" ? "json-member" : "json";
       steps.push(step);
-      ({ bytes } = await beginningOf(decodedText(step, once(bytes), SAMPLING), sampleBytes));
+      ({ bytes } = await readPrefix(decodedText(step, once(bytes), SAMPLING), sampleBytes));
     }
   } catch (error) {
-    throw error instanceof DecodingError ? readError(path, writeError(error)) : error;
+    throw error instanceof DecodingError ? inputErrorOf(path, serializeError(error)) : error;
   }
   return { encoding: encodingOf(steps), bytes, isWhole, isArchive: false };
 }

@@ -1,16 +1,16 @@
 /**
- * A gzip file (RFC 1952) as blocks of what is in it: headers and ends of its members are read here, their data is inflated
- * in the kernel. Whoever takes the blocks holds them against the checks. What is refused, and in which words, is as in zlib.
+ * Decompresses a gzip file (RFC 1952) into blocks. This module parses the header and trailer of each member, the kernel
+ * inflates the data, and the consumer verifies the checksums. Errors and their messages match zlib's.
  */
 
 import { crc32 } from "node:zlib";
 import type { InflatedBlock, Inflater } from "../engine/kernels/inflater.js";
-import { cutOff, type MemberCheck } from "./text-check.js";
+import { type MemberCheck, truncationError } from "./text-check.js";
 
 export interface BlockSink {
-  /** Waits until the next block may be made. */
-  waitForRoom(): void;
-  /** Takes a block; `check` is of the member that ends with it. */
+  /** Waits until there is space for the next block. */
+  waitForSpace(): void;
+  /** Receives a block. `check` is present if the block ends a member. */
   take(block: InflatedBlock, check?: MemberCheck): void;
 }
 
@@ -21,9 +21,9 @@ const FLAG_EXTRA = 4;
 const FLAG_NAME = 8;
 const FLAG_COMMENT = 16;
 const RESERVED_FLAGS = 0xe0;
-/** Modification time, extra flags, operating system. */
+/** Modification time, extra flags and operating system. */
 const UNUSED_BYTES = 6;
-/** At the end of a member: the checksum of its text, and its length. */
+/** The trailer of a member: the CRC-32 and the length of its data. */
 const CHECK_BYTES = 8;
 const CRC_BYTES = 4;
 
@@ -31,17 +31,17 @@ export class GzipMembers {
   readonly #inflater: Inflater;
   readonly #read: (target: Uint8Array) => number;
   readonly #sink: BlockSink;
-  /** Of the header so far, where it may be asked for. */
+  /** The running CRC-32 of the header, for members that carry a header checksum. */
   #headerCrc = 0;
 
-  /** `read` puts the next bytes of the file into a target; 0 at its end. */
+  /** `read` fills a buffer with the next bytes of the file, and returns 0 at its end. */
   constructor(inflater: Inflater, read: (target: Uint8Array) => number, sink: BlockSink) {
     this.#inflater = inflater;
     this.#read = read;
     this.#sink = sink;
   }
 
-  /** Inflates all members. Zeros behind the last one end the file. Throws an Error in zlib's words for what is damaged. */
+  /** Inflates all members, ignoring zero padding after the last one. Throws zlib's message for corrupt data. */
   run(): void {
     do {
       this.#header();
@@ -70,7 +70,7 @@ export class GzipMembers {
     inflater.begin();
     let isEnded = false;
     while (!isEnded) {
-      this.#sink.waitForRoom();
+      this.#sink.waitForSpace();
       inflater.beginBlock();
       let stop = inflater.run();
       while (stop === "input") {
@@ -82,10 +82,10 @@ export class GzipMembers {
     }
   }
 
-  /** As zlib does, the text is held against its checksum also where the file ends before the length. */
+  /** As in zlib, the checksum is verified even if the file ends before the length. */
   #check(): MemberCheck {
-    const isWhole = this.#holds(CHECK_BYTES);
-    if (!isWhole && !this.#holds(CRC_BYTES)) throw cutOff();
+    const isWhole = this.#isAvailable(CHECK_BYTES);
+    if (!isWhole && !this.#isAvailable(CRC_BYTES)) throw truncationError();
     const { buffer, byteOffset, length } = this.#inflater.input;
     const view = new DataView(buffer, byteOffset, length);
     const check = { crc32: view.getUint32(0, true), bytes: isWhole ? view.getUint32(CRC_BYTES, true) : undefined };
@@ -93,13 +93,13 @@ export class GzipMembers {
     return check;
   }
 
-  /** Whether the file has so many bytes more. */
-  #holds(bytes: number): boolean {
+  /** Returns whether this many more bytes are available. */
+  #isAvailable(bytes: number): boolean {
     while (this.#inflater.input.length < bytes) if (this.#inflater.fill(this.#read) === 0) return false;
     return true;
   }
 
-  /** Two bytes, the low one first. As zlib does, nobody judges the first before the second is there. */
+  /** Reads a little-endian 16-bit value. As in zlib, truncation is reported before an invalid first byte. */
   #word(): number {
     const low = this.#byte();
     return low + this.#byte() * 256;
@@ -122,25 +122,25 @@ export class GzipMembers {
     }
   }
 
-  /** Takes up to so many bytes of a header, at least one. */
-  #next(most: number): Uint8Array {
-    const bytes = this.#input().subarray(0, most);
+  /** Consumes between 1 and `maxBytes` bytes of a header. */
+  #next(maxBytes: number): Uint8Array {
+    const bytes = this.#input().subarray(0, maxBytes);
     this.#headerCrc = crc32(bytes, this.#headerCrc);
     this.#inflater.skip(bytes.length);
     return bytes;
   }
 
-  /** What was read and not taken yet: at least one byte. */
+  /** Returns the unconsumed input: at least one byte. */
   #input(): Uint8Array {
     if (this.#inflater.input.length === 0) this.#fill();
     return this.#inflater.input;
   }
 
   #hasMore(): boolean {
-    return this.#holds(1);
+    return this.#isAvailable(1);
   }
 
   #fill(): void {
-    if (this.#inflater.fill(this.#read) === 0) throw cutOff();
+    if (this.#inflater.fill(this.#read) === 0) throw truncationError();
   }
 }

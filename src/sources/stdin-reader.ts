@@ -9,8 +9,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { assert } from "../base/assert.js";
 import type { ByteReader } from "../engine/byte-reader.js";
-import { endLines, hasCarriageReturns } from "./decoding/carriage-returns.js";
-import { DecodingError, readError, writeError } from "./decoding/decoding-error.js";
+import { hasCarriageReturns, replaceCarriageReturns } from "./decoding/carriage-returns.js";
+import { DecodingError, inputErrorOf, serializeError } from "./decoding/decoding-error.js";
 import { jsonFormOf } from "./decoding/json-form.js";
 import { JsonLines } from "./decoding/json-lines.js";
 import { readPastLeadingNuls } from "./decoding/leading-nuls.js";
@@ -47,7 +47,7 @@ class StdinReader implements ByteReader {
     }
     const ahead = block.subarray(0, filled);
     this.#hasCarriageReturns = hasCarriageReturns(ahead);
-    this.#ahead = this.#hasCarriageReturns ? endLines(ahead) : ahead;
+    this.#ahead = this.#hasCarriageReturns ? replaceCarriageReturns(ahead) : ahead;
   }
 
   /** The first bytes of the stream. They are read again by the scan. */
@@ -101,7 +101,7 @@ class StdinReader implements ByteReader {
       const count = this.#readText(block);
       if (count > 0) this.#lines = this.#json.take(block.subarray(0, count));
       else if (this.#json.isComplete) return 0;
-      else throw readError(STDIN, writeError(new DecodingError("json", new Error(UNEXPECTED_END))));
+      else throw inputErrorOf(STDIN, serializeError(new DecodingError("json", new Error(UNEXPECTED_END))));
     }
     const part = this.#lines.subarray(0, target.length);
     target.set(part);
@@ -111,7 +111,7 @@ class StdinReader implements ByteReader {
 
   #readText(target: Uint8Array): number {
     const count = readBlocking(target);
-    if (this.#hasCarriageReturns) endLines(target.subarray(0, count));
+    if (this.#hasCarriageReturns) replaceCarriageReturns(target.subarray(0, count));
     return count;
   }
 

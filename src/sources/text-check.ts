@@ -1,15 +1,15 @@
-/** Holds the text of a member of a gzip file against what the end of the member says of it, part by part as it is read. */
+/** Verifies the data of a gzip member against its trailer, incrementally. */
 
 import { crc32 } from "node:zlib";
 
 export interface MemberCheck {
   readonly crc32: number;
-  /** Modulo 2^32; undefined where the file ends before it. */
+  /** The length modulo 2^32, or undefined if the file ends before it. */
   readonly bytes: number | undefined;
 }
 
-/** In zlib's words. */
-export const cutOff = (): Error => new Error("unexpected end of file");
+/** Uses zlib's message. */
+export const truncationError = (): Error => new Error("unexpected end of file");
 
 export class TextCheck {
   #crc = 0;
@@ -20,10 +20,10 @@ export class TextCheck {
     this.#bytes += part.length;
   }
 
-  /** The text is whole, and the next one begins. Throws an Error in zlib's words if it is not what it should be. */
+  /** Verifies the member and resets for the next one. Throws zlib's message on a mismatch. */
   finish(check: MemberCheck): void {
     if (this.#crc !== check.crc32) throw new Error("incorrect data check");
-    if (check.bytes === undefined) throw cutOff();
+    if (check.bytes === undefined) throw truncationError();
     if (this.#bytes % 2 ** 32 !== check.bytes) throw new Error("incorrect length check");
     this.#crc = 0;
     this.#bytes = 0;

@@ -288,11 +288,11 @@ describe("queries that want to be too much:", () => {
   });
 
   it.each([
-    ["SELECT abs(-9223372036854775807 - status + 199) FROM logs", "does not fit into a 64-bit integer"],
-    ["SELECT sum(status) * 9223372036854775807 FROM logs", "does not fit into a 64-bit integer"],
+    ["SELECT abs(-9223372036854775807 - status + 199) FROM logs", "does not fit in a 64-bit integer"],
+    ["SELECT sum(status) * 9223372036854775807 FROM logs", "does not fit in a 64-bit integer"],
     ["SELECT url FROM logs GROUP BY url HAVING sum(status) * 9223372036854775807 > 0", "does not fit"],
     ["SELECT url FROM logs GROUP BY url ORDER BY sum(status) * 9223372036854775807", "does not fit"],
-    ["SELECT status * 9223372036854775807 FROM logs", "does not fit into a 64-bit integer"],
+    ["SELECT status * 9223372036854775807 FROM logs", "does not fit in a 64-bit integer"],
   ])("an overflow while %s", (sql, problem) => {
     expectRefusal(logmr("query", sql, file), 2, problem);
   });

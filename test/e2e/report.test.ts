@@ -90,7 +90,10 @@ describe("logmr report", () => {
   it.each([
     ["status = 404 OR", /^logmr: expected an expression, but the query ends here\n {2}status = 404 OR\n/],
     ["status = 404) OR (status = 500", /^logmr: expected the end of the condition, found \)\n/],
-    ["url IN (SELECT url WHERE status = 404)", /^logmr: a condition for all panels has no subquery; write the values/],
+    [
+      "url IN (SELECT url WHERE status = 404)",
+      /^logmr: a report's condition cannot contain a subquery; list the values/,
+    ],
   ])("refuses %j as a condition, and quotes nothing else", (condition, message) => {
     const { status, stderr } = report([log, "--where", condition]);
     expect(stderr).toMatch(message);
@@ -99,7 +102,7 @@ describe("logmr report", () => {
 
   it("says which condition may be why nothing is found", () => {
     const { stderr } = report([log, "--where", "url = '/static/*'", "--output", "json"]);
-    expect(stderr).toContain("logmr: url = '/static/*' compares whole texts; write url LIKE '/static/%'\n");
+    expect(stderr).toContain("logmr: url = '/static/*' compares whole strings; write url LIKE '/static/%'\n");
   });
 
   it("writes the terminal's form, 80 wide and without colours, into a pipe", async () => {

@@ -111,9 +111,9 @@ class NaiveMatcher {
     then: (end: number) => boolean,
   ): boolean {
     const more = (): boolean =>
-      (node.most === null || count < node.most) &&
-      this.#from(node.node, at, (end) => (end > at || count < node.least) && this.#repeat(node, count + 1, end, then));
-    return (count >= node.least && then(at)) || more();
+      (node.max === null || count < node.max) &&
+      this.#from(node.node, at, (end) => (end > at || count < node.min) && this.#repeat(node, count + 1, end, then));
+    return (count >= node.min && then(at)) || more();
   }
 
   #holds(assertion: string, at: number): boolean {

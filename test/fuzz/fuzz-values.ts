@@ -3,7 +3,7 @@
 import { detectFormat } from "../../src/engine/formats/detect-format.js";
 import { formatByName } from "../../src/engine/formats/formats.js";
 import { parseTime } from "../../src/engine/formats/interpreter/time-layouts.js";
-import { CALLABLE_FUNCTIONS, scalarFunction } from "../../src/engine/functions/catalogue.js";
+import { CALLABLE_FUNCTIONS, scalarFunction } from "../../src/engine/functions/catalog.js";
 import { isoTimestamp } from "../../src/engine/functions/scalar/calendar.js";
 import { castValue } from "../../src/engine/functions/scalar/cast.js";
 import type { ValueType } from "../../src/engine/plan.js";
@@ -142,8 +142,8 @@ export const FUNCTIONS: FuzzTarget = {
     const one = random.pick(rule.kind === "same" ? (rule.among ?? TYPES) : TYPES);
     const types =
       rule.kind === "same"
-        ? Array.from({ length: Math.min(rule.most, rule.least + random.integer(0, 2)) }, () => one)
-        : rule.types.slice(0, random.integer(rule.least ?? rule.types.length, rule.types.length));
+        ? Array.from({ length: Math.min(rule.max, rule.min + random.integer(0, 2)) }, () => one)
+        : rule.types.slice(0, random.integer(rule.min ?? rule.types.length, rule.types.length));
     const values = types.map((type) => valueOfType(type, random));
     const input = { name, values: values.map(String) };
     const result = unlessRefused(["ScalarError"], input, () =>

@@ -152,7 +152,7 @@ the share of approx_quantile() must be a constant from 0 to 1, not 95
 SELECT quantile(bytes)
 ----
 error type-mismatch
-quantile() takes 2 arguments, a column and a share from 0 to 1, not 1
+quantile() takes 2 arguments, a column and a fraction from 0 to 1, not 1
   SELECT quantile(bytes)
          ^
 
@@ -160,7 +160,7 @@ quantile() takes 2 arguments, a column and a share from 0 to 1, not 1
 SELECT sum(DISTINCT bytes)
 ----
 error not-supported
-sum(DISTINCT …) is not supported yet; only count(DISTINCT …) is, or GROUP BY the expression
+sum(DISTINCT …) is not supported; use count(DISTINCT …), or GROUP BY the expression
   SELECT sum(DISTINCT bytes)
          ^
 
@@ -176,7 +176,7 @@ this group has no closing )
 SELECT count(*) WHERE url ~ 'a(?=b)'
 ----
 error bad-literal
-looking ahead or behind cannot be done in linear time and is not supported
+lookahead and lookbehind are not supported, because they cannot be matched in linear time
   SELECT count(*) WHERE url ~ 'a(?=b)'
                                  ^
 
@@ -184,7 +184,7 @@ looking ahead or behind cannot be done in linear time and is not supported
 SELECT count(*) WHERE url ~ '(a)\1'
 ----
 error bad-literal
-going back to a group cannot be done in linear time
+backreferences are not supported, because they cannot be matched in linear time
   SELECT count(*) WHERE url ~ '(a)\1'
                                   ^
 
@@ -192,7 +192,7 @@ going back to a group cannot be done in linear time
 SELECT count(*) WHERE url ~ '((a{1000}){1000}){1000}'
 ----
 error bad-literal
-the pattern is too large; repeat less
+the pattern is too large; use smaller repetition counts
   SELECT count(*) WHERE url ~ '((a{1000}){1000}){1000}'
                                ^
 
@@ -208,7 +208,7 @@ the pattern of ~ must be a constant
 SELECT regexp_extract(url, '(a)', 2)
 ----
 error bad-literal
-the pattern has 1 groups, and 0 is the whole match
+the pattern has 1 groups; group 0 is the whole match
   SELECT regexp_extract(url, '(a)', 2)
                                     ^
 
@@ -216,7 +216,7 @@ the pattern has 1 groups, and 0 is the whole match
 SELECT time_bucket('0 minutes', time), count(*) GROUP BY 1
 ----
 error bad-literal
-time_bucket takes a constant width above 0, such as '5 minutes', not '0 minutes'
+time_bucket takes a positive constant width, such as '5 minutes', not '0 minutes'
   SELECT time_bucket('0 minutes', time), count(*) GROUP BY 1
                      ^
 
@@ -272,7 +272,7 @@ the column "url" in SELECT must be in GROUP BY or inside an aggregate
 SELECT status WHERE count(*) > 1 GROUP BY status
 ----
 error grouping
-the aggregate count() cannot stand in WHERE; use HAVING
+the aggregate count() is not allowed in WHERE; use HAVING
   SELECT status WHERE count(*) > 1 GROUP BY status
                       ^
 
@@ -280,7 +280,7 @@ the aggregate count() cannot stand in WHERE; use HAVING
 SELECT sum(count(*))
 ----
 error grouping
-the aggregate count() cannot stand in the argument of sum()
+the aggregate count() is not allowed in the argument of sum()
   SELECT sum(count(*))
              ^
 
@@ -344,7 +344,7 @@ sum() takes numbers, but url is text
 SELECT count(*) WHERE status = 9223372036854775807 + 1
 ----
 error out-of-range
-9223372036854775807 + 1 does not fit into a 64-bit integer; cast one side to DOUBLE
+9223372036854775807 + 1 does not fit in a 64-bit integer; cast one side to DOUBLE
   SELECT count(*) WHERE status = 9223372036854775807 + 1
                                  ^
 
@@ -352,7 +352,7 @@ error out-of-range
 SELECT count(*) WHERE url = 'abc
 ----
 error syntax
-this text has no closing quote (')
+this string has no closing quote (')
   SELECT count(*) WHERE url = 'abc
                               ^
 
@@ -360,7 +360,7 @@ this text has no closing quote (')
 SELECT count(*) WHERE time > now() - INTERVAL '1 month'
 ----
 error not-supported
-intervals of months and years have no fixed length; write days
+intervals of months and years have no fixed length; use days
   SELECT count(*) WHERE time > now() - INTERVAL '1 month'
                                        ^
 
@@ -384,7 +384,7 @@ median() takes numbers, but time is a timestamp
 SELECT count(*) WHERE url ILIKE '%É%'
 ----
 error not-supported
-ILIKE ignores the case of a to z only, and this pattern has other letters; use LIKE
+ILIKE only ignores the case of ASCII letters, and this pattern has others; use LIKE
   SELECT count(*) WHERE url ILIKE '%É%'
                                   ^
 
@@ -392,7 +392,7 @@ ILIKE ignores the case of a to z only, and this pattern has other letters; use L
 SELECT count(*) WHERE status = 1e999
 ----
 error bad-literal
-the number is larger than any that can be computed with
+the number is out of range
   SELECT count(*) WHERE status = 1e999
                                  ^
 
@@ -400,7 +400,7 @@ the number is larger than any that can be computed with
 SELECT count(*) WHERE bytes::double < '1e400'
 ----
 error bad-literal
-the number is larger than any that can be computed with
+the number is out of range
   SELECT count(*) WHERE bytes::double < '1e400'
                                         ^
 
@@ -432,7 +432,7 @@ the column "bytes" in HAVING must be in GROUP BY or inside an aggregate
 SELECT status, count(*) GROUP BY status WHERE status > 400
 ----
 error syntax
-WHERE does not go here; the order is SELECT, FROM, WHERE, GROUP BY, HAVING, ORDER BY, LIMIT, each once
+WHERE is out of place; the order is SELECT, FROM, WHERE, GROUP BY, HAVING, ORDER BY, LIMIT, each once
   SELECT status, count(*) GROUP BY status WHERE status > 400
                                           ^
 
@@ -464,7 +464,7 @@ expected ")", found ,
 SELECT extract()
 ----
 error syntax
-expected a part of time, such as hour, found )
+expected a date part, such as hour, found )
   SELECT extract()
                  ^
 
@@ -472,7 +472,7 @@ expected a part of time, such as hour, found )
 SELECT count(*) WHERE method = "GET"
 ----
 error unknown-column
-unknown column "GET"; text stands in single quotes: 'GET'
+unknown column "GET"; strings go in single quotes: 'GET'
   SELECT count(*) WHERE method = "GET"
                                  ^
 
@@ -536,7 +536,7 @@ the operator && is not supported: write AND
 SELECT `url`
 ----
 error syntax
-a name stands in double quotes, not in backticks
+names go in double quotes, not in backticks
   SELECT `url`
          ^
 
@@ -544,7 +544,7 @@ a name stands in double quotes, not in backticks
 index=web status=404 | stats count by url
 ----
 error not-supported
-this looks like a search with pipes (SPL, KQL), and logmr takes SQL, such as SELECT status, count(*) GROUP BY status
+this looks like a piped search (SPL, KQL), but logmr expects SQL, such as SELECT status, count(*) GROUP BY status
   index=web status=404 | stats count by ur…
   ^
 
@@ -552,7 +552,7 @@ this looks like a search with pipes (SPL, KQL), and logmr takes SQL, such as SEL
 {app="web"} |= "error"
 ----
 error not-supported
-this looks like LogQL, and logmr takes SQL, such as SELECT status, count(*) GROUP BY status
+this looks like LogQL, but logmr expects SQL, such as SELECT status, count(*) GROUP BY status
   {app="web"} |= "error"
   ^
 
@@ -560,7 +560,7 @@ this looks like LogQL, and logmr takes SQL, such as SELECT status, count(*) GROU
 sum by (status) (rate(http_requests_total[5m]))
 ----
 error not-supported
-this looks like PromQL, and logmr takes SQL, such as SELECT status, count(*) GROUP BY status
+this looks like PromQL, but logmr expects SQL, such as SELECT status, count(*) GROUP BY status
   sum by (status) (rate(http_requests_tota…
   ^
 
@@ -576,7 +576,7 @@ unknown time zone 'Mars'; write one such as 'Europe/Berlin' or '+02:00'
 status:404 AND method:GET
 ----
 error not-supported
-this looks like a search of Kibana, and logmr takes SQL, such as SELECT status, count(*) GROUP BY status
+this looks like a Kibana search, but logmr expects SQL, such as SELECT status, count(*) GROUP BY status
   status:404 AND method:GET
   ^
 
@@ -584,7 +584,7 @@ this looks like a search of Kibana, and logmr takes SQL, such as SELECT status, 
 connection refused
 ----
 error not-supported
-logmr takes SQL; for the lines with this text, write SELECT _raw WHERE _raw LIKE '%connection refused%'
+logmr expects SQL; to find the lines that contain this text, write SELECT _raw WHERE _raw LIKE '%connection refused%'
   connection refused
   ^
 
@@ -592,7 +592,7 @@ logmr takes SQL; for the lines with this text, write SELECT _raw WHERE _raw LIKE
 SELECT xyzzy(url)
 ----
 error unknown-function
-unknown function "xyzzy"; among the functions are count, sum, avg, quantile, date_trunc, time_bucket, strftime, split_part, regexp_extract, replace, lower, coalesce, round, url_host, country and is_bot; docs/functions.md has all
+unknown function "xyzzy"; common functions are count, sum, avg, quantile, date_trunc, time_bucket, strftime, split_part, regexp_extract, replace, lower, coalesce, round, url_host, country and is_bot; see docs/functions.md for the full list
   SELECT xyzzy(url)
          ^
 
@@ -608,7 +608,7 @@ the operator << is not supported: for a network, write ip_prefix(address, 16) = 
 SELECT count(*) FROM access.log
 ----
 error unknown-table
-unknown table "access"; files stand in single quotes: FROM 'access.log'. Without FROM, a query reads the files that are given behind it
+unknown table "access"; file names go in single quotes: FROM 'access.log'. Without FROM, a query reads the files on the command line
   SELECT count(*) FROM access.log
                        ^
 
@@ -616,7 +616,7 @@ unknown table "access"; files stand in single quotes: FROM 'access.log'. Without
 SELECT count(*) WHERE time > DATE_SUB(NOW(), INTERVAL 7 DAY)
 ----
 error type-mismatch
-date_sub() takes 3 arguments, not 2; for a time before, write now() - INTERVAL '7 days'
+date_sub() takes 3 arguments, not 2; to subtract from a timestamp, write now() - INTERVAL '7 days'
   SELECT count(*) WHERE time > DATE_SUB(NOW(), INTERVAL 7 DAY)
                                ^
 
@@ -624,7 +624,7 @@ date_sub() takes 3 arguments, not 2; for a time before, write now() - INTERVAL '
 SELECT count(*) AS 'hits'
 ----
 error syntax
-expected a name after AS, in double quotes or none, found 'hits'
+expected a name after AS, either bare or in double quotes, found 'hits'
   SELECT count(*) AS 'hits'
                      ^
 

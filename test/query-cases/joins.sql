@@ -54,7 +54,7 @@ several tables have a column "status"; write l.status or s.status
 SELECT count(*) FROM logs AS l JOIN (SELECT status AS code FROM logs) AS s ON l.status = s.code
 ----
 error not-supported
-the table of this JOIN has several rows for 200; join a subquery that groups it
+the right side of this JOIN has several rows for 200; join a subquery that groups it
   SELECT count(*) FROM logs AS l JOIN (SELECT status AS code FROM logs) A…
                                  ^
 
@@ -62,7 +62,7 @@ the table of this JOIN has several rows for 200; join a subquery that groups it
 SELECT count(*) FROM logs AS a JOIN logs AS b ON a.url = b.url
 ----
 error not-supported
-a JOIN has a small table on its right: a file, or (SELECT … GROUP BY …) AS name
+the right side of a JOIN must be a small table: a file, or (SELECT … GROUP BY …) AS name
   SELECT count(*) FROM logs AS a JOIN logs AS b ON a.url = b.url
                                                ^
 
@@ -70,7 +70,7 @@ a JOIN has a small table on its right: a file, or (SELECT … GROUP BY …) AS n
 SELECT count(*) FROM logs AS l JOIN (SELECT status AS code, count(*) AS n FROM logs GROUP BY 1) AS s ON l.status > s.code
 ----
 error not-supported
-ON takes a.host = b.name and conditions on one of the tables, joined by AND
+ON supports only equalities such as a.host = b.name and conditions on one table, combined with AND
   …status AS code, count(*) AS n FROM logs GROUP BY 1) AS s ON l.status > s.code
                                                                ^
 
@@ -124,7 +124,7 @@ first | second
 SELECT count(*) FROM logs AS l RIGHT JOIN (SELECT status AS code FROM logs) AS s ON l.status = s.code
 ----
 error not-supported
-RIGHT JOIN needs a small table on its left, too: FROM (SELECT status, count(*) AS hits FROM logs GROUP BY status) AS l RIGHT JOIN …
+RIGHT JOIN also needs a small table on its left: FROM (SELECT status, count(*) AS hits FROM logs GROUP BY status) AS l RIGHT JOIN …
   SELECT count(*) FROM logs AS l RIGHT JOIN (SELECT status AS code FROM l…
                                  ^
 

@@ -93,7 +93,7 @@ unknown table "page"; did you mean "pages"?
 WITH RECURSIVE n AS (SELECT 1) SELECT * FROM n
 ----
 error not-supported
-WITH RECURSIVE is not supported: a query of WITH cannot read itself
+WITH RECURSIVE is not supported: a CTE cannot refer to itself
   WITH RECURSIVE n AS (SELECT 1) SELECT * FROM …
        ^
 
@@ -185,7 +185,7 @@ this subquery gives 8 rows where one value is needed; add LIMIT 1 or an aggregat
 SELECT url FROM logs WHERE bytes = (SELECT max(size) FROM (SELECT bytes AS size FROM logs) AS s WHERE url = 'a')
 ----
 error not-supported
-a subquery cannot use "url" of the query around it; write a JOIN or a window function instead
+a subquery cannot use "url" from the enclosing query; write a JOIN or a window function instead
   … max(size) FROM (SELECT bytes AS size FROM logs) AS s WHERE url = 'a')
                                                                ^
 
@@ -238,7 +238,7 @@ status
 SELECT status FROM logs INTERSECT SELECT status, url FROM logs
 ----
 error grouping
-this SELECT has 2 columns, and the first SELECT has 1
+this SELECT has 2 columns, but the first SELECT has 1
   SELECT status FROM logs INTERSECT SELECT…
   ^
 
@@ -246,6 +246,6 @@ this SELECT has 2 columns, and the first SELECT has 1
 SELECT url FROM logs AS l WHERE bytes > (SELECT avg(bytes) FROM logs AS m WHERE m.status = l.status)
 ----
 error not-supported
-a subquery cannot use "l.status" of the query around it; write a JOIN or a window function instead
+a subquery cannot use "l.status" from the enclosing query; write a JOIN or a window function instead
   … bytes > (SELECT avg(bytes) FROM logs AS m WHERE m.status = l.status)
                                                                ^

@@ -141,7 +141,7 @@ remote_addr | sessions
 SELECT count(*) FROM logs WHERE row_number() OVER () = 1
 ----
 error grouping
-the window function row_number() cannot stand in WHERE; use QUALIFY, or put it into a subquery
+the window function row_number() is not allowed in WHERE; use QUALIFY, or move it into a subquery
   SELECT count(*) FROM logs WHERE row_number() OVER () = 1
                                   ^
 
@@ -165,7 +165,7 @@ median() OVER is not supported; compute it in a subquery with GROUP BY
 SELECT sum(bytes) OVER (ORDER BY time ROWS BETWEEN CURRENT ROW AND 1 PRECEDING) FROM logs
 ----
 error syntax
-the frame ends before it begins
+the frame ends before it starts
   SELECT sum(bytes) OVER (ORDER BY time ROWS BETWEEN CURRENT ROW AND 1 PRECEDING) FROM logs
                                                      ^
 
@@ -173,7 +173,7 @@ the frame ends before it begins
 SELECT sum(bytes) OVER (ORDER BY url RANGE 5 PRECEDING) FROM logs
 ----
 error type-mismatch
-a frame of RANGE with a distance needs ORDER BY one number or time; ROWS counts rows
+a RANGE frame with an offset needs ORDER BY on one number or timestamp; use ROWS to count rows
   SELECT sum(bytes) OVER (ORDER BY url RANGE 5 PRECEDING) FROM logs
                                              ^
 
@@ -181,7 +181,7 @@ a frame of RANGE with a distance needs ORDER BY one number or time; ROWS counts 
 SELECT rank() OVER w FROM logs
 ----
 error grouping
-there is no window "w"; write WINDOW w AS (…) behind HAVING
+there is no window "w"; write WINDOW w AS (…) after HAVING
   SELECT rank() OVER w FROM logs
                      ^
 

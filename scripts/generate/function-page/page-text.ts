@@ -1,8 +1,8 @@
-/** Renders docs/functions.md from the documentation in the function definitions. */
+/** docs/functions.md, generated from the function definitions. */
 
-import { AGGREGATE_MANUALS } from "../../../src/engine/functions/aggregate-catalogue.js";
-import { SCALAR_MANUALS } from "../../../src/engine/functions/catalogue.js";
-import { TIME_LETTER_MANUALS } from "../../../src/engine/functions/scalar/time-format.js";
+import { AGGREGATE_MANUALS } from "../../../src/engine/functions/aggregate-catalog.js";
+import { SCALAR_MANUALS } from "../../../src/engine/functions/catalog.js";
+import { SPECIFIER_MANUALS } from "../../../src/engine/functions/scalar/time-format.js";
 import type { FunctionManual } from "../../../src/engine/functions/scalar-function.js";
 
 /** The log that the examples query. */
@@ -13,6 +13,7 @@ export const REQUESTS = `time,client,url,status,bytes,took
 2024-03-04T10:05:00Z,alan,/pay/23,200,100,2.5
 `;
 
+/** The sections of the page, with their functions. */
 export const SECTIONS: readonly (readonly [title: string, manuals: readonly FunctionManual[]])[] = [
   ["Aggregates", AGGREGATE_MANUALS],
   ...SCALAR_MANUALS,
@@ -20,8 +21,9 @@ export const SECTIONS: readonly (readonly [title: string, manuals: readonly Func
 
 const code = (text: string): string => `\`${text.replaceAll("|", "\\|")}\``;
 
-function row({ form, about, example, value, synonyms = [] }: FunctionManual): string {
-  const others = synonyms.length === 0 ? "" : ` Also ${synonyms.map(code).join(", ")}.`;
+function row({ form, description: about, example, value, synonyms = [] }: FunctionManual): string {
+  const others =
+    synonyms.length === 0 ? "" : ` ${synonyms.length === 1 ? "Alias" : "Aliases"}: ${synonyms.map(code).join(", ")}.`;
   return `| ${code(form)} | ${about.replaceAll("|", "\\|")}${others} | ${code(example)} | ${code(value)} |`;
 }
 
@@ -33,55 +35,47 @@ const section = ([title, manuals]: (typeof SECTIONS)[number]): string =>
     "| function | description | example | result |",
     "|---|---|---|---|",
     ...manuals.map(row),
-    ...(title === "Time" ? ["", ZONES, "", "### Format codes of `strftime`", "", LETTERS] : []),
-    ...(title === "Patterns" ? ["", PATTERNS] : []),
+    ...(title === "Dates and times" ? ["", ZONES, "", "### Format specifiers", "", LETTERS] : []),
+    ...(title === "Regular expressions" ? ["", PATTERNS] : []),
     ...(title === "Logs" ? ["", COUNTRIES] : []),
   ].join("\n");
 
-const AGGREGATES = `An aggregate computes one value from many rows. Add \`FILTER (WHERE …)\` to aggregate only some of them:
+const AGGREGATES = `An aggregate computes one value from many rows. A \`FILTER\` clause restricts it to some of them:
 \`count(*) FILTER (WHERE status >= 500)\`.`;
 
-const ZONES = `### Local time
-
-Days and hours are in UTC unless you pass \`--tz\`:
-
-| flag | days, hours and dates |
-|---|---|
-| \`--tz Europe/Berlin\` | Berlin time; the day on which daylight saving time begins has 23 hours |
-| \`--tz +02:00\` | two hours ahead of UTC |
-| \`--tz local\` | this machine's time zone |
-| \`--tz log\` | the offset of the first row; a note lists any other offsets among the first 10,000 rows |
-
-Times are then shown with their offset, and \`--since 2025-03-30\` and \`time >= '2025-03-30'\` mean midnight in that zone.
-Time zone rules cover the years 1970 to 2050.`;
+const ZONES = `These functions use UTC unless you pass [\`--tz\`](queries.md#time-range-and-time-zone).`;
 
 const COUNTRIES = `### Countries
 
-\`country()\` returns the country in which a network's operator is registered, which is also the country of most of its users.
-The MaxMind and DB-IP databases are more precise. To use one, pass \`--countries GeoLite2-Country.mmdb\` or set
-\`LOGMR_COUNTRIES\`. On a cluster, the database is sent with the query, so all nodes use the same one.`;
+\`country()\` returns the country in which a network's operator is registered. For most visitors, that is where they are. MaxMind
+and DB-IP databases are more precise. To use one, pass \`--countries GeoLite2-Country.mmdb\` or set \`LOGMR_COUNTRIES\`. On a cluster,
+the table is sent with the query, so all nodes use the same data. IPv4-mapped and 6to4 addresses resolve like the IPv4 address
+that they contain.
+
+### Bots
+
+\`is_bot()\`, \`ua_bot()\` and \`ua_browser()\` use the patterns of the isbot package, plus the names of a few scanners and HTTP
+libraries. A bot that sends an unmodified browser user agent is not detected.`;
 
 const LETTERS = [
-  "| code | meaning |",
+  "| specifier | meaning |",
   "|---|---|",
-  ...TIME_LETTER_MANUALS.map(
-    ([letters, about]) => `| ${letters.map((letter) => code(`%${letter}`)).join(" ")} | ${about} |`,
+  ...SPECIFIER_MANUALS.map(
+    ([letters, description]) => `| ${letters.map((letter) => code(`%${letter}`)).join(" ")} | ${description} |`,
   ),
 ].join("\n");
 
-const PATTERNS = `Patterns use RE2 syntax: \`. [a-z] [^"] [[:alpha:]] \\d \\w \\s \\b ^ $ | ( ) (?:…) (?<name>…) (?i) (?m) (?s)\` and
-\`* + ? {2,5}\`. Append \`?\` to make a quantifier lazy. A pattern must be a constant. Lookaround and backreferences are not
-supported, because they cannot be matched in linear time. Case folding, \`\\w\` and \`\\b\` cover ASCII only.`;
+const PATTERNS = `[Queries](queries.md#regular-expressions) describes the pattern syntax.`;
 
 export const functionPage =
-  (): string => `<!-- Generated by npm run generate from the definitions in src/engine/functions -->
+  (): string => `<!-- Generated by npm run generate. Edit the function definitions in src/engine/functions instead. -->
 
 # Functions
 
-Functions work in every clause of a query. Their names are case-insensitive. If an argument is NULL, the result is NULL
-unless the table says otherwise. For a DuckDB function that logmr lacks, the error message suggests an alternative.
+Function names are case-insensitive. A function returns NULL if any argument is NULL, unless its description says otherwise. If you call
+a common function of another SQL dialect, the error message suggests a replacement.
 
-Examples that use columns query this log:
+Examples that refer to columns use this log:
 
 \`\`\`csv
 ${REQUESTS}\`\`\`

@@ -31,7 +31,7 @@ export async function warningsOf(
   }
   if (unparsed === 0) return { notes, leftOut: undefined, patterns: [] };
   // Most jobs have no unparsed lines, so the parser is loaded only here.
-  const { isOfUnparsed, sourcesOfQuery } = await import("../../engine/sql/compile-query.js");
+  const { readsUnparsed: isOfUnparsed, sourcesOfQuery } = await import("../../engine/sql/compile-query.js");
   const leftOut = { unparsed, ...(lines === undefined ? {} : { lines }), first: undefined };
   const patterns = sourcesOfQuery(status.sql).flatMap((from) => from ?? []);
   return { notes, leftOut: isOfUnparsed(status.sql) ? undefined : leftOut, patterns };

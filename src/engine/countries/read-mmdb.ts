@@ -1,23 +1,23 @@
 /**
- * Countries of a database in MaxMind's format, such as GeoLite2-Country.mmdb or dbip-country-lite.mmdb:
- * a binary tree with a bit of the address at each fork, and behind it the records that its leaves point to.
- * Source: https://maxmind.github.io/MaxMind-DB/
+ * Reads the countries from a MaxMind DB file, such as GeoLite2-Country.mmdb or dbip-country-lite.mmdb. The file is a
+ * binary trie over the bits of an address, followed by the records that its leaves point to. See
+ * https://maxmind.github.io/MaxMind-DB/.
  */
 
 import { CountryRanges } from "./country-table.js";
 
-/** Before the description of the file, which lies at its end. */
-const MARK = Buffer.from("\xab\xcd\xefMaxMind.com", "latin1");
-/** Zeros between the tree and the records. */
+/** Precedes the metadata at the end of the file. */
+const METADATA_MARKER = Buffer.from("\xab\xcd\xefMaxMind.com", "latin1");
+/** The zero bytes between the tree and the records. */
 const GAP_BYTES = 16;
-/** IPv4 lies below `::/96` of a tree of IPv6. */
+/** In an IPv6 tree, IPv4 is under `::/96`. */
 const V4_DEPTH = 96;
-/** A network is told apart by so many bits: what is smaller belongs to one customer. */
+/** Networks are distinguished by this many bits. Anything smaller belongs to one customer. */
 const V6_DEPTH = 64;
-/** How often a fork is passed on average, at most: several prefixes may lead to one. */
+/** Limit on the average number of visits per node. Several prefixes may share a subtree. */
 const MAX_VISITS = 100;
 
-/** Why a file is no database of countries, in words that go on after "FILE: ". */
+/** The file is not a usable country database. The message follows "FILE: ". */
 export class MmdbError extends Error {
   override readonly name = "MmdbError";
 }
@@ -29,7 +29,7 @@ export function readMmdb(file: Buffer): CountryRanges {
   try {
     return new Tree(file).ranges();
   } catch (error) {
-    // Reading beyond the end.
+    // A read went past the end of the file.
     if (!(error instanceof RangeError)) throw error;
     throw damaged();
   }
@@ -38,24 +38,27 @@ export function readMmdb(file: Buffer): CountryRanges {
 class Tree {
   readonly #records: Records;
   readonly #nodes: number;
-  /** Two for each node: what follows a 0, and what follows a 1. Beyond the number of nodes they are leaves. */
-  readonly #forks: Uint32Array;
+  /** Two children per node, for bits 0 and 1. Values from the node count upward are leaves. */
+  readonly #children: Uint32Array;
   readonly #isV6: boolean;
-  /** By the number that leaves have. */
+  /** Caches the country of each leaf. */
   readonly #countries = new Map<number, string>();
   readonly #found = new CountryRanges();
   #visits = 0;
 
   constructor(file: Buffer) {
-    const mark = file.lastIndexOf(MARK);
-    if (mark < 0) throw new MmdbError("this is no MaxMind database (.mmdb)");
-    const about = new Records(file.subarray(mark + MARK.length)).value(0);
-    const [nodes, forkBits, version] = ["node_count", "record_size", "ip_version"].map((key) => member(about, key));
-    if (typeof nodes !== "number" || typeof forkBits !== "number" || ![24, 28, 32].includes(forkBits)) throw damaged();
-    const treeBytes = (nodes * forkBits) / 4;
+    const mark = file.lastIndexOf(METADATA_MARKER);
+    if (mark < 0) throw new MmdbError("this is not a MaxMind database (.mmdb)");
+    const metadata = new Records(file.subarray(mark + METADATA_MARKER.length)).value(0);
+    const [nodes, recordBits, version] = ["node_count", "record_size", "ip_version"].map((key) =>
+      member(metadata, key),
+    );
+    if (typeof nodes !== "number" || typeof recordBits !== "number" || ![24, 28, 32].includes(recordBits))
+      throw damaged();
+    const treeBytes = (nodes * recordBits) / 4;
     if (treeBytes + GAP_BYTES > mark) throw damaged();
     this.#nodes = nodes;
-    this.#forks = forksOf(file, nodes, forkBits);
+    this.#children = childrenOf(file, nodes, recordBits);
     this.#isV6 = version === 6;
     this.#records = new Records(file.subarray(treeBytes + GAP_BYTES, mark));
   }
@@ -65,7 +68,7 @@ class Tree {
     for (let depth = 0; this.#isV6 && depth < V4_DEPTH && v4 < this.#nodes; depth += 1) v4 = this.#next(v4, 0);
     this.#walkV4(v4, 0, 0);
     if (this.#isV6) this.#walkV6(0, 0, 0, 0, v4);
-    if (this.#found.isEmpty) throw new MmdbError("the database has no countries: take one of countries or cities");
+    if (this.#found.isEmpty) throw new MmdbError("the database has no countries: use a country or city database");
     return this.#found;
   }
 
@@ -78,10 +81,10 @@ class Tree {
     this.#walkV4(this.#next(node, 1), address + 2 ** (31 - depth), depth + 1);
   }
 
-  /** `v4`: the tree of IPv4, which other prefixes lead to as well. */
+  /** `v4` is the root of the IPv4 subtree. Aliases of it, such as 6to4, are skipped here and resolved during lookup. */
   #walkV6(node: number, high: number, low: number, depth: number, v4: number): void {
     if (node >= this.#nodes || node === v4 || depth === V6_DEPTH) {
-      // What begins with 64 zeros is IPv4.
+      // Addresses that start with 64 zero bits are IPv4.
       if (high > 0 || low > 0) this.#found.add(high, low, this.#countryOf(this.#firstLeaf(node, v4)));
       return;
     }
@@ -96,14 +99,14 @@ class Tree {
     return leaf;
   }
 
-  /** Throws where there are more ways than a tree has. */
+  /** Throws if there are far more paths than a valid tree has. */
   #next(node: number, bit: 0 | 1): number {
     this.#visits += 1;
     if (this.#visits > MAX_VISITS * this.#nodes) throw damaged();
-    return this.#forks[node * 2 + bit] ?? 0;
+    return this.#children[node * 2 + bit] ?? 0;
   }
 
-  /** The empty text for none. */
+  /** Returns an empty string for no country. */
   #countryOf(leaf: number): string {
     if (leaf <= this.#nodes) return "";
     const known = this.#countries.get(leaf);
@@ -114,31 +117,31 @@ class Tree {
   }
 }
 
-function forksOf(file: Buffer, nodes: number, bits: number): Uint32Array {
-  const forks = new Uint32Array(nodes * 2);
+function childrenOf(file: Buffer, nodes: number, bits: number): Uint32Array {
+  const children = new Uint32Array(nodes * 2);
   const byte = (at: number): number => file[at] ?? 0;
   const three = (at: number): number => (byte(at) << 16) | (byte(at + 1) << 8) | byte(at + 2);
   for (let node = 0, at = 0; node < nodes; node += 1, at += bits / 4) {
     const [left, right] = [node * 2, node * 2 + 1];
     if (bits === 24) {
-      forks[left] = three(at);
-      forks[right] = three(at + 3);
+      children[left] = three(at);
+      children[right] = three(at + 3);
     } else if (bits === 28) {
-      // The byte in the middle has the first four bits of both.
-      forks[left] = ((byte(at + 3) >>> 4) << 24) | three(at);
-      forks[right] = ((byte(at + 3) & 15) << 24) | three(at + 4);
+      // The middle byte holds the top four bits of both children.
+      children[left] = ((byte(at + 3) >>> 4) << 24) | three(at);
+      children[right] = ((byte(at + 3) & 15) << 24) | three(at + 4);
     } else {
-      forks[left] = (byte(at) << 24) | three(at + 1);
-      forks[right] = (byte(at + 4) << 24) | three(at + 5);
+      children[left] = (byte(at) << 24) | three(at + 1);
+      children[right] = (byte(at + 4) << 24) | three(at + 5);
     }
   }
-  return forks;
+  return children;
 }
 
-/** What some databases write for private and unknown addresses. */
+/** The codes that some databases use for private and unknown addresses. */
 const NO_COUNTRIES: readonly string[] = ["XX", "ZZ"];
 
-/** MaxMind and DB-IP write `{country: {iso_code: "DE"}}`, others `{country_code: "DE"}` or `{country: "DE"}`. */
+/** MaxMind and DB-IP use `{country: {iso_code: "DE"}}`. Others use `{country_code: "DE"}` or `{country: "DE"}`. */
 function codeOf(record: unknown): string {
   const country = member(record, "country");
   const code = member(country, "iso_code") ?? member(record, "country_code") ?? country;
@@ -148,13 +151,13 @@ function codeOf(record: unknown): string {
 
 const member = (value: unknown, key: string): unknown => (value instanceof Map ? value.get(key) : undefined);
 
-/** Types of values, by the number in their first byte. */
+/** Data types, by the number in the control byte. */
 const TYPE = { extended: 0, pointer: 1, text: 2, double: 3, map: 7, list: 11, boolean: 14 } as const;
-/** Those that are whole numbers, without a sign. */
+/** The unsigned integer types. */
 const NUMBERS: readonly number[] = [5, 6, 9, 10];
-/** What pointers of 1 to 4 bytes count from. */
+/** The bias of pointers of 1 to 4 bytes. */
 const POINTER_STARTS = [0, 2048, 526_336, 0] as const;
-/** What sizes of 1 to 3 bytes of their own count from. */
+/** The bias of sizes of 1 to 3 extra bytes. */
 const LONG_SIZES = [29, 285, 65_821] as const;
 const MAX_DEPTH = 32;
 
@@ -166,7 +169,10 @@ class Records {
     this.#bytes = bytes;
   }
 
-  /** Maps, lists, texts and whole numbers; undefined for others. Throws a RangeError beyond the end. */
+  /**
+   * Decodes maps, arrays, strings and integers, and returns undefined for other types. Throws a RangeError past the
+   * end.
+   */
   value(at: number): unknown {
     this.#at = at;
     return this.#next(0);
@@ -195,10 +201,10 @@ class Records {
     const size = (control >>> 3) & 3;
     const top = size === 3 ? 0 : (control & 7) * 2 ** (8 * (size + 1));
     const target = top + this.#number(size + 1) + (POINTER_STARTS[size] ?? 0);
-    const behind = this.#at;
+    const resumeAt = this.#at;
     this.#at = target;
     const value = this.#next(depth + 1);
-    this.#at = behind;
+    this.#at = resumeAt;
     return value;
   }
 
@@ -208,7 +214,7 @@ class Records {
     return this.#number(bytes) + (LONG_SIZES[bytes - 1] ?? 0);
   }
 
-  /** So many members fit into what is left: each has a byte at least. */
+  /** Checks that this many elements can fit in the remaining bytes, at one byte or more each. */
   #countable(size: number): number {
     if (size > this.#bytes.length - this.#at) throw damaged();
     return size;

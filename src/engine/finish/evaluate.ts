@@ -5,7 +5,7 @@
 
 import { assert } from "../../base/assert.js";
 import type { Value } from "../../job/result.js";
-import { scalarFunction } from "../functions/catalogue.js";
+import { scalarFunction } from "../functions/catalog.js";
 import { literalValue } from "../functions/literal-value.js";
 import type { GroupReader, GroupRow } from "../partial/group-rows.js";
 import type { CallExpression, Expression } from "../plan.js";

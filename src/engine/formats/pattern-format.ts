@@ -78,8 +78,8 @@ function shapeOf(node: PatternNode): string {
       return shapeOf(node.node);
     case "repeat": {
       const inner = shapeOf(node.node);
-      if (node.least > 0) return inner === "d" ? "d" : "?";
-      return node.most === 1 ? `(${inner})?` : "?";
+      if (node.min > 0) return inner === "d" ? "d" : "?";
+      return node.max === 1 ? `(${inner})?` : "?";
     }
     default:
       return "?";

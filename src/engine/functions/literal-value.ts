@@ -1,9 +1,9 @@
-/** Literals of plans as the values that functions compute with. */
+/** Converts plan literals to the values that functions operate on. */
 
 import type { Value } from "../../job/result.js";
 import type { LiteralExpression } from "../plan.js";
 
-/** The value of a literal: plans are JSON, and so carry integers as text. */
+/** Plans are JSON, so they carry integers as strings. */
 export function literalValue({ type, value }: LiteralExpression): Value {
   const isInteger = type === "i64" || type === "timestamp" || type === "interval";
   return isInteger && value !== null ? BigInt(value) : value;

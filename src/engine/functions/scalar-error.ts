@@ -1,4 +1,4 @@
-/** Why a scalar function has no value for its arguments. */
+/** The error of a scalar function that cannot produce a result. */
 
 export type ScalarErrorCode = "overflow" | "too-long" | "malformed";
 

@@ -1,17 +1,17 @@
-/** What a scalar function is: its types for the binder, its meaning in JavaScript. */
+/** The definition of a scalar function: its types for the binder, and its implementation in JavaScript. */
 
 import type { Value } from "../../job/result.js";
 import type { ValueType } from "../plan.js";
 
-/** What the argument types of a call must be; `same` is one type for all, already unified by the binder. */
+/** The allowed argument types. With `same`, the binder unifies all arguments to one type. */
 export type ArgumentRule =
-  /** One argument for each type, of which those from `least` on may be left out. */
-  | { readonly kind: "exactly"; readonly types: readonly ValueType[]; readonly least?: number }
+  /** One argument per type. Those from index `min` on are optional. */
+  | { readonly kind: "exactly"; readonly types: readonly ValueType[]; readonly min?: number }
   | {
       readonly kind: "same";
-      readonly least: number;
-      readonly most: number;
-      /** The types it takes; all, if it is absent. */
+      readonly min: number;
+      readonly max: number;
+      /** The accepted types. Default: all. */
       readonly among?: readonly ValueType[];
     };
 
@@ -20,29 +20,29 @@ export interface CallTypes {
   readonly result: ValueType;
 }
 
-/** How a function is written: its entry in docs/functions.md, which a test computes. */
+/** A function's entry in docs/functions.md. A test evaluates the example. */
 export interface FunctionManual {
-  /** `round(x [, digits])`; other names behind it, `sign(x)`. */
+  /** The signature, such as `round(x [, digits])`. */
   readonly form: string;
-  /** What it gives, in one sentence. */
-  readonly about: string;
-  /** An expression, or a whole query over the log of that page. */
+  /** What the function returns, in one sentence. */
+  readonly description: string;
+  /** An expression, or a whole query over the page's sample log. */
   readonly example: string;
-  /** Its value as CSV shows it. */
+  /** The example's result, as in CSV output. */
   readonly value: string;
-  /** Other names that a query may call it by. */
+  /** Other names for the function. */
   readonly synonyms?: readonly string[];
 }
 
 export interface ScalarFunction {
   readonly name: string;
   readonly rule: ArgumentRule;
-  /** Type of the result, given the types of the arguments. */
+  /** Returns the result type, given the argument types. */
   resultType(types: readonly ValueType[]): ValueType;
-  /** `types` are the call's. Throws a `ScalarError` where SQL has no value (overflow). */
+  /** `types` are those of the call. Throws a `ScalarError`, for example on overflow. */
   evaluate(values: readonly Value[], types: CallTypes): Value;
-  /** Of what is written as `name(…)` in SQL; operators have none. */
+  /** Present for functions that queries call by name. Operators have none. */
   readonly manual?: FunctionManual;
-  /** Whether kernels compute it for every row; the others are computed once for each distinct list of arguments. */
+  /** Whether a kernel computes it for every row. Other functions are memoized by their arguments. */
   readonly inKernels: boolean;
 }

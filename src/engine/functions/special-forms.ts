@@ -1,45 +1,51 @@
-/** Functions that the binder writes in terms of others, for docs/functions.md. */
+/** Manual entries for the functions that the binder rewrites to others. */
 
 import type { FunctionManual } from "./scalar-function.js";
 
-export const CHOICES: readonly FunctionManual[] = [
+export const CONDITIONALS: readonly FunctionManual[] = [
   {
     form: "if(condition, a, b)",
-    about: "a where the condition is true, else b; `CASE WHEN … THEN … ELSE … END` has more branches.",
+    description: "a if the condition is true, otherwise b. For more branches, use `CASE WHEN … THEN … ELSE … END`.",
     example: "if(404 >= 400, 'failed', 'fine')",
     value: "failed",
     synonyms: ["iff"],
   },
-  { form: "nullif(a, b)", about: "a, or NULL if both are equal.", example: "nullif('-', '-')", value: "NULL" },
-  { form: "typeof(x)", about: "The type of a value, as `CAST` takes it.", example: "typeof(1.5)", value: "DOUBLE" },
+  { form: "nullif(a, b)", description: "NULL if a equals b, otherwise a.", example: "nullif('-', '-')", value: "NULL" },
+  {
+    form: "typeof(x)",
+    description: "The name of a value's type, as used in `CAST`.",
+    example: "typeof(1.5)",
+    value: "DOUBLE",
+  },
 ];
 
 export const TIMES_NOW: readonly FunctionManual[] = [
   {
     form: "time AT TIME ZONE 'zone'",
-    about: "The local time in a zone, or the time at which it is so late there. `+02:00` is a zone, too.",
+    description:
+      "Converts a timestamp to local time in a zone, or a local time back to a timestamp. The zone can also be an offset, such as `+02:00`.",
     example: "TIMESTAMP '2025-03-29 23:30:00' AT TIME ZONE 'Europe/Berlin'",
     value: "2025-03-30T00:30:00",
     synonyms: ["timezone('zone', time)"],
   },
   {
     form: "now()",
-    about: "The time at which the query began.",
+    description: "The time at which the query started.",
     example: "now() > TIMESTAMP '2024-03-04 08:58:30'",
     value: "true",
     synonyms: ["current_timestamp"],
   },
   {
     form: "current_date",
-    about: "The day on which the query began.",
+    description: "The date on which the query started.",
     example: "current_date > DATE '2024-03-04'",
     value: "true",
     synonyms: ["today()"],
   },
   {
     form: "year(time)",
-    about:
-      "So for each part of a time: `quarter month week day hour minute second dayofweek dayofyear isodow isoyear yearweek`.",
+    description:
+      "The year. The other date parts work the same way: `quarter month week day hour minute second dayofweek dayofyear isodow isoyear yearweek`.",
     example: "year(TIMESTAMP '2024-03-04 08:58:30')",
     value: "2024",
   },

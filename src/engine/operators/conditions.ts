@@ -1,6 +1,6 @@
 /** Static analysis of filter expressions. */
 
-import { isComputedInKernels } from "../functions/catalogue.js";
+import { isComputedInKernels } from "../functions/catalog.js";
 import type { Expression } from "../plan.js";
 
 /** Whether evaluating an expression may count a malformed field. */

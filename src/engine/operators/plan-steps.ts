@@ -5,7 +5,7 @@
 
 import { assert } from "../../base/assert.js";
 import { canonicalJson } from "../../base/canonical-json.js";
-import { isPlaced } from "../functions/aggregates/listed-aggregate.js";
+import { recordsPositions } from "../functions/aggregates/listed-aggregate.js";
 import type { VectorAddress } from "../kernels/kernel-exports.js";
 import type { PartialSchema, SideTable } from "../partial/partial-schema.js";
 import type { PartialTable } from "../partial/partial-table.js";
@@ -31,7 +31,7 @@ interface Update {
   readonly argument: VectorAddress | null;
 }
 
-const hasLocations = (schema: PartialSchema): boolean => schema.sides.some(({ details }) => isPlaced(details));
+const hasLocations = (schema: PartialSchema): boolean => schema.sides.some(({ details }) => recordsPositions(details));
 
 /** Whether a plan depends on the positions of its rows. */
 export const readsPositions = ({ rows }: MapPlan, schema: PartialSchema): boolean =>
@@ -119,7 +119,7 @@ export class PlanSteps {
 
   /** Returns the row locations, ordered by the aggregate's ORDER BY expression or else by time. */
   #locationsOf(compiler: ExpressionCompiler, { details, order = TIME }: SideTable): LocationColumns | undefined {
-    if (!isPlaced(details) || this.position === undefined) return undefined;
+    if (!recordsPositions(details) || this.position === undefined) return undefined;
     const name = canonicalJson(order);
     const cached = this.#locations.get(name);
     if (cached !== undefined) return cached;

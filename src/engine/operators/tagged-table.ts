@@ -22,7 +22,7 @@ export function storeTaggedTable(
 ): Address {
   const literal = new TextEncoder().encode(prefix);
   const slots = groups.flatMap((index) => [2 * index, 2 * index + 1]);
-  const writer = new MoveWriter(batch, slots, automaton.mostThreads);
+  const writer = new MoveWriter(batch, slots, automaton.maxThreads);
   const columns = automaton.states[START]?.steps.length ?? 0;
   const steps = automaton.states.flatMap((state, number) =>
     state.steps.flatMap((step) => {

@@ -4,7 +4,7 @@
  */
 
 import type { Value } from "../../job/result.js";
-import { resultTypeOf } from "../functions/aggregate-catalogue.js";
+import { resultTypeOf } from "../functions/aggregate-catalog.js";
 import type { Kernels } from "../kernels/kernels.js";
 import { ROW } from "../kernels/layout.js";
 import type { MapPlan, ValueType } from "../plan.js";

@@ -3,10 +3,10 @@
 import type { CodeRange } from "./pattern.js";
 
 export const MAX_CODE_POINT = 0x10ffff;
-/** Stands for each part of a text that is no UTF-8. */
+/** U+FFFD, which replaces each invalid UTF-8 sequence. */
 export const REPLACEMENT = 0xfffd;
 
-/** Ascending, and merged where they touch. */
+/** Sorts the ranges and merges those that overlap or touch. */
 export function normalized(ranges: readonly CodeRange[]): readonly CodeRange[] {
   const merged: [number, number][] = [];
   for (const [first, last] of ranges.toSorted((left, right) => left[0] - right[0])) {
@@ -17,7 +17,7 @@ export function normalized(ranges: readonly CodeRange[]): readonly CodeRange[] {
   return merged;
 }
 
-/** Every code point that is not in the set. */
+/** Returns every code point that is not in the set. */
 export function complement(ranges: readonly CodeRange[]): readonly CodeRange[] {
   const rest: CodeRange[] = [];
   let next = 0;
@@ -33,7 +33,7 @@ const UPPER: CodeRange = [0x41, 0x5a];
 const LOWER: CodeRange = [0x61, 0x7a];
 const CASE_DISTANCE = 0x20;
 
-/** The set with the other case of its letters a to z. */
+/** Adds the other case of each ASCII letter in the set. */
 export function withBothCases(ranges: readonly CodeRange[]): readonly CodeRange[] {
   const shifted = (from: CodeRange, distance: number): readonly CodeRange[] =>
     ranges
@@ -50,7 +50,7 @@ const SPACE: readonly CodeRange[] = [
   [0x20, 0x20],
 ];
 
-/** `\d` and its like, by letter. */
+/** Perl classes such as `\d`, by letter. */
 export const CLASS_ESCAPES: ReadonlyMap<string, readonly CodeRange[]> = new Map([
   ["d", DIGITS],
   ["D", complement(DIGITS)],
@@ -60,7 +60,7 @@ export const CLASS_ESCAPES: ReadonlyMap<string, readonly CodeRange[]> = new Map(
   ["S", complement(SPACE)],
 ]);
 
-/** `[[:alpha:]]` and its like, by name. */
+/** POSIX classes such as `[[:alpha:]]`, by name. */
 export const NAMED_CLASSES: ReadonlyMap<string, readonly CodeRange[]> = new Map<string, readonly CodeRange[]>([
   ["alnum", [DIGITS[0] ?? UPPER, UPPER, LOWER]],
   ["alpha", [UPPER, LOWER]],

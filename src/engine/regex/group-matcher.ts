@@ -1,49 +1,49 @@
 /**
- * Finds the groups of a match as `simulate` does, with what it would do at each byte worked out once: a state is the list of
- * its threads in the order of preference, and a step says which threads come of which, and which marks they set. States
- * and steps are made when a text first needs them, so that a pattern costs as many as its texts do.
+ * Finds capture groups with a lazy DFA that caches the steps of `simulate`. A state is a list of threads in priority
+ * order. A step records which thread each new one descends from, and which capture slots it sets. States and steps are
+ * built on first use.
  */
 
 import type { PatternProgram } from "./pattern-program.js";
-import { type MatchMarks, NO_WORD_BYTE, type Surroundings, standInFor } from "./simulate.js";
+import { type Captures, NON_WORD_BYTE, representativeOf, type Surroundings } from "./simulate.js";
 import { closureOf, type Descent, type Thread } from "./thread-closure.js";
 
-/** States that are kept; then all are forgotten and made anew. */
+/** The cache is cleared when it reaches this many states. */
 const MAX_STATES = 1000;
-/** The number behind those of bytes. */
+/** The pseudo-byte for the end of the text. */
 const END = 256;
 
 interface State {
-  /** Places in the program, of which the first is preferred. */
+  /** Instruction indexes, highest priority first. */
   readonly threads: readonly number[];
   /** How many of the first threads are known never to match. See {@link GroupMatcher.findAll}. */
   readonly doomed: number;
-  /** Whether there is a match already: no more threads begin. */
+  /** Whether a match has been found. No new threads start after that. */
   readonly isFound: boolean;
-  /** A byte that stands for the one before; undefined at the start of the text. */
+  /** A representative of the previous byte, or undefined at the start of the text. */
   readonly before: number | undefined;
-  /** By byte, and {@link END}. */
+  /** Indexed by byte, or by {@link END}. */
   readonly steps: (Step | undefined)[];
 }
 
 interface Step {
   readonly next: State;
-  /** One whose source is the number behind those of the state's threads is new, and has no marks. */
+  /** A source equal to the state's thread count denotes a new thread, which has no captures. */
   readonly descents: readonly Descent[];
-  /** Of the match that is completed here. */
+  /** The thread that completes a match in this step. */
   readonly match: Descent | undefined;
   /** The active threads that are preferred over that match. */
   readonly preferred: readonly number[];
-  /** Every thread stays as it is. */
-  readonly isStill: boolean;
+  /** Whether the step leaves all captures unchanged. */
+  readonly keepsCaptures: boolean;
 }
 
 export class GroupMatcher {
   readonly #program: PatternProgram;
   readonly #states = new Map<string, State>();
-  /** Marks of the threads, those of one behind those of the other. */
-  #marks: Int32Array;
-  #nextMarks: Int32Array;
+  /** The capture slots of all threads, concatenated. */
+  #captures: Int32Array;
+  #nextCaptures: Int32Array;
   readonly #found: Int32Array;
   /** The threads that were preferred over the last match at its end, and then failed. */
   #failed: readonly number[] = [];
@@ -51,12 +51,12 @@ export class GroupMatcher {
   constructor(program: PatternProgram) {
     this.#program = program;
     this.#found = new Int32Array(program.slots);
-    this.#marks = new Int32Array(0);
-    this.#nextMarks = this.#marks;
+    this.#captures = new Int32Array(0);
+    this.#nextCaptures = this.#captures;
   }
 
-  /** Returns the marks of the leftmost match in the first `length` bytes, or undefined. */
-  find(text: Uint8Array, length = text.length): MatchMarks | undefined {
+  /** Returns the captures of the leftmost match in the first `length` bytes, or undefined. */
+  find(text: Uint8Array, length = text.length): Captures | undefined {
     return this.#search(text, length, 0, this.#stateOf([], 0, false, undefined));
   }
 
@@ -65,60 +65,60 @@ export class GroupMatcher {
    * `a*b|a` does in a run of `a`. The threads that failed there are carried into the next search, where they eliminate any new
    * thread that reaches the same instruction. So each byte is read at most once per instruction.
    */
-  *findAll(text: Uint8Array, length = text.length): Generator<MatchMarks> {
+  *findAll(text: Uint8Array, length = text.length): Generator<Captures> {
     let lastEnd = -1;
-    for (let marks = this.find(text, length); marks !== undefined; ) {
-      const [start = 0, end = 0] = marks;
+    for (let captures = this.find(text, length); captures !== undefined; ) {
+      const [start = 0, end = 0] = captures;
       // As in RE2, an empty match cannot directly follow another match.
-      if (start < end || start !== lastEnd) yield marks;
+      if (start < end || start !== lastEnd) yield captures;
       lastEnd = end;
       const from = start < end ? end : nextCharacter(text, length, end);
       if (from > length) return;
-      const before = end === 0 ? undefined : standInFor(text[end - 1] ?? END);
+      const before = end === 0 ? undefined : representativeOf(text[end - 1] ?? END);
       let state = this.#stateOf(this.#failed, this.#failed.length, from > end, before);
       if (from > end) {
         for (const byte of text.subarray(end, from)) state = (state.steps[byte] ?? this.#addStep(state, byte)).next;
         state = this.#stateOf(state.threads, state.doomed, false, state.before);
       }
-      marks = this.#search(text, length, from, state);
+      captures = this.#search(text, length, from, state);
     }
   }
 
-  #search(text: Uint8Array, length: number, from: number, start: State): MatchMarks | undefined {
+  #search(text: Uint8Array, length: number, from: number, start: State): Captures | undefined {
     let state = start;
-    for (let place = from; place <= length; place += 1) {
-      const byte = place < length ? (text[place] ?? END) : END;
+    for (let position = from; position <= length; position += 1) {
+      const byte = position < length ? (text[position] ?? END) : END;
       const step = state.steps[byte] ?? this.#addStep(state, byte);
-      if (!step.isStill) this.#follow(step, state.threads.length, place);
+      if (!step.keepsCaptures) this.#follow(step, state.threads.length, position);
       state = step.next;
       if (state.isFound && state.threads.length === state.doomed) break;
     }
     return state.isFound ? Array.from(this.#found) : undefined;
   }
 
-  #follow({ descents, match, preferred }: Step, fresh: number, place: number): void {
+  #follow({ descents, match, preferred }: Step, fresh: number, position: number): void {
     const { slots } = this.#program;
     if (match !== undefined) {
-      this.#descend(match, fresh, place, this.#found, 0);
+      this.#descend(match, fresh, position, this.#found, 0);
       this.#failed = preferred;
     }
-    if (this.#nextMarks.length < descents.length * slots) {
-      this.#nextMarks = new Int32Array(2 * descents.length * slots);
+    if (this.#nextCaptures.length < descents.length * slots) {
+      this.#nextCaptures = new Int32Array(2 * descents.length * slots);
     }
     for (let thread = 0; thread < descents.length; thread += 1) {
       const descent = descents[thread];
-      if (descent !== undefined) this.#descend(descent, fresh, place, this.#nextMarks, thread * slots);
+      if (descent !== undefined) this.#descend(descent, fresh, position, this.#nextCaptures, thread * slots);
     }
-    [this.#marks, this.#nextMarks] = [this.#nextMarks, this.#marks];
+    [this.#captures, this.#nextCaptures] = [this.#nextCaptures, this.#captures];
   }
 
-  #descend({ source, slots }: Descent, fresh: number, place: number, target: Int32Array, at: number): void {
+  #descend({ source, slots }: Descent, fresh: number, position: number, target: Int32Array, at: number): void {
     const count = this.#program.slots;
     const from = source * count;
     for (let slot = 0; slot < count; slot += 1) {
-      target[at + slot] = source === fresh ? -1 : (this.#marks[from + slot] ?? -1);
+      target[at + slot] = source === fresh ? -1 : (this.#captures[from + slot] ?? -1);
     }
-    for (const slot of slots) target[at + slot] = place;
+    for (const slot of slots) target[at + slot] = position;
   }
 
   #addStep(state: State, byte: number): Step {
@@ -136,7 +136,7 @@ export class GroupMatcher {
       const [first, last] = instruction.range;
       if (after >= first && after <= last) next.push({ ...thread, at: instruction.next });
     }
-    const before = after === undefined ? NO_WORD_BYTE : standInFor(after);
+    const before = after === undefined ? NON_WORD_BYTE : representativeOf(after);
     const step: Step = {
       next: this.#stateOf(
         next.map(({ at }) => at),
@@ -147,13 +147,14 @@ export class GroupMatcher {
       descents: next,
       match,
       preferred: match === undefined ? [] : active.slice(0, active.indexOf(match)).map(({ at }) => at),
-      isStill: match === undefined && next.every(({ source, slots }, index) => source === index && slots.length === 0),
+      keepsCaptures:
+        match === undefined && next.every(({ source, slots }, index) => source === index && slots.length === 0),
     };
     state.steps[byte] = step;
     return step;
   }
 
-  /** Threads that read a byte or match, in the order of preference, each instruction once. */
+  /** Returns the threads that consume a byte or match, in priority order, with each instruction once. */
   #closure({ threads, isFound }: State, around: Surroundings): readonly Thread[] {
     const { instructions, start } = this.#program;
     const entered: Thread[] = threads.map((at, source) => ({ at, source, slots: [] }));
@@ -163,8 +164,8 @@ export class GroupMatcher {
 
   #stateOf(threads: readonly number[], doomed: number, isFound: boolean, before: number | undefined): State {
     const name = `${threads.join(" ")},${doomed},${isFound},${before}`;
-    const known = this.#states.get(name);
-    if (known !== undefined) return known;
+    const cached = this.#states.get(name);
+    if (cached !== undefined) return cached;
     if (this.#states.size >= MAX_STATES) this.#states.clear();
     const state: State = { threads, doomed, isFound, before, steps: [] };
     this.#states.set(name, state);

@@ -1,4 +1,7 @@
-/** Expressions that take whole lines apart, by their text: groups have names, and the match begins where the line does. */
+/**
+ * Compiles the patterns that parse whole log lines. Groups are named, and the match is anchored at the start of the
+ * line.
+ */
 
 import { GroupMatcher } from "./group-matcher.js";
 import { type NamedGroup, parseLinePattern } from "./parse-pattern.js";
@@ -13,22 +16,22 @@ export interface LinePattern {
   readonly program: PatternProgram;
 }
 
-const MAX_KEPT = 64;
-const kept = new Map<string, LinePattern>();
+const MAX_CACHED = 64;
+const cache = new Map<string, LinePattern>();
 
-/** Throws a {@link PatternError}, also for a pattern that has no table of states: lines are never read more slowly. */
+/** Throws a {@link PatternError}, also if the pattern has no DFA: there is no slower fallback for parsing lines. */
 export function compileLinePattern(pattern: string): LinePattern {
-  const known = kept.get(pattern);
-  if (known !== undefined) return known;
+  const cached = cache.get(pattern);
+  if (cached !== undefined) return cached;
   const { node, groups, names } = parseLinePattern(pattern);
   const start: PatternNode = { kind: "assertion", assertion: "text-start" };
   const program = compileProgram({ kind: "sequence", parts: [start, node] }, groups, "line");
   const automaton = buildTaggedAutomaton(program);
   if (automaton === undefined) {
-    throw new PatternError(0, "it can match a line in too many ways; write [^ ]* in place of .* and repeat less");
+    throw new PatternError(0, "it can match a line in too many ways; use [^ ]* instead of .*, and fewer repetitions");
   }
   const compiled = { names, automaton, matcher: new GroupMatcher(program), program };
-  if (kept.size >= MAX_KEPT) kept.clear();
-  kept.set(pattern, compiled);
+  if (cache.size >= MAX_CACHED) cache.clear();
+  cache.set(pattern, compiled);
   return compiled;
 }

@@ -1,4 +1,4 @@
-/** `[…]` and escapes of single code points. */
+/** Parses character classes and escapes. */
 
 import { CLASS_ESCAPES, complement, MAX_CODE_POINT, NAMED_CLASSES, normalized, withBothCases } from "./code-sets.js";
 import { type CodeRange, PatternError } from "./pattern.js";
@@ -13,7 +13,7 @@ const CONTROL_ESCAPES: ReadonlyMap<string, number> = new Map([
   ["v", 0x0b],
 ]);
 
-/** Reads `[…]` to the set of what it matches. Cases are the same before a `^` turns the set round, not after. */
+/** Parses `[…]` into a set. Case folding is applied before negation. */
 export function parseClass(reader: PatternReader, ignoresCase: boolean): readonly CodeRange[] {
   const start = reader.position;
   reader.skip(1);
@@ -30,13 +30,16 @@ export function parseClass(reader: PatternReader, ignoresCase: boolean): readonl
 }
 
 function classItem(reader: PatternReader, ignoresCase: boolean): readonly CodeRange[] {
-  const inCases = (ranges: readonly CodeRange[]) => (ignoresCase ? withBothCases(ranges) : ranges);
+  const folded = (ranges: readonly CodeRange[]) => (ignoresCase ? withBothCases(ranges) : ranges);
   const named = reader.takeMatch(/\[:(\^?)([a-z]*):\]/y);
   if (named !== undefined) {
     const ranges = NAMED_CLASSES.get(named[2] ?? "");
-    if (ranges !== undefined) return named[1] === "^" ? complement(inCases(ranges)) : inCases(ranges);
+    if (ranges !== undefined) return named[1] === "^" ? complement(folded(ranges)) : folded(ranges);
     const known = [...NAMED_CLASSES.keys()].join(", ");
-    throw new PatternError(reader.position - named[0].length, `no class is called "${named[2]}"; there are ${known}`);
+    throw new PatternError(
+      reader.position - named[0].length,
+      `unknown character class "${named[2]}"; the classes are ${known}`,
+    );
   }
   const ranges = reader.isNext("\\") ? CLASS_ESCAPES.get(reader.peek(1)) : undefined;
   if (ranges !== undefined) {
@@ -45,23 +48,23 @@ function classItem(reader: PatternReader, ignoresCase: boolean): readonly CodeRa
   }
   const at = reader.position;
   const first = classPoint(reader);
-  if (!reader.isNext("-") || reader.peek(1) === "]" || reader.peek(1) === "") return inCases([[first, first]]);
+  if (!reader.isNext("-") || reader.peek(1) === "]" || reader.peek(1) === "") return folded([[first, first]]);
   reader.skip(1);
   const last = classPoint(reader);
-  if (last < first) throw new PatternError(at, "this range ends before it begins");
-  return inCases([[first, last]]);
+  if (last < first) throw new PatternError(at, "this range is out of order");
+  return folded([[first, last]]);
 }
 
 const classPoint = (reader: PatternReader): number => (reader.isNext("\\") ? parseEscape(reader) : reader.next());
 
-/** Reads an escape that stands for one code point. */
+/** Parses an escape that denotes one code point. */
 export function parseEscape(reader: PatternReader): number {
   const start = reader.position;
   const hex = reader.takeMatch(/\\x(?:([0-9A-Fa-f]{2})|\{([0-9A-Fa-f]{1,6})\})/y);
   if (hex !== undefined) {
     const point = Number.parseInt(hex[1] ?? hex[2] ?? "", 16);
     if (point <= MAX_CODE_POINT) return point;
-    throw new PatternError(start, "there is no code point beyond \\x{10FFFF}");
+    throw new PatternError(start, "the highest code point is \\x{10FFFF}");
   }
   reader.skip(1);
   const letter = reader.peek();
@@ -70,8 +73,9 @@ export function parseEscape(reader: PatternReader): number {
     reader.skip(1);
     return control;
   }
-  if (/[1-9]/.test(letter)) throw new PatternError(start, "going back to a group cannot be done in linear time");
-  if (letter === "") throw new PatternError(start, "the pattern ends behind this \\; write \\\\");
-  if (/[A-Za-z0-9]/.test(letter)) throw new PatternError(start, `the escape \\${letter} is not known`);
+  if (/[1-9]/.test(letter))
+    throw new PatternError(start, "backreferences are not supported, because they cannot be matched in linear time");
+  if (letter === "") throw new PatternError(start, "the pattern ends after this \\; write \\\\");
+  if (/[A-Za-z0-9]/.test(letter)) throw new PatternError(start, `unknown escape \\${letter}`);
   return reader.next();
 }

@@ -1,4 +1,4 @@
-/** The text of a regular expression to its tree. */
+/** Parses a regular expression into a syntax tree. */
 
 import { CLASS_ESCAPES, complement, withBothCases } from "./code-sets.js";
 import { parseClass, parseEscape } from "./parse-class.js";
@@ -13,16 +13,16 @@ const ANY = complement([]);
 
 interface Flags {
   readonly ignoresCase: boolean;
-  /** Whether a point matches a newline too. */
-  readonly pointIsAny: boolean;
-  /** Whether `^` and `$` are the ends of lines too. */
-  readonly isOfLines: boolean;
+  /** Whether `.` also matches a newline. */
+  readonly isDotAll: boolean;
+  /** Whether `^` and `$` also match at line breaks. */
+  readonly isMultiline: boolean;
 }
 
-/** What stands around the part that is read. */
-interface Place {
+/** The state of the enclosing group. */
+interface GroupState {
   readonly depth: number;
-  /** Changed by `(?i)` up to the end of the group. */
+  /** `(?i)` changes these until the end of the group. */
   flags: Flags;
 }
 
@@ -31,61 +31,61 @@ export interface ParsedPattern {
   readonly groups: number;
 }
 
-/** A group `(?<name>…)`, or `(?<name:type>…)`. */
+/** A group `(?<name>…)` or `(?<name:type>…)`. */
 export interface NamedGroup {
   readonly name: string;
   readonly type: string | undefined;
   readonly index: number;
-  /** Where it begins in the pattern. */
+  /** Its offset in the pattern. */
   readonly position: number;
   readonly node: PatternNode;
 }
 
-/** Throws a {@link PatternError} for what is wrong, or cannot be matched in linear time. */
+/** Throws a {@link PatternError} if the pattern is invalid or cannot be matched in linear time. */
 export function parsePattern(pattern: string): ParsedPattern {
   const parser = new PatternParser(pattern);
   return parser.parse();
 }
 
-/** As {@link parsePattern}, for whole lines: groups may have types, and a point matches any character. */
+/** Like {@link parsePattern}, for whole lines: groups may have types, and `.` matches any character. */
 export function parseLinePattern(pattern: string): ParsedPattern & { readonly names: readonly NamedGroup[] } {
   const parser = new PatternParser(pattern, true);
   const parsed = parser.parse();
-  // A group within another ends first.
+  // Groups were recorded as they closed, so inner ones came first.
   return { ...parsed, names: parser.names.toSorted((left, right) => left.index - right.index) };
 }
 
 class PatternParser {
   readonly names: NamedGroup[] = [];
   readonly #reader: PatternReader;
-  readonly #isOfLine: boolean;
+  readonly #isLinePattern: boolean;
   #groups = 0;
 
-  constructor(pattern: string, isOfLine = false) {
+  constructor(pattern: string, isLinePattern = false) {
     this.#reader = new PatternReader(pattern);
-    this.#isOfLine = isOfLine;
+    this.#isLinePattern = isLinePattern;
   }
 
   parse(): ParsedPattern {
     const node = this.#choice({
       depth: 0,
-      flags: { ignoresCase: false, pointIsAny: this.#isOfLine, isOfLines: false },
+      flags: { ignoresCase: false, isDotAll: this.#isLinePattern, isMultiline: false },
     });
-    if (!this.#reader.isAtEnd) throw this.#reader.failure("this ) closes no group; write \\)");
+    if (!this.#reader.isAtEnd) throw this.#reader.failure("unmatched ); write \\)");
     return { node, groups: this.#groups };
   }
 
-  #choice(place: Place): PatternNode {
-    const options = [this.#sequence(place)];
-    while (this.#reader.take("|")) options.push(this.#sequence(place));
+  #choice(group: GroupState): PatternNode {
+    const options = [this.#sequence(group)];
+    while (this.#reader.take("|")) options.push(this.#sequence(group));
     const [only] = options;
     return options.length === 1 && only !== undefined ? only : { kind: "choice", options };
   }
 
-  #sequence(place: Place): PatternNode {
+  #sequence(group: GroupState): PatternNode {
     const parts: PatternNode[] = [];
     while (!this.#reader.isAtEnd && !this.#reader.isNext("|") && !this.#reader.isNext(")")) {
-      const part = this.#repeated(this.#atom(place));
+      const part = this.#repeated(this.#atom(group));
       if (part.kind !== "empty") parts.push(part);
     }
     const [only] = parts;
@@ -100,7 +100,8 @@ class PatternParser {
       const at = this.#reader.position;
       const bounds = this.#quantifier();
       if (bounds === undefined) return node;
-      if (isRepeated) throw new PatternError(at, "a repetition of a repetition needs a group around the inner one");
+      if (isRepeated)
+        throw new PatternError(at, "a repetition cannot be repeated directly; put the inner one in a group");
       const isLazy = this.#reader.take("?");
       if (this.#reader.isNext("+")) throw this.#reader.failure("possessive repetitions are not supported");
       node = { kind: "repeat", node, isLazy, ...bounds };
@@ -108,41 +109,41 @@ class PatternParser {
     }
   }
 
-  #quantifier(): { readonly least: number; readonly most: number | null } | undefined {
+  #quantifier(): { readonly min: number; readonly max: number | null } | undefined {
     const reader = this.#reader;
-    if (reader.take("*")) return { least: 0, most: null };
-    if (reader.take("+")) return { least: 1, most: null };
-    if (reader.take("?")) return { least: 0, most: 1 };
+    if (reader.take("*")) return { min: 0, max: null };
+    if (reader.take("+")) return { min: 1, max: null };
+    if (reader.take("?")) return { min: 0, max: 1 };
     const at = reader.position;
     const counts = reader.takeMatch(/\{(\d{1,4})(?:(,)(\d{1,4})?)?\}/y);
     if (counts === undefined) return undefined;
     const [, from = "0", comma, to] = counts;
-    const least = Number(from);
-    const most = to !== undefined ? Number(to) : comma === undefined ? least : null;
-    if (Math.max(least, most ?? 0) > MAX_REPEAT) {
-      throw new PatternError(at, `a repetition counts to ${MAX_REPEAT} at most`);
+    const min = Number(from);
+    const max = to !== undefined ? Number(to) : comma === undefined ? min : null;
+    if (Math.max(min, max ?? 0) > MAX_REPEAT) {
+      throw new PatternError(at, `the maximum repetition count is ${MAX_REPEAT}`);
     }
-    if (most !== null && most < least) throw new PatternError(at, "this repetition ends before it begins");
-    return { least, most };
+    if (max !== null && max < min) throw new PatternError(at, "the minimum of this repetition exceeds its maximum");
+    return { min, max };
   }
 
-  #atom(place: Place): PatternNode {
+  #atom(group: GroupState): PatternNode {
     const reader = this.#reader;
-    const { isOfLines } = place.flags;
-    if (reader.isNext("(")) return this.#group(place);
-    if (reader.isNext("[")) return { kind: "set", ranges: parseClass(reader, place.flags.ignoresCase) };
-    if (reader.take(".")) return { kind: "set", ranges: place.flags.pointIsAny ? ANY : ANY_BUT_NEWLINE };
-    if (reader.take("^")) return { kind: "assertion", assertion: isOfLines ? "line-start" : "text-start" };
-    if (reader.take("$")) return { kind: "assertion", assertion: isOfLines ? "line-end" : "text-end" };
+    const { isMultiline } = group.flags;
+    if (reader.isNext("(")) return this.#group(group);
+    if (reader.isNext("[")) return { kind: "set", ranges: parseClass(reader, group.flags.ignoresCase) };
+    if (reader.take(".")) return { kind: "set", ranges: group.flags.isDotAll ? ANY : ANY_BUT_NEWLINE };
+    if (reader.take("^")) return { kind: "assertion", assertion: isMultiline ? "line-start" : "text-start" };
+    if (reader.take("$")) return { kind: "assertion", assertion: isMultiline ? "line-end" : "text-end" };
     if (reader.isNext("*") || reader.isNext("+") || reader.isNext("?")) {
       throw reader.failure(`there is nothing before this ${reader.peek()} to repeat; write \\${reader.peek()}`);
     }
-    if (reader.isNext("\\")) return this.#escape(place);
+    if (reader.isNext("\\")) return this.#escape(group);
     const point = reader.next();
-    return this.#set([[point, point]], place);
+    return this.#set([[point, point]], group);
   }
 
-  #escape(place: Place): PatternNode {
+  #escape(group: GroupState): PatternNode {
     const reader = this.#reader;
     const after = reader.peek(1);
     if (after === "b" || after === "B") {
@@ -159,27 +160,27 @@ class PatternParser {
       return { kind: "set", ranges };
     }
     const point = parseEscape(reader);
-    return this.#set([[point, point]], place);
+    return this.#set([[point, point]], group);
   }
 
-  #set(ranges: readonly CodeRange[], { flags }: Place): PatternNode {
+  #set(ranges: readonly CodeRange[], { flags }: GroupState): PatternNode {
     return { kind: "set", ranges: flags.ignoresCase ? withBothCases(ranges) : ranges };
   }
 
-  #group(place: Place): PatternNode {
+  #group(group: GroupState): PatternNode {
     const reader = this.#reader;
     const start = reader.position;
-    if (place.depth >= MAX_NESTING) throw reader.failure(`groups are nested more than ${MAX_NESTING} levels deep`);
+    if (group.depth >= MAX_NESTING) throw reader.failure(`groups are nested more than ${MAX_NESTING} levels deep`);
     reader.skip(1);
-    const inner: Place = { depth: place.depth + 1, flags: place.flags };
+    const inner: GroupState = { depth: group.depth + 1, flags: group.flags };
     let index: number | undefined;
     let named: RegExpExecArray | undefined;
     if (reader.isNext("?")) {
-      named = reader.takeMatch(this.#isOfLine ? /\?P?<([A-Za-z_]\w*)(?::(\w*))?>/y : /\?P?<([A-Za-z_]\w*)>/y);
+      named = reader.takeMatch(this.#isLinePattern ? /\?P?<([A-Za-z_]\w*)(?::(\w*))?>/y : /\?P?<([A-Za-z_]\w*)>/y);
       if (named === undefined) {
-        const flags = this.#flags(place.flags);
+        const flags = this.#flags(group.flags);
         if (reader.take(")")) {
-          place.flags = flags;
+          group.flags = flags;
           return { kind: "empty" };
         }
         reader.skip(1);
@@ -199,7 +200,7 @@ class PatternParser {
     return index === undefined ? node : { kind: "group", node, index };
   }
 
-  /** `?i`, `?s`, `?m`, `?i-s` or nothing, in front of `:` or `)`. */
+  /** Parses `?i`, `?s`, `?m`, `?i-s` or a bare `?`, followed by `:` or `)`. */
   #flags(before: Flags): Flags {
     const reader = this.#reader;
     const written = reader.takeMatch(/\?([ims]*)(?:-([ims]+))?(?=[:)])/y);
@@ -207,13 +208,13 @@ class PatternParser {
       const [, on = "", off = ""] = written;
       return {
         ignoresCase: (before.ignoresCase || on.includes("i")) && !off.includes("i"),
-        pointIsAny: (before.pointIsAny || on.includes("s")) && !off.includes("s"),
-        isOfLines: (before.isOfLines || on.includes("m")) && !off.includes("m"),
+        isDotAll: (before.isDotAll || on.includes("s")) && !off.includes("s"),
+        isMultiline: (before.isMultiline || on.includes("m")) && !off.includes("m"),
       };
     }
     if (/[=!]|<[=!]/y.test(reader.rest(1))) {
-      throw reader.failure("looking ahead or behind cannot be done in linear time and is not supported");
+      throw reader.failure("lookahead and lookbehind are not supported, because they cannot be matched in linear time");
     }
-    throw reader.failure("this kind of group is not known; there are (…), (?:…), (?<name>…), (?i), (?m) and (?s)");
+    throw reader.failure("unknown group syntax; the supported forms are (…), (?:…), (?<name>…), (?i), (?m) and (?s)");
   }
 }

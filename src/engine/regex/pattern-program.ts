@@ -1,25 +1,25 @@
-/** A pattern as a program over bytes or code points: the automaton of Thompson, with marks for groups and assertions. */
+/** Compiles a pattern to a Thompson NFA over bytes or code points, with instructions for captures and assertions. */
 
 import { MAX_CODE_POINT } from "./code-sets.js";
 import type { AssertionKind, CodeRange, PatternNode } from "./pattern.js";
 import { PatternError } from "./pattern.js";
 import { type ByteRange, utf8Sequences } from "./utf8-ranges.js";
 
-/** Targets are indexes into the program. */
+/** Targets are instruction indexes. */
 export type Instruction =
   | { readonly kind: "byte"; readonly range: ByteRange; next: number }
   | { readonly kind: "point"; readonly ranges: readonly CodeRange[]; next: number }
-  /** The first target is preferred. */
+  /** Earlier targets have priority. */
   | { readonly kind: "fork"; readonly targets: number[] }
   | { readonly kind: "assert"; readonly assertion: AssertionKind; next: number }
-  /** Notes the place as the beginning (even) or end (odd) of a group. */
+  /** Records the position as the start (even slot) or end (odd slot) of a group. */
   | { readonly kind: "mark"; readonly slot: number; next: number }
   | { readonly kind: "match" };
 
 export interface PatternProgram {
   readonly instructions: readonly Instruction[];
   readonly start: number;
-  /** Marks: two for the whole match and for each group. */
+  /** The number of capture slots: two for the whole match and two for each group. */
   readonly slots: number;
 }
 
@@ -28,10 +28,15 @@ const FIRST_BEYOND_ASCII = 0x80;
 const LAST_CONTINUATION = 0xbf;
 const LAST_BYTE = 0xff;
 
-/** `line`: bytes of a log, which may be no UTF-8. `.*`, `\S+` and their like take any byte beyond ASCII there. */
+/**
+ * `line` is for the bytes of a log, which may be invalid UTF-8. There, `.*`, `\S+` and the like accept any non-ASCII
+ * byte.
+ */
 type Unit = "byte" | "point" | "line";
 
-/** Throws a {@link PatternError} for a pattern whose repetitions make the program too long. It reads one `unit` a step. */
+/**
+ * Compiles a program that consumes one `unit` per step. Throws a {@link PatternError} if repetitions make it too large.
+ */
 export function compileProgram(node: PatternNode, groups: number, unit: Unit = "byte"): PatternProgram {
   const builder = new ProgramBuilder(unit);
   const match = builder.add({ kind: "match" });
@@ -39,22 +44,22 @@ export function compileProgram(node: PatternNode, groups: number, unit: Unit = "
   return { instructions: builder.instructions, start, slots: 2 * (groups + 1) };
 }
 
-/** Whether a set holds all characters beyond ASCII. */
+/** Returns whether a set contains all non-ASCII characters. */
 function isWide(ranges: readonly CodeRange[]): boolean {
   const last = ranges.at(-1);
   return last !== undefined && last[0] <= FIRST_BEYOND_ASCII && last[1] === MAX_CODE_POINT;
 }
 
 /**
- * The bytes of a set that holds all characters beyond ASCII, and is repeated without bound: each of their bytes is as good as
- * the character. Undefined for other sets.
+ * Returns the byte ranges for a set that contains all non-ASCII characters. Under unbounded repetition, such a set can
+ * match byte by byte. Returns undefined for other sets.
  */
 function looseRanges(ranges: readonly CodeRange[]): readonly ByteRange[] | undefined {
   if (!isWide(ranges)) return undefined;
   return ranges.map(([first, end]) => [first, Math.min(end, LAST_BYTE)]);
 }
 
-/** Emits from the end to the beginning: what follows a node is known when it is emitted. */
+/** Emits back to front, so that each node's successor is known. */
 class ProgramBuilder {
   readonly instructions: Instruction[] = [];
   readonly #unit: Unit;
@@ -65,13 +70,13 @@ class ProgramBuilder {
 
   add(instruction: Instruction): number {
     if (this.instructions.length >= MAX_INSTRUCTIONS) {
-      throw new PatternError(0, "the pattern is too large; repeat less");
+      throw new PatternError(0, "the pattern is too large; use smaller repetition counts");
     }
     this.instructions.push(instruction);
     return this.instructions.length - 1;
   }
 
-  /** Returns where the node begins; it goes on at `next`. */
+  /** Emits a node that continues at `next`, and returns its first instruction. */
   emit(node: PatternNode, next: number): number {
     switch (node.kind) {
       case "empty":
@@ -102,10 +107,10 @@ class ProgramBuilder {
   }
 
   #repeat(repeat: Extract<PatternNode, { kind: "repeat" }>, next: number): number {
-    const { node, least, most, isLazy } = repeat;
+    const { node, min, max, isLazy } = repeat;
     const ordered = (more: number, done: number): number[] => (isLazy ? [done, more] : [more, done]);
     let target = next;
-    if (most === null) {
+    if (max === null) {
       const targets: number[] = [];
       const loop = this.add({ kind: "fork", targets });
       const ranges = this.#unit === "line" && node.kind === "set" ? looseRanges(node.ranges) : undefined;
@@ -117,20 +122,23 @@ class ProgramBuilder {
           ...ordered(this.#fork(ranges.map((range) => this.add({ kind: "byte", range, next: loop }))), done),
         );
       }
-      // What must come at least once and may come again needs no second copy: the loop is entered at its body.
-      if (least === 1) return targets[isLazy ? 1 : 0] ?? loop;
+      // `x+` needs no second copy of `x`: the loop is entered at its body.
+      if (min === 1) return targets[isLazy ? 1 : 0] ?? loop;
       target = loop;
     } else {
-      for (let optional = least; optional < most; optional += 1) {
+      for (let optional = min; optional < max; optional += 1) {
         target = this.add({ kind: "fork", targets: ordered(this.emit(node, target), next) });
       }
     }
-    const required = most === null ? Math.max(least, 0) : least;
-    for (let copy = 0; copy < required; copy += 1) target = this.emit(node, target);
+
+    for (let copy = 0; copy < min; copy += 1) target = this.emit(node, target);
     return target;
   }
 
-  /** One character of a set that holds all beyond ASCII: a byte beyond it, and those that go on with its character. */
+  /**
+   * Emits one character of a set that contains all non-ASCII characters: any non-ASCII byte, then its continuation
+   * bytes.
+   */
   #emitLoose(ranges: readonly CodeRange[], next: number): number {
     const done = this.add({ kind: "assert", assertion: "character-start", next });
     const targets = [done];

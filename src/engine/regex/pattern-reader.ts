@@ -1,4 +1,4 @@
-/** Reads the text of a pattern, code point by code point. */
+/** A cursor over the text of a pattern. */
 
 import { PatternError } from "./pattern.js";
 
@@ -14,12 +14,12 @@ export class PatternReader {
     return this.position >= this.#pattern.length;
   }
 
-  /** The character `ahead` units from here; empty at the end. */
+  /** Returns the character `ahead` code units from here, or an empty string at the end. */
   peek(ahead = 0): string {
     return this.#pattern.charAt(this.position + ahead);
   }
 
-  /** What follows from `ahead` units on. */
+  /** Returns the rest of the pattern, starting `ahead` code units from here. */
   rest(ahead = 0): string {
     return this.#pattern.slice(this.position + ahead);
   }
@@ -34,7 +34,9 @@ export class PatternReader {
     return true;
   }
 
-  /** Takes what a sticky expression matches here. It runs on the pattern, which is capped, and never on data. */
+  /**
+   * Consumes a match of a sticky expression. It only runs on the pattern, whose length is limited, and never on data.
+   */
   takeMatch(expression: RegExp): RegExpExecArray | undefined {
     expression.lastIndex = this.position;
     const match = expression.exec(this.#pattern);
@@ -47,10 +49,10 @@ export class PatternReader {
     this.position += units;
   }
 
-  /** The next code point; throws a {@link PatternError} at the end. */
+  /** Consumes a code point. Throws a {@link PatternError} at the end. */
   next(): number {
     const point = this.#pattern.codePointAt(this.position);
-    if (point === undefined) throw this.failure("the pattern ends too early");
+    if (point === undefined) throw this.failure("unexpected end of pattern");
     this.position += point > 0xffff ? 2 : 1;
     return point;
   }

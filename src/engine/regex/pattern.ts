@@ -1,17 +1,23 @@
 /**
- * Regular expressions in linear time. A pattern is parsed (`parse-pattern`), compiled to a program over bytes of UTF-8
- * (`pattern-program`), and the program to a table of states that a kernel runs (`automaton`). Where the table would be too
- * large, another kernel follows all threads as the bits of a word (`positions`). Where groups are asked for, and where there
- * are more threads than bits, they are followed one by one, each step worked out once (`group-matcher`, which is held against
- * `simulate`). Nothing ever goes back in the text, so that no pattern takes more than text length × program length.
+ * Linear-time regular expressions. A pattern is parsed (`parse-pattern`) and compiled to an NFA over UTF-8 bytes
+ * (`pattern-program`). One of four engines runs it:
+ * - `automaton`: a DFA in a kernel, for testing whether there is a match.
+ * - `positions`: a bit-parallel NFA in a kernel, if the DFA would be too large.
+ * - `tagged-automaton`: a tagged DFA in a kernel, for capture groups.
+ * - `group-matcher`: a lazy DFA in JavaScript, for everything else.
  *
- * The syntax is RE2's without named classes of Unicode; case (`(?i)`), `\w` and `\b` are those of ASCII.
+ * They are tested against `simulate`. None backtracks, so time is at most proportional to text length × program length.
+ *
+ * The syntax is RE2's, without Unicode classes. `(?i)`, `\w` and `\b` are ASCII-only.
  */
 
-/** Inclusive range of code points. */
+/** An inclusive range of code points. */
 export type CodeRange = readonly [first: number, last: number];
 
-/** `line-start` and `line-end` hold beside a newline too. `character-start`: not between the bytes of one character. */
+/**
+ * `line-start` and `line-end` also hold next to a newline. `character-start` holds anywhere but inside a UTF-8
+ * sequence.
+ */
 export type AssertionKind =
   | "text-start"
   | "text-end"
@@ -23,26 +29,26 @@ export type AssertionKind =
 
 export type PatternNode =
   | { readonly kind: "empty" }
-  /** One code point of the set; ranges ascend and do not touch. */
+  /** One code point of the set. The ranges are ascending and disjoint. */
   | { readonly kind: "set"; readonly ranges: readonly CodeRange[] }
   | { readonly kind: "sequence"; readonly parts: readonly PatternNode[] }
   | { readonly kind: "choice"; readonly options: readonly PatternNode[] }
   | {
       readonly kind: "repeat";
       readonly node: PatternNode;
-      readonly least: number;
-      /** Null: without bound. */
-      readonly most: number | null;
+      readonly min: number;
+      /** Null if unbounded. */
+      readonly max: number | null;
       readonly isLazy: boolean;
     }
-  /** Numbered from 1 in the order of their parentheses. */
+  /** Groups are numbered from 1, in the order of their opening parentheses. */
   | { readonly kind: "group"; readonly node: PatternNode; readonly index: number }
   | { readonly kind: "assertion"; readonly assertion: AssertionKind };
 
-/** A pattern that cannot be used. */
+/** An invalid or unsupported pattern. */
 export class PatternError extends Error {
   readonly code = "bad-pattern";
-  /** Offset into the pattern, in UTF-16 units. */
+  /** Offset into the pattern, in UTF-16 code units. */
   readonly position: number;
 
   constructor(position: number, problem: string) {

@@ -1,58 +1,57 @@
 /**
- * A program as positions (after Glushkov): one for each set of characters that the pattern has, and which of them may come
- * behind which. That is small where a table of states would not be, such as for `a.{60}b`, and a kernel follows all threads
- * at once as the bits of a word.
+ * Builds a Glushkov automaton: one position for each character class in the pattern, and the positions that may follow
+ * it. This stays small where a DFA explodes, as for `a.{60}b`. The kernel runs it as a bit-parallel NFA.
  */
 
 import { MAX_CODE_POINT } from "./code-sets.js";
 import type { CodeRange } from "./pattern.js";
 import type { PatternProgram } from "./pattern-program.js";
-import { looksAround } from "./simulate.js";
+import { hasBoundaries } from "./simulate.js";
 
 const MAX_POSITIONS = 128;
 const ASCII = 128;
-const EIGHT = 8;
+const GROUP_SIZE = 8;
 
-/** Sets of positions are integers: bit `n` is position `n`. */
+/** Sets of positions are bit masks: bit `n` is position `n`. */
 export interface Positions {
   readonly count: number;
-  /** Where a match may begin: at the start of the text, and elsewhere. */
+  /** The positions at which a match may start: at the start of the text, and elsewhere. */
   readonly entered: readonly [atStart: bigint, elsewhere: bigint];
-  /** Positions that complete a match: anywhere, and at the end of the text. */
+  /** The positions that complete a match: anywhere, and at the end of the text. */
   readonly completing: readonly [anywhere: bigint, atEnd: bigint];
-  /** What comes behind each set of eight positions, by the number of the eight × 256 + the set. */
+  /** The follow sets of each group of eight positions, indexed by group × 256 + the group's bits. */
   readonly following: readonly bigint[];
-  /** Positions that take a character: by ASCII code, then by range of code points. */
-  readonly taking: readonly bigint[];
-  /** First code points of those ranges, ascending; the first is that behind ASCII. */
-  readonly borders: readonly number[];
+  /** The positions that accept a character, indexed by ASCII code and then by code point range. */
+  readonly accepting: readonly bigint[];
+  /** The first code point of each range, ascending, starting at 0x80. */
+  readonly rangeStarts: readonly number[];
 }
 
 interface Reached {
   readonly positions: bigint;
-  /** Whether the match is complete there. */
+  /** Whether the match instruction was reached. */
   readonly isMatch: boolean;
 }
 
 /**
- * `program` is one of code points. Undefined for more than {@link MAX_POSITIONS}, for borders of words or lines, and for what matches
- * without a character, which a table of states does.
+ * `program` must be compiled over code points. Returns undefined if it has more than {@link MAX_POSITIONS}, asserts
+ * word or line boundaries, or matches the empty string.
  */
 export function buildPositions(program: PatternProgram): Positions | undefined {
   const { instructions, start } = program;
-  const places = instructions.flatMap((entry, place) => (entry.kind === "point" ? [place] : []));
-  if (places.length > MAX_POSITIONS || looksAround(instructions)) return undefined;
-  const numbers = new Map(places.map((place, number) => [place, number]));
+  const indexes = instructions.flatMap((entry, index) => (entry.kind === "point" ? [index] : []));
+  if (indexes.length > MAX_POSITIONS || hasBoundaries(instructions)) return undefined;
+  const numbers = new Map(indexes.map((index, number) => [index, number]));
   const reach = (from: number, isAtStart: boolean, isAtEnd: boolean): Reached => {
     const seen = new Set<number>();
     const pending = [from];
     let [positions, isMatch] = [0n, false];
-    for (let place = pending.pop(); place !== undefined; place = pending.pop()) {
-      const instruction = instructions[place];
-      if (instruction === undefined || seen.has(place)) continue;
-      seen.add(place);
+    for (let index = pending.pop(); index !== undefined; index = pending.pop()) {
+      const instruction = instructions[index];
+      if (instruction === undefined || seen.has(index)) continue;
+      seen.add(index);
       if (instruction.kind === "match") isMatch = true;
-      else if (instruction.kind === "point") positions |= 1n << BigInt(numbers.get(place) ?? 0);
+      else if (instruction.kind === "point") positions |= 1n << BigInt(numbers.get(index) ?? 0);
       else if (instruction.kind === "fork") pending.push(...instruction.targets);
       else if (instruction.kind === "mark") pending.push(instruction.next);
       else if (instruction.kind === "assert" && (instruction.assertion === "text-start" ? isAtStart : isAtEnd)) {
@@ -62,40 +61,40 @@ export function buildPositions(program: PatternProgram): Positions | undefined {
     return { positions, isMatch };
   };
   if (reach(start, true, true).isMatch) return undefined;
-  const sets = places.map((place) => {
-    const instruction = instructions[place];
-    const [next, ranges] = instruction?.kind === "point" ? [instruction.next, instruction.ranges] : [place, []];
+  const sets = indexes.map((index) => {
+    const instruction = instructions[index];
+    const [next, ranges] = instruction?.kind === "point" ? [instruction.next, instruction.ranges] : [index, []];
     return { inside: reach(next, false, false), atEnd: reach(next, false, true), ranges };
   });
-  const those = (isWanted: (set: (typeof sets)[number]) => boolean): bigint =>
+  const maskOf = (isWanted: (set: (typeof sets)[number]) => boolean): bigint =>
     sets.reduce((all, set, number) => (isWanted(set) ? all | (1n << BigInt(number)) : all), 0n);
-  const borders = bordersOf(sets.map(({ ranges }) => ranges));
-  const characters = [...Array.from({ length: ASCII }, (_, code) => code), ...borders];
+  const rangeStarts = rangeStartsOf(sets.map(({ ranges }) => ranges));
+  const characters = [...Array.from({ length: ASCII }, (_, code) => code), ...rangeStarts];
   return {
-    count: places.length,
+    count: indexes.length,
     entered: [reach(start, true, false).positions, reach(start, false, false).positions],
-    completing: [those(({ inside }) => inside.isMatch), those(({ atEnd }) => atEnd.isMatch)],
+    completing: [maskOf(({ inside }) => inside.isMatch), maskOf(({ atEnd }) => atEnd.isMatch)],
     following: followingSets(sets.map(({ inside }) => inside.positions)),
-    taking: characters.map((code) =>
-      those(({ ranges }) => ranges.some(([first, last]) => code >= first && code <= last)),
+    accepting: characters.map((code) =>
+      maskOf(({ ranges }) => ranges.some(([first, last]) => code >= first && code <= last)),
     ),
-    borders,
+    rangeStarts,
   };
 }
 
-/** Behind ASCII, the code points at which some set begins or ends. */
-function bordersOf(sets: readonly (readonly CodeRange[])[]): readonly number[] {
-  const borders = new Set<number>([ASCII]);
-  for (const [first, last] of sets.flat()) borders.add(first).add(last + 1);
-  return [...borders].filter((code) => code >= ASCII && code <= MAX_CODE_POINT).sort((left, right) => left - right);
+/** Returns the non-ASCII code points at which some set starts or ends. */
+function rangeStartsOf(sets: readonly (readonly CodeRange[])[]): readonly number[] {
+  const rangeStarts = new Set<number>([ASCII]);
+  for (const [first, last] of sets.flat()) rangeStarts.add(first).add(last + 1);
+  return [...rangeStarts].filter((code) => code >= ASCII && code <= MAX_CODE_POINT).sort((left, right) => left - right);
 }
 
 function followingSets(followers: readonly bigint[]): readonly bigint[] {
   const sets: bigint[] = [];
-  for (let first = 0; first < followers.length; first += EIGHT) {
-    const eight = followers.slice(first, first + EIGHT);
+  for (let first = 0; first < followers.length; first += GROUP_SIZE) {
+    const group = followers.slice(first, first + GROUP_SIZE);
     for (let set = 0; set < 256; set += 1) {
-      sets.push(eight.reduce((all, next, bit) => ((set >> bit) & 1 ? all | next : all), 0n));
+      sets.push(group.reduce((all, next, bit) => ((set >> bit) & 1 ? all | next : all), 0n));
     }
   }
   return sets;

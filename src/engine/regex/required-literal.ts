@@ -1,11 +1,11 @@
-/** A text that every match holds: what a kernel looks for first, many bytes at a time. */
+/** Finds a literal that every match contains. Kernels use it as a SIMD prefilter. */
 
 import { REPLACEMENT } from "./code-sets.js";
 import type { PatternNode } from "./pattern.js";
 
 export interface RequiredLiteral {
   readonly text: string;
-  /** Whether every match begins with it, so that nothing before its first occurrence matters. */
+  /** Whether every match starts with it, so that the text before its first occurrence can be skipped. */
   readonly isAtStart: boolean;
 }
 
@@ -14,7 +14,7 @@ interface Run {
   readonly isAtStart: boolean;
 }
 
-/** The longest run of single code points that the pattern requires; undefined if there is none. */
+/** Returns the longest literal that the pattern requires, or undefined. */
 export function requiredLiteral(node: PatternNode): RequiredLiteral | undefined {
   const runs: Run[] = [{ text: "", isAtStart: true }];
   collect(node, runs);
@@ -23,14 +23,14 @@ export function requiredLiteral(node: PatternNode): RequiredLiteral | undefined 
   return best;
 }
 
-/** The text that every match begins with, so that nothing before its first occurrence matters; empty if there is none. */
-export function beginningOf(node: PatternNode): string {
+/** Returns the literal prefix of every match, which may be empty. */
+export function literalPrefixOf(node: PatternNode): string {
   const first: Run = { text: "", isAtStart: true };
   collect(node, [first]);
   return first.text;
 }
 
-/** Appends to the last run, and begins a new one behind whatever is not a single code point. */
+/** Extends the last run, and starts a new one after anything that is not a single code point. */
 function collect(node: PatternNode, runs: Run[]): void {
   switch (node.kind) {
     case "empty":
@@ -38,7 +38,7 @@ function collect(node: PatternNode, runs: Run[]): void {
     case "set": {
       const [range] = node.ranges;
       const last = runs.at(-1);
-      // What is no UTF-8 is matched as U+FFFD, and does not have its bytes.
+      // U+FFFD also matches invalid UTF-8, which does not contain its bytes.
       const isSingle =
         node.ranges.length === 1 && range !== undefined && range[0] === range[1] && range[0] !== REPLACEMENT;
       if (isSingle && last !== undefined) last.text += String.fromCodePoint(range[0]);
@@ -52,7 +52,7 @@ function collect(node: PatternNode, runs: Run[]): void {
       collect(node.node, runs);
       return;
     case "repeat":
-      if (node.least > 0) collect(node.node, runs);
+      if (node.min > 0) collect(node.node, runs);
       breakRun(runs);
       return;
     case "choice":

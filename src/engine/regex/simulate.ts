@@ -1,30 +1,33 @@
 /**
- * Runs a program over bytes by following all its threads together (the machine of Pike): the leftmost match, the one that
- * earlier alternatives and greedy repetitions prefer. It is what the table of states and the matcher are held against.
+ * A Pike VM, which advances all threads of a program in lockstep. It finds the leftmost match, preferring earlier
+ * alternatives and greedy repetitions. It is the reference implementation for the other engines.
  */
 
 import { isWordByte } from "./code-sets.js";
 import type { AssertionKind } from "./pattern.js";
 import type { Instruction, PatternProgram } from "./pattern-program.js";
 
-/** Bytes from the one up to the other continue a code point. */
+/** UTF-8 continuation bytes are in this half-open range. */
 export const FIRST_CONTINUATION_BYTE = 0x80;
 export const FIRST_LEADING_BYTE = 0xc0;
 
 const NEWLINE = 0x0a;
 
 const A_WORD_BYTE = 0x61;
-export const NO_WORD_BYTE = 0x20;
+export const NON_WORD_BYTE = 0x20;
 
-/** A byte that no assertion tells from `byte` where it stands before a place, so that automata have fewer states. */
-export const standInFor = (byte: number): number =>
-  byte === NEWLINE ? byte : isWordByte(byte) ? A_WORD_BYTE : NO_WORD_BYTE;
+/**
+ * Maps the previous byte to a representative that no assertion distinguishes from it, so that automata have fewer
+ * states.
+ */
+export const representativeOf = (byte: number): number =>
+  byte === NEWLINE ? byte : isWordByte(byte) ? A_WORD_BYTE : NON_WORD_BYTE;
 
-/** Whether a program looks at the bytes beside a place: for borders of words, or ends of lines. */
-export const looksAround = (instructions: readonly Instruction[]): boolean =>
+/** Returns whether a program asserts word or line boundaries. */
+export const hasBoundaries = (instructions: readonly Instruction[]): boolean =>
   instructions.some((entry) => entry.kind === "assert" && /border$|^line-/.test(entry.assertion));
 
-/** What stands beside a place in the text; undefined beyond its ends. */
+/** The bytes on either side of a position, undefined beyond the ends of the text. */
 export interface Surroundings {
   readonly before: number | undefined;
   readonly after: number | undefined;
@@ -37,52 +40,52 @@ export function holdsAt(assertion: AssertionKind, { before, after }: Surrounding
   if (assertion === "text-end") return after === undefined;
   if (assertion === "line-start") return before === undefined || before === NEWLINE;
   if (assertion === "line-end") return after === undefined || after === NEWLINE;
-  // Between the bytes of one code point there is no place in the text.
+  // No boundary falls inside a UTF-8 sequence.
   if (after !== undefined && isContinuation(after)) return false;
   if (assertion === "character-start") return true;
-  const isBorder = (before !== undefined && isWordByte(before)) !== (after !== undefined && isWordByte(after));
-  return isBorder === (assertion === "word-border");
+  const isBoundary = (before !== undefined && isWordByte(before)) !== (after !== undefined && isWordByte(after));
+  return isBoundary === (assertion === "word-border");
 }
 
-/** Beginnings and ends of the whole match and of each group, -1 where it took no part. */
-export type MatchMarks = readonly number[];
+/** The start and end offsets of the whole match and of each group, or -1 for a group that did not participate. */
+export type Captures = readonly number[];
 
 interface Thread {
   readonly at: number;
-  readonly marks: MatchMarks;
+  readonly captures: Captures;
 }
 
-/** The marks of the leftmost match, or undefined. */
-export function findMatch(program: PatternProgram, text: Uint8Array, from = 0): MatchMarks | undefined {
+/** Returns the captures of the leftmost match that starts at or after `from`, or undefined. */
+export function findMatch(program: PatternProgram, text: Uint8Array, from = 0): Captures | undefined {
   let threads: readonly Thread[] = [];
-  let found: MatchMarks | undefined;
-  const noMarks = Array.from({ length: program.slots }, () => -1);
-  for (let place = from; place <= text.length; place += 1) {
-    const around = { before: text[place - 1], after: text[place] };
-    const entered = found === undefined ? [...threads, { at: program.start, marks: noMarks }] : threads;
+  let found: Captures | undefined;
+  const noCaptures = Array.from({ length: program.slots }, () => -1);
+  for (let position = from; position <= text.length; position += 1) {
+    const around = { before: text[position - 1], after: text[position] };
+    const entered = found === undefined ? [...threads, { at: program.start, captures: noCaptures }] : threads;
     if (entered.length === 0) break;
-    const active = closure(program, entered, place, around);
+    const active = closure(program, entered, position, around);
     const next: Thread[] = [];
-    for (const { at, marks } of active) {
+    for (const { at, captures } of active) {
       const instruction = program.instructions[at];
       if (instruction?.kind === "match") {
-        found = marks;
+        found = captures;
         break;
       }
       if (instruction?.kind !== "byte" || around.after === undefined) continue;
       const [first, last] = instruction.range;
-      if (around.after >= first && around.after <= last) next.push({ at: instruction.next, marks });
+      if (around.after >= first && around.after <= last) next.push({ at: instruction.next, captures });
     }
     threads = next;
   }
   return found;
 }
 
-/** Threads that read a byte or match, in the order of preference, each instruction once. */
+/** Returns the threads that consume a byte or match, in priority order, with each instruction once. */
 function closure(
   program: PatternProgram,
   threads: readonly Thread[],
-  place: number,
+  position: number,
   around: Surroundings,
 ): readonly Thread[] {
   const seen = new Set<number>();
@@ -95,11 +98,11 @@ function closure(
     const instruction = program.instructions[thread.at];
     if (instruction === undefined) continue;
     if (instruction.kind === "fork") {
-      for (const target of instruction.targets.toReversed()) pending.push({ at: target, marks: thread.marks });
+      for (const target of instruction.targets.toReversed()) pending.push({ at: target, captures: thread.captures });
     } else if (instruction.kind === "mark") {
-      pending.push({ at: instruction.next, marks: thread.marks.with(instruction.slot, place) });
+      pending.push({ at: instruction.next, captures: thread.captures.with(instruction.slot, position) });
     } else if (instruction.kind === "assert") {
-      if (holdsAt(instruction.assertion, around)) pending.push({ at: instruction.next, marks: thread.marks });
+      if (holdsAt(instruction.assertion, around)) pending.push({ at: instruction.next, captures: thread.captures });
     } else {
       active.push(thread);
     }

@@ -1,42 +1,42 @@
 /**
- * A program as a table of states that finds groups: a state is the list of its threads in the order of preference, and each
- * step says which thread goes on where, and which places of the text it notes (tagged automaton, after Laurikari). A match
- * begins at the start of the text. The kernel `takePattern` runs the table with one lookup a byte.
+ * Builds a tagged DFA (Laurikari), which finds capture groups. A state is a list of threads in priority order. A step
+ * says which threads continue and which capture slots they set. Matches are anchored at the start of the text. The
+ * kernels run the table with one lookup per byte.
  */
 
 import type { Instruction, PatternProgram } from "./pattern-program.js";
 import {
   FIRST_CONTINUATION_BYTE,
   FIRST_LEADING_BYTE,
-  looksAround,
-  NO_WORD_BYTE,
+  hasBoundaries,
+  NON_WORD_BYTE,
+  representativeOf,
   type Surroundings,
-  standInFor,
 } from "./simulate.js";
 import { closureOf, type Descent, type Thread } from "./thread-closure.js";
 
 export interface TaggedStep {
-  /** Number of a state. */
+  /** The index of the next state. */
   readonly next: number;
   readonly threads: readonly Descent[];
-  /** Of the match that is complete before this byte; later ones count more. */
+  /** The match that is complete before this byte. A later match overrides it. */
   readonly match: Descent | undefined;
 }
 
 export interface TaggedState {
-  /** By class of bytes; the last one is for the end of the text. */
+  /** Indexed by byte class. The last step is for the end of the text. */
   readonly steps: readonly TaggedStep[];
-  /** Whether no byte changes anything: only the end of the text is left to look at. */
+  /** Whether every byte loops to this state without effect, so that the kernel can skip to the end of the text. */
   readonly isRest: boolean;
 }
 
 export interface TaggedAutomaton {
-  /** Class of each byte. */
+  /** The equivalence class of each byte. */
   readonly classes: Uint8Array;
-  /** The first two have no threads: there is no match, or there was one ({@link MATCHED}). The third is the start. */
+  /** The first two states have no threads: no match, and {@link MATCHED}. The third is the start state. */
   readonly states: readonly TaggedState[];
-  /** The most threads that a state has. */
-  readonly mostThreads: number;
+  /** The largest number of threads in any state. */
+  readonly maxThreads: number;
 }
 
 export const MATCHED = 1;
@@ -44,44 +44,44 @@ export const START = 2;
 
 const MAX_STATES = 4000;
 const MAX_STEPS = 100_000;
-/** Instructions that are looked at: some tenths of a second. */
+/** Limit on the instructions visited while building: a few tenths of a second. */
 const MAX_WORK = 2_000_000;
 const BYTES = 256;
 
-/** Undefined where the table would be too large: `(.*a){20}` has more states than anybody counts. */
+/** Returns undefined if the DFA would be too large, as for `(.*a){20}`. */
 export function buildTaggedAutomaton(program: PatternProgram): TaggedAutomaton | undefined {
   return new TaggedBuilder(program).build();
 }
 
 interface OpenState {
-  /** Places in the program that are entered, before what they assert is looked at. */
+  /** The instructions that threads have reached, before assertions are evaluated. */
   readonly entered: readonly number[];
   readonly isFound: boolean;
-  /** A byte that stands for the one before; undefined at the start of the text. */
+  /** A representative of the previous byte, or undefined at the start of the text. */
   readonly before: number | undefined;
 }
 
 class TaggedBuilder {
   readonly #instructions: readonly Instruction[];
   readonly #start: number;
-  readonly #looksAround: boolean;
+  readonly #hasBoundaries: boolean;
   readonly #open: OpenState[] = [];
   readonly #numbers = new Map<string, number>();
-  readonly #takingAll = new Map<number, boolean>();
+  readonly #matchesRestCache = new Map<number, boolean>();
   #work = 0;
 
   constructor({ instructions, start }: PatternProgram) {
     this.#instructions = instructions;
     this.#start = start;
-    this.#looksAround = looksAround(instructions);
+    this.#hasBoundaries = hasBoundaries(instructions);
   }
 
   build(): TaggedAutomaton | undefined {
     const { classes, samples } = this.#byteClasses();
     const states: TaggedState[] = [];
-    for (const isFound of [false, true]) this.#numberOf({ entered: [], isFound, before: NO_WORD_BYTE });
+    for (const isFound of [false, true]) this.#numberOf({ entered: [], isFound, before: NON_WORD_BYTE });
     this.#numberOf({ entered: [this.#start], isFound: false, before: undefined });
-    let mostThreads = 0;
+    let maxThreads = 0;
     for (let number = 0; number < this.#open.length; number += 1) {
       const state = this.#open[number];
       const isTooLarge = this.#open.length > MAX_STATES || this.#open.length * samples.length > MAX_STEPS;
@@ -93,9 +93,9 @@ class TaggedBuilder {
           ({ next, match, threads: [only] }) => next === number && !match && only?.slots.length === 0,
         ),
       });
-      mostThreads = Math.max(mostThreads, state.entered.length);
+      maxThreads = Math.max(maxThreads, state.entered.length);
     }
-    return { classes, states, mostThreads };
+    return { classes, states, maxThreads };
   }
 
   #step(state: OpenState, after: number | undefined): TaggedStep {
@@ -113,18 +113,18 @@ class TaggedBuilder {
       if (after < first || after > last) continue;
       seen.add(instruction.next);
       threads.push({ ...thread, at: instruction.next });
-      // It will match, whatever follows: threads that are less preferred have no say any more.
-      if (this.#takesAll(instruction.next)) break;
+      // This thread will match whatever follows, so threads of lower priority are irrelevant.
+      if (this.#matchesRest(instruction.next)) break;
     }
     const next = {
       entered: threads.map(({ at }) => at),
       isFound: state.isFound || match !== undefined,
-      before: this.#looksAround && after !== undefined ? standInFor(after) : NO_WORD_BYTE,
+      before: this.#hasBoundaries && after !== undefined ? representativeOf(after) : NON_WORD_BYTE,
     };
     return { next: this.#numberOf(next), threads, match };
   }
 
-  /** Threads that read a byte or match, in the order of preference, each instruction once. */
+  /** Returns the threads that consume a byte or match, in priority order, with each instruction once. */
   #closure({ entered }: OpenState, around: Surroundings): readonly Thread[] {
     const threads = entered.map((at, source) => ({ at, source, slots: [] }));
     const { active, visited } = closureOf(this.#instructions, threads, around);
@@ -132,47 +132,47 @@ class TaggedBuilder {
     return active;
   }
 
-  /** Whether every byte leads from a place of the program back to it, and the end of the text to a match: `.*` at the end. */
-  #takesAll(place: number): boolean {
-    const known = this.#takingAll.get(place);
-    if (known !== undefined) return known;
-    const state: OpenState = { entered: [place], isFound: false, before: NO_WORD_BYTE };
-    const ranges = this.#closure(state, { before: NO_WORD_BYTE, after: NO_WORD_BYTE })
+  /** Returns whether an instruction loops on every byte and matches at the end of the text, like a trailing `.*`. */
+  #matchesRest(index: number): boolean {
+    const cached = this.#matchesRestCache.get(index);
+    if (cached !== undefined) return cached;
+    const state: OpenState = { entered: [index], isFound: false, before: NON_WORD_BYTE };
+    const ranges = this.#closure(state, { before: NON_WORD_BYTE, after: NON_WORD_BYTE })
       .map(({ at }) => this.#instructions[at])
-      .flatMap((entry) => (entry?.kind === "byte" && entry.next === place ? [entry.range] : []))
+      .flatMap((entry) => (entry?.kind === "byte" && entry.next === index ? [entry.range] : []))
       .sort((left, right) => left[0] - right[0]);
-    const behind = ranges.reduce((next, [first, last]) => (first <= next ? Math.max(next, last + 1) : next), 0);
-    const atEnd = this.#closure(state, { before: NO_WORD_BYTE, after: undefined });
-    const takesAll =
-      !this.#looksAround && behind === BYTES && atEnd.some(({ at }) => this.#instructions[at]?.kind === "match");
-    this.#takingAll.set(place, takesAll);
-    return takesAll;
+    const covered = ranges.reduce((next, [first, last]) => (first <= next ? Math.max(next, last + 1) : next), 0);
+    const atEnd = this.#closure(state, { before: NON_WORD_BYTE, after: undefined });
+    const matchesRest =
+      !this.#hasBoundaries && covered === BYTES && atEnd.some(({ at }) => this.#instructions[at]?.kind === "match");
+    this.#matchesRestCache.set(index, matchesRest);
+    return matchesRest;
   }
 
   #numberOf(state: OpenState): number {
     const key = `${state.entered.join(" ")},${state.isFound},${state.entered.length === 0 ? "" : state.before}`;
-    const known = this.#numbers.get(key);
-    if (known !== undefined) return known;
+    const cached = this.#numbers.get(key);
+    if (cached !== undefined) return cached;
     const number = this.#open.length;
     this.#numbers.set(key, number);
     this.#open.push(state);
     return number;
   }
 
-  /** Bytes that no instruction tells apart are one class; one of each class stands for it. */
+  /** Groups the bytes that no instruction distinguishes into classes, and picks a sample of each. */
   #byteClasses(): { readonly classes: Uint8Array; readonly samples: readonly number[] } {
-    const borders = new Set<number>([0]);
+    const bounds = new Set<number>([0]);
     for (const instruction of this.#instructions) {
-      if (instruction.kind === "byte") borders.add(instruction.range[0]).add(instruction.range[1] + 1);
+      if (instruction.kind === "byte") bounds.add(instruction.range[0]).add(instruction.range[1] + 1);
     }
-    for (let byte = 1; this.#looksAround && byte < BYTES; byte += 1) {
-      if (standInFor(byte) !== standInFor(byte - 1)) borders.add(byte);
+    for (let byte = 1; this.#hasBoundaries && byte < BYTES; byte += 1) {
+      if (representativeOf(byte) !== representativeOf(byte - 1)) bounds.add(byte);
     }
-    borders.add(FIRST_CONTINUATION_BYTE).add(FIRST_LEADING_BYTE);
+    bounds.add(FIRST_CONTINUATION_BYTE).add(FIRST_LEADING_BYTE);
     const classes = new Uint8Array(BYTES);
     const samples: number[] = [];
     for (let byte = 0; byte < BYTES; byte += 1) {
-      if (borders.has(byte)) samples.push(byte);
+      if (bounds.has(byte)) samples.push(byte);
       classes[byte] = samples.length - 1;
     }
     return { classes, samples };

@@ -1,20 +1,25 @@
-/** The threads of a pattern program that wait for a byte, as both finders of groups need them. */
+/** The epsilon closure with capture tracking, shared by the tagged DFA and the lazy DFA. */
 
 import type { Instruction } from "./pattern-program.js";
 import { holdsAt, type Surroundings } from "./simulate.js";
 
-/** Whose marks a thread has, by its number in the state before, and which of them are set to where the text is read. */
+/**
+ * The thread of the previous state whose captures are inherited, and the slots that are set to the current position.
+ */
 export interface Descent {
   readonly source: number;
   readonly slots: readonly number[];
 }
 
 export interface Thread extends Descent {
-  /** Its place in the program. */
+  /** The index of its instruction. */
   readonly at: number;
 }
 
-/** Threads that read a byte or match, in the order of preference, each instruction once; and how many were looked at. */
+/**
+ * Returns the threads that consume a byte or match, in priority order with each instruction once, and the number
+ * visited.
+ */
 export function closureOf(
   instructions: readonly Instruction[],
   entered: readonly Thread[],

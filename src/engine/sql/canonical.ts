@@ -1,7 +1,10 @@
 /**
- * One form for what means the same, so that the same question has the same map plan and finds the same finished work:
- * comparisons have their constant on the right, NOT stands only where it must, AND and OR are sorted without repetition
- * and balanced (a long chain makes no deep tree). Every rewrite keeps SQL's three-valued meaning.
+ * Puts expressions in canonical form, so that equivalent queries have the same map plan and share cached results:
+ * - Comparisons have their constant on the right.
+ * - NOT is pushed inward.
+ * - Operands of AND and OR are sorted, deduplicated and arranged in a balanced tree.
+ *
+ * Every rewrite preserves SQL's three-valued logic.
  */
 
 import { canonicalJson } from "../../base/canonical-json.js";
@@ -46,12 +49,12 @@ const NEGATED: ReadonlyMap<string, string> = new Map([
 
 const COMMUTATIVE: ReadonlySet<string> = new Set(["add", "mul"]);
 
-/** The order of operands: constants last, others by their canonical text. */
+/** Orders constants last, and other operands by their canonical JSON. */
 function compareOperands(left: Expression, right: Expression): number {
   return Number(isLiteral(left)) - Number(isLiteral(right)) || compareText(canonicalJson(left), canonicalJson(right));
 }
 
-/** Turns a comparison, sum or product around where its operands are out of order. */
+/** Swaps the operands of a comparison, sum or product if they are out of order. */
 export function orderOperands(expression: CallExpression): CallExpression {
   const [left, right] = expression.arguments;
   if (left === undefined || right === undefined || expression.arguments.length !== 2) return expression;
@@ -61,7 +64,7 @@ export function orderOperands(expression: CallExpression): CallExpression {
   return call(mirrored, expression.type, right, left);
 }
 
-/** NOT pushed inwards as far as it goes. */
+/** Negates an expression, pushing NOT as far inward as possible. */
 export function negated(expression: Expression): Expression {
   if (isNull(expression)) return expression;
   if (isBool(expression, true)) return FALSE;
@@ -77,7 +80,7 @@ export function negated(expression: Expression): Expression {
   return call("not", "bool", expression);
 }
 
-/** AND or OR of any number of operands. */
+/** Builds the AND or OR of any number of operands. */
 export function connected(name: "and" | "or", operands: readonly Expression[]): Expression {
   const neutral = name === "and";
   const distinct = new Map<string, Expression>();
@@ -89,7 +92,7 @@ export function connected(name: "and" | "or", operands: readonly Expression[]): 
   return sorted.length === 0 ? literalOf("bool", neutral) : balanced(name, sorted);
 }
 
-/** What a chain of one connective connects. */
+/** Returns the operands of a chain of one connective. */
 export function flattened(name: string, expression: Expression): readonly Expression[] {
   if (expression.kind !== "call" || expression.function !== name) return [expression];
   return expression.arguments.flatMap((operand) => flattened(name, operand));
@@ -103,7 +106,7 @@ function balanced(name: string, operands: readonly Expression[]): Expression {
 }
 
 /**
- * A predicate of which only truth matters, as in WHERE: there NULL is as good as false. Null when it holds for every row.
+ * Simplifies a predicate for a context such as WHERE, in which NULL counts as false. Returns null if it is always true.
  */
 export function asFilter(predicate: Expression): Expression | null {
   const truth = withoutNull(predicate);

@@ -1,7 +1,6 @@
 /**
- * Types of operands: which go together, and the casts that make them equal. A constant in quotes takes the type of what
- * it meets (`status = '404'`, `time >= '2024-01-31'`); an integer becomes a number next to one; nothing else is converted
- * behind the writer's back.
+ * Implicit type coercion. A string literal takes the type of the other operand (`status = '404'`, `time >=
+ * '2024-01-31'`), and an integer becomes a double next to one. Nothing else is converted implicitly.
  */
 
 import { literalValue } from "../functions/literal-value.js";
@@ -11,59 +10,62 @@ import { call } from "./canonical.js";
 import { isLiteral, literalOf, parseInterval, TYPE_NAMES } from "./literals.js";
 import { rangeOfClass } from "./pattern-hints.js";
 import { QueryError } from "./query-error.js";
-import { contentOf, helpWithText, isFlexible, textAs } from "./text-values.js";
+import { ambiguousTextHint, contentOf, isFlexible, textAs } from "./text-values.js";
 
-/** An expression and where it stands in the query. */
+/** An expression and its position in the query. */
 export interface Operand {
   readonly expression: Expression;
   readonly start: number;
   readonly end: number;
 }
 
-const LONGEST_QUOTE = 40;
+const MAX_QUOTED_LENGTH = 40;
 
-/** The operand as it was written, shortened. */
+/** Returns the source text of an operand, shortened for messages. */
 export function quoteOperand(sql: string, operand: Operand): string {
   const text = sql.slice(operand.start, operand.end).replace(/\s+/g, " ");
-  return text.length > LONGEST_QUOTE ? `${text.slice(0, LONGEST_QUOTE)}…` : text;
+  return text.length > MAX_QUOTED_LENGTH ? `${text.slice(0, MAX_QUOTED_LENGTH)}…` : text;
 }
 
-/** What is wrong with a constant that no double holds. */
-export const BEYOND_NUMBERS = "the number is larger than any that can be computed with";
+/** The message for a constant outside the range of a double. */
+export const OUT_OF_RANGE = "the number is out of range";
 
-/** How a number becomes a moment. */
+/** The hint for converting a number to a timestamp. */
 export const EPOCH_HELP = "to_timestamp(…) takes seconds since 1970";
 
 const adapts = ({ expression }: Operand): boolean =>
   isLiteral(expression) && (expression.value === null || expression.type === "string");
 
-/** The one type that all operands can take, or the two that do not go together. */
+/** Returns the type that all operands can take, or two operands that are incompatible. */
 function commonType(operands: readonly Operand[]): ValueType | readonly [Operand, Operand] {
-  let leader: Operand | undefined;
+  let widest: Operand | undefined;
   let type: ValueType | undefined;
-  const isOfText = operands.some(({ expression }) => contentOf(expression) === "numbers");
+  const hasTextNumbers = operands.some(({ expression }) => contentOf(expression) === "numbers");
   for (const operand of operands.filter((entry) => !adapts(entry) && !isFlexible(entry.expression))) {
     const next = operand.expression.type;
-    if (leader === undefined || type === undefined || (type === "i64" && next === "f64")) {
-      leader = operand;
+    if (widest === undefined || type === undefined || (type === "i64" && next === "f64")) {
+      widest = operand;
       type = next;
     } else if (next !== type && !(type === "f64" && next === "i64")) {
-      return [leader, operand];
+      return [widest, operand];
     }
   }
-  // Text may have fractions.
-  if (type === "i64" && isOfText) return "f64";
+  // Numbers in a text column may have fractions.
+  if (type === "i64" && hasTextNumbers) return "f64";
   return type ?? operands.find((operand) => operand.expression.type !== "string")?.expression.type ?? "string";
 }
 
-/** Throws a QueryError for text that may be several numbers or dates, where its order counts or a value is made of it. */
+/**
+ * Throws a QueryError for a text column of ambiguous numbers or dates. Call it before ordering or converting the
+ * column.
+ */
 export function refuseAmbiguous(sql: string, operand: Operand): void {
-  const help = helpWithText(operand.expression);
+  const help = ambiguousTextHint(operand.expression);
   if (help === "") return;
   throw new QueryError("type-mismatch", sql, operand.start, `${quoteOperand(sql, operand)} is text${help}`);
 }
 
-/** Brings all operands to one type; throws a QueryError at the first that does not go with the others. */
+/** Converts all operands to a common type. Throws a QueryError at the first incompatible one. */
 export function unify(sql: string, operands: readonly Operand[]): readonly Expression[] {
   const type = commonType(operands);
   if (typeof type !== "string") {
@@ -83,7 +85,7 @@ export function unify(sql: string, operands: readonly Operand[]): readonly Expre
   return operands.map((operand) => converted(sql, operand, type));
 }
 
-/** Makes an operand of type `type` where that loses nothing; throws a QueryError otherwise. */
+/** Converts an operand to `type` if an implicit conversion exists, and throws a QueryError otherwise. */
 export function converted(sql: string, operand: Operand, type: ValueType): Expression {
   const { expression } = operand;
   if (expression.type === type) return expression;
@@ -100,7 +102,7 @@ export function converted(sql: string, operand: Operand, type: ValueType): Expre
   );
 }
 
-/** A constant as another type; a QueryError if it has no value there. */
+/** Converts a constant. Throws a QueryError if it is not a valid value of `type`. */
 export function convertedLiteral(sql: string, operand: Operand, type: ValueType): Expression {
   const { expression } = operand;
   if (!isLiteral(expression)) return call("cast", type, expression);
@@ -113,9 +115,9 @@ export function convertedLiteral(sql: string, operand: Operand, type: ValueType)
     const problem = `${quoteOperand(sql, operand)} is not ${TYPE_NAMES[type]}${help}`;
     throw new QueryError("bad-literal", sql, operand.start, problem);
   }
-  // Literals are JSON, which has no infinity.
+  // Plans are JSON, which cannot represent infinity.
   if (typeof result === "number" && !Number.isFinite(result)) {
-    throw new QueryError("bad-literal", sql, operand.start, BEYOND_NUMBERS);
+    throw new QueryError("bad-literal", sql, operand.start, OUT_OF_RANGE);
   }
   return literalOf(type, result);
 }

@@ -1,10 +1,12 @@
-/** What somebody may have meant by a column that a log does not have, beyond a misspelt name. */
+/** Hints for unknown columns, other than spelling corrections. */
 
-import { AGGREGATE_NAMES } from "../functions/aggregate-catalogue.js";
+import { AGGREGATE_NAMES } from "../functions/aggregate-catalog.js";
 import { TRUNCATION_UNITS } from "../functions/scalar/time.js";
 
-/** Names that nginx, Apache, GoAccess, Elastic, Loki and applications have for the same. The first is ours. */
-const SAME_THING: readonly (readonly string[])[] = [
+/**
+ * Equivalent names in nginx, Apache, GoAccess, Elastic, Loki and application logs. The first in each list is logmr's.
+ */
+const EQUIVALENT_NAMES: readonly (readonly string[])[] = [
   "time timestamp @timestamp ts datetime date time_local",
   "remote_addr ip ip_address client clientip client_ip remote_host remote_ip",
   "remote_user user username",
@@ -18,13 +20,13 @@ const SAME_THING: readonly (readonly string[])[] = [
   "message msg text line",
 ].map((names) => names.split(" "));
 
-/** The one of the known columns that other logs call by this name. */
+/** Returns the known column that other tools call `name`. */
 function otherName(name: string, known: readonly string[]): string | undefined {
-  const same = SAME_THING.find((names) => names.includes(name)) ?? [];
+  const same = EQUIVALENT_NAMES.find((names) => names.includes(name)) ?? [];
   return same.find((other) => known.includes(other));
 }
 
-/** The end of a message about the unknown column `name`, such as `; did you mean "url"?`. Undefined for a name like no other. */
+/** Returns a suffix for the error about an unknown column, such as `; did you mean "url"?`, or undefined. */
 export function columnHint(name: string, known: readonly string[]): string | undefined {
   const lower = name.toLowerCase();
   const other = otherName(lower, known);

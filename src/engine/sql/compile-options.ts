@@ -1,34 +1,37 @@
-/** What the meaning of a query depends on besides its text. */
+/** Everything besides its text that determines the meaning of a query. */
 
 import type { AnswerTable } from "../../job/result.js";
 import { innerName } from "../plan.js";
 import type { FieldName } from "./scope.js";
 
-/** Among the tables that came with a query, the one for `country()`: its one value is the table in base64. */
+/** The key in `lookups` of a custom table for `country()`. Its only value is the table in base64. */
 export const OWN_COUNTRIES = innerName("countries");
 
-/** What the files of a query decide of its meaning. */
+/** The options that depend on the input files. */
 export type FieldsOfFiles = Pick<CompileOptions, "fields" | "areFieldsOpen" | "timeColumns">;
 
 export interface CompileOptions {
-  /** What `now()` is, in milliseconds since 1970 UTC. */
+  /** The value of `now()`, in milliseconds since the Unix epoch. */
   readonly nowMs: number;
-  /** Only rows with `time` at or after it; milliseconds since 1970 UTC. */
+  /** Inclusive lower bound on `time`, in milliseconds since the Unix epoch. */
   readonly sinceMs?: number;
-  /** Only rows with `time` before it; milliseconds since 1970 UTC. */
+  /** Exclusive upper bound on `time`, in milliseconds since the Unix epoch. */
   readonly untilMs?: number;
-  /** Where days begin, and what a time without an offset is: `Europe/Berlin`, `+02:00`; UTC if absent. */
+  /**
+   * The zone for calendar functions and for timestamps without an offset, such as `Europe/Berlin` or `+02:00`. Default:
+   * UTC.
+   */
   readonly timeZone?: string;
-  /** The columns there are: the union of the fields of the files' formats. `*` leaves out the hidden ones. */
+  /** The union of the fields of the files' formats. `*` omits hidden ones. */
   readonly fields: readonly FieldName[];
-  /** The columns of each text of FROM, where a query has several. */
+  /** The columns for each FROM string, if the query has several. */
   readonly fieldsOf?: ReadonlyMap<string | null, FieldsOfFiles>;
-  /** Any other name is a column too, and NULL: there are no rows that could tell. */
+  /** Whether unknown names are NULL columns. Set when there are no rows to infer columns from. */
   readonly areFieldsOpen?: boolean;
-  /** Those of them that have the time of a row, each in some of the files. Absent where all files are alike. */
+  /** The columns that hold a row's timestamp in some of the files. Absent if all files use the same one. */
   readonly timeColumns?: readonly string[] | undefined;
-  /** Small tables that came with the query, by the text of FROM. */
+  /** Lookup tables sent with the query, by their FROM string. */
   readonly lookups?: ReadonlyMap<string, Pick<AnswerTable, "columns" | "rows">>;
-  /** Answers of queries within this one, by their numbers: those that {@link QueryPlan.part} asked for. */
+  /** The subquery results computed so far, by the number in {@link QueryPlan.part}. */
   readonly parts?: ReadonlyMap<number, Pick<AnswerTable, "rows">>;
 }

@@ -1,9 +1,10 @@
 /**
- * SQL → plan. The stages, a file or two each: text → tokens → syntax (`parse-*`) → bound, typed, canonical expressions
- * (`bind-*`, `canonical`) → the two halves of the plan: what is computed for every row, here made the same for all ways of
- * asking the same, and what is done once with the groups.
+ * Compiles SQL to a plan: text → tokens → syntax tree (`parsing/`) → typed, canonical expressions (`expressions/`) →
+ * plan (`selects/`). A plan has two halves. The map half runs on every row and is identical for equivalent queries. The
+ * finish half runs once on the groups.
  *
- * The parser is our own because a general one gave neither the places of names nor a bound on its time.
+ * The parser is hand-written because a general-purpose one provided neither source positions nor a bound on its running
+ * time.
  */
 
 import type { QueryPlan } from "../plan.js";
@@ -14,8 +15,8 @@ import { QueryBinder } from "./selects/bind-query.js";
 import { showingTimes } from "./time-forms.js";
 
 /**
- * The plan of a query; of one with others in it, that of the first of these whose answer is not among the options yet. Throws
- * a QueryError for what is wrong or not supported.
+ * Returns the plan of a query, or of its first subquery whose result is not yet in `options.parts`. Throws a QueryError
+ * if the query is invalid or unsupported.
  */
 export function compileQuery(sql: string, options: CompileOptions): QueryPlan {
   const statement = parseStatement(sql);
@@ -25,13 +26,13 @@ export function compileQuery(sql: string, options: CompileOptions): QueryPlan {
   const interval = columns.findIndex(({ type }) => type === "interval");
   if (interval < 0) return binder.pending ?? showingTimes(plan, columns, binder.zone);
   const { start } = (query.kind === "select" ? query.items[interval]?.expression : undefined) ?? query;
-  const problem = "an interval cannot be shown; for its seconds, write date_diff('second', START, END)";
+  const problem = "an interval cannot be output; to get seconds, write date_diff('second', START, END)";
   throw new QueryError("not-supported", sql, start, problem);
 }
 
 /**
- * The quoted texts of FROM, each once; null for `logs` and for none. They are known before the fields are, because they say which
- * files these are the fields of. Throws a QueryError for what does not parse, and for files of the command line beside others.
+ * Returns the distinct FROM strings, with null for `logs` or an omitted FROM. They are needed before compiling, because
+ * they determine the columns. Throws a QueryError on a syntax error, or if the query mixes `logs` with named files.
  */
 export function sourcesOfQuery(sql: string): readonly (string | null)[] {
   const { logs, queried } = parseStatement(sql);
@@ -39,11 +40,11 @@ export function sourcesOfQuery(sql: string): readonly (string | null)[] {
   if (!sources.has(null)) return [...new Set([...sources, ...queried])];
   const other = logs.find(({ from }) => from !== logs[0]?.from);
   if (other === undefined) return [null];
-  const problem = "FROM logs means the files of the command line, and this query names others, too";
+  const problem = "FROM logs refers to the files on the command line, but this query also names others";
   throw new QueryError("not-supported", sql, other.start, `${problem}: name all of them in FROM`);
 }
 
-/** The one text of FROM that a cluster reads. Throws a QueryError for several. */
+/** Returns the single FROM string that a cluster reads. Throws a QueryError if there are several. */
 export function sourceOfQuery(sql: string): string | null {
   const [first, ...others] = parseStatement(sql).logs;
   const other = others.find(({ from }) => from !== first?.from);
@@ -53,19 +54,19 @@ export function sourceOfQuery(sql: string): string | null {
   throw new QueryError("not-supported", sql, other.start, problem);
 }
 
-/** Files that a query joins its logs with, which are read first. Throws a QueryError for what does not parse. */
+/** Returns the files on the right of a JOIN, which are read first. Throws a QueryError on a syntax error. */
 export const lookupsOfQuery = (sql: string): readonly string[] => parseStatement(sql).lookups;
 
-/** Those that are no logs beside others, where one process reads all. Throws as {@link sourcesOfQuery}. */
+/** Returns the lookup tables that a local query does not scan as logs. Throws like {@link sourcesOfQuery}. */
 export function tablesOfQuery(sql: string): readonly string[] {
   const sources = sourcesOfQuery(sql);
   return lookupsOfQuery(sql).filter((from) => !sources.includes(from));
 }
 
-/** Whether a query asks for the lines that are no rows. Throws a QueryError for what does not parse. */
-export const isOfUnparsed = (sql: string): boolean => parseStatement(sql).logs.every((logs) => logs.isOfUnparsed);
+/** Returns whether a query reads only unparsed lines. Throws a QueryError on a syntax error. */
+export const readsUnparsed = (sql: string): boolean => parseStatement(sql).logs.every((logs) => logs.readsUnparsed);
 
-/** Whether the query has a `*` that means all columns of the logs. Throws a QueryError for what does not parse. */
+/** Returns whether a `*` selects all columns of the logs. Throws a QueryError on a syntax error. */
 export const showsAllColumns = (sql: string): boolean => parseStatement(sql).hasStars;
 
 /** Whether the query may run in several stages, which need memory of their own. Throws a QueryError for a syntax error. */
@@ -77,8 +78,8 @@ export function bindSource(sql: string, source: string): string {
   const unbound = parseStatement(sql).logs.filter(({ from }) => from === null);
   return unbound
     .sort((left, right) => right.start - left.start)
-    .reduce((text, { reference: [start, end], isOfUnparsed }) => {
-      const table = isOfUnparsed ? `unparsed(${literal})` : literal;
+    .reduce((text, { reference: [start, end], readsUnparsed }) => {
+      const table = readsUnparsed ? `unparsed(${literal})` : literal;
       return text.slice(0, start) + (start === end ? ` FROM ${table}` : table) + text.slice(end);
     }, sql);
 }

@@ -1,10 +1,10 @@
-/** Literals of plans: from SQL text, and to and from values. */
+/** Creates plan literals from SQL text and from values. */
 
 import type { Value } from "../../job/result.js";
 import { FIXED_UNITS } from "../functions/scalar/time.js";
 import type { Expression, LiteralExpression, ValueType } from "../plan.js";
 
-/** How messages name a type. */
+/** The names of types in messages. */
 export const TYPE_NAMES: Readonly<Record<ValueType, string>> = {
   i64: "an integer",
   f64: "a number",
@@ -25,15 +25,15 @@ export const literalOf = (type: ValueType, value: Value): LiteralExpression => (
 
 const I64_BITS = 64;
 
-/** The next double below the lowest integer. */
+/** The largest double below all 64-bit integers. */
 const BELOW_I64 = -(2 ** 63 + 2 ** 11);
 
-/** An integer that fits into 64 bits, else a double; undefined for what no double holds. */
+/** Returns an integer if the number fits in 64 bits, otherwise a double, or undefined if it overflows a double. */
 export function numberLiteral(text: string): LiteralExpression | undefined {
   if (/^-?\d+$/.test(text)) {
     const integer = BigInt(text);
     if (BigInt.asIntN(I64_BITS, integer) === integer) return literalOf("i64", integer);
-    // The nearest double of -2^63 - 1 is -2^63, and equal to an integer.
+    // -2^63 - 1 would round to -2^63, and so equal an integer.
     if (integer < 0n && Number(text) > BELOW_I64) return literalOf("f64", BELOW_I64);
   }
   const number = Number(text);
@@ -53,7 +53,7 @@ const UNIT_ALIASES: ReadonlyMap<string, string> = new Map([
   ["d", "day"],
 ]);
 
-/** A unit of time in its one spelling: `Hours` and `h` are `hour`. Whether it exists is the caller's to check. */
+/** Normalizes a unit of time: `Hours` and `h` become `hour`. The caller checks that the unit exists. */
 export function normalizedUnit(text: string): string {
   const word = text.toLowerCase();
   const singular = word.length > 2 && word.endsWith("s") ? word.slice(0, -1) : word;
@@ -61,8 +61,8 @@ export function normalizedUnit(text: string): string {
 }
 
 /**
- * Microseconds of `5 minutes`, `1 day 12 hours`, `-90s`, `01:30:00`. Undefined for anything else; months and years have no
- * fixed length and are anything else.
+ * Parses `5 minutes`, `1 day 12 hours`, `-90s` or `01:30:00` into microseconds. Returns undefined for anything else,
+ * including months and years, which have no fixed length.
  */
 export function parseInterval(text: string): bigint | undefined {
   const clock = /^\s*(-?)(\d{1,9}):(\d{2})(?::(\d{2}))?\s*$/.exec(text);

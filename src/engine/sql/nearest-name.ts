@@ -1,11 +1,11 @@
-/** Suggests what a misspelt name may have meant. */
+/** Suggests corrections for misspelled names. */
 
-/** Two edits make `time` of `size`. */
+/** Names up to this length are allowed one edit, because two edits turn `size` into `time`. */
 const SHORT_NAME = 4;
 
 /**
- * The candidate with the fewest edits from `name`, ignoring case; the first of several. Undefined when all need more than
- * a third of the name's length, where short names may need one edit and others two, so that nothing far-fetched is suggested.
+ * Returns the first candidate with the fewest edits from `name`, ignoring case. The limit is a third of the name's
+ * length, but at least one edit for short names and two for others. Returns undefined if no candidate is that close.
  */
 export function nearestName(name: string, candidates: readonly string[]): string | undefined {
   const allowed = Math.max(name.length > SHORT_NAME ? 2 : 1, Math.floor(name.length / 3));
@@ -21,18 +21,21 @@ export function nearestName(name: string, candidates: readonly string[]): string
   return best;
 }
 
-/** A half sentence for an error message, empty when nothing is near. */
+/** Returns a suffix for an error message, or an empty string if nothing is close. */
 export function suggestion(name: string, candidates: readonly string[]): string {
   const nearest = nearestName(name, candidates);
   return nearest === undefined ? "" : `; did you mean "${nearest}"?`;
 }
 
-/** Longer names are never near any of ours, and would cost time in the square of their length. */
-const LONGEST_COMPARED = 64;
+/** Longer names are never close to a known one, and comparing them takes quadratic time. */
+const MAX_COMPARED_LENGTH = 64;
 
-/** Optimal string alignment distance: insertions, deletions, substitutions and swaps of neighbours; infinite for longer names. */
+/**
+ * Returns the optimal string alignment distance, which counts insertions, deletions, substitutions and adjacent
+ * transpositions. Returns infinity for very long names.
+ */
 export function editDistance(left: string, right: string): number {
-  if (Math.max(left.length, right.length) > LONGEST_COMPARED) return Number.POSITIVE_INFINITY;
+  if (Math.max(left.length, right.length) > MAX_COMPARED_LENGTH) return Number.POSITIVE_INFINITY;
   let beforePrevious: number[] = [];
   let previous = Array.from({ length: right.length + 1 }, (_, column) => column);
   for (let row = 1; row <= left.length; row += 1) {

@@ -1,4 +1,4 @@
-/** A query that cannot be answered: what is wrong, where, and the nearest thing that would be right. */
+/** An error in a query, with its position and, where possible, a correction. */
 
 export type QueryErrorCode =
   | "too-long"
@@ -15,12 +15,12 @@ export type QueryErrorCode =
 
 export class QueryError extends Error {
   readonly code: QueryErrorCode;
-  /** Offset into the query, in UTF-16 units. */
+  /** Offset into the query, in UTF-16 code units. */
   readonly position: number;
-  /** The name that no column has, for `unknown-column`. */
+  /** The unknown name, for `unknown-column`. */
   readonly column: string | undefined;
 
-  /** `sql` is the whole query: the message quotes the line around `position` and points at it. */
+  /** `sql` is the whole query. The message quotes the line around `position` and points at it. */
   constructor(code: QueryErrorCode, sql: string, position: number, problem: string, column?: string) {
     super(`${problem}\n${pointAt(sql, position)}`);
     this.name = "QueryError";
@@ -33,7 +33,7 @@ export class QueryError extends Error {
 const SHOWN_BEFORE = 60;
 const SHOWN_AFTER = 40;
 
-/** The line of `sql` around `position`, cut to a terminal's width, and a caret below the place. */
+/** Returns the line around `position`, cut to a terminal's width, with a caret below. */
 function pointAt(sql: string, position: number): string {
   const lineStart = sql.lastIndexOf("\n", position - 1) + 1;
   const nextLine = sql.indexOf("\n", position);
@@ -46,5 +46,7 @@ function pointAt(sql: string, position: number): string {
   return `  ${head}${quoted}${tail}\n  ${" ".repeat(head.length + position - from)}^`;
 }
 
-/** One printable character for each unit, so that the caret stays below its place. The cut may have halved the outer ones. */
+/**
+ * Keeps one printable character per code unit, so that the caret stays aligned. Cutting may have split surrogate pairs.
+ */
 const printable = (text: string): string => text.replace(/[\p{Cc}\p{Cf}\p{Cs}\u2028\u2029]/gu, " ");

@@ -1,43 +1,47 @@
-/** What names mean at one place of a query, and what is gathered while its expressions are bound. */
+/** Name resolution, and the state that is collected while the expressions of a SELECT are bound. */
 
 import type { Value } from "../../job/result.js";
 import { synonymsOf } from "../formats/synonyms.js";
 import type { TimeZone } from "../functions/scalar/time-zone.js";
-import type { AggregateCall, Expression, TextContent, ValueType } from "../plan.js";
+import type { AggregateCall, Expression, SortKey, TextContent, ValueType, WindowFrame } from "../plan.js";
 import type { ExpansionBudget } from "./expansion-budget.js";
-import type { BoundWindow } from "./expressions/bind-window.js";
 import type { SyntaxItem, SyntaxQuery, SyntaxWindow } from "./parsing/syntax.js";
-import type { TimeForm } from "./time-forms.js";
+
+/** What a timestamp represents. See time-forms.ts. */
+export type TimeForm = "moment" | "local" | "date";
 
 export interface FieldName {
   readonly name: string;
   readonly type: ValueType;
   readonly holds?: TextContent;
   readonly isHidden?: boolean;
-  /** Of a timestamp that is no moment; columns of logs are moments. */
+  /** Set for a date or a local time. Timestamps in logs are instants. */
   readonly form?: TimeForm;
-  /** Of a subquery that is part of this query: what the name stands for. */
-  readonly stands?: Expression;
-  /** Of a JOIN: the name of its table. */
+  /** For a column of an inlined subquery, the expression that defines it. */
+  readonly definition?: Expression;
+  /** In a JOIN, the name of the column's table. */
   readonly table?: string;
-  /** Of a JOIN with USING: what its name means alone. It has no table where neither one has all its values. */
+  /**
+   * Set for a USING column, whose unqualified name is not ambiguous. It has no table if neither side has all its
+   * values.
+   */
   readonly isShared?: boolean;
 }
 
-/** Fields by name: the one that is written just so, or else the first that differs from it in case only. */
+/** Looks up fields by exact name, or else by the first case-insensitive match. */
 export class FieldNames {
   readonly #byName: ReadonlyMap<string, FieldName>;
   readonly #byLowerCase: ReadonlyMap<string, FieldName>;
-  /** Whether a name that is none of them is a column too, and NULL. */
+  /** Whether unknown names are NULL columns. */
   readonly areOpen: boolean;
   readonly #tables: ReadonlyMap<string, FieldNames>;
 
-  /** `tables`: the columns of each table of a JOIN. */
+  /** `tables` has the columns of each table of a JOIN. */
   constructor(fields: readonly FieldName[], areOpen = false, tables?: ReadonlyMap<string, readonly FieldName[]>) {
     this.areOpen = areOpen;
     this.#tables = new Map([...(tables ?? [])].map(([table, columns]) => [table, new FieldNames(columns, areOpen)]));
     this.#byName = new Map(fields.map((field) => [field.name, field]));
-    // Of equal keys a map keeps the last.
+    // Reversed, because a Map keeps the last of equal keys.
     this.#byLowerCase = new Map(fields.toReversed().map((field) => [field.name.toLowerCase(), field]));
   }
 
@@ -45,92 +49,104 @@ export class FieldNames {
     return this.#byName.get(name) ?? this.#byLowerCase.get(name.toLowerCase());
   }
 
-  /** Those of one table of a JOIN; all of them without one. */
+  /** Returns the fields of one table of a JOIN, or all fields if there is no such table. */
   ofTable(qualifier: string): FieldNames {
     return this.#tables.get(qualifier.toLowerCase()) ?? this;
   }
 
-  /** Tables of a JOIN that each have a column of this name, where there are several. */
+  /** Returns the tables of a JOIN that have this column, if there are several. */
   tablesWith(name: string): readonly string[] {
     if (this.get(name)?.isShared === true) return [];
     const found = [...this.#tables].flatMap(([table, fields]) => {
       const field = fields.#byLowerCase.get(name.toLowerCase());
       return field === undefined ? [] : [{ table, field }];
     });
-    // The last name of a table is its alias.
+    // A table's last name is its alias.
     const tables = new Map(found.map(({ table, field }) => [field, table]));
     return tables.size < 2 ? [] : [...tables.values()];
   }
 
-  /** The field that has another name for the same, such as `severity` for `level`. */
+  /** Returns the field that is a synonym of `name`, such as `severity` for `level`. */
   synonym(name: string): FieldName | undefined {
     return synonymsOf(name)
       .map((other) => this.get(other))
       .find((field) => field !== undefined);
   }
 
-  /** Those that are shown, and hidden ones. */
+  /** Includes hidden fields. */
   all(): readonly FieldName[] {
     return [...this.#byName.values()];
   }
 
-  /** Those that are shown. */
+  /** Excludes hidden fields. */
   names(): readonly string[] {
     return [...this.#byName.values()].filter(({ isHidden }) => isHidden !== true).map(({ name }) => name);
   }
 }
 
+/** A bound window function. Its value is in the column `name`. */
+export interface BoundWindow {
+  readonly name: string;
+  readonly type: ValueType;
+  readonly function: string;
+  readonly operands: readonly Expression[];
+  readonly partition: readonly Expression[];
+  readonly order: readonly SortKey[];
+  readonly frame: WindowFrame;
+  readonly takesRuns: boolean;
+}
+
 export interface Scope {
-  /** How messages name the place: `WHERE`, `GROUP BY`, … */
+  /** The name of the clause in messages, such as `WHERE` or `GROUP BY`. */
   readonly clause: string;
-  /** Whether an aggregate may stand here. */
+  /** Whether aggregates are allowed. */
   readonly aggregates: boolean;
-  /** Whether a window function may. */
+  /** Whether window functions are allowed. */
   readonly windows: boolean;
-  /** Whether a name is looked for among the aliases first or last. */
+  /** Whether aliases take precedence over columns. */
   readonly aliases: "first" | "last";
-  /** Selected expressions whose aliases led here: within them their own names are no aliases. */
+  /** The select items whose aliases are being expanded. An alias is not visible inside its own definition. */
   readonly within: readonly SyntaxItem[];
 }
 
-/** What a subquery gives where values are wanted; none while they are not known. */
+/** The result of a single-column subquery. `values` is undefined until it has run. */
 export interface SubqueryValues {
   readonly column: FieldName;
   readonly values: readonly Value[] | undefined;
 }
 
-/** What the query has that a subquery stands in. */
-export type Around = Pick<BindingContext, "fields" | "qualifiers">;
+/** The names of the query that encloses a subquery. */
+export type OuterScope = Pick<BindingContext, "fields" | "qualifiers">;
 
-/** Queries within expressions. All throw a QueryError. */
+/** Binds subqueries in expressions. All methods can throw a QueryError. */
 export interface Subqueries {
-  /** Its one value; NULL where it has no row. */
-  value(query: SyntaxQuery, around: Around): Expression;
-  values(query: SyntaxQuery, around: Around): SubqueryValues;
-  /** Whether it has a row. */
-  exists(query: SyntaxQuery, around: Around): Expression;
+  /** Returns the value of a scalar subquery, or NULL if it has no rows. */
+  value(query: SyntaxQuery, outer: OuterScope): Expression;
+  values(query: SyntaxQuery, outer: OuterScope): SubqueryValues;
+  /** Returns whether the subquery has any rows. */
+  exists(query: SyntaxQuery, outer: OuterScope): Expression;
 }
 
-/** Everything the binder knows of one query. */
+/** The binder's state for one SELECT. */
 export interface BindingContext {
   readonly sql: string;
-  /** What `now()` is, in milliseconds since 1970 UTC. */
+  /** The value of `now()`, in milliseconds since the Unix epoch. */
   readonly nowMs: number;
-  /** Where days begin, and what times without an offset are; undefined for UTC. */
+  /** The zone for calendar functions and for timestamps without an offset, or undefined for UTC. */
   readonly zone: TimeZone | undefined;
   readonly fields: FieldNames;
-  /** Names that may stand before a column, in lower case. */
+  /** The names that may qualify a column, in lowercase. */
   readonly qualifiers: ReadonlySet<string>;
-  /** Selected expressions by alias in lower case, the first of equal ones. */
+  /** Select items by lowercase alias. The first of several wins. */
   readonly aliases: ReadonlyMap<string, SyntaxItem>;
-  /** Aggregates in the order they were met; equal ones once. An aggregate expression is an index into it. */
+  /** The distinct aggregates in order of appearance. An aggregate expression is an index into this list. */
   readonly aggregates: AggregateCall[];
-  /** The same of window functions; one is referred to by its name. */
+  /** The distinct window functions, which are referenced by name. */
   readonly windows: BoundWindow[];
-  /** A window with what the one that it names adds to it. Throws a QueryError for an unknown name. */
+  /** Merges a window with the named window that it extends. Throws a QueryError for an unknown name. */
   windowNamed(window: SyntaxWindow): SyntaxWindow;
   readonly subqueries: Subqueries;
   readonly budget: ExpansionBudget;
-  /** The user's own table for `country()`; undefined for the one that comes with logmr. */
+  /** A custom table for `country()`, or undefined for the built-in one. */
   readonly countries: string | undefined;
 }

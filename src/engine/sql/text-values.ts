@@ -1,6 +1,6 @@
 /**
- * Columns of records that are text as it is written, and numbers or times where these are wanted: `"status":"404"`, `9ms`, or
- * numbers among which one value is `n/a`. What is no such value is NULL there.
+ * Text columns that act as numbers or timestamps where those are needed: `"status":"404"`, `9ms`, or numbers mixed with
+ * `n/a`. A value that does not convert is NULL in such a context.
  */
 
 import { parseTimestamp } from "../functions/scalar/calendar.js";
@@ -9,48 +9,48 @@ import type { Expression, TextContent, ValueType } from "../plan.js";
 import { call } from "./canonical.js";
 import { isLiteral, literalOf } from "./literals.js";
 
-/** What the text of a column is besides; undefined for all other expressions. */
+/** Returns what a text column was inferred to hold, or undefined for any other expression. */
 export const contentOf = (expression: Expression): TextContent | undefined =>
   expression.kind === "field" ? expression.holds : undefined;
 
-/** Whether the column has values of other types than text. */
+/** Returns whether a text column converts implicitly to other types. */
 export const isFlexible = (expression: Expression): boolean => {
   const content = contentOf(expression);
   return content !== undefined && content !== "commas" && content !== "dates";
 };
 
-/** The column as values of a type; undefined where text of its kind has none. */
+/** Converts a text column to a type, or returns undefined if it does not convert implicitly. */
 export function textAs(expression: Expression, type: ValueType): Expression | undefined {
   if (expression.kind !== "field" || !isFlexible(expression) || type === "interval") return undefined;
   if (type === "string") return expression;
-  // A column without any value is NULL, whatever it is compared with.
+  // A column without values is NULL in any type.
   if (expression.holds === "nothing") return { kind: "field", type, name: expression.name };
   if (type === "f64") return call("quantity", "f64", expression);
   return type === "i64" ? call("cast", "i64", call("quantity", "f64", expression)) : call("cast", type, expression);
 }
 
-/** The values of such a column: numbers, times or booleans; any other expression as it is. */
+/** Converts a text column to its numbers, timestamps or booleans. Returns any other expression unchanged. */
 export function valuesOf(expression: Expression): Expression {
   const content = contentOf(expression);
   return textAs(expression, content === "times" ? "timestamp" : content === "truths" ? "bool" : "f64") ?? expression;
 }
 
 /**
- * Both sides of a comparison with such a column. Equal texts are equal; what is more or less goes by the values, and so do
- * durations: `'1s'` is `'1000ms'`.
+ * Converts both sides of a comparison with such a column. Equality compares text, except for durations (`'1s'` equals
+ * `'1000ms'`) and timestamp constants. Ordering compares values.
  */
 export function comparedValues(name: string, left: Expression, right: Expression): readonly [Expression, Expression] {
   if (!isFlexible(left) && !isFlexible(right)) return [left, right];
   const isOrdered = name !== "eq" && name !== "ne";
   if (isFlexible(left) && isFlexible(right)) return isOrdered ? [valuesOf(left), valuesOf(right)] : [left, right];
   if (isFlexible(right)) {
-    const [column, constant] = besideConstant(right, left, isOrdered);
+    const [column, constant] = comparedWithConstant(right, left, isOrdered);
     return [constant, column];
   }
-  return besideConstant(left, right, isOrdered);
+  return comparedWithConstant(left, right, isOrdered);
 }
 
-function besideConstant(
+function comparedWithConstant(
   column: Expression,
   constant: Expression,
   isOrdered: boolean,
@@ -67,15 +67,15 @@ function besideConstant(
   return number === null ? [column, constant] : [valuesOf(column), literalOf("f64", number)];
 }
 
-/** What such a column is sorted by: its values, then what has none, by its text. */
+/** Returns the sort keys of a column: its value, then its text for rows without a value. */
 export const sortedBy = (expression: Expression): readonly Expression[] =>
   isFlexible(expression) && contentOf(expression) !== "nothing" ? [valuesOf(expression), expression] : [expression];
 
 /**
- * What to write instead, for messages about text that may be several numbers or dates; empty for all other expressions. Such
- * text must not be sorted or compared by its letters either: `3,5` would be more than `12,75`.
+ * Returns the hint for a text column of ambiguous numbers or dates, or an empty string for any other expression. Such a
+ * column must not be ordered as text either: `3,5` would sort after `12,75`.
  */
-export function helpWithText(expression: Expression): string {
+export function ambiguousTextHint(expression: Expression): string {
   const name = expression.kind === "field" ? expression.name : "";
   const column = /^[a-z_]\w*$/i.test(name) ? name : `"${name}"`;
   switch (contentOf(expression)) {
@@ -86,8 +86,8 @@ export function helpWithText(expression: Expression): string {
       );
     case "dates":
       return (
-        ` with dates that may begin with the day or the month: write strptime(${column}, '%d/%m/%Y') if the day comes first, ` +
-        `strptime(${column}, '%m/%d/%Y') if the month does, and add %H:%M where they have a clock`
+        ` with dates in which either the day or the month may come first: write strptime(${column}, '%d/%m/%Y') if the day comes first, ` +
+        `strptime(${column}, '%m/%d/%Y') if the month does, and add %H:%M if they have a time of day`
       );
     default:
       return "";

@@ -1,15 +1,13 @@
 /**
- * What a timestamp stands for: a moment, a local time as of `time AT TIME ZONE 'Europe/Berlin'`, or a day as of `time::date`.
- * Plans have microseconds for all three; they differ in how they are shown, and in what they are compared with.
+ * Tracks what a timestamp represents: an instant (`moment`), a local time as from `AT TIME ZONE`, or a date as from
+ * `time::date`. Plans store all three as microseconds. They differ in how they are printed and compared.
  */
 
 import type { TimeZone } from "../functions/scalar/time-zone.js";
 import type { AggregateCall, Expression, FinishPlan, QueryPlan } from "../plan.js";
 import { call } from "./canonical.js";
 import { literalOf } from "./literals.js";
-import type { FieldName } from "./scope.js";
-
-export type TimeForm = "moment" | "local" | "date";
+import type { FieldName, TimeForm } from "./scope.js";
 
 const FORMS: ReadonlyMap<string, TimeForm> = new Map([
   ["date", "date"],
@@ -18,27 +16,27 @@ const FORMS: ReadonlyMap<string, TimeForm> = new Map([
   ["local_time", "local"],
   ["moment_of", "moment"],
 ]);
-/** Functions whose value has the form of its arguments; a part of a day makes a local time of a day. */
+/** Functions whose result has the form of their arguments. Shifting a date makes it a local time. */
 const CHOOSING: ReadonlySet<string> = new Set(["case", "coalesce", "greatest", "least"]);
 const SHIFTING: ReadonlySet<string> = new Set(["add", "sub", "date_trunc", "time_bucket"]);
 
-/** Of constants that were computed, and of columns of subqueries. */
-const noted = new WeakMap<Expression, TimeForm>();
+/** The forms of folded constants and of subquery columns. */
+const recordedForms = new WeakMap<Expression, TimeForm>();
 
-/** Notes the form of an expression that does not tell it. */
-export function withForm<Noted extends Expression>(expression: Noted, form: TimeForm | undefined): Noted {
-  if (form !== undefined && form !== "moment") noted.set(expression, form);
+/** Records the form of an expression from which it cannot be derived. */
+export function withForm<Bound extends Expression>(expression: Bound, form: TimeForm | undefined): Bound {
+  if (form !== undefined && form !== "moment") recordedForms.set(expression, form);
   return expression;
 }
 
-/** `aggregates` are those that the expression refers to. */
+/** `aggregates` is the list that the expression refers to. */
 export function formOf(expression: Expression, aggregates: readonly AggregateCall[]): TimeForm {
   if (expression.type !== "timestamp") return "moment";
   if (expression.kind === "aggregate") {
     const argument = aggregates[expression.index]?.argument;
     return argument === null || argument === undefined ? "moment" : formOf(argument, aggregates);
   }
-  if (expression.kind !== "call") return noted.get(expression) ?? "moment";
+  if (expression.kind !== "call") return recordedForms.get(expression) ?? "moment";
   const { function: name, arguments: operands } = expression;
   const form = FORMS.get(name);
   if (form !== undefined) return form;
@@ -48,7 +46,7 @@ export function formOf(expression: Expression, aggregates: readonly AggregateCal
   return CHOOSING.has(name) && forms.every((each) => each === "date") ? "date" : "local";
 }
 
-/** The arguments that name a zone in calls. */
+/** Returns the arguments that identify a zone in a call. */
 export const zoneArguments = ({ name, rules }: TimeZone): readonly Expression[] => [
   literalOf("string", name),
   literalOf("string", rules),
@@ -60,7 +58,7 @@ function shownAs(expression: Expression, form: TimeForm, zone: TimeZone | undefi
   return zone === undefined ? expression : call("zoned_text", "string", expression, ...zoneArguments(zone));
 }
 
-/** A query that shows its times as their forms are written, and moments with the offset of a zone if there is one. */
+/** Makes a plan print dates and local times in their own formats, and instants with the offset of the zone, if any. */
 export function showingTimes(plan: QueryPlan, columns: readonly FieldName[], zone: TimeZone | undefined): QueryPlan {
   const shown = ({ finish }: Pick<QueryPlan, "finish">): FinishPlan => ({
     ...finish,

@@ -1,4 +1,4 @@
-/** The condition of `--since` and `--until`: which column has the time of a row, and when it is within the range. */
+/** Builds the predicate for `--since` and `--until`. */
 
 import type { Expression } from "../plan.js";
 import { asFilter, call, connected, TRUE } from "./canonical.js";
@@ -6,14 +6,14 @@ import type { CompileOptions } from "./compile-options.js";
 import { literalOf, TYPE_NAMES } from "./literals.js";
 import { QueryError } from "./query-error.js";
 import type { FieldName, FieldNames } from "./scope.js";
-import { helpWithText, textAs } from "./text-values.js";
+import { ambiguousTextHint, textAs } from "./text-values.js";
 
-/** Names that logs have for the time of a line. If a log has several of these columns, the first one with times counts. */
+/** Common names of the timestamp column. If a log has several, the first that holds timestamps is used. */
 const TIME_COLUMNS = ["time", "timestamp", "@timestamp", "ts", "datetime", "date", "container_time"];
 
 type Field = Pick<FieldName, "name" | "type" | "holds">;
 
-/** The column that has the time of each line of a format; undefined if none can be in a range of time. */
+/** Returns the timestamp column of a format, or undefined if it has none. */
 export const timeColumnOf = (fields: readonly Field[]): string | undefined =>
   timeFieldsOf(fields).find((field) => asTime(field) !== undefined)?.name;
 
@@ -26,7 +26,10 @@ function asTime({ name, type, holds }: Field): Expression | undefined {
   return textAs({ kind: "field", type, name, holds }, "timestamp");
 }
 
-/** Null without a range. `fields`: those of the files, as `options` have them. Throws a QueryError if no row has a time. */
+/**
+ * Returns null if there is no range. `fields` are those of `options`. Throws a QueryError if there is no timestamp
+ * column.
+ */
 export function timeRange(sql: string, fields: FieldNames, options: CompileOptions): Expression | null {
   const { sinceMs, untilMs } = options;
   if (sinceMs === undefined && untilMs === undefined) return null;
@@ -43,7 +46,7 @@ export function timeRange(sql: string, fields: FieldNames, options: CompileOptio
   return asFilter(connected("and", [TRUE, ...conditions]));
 }
 
-/** Files may have different columns for it: each row has its own. */
+/** Files may use different timestamp columns, so this takes the first one that a row has. */
 function timeOfRows(sql: string, fields: FieldNames, options: CompileOptions): Expression {
   const all = fields.all();
   const columns = options.timeColumns ?? [timeColumnOf(all) ?? ""];
@@ -57,11 +60,11 @@ function timeOfRows(sql: string, fields: FieldNames, options: CompileOptions): E
 }
 
 function whyNoTime(field: Field | undefined): string {
-  if (field === undefined) return '"time", which these files do not have: name theirs in WHERE';
+  if (field === undefined) return '"time", which these files do not have: filter on their timestamp column in WHERE';
   const { name, type } = field;
   const isNumber = type === "i64" || type === "f64";
   const example = isNumber
     ? `: write WHERE to_timestamp(${name}) >= now() - INTERVAL '1 hour'`
     : ": compare it in WHERE";
-  return `"${name}" to be a timestamp, and here it is ${TYPE_NAMES[type]}${helpWithText({ kind: "field", ...field }) || example}`;
+  return `"${name}" to be a timestamp, but it is ${TYPE_NAMES[type]}${ambiguousTextHint({ kind: "field", ...field }) || example}`;
 }

@@ -8,7 +8,7 @@ import { closeSync, fstatSync, openSync, readSync, rmSync, writeSync } from "nod
 import { join } from "node:path";
 import type { Encoding } from "../../job/manifest.js";
 import { decodedText } from "../decoding/decoded-text.js";
-import { DecodingError, readError, writeError } from "../decoding/decoding-error.js";
+import { DecodingError, inputErrorOf, serializeError } from "../decoding/decoding-error.js";
 import { type Parts, partsOf, UNEXPECTED_END } from "../decoding/parts.js";
 import { InputError } from "../input-error.js";
 import { type TarMember, tarMembers } from "./tar.js";
@@ -68,7 +68,7 @@ async function unpack({ path, descriptor, directory }: ArchiveFile, encoding: En
     return target;
   } catch (error) {
     closeSync(target.descriptor);
-    if (error instanceof DecodingError) throw readError(path, writeError(error));
+    if (error instanceof DecodingError) throw inputErrorOf(path, serializeError(error));
     const reason = error instanceof Error ? error.message : String(error);
     const message = `"${path}" cannot be unpacked to ${directory} (${reason}): free some room there, or unpack it yourself.`;
     throw new InputError("unreadable", path, message, error);

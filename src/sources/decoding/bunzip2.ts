@@ -1,38 +1,38 @@
 /**
- * bzip2 data to what was compressed: all streams of a file, block by block. The libraries of npm take twice the time, and keep
- * whole blocks as lists of numbers. Source of the layout: Joe Tsai, "BZIP2: Format Specification".
+ * A streaming bzip2 decompressor that handles concatenated streams. The npm libraries take twice as long and hold whole
+ * blocks as arrays of numbers. The format is described in Joe Tsai, "BZIP2: Format Specification".
  */
 
 import { type Parts, UNEXPECTED_END } from "./parts.js";
 
 const OUTPUT_BYTES = 256 * 1024;
-/** More than a block takes at its worst: 900 000 symbols of 20 bits, and its tables. */
+/** Exceeds the worst-case size of a block: 900,000 symbols of 20 bits, plus its tables. */
 const INPUT_BYTES = 2_500_000;
-/** Zeros behind the input, so that the bits of a code can be looked at without asking whether they are there. */
-const SPARE_BYTES = 8;
+/** Zero padding after the input, so that the decoder can peek at bits without a bounds check. */
+const PADDING_BYTES = 8;
 
 const BLOCK_MAGIC = [0x314159, 0x265359] as const;
 const END_MAGIC = [0x177245, 0x385090] as const;
 const GROUP_SYMBOLS = 50;
-const LONGEST_CODE = 20;
-/** Codes up to this length are found in one step. */
+const MAX_CODE_BITS = 20;
+/** Huffman codes up to this length are decoded with one table lookup. */
 const QUICK_BITS = 10;
 
-/** CRC-32 with the highest bit first. */
+/** CRC-32, most significant bit first. */
 const CRC_TABLE = Int32Array.from({ length: 256 }, (_, byte) => {
   let crc = byte << 24;
   for (let bit = 0; bit < 8; bit += 1) crc = crc < 0 ? (crc << 1) ^ 0x04c11db7 : crc << 1;
   return crc;
 });
 
-/** Bytes that come in parts, as bits: the first one is the highest. */
+/** Reads a byte stream as bits, most significant bit first. */
 class BitInput {
   readonly #parts: AsyncIterator<Uint8Array>;
-  readonly bytes = new Uint8Array(INPUT_BYTES + SPARE_BYTES);
+  readonly bytes = new Uint8Array(INPUT_BYTES + PADDING_BYTES);
   #end = 0;
   #pending = new Uint8Array(0);
   #isEnded = false;
-  /** The next byte; the last `count` bits of `held` come before it. */
+  /** Offset of the next byte. The low `count` bits of `held` precede it. */
   at = 0;
   held = 0;
   count = 0;
@@ -41,7 +41,7 @@ class BitInput {
     this.#parts = parts[Symbol.asyncIterator]();
   }
 
-  /** Reads until a whole block is there, or all that is left. Returns whether there is anything. */
+  /** Buffers a whole block, or the rest of the input. Returns false at the end of the input. */
   async fill(): Promise<boolean> {
     this.at -= this.count >> 3;
     this.held >>>= this.count & ~7;
@@ -60,11 +60,11 @@ class BitInput {
       this.#end += taken.length;
       this.#pending = this.#pending.subarray(taken.length);
     }
-    this.bytes.fill(0, this.#end, this.#end + SPARE_BYTES);
+    this.bytes.fill(0, this.#end, this.#end + PADDING_BYTES);
     return this.#end > 0;
   }
 
-  /** Up to 24 bits. */
+  /** Reads up to 24 bits. */
   take(bits: number): number {
     while (this.count < bits) {
       this.held = (this.held << 8) | (this.bytes[this.at] ?? 0);
@@ -79,12 +79,12 @@ class BitInput {
     return (this.take(16) << 16) | this.take(16);
   }
 
-  /** Leaves out what is left of a byte. */
+  /** Skips to the next byte boundary. */
   align(): void {
     this.count -= this.count & 7;
   }
 
-  /** Throws if more bits were taken than there are. */
+  /** Throws if the decoder has read past the end of the input. */
   check(): void {
     if (this.at - (this.count >> 3) > this.#end) throw new Error(UNEXPECTED_END);
   }
@@ -94,11 +94,14 @@ class BitInput {
   }
 }
 
-/** A code of one group of symbols. */
+/** A Huffman table. */
 interface Code {
-  /** By the next {@link QUICK_BITS} bits: symbol << 5 | length, or 0 for a longer code. */
+  /** Indexed by the next {@link QUICK_BITS} bits: symbol << 5 | length, or 0 for a longer code. */
   readonly quick: Uint16Array;
-  /** By length: the highest code, moved to the left end of {@link LONGEST_CODE} bits; what leads from a code to its place in `symbols`. */
+  /**
+   * By code length: the end of its codes, left-aligned to {@link MAX_CODE_BITS} bits, and the offset from a code to its
+   * index in `symbols`.
+   */
   readonly limits: Int32Array;
   readonly bases: Int32Array;
   readonly symbols: Uint16Array;
@@ -108,24 +111,24 @@ function codeOf(lengths: Uint8Array): Code {
   const symbols = Uint16Array.from(
     [...lengths.keys()].sort((left, right) => (lengths[left] ?? 0) - (lengths[right] ?? 0) || left - right),
   );
-  const counts = new Int32Array(LONGEST_CODE + 1);
+  const counts = new Int32Array(MAX_CODE_BITS + 1);
   for (const length of lengths) counts[length] = (counts[length] ?? 0) + 1;
   const quick = new Uint16Array(1 << QUICK_BITS);
-  const limits = new Int32Array(LONGEST_CODE + 1);
-  const bases = new Int32Array(LONGEST_CODE + 1);
+  const limits = new Int32Array(MAX_CODE_BITS + 1);
+  const bases = new Int32Array(MAX_CODE_BITS + 1);
   let code = 0;
-  let place = 0;
-  for (let length = 1; length <= LONGEST_CODE; length += 1) {
-    bases[length] = place - code;
+  let position = 0;
+  for (let length = 1; length <= MAX_CODE_BITS; length += 1) {
+    bases[length] = position - code;
     for (let left = counts[length] ?? 0; left > 0; left -= 1) {
       if (length <= QUICK_BITS) {
         const start = code << (QUICK_BITS - length);
-        quick.fill(((symbols[place] ?? 0) << 5) | length, start, start + (1 << (QUICK_BITS - length)));
+        quick.fill(((symbols[position] ?? 0) << 5) | length, start, start + (1 << (QUICK_BITS - length)));
       }
       code += 1;
-      place += 1;
+      position += 1;
     }
-    limits[length] = code << (LONGEST_CODE - length);
+    limits[length] = code << (MAX_CODE_BITS - length);
     code <<= 1;
   }
   return { quick, limits, bases, symbols };
@@ -133,15 +136,15 @@ function codeOf(lengths: Uint8Array): Code {
 
 interface BlockHeader {
   readonly origin: number;
-  /** The bytes that occur, in order. */
+  /** The byte values that occur in the block, ascending. */
   readonly alphabet: Uint8Array;
-  /** Which code each group of symbols has. */
+  /** The Huffman table of each group of symbols. */
   readonly selectors: Uint8Array;
   readonly codes: readonly Code[];
 }
 
 function readHeader(input: BitInput): BlockHeader {
-  if (input.take(1) === 1) throw new Error("blocks of a version before 0.9.5");
+  if (input.take(1) === 1) throw new Error("randomized blocks of bzip2 0.9.0 or earlier are not supported");
   const origin = input.take(24);
   const ranges = input.take(16);
   const alphabet: number[] = [];
@@ -156,9 +159,9 @@ function readHeader(input: BitInput): BlockHeader {
   const order = Array.from({ length: codeCount }, (_, code) => code);
   const selectors = new Uint8Array(selectorCount);
   for (let index = 0; index < selectorCount; index += 1) {
-    let place = 0;
-    while (input.take(1) === 1) place += 1;
-    const [code] = order.splice(place, 1);
+    let position = 0;
+    while (input.take(1) === 1) position += 1;
+    const [code] = order.splice(position, 1);
     if (code === undefined) throw new Error("invalid selector");
     order.unshift(code);
     selectors[index] = code;
@@ -174,15 +177,15 @@ function readLengths(input: BitInput, symbols: number): Uint8Array {
   for (let symbol = 0; symbol < symbols; symbol += 1) {
     while (input.take(1) === 1) {
       length += input.take(1) === 1 ? -1 : 1;
-      if (length < 1 || length > LONGEST_CODE) break;
+      if (length < 1 || length > MAX_CODE_BITS) break;
     }
-    if (length < 1 || length > LONGEST_CODE) throw new Error("invalid code length");
+    if (length < 1 || length > MAX_CODE_BITS) throw new Error("invalid code length");
     lengths[symbol] = length;
   }
   return lengths;
 }
 
-/** Puts the bytes of a block into `block`, in the order that the transform left them in. Returns how many there are. */
+/** Decodes the symbols into `block`, still in Burrows-Wheeler order. Returns the number of bytes. */
 function readSymbols(input: BitInput, { alphabet, selectors, codes }: BlockHeader, block: Uint32Array): number {
   const { bytes } = input;
   const recent = alphabet.slice();
@@ -195,7 +198,7 @@ function readSymbols(input: BitInput, { alphabet, selectors, codes }: BlockHeade
     for (const selector of selectors) {
       const { quick, limits, bases, symbols } = codes[selector] as Code;
       for (let left = GROUP_SYMBOLS; left > 0; left -= 1) {
-        while (count < LONGEST_CODE) {
+        while (count < MAX_CODE_BITS) {
           held = (held << 8) | (bytes[at++] as number);
           count += 8;
         }
@@ -203,37 +206,37 @@ function readSymbols(input: BitInput, { alphabet, selectors, codes }: BlockHeade
         let symbol = entry >> 5;
         if (entry !== 0) count -= entry & 31;
         else {
-          const code = (held >>> (count - LONGEST_CODE)) & ((1 << LONGEST_CODE) - 1);
+          const code = (held >>> (count - MAX_CODE_BITS)) & ((1 << MAX_CODE_BITS) - 1);
           let bits = QUICK_BITS + 1;
-          while (bits <= LONGEST_CODE && code >= (limits[bits] as number)) bits += 1;
-          if (bits > LONGEST_CODE) throw new Error("invalid code");
-          symbol = symbols[(code >>> (LONGEST_CODE - bits)) + (bases[bits] as number)] as number;
+          while (bits <= MAX_CODE_BITS && code >= (limits[bits] as number)) bits += 1;
+          if (bits > MAX_CODE_BITS) throw new Error("invalid code");
+          symbol = symbols[(code >>> (MAX_CODE_BITS - bits)) + (bases[bits] as number)] as number;
           count -= bits;
         }
         if (symbol < 2) {
           run += runUnit << symbol;
           runUnit <<= 1;
-          if (run > block.length) throw new Error("too long a run");
+          if (run > block.length) throw new Error("run too long");
           continue;
         }
         if (run > 0) {
-          if (length + run > block.length) throw new Error("too long a block");
+          if (length + run > block.length) throw new Error("block too long");
           block.fill(recent[0] as number, length, length + run);
           length += run;
           run = 0;
           runUnit = 1;
         }
         if (symbol === endOfBlock) return length;
-        if (length === block.length) throw new Error("too long a block");
-        const place = symbol - 1;
-        const byte = recent[place] as number;
-        for (let index = place; index > 0; index -= 1) recent[index] = recent[index - 1] as number;
+        if (length === block.length) throw new Error("block too long");
+        const position = symbol - 1;
+        const byte = recent[position] as number;
+        for (let index = position; index > 0; index -= 1) recent[index] = recent[index - 1] as number;
         recent[0] = byte;
         block[length++] = byte;
       }
       if (at > bytes.length) break;
     }
-    throw new Error("a block without an end");
+    throw new Error("missing end of block");
   } finally {
     input.at = at;
     input.held = held;
@@ -241,7 +244,7 @@ function readSymbols(input: BitInput, { alphabet, selectors, codes }: BlockHeade
   }
 }
 
-/** Links each byte with the one that follows it in the text: the upper 24 bits are its place. */
+/** Inverts the Burrows-Wheeler transform: the upper 24 bits of each entry become the index of the next byte. */
 function linkBytes(block: Uint32Array, length: number): void {
   const starts = new Int32Array(257);
   for (let index = 0; index < length; index += 1) {
@@ -251,13 +254,16 @@ function linkBytes(block: Uint32Array, length: number): void {
   for (let byte = 0; byte < 256; byte += 1) starts[byte + 1] = (starts[byte + 1] as number) + (starts[byte] as number);
   for (let index = 0; index < length; index += 1) {
     const byte = (block[index] as number) & 0xff;
-    const place = starts[byte] as number;
-    starts[byte] = place + 1;
-    block[place] = (block[place] as number) | (index << 8);
+    const position = starts[byte] as number;
+    starts[byte] = position + 1;
+    block[position] = (block[position] as number) | (index << 8);
   }
 }
 
-/** The text of a block: behind four equal bytes one says how often they go on. Throws an Error if the check is another. */
+/**
+ * Yields the output of a block, expanding runs: four equal bytes are followed by a repeat count. Throws on a CRC
+ * mismatch.
+ */
 function* textOf(block: Uint32Array, length: number, origin: number, expectedCrc: number): Generator<Uint8Array> {
   if (length > 0 && origin >= length) throw new Error("invalid origin");
   let output = new Uint8Array(OUTPUT_BYTES);
@@ -292,19 +298,21 @@ function* textOf(block: Uint32Array, length: number, origin: number, expectedCrc
   yield output.subarray(0, filled);
 }
 
-/** What is in a bzip2 file. Zeros behind the last stream end it. Throws an Error for what is damaged or cut off. */
+/**
+ * Decompresses a bzip2 file, ignoring zero padding after the last stream. Throws if the data is corrupt or truncated.
+ */
 export async function* bunzip2(parts: Parts): AsyncGenerator<Uint8Array> {
   const input = new BitInput(parts);
   try {
     while ((await input.fill()) && input.bytes[0] !== 0) {
-      if (input.take(24) !== 0x425a68) throw new Error("other data behind the end");
+      if (input.take(24) !== 0x425a68) throw new Error("trailing garbage");
       const level = input.take(8) - 0x30;
       if (level < 1 || level > 9) throw new Error("invalid block size");
       yield* streamOf(input, new Uint32Array(level * 100_000));
       input.align();
     }
   } catch (error) {
-    // What is missing was read as zeros.
+    // Missing input reads as zeros, so the real cause may be truncation.
     input.check();
     throw error;
   } finally {
@@ -320,7 +328,7 @@ async function* streamOf(input: BitInput, block: Uint32Array): AsyncGenerator<Ui
     const crc = input.take32();
     input.check();
     if (magic[0] === END_MAGIC[0] && magic[1] === END_MAGIC[1]) {
-      if (crc !== streamCrc) throw new Error("incorrect check of the whole");
+      if (crc !== streamCrc) throw new Error("incorrect stream checksum");
       return;
     }
     if (magic[0] !== BLOCK_MAGIC[0] || magic[1] !== BLOCK_MAGIC[1]) throw new Error("invalid block");

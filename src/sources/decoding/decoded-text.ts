@@ -1,4 +1,4 @@
-/** The text of a file whose bytes are not its text: one decoder behind the other. */
+/** Chains the decoders that turn an encoded file into text. */
 
 import { pipeline, type Transform } from "node:stream";
 import { createGunzip } from "node:zlib";
@@ -15,7 +15,7 @@ import { withinMemory, xzWindowBytes, zstdWindowBytes } from "./window-limit.js"
 const BLOCK_BYTES = 256 * 1024;
 
 export interface DecodingOptions {
-  /** Whether somebody still writes the file, so that its last record may be half there. */
+  /** Whether the file is still being written, so that its last record may be incomplete. */
   readonly isBeingWritten: boolean;
   /** Limit on the window of a decompressor, in bytes. */
   readonly memoryBytes?: number | undefined;
@@ -33,7 +33,10 @@ const STEPS: Readonly<Record<EncodingStep, (parts: Parts, options: DecodingOptio
   "json-member": (parts, { isBeingWritten }) => jsonLines(parts, "member", isBeingWritten),
 };
 
-/** Throws a {@link DecodingError} for what is damaged or cut off; what `bytes` throw comes as it is. */
+/**
+ * Throws a {@link DecodingError} for corrupt or truncated data and for decompression bombs. Errors from `bytes` pass
+ * through.
+ */
 export function decodedText(encoding: Encoding, bytes: Parts, options: DecodingOptions): Parts {
   let inputBytes = 0;
   let readFailure: unknown;
@@ -71,7 +74,7 @@ async function* unzstd(parts: Parts): Parts {
   yield* (await import("./unzstd.js")).unzstd(parts);
 }
 
-/** An error on either side ends both, and so does whoever stops reading. */
+/** An error on either side closes both streams, and so does a consumer that stops reading. */
 function through(parts: Parts, transform: Transform): Parts {
   pipeline(parts, transform, () => undefined);
   return transform;

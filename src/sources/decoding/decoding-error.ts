@@ -1,4 +1,4 @@
-/** Why a file could not be decoded, in a form that passes between threads as text. */
+/** Decoding errors, and their serialization for passing between threads. */
 
 import { type EncodingStep, isEncoding, stepsOf } from "../../job/manifest.js";
 import { InputError } from "../input-error.js";
@@ -11,7 +11,7 @@ export class DecodingError extends Error {
   readonly step: EncodingStep;
   readonly fault: Fault;
 
-  /** `cause` is what the decoder of the step threw. */
+  /** `cause` is the error that the step's decoder threw. */
   constructor(step: EncodingStep, cause: unknown) {
     const message = cause instanceof Error ? cause.message : String(cause);
     super(message, { cause });
@@ -28,16 +28,16 @@ function faultOf(message: string, cause: unknown): Fault {
   return cause instanceof UnsupportedDataError ? "unsupported" : "corrupt";
 }
 
-/** `gzip corrupt incorrect data check`, for {@link readError} on the other side. */
-export const writeError = (error: unknown): string =>
+/** Serializes an error for {@link inputErrorOf}, for example as `gzip corrupt incorrect data check`. */
+export const serializeError = (error: unknown): string =>
   error instanceof DecodingError
     ? `${error.step} ${error.fault} ${error.message}`
     : error instanceof Error
       ? error.message
       : String(error);
 
-/** The error of a file that could not be decoded, from what {@link writeError} made of it. */
-export function readError(path: string, text: string): InputError {
+/** Builds the error for the user from the output of {@link serializeError}. */
+export function inputErrorOf(path: string, text: string): InputError {
   const [, step = "", fault = "", detail = ""] = /^(\S+) (\S+) (.*)$/s.exec(text) ?? [];
   const known = isEncoding(step) ? stepsOf(step)[0] : undefined;
   if (known === undefined) return new InputError("unreadable", path, `Cannot read "${path}": ${text}.`);

@@ -1,31 +1,31 @@
-/** Whether a text is JSON documents, and not JSON lines or a log of another format: told by its beginning. */
+/** Detects from the start of a text whether it holds JSON documents rather than JSON lines or another log format. */
 
 import { markBytes } from "../../engine/byte-order-mark.js";
-import type { RecordPlace } from "./json-lines.js";
+import type { RecordLocation } from "./json-lines.js";
 
-/** What an object is seen to be made of. */
+/** A summary of an object's members. */
 interface Outline {
-  /** Offset behind it; undefined if the text ends within it. */
+  /** Offset after the object, or undefined if the text ends inside it. */
   readonly end: number | undefined;
   readonly members: number;
-  /** How many members are arrays of objects, and the bytes of the last one. */
+  /** The number of members that are arrays of objects, and the size of the last one in bytes. */
   readonly recordArrays: number;
   readonly recordBytes: number;
-  /** How many members are arrays without anything in them. */
+  /** The number of members that are empty arrays. */
   readonly emptyArrays: number;
   readonly hasLineBreak: boolean;
 }
 
 class NotJsonError extends Error {}
-/** The text ended, and was JSON so far. */
+/** The text ended, but was valid JSON up to that point. */
 class TextEndedError extends Error {}
 
 const CONTAINER_ENDS: Readonly<Record<string, string>> = { "{": "}", "[": "]" };
-/** A number, a literal, and what some writers put in their place, such as NaN. */
+/** A number, a literal, or a nonstandard value such as NaN. */
 const WORD = /[-+.\w]+/y;
 const STRING = /"(?:[^"\\\n]|\\[^\n])*"/y;
-const BLANKS = /[ \t\r\n]*/y;
-const BLANK_BYTES = Buffer.from(" \t\r\n");
+const WHITESPACE = /[ \t\r\n]*/y;
+const WHITESPACE_BYTES = Buffer.from(" \t\r\n");
 const BRACKET_BYTES = Buffer.from("[{");
 
 class Reader {
@@ -36,11 +36,11 @@ class Reader {
     this.text = text;
   }
 
-  /** The next character that is no blank; throws at the end of the text. */
+  /** Skips whitespace and returns the next character. Throws at the end of the text. */
   peek(): string {
-    BLANKS.lastIndex = this.at;
-    BLANKS.test(this.text);
-    this.at = BLANKS.lastIndex;
+    WHITESPACE.lastIndex = this.at;
+    WHITESPACE.test(this.text);
+    this.at = WHITESPACE.lastIndex;
     const next = this.text[this.at];
     if (next === undefined) throw new TextEndedError();
     return next;
@@ -60,7 +60,7 @@ class Reader {
     else throw new NotJsonError();
   }
 
-  /** Passes a value; `onMember` is told where those of an outer object begin. */
+  /** Skips a value. */
   value(): void {
     const closing: string[] = [];
     do {
@@ -85,7 +85,7 @@ class Reader {
     this.take(":");
   }
 
-  /** Behind a value: the ends of what it is the last of, or the comma before the next one. */
+  /** After a value, consumes closing brackets up to the next comma. */
   #close(closing: string[]): void {
     while (closing.length > 0) {
       const next = this.peek();
@@ -99,7 +99,7 @@ class Reader {
   }
 }
 
-/** Of the object that begins at the reader. Throws a NotJsonError. */
+/** Summarizes the object at the reader's position. Throws a NotJsonError. */
 function outlineOf(reader: Reader): Outline {
   const start = reader.at;
   let members = 0;
@@ -109,7 +109,7 @@ function outlineOf(reader: Reader): Outline {
   let end: number | undefined;
   let arrayStart: number | undefined;
   try {
-    for (let isFirst = true, isOver = false; !isOver; isFirst = false) {
+    for (let isFirst = true, isDone = false; !isDone; isFirst = false) {
       reader.at += 1;
       if (isFirst && reader.peek() === "}") break;
       reader.key();
@@ -121,8 +121,8 @@ function outlineOf(reader: Reader): Outline {
       reader.value();
       if (arrayStart !== undefined) recordBytes = reader.at - arrayStart;
       arrayStart = undefined;
-      isOver = reader.peek() === "}";
-      if (!isOver && reader.peek() !== ",") throw new NotJsonError();
+      isDone = reader.peek() === "}";
+      if (!isDone && reader.peek() !== ",") throw new NotJsonError();
     }
     reader.take("}");
     end = reader.at;
@@ -142,18 +142,18 @@ function arrayKind(reader: Reader): "records" | "empty" | undefined {
   return next === "{" ? "records" : next === "]" ? "empty" : undefined;
 }
 
-/** Most logs do not, and need not be decoded to know it. */
+/** A cheap test that rules out most logs without decoding them. */
 function beginsWithBracket(bytes: Uint8Array): boolean {
   let at = markBytes(bytes);
-  while (BLANK_BYTES.includes(bytes[at] ?? 0)) at += 1;
+  while (WHITESPACE_BYTES.includes(bytes[at] ?? 0)) at += 1;
   return BRACKET_BYTES.includes(bytes[at] ?? 0);
 }
 
 /**
- * Where the records of such JSON are; undefined for JSON lines, and for what is no JSON. An object is taken for the envelope
- * of its records if it has nothing else, or if it is all there is and they are most of it.
+ * Returns where the records are, or undefined for JSON lines and other text. An object is treated as an envelope if its
+ * only member is an array of records, or if it is the whole text and that array makes up most of it.
  */
-export function jsonFormOf(bytes: Uint8Array, isWhole: boolean): RecordPlace | undefined {
+export function jsonFormOf(bytes: Uint8Array, isWhole: boolean): RecordLocation | undefined {
   if (!beginsWithBracket(bytes)) return undefined;
   const reader = new Reader(new TextDecoder().decode(bytes));
   try {

@@ -1,15 +1,16 @@
 /**
- * JSON documents as JSON lines, as a stream: each record of an array, or each object of several lines, becomes one line
- * without the blanks between its tokens. Text that is no JSON stays a line of its own, which the format then counts as none.
+ * Converts a stream of JSON documents to JSON lines. Each array element or multiline object becomes one line, without
+ * whitespace between tokens. Text that is not JSON stays on its own line and is later counted as unparsed.
  */
 
 import { type Parts, UNEXPECTED_END, UnsupportedDataError } from "./parts.js";
 
 /**
- * Where the records are. `documents`: `{…} {…}` or `[{…}, {…}]`, also one behind the other. `member`: in the one array of
- * records that an object has, as in CloudTrail's `{"Records":[{…}, {…}]}`.
+ * Where the records are:
+ * - `documents`: `{…} {…}` or `[{…}, {…}]`, possibly repeated.
+ * - `member`: in an object's only array of records, as in CloudTrail's `{"Records":[{…}, {…}]}`.
  */
-export type RecordPlace = "documents" | "member";
+export type RecordLocation = "documents" | "member";
 
 const code = (character: string): number => character.charCodeAt(0);
 const QUOTE = code('"');
@@ -20,54 +21,56 @@ const OPEN_BRACKET = code("[");
 const CLOSE_BRACKET = code("]");
 const COMMA = code(",");
 const NEWLINE = code("\n");
-const BLANK = code(" ");
+const SPACE = code(" ");
 const LETTER_N = code("n");
 const BYTE_ORDER_MARK = [0xef, 0xbb, 0xbf];
 
-/** What may stand before the array of records in its object. */
+/** Limit on the text that precedes the array of records in an envelope. */
 const MAX_HEAD_BYTES = 1024 * 1024;
 
-/** Where the reader is. */
+/** Parser states. */
 const OUTSIDE = 0;
 const IN_ARRAY = 1;
-/** Within the object around the array of records, but in no array of records. */
+/** Inside the envelope, but outside its array of records. */
 const IN_ENVELOPE = 2;
 const IN_RECORD = 3;
-/** In text that is no record, up to the end of its line. */
+/** In text that is not a record, until the end of the line. */
 const IN_OTHER = 4;
 
 export class JsonLines {
-  readonly #place: RecordPlace;
-  /** Where records are found: what a record or other text goes back to. */
-  #around = OUTSIDE;
+  readonly #location: RecordLocation;
+  /** The state to return to after a record or other text. */
+  #outerState = OUTSIDE;
   #state = OUTSIDE;
-  /** Brackets that are open within the record, or within the envelope. */
+  /** The number of open brackets in the record or envelope. */
   #depth = 0;
   #isInString = false;
   #isEscaped = false;
-  /** Of an envelope: whether its array of records was there; whether the last token opened an array in it. */
+  /** Whether the envelope's array of records has been seen, and whether the last token opened an array. */
   #hadRecords = false;
   #isArrayOpened = false;
-  /** Of an envelope without records so far: its text, for it may be a record itself. Whether an array was in it. */
+  /**
+   * The text of an envelope before any records, kept because it may be a record itself, and whether it had an array.
+   */
   #head: number[] = [];
   #hadArray = false;
-  /** Bytes of a byte order mark that were seen; -1 behind the beginning. */
-  #marked = 0;
+  /** How many bytes of a byte order mark have been seen, or -1 once past the start. */
+  #bomBytes = 0;
   #output = new Uint8Array(0);
   #filled = 0;
 
-  constructor(place: RecordPlace) {
-    this.#place = place;
+  constructor(location: RecordLocation) {
+    this.#location = location;
   }
 
   /** Whether the text may end here. */
   get isComplete(): boolean {
-    return this.#state === OUTSIDE || (this.#state === IN_OTHER && this.#around === OUTSIDE);
+    return this.#state === OUTSIDE || (this.#state === IN_OTHER && this.#outerState === OUTSIDE);
   }
 
-  /** Lines of the part; a record that goes on in the next part has no end yet. */
+  /** Converts a part. A record that continues in the next part has no newline yet. */
   take(part: Uint8Array): Uint8Array {
-    // A line break within a string becomes two bytes.
+    // A newline inside a string becomes two bytes.
     this.#output = new Uint8Array(part.length * 2);
     this.#filled = 0;
     for (let at = 0; at < part.length; ) {
@@ -80,7 +83,7 @@ export class JsonLines {
     return this.#output.subarray(0, this.#filled);
   }
 
-  /** The rest of a string. Returns where to go on, as the others do. */
+  /** Consumes the rest of a string. Like the other states, returns the offset at which to continue. */
   #string(part: Uint8Array, start: number): number {
     const output = this.#output;
     const isKept = this.#state === IN_RECORD;
@@ -107,14 +110,14 @@ export class JsonLines {
     return at;
   }
 
-  /** Up to the next string, or to the end of the record. */
+  /** Consumes up to the next string or the end of the record. */
   #record(part: Uint8Array, start: number): number {
     const output = this.#output;
     let filled = this.#filled;
     let at = start;
     while (at < part.length) {
       const byte = part[at++] as number;
-      if (byte <= BLANK) continue;
+      if (byte <= SPACE) continue;
       output[filled++] = byte;
       if (byte === QUOTE) {
         this.#isInString = true;
@@ -125,7 +128,7 @@ export class JsonLines {
         this.#depth -= 1;
         if (this.#depth > 0) continue;
         output[filled++] = NEWLINE;
-        this.#state = this.#around;
+        this.#state = this.#outerState;
         break;
       }
     }
@@ -133,18 +136,18 @@ export class JsonLines {
     return at;
   }
 
-  /** Outside of everything, or between the records of an array. */
+  /** Consumes a byte at the top level, or between the records of an array. */
   #between(part: Uint8Array, at: number): number {
     const byte = part[at] as number;
     const isInArray = this.#state === IN_ARRAY;
-    if (this.#marked >= 0) {
-      const isMark = byte === BYTE_ORDER_MARK[this.#marked];
-      this.#marked = isMark ? this.#marked + 1 : -1;
+    if (this.#bomBytes >= 0) {
+      const isMark = byte === BYTE_ORDER_MARK[this.#bomBytes];
+      this.#bomBytes = isMark ? this.#bomBytes + 1 : -1;
       if (isMark) return at + 1;
     }
-    if (byte <= BLANK || (isInArray && byte === COMMA)) return at + 1;
+    if (byte <= SPACE || (isInArray && byte === COMMA)) return at + 1;
     if (byte === OPEN_BRACE) {
-      if (isInArray || this.#place === "documents") return this.#begin(IN_RECORD, at);
+      if (isInArray || this.#location === "documents") return this.#begin(IN_RECORD, at);
       this.#hadRecords = false;
       this.#isArrayOpened = false;
       this.#hadArray = false;
@@ -153,21 +156,21 @@ export class JsonLines {
       this.#state = IN_ENVELOPE;
       return at;
     }
-    if (byte === OPEN_BRACKET && !isInArray && this.#place === "documents") {
+    if (byte === OPEN_BRACKET && !isInArray && this.#location === "documents") {
       this.#state = IN_ARRAY;
       return at + 1;
     }
     if (byte === CLOSE_BRACKET && isInArray) {
-      this.#state = this.#place === "member" ? IN_ENVELOPE : OUTSIDE;
+      this.#state = this.#location === "member" ? IN_ENVELOPE : OUTSIDE;
       this.#depth = 1;
       return at + 1;
     }
     return this.#begin(IN_OTHER, at);
   }
 
-  /** What begins here is a line of its own. */
+  /** Starts a new output line. */
   #begin(state: typeof IN_RECORD | typeof IN_OTHER, at: number): number {
-    this.#around = this.#state;
+    this.#outerState = this.#state;
     this.#state = state;
     this.#depth = 0;
     return at;
@@ -175,7 +178,7 @@ export class JsonLines {
 
   #envelope(part: Uint8Array, at: number): number {
     const byte = part[at] as number;
-    if (byte <= BLANK) return at + 1;
+    if (byte <= SPACE) return at + 1;
     if (byte === OPEN_BRACE && this.#isArrayOpened) {
       if (this.#hadRecords) throw new UnsupportedDataError("an object with more than one array of records");
       this.#hadRecords = true;
@@ -196,11 +199,11 @@ export class JsonLines {
   #keep(byte: number): void {
     if (this.#hadRecords) return;
     if (this.#head.length === MAX_HEAD_BYTES)
-      throw new UnsupportedDataError("an object with 1 MiB before its array of records");
+      throw new UnsupportedDataError("an object with more than 1 MiB before its array of records");
     this.#head.push(byte);
   }
 
-  /** An object without any array is a record as it stands. */
+  /** An object without any array is itself a record. */
   #endEnvelope(): void {
     this.#state = OUTSIDE;
     if (this.#hadArray) return;
@@ -220,17 +223,21 @@ export class JsonLines {
     const text = part.subarray(start, end < 0 ? part.length : end + 1);
     this.#output.set(text, this.#filled);
     this.#filled += text.length;
-    if (end >= 0) this.#state = this.#around;
+    if (end >= 0) this.#state = this.#outerState;
     return start + text.length;
   }
 }
 
 /**
- * The lines of JSON documents. Throws an Error for text that ends within one, unless it `mayBeCut` because somebody still
- * writes it: what there is of the last record is a line then.
+ * Converts JSON documents to lines. Throws if the text ends inside a document, unless `mayBeTruncated` is set because
+ * the file is still being written. The partial record then becomes the last line.
  */
-export async function* jsonLines(parts: Parts, place: RecordPlace, mayBeCut = false): AsyncGenerator<Uint8Array> {
-  const lines = new JsonLines(place);
+export async function* jsonLines(
+  parts: Parts,
+  location: RecordLocation,
+  mayBeTruncated = false,
+): AsyncGenerator<Uint8Array> {
+  const lines = new JsonLines(location);
   for await (const part of parts) yield lines.take(part);
-  if (!lines.isComplete && !mayBeCut) throw new Error(UNEXPECTED_END);
+  if (!lines.isComplete && !mayBeTruncated) throw new Error(UNEXPECTED_END);
 }

@@ -1,14 +1,14 @@
-/** Bytes of a file or of its text, in order; each part belongs to whoever gets it. */
+/** A stream of bytes. Each part belongs to the consumer that receives it. */
 
 import { readSync } from "node:fs";
 import type { ByteWindow } from "../../ports/executor.js";
 
 export type Parts = AsyncIterable<Uint8Array>;
 
-/** What zlib says of data that is cut off; other decoders say the same. */
+/** zlib's message for truncated data. The other decoders use it too. */
 export const UNEXPECTED_END = "unexpected end of file";
 
-/** Sound data that cannot be decoded here; the message names what it needs. */
+/** Valid data that logmr cannot decode. The message names the unsupported feature. */
 export class UnsupportedDataError extends Error {}
 
 /** Valid data that needs more memory than the query may use. The message completes a sentence that starts with the file name. */
@@ -30,10 +30,10 @@ export async function* partsOf(
   }
 }
 
-/** The first bytes, up to so many, and whether they are all. Ends whoever makes them. */
-export async function beginningOf(
+/** Returns up to `maxBytes` from the start of a stream, and whether that is all of it. Closes the stream. */
+export async function readPrefix(
   parts: Parts,
-  mostBytes: number,
+  maxBytes: number,
 ): Promise<{ readonly bytes: Uint8Array; readonly isWhole: boolean }> {
   const taken: Uint8Array[] = [];
   let length = 0;
@@ -41,8 +41,8 @@ export async function beginningOf(
   for await (const part of parts) {
     taken.push(part);
     length += part.length;
-    isWhole = length < mostBytes;
+    isWhole = length < maxBytes;
     if (!isWhole) break;
   }
-  return { bytes: Buffer.concat(taken).subarray(0, mostBytes), isWhole };
+  return { bytes: Buffer.concat(taken).subarray(0, maxBytes), isWhole };
 }

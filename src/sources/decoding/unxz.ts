@@ -1,22 +1,22 @@
-/** xz data to what was compressed: all streams of a file, by xz's own small decoder as WebAssembly. */
+/** Decompresses xz, including concatenated streams, with XZ Embedded compiled to WebAssembly. */
 
 import { ReadableStream } from "node:stream/web";
 import { XzReadableStream } from "xz-decompress";
 import { type Parts, UNEXPECTED_END, UnsupportedDataError } from "./parts.js";
 
-/** Codes of `xz.h` of XZ Embedded, in which the library reports errors. */
+/** The library reports errors with the codes in XZ Embedded's `xz.h`. */
 const ERRORS: Readonly<Record<string, string>> = {
-  5: "other data behind the end",
+  5: "trailing garbage",
   7: "corrupt data",
   8: UNEXPECTED_END,
 };
 const UNSUPPORTED: Readonly<Record<string, string>> = {
-  2: "a check that is no CRC",
-  4: "a dictionary above 64 MiB",
-  6: "a filter or check that only xz itself knows, such as --check=sha256",
+  2: "an integrity check other than CRC",
+  4: "a dictionary larger than 64 MiB",
+  6: "an unsupported filter or check, such as --check=sha256",
 };
 
-/** That of Node throws outside of everything when its reader stops early. */
+/** Node's own adapter throws an uncaught error when the consumer stops early. */
 function streamOf(parts: Parts): ReadableStream<Uint8Array> {
   const iterator = parts[Symbol.asyncIterator]();
   let isCancelled = false;
@@ -34,7 +34,10 @@ function streamOf(parts: Parts): ReadableStream<Uint8Array> {
   });
 }
 
-/** What is in an xz file. Throws an Error for what is damaged or cut off. One at a time in a thread: the library waits else. */
+/**
+ * Decompresses an xz file. Throws if the data is corrupt or truncated. The library decodes one file at a time per
+ * thread.
+ */
 export async function* unxz(parts: Parts): AsyncGenerator<Uint8Array> {
   try {
     yield* new XzReadableStream(streamOf(parts));

@@ -1,6 +1,6 @@
 /**
- * zstd data to what was compressed: all frames of a file, by Facebook's own decoder as WebAssembly. Node has one since 22.15,
- * but those before 24.21 take a truncated file for whole, and those before 24.22 drop all frames behind the first.
+ * Decompresses zstd, including concatenated frames, with the reference decoder compiled to WebAssembly. Node has had a
+ * decoder since 22.15, but it accepts truncated files before 24.21, and drops all frames after the first before 24.22.
  */
 
 import { ZSTDDecoder } from "zstddec/stream";
@@ -9,29 +9,29 @@ import { type Parts, UNEXPECTED_END, UnsupportedDataError } from "./parts.js";
 const INPUT_BYTES = 128 * 1024;
 const OUTPUT_BYTES = 256 * 1024;
 
-/** What the library's module exports: zstd's streaming interface in C. Sizes and addresses are 32 bits. */
+/** The exports of the library's module: zstd's streaming C API. Sizes and addresses have 32 bits. */
 interface ZstdExports {
   readonly memory: WebAssembly.Memory;
   malloc(bytes: number): number;
   free(address: number): void;
   ZSTD_createDCtx(): number;
   ZSTD_freeDCtx(context: number): void;
-  /** Returns 0 at the end of a frame, a negative error, or how many bytes it would like next. */
+  /** Returns 0 at the end of a frame, a negative error code, or a hint for the size of the next input. */
   ZSTD_decompressStream(context: number, output: number, input: number): number;
 }
 
-/** `{ address, size, position }`, which zstd calls a buffer. */
+/** The size of zstd's buffer struct, `{ address, size, position }`. */
 const BUFFER_BYTES = 12;
 
-/** Codes of `zstd_errors.h`. */
+/** Codes from `zstd_errors.h`. */
 const ERRORS: Readonly<Record<number, string>> = {
-  10: "other data behind the end",
+  10: "trailing garbage",
   20: "corrupt data",
   22: "incorrect data check",
 };
 const UNSUPPORTED: Readonly<Record<number, string>> = {
-  16: "a window above 128 MiB (--long=28 and more)",
-  32: "a dictionary of its own",
+  16: "a window larger than 128 MiB (--long=28 or higher)",
+  32: "a custom dictionary",
 };
 const LOWEST_ERROR = -120;
 
@@ -58,44 +58,44 @@ function errorOf(code: number): Error {
 class Decompressor {
   readonly #zstd: ZstdExports;
   readonly #context: number;
-  readonly #room: number;
-  /** Whether the last frame has ended, and all of it was taken. */
+  readonly #buffers: number;
+  /** Whether the last frame has ended and all its output was consumed. */
   isComplete = true;
 
   constructor(zstd: ZstdExports) {
     this.#zstd = zstd;
     this.#context = zstd.ZSTD_createDCtx();
-    this.#room = zstd.malloc(2 * BUFFER_BYTES + INPUT_BYTES + OUTPUT_BYTES);
+    this.#buffers = zstd.malloc(2 * BUFFER_BYTES + INPUT_BYTES + OUTPUT_BYTES);
   }
 
-  /** What up to {@link INPUT_BYTES} stand for. Throws an Error for what is damaged. */
+  /** Decompresses up to {@link INPUT_BYTES}. Throws if the data is corrupt. */
   *run(part: Uint8Array): Generator<Uint8Array> {
-    const outputBuffer = this.#room;
+    const outputBuffer = this.#buffers;
     const inputBuffer = outputBuffer + BUFFER_BYTES;
     const input = inputBuffer + BUFFER_BYTES;
     const output = input + INPUT_BYTES;
     const { memory } = this.#zstd;
     new Uint8Array(memory.buffer).set(part, input);
     new Uint32Array(memory.buffer, inputBuffer, 3).set([input, part.length, 0]);
-    for (let made = 0, taken = 0; taken < part.length || (made === OUTPUT_BYTES && !this.isComplete); ) {
+    for (let produced = 0, consumed = 0; consumed < part.length || (produced === OUTPUT_BYTES && !this.isComplete); ) {
       new Uint32Array(memory.buffer, outputBuffer, 3).set([output, OUTPUT_BYTES, 0]);
       const outcome = this.#zstd.ZSTD_decompressStream(this.#context, outputBuffer, inputBuffer) | 0;
       if (outcome < 0 && outcome >= LOWEST_ERROR) throw errorOf(-outcome);
       this.isComplete = outcome === 0;
-      // The call may have moved the memory.
-      made = new Uint32Array(memory.buffer, outputBuffer, 3)[2] ?? 0;
-      taken = new Uint32Array(memory.buffer, inputBuffer, 3)[2] ?? 0;
-      if (made > 0) yield new Uint8Array(memory.buffer).slice(output, output + made);
+      // The call may have grown the memory, which detaches earlier views.
+      produced = new Uint32Array(memory.buffer, outputBuffer, 3)[2] ?? 0;
+      consumed = new Uint32Array(memory.buffer, inputBuffer, 3)[2] ?? 0;
+      if (produced > 0) yield new Uint8Array(memory.buffer).slice(output, output + produced);
     }
   }
 
   close(): void {
     this.#zstd.ZSTD_freeDCtx(this.#context);
-    this.#zstd.free(this.#room);
+    this.#zstd.free(this.#buffers);
   }
 }
 
-/** What is in a zstd file. Throws an Error for what is damaged or cut off. */
+/** Decompresses a zstd file. Throws if the data is corrupt or truncated. */
 export async function* unzstd(parts: Parts): AsyncGenerator<Uint8Array> {
   const decompressor = new Decompressor(await load());
   try {

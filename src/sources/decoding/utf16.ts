@@ -1,8 +1,8 @@
-/** Text in UTF-16, as the UTF-8 that everything behind it reads. */
+/** Converts UTF-16 text to UTF-8. */
 
 import type { Parts } from "./parts.js";
 
-/** The mark at the beginning is left out, and what is no character becomes U+FFFD. An odd byte at the end is left out. */
+/** Drops the byte order mark and a trailing odd byte. Unpaired surrogates become U+FFFD. */
 export async function* utf8Of(order: "utf-16le" | "utf-16be", parts: Parts): AsyncGenerator<Uint8Array> {
   const decoder = new TextDecoder("utf-16le");
   let odd = Buffer.alloc(0);

@@ -2,11 +2,11 @@ import fc from "fast-check";
 import { expect, it } from "vitest";
 import { compilePattern } from "../../../src/engine/regex/compiled-pattern.js";
 import type { PatternProgram } from "../../../src/engine/regex/pattern-program.js";
-import { findMatch, type MatchMarks } from "../../../src/engine/regex/simulate.js";
+import { type Captures, findMatch } from "../../../src/engine/regex/simulate.js";
 
 /** Restarts the reference implementation after each match, which takes quadratic time. */
-function restartedMatches(program: PatternProgram, text: Buffer): readonly MatchMarks[] {
-  const matches: MatchMarks[] = [];
+function restartedMatches(program: PatternProgram, text: Buffer): readonly Captures[] {
+  const matches: Captures[] = [];
   for (let from = 0; from <= text.length; ) {
     const marks = findMatch(program, text, from);
     if (marks === undefined) break;

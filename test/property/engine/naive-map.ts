@@ -3,7 +3,7 @@
 import { formatByName } from "../../../src/engine/formats/formats.js";
 import { type LogRecord, readRecord, recordsOf } from "../../../src/engine/formats/interpreter/join-records.js";
 import type { FieldValue } from "../../../src/engine/formats/interpreter/values.js";
-import { scalarFunction } from "../../../src/engine/functions/catalogue.js";
+import { scalarFunction } from "../../../src/engine/functions/catalog.js";
 import type { AggregateCall, Expression, MapPlan } from "../../../src/engine/plan.js";
 import type { Value } from "../../../src/job/result.js";
 import { rowText, sortedTable } from "../../unit/engine/plans.js";

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { scalarFunction } from "../../../src/engine/functions/catalogue.js";
+import { scalarFunction } from "../../../src/engine/functions/catalog.js";
 import type { Value } from "../../../src/job/result.js";
 
 /** Few letters, so that separators occur; some of two units of a JavaScript string, and halves of such. */

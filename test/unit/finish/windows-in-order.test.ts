@@ -31,7 +31,7 @@ test("a sum that 64 bits do not hold is refused with the name of its column", ()
   const log = logOf(2, "9000000000000000000");
   accumulator.scan(memoryReader(log), wholeRange(log));
   const answer = () => answerSteps(plan, answerOf(plan, accumulator), roomsOf(Kernels.instantiate()));
-  expect(answer).toThrow('18000000000000000000 in "sent" does not fit into a 64-bit integer; cast it to DOUBLE');
+  expect(answer).toThrow('18000000000000000000 in "sent" does not fit in a 64-bit integer; cast it to DOUBLE');
 });
 
 test.each([

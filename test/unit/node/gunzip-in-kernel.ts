@@ -21,7 +21,7 @@ export function gunzipInKernel(file: Uint8Array, readBytes = file.length): Buffe
   };
   inflater.skip(inflater.input.length);
   new GzipMembers(inflater, read, {
-    waitForRoom: () => undefined,
+    waitForSpace: () => undefined,
     take: ({ start, bytes }, check) => {
       const part = kernels.memory.bytes.slice(start, start + bytes);
       text.add(part);

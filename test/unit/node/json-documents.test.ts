@@ -1,13 +1,13 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { jsonFormOf } from "../../../src/sources/decoding/json-form.js";
-import { jsonLines, type RecordPlace } from "../../../src/sources/decoding/json-lines.js";
+import { jsonLines, type RecordLocation } from "../../../src/sources/decoding/json-lines.js";
 
 async function* inParts(bytes: Uint8Array, partBytes: number): AsyncGenerator<Uint8Array> {
   for (let at = 0; at < bytes.length; at += partBytes) yield bytes.subarray(at, at + partBytes);
 }
 
-async function linesOf(text: string, place: RecordPlace, partBytes = 1000, mayBeCut = false): Promise<string[]> {
+async function linesOf(text: string, place: RecordLocation, partBytes = 1000, mayBeCut = false): Promise<string[]> {
   const parts: Uint8Array[] = [];
   for await (const part of jsonLines(inParts(Buffer.from(text), partBytes), place, mayBeCut)) parts.push(part);
   const lines = Buffer.concat(parts).toString().split("\n");

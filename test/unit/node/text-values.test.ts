@@ -103,7 +103,7 @@ describe("dates that may begin with the day or the month", () => {
     "SELECT CAST(time AS TIMESTAMP)",
   ])("are not guessed: %s", async (sql) => {
     await expect(rowsOf(sql, path)).rejects.toThrow(
-      "time is text with dates that may begin with the day or the month: write strptime(time, '%d/%m/%Y')",
+      "time is text with dates in which either the day or the month may come first: write strptime(time, '%d/%m/%Y')",
     );
   });
 

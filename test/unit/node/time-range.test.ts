@@ -53,6 +53,6 @@ test("names files without times beside others", async () => {
 test("is refused where no file has times", async () => {
   await expect(ask([timeless])).rejects.toThrow('a time range needs the column "time", which these files do not have');
   await expect(ask([epoch])).rejects.toThrow(
-    '"ts" to be a timestamp, and here it is a number: write WHERE to_timestamp(ts) >= ',
+    '"ts" to be a timestamp, but it is a number: write WHERE to_timestamp(ts) >= ',
   );
 });

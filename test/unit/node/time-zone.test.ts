@@ -6,7 +6,7 @@ import { join } from "node:path";
 import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { runEmbedded } from "../../../src/client/local/embedded.js";
-import { scalarFunction } from "../../../src/engine/functions/catalogue.js";
+import { scalarFunction } from "../../../src/engine/functions/catalog.js";
 import { timeZoneNamed } from "../../../src/engine/functions/scalar/time-zone.js";
 
 /** Half an hour of summer time, none, none any more, and of the south. */

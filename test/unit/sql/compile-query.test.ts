@@ -39,7 +39,7 @@ describe("the compiler", () => {
 
   it.each([
     [[{ name: "_raw", type: "string" }], /needs the column "time", which these files do not have/],
-    [[{ name: "time", type: "i64" }], /needs the column "time" to be a timestamp, and here it is an integer/],
+    [[{ name: "time", type: "i64" }], /needs the column "time" to be a timestamp, but it is an integer/],
   ] as const)("refuses a time range where no file has a time: %j", (fields, message) => {
     expect(() => compileQuery("SELECT count(*)", { nowMs: 0, fields, sinceMs: 0 })).toThrow(message);
   });

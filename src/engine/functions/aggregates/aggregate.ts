@@ -1,6 +1,6 @@
 /**
- * The contract of aggregates: update with the rows of a batch, merge with accumulators of elsewhere, read the final value.
- * An accumulator of zero bytes is the identity, and no order of updates and merges shows in its bytes.
+ * The interface of fixed-size aggregates: update with a batch, merge with other accumulators, and read the final value.
+ * An all-zero accumulator is the identity, and its bytes do not depend on the order of updates and merges.
  */
 
 import type { Value } from "../../../job/result.js";
@@ -8,7 +8,7 @@ import type { KernelExports, VectorAddress } from "../../kernels/kernel-exports.
 import type { MergeKernel } from "../../kernels/kernel-types.js";
 import type { ValueType } from "../../plan.js";
 
-/** The selected rows of a batch, as the update kernels take them. */
+/** The selected rows of a batch, in the form that the update kernels take. */
 interface GroupedRows {
   readonly groups: number;
   readonly selection: number;
@@ -19,15 +19,15 @@ export interface Aggregate {
   readonly name: string;
   /** A multiple of 8. */
   readonly accumulatorBytes: number;
-  /** Types of arguments that the kernels take. */
+  /** The argument types that the kernels accept. */
   readonly argumentTypes: readonly ValueType[];
-  /** `argument` is null for `count(*)`; `offset` is the accumulator's place in a row. */
+  /** `argument` is null for `count(*)`. `offset` is the accumulator's offset within a row. */
   update(kernels: KernelExports, rows: GroupedRows, argument: VectorAddress | null, offset: number): void;
   mergeKernel(kernels: KernelExports): MergeKernel;
-  /** `type` is that of the argument; `at` the address of the accumulator. */
+  /** `type` is the argument's type, and `at` is the accumulator's address. */
   value(memory: DataView, at: number, type: ValueType): Value;
-  /** How the kernel `rankRows` reads the value, as {@link number} does; undefined if it cannot. */
+  /** Returns how the kernel `rankRows` reads the value, consistent with {@link number}, or undefined if it cannot. */
   rankKind(type: ValueType): number | undefined;
-  /** The value as a double, NaN for NULL. */
+  /** Returns the value as a double, with NaN for NULL. */
   number(memory: DataView, at: number, type: ValueType): number;
 }

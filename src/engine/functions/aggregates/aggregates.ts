@@ -1,4 +1,4 @@
-/** Every aggregate that partials can hold, by name and type of argument. */
+/** Looks up the aggregates that partials can hold, by name and argument type. */
 
 import type { ValueType } from "../../plan.js";
 import type { Aggregate } from "./aggregate.js";
@@ -8,10 +8,10 @@ import { COUNT } from "./count.js";
 import { COUNT_DISTINCT, MAX_TEXT, MIN_TEXT } from "./distinct.js";
 import { STDDEV, SUM_DOUBLES } from "./double-sums.js";
 import { MAX, MIN } from "./extremes.js";
+import { ANY_VALUE, FIRST, LAST } from "./first-last.js";
 import { HISTOGRAM, MEDIAN, MODE, QUANTILE } from "./frequencies.js";
 import type { ListedAggregate } from "./listed-aggregate.js";
 import { LIST, LIST_DISTINCT } from "./lists.js";
-import { ANY_VALUE, FIRST, LAST } from "./places.js";
 import { SUM } from "./sum.js";
 
 const FIXED: readonly Aggregate[] = [COUNT, SUM, MIN, MAX];
@@ -44,16 +44,16 @@ const finder =
   (name: string, type: ValueType): Entry | undefined =>
     entries.find((entry) => entry.name === name && entry.argumentTypes.includes(type));
 
-/** An aggregate whose accumulator lies in the group's row. */
+/** Finds an aggregate whose accumulator is in the group's row. */
 export const fixedAggregate = finder(FIXED);
 
-/** An aggregate that lists details in a side table. */
+/** Finds an aggregate that uses a side table. */
 export const listedAggregate = finder(LISTED);
 
-/** Types of arguments that an aggregate takes; none if there is no aggregate of that name. */
+/** Returns the argument types that an aggregate accepts, or none if the name is unknown. */
 export const argumentTypesOf = (name: string): readonly ValueType[] =>
   [...FIXED, ...LISTED].filter((entry) => entry.name === name).flatMap((entry) => entry.argumentTypes);
 
-/** Aggregates that are 0 where there is nothing; the others are NULL. */
+/** Returns whether an aggregate is 0 without input. The others are NULL. */
 export const isCounting = (name: string): boolean =>
   [COUNT.name, COUNT_DISTINCT.name, APPROX_COUNT_DISTINCT.name].includes(name);

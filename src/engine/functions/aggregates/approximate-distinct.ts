@@ -1,7 +1,7 @@
 /**
- * `approx_count_distinct`: HyperLogLog with 2^15 registers, each a detail once it is not zero, so that few values take few
- * rows. The standard error is 0.6 %. The estimate is that of O. Ertl, "New cardinality estimation algorithms for
- * HyperLogLog sketches" (2017), algorithm 6, which needs no corrections at either end.
+ * `approx_count_distinct`: HyperLogLog with 2^15 registers and a standard error of 0.6%. Only nonzero registers have a
+ * side-table row, so small sets stay small. The estimator is algorithm 6 in O. Ertl, "New cardinality estimation
+ * algorithms for HyperLogLog sketches" (2017), which needs no range corrections.
  */
 
 import { MAX } from "./extremes.js";
@@ -13,12 +13,12 @@ export const REGISTER_BITS = 15;
 const REGISTERS = 2 ** REGISTER_BITS;
 const MAX_RANK = 64 - REGISTER_BITS + 1;
 
-/** Ertl's sigma: what the registers at zero say. */
-function sigma(share: number): number {
-  if (share === 1) return Number.POSITIVE_INFINITY;
-  let power = share;
+/** Ertl's sigma, the correction for empty registers. */
+function sigma(fraction: number): number {
+  if (fraction === 1) return Number.POSITIVE_INFINITY;
+  let power = fraction;
   let weight = 1;
-  let sum = share;
+  let sum = fraction;
   while (true) {
     power *= power;
     const before = sum;
@@ -28,12 +28,12 @@ function sigma(share: number): number {
   }
 }
 
-/** Ertl's tau: what the registers at their highest say. */
-function tau(share: number): number {
-  if (share === 0 || share === 1) return 0;
-  let root = share;
+/** Ertl's tau, the correction for saturated registers. */
+function tau(fraction: number): number {
+  if (fraction === 0 || fraction === 1) return 0;
+  let root = fraction;
   let weight = 1;
-  let sum = 1 - share;
+  let sum = 1 - fraction;
   while (true) {
     root = Math.sqrt(root);
     const before = sum;
@@ -43,12 +43,12 @@ function tau(share: number): number {
   }
 }
 
-/** How many distinct values gave registers of which `counts[rank]` have each rank, 0 to {@link MAX_RANK}. */
+/** Estimates the cardinality. `counts[rank]` is the number of registers with each rank, from 0 to {@link MAX_RANK}. */
 export function estimateDistinct(counts: readonly number[]): number {
-  const shareOf = (rank: number): number => (counts[rank] ?? 0) / REGISTERS;
-  let sum = REGISTERS * tau(1 - shareOf(MAX_RANK));
+  const fractionOf = (rank: number): number => (counts[rank] ?? 0) / REGISTERS;
+  let sum = REGISTERS * tau(1 - fractionOf(MAX_RANK));
   for (let rank = MAX_RANK - 1; rank >= 1; rank -= 1) sum = (sum + (counts[rank] ?? 0)) / 2;
-  sum += REGISTERS * sigma(shareOf(0));
+  sum += REGISTERS * sigma(fractionOf(0));
   return (REGISTERS * REGISTERS) / (2 * Math.LN2 * sum);
 }
 

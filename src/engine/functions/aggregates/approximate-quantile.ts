@@ -1,23 +1,23 @@
 /**
- * `approx_quantile(x, q)`: values are counted in bins that the double's own bits name, 64 for each power of two. The middle
- * of a bin is within 0.8 % of each value in it; DDSketch has the same promise with logarithms. Bins of one integer, which
- * those below 128 have, are exact.
+ * `approx_quantile(x, q)` counts values in bins given by the high bits of the double, 64 per power of two. A bin's
+ * midpoint is within 0.8% of every value in it, the same guarantee that DDSketch gets from logarithms. Integers below
+ * 128 each have their own bin and are exact.
  */
 
 import type { Value } from "../../../job/result.js";
 import { doubleOfOrdered } from "../../kernels/layout.js";
 import type { ValueType } from "../../plan.js";
 import { COUNT } from "./count.js";
-import { indexOfRank, rankOfShare, totalCount } from "./frequencies.js";
+import { indexOfRank, rankOfQuantile, totalCount } from "./frequencies.js";
 import { detailKind, type ListedAggregate } from "./listed-aggregate.js";
 import { wrongDetail } from "./wrong-detail.js";
 
-/** Low bits of an ordered double that its bin ignores. */
+/** The low bits of an order-preserving double that its bin ignores. */
 const BIN_SHIFT = 46n;
 const MAX_I64 = 2n ** 63n - 1n;
 const MIN_I64 = -(2n ** 63n);
 
-/** What stands for the values of a bin: of integers the one in the middle. */
+/** Returns the representative of a bin: its midpoint, as an integer for integer arguments. */
 export function middleOfBin(bin: bigint, type: ValueType): Value {
   const first = doubleOfOrdered(bin << BIN_SHIFT);
   const last = doubleOfOrdered(((bin + 1n) << BIN_SHIFT) - 1n);
@@ -25,10 +25,10 @@ export function middleOfBin(bin: bigint, type: ValueType): Value {
     if (!Number.isFinite(first) || !Number.isFinite(last)) throw wrongDetail("bin", bin);
     return middleInteger(first, last);
   }
-  // The bins next to zero reach down to it; nothing is relative to zero.
+  // The two bins next to zero include it, and a relative error is meaningless there.
   if (bin === 0n || bin === -1n) return 0;
   if (Number.isFinite(first) && Number.isFinite(last)) return first / 2 + last / 2;
-  // An infinity is the bound of its bin that is nearer to zero.
+  // An infinity is the bound of its bin that is closer to zero.
   return last === Number.NEGATIVE_INFINITY ? last : first;
 }
 
@@ -46,7 +46,7 @@ export const APPROX_QUANTILE: ListedAggregate = {
   details: detailKind("bins", COUNT),
   value(details, type, [q = 0.5]) {
     if (details.count === 0) return null;
-    const bin = details.key(indexOfRank(details, rankOfShare(totalCount(details), q)));
+    const bin = details.key(indexOfRank(details, rankOfQuantile(totalCount(details), q)));
     return typeof bin === "bigint" ? middleOfBin(bin, type) : null;
   },
 };

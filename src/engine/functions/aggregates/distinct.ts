@@ -1,4 +1,4 @@
-/** Aggregates over the set of values: `count(DISTINCT x)`, at the price of keeping it, and `min` and `max` of text. */
+/** Aggregates that keep the set of values: `count(DISTINCT x)`, and `min` and `max` of strings. */
 
 import type { Value } from "../../../job/result.js";
 import { BEST_SIDE_ROW } from "../../kernels/layout.js";

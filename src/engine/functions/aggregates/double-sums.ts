@@ -1,4 +1,4 @@
-/** `sum` of doubles and `stddev`: exact until the last rounding, and so the same in any order. */
+/** `sum` of doubles, and `stddev`. Both are exact until the final rounding, and so independent of order. */
 
 import { exactSums, sumOf, varianceOf } from "./exact-parts.js";
 import { detailKind, type ListedAggregate } from "./listed-aggregate.js";
@@ -11,7 +11,7 @@ export const SUM_DOUBLES: ListedAggregate = {
   value: (details) => (details.count === 0 ? null : sumOf(exactSums(details))),
 };
 
-/** Of a sample; NULL below two values. */
+/** The sample standard deviation. NULL for fewer than two values. */
 export const STDDEV: ListedAggregate = {
   name: "stddev",
   argumentTypes: ["i64", "f64"],

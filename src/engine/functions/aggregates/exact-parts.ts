@@ -1,7 +1,7 @@
 /**
- * Sums of doubles without rounding, and therefore without an order: a double is an integer of 53 bits at a binary order.
- * The kernels `splitDoubles` and `splitSquares` shift these integers to one of every tenth order and add them up in 128
- * bits, an order to a detail; here the details become one integer, which is rounded once.
+ * Exact, order-independent sums of doubles. A double is a 53-bit integer times a power of two. The kernels shift these
+ * integers to every tenth exponent and sum them in 128 bits, with one side-table row per exponent. This module combines
+ * the rows into one integer and rounds it once.
  */
 
 import type { Details } from "./listed-aggregate.js";
@@ -9,7 +9,7 @@ import { SUM } from "./sum.js";
 import { wrongDetail } from "./wrong-detail.js";
 
 const ORDERS_OF_PART = 10n;
-/** Bit 0 of a sum of values counts 2^-1075, that of a sum of squares 2^-2150. */
+/** The unit of a sum of values is 2^-1075, and that of a sum of squares is 2^-2150. */
 const VALUE_ORDER = 1075;
 const SQUARE_ORDER = 2 * VALUE_ORDER;
 const LAST_VALUES_KEY = 204n;
@@ -18,17 +18,17 @@ const KEY_INFINITY = 211n;
 const KEY_MINUS_INFINITY = 212n;
 const FIRST_SQUARES_KEY = 300n;
 const LAST_SQUARES_KEY = 714n;
-/** Key of the number of values, among the details of moments. */
+/** The key of the row that counts the values, in a side table of moments. */
 export const COUNT_KEY = 900n;
 
-/** What the details of a group add up to. */
+/** The totals of a group's side-table rows. */
 export interface ExactSums {
   /** In units of 2^-1075. */
   readonly sum: bigint;
   /** In units of 2^-2150. */
   readonly squares: bigint;
   readonly count: bigint;
-  /** What the sum is if a value was not finite. */
+  /** The sum, if any value was NaN or infinite. */
   readonly special: number | undefined;
 }
 
@@ -49,7 +49,7 @@ export function exactSums(details: Details): ExactSums {
   return { sum, squares, count, special };
 }
 
-/** Infinities of both signs add up to NaN, as they do in doubles. */
+/** Infinities of opposite signs add up to NaN, as in IEEE 754. */
 function specialOf(key: bigint): number {
   if (key === KEY_NAN) return Number.NaN;
   if (key === KEY_INFINITY) return Number.POSITIVE_INFINITY;
@@ -57,11 +57,11 @@ function specialOf(key: bigint): number {
   throw wrongDetail("part", key);
 }
 
-/** The double nearest to `numerator` / (`denominator` · 2^`order`), ties to even. */
+/** Returns the double nearest to `numerator` / (`denominator` · 2^`order`), with ties to even. */
 export function nearestDouble(numerator: bigint, denominator: bigint, order: number): number {
   if (numerator === 0n) return 0;
   const magnitude = numerator < 0n ? -numerator : numerator;
-  // A quotient of more bits than a double has; what is cut off shows in a lowest bit of its own.
+  // The quotient has more bits than a double, plus a sticky bit for the remainder.
   const shift = Math.max(0, QUOTIENT_BITS + bitLength(denominator) - bitLength(magnitude));
   const scaled = magnitude << BigInt(shift);
   const quotient = scaled / denominator;
@@ -74,7 +74,7 @@ const QUOTIENT_BITS = 64;
 const DOUBLE_BITS = 53;
 const LOWEST_ORDER = -1074;
 
-/** The double nearest to `integer` · 2^`order`. */
+/** Returns the double nearest to `integer` · 2^`order`. */
 function roundToDouble(integer: bigint, order: number): number {
   const drop = Math.max(0, bitLength(integer) - DOUBLE_BITS, LOWEST_ORDER - order);
   const half = drop === 0 ? 0n : 1n << BigInt(drop - 1);
@@ -84,7 +84,7 @@ function roundToDouble(integer: bigint, order: number): number {
   return scale(Number(roundsUp ? kept + 1n : kept), order + drop);
 }
 
-/** `value` · 2^`order`, in steps that neither overflow nor round before the end. */
+/** Returns `value` · 2^`order`, in steps that neither overflow nor round early. */
 function scale(value: number, order: number): number {
   let scaled = value;
   let left = order;
@@ -95,9 +95,9 @@ function scale(value: number, order: number): number {
 
 const bitLength = (value: bigint): number => value.toString(2).length;
 
-/** The sum of the values, rounded once. */
+/** Returns the sum, rounded once. */
 export const sumOf = ({ sum, special }: ExactSums): number => special ?? nearestDouble(sum, 1n, VALUE_ORDER);
 
-/** The variance of a sample, rounded once: (Σx² - (Σx)² / n) / (n - 1). */
+/** Returns the sample variance, rounded once: (Σx² - (Σx)² / n) / (n - 1). */
 export const varianceOf = ({ sum, squares, count, special }: ExactSums): number =>
   special === undefined ? nearestDouble(squares * count - sum * sum, count * (count - 1n), SQUARE_ORDER) : Number.NaN;

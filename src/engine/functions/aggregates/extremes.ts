@@ -1,4 +1,4 @@
-/** `min` and `max`: {i64 value, u64 1 once there was a value}. Doubles are kept as integers of the same order. */
+/** `min` and `max`: {i64 value, u64 1 if there is a value}. Doubles are stored as order-preserving integers. */
 
 import type { Value } from "../../../job/result.js";
 import type { KernelExports } from "../../kernels/kernel-exports.js";

@@ -1,4 +1,7 @@
-/** Aggregates over how often each value occurs: `mode`, `histogram`, `quantile`, `median`. Exact, at the price of memory. */
+/**
+ * Aggregates that count each distinct value: `mode`, `histogram`, `quantile` and `median`. They are exact, at a cost in
+ * memory.
+ */
 
 import type { Value } from "../../../job/result.js";
 import type { ValueType } from "../../plan.js";
@@ -13,14 +16,14 @@ const EVERY_TYPE: readonly ValueType[] = ["i64", "f64", "bool", "string", "times
 
 const countAt = (details: Details, index: number): number => unsignedNumber(details.memory, details.accumulator(index));
 
-/** Values that were counted. */
+/** Returns the number of values counted. */
 export function totalCount(details: Details): number {
   let total = 0;
   for (let index = 0; index < details.count; index += 1) total += countAt(details, index);
   return total;
 }
 
-/** The index of the detail that holds the value of this rank, counted from 0, in ascending order. */
+/** Returns the index of the row that holds the value with this 0-based rank, in ascending order. */
 export function indexOfRank(details: Details, rank: number): number {
   let index = 0;
   let before = countAt(details, 0);
@@ -31,10 +34,11 @@ export function indexOfRank(details: Details, rank: number): number {
   return index;
 }
 
-/** Rank of the value that at least the share `q` of `total` values do not exceed, as DuckDB rounds it. */
-export const rankOfShare = (total: number, q: number): number => Math.max(1, total - Math.floor(total - total * q)) - 1;
+/** Returns the rank of the `q` quantile of `total` values, rounded as in DuckDB. */
+export const rankOfQuantile = (total: number, q: number): number =>
+  Math.max(1, total - Math.floor(total - total * q)) - 1;
 
-/** The value that occurs most often; of several, the lowest. */
+/** Returns the most frequent value, or the lowest of several. */
 function mode(details: Details): Value {
   let best: Value = null;
   let bestCount = 0;
@@ -56,7 +60,7 @@ export const MODE: ListedAggregate = {
   value: mode,
 };
 
-/** JSON text `{"value":count,…}` in the order of the values; NULL without any. */
+/** Returns `{"value":count,…}` as JSON, ordered by value, or NULL without values. */
 function histogram(details: Details): Value {
   if (details.count === 0) return null;
   const entries: { readonly value: Exclude<Value, null>; readonly count: number }[] = [];
@@ -75,18 +79,18 @@ export const HISTOGRAM: ListedAggregate = {
   value: histogram,
 };
 
-/** A value that is there: the first that at least the share q does not exceed. */
+/** The discrete quantile: the lowest value that is at or above a fraction q of all values. */
 export const QUANTILE: ListedAggregate = {
   name: "quantile",
   argumentTypes: [...NUMBERS, "timestamp"],
   details: COUNTS,
   value(details, _type, [q = 0.5]) {
     if (details.count === 0) return null;
-    return details.key(indexOfRank(details, rankOfShare(totalCount(details), q)));
+    return details.key(indexOfRank(details, rankOfQuantile(totalCount(details), q)));
   },
 };
 
-/** The mean of the two values in the middle, where their number is even. */
+/** For an even count, the mean of the two middle values. */
 export const MEDIAN: ListedAggregate = {
   name: "median",
   argumentTypes: NUMBERS,

@@ -1,7 +1,7 @@
 /**
- * The contract of aggregates of no fixed size. For each group they list *details*: rows of a side table, keyed by the
- * group's key and one key more, with accumulators of fixed size or none. So they are hashed, merged and sealed as groups
- * are, and their partials have one form whatever the order; the final value is computed from a group's details alone.
+ * The interface of variable-size aggregates. Their state is a set of rows in a side table, keyed by the group's key
+ * plus one more key, with an optional fixed-size accumulator. Those rows are hashed, merged and sealed like groups, so
+ * partials do not depend on order. The final value is computed from a group's side-table rows alone.
  */
 
 import type { Value } from "../../../job/result.js";
@@ -19,25 +19,26 @@ export type DetailName =
   | "lasts"
   | "entries";
 
-/** What the rows of a side table are. Aggregates that list the same details of the same argument share them. */
+/** The layout of a side table. Aggregates with the same layout and argument share one table. */
 export interface DetailKind {
   readonly name: DetailName;
   readonly accumulator: Aggregate | null;
-  /** Type of the further key, given that of the argument. */
+  /** Returns the type of the extra key, given the argument's type. */
   keyType(argument: ValueType): ValueType;
 }
 
-/** Whether a detail is the place of a row among all rows. */
-export const isPlaced = ({ name }: DetailKind): boolean => name === "firsts" || name === "lasts" || name === "entries";
+/** Returns whether the side table records row positions. */
+export const recordsPositions = ({ name }: DetailKind): boolean =>
+  name === "firsts" || name === "lasts" || name === "entries";
 
-/** The details of one group: by value ascending, but for text, which comes in no stated order. */
+/** The side-table rows of one group, in ascending key order. String keys are in no particular order. */
 export interface Details {
   readonly count: number;
-  /** The further key at `index`. */
+  /** Returns the extra key at `index`. */
   key(index: number): Value;
-  /** The order of two further keys that are text, by their bytes. */
+  /** Compares two string keys by their bytes. */
   compareTexts(left: number, right: number): number;
-  /** Where the accumulator at `index` lies in `memory`. */
+  /** Returns the address in `memory` of the accumulator at `index`. */
   accumulator(index: number): number;
   readonly memory: DataView;
 }
@@ -46,18 +47,18 @@ export interface ListedAggregate {
   readonly name: string;
   readonly argumentTypes: readonly ValueType[];
   readonly details: DetailKind;
-  /** The rule of `updateBestSideRows` for the one detail that decides its value; undefined where all do. */
+  /** The rule of `updateBestSideRows` for the one row that determines the value. Undefined if all rows matter. */
   readonly bestDetail?: number;
-  /** Whether its value is the number of details, whatever they are. */
+  /** Whether the value is simply the number of rows. */
   readonly countsDetails?: true;
-  /** `type` is that of the argument, `parameters` are those of the call. */
+  /** `type` is the argument's type, and `parameters` are the call's. */
   value(details: Details, type: ValueType, parameters: readonly number[]): Value;
 }
 
 const ofArgument = (argument: ValueType): ValueType => argument;
 const integer = (): ValueType => "i64";
 
-/** Each value once. */
+/** One row per distinct value. */
 export const valuesKind: DetailKind = { name: "values", accumulator: null, keyType: ofArgument };
 
 export const detailKind = (name: DetailName, accumulator: Aggregate, ofValues = false): DetailKind => ({

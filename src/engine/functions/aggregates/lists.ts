@@ -1,6 +1,6 @@
 /**
- * `list`: all values of a group in an order, as JSON. Each row is a detail of its own, whose key is a text that begins with
- * the place of the row: assembly/entries.ts writes it.
+ * `list`, which returns a group's values as a JSON array. Each input row has its own side-table row, whose string key
+ * starts with the row's position. assembly/entries.ts writes the keys.
  */
 
 import type { Value } from "../../../job/result.js";
@@ -14,7 +14,7 @@ const EVERY_TYPE: readonly ValueType[] = ["i64", "f64", "bool", "string", "times
 
 const ENTRIES: DetailKind = { name: "entries", accumulator: null, keyType: () => "string" };
 
-/** What is neither a number nor a boolean in JSON is a text there. */
+/** Anything that JSON cannot represent as a number or boolean becomes a string. */
 function jsonOf(text: string, type: ValueType): string {
   if (type === "i64" || type === "bool") return text;
   return type === "f64" && Number.isFinite(Number(text)) ? String(Number(text)) : JSON.stringify(text);
@@ -32,7 +32,7 @@ function entriesOf(details: Details): readonly string[] {
 
 const textOf = (entry: string): string => entry.slice(ENTRY.value);
 
-/** By what the rows are sorted by, NULLs last, and then as they lie in the log. */
+/** Orders by the sort key with NULLs last, and then by position in the log. */
 function compareEntries(left: string, right: string, isDescending: boolean): number {
   const [first, second] = [left.slice(0, ENTRY.file), right.slice(0, ENTRY.file)];
   if (first === second) return left < right ? -1 : Number(left > right);
@@ -41,7 +41,7 @@ function compareEntries(left: string, right: string, isDescending: boolean): num
   return isFirst === (isDescending && !hasNull) ? 1 : -1;
 }
 
-/** `parameters`: 1 if the order is descending, and 1 if the rows are sorted by their values, which are text. */
+/** The `parameters` are 1 for descending order, and 1 for ordering by the string values themselves. */
 export const LIST: ListedAggregate = {
   name: "list",
   argumentTypes: EVERY_TYPE,
@@ -59,7 +59,7 @@ export const LIST: ListedAggregate = {
   },
 };
 
-/** Each value once, in its own order; `parameters` as above. */
+/** Lists each distinct value once, ordered by value. The parameter is 1 for descending order. */
 export const LIST_DISTINCT: ListedAggregate = {
   name: "list_distinct",
   argumentTypes: ["i64", "f64", "bool", "string"],

@@ -1,4 +1,4 @@
-/** 64-bit integers in memory as doubles, without a BigInt: rounded beyond 2^53. */
+/** Reads 64-bit integers from memory as doubles, without allocating a BigInt. Values beyond 2^53 are rounded. */
 
 const TWO_TO_32 = 2 ** 32;
 

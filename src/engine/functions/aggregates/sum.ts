@@ -1,6 +1,6 @@
 /**
- * `sum` of integers, exact: 128 bits, of which the high half is shifted left by one, and its lowest bit says that there was
- * a value. 2^63 values of 63 bits fit.
+ * The exact `sum` of integers, in 128 bits. The high half is shifted left by one, and its lowest bit records that there
+ * was a value. That leaves space for 2^63 values of 63 bits.
  */
 
 import { RANK_KIND } from "../../kernels/layout.js";
@@ -20,7 +20,7 @@ export const SUM: Aggregate = {
   },
   mergeKernel: (kernels) => kernels.mergeSums,
   value(memory, at) {
-    // Most sums fit the low half, and each operation on a bigint allocates.
+    // Most sums fit in the low half, and every bigint operation allocates.
     if (signedNumber(memory, at + HIGH) === 1) return memory.getBigUint64(at, true);
     const high = memory.getBigInt64(at + HIGH, true);
     return (high & 1n) === 0n ? null : ((high >> 1n) << 64n) + memory.getBigUint64(at, true);
@@ -30,7 +30,7 @@ export const SUM: Aggregate = {
     if ((memory.getUint32(at + HIGH, true) & 1) === 0) return Number.NaN;
     const high = (signedNumber(memory, at + HIGH) - 1) / 2;
     const isSmallNegative = high === -1 && memory.getInt32(at + 4, true) < 0;
-    // Its halves are -2^64 and nearly 2^64: added as doubles they would round it away.
+    // The halves are -2^64 and nearly 2^64. Adding them as doubles would round the result away.
     return isSmallNegative ? signedNumber(memory, at) : high * TWO_TO_64 + unsignedNumber(memory, at);
   },
 };

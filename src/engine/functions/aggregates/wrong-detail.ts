@@ -1,6 +1,6 @@
-/** Details that no kernel writes: a partial from elsewhere passed all checks of its form, and yet means nothing. */
+/** The error for a side-table row that no kernel writes, in a partial that passed all structural checks. */
 
 import { PartialError } from "../../partial/partial-error.js";
 
 export const wrongDetail = (what: string, value: number | bigint): PartialError =>
-  new PartialError("malformed", `A partial has the ${what} ${value}, which cannot be; run the query again`);
+  new PartialError("malformed", `A partial has the invalid ${what} ${value}; run the query again`);

@@ -1,11 +1,11 @@
-/** Addresses: `ip_prefix`, the network of one in canonical form, and what they are as numbers. */
+/** Parses IP addresses, and implements `ip_prefix`. */
 
 import type { ScalarFunction } from "../scalar-function.js";
-import { documented, onPresent } from "./lifted.js";
+import { documented, strictFunction } from "./define-function.js";
 
 const V4_BITS = 32;
 const V6_BITS = 128;
-/** What one visitor or site usually has. */
+/** The typical network of one visitor or site. */
 const DEFAULT_V4_PREFIX = 24;
 const DEFAULT_V6_PREFIX = 48;
 const GROUP_BITS = 16;
@@ -25,11 +25,11 @@ function parseV4(text: string): number | undefined {
 }
 
 const GROUPS = 8;
-/** `::ffff:0:0/96` stands for IPv4: whoever listens on IPv6 alone logs its IPv4 clients so. */
+/** `::ffff:0:0/96` holds IPv4-mapped addresses. A server with only an IPv6 socket logs its IPv4 clients this way. */
 const MAPPED_V4 = 0xffff;
 const MAPPED_GROUP = 5;
 
-/** The eight groups, of which one run of zeros may be `::`, the last two maybe written as IPv4; a zone is not taken. */
+/** Returns the eight groups. Accepts one `::` and a trailing IPv4 address, but no zone ID. */
 function parseV6(text: string): readonly number[] | undefined {
   const groups: number[] = [];
   let at = text.startsWith("::") ? 2 : 0;
@@ -64,7 +64,7 @@ function parseV6(text: string): readonly number[] | undefined {
     : [...groups.slice(0, gap), ...new Array<number>(missing).fill(0), ...groups.slice(gap)];
 }
 
-/** -1 for what is none. */
+/** Returns -1 if the character is not a hex digit. */
 function hexDigit(text: string, at: number): number {
   const code = text.charCodeAt(at) | 0x20;
   if (code >= 0x61 && code <= 0x66) return code - 0x57;
@@ -72,18 +72,18 @@ function hexDigit(text: string, at: number): number {
   return digit >= 0 && digit <= 9 ? digit : -1;
 }
 
-/** The address of IPv4 that an address of IPv6 stands for. */
+/** Returns the IPv4 address in an IPv4-mapped address. */
 function mappedV4(groups: readonly number[]): number | undefined {
   if (groups[MAPPED_GROUP] !== MAPPED_V4 || groups.slice(0, MAPPED_GROUP).some((group) => group !== 0))
     return undefined;
   return wordAt(groups, MAPPED_GROUP + 1);
 }
 
-/** 32 bits. */
-const wordAt = (groups: readonly number[], place: number): number =>
-  (groups[place] ?? 0) * 2 ** GROUP_BITS + (groups[place + 1] ?? 0);
+/** Returns two groups as a 32-bit word. */
+const wordAt = (groups: readonly number[], index: number): number =>
+  (groups[index] ?? 0) * 2 ** GROUP_BITS + (groups[index + 1] ?? 0);
 
-/** As RFC 5952 writes it: lower case, the longest run of zero groups (the first of equal ones) as `::`. */
+/** Formats an address per RFC 5952: lowercase, with the first longest run of zero groups as `::`. */
 function formatV6(address: readonly number[]): string {
   const groups = address.map((group) => group.toString(16));
   let best = { start: 0, length: 0 };
@@ -97,7 +97,8 @@ function formatV6(address: readonly number[]): string {
 }
 
 /**
- * An address as two words of 32 bits: 0 and the address of IPv4, the first 64 bits of IPv6. Undefined for what is none.
+ * Returns an address as two 32-bit words: 0 and the address for IPv4, or the first 64 bits for IPv6. Returns undefined
+ * if it is invalid.
  */
 export function wordsOfAddress(text: string): readonly [high: number, low: number] | undefined {
   const v4 = parseV4(text);
@@ -111,7 +112,10 @@ export function wordsOfAddress(text: string): readonly [high: number, low: numbe
 const formatV4 = (address: number): string =>
   `${address >>> 24}.${(address >>> 16) & 255}.${(address >>> 8) & 255}.${address & 255}`;
 
-/** `192.0.2.0/24` of `192.0.2.77`; null for what is no address. A prefix longer than the address is all of it. */
+/**
+ * Returns `192.0.2.0/24` for `192.0.2.77`, or null for an invalid address. The prefix length is capped at the address
+ * length.
+ */
 function prefixOf(text: string, prefix: number | undefined): string | null {
   if (prefix !== undefined && prefix < 0) return null;
   const v6 = parseV6(text);
@@ -122,8 +126,8 @@ function prefixOf(text: string, prefix: number | undefined): string | null {
   }
   if (v6 === undefined) return null;
   const length = Math.min(prefix ?? DEFAULT_V6_PREFIX, V6_BITS);
-  const network = v6.map((group, place) => {
-    const dropped = Math.min(Math.max(0, (place + 1) * GROUP_BITS - length), GROUP_BITS);
+  const network = v6.map((group, index) => {
+    const dropped = Math.min(Math.max(0, (index + 1) * GROUP_BITS - length), GROUP_BITS);
     return group - (group % 2 ** dropped);
   });
   return `${formatV6(network)}/${length}`;
@@ -133,11 +137,11 @@ export const ADDRESSES: readonly ScalarFunction[] = [
   documented(
     [
       "ip_prefix(address [, bits])",
-      "The network of an address: 24 bits of IPv4, 48 of IPv6, or as many as you say.",
+      "The network of an IP address in CIDR notation. The default prefix is /24 for IPv4 and /48 for IPv6.",
       "ip_prefix('192.0.2.77')",
       "192.0.2.0/24",
     ],
-    onPresent(
+    strictFunction(
       "ip_prefix",
       ["string", "i64"],
       "string",

@@ -1,7 +1,7 @@
 /**
- * `+ - * / %` and the unary minus. Integers are checked: a result beyond 64 bits is an error, never a wrapped number.
- * `/` divides as doubles (5 / 2 is 2.5, 1 / 0 is infinite); `%` takes the sign of its left side and is NULL for a zero
- * right side. Timestamps and intervals are microseconds, so that their sums are sums of integers.
+ * The arithmetic operators. Integer overflow is an error. `/` divides as doubles, so 5 / 2 is 2.5 and 1 / 0 is
+ * infinite. `%` takes the sign of its left operand, and is NULL for an integer divisor of zero. Timestamps and
+ * intervals are integers in microseconds.
  */
 
 import type { Value } from "../../../job/result.js";
@@ -13,7 +13,7 @@ const I64_BITS = 64;
 
 function checked(result: bigint, shown: string): bigint {
   if (BigInt.asIntN(I64_BITS, result) === result) return result;
-  throw new ScalarError("overflow", `${shown} does not fit into a 64-bit integer; cast one side to DOUBLE`);
+  throw new ScalarError("overflow", `${shown} does not fit in a 64-bit integer; cast one side to DOUBLE`);
 }
 
 interface Operation {
@@ -44,7 +44,7 @@ function evaluateOperation(operation: Operation, left: Value, right: Value): Val
   return null;
 }
 
-/** Result types of mixed operands: a point in time and a distance; everything else is of one type. */
+/** Returns the result type when timestamps or intervals are involved. Otherwise both operands have one type. */
 function operationType(name: string, [left = "i64", right = "i64"]: readonly ValueType[]): ValueType {
   if (name === "sub" && left === "timestamp" && right === "timestamp") return "interval";
   if (left === "timestamp" || right === "timestamp") return "timestamp";
@@ -62,10 +62,10 @@ const divide: ScalarFunction = {
   inKernels: true,
 };
 
-/** `//`: towards zero, NULL for a zero divisor; of doubles the same as `/`. */
+/** `//` on integers: rounds toward zero, and is NULL for a zero divisor. */
 const divideWhole: ScalarFunction = {
   name: "int_div",
-  rule: { kind: "same", least: 2, most: 2 },
+  rule: { kind: "same", min: 2, max: 2 },
   resultType: () => "i64",
   evaluate: ([left = null, right = null]) => {
     if (typeof left !== "bigint" || typeof right !== "bigint" || right === 0n) return null;
@@ -76,7 +76,7 @@ const divideWhole: ScalarFunction = {
 
 const negate: ScalarFunction = {
   name: "neg",
-  rule: { kind: "same", least: 1, most: 1 },
+  rule: { kind: "same", min: 1, max: 1 },
   resultType: ([operand = "i64"]) => operand,
   evaluate: ([operand = null]) => {
     if (typeof operand === "bigint") return checked(-operand, `-(${operand})`);
@@ -89,7 +89,7 @@ export const ARITHMETIC: readonly ScalarFunction[] = [
   ...OPERATIONS.map(
     (operation): ScalarFunction => ({
       name: operation.name,
-      rule: { kind: "same", least: 2, most: 2 },
+      rule: { kind: "same", min: 2, max: 2 },
       resultType: (types) => operationType(operation.name, types),
       evaluate: ([left = null, right = null]) => evaluateOperation(operation, left, right),
       inKernels: true,

@@ -1,6 +1,6 @@
 /**
- * The Gregorian calendar in UTC, in microseconds since 1970, without the runtime's Date: leap seconds do not exist, years
- * may be negative. Day numbers after Howard Hinnant, "chrono-Compatible Low-Level Date Algorithms".
+ * The proleptic Gregorian calendar in UTC, in microseconds since 1970, without leap seconds. It avoids Date, and years
+ * may be negative. Day numbers follow Howard Hinnant, "chrono-Compatible Low-Level Date Algorithms".
  */
 
 export const MICROS_PER_SECOND = 1_000_000n;
@@ -18,10 +18,10 @@ export interface CivilDate {
 
 const DAYS_PER_ERA = 146_097;
 const YEARS_PER_ERA = 400;
-/** Days from 0000-03-01, where eras begin, to 1970-01-01. */
+/** Days from 0000-03-01, the start of an era, to 1970-01-01. */
 const DAYS_TO_1970 = 719_468;
 
-/** Days since 1970-01-01 of a date. */
+/** Converts a date to days since 1970-01-01. */
 export function daysOfDate({ year, month, day }: CivilDate): number {
   const marchYear = month <= 2 ? year - 1 : year;
   const era = Math.floor(marchYear / YEARS_PER_ERA);
@@ -31,7 +31,7 @@ export function daysOfDate({ year, month, day }: CivilDate): number {
   return era * DAYS_PER_ERA + dayOfEra - DAYS_TO_1970;
 }
 
-/** Inverse of {@link daysOfDate}. */
+/** The inverse of {@link daysOfDate}. */
 export function dateOfDays(days: number): CivilDate {
   const shifted = days + DAYS_TO_1970;
   const era = Math.floor(shifted / DAYS_PER_ERA);
@@ -46,11 +46,11 @@ export function dateOfDays(days: number): CivilDate {
   return { year: era * YEARS_PER_ERA + yearOfEra + (month <= 2 ? 1 : 0), month, day };
 }
 
-/** Days since 1970-01-01 to days since a Sunday. */
+/** 1970-01-01 was four days after a Sunday. */
 const SUNDAY_OFFSET = 4;
 const DAYS_PER_WEEK = 7;
 
-/** 0 for Sunday to 6. */
+/** Returns 0 for Sunday through 6 for Saturday. */
 export const dayOfWeek = (days: number): number =>
   (((days + SUNDAY_OFFSET) % DAYS_PER_WEEK) + DAYS_PER_WEEK) % DAYS_PER_WEEK;
 
@@ -59,13 +59,13 @@ export const isoDayOfWeek = (days: number): number => dayOfWeek(days) || DAYS_PE
 export const dayOfYear = (days: number): number =>
   days - daysOfDate({ year: dateOfDays(days).year, month: 1, day: 1 }) + 1;
 
-/** Week and year by ISO 8601: the week's Thursday decides its year. */
+/** Returns the ISO 8601 week and year. A week belongs to the year of its Thursday. */
 export function isoWeekOf(days: number): { readonly year: number; readonly week: number } {
   const thursday = days - isoDayOfWeek(days) + 4;
   return { year: dateOfDays(thursday).year, week: Math.ceil(dayOfYear(thursday) / DAYS_PER_WEEK) };
 }
 
-/** Rounds towards negative infinity, so that times before 1970 truncate downwards too. */
+/** Rounds toward negative infinity, so that times before 1970 are also truncated downward. */
 export function floorTo(value: bigint, step: bigint): bigint {
   const remainder = value % step;
   return value - (remainder < 0n ? remainder + step : remainder);
@@ -77,8 +77,8 @@ const TIMESTAMP =
   /^\s*(\d{4})-(\d{1,2})-(\d{1,2})(?:[T ](\d{1,2}):(\d{2})(?::(\d{2})(?:\.(\d{1,9}))?)?\s*(Z|UTC|[+-]\d{2}(?::?\d{2})?)?)?\s*$/i;
 
 /**
- * Microseconds since 1970 of `2024-01-31`, `2024-01-31 12:30[:59[.123456]]` or the same with `T` and a zone (`Z`,
- * `+02:00`); UTC without one. Undefined for anything else and for dates that do not exist.
+ * Parses `2024-01-31` or `2024-01-31 12:30[:59[.123456]]`, optionally with `T` and a zone (`Z`, `+02:00`), into
+ * microseconds since 1970. The default zone is UTC. Returns undefined for other text and for invalid dates.
  */
 export function parseTimestamp(text: string): bigint | undefined {
   const match = TIMESTAMP.exec(text);
@@ -109,7 +109,7 @@ function zoneMicros(zone: string): bigint {
 
 const pad = (value: number | bigint, width: number): string => value.toString().padStart(width, "0");
 
-/** Date, time of day and six digits of microseconds without trailing zeros, empty if there are none. */
+/** Formats the date, the time of day, and the fraction without trailing zeros, which may be empty. */
 export function timestampParts(micros: bigint): { date: string; time: string; fraction: string } {
   const { year, month, day } = dateOfDays(dayOfMicros(micros));
   const ofDay = micros - floorTo(micros, MICROS_PER_DAY);
@@ -125,7 +125,7 @@ export function timestampParts(micros: bigint): { date: string; time: string; fr
   };
 }
 
-/** As ISO 8601 in UTC: `2024-01-31T12:30:59Z`, with a fraction only if there is one. */
+/** Formats as ISO 8601 in UTC, such as `2024-01-31T12:30:59Z`. A zero fraction is omitted. */
 export function isoTimestamp(micros: bigint): string {
   const { date, time, fraction } = timestampParts(micros);
   return `${date}T${time}${fraction === "" ? "" : `.${fraction}`}Z`;

@@ -1,6 +1,6 @@
 /**
- * CAST. A value that does not convert is NULL: in logs a bad value is counted as malformed and must not end the query.
- * The binder refuses constants that do not convert.
+ * CAST. A value that does not convert is NULL, because a malformed field in a log must not abort the query. The binder
+ * rejects constants that do not convert.
  */
 
 import type { Value } from "../../../job/result.js";
@@ -10,11 +10,11 @@ import { parseTimestamp, timestampParts } from "./calendar.js";
 import { parseSpelledTime } from "./spelled-times.js";
 
 const I64_BITS = 64;
-/** Of the largest integers. */
+/** The number of digits in the largest 64-bit integers. */
 const MAX_DIGITS = 19;
 const fitsI64 = (value: bigint): boolean => BigInt.asIntN(I64_BITS, value) === value;
 
-/** Rounds half to even, as DuckDB converts a DOUBLE. */
+/** Rounds half to even, as DuckDB does for a DOUBLE. */
 function integerOf(value: number): bigint | null {
   if (!Number.isFinite(value)) return null;
   const floor = Math.floor(value);
@@ -33,14 +33,14 @@ function toInteger(value: Value): bigint | null {
 
 const NUMBER = /^[ \t-\r]*([+-]?)(\d*)(?:\.(\d*))?(?:e([+-]?\d+))?[ \t-\r]*$/i;
 
-/** `12`, `-3.50`, `1e5`; halves are rounded away from zero, as DuckDB converts text. */
+/** Parses `12`, `-3.50` or `1e5`. Rounds half away from zero, as DuckDB does for a string. */
 function integerOfText(text: string): bigint | null {
   const [, sign, whole = "", fraction = "", exponent = "0"] = NUMBER.exec(text) ?? [];
   const digits = whole + fraction;
   if (digits === "") return null;
   const kept = whole.length + Number(exponent);
   const significant = digits.replace(/^0+/, "");
-  // What is left of the point has more digits than fit, whatever they are.
+  // The integer part has too many digits for 64 bits.
   if (significant !== "" && kept - (digits.length - significant.length) > MAX_DIGITS) return null;
   const rounded = kept < 0 || significant === "" ? 0n : BigInt(`0${digits.padEnd(kept, "0").slice(0, kept)}`);
   const parsed = rounded + (kept >= 0 && (digits[kept] ?? "0") >= "5" ? 1n : 0n);
@@ -65,11 +65,13 @@ function toBoolean(value: Value): boolean | null {
   return word === "false" || word === "f" || word === "0" || word === "no" || word === "n" ? false : null;
 }
 
-/** Powers of ten from which on, and below which, a text has an exponent. */
+/** Scientific notation is used from this power of ten upward, and below the next. */
 const LARGE_EXPONENT = 16;
 const SMALL_EXPONENT = -4;
 
-/** The text of a double: the shortest that reads back, with `.0` where it would look like an integer, as DuckDB's. */
+/**
+ * Formats a double as DuckDB does: the shortest string that round-trips, with `.0` if it would look like an integer.
+ */
 function doubleText(value: number): string {
   if (Number.isNaN(value)) return "nan";
   if (!Number.isFinite(value)) return value > 0 ? "inf" : "-inf";
@@ -93,7 +95,7 @@ function toTimestamp(value: Value): bigint | null {
   return typeof value === "string" ? (parseTimestamp(value) ?? parseSpelledTime(value) ?? null) : null;
 }
 
-/** Converts a value of type `from` to type `to`; NULL where it does not convert. */
+/** Converts a value from type `from` to type `to`. Returns NULL if it does not convert. */
 export function castValue(value: Value, from: ValueType, to: ValueType): Value {
   switch (to) {
     case "i64":
@@ -121,13 +123,13 @@ const KERNEL_CASTS: ReadonlySet<string> = new Set([
   "interval timestamp",
 ]);
 
-/** Whether kernels convert between these types; the others are converted in groups and constants only. */
+/** Returns whether a kernel implements this cast. The others are computed in JavaScript. */
 export const isKernelCast = (from: ValueType, to: ValueType): boolean => KERNEL_CASTS.has(`${from} ${to}`);
 
 export const CASTS: readonly ScalarFunction[] = [
   {
     name: "cast",
-    rule: { kind: "same", least: 1, most: 1 },
+    rule: { kind: "same", min: 1, max: 1 },
     resultType: ([operand = "string"]) => operand,
     evaluate: ([value = null], types) => castValue(value, types.arguments[0] ?? types.result, types.result),
     inKernels: true,

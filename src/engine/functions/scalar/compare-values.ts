@@ -1,10 +1,10 @@
-/** The order of values of one type, as ORDER BY, comparisons, `min` and `max` see it. */
+/** The ordering of values for ORDER BY, comparisons, `min` and `max`. */
 
 import type { Value } from "../../../job/result.js";
 
 /**
- * Negative, zero or positive. Both values are of one type and not NULL. Strings go by their UTF-8 bytes, false before
- * true, NaN above every other number.
+ * Compares two non-NULL values of one type. Strings compare by UTF-8 bytes, false precedes true, and NaN follows all
+ * numbers.
  */
 export function compareValues(left: Exclude<Value, null>, right: Exclude<Value, null>): number {
   if (typeof left === "string" && typeof right === "string") return compareText(left, right);
@@ -13,7 +13,7 @@ export function compareValues(left: Exclude<Value, null>, right: Exclude<Value, 
   return Number(Number.isNaN(left)) - Number(Number.isNaN(right));
 }
 
-/** Orders text as its UTF-8 bytes order, which differs from UTF-16 order where surrogates meet U+E000 to U+FFFF. */
+/** Compares strings in UTF-8 byte order, which differs from UTF-16 order between surrogates and U+E000 to U+FFFF. */
 export function compareText(left: string, right: string): number {
   const shared = Math.min(left.length, right.length);
   for (let index = 0; index < shared; index += 1) {
@@ -28,6 +28,6 @@ const FIRST_SURROGATE = 0xd800;
 const AFTER_SURROGATES = 0xe000;
 const ABOVE_ALL_UNITS = 0x10000;
 
-/** Moves the surrogates, halves of code points beyond U+FFFF, above all other units. */
+/** Ranks surrogates, which encode the code points beyond U+FFFF, above all other code units. */
 const codePointRank = (unit: number): number =>
   unit >= FIRST_SURROGATE && unit < AFTER_SURROGATES ? unit + ABOVE_ALL_UNITS : unit;

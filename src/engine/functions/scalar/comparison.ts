@@ -1,4 +1,4 @@
-/** `= <> < <= > >=` and IN, with SQL's NULL: a comparison with NULL is NULL. */
+/** `= <> < <= > >=` and IN. As usual in SQL, a comparison with NULL is NULL. */
 
 import type { Value } from "../../../job/result.js";
 import type { ScalarFunction } from "../scalar-function.js";
@@ -6,14 +6,14 @@ import { compareValues } from "./compare-values.js";
 
 const comparison = (name: string, holds: (order: number) => boolean): ScalarFunction => ({
   name,
-  rule: { kind: "same", least: 2, most: 2 },
+  rule: { kind: "same", min: 2, max: 2 },
   resultType: () => "bool",
   evaluate: ([left = null, right = null]) =>
     left === null || right === null ? null : holds(compareValues(left, right)),
   inKernels: true,
 });
 
-/** `in(x, a, b, …)`: true if x equals one of them, else NULL if any of them or x is NULL, else false. */
+/** `in(x, a, b, …)` is true if x equals a candidate, otherwise NULL if x or any candidate is NULL, otherwise false. */
 function isIn([subject = null, ...candidates]: readonly Value[]): Value {
   if (subject === null) return null;
   let sawNull = false;
@@ -33,7 +33,7 @@ export const COMPARISONS: readonly ScalarFunction[] = [
   comparison("ge", (order) => order >= 0),
   {
     name: "is_distinct",
-    rule: { kind: "same", least: 2, most: 2 },
+    rule: { kind: "same", min: 2, max: 2 },
     resultType: () => "bool",
     evaluate: ([left = null, right = null]) =>
       left === null || right === null ? left !== right : compareValues(left, right) !== 0,
@@ -41,7 +41,7 @@ export const COMPARISONS: readonly ScalarFunction[] = [
   },
   {
     name: "in",
-    rule: { kind: "same", least: 2, most: Number.POSITIVE_INFINITY },
+    rule: { kind: "same", min: 2, max: Number.POSITIVE_INFINITY },
     resultType: () => "bool",
     evaluate: isIn,
     inKernels: true,

@@ -1,16 +1,16 @@
-/** `country`: of an address, by the table that comes with logmr or by the user's own. */
+/** `country`, which looks up an IP address in the built-in table or a custom one. */
 
 import { readFileSync } from "node:fs";
 import { builtFile } from "../../../base/package-root.js";
 import { CountryTable } from "../../countries/country-table.js";
 import type { ScalarFunction } from "../scalar-function.js";
 import { wordsOfAddress } from "./addresses.js";
-import { documented, onOneText, onPresent } from "./lifted.js";
+import { documented, strictFunction, stringFunction } from "./define-function.js";
 
-/** The last one that was used, of which a query has no other. */
+/** Caches the most recent table. A query uses only one. */
 let last: { readonly stored: string | undefined; readonly table: CountryTable } | undefined;
 
-/** `stored`: in base64; undefined for the table that comes with logmr. */
+/** `stored` is a custom table in base64, or undefined for the built-in table. */
 export function countryTable(stored?: string): CountryTable {
   if (last === undefined || last.stored !== stored) {
     const bytes = stored === undefined ? readFileSync(builtFile("countries.bin")) : Buffer.from(stored, "base64");
@@ -28,17 +28,17 @@ export const COUNTRIES: readonly ScalarFunction[] = [
   documented(
     [
       "country(address)",
-      "The country of an address, in two letters; NULL for private addresses and unknown ones.",
+      "The two-letter country code of an IP address, or NULL if the address is private or unknown.",
       "country('8.8.8.8')",
       "US",
     ],
-    { ...onOneText("country", "string", (address) => countryOf(address, countryTable())), inKernels: true },
+    { ...stringFunction("country", "string", (address) => countryOf(address, countryTable())), inKernels: true },
   ),
 ];
 
-/** The same by a table that came with the query, in base64: the planner writes it for `--countries`, no query does. */
+/** `country` with a custom table in base64. The binder generates it for `--countries`, and queries cannot call it. */
 export const COUNTRY_IN: ScalarFunction = {
-  ...onPresent("country_in", ["string", "string"], "string", (address, stored) =>
+  ...strictFunction("country_in", ["string", "string"], "string", (address, stored) =>
     countryOf(String(address), countryTable(String(stored))),
   ),
   inKernels: true,

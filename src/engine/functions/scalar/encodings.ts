@@ -1,16 +1,21 @@
-/** Texts and numbers in other forms: hexadecimal, Base64, percent signs, digests, units. */
+/** Encodings and digests: hexadecimal, Base64, percent-encoding, hashes and byte units. */
 
 import { hash } from "node:crypto";
 import type { ScalarFunction } from "../scalar-function.js";
-import { documented, onOneText, onPresent } from "./lifted.js";
+import { documented, strictFunction, stringFunction } from "./define-function.js";
 
-/** Hexadecimal digits of MD5 that `hash` takes: 60 bits, so that the number is never negative. */
+/** `hash` uses this many hex digits of the MD5 digest: 60 bits, so that it is never negative. */
 const HASH_DIGITS = 15;
 
 const digest = (name: "md5" | "sha1" | "sha256", value: string): ScalarFunction =>
   documented(
-    [`${name}(text)`, `The ${name.toUpperCase().replace("SHA", "SHA-")} digest of a text.`, `${name}('abc')`, value],
-    { ...onOneText(name, "string", (text) => hash(name, text, "hex")), inKernels: name === "md5" },
+    [
+      `${name}(text)`,
+      `The ${name.toUpperCase().replace("SHA", "SHA-")} digest of a string, in hexadecimal.`,
+      `${name}('abc')`,
+      value,
+    ],
+    { ...stringFunction(name, "string", (text) => hash(name, text, "hex")), inKernels: name === "md5" },
   );
 
 const upperHex = (bytes: Buffer): string => bytes.toString("hex").toUpperCase();
@@ -18,7 +23,7 @@ const upperHex = (bytes: Buffer): string => bytes.toString("hex").toUpperCase();
 const DECIMAL_UNITS = ["bytes", "kB", "MB", "GB", "TB", "PB", "EB"];
 const BINARY_UNITS = ["bytes", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB"];
 
-/** `1.4 MiB`: one digit behind the point, cut and not rounded. */
+/** Formats a size such as `1.4 MiB`, truncated to one decimal place. */
 function readableBytes(count: bigint, step: bigint, units: readonly string[]): string {
   const size = count < 0n ? -count : count;
   let unit = 0;
@@ -32,7 +37,7 @@ function readableBytes(count: bigint, step: bigint, units: readonly string[]): s
   return `${count < 0n ? "-" : ""}${text} ${units[unit]}`;
 }
 
-/** Of what is no valid encoding nothing is decoded. */
+/** Leaves invalid escape sequences as they are. */
 function decodeUrl(text: string): string {
   return text.replace(/(?:%[0-9a-f]{2})+/gi, (encoded) => {
     try {
@@ -43,14 +48,14 @@ function decodeUrl(text: string): string {
   });
 }
 
-/** `encodeURIComponent` leaves some signs as they are, and throws over half of a surrogate pair. */
+/** `encodeURIComponent` leaves some punctuation unescaped, and throws on unpaired surrogates. */
 const encodeUrl = (text: string): string =>
   encodeURIComponent(text.replace(/\p{Cs}/gu, "\ufffd")).replace(
     /[!'()*]/g,
     (sign) => `%${upperHex(Buffer.from(sign))}`,
   );
 
-/** NULL for what is none. */
+/** Returns NULL for invalid input. */
 function fromHex(text: string): string | null {
   const digits = text.length % 2 === 0 ? text : `0${text}`;
   return /^[0-9a-f]*$/i.test(digits) ? Buffer.from(digits, "hex").toString("utf8") : null;
@@ -65,13 +70,13 @@ export const ENCODINGS: readonly ScalarFunction[] = [
   documented(
     [
       "hash(x)",
-      "A whole number that is the same for equal values on every machine, for samples and shares.",
+      "An integer hash that is the same on every machine, for sampling and bucketing.",
       "hash('ada') % 10",
       "5",
     ],
     {
       name: "hash",
-      rule: { kind: "same", least: 1, most: 1, among: ["string"] },
+      rule: { kind: "same", min: 1, max: 1, among: ["string"] },
       resultType: () => "i64",
       evaluate: ([text = null]) =>
         text === null ? null : BigInt(`0x${hash("md5", String(text), "hex").slice(0, HASH_DIGITS)}`),
@@ -79,54 +84,54 @@ export const ENCODINGS: readonly ScalarFunction[] = [
     },
   ),
   documented(
-    ["hex(text)", "The bytes of a text as hexadecimal digits.", "hex('abc')", "616263"],
-    onOneText("hex", "string", (text) => upperHex(Buffer.from(text))),
+    ["hex(text)", "Encodes a string in hexadecimal.", "hex('abc')", "616263"],
+    stringFunction("hex", "string", (text) => upperHex(Buffer.from(text))),
     "to_hex",
   ),
   documented(
-    ["unhex(digits)", "The text of hexadecimal digits; NULL for what is none.", "unhex('616263')", "abc"],
-    onOneText("unhex", "string", fromHex),
+    ["unhex(digits)", "Decodes hexadecimal digits. NULL if the input is invalid.", "unhex('616263')", "abc"],
+    stringFunction("unhex", "string", fromHex),
     "from_hex",
   ),
   documented(
-    ["to_base(number, base)", "A whole number in a base from 2 to 36.", "to_base(255, 16)", "FF"],
-    onPresent("to_base", ["i64", "i64"], "string", (number, base) => {
+    ["to_base(number, base)", "Formats an integer in a base from 2 to 36.", "to_base(255, 16)", "FF"],
+    strictFunction("to_base", ["i64", "i64"], "string", (number, base) => {
       const [value, radix] = [BigInt(number), Number(base)];
       return radix >= 2 && radix <= 36 && value >= 0n ? value.toString(radix).toUpperCase() : null;
     }),
   ),
   documented(
-    ["to_base64(text)", "The bytes of a text as Base64.", "to_base64('abc')", "YWJj"],
-    onOneText("to_base64", "string", (text) => Buffer.from(text).toString("base64")),
+    ["to_base64(text)", "Encodes a string in Base64.", "to_base64('abc')", "YWJj"],
+    stringFunction("to_base64", "string", (text) => Buffer.from(text).toString("base64")),
     "base64",
   ),
   documented(
-    ["from_base64(text)", "The text of Base64; NULL for what is none.", "from_base64('YWJj')", "abc"],
-    onOneText("from_base64", "string", (text) =>
+    ["from_base64(text)", "Decodes Base64. NULL if the input is invalid.", "from_base64('YWJj')", "abc"],
+    stringFunction("from_base64", "string", (text) =>
       BASE64.test(text) ? Buffer.from(text, "base64").toString("utf8") : null,
     ),
   ),
   documented(
-    ["url_encode(text)", "A text as a part of a URL.", "url_encode('a b/c')", "a%20b%2Fc"],
-    onOneText("url_encode", "string", encodeUrl),
+    ["url_encode(text)", "Percent-encodes a string.", "url_encode('a b/c')", "a%20b%2Fc"],
+    stringFunction("url_encode", "string", encodeUrl),
   ),
-  documented(["url_decode(text)", "A part of a URL as text.", "url_decode('a%20b%2Fc')", "a b/c"], {
-    ...onOneText("url_decode", "string", decodeUrl),
+  documented(["url_decode(text)", "Decodes a percent-encoded string.", "url_decode('a%20b%2Fc')", "a b/c"], {
+    ...stringFunction("url_decode", "string", decodeUrl),
     inKernels: true,
   }),
   documented(
-    ["format_bytes(count)", "A number of bytes in units of 1024.", "format_bytes(1536000)", "1.4 MiB"],
-    onPresent("format_bytes", ["i64"], "string", (count) => readableBytes(BigInt(count), 1024n, BINARY_UNITS)),
+    ["format_bytes(count)", "Formats a byte count in binary units.", "format_bytes(1536000)", "1.4 MiB"],
+    strictFunction("format_bytes", ["i64"], "string", (count) => readableBytes(BigInt(count), 1024n, BINARY_UNITS)),
     "formatreadablesize",
   ),
   documented(
     [
       "formatReadableDecimalSize(count)",
-      "A number of bytes in units of 1000.",
+      "Formats a byte count in decimal units.",
       "formatReadableDecimalSize(1536000)",
       "1.5 MB",
     ],
-    onPresent("formatreadabledecimalsize", ["i64"], "string", (count) =>
+    strictFunction("formatreadabledecimalsize", ["i64"], "string", (count) =>
       readableBytes(BigInt(count), 1000n, DECIMAL_UNITS),
     ),
   ),

@@ -1,12 +1,14 @@
-/** AND, OR, NOT in SQL's three-valued logic, and what deals with NULL: IS NULL, coalesce, CASE. */
+/** AND, OR and NOT in SQL's three-valued logic, and the functions that handle NULL: IS NULL, coalesce and CASE. */
 
 import type { Value } from "../../../job/result.js";
 import type { ValueType } from "../../plan.js";
 import type { ScalarFunction } from "../scalar-function.js";
 import { compareValues } from "./compare-values.js";
-import { documented } from "./lifted.js";
+import { documented } from "./define-function.js";
 
-/** `absorbing` decides alone (false for AND); else NULL if any is NULL; else the opposite. */
+/**
+ * The result is `absorbing` (false for AND) if any operand is, otherwise NULL if any is NULL, otherwise the opposite.
+ */
 const connective = (name: string, absorbing: boolean): ScalarFunction => ({
   name,
   rule: { kind: "exactly", types: ["bool", "bool"] },
@@ -18,7 +20,7 @@ const connective = (name: string, absorbing: boolean): ScalarFunction => ({
   inKernels: true,
 });
 
-/** `case(condition, value, condition, value, …, otherwise)`: the value of the first condition that is true. */
+/** `case(condition, value, condition, value, …, otherwise)` returns the value of the first true condition. */
 function firstTrue(branches: readonly Value[]): Value {
   for (let index = 0; index + 1 < branches.length; index += 2) {
     if (branches[index] === true) return branches[index + 1] ?? null;
@@ -26,10 +28,10 @@ function firstTrue(branches: readonly Value[]): Value {
   return branches.at(-1) ?? null;
 }
 
-/** `greatest` and `least` of what is not NULL. */
+/** Defines `greatest` or `least`, which ignore NULLs. */
 const extreme = (name: string, isBetter: (order: number) => boolean): ScalarFunction => ({
   name,
-  rule: { kind: "same", least: 1, most: Number.POSITIVE_INFINITY },
+  rule: { kind: "same", min: 1, max: Number.POSITIVE_INFINITY },
   resultType: lastOf,
   evaluate: (operands) => {
     let best: Value = null;
@@ -55,16 +57,16 @@ export const LOGIC: readonly ScalarFunction[] = [
   },
   {
     name: "is_null",
-    rule: { kind: "same", least: 1, most: 1 },
+    rule: { kind: "same", min: 1, max: 1 },
     resultType: () => "bool",
     evaluate: ([operand = null]) => operand === null,
     inKernels: true,
   },
   documented(
-    ["coalesce(a, b, …)", "The first value that is not NULL.", "coalesce(NULL, 'none')", "none"],
+    ["coalesce(a, b, …)", "The first non-NULL value.", "coalesce(NULL, 'none')", "none"],
     {
       name: "coalesce",
-      rule: { kind: "same", least: 1, most: Number.POSITIVE_INFINITY },
+      rule: { kind: "same", min: 1, max: Number.POSITIVE_INFINITY },
       resultType: lastOf,
       evaluate: (operands) => operands.find((operand) => operand !== null) ?? null,
       inKernels: true,
@@ -74,17 +76,17 @@ export const LOGIC: readonly ScalarFunction[] = [
   ),
   {
     name: "case",
-    rule: { kind: "same", least: 3, most: Number.POSITIVE_INFINITY },
+    rule: { kind: "same", min: 3, max: Number.POSITIVE_INFINITY },
     resultType: lastOf,
     evaluate: firstTrue,
     inKernels: true,
   },
   documented(
-    ["greatest(a, b, …)", "The greatest value that is not NULL.", "greatest(1, 3, 2)", "3"],
+    ["greatest(a, b, …)", "The largest non-NULL value.", "greatest(1, 3, 2)", "3"],
     extreme("greatest", (order) => order > 0),
   ),
   documented(
-    ["least(a, b, …)", "The least value that is not NULL.", "least(1, 3, 2)", "1"],
+    ["least(a, b, …)", "The smallest non-NULL value.", "least(1, 3, 2)", "1"],
     extreme("least", (order) => order < 0),
   ),
 ];

@@ -1,6 +1,6 @@
 /**
- * `pack` and `unpack`: many values as one text and back. A row has room for a bounded number of keys, and a query that shows
- * more columns than that packs them. The planner writes these calls; no query does.
+ * `pack` and `unpack` convert between a list of values and one string. The binder generates them when a query selects
+ * more columns than a row has keys. Queries cannot call them.
  */
 
 import type { Value } from "../../../job/result.js";
@@ -10,7 +10,7 @@ import type { ScalarFunction } from "../scalar-function.js";
 
 type Cell = string | boolean | null;
 
-/** Numbers are their text, which reads back as what it was also where JSON has no number for it. */
+/** Numbers are stored as strings, so that 64-bit integers, NaN and infinity round-trip through JSON. */
 const cellOf = (value: Value): Cell => (typeof value === "bigint" || typeof value === "number" ? String(value) : value);
 
 function valueOfCell(cell: Cell, type: ValueType): Value {
@@ -18,10 +18,10 @@ function valueOfCell(cell: Cell, type: ValueType): Value {
   return type === "f64" ? Number(cell) : BigInt(cell);
 }
 
-/** Values as one text, which tells them apart. */
+/** Encodes values as one string, unambiguously. */
 export const packed = (values: readonly Value[]): string => JSON.stringify(values.map(cellOf));
 
-/** The columns of a row come one after another, most of them out of one text. */
+/** Caches the last parse, because consecutive columns of a row usually come from the same string. */
 let lastText = "";
 let lastCells: readonly Cell[] = [];
 
@@ -32,14 +32,14 @@ function cellsOf(text: string): readonly Cell[] {
     lastText = text;
     return lastCells;
   } catch {
-    throw new PartialError("malformed", "A partial has packed columns that are none; run the query again");
+    throw new PartialError("malformed", "A partial has malformed packed columns; run the query again");
   }
 }
 
 export const PACKING: readonly ScalarFunction[] = [
   {
     name: "pack",
-    rule: { kind: "same", least: 1, most: Number.POSITIVE_INFINITY },
+    rule: { kind: "same", min: 1, max: Number.POSITIVE_INFINITY },
     resultType: () => "string",
     evaluate: packed,
     inKernels: false,

@@ -1,22 +1,22 @@
-/** Functions of regular expressions, which look anywhere in the text; `~` is `regexp_matches`. */
+/** The regular expression functions. They match anywhere in the string. */
 
 import { extractGroup, matchesPattern, replaceMatches } from "../../regex/compiled-pattern.js";
 import type { ScalarFunction } from "../scalar-function.js";
-import { documented, onOneText, onPresent } from "./lifted.js";
+import { documented, strictFunction, stringFunction } from "./define-function.js";
 
-/** Letters of `options` that a pattern itself may have: the binder writes them in front of it. */
+/** The options that are also inline flags. The binder prepends them to the pattern. */
 export const PATTERN_OPTIONS = "is";
 
 export const PATTERNS: readonly ScalarFunction[] = [
   documented(
     [
       "regexp_matches(text, pattern [, options])",
-      "Whether a pattern matches somewhere. The option `i` ignores case.",
+      "Whether a pattern matches anywhere in a string. The option `i` ignores case.",
       "regexp_matches('/cart/17', '[0-9]+')",
       "true",
     ],
     {
-      ...onPresent("regexp_matches", ["string", "string"], "bool", (text, pattern) =>
+      ...strictFunction("regexp_matches", ["string", "string"], "bool", (text, pattern) =>
         matchesPattern(String(text), String(pattern)),
       ),
       inKernels: true,
@@ -25,11 +25,11 @@ export const PATTERNS: readonly ScalarFunction[] = [
   documented(
     [
       "regexp_extract(text, pattern [, group])",
-      "What a pattern matches, or one of its groups; empty if it does not match.",
+      "The first match, or one of its capture groups. Empty if there is no match.",
       "regexp_extract('/cart/17', '/([a-z]+)/', 1)",
       "cart",
     ],
-    onPresent(
+    strictFunction(
       "regexp_extract",
       ["string", "string", "i64"],
       "string",
@@ -40,11 +40,11 @@ export const PATTERNS: readonly ScalarFunction[] = [
   documented(
     [
       "regexp_replace(text, pattern, replacement [, options])",
-      "Replaces the first match, or with the option `g` all. `\\1` is the first group, `\\0` the match.",
+      "Replaces the first match, or all matches with the option `g`. `\\1` is the first group, and `\\0` is the whole match.",
       "regexp_replace('a1b22', '([0-9]+)', '<\\1>', 'g')",
       "a<1>b<22>",
     ],
-    onPresent(
+    strictFunction(
       "regexp_replace",
       ["string", "string", "string", "string"],
       "string",
@@ -54,7 +54,7 @@ export const PATTERNS: readonly ScalarFunction[] = [
     ),
   ),
   documented(
-    ["regexp_escape(text)", "A text as a pattern that matches just this text.", "regexp_escape('a.b')", "a\\.b"],
-    onOneText("regexp_escape", "string", (text) => text.replace(/[^\w\u0080-\uffff]/g, "\\$&")),
+    ["regexp_escape(text)", "Escapes a string so that it matches literally.", "regexp_escape('a.b')", "a\\.b"],
+    stringFunction("regexp_escape", "string", (text) => text.replace(/[^\w\u0080-\uffff]/g, "\\$&")),
   ),
 ];

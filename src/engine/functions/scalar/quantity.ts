@@ -1,16 +1,16 @@
 /**
- * Numbers as records write them in text: `"12.5"`, and durations such as `9ms`, which are seconds. What is neither is NULL.
- * The binder puts it where a column of such text meets a number; no query writes it.
+ * `quantity` parses numbers in text columns: `"12.5"`, and durations such as `9ms`, in seconds. Anything else is NULL.
+ * The binder inserts it where such a column is used as a number. Queries cannot call it.
  */
 
 import type { ScalarFunction } from "../scalar-function.js";
 
 const NUMBER = /^-?\d+(?:\.\d+)?(?:e[+-]?\d+)?$/i;
-// The two signs for micro are escapes here: the built client is read as Latin-1, and esbuild does not escape patterns.
+// Accepts both the micro sign and the Greek letter mu.
 const DURATION = /^-?(?:\d+(?:\.\d+)?(?:ns|us|\u00b5s|\u03bcs|ms|s|m|h))+$/;
 const PART = /(\d+(?:\.\d+)?)([a-z\u00b5\u03bc]+)/g;
 
-/** How many of a short unit are a second, and how many seconds are a long one: either way the number is rounded once. */
+/** Short units per second, and seconds per long unit. Either way, the number is rounded only once. */
 const SHORT_UNITS: ReadonlyMap<string, number> = new Map([
   ["ns", 1e9],
   ["us", 1e6],
@@ -24,10 +24,10 @@ const LONG_UNITS: ReadonlyMap<string, number> = new Map([
   ["h", 3600],
 ]);
 
-/** `1h30m` → 5400. */
+/** Matches durations such as `1h30m`. */
 export const isDuration = (text: string): boolean => DURATION.test(text);
 
-/** The number that a text stands for, with blanks around it or none; null for no number. */
+/** Parses a number or duration, ignoring surrounding whitespace. Returns null for anything else. */
 export function quantityOf(written: string): number | null {
   const text = written.trim();
   if (NUMBER.test(text)) {

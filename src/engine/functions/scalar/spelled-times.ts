@@ -1,11 +1,12 @@
 /**
- * Times as spreadsheets and servers write them, such as `14.03.2026 08:15` and `14/Mar/2026:08:15:00 +0100`. Behind points the
- * month comes second everywhere; behind slashes it depends on the country, so `03/04/2026` is no time here.
+ * Parses timestamps as spreadsheets and servers write them, such as `14.03.2026 08:15` and `14/Mar/2026:08:15:00
+ * +0100`. With dots, the month always comes second. With slashes, the order depends on the country, so `03/04/2026` is
+ * not accepted.
  */
 
 import { parseWrittenTime, WRITTEN_LETTERS } from "../../formats/interpreter/written-times.js";
 
-/** Patterns of strftime. `%z` takes an offset or nothing, `%T` also a fraction. */
+/** strftime formats. `%z` accepts an optional offset, and `%T` an optional fraction. */
 const PATTERNS = [
   "%FT%T%z",
   "%F %T%z",
@@ -23,7 +24,7 @@ const PATTERNS = [
 
 const SPELLED = /^(?:\d{4}-\d\d-\d\d|\d{1,2}\.\d{1,2}\.\d{4}|\d{1,2}([/ -])[A-Z][a-z]{2}\1\d{4})/;
 
-/** Microseconds since 1970; undefined for what is no such time, or has other text behind it. */
+/** Returns microseconds since 1970, or undefined unless the whole string is such a timestamp. */
 export function parseSpelledTime(text: string): bigint | undefined {
   if (!SPELLED.test(text)) return undefined;
   for (const pattern of PATTERNS) {
@@ -35,23 +36,25 @@ export function parseSpelledTime(text: string): bigint | undefined {
 
 const DATE = /^\d{1,2}([/-])\d{1,2}\1(?:\d{4}|\d\d(?= ))(?:,? \d{1,2}:\d\d(?::\d\d)?(?: ?[AP]M)?)?$/i;
 
-/** Whether a text is a date of which the day or the month may come first: `03/04/2026 08:15`. */
+/**
+ * Returns whether a string is a date in which either the day or the month may come first, such as `03/04/2026 08:15`.
+ */
 export const isAmbiguousDate = (text: string): boolean => DATE.test(text);
 
-/** What a pattern of `strptime` may have behind `%`. */
-export const READ_LETTERS: readonly string[] = [...WRITTEN_LETTERS, "I", "A", "B", "f", "-d", "-m", "-H", "-I"];
+/** The format specifiers of `strptime`. */
+export const STRPTIME_SPECIFIERS: readonly string[] = [...WRITTEN_LETTERS, "I", "A", "B", "f", "-d", "-m", "-H", "-I"];
 
 const LONG_NAMES =
   /(?<![a-z])(January|February|March|April|June|July|August|September|October|November|December|(?:Mon|Tues|Wednes|Thurs|Fri|Satur|Sun)day)(?![a-z])/g;
 
-/** Letters that the reader of times has other forms of: it takes one digit or two, and a fraction behind `%S`. */
+/** Maps specifiers to those of the timestamp parser, which accepts one or two digits, and a fraction after `%S`. */
 const asRead = (pattern: string): string =>
   pattern
     .replace(/%-([dmHI])/g, "%$1")
     .replaceAll("%S.%f", "%S")
     .replace(/%([IAB])/g, (_, letter: string) => (letter === "I" ? "%H" : `%${letter.toLowerCase()}`));
 
-/** The time that a text is by a pattern of strftime, and nothing else; null if it is none. */
+/** Parses a whole string with a strftime format. Returns null if it does not match. */
 export function timeByPattern(text: string, pattern: string): bigint | null {
   const written = /%[AB]/.test(pattern) ? text.replace(LONG_NAMES, (name) => name.slice(0, 3)) : text;
   const time = parseWrittenTime(asRead(pattern), 0, written);

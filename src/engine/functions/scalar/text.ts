@@ -1,14 +1,14 @@
 /**
- * Functions of text. `length` counts code points; LIKE knows `%` and `_` and, as DuckDB's, no escape character. Case is
- * that of the letters a to z: kernels fold bytes, and both halves of a query must agree.
+ * Basic string functions. `length` counts code points. LIKE supports `%` and `_` and, as in DuckDB, has no default
+ * escape character. Case folding is ASCII-only, because the kernels fold bytes and both halves of a query must agree.
  */
 
 import type { Value } from "../../../job/result.js";
 import type { ValueType } from "../../plan.js";
 import type { ScalarFunction } from "../scalar-function.js";
-import { documented } from "./lifted.js";
+import { documented } from "./define-function.js";
 
-/** Lifts a function of texts: NULL if an argument is NULL. */
+/** Defines a function of strings that returns NULL if an argument is NULL. */
 function onText(
   name: string,
   parameters: number,
@@ -32,8 +32,8 @@ function countCodePoints(text: string): bigint {
 }
 
 /**
- * Whether all of `text` matches a LIKE pattern: `%` any run, `_` one code point. At a mismatch only the last `%` is
- * widened, which suffices because a run may match anything: time is at most |text| · |pattern|.
+ * Matches all of `text` against a LIKE pattern. On a mismatch, only the last `%` is extended. That suffices because `%`
+ * matches anything, and it bounds the time by |text| · |pattern|.
  */
 export function matchesLike(text: string, pattern: string): boolean {
   const subject = Array.from(text);
@@ -65,7 +65,7 @@ export function matchesLike(text: string, pattern: string): boolean {
 const lowerCase = (text: string): string => text.replace(/[A-Z]+/g, (letters) => letters.toLowerCase());
 const upperCase = (text: string): string => text.replace(/[a-z]+/g, (letters) => letters.toUpperCase());
 
-/** Whether ILIKE would need the case of letters that it does not fold. */
+/** Returns whether a pattern has non-ASCII letters, which ILIKE does not fold. */
 export const hasCaseBeyondAscii = (text: string): boolean =>
   Array.from(text).some((point) => point > "\u007f" && point.toLowerCase() !== point.toUpperCase());
 
@@ -73,33 +73,38 @@ export const TEXT: readonly ScalarFunction[] = [
   onText("like", 2, "bool", matchesLike),
   onText("ilike", 2, "bool", (text, pattern) => matchesLike(lowerCase(text), lowerCase(pattern))),
   documented(
-    ["lower(text)", "The letters A to Z as a to z; others stay.", "lower('GET')", "get"],
+    ["lower(text)", "Converts ASCII letters to lowercase.", "lower('GET')", "get"],
     onText("lower", 1, "string", lowerCase),
     "lcase",
   ),
   documented(
-    ["upper(text)", "The letters a to z as A to Z; others stay.", "upper('get')", "GET"],
+    ["upper(text)", "Converts ASCII letters to uppercase.", "upper('get')", "GET"],
     onText("upper", 1, "string", upperCase),
     "ucase",
   ),
   documented(
-    ["length(text)", "The number of characters.", "length('café')", "4"],
+    ["length(text)", "The length in characters (code points).", "length('café')", "4"],
     onText("length", 1, "i64", countCodePoints),
     "len",
     "char_length",
     "character_length",
   ),
   documented(
-    ["contains(text, part)", "Whether a text has a part.", "contains('/cart/7', 'cart')", "true"],
+    ["contains(text, substring)", "Whether a string contains a substring.", "contains('/cart/7', 'cart')", "true"],
     onText("contains", 2, "bool", (text, part) => text.includes(part)),
   ),
   documented(
-    ["starts_with(text, part)", "Whether a text begins with a part.", "starts_with('/cart/7', '/cart')", "true"],
+    [
+      "starts_with(text, substring)",
+      "Whether a string starts with a substring.",
+      "starts_with('/cart/7', '/cart')",
+      "true",
+    ],
     onText("starts_with", 2, "bool", (text, part) => text.startsWith(part)),
     "prefix",
   ),
   documented(
-    ["ends_with(text, part)", "Whether a text ends with a part.", "ends_with('logo.png', '.png')", "true"],
+    ["ends_with(text, substring)", "Whether a string ends with a substring.", "ends_with('logo.png', '.png')", "true"],
     onText("ends_with", 2, "bool", (text, part) => text.endsWith(part)),
     "suffix",
   ),

@@ -1,4 +1,4 @@
-/** `strftime`: times as text by a pattern of C's letters. */
+/** `strftime`, which formats timestamps with C's format specifiers. */
 
 import { dateOfDays, dayOfMicros, daysOfDate, floorTo, isoWeekOf, MICROS_PER_DAY } from "./calendar.js";
 
@@ -12,7 +12,7 @@ const monthName = ({ month }: TimeFields): string => MONTHS[month - 1] ?? "";
 const dayName = ({ weekday }: TimeFields): string => DAYS[weekday] ?? "";
 const twoDigitYear = ({ year }: TimeFields): number => ((year % 100) + 100) % 100;
 const halfDayHour = ({ hour }: TimeFields): number => hour % 12 || 12;
-/** Weeks of the year, of which the first begins with its first day of that kind; 0 before it. */
+/** Returns the week of the year, where week 1 starts on the first `firstDay`. Earlier days are in week 0. */
 const weekFrom = (firstDay: number, { yearDay, weekday }: TimeFields): number =>
   Math.floor((yearDay + DAYS_PER_WEEK - 1 - ((weekday - firstDay + DAYS_PER_WEEK) % DAYS_PER_WEEK)) / DAYS_PER_WEEK);
 
@@ -27,12 +27,12 @@ interface TimeFields {
   readonly second: number;
   readonly micros: number;
   readonly epochSeconds: bigint;
-  /** By ISO 8601. */
+  /** Per ISO 8601. */
   readonly isoYear: number;
   readonly isoWeek: number;
 }
 
-const LETTERS: Readonly<Record<string, (time: TimeFields) => string>> = {
+const SPECIFIERS: Readonly<Record<string, (time: TimeFields) => string>> = {
   Y: ({ year }) => pad(year, 4),
   y: (time) => pad(twoDigitYear(time)),
   m: ({ month }) => pad(month),
@@ -67,7 +67,7 @@ const LETTERS: Readonly<Record<string, (time: TimeFields) => string>> = {
   "-j": ({ yearDay }) => String(yearDay),
 };
 
-/** Letters that stand for several others. */
+/** Specifiers that are shorthand for several others. */
 const SHORT_FORMS: ReadonlyMap<string, string> = new Map([
   ["F", "%Y-%m-%d"],
   ["T", "%H:%M:%S"],
@@ -77,20 +77,20 @@ const SHORT_FORMS: ReadonlyMap<string, string> = new Map([
   ["c", "%Y-%m-%d %H:%M:%S"],
 ]);
 
-/** What a pattern may have behind `%`. */
-export const TIME_LETTERS: readonly string[] = [...Object.keys(LETTERS), ...SHORT_FORMS.keys()];
+/** All format specifiers, without `%`. */
+export const STRFTIME_SPECIFIERS: readonly string[] = [...Object.keys(SPECIFIERS), ...SHORT_FORMS.keys()];
 
-/** What the letters stand for, those of one kind together. */
-export const TIME_LETTER_MANUALS: readonly (readonly [letters: readonly string[], about: string])[] = [
+/** The descriptions of the specifiers for the manual, grouped by kind. */
+export const SPECIFIER_MANUALS: readonly (readonly [letters: readonly string[], description: string])[] = [
   [["Y", "y", "-y"], "the year, or its last two digits"],
   [["m", "-m", "B", "b"], "the month: 03, 3, March, Mar"],
-  [["d", "-d", "j", "-j"], "the day of the month; of the year with three digits, or fewer"],
+  [["d", "-d", "j", "-j"], "the day of the month: 04, 4; the day of the year: 064, 64"],
   [["A", "a", "w", "u"], "the day of the week: Monday, Mon; 0 to 6 from Sunday; 1 to 7 from Monday"],
-  [["H", "-H", "I", "-I", "p"], "the hour; of half a day, with AM or PM"],
+  [["H", "-H", "I", "-I", "p"], "the hour on a 24-hour clock, on a 12-hour clock, and AM or PM"],
   [["M", "-M", "S", "-S"], "the minute, the second"],
   [["f", "g"], "microseconds, milliseconds"],
-  [["G", "V"], "the year and the week by ISO 8601"],
-  [["U", "W"], "the week of the year from its first Sunday, from its first Monday"],
+  [["G", "V"], "the ISO 8601 year and week"],
+  [["U", "W"], "the week of the year, counted from the first Sunday or the first Monday"],
   [["s"], "seconds since 1970"],
   [["F", "x"], "`%Y-%m-%d`"],
   [["T", "X", "R"], "`%H:%M:%S`, `%H:%M:%S`, `%H:%M`"],
@@ -98,24 +98,24 @@ export const TIME_LETTER_MANUALS: readonly (readonly [letters: readonly string[]
   [["%"], "a percent sign"],
 ];
 
-/** The first letter of a pattern that is not among these, with its `%`; undefined if all are. */
-export const unknownTimeLetter = (format: string, known: readonly string[]): string | undefined =>
-  Array.from(format.matchAll(/%(-?.?)/gsu)).find(([, letter = ""]) => !known.includes(letter))?.[0];
+/** Returns the first specifier of a format that is not in `known`, including its `%`, or undefined. */
+export const unknownSpecifier = (format: string, known: readonly string[]): string | undefined =>
+  Array.from(format.matchAll(/%(-?.?)/gsu)).find(([, specifier = ""]) => !known.includes(specifier))?.[0];
 
-/** Units of time that `date_trunc` knows, from the largest. */
+/** Units of `date_trunc`, largest first. */
 const UNITS = ["day", "hour", "minute", "second", "millisecond", "microsecond"] as const;
 type Unit = (typeof UNITS)[number];
 
-/** Letters that tell the time of day, by the smallest unit that they need. */
+/** The time-of-day specifiers, with the smallest unit that each needs. */
 const CLOCK_UNITS: ReadonlyMap<string, Unit> = new Map([
-  ...["H", "-H", "I", "-I", "p"].map((letter) => [letter, "hour"] as const),
-  ...["M", "-M"].map((letter) => [letter, "minute"] as const),
-  ...["S", "-S"].map((letter) => [letter, "second"] as const),
+  ...["H", "-H", "I", "-I", "p"].map((specifier) => [specifier, "hour"] as const),
+  ...["M", "-M"].map((specifier) => [specifier, "minute"] as const),
+  ...["S", "-S"].map((specifier) => [specifier, "second"] as const),
   ["g", "millisecond"],
   ["f", "microsecond"],
 ]);
 
-/** A run of a pattern that needs either the time of day or the whole time, rounded down to a unit. */
+/** A part of a format that depends on either the time of day or the whole timestamp, truncated to a unit. */
 export interface TimeFormatPiece {
   readonly format: string;
   readonly unit: Unit;
@@ -125,16 +125,19 @@ export interface TimeFormatPiece {
 export const finerUnit = (one: Unit, other: Unit): Unit => (UNITS.indexOf(one) > UNITS.indexOf(other) ? one : other);
 
 const withLongForms = (format: string): string =>
-  format.replace(/%(.?)/gsu, (letter, name: string) => SHORT_FORMS.get(name) ?? letter);
+  format.replace(/%(.?)/gsu, (specifier, name: string) => SHORT_FORMS.get(name) ?? specifier);
 
-/** `%F at %T` as `%Y-%m-%d at ` of the day and `%H:%M:%S` of the time of day. Their texts, joined, are that of the pattern. */
+/**
+ * Splits `%F at %T` into `%Y-%m-%d at ` for the date and `%H:%M:%S` for the time of day. Concatenating their output
+ * gives the whole.
+ */
 export function timeFormatPieces(format: string): readonly TimeFormatPiece[] {
   const pieces: TimeFormatPiece[] = [];
-  for (const [token, letter = "%"] of withLongForms(format).matchAll(/%(-?.?)|[^%]+/gsu)) {
-    const clockUnit = CLOCK_UNITS.get(letter);
+  for (const [token, specifier = "%"] of withLongForms(format).matchAll(/%(-?.?)|[^%]+/gsu)) {
+    const clockUnit = CLOCK_UNITS.get(specifier);
     const last = pieces.at(-1);
-    const isClock = letter === "%" ? last?.isClock === true : clockUnit !== undefined;
-    const unit = clockUnit ?? (letter === "s" ? "second" : "day");
+    const isClock = specifier === "%" ? last?.isClock === true : clockUnit !== undefined;
+    const unit = clockUnit ?? (specifier === "s" ? "second" : "day");
     if (last?.isClock !== isClock) pieces.push({ format: token, unit, isClock });
     else pieces.splice(-1, 1, { format: last.format + token, unit: finerUnit(last.unit, unit), isClock });
   }
@@ -161,5 +164,8 @@ export function formatTime(micros: bigint, format: string): string {
     isoYear: iso.year,
     isoWeek: iso.week,
   };
-  return withLongForms(format).replace(/%(-?.?)/gsu, (form, letter: string) => LETTERS[letter]?.(fields) ?? form);
+  return withLongForms(format).replace(
+    /%(-?.?)/gsu,
+    (form, specifier: string) => SPECIFIERS[specifier]?.(fields) ?? form,
+  );
 }

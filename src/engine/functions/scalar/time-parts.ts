@@ -1,4 +1,4 @@
-/** Parts of times, buckets of times, and times as text; all in UTC. */
+/** Date parts, time buckets, and conversions of timestamps. All of these work in UTC. */
 
 import type { ScalarFunction } from "../scalar-function.js";
 import {
@@ -15,17 +15,17 @@ import {
   MICROS_PER_MINUTE,
   MICROS_PER_SECOND,
 } from "./calendar.js";
-import { documented, onPresent } from "./lifted.js";
+import { documented, strictFunction } from "./define-function.js";
 import { timeByPattern } from "./spelled-times.js";
 import { formatTime } from "./time-format.js";
 
-/** Buckets are counted from here, a Monday, as DuckDB counts them. */
+/** The origin of `time_bucket`: a Monday, as in DuckDB. */
 export const BUCKET_ORIGIN_MICROS = BigInt(daysOfDate({ year: 2000, month: 1, day: 3 })) * MICROS_PER_DAY;
 
 const ofDay = (micros: bigint): bigint => micros - floorTo(micros, MICROS_PER_DAY);
 const ofMinute = (micros: bigint): bigint => micros - floorTo(micros, MICROS_PER_MINUTE);
 
-/** Parts that a day has. */
+/** The parts of a date. */
 const DAY_PARTS: ReadonlyMap<string, (days: number) => number> = new Map([
   ["year", (days: number) => dateOfDays(days).year],
   ["quarter", (days: number) => Math.ceil(dateOfDays(days).month / 3)],
@@ -42,7 +42,7 @@ const DAY_PARTS: ReadonlyMap<string, (days: number) => number> = new Map([
   ["millennium", (days: number) => Math.ceil(dateOfDays(days).year / 1000)],
 ]);
 
-/** Parts that the time of day has. */
+/** The parts of a time of day. */
 const CLOCK_PARTS: ReadonlyMap<string, (micros: bigint) => bigint> = new Map([
   ["hour", (micros: bigint) => ofDay(micros) / MICROS_PER_HOUR],
   ["minute", (micros: bigint) => (ofDay(micros) / MICROS_PER_MINUTE) % 60n],
@@ -51,7 +51,7 @@ const CLOCK_PARTS: ReadonlyMap<string, (micros: bigint) => bigint> = new Map([
   ["microsecond", ofMinute],
 ]);
 
-/** Parts that `date_part` knows, in their one spelling. */
+/** The canonical names that `date_part` accepts. */
 export const DATE_PARTS: readonly string[] = [...DAY_PARTS.keys(), ...CLOCK_PARTS.keys()];
 
 function datePart(part: string, micros: bigint): bigint | null {
@@ -60,7 +60,7 @@ function datePart(part: string, micros: bigint): bigint | null {
   return CLOCK_PARTS.get(part)?.(micros) ?? null;
 }
 
-/** NULL where 64 bits of microseconds do not reach. Whole seconds stay exact where the product would be rounded. */
+/** Returns NULL beyond 64 bits of microseconds. The whole seconds are converted separately, so that they stay exact. */
 function timeOfSeconds(seconds: number): bigint | null {
   if (!Number.isFinite(seconds)) return null;
   const whole = Math.floor(seconds);
@@ -73,12 +73,12 @@ export const TIME_PARTS: readonly ScalarFunction[] = [
   documented(
     [
       "date_part(part, time)",
-      "A part of a time as a number, also written `extract(part FROM time)`.",
+      "A date part as a number. Also written `extract(part FROM time)`.",
       "date_part('hour', TIMESTAMP '2024-03-04 08:58:30')",
       "8",
     ],
     {
-      ...onPresent("date_part", ["string", "timestamp"], "i64", (part, time) =>
+      ...strictFunction("date_part", ["string", "timestamp"], "i64", (part, time) =>
         typeof time === "bigint" ? datePart(String(part), time) : null,
       ),
       inKernels: true,
@@ -88,12 +88,12 @@ export const TIME_PARTS: readonly ScalarFunction[] = [
   documented(
     [
       "time_bucket(width, time)",
-      "The beginning of a bucket of equal width, such as 15 minutes.",
+      "The start of the fixed-width bucket that contains a timestamp.",
       "time_bucket('15 minutes', TIMESTAMP '2024-03-04 08:58:30')",
       "2024-03-04T08:45:00Z",
     ],
     {
-      ...onPresent("time_bucket", ["interval", "timestamp"], "timestamp", (width, time) =>
+      ...strictFunction("time_bucket", ["interval", "timestamp"], "timestamp", (width, time) =>
         typeof width === "bigint" && typeof time === "bigint"
           ? floorTo(time - BUCKET_ORIGIN_MICROS, width) + BUCKET_ORIGIN_MICROS
           : null,
@@ -103,47 +103,47 @@ export const TIME_PARTS: readonly ScalarFunction[] = [
   ),
   documented(
     ["epoch(time)", "Seconds since 1970.", "epoch(TIMESTAMP '1970-01-02 00:00:00')", "86400"],
-    onPresent("epoch", ["timestamp"], "f64", (time) => Number(time) / Number(MICROS_PER_SECOND)),
+    strictFunction("epoch", ["timestamp"], "f64", (time) => Number(time) / Number(MICROS_PER_SECOND)),
   ),
   documented(
     ["epoch_ms(time)", "Milliseconds since 1970.", "epoch_ms(TIMESTAMP '1970-01-01 00:00:01.5')", "1500"],
-    onPresent("epoch_ms", ["timestamp"], "i64", (time) =>
-      // Towards zero, also before 1970, as DuckDB cuts.
+    strictFunction("epoch_ms", ["timestamp"], "i64", (time) =>
+      // Rounds toward zero even before 1970, as DuckDB does.
       typeof time === "bigint" ? time / 1000n : null,
     ),
   ),
   documented(["epoch_us(time)", "Microseconds since 1970.", "epoch_us(TIMESTAMP '1970-01-01 00:00:01.5')", "1500000"], {
-    ...onPresent("epoch_us", ["timestamp"], "i64", (time) => time),
+    ...strictFunction("epoch_us", ["timestamp"], "i64", (time) => time),
     inKernels: true,
   }),
   documented(
     [
       "to_timestamp(seconds)",
-      "The time so many seconds after 1970 began.",
+      "Converts seconds since 1970 to a timestamp.",
       "to_timestamp(1.5)",
       "1970-01-01T00:00:01.5Z",
     ],
-    onPresent("to_timestamp", ["f64"], "timestamp", (seconds) => timeOfSeconds(Number(seconds))),
+    strictFunction("to_timestamp", ["f64"], "timestamp", (seconds) => timeOfSeconds(Number(seconds))),
   ),
   documented(
     [
       "strftime(time, format)",
-      "A time as text: `%Y` is the year, `%m` the month, `%d` the day, `%H:%M:%S` the time of day.",
+      "Formats a timestamp with [format specifiers](#format-specifiers).",
       "strftime(TIMESTAMP '2024-03-04 08:58:30', '%d.%m.%Y %H:%M')",
       "04.03.2024 08:58",
     ],
-    onPresent("strftime", ["timestamp", "string"], "string", (time, format) =>
+    strictFunction("strftime", ["timestamp", "string"], "string", (time, format) =>
       typeof time === "bigint" ? formatTime(time, String(format)) : null,
     ),
   ),
   documented(
     [
       "strptime(text, format)",
-      "The time that a text stands for; NULL if it has another form.",
+      "Parses a timestamp. NULL if the string does not match the format.",
       "strptime('04.03.2024 08:58', '%d.%m.%Y %H:%M')",
       "2024-03-04T08:58:00Z",
     ],
-    onPresent("strptime", ["string", "string"], "timestamp", (text, format) =>
+    strictFunction("strptime", ["string", "string"], "timestamp", (text, format) =>
       timeByPattern(String(text), String(format)),
     ),
     "try_strptime",

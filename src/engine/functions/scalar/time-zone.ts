@@ -1,18 +1,21 @@
 /**
- * Time zones. A plan has the name of a zone and its offsets as text, so that all nodes and threads compute with the same
- * ones, and the runtime's zones are asked once a query.
+ * Time zones. A plan carries a zone's name and its offsets, so that all nodes and threads use the same rules and the
+ * runtime's zone database is read once per query.
  */
 
 import type { ScalarFunction } from "../scalar-function.js";
 import { daysOfDate, isoTimestamp, MICROS_PER_SECOND, parseTimestamp, timestampParts } from "./calendar.js";
 
-/** `Europe/Berlin`, and the text of its offsets. */
+/** A name such as `Europe/Berlin`, and its serialized offsets. */
 export interface TimeZone {
   readonly name: string;
   readonly rules: string;
 }
 
-/** Offsets by the moment from which on they hold, ascending; the first holds before all others too. In microseconds. */
+/**
+ * The offsets and the instants at which they take effect, ascending, in microseconds. The first also applies to all
+ * earlier times.
+ */
 export interface ZoneOffsets {
   readonly starts: readonly bigint[];
   readonly offsets: readonly bigint[];
@@ -20,22 +23,24 @@ export interface ZoneOffsets {
 
 const SECONDS_PER_DAY = 86_400;
 const SECONDS_PER_MINUTE = 60;
-/** Rules are looked up within these years; logs have no others. */
+/** Transitions are collected from 1970 up to this year. */
 const LAST_YEAR = 2050;
-/** No zone keeps an offset for less than this: in Morocco a month without summer time has 29 days. */
+/**
+ * No zone keeps an offset for less than this. The shortest period is Morocco's 29 days without daylight saving time.
+ */
 const STEP_SECONDS = 20 * SECONDS_PER_DAY;
 const FIXED = /^(?:UTC|GMT)?([+-])(\d{1,2})(?::?(\d{2}))?$/i;
 
-const known = new Map<string, TimeZone>();
+const cache = new Map<string, TimeZone>();
 
-/** A zone by its IANA name, or a fixed offset such as `+02:00`; undefined for what is neither. */
+/** Resolves an IANA name or a fixed offset such as `+02:00`. Returns undefined for anything else. */
 export function timeZoneNamed(written: string): TimeZone | undefined {
-  const kept = known.get(written);
-  if (kept !== undefined) return kept;
+  const cached = cache.get(written);
+  if (cached !== undefined) return cached;
   const [, sign, hours = "0", minutes = "0"] = FIXED.exec(written) ?? [];
   const seconds = (Number(hours) * 60 + Number(minutes)) * SECONDS_PER_MINUTE * (sign === "-" ? -1 : 1);
   const zone = sign === undefined ? regionNamed(written) : { name: written, rules: `0:${seconds}` };
-  if (zone !== undefined) known.set(written, zone);
+  if (zone !== undefined) cache.set(written, zone);
   return zone;
 }
 
@@ -49,7 +54,7 @@ function regionNamed(written: string): TimeZone | undefined {
   return { name: format.resolvedOptions().timeZone, rules: rulesOf(format) };
 }
 
-/** `start:offset` for each offset, in seconds. */
+/** Serializes the transitions as `start:offset` pairs, in seconds. */
 function rulesOf(format: Intl.DateTimeFormat): string {
   const end = daysOfDate({ year: LAST_YEAR, month: 1, day: 1 }) * SECONDS_PER_DAY;
   let offset = offsetAt(format, 0);
@@ -69,7 +74,7 @@ function rulesOf(format: Intl.DateTimeFormat): string {
   return rules.join(" ");
 }
 
-/** Seconds east of UTC: the format ends with `GMT+01:00`, or `GMT` alone. */
+/** Returns the offset in seconds east of UTC. The formatted date ends with `GMT+01:00`, or just `GMT`. */
 function offsetAt(format: Intl.DateTimeFormat, seconds: number): number {
   const [, sign, hours, minutes, rest = "0"] =
     /([+-])(\d\d):(\d\d)(?::(\d\d))?$/.exec(format.format(seconds * 1000)) ?? [];
@@ -80,7 +85,7 @@ function offsetAt(format: Intl.DateTimeFormat, seconds: number): number {
 let lastRules = "";
 let lastOffsets: ZoneOffsets = { starts: [], offsets: [] };
 
-/** What the rules of a zone say. */
+/** Parses serialized rules, caching the last result. */
 export function offsetsOf(rules: string): ZoneOffsets {
   if (rules === lastRules) return lastOffsets;
   const parts = rules.split(" ").map((rule) => rule.split(":").map((text) => BigInt(text) * MICROS_PER_SECOND));
@@ -89,7 +94,7 @@ export function offsetsOf(rules: string): ZoneOffsets {
   return lastOffsets;
 }
 
-/** The offset at a moment. */
+/** Returns the offset at an instant. */
 function offsetOfMoment({ starts, offsets }: ZoneOffsets, micros: bigint): bigint {
   let at = starts.length - 1;
   while (at > 0 && micros < (starts[at] ?? 0n)) at -= 1;
@@ -97,31 +102,34 @@ function offsetOfMoment({ starts, offsets }: ZoneOffsets, micros: bigint): bigin
 }
 
 /**
- * The moment of a local time. Of two, as when clocks are put back, it is the first one; one that clocks pass over is read by the
- * offset before.
+ * Converts a local time to an instant. An ambiguous time takes its first occurrence, and a skipped time uses the
+ * previous offset.
  */
 function momentOf({ starts, offsets }: ZoneOffsets, local: bigint): bigint {
   for (const [at, offset] of offsets.entries()) {
     const next = starts[at + 1];
     if (next !== undefined && local - offset >= next) continue;
-    const isPassedOver = at > 0 && local - offset < (starts[at] ?? 0n);
-    return local - (isPassedOver ? (offsets[at - 1] ?? offset) : offset);
+    const isSkipped = at > 0 && local - offset < (starts[at] ?? 0n);
+    return local - (isSkipped ? (offsets[at - 1] ?? offset) : offset);
   }
   return local;
 }
 
 const WRITTEN_OFFSET = /:\d{2}(?:\.\d+)?\s*(?:Z|UTC|[+-]\d{2}(?::?\d{2})?)\s*$/i;
 
-/** Whether a text has an offset from UTC behind its time of day. */
+/** Returns whether a timestamp string has a UTC offset after its time of day. */
 export const hasOffset = (text: string): boolean => WRITTEN_OFFSET.test(text);
 
-/** The moment of a text such as `2024-01-31 12:00:00`, which is of the zone unless it has an offset; undefined for other texts. */
+/**
+ * Parses a timestamp such as `2024-01-31 12:00:00` in the zone, unless it has an offset. Returns undefined if it is
+ * invalid.
+ */
 export function parseInZone(text: string, zone: TimeZone | undefined): bigint | undefined {
   const local = parseTimestamp(text);
   return local === undefined || zone === undefined || hasOffset(text) ? local : momentOf(offsetsOf(zone.rules), local);
 }
 
-/** `2025-03-30T00:00:00+01:00` */
+/** Formats an instant with its offset, such as `2025-03-30T00:00:00+01:00`. */
 function zonedText(rules: ZoneOffsets, micros: bigint): string {
   const offset = offsetOfMoment(rules, micros);
   const minutes = Number((offset < 0n ? -offset : offset) / MICROS_PER_SECOND / 60n);
@@ -142,7 +150,7 @@ const inZone = (
   inKernels: result === "timestamp",
 });
 
-/** Their arguments are a time, the name of a zone, and its rules. */
+/** The zone functions take a timestamp, the name of a zone, and its rules. */
 export const TIME_ZONES: readonly ScalarFunction[] = [
   inZone("local_time", "timestamp", (zone, micros) => micros + offsetOfMoment(zone, micros)),
   inZone("moment_of", "timestamp", momentOf),

@@ -1,4 +1,4 @@
-/** Functions of time, all in UTC. */
+/** Units of time and `date_trunc`, in UTC. */
 
 import type { Value } from "../../../job/result.js";
 import type { ScalarFunction } from "../scalar-function.js";
@@ -12,9 +12,9 @@ import {
   MICROS_PER_MINUTE,
   MICROS_PER_SECOND,
 } from "./calendar.js";
-import { documented } from "./lifted.js";
+import { documented } from "./define-function.js";
 
-/** Units of a fixed length in microseconds. */
+/** The units that have a fixed length, in microseconds. */
 export const FIXED_UNITS: ReadonlyMap<string, bigint> = new Map([
   ["microsecond", 1n],
   ["millisecond", 1000n],
@@ -24,13 +24,13 @@ export const FIXED_UNITS: ReadonlyMap<string, bigint> = new Map([
   ["day", MICROS_PER_DAY],
 ]);
 
-/** Units that `date_trunc` knows, in their one spelling. */
+/** The canonical names that `date_trunc` accepts. */
 export const TRUNCATION_UNITS: readonly string[] = [...FIXED_UNITS.keys(), "week", "month", "quarter", "year"];
 
-/** 1970-01-01 was a Thursday; weeks begin on Monday. */
+/** 1970-01-01 was a Thursday, and weeks start on Monday. */
 const MONDAY_OFFSET_DAYS = 3;
 
-/** The beginning of the unit that contains a moment; undefined for an unknown unit. */
+/** Returns the start of the unit that contains a timestamp, or undefined for an unknown unit. */
 export function truncateTime(unit: string, micros: bigint): bigint | undefined {
   const step = FIXED_UNITS.get(unit);
   if (step !== undefined) return floorTo(micros, step);
@@ -53,16 +53,11 @@ function evaluateTruncation([unit = null, moment = null]: readonly Value[]): Val
   return typeof unit === "string" && typeof moment === "bigint" ? (truncateTime(unit, moment) ?? null) : null;
 }
 
-/** `status_class(404)` is `4xx`; NULL outside of 100 to 599. */
-function statusClass([status = null]: readonly Value[]): Value {
-  return typeof status === "bigint" && status >= 100n && status < 600n ? `${status / 100n}xx` : null;
-}
-
 export const TIME: readonly ScalarFunction[] = [
   documented(
     [
       "date_trunc(unit, time)",
-      "The beginning of the hour, day, week, month or other unit.",
+      "Truncates a timestamp to an hour, day, week, month or other unit.",
       "date_trunc('hour', TIMESTAMP '2024-03-04 08:58:30')",
       "2024-03-04T08:00:00Z",
     ],
@@ -75,11 +70,4 @@ export const TIME: readonly ScalarFunction[] = [
     },
     "datetrunc",
   ),
-  documented(["status_class(status)", "`4xx` for 404; NULL outside of 100 to 599.", "status_class(404)", "4xx"], {
-    name: "status_class",
-    rule: { kind: "exactly", types: ["i64"] },
-    resultType: () => "string",
-    evaluate: statusClass,
-    inKernels: true,
-  }),
 ];

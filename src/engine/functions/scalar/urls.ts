@@ -1,10 +1,10 @@
-/** Parts of URLs as logs have them: absolute (`https://host/path?query`), or a path with a query. */
+/** Functions on URLs as they appear in logs: absolute (`https://host/path?query`), or a path with a query string. */
 
 import type { ScalarFunction } from "../scalar-function.js";
-import { documented, onOneText, onPresent } from "./lifted.js";
+import { documented, strictFunction, stringFunction } from "./define-function.js";
 
 interface UrlParts {
-  /** In lower case; null where the URL names none. */
+  /** In lowercase, or null if the URL has no host. */
   readonly host: string | null;
   readonly path: string;
   readonly query: string | null;
@@ -25,7 +25,7 @@ function splitUrl(url: string): UrlParts {
   };
 }
 
-/** Without user and port; an IPv6 address keeps its brackets. */
+/** Strips the user and port. An IPv6 address keeps its brackets. */
 function hostOf(authority: string): string | null {
   const afterUser = authority.slice(authority.lastIndexOf("@") + 1);
   const host = afterUser.startsWith("[")
@@ -34,7 +34,7 @@ function hostOf(authority: string): string | null {
   return host === "" ? null : host.toLowerCase();
 }
 
-/** `%41` and `+` decoded; what is no valid encoding stays as it is written. */
+/** Decodes `%41` and `+`. If any escape is invalid, all escapes are left as they are. */
 function decoded(text: string): string {
   const spaced = text.replaceAll("+", " ");
   try {
@@ -44,7 +44,7 @@ function decoded(text: string): string {
   }
 }
 
-/** The value of the first parameter of that name, empty if it has none; null where there is no such parameter. */
+/** Returns the value of the first parameter with this name: empty if it has no value, null if it is absent. */
 function parameterOf(url: string, name: string): string | null {
   const { query } = splitUrl(url);
   for (const pair of query?.split("&") ?? []) {
@@ -55,51 +55,62 @@ function parameterOf(url: string, name: string): string | null {
   return null;
 }
 
-/** Whole numbers, UUIDs, hexadecimal digests, and long texts of letters with digits, such as ULIDs and tokens. */
+/** Integers, UUIDs, hex digests, and long alphanumeric strings such as ULIDs and tokens. */
 const ID = /^(?:\d+|[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}|(?=[a-f]*\d)[0-9a-f]{8,}|(?=[a-z]*\d)[0-9a-z]{20,})$/i;
-const ENDING = /\.[a-z]\w{0,4}$/i;
+const EXTENSION = /\.[a-z]\w{0,4}$/i;
 
-/** `17` is `:id`, and `17.json` is `:id.json`. */
+/** Turns `17` into `:id`, and `17.json` into `:id.json`. */
 function routePart(part: string): string {
-  const ending = ENDING.exec(part)?.[0] ?? "";
-  return ID.test(part.slice(0, part.length - ending.length)) ? `:id${ending}` : part;
+  const extension = EXTENSION.exec(part)?.[0] ?? "";
+  return ID.test(part.slice(0, part.length - extension.length)) ? `:id${extension}` : part;
 }
 
 export const URLS: readonly ScalarFunction[] = [
   documented(
     [
       "url_host(url)",
-      "The host in lower case; NULL if the URL has none.",
+      "The host in lowercase, or NULL if the URL has none.",
       "url_host('https://Example.com:8443/a')",
       "example.com",
     ],
-    { ...onOneText("url_host", "string", (url) => splitUrl(url).host), inKernels: true },
+    { ...stringFunction("url_host", "string", (url) => splitUrl(url).host), inKernels: true },
   ),
-  documented(["url_path(url)", "The path without the query.", "url_path('/shop?item=7')", "/shop"], {
-    ...onOneText("url_path", "string", (url) => splitUrl(url).path),
+  documented(["url_path(url)", "The path, without the query string.", "url_path('/shop?item=7')", "/shop"], {
+    ...stringFunction("url_path", "string", (url) => splitUrl(url).path),
     inKernels: true,
   }),
   documented(
     [
       "url_param(url, name)",
-      "The value of a parameter, decoded; NULL if the URL does not have it.",
+      "The decoded value of a query parameter, or NULL if it is absent.",
       "url_param('/shop?item=7&q=a%20b', 'q')",
       "a b",
     ],
     {
-      ...onPresent("url_param", ["string", "string"], "string", (url, name) => parameterOf(String(url), String(name))),
+      ...strictFunction("url_param", ["string", "string"], "string", (url, name) =>
+        parameterOf(String(url), String(name)),
+      ),
       inKernels: true,
     },
   ),
   documented(
     [
       "url_route(url)",
-      "The path with `:id` for numbers, UUIDs and other ids, so that equal pages are one group.",
+      "The path, with numbers, UUIDs and other IDs replaced by `:id`. Use it to group requests by route.",
       "url_route('/users/4711/orders/9f1c2e4d?page=2')",
       "/users/:id/orders/:id",
     ],
     {
-      ...onOneText("url_route", "string", (url) => splitUrl(url).path.split("/").map(routePart).join("/")),
+      ...stringFunction("url_route", "string", (url) => splitUrl(url).path.split("/").map(routePart).join("/")),
+      inKernels: true,
+    },
+  ),
+  documented(
+    ["status_class(status)", "The class of an HTTP status code. NULL outside 100 to 599.", "status_class(404)", "4xx"],
+    {
+      ...strictFunction("status_class", ["i64"], "string", (status) =>
+        typeof status === "bigint" && status >= 100n && status < 600n ? `${status / 100n}xx` : null,
+      ),
       inKernels: true,
     },
   ),

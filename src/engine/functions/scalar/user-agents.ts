@@ -1,11 +1,11 @@
 /**
- * What a user agent says of itself: a browser, an operating system, a bot. A list of tokens, the first that occurs decides:
- * browsers carry the names of those they descend from, so that the younger stand first.
+ * Classifies user agents by browser, operating system and bot. The first token in a list that occurs wins. Browsers
+ * include the names of their ancestors, so newer ones are listed first.
  */
 
 import { isbot } from "isbot";
 import type { ScalarFunction } from "../scalar-function.js";
-import { documented, onOneText } from "./lifted.js";
+import { documented, stringFunction } from "./define-function.js";
 import { programName } from "./program-name.js";
 
 type Rule = readonly [token: string, name: string];
@@ -77,42 +77,47 @@ const OTHER_BOTS =
 /** The build bundles isbot's compiled pattern. Its version is pinned, because all nodes must give the same answer. */
 const isBot = (agent: string): boolean => isbot(agent) || OTHER_BOTS.test(agent);
 
-/** Programs are `Bot`, whatever browser they claim to be. */
+/** Bots are reported as `Bot`, whatever browser they claim to be. */
 const browserOf = (agent: string): string => (isBot(agent) && !isTool(agent) ? "Bot" : named(BROWSERS, agent));
 
-/** Command-line tools and libraries that go by their own name. */
+/** Command-line tools and libraries are reported under their own names. */
 const isTool = (agent: string): boolean => /^(?:curl|wget|python-requests|go-http-client|okhttp|java)\b/i.test(agent);
 
 export const USER_AGENTS: readonly ScalarFunction[] = [
   documented(
-    ["is_bot(user_agent)", "Whether a user agent calls itself a program.", "is_bot('Googlebot/2.1')", "true"],
-    onOneText("is_bot", "bool", isBot),
+    [
+      "is_bot(user_agent)",
+      "Whether a user agent identifies a bot, script or other automated client.",
+      "is_bot('Googlebot/2.1')",
+      "true",
+    ],
+    stringFunction("is_bot", "bool", isBot),
   ),
   documented(
     [
       "ua_bot(user_agent)",
-      "The name that a program gives itself; `Other` if it gives none, NULL for a browser.",
+      "The name of a bot: `Other` if it has none, and NULL for a browser.",
       "ua_bot('Mozilla/5.0 (compatible; Googlebot/2.1)')",
       "Googlebot",
     ],
-    onOneText("ua_bot", "string", (agent) => (isBot(agent) ? programName(agent) : null)),
+    stringFunction("ua_bot", "string", (agent) => (isBot(agent) ? programName(agent) : null)),
   ),
   documented(
     [
       "ua_browser(user_agent)",
-      "The browser; `Bot` for programs, `Other` for the unknown.",
+      "The browser: `Bot` for bots, and `Other` if it is unknown.",
       "ua_browser('Mozilla/5.0 (X11; Linux x86_64) Gecko/20100101 Firefox/128.0')",
       "Firefox",
     ],
-    onOneText("ua_browser", "string", browserOf),
+    stringFunction("ua_browser", "string", browserOf),
   ),
   documented(
     [
       "ua_os(user_agent)",
-      "The operating system; `Other` for the unknown.",
+      "The operating system, or `Other` if it is unknown.",
       "ua_os('Mozilla/5.0 (Windows NT 10.0; Win64; x64)')",
       "Windows",
     ],
-    onOneText("ua_os", "string", (agent) => named(SYSTEMS, agent)),
+    stringFunction("ua_os", "string", (agent) => named(SYSTEMS, agent)),
   ),
 ];

@@ -1,6 +1,6 @@
 /**
- * Aggregates over the frame of each row. The ends of frames never go back, so that each row comes in once and leaves once.
- * Sums are exact until they are rounded, as those of groups are: what left a frame leaves nothing behind.
+ * Aggregates over window frames. Frame bounds only move forward, so each row is added once and removed once. Sums are
+ * exact until the final rounding, so a removed row leaves no error behind.
  */
 
 import type { Value } from "../../../job/result.js";
@@ -15,7 +15,7 @@ import {
   type WindowFunction,
 } from "./window-function.js";
 
-/** What is known of the rows of a frame; NULLs never come in. */
+/** The running state of a frame. NULLs are never added. */
 interface RunningValue {
   add(value: Exclude<Value, null>): void;
   remove(value: Exclude<Value, null>): void;
@@ -31,7 +31,7 @@ function overFrames({ length, frames }: Run, values: ArgumentValues, running: Ru
   };
   return eachRow(length, (row) => {
     const [from, to] = [frames.starts[row] ?? 0, frames.ends[row] ?? 0];
-    // An empty frame may begin behind what has come in.
+    // An empty frame may start after the last row that was added.
     for (; end < to; end += 1) change(end, "add");
     for (; start < Math.min(from, end); start += 1) change(start, "remove");
     return running.value();
@@ -86,7 +86,7 @@ const MANTISSA_BITS = 52n;
 const EXPONENT_MASK = 0x7ffn;
 const scratch = new DataView(new ArrayBuffer(8));
 
-/** A finite double in units of 2^-1075. */
+/** Converts a finite double to units of 2^-1075. */
 function exactInteger(value: number): bigint {
   scratch.setFloat64(0, value);
   const bits = scratch.getBigUint64(0);
@@ -102,7 +102,7 @@ class RunningDouble implements RunningValue {
   #sum = 0n;
   #squares = 0n;
   #count = 0n;
-  /** How many values are NaN, infinite, and infinite below 0. */
+  /** The counts of NaN, infinity and negative infinity. */
   readonly #special = new Map<number, number>();
 
   constructor(result: (sums: ExactSums) => Value, hasSquares: boolean) {
@@ -140,9 +140,9 @@ class RunningDouble implements RunningValue {
   }
 }
 
-/** The lowest value of each frame if `sign` is 1, the highest if it is -1. */
+/** Returns the minimum of each frame if `sign` is 1, or the maximum if it is -1. */
 function extremes({ length, frames }: Run, values: ArgumentValues, sign: 1 | -1): readonly Value[] {
-  // Rows that may still be it: each is better than all behind it, and in front of them.
+  // A monotonic queue: each candidate row precedes, and is better than, those after it.
   const candidates: number[] = [];
   let first = 0;
   let end = 0;
@@ -163,7 +163,7 @@ function extremes({ length, frames }: Run, values: ArgumentValues, sign: 1 | -1)
   });
 }
 
-/** The same, where frames begin with the partition: the best of the runs before counts too. */
+/** Like {@link extremes}, for frames that start with the partition. It carries the best value across runs. */
 function runningExtremes(sign: 1 | -1): PartitionValues {
   let best: Value = null;
   const better = (value: Value): Value => {
@@ -181,7 +181,7 @@ const aggregate = (
   name: string,
   resultType: (argument: ValueType) => ValueType,
   begin: () => PartitionValues,
-): WindowFunction => ({ name, least: 1, most: 1, isFramed: true, takesRuns: true, resultType, begin });
+): WindowFunction => ({ name, minArguments: 1, maxArguments: 1, isFramed: true, takesRuns: true, resultType, begin });
 
 const running = (
   name: string,

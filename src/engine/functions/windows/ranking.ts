@@ -1,4 +1,4 @@
-/** Functions of a row's place in its partition. */
+/** Window functions of a row's position in its partition. */
 
 import type { ValueType } from "../../plan.js";
 import { eachRow, type PartitionValues, type Run, type WindowFunction } from "./window-function.js";
@@ -6,19 +6,19 @@ import { eachRow, type PartitionValues, type Run, type WindowFunction } from "./
 const integer = (): ValueType => "i64";
 const double = (): ValueType => "f64";
 
-const place = (
+const ranking = (
   name: string,
   resultType: () => ValueType,
   takesRuns: boolean,
   begin: () => PartitionValues,
-): WindowFunction => ({ name, least: 0, most: 0, isFramed: false, takesRuns, resultType, begin });
+): WindowFunction => ({ name, minArguments: 0, maxArguments: 0, isFramed: false, takesRuns, resultType, begin });
 
-/** Places are counted from those of the runs before. */
-function counted(placeIn: (run: Run, row: number) => number): () => PartitionValues {
+/** Continues the numbering from earlier runs. */
+function counted(positionIn: (run: Run, row: number) => number): () => PartitionValues {
   return () => {
     let before = 0;
     return (run) => {
-      const values = eachRow(run.length, (row) => BigInt(before + placeIn(run, row) + 1));
+      const values = eachRow(run.length, (row) => BigInt(before + positionIn(run, row) + 1));
       before += run.length;
       return values;
     };
@@ -34,7 +34,7 @@ function denseRanks(): PartitionValues {
     });
 }
 
-/** `ntile(n)`: the first parts have a row more where they cannot be equal. */
+/** `ntile(n)`. If the rows do not divide evenly, the first buckets get one more. */
 function tileOf(row: number, length: number, tiles: number): number {
   const small = Math.floor(length / tiles);
   const large = length % tiles;
@@ -43,20 +43,20 @@ function tileOf(row: number, length: number, tiles: number): number {
 }
 
 export const RANKING: readonly WindowFunction[] = [
-  place(
+  ranking(
     "row_number",
     integer,
     true,
     counted((_, row) => row),
   ),
-  place(
+  ranking(
     "rank",
     integer,
     true,
     counted(({ peers }, row) => peers.starts[row] ?? row),
   ),
-  place("dense_rank", integer, true, denseRanks),
-  place(
+  ranking("dense_rank", integer, true, denseRanks),
+  ranking(
     "percent_rank",
     double,
     false,
@@ -64,7 +64,7 @@ export const RANKING: readonly WindowFunction[] = [
       ({ length, peers }) =>
         eachRow(length, (row) => (length === 1 ? 0 : (peers.starts[row] ?? row) / (length - 1))),
   ),
-  place(
+  ranking(
     "cume_dist",
     double,
     false,
@@ -74,9 +74,9 @@ export const RANKING: readonly WindowFunction[] = [
   ),
   {
     name: "ntile",
-    least: 1,
-    most: 1,
-    counts: [0],
+    minArguments: 1,
+    maxArguments: 1,
+    integerArguments: [0],
     isFramed: false,
     takesRuns: false,
     resultType: integer,

@@ -1,48 +1,51 @@
 /**
- * The contract of window functions. They see the rows of a partition in its order and give one value for each. Functions that
- * can go on from what they know may be given a large partition in several runs.
+ * The interface of window functions. They receive the rows of a partition in order, and return one value per row.
+ * Streaming functions may receive a large partition in several runs.
  */
 
 import type { Value } from "../../../job/result.js";
 import type { ValueType } from "../../plan.js";
 
-/** Rows as places in a run, half-open. Neither end ever goes back. */
+/** Half-open ranges of row indexes within a run. Both bounds only move forward. */
 export interface Frames {
   readonly starts: ArrayLike<number>;
   readonly ends: ArrayLike<number>;
 }
 
-/** Rows that follow each other; those with the same place in the order are in one run. */
+/** Consecutive rows of a partition. Peers, which tie in the order, are always in the same run. */
 export interface Run {
   readonly length: number;
-  /** The rows with the same place in the order, for each row. */
+  /** The peers of each row. */
   readonly peers: Frames;
-  /** The rows that its value is computed of, for each row. */
+  /** The frame of each row. */
   readonly frames: Frames;
 }
 
-/** The values of an argument, for each row. */
+/** The value of an argument in each row. */
 export type ArgumentValues = readonly Value[];
 
-/** What a function makes of the runs of one partition, in their order. */
+/** Computes a function for the runs of one partition, which are passed in order. */
 export type PartitionValues = (run: Run, ...columns: readonly ArgumentValues[]) => readonly Value[];
 
 export interface WindowFunction {
   readonly name: string;
-  /** How many arguments it takes. */
-  readonly least: number;
-  readonly most: number;
-  /** Those that must be whole numbers, by their place. */
-  readonly counts?: readonly number[];
-  /** Whether the frame decides its value. */
+  /** The minimum and maximum number of arguments. */
+  readonly minArguments: number;
+  readonly maxArguments: number;
+  /** The indexes of the arguments that must be integers. */
+  readonly integerArguments?: readonly number[];
+  /** Whether the value depends on the frame. */
   readonly isFramed: boolean;
-  /** Whether it takes several runs, where frames begin with the partition and end with the row or its equals. */
+  /**
+   * Whether it accepts several runs, provided that frames span from the partition's start to the current row or its
+   * peers.
+   */
   readonly takesRuns: boolean;
   resultType(argument: ValueType): ValueType;
-  /** To be called for each partition. */
+  /** Starts a partition. */
   begin(): PartitionValues;
 }
 
-/** One value for each row of a run. */
+/** Computes one value for each row of a run. */
 export const eachRow = (length: number, compute: (row: number) => Value): readonly Value[] =>
   Array.from({ length }, (_, row) => compute(row));

@@ -1,29 +1,29 @@
 /**
- * Regular expressions whose table of states would be too large: all their threads together are the bits of one word, a bit
- * for each set of characters that the pattern has (made by `regex/positions.ts` of the engine). One step a character, which
- * takes the same time however many threads there are.
+ * A bit-parallel NFA for patterns whose DFA would be too large, built by the engine's `regex/positions.ts`. Each bit of
+ * a 128-bit word is one position. A step consumes one character and takes the same time however many positions are
+ * active.
  */
 
 import { isIllFormed, pointLength, pointOf, takePoint } from "./points";
 import { findBytes } from "./strings";
 import { copyNulls, i64At, isNull, setBool, spanAddress, spanLength, Vector } from "./vector";
 
-/** Sets of positions are 16 bytes. */
+/** A set of positions takes 16 bytes. */
 @unmanaged
 class Positions {
-  /** Where a match may begin: at the start of the text, and elsewhere. */
+  /** The positions at which a match may start: at the start of the text, and elsewhere. */
   entered: usize;
-  /** Positions that complete a match, and those that do at the end of the text. */
+  /** The positions that complete a match: anywhere, and at the end of the text. */
   completing: usize;
-  /** Which positions come behind each set of eight: by their number × 256 + the set. */
+  /** The follow sets of each group of eight positions, indexed by group × 256 + the group's bits. */
   following: usize;
-  eights: u32;
-  /** Positions that take a character: by ASCII byte, then by range of the code points from `borders` on. */
-  taking: usize;
-  /** First code points of ranges, as u32; the first is 0x80. */
-  borders: usize;
-  borderCount: u32;
-  /** A text that every match holds; its length may be 0. */
+  groupCount: u32;
+  /** The positions that accept a character, indexed by ASCII code and then by code point range. */
+  accepting: usize;
+  /** The first code point of each range, as u32, starting at 0x80. */
+  rangeStarts: usize;
+  rangeCount: u32;
+  /** A literal that every match contains. It may be empty. */
   literal: usize;
   literalLength: u32;
 }
@@ -47,28 +47,28 @@ function hasMatch(start: usize, end: usize, positions: Positions): bool {
   let at = start;
   while (at < end) {
     let taken = u32(load<u8>(at));
-    let taking = taken;
+    let accepting = taken;
     if (taken >= ASCII) {
       taken = takePoint(at, end);
-      taking = ASCII + rangeOf(pointOf(taken), positions);
+      accepting = ASCII + rangeOf(pointOf(taken), positions);
       at += pointLength(taken);
     } else at++;
-    threads = v128.and(v128.or(behind(threads, positions), entered), v128.load(positions.taking + (usize(taking) << 4)));
+    threads = v128.and(v128.or(followersOf(threads, positions), entered), v128.load(positions.accepting + (usize(accepting) << 4)));
     if (v128.any_true(v128.and(threads, completing))) return true;
     entered = v128.load(positions.entered, 16);
   }
   return v128.any_true(v128.and(threads, v128.load(positions.completing, 16)));
 }
 
-/** Positions that come behind any of a set. */
+/** Returns the union of the follow sets of the active positions. */
 @inline
-function behind(threads: v128, positions: Positions): v128 {
+function followersOf(threads: v128, positions: Positions): v128 {
   let following = i64x2.splat(0);
   let set = u64(i64x2.extract_lane(threads, 0));
   let sets = positions.following;
-  const eights = positions.eights;
-  for (let eight: u32 = 0; eight < eights; eight++) {
-    if (eight == 8) set = u64(i64x2.extract_lane(threads, 1));
+  const groupCount = positions.groupCount;
+  for (let group: u32 = 0; group < groupCount; group++) {
+    if (group == 8) set = u64(i64x2.extract_lane(threads, 1));
     following = v128.or(following, v128.load(sets + (usize(set & 0xff) << 4)));
     set >>= 8;
     sets += 256 << 4;
@@ -76,21 +76,20 @@ function behind(threads: v128, positions: Positions): v128 {
   return following;
 }
 
-/** Number of the range that a code point beyond ASCII lies in. */
+/** Returns the index of the range that contains a non-ASCII code point. */
 function rangeOf(point: u32, positions: Positions): u32 {
   let low: u32 = 0;
-  let high = positions.borderCount;
+  let high = positions.rangeCount;
   while (high - low > 1) {
     const middle = (low + high) >> 1;
-    if (load<u32>(positions.borders + (usize(middle) << 2)) <= point) low = middle;
+    if (load<u32>(positions.rangeStarts + (usize(middle) << 2)) <= point) low = middle;
     else high = middle;
   }
   return low;
 }
 
 /**
- * Lists the rows that have no match, and have text that is no UTF-8, which tables of states do not know: their numbers as
- * u32. Returns how many.
+ * Lists, as u32, the rows that did not match and contain invalid UTF-8, which a DFA cannot match. Returns their count.
  */
 export function listIllFormed(text: Vector, matches: Vector, rows: u32, list: usize): u32 {
   let count: u32 = 0;

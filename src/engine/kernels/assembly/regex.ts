@@ -1,7 +1,6 @@
 /**
- * Regular expressions as a table of states (made by `regex/automaton.ts` of the engine): one lookup a byte. Two things let
- * most bytes go by sixteen at a time: a literal that every match holds is searched for first, and a state that only few
- * bytes leave is left at the next of them.
+ * Runs a DFA built by the engine's `regex/automaton.ts`, with one lookup per byte. Two optimizations skip most bytes 16
+ * at a time: a search for a required literal, and a search for the few bytes that leave a looping state.
  */
 
 import { findBytes } from "./strings";
@@ -14,19 +13,19 @@ const LITERAL_AT_START: u32 = 2;
 
 @unmanaged
 class Automaton {
-  /** Class of each byte: 256 bytes. */
+  /** The equivalence class of each byte: 256 bytes. */
   classes: usize;
-  /** u16 by state × classCount + class. */
+  /** u16, indexed by state × classCount + class. */
   transitions: usize;
   classCount: u32;
   start: u32;
-  /** One byte a state. */
+  /** One byte per state. */
   matchesAtEnd: usize;
-  /** 0: none; 1: every match holds it; 2: every match begins with it. */
+  /** 0: no literal. 1: every match contains it. 2: every match starts with it. */
   literalPlace: u32;
   literal: usize;
   literalLength: u32;
-  /** A state that only the bytes `exits` leave, three of them, maybe repeated; 0 if there is none. */
+  /** A state that only the three bytes at `exits` leave, or 0 if there is none. The bytes may repeat. */
   waiting: u32;
   exits: usize;
 }
@@ -43,13 +42,13 @@ export function matchPattern(text: Vector, automaton: Automaton, out: Vector, ro
   }
 }
 
-/** Of the two bytes by which a literal is told from other text: what is loaded behind a text is bounded. */
+/** Maximum distance between the two bytes that identify a literal. It bounds how far loads reach past a string. */
 const MAX_DISTANCE: u32 = 31;
 
 /**
- * Writes 0 for each row that does not hold a literal, as far as two of its bytes tell; what lies behind a text may let it pass.
- * It neither makes a call nor stops at a candidate, and how many bytes there are up to 128 makes no difference: a branch on
- * any of that would be guessed wrong too often.
+ * Writes 0 for each row that cannot contain a literal, judging by two of its bytes. Bytes after a string may cause
+ * false positives. There are no calls, no early exit, and no dependence on lengths up to 128 bytes, because such
+ * branches would often be mispredicted.
  */
 export function markCandidates(text: Vector, literal: usize, length: u32, out: usize, rows: u32): void {
   const first = v128.load_splat<u8>(literal);
@@ -74,10 +73,10 @@ function hasMatch(text: usize, length: u32, automaton: Automaton): bool {
   const end = text + length;
   let at = text;
   if (automaton.literalPlace != LITERAL_NONE) {
-    const place = findBytes(text, end, automaton.literal, automaton.literalLength);
-    if (place == 0) return false;
-    // Only a pattern that asserts nothing before its literal may begin there: see the host.
-    if (automaton.literalPlace == LITERAL_AT_START) at = place;
+    const found = findBytes(text, end, automaton.literal, automaton.literalLength);
+    if (found == 0) return false;
+    // The host sets this only if the pattern asserts nothing before its literal.
+    if (automaton.literalPlace == LITERAL_AT_START) at = found;
   }
   const classes = automaton.classes;
   const transitions = automaton.transitions;
@@ -97,22 +96,22 @@ function hasMatch(text: usize, length: u32, automaton: Automaton): bool {
   return load<u8>(automaton.matchesAtEnd + state) != 0;
 }
 
-/** Where one of 64 bytes and the one at a distance are those of the literal: all places together. */
+/** Tests 64 positions for the literal's two bytes, and combines the results. */
 @inline
-function candidatesAt(at: usize, behind: usize, first: v128, last: v128): v128 {
+function candidatesAt(at: usize, second: usize, first: v128, last: v128): v128 {
   return v128.or(
     v128.or(
-      v128.and(i8x16.eq(v128.load(at), first), i8x16.eq(v128.load(behind), last)),
-      v128.and(i8x16.eq(v128.load(at, 16), first), i8x16.eq(v128.load(behind, 16), last)),
+      v128.and(i8x16.eq(v128.load(at), first), i8x16.eq(v128.load(second), last)),
+      v128.and(i8x16.eq(v128.load(at, 16), first), i8x16.eq(v128.load(second, 16), last)),
     ),
     v128.or(
-      v128.and(i8x16.eq(v128.load(at, 32), first), i8x16.eq(v128.load(behind, 32), last)),
-      v128.and(i8x16.eq(v128.load(at, 48), first), i8x16.eq(v128.load(behind, 48), last)),
+      v128.and(i8x16.eq(v128.load(at, 32), first), i8x16.eq(v128.load(second, 32), last)),
+      v128.and(i8x16.eq(v128.load(at, 48), first), i8x16.eq(v128.load(second, 48), last)),
     ),
   );
 }
 
-/** Address of the first of the three bytes in [from, end), or `end` or beyond. */
+/** Returns the address of the first exit byte in [from, end), or an address at or after `end`. */
 function findExit(from: usize, end: usize, exits: usize): usize {
   const first = i8x16.splat(load<i8>(exits));
   const second = i8x16.splat(load<i8>(exits, 1));

@@ -1,4 +1,7 @@
-/** Strings with other texts in place of what a pattern matches. */
+/**
+ * The kernel of `regexp_replace`. It restarts the DFA after each match, so the host only uses it for patterns that read
+ * a bounded distance past a match.
+ */
 
 import { copyBytes } from "./bytes";
 import { findMatch, TaggedTable } from "./pattern";
@@ -6,21 +9,21 @@ import { copyNulls, i64At, isNull, setI64, spanAddress, spanLength, spanOf, Vect
 
 @unmanaged
 class Replacement {
-  /** {u32 address, u32 length} of each text, or {u32 number of a group among those of the table, u32 {@link GROUP}}. */
+  /** {u32 address, u32 length} for each literal, or {u32 index among the table's groups, u32 {@link GROUP}}. */
   parts: usize;
   partCount: u32;
-  /** Bytes of the texts. */
+  /** The total size of the literals. */
   textBytes: u32;
   groupCount: u32;
-  /** Whether all matches are replaced, or the first one. */
+  /** Whether to replace all matches or only the first. */
   isGlobal: u32;
 }
 
 const GROUP: u32 = 0xffffffff;
 
 /**
- * The first group of the table is the match. Strings without one are not copied. Returns the row at which the room from
- * `target` to `limit` may not do.
+ * The first group of the table is the whole match. Strings without a match are not copied. Returns `rows`, or the first
+ * row that might not fit between `target` and `limit`.
  */
 export function replaceMatches(
   text: Vector,
@@ -38,8 +41,8 @@ export function replaceMatches(
     setI64(out, row, span);
     if (isNull(text, row) != 0) continue;
     const length = u64(spanLength(span));
-    const mostMatches = replacement.isGlobal != 0 ? length + 1 : 1;
-    if (u64(limit - top) < length * (1 + replacement.groupCount) + mostMatches * replacement.textBytes) return row;
+    const maxMatches = replacement.isGlobal != 0 ? length + 1 : 1;
+    if (u64(limit - top) < length * (1 + replacement.groupCount) + maxMatches * replacement.textBytes) return row;
     const end = replaceIn(spanAddress(span), spanAddress(span) + spanLength(span), table, replacement, top);
     if (end == 0) continue;
     setI64(out, row, spanOf(top, u32(end - top)));
@@ -48,7 +51,7 @@ export function replaceMatches(
   return rows;
 }
 
-/** Returns the address behind the new string, or 0 where nothing matches. */
+/** Returns the end address of the new string, or 0 if nothing matches. */
 function replaceIn(start: usize, end: usize, table: TaggedTable, replacement: Replacement, target: usize): usize {
   let top = target;
   let copied = start;
@@ -56,19 +59,19 @@ function replaceIn(start: usize, end: usize, table: TaggedTable, replacement: Re
   let isFound = false;
   for (let from = start; from <= end && findMatch(from, end, table); ) {
     const first = usize(load<u32>(table.notes));
-    const behind = usize(load<u32>(table.notes, 4));
-    // Behind a match no empty one begins, as in RE2.
-    if (first == behind && first == lastEnd) {
+    const matchEnd = usize(load<u32>(table.notes, 4));
+    // As in RE2, an empty match cannot directly follow another match.
+    if (first == matchEnd && first == lastEnd) {
       from = nextCharacter(from, end);
       continue;
     }
     isFound = true;
     copyBytes(top, copied, u32(first - copied));
     top = writeReplacement(table, replacement, top + (first - copied));
-    copied = behind;
+    copied = matchEnd;
     if (replacement.isGlobal == 0) break;
-    lastEnd = behind;
-    from = first == behind ? nextCharacter(behind, end) : behind;
+    lastEnd = matchEnd;
+    from = first == matchEnd ? nextCharacter(matchEnd, end) : matchEnd;
   }
   if (!isFound) return 0;
   copyBytes(top, copied, u32(end - copied));
@@ -92,7 +95,7 @@ function writeReplacement(table: TaggedTable, replacement: Replacement, target: 
   return top;
 }
 
-/** Where the character behind the one at `at` begins; behind the last one is behind the text. */
+/** Returns the address of the character after the one at `at`. After the last character, that is beyond `end`. */
 function nextCharacter(at: usize, end: usize): usize {
   let next = at + 1;
   while (next < end && (load<u8>(next) & 0xc0) == 0x80) next++;

@@ -1,6 +1,6 @@
 /** Compiles CAST. A value that does not convert becomes NULL and counts as a malformed field. */
 
-import { hasKernel } from "../../functions/catalogue.js";
+import { hasKernel } from "../../functions/catalog.js";
 import { BATCH_ROWS } from "../../kernels/layout.js";
 import type { CallExpression, Expression } from "../../plan.js";
 import type { Column } from "../batch.js";

@@ -1,4 +1,4 @@
-/** `regexp_matches(text, pattern literal)`, which `~` is too. */
+/** Compiles the regular expression functions. `~` is `regexp_matches`. */
 
 import { checkStringLength } from "../../functions/scalar-error.js";
 import { BATCH_ROWS, VECTOR } from "../../kernels/layout.js";
@@ -8,7 +8,7 @@ import { REPLACEMENT } from "../../regex/code-sets.js";
 import { compilePattern, matchesPattern, partsOfReplacement } from "../../regex/compiled-pattern.js";
 import { compileProgram, type PatternProgram } from "../../regex/pattern-program.js";
 import { buildPositions } from "../../regex/positions.js";
-import { beginningOf, requiredLiteral } from "../../regex/required-literal.js";
+import { literalPrefixOf, requiredLiteral } from "../../regex/required-literal.js";
 import { buildTaggedAutomaton, readsFarPastMatches } from "../../regex/tagged-automaton.js";
 import type { Batch, Column } from "../batch.js";
 import { literalText } from "../literals.js";
@@ -20,7 +20,7 @@ import { compileRemembered } from "./remembered.js";
 import { storeAutomaton, storePositions } from "./stored-patterns.js";
 import { repaired } from "./text-columns.js";
 
-/** By a table of states; where that would be too large by positions, and without a kernel where there are too many of those. */
+/** Uses a DFA if it is small enough, then a bit-parallel NFA, and otherwise JavaScript. */
 function compileMatch(compiler: Compilation, call: CallExpression): Column {
   const pattern = literalText(argumentOf(call, 1), "regexp_matches");
   const { node, groups, program } = compilePattern(pattern);
@@ -33,7 +33,7 @@ function compileMatch(compiler: Compilation, call: CallExpression): Column {
     const text = compiler.compile(argumentOf(call, 0));
     const out = batch.newColumn("bool");
     compiler.addStep((rows) => matchPattern(text.vector, stored, out.vector, rows));
-    if (seesIllFormed(program)) compiler.addStep(illFormedStep(batch, pattern, text, out));
+    if (matchesInvalidUtf8(program)) compiler.addStep(invalidUtf8Step(batch, pattern, text, out));
     return out;
   }
   const positions = buildPositions(compileProgram(node, groups, "point"));
@@ -47,15 +47,15 @@ function compileMatch(compiler: Compilation, call: CallExpression): Column {
 
 const REPLACEMENT_BYTES = new TextEncoder().encode(String.fromCodePoint(REPLACEMENT));
 
-/** Whether the pattern may match what is no UTF-8: as U+FFFD, or as no part of a word. */
-const seesIllFormed = ({ instructions }: PatternProgram): boolean =>
+/** Returns whether the pattern can match invalid UTF-8, either as U+FFFD or as a non-word character. */
+const matchesInvalidUtf8 = ({ instructions }: PatternProgram): boolean =>
   instructions.some((entry) => entry.kind === "assert" && entry.assertion.endsWith("border")) ||
   REPLACEMENT_BYTES.every((byte) =>
     instructions.some((entry) => entry.kind === "byte" && byte >= entry.range[0] && byte <= entry.range[1]),
   );
 
-/** Looks again at texts without a match that are no UTF-8: a table of states knows UTF-8 only. */
-function illFormedStep(batch: Batch, pattern: string, text: Column, out: Column): Step {
+/** Retests the unmatched rows that contain invalid UTF-8 in JavaScript, because the DFA accepts only valid UTF-8. */
+function invalidUtf8Step(batch: Batch, pattern: string, text: Column, out: Column): Step {
   const list = batch.storeWords(Array.from({ length: BATCH_ROWS }, () => 0));
   return (rows) => {
     const { call, memory } = batch.kernels;
@@ -74,8 +74,8 @@ function illFormedStep(batch: Batch, pattern: string, text: Column, out: Column)
 }
 
 /**
- * `regexp_extract(text, pattern, group)`: the table that finds groups begins at the start of the text, so any bytes may come
- * before the match, as few as there can be.
+ * Compiles `regexp_extract(text, pattern, group)`. A tagged DFA is anchored, so the pattern gets a lazy prefix that
+ * skips any bytes.
  */
 function compileExtract(compiler: Compilation, call: CallExpression): Column {
   const [, written, group] = call.arguments;
@@ -84,25 +84,25 @@ function compileExtract(compiler: Compilation, call: CallExpression): Column {
     return compileRemembered(compiler, call);
   const pattern = literalText(written, call.function);
   const { node, program } = compilePattern(pattern);
-  const automaton = buildTaggedAutomaton(behindAnything(program));
+  const automaton = buildTaggedAutomaton(unanchored(program));
   if (automaton === undefined) return compileRemembered(compiler, call);
   const { batch } = compiler;
   const index = Number(group?.value ?? 0);
-  const table = storeTaggedTable(batch, automaton, [index], [], beginningOf(node));
+  const table = storeTaggedTable(batch, automaton, [index], [], literalPrefixOf(node));
   const whole = compiler.compile(argumentOf(call, 0));
-  const text = seesIllFormed(program) ? repaired(compiler, whole) : whole;
+  const text = matchesInvalidUtf8(program) ? repaired(compiler, whole) : whole;
   const out = batch.newColumn("string");
   compiler.addStep((rows) => batch.kernels.call.extractGroups(text.vector, table, out.vector, rows));
   return out;
 }
 
 const PART_GROUP = 0xffffffff;
-/** Room for the strings of a batch that is doubled until it does. */
-const FIRST_ROOM_BYTES = 256 * 1024;
+/** The initial size of the output buffer. It doubles until a batch fits. */
+const INITIAL_BUFFER_BYTES = 256 * 1024;
 /** The kernel reserves space for a match at every byte, so the buffer may exceed the limit on strings by this factor. */
 const MAX_OVERESTIMATE = 8;
 
-/** `regexp_replace(text, pattern, replacement, options)`. */
+/** Compiles `regexp_replace(text, pattern, replacement, options)`. */
 function compileReplacement(compiler: Compilation, call: CallExpression): Column {
   const [pattern, replacement, options = ""] = call.arguments.slice(1).map((argument) => {
     return argument.kind === "literal" && argument.value !== null ? String(argument.value) : undefined;
@@ -112,9 +112,11 @@ function compileReplacement(compiler: Compilation, call: CallExpression): Column
   }
   const { node, program } = compilePattern(pattern);
   const isGlobal = options.includes("g");
-  // Behind a match the table begins anew, and takes that place for the start of the text.
-  const seesPlace = program.instructions.some((entry) => entry.kind === "assert" && entry.assertion !== "text-end");
-  const automaton = isGlobal && seesPlace ? undefined : buildTaggedAutomaton(behindAnything(program));
+  // The kernel restarts after each match and treats that position as the start of the text.
+  const needsLeftContext = program.instructions.some(
+    (entry) => entry.kind === "assert" && entry.assertion !== "text-end",
+  );
+  const automaton = isGlobal && needsLeftContext ? undefined : buildTaggedAutomaton(unanchored(program));
   if (automaton === undefined || (isGlobal && readsFarPastMatches(automaton))) return compileRemembered(compiler, call);
   const { batch } = compiler;
   const parts = partsOfReplacement(replacement);
@@ -132,27 +134,27 @@ function compileReplacement(compiler: Compilation, call: CallExpression): Column
     texts.filter((text) => text === undefined).length,
     isGlobal ? 1 : 0,
   ]);
-  const table = storeTaggedTable(batch, automaton, groups, [], beginningOf(node));
+  const table = storeTaggedTable(batch, automaton, groups, [], literalPrefixOf(node));
   const text = repaired(compiler, compiler.compile(argumentOf(call, 0)));
   const out = batch.newColumn("string");
-  const room = new BatchRoom(batch);
-  let roomBytes = FIRST_ROOM_BYTES;
+  const buffer = new BatchRoom(batch);
+  let bufferBytes = INITIAL_BUFFER_BYTES;
   const { replaceMatches } = batch.kernels.call;
   const isDone = (rows: number): boolean => {
-    const target = room.take(roomBytes);
-    return replaceMatches(text.vector, table, stored, target, target + roomBytes, out.vector, rows) === rows;
+    const target = buffer.take(bufferBytes);
+    return replaceMatches(text.vector, table, stored, target, target + bufferBytes, out.vector, rows) === rows;
   };
   compiler.addStep((rows) => {
     while (!isDone(rows)) {
-      roomBytes *= 2;
-      checkStringLength("regexp_replace", roomBytes / MAX_OVERESTIMATE);
+      bufferBytes *= 2;
+      checkStringLength("regexp_replace", bufferBytes / MAX_OVERESTIMATE);
     }
     checkStringLength("regexp_replace", Number(batch.kernels.call.stringBytes(out.vector, rows)));
   });
   return out;
 }
 
-function behindAnything({ instructions, start, slots }: PatternProgram): PatternProgram {
+function unanchored({ instructions, start, slots }: PatternProgram): PatternProgram {
   const fork = instructions.length;
   const any = { kind: "byte", range: [0, 0xff], next: fork } as const;
   return { instructions: [...instructions, { kind: "fork", targets: [start, fork + 1] }, any], start: fork, slots };

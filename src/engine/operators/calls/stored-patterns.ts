@@ -24,9 +24,9 @@ export function storePositions(batch: Batch, positions: Positions, literal: Requ
     storeSets(positions.completing),
     storeSets(positions.following),
     Math.ceil(positions.count / 8),
-    storeSets(positions.taking),
-    batch.storeWords(positions.borders),
-    positions.borders.length,
+    storeSets(positions.accepting),
+    batch.storeWords(positions.rangeStarts),
+    positions.rangeStarts.length,
     batch.storeBytes(literalBytes),
     literalBytes.length,
   ]);

@@ -1,11 +1,11 @@
-/** The place of an aggregate in an expression over groups; equal aggregates are computed once. */
+/** Registers an aggregate and returns a reference to it. Equal aggregates are computed once. */
 
 import { canonicalJson } from "../../../base/canonical-json.js";
-import type { AggregateFunction } from "../../functions/aggregate-catalogue.js";
+import type { AggregateFunction } from "../../functions/aggregate-catalog.js";
 import type { AggregateCall, Expression, ValueType } from "../../plan.js";
-import type { ExpressionBinder } from "./bind-expression.js";
+import type { Binder } from "./binder.js";
 
-/** What is aggregated, besides which rows. */
+/** An aggregate call without its filter. */
 export interface AggregateTarget {
   readonly definition: AggregateFunction;
   /** Null for `count(*)`. */
@@ -16,11 +16,13 @@ export interface AggregateTarget {
 
 const reference = (type: ValueType, index: number): Expression => ({ kind: "aggregate", type, index });
 
-/** Of the gathered aggregates: each new one is compared with all of them, and a query has room for thousands. */
+/**
+ * Caches canonical JSON, because each new aggregate is compared with all earlier ones and a query can have thousands.
+ */
 const canonicalTexts = new WeakMap<AggregateCall, string>();
 
 export function aggregateReference(
-  binder: ExpressionBinder,
+  binder: Binder,
   { definition, argument, parameters, order }: AggregateTarget,
   filter: Expression | null,
 ): Expression {

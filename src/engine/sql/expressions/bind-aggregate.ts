@@ -1,29 +1,29 @@
-/** Binds an aggregate: its argument, DISTINCT, FILTER, and the share of a quantile. */
+/** Binds an aggregate: its argument, DISTINCT, FILTER, and the fraction of a quantile. */
 
 import {
   type AggregateFunction,
   aggregateFunction,
   COUNT_DISTINCT,
   NAMED_QUANTILES,
-} from "../../functions/aggregate-catalogue.js";
+} from "../../functions/aggregate-catalog.js";
 import type { Expression } from "../../plan.js";
 import { asFilter, call } from "../canonical.js";
 import { type Operand, quoteOperand, refuseAmbiguous } from "../coerce.js";
 import { isLiteral, isNull, literalOf, TYPE_NAMES } from "../literals.js";
 import type { SyntaxExpression, SyntaxNode } from "../parsing/syntax.js";
 import type { Scope } from "../scope.js";
-import { helpWithText, valuesOf } from "../text-values.js";
+import { ambiguousTextHint, valuesOf } from "../text-values.js";
 import { aggregateReference } from "./aggregate-reference.js";
-import type { ExpressionBinder } from "./bind-expression.js";
 import { bindOrdered, ORDERED_AGGREGATES } from "./bind-ordered.js";
+import type { Binder } from "./binder.js";
 
 type CallNode = Extract<SyntaxExpression, { readonly kind: "call" }>;
 
 /** `name` is one of `AGGREGATE_NAMES`. */
-export function bindAggregate(binder: ExpressionBinder, node: CallNode, name: string, scope: Scope): Expression {
+export function bindAggregate(binder: Binder, node: CallNode, name: string, scope: Scope): Expression {
   if (!scope.aggregates) {
     const advice = scope.clause === "WHERE" ? "; use HAVING" : "";
-    throw binder.failure("grouping", node.start, `the aggregate ${name}() cannot stand in ${scope.clause}${advice}`);
+    throw binder.failure("grouping", node.start, `the aggregate ${name}() is not allowed in ${scope.clause}${advice}`);
   }
   const { within } = scope;
   const inside: Scope = {
@@ -37,28 +37,28 @@ export function bindAggregate(binder: ExpressionBinder, node: CallNode, name: st
   const filter = node.call.filter === null ? null : asFilter(binder.predicate(node.call.filter, filterScope));
   if (ORDERED_AGGREGATES.has(name)) return bindOrdered(binder, node, name, filter, inside);
   if (node.call.orderBy !== undefined) {
-    throw binder.failure("not-supported", node.start, `ORDER BY within ${name}() has no effect; leave it out`);
+    throw binder.failure("not-supported", node.start, `ORDER BY within ${name}() has no effect; remove it`);
   }
-  const share = NAMED_QUANTILES.get(name);
-  const definition = definitionOf(binder, node, share === undefined ? name : "approx_quantile");
-  const operands = argumentsOf(binder, node, name, definition.takesShare && share === undefined, inside);
+  const fraction = NAMED_QUANTILES.get(name);
+  const definition = definitionOf(binder, node, fraction === undefined ? name : "approx_quantile");
+  const operands = argumentsOf(binder, node, name, definition.takesFraction && fraction === undefined, inside);
   const argument = operands === null ? null : typedArgument(binder, name, definition, operands[0]);
   if (name === "avg" && argument !== null) return average(binder, argument, filter);
-  if (!definition.takesShare) return aggregateReference(binder, { definition, argument, parameters: [] }, filter);
-  const parameters = [share ?? shareOf(binder, name, operands?.[1])];
+  if (!definition.takesFraction) return aggregateReference(binder, { definition, argument, parameters: [] }, filter);
+  const parameters = [fraction ?? fractionOf(binder, name, operands?.[1])];
   return aggregateReference(binder, { definition, argument, parameters }, filter);
 }
 
-/** Of `avg` the sum's: it takes the same arguments. */
-function definitionOf(binder: ExpressionBinder, node: CallNode, name: string): AggregateFunction {
+/** `avg` uses the definition of `sum`, which takes the same arguments. */
+function definitionOf(binder: Binder, node: CallNode, name: string): AggregateFunction {
   const isDistinct = node.call.distinct;
-  // The lowest of all values is the lowest of the distinct ones; for other aggregates this is not so.
-  const ignoresRepetition = ["min", "max", "any_value", "approx_count_distinct"].includes(name);
-  if (isDistinct && name !== "count" && !ignoresRepetition) {
+  // DISTINCT does not change the result of these aggregates.
+  const ignoresDuplicates = ["min", "max", "any_value", "approx_count_distinct"].includes(name);
+  if (isDistinct && name !== "count" && !ignoresDuplicates) {
     throw binder.failure(
       "not-supported",
       node.start,
-      `${name}(DISTINCT …) is not supported yet; only count(DISTINCT …) is, or GROUP BY the expression`,
+      `${name}(DISTINCT …) is not supported; use count(DISTINCT …), or GROUP BY the expression`,
     );
   }
   if (isDistinct && name === "count") return COUNT_DISTINCT;
@@ -67,26 +67,28 @@ function definitionOf(binder: ExpressionBinder, node: CallNode, name: string): A
   return definition;
 }
 
-/** The argument, and the share where one is taken; null for `count(*)` and for the count of a constant. */
+/**
+ * Returns the argument and, for a quantile, the fraction. Returns null for `count(*)` and for the count of a constant.
+ */
 function argumentsOf(
-  binder: ExpressionBinder,
+  binder: Binder,
   node: CallNode,
   name: string,
-  takesShare: boolean,
+  takesFraction: boolean,
   scope: Scope,
 ): readonly [Operand, Operand | undefined] | null {
   const { star, distinct, arguments: written } = node.call;
   if (name === "count" && !distinct && (star || written.length === 0)) return null;
-  if (star) throw binder.failure("type-mismatch", node.start, `${name}(*) has no meaning; name a column`);
+  if (star) throw binder.failure("type-mismatch", node.start, `${name}(*) is not valid; name a column`);
   const [first, second] = written;
-  const wanted = takesShare ? 2 : 1;
+  const wanted = takesFraction ? 2 : 1;
   if (name === "count" && distinct && written.length > 1) {
     const listed = written.map(({ start, end }) => binder.context.sql.slice(start, end)).join(", ");
     const problem = `count(DISTINCT …) takes one expression; write count(DISTINCT (${listed}))`;
     throw binder.failure("type-mismatch", node.start, problem);
   }
   if (first === undefined || written.length !== wanted) {
-    const form = takesShare ? "2 arguments, a column and a share from 0 to 1" : "1 argument";
+    const form = takesFraction ? "2 arguments, a column and a fraction from 0 to 1" : "1 argument";
     throw binder.failure("type-mismatch", node.start, `${name}() takes ${form}, not ${written.length}`);
   }
   const operand = distinct && first.kind === "row" ? rowOperand(binder, first, scope) : binder.operand(first, scope);
@@ -94,21 +96,16 @@ function argumentsOf(
   return [operand, second === undefined ? undefined : binder.operand(second, scope)];
 }
 
-/** Several values as one text, which tells them apart: of a row none is missing, whatever is NULL in it. */
-const rowOperand = (binder: ExpressionBinder, { values, start, end }: SyntaxNode<"row">, scope: Scope): Operand => ({
+/** Encodes a row of values as one string. The result is never NULL, even if some of the values are. */
+const rowOperand = (binder: Binder, { values, start, end }: SyntaxNode<"row">, scope: Scope): Operand => ({
   expression: call("pack", "string", ...values.map((value) => binder.bind(value, scope))),
   ...{ start, end },
 });
 
-function typedArgument(
-  binder: ExpressionBinder,
-  name: string,
-  definition: AggregateFunction,
-  operand: Operand,
-): Expression {
-  const isOfText = definition.takes.includes("string") && !["min", "max"].includes(definition.name);
+function typedArgument(binder: Binder, name: string, definition: AggregateFunction, operand: Operand): Expression {
+  const takesText = definition.takes.includes("string") && !["min", "max"].includes(definition.name);
   if (["min", "max"].includes(definition.name)) refuseAmbiguous(binder.context.sql, operand);
-  const expression = isOfText ? operand.expression : valuesOf(operand.expression);
+  const expression = takesText ? operand.expression : valuesOf(operand.expression);
   if (definition.takes.includes(expression.type)) return expression;
   if (definition.name === "sum" && expression.type === "bool") {
     return binder.invoke("cast", "i64", [expression], operand);
@@ -118,28 +115,28 @@ function typedArgument(
   const wanted =
     definition.takes.includes("string") || definition.takes.includes("timestamp") ? typeNames(definition) : "numbers";
   const problem = `${name}() takes ${wanted}, but ${quoted} is ${TYPE_NAMES[expression.type]}`;
-  throw binder.failure("type-mismatch", operand.start, `${problem}${helpWithText(expression)}`);
+  throw binder.failure("type-mismatch", operand.start, `${problem}${ambiguousTextHint(expression)}`);
 }
 
 const typeNames = ({ takes }: AggregateFunction): string => takes.map((type) => TYPE_NAMES[type]).join(", ");
 
-/** The constant behind the argument of a quantile. */
-function shareOf(binder: ExpressionBinder, name: string, operand: Operand | undefined): number {
+/** Returns the second argument of a quantile, which must be a constant. */
+function fractionOf(binder: Binder, name: string, operand: Operand | undefined): number {
   const expression = operand?.expression;
   if (operand === undefined || expression === undefined) return 0;
   const isNumber = isLiteral(expression) && (expression.type === "f64" || expression.type === "i64");
-  const share = isNumber ? Number(expression.value ?? Number.NaN) : Number.NaN;
-  if (share >= 0 && share <= 1) return share;
+  const fraction = isNumber ? Number(expression.value ?? Number.NaN) : Number.NaN;
+  if (fraction >= 0 && fraction <= 1) return fraction;
   const quoted = quoteOperand(binder.context.sql, operand);
   throw binder.failure(
     "type-mismatch",
     operand.start,
-    `the share of ${name}() must be a constant from 0 to 1, not ${quoted}`,
+    `the fraction of ${name}() must be a constant from 0 to 1, not ${quoted}`,
   );
 }
 
-/** The mean is the exact sum by the count of what is not NULL; NULL when there is nothing, because the sum is. */
-function average(binder: ExpressionBinder, argument: Expression, filter: Expression | null): Expression {
+/** Binds `avg` as the exact sum divided by the count. It is NULL without values, because the sum is. */
+function average(binder: Binder, argument: Expression, filter: Expression | null): Expression {
   const parts = ["sum", "count"].map((name) => {
     const definition = aggregateFunction(name);
     if (definition === undefined) throw binder.failure("unknown-function", 0, `unknown aggregate "${name}"`);

@@ -1,4 +1,4 @@
-/** Binds `+ - * / // % ||` and the unary minus, over numbers and over time. */
+/** Binds `+ - * / // % ||` and unary minus, for numbers, timestamps and intervals. */
 
 import { MICROS_PER_DAY } from "../../functions/scalar/calendar.js";
 import type { Expression, ValueType } from "../../plan.js";
@@ -8,8 +8,8 @@ import type { BinaryOperator, SyntaxNode } from "../parsing/syntax.js";
 import type { Scope } from "../scope.js";
 import { valuesOf } from "../text-values.js";
 import { formOf } from "../time-forms.js";
-import type { ExpressionBinder } from "./bind-expression.js";
 import { bindComparison, COMPARISONS } from "./bind-predicates.js";
+import type { Binder } from "./binder.js";
 
 const ARITHMETIC: ReadonlyMap<BinaryOperator, string> = new Map([
   ["+", "add"],
@@ -20,8 +20,8 @@ const ARITHMETIC: ReadonlyMap<BinaryOperator, string> = new Map([
 
 const ZERO = literalOf("f64", 0);
 
-export function bindNegation(binder: ExpressionBinder, node: SyntaxNode<"negate" | "not">, scope: Scope): Expression {
-  // 9223372036854775808 fits 64 bits only behind a minus sign.
+export function bindNegation(binder: Binder, node: SyntaxNode<"negate" | "not">, scope: Scope): Expression {
+  // 9223372036854775808 fits in 64 bits only when negated.
   const constant = node.operand.kind === "number" ? numberLiteral(`-${node.operand.text}`) : undefined;
   if (constant !== undefined && node.operand.kind === "number" && /^\d+$/.test(node.operand.text)) return constant;
   const operand = valueOperand(binder.operand(node.operand, scope));
@@ -30,7 +30,7 @@ export function bindNegation(binder: ExpressionBinder, node: SyntaxNode<"negate"
   return binder.invoke("neg", numeric, [converted(binder.context.sql, operand, numeric)], node);
 }
 
-export function bindBinary(binder: ExpressionBinder, node: SyntaxNode<"binary">, scope: Scope): Expression {
+export function bindBinary(binder: Binder, node: SyntaxNode<"binary">, scope: Scope): Expression {
   const comparison = COMPARISONS.get(node.operator);
   if (comparison !== undefined) return bindComparison(binder, comparison, node.left, node.right, scope);
   const written = [binder.operand(node.left, scope), binder.operand(node.right, scope)] as const;
@@ -44,13 +44,13 @@ export function bindBinary(binder: ExpressionBinder, node: SyntaxNode<"binary">,
     );
   }
   const [left, right] = [valueOperand(written[0]), valueOperand(written[1])];
-  const isOfDoubles = left.expression.type === "f64" || right.expression.type === "f64";
-  if (node.operator === "//" && !isOfDoubles) {
+  const hasDouble = left.expression.type === "f64" || right.expression.type === "f64";
+  if (node.operator === "//" && !hasDouble) {
     return binder.invoke("int_div", "i64", [converted(sql, left, "i64"), converted(sql, right, "i64")], node);
   }
   if (node.operator === "/" || node.operator === "//") {
     const [dividend, divisor] = [converted(sql, left, "f64"), converted(sql, right, "f64")];
-    // By zero `//` is NULL for doubles too, while `/` is infinite.
+    // `//` by zero is NULL even for doubles, while `/` by zero is infinite.
     const isZero = binder.invoke("eq", "bool", [divisor, ZERO], node);
     const nonZero =
       node.operator === "/" ? divisor : binder.invoke("case", "f64", [isZero, literalOf("f64", null), divisor], node);
@@ -69,14 +69,14 @@ export function bindBinary(binder: ExpressionBinder, node: SyntaxNode<"binary">,
   return binder.invoke(name, first.type, [first, second], node);
 }
 
-/** Text that has numbers or times is these here. */
+/** Reads a text column of numbers or timestamps as those values. */
 const valueOperand = (operand: Operand): Operand => ({ ...operand, expression: valuesOf(operand.expression) });
 
 const ONE_DAY = literalOf("interval", MICROS_PER_DAY);
 
-/** `day + 1` is the day after, and the difference of two days a number of days; undefined for all else. */
+/** Binds `date ± integer`, and `date - date` as a number of days. Returns undefined for anything else. */
 function dateArithmetic(
-  binder: ExpressionBinder,
+  binder: Binder,
   node: SyntaxNode<"binary">,
   left: Expression,
   right: Expression,
@@ -98,7 +98,10 @@ interface OperationTypes {
   readonly result: ValueType;
 }
 
-/** Types of arithmetic with time; undefined for numbers. Quoted constants take the type that makes sense. */
+/**
+ * Returns the types of timestamp or interval arithmetic, or undefined for numbers. String literals take the type that
+ * fits.
+ */
 function timeArithmetic(
   name: string,
   { expression: left }: Operand,
@@ -128,13 +131,16 @@ function timeArithmetic(
 const isWholeNumber = (expression: Expression): boolean =>
   isLiteral(expression) && /^\s*[+-]?\d+\s*$/.test(String(expression.value));
 
-/** An operand of numeric arithmetic. Text is read as a number: beside an integer as one, if it is whole. */
-function numeric(binder: ExpressionBinder, operand: Operand, other: Operand): Operand {
+/**
+ * Converts an operand to a number. A string becomes an integer if it is a whole number and the other operand is an
+ * integer.
+ */
+function numeric(binder: Binder, operand: Operand, other: Operand): Operand {
   const { type } = operand.expression;
   if (type === "i64" || type === "f64") return operand;
-  const isBesideInteger = other.expression.type === "i64";
+  const isOtherInteger = other.expression.type === "i64";
   const target = other.expression.type === "f64" || type === "string" ? "f64" : "i64";
   const isInteger = isNull(operand.expression) || isWholeNumber(operand.expression);
-  const wanted = isBesideInteger && isInteger ? "i64" : target;
+  const wanted = isOtherInteger && isInteger ? "i64" : target;
   return { ...operand, expression: converted(binder.context.sql, operand, wanted) };
 }

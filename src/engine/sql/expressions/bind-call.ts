@@ -1,8 +1,8 @@
-/** Binds `name(…)`: aggregates with their FILTER, scalar functions with their argument rules, `now()`. */
+/** Binds function calls: aggregates, window functions, scalar functions and special forms such as `now()`. */
 
 import { assert } from "../../../base/assert.js";
-import { AGGREGATE_NAMES, AGGREGATE_SYNONYMS } from "../../functions/aggregate-catalogue.js";
-import { CALLABLE_FUNCTIONS, SCALAR_SYNONYMS, scalarFunction } from "../../functions/catalogue.js";
+import { AGGREGATE_NAMES, AGGREGATE_SYNONYMS } from "../../functions/aggregate-catalog.js";
+import { CALLABLE_FUNCTIONS, SCALAR_SYNONYMS, scalarFunction } from "../../functions/catalog.js";
 import { countryTable } from "../../functions/scalar/countries.js";
 import { WINDOW_ONLY } from "../../functions/windows/windows.js";
 import type { Expression, ValueType } from "../../plan.js";
@@ -10,21 +10,21 @@ import { compilePattern, highestGroup } from "../../regex/compiled-pattern.js";
 import { converted, type Operand, quoteOperand, unify } from "../coerce.js";
 import { isLiteral, isNull, literalOf, TYPE_NAMES } from "../literals.js";
 import { nearestName } from "../nearest-name.js";
-import { writtenHere } from "../parsing/other-dialects.js";
+import { replacementFor } from "../parsing/other-dialects.js";
 import type { SyntaxExpression } from "../parsing/syntax.js";
 import type { Scope } from "../scope.js";
 import { valuesOf } from "../text-values.js";
 import { formOf } from "../time-forms.js";
 import { bindAggregate } from "./bind-aggregate.js";
 import { constantArgument } from "./bind-constants.js";
-import type { ExpressionBinder } from "./bind-expression.js";
 import { plainPatternCall } from "./bind-regexp.js";
 import { bindWindow } from "./bind-window.js";
 import { bindTimeZone } from "./bind-zone.js";
+import type { Binder } from "./binder.js";
 
 type CallNode = Extract<SyntaxExpression, { readonly kind: "call" }>;
 
-/** Functions that are parts of time by their name. */
+/** Functions that are shorthand for `date_part`. */
 const PART_FUNCTIONS: ReadonlyMap<string, string> = new Map(
   (
     "year quarter month week day hour minute second millisecond microsecond dow isodow doy isoyear yearweek decade " +
@@ -34,8 +34,8 @@ const PART_FUNCTIONS: ReadonlyMap<string, string> = new Map(
     .map((name) => [name, name]),
 );
 
-/** Scalar functions that the catalogue cannot describe. */
-const OWN_RULES: ReadonlyMap<string, (binder: ExpressionBinder, node: CallNode, scope: Scope) => Expression> = new Map([
+/** Functions whose binding rules the catalog cannot express. */
+const SPECIAL_FORMS: ReadonlyMap<string, (binder: Binder, node: CallNode, scope: Scope) => Expression> = new Map([
   ["if", bindIf],
   ["now", bindNow],
   ["nullif", bindNullIf],
@@ -45,7 +45,7 @@ const OWN_RULES: ReadonlyMap<string, (binder: ExpressionBinder, node: CallNode, 
 ]);
 
 const FUNCTION_NAMES: readonly string[] = [
-  ...["count_if", ...OWN_RULES.keys()],
+  ...["count_if", ...SPECIAL_FORMS.keys()],
   ...CALLABLE_FUNCTIONS,
   ...PART_FUNCTIONS.keys(),
 ].sort();
@@ -59,17 +59,17 @@ const SYNONYMS: ReadonlyMap<string, string> = new Map([
   ["countif", "count_if"],
 ]);
 
-/** Of an integer these are the integer, which no double need hold. */
+/** These return an integer argument as an integer, because a double could lose precision. */
 const ROUNDING: ReadonlySet<string> = new Set(["round", "trunc"]);
 
-/** `strftime('%H', time)` is `strftime(time, '%H')`, as in DuckDB. */
+/** Accepts `strftime('%H', time)` for `strftime(time, '%H')`, as DuckDB does. */
 function timeFirst(node: CallNode): CallNode {
   const [first, second] = node.call.arguments;
   if (node.call.name !== "strftime" || first?.kind !== "string" || second === undefined) return node;
   return second.kind === "string" ? node : { ...node, call: { ...node.call, arguments: [second, first] } };
 }
 
-export function bindCall(binder: ExpressionBinder, written: CallNode, scope: Scope): Expression {
+export function bindCall(binder: Binder, written: CallNode, scope: Scope): Expression {
   const node = timeFirst(plainPatternCall(binder, written));
   const name = SYNONYMS.get(node.call.name) ?? node.call.name;
   if (name === "count_if") return bindCountIf(binder, node, scope);
@@ -79,32 +79,32 @@ export function bindCall(binder: ExpressionBinder, written: CallNode, scope: Sco
   const definition = scalarFunction(name);
   const part = PART_FUNCTIONS.get(name);
   if (part !== undefined) return bindPartFunction(binder, node, part, scope);
-  const own = OWN_RULES.get(name);
-  if (own === undefined && definition?.manual === undefined) {
-    throw binder.failure("unknown-function", node.start, `unknown function "${name}"${helpWith(name)}`);
+  const special = SPECIAL_FORMS.get(name);
+  if (special === undefined && definition?.manual === undefined) {
+    throw binder.failure("unknown-function", node.start, `unknown function "${name}"${functionHint(name)}`);
   }
   const { star, distinct, filter, over } = node.call;
   if (star || distinct || filter !== null || over !== null) {
     const what = star ? "*" : distinct ? "DISTINCT" : filter !== null ? "FILTER" : "OVER";
-    throw binder.failure("type-mismatch", node.start, `${name}() is no aggregate and takes no ${what}`);
+    throw binder.failure("type-mismatch", node.start, `${name}() is not an aggregate and does not accept ${what}`);
   }
-  return own === undefined ? bindScalar(binder, node, name, scope) : own(binder, node, scope);
+  return special === undefined ? bindScalar(binder, node, name, scope) : special(binder, node, scope);
 }
 
-/** Named to somebody who asks for a function that is like none. */
-const OFTEN_USED =
+/** Listed when an unknown function resembles no known one. */
+const COMMON_FUNCTIONS =
   "count, sum, avg, quantile, date_trunc, time_bucket, strftime, split_part, regexp_extract, replace, lower, coalesce, " +
-  "round, url_host, country and is_bot; docs/functions.md has all";
+  "round, url_host, country and is_bot; see docs/functions.md for the full list";
 
-function helpWith(name: string): string {
-  const form = writtenHere(name);
+function functionHint(name: string): string {
+  const form = replacementFor(name);
   if (form !== undefined) return `; write ${form}`;
   const near = nearestName(name, [...AGGREGATE_NAMES, ...FUNCTION_NAMES]);
-  return near === undefined ? `; among the functions are ${OFTEN_USED}` : `; did you mean "${near}"?`;
+  return near === undefined ? `; common functions are ${COMMON_FUNCTIONS}` : `; did you mean "${near}"?`;
 }
 
 /** `count_if(a)` is `count(*) FILTER (WHERE a)`. */
-function bindCountIf(binder: ExpressionBinder, node: CallNode, scope: Scope): Expression {
+function bindCountIf(binder: Binder, node: CallNode, scope: Scope): Expression {
   expectCount(binder, node, "count_if", 1, 1);
   const { arguments: operands, filter, distinct } = node.call;
   if (distinct) throw binder.failure("not-supported", node.start, "count_if(DISTINCT …) is not supported");
@@ -115,7 +115,7 @@ function bindCountIf(binder: ExpressionBinder, node: CallNode, scope: Scope): Ex
 }
 
 /** `if(a, b, c)` is `CASE WHEN a THEN b ELSE c END`. */
-function bindIf(binder: ExpressionBinder, node: CallNode, scope: Scope): Expression {
+function bindIf(binder: Binder, node: CallNode, scope: Scope): Expression {
   expectCount(binder, node, "if", 3, 3);
   const [when, value, otherwise] = node.call.arguments;
   assert(when !== undefined && value !== undefined && otherwise !== undefined, "if() has three arguments");
@@ -124,25 +124,25 @@ function bindIf(binder: ExpressionBinder, node: CallNode, scope: Scope): Express
 }
 
 /** `hour(time)` is `date_part('hour', time)`. */
-function bindPartFunction(binder: ExpressionBinder, node: CallNode, part: string, scope: Scope): Expression {
+function bindPartFunction(binder: Binder, node: CallNode, part: string, scope: Scope): Expression {
   expectCount(binder, node, node.call.name, 1, 1);
   const unit: SyntaxExpression = { kind: "string", value: part, start: node.start, end: node.start };
   const call = { ...node.call, name: "date_part", arguments: [unit, ...node.call.arguments] };
   return bindCall(binder, { ...node, call }, scope);
 }
 
-function bindNow(binder: ExpressionBinder, node: CallNode): Expression {
+function bindNow(binder: Binder, node: CallNode): Expression {
   expectCount(binder, node, "now", 0, 0);
   return literalOf("timestamp", BigInt(Math.trunc(binder.context.nowMs)) * 1000n);
 }
 
-function bindToday(binder: ExpressionBinder, node: CallNode): Expression {
+function bindToday(binder: Binder, node: CallNode): Expression {
   expectCount(binder, node, "today", 0, 0);
   const now = BigInt(Math.trunc(binder.context.nowMs)) * 1000n;
   return binder.invoke("date", "timestamp", [literalOf("timestamp", now)], node);
 }
 
-/** How CAST names the types. */
+/** The type names that CAST accepts. */
 const CAST_NAMES: Readonly<Record<ValueType, string>> = {
   i64: "BIGINT",
   f64: "DOUBLE",
@@ -152,7 +152,7 @@ const CAST_NAMES: Readonly<Record<ValueType, string>> = {
   interval: "INTERVAL",
 };
 
-function bindTypeOf(binder: ExpressionBinder, node: CallNode, scope: Scope): Expression {
+function bindTypeOf(binder: Binder, node: CallNode, scope: Scope): Expression {
   expectCount(binder, node, "typeof", 1, 1);
   const [operand] = node.call.arguments.map((argument) => binder.bind(argument, scope));
   const isDate = operand !== undefined && formOf(operand, binder.context.aggregates) === "date";
@@ -160,28 +160,28 @@ function bindTypeOf(binder: ExpressionBinder, node: CallNode, scope: Scope): Exp
 }
 
 /** `nullif(a, b)` is `CASE WHEN a = b THEN NULL ELSE a END`. */
-function bindNullIf(binder: ExpressionBinder, node: CallNode, scope: Scope): Expression {
+function bindNullIf(binder: Binder, node: CallNode, scope: Scope): Expression {
   expectCount(binder, node, "nullif", 2, 2);
   const operands = node.call.arguments.map((argument) => binder.operand(argument, scope));
   const unified = unify(binder.context.sql, operands);
   const isEqual = binder.invoke("eq", "bool", unified, node);
-  // An integer stays one, whatever number it is compared with; a constant in quotes is what it is compared with.
+  // An integer keeps its type whatever it is compared with. A constant takes the type of the other operand.
   const [written] = operands.map(({ expression }) => expression);
   const first = written === undefined || isLiteral(written) ? unified[0] : written;
   if (first === undefined) throw binder.failure("type-mismatch", node.start, "nullif() takes 2 arguments");
   return binder.invoke("case", first.type, [isEqual, literalOf(first.type, null), first], node);
 }
 
-function bindScalar(binder: ExpressionBinder, node: CallNode, name: string, scope: Scope): Expression {
+function bindScalar(binder: Binder, node: CallNode, name: string, scope: Scope): Expression {
   const definition = scalarFunction(name);
   if (definition === undefined) throw binder.failure("unknown-function", node.start, `unknown function "${name}"`);
   const { rule } = definition;
   if (rule.kind === "same") {
-    expectCount(binder, node, name, rule.least, rule.most);
-    const isOfText = rule.among?.length === 1 && rule.among[0] === "string";
+    expectCount(binder, node, name, rule.min, rule.max);
+    const takesOnlyText = rule.among?.length === 1 && rule.among[0] === "string";
     const operands = node.call.arguments.map((argument) => {
       const operand = binder.operand(argument, scope);
-      if (isOfText) return { ...operand, expression: binder.asText(operand) };
+      if (takesOnlyText) return { ...operand, expression: binder.asText(operand) };
       const takesText = rule.among === undefined || rule.among.includes("string");
       return takesText ? operand : { ...operand, expression: valuesOf(operand.expression) };
     });
@@ -189,7 +189,7 @@ function bindScalar(binder: ExpressionBinder, node: CallNode, name: string, scop
     refuseOtherTypes(binder, name, operands, unified, rule.among);
     return binder.invoke(name, definition.resultType(unified.map((entry) => entry.type)), unified, node);
   }
-  expectCount(binder, node, name, rule.least ?? rule.types.length, rule.types.length);
+  expectCount(binder, node, name, rule.min ?? rule.types.length, rule.types.length);
   let written: Expression | undefined;
   const operands = node.call.arguments.map((argument, index): Expression => {
     const operand = binder.operand(argument, scope);
@@ -208,30 +208,25 @@ function bindScalar(binder: ExpressionBinder, node: CallNode, name: string, scop
   }
   const { countries } = binder.context;
   if (name === "country" && countries !== undefined) {
-    // A damaged one is refused before anybody scans for it.
+    // Rejects a corrupt table before the scan starts.
     countryTable(countries);
     return binder.invoke("country_in", "string", [...operands, literalOf("string", countries)], node);
   }
   return binder.invoke(name, definition.resultType(rule.types), operands, node);
 }
 
-/** A pattern must have the group that is asked for. */
-function checkGroup(
-  binder: ExpressionBinder,
-  node: CallNode,
-  pattern: Expression,
-  group: Expression | undefined,
-): void {
+/** Checks that the pattern has the requested group. */
+function checkGroup(binder: Binder, node: CallNode, pattern: Expression, group: Expression | undefined): void {
   if (group === undefined || !isLiteral(pattern) || typeof pattern.value !== "string") return;
   const at = node.call.arguments[2]?.start ?? node.start;
   if (!isLiteral(group)) throw binder.failure("not-supported", at, "the group of regexp_extract must be a constant");
   const { groups } = compilePattern(pattern.value);
   if (isNull(group) || (Number(group.value) >= 0 && Number(group.value) <= groups)) return;
-  throw binder.failure("bad-literal", at, `the pattern has ${groups} groups, and 0 is the whole match`);
+  throw binder.failure("bad-literal", at, `the pattern has ${groups} groups; group 0 is the whole match`);
 }
 
 function checkReplacement(
-  binder: ExpressionBinder,
+  binder: Binder,
   node: CallNode,
   pattern: Expression,
   replacement: Expression | undefined,
@@ -244,12 +239,12 @@ function checkReplacement(
   throw binder.failure(
     "bad-literal",
     at,
-    `the replacement names the group \\${highest}, and the pattern has ${groups}`,
+    `the replacement refers to group \\${highest}, but the pattern has ${groups}`,
   );
 }
 
 function refuseOtherTypes(
-  binder: ExpressionBinder,
+  binder: Binder,
   name: string,
   operands: readonly Operand[],
   unified: readonly Expression[],
@@ -264,11 +259,11 @@ function refuseOtherTypes(
   throw binder.failure("type-mismatch", operand.start, problem);
 }
 
-function expectCount(binder: ExpressionBinder, node: CallNode, name: string, least: number, most: number): void {
+function expectCount(binder: Binder, node: CallNode, name: string, min: number, max: number): void {
   const count = node.call.arguments.length;
-  if (count >= least && count <= most) return;
-  const wanted = least === most ? `${least}` : Number.isFinite(most) ? `${least} to ${most}` : `at least ${least}`;
-  const noun = least === 1 && (most === 1 || !Number.isFinite(most)) ? "argument" : "arguments";
-  const help = name === "date_sub" ? "; for a time before, write now() - INTERVAL '7 days'" : "";
+  if (count >= min && count <= max) return;
+  const wanted = min === max ? `${min}` : Number.isFinite(max) ? `${min} to ${max}` : `at least ${min}`;
+  const noun = min === 1 && (max === 1 || !Number.isFinite(max)) ? "argument" : "arguments";
+  const help = name === "date_sub" ? "; to subtract from a timestamp, write now() - INTERVAL '7 days'" : "";
   throw binder.failure("type-mismatch", node.start, `${name}() takes ${wanted} ${noun}, not ${count}${help}`);
 }

@@ -1,19 +1,19 @@
-/** Arguments that must be constants of a known form: units, widths, patterns. */
+/** Validates the arguments that must be constants: units, bucket widths, time formats and patterns. */
 
-import { READ_LETTERS } from "../../functions/scalar/spelled-times.js";
+import { STRPTIME_SPECIFIERS } from "../../functions/scalar/spelled-times.js";
 import { TRUNCATION_UNITS } from "../../functions/scalar/time.js";
-import { TIME_LETTERS, unknownTimeLetter } from "../../functions/scalar/time-format.js";
+import { STRFTIME_SPECIFIERS, unknownSpecifier } from "../../functions/scalar/time-format.js";
 import { DATE_PARTS } from "../../functions/scalar/time-parts.js";
 import type { Expression } from "../../plan.js";
 import { type Operand, quoteOperand } from "../coerce.js";
 import { isLiteral, literalOf, normalizedUnit } from "../literals.js";
-import type { ExpressionBinder } from "./bind-expression.js";
 import { compiledPattern } from "./bind-pattern.js";
+import type { Binder } from "./binder.js";
 
-/** Gives an argument in its one form; throws a QueryError for one that the function cannot take. */
-type ConstantCheck = (binder: ExpressionBinder, operand: Operand, name: string) => Expression;
+/** Returns the normalized argument. Throws a QueryError if the function cannot accept it. */
+type ConstantCheck = (binder: Binder, operand: Operand, name: string) => Expression;
 
-/** Other spellings of parts of time, which are no units. */
+/** Synonyms of date parts that are not units. */
 const PART_ALIASES: ReadonlyMap<string, string> = new Map([
   ["dayofweek", "dow"],
   ["weekday", "dow"],
@@ -38,7 +38,7 @@ const width: ConstantCheck = (binder, operand, name) => {
   const { expression } = operand;
   if (isLiteral(expression) && expression.value !== null && BigInt(expression.value) > 0n) return expression;
   const quoted = quoteOperand(binder.context.sql, operand);
-  const problem = `${name} takes a constant width above 0, such as '5 minutes', not ${quoted}`;
+  const problem = `${name} takes a positive constant width, such as '5 minutes', not ${quoted}`;
   throw binder.failure("bad-literal", operand.start, problem);
 };
 
@@ -47,12 +47,12 @@ const timeFormat =
   (binder, operand, name) => {
     const { expression } = operand;
     if (!isLiteral(expression) || typeof expression.value !== "string") {
-      throw binder.failure("not-supported", operand.start, `the format of ${name} must be a constant text`);
+      throw binder.failure("not-supported", operand.start, `the format of ${name} must be a string constant`);
     }
-    const unknown = unknownTimeLetter(expression.value, letters);
+    const unknown = unknownSpecifier(expression.value, letters);
     if (unknown === undefined) return expression;
     const known = letters.map((letter) => `%${letter}`).join(" ");
-    throw binder.failure("bad-literal", operand.start, `${name} knows no ${unknown}; it knows ${known}`);
+    throw binder.failure("bad-literal", operand.start, `${name} does not support ${unknown}; it supports ${known}`);
   };
 
 const pattern: ConstantCheck = (binder, operand, name) => {
@@ -66,14 +66,14 @@ const CHECKS: ReadonlyMap<string, ConstantCheck> = new Map([
   ["date_diff 0", oneOf(TRUNCATION_UNITS)],
   ["date_sub 0", oneOf(TRUNCATION_UNITS)],
   ["time_bucket 0", width],
-  ["strftime 1", timeFormat(TIME_LETTERS)],
-  ["strptime 1", timeFormat(READ_LETTERS)],
+  ["strftime 1", timeFormat(STRFTIME_SPECIFIERS)],
+  ["strptime 1", timeFormat(STRPTIME_SPECIFIERS)],
   ["regexp_matches 1", pattern],
   ["regexp_extract 1", pattern],
   ["regexp_replace 1", pattern],
 ]);
 
-/** The argument at `index` of a function, checked if it must be a constant. It has its type already. */
-export function constantArgument(binder: ExpressionBinder, name: string, index: number, operand: Operand): Expression {
+/** Validates the argument at `index` if it must be a constant. It has already been converted to its type. */
+export function constantArgument(binder: Binder, name: string, index: number, operand: Operand): Expression {
   return CHECKS.get(`${name} ${index}`)?.(binder, operand, name) ?? operand.expression;
 }

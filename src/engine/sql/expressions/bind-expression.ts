@@ -1,27 +1,27 @@
 /**
- * Binds expressions: names become fields, operators become functions of the catalogue with operands of equal types,
- * constants are computed, aggregates are gathered and referred to. The result is in canonical form.
+ * Binds expressions. Names resolve to fields, operators become catalog functions with operands of matching types,
+ * constants are folded, and aggregates are collected. The result is in canonical form.
  */
 
 import { COMMON_FIELDS } from "../../formats/format.js";
-import { scalarFunction } from "../../functions/catalogue.js";
+import { scalarFunction } from "../../functions/catalog.js";
 import { literalValue } from "../../functions/literal-value.js";
 import { ScalarError } from "../../functions/scalar-error.js";
 import type { Expression, ValueType } from "../../plan.js";
 import { call, connected, negated, orderOperands } from "../canonical.js";
 import {
-  BEYOND_NUMBERS,
   converted,
   convertedLiteral,
   EPOCH_HELP,
   type Operand,
+  OUT_OF_RANGE,
   refuseAmbiguous,
   unify,
 } from "../coerce.js";
 import { columnHint } from "../column-hints.js";
 import { isLiteral, isNull, literalOf, numberLiteral, TYPE_NAMES } from "../literals.js";
 import { nearestName } from "../nearest-name.js";
-import type { Place, SyntaxExpression, SyntaxNode } from "../parsing/syntax.js";
+import type { SyntaxExpression, SyntaxNode, TextRange } from "../parsing/syntax.js";
 import { QueryError, type QueryErrorCode } from "../query-error.js";
 import type { BindingContext, Scope } from "../scope.js";
 import { textAs } from "../text-values.js";
@@ -31,6 +31,7 @@ import { bindCall } from "./bind-call.js";
 import { bindMatch } from "./bind-pattern.js";
 import { bindComparison, bindIn, bindInQuery, bindIsBoolean, bindIsDistinct, bindLike } from "./bind-predicates.js";
 import { callInZone, typedTime } from "./bind-zone.js";
+import type { Binder } from "./binder.js";
 
 const TYPES: ReadonlyMap<string, ValueType> = new Map([
   ["bigint", "i64"],
@@ -55,8 +56,8 @@ const TYPES: ReadonlyMap<string, ValueType> = new Map([
 /** Limit on a string that constant folding produces. It becomes part of the plan. */
 const MAX_CONSTANT_LENGTH = 4 * 2 ** 20;
 
-/** Functions that may have a value where an argument is NULL. */
-const KEEPS_NULL: ReadonlySet<string> = new Set([
+/** Functions that can return a value when an argument is NULL. */
+const NON_STRICT: ReadonlySet<string> = new Set([
   "is_null",
   "coalesce",
   "case",
@@ -68,9 +69,9 @@ const KEEPS_NULL: ReadonlySet<string> = new Set([
   "is_distinct",
 ]);
 
-export class ExpressionBinder {
+export class ExpressionBinder implements Binder {
   readonly context: BindingContext;
-  /** Where a field or call stands; for messages about expressions that are bound already. */
+  /** The source position of each field and call, for errors about expressions that are already bound. */
   readonly #positions = new WeakMap<Expression, number>();
 
   constructor(context: BindingContext) {
@@ -107,7 +108,7 @@ export class ExpressionBinder {
       case "name":
         return this.#name(node, scope);
       case "row": {
-        const problem = "several values in parentheses stand in count(DISTINCT (a, b)) alone";
+        const problem = "a list of values in parentheses is only allowed in count(DISTINCT (a, b))";
         throw this.failure("not-supported", node.start, `${problem}; compare them one by one: a = 1 AND b = 2`);
       }
       case "call":
@@ -149,7 +150,7 @@ export class ExpressionBinder {
       case "is-boolean":
         return bindIsBoolean(this, node, scope);
       case "cast":
-        return node.isTried === true ? this.#tryCast(node, scope) : this.#cast(node, scope);
+        return node.isTryCast === true ? this.#tryCast(node, scope) : this.#cast(node, scope);
       case "case":
         return this.#case(node, scope);
     }
@@ -163,18 +164,21 @@ export class ExpressionBinder {
     return converted(this.context.sql, this.operand(node, scope), "bool");
   }
 
-  /** The operand as a timestamp. */
+  /** Binds an operand as a timestamp. */
   time(node: SyntaxExpression, scope: Scope): Expression {
     return converted(this.context.sql, this.operand(node, scope), "timestamp");
   }
 
-  /** A call with operands of the right types, in the time zone of the query. */
-  invoke(name: string, type: ValueType, operands: readonly Expression[], place: Place): Expression {
-    return callInZone(this, name, type, operands, place) ?? this.compute(name, type, operands, place);
+  /** Builds a call in the query's time zone. The operands must already have the right types. */
+  invoke(name: string, type: ValueType, operands: readonly Expression[], range: TextRange): Expression {
+    return callInZone(this, name, type, operands, range) ?? this.compute(name, type, operands, range);
   }
 
-  /** A call as it is: computed now if the operands are constant, in canonical form otherwise. */
-  compute(name: string, type: ValueType, operands: readonly Expression[], place: Place): Expression {
+  /**
+   * Builds a call regardless of time zone. It is folded if all operands are constant, and put in canonical form
+   * otherwise.
+   */
+  compute(name: string, type: ValueType, operands: readonly Expression[], range: TextRange): Expression {
     const definition = scalarFunction(name);
     if (definition !== undefined && operands.every(isLiteral)) {
       try {
@@ -183,7 +187,7 @@ export class ExpressionBinder {
         if (typeof value === "string" && value.length > MAX_CONSTANT_LENGTH) {
           throw this.failure(
             "too-long",
-            place.start,
+            range.start,
             `this constant is longer than ${MAX_CONSTANT_LENGTH / 2 ** 20} MiB`,
           );
         }
@@ -191,39 +195,43 @@ export class ExpressionBinder {
           return withForm(literalOf(type, value), formOf(call(name, type, ...operands), []));
         }
       } catch (error) {
-        if (error instanceof ScalarError) throw this.failure("out-of-range", place.start, error.message);
+        if (error instanceof ScalarError) throw this.failure("out-of-range", range.start, error.message);
         throw error;
       }
     }
-    if (!KEEPS_NULL.has(name) && operands.some(isNull)) return literalOf(type, null);
-    return this.#placed(orderOperands(call(name, type, ...operands)), place);
+    if (!NON_STRICT.has(name) && operands.some(isNull)) return literalOf(type, null);
+    return this.#withPosition(orderOperands(call(name, type, ...operands)), range);
   }
 
-  /** The operand as text, as `||` and concat() take it. */
-  asText({ expression, ...place }: Operand): Expression {
+  /** Converts an operand to a string, as `||` and concat() do. */
+  asText({ expression, ...range }: Operand): Expression {
     if (expression.type === "string") return expression;
     if (expression.type === "interval") {
-      throw this.failure("not-supported", place.start, "an interval has no text yet; divide or compare it");
+      throw this.failure(
+        "not-supported",
+        range.start,
+        "an interval cannot be converted to text; compare it, or use date_diff()",
+      );
     }
     const isDate = formOf(expression, this.context.aggregates) === "date";
-    return this.invoke(isDate ? "date_text" : "cast", "string", [expression], place);
+    return this.invoke(isDate ? "date_text" : "cast", "string", [expression], range);
   }
 
-  #placed<Bound extends Expression>(expression: Bound, place: Place): Bound {
-    this.#positions.set(expression, place.start);
+  #withPosition<Bound extends Expression>(expression: Bound, range: TextRange): Bound {
+    this.#positions.set(expression, range.start);
     return expression;
   }
 
   #number(node: SyntaxNode<"number">): Expression {
     const literal = numberLiteral(node.text);
     if (literal !== undefined) return literal;
-    throw this.failure("bad-literal", node.start, BEYOND_NUMBERS);
+    throw this.failure("bad-literal", node.start, OUT_OF_RANGE);
   }
 
   #typedLiteral(node: SyntaxNode<"timestamp" | "interval">): Expression {
     const operand = { ...node, expression: literalOf("string", node.text) };
     if (node.kind === "interval" && /\b(?:mon|months?|quarters?|years?)\b/i.test(node.text)) {
-      throw this.failure("not-supported", node.start, "intervals of months and years have no fixed length; write days");
+      throw this.failure("not-supported", node.start, "intervals of months and years have no fixed length; use days");
     }
     const constant = convertedLiteral(this.context.sql, operand, node.kind);
     return node.kind === "timestamp" ? typedTime(this, node.text, constant) : constant;
@@ -237,7 +245,7 @@ export class ExpressionBinder {
     const isKnownQualifier = node.qualifier === null || qualifiers.has(node.qualifier.toLowerCase());
     const named = isKnownQualifier ? fields.get(node.name) : undefined;
     const item = isQualified ? undefined : aliases.get(node.name.toLowerCase());
-    // An unknown field may have the name of an aggregate over it, which cannot be meant here.
+    // With open columns, a name may be both an unknown field and the alias of an aggregate, which is not allowed here.
     const isOpenField = fields.areOpen && !scope.aggregates && scope.clause !== "GROUP BY";
     const isAlias = item !== undefined && !isOpenField && !scope.within.includes(item);
     if (isAlias && (scope.aliases === "first" || named === undefined)) {
@@ -245,12 +253,12 @@ export class ExpressionBinder {
     }
     const field = named ?? (isKnownQualifier ? fields.synonym(node.name) : undefined);
     if (field !== undefined) {
-      const { name, type, holds, stands, form } = field;
-      if (stands !== undefined) return this.#placed(withForm({ ...stands }, form), node);
+      const { name, type, holds, definition, form } = field;
+      if (definition !== undefined) return this.#withPosition(withForm({ ...definition }, form), node);
       const column = { kind: "field", type, name, ...(holds === undefined ? {} : { holds }) } as const;
-      return this.#placed(withForm(column, form), node);
+      return this.#withPosition(withForm(column, form), node);
     }
-    if (isKnownQualifier && fields.areOpen) return this.#placed(literalOf("string", null), node);
+    if (isKnownQualifier && fields.areOpen) return this.#withPosition(literalOf("string", null), node);
     throw this.#unknownColumn(node);
   }
 
@@ -263,11 +271,11 @@ export class ExpressionBinder {
 
   #unknownColumn(node: SyntaxNode<"name">): QueryError {
     const written = node.qualifier === null ? node.name : `${node.qualifier}.${node.name}`;
-    const problem = `unknown column "${written}"${this.#helpWithColumn(node, written)}`;
+    const problem = `unknown column "${written}"${this.#columnHint(node, written)}`;
     return new QueryError("unknown-column", this.context.sql, node.start, problem, written);
   }
 
-  #helpWithColumn(node: SyntaxNode<"name">, written: string): string {
+  #columnHint(node: SyntaxNode<"name">, written: string): string {
     const { fields, aliases, qualifiers, sql } = this.context;
     if (fields.get(written) !== undefined) return `; a name with dots needs quotes: "${written}"`;
     const known = fields.names();
@@ -277,13 +285,13 @@ export class ExpressionBinder {
     if (hint !== undefined) return hint;
     const near = nearestName(node.name, [...known, ...others]);
     if (near !== undefined) return `; did you mean "${near}"?`;
-    if (isQuoted) return `; text stands in single quotes: '${node.name}'`;
+    if (isQuoted) return `; strings go in single quotes: '${node.name}'`;
     const isPlain = known.length === COMMON_FIELDS.length && !qualifiers.has("unparsed");
-    const why = isPlain ? ": the lines have no known format; say with --format how to read them" : "";
+    const why = isPlain ? ": the lines have no known format; specify one with --format" : "";
     return `; the columns are ${known.join(", ")}${why}`;
   }
 
-  /** Constants that do not convert are NULL, as values of columns are. */
+  /** Binds TRY_CAST: a constant that does not convert becomes NULL, as a column value always does. */
   #tryCast(node: SyntaxNode<"cast">, scope: Scope): Expression {
     try {
       return this.#cast(node, scope);
@@ -313,7 +321,7 @@ export class ExpressionBinder {
     if (type === "string" && from === "timestamp") return this.asText(operand);
     if (from === type) return operand.expression;
     const values = type === "i64" ? undefined : textAs(operand.expression, type);
-    if (values !== undefined) return this.#placed(values, node);
+    if (values !== undefined) return this.#withPosition(values, node);
     refuseAmbiguous(this.context.sql, operand);
     const isConstant = isLiteral(operand.expression);
     if (isConstant && (from === "string" || (type === "string" && from !== "interval")))
@@ -330,7 +338,7 @@ export class ExpressionBinder {
       throw this.failure("type-mismatch", node.start, problem);
     }
     if (isConstant) return convertedLiteral(this.context.sql, operand, type);
-    return this.#placed(call("cast", type, operand.expression), node);
+    return this.#withPosition(call("cast", type, operand.expression), node);
   }
 
   #case(node: SyntaxNode<"case">, scope: Scope): Expression {

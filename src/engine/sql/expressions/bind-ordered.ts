@@ -1,7 +1,9 @@
-/** Binds aggregates that look at an order of rows: `max_by(url, took)`, `string_agg(url, ' ' ORDER BY time)`. */
+/**
+ * Binds the aggregates that depend on row order, such as `max_by(url, took)` and `string_agg(url, ' ' ORDER BY time)`.
+ */
 
 import { canonicalJson } from "../../../base/canonical-json.js";
-import { aggregateFunction } from "../../functions/aggregate-catalogue.js";
+import { aggregateFunction } from "../../functions/aggregate-catalog.js";
 import type { AggregateCall, Expression } from "../../plan.js";
 import { asFilter, connected, negated, TRUE } from "../canonical.js";
 import { type Operand, quoteOperand } from "../coerce.js";
@@ -10,12 +12,12 @@ import type { SyntaxNode, SyntaxSortKey } from "../parsing/syntax.js";
 import type { Scope } from "../scope.js";
 import { valuesOf } from "../text-values.js";
 import { aggregateReference } from "./aggregate-reference.js";
-import type { ExpressionBinder } from "./bind-expression.js";
+import type { Binder } from "./binder.js";
 
 type CallNode = SyntaxNode<"call">;
 
-/** Aggregates of this file, with how many arguments they take. */
-export const ORDERED_AGGREGATES: ReadonlyMap<string, readonly [least: number, most: number]> = new Map([
+/** These aggregates, with their number of arguments. */
+export const ORDERED_AGGREGATES: ReadonlyMap<string, readonly [min: number, max: number]> = new Map([
   ["list", [1, 1]],
   ["max_by", [2, 2]],
   ["min_by", [2, 2]],
@@ -23,16 +25,16 @@ export const ORDERED_AGGREGATES: ReadonlyMap<string, readonly [least: number, mo
 ]);
 
 export function bindOrdered(
-  binder: ExpressionBinder,
+  binder: Binder,
   node: CallNode,
   name: string,
   filter: Expression | null,
   scope: Scope,
 ): Expression {
   const { arguments: written, star } = node.call;
-  const [least, most] = ORDERED_AGGREGATES.get(name) ?? [1, 1];
-  if (star || written.length < least || written.length > most) {
-    const count = least === most ? `${least}` : `${least} or ${most}`;
+  const [min, max] = ORDERED_AGGREGATES.get(name) ?? [1, 1];
+  if (star || written.length < min || written.length > max) {
+    const count = min === max ? `${min}` : `${min} or ${max}`;
     throw binder.failure(
       "type-mismatch",
       node.start,
@@ -44,7 +46,7 @@ export function bindOrdered(
   if (first === undefined) throw binder.failure("type-mismatch", node.start, `${name}() takes an argument`);
   if (name === "max_by" || name === "min_by") {
     const order = sortable(binder, name, second ?? first);
-    const known = presentOnly(binder, filter, [first.expression, order], node);
+    const known = withoutNulls(binder, filter, [first.expression, order], node);
     const definition = definitionOf(name === "max_by" ? "last" : "first");
     return aggregateReference(binder, { definition, argument: first.expression, parameters: [], order }, known);
   }
@@ -54,17 +56,17 @@ export function bindOrdered(
     throw binder.failure(
       "not-supported",
       second?.start ?? node.start,
-      "the separator of string_agg() must be a constant text",
+      "the separator of string_agg() must be a string constant",
     );
   }
   const text = binder.asText(first);
-  const list = listOf(binder, node, text, presentOnly(binder, filter, [text], node), scope);
+  const list = listOf(binder, node, text, withoutNulls(binder, filter, [text], node), scope);
   return binder.invoke("join_list", "string", [list, separator], node);
 }
 
-/** In the order of ORDER BY, else of time. */
+/** Binds a list in the order of its ORDER BY, or of time by default. */
 function listOf(
-  binder: ExpressionBinder,
+  binder: Binder,
   node: CallNode,
   argument: Expression,
   filter: Expression | null,
@@ -73,7 +75,7 @@ function listOf(
   const { distinct, orderBy = [] } = node.call;
   const [key, ...others] = orderBy;
   if (others.length > 0 || key?.nullsFirst === true || key?.expression === "all") {
-    const problem = "ORDER BY within an aggregate takes one expression, with or without DESC";
+    const problem = "ORDER BY inside an aggregate takes one expression, with or without DESC";
     throw binder.failure("not-supported", node.start, problem);
   }
   const parameters = key?.descending === true ? [1] : [];
@@ -89,8 +91,8 @@ function listOf(
   return aggregateReference(binder, target, filter);
 }
 
-function operandOf(binder: ExpressionBinder, { expression }: SyntaxSortKey, scope: Scope): Operand {
-  if (expression === "all") throw binder.failure("not-supported", 0, "ORDER BY ALL has no meaning here");
+function operandOf(binder: Binder, { expression }: SyntaxSortKey, scope: Scope): Operand {
+  if (expression === "all") throw binder.failure("not-supported", 0, "ORDER BY ALL is not allowed here");
   return binder.operand(expression, scope);
 }
 
@@ -100,18 +102,18 @@ const definitionOf = (name: string): NonNullable<ReturnType<typeof aggregateFunc
   return definition;
 };
 
-/** What rows are compared by: 64 bits. */
-function sortable(binder: ExpressionBinder, name: string, operand: Operand): NonNullable<AggregateCall["order"]> {
+/** Returns a sort key, which must be a 64-bit value. */
+function sortable(binder: Binder, name: string, operand: Operand): NonNullable<AggregateCall["order"]> {
   const expression = valuesOf(operand.expression);
   if (expression.type !== "string") return expression;
   const quoted = quoteOperand(binder.context.sql, operand);
-  const problem = `${name} compares numbers and times here, but ${quoted} is ${TYPE_NAMES.string}`;
+  const problem = `${name} can only order by numbers and timestamps here, but ${quoted} is ${TYPE_NAMES.string}`;
   throw binder.failure("not-supported", operand.start, problem);
 }
 
-/** FILTER, and none of the values is NULL. */
-function presentOnly(
-  binder: ExpressionBinder,
+/** Extends FILTER to require that none of the values is NULL. */
+function withoutNulls(
+  binder: Binder,
   filter: Expression | null,
   values: readonly Expression[],
   node: CallNode,

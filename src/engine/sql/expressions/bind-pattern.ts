@@ -1,4 +1,4 @@
-/** Binds regular expressions: `~`, and the patterns of functions, whose errors point into the pattern. */
+/** Binds `~` and validates patterns, with errors that point into the pattern. */
 
 import type { Expression } from "../../plan.js";
 import { type CompiledPattern, compilePattern } from "../../regex/compiled-pattern.js";
@@ -7,10 +7,10 @@ import { converted, type Operand } from "../coerce.js";
 import { isLiteral } from "../literals.js";
 import type { SyntaxNode } from "../parsing/syntax.js";
 import type { Scope } from "../scope.js";
-import type { ExpressionBinder } from "./bind-expression.js";
+import type { Binder } from "./binder.js";
 
-/** Whether a text matches a pattern somewhere. */
-export function bindMatch(binder: ExpressionBinder, node: SyntaxNode<"matches">, scope: Scope): Expression {
+/** Binds a test for a match anywhere in a string. */
+export function bindMatch(binder: Binder, node: SyntaxNode<"matches">, scope: Scope): Expression {
   const { sql } = binder.context;
   const text = converted(sql, binder.operand(node.operand, scope), "string");
   const written = binder.operand(node.pattern, scope);
@@ -19,8 +19,8 @@ export function bindMatch(binder: ExpressionBinder, node: SyntaxNode<"matches">,
   return binder.invoke("regexp_matches", "bool", [text, pattern.expression], node);
 }
 
-/** The compiled form of a constant pattern; undefined for NULL. Throws a QueryError at the place of what is wrong. */
-export function compiledPattern(binder: ExpressionBinder, operand: Operand, name: string): CompiledPattern | undefined {
+/** Compiles a constant pattern. Returns undefined for NULL, and throws a QueryError at the position of a mistake. */
+export function compiledPattern(binder: Binder, operand: Operand, name: string): CompiledPattern | undefined {
   const { expression } = operand;
   if (!isLiteral(expression)) {
     throw binder.failure("not-supported", operand.start, `the pattern of ${name} must be a constant`);
@@ -30,12 +30,12 @@ export function compiledPattern(binder: ExpressionBinder, operand: Operand, name
     return compilePattern(expression.value);
   } catch (error) {
     if (!(error instanceof PatternError)) throw error;
-    throw binder.failure("bad-literal", placeInQuery(binder.context.sql, operand, error.position), error.message);
+    throw binder.failure("bad-literal", offsetInQuery(binder.context.sql, operand, error.position), error.message);
   }
 }
 
-/** Where a place of a text in quotes stands in the query; the beginning of what is no plain text in quotes. */
-function placeInQuery(sql: string, operand: Operand, position: number): number {
+/** Maps an offset in a string literal to an offset in the query. For any other expression, returns its start. */
+function offsetInQuery(sql: string, operand: Operand, position: number): number {
   if (sql[operand.start] !== "'") return operand.start;
   let at = operand.start + 1;
   for (let passed = 0; passed < position; passed += 1) at += sql.startsWith("''", at) ? 2 : 1;

@@ -10,12 +10,12 @@ import { type Expression, innerName } from "../../plan.js";
 import { call, connected, negated } from "../canonical.js";
 import { converted, type Operand, quoteOperand, refuseAmbiguous, unify } from "../coerce.js";
 import { isLiteral, isNull, literalOf, TYPE_NAMES } from "../literals.js";
-import type { BinaryOperator, Place, SyntaxExpression, SyntaxNode } from "../parsing/syntax.js";
+import type { BinaryOperator, SyntaxExpression, SyntaxNode, TextRange } from "../parsing/syntax.js";
 import { insteadOfLike } from "../pattern-hints.js";
 import type { Scope } from "../scope.js";
 import { comparedValues, contentOf } from "../text-values.js";
-import type { ExpressionBinder } from "./bind-expression.js";
-import { momentsAlike } from "./bind-zone.js";
+import { unifyTimeForms } from "./bind-zone.js";
+import type { Binder } from "./binder.js";
 
 export const COMPARISONS: ReadonlyMap<BinaryOperator, string> = new Map([
   ["=", "eq"],
@@ -27,7 +27,7 @@ export const COMPARISONS: ReadonlyMap<BinaryOperator, string> = new Map([
 ]);
 
 export function bindComparison(
-  binder: ExpressionBinder,
+  binder: Binder,
   name: string,
   left: SyntaxExpression,
   right: SyntaxExpression,
@@ -38,16 +38,16 @@ export function bindComparison(
   const values = comparedValues(name, written[0].expression, written[1].expression);
   const operands = written
     .map((operand, index): Operand => ({ ...operand, expression: values[index] ?? operand.expression }))
-    .map((operand, index, both) => integralBeside(operand, both[1 - index]));
-  const alike = momentsAlike(binder, operands);
-  const place = { start: left.start, end: right.end };
+    .map((operand, index, both) => integerIfExact(operand, both[1 - index]));
+  const alike = unifyTimeForms(binder, operands);
+  const range = { start: left.start, end: right.end };
   const [first, second] = alike;
   const decided = beyondIntegers(name, first, second) ?? beyondIntegers(SWAPPED.get(name) ?? name, second, first);
-  if (decided !== undefined) return binder.invoke(decided.name, "bool", decided.operands, place);
-  return binder.invoke(name, "bool", unify(binder.context.sql, alike), place);
+  if (decided !== undefined) return binder.invoke(decided.name, "bool", decided.operands, range);
+  return binder.invoke(name, "bool", unify(binder.context.sql, alike), range);
 }
 
-/** By its letters `3,5` is more than `12,75`, and `14/03/2026` is before `2026-01-01`. */
+/** Rejects comparisons that would be wrong as text: `3,5` sorts after `12,75`, and `14/03/2026` before `2026-01-01`. */
 function refuseWithoutOrder(sql: string, name: string, operands: readonly Operand[]): void {
   const isOrdered = name !== "eq" && name !== "ne";
   const isTime = ({ expression }: Operand): boolean =>
@@ -65,22 +65,22 @@ const SWAPPED: ReadonlyMap<string, string> = new Map([
   ["ge", "le"],
 ]);
 
-/** The first number that is too high for an integer. */
-const TOO_HIGH = 2 ** 63;
-const HIGHEST = literalOf("i64", 2n ** 63n - 1n);
-const LOWEST = literalOf("i64", -(2n ** 63n));
+/** The smallest double above all 64-bit integers. */
+const ABOVE_I64 = 2 ** 63;
+const MAX_I64 = literalOf("i64", 2n ** 63n - 1n);
+const MIN_I64 = literalOf("i64", -(2n ** 63n));
 
 const isIntegers = (operand: Operand | undefined): operand is Operand => operand?.expression.type === "i64";
 
-/** The value of a constant that is a double. */
+/** Returns the value of a double constant, or NaN. */
 const doubleOf = (operand: Operand | undefined): number =>
   operand !== undefined && isLiteral(operand.expression) && operand.expression.type === "f64"
     ? Number(operand.expression.value ?? Number.NaN)
     : Number.NaN;
 
 /**
- * An integer compared with a constant beyond 64 bits: the same for all integers, and NULL for NULL. As doubles the largest
- * ones would be equal to it.
+ * Rewrites the comparison of an integer with a constant beyond 64 bits. The result is the same for every integer, and
+ * NULL for NULL. Compared as doubles, the largest integers would equal the constant.
  */
 function beyondIntegers(
   name: string,
@@ -89,23 +89,23 @@ function beyondIntegers(
 ): { readonly name: string; readonly operands: readonly Expression[] } | undefined {
   if (!isIntegers(subject)) return undefined;
   const value = doubleOf(constant);
-  if (value >= TOO_HIGH) {
-    return { name: ["lt", "le", "ne"].includes(name) ? "le" : "gt", operands: [subject.expression, HIGHEST] };
+  if (value >= ABOVE_I64) {
+    return { name: ["lt", "le", "ne"].includes(name) ? "le" : "gt", operands: [subject.expression, MAX_I64] };
   }
-  if (value < -TOO_HIGH) {
-    return { name: ["gt", "ge", "ne"].includes(name) ? "ge" : "lt", operands: [subject.expression, LOWEST] };
+  if (value < -ABOVE_I64) {
+    return { name: ["gt", "ge", "ne"].includes(name) ? "ge" : "lt", operands: [subject.expression, MIN_I64] };
   }
   return undefined;
 }
 
-export function bindIn(binder: ExpressionBinder, node: SyntaxNode<"in">, scope: Scope): Expression {
+export function bindIn(binder: Binder, node: SyntaxNode<"in">, scope: Scope): Expression {
   const wanted = binder.operand(node.operand, scope);
   const listed = node.candidates.map((entry) => binder.operand(entry, scope));
-  return isAmong(binder, node, wanted, listed);
+  return bindMembership(binder, node, wanted, listed);
 }
 
-/** `x IN (SELECT …)`: as with a list of the values. Without any nothing is among them, not even NULL. */
-export function bindInQuery(binder: ExpressionBinder, node: SyntaxNode<"in-query">, scope: Scope): Expression {
+/** Binds `x IN (SELECT …)` like a list of the values. If there are none, it is false even for NULL. */
+export function bindInQuery(binder: Binder, node: SyntaxNode<"in-query">, scope: Scope): Expression {
   const wanted = binder.operand(node.operand, scope);
   const { column, values } = binder.context.subqueries.values(node.query, binder.context);
   const { start, end } = node;
@@ -115,10 +115,10 @@ export function bindInQuery(binder: ExpressionBinder, node: SyntaxNode<"in-query
   }
   if (values.length === 0) return literalOf("bool", false);
   const listed = [...new Set(values)].map((value) => ({ expression: literalOf(column.type, value), start, end }));
-  return withoutLongList(isAmong(binder, node, wanted, listed));
+  return withoutLongList(bindMembership(binder, node, wanted, listed));
 }
 
-/** Kernels compare with each value of a list; of a long one, each different value of the column is looked up once. */
+/** Kernels compare a row with each value of a list. Longer lists use a memoized lookup instead. */
 const MAX_COMPARED = 64;
 
 function withoutLongList(expression: Expression): Expression {
@@ -134,13 +134,13 @@ function withoutLongList(expression: Expression): Expression {
   return call("case", "bool", call("is_null", "bool", subject), literalOf("bool", null), isFound);
 }
 
-function isAmong(binder: ExpressionBinder, node: Place, wanted: Operand, all: readonly Operand[]): Expression {
-  const listed = all.map((entry) => integralBeside(entry, wanted));
-  // No integer is a number with a fraction, or beyond 64 bits: beside one, the others would be compared as doubles.
+function bindMembership(binder: Binder, node: TextRange, wanted: Operand, all: readonly Operand[]): Expression {
+  const listed = all.map((entry) => integerIfExact(entry, wanted));
+  // Drops the doubles that no integer can equal. Keeping one would make the whole list compare as doubles.
   const possible = isIntegers(wanted) ? listed.filter((entry) => Number.isNaN(doubleOf(entry))) : listed;
-  if (possible.length === 0) return binder.invoke("lt", "bool", [wanted.expression, LOWEST], node);
-  const [subject, ...candidates] = unify(binder.context.sql, momentsAlike(binder, [wanted, ...possible]));
-  if (subject === undefined) throw binder.failure("syntax", node.start, "IN needs something to look for");
+  if (possible.length === 0) return binder.invoke("lt", "bool", [wanted.expression, MIN_I64], node);
+  const [subject, ...candidates] = unify(binder.context.sql, unifyTimeForms(binder, [wanted, ...possible]));
+  if (subject === undefined) throw binder.failure("syntax", node.start, "IN needs a left operand");
   const values = new Map<string, Expression>();
   for (const candidate of candidates.filter((entry) => isLiteral(entry) && !isNull(entry))) {
     values.set(canonicalJson(candidate), candidate);
@@ -156,7 +156,7 @@ function isAmong(binder: ExpressionBinder, node: Place, wanted: Operand, all: re
   return connected("or", tests);
 }
 
-export function bindLike(binder: ExpressionBinder, node: SyntaxNode<"like" | "ilike">, scope: Scope): Expression {
+export function bindLike(binder: Binder, node: SyntaxNode<"like" | "ilike">, scope: Scope): Expression {
   const operand = binder.operand(node.operand, scope);
   const pattern = converted(binder.context.sql, binder.operand(node.pattern, scope), "string");
   if (operand.expression.type !== "string") {
@@ -170,7 +170,7 @@ export function bindLike(binder: ExpressionBinder, node: SyntaxNode<"like" | "il
   }
   if (!isLiteral(pattern)) return binder.invoke(node.kind, "bool", [operand.expression, pattern], node);
   if (node.kind === "ilike" && hasCaseBeyondAscii(String(pattern.value))) {
-    const problem = "ILIKE ignores the case of a to z only, and this pattern has other letters; use LIKE";
+    const problem = "ILIKE only ignores the case of ASCII letters, and this pattern has others; use LIKE";
     throw binder.failure("not-supported", node.pattern.start, problem);
   }
   const special = node.kind === "like" ? /[%_]/ : /[%_a-z]/i;
@@ -178,20 +178,20 @@ export function bindLike(binder: ExpressionBinder, node: SyntaxNode<"like" | "il
   return binder.invoke(isExact ? "eq" : node.kind, "bool", [operand.expression, pattern], node);
 }
 
-export function bindIsBoolean(binder: ExpressionBinder, node: SyntaxNode<"is-boolean">, scope: Scope): Expression {
+export function bindIsBoolean(binder: Binder, node: SyntaxNode<"is-boolean">, scope: Scope): Expression {
   const operand = binder.predicate(node.operand, scope);
   const known = negated(binder.invoke("is_null", "bool", [operand], node));
   return connected("and", [known, node.value ? operand : negated(operand)]);
 }
 
-/** `a IS DISTINCT FROM b`: as `<>`, but NULL is a value like others. */
-export function bindIsDistinct(binder: ExpressionBinder, node: SyntaxNode<"is-distinct">, scope: Scope): Expression {
+/** Binds `a IS DISTINCT FROM b`, which is like `<>` but treats NULL as an ordinary value. */
+export function bindIsDistinct(binder: Binder, node: SyntaxNode<"is-distinct">, scope: Scope): Expression {
   const operands = [binder.operand(node.left, scope), binder.operand(node.right, scope)];
   return binder.invoke("is_distinct", "bool", unify(binder.context.sql, operands), node);
 }
 
-/** A whole number written with a point or exponent is an integer beside one, so that the column needs no conversion. */
-function integralBeside(operand: Operand, other: Operand | undefined): Operand {
+/** Turns a constant such as `1e3` into an integer next to an integer column, so that the column needs no conversion. */
+function integerIfExact(operand: Operand, other: Operand | undefined): Operand {
   const { expression } = operand;
   if (other?.expression.type !== "i64" || !isLiteral(expression)) return operand;
   if (expression.type !== "f64" || !Number.isSafeInteger(expression.value)) return operand;

@@ -1,12 +1,12 @@
-/** Functions of regular expressions, before their arguments are bound: options become a part of the pattern. */
+/** Rewrites calls of regular expression functions before binding, moving their options into the pattern. */
 
 import { PATTERN_OPTIONS } from "../../functions/scalar/patterns.js";
 import type { SyntaxCall, SyntaxExpression } from "../parsing/syntax.js";
-import type { ExpressionBinder } from "./bind-expression.js";
+import type { Binder } from "./binder.js";
 
 type CallNode = Extract<SyntaxExpression, { readonly kind: "call" }>;
 
-/** Where the options stand, which may be left out. */
+/** The index of the optional `options` argument. */
 const OPTIONS_AT: ReadonlyMap<string, number> = new Map([
   ["regexp_matches", 2],
   ["regexp_full_match", 2],
@@ -14,8 +14,10 @@ const OPTIONS_AT: ReadonlyMap<string, number> = new Map([
   ["regexp_replace", 3],
 ]);
 
-/** `regexp_matches(a, 'b', 'i')` is `regexp_matches(a, '(?i)b')`; `regexp_full_match` is a match from start to end. */
-export function plainPatternCall(binder: ExpressionBinder, node: CallNode): CallNode {
+/**
+ * `regexp_matches(a, 'b', 'i')` becomes `regexp_matches(a, '(?i)b')`. `regexp_full_match` becomes an anchored match.
+ */
+export function plainPatternCall(binder: Binder, node: CallNode): CallNode {
   const { name, arguments: written } = node.call;
   const at = OPTIONS_AT.get(name);
   if (at === undefined) return node;
@@ -34,7 +36,7 @@ export function plainPatternCall(binder: ExpressionBinder, node: CallNode): Call
   return withoutOptions({ ...node, call }, at);
 }
 
-/** `g` is an argument of `regexp_replace`; the others are in the pattern. */
+/** `regexp_replace` keeps its options, because `g` is not an inline flag. */
 function withoutOptions(node: CallNode, at: number): CallNode {
   if (node.call.name === "regexp_replace") return node;
   return { ...node, call: { ...node.call, arguments: node.call.arguments.filter((_, index) => index !== at) } };
@@ -50,7 +52,7 @@ function joined(
   return { kind: "binary", operator: "||", left: text(left), right: text(right), start, end };
 }
 
-function optionsOf(binder: ExpressionBinder, name: string, node: SyntaxExpression | undefined): string {
+function optionsOf(binder: Binder, name: string, node: SyntaxExpression | undefined): string {
   if (node === undefined) return "";
   const known = name === "regexp_replace" ? `g${PATTERN_OPTIONS}` : PATTERN_OPTIONS;
   if (node.kind === "string" && [...node.value].every((letter) => known.includes(letter))) return node.value;
@@ -58,6 +60,6 @@ function optionsOf(binder: ExpressionBinder, name: string, node: SyntaxExpressio
   throw binder.failure(
     "bad-literal",
     node.start,
-    `the options of ${name} are a constant text of the letters ${letters}`,
+    `the options of ${name} must be a string constant made of the letters ${letters}`,
   );
 }

@@ -1,7 +1,10 @@
-/** Binds `f(…) OVER (…)`: its arguments, partitions, order and frame. Where it stands, a column of its own name does. */
+/**
+ * Binds `f(…) OVER (…)`: its arguments, partition, order and frame. The call is replaced by a reference to a generated
+ * column.
+ */
 
 import { canonicalJson } from "../../../base/canonical-json.js";
-import { MAX_KEPT_ROWS } from "../../functions/windows/neighbours.js";
+import { MAX_KEPT_ROWS } from "../../functions/windows/navigation.js";
 import type { WindowFunction } from "../../functions/windows/window-function.js";
 import { WINDOW_ONLY, windowFunction } from "../../functions/windows/windows.js";
 import {
@@ -16,28 +19,16 @@ import { call } from "../canonical.js";
 import { converted, type Operand, quoteOperand, refuseAmbiguous } from "../coerce.js";
 import { isLiteral, isNull, literalOf, TYPE_NAMES } from "../literals.js";
 import type { SyntaxFrameBound, SyntaxNode, SyntaxWindow } from "../parsing/syntax.js";
-import type { Scope } from "../scope.js";
+import type { BoundWindow, Scope } from "../scope.js";
 import { sortedBy, valuesOf } from "../text-values.js";
-import type { ExpressionBinder } from "./bind-expression.js";
-
-/** A window function that is bound: its value is the column `name`. */
-export interface BoundWindow {
-  readonly name: string;
-  readonly type: ValueType;
-  readonly function: string;
-  readonly operands: readonly Expression[];
-  readonly partition: readonly Expression[];
-  readonly order: readonly SortKey[];
-  readonly frame: WindowFrame;
-  readonly takesRuns: boolean;
-}
+import type { Binder } from "./binder.js";
 
 const WINDOW_PREFIX = innerName("window ");
 
 export const isWindowValue = (expression: Expression): boolean =>
   expression.kind === "field" && expression.name.startsWith(WINDOW_PREFIX);
 
-/** Aggregates whose values over a frame are those of window functions. */
+/** Aggregates that are equivalent to a window function over a frame. */
 const SAME_AS: ReadonlyMap<string, string> = new Map([
   ["first", "first_value"],
   ["last", "last_value"],
@@ -54,27 +45,27 @@ const UP_TO_PEERS: WindowFrame = {
   end: { kind: "current-row" },
 };
 
-/** Frames that go by the values of the order. */
+/** The sort key types that a RANGE frame with an offset supports. */
 const ORDERED_TYPES: readonly ValueType[] = ["i64", "f64", "timestamp", "interval"];
 
 type CallNode = SyntaxNode<"call">;
 
-/** `name`: that of the function, in its one spelling. */
-export function bindWindow(binder: ExpressionBinder, node: CallNode, name: string, scope: Scope): Expression {
+/** `name` is the function's canonical name. */
+export function bindWindow(binder: Binder, node: CallNode, name: string, scope: Scope): Expression {
   const { over } = node.call;
   if (over === null) {
     const problem = `${name}() is a window function; write ${name}(…) OVER (PARTITION BY … ORDER BY …)`;
     throw binder.failure("grouping", node.start, problem);
   }
   if (!scope.windows) {
-    const advice = ["WHERE", "HAVING"].includes(scope.clause) ? "; use QUALIFY, or put it into a subquery" : "";
-    const problem = `the window function ${name}() cannot stand in ${scope.clause}${advice}`;
+    const advice = ["WHERE", "HAVING"].includes(scope.clause) ? "; use QUALIFY, or move it into a subquery" : "";
+    const problem = `the window function ${name}() is not allowed in ${scope.clause}${advice}`;
     throw binder.failure("grouping", node.start, problem);
   }
   const inside: Scope = { ...scope, clause: `the window of ${name}()`, windows: false };
   const written = binder.context.windowNamed(over);
   const order = written.orderBy.flatMap(({ expression: key, ...direction }): readonly SortKey[] => {
-    if (key === "all") throw binder.failure("syntax", node.start, "ORDER BY ALL has no meaning in a window");
+    if (key === "all") throw binder.failure("syntax", node.start, "ORDER BY ALL is not allowed in a window");
     const operand = binder.operand(key, inside);
     refuseAmbiguous(binder.context.sql, operand);
     return sortedBy(operand.expression).map((expression) => ({ ...direction, expression }));
@@ -89,24 +80,24 @@ export function bindWindow(binder: ExpressionBinder, node: CallNode, name: strin
   return reference(binder, node, target, window);
 }
 
-type Place = Pick<BoundWindow, "partition" | "order" | "frame">;
+type WindowSpec = Pick<BoundWindow, "partition" | "order" | "frame">;
 
 interface Target {
   readonly name: string;
   readonly operands: readonly Operand[];
 }
 
-/** The arguments, NULL where FILTER is not true. `count(*)` counts ones. */
-function operandsOf(binder: ExpressionBinder, node: CallNode, name: string, scope: Scope): readonly Operand[] {
+/** Returns the arguments, which are NULL where FILTER is not true. `count(*)` counts the constant 1. */
+function operandsOf(binder: Binder, node: CallNode, name: string, scope: Scope): readonly Operand[] {
   const { star, filter, arguments: written } = node.call;
   const isCount = name === "count" && (star || written.length === 0);
-  if (star && !isCount) throw binder.failure("type-mismatch", node.start, `${name}(*) has no meaning; name a column`);
+  if (star && !isCount) throw binder.failure("type-mismatch", node.start, `${name}(*) is not valid; name a column`);
   const operands: readonly Operand[] = isCount
     ? [{ expression: literalOf("i64", 1n), start: node.start, end: node.end }]
     : written.map((argument) => binder.operand(argument, scope));
   if (filter === null) return operands;
   if (WINDOW_ONLY.has(SAME_AS.get(name) ?? name)) {
-    throw binder.failure("not-supported", node.start, `${name}() takes no FILTER; filter in a subquery`);
+    throw binder.failure("not-supported", node.start, `${name}() does not accept FILTER; filter in a subquery`);
   }
   const condition = binder.predicate(filter, scope);
   return operands.map((operand) => {
@@ -115,13 +106,13 @@ function operandsOf(binder: ExpressionBinder, node: CallNode, name: string, scop
   });
 }
 
-/** As that of groups: the exact sum by the count. */
-function average(binder: ExpressionBinder, node: CallNode, operands: readonly Operand[], place: Place): Expression {
-  const parts = ["sum", "count"].map((name) => reference(binder, node, { name, operands }, place));
+/** Binds `avg` as the exact sum divided by the count, as for groups. */
+function average(binder: Binder, node: CallNode, operands: readonly Operand[], spec: WindowSpec): Expression {
+  const parts = ["sum", "count"].map((name) => reference(binder, node, { name, operands }, spec));
   return call("div", "f64", ...parts.map((part) => (part.type === "f64" ? part : call("cast", "f64", part))));
 }
 
-function reference(binder: ExpressionBinder, node: CallNode, { name, operands }: Target, place: Place): Expression {
+function reference(binder: Binder, node: CallNode, { name, operands }: Target, spec: WindowSpec): Expression {
   const typed = operands.map((operand, index) => typedOperand(binder, node, name, operand, index, operands));
   const [first] = typed;
   const isDistinct = node.call.distinct && name === "count";
@@ -132,15 +123,15 @@ function reference(binder: ExpressionBinder, node: CallNode, { name, operands }:
     const problem = `${written} OVER is not supported; compute it in a subquery with GROUP BY`;
     throw binder.failure("not-supported", node.start, problem);
   }
-  const { least, most } = definition;
-  if (typed.length < least || typed.length > most) {
-    const wanted = least === most ? String(least) : `${least} to ${most}`;
-    const noun = most === 1 ? "argument" : "arguments";
+  const { minArguments: min, maxArguments: max } = definition;
+  if (typed.length < min || typed.length > max) {
+    const wanted = min === max ? String(min) : `${min} to ${max}`;
+    const noun = max === 1 ? "argument" : "arguments";
     throw binder.failure("type-mismatch", node.start, `${name}() takes ${wanted} ${noun}, not ${typed.length}`);
   }
   const type = definition.resultType(first?.type ?? "i64");
-  const takesRuns = definition.takesRuns && isWithinRuns(definition, typed, place);
-  const bound = { type, function: called, operands: typed, takesRuns, ...place };
+  const takesRuns = definition.takesRuns && isWithinRuns(definition, typed, spec);
+  const bound = { type, function: called, operands: typed, takesRuns, ...spec };
   const { windows } = binder.context;
   const text = canonicalJson(bound);
   const known = windows.find(({ name: _, ...window }) => canonicalJson(window) === text);
@@ -149,8 +140,12 @@ function reference(binder: ExpressionBinder, node: CallNode, { name, operands }:
   return { kind: "field", type, name: window.name };
 }
 
-/** Whether it needs no row that a run before or behind has. */
-function isWithinRuns({ isFramed }: WindowFunction, operands: readonly Expression[], { frame, order }: Place): boolean {
+/** Returns whether the call can process a partition in runs, without access to the rows of other runs. */
+function isWithinRuns(
+  { isFramed }: WindowFunction,
+  operands: readonly Expression[],
+  { frame, order }: WindowSpec,
+): boolean {
   if (isFramed) {
     return order.length > 0 && frame.start.kind === "unbounded-preceding" && frame.end.kind === "current-row";
   }
@@ -158,10 +153,10 @@ function isWithinRuns({ isFramed }: WindowFunction, operands: readonly Expressio
   return offset === undefined || (isLiteral(offset) && Math.abs(Number(offset.value)) <= MAX_KEPT_ROWS);
 }
 
-const OF_NUMBERS: ReadonlySet<string> = new Set(["sum", "stddev"]);
+const NUMERIC_FUNCTIONS: ReadonlySet<string> = new Set(["sum", "stddev"]);
 
 function typedOperand(
-  binder: ExpressionBinder,
+  binder: Binder,
   node: CallNode,
   name: string,
   operand: Operand,
@@ -169,15 +164,15 @@ function typedOperand(
   all: readonly Operand[],
 ): Expression {
   const { sql } = binder.context;
-  if (windowFunction(name)?.counts?.includes(index) === true) return converted(sql, operand, "i64");
+  if (windowFunction(name)?.integerArguments?.includes(index) === true) return converted(sql, operand, "i64");
   const [first] = all;
-  // What stands in for a missing neighbour is of the neighbour's type.
+  // The default value of `lag` and `lead` takes the type of the first argument.
   if (index > 0 && first !== undefined) return converted(sql, operand, first.expression.type);
-  const isOfNumbers = OF_NUMBERS.has(name);
-  if (!isOfNumbers && name !== "min" && name !== "max") return operand.expression;
+  const isNumeric = NUMERIC_FUNCTIONS.has(name);
+  if (!isNumeric && name !== "min" && name !== "max") return operand.expression;
   refuseAmbiguous(sql, operand);
   const expression = valuesOf(operand.expression);
-  if (!isOfNumbers) return expression;
+  if (!isNumeric) return expression;
   if (isNull(expression)) return literalOf("i64", null);
   if (expression.type === "bool") return binder.invoke("cast", "i64", [expression], node);
   const isNumber = expression.type === "i64" || expression.type === "f64" || expression.type === "interval";
@@ -187,7 +182,7 @@ function typedOperand(
 }
 
 function frameOf(
-  binder: ExpressionBinder,
+  binder: Binder,
   node: CallNode,
   { frame }: SyntaxWindow,
   order: readonly SortKey[],
@@ -196,10 +191,11 @@ function frameOf(
   if (frame === null) return order.length === 0 ? WHOLE : UP_TO_PEERS;
   const bounds = [frame.start, frame.end].map((bound) => boundOf(binder, bound, frame.unit, order, scope));
   const [start, end] = bounds;
-  if (start === undefined || end === undefined) throw binder.failure("syntax", node.start, "a frame has two ends");
-  const isNowhere = start.kind === "unbounded-following" || end.kind === "unbounded-preceding";
-  if (isNowhere || RANKS[start.kind] > RANKS[end.kind]) {
-    throw binder.failure("syntax", frame.start.start, "the frame ends before it begins");
+  if (start === undefined || end === undefined)
+    throw binder.failure("syntax", node.start, "a frame needs a start and an end");
+  const isInvalid = start.kind === "unbounded-following" || end.kind === "unbounded-preceding";
+  if (isInvalid || RANKS[start.kind] > RANKS[end.kind]) {
+    throw binder.failure("syntax", frame.start.start, "the frame ends before it starts");
   }
   return { unit: frame.unit, start, end };
 }
@@ -213,7 +209,7 @@ const RANKS: Readonly<Record<FrameBound["kind"], number>> = {
 };
 
 function boundOf(
-  binder: ExpressionBinder,
+  binder: Binder,
   bound: SyntaxFrameBound,
   unit: WindowFrame["unit"],
   order: readonly SortKey[],
@@ -226,19 +222,19 @@ function boundOf(
   if (unit !== "range") {
     const offset = converted(sql, operand, "i64");
     if (!isLiteral(offset) || offset.value === null || BigInt(offset.value) < 0n) {
-      throw refuse(`a frame of ${unit.toUpperCase()} takes a constant whole number of them, 0 or more`);
+      throw refuse(`the offset of a ${unit.toUpperCase()} frame must be a nonnegative integer constant`);
     }
     return { kind: bound.kind, offset: String(offset.value) };
   }
   const [key] = order;
-  // Text that has numbers or times is sorted by these first, and then by itself.
+  // A text column of numbers or timestamps yields two sort keys: its value, then its text.
   const type = key?.expression.type;
   if (key === undefined || type === undefined || order.length > 1 || !ORDERED_TYPES.includes(type)) {
-    throw refuse("a frame of RANGE with a distance needs ORDER BY one number or time; ROWS counts rows");
+    throw refuse("a RANGE frame with an offset needs ORDER BY on one number or timestamp; use ROWS to count rows");
   }
   const offset = converted(sql, operand, type === "timestamp" ? "interval" : type);
   if (!isLiteral(offset) || offset.value === null || Number(offset.value) < 0) {
-    throw refuse("the distance of a frame is a constant, 0 or more, such as INTERVAL '1 hour'");
+    throw refuse("the offset of a frame must be a nonnegative constant, such as INTERVAL '1 hour'");
   }
   return { kind: bound.kind, offset: typeof offset.value === "number" ? offset.value : String(offset.value) };
 }

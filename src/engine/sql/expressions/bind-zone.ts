@@ -1,6 +1,7 @@
 /**
- * Times in the zone of the query (`--tz`), and `AT TIME ZONE`. Days and hours begin as they do in the zone; a text or a local
- * time beside a moment is one of the zone. Without a zone all of that is UTC, and nothing is converted.
+ * Applies the query's time zone (`--tz`), and binds `AT TIME ZONE`. Calendar functions use the zone, and strings or
+ * local times compared with an instant are interpreted in it. Without a zone, everything is UTC and nothing is
+ * converted.
  */
 
 import { MICROS_PER_DAY } from "../../functions/scalar/calendar.js";
@@ -8,25 +9,27 @@ import { hasOffset, offsetsOf, parseInZone, type TimeZone, timeZoneNamed } from 
 import type { Expression, ValueType } from "../../plan.js";
 import type { Operand } from "../coerce.js";
 import { isLiteral, literalOf } from "../literals.js";
-import type { Place, SyntaxNode } from "../parsing/syntax.js";
+import type { SyntaxNode, TextRange } from "../parsing/syntax.js";
 import type { Scope } from "../scope.js";
 import { formOf, withForm, zoneArguments } from "../time-forms.js";
-import type { ExpressionBinder } from "./bind-expression.js";
+import type { Binder } from "./binder.js";
 
-/** Functions that look at the calendar or the clock. */
-const OF_CALENDAR: ReadonlySet<string> = new Set(
+/** Functions that depend on the calendar or the time of day. */
+const CALENDAR_FUNCTIONS: ReadonlySet<string> = new Set(
   "cast date date_diff date_part date_sub date_trunc dayname last_day monthname strftime time_bucket".split(" "),
 );
-/** What makes local times of numbers and texts. */
-const MAKING: ReadonlySet<string> = new Set(["make_timestamp", "strptime"]);
-/** No offset has a fraction of a minute, so that these begin everywhere at once. */
+/** Functions that build a local time from numbers or strings. */
+const CONSTRUCTORS: ReadonlySet<string> = new Set(["make_timestamp", "strptime"]);
+/** Offsets are whole minutes, so these units truncate identically in every zone. */
 const SHORT_UNITS: ReadonlySet<unknown> = new Set(["microsecond", "millisecond", "second", "minute"]);
 
-/** `time AT TIME ZONE 'Europe/Berlin'`: the local time of a moment, or the moment of a local time. */
-export function bindTimeZone(binder: ExpressionBinder, node: SyntaxNode<"call">, scope: Scope): Expression {
+/**
+ * Binds `time AT TIME ZONE 'Europe/Berlin'`, which converts an instant to local time, or a local time to an instant.
+ */
+export function bindTimeZone(binder: Binder, node: SyntaxNode<"call">, scope: Scope): Expression {
   const [written, time] = node.call.arguments;
   if (written === undefined || time === undefined || node.call.arguments.length > 2) {
-    throw binder.failure("type-mismatch", node.start, "timezone() takes 2 arguments, a zone and a time");
+    throw binder.failure("type-mismatch", node.start, "timezone() takes 2 arguments, a zone and a timestamp");
   }
   const zone = written.kind === "string" ? timeZoneNamed(written.value) : undefined;
   if (zone === undefined) {
@@ -39,43 +42,45 @@ export function bindTimeZone(binder: ExpressionBinder, node: SyntaxNode<"call">,
   return binder.invoke(isMoment ? "local_time" : "moment_of", "timestamp", [operand, ...zoneArguments(zone)], node);
 }
 
-/** A call over moments as one over local times; undefined where the zone makes no difference. */
+/** Rewrites a call on instants to work on local times. Returns undefined if the zone makes no difference. */
 export function callInZone(
-  binder: ExpressionBinder,
+  binder: Binder,
   name: string,
   type: ValueType,
   operands: readonly Expression[],
-  place: Place,
+  range: TextRange,
 ): Expression | undefined {
   const { zone, aggregates } = binder.context;
   if (zone === undefined) return undefined;
-  if (MAKING.has(name))
-    return momentOf(binder, withForm(binder.compute(name, type, operands, place), "local"), zone, place);
+  if (CONSTRUCTORS.has(name))
+    return momentOf(binder, withForm(binder.compute(name, type, operands, range), "local"), zone, range);
   const isMoment = (operand: Expression): boolean =>
     operand.type === "timestamp" && formOf(operand, aggregates) === "moment";
-  if (!OF_CALENDAR.has(name) || (name === "cast" && type !== "string") || !operands.some(isMoment)) return undefined;
+  if (!CALENDAR_FUNCTIONS.has(name) || (name === "cast" && type !== "string") || !operands.some(isMoment))
+    return undefined;
   const local = operands.map((operand) =>
-    isMoment(operand) ? binder.compute("local_time", "timestamp", [operand, ...zoneArguments(zone)], place) : operand,
+    isMoment(operand) ? binder.compute("local_time", "timestamp", [operand, ...zoneArguments(zone)], range) : operand,
   );
-  const result = binder.compute(name, type, local, place);
+  const result = binder.compute(name, type, local, range);
   if (name !== "date_trunc" && name !== "time_bucket") return result;
   const [unit] = operands;
   const width = unit !== undefined && isLiteral(unit) ? unit.value : null;
   if (SHORT_UNITS.has(width)) return undefined;
-  const isOfDays = name === "date_trunc" ? width !== "hour" : BigInt(width ?? 0) % MICROS_PER_DAY === 0n;
-  if (isOfDays) return momentOf(binder, result, zone, place);
-  // An hour that clocks go through twice is two: what has passed of it is taken off the moment.
+  const isWholeDays = name === "date_trunc" ? width !== "hour" : BigInt(width ?? 0) % MICROS_PER_DAY === 0n;
+  if (isWholeDays) return momentOf(binder, result, zone, range);
+  // An hour that repeats at the end of daylight saving time must stay two buckets, so subtract the elapsed part from
+  // the instant.
   const [, moment = result] = operands;
   const [, localTime = result] = local;
-  const passed = binder.compute("sub", "interval", [localTime, result], place);
-  return binder.compute("sub", "timestamp", [moment, passed], place);
+  const elapsed = binder.compute("sub", "interval", [localTime, result], range);
+  return binder.compute("sub", "timestamp", [moment, elapsed], range);
 }
 
-const momentOf = (binder: ExpressionBinder, local: Expression, zone: TimeZone, place: Place): Expression =>
-  binder.compute("moment_of", "timestamp", [local, ...zoneArguments(zone)], place);
+const momentOf = (binder: Binder, local: Expression, zone: TimeZone, range: TextRange): Expression =>
+  binder.compute("moment_of", "timestamp", [local, ...zoneArguments(zone)], range);
 
-/** Operands of a comparison: beside a moment, local times and texts are moments of the zone. */
-export function momentsAlike(binder: ExpressionBinder, operands: readonly Operand[]): readonly Operand[] {
+/** If a comparison has an instant among its operands, converts local times and strings to instants in the zone. */
+export function unifyTimeForms(binder: Binder, operands: readonly Operand[]): readonly Operand[] {
   const { zone, aggregates } = binder.context;
   const times = operands.filter(({ expression }) => expression.type === "timestamp");
   if (zone === undefined || !times.some(({ expression }) => formOf(expression, aggregates) === "moment"))
@@ -92,9 +97,9 @@ export function momentsAlike(binder: ExpressionBinder, operands: readonly Operan
   });
 }
 
-/** A constant `TIMESTAMP '…'`: with a zone it is a local time, unless it has an offset. */
-export const typedTime = (binder: ExpressionBinder, text: string, constant: Expression): Expression =>
+/** Marks `TIMESTAMP '…'` as a local time if the query has a zone and the literal has no offset. */
+export const typedTime = (binder: Binder, text: string, constant: Expression): Expression =>
   binder.context.zone === undefined || hasOffset(text) ? constant : withForm(constant, "local");
 
-/** Whether a zone is UTC: then nothing need be converted. */
+/** Returns whether a zone always has the offset 0, so that nothing needs converting. */
 export const isUtc = ({ rules }: TimeZone): boolean => offsetsOf(rules).offsets.every((offset) => offset === 0n);

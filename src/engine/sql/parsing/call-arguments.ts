@@ -1,12 +1,12 @@
 /**
- * The arguments of calls. Those that the standard parts by words become the calls with commas that they stand for: `extract(hour FROM time)`,
- * `position('a' IN text)`, `substring(text FROM 2 FOR 3)`, `trim(LEADING '/' FROM text)`.
+ * Parses call arguments. The keyword forms of standard SQL become ordinary calls: `extract(hour FROM time)`,
+ * `position('a' IN text)`, `substring(text FROM 2 FOR 3)` and `trim(LEADING '/' FROM text)`.
  */
 
 import type { SyntaxExpression } from "./syntax.js";
 import type { TokenCursor } from "./token-cursor.js";
 
-/** What such a call stands for. */
+/** A call in its ordinary form. */
 export interface PlainCall {
   readonly name: string;
   readonly arguments: readonly SyntaxExpression[];
@@ -14,7 +14,7 @@ export interface PlainCall {
 
 export interface ArgumentReaders {
   readonly expression: () => SyntaxExpression;
-  /** One that no operator follows. */
+  /** Parses an expression without operators. */
   readonly primary: () => SyntaxExpression;
 }
 
@@ -24,7 +24,7 @@ const TRIMS: ReadonlyMap<string, string> = new Map([
   ["trailing", "rtrim"],
 ]);
 
-/** Reads what stands between the parentheses of a call. */
+/** Parses the text between the parentheses of a call. */
 export function readArguments(name: string, cursor: TokenCursor, read: ArgumentReaders): PlainCall {
   if (name === "extract") return readExtract(cursor, read);
   if (name === "trim" && TRIMS.has(cursor.peek().text.toLowerCase()) && !isOperand(cursor)) {
@@ -50,13 +50,13 @@ export function readArguments(name: string, cursor: TokenCursor, read: ArgumentR
   return { name, arguments: [first, ...others] };
 }
 
-/** Whether the next word is a column's name: an operator, a comma or the end of the call follows. */
+/** The next word is a column name if an operator, a comma or a closing parenthesis follows it. */
 const isOperand = (cursor: TokenCursor): boolean => cursor.peek(1).kind === "symbol";
 
 /** `extract(hour FROM time)` is `date_part('hour', time)`. */
 function readExtract(cursor: TokenCursor, read: ArgumentReaders): PlainCall {
   const part = cursor.peek();
-  if (part.kind !== "word" && part.kind !== "string") throw cursor.unexpected("expected a part of time, such as hour");
+  if (part.kind !== "word" && part.kind !== "string") throw cursor.unexpected("expected a date part, such as hour");
   cursor.next();
   cursor.expectKeyword("from");
   const unit: SyntaxExpression = { kind: "string", value: part.text, start: part.start, end: part.end };

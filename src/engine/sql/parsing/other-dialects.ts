@@ -1,4 +1,4 @@
-/** What users of other query languages write, and how it is written here. */
+/** Recognizes the syntax of other query languages, and suggests the equivalent in logmr. */
 
 import { nearestName } from "../nearest-name.js";
 import type { TokenCursor } from "./token-cursor.js";
@@ -9,7 +9,7 @@ const IN_NETWORK = "ip_prefix(address, 16) = '192.168.0.0/16'";
 const TOP_GROUPS = "GROUP BY column ORDER BY count(*) DESC LIMIT 3";
 
 /** Sources: the function references of DuckDB, ClickHouse, PostgreSQL, MySQL, BigQuery and Splunk. */
-const WRITTEN_HERE: ReadonlyMap<string, string> = new Map(
+const REPLACEMENTS: ReadonlyMap<string, string> = new Map(
   Object.entries({
     "quantile_cont quantile_disc percentile_cont percentile_disc percentile perc quantileexact": QUANTILE,
     "sumif avgif minif maxif sum_if": CONDITIONAL,
@@ -31,14 +31,14 @@ const WRITTEN_HERE: ReadonlyMap<string, string> = new Map(
     "variance var_samp": "power(stddev(column), 2)",
     "fsum favg kahan_sum sumkahan sum_no_overflow": "sum(column) or avg(column): both are exact",
     "add subtract multiply divide mod": "the operator: + - * / %",
-    "random uuid gen_random_uuid uuidv4 uuidv7": "hash(column): an answer must not depend on chance",
+    "random uuid gen_random_uuid uuidv4 uuidv7": "hash(column): results must be deterministic",
     "bin to_binary": "to_base(x, 2)",
     "octet_length bit_length": "strlen(text)",
     "make_timestamp_ms make_timestamp_ns epoch_ns": "to_timestamp(seconds), or epoch_us(time)",
     "damerau_levenshtein hamming mismatches jaccard": "levenshtein(a, b)",
     "geoip geoip_country city": "country(address)",
     multiif: "CASE WHEN a THEN x WHEN b THEN y ELSE z END",
-    "unnest arrayjoin explode": "split_part(text, '/', 2) for a part of a text: a row stays one row",
+    "unnest arrayjoin explode": "split_part(text, '/', 2) for one part of a string: a row cannot become several rows",
     columns: "the columns by name, or * EXCLUDE (name)",
     "mad entropy kurtosis skewness": "stddev(column), or quantile(column, 0.5)",
     isnull: "column IS NULL, or coalesce(column, 0)",
@@ -54,10 +54,10 @@ const WRITTEN_HERE: ReadonlyMap<string, string> = new Map(
   }).flatMap(([names, form]) => names.split(" ").map((name): [string, string] => [name, form])),
 );
 
-/** What to write instead of a function, by its name in lower case; undefined for one that nobody has. */
-export const writtenHere = (name: string): string | undefined => WRITTEN_HERE.get(name);
+/** Returns the replacement for a function of another dialect, by lowercase name, or undefined. */
+export const replacementFor = (name: string): string | undefined => REPLACEMENTS.get(name);
 
-/** Operators that logmr does not have, with what to write instead. */
+/** Unsupported operators, with their replacements. */
 const SYMBOLS: ReadonlyMap<string, string> = new Map(
   Object.entries({
     "~*": "write ~ '(?i)pattern'",
@@ -66,17 +66,17 @@ const SYMBOLS: ReadonlyMap<string, string> = new Map(
     "^": "write power(a, b)",
     "->": 'write the path as a column: "user.name"',
     "->>": 'write the path as a column: "user.name"',
-    "[": "write split_part(text, ',', 1) for a part of a text",
+    "[": "write split_part(text, ',', 1) for one part of a string",
     "&&": "write AND",
-    "&": "write AND for conditions; there are no operators of bits",
-    "|": "write OR for conditions, GROUP BY and ORDER BY for steps of a pipe",
-    "#": "there are no operators of bits",
+    "&": "write AND for conditions; there are no bitwise operators",
+    "|": "write OR for conditions, or GROUP BY and ORDER BY instead of pipeline stages",
+    "#": "there are no bitwise operators",
     "@": "there are no variables",
     "?": "write the value into the query: there are no parameters",
   }),
 );
 
-/** Throws a QueryError if the next token is an operator of other languages. */
+/** Throws a QueryError if the next token is an operator of another dialect. */
 export function refuseSymbol(cursor: TokenCursor): void {
   const { kind, text } = cursor.peek();
   if (cursor.isSymbol("<") && (cursor.isSymbol("<", 1) || cursor.isSymbol("<=", 1))) {
@@ -94,7 +94,7 @@ const WORDS: ReadonlyMap<string, string> = new Map([
   ["contains", "LIKE"],
 ]);
 
-/** Throws a QueryError if the next word compares texts in other languages: `url REGEXP '^/a'`. */
+/** Throws a QueryError if the next word is a string operator of another dialect, as in `url REGEXP '^/a'`. */
 export function refuseOperator(cursor: TokenCursor): void {
   const isNegated = cursor.isKeyword("not");
   const { kind, text } = cursor.peek(isNegated ? 1 : 0);
@@ -105,7 +105,7 @@ export function refuseOperator(cursor: TokenCursor): void {
   throw cursor.failure("not-supported", `${text.toUpperCase()} is not supported; write column ${form} 'pattern'`);
 }
 
-/** `SELECT TOP 10 …` */
+/** Throws a QueryError for `SELECT TOP 10 …`. */
 export function refuseTop(cursor: TokenCursor): void {
   if (!cursor.isKeyword("top")) return;
   const count = cursor.peek(cursor.isSymbol("(", 1) ? 2 : 1);
@@ -119,7 +119,7 @@ const STATEMENTS: ReadonlySet<string> = new Set(
 const SHOWS_COLUMNS: ReadonlySet<string> = new Set(["describe", "desc", "show", "summarize"]);
 const EXAMPLE = "SELECT status, count(*) GROUP BY status";
 
-/** Throws a QueryError for a statement that is no SELECT, and for queries of Splunk, Loki and Prometheus. */
+/** Throws a QueryError for statements other than SELECT, and for Splunk, Kibana, Loki and Prometheus queries. */
 export function refuseOtherLanguage(cursor: TokenCursor): void {
   const first = cursor.peek();
   const word = first.text.toLowerCase();
@@ -139,23 +139,26 @@ export function refuseOtherLanguage(cursor: TokenCursor): void {
   const words = cursor.sql.trim();
   if (/^[\w .-]{1,40}$/.test(words) && nearestName(first.text, ["SELECT"]) === undefined) {
     const search = `SELECT _raw WHERE _raw LIKE '%${words}%'`;
-    throw cursor.failure("not-supported", `logmr takes SQL; for the lines with this text, write ${search}`);
+    throw cursor.failure(
+      "not-supported",
+      `logmr expects SQL; to find the lines that contain this text, write ${search}`,
+    );
   }
   const language = otherLanguage(cursor.sql);
   if (language === undefined) return;
-  throw cursor.failure("not-supported", `this looks like ${language}, and logmr takes SQL, such as ${EXAMPLE}`);
+  throw cursor.failure("not-supported", `this looks like ${language}, but logmr expects SQL, such as ${EXAMPLE}`);
 }
 
 function otherLanguage(query: string): string | undefined {
   if (/^\s*\{[^}]*\}|\|[=~]\s*["\x60]/.test(query)) return "LogQL";
-  if (/^\s*[\w.@]+:\S/.test(query)) return "a search of Kibana";
+  if (/^\s*[\w.@]+:\S/.test(query)) return "a Kibana search";
   if (/\[\d+[smhdw]\]|^\s*(?:sum|avg|min|max|count|topk|rate)\s+by\b/i.test(query)) return "PromQL";
   if (
     /^\s*(?:search|index|sourcetype|source|host)\s*=|\|\s*(?:stats|where|table|timechart|top|eval|summarize)\b/i.test(
       query,
     )
   ) {
-    return "a search with pipes (SPL, KQL)";
+    return "a piped search (SPL, KQL)";
   }
   return undefined;
 }

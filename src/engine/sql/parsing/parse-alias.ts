@@ -1,12 +1,15 @@
-/** The name that an expression or a table is given without AS. */
+/** Parses an alias without AS. */
 
 import { RESERVED_WORDS } from "./parse-primary.js";
 import type { TokenCursor } from "./token-cursor.js";
 
-/** Words that may follow an alias, and that are no alias themselves. */
+/** Keywords to suggest for a misspelled word in place of an alias. */
 const CLAUSES = ["FROM", "WHERE", "GROUP", "HAVING", "ORDER", "LIMIT", "OFFSET"];
 
-/** A bare name behind an expression or table; two words in a row are more likely a misspelt keyword than an alias. */
+/**
+ * Consumes a bare name after an expression or table. Two words in a row are more likely a misspelled keyword than an
+ * alias.
+ */
 export function takeAlias(cursor: TokenCursor): string | null {
   const token = cursor.peek();
   if (token.kind === "name") return cursor.next().text;

@@ -1,6 +1,6 @@
 /**
- * Expressions, by precedence climbing: OR < AND < NOT < IS and comparisons < LIKE, IN, BETWEEN, ~ < || < + - < * / // %
- * < unary minus < `::`. Linear in the number of tokens.
+ * Parses expressions by precedence climbing, in linear time. From lowest to highest: OR; AND; NOT; IS and comparisons;
+ * LIKE, IN, BETWEEN and `~`; `||`; `+ -`; `* / // %`; unary minus; `::`.
  */
 
 import { refuseOperator, refuseSymbol } from "./other-dialects.js";
@@ -23,8 +23,8 @@ const ADDITIVE: ReadonlyMap<string, BinaryOperator> = new Map([
   ["+", "+"],
   ["-", "-"],
 ]);
-const JOINING: ReadonlyMap<string, BinaryOperator> = new Map([["||", "||"]]);
-/** Whether a text matches a regular expression somewhere. */
+const CONCATENATION: ReadonlyMap<string, BinaryOperator> = new Map([["||", "||"]]);
+/** The regular expression operators. */
 const MATCHING: ReadonlySet<string> = new Set(["~", "!~"]);
 const MULTIPLICATIVE: ReadonlyMap<string, BinaryOperator> = new Map([
   ["*", "*"],
@@ -59,10 +59,10 @@ function parseComparison(cursor: TokenCursor): SyntaxExpression {
 
 function parseIs(cursor: TokenCursor, operand: SyntaxExpression): SyntaxExpression {
   const negated = cursor.takeKeywords("not");
-  const place = { start: operand.start, end: cursor.peek().end };
-  if (cursor.takeKeywords("null")) return negateIf(negated, { kind: "is-null", operand, ...place });
-  if (cursor.takeKeywords("true")) return negateIf(negated, { kind: "is-boolean", value: true, operand, ...place });
-  if (cursor.takeKeywords("false")) return negateIf(negated, { kind: "is-boolean", value: false, operand, ...place });
+  const range = { start: operand.start, end: cursor.peek().end };
+  if (cursor.takeKeywords("null")) return negateIf(negated, { kind: "is-null", operand, ...range });
+  if (cursor.takeKeywords("true")) return negateIf(negated, { kind: "is-boolean", value: true, operand, ...range });
+  if (cursor.takeKeywords("false")) return negateIf(negated, { kind: "is-boolean", value: false, operand, ...range });
   if (cursor.takeKeywords("distinct")) {
     cursor.expectKeyword("from");
     const right = parsePredicate(cursor);
@@ -72,7 +72,7 @@ function parseIs(cursor: TokenCursor, operand: SyntaxExpression): SyntaxExpressi
 }
 
 function parsePredicate(cursor: TokenCursor): SyntaxExpression {
-  let operand = parseJoin(cursor);
+  let operand = parseConcatenation(cursor);
   while (true) {
     const negated =
       cursor.isKeyword("not") &&
@@ -87,9 +87,9 @@ function parsePredicate(cursor: TokenCursor): SyntaxExpression {
 function parsePredicateTail(cursor: TokenCursor, operand: SyntaxExpression): SyntaxExpression | undefined {
   const { start } = operand;
   if (cursor.takeKeywords("between")) {
-    const low = parseJoin(cursor);
+    const low = parseConcatenation(cursor);
     cursor.expectKeyword("and");
-    const high = parseJoin(cursor);
+    const high = parseConcatenation(cursor);
     return { kind: "between", operand, low, high, start, end: high.end };
   }
   if (cursor.isKeyword("in") && cursor.isSymbol("(", 1) && isQueryAhead(cursor, 2)) {
@@ -103,19 +103,19 @@ function parsePredicateTail(cursor: TokenCursor, operand: SyntaxExpression): Syn
   }
   for (const kind of ["like", "ilike"] as const) {
     if (!cursor.takeKeywords(kind)) continue;
-    const pattern = parseJoin(cursor);
+    const pattern = parseConcatenation(cursor);
     if (cursor.takeKeywords("escape")) return escapedLike(cursor, kind, operand, pattern);
     return { kind, operand, pattern, start, end: pattern.end };
   }
   if (cursor.takeKeywords("similar", "to")) {
-    const pattern = parseJoin(cursor);
+    const pattern = parseConcatenation(cursor);
     const call = { ...PLAIN_CALL, name: "regexp_full_match", arguments: [operand, pattern] };
     return { kind: "call", call, start, end: pattern.end };
   }
   const symbol = cursor.peek();
   if (symbol.kind === "symbol" && MATCHING.has(symbol.text)) {
     cursor.next();
-    const pattern = parseJoin(cursor);
+    const pattern = parseConcatenation(cursor);
     const match: SyntaxExpression = { kind: "matches", operand, pattern, start, end: pattern.end };
     return negateIf(symbol.text === "!~", match);
   }
@@ -127,34 +127,34 @@ function parsePredicateTail(cursor: TokenCursor, operand: SyntaxExpression): Syn
   return undefined;
 }
 
-/** `LIKE … ESCAPE` is a regular expression: LIKE itself knows no mark character. */
+/** Rewrites `LIKE … ESCAPE` as a regular expression, because LIKE itself has no escape character. */
 function escapedLike(
   cursor: TokenCursor,
   kind: "like" | "ilike",
   operand: SyntaxExpression,
   pattern: SyntaxExpression,
 ): SyntaxExpression {
-  const mark = cursor.next();
-  if (pattern.kind !== "string" || mark.kind !== "string" || Array.from(mark.text).length !== 1) {
+  const escapeToken = cursor.next();
+  if (pattern.kind !== "string" || escapeToken.kind !== "string" || Array.from(escapeToken.text).length !== 1) {
     const problem = "the pattern of LIKE … ESCAPE must be a constant, and the escape one character";
-    throw cursor.failure("not-supported", problem, mark.start);
+    throw cursor.failure("not-supported", problem, escapeToken.start);
   }
   const points = Array.from(pattern.value);
   let source = "";
   for (let at = 0; at < points.length; at += 1) {
-    const isEscaped = points[at] === mark.text;
+    const isEscaped = points[at] === escapeToken.text;
     if (isEscaped) at += 1;
     const point = points[at] ?? "";
     if (!isEscaped && point === "%") source += ".*";
     else source += !isEscaped && point === "_" ? "." : point.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
   }
-  const place = { start: operand.start, end: cursor.lastEnd };
+  const range = { start: operand.start, end: cursor.lastEnd };
   const flags = kind === "ilike" ? "(?is)" : "(?s)";
   return {
     kind: "matches",
     operand,
-    pattern: { kind: "string", value: `${flags}\\A${source}\\z`, ...place },
-    ...place,
+    pattern: { kind: "string", value: `${flags}\\A${source}\\z`, ...range },
+    ...range,
   };
 }
 
@@ -166,11 +166,11 @@ function parseList(cursor: TokenCursor): readonly SyntaxExpression[] {
   return candidates;
 }
 
-const parseJoin = (cursor: TokenCursor): SyntaxExpression => parseBinary(cursor, JOINING, parseSum);
+const parseConcatenation = (cursor: TokenCursor): SyntaxExpression => parseBinary(cursor, CONCATENATION, parseSum);
 const parseSum = (cursor: TokenCursor): SyntaxExpression => parseBinary(cursor, ADDITIVE, parseProduct);
 const parseProduct = (cursor: TokenCursor): SyntaxExpression => parseBinary(cursor, MULTIPLICATIVE, parseUnary);
 
-/** A chain that groups to the left. It becomes a tree as deep as it is long, and so its length counts as nesting. */
+/** Parses a left-associative chain. The tree is as deep as the chain is long, so the length counts as nesting. */
 function parseBinary(
   cursor: TokenCursor,
   operators: ReadonlyMap<string, BinaryOperator>,

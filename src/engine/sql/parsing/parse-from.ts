@@ -1,4 +1,4 @@
-/** FROM: logs, the lines that are no rows, a subquery, or a query that WITH has named. */
+/** Parses FROM: logs, unparsed lines, subqueries, CTEs and joins. */
 
 import { suggestion } from "../nearest-name.js";
 import { takeAlias } from "./parse-alias.js";
@@ -11,7 +11,7 @@ import type { Token } from "./tokens.js";
 export function parseFrom(cursor: TokenCursor): SyntaxSource {
   if (!cursor.takeKeywords("from")) {
     const reference = [cursor.lastEnd, cursor.lastEnd] as const;
-    return noted(cursor, { from: null, isOfUnparsed: false, reference, qualifiers: ["logs"] });
+    return registerLogs(cursor, { from: null, readsUnparsed: false, reference, qualifiers: ["logs"] });
   }
   let source: SyntaxSource = parseTable(cursor);
   while (isJoinAhead(cursor)) source = parseJoin(cursor, source);
@@ -19,7 +19,7 @@ export function parseFrom(cursor: TokenCursor): SyntaxSource {
   return source;
 }
 
-/** What stands before JOIN, and which rows without a match it keeps. */
+/** The keywords that start a join, and which unmatched rows each keeps. */
 const JOINS: ReadonlyMap<string, JoinKeeps> = new Map([
   ["join", "matches"],
   ["inner", "matches"],
@@ -47,7 +47,7 @@ function parseJoin(cursor: TokenCursor, left: SyntaxSource): SyntaxSource {
   return { ...join, on: parseExpression(cursor), using: [] };
 }
 
-/** `(a, b)` behind a name: what its columns are called. Null for none. */
+/** Parses a column list such as `(a, b)`. Returns null if there is none. */
 export function parseColumnNames(cursor: TokenCursor): readonly string[] | null {
   if (!cursor.takeSymbol("(")) return null;
   const names: string[] = [];
@@ -63,10 +63,10 @@ export function parseColumnNames(cursor: TokenCursor): readonly string[] | null 
 function parseTable(cursor: TokenCursor): SyntaxLogs | SyntaxTable {
   const token = cursor.peek();
   const aliasOf = (): string | null => (cursor.takeKeywords("as") ? cursor.next().text : takeAlias(cursor));
-  const logs = (from: string | null, isOfUnparsed = false): SyntaxLogs => {
+  const logs = (from: string | null, readsUnparsed = false): SyntaxLogs => {
     const reference = [token.start, cursor.lastEnd] as const;
-    const qualifiers = [...(isOfUnparsed ? ["unparsed"] : []), "logs", ...listed(aliasOf())];
-    return noted(cursor, { from, isOfUnparsed, reference, qualifiers });
+    const qualifiers = [...(readsUnparsed ? ["unparsed"] : []), "logs", ...listed(aliasOf())];
+    return registerLogs(cursor, { from, readsUnparsed, reference, qualifiers });
   };
   if (cursor.isSymbol("(")) {
     const query = parseSubquery(cursor);
@@ -95,28 +95,28 @@ function parseTable(cursor: TokenCursor): SyntaxLogs | SyntaxTable {
     return { kind: "query", query: named.query, columnNames, qualifiers: [alias ?? token.text], start: token.start };
   }
   if (token.text.toLowerCase() !== "logs") {
-    throw cursor.failure("unknown-table", `unknown table "${token.text}"${helpWithTable(cursor, token)}`);
+    throw cursor.failure("unknown-table", `unknown table "${token.text}"${tableHint(cursor, token)}`);
   }
   cursor.next();
   return logs(null);
 }
 
-function helpWithTable({ sql, queries }: TokenCursor, { text, start }: Token): string {
+function tableHint({ sql, queries }: TokenCursor, { text, start }: Token): string {
   const [path = text] = /^[^\s,;()]+/.exec(sql.slice(start)) ?? [];
   const hint = path === text ? suggestion(text, ["logs", ...queries.names()]) : "";
   if (hint !== "") return hint;
-  return `; files stand in single quotes: FROM '${path}'. Without FROM, a query reads the files that are given behind it`;
+  return `; file names go in single quotes: FROM '${path}'. Without FROM, a query reads the files on the command line`;
 }
 
 const listed = (alias: string | null): readonly string[] => (alias === null ? [] : [alias]);
 
-function noted(cursor: TokenCursor, logs: Omit<SyntaxLogs, "kind" | "start">): SyntaxLogs {
+function registerLogs(cursor: TokenCursor, logs: Omit<SyntaxLogs, "kind" | "start">): SyntaxLogs {
   const source: SyntaxLogs = { kind: "logs", ...logs, start: cursor.lastEnd };
   cursor.queries.noteLogs(source);
   return source;
 }
 
-/** `unparsed('files')`, `unparsed(logs)` or `unparsed()`: the files, null for those of the command. */
+/** Parses `unparsed('files')`, `unparsed(logs)` or `unparsed()`. Returns null for the files on the command line. */
 function parseUnparsed(cursor: TokenCursor): string | null {
   cursor.next();
   cursor.next();

@@ -1,4 +1,4 @@
-/** The leaves of expressions: literals, names, calls, parentheses, CASE and CAST. */
+/** Parses primary expressions: literals, names, calls, parentheses, CASE and CAST. */
 
 import { readArguments } from "./call-arguments.js";
 import { parseTypeName } from "./parse-type-name.js";
@@ -8,7 +8,7 @@ import type { TokenCursor } from "./token-cursor.js";
 
 type ReadExpression = (cursor: TokenCursor) => SyntaxExpression;
 
-/** Words that end an expression, and so are no names unless quoted. */
+/** These words end an expression, so they must be quoted to be used as names. */
 export const RESERVED_WORDS: ReadonlySet<string> = new Set(
   (
     "all and as asc between by case cast cross desc distinct else end except exists false fetch filter from full group " +
@@ -19,14 +19,14 @@ export const RESERVED_WORDS: ReadonlySet<string> = new Set(
 
 export function parsePrimary(cursor: TokenCursor, readExpression: ReadExpression): SyntaxExpression {
   const token = cursor.peek();
-  const place = { start: token.start, end: token.end };
+  const range = { start: token.start, end: token.end };
   switch (token.kind) {
     case "number":
       cursor.next();
-      return { kind: "number", text: token.text, ...place };
+      return { kind: "number", text: token.text, ...range };
     case "string":
       cursor.next();
-      return { kind: "string", value: token.text, ...place };
+      return { kind: "string", value: token.text, ...range };
     case "name":
       return parseName(cursor);
     case "word":
@@ -48,11 +48,11 @@ function parseParentheses(cursor: TokenCursor, readExpression: ReadExpression): 
   return values.length === 1 ? inner : { kind: "row", values, start, end: cursor.lastEnd };
 }
 
-/** Whether a query begins so many tokens ahead. */
+/** Returns whether a query starts `ahead` tokens from here. */
 export const isQueryAhead = (cursor: TokenCursor, ahead: number): boolean =>
   ["select", "with", "from"].some((word) => cursor.isKeyword(word, ahead));
 
-/** `(SELECT …)` */
+/** Parses `(SELECT …)`. */
 export function parseSubquery(cursor: TokenCursor): SyntaxQuery {
   cursor.expectSymbol("(");
   const query = cursor.readQuery();
@@ -63,19 +63,19 @@ export function parseSubquery(cursor: TokenCursor): SyntaxQuery {
 function parseWord(cursor: TokenCursor, readExpression: ReadExpression): SyntaxExpression {
   const token = cursor.peek();
   const word = token.text.toLowerCase();
-  const place = { start: token.start, end: token.end };
-  if (cursor.takeKeywords("null")) return { kind: "null", ...place };
-  if (cursor.takeKeywords("true")) return { kind: "boolean", value: true, ...place };
-  if (cursor.takeKeywords("false")) return { kind: "boolean", value: false, ...place };
+  const range = { start: token.start, end: token.end };
+  if (cursor.takeKeywords("null")) return { kind: "null", ...range };
+  if (cursor.takeKeywords("true")) return { kind: "boolean", value: true, ...range };
+  if (cursor.takeKeywords("false")) return { kind: "boolean", value: false, ...range };
   if (word === "case") return parseCase(cursor, readExpression);
   if ((word === "cast" || word === "try_cast") && cursor.isSymbol("(", 1)) return parseCast(cursor, readExpression);
   if (word === "exists" && isQueryAhead(cursor, 2)) {
     cursor.next();
-    return { kind: "exists", query: parseSubquery(cursor), start: place.start, end: cursor.lastEnd };
+    return { kind: "exists", query: parseSubquery(cursor), start: range.start, end: cursor.lastEnd };
   }
   if ((word === "current_timestamp" || word === "current_date") && !cursor.isSymbol("(", 1)) {
     cursor.next();
-    return { kind: "call", call: { ...NO_ARGUMENTS, name: word }, ...place };
+    return { kind: "call", call: { ...NO_ARGUMENTS, name: word }, ...range };
   }
   const literal = parseTypedLiteral(cursor);
   if (literal !== undefined) return literal;
@@ -129,7 +129,7 @@ function parseCall(cursor: TokenCursor, readExpression: ReadExpression): SyntaxE
   const star = cursor.takeSymbol("*");
   const distinct = !star && cursor.takeKeywords("distinct");
   if (!star && !distinct) cursor.takeKeywords("all");
-  if (isQueryAhead(cursor, 0)) throw cursor.failure("syntax", "a subquery stands in parentheses of its own");
+  if (isQueryAhead(cursor, 0)) throw cursor.failure("syntax", "a subquery needs its own parentheses");
   const readers = { expression: () => readExpression(cursor), primary: () => parsePrimary(cursor, readExpression) };
   const plain = star ? { name: written, arguments: [] } : readArguments(written, cursor, readers);
   let orderBy: SyntaxCall["orderBy"];
@@ -156,14 +156,14 @@ function parseCall(cursor: TokenCursor, readExpression: ReadExpression): SyntaxE
 
 function parseCast(cursor: TokenCursor, readExpression: ReadExpression): SyntaxExpression {
   const { start, text } = cursor.next();
-  const isTried = text.toLowerCase() === "try_cast";
+  const isTryCast = text.toLowerCase() === "try_cast";
   cursor.expectSymbol("(");
   const operand = readExpression(cursor);
   cursor.expectKeyword("as");
   const typeStart = cursor.peek().start;
   const typeName = parseTypeName(cursor);
   cursor.expectSymbol(")");
-  return { kind: "cast", operand, typeName, typeStart, isTried, start, end: cursor.lastEnd };
+  return { kind: "cast", operand, typeName, typeStart, isTryCast, start, end: cursor.lastEnd };
 }
 
 function parseCase(cursor: TokenCursor, readExpression: ReadExpression): SyntaxExpression {
@@ -173,9 +173,9 @@ function parseCase(cursor: TokenCursor, readExpression: ReadExpression): SyntaxE
   while (cursor.takeKeywords("when")) {
     const condition = readExpression(cursor);
     cursor.expectKeyword("then");
-    const place = { start: condition.start, end: condition.end };
+    const range = { start: condition.start, end: condition.end };
     const when: SyntaxExpression =
-      subject === undefined ? condition : { kind: "binary", operator: "=", left: subject, right: condition, ...place };
+      subject === undefined ? condition : { kind: "binary", operator: "=", left: subject, right: condition, ...range };
     branches.push({ when, value: readExpression(cursor) });
   }
   if (branches.length === 0) throw cursor.unexpected("expected WHEN", ["WHEN"]);

@@ -1,33 +1,30 @@
-/**
- * A whole statement: WITH, SELECTs that UNION, INTERSECT and EXCEPT put together, and their order. Subqueries are read by the same code, wherever
- * they stand.
- */
+/** Parses a statement: WITH, set operations, and ORDER BY and LIMIT. Subqueries use the same code. */
 
 import { refuseOtherLanguage } from "./other-dialects.js";
 import { parseExpression } from "./parse-expression.js";
 import { parseColumnNames } from "./parse-from.js";
 import { parseSubquery } from "./parse-primary.js";
 import { CLAUSE_ORDER, CLAUSES, NO_TAIL, parseSelect, parseTail, refuseRest } from "./parse-select.js";
-import type { NamedQuery, SyntaxComparison, SyntaxLogs, SyntaxQuery, SyntaxSource } from "./syntax.js";
+import type { NamedQuery, SyntaxIntersectOrExcept, SyntaxLogs, SyntaxQuery, SyntaxSource } from "./syntax.js";
 import { type QueryReader, TokenCursor } from "./token-cursor.js";
 
 export interface SyntaxStatement {
   readonly query: SyntaxQuery;
-  /** Each place where logs are named, in the order of the text. */
+  /** Every reference to logs, in source order. */
   readonly logs: readonly SyntaxLogs[];
-  /** Files that are small tables: they are read first, and travel with the query. */
+  /** The files that are lookup tables. They are read first and sent with the query. */
   readonly lookups: readonly string[];
-  /** Those of them that a subquery reads: in one process they may be logs of any size. */
+  /** The lookup files that a subquery reads. In a local query, they may be logs of any size. */
   readonly queried: readonly string[];
-  /** How often each query of WITH is read, by its number. */
+  /** How often each CTE is referenced, by query number. */
   readonly uses: ReadonlyMap<number, number>;
-  /** Whether a `*` means all columns of the logs. */
+  /** Whether a `*` selects all columns of the logs. */
   readonly hasStars: boolean;
   /** Whether the query may run in several stages: it has a subquery, a CTE, a set operation or a window function. */
   readonly hasStages: boolean;
 }
 
-/** Parses one statement; throws a QueryError. */
+/** Parses one statement. Throws a QueryError. */
 export function parseStatement(sql: string): SyntaxStatement {
   const reader = new StatementReader();
   const cursor = new TokenCursor(sql, reader);
@@ -38,7 +35,7 @@ export function parseStatement(sql: string): SyntaxStatement {
   if (cursor.peek().kind === "end") {
     const { uses, hasStars, hasStages } = reader;
     const [main] = reader.logs;
-    // A log that is joined with what is known of itself is read as one.
+    // A log that is joined with a summary of itself is not a lookup table.
     const lookups = new Set(reader.joined.flatMap(({ from }) => (from === null || from === main?.from ? [] : [from])));
     const logs = [...reader.logs, ...reader.joined.filter(({ from }) => from === null || !lookups.has(from))];
     const queried = reader.queried.filter((from) => lookups.has(from));
@@ -47,7 +44,7 @@ export function parseStatement(sql: string): SyntaxStatement {
   if (cursor.isKeyword("select")) throw cursor.failure("not-supported", "only one statement at a time is supported");
   if (CLAUSES.some((clause) => cursor.isKeyword(clause.toLowerCase()))) {
     const word = cursor.peek().text.toUpperCase();
-    throw cursor.failure("syntax", `${word} does not go here; the order is ${CLAUSE_ORDER}, each once`);
+    throw cursor.failure("syntax", `${word} is out of place; the order is ${CLAUSE_ORDER}, each once`);
   }
   throw cursor.unexpected("expected the end of the query or one of its clauses", CLAUSES);
 }
@@ -58,12 +55,12 @@ function refuseOthers(cursor: TokenCursor): void {
   throw cursor.unexpected("expected SELECT", ["SELECT"]);
 }
 
-/** Whether ALL stands behind UNION, INTERSECT or EXCEPT. */
+/** Consumes ALL or DISTINCT after a set operator, and returns whether it was ALL. */
 function takeAll(cursor: TokenCursor): boolean {
   const isAll = cursor.takeKeywords("all");
   if (!isAll) cursor.takeKeywords("distinct");
   if (cursor.isKeyword("by")) {
-    throw cursor.failure("not-supported", "UNION BY NAME is not supported; select the columns in one order");
+    throw cursor.failure("not-supported", "UNION BY NAME is not supported; select the columns in the same order");
   }
   return isAll;
 }
@@ -73,9 +70,9 @@ const MAX_REPEATED_ARMS = 256;
 
 class StatementReader implements QueryReader {
   readonly logs: SyntaxLogs[] = [];
-  /** Those on the right of a JOIN. */
+  /** The references on the right of a JOIN. */
   readonly joined: SyntaxLogs[] = [];
-  /** What subqueries among them read. */
+  /** The files that subqueries on the right of a JOIN read. */
   readonly queried: string[] = [];
   #isJoined = false;
   #isQueried = false;
@@ -85,7 +82,7 @@ class StatementReader implements QueryReader {
   #selectCount = 0;
   /** By query number: the UNION arms that feed it, counting each use of a CTE. */
   readonly #arms = new Map<number, number>();
-  /** Queries of WITH that can be named here, in lower case. */
+  /** The CTEs in scope, by lowercase name. */
   #named: ReadonlyMap<string, NamedQuery> = new Map();
 
   read(cursor: TokenCursor): SyntaxQuery {
@@ -131,7 +128,7 @@ class StatementReader implements QueryReader {
   #readWith(cursor: TokenCursor): void {
     if (!cursor.takeKeywords("with")) return;
     if (cursor.isKeyword("recursive") && !cursor.isKeyword("as", 1)) {
-      throw cursor.failure("not-supported", "WITH RECURSIVE is not supported: a query of WITH cannot read itself");
+      throw cursor.failure("not-supported", "WITH RECURSIVE is not supported: a CTE cannot refer to itself");
     }
     do {
       const token = cursor.peek();
@@ -146,7 +143,7 @@ class StatementReader implements QueryReader {
     } while (cursor.takeSymbol(","));
   }
 
-  /** Sets group to the left; ORDER BY and LIMIT behind the last SELECT are those of all of them. */
+  /** Set operations are left-associative. ORDER BY and LIMIT after the last SELECT apply to the whole result. */
   #readSets(cursor: TokenCursor): SyntaxQuery {
     const { start } = cursor.peek();
     let query = this.#readIntersections(cursor);
@@ -179,7 +176,7 @@ class StatementReader implements QueryReader {
       : { kind: "union", id: this.#nextNumber(this.#armsOf(query)), isAll: true, arms: [query], start, ...tail };
   }
 
-  /** They bind more tightly than UNION and EXCEPT. */
+  /** INTERSECT binds more tightly than UNION and EXCEPT. */
   #readIntersections(cursor: TokenCursor): SyntaxQuery {
     const { start } = cursor.peek();
     let query = this.#readTerm(cursor);
@@ -191,19 +188,19 @@ class StatementReader implements QueryReader {
   }
 
   #compared(
-    kind: SyntaxComparison["kind"],
+    kind: SyntaxIntersectOrExcept["kind"],
     isAll: boolean,
-    [left, right]: SyntaxComparison["arms"],
+    [left, right]: SyntaxIntersectOrExcept["arms"],
     start: number,
   ): SyntaxQuery {
-    // Once each is enough, and that is grouped where the rows are read.
-    const once = (arm: SyntaxQuery): SyntaxQuery =>
+    // Without ALL, each arm is deduplicated during its scan.
+    const distinct = (arm: SyntaxQuery): SyntaxQuery =>
       isAll ? arm : { kind: "union", id: this.#nextNumber(), isAll: false, arms: [arm], start, ...NO_TAIL };
     return {
       kind,
       id: this.#nextNumber(this.#armsOf(left)),
       isAll,
-      arms: [once(left), once(right)],
+      arms: [distinct(left), distinct(right)],
       start,
       ...NO_TAIL,
     };
@@ -231,17 +228,17 @@ class StatementReader implements QueryReader {
   }
 }
 
-/** Reads a condition that many queries share: all of them are answered by one scan. */
+/** Parses a condition that many queries share. They run in one scan, so it cannot have subqueries. */
 class ConditionReader extends StatementReader {
   override read(cursor: TokenCursor): SyntaxQuery {
     throw cursor.failure(
       "not-supported",
-      "a condition for all panels has no subquery; write the values: url IN ('/a', '/b')",
+      "a report's condition cannot contain a subquery; list the values: url IN ('/a', '/b')",
     );
   }
 }
 
-/** Throws a QueryError for what is not one whole condition of a report, as it stands behind WHERE. */
+/** Throws a QueryError unless the text is one complete WHERE condition, as a report requires. */
 export function checkCondition(text: string): void {
   const cursor = new TokenCursor(text, new ConditionReader());
   parseExpression(cursor);

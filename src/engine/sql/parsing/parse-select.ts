@@ -1,7 +1,4 @@
-/**
- * A SELECT, from text to syntax. What SQL has and logmr does not is refused by name where it stands, so that
- * nobody has to guess from "syntax error".
- */
+/** Parses a SELECT. Unsupported SQL features are rejected by name, rather than with a generic syntax error. */
 
 import { refuseTop } from "./other-dialects.js";
 import { takeAlias } from "./parse-alias.js";
@@ -15,7 +12,7 @@ import type { TokenCursor } from "./token-cursor.js";
 export const CLAUSES = ["FROM", "WHERE", "GROUP", "HAVING", "ORDER", "LIMIT", "OFFSET"];
 export const CLAUSE_ORDER = "SELECT, FROM, WHERE, GROUP BY, HAVING, ORDER BY, LIMIT";
 
-/** What may stand behind a FROM or at the end, with the name it is refused by. */
+/** Unsupported keywords that can follow FROM or end a query, with their names in messages. */
 const REFUSED_WORDS: ReadonlyMap<string, string> = new Map([
   ["natural", "NATURAL JOIN is"],
   ["fetch", "FETCH is"],
@@ -23,10 +20,10 @@ const REFUSED_WORDS: ReadonlyMap<string, string> = new Map([
   ["percent", "LIMIT … PERCENT is"],
 ]);
 
-/** Parses a SELECT up to its HAVING, QUALIFY and WINDOW; throws a QueryError. */
+/** Parses a SELECT through HAVING, WINDOW and QUALIFY. Throws a QueryError. */
 export function parseSelect(cursor: TokenCursor): Omit<SyntaxSelect, "id"> {
   const { start } = cursor.peek();
-  // `FROM logs SELECT status`, and `FROM logs` for all columns.
+  // Accepts `FROM logs SELECT status`, and `FROM logs` alone for all columns.
   const named = cursor.isKeyword("from") ? parseFrom(cursor) : undefined;
   if (named !== undefined && !cursor.isKeyword("select")) return parseClauses(cursor, start, named, false, ALL_COLUMNS);
   cursor.expectKeyword("select");
@@ -38,21 +35,21 @@ export function parseSelect(cursor: TokenCursor): Omit<SyntaxSelect, "id"> {
     );
   if (!distinct) cursor.takeKeywords("all");
   refuseTop(cursor);
-  const shown = parseItems(cursor);
-  return parseClauses(cursor, start, named ?? parseFrom(cursor), distinct, shown);
+  const list = parseItems(cursor);
+  return parseClauses(cursor, start, named ?? parseFrom(cursor), distinct, list);
 }
 
-type Shown = Pick<SyntaxSelect, "items" | "stars">;
+type SelectList = Pick<SyntaxSelect, "items" | "stars">;
 
-const ALL_COLUMNS: Shown = { items: [], stars: [{ start: 0, end: 0, before: 0, qualifier: null, excluded: [] }] };
+const ALL_COLUMNS: SelectList = { items: [], stars: [{ start: 0, end: 0, before: 0, qualifier: null, excluded: [] }] };
 
-/** What stands behind FROM. */
+/** Parses the clauses after FROM. */
 function parseClauses(
   cursor: TokenCursor,
   start: number,
   source: SyntaxSource,
   distinct: boolean,
-  { items, stars }: Shown,
+  { items, stars }: SelectList,
 ): Omit<SyntaxSelect, "id"> {
   refuseRest(cursor);
   const where = cursor.takeKeywords("where") ? parseExpression(cursor) : null;
@@ -74,13 +71,13 @@ function parseClauses(
 
 export const NO_TAIL: SyntaxTail = { orderBy: [], limit: null, offset: 0 };
 
-/** ORDER BY, LIMIT and OFFSET. */
+/** Parses ORDER BY, LIMIT and OFFSET. */
 export function parseTail(cursor: TokenCursor): SyntaxTail {
   const orderBy = takeWithBy(cursor, "order") ? parseOrderBy(cursor, parseExpression) : [];
   return { orderBy, ...parseLimit(cursor) };
 }
 
-function parseItems(cursor: TokenCursor): Shown {
+function parseItems(cursor: TokenCursor): SelectList {
   const items: SyntaxItem[] = [];
   const stars: SyntaxSelect["stars"][number][] = [];
   do {
@@ -97,7 +94,7 @@ function parseItems(cursor: TokenCursor): Shown {
   return { items, stars };
 }
 
-/** `EXCLUDE (a, b)` or `EXCEPT (a, b)` behind a `*`. */
+/** Parses `EXCLUDE (a, b)` or `EXCEPT (a, b)` after a `*`. */
 function parseExcluded(cursor: TokenCursor): readonly string[] {
   if (cursor.isKeyword("replace")) {
     throw cursor.failure("not-supported", "* REPLACE is not supported; write * EXCLUDE (url), lower(url) AS url");
@@ -115,17 +112,17 @@ function parseExcluded(cursor: TokenCursor): readonly string[] {
 function parseItem(cursor: TokenCursor): SyntaxItem {
   const { start } = cursor.peek();
   const expression = parseExpression(cursor);
-  const place = { start, end: cursor.lastEnd };
+  const range = { start, end: cursor.lastEnd };
   if (cursor.takeKeywords("as")) {
     const token = cursor.peek();
-    if (token.kind === "string") throw cursor.unexpected("expected a name after AS, in double quotes or none");
+    if (token.kind === "string") throw cursor.unexpected("expected a name after AS, either bare or in double quotes");
     if (token.kind !== "word" && token.kind !== "name") throw cursor.unexpected("expected a name after AS");
-    return { expression, alias: cursor.next().text, ...place };
+    return { expression, alias: cursor.next().text, ...range };
   }
-  return { expression, alias: takeAlias(cursor), ...place };
+  return { expression, alias: takeAlias(cursor), ...range };
 }
 
-/** `GROUP BY` or `ORDER BY`, whose BY is what people forget. */
+/** Consumes `GROUP BY` or `ORDER BY`, and reports a missing BY. */
 function takeWithBy(cursor: TokenCursor, keyword: string): boolean {
   if (!cursor.takeKeywords(keyword)) return false;
   cursor.expectKeyword("by");
@@ -138,7 +135,7 @@ function parseGroupBy(cursor: TokenCursor): readonly SyntaxExpression[] | "all" 
     if (cursor.isKeyword(word))
       throw cursor.failure(
         "not-supported",
-        `GROUP BY ${word.toUpperCase()} is not supported; put SELECTs with their own GROUP BY together by UNION ALL`,
+        `GROUP BY ${word.toUpperCase()} is not supported; combine several grouped SELECTs with UNION ALL`,
       );
   }
   const keys = [parseExpression(cursor)];

@@ -1,8 +1,8 @@
-/** Names of types in CAST and `::`. */
+/** Parses the type name in CAST and `::`. */
 
 import type { TokenCursor } from "./token-cursor.js";
 
-/** A type's name in lower case; parameters are refused. */
+/** Returns the name in lowercase. Type parameters are rejected. */
 export function parseTypeName(cursor: TokenCursor): string {
   if (cursor.peek().kind !== "word") throw cursor.unexpected("expected the name of a type");
   const name = cursor.next().text.toLowerCase();

@@ -1,11 +1,11 @@
-/** The windows of window functions: partitions, an order, a frame. ORDER BY is that of queries, too. */
+/** Parses window definitions, and ORDER BY for both windows and queries. */
 
 import type { SyntaxExpression, SyntaxFrame, SyntaxFrameBound, SyntaxSortKey, SyntaxWindow } from "./syntax.js";
 import type { TokenCursor } from "./token-cursor.js";
 
 type ReadExpression = (cursor: TokenCursor) => SyntaxExpression;
 
-/** What stands behind OVER, or behind a name in the WINDOW clause. */
+/** Parses the window after OVER, or after a name in the WINDOW clause. */
 export function parseWindow(cursor: TokenCursor, readExpression: ReadExpression): SyntaxWindow {
   const { start } = cursor.peek();
   const none = { partitionBy: [], orderBy: [], frame: null, start };
@@ -16,7 +16,7 @@ export function parseWindow(cursor: TokenCursor, readExpression: ReadExpression)
   }
   cursor.expectSymbol("(");
   const first = cursor.peek();
-  const isBase = first.kind === "name" || (first.kind === "word" && !BEGINNINGS.has(first.text.toLowerCase()));
+  const isBase = first.kind === "name" || (first.kind === "word" && !CLAUSE_KEYWORDS.has(first.text.toLowerCase()));
   const base = isBase ? cursor.next().text : null;
   const partitionBy: SyntaxExpression[] = [];
   if (cursor.takeKeywords("partition")) {
@@ -35,7 +35,7 @@ export function parseWindow(cursor: TokenCursor, readExpression: ReadExpression)
 }
 
 const UNITS = ["rows", "range", "groups"] as const;
-const BEGINNINGS: ReadonlySet<string> = new Set(["partition", "order", ...UNITS]);
+const CLAUSE_KEYWORDS: ReadonlySet<string> = new Set(["partition", "order", ...UNITS]);
 
 function parseFrame(cursor: TokenCursor, readExpression: ReadExpression): SyntaxFrame | null {
   const unit = UNITS.find((word) => cursor.takeKeywords(word));

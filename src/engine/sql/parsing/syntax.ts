@@ -1,20 +1,20 @@
-/** The shape of a query as it was written, before names and types mean anything. */
+/** The syntax tree of a query, before names and types are resolved. */
 
-/** Half-open interval of the query's text. */
-export interface Place {
+/** A half-open range of the query text. */
+export interface TextRange {
   readonly start: number;
   readonly end: number;
 }
 
 export type BinaryOperator = "+" | "-" | "*" | "/" | "//" | "%" | "||" | "=" | "<>" | "<" | "<=" | ">" | ">=";
 
-export type SyntaxExpression = Place &
+export type SyntaxExpression = TextRange &
   (
     | { readonly kind: "number"; readonly text: string }
     | { readonly kind: "string"; readonly value: string }
     | { readonly kind: "boolean"; readonly value: boolean }
     | { readonly kind: "null" }
-    /** `'…'` behind TIMESTAMP, DATE or INTERVAL. */
+    /** A string after TIMESTAMP, DATE or INTERVAL. */
     | { readonly kind: "timestamp" | "interval"; readonly text: string }
     | { readonly kind: "name"; readonly qualifier: string | null; readonly name: string }
     | { readonly kind: "call"; readonly call: SyntaxCall }
@@ -27,7 +27,7 @@ export type SyntaxExpression = Place &
         readonly left: SyntaxExpression;
         readonly right: SyntaxExpression;
       }
-    /** Flat, so that a long chain is no deep tree. */
+    /** Flat, so that a long chain does not become a deep tree. */
     | { readonly kind: "and" | "or"; readonly operands: readonly SyntaxExpression[] }
     | {
         readonly kind: "between";
@@ -37,7 +37,7 @@ export type SyntaxExpression = Place &
       }
     | { readonly kind: "in"; readonly operand: SyntaxExpression; readonly candidates: readonly SyntaxExpression[] }
     | { readonly kind: "in-query"; readonly operand: SyntaxExpression; readonly query: SyntaxQuery }
-    /** The one value of a query, or whether it has any row. */
+    /** A scalar subquery, or EXISTS. */
     | { readonly kind: "subquery" | "exists"; readonly query: SyntaxQuery }
     | { readonly kind: "matches"; readonly operand: SyntaxExpression; readonly pattern: SyntaxExpression }
     | {
@@ -53,8 +53,8 @@ export type SyntaxExpression = Place &
         readonly operand: SyntaxExpression;
         readonly typeName: string;
         readonly typeStart: number;
-        /** TRY_CAST: a constant that does not convert is NULL, as a column's value is in any case. */
-        readonly isTried?: boolean;
+        /** Set for TRY_CAST, under which a constant that does not convert is NULL. A column value always is. */
+        readonly isTryCast?: boolean;
       }
     | {
         readonly kind: "case";
@@ -67,22 +67,22 @@ export type SyntaxExpression = Place &
 export type SyntaxNode<Kind extends SyntaxExpression["kind"]> = Extract<SyntaxExpression, { readonly kind: Kind }>;
 
 export interface SyntaxCall {
-  /** In lower case. */
+  /** In lowercase. */
   readonly name: string;
   readonly arguments: readonly SyntaxExpression[];
   /** `f(*)`. */
   readonly star: boolean;
   readonly distinct: boolean;
   readonly filter: SyntaxExpression | null;
-  /** ORDER BY within the parentheses of an aggregate. */
+  /** ORDER BY inside the parentheses of an aggregate. */
   readonly orderBy?: readonly SyntaxSortKey[];
-  /** OVER, which makes a window function of it. */
+  /** The OVER clause of a window function. */
   readonly over: SyntaxWindow | null;
 }
 
-/** `(PARTITION BY … ORDER BY … ROWS …)`, or the name of one. */
+/** `(PARTITION BY … ORDER BY … ROWS …)`, or a window name. */
 export interface SyntaxWindow {
-  /** The window of the WINDOW clause that it names or goes on with. */
+  /** The named window that this one refers to or extends. */
   readonly base: string | null;
   readonly partitionBy: readonly SyntaxExpression[];
   readonly orderBy: readonly SyntaxSortKey[];
@@ -104,18 +104,18 @@ export type SyntaxFrameBound = { readonly start: number } & (
 export interface SyntaxItem {
   readonly expression: SyntaxExpression;
   readonly alias: string | null;
-  /** Where its text begins and ends in the query: an expression does not know the parentheses around it. */
+  /** The item's range in the query. The expression's own range excludes enclosing parentheses. */
   readonly start: number;
   readonly end: number;
 }
 
-/** A `*` of the select list. */
-export interface SyntaxStar extends Place {
-  /** How many items stand before it. */
+/** A `*` in the select list. */
+export interface SyntaxStar extends TextRange {
+  /** The number of items that precede it. */
   readonly before: number;
-  /** The table that it is of; null for all. */
+  /** Its table, or null for all tables. */
   readonly qualifier: string | null;
-  /** `EXCLUDE (…)`: names of columns that are left out. */
+  /** The names in `EXCLUDE (…)`. */
   readonly excluded: readonly string[];
 }
 
@@ -126,15 +126,15 @@ export interface SyntaxSortKey {
   readonly nullsFirst: boolean;
 }
 
-/** What FROM names. */
+/** The contents of FROM. */
 export type SyntaxSource = SyntaxLogs | SyntaxTable | SyntaxJoin;
 
 export interface SyntaxLogs {
   readonly kind: "logs";
-  /** The quoted text; null for `logs` and for none. */
+  /** The quoted string, or null for `logs` or an omitted FROM. */
   readonly from: string | null;
-  /** `FROM unparsed(…)`: the lines that are no rows. */
-  readonly isOfUnparsed: boolean;
+  /** Set for `FROM unparsed(…)`. */
+  readonly readsUnparsed: boolean;
   /** Names that may qualify a column. */
   readonly qualifiers: readonly string[];
   /** Offsets of the table reference in the SQL text, without its alias. Empty if the SELECT has no FROM clause. */
@@ -142,11 +142,11 @@ export interface SyntaxLogs {
   readonly start: number;
 }
 
-/** A subquery, or a query that WITH has named. */
+/** A subquery or a reference to a CTE. */
 export interface SyntaxTable {
   readonly kind: "query";
   readonly query: SyntaxQuery;
-  /** What its columns are called here; null for their own names. */
+  /** Column aliases, or null to keep the query's names. */
   readonly columnNames: readonly string[] | null;
   readonly qualifiers: readonly string[];
   readonly start: number;
@@ -158,25 +158,25 @@ export interface SyntaxJoin {
   readonly kind: "join";
   readonly left: SyntaxSource;
   readonly right: SyntaxLogs | SyntaxTable;
-  /** LEFT, RIGHT and FULL JOIN keep rows of one table or both that match none of the other. */
+  /** Which unmatched rows are kept: none, or those of one or both sides in LEFT, RIGHT and FULL JOIN. */
   readonly keeps: JoinKeeps;
-  /** Null for CROSS JOIN, and beside USING. */
+  /** Null for CROSS JOIN and USING. */
   readonly on: SyntaxExpression | null;
-  /** Columns of one name that must be equal. */
+  /** The columns of USING. */
   readonly using: readonly string[];
   readonly qualifiers: readonly string[];
   readonly start: number;
 }
 
-/** A query of WITH. */
+/** A CTE. */
 export type NamedQuery = Pick<SyntaxTable, "query" | "columnNames">;
 
-export type SyntaxQuery = SyntaxSelect | SyntaxUnion | SyntaxComparison;
+export type SyntaxQuery = SyntaxSelect | SyntaxUnion | SyntaxIntersectOrExcept;
 
-/** Tells a query from the others of its statement, whenever that is parsed. */
+/** Identifies a query within its statement. Parsing the same text again gives the same numbers. */
 type QueryNumber = number;
 
-/** What orders and cuts the rows of a query. */
+/** ORDER BY, LIMIT and OFFSET. */
 export interface SyntaxTail {
   readonly orderBy: readonly SyntaxSortKey[];
   readonly limit: number | null;
@@ -186,17 +186,17 @@ export interface SyntaxTail {
 export interface SyntaxUnion extends SyntaxTail {
   readonly kind: "union";
   readonly id: QueryNumber;
-  /** Whether equal rows stay. */
+  /** Whether duplicates are kept. */
   readonly isAll: boolean;
   readonly arms: readonly SyntaxQuery[];
   readonly start: number;
 }
 
-/** INTERSECT: the rows that both queries have. EXCEPT: those of the first that the second has not. */
-export interface SyntaxComparison extends SyntaxTail {
+/** INTERSECT or EXCEPT. */
+export interface SyntaxIntersectOrExcept extends SyntaxTail {
   readonly kind: "intersect" | "except";
   readonly id: QueryNumber;
-  /** Whether equal rows count one by one. */
+  /** Whether duplicates are matched one to one. */
   readonly isAll: boolean;
   readonly arms: readonly [SyntaxQuery, SyntaxQuery];
   readonly start: number;
@@ -214,7 +214,7 @@ export interface SyntaxSelect extends SyntaxTail {
   readonly groupBy: readonly SyntaxExpression[] | "all";
   readonly having: SyntaxExpression | null;
   readonly qualify: SyntaxExpression | null;
-  /** Those of the WINDOW clause, by name in lower case. */
+  /** The WINDOW clause, by lowercase name. */
   readonly windows: ReadonlyMap<string, SyntaxWindow>;
   readonly start: number;
 }

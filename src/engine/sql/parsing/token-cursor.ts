@@ -1,4 +1,4 @@
-/** Reads tokens one by one; keywords are words compared without case. Bounds the nesting of what is read. */
+/** A cursor over tokens. It compares keywords case-insensitively and limits the nesting depth. */
 
 import { suggestion } from "../nearest-name.js";
 import { QueryError, type QueryErrorCode } from "../query-error.js";
@@ -7,14 +7,14 @@ import { type Token, tokenize } from "./tokens.js";
 
 export const MAX_NESTING = 200;
 
-/** Reads the queries within a query, and knows those that WITH has named. */
+/** Parses subqueries and tracks the CTEs in scope. */
 export interface QueryReader {
   read(cursor: TokenCursor): SyntaxQuery;
   named(name: string): NamedQuery | undefined;
   names(): readonly string[];
   noteLogs(logs: SyntaxLogs): void;
   noteWindow(): void;
-  /** Reads what stands on the right of a JOIN, where files are small tables. */
+  /** Parses the right side of a JOIN, where files are lookup tables. */
   readJoined<Result>(read: () => Result): Result;
 }
 
@@ -31,7 +31,7 @@ export class TokenCursor {
     this.#tokens = tokenize(sql);
   }
 
-  /** The token `ahead` of the next one; the end token when there are no more. */
+  /** Returns the token `ahead` positions after the next one, or the end token. */
   peek(ahead = 0): Token {
     const token = this.#tokens[Math.min(this.#at + ahead, this.#tokens.length - 1)];
     return token ?? { kind: "end", text: "", start: this.sql.length, end: this.sql.length };
@@ -43,7 +43,7 @@ export class TokenCursor {
     return token;
   }
 
-  /** Where the last token that was read ends. */
+  /** The end offset of the last consumed token. */
   get lastEnd(): number {
     return this.#tokens[this.#at - 1]?.end ?? 0;
   }
@@ -58,7 +58,7 @@ export class TokenCursor {
     return token.kind === "symbol" && token.text === symbol;
   }
 
-  /** Reads the keywords if all of them come next. */
+  /** Consumes the keywords if all of them come next. */
   takeKeywords(...keywords: readonly string[]): boolean {
     if (!keywords.every((keyword, ahead) => this.isKeyword(keyword, ahead))) return false;
     this.#at += keywords.length;
@@ -81,7 +81,7 @@ export class TokenCursor {
     return this.next();
   }
 
-  /** A query, up to the parenthesis that ends it. */
+  /** Parses a query, up to its closing parenthesis. */
   readQuery(): SyntaxQuery {
     return this.queries.read(this);
   }
@@ -97,12 +97,15 @@ export class TokenCursor {
     return result;
   }
 
-  /** An error at the next token, or at `position`. */
+  /** Returns an error at the next token, or at `position`. */
   failure(code: QueryErrorCode, problem: string, position = this.peek().start): QueryError {
     return new QueryError(code, this.sql, position, problem);
   }
 
-  /** `expectation` and what stands there instead; suggests one of `keywords` if the token is nearly it. */
+  /**
+   * Returns an error that states `expectation` and the token found. Suggests one of `keywords` if the token is close to
+   * it.
+   */
   unexpected(expectation: string, keywords: readonly string[] = []): QueryError {
     const token = this.peek();
     if (token.kind === "end") return this.failure("syntax", `${expectation}, but the query ends here`);

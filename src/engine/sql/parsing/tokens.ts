@@ -1,23 +1,23 @@
-/** SQL text to tokens. Linear in the text, which is capped. */
+/** The SQL tokenizer. It runs in linear time, and the length of the text is limited. */
 
 import { QueryError } from "../query-error.js";
 
 const MAX_SQL_BYTES = 64 * 1024;
 
-/** `word`: a bare identifier or keyword; `name`: one in double quotes; `string`: text in single quotes, unescaped. */
+/** `word` is a bare identifier or keyword, `name` a double-quoted identifier, and `string` a single-quoted literal. */
 export type TokenKind = "word" | "name" | "string" | "number" | "symbol" | "end";
 
 export interface Token {
   readonly kind: TokenKind;
-  /** A word in the case it was written; the inside of names and strings; empty at the end. */
+  /** A word as written, the unescaped contents of a name or string, or empty at the end. */
   readonly text: string;
-  /** Half-open interval of the query. */
+  /** A half-open range of the query text. */
   readonly start: number;
   readonly end: number;
 }
 
 const SPACE_OR_COMMENT = /(?:\s+|--[^\n]*|\/\*[\s\S]*?\*\/)+/y;
-/** Most words; the classes of Unicode take a millisecond to compile. */
+/** A fast path for most words. The Unicode classes take a millisecond to compile. */
 const ASCII_WORD = /[A-Za-z_][\w$]*(?![\w$\u0080-\uffff])/y;
 const WORD = /[\p{L}_][\p{L}\p{N}_$]*/uy;
 /** Digits may be grouped: `1_000`. */
@@ -35,7 +35,10 @@ const PATTERNS: readonly (readonly [TokenKind, RegExp])[] = [
   ["word", WORD],
 ];
 
-/** All tokens, the last of kind `end`. Throws a QueryError for text over 64 KiB and for what is no token. */
+/**
+ * Returns all tokens, ending with one of kind `end`. Throws a QueryError for an invalid token or more than 64 KiB of
+ * text.
+ */
 export function tokenize(sql: string): readonly Token[] {
   if (new TextEncoder().encode(sql).length > MAX_SQL_BYTES) {
     throw new QueryError("too-long", sql, 0, `the query is longer than ${MAX_SQL_BYTES / 1024} KiB; shorten it`);
@@ -64,10 +67,10 @@ function tokenAt(sql: string, start: number): Token {
     return { kind, text: contentOf(kind, match[0]), start, end: pattern.lastIndex };
   }
   const character = String.fromCodePoint(sql.codePointAt(start) ?? 0);
-  if (character === "'") throw new QueryError("syntax", sql, start, "this text has no closing quote (')");
+  if (character === "'") throw new QueryError("syntax", sql, start, "this string has no closing quote (')");
   if (character === '"') throw new QueryError("syntax", sql, start, 'this name has no closing quote (")');
-  if (character === "`") throw new QueryError("syntax", sql, start, "a name stands in double quotes, not in backticks");
-  if (sql.startsWith("/*", start)) throw new QueryError("syntax", sql, start, "this comment has no end (*/)");
+  if (character === "`") throw new QueryError("syntax", sql, start, "names go in double quotes, not in backticks");
+  if (sql.startsWith("/*", start)) throw new QueryError("syntax", sql, start, "this comment has no closing */");
   throw new QueryError("syntax", sql, start, `unexpected character ${JSON.stringify(character)}`);
 }
 

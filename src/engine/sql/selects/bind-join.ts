@@ -1,6 +1,6 @@
 /**
- * JOIN with a small table. What it adds to a row is looked up by the values that the two have in common, like any other
- * function of the row: so the rows are grouped and filtered where they are read, and never gathered.
+ * Binds a JOIN with a small table as a lookup: a function of the row's join keys. Rows can then be filtered and grouped
+ * where they are read, and are never materialized.
  */
 
 import type { Value } from "../../../job/result.js";
@@ -14,11 +14,11 @@ import { literalOf } from "../literals.js";
 import type { SyntaxExpression, SyntaxJoin, SyntaxSource } from "../parsing/syntax.js";
 import { QueryError } from "../query-error.js";
 import { type FieldName, FieldNames, type Scope } from "../scope.js";
-import type { Surroundings } from "./bind-select.js";
+import type { StatementContext } from "./bind-select.js";
 import { constantOf } from "./constant-of.js";
 import type { Relation } from "./relation.js";
 
-/** The table on the right; no rows while they are not known. */
+/** The table on the right. `rows` is undefined until its subquery has run. */
 export interface JoinedTable {
   readonly columns: readonly FieldName[];
   readonly rows: readonly (readonly Value[])[] | undefined;
@@ -26,19 +26,19 @@ export interface JoinedTable {
 
 const ON: Scope = { clause: "ON", aggregates: false, windows: false, aliases: "last", within: [] };
 const MIB = 2 ** 20;
-/** The table is a constant of the plan, which every thread and node has. */
+/** The table is a constant in the plan, so every thread and node holds a copy. */
 const MAX_TABLE_CHARACTERS = 4 * MIB;
 
 /** Throws a QueryError. */
 export function joinRelation(
-  surroundings: Surroundings,
+  statement: StatementContext,
   join: SyntaxJoin,
   left: Relation,
   { columns, rows }: JoinedTable,
 ): Relation {
-  const { sql } = surroundings;
-  const placeholders = standingFor(columns, LOOKUP_MARK);
-  const pairs = bindPairs(surroundings, join, left, placeholders);
+  const { sql } = statement;
+  const placeholders = placeholdersFor(columns, LOOKUP_MARK);
+  const pairs = bindPairs(statement, join, left, placeholders);
   const isOuter = join.keeps === "left";
   if (pairs.length === 0) return withConstants(sql, join, left, { columns, rows });
   const text =
@@ -52,13 +52,13 @@ export function joinRelation(
         );
   const found = call("lookup", "string", literalOf("string", text), ...pairs.map((pair) => pair.left));
   const added = columns.map(({ name, type }, index): FieldName => {
-    return { name, type, stands: call("unpack", type, found, literalOf("i64", BigInt(index))) };
+    return { name, type, definition: call("unpack", type, found, literalOf("i64", BigInt(index))) };
   });
   const isFound = isOuter ? TRUE : negated(call("is_null", "bool", found));
   return withColumns(join, left, added, isFound);
 }
 
-/** The rows of `left` for which a condition holds, with more columns. */
+/** Adds columns to `left`, and keeps the rows for which `condition` holds. */
 function withColumns(join: SyntaxJoin, left: Relation, added: readonly FieldName[], condition: Expression): Relation {
   return {
     ...left,
@@ -68,49 +68,49 @@ function withColumns(join: SyntaxJoin, left: Relation, added: readonly FieldName
   };
 }
 
-/** Each row with the one row of a table: what that has is constant. */
+/** Joins every row with a table of at most one row, whose values become constants. */
 function withConstants(sql: string, join: SyntaxJoin, left: Relation, { columns, rows = [] }: JoinedTable): Relation {
   const [row, ...others] = rows;
   if (others.length > 0) {
-    const problem = `the table of this JOIN has ${rows.length} rows for each`;
-    throw new RepeatedRowError("not-supported", sql, join.start, `${problem}; join by a column: ON a.name = b.name`);
+    const problem = `the right side of this JOIN has ${rows.length} rows, but no join key`;
+    throw new DuplicateKeyError("not-supported", sql, join.start, `${problem}; join on a column: ON a.name = b.name`);
   }
   const added = columns.map((column, index): FieldName => {
-    return { name: column.name, type: column.type, stands: constantOf(column, row?.[index] ?? null) };
+    return { name: column.name, type: column.type, definition: constantOf(column, row?.[index] ?? null) };
   });
   return withColumns(join, left, added, literalOf("bool", row !== undefined || join.keeps === "left"));
 }
 
-/** What `*` shows: a column that both have is shown once. */
+/** Returns the columns of `*`. A USING column appears once. */
 export function columnsOf(
   join: SyntaxJoin,
   left: Pick<Relation, "columns">,
   added: readonly FieldName[],
 ): readonly FieldName[] {
   const shared = new Set(join.using.map((name) => name.toLowerCase()));
-  const ofLeft = left.columns.map((column) => (column.isShared === true ? column : inTable(column, join.left)));
+  const leftColumns = left.columns.map((column) => (column.isShared === true ? column : inTable(column, join.left)));
   return [
-    ...ofLeft.map((column) => (shared.has(column.name.toLowerCase()) ? { ...column, isShared: true } : column)),
+    ...leftColumns.map((column) => (shared.has(column.name.toLowerCase()) ? { ...column, isShared: true } : column)),
     ...added.filter(({ name }) => !shared.has(name.toLowerCase())).map((column) => inTable(column, join.right)),
   ];
 }
 
-/** Several rows of a table match one. */
-export class RepeatedRowError extends QueryError {}
+/** Several rows of the table have the same join key. */
+export class DuplicateKeyError extends QueryError {}
 
-/** By the last name of its table, which is the alias where there is one. */
+/** Tags a column with its table's last name, which is the alias if there is one. */
 function inTable(column: FieldName, { qualifiers }: SyntaxSource): FieldName {
   const table = column.table ?? qualifiers.at(-1);
   return table === undefined ? column : { ...column, table };
 }
 
-/** Which columns a name before a point stands for, in lower case. */
+/** Returns the columns of each table, by lowercase qualifier. */
 export function tablesOf(
   { left: { qualifiers }, right, using, keeps }: SyntaxJoin,
   left: Pick<Relation, "columns" | "tables">,
   added: readonly FieldName[],
 ): NonNullable<Relation["tables"]> {
-  // In rows that match, both tables have the same: it need not be looked up.
+  // In an inner join, a USING column is equal on both sides and needs no lookup.
   const same = keeps === "matches" ? using : [];
   const shared = new Map(same.map((name) => [name.toLowerCase(), new FieldNames(left.columns).get(name)]));
   const columns = added.map((column) => shared.get(column.name.toLowerCase()) ?? column);
@@ -122,30 +122,30 @@ export function tablesOf(
 
 export const LOOKUP_MARK = innerName("lookup ");
 
-/** Columns as fields that tell their table, by `mark`, and their place in it. */
-export const standingFor = (columns: readonly FieldName[], mark: string): readonly FieldName[] =>
+/** Replaces columns with placeholder fields whose names encode the table (`mark`) and the column index. */
+export const placeholdersFor = (columns: readonly FieldName[], mark: string): readonly FieldName[] =>
   columns.map((column, index): FieldName => {
     const { type, holds } = column;
-    const told = holds === undefined ? {} : { holds };
-    return { ...column, stands: { kind: "field", type, name: `${mark}${index}`, ...told } };
+    const content = holds === undefined ? {} : { holds };
+    return { ...column, definition: { kind: "field", type, name: `${mark}${index}`, ...content } };
   });
 
-/** What must be equal: of a row, and of a row of the table. */
+/** A pair of join keys that must be equal. */
 export interface Pair {
   readonly left: Expression;
   readonly right: Expression;
 }
 
 export function bindPairs(
-  surroundings: Surroundings,
+  statement: StatementContext,
   join: SyntaxJoin,
   left: Pick<Relation, "columns" | "areColumnsOpen" | "tables">,
   placeholders: readonly FieldName[],
 ): readonly Pair[] {
-  const { sql } = surroundings;
+  const { sql } = statement;
   const tables = tablesOf(join, left, placeholders);
   const binder = new ExpressionBinder({
-    ...surroundings,
+    ...statement,
     fields: new FieldNames([...left.columns, ...placeholders], left.areColumnsOpen, tables),
     qualifiers: new Set(tables.keys()),
     aliases: new Map(),
@@ -153,12 +153,15 @@ export function bindPairs(
     windows: [],
     windowNamed: (window) => window,
   });
-  const ofTable = new ExpressionBinder({ ...binder.context, fields: new FieldNames(placeholders) });
-  const ofRows = new ExpressionBinder({ ...binder.context, fields: new FieldNames(left.columns, left.areColumnsOpen) });
+  const tableBinder = new ExpressionBinder({ ...binder.context, fields: new FieldNames(placeholders) });
+  const rowBinder = new ExpressionBinder({
+    ...binder.context,
+    fields: new FieldNames(left.columns, left.areColumnsOpen),
+  });
   const { start } = join;
   const named = join.using.map((name): readonly Operand[] => {
     const node: SyntaxExpression = { kind: "name", qualifier: null, name, start, end: start };
-    return [ofRows.operand(node, ON), ofTable.operand(node, ON)];
+    return [rowBinder.operand(node, ON), tableBinder.operand(node, ON)];
   });
   const written = conjuncts(join.on).map((node): readonly Operand[] => {
     if (node.kind === "binary" && node.operator === "=") {
@@ -167,7 +170,7 @@ export function bindPairs(
       if (first === "rows" && second === "table") return operands;
       if (first === "table" && second === "rows") return operands.toReversed();
     }
-    // A condition on one of the two: where it does not hold, there is nothing to be equal to.
+    // A condition on one table becomes a key that is NULL unless the condition holds.
     const condition = binder.predicate(node, ON);
     if (isBool(condition, true)) return [];
     const side = sideOf(condition);
@@ -175,21 +178,22 @@ export function bindPairs(
     const tested = { ...holds, expression: call("case", "bool", condition, TRUE, literalOf("bool", null)) };
     if (side === "rows") return [tested, holds];
     if (side === "table") return [holds, tested];
-    const problem = "ON takes a.host = b.name and conditions on one of the tables, joined by AND";
+    const problem =
+      "ON supports only equalities such as a.host = b.name and conditions on one table, combined with AND";
     throw new QueryError("not-supported", sql, node.start, problem);
   });
   return [...named, ...written].flatMap((operands) => {
     if (operands.length === 0) return [];
-    const [ofRow, ofEntry] = unify(sql, operands);
-    if (ofRow === undefined || ofEntry === undefined) throw new QueryError("syntax", sql, start, "JOIN needs ON");
-    return [{ left: ofRow, right: ofEntry }];
+    const [rowKey, tableKey] = unify(sql, operands);
+    if (rowKey === undefined || tableKey === undefined) throw new QueryError("syntax", sql, start, "JOIN needs ON");
+    return [{ left: rowKey, right: tableKey }];
   });
 }
 
 const conjuncts = (node: SyntaxExpression | null): readonly SyntaxExpression[] =>
   node === null ? [] : node.kind === "and" ? node.operands.flatMap(conjuncts) : [node];
 
-/** Which of the two an expression is about; undefined for both and for none. */
+/** Returns the side that an expression refers to, or undefined for both or neither. */
 function sideOf(expression: Expression): "rows" | "table" | undefined {
   const sides = new Set<"rows" | "table">();
   const visit = (part: Expression): void => {
@@ -201,7 +205,7 @@ function sideOf(expression: Expression): "rows" | "table" | undefined {
   return others.length === 0 ? side : undefined;
 }
 
-/** The table as `lookup` reads it: each row by its values under `keys`. */
+/** Serializes the table for `lookup`, indexed by `keys`. */
 function tableText(
   sql: string,
   join: SyntaxJoin,
@@ -216,18 +220,18 @@ function tableText(
     const key = keyOfLookup(values);
     if (entries.has(key)) {
       const shown = values.map(String).join(", ");
-      const problem = `the table of this JOIN has several rows for ${shown}`;
-      throw new RepeatedRowError("not-supported", sql, join.start, `${problem}; join a subquery that groups it`);
+      const problem = `the right side of this JOIN has several rows for ${shown}`;
+      throw new DuplicateKeyError("not-supported", sql, join.start, `${problem}; join a subquery that groups it`);
     }
     entries.set(key, row);
   }
   const text = lookupText(entries);
   if (text.length <= MAX_TABLE_CHARACTERS) return text;
-  const problem = `the table of this JOIN takes more than ${MAX_TABLE_CHARACTERS / MIB} MiB`;
+  const problem = `the right side of this JOIN is larger than ${MAX_TABLE_CHARACTERS / MIB} MiB`;
   throw new QueryError("too-long", sql, join.start, `${problem}; select fewer columns and rows in a subquery`);
 }
 
-/** Reads expressions over {@link standingFor} columns, given the number of a row. */
+/** Compiles expressions over {@link placeholdersFor} columns into functions of a row index. */
 export function valuesOfRows(
   expressions: readonly Expression[],
   mark: string,

@@ -1,6 +1,6 @@
 /**
- * Binds a query with all that is in it. A query reads logs once; where more than one of its SELECTs does, all but one are
- * parts: each is answered first, as a query of its own, and its rows or values stand in the plans of those that follow.
+ * Binds a statement with its CTEs, subqueries and set operations. A plan scans the logs once. If several SELECTs read
+ * logs, all but one run first as separate queries, and their results are embedded in the plans that follow.
  */
 
 import type { Value } from "../../../job/result.js";
@@ -14,7 +14,7 @@ import { literalOf, TYPE_NAMES } from "../literals.js";
 import type { SyntaxStatement } from "../parsing/parse-query.js";
 import { NO_TAIL } from "../parsing/parse-select.js";
 import type {
-  SyntaxComparison,
+  SyntaxIntersectOrExcept,
   SyntaxJoin,
   SyntaxLogs,
   SyntaxQuery,
@@ -24,13 +24,13 @@ import type {
   SyntaxUnion,
 } from "../parsing/syntax.js";
 import { QueryError, type QueryErrorCode } from "../query-error.js";
-import type { Around, FieldName, Subqueries, SubqueryValues } from "../scope.js";
-import { type JoinedTable, joinRelation, RepeatedRowError } from "./bind-join.js";
+import type { FieldName, OuterScope, Subqueries, SubqueryValues } from "../scope.js";
+import { DuplicateKeyError, type JoinedTable, joinRelation } from "./bind-join.js";
 import { RowKeys, rowPlans } from "./bind-rows.js";
-import { bindSelect, type Surroundings } from "./bind-select.js";
+import { bindSelect, type StatementContext } from "./bind-select.js";
 import { commonColumn } from "./common-column.js";
-import { comparingSelects, markedColumns } from "./compared-queries.js";
 import { constantOf } from "./constant-of.js";
+import { markedColumns, setOperationSelects } from "./intersect-except.js";
 import { joinedRows } from "./joined-rows.js";
 import { type BoundQuery, logsRelation, queryRelation, type Relation } from "./relation.js";
 
@@ -49,8 +49,8 @@ function zoneOf(sql: string, { timeZone }: CompileOptions): TimeZone | undefined
 
 type Row = readonly Value[];
 
-/** A query whose answer another one needs; no rows while they are not known. */
-interface Part {
+/** The result of a subquery. `rows` is undefined until it has run. */
+interface SubqueryResult {
   readonly columns: readonly FieldName[];
   readonly rows: readonly Row[] | undefined;
 }
@@ -61,11 +61,11 @@ export class QueryBinder implements Subqueries {
   readonly #sql: string;
   readonly #statement: SyntaxStatement;
   readonly #options: CompileOptions;
-  readonly #parts = new Map<number, Part>();
+  readonly #results = new Map<number, SubqueryResult>();
   /** By query number. A CTE is bound once, however often it is referenced, and a failed subquery is not retried. */
   readonly #bound = new Map<number, BoundQuery | QueryError>();
   readonly #budget: ExpansionBudget;
-  /** The plan of the first part whose rows are not known. */
+  /** The plan of the first subquery that has not run yet. */
   pending: QueryPlan | undefined;
 
   constructor(sql: string, statement: SyntaxStatement, options: CompileOptions) {
@@ -96,17 +96,17 @@ export class QueryBinder implements Subqueries {
     return this.#bindSelect(allOf(query), query.kind === "union" ? this.#unionOf(query) : this.#comparisonOf(query));
   }
 
-  value(query: SyntaxQuery, around: Around): Expression {
-    const { column, values } = this.values(query, around);
+  value(query: SyntaxQuery, outer: OuterScope): Expression {
+    const { column, values } = this.values(query, outer);
     const type = column.type;
     if (values === undefined) return { kind: "field", type, name: innerName(`part ${query.id}`) };
     if (values.length <= 1) return constantOf(column, values[0] ?? null);
-    const problem = `this subquery gives ${values.length} rows where one value is needed`;
+    const problem = `this subquery returns ${values.length} rows where one value is needed`;
     throw this.#failure("grouping", query.start, `${problem}; add LIMIT 1 or an aggregate, or write IN (SELECT …)`);
   }
 
-  values(query: SyntaxQuery, around: Around): SubqueryValues {
-    const { columns, rows } = this.#partOf(query, around);
+  values(query: SyntaxQuery, outer: OuterScope): SubqueryValues {
+    const { columns, rows } = this.#resultOf(query, outer);
     const [column] = columns;
     if (column === undefined || columns.length > 1) {
       throw this.#failure("grouping", query.start, `this subquery has ${columns.length} columns where one is needed`);
@@ -114,17 +114,17 @@ export class QueryBinder implements Subqueries {
     return { column, values: rows?.map(([value = null]) => value) };
   }
 
-  exists(query: SyntaxQuery, around: Around): Expression {
-    const { rows } = this.#partOf({ ...query, limit: Math.min(1, query.limit ?? 1) }, around);
+  exists(query: SyntaxQuery, outer: OuterScope): Expression {
+    const { rows } = this.#resultOf({ ...query, limit: Math.min(1, query.limit ?? 1) }, outer);
     if (rows === undefined) return { kind: "field", type: "bool", name: innerName(`part ${query.id}`) };
     return literalOf("bool", rows.length > 0);
   }
 
   #bindSelect(select: SyntaxSelect, relation: Relation): BoundQuery {
-    return bindSelect(this.#surroundings, select, relation);
+    return bindSelect(this.#context, select, relation);
   }
 
-  get #surroundings(): Surroundings {
+  get #context(): StatementContext {
     const { nowMs, lookups } = this.#options;
     const [[countries] = []] = lookups?.get(OWN_COUNTRIES)?.rows ?? [];
     return {
@@ -137,10 +137,10 @@ export class QueryBinder implements Subqueries {
     };
   }
 
-  /** A table on the right of a JOIN: a file that came with the query, or a subquery. */
+  /** Resolves the right side of a JOIN: a file sent with the query, or a subquery. */
   #joinedOf(source: SyntaxLogs | SyntaxTable): JoinedTable {
     if (source.kind === "query") {
-      const { columns, rows } = this.#partOf(source.query);
+      const { columns, rows } = this.#resultOf(source.query);
       this.#checkNames(source, columns.length);
       return {
         columns: columns.map((column, index) => ({ ...column, name: nameAt(source, index) ?? column.name })),
@@ -149,38 +149,38 @@ export class QueryBinder implements Subqueries {
     }
     const lookup = this.#lookupOf(source);
     if (lookup !== undefined) return lookup;
-    const problem = "a JOIN has a small table on its right: a file, or (SELECT … GROUP BY …) AS name";
+    const problem = "the right side of a JOIN must be a small table: a file, or (SELECT … GROUP BY …) AS name";
     throw this.#failure("not-supported", source.start, problem);
   }
 
-  /** Rows are looked up in the small table as they are read; two small tables are joined as any database does it. */
+  /** Prefers a lookup during the scan. Falls back to a hash join if both sides are small. */
   #joinOf(join: SyntaxJoin): Relation {
     const { left, right, keeps } = join;
     const table = this.#joinedOf(right);
     if (keeps === "matches" || keeps === "left") {
       try {
-        return joinRelation(this.#surroundings, join, this.#relationOf(left), table);
+        return joinRelation(this.#context, join, this.#relationOf(left), table);
       } catch (error) {
-        // Lines of logs are too many to be known, and groups are not.
+        // Groups can be materialized, but raw log rows are too many.
         const isSmall = left.kind === "query" && this.bind(left.query).view === undefined;
-        if (!(error instanceof RepeatedRowError) || !isSmall) throw error;
+        if (!(error instanceof DuplicateKeyError) || !isSmall) throw error;
       }
     }
     if (left.kind !== "query") {
       const kind = keeps === "both" ? "FULL" : "RIGHT";
       const advice = `FROM (SELECT status, count(*) AS hits FROM logs GROUP BY status) AS l ${kind} JOIN …`;
-      throw this.#failure("not-supported", join.start, `${kind} JOIN needs a small table on its left, too: ${advice}`);
+      throw this.#failure("not-supported", join.start, `${kind} JOIN also needs a small table on its left: ${advice}`);
     }
-    const joined = joinedRows(this.#surroundings, join, this.#joinedOf(left), table);
+    const joined = joinedRows(this.#context, join, this.#joinedOf(left), table);
     return joined.over(this.#tableOf(joined.part, []));
   }
 
-  #lookupOf({ from, start }: SyntaxLogs): Part | undefined {
+  #lookupOf({ from, start }: SyntaxLogs): SubqueryResult | undefined {
     if (from === null || !this.#statement.lookups.includes(from)) return undefined;
     if (this.#options.fieldsOf?.has(from) === true) return undefined;
     const table = this.#options.lookups?.get(from);
     if (table !== undefined) return { columns: table.columns, rows: [...table.rows] };
-    const problem = `the file "${from}" of this JOIN did not come with the query; newer versions of logmr send it along`;
+    const problem = `the file "${from}" of this JOIN was not sent with the query; upgrade the client`;
     throw this.#failure("unknown-table", start, problem);
   }
 
@@ -193,9 +193,9 @@ export class QueryBinder implements Subqueries {
     const { query, columnNames } = source;
     const bound = this.bind(query);
     this.#checkNames(source, bound.columns.length);
-    // Asked for again and again, the rows of groups are worth keeping; lines are read again.
+    // A CTE that is used more than once is materialized, unless it can be inlined.
     const isShared = (this.#statement.uses.get(query.id) ?? 0) > 1 && bound.view === undefined;
-    return isShared ? this.#tableOf(this.#partOf(query), columnNames ?? []) : queryRelation(bound, columnNames ?? []);
+    return isShared ? this.#tableOf(this.#resultOf(query), columnNames ?? []) : queryRelation(bound, columnNames ?? []);
   }
 
   #checkNames({ columnNames, start }: SyntaxTable, columns: number): void {
@@ -203,34 +203,34 @@ export class QueryBinder implements Subqueries {
     throw this.#failure("grouping", start, `${columnNames.length} names for the ${columns} columns of this query`);
   }
 
-  #partOf(query: SyntaxQuery, around?: Around): Part {
-    const known = this.#parts.get(query.id);
+  #resultOf(query: SyntaxQuery, outer?: OuterScope): SubqueryResult {
+    const known = this.#results.get(query.id);
     if (known !== undefined) return known;
-    const { plan, columns } = this.#bindWithin(query, around);
+    const { plan, columns } = this.#bindWithin(query, outer);
     const table = this.#options.parts?.get(query.id);
     if (table === undefined) this.pending ??= { ...plan, part: query.id };
     const part = { columns, rows: table === undefined ? undefined : [...table.rows] };
-    this.#parts.set(query.id, part);
+    this.#results.set(query.id, part);
     return part;
   }
 
-  /** A column of the query around a subquery is refused by name there. */
-  #bindWithin(query: SyntaxQuery, around: Around | undefined): BoundQuery {
+  /** Binds a subquery, and reports a reference to the enclosing query as an unsupported correlation. */
+  #bindWithin(query: SyntaxQuery, outer: OuterScope | undefined): BoundQuery {
     try {
       return this.bind(query);
     } catch (error) {
       if (!(error instanceof QueryError) || error.code !== "unknown-column") throw error;
       const name = /^[\w$]+(?:\.[\w$]+)?/.exec(this.#sql.slice(error.position))?.[0] ?? "";
       const [column = "", table] = name.split(".").toReversed();
-      const isOutside = table === undefined || around?.qualifiers.has(table.toLowerCase()) === true;
-      if (!isOutside || around?.fields.get(column) === undefined) throw error;
-      const problem = `a subquery cannot use "${name}" of the query around it`;
+      const isOutside = table === undefined || outer?.qualifiers.has(table.toLowerCase()) === true;
+      if (!isOutside || outer?.fields.get(column) === undefined) throw error;
+      const problem = `a subquery cannot use "${name}" from the enclosing query`;
       throw this.#failure("not-supported", error.position, `${problem}; write a JOIN or a window function instead`);
     }
   }
 
-  /** Rows that are known already: of the logs no line is read for them. */
-  #tableOf({ columns, rows = [] }: Part, names: readonly string[]): Relation {
+  /** Wraps materialized rows in a relation that scans no logs. */
+  #tableOf({ columns, rows = [] }: SubqueryResult, names: readonly string[]): Relation {
     const finish = { columns: [], having: null, orderBy: [], limit: 0, offset: 0 };
     const from = this.#statement.logs[0]?.from ?? null;
     const nothing = { ...rowPlans(null, new RowKeys(), finish), from };
@@ -238,9 +238,9 @@ export class QueryBinder implements Subqueries {
   }
 
   #unionOf({ arms, start }: SyntaxUnion): Relation {
-    const parts = arms.slice(0, -1).map((arm) => this.#partOf(arm));
+    const parts = arms.slice(0, -1).map((arm) => this.#resultOf(arm));
     const last = arms.at(-1);
-    if (last === undefined) throw this.#failure("syntax", start, "UNION has nothing to put together");
+    if (last === undefined) throw this.#failure("syntax", start, "UNION needs at least one SELECT");
     const bound = this.bind(last);
     if (parts.length === 0) return queryRelation(bound, []);
     const columns = this.#commonColumns(arms, [...parts.map((part) => part.columns), bound.columns]);
@@ -248,26 +248,26 @@ export class QueryBinder implements Subqueries {
     return queryRelation({ plan: bound.plan, columns }, [], before);
   }
 
-  #comparisonOf(query: SyntaxComparison): Relation {
+  #comparisonOf(query: SyntaxIntersectOrExcept): Relation {
     const [left, right] = query.arms;
-    const first = this.#partOf(left);
+    const first = this.#resultOf(left);
     const second = this.bind(right);
     const columns = this.#commonColumns(query.arms, [first.columns, second.columns]);
     const rows = (first.rows ?? []).map((row) => [...row, true]);
     const both = queryRelation({ plan: second.plan, columns: markedColumns(columns) }, [], rows);
     const names = columns.map(({ name }) => name);
-    return comparingSelects(query, names).reduce(
+    return setOperationSelects(query, names).reduce(
       (relation, select) => queryRelation(this.#bindSelect(select, relation), []),
       both,
     );
   }
 
-  /** Named as in the first SELECT, and of a type that all of them fit. */
+  /** Returns columns with the names of the first SELECT and types that fit all arms. */
   #commonColumns(arms: readonly SyntaxQuery[], tables: readonly (readonly FieldName[])[]): readonly FieldName[] {
     const [first = []] = tables;
     const odd = tables.findIndex((columns) => columns.length !== first.length);
     if (odd >= 0) {
-      const problem = `${tables[odd]?.length} columns, and the first SELECT has ${first.length}`;
+      const problem = `${tables[odd]?.length} columns, but the first SELECT has ${first.length}`;
       throw this.#failure("grouping", arms[odd]?.start ?? 0, `this SELECT has ${problem}`);
     }
     return first.map((column, index) =>
@@ -288,8 +288,8 @@ export class QueryBinder implements Subqueries {
 
 const nameAt = ({ columnNames }: SyntaxTable, index: number): string | undefined => columnNames?.[index];
 
-/** All columns of a UNION and the like, in its order. */
-function allOf(query: SyntaxUnion | SyntaxComparison): SyntaxSelect {
+/** Wraps a set operation in `SELECT *`, which takes over its ORDER BY and LIMIT. */
+function allOf(query: SyntaxUnion | SyntaxIntersectOrExcept): SyntaxSelect {
   const { id, start, orderBy, limit, offset } = query;
   return {
     ...{

@@ -1,16 +1,16 @@
 /**
- * Binds a SELECT that shows single rows. A row is a group of its own: its position in the input is a key, and so is
- * whatever kernels can compute of what is shown and sorted by; the rest is computed in the finish half.
+ * Plans a SELECT without aggregation. Each row is its own group. Its keys are its input position, its sort keys, and
+ * whatever the kernels can compute of its output. The rest is computed in the finish half.
  */
 
 import { canonicalJson } from "../../../base/canonical-json.js";
-import { isComputedInKernels } from "../../functions/catalogue.js";
+import { isComputedInKernels } from "../../functions/catalog.js";
 import type { Expression, FinishPlan, MapPlan, PositionExpression, SortKey } from "../../plan.js";
 import { packKeys } from "./pack-keys.js";
 
 const POSITION: PositionExpression = { kind: "position", type: "i64" };
 
-/** Gathers the keys of a row query, the position first. */
+/** Collects the keys of a row query. The first is the position. */
 export class RowKeys {
   readonly keys: Expression[] = [POSITION];
   readonly #indexes = new Map([[canonicalJson(POSITION), 0]]);
@@ -19,14 +19,14 @@ export class RowKeys {
     return this.#reference(POSITION);
   }
 
-  /** The expression for the finish half: what kernels compute is a key, and becomes a reference to it. */
+  /** Rewrites an expression for the finish half, turning the parts that kernels compute into key references. */
   take(expression: Expression): Expression {
     if (expression.kind === "literal") return expression;
     if (expression.kind !== "call" || isComputedInKernels(expression)) return this.#reference(expression);
     return { ...expression, arguments: expression.arguments.map((argument) => this.take(argument)) };
   }
 
-  /** The same for what rows are sorted by: all of it is computed before, since many rows are compared for one that is shown. */
+  /** Turns a whole sort expression into a key, because many rows are compared for each one that is returned. */
   takeWhole(expression: Expression): Expression {
     return expression.kind === "literal" ? expression : this.#reference(expression);
   }
@@ -39,7 +39,9 @@ export class RowKeys {
   }
 }
 
-/** The two halves of a row query, with the same total order. `finish.orderBy` is as it was written, over the keys. */
+/**
+ * Returns both halves of a row query, with the same total order. `finish.orderBy` is the written order, over the keys.
+ */
 export function rowPlans(
   filter: Expression | null,
   rowKeys: RowKeys,
@@ -49,11 +51,10 @@ export function rowPlans(
   const written = finish.orderBy.length > 0 ? finish.orderBy : [ascending(rowKeys.position)];
   const sorted = new Set([rowKeys.position, ...written.map(({ expression }) => expression)].map(indexOfKey));
   const packed = packKeys(rowKeys.keys, (index) => sorted.has(index));
-  const shown = finish.columns.map(({ expression }) => expression);
-  // What is packed, or computed for the rows that are shown, has no order that kernels know: behind the other columns, rows
-  // go by their position.
-  const whole = shown.filter((column) => column.kind === "key" && packed.isWhole(column.index));
-  const total = withoutRepetition([...written, ...whole.map(ascending), ascending(rowKeys.position)]);
+  const output = finish.columns.map(({ expression }) => expression);
+  // Kernels cannot order packed or late-computed columns. Ties are broken by the other columns, then by position.
+  const whole = output.filter((column) => column.kind === "key" && packed.isWhole(column.index));
+  const total = withoutRedundantKeys([...written, ...whole.map(ascending), ascending(rowKeys.position)]);
   const sortKeys = total.map((key) => ({ ...key, expression: packed.rewrite(key.expression) }));
   const limit = finish.limit === null ? null : finish.limit + finish.offset;
   const columns = finish.columns.map((column) => ({ ...column, expression: packed.rewrite(column.expression) }));
@@ -65,8 +66,8 @@ export function rowPlans(
 
 const indexOfKey = (expression: Expression): number => (expression.kind === "key" ? expression.index : -1);
 
-/** Behind the position no sort key decides anything, nor does a constant or a repetition. */
-function withoutRepetition(sortKeys: readonly SortKey[]): readonly SortKey[] {
+/** Drops the sort keys that cannot decide anything: constants, duplicates, and all keys after the position. */
+function withoutRedundantKeys(sortKeys: readonly SortKey[]): readonly SortKey[] {
   const distinct = new Map<string, SortKey>();
   for (const key of sortKeys) {
     const text = canonicalJson(key.expression);

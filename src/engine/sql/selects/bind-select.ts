@@ -18,7 +18,7 @@ import { RowKeys, rowPlans } from "./bind-rows.js";
 import { FinishRewriter } from "./finish-rewriter.js";
 import type { BoundQuery, Halves, Relation } from "./relation.js";
 import { type BoundItem, expandStars, outputColumns } from "./select-items.js";
-import { type SelectSteps, type Shown, selectSteps } from "./select-steps.js";
+import { type SelectOutput, type SelectSteps, selectSteps } from "./select-steps.js";
 
 const scopeOf = (clause: string, aggregates: boolean, windows = false): Scope => {
   return { clause, aggregates, windows, aliases: "last", within: [] };
@@ -30,34 +30,34 @@ const HAVING = scopeOf("HAVING", true);
 const QUALIFY = scopeOf("QUALIFY", true, true);
 const ORDER_BY = scopeOf("ORDER BY", true, true);
 
-/** What the clauses of a SELECT mean, over the columns of what it reads. */
+/** The clauses of a SELECT, bound to the columns of its source. */
 interface BoundClauses {
   readonly filter: Expression | null;
   readonly items: readonly BoundItem[];
-  /** As written, without repetition and constants. */
+  /** In written order, without duplicates and constants. */
   readonly keys: readonly Expression[];
   readonly having: Expression | null;
   readonly qualify: Expression | null;
   readonly sortKeys: readonly SortKey[];
 }
 
-/** What all SELECTs of a query have in common: also when and where it is asked. */
-export type Surroundings = Pick<BindingContext, "sql" | "nowMs" | "zone" | "subqueries" | "budget" | "countries">;
+/** The context that all SELECTs of a statement share. */
+export type StatementContext = Pick<BindingContext, "sql" | "nowMs" | "zone" | "subqueries" | "budget" | "countries">;
 
 /** Throws a QueryError. */
-export function bindSelect(surroundings: Surroundings, select: SyntaxSelect, relation: Relation): BoundQuery {
-  const binder = new ExpressionBinder(contextOf(surroundings, select, relation));
+export function bindSelect(statement: StatementContext, select: SyntaxSelect, relation: Relation): BoundQuery {
+  const binder = new ExpressionBinder(contextOf(statement, select, relation));
   const clauses = bindClauses(binder, select, relation);
-  const isOfGroups = clauses.keys.length > 0 || binder.context.aggregates.length > 0;
-  const { first, others } = isOfGroups ? groupSteps(binder, select, clauses) : rowSteps(binder, select, clauses);
+  const isGrouped = clauses.keys.length > 0 || binder.context.aggregates.length > 0;
+  const { first, others } = isGrouped ? groupSteps(binder, select, clauses) : rowSteps(binder, select, clauses);
   const plan = relation.plan(first);
-  const shown = (others.at(-1) ?? first).finish.columns;
-  const columns = shown.map((column, index) => columnOf(binder, column, clauses.items[index]?.expression));
+  const output = (others.at(-1) ?? first).finish.columns;
+  const columns = output.map((column, index) => columnOf(binder, column, clauses.items[index]?.expression));
   const whole = others.length === 0 ? plan : { ...plan, steps: [...(plan.steps ?? []), ...others] };
-  if (isOfGroups || others.length > 0 || !isPlain(select)) return { plan: whole, columns };
+  if (isGrouped || others.length > 0 || !isPlain(select)) return { plan: whole, columns };
   const named = columns.map((column, index): FieldName => {
-    const stands = clauses.items[index]?.expression;
-    return stands === undefined ? column : { ...column, stands };
+    const definition = clauses.items[index]?.expression;
+    return definition === undefined ? column : { ...column, definition };
   });
   if (canonicalJson(named).length > MAX_VIEW_CHARACTERS) return { plan: whole, columns };
   const { plan: planOf } = relation;
@@ -68,14 +68,17 @@ export function bindSelect(surroundings: Surroundings, select: SyntaxSelect, rel
   };
 }
 
-/** Expressions of a subquery are copied to where they are used, and copies of copies must not grow without bound. */
+/**
+ * Limit on a subquery that is inlined. Its expressions are copied to each use, so nesting could grow them without
+ * bound.
+ */
 const MAX_VIEW_CHARACTERS = 64 * 1024;
 
-/** Whether it only renames, computes and filters. */
+/** Returns whether a SELECT only projects and filters. */
 const isPlain = ({ distinct, orderBy, limit, offset }: SyntaxSelect): boolean =>
   !distinct && orderBy.length === 0 && limit === null && offset === 0;
 
-/** How a query around this one sees a column. One of NULLs alone takes any type that it is wanted in. */
+/** Describes an output column to the enclosing query. A NULL column takes whatever type is needed. */
 function columnOf(
   binder: ExpressionBinder,
   { name, expression }: OutputColumn,
@@ -117,7 +120,7 @@ function bindClauses(binder: ExpressionBinder, select: SyntaxSelect, relation: R
   };
 }
 
-/** Names behind `* EXCLUDE` that are no columns. */
+/** Rejects unknown names in `* EXCLUDE`. */
 function refuseExcluded(binder: ExpressionBinder, { stars }: SyntaxSelect, relation: Relation): void {
   const known = new FieldNames(relation.columns, relation.areColumnsOpen);
   for (const { excluded, end } of stars) {
@@ -127,7 +130,7 @@ function refuseExcluded(binder: ExpressionBinder, { stars }: SyntaxSelect, relat
   }
 }
 
-/** Queries that show rows as they are, without groups. */
+/** Plans a query without aggregation. */
 function rowSteps(binder: ExpressionBinder, select: SyntaxSelect, clauses: BoundClauses): SelectSteps {
   if (select.having !== null) {
     throw binder.failure("grouping", select.having.start, "HAVING needs GROUP BY or an aggregate; use WHERE");
@@ -137,8 +140,8 @@ function rowSteps(binder: ExpressionBinder, select: SyntaxSelect, clauses: Bound
   const { distinct, limit, offset } = select;
   if (windows.length > 0) {
     const columns = outputColumns(binder, items, (expression) => expression);
-    const shown: Shown = { columns, filter: clauses.qualify, distinct, orderBy: sortKeys, limit, offset };
-    return selectSteps({ kind: "rows", filter }, windows, shown);
+    const output: SelectOutput = { columns, filter: clauses.qualify, distinct, orderBy: sortKeys, limit, offset };
+    return selectSteps({ kind: "rows", filter }, windows, output);
   }
   refuseQualify(binder, select);
   const rowKeys = new RowKeys();
@@ -149,11 +152,11 @@ function rowSteps(binder: ExpressionBinder, select: SyntaxSelect, clauses: Bound
 
 function groupSteps(binder: ExpressionBinder, select: SyntaxSelect, clauses: BoundClauses): SelectSteps {
   const { filter, keys: written, items } = clauses;
-  const { aggregates: gathered, windows } = binder.context;
+  const { aggregates: collected, windows } = binder.context;
   const keys = [...written].sort(compareCanonical);
-  const aggregates = [...gathered].sort(compareCanonical);
-  const places = gathered.map((entry) => aggregates.indexOf(entry));
-  const rewriter = new FinishRewriter(binder, keys, places);
+  const aggregates = [...collected].sort(compareCanonical);
+  const indexes = collected.map((entry) => aggregates.indexOf(entry));
+  const rewriter = new FinishRewriter(binder, keys, indexes);
   const rewritten = (sortKeys: readonly SortKey[], clause: string): readonly SortKey[] =>
     sortKeys.map((key) => ({ ...key, expression: rewriter.rewrite(key.expression, clause) }));
   const having = clauses.having === null ? null : asFilter(rewriter.rewrite(clauses.having, "HAVING"));
@@ -165,7 +168,7 @@ function groupSteps(binder: ExpressionBinder, select: SyntaxSelect, clauses: Bou
     map: { filter, keys, aggregates },
     finish: { ...finish, having },
   });
-  // DISTINCT changes nothing where every key is shown.
+  // DISTINCT has no effect if every key is selected.
   const isDistinct = distinct && !keys.every((_, index) => columns.some(({ expression }) => isKey(expression, index)));
   if (windows.length === 0 && !isDistinct) {
     refuseQualify(binder, select);
@@ -179,10 +182,10 @@ function groupSteps(binder: ExpressionBinder, select: SyntaxSelect, clauses: Bou
     operands: window.operands.map((operand) => rewriter.rewrite(operand, "a window function")),
   }));
   const qualify = clauses.qualify === null ? null : rewriter.rewrite(clauses.qualify, "QUALIFY");
-  const shown: Shown = { columns, filter: qualify, distinct, orderBy, limit, offset };
+  const output: SelectOutput = { columns, filter: qualify, distinct, orderBy, limit, offset };
   const base = (needed: readonly OutputColumn[]): Halves =>
     halves({ columns: needed, orderBy: byKeys, limit: null, offset: 0 });
-  return selectSteps({ kind: "groups", halves: base }, overGroups, shown);
+  return selectSteps({ kind: "groups", halves: base }, overGroups, output);
 }
 
 const isKey = (expression: Expression, index: number): boolean =>
@@ -193,7 +196,7 @@ function refuseQualify(binder: ExpressionBinder, { qualify }: SyntaxSelect): voi
   throw binder.failure("grouping", qualify.start, "QUALIFY needs a window function; use WHERE or HAVING");
 }
 
-function contextOf(surroundings: Surroundings, select: SyntaxSelect, relation: Relation): BindingContext {
+function contextOf(statement: StatementContext, select: SyntaxSelect, relation: Relation): BindingContext {
   const aliases = new Map<string, SyntaxItem>();
   for (const item of select.items) {
     const name = item.alias?.toLowerCase();
@@ -203,11 +206,11 @@ function contextOf(surroundings: Surroundings, select: SyntaxSelect, relation: R
     if (window.base === null) return window;
     const named = select.windows.get(window.base.toLowerCase());
     if (named === undefined) {
-      const problem = `there is no window "${window.base}"; write WINDOW ${window.base} AS (…) behind HAVING`;
-      throw new QueryError("grouping", surroundings.sql, window.start, problem);
+      const problem = `there is no window "${window.base}"; write WINDOW ${window.base} AS (…) after HAVING`;
+      throw new QueryError("grouping", statement.sql, window.start, problem);
     }
     if (depth === select.windows.size) {
-      throw new QueryError("grouping", surroundings.sql, window.start, `window "${window.base}" refers to itself`);
+      throw new QueryError("grouping", statement.sql, window.start, `window "${window.base}" refers to itself`);
     }
     const known = windowNamed(named, depth + 1);
     return {
@@ -217,7 +220,7 @@ function contextOf(surroundings: Surroundings, select: SyntaxSelect, relation: R
     };
   };
   return {
-    ...surroundings,
+    ...statement,
     fields: new FieldNames(relation.columns, relation.areColumnsOpen, relation.tables),
     qualifiers: new Set(select.source.qualifiers.map((name) => name.toLowerCase())),
     aliases,
@@ -227,14 +230,14 @@ function contextOf(surroundings: Surroundings, select: SyntaxSelect, relation: R
   };
 }
 
-/** What has the same value in each row: by constants alone there is one group, but none where there is no row. */
+/** A key that is equal in all rows. Grouping by constants alone yields one group, or none if there are no rows. */
 const SAME_FOR_ALL = call("is_null", "bool", { kind: "field", type: "string", name: "_file" });
 
-/** The keys as they were written, without repetition and without constants, which group nothing. */
+/** Returns the keys in written order, without duplicates and constants. */
 function bindKeys(binder: ExpressionBinder, select: SyntaxSelect, items: readonly BoundItem[]): readonly Expression[] {
   const plain = items.filter(({ expression }) => !hasAggregate(expression));
-  const isOfRows = binder.context.windows.length === 0 && plain.length === items.length;
-  const isDistinctRows = select.distinct && select.groupBy.length === 0 && isOfRows;
+  const isUngrouped = binder.context.windows.length === 0 && plain.length === items.length;
+  const isDistinctRows = select.distinct && select.groupBy.length === 0 && isUngrouped;
   const bound =
     select.groupBy === "all" || isDistinctRows
       ? plain.map(({ expression }) => expression)
@@ -246,10 +249,10 @@ function bindKeys(binder: ExpressionBinder, select: SyntaxSelect, items: readonl
 function bindKey(binder: ExpressionBinder, items: readonly BoundItem[], node: SyntaxExpression): Expression {
   const key = bindPosition(binder, items, node, "GROUP BY") ?? binder.bind(node, GROUP_BY);
   if (!hasAggregate(key)) return key;
-  throw binder.failure("grouping", node.start, "GROUP BY cannot name an aggregate");
+  throw binder.failure("grouping", node.start, "GROUP BY cannot contain an aggregate");
 }
 
-/** A name alone is an alias first; within an expression it is one last. */
+/** A bare name resolves to an alias first. Inside an expression, a column takes precedence. */
 function bindSortKey(
   binder: ExpressionBinder,
   items: readonly BoundItem[],
@@ -263,8 +266,8 @@ function bindSortKey(
 }
 
 /**
- * Where a name is a field's and an alias too, the field is meant, as DuckDB has it, unless that is neither grouped nor
- * aggregated: of `sum(bytes) AS bytes … HAVING bytes > 1000` only the alias makes sense.
+ * If a name is both a column and an alias, the column wins, as in DuckDB, unless it is neither grouped nor aggregated.
+ * In `sum(bytes) AS bytes … HAVING bytes > 1000`, only the alias is valid.
  */
 function bindOverGroups(
   binder: ExpressionBinder,
@@ -276,20 +279,20 @@ function bindOverGroups(
   const bind = (within: Scope): Expression =>
     isCondition ? binder.predicate(node, within) : binder.bind(node, within);
   const { aggregates, windows } = binder.context;
-  const gathered = [aggregates.length, windows.length] as const;
+  const collected = [aggregates.length, windows.length] as const;
   try {
     const expression = bind(scope);
-    const isOfRows = keys.length === 0 && aggregates.length === 0;
-    if (!isOfRows) new FinishRewriter(binder, keys, []).rewrite(expression, scope.clause);
+    const isUngrouped = keys.length === 0 && aggregates.length === 0;
+    if (!isUngrouped) new FinishRewriter(binder, keys, []).rewrite(expression, scope.clause);
     return expression;
   } catch (error) {
     if (!(error instanceof QueryError) || error.code === "too-deep") throw error;
-    [aggregates.length, windows.length] = gathered;
+    [aggregates.length, windows.length] = collected;
     return bind({ ...scope, aliases: "first" });
   }
 }
 
-/** `GROUP BY 2`: the second selected expression. Undefined for anything but a whole number. */
+/** Resolves an ordinal such as `GROUP BY 2`. Returns undefined for anything but a whole number. */
 function bindPosition(
   binder: ExpressionBinder,
   items: readonly BoundItem[],
@@ -304,7 +307,7 @@ function bindPosition(
   throw binder.failure("grouping", node.start, `${clause} ${node.text} is out of range: ${count}`);
 }
 
-/** Whether it is of all groups or of several rows, and so no key of a group. */
+/** Returns whether an expression contains an aggregate or a window function, and so cannot be a group key. */
 function hasAggregate(expression: Expression): boolean {
   if (expression.kind === "aggregate" || isWindowValue(expression)) return true;
   return expression.kind === "call" && expression.arguments.some(hasAggregate);

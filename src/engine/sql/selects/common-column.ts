@@ -2,7 +2,7 @@ import type { FieldName } from "../scope.js";
 
 const isNothing = ({ holds }: FieldName): boolean => holds === "nothing";
 
-/** The column that has the values of both; undefined where they have no type in common. */
+/** Returns a column that can hold the values of both, or undefined if they have no common type. */
 export function commonColumn(left: FieldName, right: FieldName): FieldName | undefined {
   if (isNothing(left)) return right;
   if (isNothing(right)) return left;

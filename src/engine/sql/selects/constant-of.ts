@@ -1,4 +1,4 @@
-/** Values of an answer as constants of the plan that goes on with them. */
+/** Converts the values of a subquery result to constants in the next plan. */
 
 import type { Value } from "../../../job/result.js";
 import type { Expression } from "../../plan.js";
@@ -8,7 +8,7 @@ import type { FieldName } from "../scope.js";
 
 const I64_BITS = 64;
 
-/** Plans are JSON, which has no infinity; integers beyond 64 bits are doubles. */
+/** Plans are JSON, so infinity and NaN become divisions by zero. Integers beyond 64 bits become doubles. */
 export function constantOf({ type }: FieldName, value: Value): Expression {
   if (typeof value === "bigint" && BigInt.asIntN(I64_BITS, value) !== value) return literalOf("f64", Number(value));
   if (typeof value !== "number" || Number.isFinite(value)) return literalOf(type, value);

@@ -1,18 +1,20 @@
-/** Rewrites bound expressions for the finish half, where there are keys and aggregates but no fields any more. */
+/** Rewrites bound expressions for the finish half, which has keys and aggregates but no fields. */
 
 import { canonicalJson } from "../../../base/canonical-json.js";
 import { type CallExpression, type Expression, isInnerName } from "../../plan.js";
 import { call, connected, flattened, negated } from "../canonical.js";
 import type { ExpressionBinder } from "../expressions/bind-expression.js";
 
-/** A key, or its opposite, that is an AND or OR: the texts of what it connects, and what it becomes. */
+/**
+ * A key or negated key that is an AND or OR: the canonical JSON of its operands, and the reference that replaces it.
+ */
 interface ConnectedKey {
   readonly function: string;
   readonly operands: readonly string[];
   readonly reference: Expression;
 }
 
-/** A window's value, or that of a subquery: no field. */
+/** Returns whether this is the placeholder for a window function or a subquery. */
 const isInner = (expression: Expression): boolean => expression.kind === "field" && isInnerName(expression.name);
 
 export class FinishRewriter {
@@ -21,7 +23,7 @@ export class FinishRewriter {
   readonly #aggregateIndex: readonly number[];
   readonly #connectedKeys: readonly ConnectedKey[];
 
-  /** `aggregateIndex`: where each gathered aggregate stands in the map plan. */
+  /** `aggregateIndex` maps each collected aggregate to its index in the map plan. */
   constructor(binder: ExpressionBinder, keys: readonly Expression[], aggregateIndex: readonly number[]) {
     this.#binder = binder;
     this.#keys = new Map(keys.map((key, index) => [canonicalJson(key), index]));
@@ -29,7 +31,7 @@ export class FinishRewriter {
     this.#connectedKeys = keys.flatMap(connectedKeys);
   }
 
-  /** The largest parts that equal a key become references to it; a field that is left over is a QueryError. */
+  /** Replaces the largest subexpressions that equal a key with references. Throws a QueryError if a field remains. */
   rewrite(expression: Expression, clause: string): Expression {
     if (expression.kind === "literal" || isInner(expression)) return expression;
     if (expression.kind === "aggregate") {
@@ -57,8 +59,8 @@ export class FinishRewriter {
   }
 
   /**
-   * AND and OR in their one form do not tell how they were grouped: a key is a part if all that it connects is there. What
-   * two keys share may count twice.
+   * Canonical AND and OR lose their original grouping, so a key matches if all its operands are present. Two keys may
+   * share operands.
    */
   #connective(name: "and" | "or", expression: CallExpression, clause: string): Expression | undefined {
     if (!this.#connectedKeys.some((key) => key.function === name)) return undefined;

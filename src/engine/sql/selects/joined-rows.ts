@@ -1,4 +1,4 @@
-/** JOIN of two small tables, of any kind and with several rows for a value: both are known, and so is what they make together. */
+/** A hash join of two materialized tables. It supports every join type and duplicate keys. */
 
 import type { Value } from "../../../job/result.js";
 import { keyOfLookup } from "../../functions/scalar/lookup.js";
@@ -11,38 +11,38 @@ import {
   columnsOf,
   type JoinedTable,
   LOOKUP_MARK,
-  standingFor,
+  placeholdersFor,
   tablesOf,
   valuesOfRows,
 } from "./bind-join.js";
-import type { Surroundings } from "./bind-select.js";
+import type { StatementContext } from "./bind-select.js";
 import { commonColumn } from "./common-column.js";
 import type { Relation } from "./relation.js";
 
 type Row = readonly Value[];
 
 const LEFT_MARK = innerName("left ");
-/** They are constants of the plan. */
+/** Limits on the result, which becomes a constant in the plan. */
 const MAX_ROWS = 1_000_000;
 const MAX_VALUES = 10_000_000;
 
 interface JoinedRows {
-  /** Their rows, with columns of inner names. */
+  /** The joined rows, with internal column names. */
   readonly part: { readonly columns: readonly FieldName[]; readonly rows: readonly Row[] };
-  /** What a relation of that part is to the query around the JOIN. */
+  /** Exposes a relation over those rows to the enclosing query. */
   over(relation: Relation): Relation;
 }
 
-/** Throws a QueryError. Without the rows of one of the tables there are none. */
+/** The result is empty until both tables are available. Throws a QueryError. */
 export function joinedRows(
-  surroundings: Surroundings,
+  statement: StatementContext,
   join: SyntaxJoin,
   left: JoinedTable,
   right: JoinedTable,
 ): JoinedRows {
-  const ofLeft = { columns: standingFor(left.columns, LEFT_MARK), areColumnsOpen: false };
-  const ofRight = standingFor(right.columns, LOOKUP_MARK);
-  const pairs = bindPairs(surroundings, join, ofLeft, ofRight);
+  const leftRelation = { columns: placeholdersFor(left.columns, LEFT_MARK), areColumnsOpen: false };
+  const rightColumns = placeholdersFor(right.columns, LOOKUP_MARK);
+  const pairs = bindPairs(statement, join, leftRelation, rightColumns);
   const [leftRows, rightRows] = [left.rows ?? [], right.rows ?? []];
   const leftKeys = valuesOfRows(
     pairs.map((pair) => pair.left),
@@ -55,39 +55,33 @@ export function joinedRows(
     rightRows,
   );
   const maxRows = Math.min(MAX_ROWS, Math.floor(MAX_VALUES / (left.columns.length + right.columns.length)));
-  const matches = matchesOf(
-    surroundings.sql,
-    join,
-    maxRows,
-    [leftRows.length, leftKeys],
-    [rightRows.length, rightKeys],
-  );
+  const matches = matchesOf(statement.sql, join, maxRows, [leftRows.length, leftKeys], [rightRows.length, rightKeys]);
   const nothing = (columns: readonly FieldName[]): Row => columns.map(() => null);
-  const shared = join.using.map((name) => [placeOf(left.columns, name), placeOf(right.columns, name)] as const);
+  const shared = join.using.map((name) => [columnIndex(left.columns, name), columnIndex(right.columns, name)] as const);
   const rows = matches.map(([leftRow, rightRow]): Row => {
     const cells = (leftRow === undefined ? undefined : leftRows[leftRow]) ?? nothing(left.columns);
     const others = (rightRow === undefined ? undefined : rightRows[rightRow]) ?? nothing(right.columns);
-    return [...cells, ...others, ...shared.map(([place, other]) => cells[place] ?? others[other] ?? null)];
+    return [...cells, ...others, ...shared.map(([index, other]) => cells[index] ?? others[other] ?? null)];
   });
   const known = new Set<string>();
   const [first, second] = [
-    standingApart(left.columns, join.left, known),
-    standingApart(right.columns, join.right, known),
+    uniqueFields(left.columns, join.left, known),
+    uniqueFields(right.columns, join.right, known),
   ];
-  const ofBoth = shared.flatMap(([place, other]) => {
-    const [own, others] = [left.columns[place], right.columns[other]];
+  const usingColumns = shared.flatMap(([index, other]) => {
+    const [own, others] = [left.columns[index], right.columns[other]];
     return own === undefined || others === undefined ? [] : [commonColumn(own, others) ?? own];
   });
-  const sharedColumns = standingApart(ofBoth, { qualifiers: [] }, known).map((column) => ({
+  const sharedColumns = uniqueFields(usingColumns, { qualifiers: [] }, known).map((column) => ({
     ...column,
     isShared: true,
   }));
-  // The first table has them all, unless rows of the second are kept without a match.
-  const isOfFirst = join.keeps === "matches" || join.keeps === "left";
+  // A USING column comes from the left table, unless unmatched rows of the right table are kept.
+  const usesLeftKeys = join.keeps === "matches" || join.keeps === "left";
   const sharedOrOwn = (column: FieldName): FieldName =>
-    (isOfFirst ? undefined : sharedColumns.find(({ name }) => name === column.name)) ?? column;
-  const inner = [...first, ...second, ...sharedColumns].map(({ stands, ...column }): FieldName => {
-    return { ...column, name: stands?.kind === "field" ? stands.name : column.name };
+    (usesLeftKeys ? undefined : sharedColumns.find(({ name }) => name === column.name)) ?? column;
+  const inner = [...first, ...second, ...sharedColumns].map(({ definition, ...column }): FieldName => {
+    return { ...column, name: definition?.kind === "field" ? definition.name : column.name };
   });
   return {
     part: { columns: inner, rows },
@@ -99,8 +93,11 @@ export function joinedRows(
   };
 }
 
-/** Columns that stand for fields with the names of their tables in front, which messages may show. `known`: names that are taken. */
-function standingApart(
+/**
+ * Maps columns to fields with unique, table-qualified names, which may appear in messages. `known` has the names in
+ * use.
+ */
+function uniqueFields(
   columns: readonly FieldName[],
   { qualifiers }: Pick<SyntaxSource, "qualifiers">,
   known: Set<string>,
@@ -110,17 +107,17 @@ function standingApart(
     let name = [...qualifiers.slice(-1), column.name].join(".");
     while (known.has(name)) name += "_";
     known.add(name);
-    return { ...column, stands: { kind: "field", type, name, ...(holds === undefined ? {} : { holds }) } };
+    return { ...column, definition: { kind: "field", type, name, ...(holds === undefined ? {} : { holds }) } };
   });
 }
 
-const placeOf = (columns: readonly FieldName[], wanted: string): number =>
+const columnIndex = (columns: readonly FieldName[], wanted: string): number =>
   columns.findIndex(({ name }) => name.toLowerCase() === wanted.toLowerCase());
 
-/** How many rows a table has, and what must be equal of each. */
+/** The row count of a table, and the readers of its join keys. */
 type KeyedRows = readonly [count: number, keys: readonly ((row: number) => Value)[]];
 
-/** Numbers of rows that go together; undefined for one that is kept without a match. */
+/** A pair of row indexes. One is undefined for an unmatched row in an outer join. */
 type Match = readonly [left: number | undefined, right: number | undefined];
 
 function matchesOf(
@@ -133,8 +130,8 @@ function matchesOf(
   const byKey = new Map<string, number[]>();
   for (let row = 0; row < rightCount; row += 1) {
     const key = keyOf(rightKeys, row);
-    const alike = key === undefined ? undefined : byKey.get(key);
-    if (alike !== undefined) alike.push(row);
+    const bucket = key === undefined ? undefined : byKey.get(key);
+    if (bucket !== undefined) bucket.push(row);
     else if (key !== undefined) byKey.set(key, [row]);
   }
   const matches: Match[] = [];
@@ -156,7 +153,7 @@ function matchesOf(
   return [...matches, ...others.map((row): Match => [undefined, row])];
 }
 
-/** Undefined where one of the values is NULL, which equals nothing. */
+/** Returns undefined if a key is NULL, which equals nothing. */
 function keyOf(keys: KeyedRows[1], row: number): string | undefined {
   const values = keys.map((read) => read(row));
   return values.includes(null) ? undefined : keyOfLookup(values);

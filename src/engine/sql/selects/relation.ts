@@ -1,7 +1,6 @@
 /**
- * What a SELECT reads: columns, and how a query over them goes on top of what gives them. Logs are read by the kernels. A
- * subquery that only renames, computes and filters is part of the query around it, so that its rows need not be gathered;
- * any other gives rows, which the next step of the plan reads.
+ * The source of a SELECT: its columns, and how to stack a query on it. Logs are scanned by the kernels. A subquery that
+ * only projects and filters is inlined. Any other subquery produces rows for the next stage of the plan.
  */
 
 import { COMMON_FIELDS } from "../../formats/format.js";
@@ -10,50 +9,50 @@ import type { CompileOptions } from "../compile-options.js";
 import type { SyntaxLogs } from "../parsing/syntax.js";
 import { type FieldName, FieldNames } from "../scope.js";
 import { timeRange } from "../time-range.js";
-import { joinedSteps } from "./joined-steps.js";
+import { fuseStages } from "./fuse-stages.js";
 
 /** The two halves of a query. */
 export type Halves = Pick<RowStep, "map" | "finish">;
 
 export interface Relation {
   readonly columns: readonly FieldName[];
-  /** Any other name is a column too, and NULL: there are no rows that could tell. */
+  /** Whether unknown names are NULL columns. Set when there are no rows to infer columns from. */
   readonly areColumnsOpen: boolean;
-  /** What holds for its rows, to be joined with WHERE; null for all rows that there are. */
+  /** A predicate to combine with WHERE, or null for all rows. */
   readonly filter: Expression | null;
-  /** Of a JOIN: the columns of each table, by the names that may stand before theirs, in lower case. */
+  /** For a JOIN, the columns of each table by lowercase qualifier. */
   readonly tables?: ReadonlyMap<string, readonly FieldName[]>;
-  /** The plan of a query over it. */
+  /** Returns the plan of a query over this relation. */
   plan(halves: Halves): QueryPlan;
 }
 
-/** A query whose names and types are known. */
+/** A query whose names and types are resolved. */
 export interface BoundQuery {
   readonly plan: QueryPlan;
   readonly columns: readonly FieldName[];
-  /** The same without a step of its own, where it only renames, computes and filters. */
+  /** The query as an inlined relation, if it only projects and filters. */
   readonly view?: Relation;
 }
 
-/** The lines of logs, within the time range of the request. */
+/** Returns the relation of the log lines within the requested time range. */
 export function logsRelation(sql: string, logs: SyntaxLogs, options: CompileOptions): Relation {
-  const { from, isOfUnparsed } = logs;
+  const { from, readsUnparsed } = logs;
   const { fields, areFieldsOpen = false, timeColumns } = options.fieldsOf?.get(from) ?? options;
-  // Nothing is known of a line that did not parse but itself.
-  const columns = isOfUnparsed ? fields.filter(({ name }) => isCommon(name)) : fields;
+  // An unparsed line has only the common columns.
+  const columns = readsUnparsed ? fields.filter(({ name }) => isCommon(name)) : fields;
   return {
     columns,
     areColumnsOpen: areFieldsOpen,
     filter: timeRange(sql, new FieldNames(columns, areFieldsOpen), { ...options, timeColumns }),
-    plan: ({ map, finish }) => ({ map: isOfUnparsed ? { ...map, ofUnparsed: true } : map, finish, from }),
+    plan: ({ map, finish }) => ({ map: readsUnparsed ? { ...map, ofUnparsed: true } : map, finish, from }),
   };
 }
 
 export const isCommon = (name: string): boolean => COMMON_FIELDS.some((common) => common.name === name);
 
 /**
- * What a query gives, for the query around it. `names` are others for its columns, the first ones at least. Rows that are known
- * come `before` its own.
+ * Exposes a query's result to the enclosing query. `names` rename its first columns, and the materialized rows in
+ * `before` precede its own.
  */
 export function queryRelation(
   { plan, columns, view }: BoundQuery,
@@ -72,7 +71,7 @@ export function queryRelation(
       const step = { columns: renamed(columns).map(({ name, type }) => ({ name, type })), map, finish };
       if (before.length > 0) return { ...plan, steps: [...known, { ...step, before }] };
       const last = known.at(-1);
-      const joined = last && joinedSteps(last, step);
+      const joined = last && fuseStages(last, step);
       return { ...plan, steps: joined === undefined ? [...known, step] : [...known.slice(0, -1), joined] };
     },
   };

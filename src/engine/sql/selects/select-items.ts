@@ -1,4 +1,4 @@
-/** The select list: what `*` stands for, and what columns are called. */
+/** Expands `*` in the select list, and names the output columns. */
 
 import { synonymsOf } from "../../formats/synonyms.js";
 import type { Expression, OutputColumn } from "../../plan.js";
@@ -15,15 +15,15 @@ export interface BoundItem {
   readonly expression: Expression;
 }
 
-/** The select list with each `*` replaced by all columns; those of lines as such only where there are no others. */
+/** Replaces each `*` with all columns. `_raw` is included only if the logs have no other columns. */
 export function expandStars(
   binder: ExpressionBinder,
   select: SyntaxSelect,
   columns: readonly FieldName[],
 ): readonly SyntaxItem[] {
   const { source } = select;
-  const isOfLogs = source.kind !== "query";
-  const shown = isOfLogs ? shownFields(columns, source.kind === "logs" && source.isOfUnparsed) : columns;
+  const readsLogs = source.kind !== "query";
+  const shown = readsLogs ? shownFields(columns, source.kind === "logs" && source.readsUnparsed) : columns;
   const items: SyntaxItem[] = [];
   for (let before = 0; before <= select.items.length; before += 1) {
     for (const { start, end, qualifier, excluded } of select.stars.filter((star) => star.before === before)) {
@@ -46,9 +46,9 @@ export function expandStars(
   return items;
 }
 
-function shownFields(fields: readonly FieldName[], isOfUnparsed: boolean): readonly FieldName[] {
+function shownFields(fields: readonly FieldName[], readsUnparsed: boolean): readonly FieldName[] {
   const own = fields.filter(({ name, isHidden }) => isHidden !== true && !isCommon(name));
-  return own.length > 0 ? own : fields.filter(({ name }) => name === "_raw" || (name === "_file" && isOfUnparsed));
+  return own.length > 0 ? own : fields.filter(({ name }) => name === "_raw" || (name === "_file" && readsUnparsed));
 }
 
 export function outputColumns(
@@ -63,14 +63,14 @@ export function outputColumns(
   }));
 }
 
-/** A column is named after its field, anything else as it was written, and so is another name of a field. */
+/** A plain column reference keeps its field's name. A synonym or any other expression is named as it was written. */
 function columnName(binder: ExpressionBinder, item: SyntaxItem, expression: Expression): string {
   if (item.expression.kind === "name") {
     const written = item.expression.name;
     const { qualifier } = item.expression;
     const { fields } = binder.context;
     const column = (qualifier === null ? fields : fields.ofTable(qualifier)).get(written);
-    if (column?.stands !== undefined) return column.name;
+    if (column?.definition !== undefined) return column.name;
     if (expression.kind === "field") {
       return synonymsOf(written).includes(expression.name.toLowerCase()) ? written : expression.name;
     }
@@ -79,8 +79,8 @@ function columnName(binder: ExpressionBinder, item: SyntaxItem, expression: Expr
 }
 
 /**
- * Two columns of one name would be one in JSON: the second is numbered. `taken` has the last number that each name was given,
- * where the search goes on: a query has room for 30,000 columns of one name.
+ * Numbers a duplicate name, which would otherwise collide in JSON output. `taken` has the last number for each name, so
+ * that the search resumes there: a query can have 30,000 columns of one name.
  */
 function takeName(name: string, taken: Map<string, number>): string {
   let number = taken.get(name) ?? 0;

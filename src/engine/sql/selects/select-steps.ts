@@ -1,7 +1,6 @@
 /**
- * A SELECT that takes several steps: window functions see all rows of the query in an order of their own, and DISTINCT over
- * groups compares what is shown of them. First come the rows or groups with what is needed of them, then a step for each
- * order in which windows see them, then one that shows the result.
+ * Plans a SELECT that needs several stages, because it has window functions or DISTINCT over groups. The first stage
+ * produces the rows or groups, one stage follows for each distinct window order, and the last produces the output.
  */
 
 import { canonicalJson } from "../../../base/canonical-json.js";
@@ -15,14 +14,14 @@ import {
   type SortKey,
   type WindowCall,
 } from "../../plan.js";
-import type { BoundWindow } from "../expressions/bind-window.js";
+import type { BoundWindow } from "../scope.js";
 import { RowKeys, rowPlans } from "./bind-rows.js";
 import type { Halves } from "./relation.js";
 
-/** What a SELECT shows, over the rows or groups that it is about and over its windows. */
-export interface Shown {
+/** The output of a SELECT, in terms of its rows or groups and its windows. */
+export interface SelectOutput {
   readonly columns: readonly OutputColumn[];
-  /** QUALIFY; null for all rows. */
+  /** QUALIFY, or null for all rows. */
   readonly filter: Expression | null;
   readonly distinct: boolean;
   readonly orderBy: readonly SortKey[];
@@ -30,7 +29,7 @@ export interface Shown {
   readonly offset: number;
 }
 
-/** The first step, given the columns that are needed of it. */
+/** The first stage, given the columns that later stages need. */
 type Base =
   | { readonly kind: "rows"; readonly filter: Expression | null }
   | { readonly kind: "groups"; halves(columns: readonly OutputColumn[]): Halves };
@@ -40,25 +39,25 @@ export interface SelectSteps {
   readonly others: readonly (Halves & { readonly columns: readonly RowColumn[] })[];
 }
 
-/** Where a row stands among those of the first step: without ORDER BY that is the order of the answer. */
-const PLACE: FieldExpression = { kind: "field", type: "i64", name: innerName("place") };
+/** A row's position in the first stage. It orders the result if there is no ORDER BY. */
+const POSITION: FieldExpression = { kind: "field", type: "i64", name: innerName("place") };
 
 const ascending = (expression: Expression): SortKey => ({ expression, descending: false, nullsFirst: false });
 const columnOf = ({ name, expression: { type } }: OutputColumn): RowColumn => ({ name, type });
 
-export function selectSteps(base: Base, windows: readonly BoundWindow[], shown: Shown): SelectSteps {
-  const gathered = new GatheredColumns(windows);
+export function selectSteps(base: Base, windows: readonly BoundWindow[], output: SelectOutput): SelectSteps {
+  const required = new RequiredColumns(windows);
   const parts = [
-    ...shown.columns.map(({ expression }) => expression),
-    ...(shown.filter === null ? [] : [shown.filter]),
-    ...shown.orderBy.map(({ expression }) => expression),
+    ...output.columns.map(({ expression }) => expression),
+    ...(output.filter === null ? [] : [output.filter]),
+    ...output.orderBy.map(({ expression }) => expression),
     ...windows.flatMap(({ partition, order, operands }) => [
       ...partition,
       ...order.map(({ expression }) => expression),
       ...operands,
     ]),
   ];
-  for (const part of parts) gathered.take(part);
+  for (const part of parts) required.take(part);
   const steps: (Halves & { columns: readonly RowColumn[] })[] = [];
   let known: readonly RowColumn[] = [];
   const add = (halves: Halves): void => {
@@ -66,27 +65,27 @@ export function selectSteps(base: Base, windows: readonly BoundWindow[], shown: 
     const { columns, windows: step } = halves.finish;
     known = [...columns.map(columnOf), ...(step?.calls ?? []).map(({ name, type }) => ({ name, type }))];
   };
-  if (base.kind === "groups") add(base.halves(gathered.columns));
+  if (base.kind === "groups") add(base.halves(required.columns));
   for (const together of sameOrder(windows)) {
     const isFirst = steps.length === 0;
     const filter = isFirst && base.kind === "rows" ? base.filter : null;
-    // What the first step reads has other names than what it gives.
-    const rename = isFirst ? (expression: Expression) => expression : gathered.take;
-    const kept = isFirst ? gathered.columns : known.filter(isKept).map(fieldOf);
+    // The first stage reads the original names. Later stages read its output.
+    const rename = isFirst ? (expression: Expression) => expression : required.take;
+    const kept = isFirst ? required.columns : known.filter(isKept).map(fieldOf);
     add(windowHalves(filter, kept, together, rename));
   }
-  add(shownHalves(shown, gathered.take, known));
+  add(outputHalves(output, required.take, known));
   const [first, ...others] = steps;
   if (first === undefined) throw new Error("Broken invariant: a SELECT has a step");
   return { first, others };
 }
 
-/** Columns that only one step had a use for have a number behind the name of the place. */
-const isKept = ({ name }: RowColumn): boolean => !name.startsWith(`${PLACE.name} `);
+/** Temporary columns of one stage are named after the position column, plus a number. */
+const isKept = ({ name }: RowColumn): boolean => !name.startsWith(`${POSITION.name} `);
 
 const fieldOf = ({ name, type }: RowColumn): OutputColumn => ({ name, expression: { kind: "field", type, name } });
 
-/** Windows with the same partitions and order are computed together. */
+/** Groups the windows that have the same partition and order, which are computed together. */
 function sameOrder(windows: readonly BoundWindow[]): readonly (readonly BoundWindow[])[] {
   const groups = new Map<string, BoundWindow[]>();
   for (const window of windows) {
@@ -96,8 +95,8 @@ function sameOrder(windows: readonly BoundWindow[]): readonly (readonly BoundWin
   return [...groups.values()];
 }
 
-/** What is needed of the first step: its fields, or keys and aggregates. */
-class GatheredColumns {
+/** Collects what later stages need from the first: fields, or keys and aggregates. */
+class RequiredColumns {
   readonly #names = new Map<string, OutputColumn>();
   readonly #windows: ReadonlySet<string>;
 
@@ -109,7 +108,7 @@ class GatheredColumns {
     return [...this.#names.values()];
   }
 
-  /** The expression over what the first step gives. */
+  /** Rewrites an expression to read the output of the first stage. */
   readonly take = (expression: Expression): Expression => {
     if (expression.kind === "literal") return expression;
     if (expression.kind === "call") return { ...expression, arguments: expression.arguments.map(this.take) };
@@ -122,7 +121,7 @@ class GatheredColumns {
   };
 }
 
-/** Sorts the rows as the windows see them, and computes these. `kept` are shown as they are. */
+/** Plans a stage that sorts the rows and computes the windows. The columns in `kept` pass through. */
 function windowHalves(
   filter: Expression | null,
   kept: readonly OutputColumn[],
@@ -131,14 +130,14 @@ function windowHalves(
 ): Halves {
   const rowKeys = new RowKeys();
   const columns = kept.map(({ name, expression }) => ({ name, expression: rowKeys.take(expression) }));
-  const hasPlace = kept.some(({ name }) => name === PLACE.name);
-  const place = hasPlace ? rowKeys.take(PLACE) : rowKeys.position;
-  if (!hasPlace) columns.push({ name: PLACE.name, expression: place });
-  const placeOf = (expression: Expression): number => {
+  const hasPosition = kept.some(({ name }) => name === POSITION.name);
+  const position = hasPosition ? rowKeys.take(POSITION) : rowKeys.position;
+  if (!hasPosition) columns.push({ name: POSITION.name, expression: position });
+  const columnIndex = (expression: Expression): number => {
     const taken = rowKeys.take(rename(expression));
     const known = columns.findIndex((column) => canonicalJson(column.expression) === canonicalJson(taken));
     if (known >= 0) return known;
-    columns.push({ name: `${PLACE.name} ${columns.length}`, expression: taken });
+    columns.push({ name: `${POSITION.name} ${columns.length}`, expression: taken });
     return columns.length - 1;
   };
   const [{ partition, order } = { partition: [], order: [] }] = windows;
@@ -147,9 +146,9 @@ function windowHalves(
     expression: rowKeys.takeWhole(rename(key.expression)),
   }));
   const step: NonNullable<FinishPlan["windows"]> = {
-    partition: partition.map(placeOf),
+    partition: partition.map(columnIndex),
     order: order.map(({ expression, descending, nullsFirst }) => ({
-      column: placeOf(expression),
+      column: columnIndex(expression),
       descending,
       nullsFirst,
     })),
@@ -158,54 +157,54 @@ function windowHalves(
         name,
         type,
         function: called,
-        arguments: operands.map(placeOf),
+        arguments: operands.map(columnIndex),
         frame,
         takesRuns,
       }),
     ),
   };
-  const orderBy = [...sorted, ascending(place)];
+  const orderBy = [...sorted, ascending(position)];
   const { map, finish } = rowPlans(filter, rowKeys, { columns, having: null, orderBy, limit: null, offset: 0 });
   return { map, finish: { ...finish, windows: step } };
 }
 
-function shownHalves(
-  shown: Shown,
+function outputHalves(
+  output: SelectOutput,
   rename: (expression: Expression) => Expression,
   known: readonly RowColumn[],
 ): Halves {
-  const { limit, offset } = shown;
-  const filter = shown.filter === null ? null : rename(shown.filter);
-  const items = shown.columns.map(({ name, expression }) => ({ name, expression: rename(expression) }));
-  const sortKeys = shown.orderBy.map((key) => ({ ...key, expression: rename(key.expression) }));
-  const isOfConstants = items.every(({ expression }) => expression.kind === "literal");
-  if (shown.distinct && !isOfConstants) return distinctHalves(filter, items, { orderBy: sortKeys, limit, offset });
+  const { limit, offset } = output;
+  const filter = output.filter === null ? null : rename(output.filter);
+  const items = output.columns.map(({ name, expression }) => ({ name, expression: rename(expression) }));
+  const sortKeys = output.orderBy.map((key) => ({ ...key, expression: rename(key.expression) }));
+  const isConstant = items.every(({ expression }) => expression.kind === "literal");
+  if (output.distinct && !isConstant) return distinctHalves(filter, items, { orderBy: sortKeys, limit, offset });
   const rowKeys = new RowKeys();
   const columns = items.map(({ name, expression }) => ({ name, expression: rowKeys.take(expression) }));
-  const hasPlace = known.some(({ name }) => name === PLACE.name);
+  const hasPosition = known.some(({ name }) => name === POSITION.name);
   const written = sortKeys.map((key) => ({ ...key, expression: rowKeys.takeWhole(key.expression) }));
-  const orderBy = written.length > 0 || !hasPlace ? written : [ascending(rowKeys.takeWhole(PLACE))];
-  const most = shown.distinct ? Math.min(1, limit ?? 1) : limit;
-  return rowPlans(filter, rowKeys, { columns, having: null, orderBy, limit: most, offset });
+  const orderBy = written.length > 0 || !hasPosition ? written : [ascending(rowKeys.takeWhole(POSITION))];
+  const maxRows = output.distinct ? Math.min(1, limit ?? 1) : limit;
+  return rowPlans(filter, rowKeys, { columns, having: null, orderBy, limit: maxRows, offset });
 }
 
-/** Each combination of what is shown once. What it is sorted by is shown. */
+/** Plans DISTINCT as a grouping by all output columns. Sort keys must be among them. */
 function distinctHalves(
   filter: Expression | null,
   items: readonly OutputColumn[],
-  { orderBy, limit, offset }: Pick<Shown, "orderBy" | "limit" | "offset">,
+  { orderBy, limit, offset }: Pick<SelectOutput, "orderBy" | "limit" | "offset">,
 ): Halves {
   const keys: Expression[] = [];
-  const places = new Map<string, Expression>();
+  const references = new Map<string, Expression>();
   for (const { expression } of items) {
     const text = canonicalJson(expression);
-    if (expression.kind === "literal" || places.has(text)) continue;
-    places.set(text, { kind: "key", type: expression.type, index: keys.length });
+    if (expression.kind === "literal" || references.has(text)) continue;
+    references.set(text, { kind: "key", type: expression.type, index: keys.length });
     keys.push(expression);
   }
   const rewrite = (expression: Expression): Expression => {
-    const place = places.get(canonicalJson(expression));
-    if (place !== undefined) return place;
+    const reference = references.get(canonicalJson(expression));
+    if (reference !== undefined) return reference;
     return expression.kind === "call" ? { ...expression, arguments: expression.arguments.map(rewrite) } : expression;
   };
   const columns = items.map(({ name, expression }) => ({ name, expression: rewrite(expression) }));

@@ -44,6 +44,6 @@ describe("a table that came with a query", () => {
 
   it("is taken where it is whole", () => expect(() => planWith(GOOD)).not.toThrow());
   it.each(DAMAGED)("is refused before a scan where it has $what", ({ stored }) => {
-    expect(() => planWith(stored)).toThrow("the table of countries that came with the query is damaged");
+    expect(() => planWith(stored)).toThrow("the country table sent with the query is corrupt");
   });
 });

@@ -33,7 +33,7 @@ const V4: MmdbOptions = { version: 4, recordBits: 24 };
 
 test("what is no database of countries is refused, and what is damaged ends", () => {
   const good = mmdbFile({ [TEN]: iso("DE"), "00001011": iso("AT") }, V4);
-  expect(() => readMmdb(Buffer.from("nothing"))).toThrow("no MaxMind database");
+  expect(() => readMmdb(Buffer.from("nothing"))).toThrow("not a MaxMind database");
   expect(() => readMmdb(mmdbFile({ [TEN]: { autonomous_system_number: 7 } }, V4))).toThrow("has no countries");
   expect(() => readMmdb(good.subarray(100))).toThrow("damaged");
   // All forks lead to the first one.

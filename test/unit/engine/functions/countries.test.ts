@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { expect, it, test } from "vitest";
 import { digestOf } from "../../../../src/base/digest.js";
 import { builtFile } from "../../../../src/base/package-root.js";
-import { scalarFunction } from "../../../../src/engine/functions/catalogue.js";
+import { scalarFunction } from "../../../../src/engine/functions/catalog.js";
 import { SEMANTICS_VERSION } from "../../../../src/job/manifest.js";
 
 it.each([

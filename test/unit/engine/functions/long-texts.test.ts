@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { scalarFunction } from "../../../../src/engine/functions/catalogue.js";
+import { scalarFunction } from "../../../../src/engine/functions/catalog.js";
 
 test("a text that grows beyond what the runtime can hold is an error of the query", () => {
   const [text, part, other] = ["a".repeat(2 ** 16), "a", "b".repeat(2 ** 14)];

@@ -1,7 +1,7 @@
 import { getPattern } from "isbot";
 import { describe, expect, it } from "vitest";
 import { digestOf } from "../../../../src/base/digest.js";
-import { scalarFunction } from "../../../../src/engine/functions/catalogue.js";
+import { scalarFunction } from "../../../../src/engine/functions/catalog.js";
 import { SEMANTICS_VERSION } from "../../../../src/job/manifest.js";
 
 const isBot = (agent: string): unknown =>

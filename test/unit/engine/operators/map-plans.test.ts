@@ -131,7 +131,7 @@ describe("what cannot be computed is refused by name:", () => {
     [
       "overflow",
       plan({ keys: [call("i64", "add", STATUS, literal("i64", MAX))] }),
-      "The result of + does not fit into a 64-bit integer in 1 rows; cast one side to DOUBLE",
+      "The result of + does not fit in a 64-bit integer in 1 rows; cast one side to DOUBLE",
     ],
   ])("%s", (_name, map, message) => {
     expect(refusal(map)).toBe(message);

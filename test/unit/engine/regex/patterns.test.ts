@@ -43,19 +43,19 @@ describe("patterns match", () => {
 describe("patterns are refused", () => {
   test.each([
     ["(a", 0, "this group has no closing )"],
-    ["a)", 1, "this ) closes no group; write \\)"],
+    ["a)", 1, "unmatched ); write \\)"],
     ["[a", 0, "this [ has no closing ]"],
     ["*a", 0, "there is nothing before this * to repeat; write \\*"],
-    ["a**", 2, "a repetition of a repetition needs a group around the inner one"],
-    ["a{3,2}", 1, "this repetition ends before it begins"],
+    ["a**", 2, "a repetition cannot be repeated directly; put the inner one in a group"],
+    ["a{3,2}", 1, "the minimum of this repetition exceeds its maximum"],
     ["a{2000}", 1, "a repetition counts to 1000 at most"],
     ["a++", 2, "possessive repetitions are not supported"],
     ["\\q", 0, "the escape \\q is not known"],
-    ["a\\", 1, "the pattern ends behind this \\; write \\\\"],
-    ["[z-a]", 1, "this range ends before it begins"],
-    ["\\x{110000}", 0, "there is no code point beyond \\x{10FFFF}"],
-    ["(?<=a)b", 1, "looking ahead or behind cannot be done in linear time and is not supported"],
-    ["(?#x)", 1, "this kind of group is not known; there are (…), (?:…), (?<name>…), (?i), (?m) and (?s)"],
+    ["a\\", 1, "the pattern ends after this \\; write \\\\"],
+    ["[z-a]", 1, "this range is out of order"],
+    ["\\x{110000}", 0, "the highest code point is \\x{10FFFF}"],
+    ["(?<=a)b", 1, "lookahead and lookbehind are not supported, because they cannot be matched in linear time"],
+    ["(?#x)", 1, "unknown group syntax; the supported forms are (…), (?:…), (?<name>…), (?i), (?m) and (?s)"],
     [`${"(".repeat(300)}a${")".repeat(300)}`, 200, "groups are nested more than 200 levels deep"],
   ])("%s at %i", (pattern, position, message) => {
     expect(() => compilePattern(pattern)).toThrowError(expect.objectContaining({ position, message }));

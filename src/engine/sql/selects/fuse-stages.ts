@@ -1,22 +1,23 @@
 /**
- * Two steps of a plan in one: groups of rows that the step before only computes and filters. So `SELECT avg(pause) FROM (SELECT
- * time - lag(time) OVER … AS pause …)` does not gather the pauses.
+ * Fuses an aggregation with a preceding stage that only projects and filters. For example, `SELECT avg(pause) FROM
+ * (SELECT time - lag(time) OVER … AS pause …)` does not materialize the pauses.
  */
 
 import { listedAggregate } from "../../functions/aggregates/aggregates.js";
-import { isPlaced } from "../../functions/aggregates/listed-aggregate.js";
+import { recordsPositions } from "../../functions/aggregates/listed-aggregate.js";
 import type { AggregateCall, Expression, MapPlan, RowStep } from "../../plan.js";
 import { asFilter, connected, TRUE } from "../canonical.js";
 import { MAX_EXPRESSION_NODES, sizeOf } from "../expansion-budget.js";
 
-/** `second`, which reads what `first` gives, in terms of what that reads; undefined where the rows are needed one by one. */
-export function joinedSteps(first: RowStep, second: RowStep): RowStep | undefined {
+/** Rewrites `second` to read the input of `first`. Returns undefined if the intermediate rows are needed. */
+export function fuseStages(first: RowStep, second: RowStep): RowStep | undefined {
   const { rows } = first.map;
   const { finish } = first;
-  const givesAll = rows !== undefined && rows.limit === null && finish.offset === 0 && finish.windows === undefined;
-  if (!givesAll || second.map.rows !== undefined || second.map.aggregates.some(goesByPlace)) return undefined;
+  const returnsAllRows =
+    rows !== undefined && rows.limit === null && finish.offset === 0 && finish.windows === undefined;
+  if (!returnsAllRows || second.map.rows !== undefined || second.map.aggregates.some(dependsOnOrder)) return undefined;
   const known = new Map(
-    second.columns.map(({ name }, index) => [name, writtenOf(finish.columns[index]?.expression, first.map)]),
+    second.columns.map(({ name }, index) => [name, definitionOf(finish.columns[index]?.expression, first.map)]),
   );
   let copiedNodes = 0;
   const rewrite = (expression: Expression): Expression => {
@@ -41,14 +42,14 @@ class NeedsRows extends Error {}
 
 const beforeOf = ({ before }: RowStep): Pick<RowStep, "before"> => (before === undefined ? {} : { before });
 
-/** Its value depends on which row came first. */
-const goesByPlace = ({ function: name, argument }: AggregateCall): boolean => {
+/** Returns whether an aggregate depends on row order. */
+const dependsOnOrder = ({ function: name, argument }: AggregateCall): boolean => {
   const details = listedAggregate(name, argument?.type ?? "i64")?.details;
-  return details !== undefined && isPlaced(details);
+  return details !== undefined && recordsPositions(details);
 };
 
-/** What a column is computed of; undefined where that is done for the rows that are shown alone. */
-function writtenOf(expression: Expression | undefined, { keys }: MapPlan): Expression | undefined {
+/** Returns the expression that defines a column, or undefined if it is computed only in the finish half. */
+function definitionOf(expression: Expression | undefined, { keys }: MapPlan): Expression | undefined {
   if (expression?.kind === "literal") return expression;
   const key = expression?.kind === "key" ? keys[expression.index] : undefined;
   return key?.kind === "position" ? undefined : key;

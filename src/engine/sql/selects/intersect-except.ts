@@ -1,33 +1,39 @@
 /**
- * INTERSECT and EXCEPT. The rows of both queries are grouped together, with a mark on those of the first. With ALL, equal rows of
- * each query are numbered before, so that each has a partner of its own.
+ * Rewrites INTERSECT and EXCEPT as aggregation. The rows of both queries are grouped together, with a marker on those
+ * of the first. With ALL, duplicates within each query are numbered first, so that they pair up one to one.
  */
 
 import { NO_TAIL } from "../parsing/parse-select.js";
-import type { SyntaxCall, SyntaxComparison, SyntaxExpression, SyntaxItem, SyntaxSelect } from "../parsing/syntax.js";
+import type {
+  SyntaxCall,
+  SyntaxExpression,
+  SyntaxIntersectOrExcept,
+  SyntaxItem,
+  SyntaxSelect,
+} from "../parsing/syntax.js";
 import type { FieldName } from "../scope.js";
 
 const MARK = "is of the first";
 const NUMBER = "number";
 const columnMark = (index: number): string => `column ${index + 1}`;
 
-/** The columns of both queries together: their own, and the mark. */
+/** Returns the columns of the combined input: those of the queries, and the marker. */
 export const markedColumns = (columns: readonly FieldName[]): readonly FieldName[] => [
   ...columns.map((column, index) => ({ ...column, name: columnMark(index) })),
   { name: MARK, type: "bool" },
 ];
 
-/** SELECTs over these columns, each over the one before, of which the last has columns of these names. */
-export function comparingSelects(query: SyntaxComparison, names: readonly string[]): readonly SyntaxSelect[] {
+/** Returns a pipeline of SELECTs over those columns. The last one has the output columns `names`. */
+export function setOperationSelects(query: SyntaxIntersectOrExcept, names: readonly string[]): readonly SyntaxSelect[] {
   const { id, start, isAll } = query;
-  const place = { start, end: start };
-  const named = (name: string): SyntaxExpression => ({ kind: "name", qualifier: null, name, ...place });
-  const item = (expression: SyntaxExpression, alias: string): SyntaxItem => ({ expression, alias, ...place });
+  const range = { start, end: start };
+  const named = (name: string): SyntaxExpression => ({ kind: "name", qualifier: null, name, ...range });
+  const item = (expression: SyntaxExpression, alias: string): SyntaxItem => ({ expression, alias, ...range });
   const same = (name: string): SyntaxItem => item(named(name), name);
   const call = (parts: Partial<SyntaxCall> & Pick<SyntaxCall, "name">): SyntaxExpression => ({
     kind: "call",
     call: { arguments: [], star: false, distinct: false, filter: null, over: null, ...parts },
-    ...place,
+    ...range,
   });
   const select = (parts: Partial<SyntaxSelect>): SyntaxSelect => ({
     ...{ kind: "select", id, start, distinct: false, items: [], stars: [], where: null, groupBy: [], having: null },
@@ -43,18 +49,18 @@ export function comparingSelects(query: SyntaxComparison, names: readonly string
   });
   const marked = call({ name: "count", arguments: [named(MARK)] });
   const all = call({ name: "count", star: true });
-  const isOfBoth: SyntaxExpression = {
-    ...{ kind: "and", ...place },
+  const isInBoth: SyntaxExpression = {
+    ...{ kind: "and", ...range },
     operands: [
-      { kind: "binary", operator: ">", left: marked, right: { kind: "number", text: "0", ...place }, ...place },
-      { kind: "binary", operator: "<", left: marked, right: all, ...place },
+      { kind: "binary", operator: ">", left: marked, right: { kind: "number", text: "0", ...range }, ...range },
+      { kind: "binary", operator: "<", left: marked, right: all, ...range },
     ],
   };
-  const isOfFirst: SyntaxExpression = { kind: "binary", operator: "=", left: marked, right: all, ...place };
+  const isOnlyInFirst: SyntaxExpression = { kind: "binary", operator: "=", left: marked, right: all, ...range };
   const compared = select({
     items: names.map((name, index) => item(named(columnMark(index)), name)),
     groupBy: [...columns, ...(isAll ? [NUMBER] : [])].map(named),
-    having: query.kind === "intersect" ? isOfBoth : isOfFirst,
+    having: query.kind === "intersect" ? isInBoth : isOnlyInFirst,
   });
   return isAll ? [numbered, compared] : [compared];
 }

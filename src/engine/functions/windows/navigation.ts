@@ -1,4 +1,4 @@
-/** Functions that take their value from another row of the partition. */
+/** Window functions that return a value from another row of the partition. */
 
 import type { Value } from "../../../job/result.js";
 import type { ValueType } from "../../plan.js";
@@ -6,10 +6,10 @@ import { type ArgumentValues, eachRow, type PartitionValues, type WindowFunction
 
 const ofArgument = (argument: ValueType): ValueType => argument;
 
-/** How far `lag` can look back into the runs before. */
+/** How far `lag` can look back into earlier runs. */
 export const MAX_KEPT_ROWS = 4096;
 
-/** `lag` looks back, `lead` ahead: by one row unless told, and NULL beyond the partition unless told. */
+/** `lag` and `lead`. The offset defaults to 1, and the value outside the partition to NULL. */
 function shifted(direction: 1 | -1): PartitionValues {
   let before: ArgumentValues = [];
   return ({ length }, values = [], offsets, otherwise) => {
@@ -25,47 +25,47 @@ function shifted(direction: 1 | -1): PartitionValues {
   };
 }
 
-const neighbour = (name: string, direction: 1 | -1): WindowFunction => ({
+const offsetFunction = (name: string, direction: 1 | -1): WindowFunction => ({
   name,
-  least: 1,
-  most: 3,
-  counts: [1],
+  minArguments: 1,
+  maxArguments: 3,
+  integerArguments: [1],
   isFramed: false,
   takesRuns: direction < 0,
   resultType: ofArgument,
   begin: () => shifted(direction),
 });
 
-function valueWithin(values: ArgumentValues, start: number, end: number, place: number): Value {
-  return place >= start && place < end ? (values[place] ?? null) : null;
+function valueWithin(values: ArgumentValues, start: number, end: number, position: number): Value {
+  return position >= start && position < end ? (values[position] ?? null) : null;
 }
 
-/** The value at a place of the frame; NULL where the frame is shorter. */
+/** Defines a function that returns the value at a position in the frame, or NULL if the frame is too short. */
 const framed = (
   name: string,
   arity: number,
-  placeOf: (start: number, end: number, nth: number) => number,
+  positionOf: (start: number, end: number, nth: number) => number,
 ): WindowFunction => ({
   name,
-  least: arity,
-  most: arity,
-  counts: [1],
+  minArguments: arity,
+  maxArguments: arity,
+  integerArguments: [1],
   isFramed: true,
   takesRuns: false,
   resultType: ofArgument,
   begin:
     () =>
-    ({ length, frames }, values = [], places) =>
+    ({ length, frames }, values = [], positions) =>
       eachRow(length, (row) => {
-        const nth = places === undefined ? 1 : (places[row] ?? null);
+        const nth = positions === undefined ? 1 : (positions[row] ?? null);
         const [start, end] = [frames.starts[row] ?? 0, frames.ends[row] ?? 0];
-        return nth === null ? null : valueWithin(values, start, end, placeOf(start, end, Number(nth)));
+        return nth === null ? null : valueWithin(values, start, end, positionOf(start, end, Number(nth)));
       }),
 });
 
-export const NEIGHBOURS: readonly WindowFunction[] = [
-  neighbour("lag", -1),
-  neighbour("lead", 1),
+export const NAVIGATION: readonly WindowFunction[] = [
+  offsetFunction("lag", -1),
+  offsetFunction("lead", 1),
   framed("first_value", 1, (start) => start),
   framed("last_value", 1, (_, end) => end - 1),
   framed("nth_value", 2, (start, _, nth) => start + nth - 1),

@@ -1,6 +1,6 @@
 /**
- * `first`, `last` and `any_value`: the value at the lowest or highest (time, file, offset). For each value its best place
- * is kept. Files are ordered by a hash of their names, which matters only between files at one moment.
+ * `first`, `last` and `any_value`: the value at the lowest or highest (time, file, offset). The best position is kept
+ * for each distinct value. Files are ordered by a hash of their names, which only breaks ties in time.
  */
 
 import type { Value } from "../../../job/result.js";
@@ -13,7 +13,7 @@ import { type Details, detailKind, type ListedAggregate } from "./listed-aggrega
 
 const EVERY_TYPE: readonly ValueType[] = ["i64", "f64", "bool", "string", "timestamp", "interval"];
 
-const place = (
+const positionAggregate = (
   name: string,
   updateKernel: (kernels: KernelExports) => UpdateKernel,
   mergeKernel: (kernels: KernelExports) => MergeKernel,
@@ -33,7 +33,7 @@ const place = (
 
 const FIRSTS = detailKind(
   "firsts",
-  place(
+  positionAggregate(
     "first_place",
     (kernels) => kernels.updateFirstLocations,
     (kernels) => kernels.mergeFirstLocations,
@@ -42,7 +42,7 @@ const FIRSTS = detailKind(
 );
 const LASTS = detailKind(
   "lasts",
-  place(
+  positionAggregate(
     "last_place",
     (kernels) => kernels.updateLastLocations,
     (kernels) => kernels.mergeLastLocations,
@@ -50,8 +50,8 @@ const LASTS = detailKind(
   true,
 );
 
-/** Negative if the place at `left` is before the one at `right`. */
-function comparePlaces(memory: DataView, left: number, right: number): number {
+/** Returns a negative number if the position at `left` precedes the one at `right`. */
+function comparePositions(memory: DataView, left: number, right: number): number {
   const times = memory.getBigInt64(left, true) - memory.getBigInt64(right, true);
   if (times !== 0n) return times < 0n ? -1 : 1;
   for (const offset of [8, 16]) {
@@ -61,13 +61,13 @@ function comparePlaces(memory: DataView, left: number, right: number): number {
   return 0;
 }
 
-/** The value at the lowest place if `sign` is 1, at the highest if it is -1. */
+/** Returns the value at the lowest position if `sign` is 1, or at the highest if it is -1. */
 function valueAt(details: Details, sign: number, skipsNull: boolean): Value {
   let best = -1;
   for (let index = 0; index < details.count; index += 1) {
     if (skipsNull && details.key(index) === null) continue;
     const at = details.accumulator(index);
-    if (best < 0 || comparePlaces(details.memory, at, details.accumulator(best)) * sign < 0) best = index;
+    if (best < 0 || comparePositions(details.memory, at, details.accumulator(best)) * sign < 0) best = index;
   }
   return best < 0 ? null : details.key(best);
 }

@@ -1,7 +1,7 @@
 /**
- * The scalar functions of queries: one table of names, types and meanings. The binder takes types from it and folds
- * constants with it; the finish half of a query is computed by it; the kernels of the map half are tested against it.
- * Operators are functions too (`eq` for `=`). Values are those of `job/result.ts`, an interval a bigint of microseconds.
+ * The catalog of scalar functions, including operators (`eq` for `=`). The binder uses it for types and constant
+ * folding, the finish half evaluates it, and the kernels are tested against it. Values are those of `job/result.ts`,
+ * and an interval is a bigint in microseconds.
  */
 
 import type { CallExpression, Expression } from "../plan.js";
@@ -22,16 +22,16 @@ import { TEXT } from "./scalar/text.js";
 import { TEXT_PARTS } from "./scalar/text-parts.js";
 import { TEXT_SHAPES } from "./scalar/text-shapes.js";
 import { TIME } from "./scalar/time.js";
-import { TIME_DISTANCES } from "./scalar/time-distances.js";
+import { TIME_DIFFERENCES } from "./scalar/time-differences.js";
 import { TIME_PARTS } from "./scalar/time-parts.js";
 import { TIME_ZONES } from "./scalar/time-zone.js";
 import { URLS } from "./scalar/urls.js";
 import { USER_AGENTS } from "./scalar/user-agents.js";
 import type { FunctionManual, ScalarFunction } from "./scalar-function.js";
-import { CHOICES, TIMES_NOW } from "./special-forms.js";
+import { CONDITIONALS, TIMES_NOW } from "./special-forms.js";
 
 const TEXTS = [...TEXT, ...TEXT_PARTS, ...TEXT_SHAPES];
-const TIMES = [...TIME, ...TIME_PARTS, ...TIME_DISTANCES, ...TIME_ZONES];
+const TIMES = [...TIME, ...TIME_PARTS, ...TIME_DIFFERENCES, ...TIME_ZONES];
 const LOGS = [...URLS, ...ADDRESSES, ...COUNTRIES, ...USER_AGENTS, ...MESSAGES];
 const ALL: readonly ScalarFunction[] = [
   ...[COMPARISONS, LOGIC, ARITHMETIC, MATHEMATICS, TEXTS, TIMES, CASTS, [QUANTITY]].flat(),
@@ -39,14 +39,14 @@ const ALL: readonly ScalarFunction[] = [
 ];
 const BY_NAME: ReadonlyMap<string, ScalarFunction> = new Map(ALL.map((entry) => [entry.name, entry]));
 
-/** Whether a kernel computes a call from its arguments for every row of a batch. */
+/** Returns whether a kernel computes this call from its arguments. */
 export function hasKernel(call: CallExpression): boolean {
   const from = call.arguments[0]?.type ?? call.type;
   if (call.function === "cast" && from !== call.type && !isKernelCast(from, call.type)) return false;
   return BY_NAME.get(call.function)?.inKernels === true;
 }
 
-/** Whether kernels alone compute an expression. */
+/** Returns whether kernels compute the whole expression. */
 export const isComputedInKernels = (expression: Expression): boolean =>
   expression.kind !== "call" || (hasKernel(expression) && expression.arguments.every(isComputedInKernels));
 
@@ -55,23 +55,23 @@ export const scalarFunction = (name: string): ScalarFunction | undefined => BY_N
 const manualsOf = (functions: readonly ScalarFunction[]): readonly FunctionManual[] =>
   functions.flatMap(({ manual }) => manual ?? []);
 
-/** Everything that is written as `name(…)` but the aggregates, by the headings of docs/functions.md. */
+/** The manual entries of all scalar functions, by their headings in docs/functions.md. */
 export const SCALAR_MANUALS: ReadonlyMap<string, readonly FunctionManual[]> = new Map([
-  ["Choice", [...manualsOf(LOGIC), ...CHOICES]],
-  ["Text", manualsOf(TEXTS)],
-  ["Patterns", manualsOf(PATTERNS)],
-  ["Time", [...manualsOf(TIMES), ...TIMES_NOW]],
+  ["Conditionals", [...manualsOf(LOGIC), ...CONDITIONALS]],
+  ["Strings", manualsOf(TEXTS)],
+  ["Regular expressions", manualsOf(PATTERNS)],
+  ["Dates and times", [...manualsOf(TIMES), ...TIMES_NOW]],
   ["Logs", manualsOf(LOGS)],
   ["Numbers", manualsOf(MATHEMATICS)],
   ["Encodings and digests", manualsOf(ENCODINGS)],
 ]);
 
-/** Names that a query may call as `name(…)`. */
+/** The names that a query can call. */
 export const CALLABLE_FUNCTIONS: readonly string[] = ALL.filter(({ manual }) => manual !== undefined).map(
   ({ name }) => name,
 );
 
-/** Other names, in lower case. */
+/** Maps lowercase synonyms to canonical names. */
 export const SCALAR_SYNONYMS: ReadonlyMap<string, string> = new Map(
   ALL.flatMap(({ name, manual }) => (manual?.synonyms ?? []).map((synonym): [string, string] => [synonym, name])),
 );

@@ -2,7 +2,7 @@
 
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { scalarFunction } from "../../../src/engine/functions/catalogue.js";
+import { scalarFunction } from "../../../src/engine/functions/catalog.js";
 import { dateOfDays, daysOfDate, isoTimestamp, parseTimestamp } from "../../../src/engine/functions/scalar/calendar.js";
 import { castValue } from "../../../src/engine/functions/scalar/cast.js";
 import { compareText } from "../../../src/engine/functions/scalar/compare-values.js";
@@ -61,7 +61,7 @@ describe("arithmetic", () => {
     ["mul", [2n ** 62n, 2n]],
     ["neg", [-(2n ** 63n)]],
   ] as const)("refuses what %s of %o would wrap", (name, values) => {
-    expect(() => evaluate(name, values, "i64")).toThrow(/does not fit into a 64-bit integer/);
+    expect(() => evaluate(name, values, "i64")).toThrow(/does not fit in a 64-bit integer/);
   });
 });
 

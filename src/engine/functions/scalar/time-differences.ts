@@ -1,4 +1,4 @@
-/** Distances between times, dates made of numbers, and names of days and months. */
+/** Differences between timestamps, timestamps built from numbers, and the names of days and months. */
 
 import type { ScalarFunction } from "../scalar-function.js";
 import {
@@ -13,7 +13,7 @@ import {
   MICROS_PER_SECOND,
   timestampParts,
 } from "./calendar.js";
-import { documented, onPresent } from "./lifted.js";
+import { documented, strictFunction } from "./define-function.js";
 import { FIXED_UNITS } from "./time.js";
 import { formatTime } from "./time-format.js";
 
@@ -29,19 +29,19 @@ const monthsOf = (micros: bigint): number => {
   return year * 12 + month - 1;
 };
 
-/** How many beginnings of a unit lie between two times; negative if the second is earlier. */
-function bordersBetween(unit: string, start: bigint, end: bigint): bigint | null {
+/** Counts the unit boundaries between two timestamps. Negative if `end` is earlier. */
+function boundariesBetween(unit: string, start: bigint, end: bigint): bigint | null {
   const months = MONTHS_OF_UNITS.get(unit);
   if (months !== undefined) {
     return BigInt(Math.floor(monthsOf(end) / months) - Math.floor(monthsOf(start) / months));
   }
-  // Of weeks DuckDB counts whole ones, of days.
-  if (unit === "week") return (bordersBetween("day", start, end) ?? 0n) / DAYS_PER_WEEK;
+  // DuckDB counts whole weeks of day boundaries.
+  if (unit === "week") return (boundariesBetween("day", start, end) ?? 0n) / DAYS_PER_WEEK;
   const step = FIXED_UNITS.get(unit);
   return step === undefined ? null : (floorTo(end, step) - floorTo(start, step)) / step;
 }
 
-/** The same place in another month, or its last day. */
+/** Adds months, clamping the day to the end of the month. */
 function addMonths(micros: bigint, months: number): bigint {
   const { year, month, day } = dateOfDays(dayOfMicros(micros));
   const at = year * 12 + month - 1 + months;
@@ -54,7 +54,7 @@ const daysOfMonth = ({ year, month }: CivilDate): number =>
   daysOfDate({ year: month === 12 ? year + 1 : year, month: (month % 12) + 1, day: 1 }) -
   daysOfDate({ year, month, day: 1 });
 
-/** How many whole units fit between two times; negative if the second is earlier. */
+/** Counts the whole units between two timestamps. Negative if `end` is earlier. */
 function unitsBetween(unit: string, start: bigint, end: bigint): bigint | null {
   const months = MONTHS_OF_UNITS.get(unit);
   if (months !== undefined) {
@@ -67,7 +67,7 @@ function unitsBetween(unit: string, start: bigint, end: bigint): bigint | null {
   return step === undefined ? null : (end - start) / step;
 }
 
-/** NULL in the last month that a time can have, which has no end. */
+/** Returns NULL in the last representable month, whose end is out of range. */
 function lastDay(micros: bigint): bigint | null {
   const { year, month } = dateOfDays(dayOfMicros(micros));
   const date = { year, month, day: daysOfMonth({ year, month, day: 1 }) };
@@ -75,7 +75,7 @@ function lastDay(micros: bigint): bigint | null {
   return BigInt.asIntN(64, last) === last ? last : null;
 }
 
-/** Midnight of a date; NULL for one that does not exist. */
+/** Returns the start of a date, or NULL if the date is invalid. */
 function midnight(year: bigint, month: bigint, day: bigint): bigint | null {
   const date = { year: Number(year), month: Number(month), day: Number(day) };
   if (Math.abs(date.year) > 200_000 || date.month < 1 || date.month > 12) return null;
@@ -93,7 +93,7 @@ function timeOfParts(parts: readonly bigint[], seconds: number): bigint | null {
 
 const between = (
   name: string,
-  about: string,
+  description: string,
   value: string,
   compute: (unit: string, start: bigint, end: bigint) => bigint | null,
   synonym: string,
@@ -101,17 +101,17 @@ const between = (
   documented(
     [
       `${name}(unit, start, end)`,
-      about,
+      description,
       `${name}('hour', TIMESTAMP '2024-03-04 08:58:00', TIMESTAMP '2024-03-04 10:05:00')`,
       value,
     ],
-    onPresent(name, ["string", "timestamp", "timestamp"], "i64", (unit, start, end) =>
+    strictFunction(name, ["string", "timestamp", "timestamp"], "i64", (unit, start, end) =>
       compute(String(unit), BigInt(start), BigInt(end)),
     ),
     synonym,
   );
 
-export const TIME_DISTANCES: readonly ScalarFunction[] = [
+export const TIME_DIFFERENCES: readonly ScalarFunction[] = [
   {
     name: "date",
     rule: { kind: "exactly", types: ["timestamp"] },
@@ -126,34 +126,40 @@ export const TIME_DISTANCES: readonly ScalarFunction[] = [
     evaluate: ([time = null]) => (typeof time === "bigint" ? timestampParts(time).date : null),
     inKernels: false,
   },
-  between("date_diff", "How many times a new hour, day or other unit began.", "2", bordersBetween, "datediff"),
-  between("date_sub", "How many whole hours, days or other units passed.", "1", unitsBetween, "datesub"),
+  between(
+    "date_diff",
+    "The number of unit boundaries crossed between two timestamps.",
+    "2",
+    boundariesBetween,
+    "datediff",
+  ),
+  between("date_sub", "The number of whole units between two timestamps.", "1", unitsBetween, "datesub"),
   documented(
-    ["dayname(time)", "The English name of the day.", "dayname(TIMESTAMP '2024-03-04 08:58:30')", "Monday"],
-    onPresent("dayname", ["timestamp"], "string", (time) => formatTime(BigInt(time), "%A")),
+    ["dayname(time)", "The English name of the weekday.", "dayname(TIMESTAMP '2024-03-04 08:58:30')", "Monday"],
+    strictFunction("dayname", ["timestamp"], "string", (time) => formatTime(BigInt(time), "%A")),
   ),
   documented(
     ["monthname(time)", "The English name of the month.", "monthname(TIMESTAMP '2024-03-04 08:58:30')", "March"],
-    onPresent("monthname", ["timestamp"], "string", (time) => formatTime(BigInt(time), "%B")),
+    strictFunction("monthname", ["timestamp"], "string", (time) => formatTime(BigInt(time), "%B")),
   ),
   documented(
     ["last_day(time)", "The last day of the month.", "last_day(TIMESTAMP '2024-02-04 08:58:30')", "2024-02-29"],
-    onPresent("last_day", ["timestamp"], "timestamp", (time) => lastDay(BigInt(time))),
+    strictFunction("last_day", ["timestamp"], "timestamp", (time) => lastDay(BigInt(time))),
   ),
   documented(
-    ["make_date(year, month, day)", "A date; NULL if it does not exist.", "make_date(2024, 2, 29)", "2024-02-29"],
-    onPresent("make_date", ["i64", "i64", "i64"], "timestamp", (year, month, day) =>
+    ["make_date(year, month, day)", "Builds a date. NULL if it is invalid.", "make_date(2024, 2, 29)", "2024-02-29"],
+    strictFunction("make_date", ["i64", "i64", "i64"], "timestamp", (year, month, day) =>
       midnight(BigInt(year), BigInt(month), BigInt(day)),
     ),
   ),
   documented(
     [
       "make_timestamp(year, month, day, hour, minute, seconds)",
-      "A time; NULL if it does not exist.",
+      "Builds a timestamp. NULL if it is invalid.",
       "make_timestamp(2024, 3, 4, 8, 58, 30.5)",
       "2024-03-04T08:58:30.5Z",
     ],
-    onPresent("make_timestamp", ["i64", "i64", "i64", "i64", "i64", "f64"], "timestamp", (...parts) =>
+    strictFunction("make_timestamp", ["i64", "i64", "i64", "i64", "i64", "f64"], "timestamp", (...parts) =>
       timeOfParts(parts.slice(0, -1).map(BigInt), Number(parts.at(-1))),
     ),
   ),

@@ -1,15 +1,15 @@
-/** The aggregates of queries by name: over what, with which constants, and of which type. */
+/** The aggregates that queries can call, with their argument types, result types and manual entries. */
 
 import type { AggregateCall, ValueType } from "../plan.js";
 import type { FunctionManual } from "./scalar-function.js";
 
 export interface AggregateFunction {
   readonly name: string;
-  /** Types of the argument; the binder casts nothing but bool to i64 for `sum` and `avg`. */
+  /** The accepted argument types. The binder casts only bool to i64, for `sum` and `avg`. */
   readonly takes: readonly ValueType[];
   resultType(argument: ValueType): ValueType;
-  /** Whether the share of a quantile, a constant from 0 to 1, follows the argument. */
-  readonly takesShare: boolean;
+  /** Whether a second argument gives the fraction of a quantile, a constant from 0 to 1. */
+  readonly takesFraction: boolean;
 }
 
 const NUMBERS: readonly ValueType[] = ["i64", "f64"];
@@ -18,14 +18,14 @@ const same = (argument: ValueType): ValueType => argument;
 const count = (): ValueType => "i64";
 const double = (): ValueType => "f64";
 
-type Manual = readonly [form: string, about: string, example: string, value: string];
+type Manual = readonly [form: string, description: string, example: string, value: string];
 
 interface Documented extends AggregateFunction {
   readonly manual: FunctionManual;
 }
 
-const manualOf = ([form, about, example, value]: Manual, ...synonyms: readonly string[]): FunctionManual => ({
-  ...{ form, about, example, value },
+const manualOf = ([form, description, example, value]: Manual, ...synonyms: readonly string[]): FunctionManual => ({
+  ...{ form, description, example, value },
   synonyms,
 });
 
@@ -34,28 +34,26 @@ const entry = (
   takes: readonly ValueType[],
   resultType: AggregateFunction["resultType"],
   manual: Manual,
-  { takesShare = false, synonyms = [] }: { readonly takesShare?: boolean; readonly synonyms?: readonly string[] } = {},
-): Documented => ({ name, takes, resultType, takesShare, manual: manualOf(manual, ...synonyms) });
+  {
+    takesFraction = false,
+    synonyms = [],
+  }: { readonly takesFraction?: boolean; readonly synonyms?: readonly string[] } = {},
+): Documented => ({ name, takes, resultType, takesFraction, manual: manualOf(manual, ...synonyms) });
 
-/** Examples ask the log of docs/functions.md. */
+/** The examples query the sample log in docs/functions.md. */
 const AGGREGATES: readonly Documented[] = [
   entry("count", EVERY_TYPE, count, [
     "count(*), count(x), count(DISTINCT x)",
-    "Rows, values that are not NULL, or different values; `count(DISTINCT (a, b))` counts pairs.",
+    "The number of rows, non-NULL values or distinct values. `count(DISTINCT (a, b))` counts distinct pairs.",
     "count(DISTINCT client)",
     "2",
   ]),
-  entry("sum", NUMBERS, same, [
-    "sum(x)",
-    "The sum. Of whole numbers it is exact up to 128 bits.",
-    "sum(bytes)",
-    "1000",
-  ]),
-  entry("min", EVERY_TYPE, same, ["min(x)", "The lowest value.", "min(took)", "0.25"]),
-  entry("max", EVERY_TYPE, same, ["max(x)", "The highest value.", "max(time)", "2024-03-04T10:05:00Z"]),
+  entry("sum", NUMBERS, same, ["sum(x)", "The sum. For integers it is exact up to 128 bits.", "sum(bytes)", "1000"]),
+  entry("min", EVERY_TYPE, same, ["min(x)", "The minimum.", "min(took)", "0.25"]),
+  entry("max", EVERY_TYPE, same, ["max(x)", "The maximum.", "max(time)", "2024-03-04T10:05:00Z"]),
   entry("median", NUMBERS, double, [
     "median(x)",
-    "The value in the middle, or the mean of two.",
+    "The middle value, or the mean of the two middle values.",
     "median(bytes)",
     "200",
   ]),
@@ -63,24 +61,29 @@ const AGGREGATES: readonly Documented[] = [
     "quantile",
     [...NUMBERS, "timestamp"],
     same,
-    ["quantile(x, share)", "The value that a share of all values does not exceed.", "quantile(bytes, 0.75)", "300"],
-    { takesShare: true, synonyms: ["quantile_disc"] },
+    [
+      "quantile(x, fraction)",
+      "The exact quantile (percentile), for a fraction from 0 to 1.",
+      "quantile(bytes, 0.75)",
+      "300",
+    ],
+    { takesFraction: true, synonyms: ["quantile_disc"] },
   ),
   entry(
     "approx_quantile",
     NUMBERS,
     same,
     [
-      "approx_quantile(x, share)",
-      "As `quantile`, within 1 % of the value, in little memory.",
+      "approx_quantile(x, fraction)",
+      "Like `quantile`, accurate to within 1%, in bounded memory.",
       "approx_quantile(bytes, 0.5)",
       "100",
     ],
-    { takesShare: true },
+    { takesFraction: true },
   ),
   entry("approx_count_distinct", EVERY_TYPE, count, [
     "approx_count_distinct(x)",
-    "As `count(DISTINCT x)`, within 2 %, in little memory.",
+    "Like `count(DISTINCT x)`, accurate to within 2%, in bounded memory (HyperLogLog).",
     "approx_count_distinct(url)",
     "3",
   ]),
@@ -88,21 +91,17 @@ const AGGREGATES: readonly Documented[] = [
     "stddev",
     NUMBERS,
     double,
-    ["stddev(x)", "The standard deviation of a sample.", "round(stddev(bytes), 2)", "191.49"],
+    ["stddev(x)", "The sample standard deviation.", "round(stddev(bytes), 2)", "191.49"],
     { synonyms: ["stddev_samp"] },
   ),
-  entry("first", EVERY_TYPE, same, ["first(x)", "The value of the earliest row.", "first(url)", "/cart/17"]),
-  entry("last", EVERY_TYPE, same, ["last(x)", "The value of the latest row.", "last(url)", "/pay/23"]),
-  entry(
-    "any_value",
-    EVERY_TYPE,
-    same,
-    ["any_value(x)", "The earliest value that is not NULL.", "any_value(client)", "ada"],
-    { synonyms: ["arbitrary"] },
-  ),
+  entry("first", EVERY_TYPE, same, ["first(x)", "The value in the earliest row.", "first(url)", "/cart/17"]),
+  entry("last", EVERY_TYPE, same, ["last(x)", "The value in the latest row.", "last(url)", "/pay/23"]),
+  entry("any_value", EVERY_TYPE, same, ["any_value(x)", "The earliest non-NULL value.", "any_value(client)", "ada"], {
+    synonyms: ["arbitrary"],
+  }),
   entry("mode", ["i64", "f64", "bool", "timestamp", "string"], same, [
     "mode(x)",
-    "The value that occurs most often; of several the lowest.",
+    "The most frequent value. In a tie, the lowest wins.",
     "mode(url)",
     "/cart/17",
   ]),
@@ -112,7 +111,7 @@ const AGGREGATES: readonly Documented[] = [
     () => "string",
     [
       "list(x [ORDER BY y])",
-      "All values as JSON, by time or in another order; with DISTINCT each value once.",
+      "All values as a JSON array, in time order by default. DISTINCT removes duplicates.",
       "list(status)",
       "[200,404,200,200]",
     ],
@@ -120,7 +119,7 @@ const AGGREGATES: readonly Documented[] = [
   ),
   entry("histogram", ["i64", "f64", "bool", "string"], () => "string", [
     "histogram(x)",
-    "How often each value occurs, as JSON.",
+    "The count of each value, as a JSON object.",
     "histogram(status)",
     '{"200":3,"404":1}',
   ]),
@@ -131,15 +130,25 @@ const ordered = (name: string, manual: Manual, ...synonyms: readonly string[]): 
   manualOf(manual, ...synonyms),
 ];
 
-/** Aggregates over an order of rows, which the binder writes in terms of `first`, `last` and `list`. */
+/** Order-sensitive aggregates, which the binder rewrites to `first`, `last` and `list`. */
 const ORDERED: ReadonlyMap<string, FunctionManual> = new Map([
-  ordered("max_by", ["max_by(x, y)", "x where y is highest.", "max_by(url, took)", "/pay/23"], "arg_max", "argmax"),
-  ordered("min_by", ["min_by(x, y)", "x where y is lowest.", "min_by(url, took)", "/cart/17"], "arg_min", "argmin"),
+  ordered(
+    "max_by",
+    ["max_by(x, y)", "The value of x in the row with the highest y.", "max_by(url, took)", "/pay/23"],
+    "arg_max",
+    "argmax",
+  ),
+  ordered(
+    "min_by",
+    ["min_by(x, y)", "The value of x in the row with the lowest y.", "min_by(url, took)", "/cart/17"],
+    "arg_min",
+    "argmin",
+  ),
   ordered(
     "string_agg",
     [
       "string_agg(x, separator [ORDER BY y])",
-      "All values as one text, by time or in another order; with DISTINCT each value once.",
+      "All values joined into one string, in time order by default. DISTINCT removes duplicates.",
       "string_agg(url, ' ' ORDER BY took DESC)",
       "/pay/23 /cart/17 /cart/23 /cart/17",
     ],
@@ -148,42 +157,45 @@ const ORDERED: ReadonlyMap<string, FunctionManual> = new Map([
   ),
 ]);
 
-/** Aggregates that the binder writes in terms of others. */
-const WRITTEN: readonly FunctionManual[] = [
+/** Other aggregates that the binder rewrites. */
+const REWRITTEN: readonly FunctionManual[] = [
   manualOf(["avg(x)", "The mean.", "avg(took)", "1"], "mean"),
-  manualOf(["count_if(condition)", "Rows for which a condition is true.", "count_if(status >= 400)", "1"], "countif"),
+  manualOf(
+    ["count_if(condition)", "The number of rows for which a condition is true.", "count_if(status >= 400)", "1"],
+    "countif",
+  ),
   manualOf([
     "p50(x), p90(x), p95(x), p99(x), p999(x)",
-    "`approx_quantile` with this share.",
+    "Shorthand for `approx_quantile` with 0.5, 0.9, 0.95, 0.99 and 0.999.",
     "round(p95(took), 1)",
     "2.5",
   ]),
 ];
 
-/** The aggregates of docs/functions.md. */
+/** The aggregates in docs/functions.md. */
 export const AGGREGATE_MANUALS: readonly FunctionManual[] = [
   ...AGGREGATES.map(({ manual }) => manual),
   ...ORDERED.values(),
-  ...WRITTEN,
+  ...REWRITTEN,
 ];
 
-/** What `list(DISTINCT x)` is in a plan. */
+/** `list(DISTINCT x)` in a plan. */
 const LIST_DISTINCT: AggregateFunction = {
   name: "list_distinct",
   takes: EVERY_TYPE,
   resultType: () => "string",
-  takesShare: false,
+  takesFraction: false,
 };
 
-/** What `count(DISTINCT x)` is in a plan. */
+/** `count(DISTINCT x)` in a plan. */
 export const COUNT_DISTINCT: AggregateFunction = {
   name: "count_distinct",
   takes: EVERY_TYPE,
   resultType: count,
-  takesShare: false,
+  takesFraction: false,
 };
 
-/** Quantiles with names of their own: `approx_quantile` with this share. */
+/** Shorthands for `approx_quantile`, with their fractions. */
 export const NAMED_QUANTILES: ReadonlyMap<string, number> = new Map([
   ["p50", 0.5],
   ["p90", 0.9],
@@ -197,14 +209,14 @@ const BY_NAME: ReadonlyMap<string, AggregateFunction> = new Map(AGGREGATES.map((
 export const aggregateFunction = (name: string): AggregateFunction | undefined =>
   BY_NAME.get(name) ?? (name === LIST_DISTINCT.name ? LIST_DISTINCT : undefined);
 
-/** The type of what an aggregate of a plan comes to. */
+/** Returns the result type of an aggregate in a plan. */
 export function resultTypeOf(call: AggregateCall): ValueType {
   const known = call.function === COUNT_DISTINCT.name ? COUNT_DISTINCT : aggregateFunction(call.function);
-  if (known === undefined) throw new RangeError(`the catalogue has no aggregate ${call.function}`);
+  if (known === undefined) throw new RangeError(`the catalog has no aggregate ${call.function}`);
   return known.resultType(call.argument?.type ?? "i64");
 }
 
-/** Names that a query may write: `avg` is the sum by the count, and no aggregate of its own. */
+/** The names that a query can call. `avg` is rewritten to sum / count, so it has no definition. */
 export const AGGREGATE_NAMES: readonly string[] = [
   "avg",
   ...NAMED_QUANTILES.keys(),
@@ -212,7 +224,7 @@ export const AGGREGATE_NAMES: readonly string[] = [
   ...BY_NAME.keys(),
 ].sort();
 
-/** Other names of aggregates. */
+/** Maps synonyms to canonical names. */
 export const AGGREGATE_SYNONYMS: ReadonlyMap<string, string> = new Map([
   ["mean", "avg"],
   ...[...AGGREGATES.map(({ name, manual }) => [name, manual] as const), ...ORDERED].flatMap(([name, manual]) =>

@@ -1,0 +1,19 @@
+/** What the modules that bind one kind of expression need from the binder, which in turn calls them. */
+
+import type { Expression, ValueType } from "../../plan.js";
+import type { Operand } from "../coerce.js";
+import type { SyntaxExpression, TextRange } from "../parsing/syntax.js";
+import type { QueryError, QueryErrorCode } from "../query-error.js";
+import type { BindingContext, Scope } from "../scope.js";
+
+export interface Binder {
+  readonly context: BindingContext;
+  failure(code: QueryErrorCode, position: number, problem: string): QueryError;
+  bind(node: SyntaxExpression, scope: Scope): Expression;
+  operand(node: SyntaxExpression, scope: Scope): Operand;
+  predicate(node: SyntaxExpression, scope: Scope): Expression;
+  time(node: SyntaxExpression, scope: Scope): Expression;
+  invoke(name: string, type: ValueType, operands: readonly Expression[], range: TextRange): Expression;
+  compute(name: string, type: ValueType, operands: readonly Expression[], range: TextRange): Expression;
+  asText(operand: Operand): Expression;
+}
