@@ -3,7 +3,7 @@
 import { assert, unreachable } from "../../base/assert.js";
 import { REGISTER_BITS } from "../functions/aggregates/approximate-distinct.js";
 import { COUNT_KEY } from "../functions/aggregates/exact-parts.js";
-import type { DetailName } from "../functions/aggregates/listed-aggregate.js";
+import type { SideTableName } from "../functions/aggregates/listed-aggregate.js";
 import type { VectorAddress } from "../kernels/kernel-exports.js";
 import type { SideTable } from "../partial/partial-schema.js";
 import type { PartialTable } from "../partial/partial-table.js";
@@ -35,7 +35,7 @@ interface SideRowColumns {
 }
 
 /** Side tables with few rows per group and many repeated lookups, which benefit from a memo. */
-const MEMOIZED: readonly DetailName[] = ["bins", "registers", "parts", "moments"];
+const MEMOIZED: readonly SideTableName[] = ["bins", "registers", "parts", "moments"];
 
 /** `keys` are the group key columns. `locations` is required for side tables that depend on row locations. */
 export function compileSideTable(

@@ -24,7 +24,7 @@ const MIN_GATHER_BYTES = 512 * 1024;
 export function rulesOfSide({ results }: PartialSchema, side: number): readonly number[] {
   const rules = new Set<number | undefined>();
   for (const result of results)
-    if (result.kind === "listed" && result.side === side) rules.add(result.aggregate.bestDetail);
+    if (result.kind === "listed" && result.side === side) rules.add(result.aggregate.bestSideRow);
   const known = [...rules].filter((rule) => rule !== undefined);
   return known.length === rules.size && known.length <= 2 ? known.sort((left, right) => left - right) : [];
 }

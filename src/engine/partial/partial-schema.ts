@@ -6,14 +6,14 @@
 import { canonicalJson } from "../../base/canonical-json.js";
 import type { Aggregate } from "../functions/aggregates/aggregate.js";
 import { argumentTypesOf, fixedAggregate, listedAggregate } from "../functions/aggregates/aggregates.js";
-import type { DetailKind, ListedAggregate } from "../functions/aggregates/listed-aggregate.js";
+import type { ListedAggregate, SideTableKind } from "../functions/aggregates/listed-aggregate.js";
 import { PlanError } from "../operators/plan-error.js";
 import type { AggregateCall, Expression, MapPlan, ValueType } from "../plan.js";
 import { type AccumulatorPlace, type RowSchema, rowSchema } from "./row-schema.js";
 
 /** Details that one or more aggregates list. */
 export interface SideTable {
-  readonly details: DetailKind;
+  readonly details: SideTableKind;
   readonly argument: Expression;
   readonly filter: Expression | null;
   /** What places go by instead of the time. */
@@ -75,7 +75,7 @@ export function isOnlyCounted({ results }: PartialSchema, side: number): boolean
   const users = results.flatMap((result) =>
     result.kind === "listed" && result.side === side ? [result.aggregate] : [],
   );
-  return users.every(({ countsDetails }) => countsDetails === true);
+  return users.every(({ countsSideRows }) => countsSideRows === true);
 }
 
 type BoundAggregate =
@@ -111,7 +111,7 @@ function bindAggregate(call: AggregateCall): BoundAggregate {
 
 function sideTable(
   keyTypes: readonly ValueType[],
-  details: DetailKind,
+  details: SideTableKind,
   argument: Expression,
   { filter, order }: AggregateCall,
 ): SideTable {

@@ -1,7 +1,7 @@
 /** {@link GroupRows} over the tables of a partial, where they lie. A row handle is its address. */
 
 import type { Value } from "../../job/result.js";
-import type { Details } from "../functions/aggregates/listed-aggregate.js";
+import type { SideRows } from "../functions/aggregates/listed-aggregate.js";
 import { unsignedNumber } from "../functions/aggregates/numbers.js";
 import type { Kernels } from "../kernels/kernels.js";
 import { ROW } from "../kernels/layout.js";
@@ -168,7 +168,7 @@ export class TableRows implements GroupRows {
 }
 
 /** The details of one group after the other. */
-class SideDetails implements Details {
+class SideDetails implements SideRows {
   readonly memory: DataView;
   readonly #index: SideIndex;
   readonly #keys: KeyReader;

@@ -10,7 +10,7 @@ import { openPartial } from "../../../src/engine/partial/partial-format.js";
 import { partialSchemaOf } from "../../../src/engine/partial/partial-schema.js";
 import { mapPlanDigest } from "../../../src/engine/plan.js";
 import { aggregate, bytesOf, field, plan, STATUS, scanned } from "../../unit/engine/plans.js";
-import { bestDetail, type Candidate } from "./reference-details.js";
+import { bestSideRow, type Candidate } from "./reference-details.js";
 import { hashKey } from "./reference-hash.js";
 
 const PLACE_BYTES = 32;
@@ -98,7 +98,7 @@ describe("the best details of each group", () => {
         for (const group of new Set(given.map((detail) => detail.group))) {
           const own = candidates.filter((candidate) => candidate.group === group);
           for (const rule of [first, second].filter((rule) => rule !== 0)) {
-            const best = bestDetail(own, rule);
+            const best = bestSideRow(own, rule);
             if (best !== undefined)
               expected.add(starts[own.find((candidate) => candidate.rowOrder === best.rowOrder)?.index ?? -1]);
           }

@@ -88,7 +88,7 @@ export interface Candidate {
 }
 
 /** The best of the details of a group by a rule of `updateBestSideRows`; undefined if none will do. */
-export function bestDetail(details: readonly Candidate[], rule: number): Candidate | undefined {
+export function bestSideRow(details: readonly Candidate[], rule: number): Candidate | undefined {
   const comparePlaces = (left: Candidate, right: Candidate): number => {
     const differing = left.place.findIndex((part, index) => part !== right.place[index]);
     if (differing < 0) return 0;

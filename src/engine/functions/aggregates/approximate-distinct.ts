@@ -5,9 +5,9 @@
  */
 
 import { MAX } from "./extremes.js";
-import { type Details, detailKind, type ListedAggregate } from "./listed-aggregate.js";
+import { invalidSideRow } from "./invalid-side-row.js";
+import { type ListedAggregate, type SideRows, sideTableKind } from "./listed-aggregate.js";
 import { unsignedNumber } from "./numbers.js";
-import { wrongDetail } from "./wrong-detail.js";
 
 export const REGISTER_BITS = 15;
 const REGISTERS = 2 ** REGISTER_BITS;
@@ -52,13 +52,13 @@ export function estimateDistinct(counts: readonly number[]): number {
   return (REGISTERS * REGISTERS) / (2 * Math.LN2 * sum);
 }
 
-function rankCounts(details: Details): readonly number[] {
+function rankCounts(rows: SideRows): readonly number[] {
   const counts = new Array<number>(MAX_RANK + 1).fill(0);
-  if (details.count > REGISTERS) throw wrongDetail("register", details.count);
-  counts[0] = REGISTERS - details.count;
-  for (let index = 0; index < details.count; index += 1) {
-    const rank = unsignedNumber(details.memory, details.accumulator(index));
-    if (rank < 1 || rank > MAX_RANK) throw wrongDetail("rank", rank);
+  if (rows.count > REGISTERS) throw invalidSideRow("register", rows.count);
+  counts[0] = REGISTERS - rows.count;
+  for (let index = 0; index < rows.count; index += 1) {
+    const rank = unsignedNumber(rows.memory, rows.accumulator(index));
+    if (rank < 1 || rank > MAX_RANK) throw invalidSideRow("rank", rank);
     counts[rank] = (counts[rank] ?? 0) + 1;
   }
   return counts;
@@ -67,6 +67,6 @@ function rankCounts(details: Details): readonly number[] {
 export const APPROX_COUNT_DISTINCT: ListedAggregate = {
   name: "approx_count_distinct",
   argumentTypes: ["i64", "f64", "bool", "string", "timestamp", "interval"],
-  details: detailKind("registers", MAX),
-  value: (details) => (details.count === 0 ? 0n : BigInt(Math.round(estimateDistinct(rankCounts(details))))),
+  details: sideTableKind("registers", MAX),
+  value: (rows) => (rows.count === 0 ? 0n : BigInt(Math.round(estimateDistinct(rankCounts(rows))))),
 };

@@ -9,8 +9,8 @@ import { doubleOfOrdered } from "../../kernels/layout.js";
 import type { ValueType } from "../../plan.js";
 import { COUNT } from "./count.js";
 import { indexOfRank, rankOfQuantile, totalCount } from "./frequencies.js";
-import { detailKind, type ListedAggregate } from "./listed-aggregate.js";
-import { wrongDetail } from "./wrong-detail.js";
+import { invalidSideRow } from "./invalid-side-row.js";
+import { type ListedAggregate, sideTableKind } from "./listed-aggregate.js";
 
 /** The low bits of an order-preserving double that its bin ignores. */
 const BIN_SHIFT = 46n;
@@ -22,7 +22,7 @@ export function middleOfBin(bin: bigint, type: ValueType): Value {
   const first = doubleOfOrdered(bin << BIN_SHIFT);
   const last = doubleOfOrdered(((bin + 1n) << BIN_SHIFT) - 1n);
   if (type === "i64") {
-    if (!Number.isFinite(first) || !Number.isFinite(last)) throw wrongDetail("bin", bin);
+    if (!Number.isFinite(first) || !Number.isFinite(last)) throw invalidSideRow("bin", bin);
     return middleInteger(first, last);
   }
   // The two bins next to zero include it, and a relative error is meaningless there.
@@ -43,10 +43,10 @@ function middleInteger(first: number, last: number): bigint {
 export const APPROX_QUANTILE: ListedAggregate = {
   name: "approx_quantile",
   argumentTypes: ["i64", "f64"],
-  details: detailKind("bins", COUNT),
-  value(details, type, [q = 0.5]) {
-    if (details.count === 0) return null;
-    const bin = details.key(indexOfRank(details, rankOfQuantile(totalCount(details), q)));
+  details: sideTableKind("bins", COUNT),
+  value(rows, type, [q = 0.5]) {
+    if (rows.count === 0) return null;
+    const bin = rows.key(indexOfRank(rows, rankOfQuantile(totalCount(rows), q)));
     return typeof bin === "bigint" ? middleOfBin(bin, type) : null;
   },
 };

@@ -4,9 +4,9 @@
  * the rows into one integer and rounds it once.
  */
 
-import type { Details } from "./listed-aggregate.js";
+import { invalidSideRow } from "./invalid-side-row.js";
+import type { SideRows } from "./listed-aggregate.js";
 import { SUM } from "./sum.js";
-import { wrongDetail } from "./wrong-detail.js";
 
 const ORDERS_OF_PART = 10n;
 /** The unit of a sum of values is 2^-1075, and that of a sum of squares is 2^-2150. */
@@ -32,14 +32,14 @@ export interface ExactSums {
   readonly special: number | undefined;
 }
 
-export function exactSums(details: Details): ExactSums {
+export function exactSums(rows: SideRows): ExactSums {
   let sum = 0n;
   let squares = 0n;
   let count = 0n;
   let special: number | undefined;
-  for (let index = 0; index < details.count; index += 1) {
-    const key = BigInt(details.key(index) ?? 0n);
-    const part = BigInt(SUM.value(details.memory, details.accumulator(index), "i64") ?? 0n);
+  for (let index = 0; index < rows.count; index += 1) {
+    const key = BigInt(rows.key(index) ?? 0n);
+    const part = BigInt(SUM.value(rows.memory, rows.accumulator(index), "i64") ?? 0n);
     if (key === COUNT_KEY) count = part;
     else if (key >= 0n && key <= LAST_VALUES_KEY) sum += part << (ORDERS_OF_PART * key);
     else if (key >= FIRST_SQUARES_KEY && key <= LAST_SQUARES_KEY) {
@@ -54,7 +54,7 @@ function specialOf(key: bigint): number {
   if (key === KEY_NAN) return Number.NaN;
   if (key === KEY_INFINITY) return Number.POSITIVE_INFINITY;
   if (key === KEY_MINUS_INFINITY) return Number.NEGATIVE_INFINITY;
-  throw wrongDetail("part", key);
+  throw invalidSideRow("part", key);
 }
 
 /** Returns the double nearest to `numerator` / (`denominator` · 2^`order`), with ties to even. */

@@ -9,7 +9,7 @@ import type { MergeKernel, UpdateKernel } from "../../kernels/kernel-types.js";
 import { BEST_SIDE_ROW } from "../../kernels/layout.js";
 import type { ValueType } from "../../plan.js";
 import type { Aggregate } from "./aggregate.js";
-import { type Details, detailKind, type ListedAggregate } from "./listed-aggregate.js";
+import { type ListedAggregate, type SideRows, sideTableKind } from "./listed-aggregate.js";
 
 const EVERY_TYPE: readonly ValueType[] = ["i64", "f64", "bool", "string", "timestamp", "interval"];
 
@@ -31,7 +31,7 @@ const positionAggregate = (
   number: (memory, at) => Number(memory.getBigInt64(at, true)),
 });
 
-const FIRSTS = detailKind(
+const FIRSTS = sideTableKind(
   "firsts",
   positionAggregate(
     "first_place",
@@ -40,7 +40,7 @@ const FIRSTS = detailKind(
   ),
   true,
 );
-const LASTS = detailKind(
+const LASTS = sideTableKind(
   "lasts",
   positionAggregate(
     "last_place",
@@ -62,14 +62,14 @@ function comparePositions(memory: DataView, left: number, right: number): number
 }
 
 /** Returns the value at the lowest position if `sign` is 1, or at the highest if it is -1. */
-function valueAt(details: Details, sign: number, skipsNull: boolean): Value {
+function valueAt(rows: SideRows, sign: number, skipsNull: boolean): Value {
   let best = -1;
-  for (let index = 0; index < details.count; index += 1) {
-    if (skipsNull && details.key(index) === null) continue;
-    const at = details.accumulator(index);
-    if (best < 0 || comparePositions(details.memory, at, details.accumulator(best)) * sign < 0) best = index;
+  for (let index = 0; index < rows.count; index += 1) {
+    if (skipsNull && rows.key(index) === null) continue;
+    const at = rows.accumulator(index);
+    if (best < 0 || comparePositions(rows.memory, at, rows.accumulator(best)) * sign < 0) best = index;
   }
-  return best < 0 ? null : details.key(best);
+  return best < 0 ? null : rows.key(best);
 }
 
 /** The first value, even if it is NULL. */
@@ -77,16 +77,16 @@ export const FIRST: ListedAggregate = {
   name: "first",
   argumentTypes: EVERY_TYPE,
   details: FIRSTS,
-  bestDetail: BEST_SIDE_ROW.firstPlace,
-  value: (details) => valueAt(details, 1, false),
+  bestSideRow: BEST_SIDE_ROW.firstPlace,
+  value: (rows) => valueAt(rows, 1, false),
 };
 
 export const LAST: ListedAggregate = {
   name: "last",
   argumentTypes: EVERY_TYPE,
   details: LASTS,
-  bestDetail: BEST_SIDE_ROW.lastPlace,
-  value: (details) => valueAt(details, -1, false),
+  bestSideRow: BEST_SIDE_ROW.lastPlace,
+  value: (rows) => valueAt(rows, -1, false),
 };
 
 /** The first value that is not NULL. */
@@ -94,6 +94,6 @@ export const ANY_VALUE: ListedAggregate = {
   name: "any_value",
   argumentTypes: EVERY_TYPE,
   details: FIRSTS,
-  bestDetail: BEST_SIDE_ROW.firstKnownPlace,
-  value: (details) => valueAt(details, 1, true),
+  bestSideRow: BEST_SIDE_ROW.firstKnownPlace,
+  value: (rows) => valueAt(rows, 1, true),
 };

@@ -8,7 +8,7 @@ import type { Value } from "../../../job/result.js";
 import type { ValueType } from "../../plan.js";
 import type { Aggregate } from "./aggregate.js";
 
-export type DetailName =
+export type SideTableName =
   | "values"
   | "counts"
   | "bins"
@@ -20,19 +20,19 @@ export type DetailName =
   | "entries";
 
 /** The layout of a side table. Aggregates with the same layout and argument share one table. */
-export interface DetailKind {
-  readonly name: DetailName;
+export interface SideTableKind {
+  readonly name: SideTableName;
   readonly accumulator: Aggregate | null;
   /** Returns the type of the extra key, given the argument's type. */
   keyType(argument: ValueType): ValueType;
 }
 
 /** Returns whether the side table records row positions. */
-export const recordsPositions = ({ name }: DetailKind): boolean =>
+export const recordsPositions = ({ name }: SideTableKind): boolean =>
   name === "firsts" || name === "lasts" || name === "entries";
 
 /** The side-table rows of one group, in ascending key order. String keys are in no particular order. */
-export interface Details {
+export interface SideRows {
   readonly count: number;
   /** Returns the extra key at `index`. */
   key(index: number): Value;
@@ -46,22 +46,22 @@ export interface Details {
 export interface ListedAggregate {
   readonly name: string;
   readonly argumentTypes: readonly ValueType[];
-  readonly details: DetailKind;
+  readonly details: SideTableKind;
   /** The rule of `updateBestSideRows` for the one row that determines the value. Undefined if all rows matter. */
-  readonly bestDetail?: number;
+  readonly bestSideRow?: number;
   /** Whether the value is simply the number of rows. */
-  readonly countsDetails?: true;
+  readonly countsSideRows?: true;
   /** `type` is the argument's type, and `parameters` are the call's. */
-  value(details: Details, type: ValueType, parameters: readonly number[]): Value;
+  value(rows: SideRows, type: ValueType, parameters: readonly number[]): Value;
 }
 
 const ofArgument = (argument: ValueType): ValueType => argument;
 const integer = (): ValueType => "i64";
 
 /** One row per distinct value. */
-export const valuesKind: DetailKind = { name: "values", accumulator: null, keyType: ofArgument };
+export const valuesKind: SideTableKind = { name: "values", accumulator: null, keyType: ofArgument };
 
-export const detailKind = (name: DetailName, accumulator: Aggregate, ofValues = false): DetailKind => ({
+export const sideTableKind = (name: SideTableName, accumulator: Aggregate, ofValues = false): SideTableKind => ({
   name,
   accumulator,
   keyType: ofValues ? ofArgument : integer,

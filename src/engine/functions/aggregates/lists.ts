@@ -7,12 +7,12 @@ import type { Value } from "../../../job/result.js";
 import { ENTRY } from "../../kernels/layout.js";
 import type { ValueType } from "../../plan.js";
 import { compareText, compareValues } from "../scalar/compare-values.js";
-import { type DetailKind, type Details, type ListedAggregate, valuesKind } from "./listed-aggregate.js";
-import { wrongDetail } from "./wrong-detail.js";
+import { invalidSideRow } from "./invalid-side-row.js";
+import { type ListedAggregate, type SideRows, type SideTableKind, valuesKind } from "./listed-aggregate.js";
 
 const EVERY_TYPE: readonly ValueType[] = ["i64", "f64", "bool", "string", "timestamp"];
 
-const ENTRIES: DetailKind = { name: "entries", accumulator: null, keyType: () => "string" };
+const ENTRIES: SideTableKind = { name: "entries", accumulator: null, keyType: () => "string" };
 
 /** Anything that JSON cannot represent as a number or boolean becomes a string. */
 function jsonOf(text: string, type: ValueType): string {
@@ -20,12 +20,11 @@ function jsonOf(text: string, type: ValueType): string {
   return type === "f64" && Number.isFinite(Number(text)) ? String(Number(text)) : JSON.stringify(text);
 }
 
-const keysOf = (details: Details): readonly Value[] =>
-  Array.from({ length: details.count }, (_, index) => details.key(index));
+const keysOf = (rows: SideRows): readonly Value[] => Array.from({ length: rows.count }, (_, index) => rows.key(index));
 
-function entriesOf(details: Details): readonly string[] {
-  return keysOf(details).map((key) => {
-    if (typeof key !== "string" || key.length < ENTRY.value) throw wrongDetail("entry", details.count);
+function entriesOf(rows: SideRows): readonly string[] {
+  return keysOf(rows).map((key) => {
+    if (typeof key !== "string" || key.length < ENTRY.value) throw invalidSideRow("entry", rows.count);
     return key;
   });
 }
@@ -46,10 +45,10 @@ export const LIST: ListedAggregate = {
   name: "list",
   argumentTypes: EVERY_TYPE,
   details: ENTRIES,
-  value(details, type, [isDescending = 0, isByValue = 0]) {
-    if (details.count === 0) return null;
+  value(rows, type, [isDescending = 0, isByValue = 0]) {
+    if (rows.count === 0) return null;
     const sign = isDescending === 1 ? -1 : 1;
-    const entries = entriesOf(details).toSorted((left, right) =>
+    const entries = entriesOf(rows).toSorted((left, right) =>
       isByValue === 1 ? compareText(textOf(left), textOf(right)) * sign : compareEntries(left, right, sign < 0),
     );
     const values = entries.map((entry) =>
@@ -64,8 +63,8 @@ export const LIST_DISTINCT: ListedAggregate = {
   name: "list_distinct",
   argumentTypes: ["i64", "f64", "bool", "string"],
   details: valuesKind,
-  value(details, type, [isDescending = 0]) {
-    const values = keysOf(details).filter((value) => value !== null);
+  value(rows, type, [isDescending = 0]) {
+    const values = keysOf(rows).filter((value) => value !== null);
     if (values.length === 0) return null;
     values.sort((left, right) => compareValues(left, right) * (isDescending === 1 ? -1 : 1));
     return `[${values.map((value) => jsonOf(String(value), type)).join(",")}]`;

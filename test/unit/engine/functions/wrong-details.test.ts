@@ -1,11 +1,11 @@
 import { describe, expect, test } from "vitest";
 import { listedAggregate } from "../../../../src/engine/functions/aggregates/aggregates.js";
-import type { Details } from "../../../../src/engine/functions/aggregates/listed-aggregate.js";
+import type { SideRows } from "../../../../src/engine/functions/aggregates/listed-aggregate.js";
 import { PartialError } from "../../../../src/engine/partial/partial-error.js";
 import type { ValueType } from "../../../../src/engine/plan.js";
 
 /** Details with these keys, whose accumulators hold `low` and 1. */
-function details(keys: readonly bigint[], low: bigint): Details {
+function details(keys: readonly bigint[], low: bigint): SideRows {
   const memory = new DataView(new ArrayBuffer(16));
   memory.setBigUint64(0, low, true);
   memory.setBigUint64(8, 1n, true);
@@ -20,7 +20,7 @@ function details(keys: readonly bigint[], low: bigint): Details {
 
 describe("details that no kernel writes are an error, not a number:", () => {
   const oneTooMany = Array.from({ length: 2 ** 15 + 1 }, (_, index) => BigInt(index));
-  test.each<[string, string, ValueType, Details]>([
+  test.each<[string, string, ValueType, SideRows]>([
     ["a part beyond the doubles", "sum", "f64", details([205n], 1n)],
     ["a part far beyond them", "stddev", "f64", details([2n ** 62n], 1n)],
     ["a part below them", "sum", "f64", details([-1n], 1n)],

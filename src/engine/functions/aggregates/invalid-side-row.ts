@@ -2,5 +2,5 @@
 
 import { PartialError } from "../../partial/partial-error.js";
 
-export const wrongDetail = (what: string, value: number | bigint): PartialError =>
+export const invalidSideRow = (what: string, value: number | bigint): PartialError =>
   new PartialError("malformed", `A partial has the invalid ${what} ${value}; run the query again`);
