@@ -144,7 +144,7 @@ p99() takes numbers, but url is text
 SELECT approx_quantile(bytes, 95)
 ----
 error type-mismatch
-the share of approx_quantile() must be a constant from 0 to 1, not 95
+the fraction of approx_quantile() must be a constant from 0 to 1, not 95
   SELECT approx_quantile(bytes, 95)
                                 ^
 
@@ -232,7 +232,7 @@ date_part takes one of 'year', 'quarter', 'month', 'week', 'isoyear', 'day', 'do
 SELECT strftime(time, '%Q')
 ----
 error bad-literal
-strftime knows no %Q; it knows %Y %y %m %d %H %I %M %S %f %g %p %B %b %A %a %j %w %u %G %V %U %W %s %% %-d %-m %-y %-H %-I %-M %-S %-j %F %T %R %x %X %c
+strftime does not support %Q; it supports %Y %y %m %d %H %I %M %S %f %g %p %B %b %A %a %j %w %u %G %V %U %W %s %% %-d %-m %-y %-H %-I %-M %-S %-j %F %T %R %x %X %c
   SELECT strftime(time, '%Q')
                         ^
 

@@ -177,7 +177,7 @@ url | share
 SELECT count(*) FROM logs WHERE bytes = (SELECT bytes FROM logs)
 ----
 error grouping
-this subquery gives 8 rows where one value is needed; add LIMIT 1 or an aggregate, or write IN (SELECT …)
+this subquery returns 8 rows where one value is needed; add LIMIT 1 or an aggregate, or write IN (SELECT …)
   SELECT count(*) FROM logs WHERE bytes = (SELECT bytes FROM logs)
                                            ^
 

@@ -37,7 +37,7 @@ export function exactReader(expression: Expression, rows: ValueReader): ExactRea
 
 function callReader(expression: CallExpression, rows: ValueReader): ExactReader {
   const definition = scalarFunction(expression.function);
-  assert(definition !== undefined, `the catalogue has the function ${expression.function}`);
+  assert(definition !== undefined, `the catalog has the function ${expression.function}`);
   const operands = expression.arguments.map((argument) => exactReader(argument, rows));
   const types = { arguments: expression.arguments.map((argument) => argument.type), result: expression.type };
   return (row) =>

@@ -37,7 +37,7 @@ export function bindAggregate(binder: Binder, node: CallNode, name: string, scop
   const filter = node.call.filter === null ? null : asFilter(binder.predicate(node.call.filter, filterScope));
   if (ORDERED_AGGREGATES.has(name)) return bindOrdered(binder, node, name, filter, inside);
   if (node.call.orderBy !== undefined) {
-    throw binder.failure("not-supported", node.start, `ORDER BY within ${name}() has no effect; remove it`);
+    throw binder.failure("not-supported", node.start, `ORDER BY inside ${name}() has no effect; remove it`);
   }
   const fraction = NAMED_QUANTILES.get(name);
   const definition = definitionOf(binder, node, fraction === undefined ? name : "approx_quantile");
