@@ -190,7 +190,7 @@ export class VertexAccumulator {
       const { grouping, table } = this.#placeOf(index);
       grouping.tables[table]?.merger.check(rows);
     }
-    for (const grouping of this.#groupings) grouping.giveSlots();
+    for (const grouping of this.#groupings) grouping.enableSlots();
     for (const [table, { rows }] of opened.tables.entries()) this.#merge({ table, rows }, share);
     if (share.index === 0) this.addCounters(opened.counters, opened.coverageBytes);
   }
@@ -202,7 +202,7 @@ export class VertexAccumulator {
   absorbFrom(partial: RowSource, shares: readonly GroupShare[] = [ALL_GROUPS]): void {
     this.#derived.invalidate();
     const opened = openEnds(partial, this.#planDigest, this.#schemas);
-    for (const grouping of this.#groupings) grouping.giveSlots();
+    for (const grouping of this.#groupings) grouping.enableSlots();
     for (const [index, whole] of opened.tables.entries()) {
       const { grouping, table } = this.#placeOf(index);
       // Before anything is asked of the source: it checks that what it was asked for is read.
@@ -239,7 +239,7 @@ export class VertexAccumulator {
       "an accumulator does not absorb its own rows",
     );
     const { grouping, table } = this.#placeOf(block.table);
-    grouping.tables[table]?.groups.expectLast();
+    grouping.tables[table]?.groups.raiseLoadLimit();
     return this.#merge(block, share);
   }
 

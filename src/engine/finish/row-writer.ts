@@ -82,10 +82,10 @@ export class RowWriter {
         row = this.#write(row, end);
         yield this.#written();
         if (row === end) break;
-        const wantedBytes = this.#kernels.memory.view.getUint32(this.#target + TEXT_TARGET.wantedBytes, true);
-        if (wantedBytes > this.#text.sizeBytes) {
-          this.#text = this.#kernels.memory.enlarge(this.#text, wantedBytes);
-        } else if (wantedBytes === 0) {
+        const neededBytes = this.#kernels.memory.view.getUint32(this.#target + TEXT_TARGET.neededBytes, true);
+        if (neededBytes > this.#text.sizeBytes) {
+          this.#text = this.#kernels.memory.enlarge(this.#text, neededBytes);
+        } else if (neededBytes === 0) {
           yield Buffer.from(this.#lineOf(row));
           row += groups.bytesOfRow(row);
         }

@@ -1,6 +1,6 @@
 /**
- * The host's half of the group table: it gives the kernels slots and arena blocks, and goes on where they stopped for want
- * of room. Blocks hold whole rows, so each can be merged elsewhere as it is.
+ * Host side of the group table. It allocates slots and arena blocks, and resumes kernels that stopped because the table
+ * was full. Blocks hold only whole rows, so each block can be merged elsewhere as is.
  */
 
 import { assert } from "../../base/assert.js";
@@ -10,27 +10,27 @@ import { BATCH_ROWS, DIRECT_KEYS, GROUP_TABLE, ROW, SLOT_BYTES, SORT_ENTRY_BYTES
 import type { Region } from "./linear-memory.js";
 
 const INITIAL_SLOT_BITS = 14;
-/** Growing copies slots alone, which is cheap; slots that are few stay near. */
+/** Grow by doubling. Growth is cheap because it copies only the slots, and a small slot array stays in the cache. */
 const GROWTH_BITS = 1;
-/** Rows by slots at which the table grows. */
-const FULLEST_LOAD = 5 / 8;
-/** The same for what comes last: growing would cost more than the longer searches. */
-const FULLEST_LAST_LOAD = 7 / 8;
-/** Rows that a batch adds at most, a few times over: a table that has room for fewer is about to grow. */
+/** Load factor at which the table grows. */
+const MAX_LOAD = 5 / 8;
+/** Load factor for the final inserts, where growing would cost more than the longer probes. */
+const MAX_FINAL_LOAD = 7 / 8;
+/** A table with capacity for fewer new rows than this, a few batches' worth, is about to grow. */
 const BATCH_GROWTH_ROWS = 8 * BATCH_ROWS;
-/** Rows are handed to other threads in blocks of this size; only a single larger row gets a larger block. */
+/** Rows are passed to other threads in blocks of this size. Only an oversized row gets a larger block. */
 const ARENA_BLOCK_BYTES = 512 * 1024;
 
-/** What finding the first rows takes for each. */
+/** Scratch memory per row for a top-N selection. */
 const SORTED_ROW_BYTES = 2 * SORT_ENTRY_BYTES;
 
 interface Block {
   readonly region: Region;
-  /** Address behind its last row. */
+  /** Address after the block's last row. */
   end: Address;
 }
 
-/** Half-open range of addresses. */
+/** A half-open range of addresses. */
 export interface AddressRange {
   readonly start: Address;
   readonly end: Address;
@@ -44,17 +44,17 @@ export class GroupTable {
   readonly #slotRegions: Region[] = [];
   readonly #blocks: Block[] = [];
   #currentBlock = 0;
-  /** Of the blocks up to the current one. */
+  /** Total size of the blocks in use. */
   #arenaBytes = 0;
   #slotBits = INITIAL_SLOT_BITS;
-  #emptiedTimes = 0;
+  #resetCount = 0;
   #hasSlots: boolean;
-  /** The `RowOrder` of the kernels in which the first rows are wanted, for a table without slots; else 0. */
+  /** For an append-only table, the `RowOrder` whose top rows are kept. Otherwise 0. */
   order: Address = 0;
 
   /**
-   * `seed` varies the places of slots, never the order of partials. `hasSlots` is false for rows that come once each: they are
-   * appended, and nothing searches for them.
+   * `seed` affects slot placement, but never the order of a partial. Set `hasSlots` to false if every row is unique:
+   * rows are then appended without a lookup.
    */
   constructor(kernels: Kernels, accumulatorBytes: number, seed: bigint, hasSlots = true) {
     this.#kernels = kernels;
@@ -74,19 +74,19 @@ export class GroupTable {
     return this.#get(GROUP_TABLE.rowCount);
   }
 
-  /** Address behind the last row that the kernel `probeRows` looked at. */
+  /** Address after the last row that the `probeRows` kernel read. */
   get probedTo(): Address {
     return this.#get(GROUP_TABLE.probedTo);
   }
 
-  /** Grows whenever addresses of rows become void. */
-  get emptiedTimes(): number {
-    return this.#emptiedTimes;
+  /** Increases whenever row addresses become invalid. */
+  get resetCount(): number {
+    return this.#resetCount;
   }
 
-  /** Drops all groups and keeps the memory. */
+  /** Drops all groups, but keeps the memory. */
   reset(): void {
-    this.#emptiedTimes += 1;
+    this.#resetCount += 1;
     const { bytes } = this.#kernels.memory;
     const direct = this.#get(GROUP_TABLE.direct);
     bytes.fill(0, direct, direct + DIRECT_KEYS * 4);
@@ -94,36 +94,36 @@ export class GroupTable {
     this.#emptyArena();
   }
 
-  /** False once {@link giveSlots} or the constructor gave it slots. */
-  get isAppended(): boolean {
+  /** Whether the table has no slots, so that rows are appended without a lookup. */
+  get isAppendOnly(): boolean {
     return !this.#hasSlots;
   }
 
-  /** From here on rows may come again, as those of a partial that is merged twice. */
-  giveSlots(): void {
+  /** Indexes the rows so that duplicates are detected from here on, for example when a partial is merged twice. */
+  enableSlots(): void {
     if (this.#hasSlots) return;
     this.#hasSlots = true;
-    this.#enterAll();
+    this.#indexAll();
   }
 
-  /** Empties the table; from here on rows come once each. */
-  dropSlots(): void {
+  /** Empties the table and makes it append-only. */
+  disableSlots(): void {
     this.#hasSlots = false;
     this.reset();
   }
 
-  /** Drops the rows that come behind the bound of an order; see assembly/order-rows.ts. */
-  keepAhead(order: Address): void {
+  /** Drops the rows that sort after an order's bound. See assembly/top-n.ts. */
+  keepUpToBound(order: Address): void {
     const blocks = this.blocks();
     this.#emptyArena();
     for (const { start, end } of blocks) {
       let from = start;
       while (from < end) {
-        from = this.#kernels.call.keepAhead(this.address, order, from, end) >>> 0;
+        from = this.#kernels.call.keepUpToBound(this.address, order, from, end) >>> 0;
         if (from < end) this.#useNextBlock();
       }
     }
-    if (this.#hasSlots) this.#enterAll();
+    if (this.#hasSlots) this.#indexAll();
   }
 
   #emptyArena(): void {
@@ -139,13 +139,13 @@ export class GroupTable {
     this.#set(GROUP_TABLE.arenaEnd, 0);
   }
 
-  #enterAll(): void {
-    const neededSlots = Math.max(2 ** INITIAL_SLOT_BITS, (this.rowCount + 1) / FULLEST_LOAD);
+  #indexAll(): void {
+    const neededSlots = Math.max(2 ** INITIAL_SLOT_BITS, (this.rowCount + 1) / MAX_LOAD);
     this.#useSlots(Math.ceil(Math.log2(neededSlots)));
-    for (const { start, end } of this.blocks()) this.#kernels.call.enterRows(this.address, start, end);
+    for (const { start, end } of this.blocks()) this.#kernels.call.indexRows(this.address, start, end);
   }
 
-  /** Drops all groups, and leaves the memory to whoever asks for some next. */
+  /** Drops all groups, and returns the memory to the allocator. */
   release(): void {
     const { memory } = this.#kernels;
     this.reset();
@@ -159,9 +159,9 @@ export class GroupTable {
     for (const region of slotRegions) if (!isKept(region)) memory.release(region);
   }
 
-  /** The blocks that hold rows, in the order in which they were filled. */
+  /** Returns the nonempty blocks, in the order in which they were filled. */
   blocks(): readonly AddressRange[] {
-    this.#noteBlockEnd();
+    this.#saveBlockEnd();
     return this.#blocks
       .map((block) => ({ start: block.region.address, end: block.end }))
       .filter((range) => range.end > range.start);
@@ -171,24 +171,24 @@ export class GroupTable {
     return this.blocks().reduce((sum, block) => sum + block.end - block.start, 0);
   }
 
-  /** Memory of the blocks that hold rows. */
+  /** Total size of the blocks in use. */
   get arenaBytes(): number {
     return this.#arenaBytes;
   }
 
-  /** Memory in use: rows, slots, those from before the table grew, and those it is about to get. */
+  /** Estimated memory use: rows, current and outgrown slots, and the next slots if the table is about to grow. */
   get heldBytes(): number {
     if (!this.#hasSlots) return this.#arenaBytes + this.rowCount * SORTED_ROW_BYTES;
     const isAboutToGrow = this.rowCount + BATCH_GROWTH_ROWS > this.#get(GROUP_TABLE.rowLimit);
     return this.#arenaBytes + this.#get(GROUP_TABLE.slotCount) * (isAboutToGrow ? 4 : 2) * SLOT_BYTES;
   }
 
-  /** To be called before the last rows come in: until the table grows after all, it may get fuller. */
-  expectLast(): void {
-    this.#set(GROUP_TABLE.rowLimit, this.#get(GROUP_TABLE.slotCount) * FULLEST_LAST_LOAD);
+  /** Call this before the final inserts. It allows a higher load factor until the table next grows. */
+  raiseLoadLimit(): void {
+    this.#set(GROUP_TABLE.rowLimit, this.#get(GROUP_TABLE.slotCount) * MAX_FINAL_LOAD);
   }
 
-  /** Puts the row of the empty key at each of `count` places of `groups`. */
+  /** Fills the first `count` entries of `groups` with the row of the empty key. */
   lookupSingle(groups: Address, count: number): void {
     this.#resume(count, (from) =>
       from < count ? this.#kernels.call.lookupSingleGroup(this.address, groups, count) : count,
@@ -202,7 +202,7 @@ export class GroupTable {
     );
   }
 
-  /** Finds or makes the rows of the keys; one that is appended has its place nowhere else. */
+  /** Finds or inserts the rows for the probed keys. An append-only table does not report the rows' addresses. */
   lookup(probe: Address, count: number): void {
     const { call } = this.#kernels;
     this.#resume(count, (from) =>
@@ -212,32 +212,32 @@ export class GroupTable {
     );
   }
 
-  #resume(count: number, look: (from: number) => number): void {
+  #resume(count: number, lookUp: (from: number) => number): void {
     let done = 0;
     while (done < count) {
-      done = look(done);
-      if (done < count) this.#makeRoom();
+      done = lookUp(done);
+      if (done < count) this.#grow();
     }
   }
 
-  #makeRoom(): void {
+  #grow(): void {
     if (this.#hasSlots && this.rowCount >= this.#get(GROUP_TABLE.rowLimit)) this.#growSlots();
     else this.#useNextBlock();
   }
 
   #useNextBlock(): void {
-    this.#noteBlockEnd();
-    const wantedBytes = this.#get(GROUP_TABLE.wantedBytes);
+    this.#saveBlockEnd();
+    const neededBytes = this.#get(GROUP_TABLE.neededBytes);
     let next = this.#blocks.length === 0 ? 0 : this.#currentBlock + 1;
-    while (next < this.#blocks.length && (this.#blocks[next]?.region.sizeBytes ?? 0) < wantedBytes) next += 1;
+    while (next < this.#blocks.length && (this.#blocks[next]?.region.sizeBytes ?? 0) < neededBytes) next += 1;
     if (next === this.#blocks.length) {
-      const region = this.#blockMemory(Math.max(wantedBytes, ARENA_BLOCK_BYTES));
+      const region = this.#blockMemory(Math.max(neededBytes, ARENA_BLOCK_BYTES));
       this.#blocks.push({ region, end: region.address });
     }
     this.#useBlock(next);
   }
 
-  /** Memory for a block: of slots that the table has outgrown, whose pages are there already, or else new. */
+  /** Allocates a block. Prefers to recycle outgrown slot arrays, whose pages are already mapped. */
   #blockMemory(sizeBytes: number): Region {
     const { memory } = this.#kernels;
     if (sizeBytes > ARENA_BLOCK_BYTES || memory.hasReleased(sizeBytes)) return memory.allocate(sizeBytes);
@@ -253,14 +253,14 @@ export class GroupTable {
 
   #useBlock(index: number): void {
     const block = this.#blocks[index];
-    assert(block !== undefined, `the arena has a block ${index}`);
+    assert(block !== undefined, `arena block ${index} exists`);
     this.#currentBlock = index;
     this.#arenaBytes += block.region.sizeBytes;
     this.#set(GROUP_TABLE.arenaTop, block.region.address);
     this.#set(GROUP_TABLE.arenaEnd, block.region.address + block.region.sizeBytes);
   }
 
-  #noteBlockEnd(): void {
+  #saveBlockEnd(): void {
     const current = this.#blocks[this.#currentBlock];
     if (current !== undefined) current.end = this.#get(GROUP_TABLE.arenaTop);
   }
@@ -269,25 +269,25 @@ export class GroupTable {
     const from = this.#get(GROUP_TABLE.slots);
     const end = from + this.#get(GROUP_TABLE.slotCount) * SLOT_BYTES;
     this.#useSlots(this.#slotBits + GROWTH_BITS);
-    this.#kernels.call.reenterSlots(this.address, from, end);
+    this.#kernels.call.rehashSlots(this.address, from, end);
   }
 
-  /** Points the table at 2^bits empty slots. Regions are kept for the next vertex. */
+  /** Switches the table to 2^bits empty slots. Regions are kept for reuse by the next vertex. */
   #useSlots(bits: number): void {
     const sizeBytes = 2 ** bits * SLOT_BYTES;
-    let region = this.#slotRegions.find((known) => known.sizeBytes === sizeBytes);
+    let region = this.#slotRegions.find((candidate) => candidate.sizeBytes === sizeBytes);
     if (region === undefined) {
       region = this.#kernels.memory.allocate(sizeBytes);
       this.#slotRegions.push({ ...region, isFresh: false });
     }
-    // A page that is read before it is written is mapped twice, the second time with an interrupt to the other cores.
+    // See `LinearMemory.touch` for why fresh pages are written first.
     if (region.isFresh) this.#kernels.memory.touch(region);
     else this.#kernels.call.clearMemory(region.address, sizeBytes);
     this.#slotBits = bits;
     this.#set(GROUP_TABLE.slots, region.address);
     this.#set(GROUP_TABLE.slotCount, 2 ** bits);
     this.#set(GROUP_TABLE.slotShift, 32 - bits);
-    this.#set(GROUP_TABLE.rowLimit, 2 ** bits * FULLEST_LOAD);
+    this.#set(GROUP_TABLE.rowLimit, 2 ** bits * MAX_LOAD);
   }
 
   #get(field: number): number {
@@ -302,7 +302,7 @@ export class GroupTable {
     return this.rowBytes(this.#kernels.memory.view.getUint32(row + ROW.keyLength, true));
   }
 
-  /** Size of a row whose key has `keyLength` bytes. */
+  /** Returns the size of a row whose key has `keyLength` bytes. */
   rowBytes(keyLength: number): number {
     return ROW.accumulators + this.accumulatorBytes + Math.ceil(keyLength / 8) * 8;
   }

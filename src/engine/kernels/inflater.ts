@@ -1,26 +1,29 @@
 /**
- * Host of the kernel that inflates DEFLATE data. Input is read into a buffer in the kernels' memory; output comes in blocks
- * that follow each other round a ring there, so that another thread can read one while the next is made.
+ * Host side of the DEFLATE kernel. Input is read into a buffer in kernel memory. Output is written in blocks to a ring
+ * buffer there, so that another thread can read one block while the next is produced.
  */
 
 import type { Kernels } from "./kernels.js";
-import { INFLATION } from "./layout.js";
+import { INFLATE_STATE } from "./layout.js";
 
 const INFLATED_BLOCK_BYTES = 256 * 1024;
-/** So many that a block is made where nobody has read lately: taking memory back from another core's cache took as long as inflating. */
+/**
+ * Enough blocks that none is rewritten soon after it was read. Reclaiming cache lines from another core took as long as
+ * decompressing.
+ */
 export const INFLATED_BLOCKS = 32;
 const INPUT_BYTES = 256 * 1024;
-/** How far back DEFLATE repeats what was there. */
+/** Maximum distance of a DEFLATE match. */
 const WINDOW_BYTES = 32 * 1024;
 const RING_BYTES = INFLATED_BLOCKS * INFLATED_BLOCK_BYTES;
-/** Up to 262 bytes come behind the end of a block, and 31 more are overwritten. */
+/** Output may extend 262 bytes past the end of a block, and 31 more may be overwritten. */
 const OVERRUN_BYTES = 512;
-/** What the ring and all about it need of the kernels' memory, and these themselves. */
+/** WebAssembly pages needed for the ring, the input buffer, the decoder state and the module's own data. */
 export const INFLATER_MEMORY_PAGES = Math.ceil((RING_BYTES + INPUT_BYTES) / 65_536) + 8;
 
-/** What the kernel returns, and the words of zlib for each of its errors. */
+/** The kernel's status codes, and zlib's message for each error code. */
 const NEEDS_INPUT = 0;
-const NEEDS_ROOM = 1;
+const OUTPUT_FULL = 1;
 const ENDED = 2;
 const ERRORS: Readonly<Record<number, string>> = {
   16: "invalid block type",
@@ -36,10 +39,10 @@ const ERRORS: Readonly<Record<number, string>> = {
   26: "invalid distance too far back",
 };
 
-/** Why inflating stopped. */
-export type InflateStop = "input" | "room" | "end";
+/** Why decompression stopped. */
+export type InflateStop = "input" | "output" | "end";
 
-/** A block of output: where it lies in memory. */
+/** The location of an output block in kernel memory. */
 export interface InflatedBlock {
   readonly start: number;
   readonly bytes: number;
@@ -50,7 +53,7 @@ export class Inflater {
   readonly #state: number;
   readonly #inputBuffer: number;
   readonly #ring: number;
-  /** Blocks begun since the start. */
+  /** Number of blocks started so far. */
   #blocks = 0;
   #blockStart = 0;
   #isFresh = true;
@@ -58,81 +61,84 @@ export class Inflater {
   constructor(kernels: Kernels) {
     this.#kernels = kernels;
     const { memory } = kernels;
-    this.#state = memory.allocate(INFLATION.sizeBytes).address;
+    this.#state = memory.allocate(INFLATE_STATE.sizeBytes).address;
     this.#inputBuffer = memory.allocate(INPUT_BYTES).address;
     this.#ring = memory.allocate(WINDOW_BYTES + RING_BYTES + OVERRUN_BYTES).address + WINDOW_BYTES;
-    kernels.call.prepareInflation(this.#state);
-    this.#set(INFLATION.input, this.#inputBuffer);
-    this.#set(INFLATION.inputEnd, this.#inputBuffer);
+    kernels.call.initInflateState(this.#state);
+    this.#set(INFLATE_STATE.input, this.#inputBuffer);
+    this.#set(INFLATE_STATE.inputEnd, this.#inputBuffer);
   }
 
-  /** Bytes that were read and not taken yet. */
+  /** Input that has been read but not yet consumed. */
   get input(): Uint8Array {
-    return this.#kernels.memory.bytes.subarray(this.#get(INFLATION.input), this.#get(INFLATION.inputEnd));
+    return this.#kernels.memory.bytes.subarray(this.#get(INFLATE_STATE.input), this.#get(INFLATE_STATE.inputEnd));
   }
 
-  /** Takes bytes that are no DEFLATE data. */
+  /** Consumes bytes that are not DEFLATE data, such as a gzip header. */
   skip(bytes: number): void {
-    this.#set(INFLATION.input, this.#get(INFLATION.input) + bytes);
+    this.#set(INFLATE_STATE.input, this.#get(INFLATE_STATE.input) + bytes);
   }
 
-  /** Lets `read` put bytes behind those that were not taken; returns how many it put there. */
+  /** Calls `read` to append to the unconsumed input, and returns the number of bytes added. */
   fill(read: (target: Uint8Array) => number): number {
     const { bytes } = this.#kernels.memory;
     const left = this.input.length;
-    bytes.copyWithin(this.#inputBuffer, this.#get(INFLATION.input), this.#get(INFLATION.inputEnd));
+    bytes.copyWithin(this.#inputBuffer, this.#get(INFLATE_STATE.input), this.#get(INFLATE_STATE.inputEnd));
     const count = read(bytes.subarray(this.#inputBuffer + left, this.#inputBuffer + INPUT_BYTES));
-    this.#set(INFLATION.input, this.#inputBuffer);
-    this.#set(INFLATION.inputEnd, this.#inputBuffer + left + count);
+    this.#set(INFLATE_STATE.input, this.#inputBuffer);
+    this.#set(INFLATE_STATE.inputEnd, this.#inputBuffer + left + count);
     return count;
   }
 
-  /** Begins with other data. Its output begins a block. */
+  /** Starts a new stream. Its output starts a new block. */
   begin(): void {
-    this.#kernels.call.beginInflation(this.#state);
+    this.#kernels.call.resetInflateState(this.#state);
     this.#isFresh = true;
   }
 
   /**
-   * Begins the next block, which reaches into the one behind it: nobody may read those two any more. It follows the block
-   * before it, or a copy of that one's end where the ring begins anew.
+   * Starts the next block. It may overrun into the following block, so no reader may still be using either. When the
+   * ring wraps around, the window is copied in front of the first block.
    */
   beginBlock(): void {
-    const place = this.#blocks % INFLATED_BLOCKS;
+    const index = this.#blocks % INFLATED_BLOCKS;
     this.#blocks += 1;
-    const start = this.#ring + place * INFLATED_BLOCK_BYTES;
+    const start = this.#ring + index * INFLATED_BLOCK_BYTES;
     if (this.#isFresh) {
-      this.#set(INFLATION.output, start);
-      this.#set(INFLATION.windowStart, start);
+      this.#set(INFLATE_STATE.output, start);
+      this.#set(INFLATE_STATE.windowStart, start);
       this.#isFresh = false;
-    } else if (place === 0) {
-      const end = this.#get(INFLATION.output);
-      const kept = Math.min(WINDOW_BYTES, end - this.#get(INFLATION.windowStart));
+    } else if (index === 0) {
+      const end = this.#get(INFLATE_STATE.output);
+      const kept = Math.min(WINDOW_BYTES, end - this.#get(INFLATE_STATE.windowStart));
       this.#kernels.memory.bytes.copyWithin(start - kept, end - kept, end);
-      this.#set(INFLATION.output, start);
-      this.#set(INFLATION.windowStart, start - kept);
+      this.#set(INFLATE_STATE.output, start);
+      this.#set(INFLATE_STATE.windowStart, start - kept);
     }
-    this.#blockStart = this.#get(INFLATION.output);
-    this.#set(INFLATION.outputLimit, start + INFLATED_BLOCK_BYTES);
+    this.#blockStart = this.#get(INFLATE_STATE.output);
+    this.#set(INFLATE_STATE.outputLimit, start + INFLATED_BLOCK_BYTES);
   }
 
-  /** What the block has so far. */
+  /** The output in the current block so far. */
   get block(): InflatedBlock {
-    return { start: this.#blockStart, bytes: this.#get(INFLATION.output) - this.#blockStart };
+    return { start: this.#blockStart, bytes: this.#get(INFLATE_STATE.output) - this.#blockStart };
   }
 
-  /** Inflates until it lacks input, or room in the block, or the data ends. Throws an Error in zlib's words. */
+  /**
+   * Decompresses until the input runs out, the block is full or the stream ends. Throws an Error with zlib's message
+   * for corrupt data.
+   */
   run(): InflateStop {
     const outcome = this.#kernels.call.inflate(this.#state);
     switch (outcome) {
       case NEEDS_INPUT:
         return "input";
-      case NEEDS_ROOM:
-        return "room";
+      case OUTPUT_FULL:
+        return "output";
       case ENDED:
         return "end";
       default:
-        throw new Error(ERRORS[outcome] ?? `inflating ended with ${outcome}`);
+        throw new Error(ERRORS[outcome] ?? `unknown decompression status ${outcome}`);
     }
   }
 

@@ -27,8 +27,8 @@ export interface KernelExports extends DictionaryKernels, LineKernels, RowKernel
   copyMemory(target: Address, source: Address, length: number): void;
   clearMemory(target: Address, length: number): void;
 
-  prepareInflation(state: Address): void;
-  beginInflation(state: Address): void;
+  initInflateState(state: Address): void;
+  resetInflateState(state: Address): void;
   inflate(state: Address): number;
 
   convertIntegers: ConvertKernel;
@@ -197,7 +197,7 @@ export interface KernelExports extends DictionaryKernels, LineKernels, RowKernel
     probe: Address,
   ): void;
   lookupGroups(table: Address, probe: Address, from: number, end: number): number;
-  reenterSlots(table: Address, from: Address, end: Address): void;
+  rehashSlots(table: Address, from: Address, end: Address): void;
   probeRows(
     table: Address,
     probe: Address,
@@ -287,8 +287,8 @@ export interface KernelExports extends DictionaryKernels, LineKernels, RowKernel
   sortInOrder(order: Address, table: Address, entries: Address, count: number, scratch: Address): void;
   appendRows(table: Address, probe: Address, order: Address, from: number, end: number): number;
   dropAfterBound(table: Address, order: Address, column: VectorAddress, live: Address, rows: number): void;
-  keepAhead(table: Address, order: Address, from: Address, end: Address): Address;
-  enterRows(table: Address, from: Address, end: Address): void;
+  keepUpToBound(table: Address, order: Address, from: Address, end: Address): Address;
+  indexRows(table: Address, from: Address, end: Address): void;
   writeRows(
     table: Address,
     keys: Address,

@@ -80,7 +80,7 @@ export const GROUP_TABLE = {
   arenaTop: 28,
   arenaEnd: 32,
   accumulatorBytes: 36,
-  wantedBytes: 40,
+  neededBytes: 40,
   direct: 44,
   touched: 48,
   probedTo: 52,
@@ -119,16 +119,16 @@ export const ORDER_KIND = { fixedKey: 0, stringKey: 1, count: 2, sum: 3, extreme
 export const ORDER_FLAG = { descending: 1, nullsFirst: 2 } as const;
 
 /** `TextTarget` in assembly/write-rows.ts, and the type codes of the values that it writes. */
-export const TEXT_TARGET = { start: 0, end: 4, top: 8, wantedBytes: 12, sizeBytes: 16 } as const;
+export const TEXT_TARGET = { start: 0, end: 4, top: 8, neededBytes: 12, sizeBytes: 16 } as const;
 export const OUTPUT_TYPE = { string: 0, i64: 1, interval: 1, timestamp: 2, bool: 3, f64: 4 } as const;
 
 /** Rules by which `updateBestSideRows` selects a group's best side-table rows. */
 export const BEST_SIDE_ROW = {
-  lowestText: 1,
-  highestText: 2,
-  firstPlace: 3,
-  firstKnownPlace: 4,
-  lastPlace: 5,
+  minString: 1,
+  maxString: 2,
+  firstLocation: 3,
+  firstNonNullLocation: 4,
+  lastLocation: 5,
 } as const;
 
 /** Represents `_` in a LIKE segment. This byte never occurs in UTF-8. */
@@ -159,7 +159,7 @@ export const TIME_LAYOUT = {
 } as const;
 
 /** `InflateState` in assembly/inflate-state.ts. The size includes the tables that follow it. */
-export const INFLATION = {
+export const INFLATE_STATE = {
   input: 12,
   inputEnd: 16,
   output: 20,

@@ -83,7 +83,7 @@ export interface LineKernels {
   takeStructuredData(lines: Address, rows: number, isOptional: number, out: VectorAddress): number;
   ignoreEmptyLines(lines: Address, rows: number, out: Address): void;
   ignoreCommentLines(lines: Address, rows: number, byte: number, out: Address): void;
-  passTexts(lines: Address, rows: number, text: Address, out: Address): void;
+  ignoreMatchingLines(lines: Address, rows: number, text: Address, out: Address): void;
   takeValue(
     lines: Address,
     rows: number,

@@ -1,10 +1,10 @@
 /**
- * The memory of one thread's kernels. Regions are handed out in order, and taken back one by one or all at once. Released
- * regions are used again: the first touch of a page costs more than everything done on it later. For the same reason memory
- * is not cleared before its first use.
+ * Allocator for one thread's kernel memory. Regions are bump-allocated, and released individually or all at once.
+ * Released regions are reused, because a page's first fault costs more than all later work on it. For the same reason,
+ * memory is not cleared before its first use.
  *
- * The memory is shared although one thread writes it. Others read its groups when they are merged, and V8 collects garbage in
- * every thread when a memory of 64 MiB or more is not shared.
+ * The memory is shared even though only one thread writes to it. Other threads read its groups during a merge, and an
+ * unshared memory of 64 MiB or more makes V8 collect garbage in every thread.
  */
 
 import { KernelError } from "./kernel-error.js";
@@ -13,18 +13,18 @@ import { LOAD_SLACK_BYTES } from "./layout.js";
 
 const MIB = 2 ** 20;
 const PAGE_BYTES = 65_536;
-/** What the system maps at a time, at least. */
+/** Minimum page size of the operating system. */
 const OS_PAGE_BYTES = 4096;
 const MAX_PAGES = 65_536;
 const INITIAL_PAGES = 16;
-/** Growing costs a system call; untouched pages cost nothing. */
+/** Grow in large steps: each costs a system call, whereas untouched pages are free. */
 const GROW_PAGES = 64;
 const ALIGNMENT = 64;
 
 export interface Region {
   readonly address: Address;
   readonly sizeBytes: number;
-  /** Never used before: holds zeros. */
+  /** Whether the region has never been used, and is therefore zeroed. */
   readonly isFresh: boolean;
 }
 
@@ -33,7 +33,7 @@ export class LinearMemory {
   #base: Address = 0;
   #top: Address = 0;
   #highest: Address = 0;
-  /** By size. */
+  /** Free lists by region size. */
   readonly #released = new Map<number, Region[]>();
   #bytes: Uint8Array;
   #view: DataView;
@@ -45,37 +45,37 @@ export class LinearMemory {
     this.#view = new DataView(this.memory.buffer);
   }
 
-  /** Memory below `base` is the module's own. */
+  /** Starts the heap after `base`. The memory below it holds the module's static data. */
   startAt(base: Address): void {
     this.#base = Math.ceil((base + 1) / ALIGNMENT) * ALIGNMENT;
     this.#top = this.#base;
     this.#highest = this.#base;
   }
 
-  /** All of memory; fetch it anew after any allocation. */
+  /** A view of all memory. Any allocation may replace it, so do not cache it. */
   get bytes(): Uint8Array {
     return this.#bytes;
   }
 
-  /** All of memory; fetch it anew after any allocation. */
+  /** A view of all memory. Any allocation may replace it, so do not cache it. */
   get view(): DataView {
     return this.#view;
   }
 
-  /** The same, to read and write texts in UTF-8 where they lie: decoders of the web want a copy first, in memory of its own. */
+  /** All memory as a Buffer, for encoding and decoding UTF-8 in place. TextDecoder would require an unshared copy. */
   get texts(): Buffer {
     this.#texts ??= Buffer.from(this.memory.buffer);
     return this.#texts;
   }
 
-  /** Throws a {@link KernelError} when 4 GiB are not enough. */
+  /** Throws a {@link KernelError} if the 4 GiB address space is exhausted. */
   allocate(sizeBytes: number): Region {
-    const wholeBytes = Math.ceil(sizeBytes / ALIGNMENT) * ALIGNMENT;
-    const released = this.#released.get(wholeBytes)?.pop();
+    const alignedBytes = Math.ceil(sizeBytes / ALIGNMENT) * ALIGNMENT;
+    const released = this.#released.get(alignedBytes)?.pop();
     if (released !== undefined) return { ...released, isFresh: false };
     const address = this.#top;
-    const end = address + wholeBytes;
-    this.#reach(end + LOAD_SLACK_BYTES);
+    const end = address + alignedBytes;
+    this.#growTo(end + LOAD_SLACK_BYTES);
     const isFresh = address >= this.#highest;
     this.#top = end;
     this.#highest = Math.max(this.#highest, end);
@@ -83,28 +83,28 @@ export class LinearMemory {
   }
 
   /**
-   * Writes to each page of a fresh region, all of which will be read before it is written. A page that is read first is
-   * mapped twice, the second time with an interrupt to the other cores.
+   * Writes to every page of a fresh region that would otherwise be read first. A page that is read before it is written
+   * faults twice, and the second fault interrupts the other cores for a TLB shootdown.
    */
   touch({ address, sizeBytes }: Region): void {
     for (let at = address; at < address + sizeBytes; at += OS_PAGE_BYTES) this.#bytes[at] = 0;
   }
 
-  /** Takes back a region, for the next that is as large. */
+  /** Releases a region for reuse by a later allocation of the same size. */
   release(region: Region): void {
-    const alike = this.#released.get(region.sizeBytes);
-    if (alike === undefined) this.#released.set(region.sizeBytes, [region]);
-    else alike.push(region);
+    const freeList = this.#released.get(region.sizeBytes);
+    if (freeList === undefined) this.#released.set(region.sizeBytes, [region]);
+    else freeList.push(region);
   }
 
-  /** Whether there is a region of this size that was taken back. */
+  /** Whether a released region of this size is available. */
   hasReleased(sizeBytes: number): boolean {
     return (this.#released.get(sizeBytes)?.length ?? 0) > 0;
   }
 
   /**
-   * A region of at least `sizeBytes`: the one that there is, or a larger one, whose size is a power of two, so that it
-   * serves another; pages that are not touched take no memory.
+   * Returns `region` if it has at least `sizeBytes`, and otherwise replaces it. The new size is a power of two to favor
+   * reuse; untouched pages use no memory.
    */
   enlarge(region: Region | undefined, sizeBytes: number): Region {
     if (region !== undefined && region.sizeBytes >= sizeBytes) return region;
@@ -112,19 +112,19 @@ export class LinearMemory {
     return this.allocate(2 ** Math.ceil(Math.log2(Math.max(ALIGNMENT, sizeBytes))));
   }
 
-  /** Takes back every region. */
+  /** Releases all regions. */
   releaseAll(): void {
     this.#top = this.#base;
     this.#released.clear();
   }
 
-  #reach(end: number): void {
+  #growTo(end: number): void {
     const missing = Math.ceil(end / PAGE_BYTES) - this.#bytes.length / PAGE_BYTES;
     if (missing <= 0) return;
-    const room = MAX_PAGES - 1 - this.#bytes.length / PAGE_BYTES;
-    const pages = Math.max(missing, Math.min(GROW_PAGES, room));
+    const availablePages = MAX_PAGES - 1 - this.#bytes.length / PAGE_BYTES;
+    const pages = Math.max(missing, Math.min(GROW_PAGES, availablePages));
     try {
-      if (missing > room) throw new RangeError("beyond the address space");
+      if (missing > availablePages) throw new RangeError("the address space is exhausted");
       this.memory.grow(pages);
     } catch (cause) {
       throw new KernelError(

@@ -5,8 +5,8 @@ import type { Address, CompareKernel, PairKernel, VectorAddress } from "./kernel
 export interface TextKernels {
   findStrings: CompareKernel;
   likeStrings(text: VectorAddress, pattern: Address, out: VectorAddress, rows: number): void;
-  matchPattern(text: VectorAddress, automaton: Address, out: VectorAddress, rows: number): void;
-  matchPositions(text: VectorAddress, positions: Address, out: VectorAddress, rows: number): void;
+  matchDfa(text: VectorAddress, dfa: Address, out: VectorAddress, rows: number): void;
+  matchBitNfa(text: VectorAddress, nfa: Address, out: VectorAddress, rows: number): void;
   listIllFormed(text: VectorAddress, matches: VectorAddress, rows: number, list: Address): number;
   trimStrings(text: VectorAddress, characters: Address, ends: number, out: VectorAddress, rows: number): void;
   splitStrings(
@@ -22,10 +22,10 @@ export interface TextKernels {
   reverseStrings(text: VectorAddress, target: Address, out: VectorAddress, rows: number): void;
   illFormedBytes(text: VectorAddress, rows: number): bigint;
   repairStrings(text: VectorAddress, target: Address, out: VectorAddress, rows: number): void;
-  extractGroups(text: VectorAddress, table: Address, out: VectorAddress, rows: number): void;
+  extractGroups(text: VectorAddress, dfa: Address, out: VectorAddress, rows: number): void;
   replaceMatches(
     text: VectorAddress,
-    table: Address,
+    dfa: Address,
     replacement: Address,
     target: Address,
     limit: Address,

@@ -16,12 +16,12 @@ import { FieldColumns } from "./field-columns.js";
 import { FirstUnparsed, type UnparsedLine } from "./first-unparsed.js";
 import { type Needle, prefilterOf } from "./line-prefilter.js";
 import type { RecordRule, RowKind } from "./line-splitter.js";
-import { collectFindings } from "./odd-values.js";
 import { fieldsRead, TIME } from "./plan-steps.js";
 import { recordRule } from "./record-rule.js";
 import { SharedSteps } from "./shared-steps.js";
 import type { ScanFailures } from "./step.js";
 import { TextJoiner } from "./text-joiner.js";
+import { collectFindings } from "./type-checks.js";
 import { ZoneMapBuilder } from "./zone-map-builder.js";
 
 export class BatchProgram {

@@ -31,7 +31,7 @@ export function conversionStep(
     case "string": {
       const buffer = context.newBuffer();
       return (rows) => {
-        const target = buffer(Number(call.escapedBytes(tokens.vector, kinds, rows)));
+        const target = buffer.take(Number(call.escapedBytes(tokens.vector, kinds, rows)));
         call.convertStrings(tokens.vector, kinds, isCsv ? 1 : 0, target, out.vector, rows);
         return 0;
       };

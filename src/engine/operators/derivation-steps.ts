@@ -51,7 +51,7 @@ export function derivationStep(context: FieldContext, derivation: Derivation): S
       const buffer = context.newBuffer();
       return (rows) => {
         const strings = call.stringBytes(from.vector, rows) + call.stringBytes(query.vector, rows);
-        call.joinUrls(from.vector, query.vector, buffer(Number(strings) + rows), url, rows);
+        call.joinUrls(from.vector, query.vector, buffer.take(Number(strings) + rows), url, rows);
       };
     }
     case "priority": {

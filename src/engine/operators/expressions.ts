@@ -7,7 +7,7 @@ import type { CallExpression, Expression, MapPlan, ValueType } from "../plan.js"
 import type { Batch, Column } from "./batch.js";
 import type { Compilation } from "./calls/call-compiler.js";
 import { callCompiler } from "./calls/call-compilers.js";
-import { compileRemembered } from "./calls/remembered.js";
+import { compileMemoized } from "./calls/memoized.js";
 import { expressionText } from "./expression-text.js";
 import { literalValue } from "./literals.js";
 import type { Step } from "./step.js";
@@ -72,7 +72,7 @@ export class ExpressionCompiler implements Compilation {
 
   #compileCall(call: CallExpression): Column {
     const compile = callCompiler(call.function);
-    return compile === undefined ? compileRemembered(this, call) : compile(this, call);
+    return compile === undefined ? compileMemoized(this, call) : compile(this, call);
   }
 }
 

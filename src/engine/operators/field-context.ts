@@ -7,6 +7,7 @@ import type { Address, VectorAddress } from "../kernels/kernel-exports.js";
 import { BATCH_ROWS, TIME_LAYOUT } from "../kernels/layout.js";
 import type { ValueType } from "../plan.js";
 import type { Batch, Column } from "./batch.js";
+import { ScratchBuffer } from "./scratch-buffer.js";
 
 const NOT_NEEDED = 0;
 
@@ -47,14 +48,9 @@ export class FieldContext {
     return this.batch.kernels.memory.allocate(BATCH_ROWS).address;
   }
 
-  /** Allocates a buffer that grows to the next power of two on demand, discarding its contents. */
-  newBuffer(): (neededBytes: number) => Address {
-    const { memory } = this.batch.kernels;
-    let buffer = memory.allocate(INITIAL_BUFFER_BYTES);
-    return (neededBytes) => {
-      if (neededBytes > buffer.sizeBytes) buffer = memory.allocate(2 ** Math.ceil(Math.log2(neededBytes)));
-      return buffer.address;
-    };
+  /** Allocates a buffer that starts small, because most fields never need one. */
+  newBuffer(): ScratchBuffer {
+    return new ScratchBuffer(this.batch, INITIAL_BUFFER_BYTES);
   }
 }
 

@@ -9,7 +9,7 @@ type Operation<Kind extends FieldOperation["kind"]> = Extract<FieldOperation, { 
 
 /** Up to four fields that end at the same character. The last may have a two-character delimiter. */
 export interface FusedDelimited {
-  readonly kind: "untils";
+  readonly kind: "delimited";
   readonly fields: readonly (string | null)[];
   readonly first: string;
   /** The second character of the last field's delimiter, or an empty string. */
@@ -96,7 +96,7 @@ function accessLineOf([fields, time, request, status, bytes]: readonly FusedOper
 }
 
 const isLineStart = (operation: FusedOperation | undefined): operation is FusedDelimited =>
-  operation?.kind === "untils" &&
+  operation?.kind === "delimited" &&
   operation.first === " " &&
   operation.second === "[" &&
   operation.fields.length >= ACCESS_FIELDS;
@@ -105,11 +105,11 @@ function startOf(operation: FieldOperation, isOptional: boolean): FusedOperation
   if (operation.kind === "quoted" || operation.kind === "clf-time") return { kind: "suffixed", operation, suffix: "" };
   if (operation.kind !== "until" || isOptional || !isShort(operation)) return operation;
   const [first = "", second = ""] = operation.delimiter;
-  return { kind: "untils", fields: [operation.field], first, second };
+  return { kind: "delimited", fields: [operation.field], first, second };
 }
 
 function extendDelimited(last: FusedOperation | undefined, operation: FieldOperation): FusedDelimited | undefined {
-  if (last?.kind !== "untils" || last.second !== "" || last.fields.length === MAX_FUSED_FIELDS) return undefined;
+  if (last?.kind !== "delimited" || last.second !== "" || last.fields.length === MAX_FUSED_FIELDS) return undefined;
   if (operation.kind !== "until" || !isShort(operation) || operation.delimiter[0] !== last.first) return undefined;
   return { ...last, fields: [...last.fields, operation.field], second: operation.delimiter[1] ?? "" };
 }

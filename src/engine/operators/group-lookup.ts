@@ -7,6 +7,7 @@ import { KEY_KIND, LOAD_SLACK_BYTES } from "../kernels/layout.js";
 import type { ValueType } from "../plan.js";
 import type { Batch, Column } from "./batch.js";
 import type { Compilation } from "./calls/call-compiler.js";
+import { ScratchBuffer } from "./scratch-buffer.js";
 
 /** Looks up the first `count` rows of its selection, and writes their group row addresses to `batch.groups`. */
 export type GroupLookup = (count: number) => void;
@@ -43,7 +44,7 @@ function lookupOf(compiler: Compilation, table: GroupTable, keys: readonly Colum
   const { call } = batch.kernels;
   if (column.type === "string") return stringLookup(batch, table, column, selection);
   return (count) => {
-    if (table.rowCount < LARGE_TABLE_ROWS && !table.isAppended) {
+    if (table.rowCount < LARGE_TABLE_ROWS && !table.isAppendOnly) {
       table.lookupFixed(column.vector, selection, batch.groups, count);
     } else {
       call.probeFixed(column.vector, selection, count, batch.probe);
@@ -56,7 +57,7 @@ function lookupOf(compiler: Compilation, table: GroupTable, keys: readonly Colum
 export function stringLookup(batch: Batch, table: GroupTable, { vector }: Column, selection: Address): GroupLookup {
   const { call } = batch.kernels;
   return (count) => {
-    const isSmall = table.rowCount < LARGE_TABLE_ROWS && !table.isAppended;
+    const isSmall = table.rowCount < LARGE_TABLE_ROWS && !table.isAppendOnly;
     if (isSmall && call.lookupShortStrings(table.address, vector, selection, batch.groups, count) !== 0) return;
     call.probeStrings(vector, selection, count, batch.probe);
     table.lookup(batch.probe, count);
@@ -84,7 +85,7 @@ function composedLookup(
   selection: Address,
 ): GroupLookup {
   const { batch } = compiler;
-  const { call, memory } = batch.kernels;
+  const { call } = batch.kernels;
   const numbered = keys.map((key, position) => ({
     column: key.type === "f64" ? groupable(compiler, key) : key,
     position,
@@ -94,11 +95,10 @@ function composedLookup(
   const columns = batch.storeWords(
     [...fixed, ...strings].flatMap(({ column, position }) => [column.vector, kindOf(column.type), position]),
   );
-  let scratch = memory.allocate(INITIAL_SCRATCH_BYTES);
+  const scratch = new ScratchBuffer(batch, INITIAL_SCRATCH_BYTES);
   return (count) => {
     const neededBytes = Number(call.composedBytes(columns, keys.length, selection, count)) + LOAD_SLACK_BYTES;
-    if (neededBytes > scratch.sizeBytes) scratch = memory.allocate(2 ** Math.ceil(Math.log2(neededBytes)));
-    call.composeKeys(columns, keys.length, fixed.length, selection, count, scratch.address, batch.probe);
+    call.composeKeys(columns, keys.length, fixed.length, selection, count, scratch.take(neededBytes), batch.probe);
     table.lookup(batch.probe, count);
   };
 }

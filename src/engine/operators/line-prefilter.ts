@@ -69,9 +69,9 @@ const rarity = (byte: number): number => {
 
 function rarestOffsets(bytes: Uint8Array): readonly [number, number] {
   const offsets = Array.from(bytes.subarray(0, NEEDLE_PREFIX_BYTES), (byte, offset) => ({
-    place: offset,
+    offset,
     rarity: rarity(byte),
   }));
-  const [first, second] = offsets.sort((left, right) => right.rarity - left.rarity || left.place - right.place);
-  return [first?.place ?? 0, second?.place ?? 0];
+  const [first, second] = offsets.sort((left, right) => right.rarity - left.rarity || left.offset - right.offset);
+  return [first?.offset ?? 0, second?.offset ?? 0];
 }

@@ -54,7 +54,7 @@ function takeStep(
   switch (operation.kind) {
     case "until":
       return untilStep(context, operation, isOptional);
-    case "untils":
+    case "delimited":
       return delimitedStep(context, operation);
     case "suffixed":
       return suffixedStep(context, operation, isOptional);
@@ -158,7 +158,7 @@ function ignoreStep(
   const text = operation.kind === "header" ? context.batch.storeSpans([encoder.encode(operation.text)]) : 0;
   return (rows) => {
     if (operation.kind === "not") call.ignoreCommentLines(lines, rows, byte, context.ignored);
-    else call.passTexts(lines, rows, text, context.ignored);
+    else call.ignoreMatchingLines(lines, rows, text, context.ignored);
     return 0;
   };
 }

@@ -3,7 +3,7 @@
 import type { FieldOperation } from "../formats/format.js";
 import { compileLinePattern } from "../regex/line-pattern.js";
 import type { FieldContext } from "./field-context.js";
-import { storeTaggedTable } from "./tagged-table.js";
+import { storeTaggedDfa } from "./tagged-dfa.js";
 
 export function patternStep(
   context: FieldContext,
@@ -14,6 +14,6 @@ export function patternStep(
   const neededGroups = groups.filter(({ field }) => context.needed.has(field));
   const outs = neededGroups.map(({ field }) => context.newColumn(field, "string"));
   const indexes = neededGroups.map(({ index }) => index);
-  const table = storeTaggedTable(batch, automaton, indexes, outs);
+  const table = storeTaggedDfa(batch, automaton, indexes, outs);
   return (rows) => batch.kernels.call.takePattern(batch.lines, rows, table);
 }

@@ -106,12 +106,12 @@ export class PlanSteps {
     this.#total = hasBoth ? { argument: sum.argument, count: count.place.offset, sum: sum.place.offset } : undefined;
     this.#updates = hasBoth ? updates.filter((update) => update !== count && update !== sum) : updates;
     this.#sideSteps = schema.sides.map((side, index) => {
-      const details = sides[index];
-      assert(details !== undefined, `side table ${index} exists`);
+      const sideTable = sides[index];
+      assert(sideTable !== undefined, `side table ${index} exists`);
       const locations = this.#locationsOf(compiler, side);
       const compile = (within: ExpressionCompiler): SideTableSteps =>
-        compileSideTable(within, side, { groups, details }, keys, locations);
-      const seen = sharedKeys?.sideTableSteps(compiler, side, [groups.groups, details.groups], compile);
+        compileSideTable(within, side, { groups, sideTable }, keys, locations);
+      const seen = sharedKeys?.sideTableSteps(compiler, side, [groups.groups, sideTable.groups], compile);
       return seen ?? compile(compiler);
     });
     this.#valueSteps = compiler.takeSteps();
@@ -152,8 +152,8 @@ export class PlanSteps {
     for (const { place, argument } of this.#updates) {
       place.aggregate.update(call, { groups, selection, count }, argument, place.offset);
     }
-    for (const details of this.#sideSteps) details.captureGroups(count, rows);
-    for (const details of this.#sideSteps) details.fill(count);
+    for (const steps of this.#sideSteps) steps.captureGroups(count, rows);
+    for (const steps of this.#sideSteps) steps.fill(count);
     return found;
   }
 }

@@ -1,4 +1,4 @@
-/** Records: one kernel takes a line apart into tokens, others make values of them. */
+/** Compiles JSON, logfmt and CSV parsing. One kernel splits a line into tokens, and others convert them to values. */
 
 import type { KeyedField, RecordField, RecordOperation } from "../formats/format.js";
 import { recordFieldsOf } from "../formats/format.js";
@@ -8,10 +8,10 @@ import { BATCH_ROWS, RECORD_NONE, SHAPES } from "../kernels/layout.js";
 import type { Column } from "./batch.js";
 import { conversionStep } from "./conversion-step.js";
 import { asciiCodes, type FieldContext } from "./field-context.js";
-import { watchStep } from "./odd-values.js";
 import type { OperationSteps, Step } from "./step.js";
+import { typeCheckStep } from "./type-checks.js";
 
-/** A wanted field, and where the kernels put its tokens. */
+/** A needed field and the buffers that receive its tokens. */
 interface Slot {
   readonly field: RecordField;
   readonly tokens: Column;
@@ -28,13 +28,13 @@ export function recordSteps(context: FieldContext, operation: RecordOperation): 
   const late: Step[] = [];
   for (const { field, tokens, kinds } of slots) {
     const out = context.newColumn(field.field, field.conversion.type);
-    const written = { tokens, kinds, isCsv: operation.kind === "csv" };
-    const convert = conversionStep(context, written, field.conversion, out);
+    const source = { tokens, kinds, isCsv: operation.kind === "csv" };
+    const convert = conversionStep(context, source, field.conversion, out);
     if (field.isRequired !== true) {
-      const watch = watchStep(batch, field.field, field.guessed, written);
+      const checkType = typeCheckStep(batch, field.field, field.guessed, source);
       late.push((rows, failures) => {
         failures.malformedFields += convert(rows, batch.live);
-        watch(rows, failures);
+        checkType(rows, failures);
       });
       continue;
     }
@@ -66,7 +66,7 @@ function recordKernel(
     const delimiter = hasBlanks(operation) ? code | CSV_WITH_BLANKS : code;
     const { length } = operation.columns;
     return (rows) => {
-      for (const text of others) call.passTexts(batch.lines, rows, text, context.ignored);
+      for (const text of others) call.ignoreMatchingLines(batch.lines, rows, text, context.ignored);
       return call.takeCsv(batch.lines, rows, delimiter, length, slotOfColumn, program);
     };
   }
@@ -80,10 +80,10 @@ function recordKernel(
 }
 
 const NO_SHAPES = 0;
-/** See assembly/csv.ts. */
+/** Keep in sync with assembly/csv.ts. */
 const CSV_WITH_BLANKS = 0x100;
 
-/** An empty `ShapeTable` of assembly/json-shapes.ts. */
+/** Allocates an empty `ShapeTable` (assembly/json-steps.ts). */
 function storeShapes({ batch }: FieldContext): Address {
   const { memory } = batch.kernels;
   const rowLists = [0, 1, 2].map(() => memory.allocate(BATCH_ROWS * 4).address);
@@ -93,26 +93,26 @@ function storeShapes({ batch }: FieldContext): Address {
   return table;
 }
 
-interface WantedPath {
+interface NeededPath {
   readonly path: readonly string[];
   readonly slot: number;
 }
 
-function pathsOf(keyed: KeyedField, slots: readonly Slot[]): readonly WantedPath[] {
+function pathsOf(keyed: KeyedField, slots: readonly Slot[]): readonly NeededPath[] {
   const slot = slots.findIndex(({ field }) => field === keyed);
   return slot < 0 ? [] : [keyed.path, ...(keyed.others ?? [])].map((path) => ({ path, slot }));
 }
 
-/** An object of which keys are wanted. */
+/** An object that contains needed keys. */
 interface KeyNode {
   readonly keys: Map<string, { slot: number; child: KeyNode | undefined }>;
 }
 
-/** Writes the `RecordProgram` of assembly/records.ts. */
+/** Stores the `RecordProgram` structure in assembly/records.ts. */
 function storeProgram(
   context: FieldContext,
   slots: readonly Slot[],
-  paths: readonly WantedPath[],
+  paths: readonly NeededPath[],
   shapes: Address,
 ): Address {
   const { batch } = context;

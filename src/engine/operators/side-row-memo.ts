@@ -18,7 +18,7 @@ export class SideRowMemo {
   readonly #address: Address;
   readonly #entries: Address;
   readonly #tables: readonly GroupTable[];
-  #emptiedTimes = -1;
+  #resetCount = -1;
 
   /** `tables` are the group table and the side table. Resetting either invalidates the memo. */
   constructor(batch: Batch, tables: readonly GroupTable[]) {
@@ -57,9 +57,9 @@ export class SideRowMemo {
   }
 
   #clearIfStale(): void {
-    const emptiedTimes = this.#tables.reduce((sum, table) => sum + table.emptiedTimes, 0);
-    if (emptiedTimes === this.#emptiedTimes) return;
-    this.#emptiedTimes = emptiedTimes;
+    const resetCount = this.#tables.reduce((sum, table) => sum + table.resetCount, 0);
+    if (resetCount === this.#resetCount) return;
+    this.#resetCount = resetCount;
     const { bytes } = this.#batch.kernels.memory;
     bytes.fill(0, this.#entries, this.#entries + 2 ** ENTRY_BITS * ENTRY_BYTES);
   }

@@ -8,10 +8,10 @@ import type { VectorAddress } from "../kernels/kernel-exports.js";
 import type { SideTable } from "../partial/partial-schema.js";
 import type { PartialTable } from "../partial/partial-table.js";
 import type { Column } from "./batch.js";
-import { BatchRoom } from "./calls/batch-room.js";
 import type { ExpressionCompiler } from "./expressions.js";
 import { compileGroupLookup, groupable } from "./group-lookup.js";
 import type { LocationColumns } from "./location-columns.js";
+import { ScratchBuffer } from "./scratch-buffer.js";
 import { SideRowMemo } from "./side-row-memo.js";
 
 /** Fills a side table from the first `count` selected rows. */
@@ -41,18 +41,18 @@ const MEMOIZED: readonly SideTableName[] = ["bins", "registers", "parts", "momen
 export function compileSideTable(
   compiler: ExpressionCompiler,
   side: SideTable,
-  tables: { readonly groups: PartialTable; readonly details: PartialTable },
+  tables: { readonly groups: PartialTable; readonly sideTable: PartialTable },
   keys: readonly Column[],
   locations: LocationColumns | undefined,
 ): SideTableSteps {
-  const { groups, details } = tables;
+  const { groups, sideTable } = tables;
   const memo = MEMOIZED.includes(side.details.name)
-    ? new SideRowMemo(compiler.batch, [groups.groups, details.groups])
+    ? new SideRowMemo(compiler.batch, [groups.groups, sideTable.groups])
     : undefined;
   const passes = sideRowColumns(compiler, side, locations).map((columns) =>
     memo === undefined
-      ? compilePass(compiler, details, keys, columns)
-      : compileMemoizedPass(compiler, details, keys, columns, memo),
+      ? compilePass(compiler, sideTable, keys, columns)
+      : compileMemoizedPass(compiler, sideTable, keys, columns, memo),
   );
   return {
     captureGroups: (count) => memo?.setMemoGroups(count),
@@ -163,9 +163,9 @@ function entries(compiler: ExpressionCompiler, { argument }: SideTable, location
     isString ? argument : { kind: "call", type: "string", function: "cast", arguments: [argument] },
   );
   const out = batch.newColumn("string");
-  const room = new BatchRoom(batch);
+  const buffer = new ScratchBuffer(batch);
   compiler.addStep((rows) => {
-    const target = room.take(Number(call.stringBytes(text.vector, rows)) + call.entryBytes(rows));
+    const target = buffer.take(Number(call.stringBytes(text.vector, rows)) + call.entryBytes(rows));
     call.composeEntries(locations.address, text.vector, target, out.vector, rows);
   });
   return out;

@@ -34,7 +34,7 @@ export function textDerivationStep(context: FieldContext, derivation: TextDeriva
       const out = context.newColumn(derivation.field, "string").vector;
       const buffer = context.newBuffer();
       const hasPlus = derivation.plus ? 1 : 0;
-      return (rows) => call.decodeSpaces(from, hasPlus, buffer(Number(call.stringBytes(from, rows))), out, rows);
+      return (rows) => call.decodeSpaces(from, hasPlus, buffer.take(Number(call.stringBytes(from, rows))), out, rows);
     }
     case "date-time": {
       const clock = context.columnOf(derivation.clock).vector;

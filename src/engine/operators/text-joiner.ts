@@ -10,6 +10,7 @@ import type { Batch } from "./batch.js";
 import { FieldColumns } from "./field-columns.js";
 import type { JoinedRows, RowJoiner, SplitLines } from "./line-splitter.js";
 import { recordRule } from "./record-rule.js";
+import { ScratchBuffer } from "./scratch-buffer.js";
 import { noFailures } from "./step.js";
 
 const PART_KINDS = { tag: 1, "no-line-end": 2 } as const;
@@ -23,7 +24,7 @@ export class TextJoiner implements RowJoiner {
   readonly #columns: FieldColumns;
   readonly #join: Address;
   readonly #raw: Address;
-  #buffer: { readonly address: Address; readonly sizeBytes: number };
+  readonly #buffer: ScratchBuffer;
 
   constructor(batch: Batch, { wrapper, streams, part, begins }: RecordJoin, reachBytes = WRAPPED_REACH_BYTES) {
     this.reachBytes = reachBytes;
@@ -38,7 +39,7 @@ export class TextJoiner implements RowJoiner {
     };
     this.#columns = new FieldColumns(batch, format, names);
     this.#raw = batch.allocateSpans();
-    this.#buffer = memory.allocate(SLACK_BYTES);
+    this.#buffer = new ScratchBuffer(batch, SLACK_BYTES);
     this.#join = memory.allocate(TEXT_JOIN.sizeBytes).address;
     assert(streams.length <= KEYS.length, "a wrapper identifies streams by at most four fields");
     const columnOf = (name: string | undefined): VectorAddress =>
@@ -62,7 +63,7 @@ export class TextJoiner implements RowJoiner {
     bytes.copyWithin(this.#raw, lines, lines + rows * LINE_BYTES);
     this.#columns.run(rows, noFailures());
     const first = rows === 0 ? at.next : kernels.memory.view.getUint32(this.#raw, true);
-    this.#ensureCapacity(2 * (at.next - first) + rows * SPAN_BYTES + SLACK_BYTES);
+    this.#set(TEXT_JOIN.buffer, this.#buffer.take(2 * (at.next - first) + rows * SPAN_BYTES + SLACK_BYTES));
     this.#set(TEXT_JOIN.rangeStart, Math.max(0, at.rangeStart));
     this.#set(TEXT_JOIN.rangeEnd, at.rangeEnd);
     this.#set(TEXT_JOIN.next, at.next);
@@ -77,12 +78,6 @@ export class TextJoiner implements RowJoiner {
       bytes: word(TEXT_JOIN.byteCount),
       cut: word(TEXT_JOIN.cut),
     };
-  }
-
-  #ensureCapacity(neededBytes: number): void {
-    const { memory } = this.#batch.kernels;
-    if (neededBytes > this.#buffer.sizeBytes) this.#buffer = memory.allocate(2 ** Math.ceil(Math.log2(neededBytes)));
-    this.#set(TEXT_JOIN.buffer, this.#buffer.address);
   }
 
   #set(offset: number, value: number): void {

@@ -70,7 +70,7 @@ export class KernelOrder {
     this.#bound = memory.enlarge(this.#bound, lastBytes);
     memory.bytes.copyWithin(this.#bound.address, last, last + lastBytes);
     memory.view.setUint32(this.#address + ROW_ORDER.bound, this.#bound.address, true);
-    table.keepAhead(this.#address);
+    table.keepUpToBound(this.#address);
   }
 
   /** Forgets what was dropped, for rows of something else. */

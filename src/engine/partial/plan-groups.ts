@@ -124,8 +124,8 @@ export class PlanGroups {
   }
 
   /** Before rows of sealed partials are merged. */
-  giveSlots(): void {
-    this.#groups.groups.giveSlots();
+  enableSlots(): void {
+    this.#groups.groups.enableSlots();
   }
 
   /** As `VertexAccumulator.rowBlocks`. */
@@ -238,7 +238,7 @@ export class PlanGroups {
 
   reset(): void {
     this.empty();
-    if (this.plan.rows !== undefined) this.#groups.groups.dropSlots();
+    if (this.plan.rows !== undefined) this.#groups.groups.disableSlots();
     this.rowLimit?.reset();
     for (const pruner of this.#pruners) pruner?.reset();
     this.#spill?.reset();

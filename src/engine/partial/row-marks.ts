@@ -5,7 +5,7 @@
 
 import type { GroupShare } from "./group-share.js";
 
-/** Groups are marked by the first bits of their hashes. The kernels order details by as many: see assembly/link-rows.ts. */
+/** Groups are marked by the first bits of their hashes. The kernels order details by as many: see assembly/side-rows.ts. */
 const MARK_BITS = 6;
 export const MARKED_PARTS = 2 ** MARK_BITS;
 

@@ -66,12 +66,12 @@ describe("the best details of each group", () => {
   const entries = memory.allocate(100 * SORT_ENTRY_BYTES).address;
   const region = memory.allocate(64 * 1024).address;
   const rules = fc.constantFrom(
-    [BEST_SIDE_ROW.lowestText, 0],
-    [BEST_SIDE_ROW.highestText, 0],
-    [BEST_SIDE_ROW.lowestText, BEST_SIDE_ROW.highestText],
-    [BEST_SIDE_ROW.firstPlace, BEST_SIDE_ROW.firstKnownPlace],
-    [BEST_SIDE_ROW.firstKnownPlace, 0],
-    [BEST_SIDE_ROW.lastPlace, 0],
+    [BEST_SIDE_ROW.minString, 0],
+    [BEST_SIDE_ROW.maxString, 0],
+    [BEST_SIDE_ROW.minString, BEST_SIDE_ROW.maxString],
+    [BEST_SIDE_ROW.firstLocation, BEST_SIDE_ROW.firstNonNullLocation],
+    [BEST_SIDE_ROW.firstNonNullLocation, 0],
+    [BEST_SIDE_ROW.lastLocation, 0],
   );
 
   test("are those of the twin, whatever the order", () => {

@@ -95,11 +95,11 @@ export function bestSideRow(details: readonly Candidate[], rule: number): Candid
     return (left.place[differing] ?? 0n) < (right.place[differing] ?? 0n) ? -1 : 1;
   };
   const order = (left: Candidate, right: Candidate): number => {
-    if (rule === BEST_SIDE_ROW.lowestText) return Buffer.compare(left.text, right.text);
-    if (rule === BEST_SIDE_ROW.highestText) return Buffer.compare(right.text, left.text);
-    const places = comparePlaces(left, right) * (rule === BEST_SIDE_ROW.lastPlace ? -1 : 1);
+    if (rule === BEST_SIDE_ROW.minString) return Buffer.compare(left.text, right.text);
+    if (rule === BEST_SIDE_ROW.maxString) return Buffer.compare(right.text, left.text);
+    const places = comparePlaces(left, right) * (rule === BEST_SIDE_ROW.lastLocation ? -1 : 1);
     return places === 0 ? left.rowOrder - right.rowOrder : places;
   };
-  const candidates = rule === BEST_SIDE_ROW.firstKnownPlace ? details.filter(({ isNull }) => !isNull) : details;
+  const candidates = rule === BEST_SIDE_ROW.firstNonNullLocation ? details.filter(({ isNull }) => !isNull) : details;
   return candidates.toSorted(order)[0];
 }

@@ -25,7 +25,7 @@ export const MIN_TEXT: ListedAggregate = {
   name: "min",
   argumentTypes: ["string"],
   details: valuesKind,
-  bestSideRow: BEST_SIDE_ROW.lowestText,
+  bestSideRow: BEST_SIDE_ROW.minString,
   value: (rows) => extremeText(rows, 1),
 };
 
@@ -33,6 +33,6 @@ export const MAX_TEXT: ListedAggregate = {
   name: "max",
   argumentTypes: ["string"],
   details: valuesKind,
-  bestSideRow: BEST_SIDE_ROW.highestText,
+  bestSideRow: BEST_SIDE_ROW.maxString,
   value: (rows) => extremeText(rows, -1),
 };

@@ -77,7 +77,7 @@ export const FIRST: ListedAggregate = {
   name: "first",
   argumentTypes: EVERY_TYPE,
   details: FIRSTS,
-  bestSideRow: BEST_SIDE_ROW.firstPlace,
+  bestSideRow: BEST_SIDE_ROW.firstLocation,
   value: (rows) => valueAt(rows, 1, false),
 };
 
@@ -85,7 +85,7 @@ export const LAST: ListedAggregate = {
   name: "last",
   argumentTypes: EVERY_TYPE,
   details: LASTS,
-  bestSideRow: BEST_SIDE_ROW.lastPlace,
+  bestSideRow: BEST_SIDE_ROW.lastLocation,
   value: (rows) => valueAt(rows, -1, false),
 };
 
@@ -94,6 +94,6 @@ export const ANY_VALUE: ListedAggregate = {
   name: "any_value",
   argumentTypes: EVERY_TYPE,
   details: FIRSTS,
-  bestSideRow: BEST_SIDE_ROW.firstKnownPlace,
+  bestSideRow: BEST_SIDE_ROW.firstNonNullLocation,
   value: (rows) => valueAt(rows, 1, true),
 };

@@ -1,6 +1,6 @@
 /**
  * `list`, which returns a group's values as a JSON array. Each input row has its own side-table row, whose string key
- * starts with the row's position. assembly/entries.ts writes the keys.
+ * starts with the row's position. assembly/list-entries.ts writes the keys.
  */
 
 import type { Value } from "../../../job/result.js";

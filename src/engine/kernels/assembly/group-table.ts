@@ -33,7 +33,7 @@ export class GroupTable {
   arenaEnd: usize;
   accumulatorBytes: u32;
   /** Size of the row that did not fit, after a lookup stopped because the table was full. */
-  wantedBytes: u32;
+  neededBytes: u32;
   /**
    * Cached rows for the integer keys 0 to DIRECT_KEYS - 1, or 0 if not cached. short-strings.ts uses the same array as
    * its cache.
@@ -105,7 +105,7 @@ function findFrom(table: GroupTable, from: u32, hash: u64, key: usize, keyLength
   }
   const size = rowBytes(table, keyLength);
   if (table.rowCount >= table.rowLimit || table.arenaEnd - table.arenaTop < size) {
-    table.wantedBytes = size;
+    table.neededBytes = size;
     return 0;
   }
   const row = table.arenaTop;
@@ -219,7 +219,7 @@ function prefetchCandidates(table: GroupTable, probe: Probe, from: u32, end: u32
 }
 
 /** Reinserts the old slots in [from, end) into the table's new, larger slot array. */
-export function reenterSlots(table: GroupTable, from: usize, end: usize): void {
+export function rehashSlots(table: GroupTable, from: usize, end: usize): void {
   const shift = table.slotShift;
   const slots = table.slots;
   const lastSlot = table.slotCount - 1;

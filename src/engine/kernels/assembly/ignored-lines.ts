@@ -38,7 +38,7 @@ export function ignoreCommentLines(lines: usize, rows: u32, byte: u32, out: usiz
 }
 
 /** Ignores lines that equal the string whose span is at `text`. */
-export function passTexts(lines: usize, rows: u32, text: usize, out: usize): void {
+export function ignoreMatchingLines(lines: usize, rows: u32, text: usize, out: usize): void {
   const span = load<u64>(text);
   const length = spanLength(span);
   for (let row: u32 = 0; row < rows; row++) {

@@ -30,7 +30,7 @@ export * from "./derive";
 export * from "./side-row-memo";
 export * from "./side-keys";
 export * from "./dictionary";
-export { appendRows, dropAfterBound, enterRows, keepAhead } from "./top-n";
+export { appendRows, dropAfterBound, indexRows, keepUpToBound } from "./top-n";
 export * from "./group-keys";
 export * from "./group-table";
 export {
@@ -43,7 +43,7 @@ export {
   scatterGroups,
 } from "./key-memo";
 export * from "./list-entries";
-export { beginInflation, inflate, prepareInflation } from "./inflate";
+export { resetInflateState, inflate, initInflateState } from "./inflate";
 export * from "./integers";
 export {
   copyRecords,
@@ -67,8 +67,8 @@ export * from "./string-builders";
 export * from "./locations";
 export { rankInOrder, selectInOrder, sortInOrder } from "./order-rows";
 export * from "./partitions";
-export { extractGroups, takePattern } from "./pattern";
-export { listIllFormed, matchPositions } from "./positions";
+export { extractGroups, takePattern } from "./tagged-dfa";
+export { listIllFormed, matchBitNfa } from "./bit-nfa";
 export * from "./rank-rows";
 export * from "./regex";
 export * from "./ignored-lines";

@@ -28,7 +28,7 @@ export const IN_CODES: u32 = 2;
 
 /** Status codes. BLOCK_ENDED and CONTINUE are internal; the others are returned to the host. */
 export const NEEDS_INPUT: u32 = 0;
-export const NEEDS_ROOM: u32 = 1;
+export const OUTPUT_FULL: u32 = 1;
 export const ENDED: u32 = 2;
 export const BLOCK_ENDED: u32 = 3;
 export const CONTINUE: u32 = 4;

@@ -29,7 +29,7 @@ import {
   IN_STORED,
   InflateState,
   NEEDS_INPUT,
-  NEEDS_ROOM,
+  OUTPUT_FULL,
   refill,
   TOO_FAR_BACK,
 } from "./inflate-state";
@@ -54,7 +54,7 @@ let patterns: usize = 0;
 let periods: usize = 0;
 
 /** Initializes the data stored after the state. Call it once. */
-export function prepareInflation(state: InflateState): void {
+export function initInflateState(state: InflateState): void {
   const at = changetype<usize>(state);
   initTables(at + TABLES);
   initLengths(at + LENGTHS);
@@ -67,7 +67,7 @@ export function prepareInflation(state: InflateState): void {
 }
 
 /** Starts a new stream at `input`. */
-export function beginInflation(state: InflateState): void {
+export function resetInflateState(state: InflateState): void {
   state.bits = 0;
   state.bitCount = 0;
   state.phase = AT_HEADER;
@@ -98,7 +98,7 @@ export function inflate(state: InflateState): u32 {
 
 function copyStored(state: InflateState): u32 {
   while (state.storedLeft > 0) {
-    if (state.output >= state.outputLimit) return NEEDS_ROOM;
+    if (state.output >= state.outputLimit) return OUTPUT_FULL;
     const available = min(state.inputEnd - state.input, state.outputLimit - state.output);
     const length = min(u32(available), state.storedLeft);
     if (length == 0) return NEEDS_INPUT;
@@ -112,9 +112,9 @@ function copyStored(state: InflateState): u32 {
 
 function decodeSymbols(state: InflateState): u32 {
   while (true) {
-    if (state.output >= state.outputLimit) return NEEDS_ROOM;
+    if (state.output >= state.outputLimit) return OUTPUT_FULL;
     if (state.input + FAST_INPUT_BYTES <= state.inputEnd) decodeFast(state);
-    if (state.output >= state.outputLimit) return NEEDS_ROOM;
+    if (state.output >= state.outputLimit) return OUTPUT_FULL;
     const outcome = decodeOne(state);
     if (outcome != CONTINUE) return outcome;
   }

@@ -1,6 +1,7 @@
 /**
- * Runs a DFA built by the engine's `regex/automaton.ts`, with one lookup per byte. Two optimizations skip most bytes 16
- * at a time: a search for a required literal, and a search for the few bytes that leave a looping state.
+ * Matches regular expressions with a DFA, which regex/automaton.ts builds. Each byte takes one table lookup. Two
+ * optimizations skip most bytes with SIMD: a required literal is searched for first, and a state with few exit bytes
+ * jumps to the next of them.
  */
 
 import { findBytes } from "./strings";
@@ -12,43 +13,43 @@ const LITERAL_NONE: u32 = 0;
 const LITERAL_AT_START: u32 = 2;
 
 @unmanaged
-class Automaton {
-  /** The equivalence class of each byte: 256 bytes. */
+class Dfa {
+  /** Byte class of each of the 256 byte values. */
   classes: usize;
-  /** u16, indexed by state × classCount + class. */
+  /** Next state (u16), indexed by state × classCount + class. */
   transitions: usize;
   classCount: u32;
   start: u32;
-  /** One byte per state. */
+  /** One byte per state: 1 if it accepts at the end of the text. */
   matchesAtEnd: usize;
-  /** 0: no literal. 1: every match contains it. 2: every match starts with it. */
-  literalPlace: u32;
+  /** 0 if there is no literal, 1 if every match contains it, and 2 if every match starts with it. */
+  literalMode: u32;
   literal: usize;
   literalLength: u32;
-  /** A state that only the three bytes at `exits` leave, or 0 if there is none. The bytes may repeat. */
-  waiting: u32;
+  /** A state that only the three bytes at `exits` leave (they may repeat), or 0 if there is none. */
+  idleState: u32;
   exits: usize;
 }
 
-export function matchPattern(text: Vector, automaton: Automaton, out: Vector, rows: u32): void {
+export function matchDfa(text: Vector, dfa: Dfa, out: Vector, rows: u32): void {
   const values = out.values;
-  if (automaton.literalPlace == LITERAL_NONE) memory.fill(values, 1, rows);
-  else markCandidates(text, automaton.literal, automaton.literalLength, values, rows);
+  if (dfa.literalMode == LITERAL_NONE) memory.fill(values, 1, rows);
+  else markCandidates(text, dfa.literal, dfa.literalLength, values, rows);
   copyNulls(text, out, rows);
   for (let row: u32 = 0; row < rows; row++) {
     if (load<u8>(values + row) == 0 || isNull(text, row) != 0) continue;
     const span = u64(i64At(text, row));
-    setBool(out, row, u32(hasMatch(spanAddress(span), spanLength(span), automaton)));
+    setBool(out, row, u32(hasMatch(spanAddress(span), spanLength(span), dfa)));
   }
 }
 
-/** Maximum distance between the two bytes that identify a literal. It bounds how far loads reach past a string. */
+/** Maximum distance between the two probed bytes of a literal. This bounds how far loads read past a string. */
 const MAX_DISTANCE: u32 = 31;
 
 /**
- * Writes 0 for each row that cannot contain a literal, judging by two of its bytes. Bytes after a string may cause
- * false positives. There are no calls, no early exit, and no dependence on lengths up to 128 bytes, because such
- * branches would often be mispredicted.
+ * Writes 0 for each row that cannot contain the literal, judging by two of its bytes. Bytes past the end of a string
+ * may cause false positives. The loop makes no calls, has no early exit, and always tests at least 128 bytes, because
+ * those branches would often be mispredicted.
  */
 export function markCandidates(text: Vector, literal: usize, length: u32, out: usize, rows: u32): void {
   const first = v128.load_splat<u8>(literal);
@@ -69,23 +70,23 @@ export function markCandidates(text: Vector, literal: usize, length: u32, out: u
   }
 }
 
-function hasMatch(text: usize, length: u32, automaton: Automaton): bool {
+function hasMatch(text: usize, length: u32, dfa: Dfa): bool {
   const end = text + length;
   let at = text;
-  if (automaton.literalPlace != LITERAL_NONE) {
-    const found = findBytes(text, end, automaton.literal, automaton.literalLength);
-    if (found == 0) return false;
-    // The host sets this only if the pattern asserts nothing before its literal.
-    if (automaton.literalPlace == LITERAL_AT_START) at = found;
+  if (dfa.literalMode != LITERAL_NONE) {
+    const match = findBytes(text, end, dfa.literal, dfa.literalLength);
+    if (match == 0) return false;
+    // The host sets this mode only if the pattern has no assertion before the literal.
+    if (dfa.literalMode == LITERAL_AT_START) at = match;
   }
-  const classes = automaton.classes;
-  const transitions = automaton.transitions;
-  const classCount = automaton.classCount;
-  const waiting = automaton.waiting;
-  let state = automaton.start;
+  const classes = dfa.classes;
+  const transitions = dfa.transitions;
+  const classCount = dfa.classCount;
+  const idleState = dfa.idleState;
+  let state = dfa.start;
   while (at < end) {
-    if (state == waiting) {
-      at = findExit(at, end, automaton.exits);
+    if (state == idleState) {
+      at = findExit(at, end, dfa.exits);
       if (at >= end) break;
     }
     const byteClass = load<u8>(classes + load<u8>(at));
@@ -93,20 +94,20 @@ function hasMatch(text: usize, length: u32, automaton: Automaton): bool {
     if (state <= FOUND) return state == FOUND;
     at++;
   }
-  return load<u8>(automaton.matchesAtEnd + state) != 0;
+  return load<u8>(dfa.matchesAtEnd + state) != 0;
 }
 
-/** Tests 64 positions for the literal's two bytes, and combines the results. */
+/** Tests 64 positions for the literal's two probed bytes, and ORs the results into one vector. */
 @inline
-function candidatesAt(at: usize, second: usize, first: v128, last: v128): v128 {
+function candidatesAt(at: usize, lastAt: usize, first: v128, last: v128): v128 {
   return v128.or(
     v128.or(
-      v128.and(i8x16.eq(v128.load(at), first), i8x16.eq(v128.load(second), last)),
-      v128.and(i8x16.eq(v128.load(at, 16), first), i8x16.eq(v128.load(second, 16), last)),
+      v128.and(i8x16.eq(v128.load(at), first), i8x16.eq(v128.load(lastAt), last)),
+      v128.and(i8x16.eq(v128.load(at, 16), first), i8x16.eq(v128.load(lastAt, 16), last)),
     ),
     v128.or(
-      v128.and(i8x16.eq(v128.load(at, 32), first), i8x16.eq(v128.load(second, 32), last)),
-      v128.and(i8x16.eq(v128.load(at, 48), first), i8x16.eq(v128.load(second, 48), last)),
+      v128.and(i8x16.eq(v128.load(at, 32), first), i8x16.eq(v128.load(lastAt, 32), last)),
+      v128.and(i8x16.eq(v128.load(at, 48), first), i8x16.eq(v128.load(lastAt, 48), last)),
     ),
   );
 }

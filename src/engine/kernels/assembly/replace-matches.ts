@@ -4,30 +4,33 @@
  */
 
 import { copyBytes } from "./bytes";
-import { findMatch, TaggedTable } from "./pattern";
+import { findMatch, TaggedDfa } from "./tagged-dfa";
 import { copyNulls, i64At, isNull, setI64, spanAddress, spanLength, spanOf, Vector } from "./vector";
 
 @unmanaged
 class Replacement {
-  /** {u32 address, u32 length} for each literal, or {u32 index among the table's groups, u32 {@link GROUP}}. */
+  /**
+   * Each part is a literal {u32 address, u32 length} or a group reference {u32 index among the DFA's groups, u32 {@link
+   * GROUP}}.
+   */
   parts: usize;
   partCount: u32;
-  /** The total size of the literals. */
+  /** Total length of the literal parts. */
   textBytes: u32;
   groupCount: u32;
-  /** Whether to replace all matches or only the first. */
+  /** 1 to replace all matches, or 0 to replace only the first. */
   isGlobal: u32;
 }
 
 const GROUP: u32 = 0xffffffff;
 
 /**
- * The first group of the table is the whole match. Strings without a match are not copied. Returns `rows`, or the first
- * row that might not fit between `target` and `limit`.
+ * The DFA's first group must be the whole match. Strings without a match are not copied. Returns the first row whose
+ * output might not fit in [target, limit), or `rows`.
  */
 export function replaceMatches(
   text: Vector,
-  table: TaggedTable,
+  dfa: TaggedDfa,
   replacement: Replacement,
   target: usize,
   limit: usize,
@@ -43,7 +46,7 @@ export function replaceMatches(
     const length = u64(spanLength(span));
     const maxMatches = replacement.isGlobal != 0 ? length + 1 : 1;
     if (u64(limit - top) < length * (1 + replacement.groupCount) + maxMatches * replacement.textBytes) return row;
-    const end = replaceIn(spanAddress(span), spanAddress(span) + spanLength(span), table, replacement, top);
+    const end = replaceIn(spanAddress(span), spanAddress(span) + spanLength(span), dfa, replacement, top);
     if (end == 0) continue;
     setI64(out, row, spanOf(top, u32(end - top)));
     top = end;
@@ -51,23 +54,23 @@ export function replaceMatches(
   return rows;
 }
 
-/** Returns the end address of the new string, or 0 if nothing matches. */
-function replaceIn(start: usize, end: usize, table: TaggedTable, replacement: Replacement, target: usize): usize {
+/** Returns the address after the output, or 0 if there is no match. */
+function replaceIn(start: usize, end: usize, dfa: TaggedDfa, replacement: Replacement, target: usize): usize {
   let top = target;
   let copied = start;
   let lastEnd: usize = 0;
   let isFound = false;
-  for (let from = start; from <= end && findMatch(from, end, table); ) {
-    const first = usize(load<u32>(table.notes));
-    const matchEnd = usize(load<u32>(table.notes, 4));
-    // As in RE2, an empty match cannot directly follow another match.
+  for (let from = start; from <= end && findMatch(from, end, dfa); ) {
+    const first = usize(load<u32>(dfa.registers));
+    const matchEnd = usize(load<u32>(dfa.registers, 4));
+    // As in RE2, an empty match cannot start where the previous match ended.
     if (first == matchEnd && first == lastEnd) {
       from = nextCharacter(from, end);
       continue;
     }
     isFound = true;
     copyBytes(top, copied, u32(first - copied));
-    top = writeReplacement(table, replacement, top + (first - copied));
+    top = writeReplacement(dfa, replacement, top + (first - copied));
     copied = matchEnd;
     if (replacement.isGlobal == 0) break;
     lastEnd = matchEnd;
@@ -78,14 +81,14 @@ function replaceIn(start: usize, end: usize, table: TaggedTable, replacement: Re
   return top + (end - copied);
 }
 
-function writeReplacement(table: TaggedTable, replacement: Replacement, target: usize): usize {
+function writeReplacement(dfa: TaggedDfa, replacement: Replacement, target: usize): usize {
   let top = target;
   const end = replacement.parts + (usize(replacement.partCount) << 3);
   for (let part = replacement.parts; part < end; part += 8) {
     let text = usize(load<u32>(part));
     let length = load<u32>(part, 4);
     if (length == GROUP) {
-      const group = table.notes + (text << 3);
+      const group = dfa.registers + (text << 3);
       text = load<u32>(group);
       length = text == 0 ? 0 : load<u32>(group, 4) - u32(text);
     }
@@ -95,7 +98,7 @@ function writeReplacement(table: TaggedTable, replacement: Replacement, target: 
   return top;
 }
 
-/** Returns the address of the character after the one at `at`. After the last character, that is beyond `end`. */
+/** Returns the start of the next character. At the end of the text, returns an address past `end`. */
 function nextCharacter(at: usize, end: usize): usize {
   let next = at + 1;
   while (next < end && (load<u8>(next) & 0xc0) == 0x80) next++;

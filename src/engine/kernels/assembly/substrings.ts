@@ -4,7 +4,7 @@
  */
 
 import { copyBytes } from "./bytes";
-import { isIllFormed, pointLength, pointOf, takePoint } from "./points";
+import { isIllFormed, pointLength, pointOf, takePoint } from "./utf8";
 import { findBytes } from "./strings";
 import { copyNulls, i64At, isNull, setI64, setNull, spanAddress, spanLength, spanOf, Vector } from "./vector";
 

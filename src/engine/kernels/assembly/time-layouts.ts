@@ -134,7 +134,7 @@ let cachedDay: u64 = 0;
 let cachedLastMonth: i64 = 0;
 let cachedDayStart: i64 = 0;
 
-/** Parses `Oct 10 13:55:36`, `Oct` with a space-padded day, or `Oct 1 13:55:36.123`. */
+/** Parses `Oct 10 13:55:36` or `Oct 1 13:55:36.123`. A single-digit day may be padded with a space. */
 function parseSyslogTime(at: usize, end: usize, lastMonth: i64): i64 {
   if (at >= end || end - at < 14 || load<u8>(at, 3) != 0x20) return NO_TIME;
   // A single-digit day without padding.

@@ -17,7 +17,7 @@ export function appendRows(table: GroupTable, probe: Probe, order: RowOrder, fro
     const size = rowBytes(table, keyLength);
     const row = table.arenaTop;
     if (table.arenaEnd - row < size) {
-      table.wantedBytes = size;
+      table.neededBytes = size;
       return at;
     }
     store<u64>(row, load<u64>(probe.hashes + (usize(at) << 3)));
@@ -46,7 +46,7 @@ export function dropAfterBound(table: GroupTable, order: RowOrder, column: Vecto
  * Moves the rows in [from, end) that do not sort after the bound to the free part of the arena, which may be earlier in
  * the same block. Returns the row at which the arena filled up, or `end`.
  */
-export function keepAhead(table: GroupTable, order: RowOrder, from: usize, end: usize): usize {
+export function keepUpToBound(table: GroupTable, order: RowOrder, from: usize, end: usize): usize {
   const bound = order.bound;
   const worst = rankOf(order, table, bound);
   let row = from;
@@ -55,7 +55,7 @@ export function keepAhead(table: GroupTable, order: RowOrder, from: usize, end: 
     const rank = rankOf(order, table, row);
     if (rank < worst || (rank == worst && compareInOrder(order, table, row, bound) <= 0)) {
       if (table.arenaEnd - table.arenaTop < size) {
-        table.wantedBytes = size;
+        table.neededBytes = size;
         return row;
       }
       memory.copy(table.arenaTop, row, size);
@@ -71,7 +71,7 @@ export function keepAhead(table: GroupTable, order: RowOrder, from: usize, end: 
  * Inserts the rows in [from, end) into the slots of a previously append-only table. The slots must have enough
  * capacity.
  */
-export function enterRows(table: GroupTable, from: usize, end: usize): void {
+export function indexRows(table: GroupTable, from: usize, end: usize): void {
   const lastSlot = table.slotCount - 1;
   let row = from;
   while (row < end) {

@@ -36,12 +36,12 @@ export class TextTarget {
   /** Address after the output written so far. */
   top: usize;
   /** Space that the next row may need, if it did not fit. */
-  wantedBytes: u32;
+  neededBytes: u32;
 }
 
 /**
- * Writes the rows in [from, end), and returns the row at which it stopped. If the buffer is full, `wantedBytes` is set.
- * If `wantedBytes` is 0, the row has a value that the host must format, such as invalid UTF-8.
+ * Writes the rows in [from, end), and returns the row at which it stopped. If the buffer is full, `neededBytes` is set.
+ * If `neededBytes` is 0, the row has a value that the host must format, such as invalid UTF-8.
  */
 export function writeRows(
   table: GroupTable,
@@ -60,12 +60,12 @@ export function writeRows(
     const keyLength = load<u32>(row, 8);
     const maxBytes = keyLength * MAX_ESCAPED + labels + (columnCount + 1) * SHORT_BYTES;
     if (target.end - target.top < usize(maxBytes)) {
-      target.wantedBytes = maxBytes;
+      target.neededBytes = maxBytes;
       return row;
     }
     const top = writeRow(table, keys, columns, columnCount, isJson, row, target.top);
     if (top == 0) {
-      target.wantedBytes = 0;
+      target.neededBytes = 0;
       return row;
     }
     target.top = top;

@@ -2,9 +2,9 @@
 
 import type { CallExpression } from "../../plan.js";
 import type { Column } from "../batch.js";
-import { BatchRoom } from "./batch-room.js";
+import { ScratchBuffer } from "../scratch-buffer.js";
 import { argumentOf, type CallCompiler, type Compilation } from "./call-compiler.js";
-import { compileRemembered } from "./remembered.js";
+import { compileMemoized } from "./memoized.js";
 
 const V4_BITS = 32;
 const DEFAULT_V4_BITS = 24;
@@ -15,18 +15,18 @@ function compileNetwork(compiler: Compilation, call: CallExpression): Column {
   const [address, bitsArgument] = call.arguments;
   const given = bitsArgument?.kind === "literal" && bitsArgument.value !== null ? Number(bitsArgument.value) : -1;
   const bits = Math.min(V4_BITS, bitsArgument === undefined ? DEFAULT_V4_BITS : given);
-  if (address?.kind === "literal" || bits < 0) return compileRemembered(compiler, call);
+  if (address?.kind === "literal" || bits < 0) return compileMemoized(compiler, call);
   const { batch } = compiler;
   const { call: kernels } = batch.kernels;
   const text = compiler.compile(argumentOf(call, 0));
   const [out, fallback] = [batch.newColumn("string"), batch.newColumn("string")];
-  const buffer = new BatchRoom(batch);
+  const buffer = new ScratchBuffer(batch);
   let fallbackRows = 0;
   compiler.addStep((rows) => {
     const target = buffer.take((rows + 1) * MAX_NETWORK_BYTES);
     fallbackRows = kernels.writeNetworks(text.vector, batch.live, bits, target, out.vector, fallback.vector, rows);
   });
-  const rest = compileRemembered(
+  const rest = compileMemoized(
     {
       batch,
       compile: () => fallback,

@@ -4,9 +4,9 @@ import { hasKernel } from "../../functions/catalog.js";
 import { BATCH_ROWS } from "../../kernels/layout.js";
 import type { CallExpression, Expression } from "../../plan.js";
 import type { Column } from "../batch.js";
-import { BatchRoom } from "./batch-room.js";
+import { ScratchBuffer } from "../scratch-buffer.js";
 import { argumentOf, type CallCompiler, type Compilation, unsupportedTypes } from "./call-compiler.js";
-import { compileRemembered } from "./remembered.js";
+import { compileMemoized } from "./memoized.js";
 import { END, joinColumns, sliceColumn } from "./text-columns.js";
 import { clockOf, dayOf } from "./time.js";
 
@@ -17,7 +17,7 @@ const MAX_INTEGER_BYTES = 20;
 
 function writeIntegers(compiler: Compilation, integers: Column): Column {
   const out = compiler.batch.newColumn("string");
-  const buffer = new BatchRoom(compiler.batch);
+  const buffer = new ScratchBuffer(compiler.batch);
   compiler.addStep((rows) => {
     const target = buffer.take(BATCH_ROWS * MAX_INTEGER_BYTES);
     compiler.batch.kernels.call.writeIntegers(integers.vector, target, out.vector, rows);
@@ -34,7 +34,7 @@ const DATE_LENGTH = "1970-01-01 ".length;
  * values.
  */
 function writeTimes(compiler: Compilation, call: CallExpression, time: Expression): Column {
-  const textOf = (moment: Expression): Column => compileRemembered(compiler, { ...call, arguments: [moment] });
+  const textOf = (moment: Expression): Column => compileMemoized(compiler, { ...call, arguments: [moment] });
   const date = sliceColumn(compiler, textOf(dayOf(time)), 0, -CLOCK_LENGTH);
   const clock = sliceColumn(compiler, textOf(clockOf("microsecond", time)), DATE_LENGTH, END);
   return joinColumns(compiler, date, clock);
@@ -46,7 +46,7 @@ function compileCast(compiler: Compilation, call: CallExpression): Column {
   const argument = argumentOf(call, 0);
   if (call.type === "string" && argument.type === "timestamp") return writeTimes(compiler, call, argument);
   if (call.type === "string" && argument.type === "i64") return writeIntegers(compiler, compiler.compile(argument));
-  if (!hasKernel(call)) return compileRemembered(compiler, call);
+  if (!hasKernel(call)) return compileMemoized(compiler, call);
   const from = compiler.compile(argument);
   if (from.type === call.type) return from;
   if (isInteger(from.type) && isInteger(call.type)) return { type: call.type, vector: from.vector };

@@ -1,4 +1,4 @@
-/** Compiles the regular expression functions. `~` is `regexp_matches`. */
+/** Compiles `regexp_matches` (also written `~`), `regexp_extract` and `regexp_replace`. */
 
 import { checkStringLength } from "../../functions/scalar-error.js";
 import { BATCH_ROWS, VECTOR } from "../../kernels/layout.js";
@@ -12,49 +12,49 @@ import { literalPrefixOf, requiredLiteral } from "../../regex/required-literal.j
 import { buildTaggedAutomaton, readsFarPastMatches } from "../../regex/tagged-automaton.js";
 import type { Batch, Column } from "../batch.js";
 import { literalText } from "../literals.js";
+import { ScratchBuffer } from "../scratch-buffer.js";
 import type { Step } from "../step.js";
-import { storeTaggedTable } from "../tagged-table.js";
-import { BatchRoom } from "./batch-room.js";
+import { storeTaggedDfa } from "../tagged-dfa.js";
 import { argumentOf, type CallCompiler, type Compilation } from "./call-compiler.js";
-import { compileRemembered } from "./remembered.js";
-import { storeAutomaton, storePositions } from "./stored-patterns.js";
+import { compileMemoized } from "./memoized.js";
+import { storeBitNfa, storeDfa } from "./stored-patterns.js";
 import { repaired } from "./text-columns.js";
 
-/** Uses a DFA if it is small enough, then a bit-parallel NFA, and otherwise JavaScript. */
+/** Uses a DFA if it is small enough, then a bit-parallel NFA, and finally memoized evaluation. */
 function compileMatch(compiler: Compilation, call: CallExpression): Column {
   const pattern = literalText(argumentOf(call, 1), "regexp_matches");
   const { node, groups, program } = compilePattern(pattern);
   const literal = requiredLiteral(node);
   const { batch } = compiler;
-  const { matchPattern, matchPositions } = batch.kernels.call;
+  const { matchDfa, matchBitNfa } = batch.kernels.call;
   const automaton = buildAutomaton(program);
   if (automaton !== undefined) {
-    const stored = storeAutomaton(batch, automaton, literal);
+    const stored = storeDfa(batch, automaton, literal);
     const text = compiler.compile(argumentOf(call, 0));
     const out = batch.newColumn("bool");
-    compiler.addStep((rows) => matchPattern(text.vector, stored, out.vector, rows));
+    compiler.addStep((rows) => matchDfa(text.vector, stored, out.vector, rows));
     if (matchesInvalidUtf8(program)) compiler.addStep(invalidUtf8Step(batch, pattern, text, out));
     return out;
   }
-  const positions = buildPositions(compileProgram(node, groups, "point"));
-  if (positions === undefined) return compileRemembered(compiler, call);
-  const stored = storePositions(batch, positions, literal);
+  const nfa = buildPositions(compileProgram(node, groups, "point"));
+  if (nfa === undefined) return compileMemoized(compiler, call);
+  const stored = storeBitNfa(batch, nfa, literal);
   const text = compiler.compile(argumentOf(call, 0));
   const out = batch.newColumn("bool");
-  compiler.addStep((rows) => matchPositions(text.vector, stored, out.vector, rows));
+  compiler.addStep((rows) => matchBitNfa(text.vector, stored, out.vector, rows));
   return out;
 }
 
 const REPLACEMENT_BYTES = new TextEncoder().encode(String.fromCodePoint(REPLACEMENT));
 
-/** Returns whether the pattern can match invalid UTF-8, either as U+FFFD or as a non-word character. */
+/** Whether invalid UTF-8 can affect the match, either as U+FFFD or as a non-word character. */
 const matchesInvalidUtf8 = ({ instructions }: PatternProgram): boolean =>
   instructions.some((entry) => entry.kind === "assert" && entry.assertion.endsWith("border")) ||
   REPLACEMENT_BYTES.every((byte) =>
     instructions.some((entry) => entry.kind === "byte" && byte >= entry.range[0] && byte <= entry.range[1]),
   );
 
-/** Retests the unmatched rows that contain invalid UTF-8 in JavaScript, because the DFA accepts only valid UTF-8. */
+/** Rechecks unmatched strings with invalid UTF-8 in JavaScript, because the DFA handles only valid UTF-8. */
 function invalidUtf8Step(batch: Batch, pattern: string, text: Column, out: Column): Step {
   const list = batch.storeWords(Array.from({ length: BATCH_ROWS }, () => 0));
   return (rows) => {
@@ -74,30 +74,29 @@ function invalidUtf8Step(batch: Batch, pattern: string, text: Column, out: Colum
 }
 
 /**
- * Compiles `regexp_extract(text, pattern, group)`. A tagged DFA is anchored, so the pattern gets a lazy prefix that
- * skips any bytes.
+ * Compiles `regexp_extract(text, pattern, group)`. The tagged DFA is anchored, so the pattern gets a lazy prefix that
+ * matches any bytes.
  */
 function compileExtract(compiler: Compilation, call: CallExpression): Column {
-  const [, written, group] = call.arguments;
-  if (written?.kind !== "literal" || written.value === null) return compileRemembered(compiler, call);
-  if (group !== undefined && (group.kind !== "literal" || group.value === null))
-    return compileRemembered(compiler, call);
-  const pattern = literalText(written, call.function);
+  const [, source, group] = call.arguments;
+  if (source?.kind !== "literal" || source.value === null) return compileMemoized(compiler, call);
+  if (group !== undefined && (group.kind !== "literal" || group.value === null)) return compileMemoized(compiler, call);
+  const pattern = literalText(source, call.function);
   const { node, program } = compilePattern(pattern);
   const automaton = buildTaggedAutomaton(unanchored(program));
-  if (automaton === undefined) return compileRemembered(compiler, call);
+  if (automaton === undefined) return compileMemoized(compiler, call);
   const { batch } = compiler;
   const index = Number(group?.value ?? 0);
-  const table = storeTaggedTable(batch, automaton, [index], [], literalPrefixOf(node));
-  const whole = compiler.compile(argumentOf(call, 0));
-  const text = matchesInvalidUtf8(program) ? repaired(compiler, whole) : whole;
+  const table = storeTaggedDfa(batch, automaton, [index], [], literalPrefixOf(node));
+  const input = compiler.compile(argumentOf(call, 0));
+  const text = matchesInvalidUtf8(program) ? repaired(compiler, input) : input;
   const out = batch.newColumn("string");
   compiler.addStep((rows) => batch.kernels.call.extractGroups(text.vector, table, out.vector, rows));
   return out;
 }
 
 const PART_GROUP = 0xffffffff;
-/** The initial size of the output buffer. It doubles until a batch fits. */
+/** Initial size of the output buffer, which doubles until the batch fits. */
 const INITIAL_BUFFER_BYTES = 256 * 1024;
 /** The kernel reserves space for a match at every byte, so the buffer may exceed the limit on strings by this factor. */
 const MAX_OVERESTIMATE = 8;
@@ -108,16 +107,16 @@ function compileReplacement(compiler: Compilation, call: CallExpression): Column
     return argument.kind === "literal" && argument.value !== null ? String(argument.value) : undefined;
   });
   if (pattern === undefined || replacement === undefined || options === undefined) {
-    return compileRemembered(compiler, call);
+    return compileMemoized(compiler, call);
   }
   const { node, program } = compilePattern(pattern);
   const isGlobal = options.includes("g");
-  // The kernel restarts after each match and treats that position as the start of the text.
+  // After each match the DFA restarts as if at the start of the text, which would break anchors and word boundaries.
   const needsLeftContext = program.instructions.some(
     (entry) => entry.kind === "assert" && entry.assertion !== "text-end",
   );
   const automaton = isGlobal && needsLeftContext ? undefined : buildTaggedAutomaton(unanchored(program));
-  if (automaton === undefined || (isGlobal && readsFarPastMatches(automaton))) return compileRemembered(compiler, call);
+  if (automaton === undefined || (isGlobal && readsFarPastMatches(automaton))) return compileMemoized(compiler, call);
   const { batch } = compiler;
   const parts = partsOfReplacement(replacement);
   const groups = [...new Set([0, ...parts.filter((part) => typeof part === "number")])];
@@ -134,10 +133,10 @@ function compileReplacement(compiler: Compilation, call: CallExpression): Column
     texts.filter((text) => text === undefined).length,
     isGlobal ? 1 : 0,
   ]);
-  const table = storeTaggedTable(batch, automaton, groups, [], literalPrefixOf(node));
+  const table = storeTaggedDfa(batch, automaton, groups, [], literalPrefixOf(node));
   const text = repaired(compiler, compiler.compile(argumentOf(call, 0)));
   const out = batch.newColumn("string");
-  const buffer = new BatchRoom(batch);
+  const buffer = new ScratchBuffer(batch);
   let bufferBytes = INITIAL_BUFFER_BYTES;
   const { replaceMatches } = batch.kernels.call;
   const isDone = (rows: number): boolean => {

@@ -8,7 +8,7 @@ import type { Batch } from "../batch.js";
 const POSITION_SET_BYTES = 16;
 
 /** Stores the `BitNfa` structure in assembly/bit-nfa.ts. */
-export function storePositions(batch: Batch, positions: Positions, literal: RequiredLiteral | undefined): number {
+export function storeBitNfa(batch: Batch, positions: Positions, literal: RequiredLiteral | undefined): number {
   const literalBytes = new TextEncoder().encode(literal?.text);
   const storeSets = (sets: readonly bigint[]): number => {
     const bytes = new Uint8Array(sets.length * POSITION_SET_BYTES);
@@ -35,7 +35,7 @@ export function storePositions(batch: Batch, positions: Positions, literal: Requ
 const LITERAL_MODE = { none: 0, anywhere: 1, atStart: 2 } as const;
 
 /** Stores the `Dfa` structure in assembly/regex.ts. */
-export function storeAutomaton(batch: Batch, automaton: Automaton, literal: RequiredLiteral | undefined): number {
+export function storeDfa(batch: Batch, automaton: Automaton, literal: RequiredLiteral | undefined): number {
   const { classes, classCount, transitions, start, matchesAtEnd } = automaton;
   const literalBytes = new TextEncoder().encode(literal?.text);
   const literalMode = literal?.isAtStart === true ? LITERAL_MODE.atStart : LITERAL_MODE.anywhere;

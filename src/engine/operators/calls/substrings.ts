@@ -3,9 +3,9 @@
 import { checkStringLength } from "../../functions/scalar-error.js";
 import type { CallExpression, Expression } from "../../plan.js";
 import type { Column } from "../batch.js";
-import { BatchRoom } from "./batch-room.js";
+import { ScratchBuffer } from "../scratch-buffer.js";
 import { argumentOf, type CallCompiler, type Compilation } from "./call-compiler.js";
-import { compileRemembered } from "./remembered.js";
+import { compileMemoized } from "./memoized.js";
 import { END, repaired, rewrittenColumn, sliceColumn } from "./text-columns.js";
 
 const ASCII = 0x80;
@@ -42,7 +42,7 @@ const trimming =
     const characters = call.arguments.length === 1 ? undefined : constantOf(call.arguments[1]);
     const codes = Array.from(characters ?? "", (character) => character.codePointAt(0) ?? ASCII);
     if ((characters === undefined && call.arguments.length > 1) || codes.some((code) => code >= ASCII)) {
-      return compileRemembered(compiler, call);
+      return compileMemoized(compiler, call);
     }
     const stripped = new Uint8Array(ASCII);
     for (const code of codes) stripped[code] = 1;
@@ -56,7 +56,7 @@ function compileSplit(compiler: Compilation, call: CallExpression): Column {
   const { batch } = compiler;
   const separator = new TextEncoder().encode(constantOf(call.arguments[1]));
   const number = positionOf(call.arguments[2]);
-  if (separator.length === 0 || number === undefined) return compileRemembered(compiler, call);
+  if (separator.length === 0 || number === undefined) return compileMemoized(compiler, call);
   const stored = batch.storeBytes(separator);
   return addTextStep(compiler, call, (text, out, rows) =>
     batch.kernels.call.splitStrings(text.vector, stored, separator.length, number, out.vector, rows),
@@ -67,12 +67,12 @@ function compileSplit(compiler: Compilation, call: CallExpression): Column {
 function compileReplace(compiler: Compilation, call: CallExpression): Column {
   const { batch } = compiler;
   const [part, other] = call.arguments.slice(1).map(constantOf);
-  if (part === undefined || part === "" || other === undefined) return compileRemembered(compiler, call);
+  if (part === undefined || part === "" || other === undefined) return compileMemoized(compiler, call);
   const [from, to] = [part, other].map((text) => new TextEncoder().encode(text)) as [Uint8Array, Uint8Array];
   const [storedFrom, storedTo] = [from, to].map((bytes) => batch.storeBytes(bytes)) as [number, number];
   const text = repaired(compiler, compiler.compile(argumentOf(call, 0)));
   const out = batch.newColumn("string");
-  const buffer = new BatchRoom(batch);
+  const buffer = new ScratchBuffer(batch);
   const { call: kernels } = batch.kernels;
   compiler.addStep((rows) => {
     const growth = to.length - from.length;
@@ -93,7 +93,7 @@ function compileTranslate(compiler: Compilation, call: CallExpression): Column {
   const { batch } = compiler;
   const [from, to] = call.arguments.slice(1).map(constantOf);
   if (from === undefined || to === undefined || !/^[\0-\x7f]*$/.test(from + to)) {
-    return compileRemembered(compiler, call);
+    return compileMemoized(compiler, call);
   }
   const map = Uint8Array.from({ length: ASCII }, (_, code) => code);
   // The first occurrence of a character takes precedence.
@@ -131,7 +131,7 @@ const slicing =
     const [first, second] = call.arguments.slice(1).map(positionOf);
     const isConstant = first !== undefined && (second !== undefined || call.arguments.length < 3);
     const bounds = isConstant ? boundsOf(first, second) : undefined;
-    if (bounds === undefined) return compileRemembered(compiler, call);
+    if (bounds === undefined) return compileMemoized(compiler, call);
     return sliceColumn(compiler, compiler.compile(argumentOf(call, 0)), ...bounds);
   };
 
@@ -150,7 +150,7 @@ function substringBounds(start: number, length?: number): Bounds | undefined {
 
 function compileReverse(compiler: Compilation, call: CallExpression): Column {
   const { kernels } = compiler.batch;
-  const buffer = new BatchRoom(compiler.batch);
+  const buffer = new ScratchBuffer(compiler.batch);
   return addTextStep(compiler, call, (text, out, rows) => {
     const target = buffer.take(MAX_REVERSED_BYTES * Number(kernels.call.stringBytes(text.vector, rows)));
     kernels.call.reverseStrings(text.vector, target, out.vector, rows);

@@ -3,14 +3,14 @@
 import { checkStringLength } from "../../functions/scalar-error.js";
 import type { Address, VectorAddress } from "../../kernels/kernel-exports.js";
 import type { Column } from "../batch.js";
-import { BatchRoom } from "./batch-room.js";
+import { ScratchBuffer } from "../scratch-buffer.js";
 import type { Compilation } from "./call-compiler.js";
 
 /** Concatenates two columns. The result is NULL if either input is NULL. */
 export function joinColumns(compiler: Compilation, left: Column, right: Column): Column {
   const kernels = compiler.batch.kernels.call;
   const out = compiler.batch.newColumn("string");
-  const buffer = new BatchRoom(compiler.batch);
+  const buffer = new ScratchBuffer(compiler.batch);
   compiler.addStep((rows) => {
     const bytes = Number(kernels.stringBytes(left.vector, rows) + kernels.stringBytes(right.vector, rows));
     checkStringLength("||", bytes);
@@ -38,7 +38,7 @@ export function repaired(compiler: Compilation, text: Column): Column {
   const { batch } = compiler;
   const { call } = batch.kernels;
   const out = batch.newColumn("string");
-  const buffer = new BatchRoom(batch);
+  const buffer = new ScratchBuffer(batch);
   compiler.addStep((rows) => {
     const invalidBytes = Number(call.illFormedBytes(text.vector, rows));
     if (invalidBytes === 0) call.copyWide(text.vector, out.vector, rows);
@@ -60,7 +60,7 @@ export function rewrittenColumn(
   const { batch } = compiler;
   const valid = repaired(compiler, text);
   const out = batch.newColumn("string");
-  const buffer = new BatchRoom(batch);
+  const buffer = new ScratchBuffer(batch);
   compiler.addStep((rows) => {
     const target = buffer.take(maxBytesOf(Number(batch.kernels.call.stringBytes(valid.vector, rows)), rows));
     write(valid.vector, target, out.vector, rows);

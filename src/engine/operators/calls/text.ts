@@ -5,9 +5,9 @@ import type { CallExpression } from "../../plan.js";
 import type { Batch, Column } from "../batch.js";
 import { literalText } from "../literals.js";
 import { PlanError } from "../plan-error.js";
-import { BatchRoom } from "./batch-room.js";
+import { ScratchBuffer } from "../scratch-buffer.js";
 import { argumentOf, type CallCompiler, type Compilation } from "./call-compiler.js";
-import { compileRemembered } from "./remembered.js";
+import { compileMemoized } from "./memoized.js";
 import { joinColumns, repaired } from "./text-columns.js";
 
 /** A LIKE pattern split at each `%`. */
@@ -48,7 +48,7 @@ const like =
   (ignoresCase: boolean): CallCompiler =>
   (compiler, call) => {
     const { batch } = compiler;
-    if (argumentOf(call, 1).kind !== "literal") return compileRemembered(compiler, call);
+    if (argumentOf(call, 1).kind !== "literal") return compileMemoized(compiler, call);
     const text = compiler.compile(argumentOf(call, 0));
     const source = literalText(argumentOf(call, 1), call.function);
     if (ignoresCase && hasNonAsciiLetter(source)) {
@@ -91,7 +91,7 @@ const folding =
     const { kernels } = compiler.batch;
     const text = compiler.compile(argumentOf(call, 0));
     const out = compiler.batch.newColumn("string");
-    const buffer = new BatchRoom(compiler.batch);
+    const buffer = new ScratchBuffer(compiler.batch);
     compiler.addStep((rows) => {
       const target = buffer.take(Number(kernels.call.stringBytes(text.vector, rows)));
       kernels.call.foldCase(text.vector, firstLetter.charCodeAt(0), target, out.vector, rows);

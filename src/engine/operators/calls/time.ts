@@ -8,7 +8,7 @@ import type { Column } from "../batch.js";
 import { literalText } from "../literals.js";
 import { PlanError } from "../plan-error.js";
 import { argumentOf, type CallCompiler, type Compilation, unsupportedTypes } from "./call-compiler.js";
-import { compileRemembered } from "./remembered.js";
+import { compileMemoized } from "./memoized.js";
 import { joinColumns } from "./text-columns.js";
 
 const MICROS_PER_DAY = 86_400_000_000n;
@@ -107,7 +107,7 @@ function compilePart(compiler: Compilation, call: CallExpression): Column {
   const time = argumentOf(call, 1);
   const counted = COUNTED_PARTS.get(part);
   if (counted === undefined) {
-    return compileRemembered(compiler, { ...call, arguments: [argumentOf(call, 0), dayOf(time)] });
+    return compileMemoized(compiler, { ...call, arguments: [argumentOf(call, 0), dayOf(time)] });
   }
   const { unitMicros, originMicros, modulus } = counted;
   const { vector } = compiler.compile(time);
@@ -124,10 +124,10 @@ function compilePart(compiler: Compilation, call: CallExpression): Column {
  */
 function compileStrftime(compiler: Compilation, call: CallExpression): Column {
   const [time, format] = [argumentOf(call, 0), argumentOf(call, 1)];
-  if (format.kind !== "literal" || format.value === null) return compileRemembered(compiler, call);
+  if (format.kind !== "literal" || format.value === null) return compileMemoized(compiler, call);
   const pieces = timeFormatPieces(String(format.value));
   const textOf = (pattern: string, moment: Expression): Column =>
-    compileRemembered(compiler, { ...call, arguments: [moment, { ...format, value: pattern }] });
+    compileMemoized(compiler, { ...call, arguments: [moment, { ...format, value: pattern }] });
   const unit = pieces.map((piece) => piece.unit).reduce(finerUnit, "day");
   if (pieces.length < 2 || unit === "day" || unit === "hour" || unit === "minute") {
     return textOf(String(format.value), truncated(unit, time));
@@ -139,7 +139,7 @@ function compileStrftime(compiler: Compilation, call: CallExpression): Column {
 
 /** Compiles a function that depends only on the date, memoized by day. */
 const byDay: CallCompiler = (compiler, call) =>
-  compileRemembered(compiler, { ...call, arguments: [dayOf(argumentOf(call, 0))] });
+  compileMemoized(compiler, { ...call, arguments: [dayOf(argumentOf(call, 0))] });
 
 /** Compiles `local_time(time, zone, rules)` and its inverse, `moment_of`. */
 const shifting =

@@ -4,9 +4,9 @@ import type { Address } from "../../kernels/kernel-exports.js";
 import { BATCH_ROWS, LOAD_SLACK_BYTES, SPAN_BYTES, VECTOR } from "../../kernels/layout.js";
 import type { CallExpression } from "../../plan.js";
 import type { Batch, Column } from "../batch.js";
-import { BatchRoom } from "./batch-room.js";
+import { ScratchBuffer } from "../scratch-buffer.js";
 import { argumentOf, type CallCompiler, type Compilation } from "./call-compiler.js";
-import { compileRemembered } from "./remembered.js";
+import { compileMemoized } from "./memoized.js";
 import { repaired, rewrittenColumn } from "./text-columns.js";
 
 /** Maximum expansion of a route: `7` becomes `:id`. */
@@ -31,7 +31,7 @@ const sameSize = (bytes: number): number => bytes;
 function compileParameter(compiler: Compilation, call: CallExpression): Column {
   const { batch } = compiler;
   const [url, name] = [argumentOf(call, 0), argumentOf(call, 1)];
-  if (name.kind !== "literal" || name.value === null) return compileRemembered(compiler, call);
+  if (name.kind !== "literal" || name.value === null) return compileMemoized(compiler, call);
   const nameBytes = new TextEncoder().encode(String(name.value));
   const stored = batch.storeBytes(nameBytes);
   const { urlParameters } = batch.kernels.call;
@@ -57,7 +57,7 @@ function compileHost(compiler: Compilation, call: CallExpression): Column {
   // No repair step is needed: `lowerRows` decodes non-ASCII hosts, which also replaces invalid UTF-8.
   const url = compiler.compile(argumentOf(call, 0));
   const out = batch.newColumn("string");
-  const [buffer, lowered] = [new BatchRoom(batch), new BatchRoom(batch)];
+  const [buffer, lowered] = [new ScratchBuffer(batch), new ScratchBuffer(batch)];
   const fallback = batch.storeWords(new Array<number>(BATCH_ROWS).fill(0));
   compiler.addStep((rows) => {
     const target = buffer.take(Number(batch.kernels.call.stringBytes(url.vector, rows)));
@@ -68,7 +68,7 @@ function compileHost(compiler: Compilation, call: CallExpression): Column {
 }
 
 /** Lowercases the listed rows in JavaScript, which handles non-ASCII letters. */
-function lowerRows({ kernels }: Batch, column: Column, list: Address, count: number, buffer: BatchRoom): void {
+function lowerRows({ kernels }: Batch, column: Column, list: Address, count: number, buffer: ScratchBuffer): void {
   const spanOf = (index: number): Address => {
     const { view } = kernels.memory;
     return view.getUint32(column.vector + VECTOR.values, true) + view.getUint32(list + index * 4, true) * SPAN_BYTES;

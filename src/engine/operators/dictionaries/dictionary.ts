@@ -86,7 +86,7 @@ export class Dictionary {
     const [found, missedRows, missedIndexes] = [this.#batch.newList(), this.#batch.newList(), this.#batch.newList()];
     const lookUp = compile(missedRows);
     return (count) => {
-      const generation = table.emptiedTimes;
+      const generation = table.resetCount;
       const missed = call.loadCachedGroups(
         entries,
         offset,
@@ -120,8 +120,8 @@ export class Dictionary {
   }
 
   /** Increases whenever the addresses of the strings become invalid. */
-  get emptiedTimes(): number {
-    return this.#table.emptiedTimes;
+  get resetCount(): number {
+    return this.#table.resetCount;
   }
 
   /** Memory used by the entries and their results, in bytes. */

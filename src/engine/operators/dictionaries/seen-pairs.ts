@@ -24,7 +24,7 @@ interface SeenFields {
    * The group table, the side table and the second field's dictionary. Resetting any of them invalidates the seen
    * pairs.
    */
-  readonly sources: readonly Pick<GroupTable, "emptiedTimes">[];
+  readonly sources: readonly Pick<GroupTable, "resetCount">[];
   /** Fast check in the first field's dictionary. Most strings keep appearing with the same second string. */
   readonly newPairs: NewPairs | undefined;
 }
@@ -44,7 +44,7 @@ export class SeenPairs implements SideTableSteps {
   readonly #missedIndexes: Address;
   readonly #selection: Address;
   #rows = 0;
-  #emptiedTimes = -1;
+  #resetCount = -1;
 
   /**
    * `compile` builds the steps for rows with new pairs. It must compile the argument with the compiler that it
@@ -112,7 +112,7 @@ export class SeenPairs implements SideTableSteps {
     const { vector } = this.#pairs;
     const rowGroups = this.#groups;
     const [found, rows, indexes] = [this.#found, this.#missedRows, this.#missedIndexes];
-    const pairs = { others: second.vector, groups: rowGroups, generation: this.#emptiedTimes, count };
+    const pairs = { others: second.vector, groups: rowGroups, generation: this.#resetCount, count };
     const changed = newPairs?.(pairs, { rows, indexes });
     if (changed === 0) return 0;
     call.pairStrings(first.vector, second.vector, vector, this.#rows);
@@ -122,9 +122,9 @@ export class SeenPairs implements SideTableSteps {
   }
 
   #clearIfStale(): void {
-    const emptiedTimes = this.#seen.sources.reduce((sum, source) => sum + source.emptiedTimes, 0);
-    if (emptiedTimes !== this.#emptiedTimes) this.#memo.reset();
-    this.#emptiedTimes = emptiedTimes;
+    const resetCount = this.#seen.sources.reduce((sum, source) => sum + source.resetCount, 0);
+    if (resetCount !== this.#resetCount) this.#memo.reset();
+    this.#resetCount = resetCount;
   }
 }
 

@@ -100,10 +100,10 @@ export class SharedKeys {
     const memo = this.#newMemo();
     const [found, missedRows, missedIndexes] = [this.#batch.newList(), this.#batch.newList(), this.#batch.newList()];
     const lookUp = compileGroupLookup(compiler, table, columns, missedRows);
-    let emptiedTimes = table.emptiedTimes;
+    let resetCount = table.resetCount;
     return (count) => {
-      if (emptiedTimes !== table.emptiedTimes) memo.reset();
-      emptiedTimes = table.emptiedTimes;
+      if (resetCount !== table.resetCount) memo.reset();
+      resetCount = table.resetCount;
       let prefix = start;
       for (const { column, memo: pairs } of between) {
         call.assignKeyIds(pairs.address, prefix, column.vector, selection, count, ids);

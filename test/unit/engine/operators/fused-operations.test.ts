@@ -22,7 +22,7 @@ const ACCESS_LINE: readonly FieldOperation[] = [
 /** In short: the fields of untils with their delimiters, and operations with what is fused behind them. */
 function shapeOf(operation: FusedOperation): string {
   switch (operation.kind) {
-    case "untils":
+    case "delimited":
       return `${operation.fields.map((field) => field ?? "_").join(",")} until "${operation.first}" "${operation.second}"`;
     case "suffixed":
       return `${operation.operation.kind}+"${operation.suffix}"`;

@@ -27,7 +27,7 @@ import { MemoLimit } from "./memo-limit.js";
 const MAX_TEXT_BYTES = 16 * 1024 * 1024;
 const SLOT_SEED = 0x9e37_79b9_7f4a_7c15n;
 
-export function compileRemembered(compiler: Compilation, call: CallExpression): Column {
+export function compileMemoized(compiler: Compilation, call: CallExpression): Column {
   const definition = scalarFunction(call.function);
   if (definition === undefined) {
     throw new PlanError(

@@ -12,7 +12,7 @@ const FAILED: u32 = 0xffffffff;
 const NEXT_IS_REST: u32 = 1;
 
 @unmanaged
-export class TaggedTable {
+export class TaggedDfa {
   /** Byte class of each of the 256 byte values. */
   classes: usize;
   /**
@@ -25,7 +25,7 @@ export class TaggedTable {
   /** First transition of the start state. */
   start: u32;
   /** Registers holding text addresses, or 0 if unset: first those of the match, then those of each thread. */
-  notes: usize;
+  registers: usize;
   /** Two slots per group: its start and its end. */
   slotCount: u32;
   /** Output column of each group. */
@@ -40,23 +40,23 @@ export class TaggedTable {
  * text position.
  */
 @inline
-function note(notes: usize, place: usize): void {
-  const end = notes + 8 + (usize(load<u32>(notes, 4)) << 3);
-  for (let move = notes + 8; move < end; move += 8) {
+function applyMoves(moves: usize, position: usize): void {
+  const end = moves + 8 + (usize(load<u32>(moves, 4)) << 3);
+  for (let move = moves + 8; move < end; move += 8) {
     const source = usize(load<u32>(move, 4));
-    store<u32>(load<u32>(move), source == 0 ? u32(place) : load<u32>(source));
+    store<u32>(load<u32>(move), source == 0 ? u32(position) : load<u32>(source));
   }
 }
 
 /** Matches whole lines, following the contract in tokenizer.ts. */
-export function takePattern(lines: usize, rows: u32, table: TaggedTable): u32 {
-  const slots = usize(table.slotCount) << 2;
-  const outs = table.outs;
+export function takePattern(lines: usize, rows: u32, dfa: TaggedDfa): u32 {
+  const slots = usize(dfa.slotCount) << 2;
+  const outs = dfa.outs;
   let failed: u32 = 0;
   for (let row: u32 = 0; row < rows; row++) {
     const line = lines + (usize(row) << 3);
     const start = load<u32>(line);
-    const isMatch = start != FAILED && matches(start, load<u32>(line, 4), table);
+    const isMatch = start != FAILED && matches(start, load<u32>(line, 4), dfa);
     if (isMatch) {
       store<u32>(line, load<u32>(line, 4));
     } else {
@@ -65,8 +65,8 @@ export function takePattern(lines: usize, rows: u32, table: TaggedTable): u32 {
     }
     for (let slot: usize = 0; slot < slots; slot += 8) {
       const out = changetype<Vector>(load<u32>(outs + (slot >> 1)));
-      const from = load<u32>(table.notes + slot);
-      if (isMatch && from != 0) setToken(out, row, from, load<u32>(table.notes + slot, 4));
+      const from = load<u32>(dfa.registers + slot);
+      if (isMatch && from != 0) setToken(out, row, from, load<u32>(dfa.registers + slot, 4));
       else setNoToken(out, row);
     }
   }
@@ -76,41 +76,41 @@ export function takePattern(lines: usize, rows: u32, table: TaggedTable): u32 {
 /**
  * Extracts the DFA's single group. The result is empty if the pattern does not match or the group does not participate.
  */
-export function extractGroups(text: Vector, table: TaggedTable, out: Vector, rows: u32): void {
+export function extractGroups(text: Vector, dfa: TaggedDfa, out: Vector, rows: u32): void {
   copyNulls(text, out, rows);
   for (let row: u32 = 0; row < rows; row++) {
     if (isNull(text, row) != 0) continue;
     const span = u64(i64At(text, row));
-    const isMatch = findMatch(spanAddress(span), spanAddress(span) + spanLength(span), table);
-    const from = load<u32>(table.notes);
-    setI64(out, row, isMatch && from != 0 ? spanOf(from, load<u32>(table.notes, 4) - from) : 0);
+    const isMatch = findMatch(spanAddress(span), spanAddress(span) + spanLength(span), dfa);
+    const from = load<u32>(dfa.registers);
+    setI64(out, row, isMatch && from != 0 ? spanOf(from, load<u32>(dfa.registers, 4) - from) : 0);
   }
 }
 
 /** Like {@link matches}, for an unanchored pattern. Skips ahead to the literal prefix with a SIMD search. */
-export function findMatch(start: usize, end: usize, table: TaggedTable): bool {
-  const from = table.literalLength == 0 ? start : findBytes(start, end, table.literal, table.literalLength);
-  return from != 0 && matches(from, end, table);
+export function findMatch(start: usize, end: usize, dfa: TaggedDfa): bool {
+  const from = dfa.literalLength == 0 ? start : findBytes(start, end, dfa.literal, dfa.literalLength);
+  return from != 0 && matches(from, end, dfa);
 }
 
 /** Whether the pattern matches. On success, the registers hold the bounds of the groups. */
-export function matches(start: usize, end: usize, table: TaggedTable): bool {
-  const classes = table.classes;
-  const steps = table.steps;
-  const lastClass = table.classCount - 1;
+export function matches(start: usize, end: usize, dfa: TaggedDfa): bool {
+  const classes = dfa.classes;
+  const steps = dfa.steps;
+  const lastClass = dfa.classCount - 1;
   // Clear the first thread's registers, because a group may not participate.
-  const slots = usize(table.slotCount) << 2;
-  memory.fill(table.notes + slots, 0, slots);
-  let state = table.start;
+  const slots = usize(dfa.slotCount) << 2;
+  memory.fill(dfa.registers + slots, 0, slots);
+  let state = dfa.start;
   let at = start;
   while (at < end) {
     const step = steps + (usize(state + load<u8>(classes + load<u8>(at))) << 3);
     state = load<u32>(step);
-    const notes = usize(load<u32>(step, 4));
-    if (notes != 0) {
-      note(notes, at);
-      if (state <= table.classCount) return state != 0;
-      if (load<u32>(notes) == NEXT_IS_REST) {
+    const moves = usize(load<u32>(step, 4));
+    if (moves != 0) {
+      applyMoves(moves, at);
+      if (state <= dfa.classCount) return state != 0;
+      if (load<u32>(moves) == NEXT_IS_REST) {
         at = end;
         break;
       }
@@ -118,7 +118,7 @@ export function matches(start: usize, end: usize, table: TaggedTable): bool {
     at++;
   }
   const step = steps + (usize(state + lastClass) << 3);
-  const notes = usize(load<u32>(step, 4));
-  if (notes != 0) note(notes, at);
+  const moves = usize(load<u32>(step, 4));
+  if (moves != 0) applyMoves(moves, at);
   return load<u32>(step) != 0;
 }

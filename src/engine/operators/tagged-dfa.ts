@@ -13,7 +13,7 @@ const CURRENT_POSITION = -1;
  * `groups` lists the capture groups to track, and `outs` their output columns, if any. For an unanchored pattern,
  * `prefix` is a literal that starts every match.
  */
-export function storeTaggedTable(
+export function storeTaggedDfa(
   batch: Batch,
   automaton: TaggedAutomaton,
   groups: readonly number[],

@@ -20,7 +20,7 @@ const LOOK_AHEAD = SHAPE_CHARACTERS + 2;
  * Returns the offset of the last record that starts before the range and is close enough to extend into it, if any.
  * Reads into `buffer`, which must hold twice the reach.
  */
-export function findRecordBefore(
+export function findPrecedingRecord(
   kernels: Kernels,
   buffer: Region,
   reader: ByteReader,

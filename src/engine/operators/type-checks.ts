@@ -28,7 +28,7 @@ const fittingClasses = (type: GuessedType): number =>
  * Compiles the check that runs after a column's conversion, which records the tokens that do not fit. Untyped and
  * string columns accept every token, so this step classifies their tokens itself.
  */
-export function watchStep(batch: Batch, field: string, guessed: GuessedType | undefined, tokens: Tokens): Step {
+export function typeCheckStep(batch: Batch, field: string, guessed: GuessedType | undefined, tokens: Tokens): Step {
   const { call } = batch.kernels;
   // Discard the classes of an unchecked column, so that they are not attributed to the next one.
   if (guessed === undefined) return () => void call.drainClasses();
