@@ -178,4 +178,4 @@ export class RowFeeder implements FieldSource {
 }
 
 const overflowError = (integer: Value, name: string): ScalarError =>
-  new ScalarError("overflow", `${integer} in "${name}" does not fit into a 64-bit integer; cast it to DOUBLE`);
+  new ScalarError("overflow", `${integer} in "${name}" does not fit in a 64-bit integer; cast it to DOUBLE`);

@@ -37,7 +37,7 @@ function calculate(
     if (overflows > 0) {
       throw new PlanError(
         "overflow",
-        `The result of ${SYMBOLS[name]} does not fit into a 64-bit integer in ${overflows} rows; cast one side to DOUBLE`,
+        `The result of ${SYMBOLS[name]} does not fit in a 64-bit integer in ${overflows} rows; cast one side to DOUBLE`,
       );
     }
   });
