@@ -94,6 +94,32 @@ export interface AggregateCall {
   readonly order?: Expression;
 }
 
+/**
+ * The inferred type of a JSON, logfmt or CSV column. Any type that is not a {@link ValueType} is stored as a string:
+ * - `numbers`, `decimals` (some have a fraction), `times` and `truths` are converted where a query needs such values.
+ * - `commas`, `dates`, `codes` and `ids` are never converted.
+ * - `nothing` means that no value has been seen yet.
+ */
+export type GuessedType =
+  | Exclude<ValueType, "interval">
+  | "numbers"
+  | "decimals"
+  | "times"
+  | "truths"
+  | "commas"
+  | "dates"
+  | "codes"
+  | "ids"
+  | "nothing";
+
+/** A column to look up in every JSON and logfmt record, whether or not the file's sample had it. */
+export interface RecordKey {
+  readonly name: string;
+  readonly type: GuessedType;
+  /** Other spellings that the query uses for it, such as `LEVEL` or `severity` for `level`. */
+  readonly aliases?: readonly string[];
+}
+
 export interface MapPlan {
   /** The WHERE condition, including `--since` and `--until`. Null keeps all rows. */
   readonly filter: Expression | null;
@@ -105,6 +131,8 @@ export interface MapPlan {
   readonly rows?: RowSelection;
   /** Additional plans that aggregate the same scan. They cannot be nested. */
   readonly also?: readonly MapPlan[];
+  /** Covers the plans in `also` too. Absent if no file is JSON or logfmt. */
+  readonly recordKeys?: readonly RecordKey[];
 }
 
 /** The rows that a partial of a row query keeps: the first ones in a total order. */

@@ -5,7 +5,7 @@ import { formatWithin, segmentsOf } from "../job/format-segments.js";
 import type { ScanCounters } from "../job/result.js";
 import type { ByteReader } from "./byte-reader.js";
 import { directiveOf } from "./formats/changing-format.js";
-import { formatByName } from "./formats/formats.js";
+import { formatWithKeys } from "./formats/records/record-keys.js";
 import type { Address } from "./kernels/kernel-exports.js";
 import type { Batch } from "./operators/batch.js";
 import { BatchProgram } from "./operators/batch-program.js";
@@ -193,7 +193,7 @@ export class RangeScanner {
   #programOf(formatName: string): BatchProgram {
     const known = this.#programs.get(formatName);
     if (known !== undefined) return known;
-    const format = formatByName(formatName);
+    const format = formatWithKeys(formatName, this.#groupings[0]?.plan.recordKeys);
     const scanned = this.#groupings.filter((grouping) => !this.#derived.has(grouping));
     const program = new BatchProgram(this.#batch, scanned, format);
     this.#programs.set(formatName, program);

@@ -3,6 +3,8 @@
  * with wider types.
  */
 
+import { nameList } from "../base/name-list.js";
+
 export interface Finding {
   readonly field: string;
   /** The value's class, as a bit defined in formats/records/guessed-types.ts. */
@@ -19,6 +21,21 @@ export interface Finding {
  */
 export function unfittingColumns(findings: readonly Finding[] = [], malformedFields: number): readonly string[] {
   return malformedFields === 0 ? [] : [...new Set(findings.map(({ field }) => field))].sort();
+}
+
+/** Notes values that became NULL. Formats with fixed types get no note: malformed requests are routine in access logs. */
+export function malformedNotes(
+  { findings, malformedFields: count }: { readonly findings?: readonly Finding[]; readonly malformedFields: number },
+  hasInferredTypes: boolean,
+): readonly string[] {
+  const columns = unfittingColumns(findings, count);
+  if (count === 0 || (columns.length === 0 && !hasInferredTypes)) return [];
+  const where = columns.length === 0 ? "" : ` of ${nameList(columns)}`;
+  const values =
+    count === 1
+      ? `1 value${where} does not fit its type and is`
+      : `${count} values${where} do not fit their type and are`;
+  return [`${values} NULL. Use --explain to see the types, or --format to set them.`];
 }
 
 /** Merges findings, keeping the first per field and class. The result does not depend on how the scan was split. */

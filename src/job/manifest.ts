@@ -7,7 +7,7 @@ import { canonicalJson } from "../base/canonical-json.js";
 import { digestOf } from "../base/digest.js";
 import type { Digest, JobId, NodeId } from "../base/ids.js";
 import type { JobRequest } from "./request.js";
-import { mostSeen, type ScanCounters } from "./result.js";
+import { addCounters, mostSeen, type ScanCounters } from "./result.js";
 import type { SpanLevel, TreeShape } from "./tree.js";
 
 /**
@@ -59,6 +59,8 @@ export interface ManifestFile {
   readonly generation?: string;
   /** The source that owns the file, if `path` is a symlink into another source. Reading the file requires rights to both. */
   readonly linkedSource?: string;
+  /** Set for a JSON or logfmt file that may have keys that `format` does not list. */
+  readonly hasUnlistedKeys?: boolean;
 }
 
 /** Requested files that are omitted from the manifest because the client allowed an incomplete result. */
@@ -86,6 +88,18 @@ export interface ManifestPart {
   /** Encoded with `encodeResult`. */
   readonly answer: string;
   readonly counters: ScanCounters;
+  /** The FROM clause that it read; absent unless the manifest has `inputs`. */
+  readonly from?: string;
+}
+
+/** The files of a query whose FROM clauses differ. Each scan reads the files of one clause. */
+export interface ManifestInputs {
+  /** The files of all clauses, sorted like `Manifest.files`. */
+  readonly files: readonly ManifestFile[];
+  /** The text of each clause, with the indexes of its files in `files`. */
+  readonly filesByFrom: readonly (readonly [string, readonly number[]])[];
+  /** The clause whose files are in `Manifest.files`. */
+  readonly current: string;
 }
 
 export interface Manifest {
@@ -102,6 +116,10 @@ export interface Manifest {
   readonly spanLevel: SpanLevel;
   /** Sorted by source, node and path. */
   readonly files: readonly ManifestFile[];
+  /** Absent if all FROM clauses select the same files. */
+  readonly inputs?: ManifestInputs;
+  /** Set if the column types of any file were inferred from a sample. */
+  readonly hasInferredTypes?: boolean;
   /** Requested input that was unavailable. Absent if nothing is missing. */
   readonly lacking?: Lacking;
   /** Results of the finished subqueries, if any. */
@@ -127,9 +145,22 @@ export function manifestDigest(manifest: Manifest, known?: Digest): Digest {
   return digest;
 }
 
-/** Combines the counters of the subquery scans with those of the final scan. */
-export const seenOf = ({ parts = [] }: Manifest, counters: ScanCounters): ScanCounters =>
-  parts.reduce((seen, part) => mostSeen(part.counters, seen), counters);
+/** Returns the files that any scan of the job reads. */
+export const allFilesOf = ({ files, inputs }: Pick<Manifest, "files" | "inputs">): readonly ManifestFile[] =>
+  inputs?.files ?? files;
+
+/** Combines the counters of a query's scans: the maximum among the scans of one FROM clause, summed over the clauses. */
+export function combineScans(
+  scans: readonly { readonly from?: string | undefined; readonly counters: ScanCounters }[],
+): ScanCounters {
+  const byFrom = new Map<string | undefined, ScanCounters>();
+  for (const { from, counters } of scans) byFrom.set(from, mostSeen(byFrom.get(from) ?? counters, counters));
+  return [...byFrom.values()].reduce(addCounters);
+}
+
+/** Combines the counters of the job's last scan with those of its subqueries. */
+export const seenOf = ({ parts = [], inputs }: Manifest, counters: ScanCounters): ScanCounters =>
+  combineScans([...parts, { from: inputs?.current, counters }]);
 
 /** Defines the order of `Manifest.files`. */
 export function compareFiles(

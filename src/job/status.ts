@@ -53,6 +53,8 @@ export interface JobStatus {
   readonly root: NodeId | null;
   /** The reason for a failure, or null. */
   readonly error: string | null;
+  /** Set if the job failed because a scan showed the query to be invalid. It is not sent to clients. */
+  readonly isQueryInvalid?: boolean;
   /** Null for the node's own user, and on nodes without credentials. */
   readonly submitter: string | null;
   /** Names of the sources that the job reads. */

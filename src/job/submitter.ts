@@ -14,8 +14,9 @@ export const includesSource = (sources: Sources, source: string): boolean =>
   sources === "all" || sources.includes(source);
 
 /** Returns the sorted names of a job's sources, including those with missing holders. */
-export function sourcesOfJob({ files, lacking }: Pick<Manifest, "files" | "lacking">): readonly string[] {
-  const named = [...files, ...(lacking?.parts ?? [])].map(({ source }) => source);
+export function sourcesOfJob(manifest: Pick<Manifest, "files" | "inputs" | "lacking">): readonly string[] {
+  const { files } = manifest.inputs ?? manifest;
+  const named = [...files, ...(manifest.lacking?.parts ?? [])].map(({ source }) => source);
   return [...new Set([...named, ...files.flatMap(({ linkedSource }) => linkedSource ?? [])])].sort();
 }
 

@@ -1,24 +1,28 @@
-/** What a query over a cluster's sources would do and read, from what any of its nodes lists. */
+/** Explains a cluster query from the file list of any node, without creating a job. */
 
 import { formatByteSize } from "../base/byte-size.js";
 import { compileGlob, preferExactMatch } from "../base/glob.js";
 import type { PlanRefusal } from "../cluster/job/job-events.js";
 import type { Member } from "../cluster/member.js";
+import { overrideFormat } from "../engine/formats/detect-format.js";
+import { keyedSpecOf } from "../engine/formats/records/record-keys.js";
 import type { ResultTable } from "../job/result.js";
 import { chooseSpanLevel, rootOf, spansOf } from "../job/tree.js";
-import { compileRequest, formatsOf, type Question } from "./compile-request.js";
+import { compileStage } from "./compile-stage.js";
 import { counted, explanation } from "./explanation.js";
+import { decodeLookups } from "./manifest-state.js";
+import { mergeSelections, type QueryState, type Question, unifyFormats } from "./query-state.js";
 import { sourceNames } from "./source-files.js";
-import { noFilesIn, sourceGlobOf } from "./source-glob.js";
+import { noFilesIn, sourceGlobsOf } from "./source-glob.js";
 
 /** A file that a cluster offers. */
 export interface OfferedFile {
-  /** Of its source. */
+  /** Name of the source. */
   readonly name: string;
   readonly path: string;
   readonly bytes: bigint;
   readonly format: string;
-  /** Names of the members that have it. */
+  /** Names of the members that hold the file. */
   readonly holders: readonly string[];
 }
 
@@ -27,24 +31,31 @@ interface Offer {
   readonly members: readonly Pick<Member, "name" | "state" | "threads" | "sources">[];
 }
 
-/** A table of steps, or why the query would be refused. Throws what `compileRequest` throws. */
+/** Returns the table of steps, or the reason why the query would be refused. Throws what `compileStage` throws. */
 export function explainSources(request: Question, { files, members }: Offer, nowMs: number): ResultTable | PlanRefusal {
-  const asked = sourceGlobOf(request.sql, sourceNames({ members }));
-  if ("code" in asked) return asked;
-  const glob = compileGlob(asked.glob);
-  const matching = files.filter(({ name, path }) => name === asked.source && glob.matches(path));
-  const read = preferExactMatch(asked.glob, matching, ({ path }) => path);
-  if (read.length === 0) return noFilesIn(asked);
-  const formats = formatsOf(
-    request,
-    read.map(({ format }) => format),
+  const globs = sourceGlobsOf(request, sourceNames({ members }));
+  if ("code" in globs) return globs;
+  const selections = globs.map((input) => {
+    const { matches } = compileGlob(input.glob);
+    const matching = files.filter(({ name, path }) => name === input.source && matches(path));
+    return { ...input, files: preferExactMatch(input.glob, matching, ({ path }) => path) };
+  });
+  const empty = selections.find((selection) => selection.files.length === 0);
+  if (empty !== undefined) return noFilesIn(empty);
+  const { files: read, filesByFrom } = mergeSelections(selections, ({ name, path, holders }) =>
+    JSON.stringify([name, path, holders]),
   );
-  const texts = read.map(({ path, bytes }, index) => ({
-    path,
-    format: formats[index] ?? "plain",
-    isEmpty: bytes === 0n,
-  }));
-  const plan = compileRequest(request, nowMs, texts);
+  const detected = read.map(({ format }) =>
+    request.format === undefined ? format : overrideFormat(request.format, format),
+  );
+  const formats = unifyFormats({ formats: detected, filesByFrom });
+  // The list does not say which files are compressed, so a key search may be shown where a job would not need one.
+  const traitsOf: QueryState["traitsOf"] = (file) => ({
+    isEmpty: read[file]?.bytes === 0n,
+    hasUnlistedKeys: keyedSpecOf(formats[file] ?? "plain") !== undefined,
+  });
+  const lookups = decodeLookups(request);
+  const stage = compileStage({ request, nowMs, formats, traitsOf, filesByFrom, lookups, results: new Map() });
   const holders = new Set(read.flatMap((file) => file.holders));
   const working = members.filter(({ name, state }) => state === "alive" && holders.has(name));
   const threads = working.reduce((sum, member) => sum + member.threads, 0);
@@ -68,6 +79,6 @@ export function explainSources(request: Question, { files, members }: Offer, now
         `${counted(spansOf(shape, rootOf(shape)).length, "span")}, by ${counted(threads, "thread")} of ${counted(working.length, "node")}`,
       ],
     ],
-    plan,
+    stage,
   );
 }

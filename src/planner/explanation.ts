@@ -1,18 +1,22 @@
-/** What a query would do, as a table that is printed like any other: what it reads, and then the steps of its plan. */
+/** The output of `--explain`: a result table that lists what a query reads, followed by the steps of its plan. */
 
-import type { QueryPlan } from "../engine/plan.js";
 import { planSteps } from "../engine/plan-text.js";
 import { NO_COUNTERS, type ResultTable } from "../job/result.js";
+import type { Stage } from "./compile-stage.js";
 
-/** A step, and its detail. */
 export type ExplainedStep = readonly [step: string, detail: string];
 
-export const explanation = (reading: readonly ExplainedStep[], plan: QueryPlan): ResultTable => ({
+export const explanation = (reading: readonly ExplainedStep[], { plan, searchedKey }: Stage): ResultTable => ({
   columns: [
     { name: "step", type: "string" },
     { name: "detail", type: "string" },
   ],
-  rows: [...reading, ...planSteps(plan).map(({ step, detail }) => [step, detail])],
+  rows: [
+    ...reading,
+    ...(searchedKey === undefined
+      ? planSteps(plan).map(({ step, detail }) => [step, detail])
+      : [["search", `for the key "${searchedKey}", which no sample contains; the query is planned after that`]]),
+  ],
   counters: NO_COUNTERS,
 });
 

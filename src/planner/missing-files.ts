@@ -1,124 +1,125 @@
-/** What a plan cannot have: the message that refuses it, or, where an incomplete answer is allowed, what the manifest says. */
+/** Files that a job cannot read: the refusal that names them, or the manifest's record of them if the result may be incomplete. */
 
 import type { NodeId } from "../base/ids.js";
 import { nameList } from "../base/name-list.js";
+import type { PlanRefusal } from "../cluster/job/job-events.js";
 import type { Member } from "../cluster/member.js";
 import { type Lacking, type LackingPart, SEMANTICS_VERSION } from "../job/manifest.js";
 import type { JobRequest } from "../job/request.js";
+import type { PlanJob } from "../ports/planner.js";
 import type { FoundFiles, SourceFile, UnreachableHolder } from "./source-files.js";
+import type { SourceGlob } from "./source-glob.js";
+
+/** A FROM clause and its files. */
+export interface FoundInput extends SourceGlob {
+  readonly found: FoundFiles;
+}
 
 export const isReadable = (file: SourceFile): boolean => file.description.problem === undefined;
 
-/** Whether an answer lacks it; others that cannot be read are only told of. */
-const isMissed = ({ description: { problem, note } }: SourceFile): boolean =>
+/** An unreadable file with a note, such as a symlink out of the source, is excluded on purpose and is not missing. */
+const isMissing = ({ description: { problem, note } }: SourceFile): boolean =>
   problem !== undefined && note === undefined;
 
-/** Holders that the answer needs: those that offer the source, or as many as the submitter expects. */
-const neededHolders = (found: FoundFiles, request: JobRequest): number =>
-  Math.max(found.holders, request.expectHolders ?? 0);
+/** Returns how many more holders the request expects than the cluster knows. */
+const unknownHolders = (found: FoundFiles, { expectHolders = 0 }: JobRequest): number =>
+  Math.max(0, expectHolders - found.holders);
 
-/** Undefined when everything that was asked for is there. */
-export function lackingOf(source: string, glob: string, found: FoundFiles, request: JobRequest): Lacking | undefined {
-  const holders = neededHolders(found, request);
-  const unheard = Array.from({ length: holders - found.holders }, (): LackingPart => {
-    return { source, node: null, holder: "unknown", paths: [glob], bytes: null };
-  });
-  const parts = [
-    ...found.unreachable.map((holder) => silentPart(source, glob, holder)),
-    ...found.files.filter(isMissed).map(unreadablePart),
-    ...unheard,
-  ];
+/** Returns undefined if nothing is missing. */
+export function lackingOf(inputs: readonly FoundInput[], request: JobRequest): Lacking | undefined {
+  const holders = inputs.reduce((sum, { found }) => sum + found.holders + unknownHolders(found, request), 0);
+  const parts = inputs.flatMap(({ source, glob, found }): readonly LackingPart[] => [
+    ...found.unreachable.map((holder) => unreachablePart(source, glob, holder)),
+    ...found.files.filter(isMissing).map(({ node, description: { path } }) => {
+      return { source, node, holder: null, paths: [path], bytes: null };
+    }),
+    ...Array.from({ length: unknownHolders(found, request) }, () => {
+      return { source, node: null, holder: "unknown", paths: [glob], bytes: null };
+    }),
+  ]);
   return parts.length === 0 ? undefined : { holders, parts };
 }
 
-function silentPart(source: string, glob: string, { members, node, remembered }: UnreachableHolder): LackingPart {
-  const holder = members.map((member) => member.name).join(" or ");
-  if (remembered === undefined || remembered.length === 0) {
-    return { source, node, holder, paths: [glob], bytes: null };
-  }
+function unreachablePart(source: string, glob: string, holder: UnreachableHolder): LackingPart {
+  const { node, remembered = [] } = holder;
+  const names = holder.members.map((member) => member.name).join(" or ");
+  if (remembered.length === 0) return { source, node, holder: names, paths: [glob], bytes: null };
   const bytes = remembered.reduce((sum, file) => sum + file.bytes, 0);
-  return { source, node, holder, paths: remembered.map((file) => file.path).sort(), bytes };
+  return { source, node, holder: names, paths: remembered.map((file) => file.path).sort(), bytes };
 }
 
-const unreadablePart = ({ source, node, description }: SourceFile): LackingPart => ({
-  source,
-  node,
-  holder: null,
-  paths: [description.path],
-  bytes: null,
-});
-
-/**
- * Who has to come back for a plan to lack nothing: one member of each group, and for an empty one a member that nobody
- * knows. Undefined where that would not help.
- */
-export function absentHolders(lacking: Lacking, found: FoundFiles): readonly (readonly NodeId[])[] | undefined {
-  const isSilent = found.files.every(isReadable) && found.unreachable.every(({ why }) => why === "silent");
-  if (!isSilent) return undefined;
-  const unheard = Array.from({ length: lacking.parts.length - found.unreachable.length }, () => []);
-  return [...found.unreachable.map(({ members }) => members.map(({ id }) => id)), ...unheard];
-}
-
-/** A member that reaches every holder that this node cannot reach; undefined where there is none. */
-export function reacherOfAll(
-  { unreachable }: FoundFiles,
-  reacherOf: (holder: NodeId) => Member | undefined = () => undefined,
-): Member | undefined {
-  const reachers = unreachable.map(({ node, why }) =>
-    node === null || why === "version" ? undefined : reacherOf(node),
-  );
-  const [first] = reachers;
-  return reachers.every((reacher) => reacher?.id === first?.id) ? first : undefined;
-}
-
-export function elsewhereMessage({ unreachable }: FoundFiles, { name, grpc }: Member): string {
-  const holders = unreachable.flatMap(({ members }) => members.map((member) => `${member.name} (${member.grpc})`));
-  return `this node cannot reach ${nameList(holders)}, but ${name} can: ask at ${grpc}`;
-}
-
-/**
- * Why a plan that lacks something is refused: what is missing, and the ways out. An incomplete answer is none where that was
- * allowed, and there is nothing to answer from.
- */
-export function missingMessage(source: string, lacking: Lacking, found: FoundFiles, allowIncomplete: boolean): string {
-  const namesOf = (why: UnreachableHolder["why"]) =>
-    found.unreachable.filter((holder) => holder.why === why).flatMap((holder) => holderTexts(source, holder));
-  const silent = namesOf("silent");
-  const other = namesOf("version");
-  const unreadable = found.files.filter(isMissed).map(problemText);
-  const missing = lacking.parts.filter((part) => part.holder !== null).length;
-  const holders = missing === 0 ? "" : `holders: ${lacking.holders - missing} of ${lacking.holders}; `;
-  const problems = [
-    ...(silent.length === 0 ? [] : [`the files of "${source}" on ${nameList(silent)} cannot be learned`]),
-    ...(other.length === 0
-      ? []
-      : [
-          `the files of "${source}" on ${nameList(other)} cannot be read by this job of semantics version ${SEMANTICS_VERSION}`,
-        ]),
-    ...(unreadable.length === 0 ? [] : [`cannot read ${nameList(unreadable)}`]),
-    ...(missing > found.unreachable.length ? [`${found.holders} offer "${source}"`] : []),
+/** Returns undefined if nothing is missing, or if the result may be incomplete and some files are readable. */
+export function missingFilesRefusal(input: FoundInput, job: PlanJob): PlanRefusal | undefined {
+  const { found } = input;
+  const { request, isPatient, reacherOf } = job;
+  const lacking = lackingOf([input], request);
+  const allowIncomplete = request.allowIncomplete && isPatient !== true;
+  if (lacking === undefined || (allowIncomplete && found.files.some(isReadable))) return undefined;
+  const relay = lacking.parts.length === found.unreachable.length ? commonRelay(found, reacherOf) : undefined;
+  if (relay !== undefined) {
+    const holders = found.unreachable.flatMap(({ members }) => members.map(({ name, grpc }) => `${name} (${grpc})`));
+    const message = `this node cannot reach ${nameList(holders)}, but ${relay.name} can: use --node ${relay.grpc}`;
+    return { code: "reached-elsewhere", message, elsewhere: relay.grpc };
+  }
+  const unknown = unknownHolders(found, request);
+  const message = missingMessage(input, unknown, allowIncomplete);
+  const canWait = found.files.every(isReadable) && found.unreachable.every(({ why }) => why === "silent");
+  // The job needs one member of each group. An empty group stands for a member that this node does not know.
+  const absent: readonly (readonly NodeId[])[] = [
+    ...found.unreachable.map(({ members }) => members.map(({ id }) => id)),
+    ...Array.from({ length: lacking.parts.length - found.unreachable.length }, () => []),
   ];
+  return { code: "holders-missing", message, ...(canWait && { absent }) };
+}
+
+/** Returns a member that can reach every holder that this node cannot, if there is one. */
+function commonRelay({ unreachable }: FoundFiles, relayOf: PlanJob["reacherOf"]): Member | undefined {
+  const relays = unreachable.map(({ node, why }) => (node === null || why === "version" ? undefined : relayOf?.(node)));
+  const [first] = relays;
+  return relays.every((relay) => relay?.id === first?.id) ? first : undefined;
+}
+
+/** Says what is missing and what to do about it. `unknown` is the number of expected holders that the cluster lacks. */
+function missingMessage({ source, found }: FoundInput, unknown: number, allowIncomplete: boolean): string {
+  const holdersThatAre = (why: UnreachableHolder["why"]): readonly string[] =>
+    found.unreachable.filter((holder) => holder.why === why).flatMap((holder) => describeHolder(source, holder));
+  const silent = holdersThatAre("silent");
+  const incompatible = holdersThatAre("version");
+  const unreadable = found.files.filter(isMissing).map(describeUnreadable);
   const absent = found.unreachable.find(({ why }) => why === "silent")?.members[0]?.name;
-  const ways = [
-    ...(other.length === 0 ? [] : ["run the same logmr on all nodes"]),
-    ...(absent === undefined && missing === found.unreachable.length ? [] : ["start the missing nodes"]),
-    ...(unreadable.length === 0 ? [] : ["let the nodes read their files"]),
-    ...(allowIncomplete ? [] : ["take --allow-incomplete"]),
-    ...(absent === undefined ? [] : [`if ${absent} is gone for good: logmr members retire ${absent}`]),
-  ];
-  return `${holders}${problems.join("; ")}; ${ways.join(", or ")}`;
+  const unavailable = (holders: readonly string[], singular: string, plural: string): string =>
+    holders.length === 1
+      ? `${holders[0]} ${singular}, so its "${source}" logs are unavailable`
+      : `${nameList(holders)} ${plural}, so their "${source}" logs are unavailable`;
+  const version = `semantics version ${SEMANTICS_VERSION}`;
+  const problems = [
+    silent.length > 0 && unavailable(silent, "is not responding", "are not responding"),
+    incompatible.length > 0 && unavailable(incompatible, `does not support ${version}`, `do not support ${version}`),
+    unreadable.length > 0 && `cannot read ${nameList(unreadable)}`,
+    unknown > 0 && `expected ${found.holders + unknown} holders of "${source}", but found ${found.holders}`,
+  ].filter((problem) => problem !== false);
+  const remedies = [
+    incompatible.length > 0 && "run the same version of logmr on all nodes",
+    (silent.length > 0 || unknown > 0) &&
+      (silent.length === 1 && problems.length === 1 ? "start it" : "start the missing nodes"),
+    unreadable.length > 0 && "make the files readable by the nodes",
+    !allowIncomplete && "pass --allow-incomplete",
+    absent !== undefined && `run: logmr members retire ${absent}`,
+  ].filter((remedy) => remedy !== false);
+  const advice = new Intl.ListFormat("en-US", { type: "disjunction" }).format(remedies);
+  return `${problems.join("; ")}. ${advice.charAt(0).toUpperCase()}${advice.slice(1)}`;
 }
 
-function holderTexts(source: string, { members, remembered = [], why }: UnreachableHolder): readonly string[] {
+function describeHolder(source: string, { members, remembered = [], why }: UnreachableHolder): readonly string[] {
   const files = nameList(remembered.map((file) => `${source}:${file.path}`));
   return members.map(({ name, grpc, semanticsVersion, blocked = [] }) => {
     const version = why === "version" ? `, semantics version ${semanticsVersion}` : "";
-    const closed = blocked.map((port) => `, its ${port.port} port is blocked: ${port.why}`).join("");
-    return `${name} (${grpc}${version}${closed})${files === "" ? "" : ` with ${files}`}`;
+    const ports = blocked.map((port) => `, its ${port.port} port is blocked: ${port.why}`).join("");
+    return `${name} (${grpc}${version}${ports}${files === "" ? "" : `, last seen with ${files}`})`;
   });
 }
 
-function problemText({ source, holders, description }: SourceFile): string {
-  const where = holders.map((holder) => holder.name).join(" or ");
-  return `${source}:${description.path} on ${where} (${description.problem})`;
+function describeUnreadable({ source, holders, description }: SourceFile): string {
+  const names = holders.map((holder) => holder.name).join(" or ");
+  return `${source}:${description.path} on ${names} (${description.problem})`;
 }

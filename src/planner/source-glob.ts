@@ -1,28 +1,40 @@
-/** What a cluster's query reads: FROM names a source and a glob of the files in it. */
+/** The inputs of a cluster query: each FROM clause names a source and a glob of files in it. */
 
 import type { PlanRefusal } from "../cluster/job/job-events.js";
-import { sourceOfQuery } from "../engine/sql/compile-query.js";
+import { sourcesOfQuery } from "../engine/sql/compile-query.js";
 import { nearestName } from "../engine/sql/nearest-name.js";
+import type { Question } from "./query-state.js";
 
 export interface SourceGlob {
+  /** The text of the FROM clause, `source:glob`. */
+  readonly from: string;
   readonly source: string;
   readonly glob: string;
 }
 
-/** The source and glob of FROM, if it is one of the `known` sources. Throws a QueryError for what does not parse. */
-export function sourceGlobOf(sql: string, known: readonly string[]): SourceGlob | PlanRefusal {
-  const from = sourceOfQuery(sql);
+/** Returns the distinct texts of the FROM clauses, except tables sent with the request. Throws a QueryError. */
+export const fromTextsOf = ({ sql, lookups = [] }: Question): readonly (string | null)[] =>
+  sourcesOfQuery(sql).filter((from) => !lookups.some(({ name }) => name === from));
+
+/** Resolves each FROM clause against the `known` sources. Throws a QueryError for a syntax error. */
+export function sourceGlobsOf(request: Question, known: readonly string[]): readonly SourceGlob[] | PlanRefusal {
   const offered = known.length === 0 ? "this cluster offers no sources yet" : `it offers ${known.join(", ")}`;
-  const separator = from?.indexOf(":") ?? -1;
-  if (from === null || separator < 1 || separator === from.length - 1) {
-    const message = `a cluster's query says FROM 'NAME:glob', such as 'web:**/*.log'; ${offered}`;
-    return { code: "invalid-argument", message };
+  const globs: SourceGlob[] = [];
+  for (const from of fromTextsOf(request)) {
+    const separator = from?.indexOf(":") ?? -1;
+    if (from === null || separator < 1 || separator === from.length - 1) {
+      const message = `a cluster query needs FROM 'NAME:glob', such as 'web:**/*.log'; ${offered}`;
+      return { code: "invalid-argument", message };
+    }
+    const source = from.slice(0, separator);
+    if (!known.includes(source)) {
+      const nearest = nearestName(source, known);
+      const hint = nearest === undefined ? offered : `did you mean "${nearest}"? ${offered}`;
+      return { code: "source-unknown", message: `no node offers a source "${source}"; ${hint}` };
+    }
+    globs.push({ from, source, glob: from.slice(separator + 1) });
   }
-  const source = from.slice(0, separator);
-  if (known.includes(source)) return { source, glob: from.slice(separator + 1) };
-  const nearest = nearestName(source, known);
-  const hint = nearest === undefined ? offered : `did you mean "${nearest}"? ${offered}`;
-  return { code: "source-unknown", message: `no node offers a source "${source}"; ${hint}` };
+  return globs;
 }
 
 export const noFilesIn = ({ source, glob }: SourceGlob): PlanRefusal => ({

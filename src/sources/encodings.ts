@@ -104,3 +104,13 @@ async function* once(bytes: Uint8Array): AsyncGenerator<Uint8Array> {
 
 const packedTooOften = (path: string): InputError =>
   new InputError("unsupported", path, `"${path}" is packed in packed files. Unpack it once, and name what comes out.`);
+
+/** Whether a sample is valid UTF-8, apart from a character that its end may truncate. */
+export function isUtf8Sample(sample: Uint8Array): boolean {
+  try {
+    new TextDecoder("utf-8", { fatal: true }).decode(sample, { stream: true });
+    return true;
+  } catch {
+    return false;
+  }
+}

@@ -1,48 +1,36 @@
-import { nameList } from "../base/name-list.js";
+/** The columns that a query can name, given the formats of its files. */
+
 import { type FieldSpec, FORMATS, formatByName } from "../engine/formats/formats.js";
 import type { FieldsOfFiles } from "../engine/sql/compile-options.js";
 import { timeColumnOf } from "../engine/sql/time-range.js";
 
-/** What of a file decides which fields a query may name. */
+/** A file and the format that it is read in. */
 export interface TextOfFormat {
   readonly path: string;
   readonly format: string;
-  /** There are no lines to tell a format from. */
+  /** An empty file has no lines to detect a format from. */
   readonly isEmpty: boolean;
 }
 
-const ALL_FORMATS = FORMATS.map(({ name }) => name);
-
 /**
- * The fields that a query over these files may name. Where all are empty, as a log is that was just rotated, every field is
- * good, and has no rows. Throws a FormatError for a wrong name.
+ * `formats` are the distinct formats of the files that are not empty. If there are none, as after a rotation, every column
+ * name is valid and the result has no rows. Throws a FormatError for an unknown format.
  */
-export function fieldsOfFiles(files: readonly TextOfFormat[]): FieldsOfFiles {
-  const told = files.filter(({ isEmpty }) => !isEmpty).map(({ format }) => format);
-  const areFieldsOpen = told.length === 0;
-  const timeColumns = new Set([...new Set(told)].flatMap((format) => timeColumnOf(formatByName(format).fields) ?? []));
-  const fields = fieldsOfFormats(areFieldsOpen ? ALL_FORMATS : told);
-  return { fields, areFieldsOpen, ...(areFieldsOpen ? {} : { timeColumns: [...timeColumns] }) };
+export function fieldsOfFiles(formats: readonly string[]): FieldsOfFiles {
+  if (formats.length === 0) return { fields: fieldsOfFormats(FORMATS.map(({ name }) => name)), areFieldsOpen: true };
+  const timeColumns = new Set(formats.flatMap((format) => timeColumnOf(formatByName(format).fields) ?? []));
+  return { fields: fieldsOfFormats(formats), areFieldsOpen: false, timeColumns: [...timeColumns] };
 }
 
-/** The union of the formats' fields; a file whose format lacks one has NULL there. Throws a FormatError for a wrong name. */
+/** Returns the union of the formats' fields. Throws a FormatError for an unknown format. */
 export function fieldsOfFormats(names: readonly string[]): readonly FieldSpec[] {
   const fields = new Map<string, FieldSpec>();
   for (const name of new Set(names)) {
     for (const field of formatByName(name).fields) {
       const known = fields.get(field.name);
-      // Hidden only where all files hide it.
+      // A field is hidden only if every format hides it.
       if (known === undefined || (known.isHidden === true && field.isHidden !== true)) fields.set(field.name, field);
     }
   }
   return [...fields.values()];
-}
-
-/** Says which files `--since` and `--until` leave out: a row without a time is in no range of time. */
-export function noteOnTimeless(files: readonly TextOfFormat[]): readonly string[] {
-  const formats = new Set(files.map(({ format }) => format));
-  const timeless = new Set([...formats].filter((name) => timeColumnOf(formatByName(name).fields) === undefined));
-  const paths = files.filter(({ format, isEmpty }) => !isEmpty && timeless.has(format)).map(({ path }) => path);
-  if (paths.length === 0) return [];
-  return [`--since and --until leave out all lines of ${nameList(paths)}: no column has their time.`];
 }

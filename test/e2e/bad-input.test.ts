@@ -90,7 +90,12 @@ describe("A node refuses, and lives on after", () => {
     ["a way out of the source", ["query", "SELECT count(*) FROM 'web:../secret.log'"], 3, /no file of "web" matches/],
     ["a system file", ["query", "SELECT count(*) FROM 'web:../../etc/shadow'"], 3, /no file of "web" matches/],
     ["a system file by its path", ["query", "SELECT count(*) FROM 'web:/etc/shadow'"], 3, /no file of "web" matches/],
-    ["more holders than there are", ["query", SQL, "--expect-holders", "2"], 5, /holders: 1 of 2/],
+    [
+      "more holders than there are",
+      ["query", SQL, "--expect-holders", "2"],
+      5,
+      /expected 2 holders of "\w+", but found 1/,
+    ],
     [
       "more copies than it can make",
       ["submit", `${SQL} LIMIT 9`, "--durability", "2"],

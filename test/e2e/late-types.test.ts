@@ -95,7 +95,7 @@ test("types that are given stay, and the answer names the columns whose values d
   writeFileSync(join(logs, "app.jsonl"), `{"took":1,"size":1}\n${FILLER}{"took":2.5,"size":2}\n`);
   const [node] = await clusterOf(1, logs);
   const ask = (...words: readonly string[]) => runClient([...words, "--node", node?.grpc ?? ""]);
-  const noted = "values of took do not fit their type and are NULL here";
+  const noted = "1 value of took does not fit its type and is NULL";
   const format = ["--format", 'json:[["took","i64"],["size","i64"]]'];
   const sql = "SELECT sum(took) AS took, sum(size) AS size FROM 'app:*'";
 

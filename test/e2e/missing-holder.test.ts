@@ -35,7 +35,7 @@ test("A private source whose node died is refused, or answered without it and sa
   await third.ended;
   const refused = await runClient(["query", QUERY, "--node", second.grpc]);
   expect(refused).toMatchObject({ code: 5, stdout: "" });
-  expect(refused.stderr).toMatch(/holders: 2 of 3.*three .*app:access\.log.*--allow-incomplete/);
+  expect(refused.stderr).toMatch(/three .*app:access\.log.* is not responding.*--allow-incomplete/);
 
   const part = await runClient(["query", QUERY, "--node", second.grpc, "--allow-incomplete", "--output", "json"]);
   expect(part.code).toBe(4);

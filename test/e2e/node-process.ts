@@ -10,7 +10,7 @@ import { setTimeout } from "node:timers/promises";
 import { builtFile } from "../../src/base/package-root.js";
 
 const NODE_FILE = builtFile("bin/logmr-node.js");
-const CLIENT_FILE = builtFile("bin/logmr.js");
+export const CLIENT_FILE = builtFile("bin/logmr.js");
 
 export interface Ready {
   readonly ready: boolean;

@@ -7,7 +7,6 @@ import { nodeId } from "../../base/ids.js";
 import type { NodeDescription } from "../../cluster/member.js";
 import { protocolWith } from "../../cluster/protocol.js";
 import { areRowsWritable } from "../../engine/finish/row-writer.js";
-import { detectionAmong } from "../../engine/formats/detect-own.js";
 import { OWN_COUNTRIES } from "../../engine/sql/compile-options.js";
 import { hasStages, tablesOfQuery } from "../../engine/sql/compile-query.js";
 import { EmbeddedPool } from "../../executor/embedded-pool.js";
@@ -22,7 +21,6 @@ import type { FinishedJob } from "../../node/node-service.js";
 import { noteOnSkipped } from "../../planner/access-logs.js";
 import { EmbeddedPlanner, type LookupTables } from "../../planner/local/embedded-planner.js";
 import { GIVEN_FILES } from "../../planner/local/given-files.js";
-import { notesOn } from "../../planner/local/input-notes.js";
 import { inputPatterns, inspectQuery, type QueryInputs } from "../../planner/local/query-inputs.js";
 import { availableCpus } from "../../runtime/cgroup-limits.js";
 import { processClock, processRandom } from "../../runtime/clock.js";
@@ -234,16 +232,14 @@ async function answerWith<Used>(
     refuseChanged(inputs);
     const counters = planner.seenBefore(run.table.counters);
     const isReadable = stdin?.rewind() !== false;
-    if (isReadable && planner.takeOver(counters.findings ?? [])) return AGAIN;
+    if (isReadable && planner.takeOver(run.table.counters.findings ?? [])) return AGAIN;
     if (part !== undefined) {
       if (!isReadable) throw new InputError("none", STDIN, ONCE_ONLY);
       planner.takePart(part, inMemory(run.table), pool.firstUnparsed);
       return AGAIN;
     }
-    const asked = detectionAmong(options.format) === undefined ? options.format : undefined;
     const { formats } = planner;
-    const hasTimeRange = options.sinceMs !== undefined || options.untilMs !== undefined;
-    const notes = notesOn(inputs, { formats, asked, malformedFields: counters.malformedFields, hasTimeRange });
+    const notes = planner.notes(counters);
     const firstUnparsed = pool.firstUnparsed ?? planner.firstUnparsed;
     const leftOut = map.ofUnparsed ? undefined : leftOutOf(counters, firstUnparsed, inputs);
     const table = { ...run.table, counters };

@@ -23,7 +23,7 @@ export async function explainEmbedded(options: EmbeddedOptions): Promise<ResultT
     lookups,
     sources: ofEach,
   });
-  const plan = planner.compile(options);
+  const plan = planner.stageOf(options);
   const sources = inputs.map(scanSourceOf);
   const { threads, chunks } = scanShape(sources, options.threads ?? availableCpus());
   const files = inputs.map(({ path, size, encoding }, index): ExplainedStep => {

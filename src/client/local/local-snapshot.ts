@@ -50,7 +50,11 @@ async function takeSnapshot(options: ClientOptions, kept: KeptGroups | undefined
       inputs: skipped.every(({ path }) => files.includes(path)) ? names : logs.map(({ path }) => nameOfFile(path)),
       format: format ?? texts.find((text) => text.format === TRAEFIK_JSON.name)?.format,
     },
-    fields: new Set(fieldsOfFiles(texts).fields.flatMap(({ name }) => (name === "_node" ? [] : name))),
+    fields: new Set(
+      fieldsOfFiles([...new Set(texts.flatMap((text) => (text.isEmpty ? [] : text.format)))]).fields.flatMap(
+        ({ name }) => (name === "_node" ? [] : name),
+      ),
+    ),
     bytes: logs.reduce((sum, { size = 0 }) => sum + size, 0),
     nameOfFile,
     peek: overPart(firstLog === undefined ? logs : [firstLog]),

@@ -1,6 +1,5 @@
 /** Converts what a node reports about a job to the result that a local query has too. */
 
-import { nameList } from "../../base/name-list.js";
 import type { ResultTable } from "../../job/result.js";
 import type { JobStatus } from "../../job/status.js";
 import type { LeftOut, QueryResult } from "../query-client.js";
@@ -22,13 +21,7 @@ export async function warningsOf(
   status: JobStatus,
   { lines, unparsed }: Omit<LeftOut, "first"> = status,
 ): Promise<Pick<QueryResult, "notes" | "leftOut" | "patterns">> {
-  const notes = [...status.notes];
-  if (status.unfitting.length > 0) {
-    const columns = nameList(status.unfitting);
-    notes.push(
-      `values of ${columns} do not fit their type and are NULL here: --explain shows types, --format sets them.`,
-    );
-  }
+  const { notes } = status;
   if (unparsed === 0) return { notes, leftOut: undefined, patterns: [] };
   // Most jobs have no unparsed lines, so the parser is loaded only here.
   const { readsUnparsed: isOfUnparsed, sourcesOfQuery } = await import("../../engine/sql/compile-query.js");

@@ -13,7 +13,14 @@ import { JOB_STATES, type JobState } from "../../job/status.js";
 
 /** The reason why a job has no result. `message` is shown to the client. */
 export interface JobFailure {
-  readonly code: "INPUT_CHANGED" | "INPUT_SKIPPED" | "DEADLINE" | "RESULT_TOO_LARGE" | "SCAN_FAILED" | "CANCELLED";
+  readonly code:
+    | "INPUT_CHANGED"
+    | "INPUT_SKIPPED"
+    | "DEADLINE"
+    | "RESULT_TOO_LARGE"
+    | "SCAN_FAILED"
+    | "INVALID_QUERY"
+    | "CANCELLED";
   readonly message: string;
 }
 

@@ -3,7 +3,7 @@
 import type { JobId, NodeId } from "../../base/ids.js";
 import { isoTime } from "../../base/iso-time.js";
 import { nameList } from "../../base/name-list.js";
-import { unfittingColumns } from "../../job/findings.js";
+import { malformedNotes, unfittingColumns } from "../../job/findings.js";
 import { fileName, lackingNames, plannedShare, silentHolders } from "../../job/lacking.js";
 import { holderOf, type Manifest, type ManifestFile, submittedMsOf, treeShapeOf } from "../../job/manifest.js";
 import { skippedBytes, skippedNames } from "../../job/skipped.js";
@@ -53,10 +53,14 @@ export function statusOf(entry: JobEntry, view: View, doneByNode: DoneByNode): J
     ...holdersOf(manifest, unread, view),
     unparsed: counters.unparsed,
     unfitting: unfittingColumns(counters.findings, counters.malformedFields),
-    notes: [...(manifest.notes ?? []), ...(ended ? [] : waitingNote(manifest, unread, view))],
+    notes: [
+      ...(manifest.notes ?? []),
+      ...(ended ? malformedNotes(counters, manifest.hasInferredTypes === true) : waitingNote(manifest, unread, view)),
+    ],
     manifestDigest: entry.shown.manifestDigest,
     root: entry.root,
     error: entry.shown.failure?.message ?? null,
+    ...(entry.shown.failure?.code === "INVALID_QUERY" && { isQueryInvalid: true }),
     submitter: manifest.request.submitter?.name ?? null,
     sources: sourcesOfJob(manifest),
     nodeProgress: entry.rootHere && !ended ? progressByNode(entry, view, doneByNode(entry.id)) : [],

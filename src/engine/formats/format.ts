@@ -1,8 +1,7 @@
 /** What a format is: data that the tokenizer runs, and the fields that come of it. */
 
-import type { TextContent, ValueType } from "../plan.js";
+import type { GuessedType, TextContent, ValueType } from "../plan.js";
 import type { MessageDerivation } from "./message-derivations.js";
-import type { GuessedType } from "./records/guessed-types.js";
 import type { TextDerivation } from "./text-derivation.js";
 import type { WordOperation } from "./word-operations.js";
 

@@ -44,15 +44,8 @@ export function sourcesOfQuery(sql: string): readonly (string | null)[] {
   throw new QueryError("not-supported", sql, other.start, `${problem}: name all of them in FROM`);
 }
 
-/** Returns the single FROM string that a cluster reads. Throws a QueryError if there are several. */
-export function sourceOfQuery(sql: string): string | null {
-  const [first, ...others] = parseStatement(sql).logs;
-  const other = others.find(({ from }) => from !== first?.from);
-  if (other === undefined) return first?.from ?? null;
-  const advice = "write FROM 'web:{a,b}.log' everywhere, and WHERE _file LIKE '%a.log' to tell them apart";
-  const problem = `on a cluster, all FROM of a query name the same files: ${advice}`;
-  throw new QueryError("not-supported", sql, other.start, problem);
-}
+/** Returns the column names that a query refers to, as they are spelled. Throws a QueryError for a syntax error. */
+export const columnNamesOf = (sql: string): readonly string[] => parseStatement(sql).columnNames;
 
 /** Returns the files on the right of a JOIN, which are read first. Throws a QueryError on a syntax error. */
 export const lookupsOfQuery = (sql: string): readonly string[] => parseStatement(sql).lookups;

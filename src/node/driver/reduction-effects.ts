@@ -256,7 +256,7 @@ export class ReductionEffects {
     const wider = findings.length === 0 ? undefined : this.#ports.planner.widen(manifest, findings);
     if (wider === undefined) return false;
     if ("files" in wider) this.#inbox.job({ kind: "root-void", ...identityOf(manifest), wider });
-    else this.#rootFailed(manifest, { code: "SCAN_FAILED", message: wider.message });
+    else this.#rootFailed(manifest, { code: "INVALID_QUERY", message: wider.message });
     return true;
   }
 
@@ -269,7 +269,8 @@ export class ReductionEffects {
     } else {
       const message =
         "files" in next ? "the query cannot continue because a subquery result is incomplete" : next.message;
-      this.#rootFailed(manifest, { code: "SCAN_FAILED", message });
+      const isInvalid = isWhole && "code" in next && next.code === "invalid-query";
+      this.#rootFailed(manifest, { code: isInvalid ? "INVALID_QUERY" : "SCAN_FAILED", message });
     }
     return true;
   }

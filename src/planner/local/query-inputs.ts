@@ -1,26 +1,24 @@
-/** The files that a query reads: those of each FROM, where it has several. */
+/** Resolves the inputs of a local query: its arguments, or the files that its FROM clauses name. */
 
 import { sourcesOfQuery } from "../../engine/sql/compile-query.js";
 import { InputError } from "../../sources/input-error.js";
 import { type InputFile, type InspectionOptions, inspectInputs } from "../../sources/local/inputs.js";
+import { type FilesByFrom, mergeSelections } from "../query-state.js";
 
-interface Question {
+interface LocalQuery {
   readonly sql: string;
-  /** Of the command line. */
+  /** Arguments of the command line. */
   readonly files: readonly string[];
 }
 
-/** The paths that each text of FROM means. */
-export type InputSources = ReadonlyMap<string | null, ReadonlySet<string>>;
-
 export interface QueryInputs {
   readonly inputs: readonly InputFile[];
-  /** Undefined where every FROM means all of them. */
-  readonly sources: InputSources | undefined;
+  /** Undefined if every FROM clause selects all inputs. */
+  readonly sources: FilesByFrom | undefined;
 }
 
-/** What the arguments and the query's FROM name. Throws an {@link InputError} for nothing, or for both. */
-export function inputPatterns({ sql, files }: Question): readonly string[] {
+/** Returns the paths and globs to read. Throws an {@link InputError} if there are none, or if both kinds are given. */
+export function inputPatterns({ sql, files }: LocalQuery): readonly string[] {
   const named = sourcesOfQuery(sql).flatMap((from) => from ?? []);
   const [from] = named;
   if (from === undefined) {
@@ -39,33 +37,14 @@ export function inputPatterns({ sql, files }: Question): readonly string[] {
   );
 }
 
-/** Looks at the files, those of each FROM by themselves. Throws {@link InputError}. */
-export async function inspectQuery(question: Question, options: InspectionOptions): Promise<QueryInputs> {
-  const patterns = inputPatterns(question);
-  if (question.files.length > 0 || patterns.length === 1) {
+/** Lists and samples the files. Throws an {@link InputError}. */
+export async function inspectQuery(query: LocalQuery, options: InspectionOptions): Promise<QueryInputs> {
+  const patterns = inputPatterns(query);
+  if (query.files.length > 0 || patterns.length === 1) {
     return { inputs: await inspectInputs(patterns, options), sources: undefined };
   }
-  const inputs = new Map<string, InputFile>();
-  const sources = new Map<string, ReadonlySet<string>>();
-  for (const from of patterns) {
-    const found = await inspectInputs([from], options);
-    sources.set(from, new Set(found.map(({ path }) => path)));
-    for (const input of found) if (!inputs.has(input.path)) inputs.set(input.path, input);
-  }
-  return { inputs: [...inputs.values()], sources };
-}
-
-/** Places of inputs that are read together: those of each FROM, and of FROMs that have a file in common. */
-export function readTogether(
-  inputs: readonly Pick<InputFile, "path">[],
-  sources: InputSources | undefined,
-): readonly (readonly number[])[] {
-  if (sources === undefined) return [inputs.map((_, index) => index)];
-  let groups: (readonly string[])[] = [];
-  for (const paths of sources.values()) {
-    const alike = groups.filter((group) => group.some((path) => paths.has(path)));
-    groups = [...groups.filter((group) => !alike.includes(group)), [...new Set([...alike.flat(), ...paths])]];
-  }
-  const places = new Map(inputs.map(({ path }, index) => [path, index]));
-  return groups.map((group) => group.flatMap((path) => places.get(path) ?? []));
+  const selections: { from: string; files: readonly InputFile[] }[] = [];
+  for (const from of patterns) selections.push({ from, files: await inspectInputs([from], options) });
+  const { files, filesByFrom } = mergeSelections(selections, ({ path }) => path);
+  return { inputs: files, sources: filesByFrom };
 }

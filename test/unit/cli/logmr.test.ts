@@ -87,9 +87,12 @@ describe.skipIf(!existsSync(CLIENT))("logmr (skipped where it is not built)", ()
     expect(run(longest, {}, text)).toEqual({ status: 0, stdout: '{"longest":2.5}\n', stderr: "" });
     const typed = run([...longest, "--format", 'json:[["took","i64"]]'], {}, text);
     expect(typed).toMatchObject({ status: 0, stdout: '{"longest":1}\n' });
-    expect(typed.stderr).toMatch(/^logmr: 1 value does not fit .* --explain .* --format/);
+    expect(typed.stderr).toMatch(/^logmr: 1 value of \w+ does not fit .* --explain .* --format/);
     const unkept = run(longest, { TMPDIR: "/nowhere" }, text);
-    expect(unkept).toMatchObject({ stdout: '{"longest":1}\n', stderr: expect.stringMatching(/1 value does not fit/) });
+    expect(unkept).toMatchObject({
+      stdout: '{"longest":1}\n',
+      stderr: expect.stringMatching(/1 value of \w+ does not fit/),
+    });
   });
 
   it("ignores $LOGMR_NODE where files are given", () => {

@@ -19,8 +19,8 @@ describe("a plan that lacks a holder", () => {
     expect(outcome).toMatchObject({ code: "holders-missing" });
     expect(outcome).toHaveProperty(
       "message",
-      'holders: 1 of 2; the files of "web" on two (two:7401) cannot be learned; ' +
-        "start the missing nodes, or take --allow-incomplete, or if two is gone for good: logmr members retire two",
+      'two (two:7401) is not responding, so its "web" logs are unavailable. ' +
+        "Start it, pass --allow-incomplete, or run: logmr members retire two",
     );
   });
 
@@ -28,7 +28,7 @@ describe("a plan that lacks a holder", () => {
     const ports = [{ port: "gRPC", address: "two:7401", why: "timeout", from: ["one" as NodeId] }] as const;
     const blocked = nodes.map((node, index) => (index === 1 ? { ...node, silent: true, blocked: ports } : node));
     expect(await clusterOf(blocked).plan(COUNT)).toMatchObject({
-      message: expect.stringContaining("two (two:7401, its gRPC port is blocked: timeout) cannot be learned"),
+      message: expect.stringContaining("two (two:7401, its gRPC port is blocked: timeout) is not responding"),
     });
   });
 
@@ -54,7 +54,7 @@ describe("a plan that lacks a holder", () => {
     const later: View = { ...view, members: dead().map(memberOf) };
     expect(await plan(later)).toHaveProperty(
       "message",
-      expect.stringContaining("two (two:7401) with web:b.log cannot"),
+      expect.stringContaining("two (two:7401, last seen with web:b.log) is not responding"),
     );
     const manifest = expectManifest(await plan(later, { allowIncomplete: true }));
     expect(lackingNames(manifest)).toEqual(["web:b.log"]);
@@ -71,7 +71,7 @@ describe("a plan that lacks a holder", () => {
     expect(plannedShare(expectManifest(await plan(COUNT, { allowIncomplete: true })))).toBe(0.5);
     expect(await plan(COUNT, { expectHolders: 3 })).toHaveProperty(
       "message",
-      expect.stringContaining("holders: 1 of 3"),
+      expect.stringContaining('expected 3 holders of "web", but found 1'),
     );
   });
 
@@ -81,9 +81,8 @@ describe("a plan that lacks a holder", () => {
     expect(await plan(COUNT)).toMatchObject({
       code: "holders-missing",
       message:
-        `holders: 1 of 2; the files of "web" on two (two:7401, semantics version ${SEMANTICS_VERSION + 1}) cannot be read ` +
-        `by this job of semantics version ${SEMANTICS_VERSION}; run the same logmr on all nodes, ` +
-        "or take --allow-incomplete",
+        `two (two:7401, semantics version ${SEMANTICS_VERSION + 1}) does not support semantics version ${SEMANTICS_VERSION}, ` +
+        'so its "web" logs are unavailable. Run the same version of logmr on all nodes or pass --allow-incomplete',
     });
     const manifest = expectManifest(await plan(COUNT, { allowIncomplete: true }));
     expect(manifest.lacking?.parts).toMatchObject([{ node: "two", holder: "two", paths: ["*.log"] }]);
@@ -139,7 +138,7 @@ describe("a plan that lacks a holder", () => {
     const three = view.members[2];
     expect(await plan(COUNT, {}, { reacherOf: (holder) => (holder === "two" ? three : undefined) })).toEqual({
       code: "reached-elsewhere",
-      message: "this node cannot reach two (two:7401), but three can: ask at three:7401",
+      message: "this node cannot reach two (two:7401), but three can: use --node three:7401",
       elsewhere: "three:7401",
     });
     expect(await plan(COUNT, {}, { reacherOf: () => undefined })).toMatchObject({ code: "holders-missing" });
@@ -151,8 +150,7 @@ describe("a plan that lacks a holder", () => {
       code: "holders-missing",
       absent: [["two"]],
       message:
-        'holders: 0 of 1; the files of "web" on two (two:7401) cannot be learned; ' +
-        "start the missing nodes, or if two is gone for good: logmr members retire two",
+        'two (two:7401) is not responding, so its "web" logs are unavailable. Start it or run: logmr members retire two',
     });
   });
 });

@@ -55,10 +55,13 @@ describe("a plan over a shared source", () => {
   });
 
   test.each([
-    ["SELECT count(*) FROM 'web:*'", /the queries of a job read the same files: say FROM 'web:\*\.log'/],
-    ["SELECT url FROM logs", /shows single rows is a job of its own/],
-    ["SELECT count(*) FROM unparsed()", /unparsed lines is a job of its own/],
-    ["SELECT count(*) FROM logs WHERE url IN (SELECT url FROM logs WHERE status = 404)", /several times is a job/],
+    ["SELECT count(*) FROM 'web:*'", /all queries of a job must read the same files; use FROM 'web:\*\.log'/],
+    ["SELECT url FROM logs", /returns individual rows must be a separate job/],
+    ["SELECT count(*) FROM unparsed()", /unparsed lines must be a separate job/],
+    [
+      "SELECT count(*) FROM logs WHERE url IN (SELECT url FROM logs WHERE status = 404)",
+      /more than once must be a separate job/,
+    ],
     ["SELECT nothing FROM logs", /nothing/],
   ])("refuses %s beside another query", async (sql, message) => {
     const { plan } = clusterOf([{ name: "one", shared: ["web"], files }]);
@@ -210,8 +213,8 @@ describe("a plan is refused", () => {
     ["SELECT count(*) FROM 'wob:*'", "source-unknown", /no node offers a source "wob"; did you mean "web"\?/],
     ["SELECT count(*) FROM 'gone:*'", "source-unknown", /it offers chat, locked, mail, web/],
     ["SELECT count(*) FROM 'locked:*'", "holders-missing", /locked:a\.log on one \(no permission\)/],
-    ["SELECT count(*) FROM 'mail:*'", "holders-missing", /"mail" on two \(two:7401\)/],
-    ["SELECT count(*) FROM 'chat:*'", "holders-missing", /"chat" on three/],
+    ["SELECT count(*) FROM 'mail:*'", "holders-missing", /two \(two:7401\) is not responding, so its "mail" logs/],
+    ["SELECT count(*) FROM 'chat:*'", "holders-missing", /three .* its "chat" logs/],
   ])("for %j as %s", async (sql, code, message) => {
     expect(await cluster().plan(sql)).toMatchObject({ code, message: expect.stringMatching(message) });
   });
@@ -237,9 +240,11 @@ test("A file that its holder names and leaves out is missed by no answer; a quer
 test("A range of time names the files whose lines have no times", async () => {
   const web = [file("a.log", 1, { format: "combined" }), file("b.log", 1, { format: "plain" })];
   const { plan } = clusterOf([{ name: "one", own: ["web"], files: { web } }]);
-  expect(expectManifest(await plan(COUNT)).notes).toBeUndefined();
+  const plain = '"web:b.log" has no known format and is read as plain: each line is _raw.';
+  expect(expectManifest(await plan(COUNT)).notes).toEqual([plain]);
   expect(expectManifest(await plan(COUNT, { sinceMs: 1 })).notes).toEqual([
-    "--since and --until leave out all lines of b.log: no column has their time.",
+    "--since and --until exclude lines without a time: no time column was detected in web:b.log.",
+    plain,
   ]);
 });
 
@@ -298,7 +303,7 @@ describe("a query with another within it", () => {
     });
     const large = "x".repeat(9 * 2 ** 20);
     expect(planner.proceed(manifest, answerOf([[large]]))).toMatchObject({
-      message: expect.stringContaining("group or filter within it"),
+      message: expect.stringContaining("group or filter its rows"),
     });
   });
 });

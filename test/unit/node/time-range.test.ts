@@ -46,7 +46,7 @@ test("names files without times beside others", async () => {
   const { table, notes } = await ask([access, timeless, epoch]);
   expect(table.rows).toEqual([[2n]]);
   expect(notes).toEqual([
-    `--since and --until leave out all lines of ${timeless}, ${epoch}: no column has their time.`,
+    `--since and --until exclude lines without a time: no time column was detected in ${timeless}, ${epoch}.`,
   ]);
 });
 

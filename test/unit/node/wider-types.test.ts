@@ -74,7 +74,7 @@ describe("whole numbers that turn into fractions", () => {
   test("stay as they are asked for where a format says the types", async () => {
     const { table, notes } = await runEmbedded({ sql: "SELECT sum(v)", files: [path], format: 'json:[["v","i64"]]' });
     expect(table.rows).toEqual([[10n]]);
-    expect(notes.join()).toContain("1 value does not fit");
+    expect(notes.join()).toContain("1 value of v does not fit");
     expect(exceedsEncoded(table, 10)).toBe(true);
   });
 });

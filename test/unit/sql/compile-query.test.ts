@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { compileQuery, sourceOfQuery } from "../../../src/engine/sql/compile-query.js";
+import { compileQuery, sourcesOfQuery } from "../../../src/engine/sql/compile-query.js";
 import { QueryError } from "../../../src/engine/sql/query-error.js";
 import { FIELDS } from "./fields.js";
 
@@ -80,7 +80,7 @@ describe("the compiler", () => {
     ["SELECT count(*) FROM logs", null],
     ["SELECT count(*)", null],
   ])("finds the source of %s", (sql, source) => {
-    expect(sourceOfQuery(sql)).toBe(source);
+    expect(sourcesOfQuery(sql)).toEqual([source]);
     expect(compile(sql).from).toBe(source);
   });
 

@@ -5,7 +5,7 @@
  * The classes of a column's values are bits of a number. The join of two columns is the type of the bits of both.
  */
 
-import type { TextContent, ValueType } from "../../plan.js";
+import type { GuessedType, TextContent, ValueType } from "../../plan.js";
 import type { RecordToken } from "../interpreter/records.js";
 import { convertToken } from "../interpreter/values.js";
 
@@ -35,23 +35,6 @@ export const TOKEN_CLASS = {
   /** `03/04/2026`: the day or the month comes first. Only samples are looked through for these. */
   date: 2048,
 } as const;
-
-/**
- * The type of a column as far as its values tell. The first ones are read as values. All others are text as it is written.
- * `numbers`, `decimals` (some have a fraction), `times` and `truths` are numbers, times and booleans where these are wanted;
- * `commas`, `dates`, `codes` and `ids` never are. `nothing` had no value.
- */
-export type GuessedType =
-  | Exclude<ValueType, "interval">
-  | "numbers"
-  | "decimals"
-  | "times"
-  | "truths"
-  | "commas"
-  | "dates"
-  | "codes"
-  | "ids"
-  | "nothing";
 
 /** Types that no value changes, or none that is looked for: what was text is not held against numbers. */
 export const FINAL_TYPES: ReadonlySet<GuessedType> = new Set(["string", "commas", "dates", "codes"]);

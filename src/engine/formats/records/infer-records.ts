@@ -1,59 +1,60 @@
-/** The fields of JSON lines and logfmt, and their types, as a sample of lines has them. For CSV see infer-csv.ts. */
+/** Infers the columns of JSON lines and logfmt, and their types, from a sample. For CSV, see infer-csv.ts. */
 
-import { jsonTokens, logfmtTokens, type RecordTokens } from "../interpreter/records.js";
+import { jsonTokens, logfmtTokens } from "../interpreter/records.js";
 import { ColumnTypes, latin1Of } from "./column-types.js";
 import { PlainJson } from "./plain-json.js";
-import type { RecordSpec } from "./record-formats.js";
+import type { RecordColumn, RecordSpec } from "./record-formats.js";
 
-/** Keys at most; what else a line has is found in `_raw`. */
-const MAX_COLUMNS = 1000;
+/** Maximum number of columns inferred from one sample. A query can still name the other keys. */
+export const MAX_COLUMNS = 1000;
 
-/** Of these, half must be records, or no more are looked at. */
+/** Inference stops early unless at least half of this many leading lines are records. */
 const FIRST_LINES = 20;
 
-function inferKeyed(
-  kind: "json" | "logfmt",
-  lines: readonly Uint8Array[],
-  tokensOf: (text: string) => RecordTokens | undefined,
-): RecordSpec | undefined {
-  const first = lines.slice(0, FIRST_LINES);
-  const likely = first.filter((line) => tokensOf(latin1Of(line)) !== undefined);
-  if (likely.length * 2 < first.length) return undefined;
-  return specOf(kind, lines.map(latin1Of), tokensOf, false);
-}
+const TOKENIZERS = { json: jsonTokens, logfmt: logfmtTokens } as const;
 
-/** Undefined if `areAll` and a line is no record. */
-function specOf(
-  kind: "json" | "logfmt",
+type Kind = keyof typeof TOKENIZERS;
+
+/** Lines are Latin-1 strings. If `isStrict`, one line that is not a record makes the result empty. */
+export function inferColumns(
+  kind: Kind,
   lines: readonly string[],
-  tokensOf: (text: string) => RecordTokens | undefined,
-  areAll: boolean,
-): RecordSpec | undefined {
-  const types = new ColumnTypes(MAX_COLUMNS);
+  maxColumns: number,
+  isStrict = false,
+): readonly RecordColumn[] {
+  const types = new ColumnTypes(maxColumns);
   const plain = kind === "json" ? new PlainJson(types) : undefined;
   for (const line of lines) {
     if (plain?.add(line) === true) continue;
-    const tokens = tokensOf(line);
-    if (tokens === undefined && areAll) return undefined;
+    const tokens = TOKENIZERS[kind](line);
+    if (tokens === undefined && isStrict) return [];
     for (const [key, token] of tokens ?? []) types.add(key, token);
   }
-  const columns = types.columns();
-  return columns.length === 0 ? undefined : { kind, columns };
+  return types.columns();
 }
 
-export const inferJson = (lines: readonly Uint8Array[]): RecordSpec | undefined =>
-  inferKeyed("json", lines, jsonTokens);
+const specOf = (kind: Kind, columns: readonly RecordColumn[]): RecordSpec | undefined =>
+  columns.length === 0 ? undefined : { kind, columns };
 
-/** As {@link inferJson}, of lines that all are JSON objects; undefined for others. */
+function inferKeyed(kind: Kind, lines: readonly Uint8Array[]): RecordSpec | undefined {
+  const first = lines.slice(0, FIRST_LINES);
+  const records = first.filter((line) => TOKENIZERS[kind](latin1Of(line)) !== undefined);
+  if (records.length * 2 < first.length) return undefined;
+  return specOf(kind, inferColumns(kind, lines.map(latin1Of), MAX_COLUMNS));
+}
+
+export const inferJson = (lines: readonly Uint8Array[]): RecordSpec | undefined => inferKeyed("json", lines);
+
+/** Like {@link inferJson}, but returns undefined unless every line is a JSON object. */
 export const inferJsonLines = (lines: readonly string[]): RecordSpec | undefined =>
-  specOf("json", lines, jsonTokens, true);
+  specOf("json", inferColumns("json", lines, MAX_COLUMNS, true));
 
-/** Undefined also where lines have one pair only, as many a sentence has. */
+/** Returns undefined if most lines have only one pair, which is common in plain sentences. */
 export function inferLogfmt(lines: readonly Uint8Array[]): RecordSpec | undefined {
   const pairs = lines
     .slice(0, FIRST_LINES)
     .map((line) => logfmtTokens(latin1Of(line))?.size ?? 0)
     .filter((count) => count > 0);
-  const isPlenty = pairs.filter((count) => count > 1).length * 2 >= pairs.length;
-  return isPlenty ? inferKeyed("logfmt", lines, logfmtTokens) : undefined;
+  const hasEnoughPairs = pairs.filter((count) => count > 1).length * 2 >= pairs.length;
+  return hasEnoughPairs ? inferKeyed("logfmt", lines) : undefined;
 }

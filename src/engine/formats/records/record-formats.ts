@@ -4,9 +4,10 @@
  */
 
 import { canonicalJson } from "../../../base/canonical-json.js";
+import type { GuessedType } from "../../plan.js";
 import { COMMON_FIELDS, type Conversion, type FieldSpec, type Format, type RecordOperation } from "../format.js";
 import { FormatError } from "../format-error.js";
-import { contentOfType, GUESSED_TYPES, type GuessedType, valueTypeOf } from "./guessed-types.js";
+import { contentOfType, GUESSED_TYPES, valueTypeOf } from "./guessed-types.js";
 
 export type RecordKind = "json" | "logfmt" | "csv";
 

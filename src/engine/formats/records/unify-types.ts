@@ -5,10 +5,11 @@
  */
 
 import type { Finding } from "../../../job/findings.js";
+import type { GuessedType } from "../../plan.js";
 import { formatByName } from "../formats.js";
 import { synonymsOf } from "../synonyms.js";
 import { withoutWrappers } from "../wrappers.js";
-import { FINAL_TYPES, type GuessedType, widened, widerType } from "./guessed-types.js";
+import { FINAL_TYPES, widened, widerType } from "./guessed-types.js";
 import { columnName, type RecordColumn, recordSpecOf, recordText } from "./record-formats.js";
 
 /** Whether the fields of a format, and their types, are what a sample of its file told. */

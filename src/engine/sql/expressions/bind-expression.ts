@@ -272,7 +272,8 @@ export class ExpressionBinder implements Binder {
   #unknownColumn(node: SyntaxNode<"name">): QueryError {
     const written = node.qualifier === null ? node.name : `${node.qualifier}.${node.name}`;
     const problem = `unknown column "${written}"${this.#columnHint(node, written)}`;
-    return new QueryError("unknown-column", this.context.sql, node.start, problem, written);
+    const column = this.context.qualifiers.has(node.qualifier?.toLowerCase() ?? "") ? node.name : written;
+    return new QueryError("unknown-column", this.context.sql, node.start, problem, column);
   }
 
   #columnHint(node: SyntaxNode<"name">, written: string): string {

@@ -113,12 +113,14 @@ function parseTypedLiteral(cursor: TokenCursor): SyntaxExpression | undefined {
 function parseName(cursor: TokenCursor): SyntaxExpression {
   const first = cursor.next();
   if (!cursor.takeSymbol(".")) {
+    cursor.queries.columnNames.add(first.text);
     return { kind: "name", qualifier: null, name: first.text, start: first.start, end: first.end };
   }
   const second = cursor.peek();
   if (second.kind !== "word" && second.kind !== "name")
     throw cursor.unexpected(`expected a column after "${first.text}."`);
   cursor.next();
+  cursor.queries.columnNames.add(second.text);
   return { kind: "name", qualifier: first.text, name: second.text, start: first.start, end: second.end };
 }
 

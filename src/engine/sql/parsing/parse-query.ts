@@ -14,6 +14,8 @@ export interface SyntaxStatement {
   readonly logs: readonly SyntaxLogs[];
   /** The files that are lookup tables. They are read first and sent with the query. */
   readonly lookups: readonly string[];
+  /** Column names and aliases that expressions refer to, as they are spelled. */
+  readonly columnNames: readonly string[];
   /** The lookup files that a subquery reads. In a local query, they may be logs of any size. */
   readonly queried: readonly string[];
   /** How often each CTE is referenced, by query number. */
@@ -39,7 +41,8 @@ export function parseStatement(sql: string): SyntaxStatement {
     const lookups = new Set(reader.joined.flatMap(({ from }) => (from === null || from === main?.from ? [] : [from])));
     const logs = [...reader.logs, ...reader.joined.filter(({ from }) => from === null || !lookups.has(from))];
     const queried = reader.queried.filter((from) => lookups.has(from));
-    return { query, logs, lookups: [...lookups], queried, uses, hasStars, hasStages };
+    const columnNames = [...reader.columnNames];
+    return { query, logs, lookups: [...lookups], columnNames, queried, uses, hasStars, hasStages };
   }
   if (cursor.isKeyword("select")) throw cursor.failure("not-supported", "only one statement at a time is supported");
   if (CLAUSES.some((clause) => cursor.isKeyword(clause.toLowerCase()))) {
@@ -69,6 +72,7 @@ function takeAll(cursor: TokenCursor): boolean {
 const MAX_REPEATED_ARMS = 256;
 
 class StatementReader implements QueryReader {
+  readonly columnNames = new Set<string>();
   readonly logs: SyntaxLogs[] = [];
   /** The references on the right of a JOIN. */
   readonly joined: SyntaxLogs[] = [];

@@ -9,6 +9,7 @@ export const MAX_NESTING = 200;
 
 /** Parses subqueries and tracks the CTEs in scope. */
 export interface QueryReader {
+  readonly columnNames: Set<string>;
   read(cursor: TokenCursor): SyntaxQuery;
   named(name: string): NamedQuery | undefined;
   names(): readonly string[];

@@ -2,11 +2,11 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import {
   classOfToken,
-  type GuessedType,
   TOKEN_CLASS,
   typeOfClasses,
   widened,
 } from "../../../../src/engine/formats/records/guessed-types.js";
+import type { GuessedType } from "../../../../src/engine/plan.js";
 import { bytesOf, field, plan, scanned } from "../plans.js";
 
 /** Those that a scan finds. */

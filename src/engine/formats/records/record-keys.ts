@@ -1,0 +1,106 @@
+/**
+ * Keys of JSON and logfmt records that a file's sample does not contain. Every record names its own keys, so the columns
+ * inferred from the sample are only a subset.
+ */
+
+import type { RecordKey } from "../../plan.js";
+import type { Format, KeyedField } from "../format.js";
+import { formatByName, wrapperByName } from "../formats.js";
+import { isOwn, ownSources } from "../own-formats.js";
+import { fieldMeantBy } from "../synonyms.js";
+import { unwrapLines, withoutWrappers, wrappedText } from "../wrappers.js";
+import { latin1Of } from "./column-types.js";
+import { inferColumns, MAX_COLUMNS } from "./infer-records.js";
+import { columnName, type RecordColumn, type RecordSpec, recordSpecOf, recordText } from "./record-formats.js";
+
+type KeyedSpec = RecordSpec & { readonly kind: "json" | "logfmt" };
+
+/** Returns the spec of the JSON or logfmt format inside any wrappers, or undefined for other formats. */
+export function keyedSpecOf(format: string): KeyedSpec | undefined {
+  const spec = recordSpecOf(withoutWrappers(format).inner);
+  return spec === undefined || spec.kind === "csv" ? undefined : { ...spec, kind: spec.kind };
+}
+
+/** Whether a file may have keys that its format does not list. `isFullySampled`: inference saw all of its records. */
+export function hasUnlistedKeys(format: string, isFullySampled: boolean): boolean {
+  const spec = keyedSpecOf(format);
+  return spec !== undefined && (!isFullySampled || spec.columns.length >= MAX_COLUMNS);
+}
+
+/** Appends the columns whose names the format does not have yet. */
+export function withColumns(format: string, columns: readonly RecordColumn[]): string {
+  const spec = keyedSpecOf(format);
+  const known = new Set(spec?.columns.map(columnName));
+  const added = columns.filter((column) => !known.has(columnName(column)));
+  if (spec === undefined || added.length === 0) return format;
+  return `${withoutWrappers(format).wrappers}${recordText({ ...spec, columns: [...spec.columns, ...added] })}`;
+}
+
+/** Infers up to `maxColumns` columns from lines taken from anywhere in a file of the given format. */
+export function columnsInLines(
+  format: string,
+  lines: readonly Uint8Array[],
+  maxColumns = MAX_COLUMNS,
+): readonly RecordColumn[] {
+  const wrapped = wrappedText(format);
+  if (wrapped !== undefined) {
+    const { outer, inner } = wrapped;
+    return columnsInLines(inner, isOwn(outer) ? lines : unwrapLines(wrapperByName(outer), lines), maxColumns);
+  }
+  const kind = keyedSpecOf(format)?.kind;
+  return kind === undefined ? [] : inferColumns(kind, lines.map(latin1Of), maxColumns);
+}
+
+/** Returns the format that a scan runs: `text`, extended to look up each of `keys` in every JSON or logfmt record. */
+export function formatWithKeys(text: string, keys: readonly RecordKey[] = []): Format {
+  const sampled = formatByName(text);
+  const kind = keys.length === 0 ? undefined : keyedSpecOf(text)?.kind;
+  if (kind === undefined) return sampled;
+  const listed = new Set(sampled.fields.map(({ name }) => name));
+  const missing = keys.filter(({ name }) => !listed.has(name) && fieldMeantBy(sampled.fields, name) === undefined);
+  const sourceKeys = sourceKeysOf(text);
+  const columns = missing.map(({ name, type }): RecordColumn => {
+    const source = sourceKeys.get(name);
+    return source === undefined ? { path: [name], type } : { path: [source], type: "string" };
+  });
+  const format = formatByName(withColumns(text, columns));
+  const names = new Set(format.fields.map(({ name }) => name));
+  const spellings = new Map(
+    keys.map(({ name, aliases = [] }) => {
+      const field = names.has(name) ? name : (fieldMeantBy(format.fields, name)?.name ?? name);
+      return [field, [field, ...[name, ...aliases].filter((spelling) => !names.has(spelling))]];
+    }),
+  );
+  const withPaths = (keyed: KeyedField): KeyedField => {
+    const paths = (spellings.get(keyed.field) ?? []).flatMap((name) => (kind === "json" ? pathsOf(name) : [[name]]));
+    return { ...keyed, others: [...(keyed.others ?? []), ...paths] };
+  };
+  // A wrapper such as Docker's is JSON too; the record's own operation comes last.
+  const record = format.required.findLast((operation) => operation.kind === kind);
+  const required = format.required.map((operation) =>
+    operation === record && operation.kind === kind ? { kind, fields: operation.fields.map(withPaths) } : operation,
+  );
+  return { ...format, required };
+}
+
+/** Maps each field that a user-defined format renames to the key that it is read from. */
+function sourceKeysOf(text: string): ReadonlyMap<string, string> {
+  const wrapped = wrappedText(text);
+  if (wrapped === undefined) return new Map();
+  if (!isOwn(wrapped.outer)) return sourceKeysOf(wrapped.inner);
+  return new Map(ownSources(wrapped.outer).map(({ field, from }) => [field, from]));
+}
+
+/** A name with n dots has 2^n paths. Above this many dots, only the flat and the fully nested path are tried. */
+const MAX_DOTS = 6;
+
+/** Returns the JSON paths that a dotted name can denote: `a.b` is `{"a.b":1}` or `{"a":{"b":1}}`. */
+function pathsOf(name: string): readonly (readonly string[])[] {
+  const parts = name.split(".");
+  if (parts.length - 1 > MAX_DOTS) return [[name], parts];
+  return parts.flatMap((_, index) => {
+    const head = parts.slice(0, index + 1).join(".");
+    if (index === parts.length - 1) return [[head]];
+    return pathsOf(parts.slice(index + 1).join(".")).map((rest) => [head, ...rest]);
+  });
+}

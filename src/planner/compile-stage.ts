@@ -1,0 +1,89 @@
+/** Compiles the next scan of a query, and resumes the query with the result of a scan that was not its last. */
+
+import { answeredTogether, type QueryPlan } from "../engine/plan.js";
+import type { CompileOptions, FieldsOfFiles } from "../engine/sql/compile-options.js";
+import { compileQuery } from "../engine/sql/compile-query.js";
+import { QueryError } from "../engine/sql/query-error.js";
+import type { AnswerTable } from "../job/result.js";
+import { fieldsOfFiles } from "../sources/format-fields.js";
+import { formatsWithKey, planKeySearch } from "./key-search.js";
+import { withRecordKeys } from "./named-keys.js";
+import { filesOf, type QueryState } from "./query-state.js";
+
+/** One scan of a query. */
+export interface Stage {
+  readonly plan: QueryPlan;
+  /** Set if the scan searches for a key that the query names and no sample contains. */
+  readonly searchedKey?: string;
+}
+
+/** Throws a QueryError, or a FormatError for an unknown format. */
+export function compileStage(state: QueryState): Stage {
+  try {
+    const plan = compileQueries(state);
+    return { plan: withRecordKeys(plan, state.request, distinctFormats(state, plan.from)) };
+  } catch (error) {
+    const key = error instanceof QueryError ? error.column : undefined;
+    const plan = key === undefined ? undefined : planKeySearch(state, key);
+    if (key === undefined || plan === undefined) throw error;
+    return { plan, searchedKey: key };
+  }
+}
+
+/** How a query continues: from the start with new formats, or with one more entry in `QueryState.results`. */
+export type Resumption = { readonly formats: readonly string[] } | { readonly result: AnswerTable };
+
+/** Takes the result of a stage whose plan has a `part`. */
+export function resumeAfter(state: QueryState, { plan, searchedKey }: Stage, result: AnswerTable): Resumption {
+  if (searchedKey === undefined) return { result };
+  const [[record] = []] = result.rows;
+  if (typeof record !== "string") return { result };
+  const formats = formatsWithKey(state, plan.from, searchedKey, record);
+  // The next search only needs to know that there was a match, and the record can be large.
+  return formats === state.formats ? { result: { ...result, rows: [[""]] } } : { formats };
+}
+
+/** Returns the columns that a query can name in the files of one FROM clause. */
+export const fieldsOf = (state: QueryState, from: string | null): FieldsOfFiles =>
+  fieldsOfFiles(distinctFormats(state, from));
+
+/** An empty file has no lines to detect a format from, so it contributes none. */
+function distinctFormats(state: QueryState, from: string | null): readonly string[] {
+  const formats = new Set<string>();
+  for (const file of filesOf(state, from)) {
+    const format = state.formats[file] ?? "plain";
+    if (!formats.has(format) && !state.traitsOf(file).isEmpty) formats.add(format);
+  }
+  return [...formats];
+}
+
+function compileQueries(state: QueryState): QueryPlan {
+  const { request, nowMs, lookups, results, filesByFrom } = state;
+  const { sinceMs, untilMs, timeZone } = request;
+  const options: CompileOptions = {
+    nowMs,
+    lookups,
+    parts: results,
+    ...fieldsOf(state, null),
+    ...(filesByFrom && { fieldsOf: new Map([...filesByFrom.keys()].map((from) => [from, fieldsOf(state, from)])) }),
+    ...(sinceMs !== undefined && { sinceMs }),
+    ...(untilMs !== undefined && { untilMs }),
+    ...(timeZone !== undefined && { timeZone }),
+  };
+  const queries = [request.sql, ...(request.also ?? [])].map((sql) => ({ sql, plan: compileQuery(sql, options) }));
+  const plans = queries.map(({ plan }) => plan);
+  for (const { sql, plan } of queries) {
+    const problem = plans.length === 1 ? undefined : sharedScanProblem(plan, plans[0]?.from ?? null);
+    if (problem !== undefined) throw new QueryError("not-supported", sql, 0, problem);
+  }
+  return answeredTogether(plans);
+}
+
+/** Explains why a query cannot share a scan of `files` with other queries, or returns undefined if it can. */
+function sharedScanProblem({ map, from, part }: QueryPlan, files: string | null): string | undefined {
+  if (from !== null && from !== files)
+    return `all queries of a job must read the same files; use FROM '${files ?? "…"}'`;
+  if (part !== undefined) return "a query that scans the logs more than once must be a separate job";
+  if (map.rows !== undefined) return "a query that returns individual rows must be a separate job";
+  return map.ofUnparsed === true ? "a query of unparsed lines must be a separate job" : undefined;
+}

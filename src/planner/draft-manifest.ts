@@ -1,0 +1,110 @@
+/** Builds the manifest of a new job from the files that the holders described. */
+
+import type { PlanRefusal } from "../cluster/job/job-events.js";
+import { overrideFormat } from "../engine/formats/detect-format.js";
+import { reachOf } from "../engine/formats/formats.js";
+import { hasUnlistedKeys } from "../engine/formats/records/record-keys.js";
+import { isInferred } from "../engine/formats/records/unify-types.js";
+import { fileName } from "../job/lacking.js";
+import { compareFiles, type ManifestFile } from "../job/manifest.js";
+import { chooseSpanLevel, type SpanLevel } from "../job/tree.js";
+import { foldDigests, spanRangeLevelOf } from "../job/vertex-key.js";
+import type { PlanJob } from "../ports/planner.js";
+import { describedFor } from "../sources/asked-encoding.js";
+import { fileNotes } from "./file-notes.js";
+import { formatNotes } from "./format-notes.js";
+import { type ManifestDraft, stateOf } from "./manifest-state.js";
+import { type FoundInput, isReadable, lackingOf, missingFilesRefusal } from "./missing-files.js";
+import { mergeSelections, unifyFormats } from "./query-state.js";
+import type { FoundFiles, SourceFile } from "./source-files.js";
+import { noFilesIn } from "./source-glob.js";
+
+type Header = Omit<ManifestDraft, "files" | "spanLevel">;
+
+export function draftManifest(
+  job: PlanJob,
+  header: Header,
+  inputs: readonly FoundInput[],
+): ManifestDraft | PlanRefusal {
+  const [refusal] = inputs.flatMap((input) => missingFilesRefusal(input, job) ?? emptyRefusal(input) ?? []);
+  if (refusal !== undefined) return refusal;
+  const { files: found, filesByFrom } = mergeSelections(
+    inputs.map(({ from, found: { files } }) => ({ from, files: files.filter(isReadable) })),
+    (file) => JSON.stringify(identityOf(file)),
+    (left, right) => compareFiles(identityOf(left), identityOf(right)),
+  );
+  const sizes = found.map(({ description }) => description.scanSize);
+  const spanLevel = chooseSpanLevel(sizes, threadsOf(found));
+  const requested = job.request.format;
+  const formats = unifyFormats({
+    formats: found.map(({ description: { format } }) =>
+      requested === undefined ? format : overrideFormat(requested, format),
+    ),
+    filesByFrom,
+  });
+  const files = found.map((file, index) =>
+    manifestFile(
+      { ...file, description: describedFor(file.description, requested) },
+      spanLevel,
+      formats[index] ?? "plain",
+    ),
+  );
+  const lacking = lackingOf(inputs, job.request);
+  const draft: ManifestDraft = {
+    ...header,
+    spanLevel,
+    files,
+    ...(filesByFrom && { inputs: { files, filesByFrom: [...filesByFrom], current: "" } }),
+    ...(lacking && { lacking }),
+    ...([...new Set(formats)].some(isInferred) && { hasInferredTypes: true }),
+  };
+  const notes = new Set([
+    ...inputs.flatMap((input) => holderNotes(input.found)),
+    ...formatNotes(stateOf(draft), {
+      nameOf: (file) => fileName(files[file]),
+      hasInvalidUtf8: () => false,
+    }),
+  ]);
+  return notes.size === 0 ? draft : { ...draft, notes: [...notes] };
+}
+
+const identityOf = ({ source, node, description: { path } }: SourceFile): Parameters<typeof compareFiles>[0] => ({
+  source,
+  node,
+  path,
+});
+
+function emptyRefusal(input: FoundInput): PlanRefusal | undefined {
+  if (input.found.files.some(isReadable)) return undefined;
+  const refusal = noFilesIn(input);
+  return { ...refusal, message: [refusal.message, ...holderNotes(input.found)].join("; ") };
+}
+
+const holderNotes = ({ files, notes }: FoundFiles): readonly string[] => [...notes, ...fileNotes(files)];
+
+/** Returns the number of scan threads on the live holders of the files; at least one. */
+function threadsOf(files: readonly SourceFile[]): number {
+  const holders = new Map(files.flatMap((file) => file.holders).map((holder) => [holder.id, holder]));
+  const alive = [...holders.values()].filter((holder) => holder.state === "alive");
+  return alive.reduce((sum, holder) => sum + holder.threads, 0) || 1;
+}
+
+function manifestFile({ source, node, description }: SourceFile, spanLevel: SpanLevel, format: string): ManifestFile {
+  const { path, size, scanSize, sealedSize, mtimeMs, leafDigests, encoding, generation, linkedSource } = description;
+  return {
+    source,
+    path,
+    node,
+    format,
+    size,
+    scanSize,
+    // The last record of a range can extend past the end of that range.
+    sealedSize: Math.max(0, sealedSize - reachOf(format)),
+    mtimeMs,
+    ...(encoding && { encoding }),
+    ...(generation !== undefined && { generation }),
+    ...(linkedSource !== undefined && { linkedSource }),
+    ...(hasUnlistedKeys(format, encoding === undefined && scanSize <= 128 * 1024) && { hasUnlistedKeys: true }),
+    spanDigests: foldDigests(leafDigests, spanRangeLevelOf(spanLevel, description)),
+  };
+}

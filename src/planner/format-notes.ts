@@ -1,0 +1,61 @@
+/** Notes on how the files of a query were read. They are the same for local and cluster queries. */
+
+import { nameList } from "../base/name-list.js";
+import { detectionAmong } from "../engine/formats/detect-own.js";
+import { formatByName } from "../engine/formats/formats.js";
+import { showsAllColumns } from "../engine/sql/compile-query.js";
+import { timeColumnOf } from "../engine/sql/time-range.js";
+import { hasDeclaredColumns, type QueryState } from "./query-state.js";
+
+/** Maximum number of notes of one kind. A thousand nodes may report the same thing at once. */
+const MAX_NOTES = 20;
+
+export interface NotedFiles {
+  /** Returns the name of a file as the user knows it. */
+  readonly nameOf: (file: number) => string;
+  /** Whether the sample of a JSON, logfmt or CSV file is not valid UTF-8. */
+  readonly hasInvalidUtf8: (file: number) => boolean;
+}
+
+export function formatNotes(state: QueryState, { nameOf, hasInvalidUtf8 }: NotedFiles): readonly string[] {
+  const { request, formats, traitsOf } = state;
+  const namesWhere = (applies: (format: string, file: number) => boolean): readonly string[] => [
+    ...new Set(
+      formats.flatMap((format, file) => (applies(format, file) && !traitsOf(file).isEmpty ? nameOf(file) : [])),
+    ),
+  ];
+  const isDetected = request.format === undefined || detectionAmong(request.format) !== undefined;
+  const hasTimeRange = request.sinceMs !== undefined || request.untilMs !== undefined;
+  const hasStar = showsAllColumns(request.sql) && !hasDeclaredColumns(request);
+  const untimed = namesWhere((format) => hasTimeRange && timeColumnOf(formatByName(format).fields) === undefined);
+  const sampled = namesWhere((_, file) => hasStar && traitsOf(file).hasUnlistedKeys);
+  const plain = namesWhere((format) => isDetected && format === "plain");
+  const invalid = namesWhere((_, file) => hasInvalidUtf8(file));
+  return [
+    ...listed(
+      untimed,
+      (names) => `--since and --until exclude lines without a time: no time column was detected in ${names}.`,
+    ),
+    ...listed(
+      sampled,
+      (names) =>
+        `SELECT * may omit columns: it shows only the keys sampled from ${names}. Name other keys to read them.`,
+    ),
+    ...limitNotes(plain.map((name) => `"${name}" has no known format and is read as plain: each line is _raw.`)),
+    ...limitNotes(
+      invalid.map(
+        (name) =>
+          `"${name}" is not UTF-8, so some characters appear as \ufffd. If it was written on Windows, convert it: ` +
+          'iconv -f WINDOWS-1252 -t UTF-8 FILE | logmr query "…" -',
+      ),
+    ),
+  ];
+}
+
+const listed = (names: readonly string[], note: (list: string) => string): readonly string[] =>
+  names.length === 0 ? [] : [note(nameList(names))];
+
+export function limitNotes(notes: readonly string[]): readonly string[] {
+  const omitted = notes.length - MAX_NOTES;
+  return omitted > 0 ? [...notes.slice(0, MAX_NOTES), `There are ${omitted} more notes on files.`] : notes;
+}

@@ -1,0 +1,72 @@
+/**
+ * Searches JSON and logfmt files for a key that a query names and no sample contains. A search runs like a subquery, so it
+ * is parallel, works on every kind of input, and stops at the first match. The matching record supplies the key's path and
+ * its initial type.
+ */
+
+import { COMMON_FIELDS } from "../engine/formats/format.js";
+import { splitLines } from "../engine/formats/interpreter/lines.js";
+import { columnName } from "../engine/formats/records/record-formats.js";
+import { columnsInLines, keyedSpecOf, withColumns } from "../engine/formats/records/record-keys.js";
+import type { QueryPlan } from "../engine/plan.js";
+import { compileQuery, readsUnparsed } from "../engine/sql/compile-query.js";
+import { filesOf, hasDeclaredColumns, type QueryState, replaceFormats, unifyFormats } from "./query-state.js";
+
+/** Maximum number of characters of a key that the text search matches. */
+const MAX_SUFFIX_LENGTH = 32;
+
+/** Returns the plan of the next search for `key`, or undefined if there is nowhere left to search. */
+export function planKeySearch(state: QueryState, key: string): QueryPlan | undefined {
+  if (hasDeclaredColumns(state.request) || readsUnparsed(state.request.sql)) return undefined;
+  for (const [index, from] of [...(state.filesByFrom?.keys() ?? [null])].entries()) {
+    const files = [...filesOf(state, from)];
+    const specs = [...new Set(files.map((file) => state.formats[file] ?? "plain"))].flatMap(
+      (format) => keyedSpecOf(format) ?? [],
+    );
+    const isListed = specs.some(({ columns }) => columns.some((column) => isSameKey(columnName(column), key)));
+    if (isListed || !files.some((file) => state.traitsOf(file).hasUnlistedKeys)) continue;
+    // Subqueries have positive IDs.
+    const [textId, exactId] = [-2 * index - 1, -2 * index - 2];
+    const textMatches = state.results.get(textId)?.rows.length;
+    const kinds = new Set(specs.map(({ kind }) => kind));
+    if (textMatches === undefined) return { ...textSearch(key, kinds), from, part: textId };
+    if (textMatches > 0 && !state.results.has(exactId)) return { ...exactSearch(key), from, part: exactId };
+  }
+  return undefined;
+}
+
+/**
+ * Finds the first record whose text has the end of the key, in any case, before a value. If there is none, the key does not
+ * exist. The match can be a false positive, such as `user.id` for `id`.
+ */
+function textSearch(key: string, kinds: ReadonlySet<string>): QueryPlan {
+  const suffix = (key.split(/\W/).at(-1) ?? "").slice(-MAX_SUFFIX_LENGTH);
+  // Docker's json-file format escapes the quotes of the record that it wraps.
+  const separators = [...kinds].sort().map((kind) => (kind === "json" ? String.raw`\\*"\s*:` : "="));
+  const sql = `SELECT _raw WHERE regexp_matches(_raw, '(?i)${suffix}(?:${separators.join("|")})') LIMIT 1`;
+  return compileQuery(sql, { nowMs: 0, fields: COMMON_FIELDS });
+}
+
+/** Finds the first record that has a value for exactly this key. An object does not count: its members are the columns. */
+function exactSearch(key: string): QueryPlan {
+  const field = { name: key, type: "string" } as const;
+  const sql = `SELECT _raw WHERE "${key.replaceAll('"', '""')}" NOT LIKE '{"%' LIMIT 1`;
+  const plan = compileQuery(sql, { nowMs: 0, fields: [...COMMON_FIELDS, field] });
+  return { ...plan, map: { ...plan.map, recordKeys: [field] } };
+}
+
+/** Adds `key` to the formats that can parse `record` and find the key in it. Returns `state.formats` itself if none can. */
+export function formatsWithKey(state: QueryState, from: string | null, key: string, record: string): readonly string[] {
+  const lines = splitLines(Buffer.from(record));
+  const withKey = (format: string): string => {
+    const columns = columnsInLines(format, lines, Number.POSITIVE_INFINITY);
+    return withColumns(
+      format,
+      columns.filter((column) => isSameKey(columnName(column), key)),
+    );
+  };
+  const formats = replaceFormats(state.formats, [...filesOf(state, from)], (distinct) => distinct.map(withKey));
+  return formats === state.formats ? formats : unifyFormats({ ...state, formats });
+}
+
+const isSameKey = (left: string, right: string): boolean => left.toLowerCase() === right.toLowerCase();

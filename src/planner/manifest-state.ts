@@ -1,0 +1,56 @@
+/** Converts between the manifest of a cluster job and the state of its query. */
+
+import { canonicalJson } from "../base/canonical-json.js";
+import { digestOf } from "../base/digest.js";
+import type { Digest } from "../base/ids.js";
+import { decodeResult } from "../cluster/job/result-codec.js";
+import { type MapPlan, mapPlanDigest } from "../engine/plan.js";
+import { allFilesOf, type Manifest, type ManifestFile } from "../job/manifest.js";
+import { compileStage } from "./compile-stage.js";
+import { filesOf, type QueryState, type Question } from "./query-state.js";
+
+/** A manifest whose next scan is not planned yet. */
+export type ManifestDraft = Omit<Manifest, "planDigest">;
+
+export const decodeLookups = ({ lookups = [] }: Question): QueryState["lookups"] =>
+  new Map(lookups.map(({ name, table }) => [name, decodeResult(Buffer.from(table))]));
+
+export function stateOf(manifest: ManifestDraft): QueryState {
+  const { request, nowMs, inputs, parts = [] } = manifest;
+  const files = allFilesOf(manifest);
+  return {
+    request,
+    nowMs,
+    formats: files.map(({ format }) => format),
+    traitsOf: (file) => ({
+      isEmpty: files[file]?.scanSize === 0,
+      hasUnlistedKeys: files[file]?.hasUnlistedKeys === true,
+    }),
+    filesByFrom: inputs && new Map(inputs.filesByFrom),
+    lookups: decodeLookups(request),
+    results: new Map(parts.map(({ id, answer }) => [id, decodeResult(Buffer.from(answer))])),
+  };
+}
+
+/** Compiles the next scan, and returns the manifest that runs it. Throws what `compileStage` throws. */
+export function planNextScan(draft: ManifestDraft): Manifest {
+  const state = stateOf(draft);
+  const { map, from } = compileStage(state).plan;
+  const all = allFilesOf(draft);
+  const files = [...filesOf(state, from)].flatMap((file) => all[file] ?? []);
+  const inputs = draft.inputs && { inputs: { ...draft.inputs, current: from ?? "" } };
+  return { ...draft, ...inputs, files, planDigest: jobPlanDigest(map, files) };
+}
+
+/** Replaces the formats of all files. This discards the subquery results, which were computed with the previous types. */
+export function withFormats({ parts: _, ...draft }: ManifestDraft, formats: readonly string[]): ManifestDraft {
+  const files = allFilesOf(draft).map((file, index) => ({ ...file, format: formats[index] ?? file.format }));
+  return draft.inputs === undefined ? { ...draft, files } : { ...draft, inputs: { ...draft.inputs, files } };
+}
+
+/** The rows of a row query contain their file's index in the manifest, so they are valid only for the same list of files. */
+function jobPlanDigest(map: MapPlan, files: readonly ManifestFile[]): Digest {
+  if (map.rows === undefined) return mapPlanDigest(map);
+  const names = files.map(({ source, node, path }) => [source, node, path]);
+  return digestOf(mapPlanDigest(map), canonicalJson(names));
+}

@@ -1,0 +1,39 @@
+/**
+ * Lists the columns that a plan reads, so that a scan looks them up in every JSON and logfmt record. Otherwise a column
+ * would be NULL in each file whose sample lacks it.
+ */
+
+import { COMMON_FIELDS } from "../engine/formats/format.js";
+import { valueTypeOf } from "../engine/formats/records/guessed-types.js";
+import { columnName, recordSpecOf } from "../engine/formats/records/record-formats.js";
+import { keyedSpecOf } from "../engine/formats/records/record-keys.js";
+import { withoutWrappers } from "../engine/formats/wrappers.js";
+import { fieldsOfMap } from "../engine/operators/expressions.js";
+import type { GuessedType, QueryPlan, RecordKey } from "../engine/plan.js";
+import { columnNamesOf } from "../engine/sql/compile-query.js";
+import { FieldNames } from "../engine/sql/scope.js";
+import { fieldsOfFormats } from "../sources/format-fields.js";
+import type { Question } from "./query-state.js";
+
+/** `formats` are the distinct formats of the files that the plan scans. */
+export function withRecordKeys(plan: QueryPlan, { sql, also = [] }: Question, formats: readonly string[]): QueryPlan {
+  if (formats.every((format) => keyedSpecOf(format) === undefined)) return plan;
+  const fields = new FieldNames(fieldsOfFormats(formats).filter((field) => !COMMON_FIELDS.includes(field)));
+  const inferred = inferredTypes(formats);
+  const written = [...new Set([sql, ...also].flatMap(columnNamesOf))].sort();
+  const recordKeys = [...fieldsOfMap(plan.map)].sort().flatMap((name): readonly RecordKey[] => {
+    const field = fields.get(name);
+    if (field?.name !== name || field.type === "interval") return [];
+    const guessed = inferred.get(name);
+    const type = guessed !== undefined && valueTypeOf(guessed) === field.type ? guessed : field.type;
+    const aliases = written.filter((other) => other !== name && (fields.get(other) ?? fields.synonym(other)) === field);
+    return [{ name, type, ...(aliases.length > 0 && { aliases }) }];
+  });
+  return recordKeys.length === 0 ? plan : { ...plan, map: { ...plan.map, recordKeys } };
+}
+
+/** The formats are unified, so all of them agree on the type of a column. */
+function inferredTypes(formats: readonly string[]): ReadonlyMap<string, GuessedType> {
+  const columns = formats.flatMap((format) => recordSpecOf(withoutWrappers(format).inner)?.columns ?? []);
+  return new Map(columns.map((column) => [columnName(column), column.type]));
+}

@@ -1,0 +1,221 @@
+/** Queries that must give the same rows, notes and exit code locally and on a cluster. */
+
+import { gzipSync } from "node:zlib";
+
+export interface Scenario {
+  readonly name: string;
+  readonly files: Readonly<Record<string, string | Uint8Array>>;
+  /** `@` stands for the directory of `files`. */
+  readonly sql: string;
+  readonly flags?: readonly string[];
+  /** Content of the file passed with `--formats`. */
+  readonly formats?: string;
+  readonly rows?: readonly object[];
+  readonly code?: number;
+  /** By default, stderr must be empty. */
+  readonly stderr?: RegExp;
+  /** Also pipes the only file to a local query. */
+  readonly onStdin?: boolean;
+}
+
+const jsonLines = (...records: readonly object[]): string =>
+  records.map((record) => `${JSON.stringify(record)}\n`).join("");
+
+const PADDING = "x".repeat(1000);
+/** 150 records that outgrow the 128 KiB sample. */
+const JSON_HEAD = jsonLines({ n: 1, pad: PADDING }).repeat(150);
+const LOGFMT_HEAD = `n=1 pad=${PADDING}\n`.repeat(150);
+/** A JSON log whose records appear only after the sample. */
+const late = (...records: readonly object[]): string => JSON_HEAD + jsonLines(...records);
+
+const inDocker = (text: string): string =>
+  jsonLines(...text.split(/(?<=\n)/).map((log) => ({ log, stream: "stdout", time: "2026-03-01T10:00:00.000000000Z" })));
+const inCri = (text: string): string => text.replace(/^(?=.)/gm, "2026-03-01T10:00:00.000000000Z stdout F ");
+
+const request = (status: number): string =>
+  `10.0.0.1 - - [01/Mar/2026:10:00:00 +0000] "GET /a HTTP/1.1" ${status} 5 "-" "curl/8"\n`;
+
+const EARLY_ERROR = jsonLines({ n: 1, error: "early" });
+
+const KEYS_IN_ONE_SAMPLE: readonly Scenario[] = [
+  {
+    name: "a key in the sample of one file is read from all other JSON and logfmt files",
+    files: {
+      "a.json": EARLY_ERROR,
+      "b.json": late({ error: "json" }),
+      "c.json.gz": gzipSync(late({ error: "gzip" })),
+      "d.log": `${LOGFMT_HEAD}n=1 error=logfmt\n`,
+      "e.log": inDocker(late({ error: "docker" })),
+      "f.log": inCri(late({ error: "cri" })),
+    },
+    sql: "SELECT error FROM '@/*' WHERE error IS NOT NULL",
+    rows: ["early", "json", "gzip", "logfmt", "docker", "cri"].map((error) => ({ error })),
+  },
+  {
+    name: "a late value of another type widens the column",
+    files: { "a.json": jsonLines({ took: 1 }), "b.json": late({ took: 2.5 }) },
+    sql: "SELECT sum(took) AS total FROM '@/*'",
+    rows: [{ total: 3.5 }],
+  },
+  {
+    name: "a key that is null in the sample takes the type of its late values",
+    files: { "a.json": jsonLines({ took: null }), "b.json": late({ took: 2 }, { took: 7 }) },
+    sql: "SELECT sum(took) AS total FROM '@/*' WHERE took > 1",
+    rows: [{ total: 9 }],
+  },
+  {
+    name: "a dotted name matches nested and flat keys",
+    files: {
+      "a.json": jsonLines({ http: { res: { status: 1 } } }) + late({ "http.res.status": 2 }),
+      "b.json": late({ http: { "res.status": 4 } }, { http: { res: { status: 8 } } }, { status: 16 }),
+    },
+    sql: `SELECT sum("http.res.status") AS total FROM '@/*'`,
+    rows: [{ total: 15 }],
+  },
+  {
+    name: "a field of an access log is also read from JSON",
+    files: { "a.log": request(500), "b.json": late({ status: 500 }) },
+    sql: "SELECT count(*) AS n FROM '@/*' WHERE status = 500",
+    rows: [{ n: 2 }],
+  },
+  {
+    name: "the spelling in the query is read too if the sample has another case or a synonym",
+    files: {
+      "a.json": jsonLines({ Error: "x", severity: "warn" }),
+      "b.json": late({ error: "y", level: "info" }),
+    },
+    sql: "SELECT count(error) AS errors, count(level) AS levels FROM '@/*'",
+    rows: [{ errors: 2, levels: 2 }],
+  },
+  {
+    name: "keys that differ only in case stay separate if both are columns",
+    files: { "a.json": jsonLines({ id: 1, ID: 10 }), "b.json": late({ id: 2 }, { ID: 20 }) },
+    sql: `SELECT sum(id) AS small, sum("ID") AS large FROM '@/*'`,
+    rows: [{ small: 3, large: 30 }],
+  },
+  {
+    name: "--since reads a time key that only one sample has",
+    files: { "a.json": jsonLines({ time: "2026-03-01T10:00:00Z" }), "b.json": late({ time: "2026-03-01T11:00:00Z" }) },
+    sql: "SELECT count(*) AS n FROM '@/*'",
+    flags: ["--since", "2026-03-01"],
+    rows: [{ n: 2 }],
+    stderr: /exclude lines without a time: no time column was detected in b\.json/,
+  },
+];
+
+const KEYS_IN_NO_SAMPLE: readonly Scenario[] = [
+  {
+    name: "keys in no sample are found in WHERE, GROUP BY and subqueries",
+    files: { "a.json": late({ user: "ada", took: 3 }, { user: "bob", took: 4.5 }, { banned: "bob" }) },
+    sql: `SELECT user, sum(logs.took) AS total FROM '@/*' WHERE user IN (SELECT banned FROM '@/*') GROUP BY user`,
+    rows: [{ user: "bob", total: 4.5 }],
+    onStdin: true,
+  },
+  {
+    name: "a late key is found in a compressed container log",
+    files: { "a.log.gz": gzipSync(inDocker(late({ err: { code: 7 } }))) },
+    sql: `SELECT max("err.code") AS code FROM '@/*'`,
+    rows: [{ code: 7 }],
+  },
+  {
+    name: "a late logfmt key is found",
+    files: { "a.log": `${LOGFMT_HEAD}retries=3\n` },
+    sql: "SELECT sum(retries) AS n FROM '@/*'",
+    rows: [{ n: 3 }],
+    onStdin: true,
+  },
+  {
+    name: "a late key is found after nested keys and objects of the same name",
+    files: { "a.json": late({ user: { id: 1 } }, { id: { part: 2 } }, { id: 4 }) },
+    sql: "SELECT sum(id) AS total FROM '@/*'",
+    rows: [{ total: 4 }],
+    stderr: /1 value does not fit its type/,
+  },
+  {
+    name: "a late key is found in another case, or with only null values",
+    files: { "a.json": late({ traceId: "t1" }, { parent: null }) },
+    sql: "SELECT max(traceid) AS trace, count(parent) AS parents FROM '@/*'",
+    rows: [{ trace: "t1", parents: 0 }],
+  },
+  {
+    name: "a late key is found even if the filter excludes its records",
+    files: { "a.json": late({ n: 2, stack: "s" }) },
+    sql: "SELECT stack FROM '@/*' WHERE n = 1 LIMIT 1",
+    rows: [{ stack: null }],
+  },
+  {
+    name: "a key beyond the first thousand is found",
+    files: { "a.json": jsonLines(...Array.from({ length: 1200 }, (_, key) => ({ [`k${key}`]: key }))) },
+    sql: "SELECT sum(k1199) AS total FROM '@/*'",
+    rows: [{ total: 1199 }],
+  },
+  {
+    name: "a key that exists nowhere is a usage error",
+    files: { "a.json": late({ user: { error: "nested" } }) },
+    sql: "SELECT count(error) FROM '@/*'",
+    code: 2,
+    stderr: /^logmr: unknown column "error"/,
+    onStdin: true,
+  },
+  {
+    name: "a query that does not fit the type of a late key is a usage error",
+    files: { "a.json": late({ user: "ada" }) },
+    sql: "SELECT sum(user) FROM '@/*'",
+    code: 2,
+    stderr: /^logmr: sum/,
+  },
+];
+
+const NOTES: readonly Scenario[] = [
+  {
+    name: "SELECT * notes that it sampled a large file",
+    files: { "a.json": JSON_HEAD.repeat(30) },
+    sql: "SELECT * EXCLUDE (pad) FROM '@/*' LIMIT 1",
+    rows: [{ n: 1 }],
+    stderr: /SELECT \* may omit columns: it shows only the keys sampled from a\.json/,
+  },
+  {
+    name: "SELECT * notes that a file has too many keys",
+    files: { "a.json": jsonLines(...Array.from({ length: 3000 }, (_, key) => ({ [`k${key}`]: key }))) },
+    sql: "SELECT * FROM '@/*' WHERE k0 = 1",
+    rows: [],
+    stderr: /SELECT \* may omit columns/,
+  },
+  {
+    name: "a file of unknown format is named",
+    files: { "a.log": request(200), "b.log": "200|GET|/a|an unknown layout\n<>\n" },
+    sql: "SELECT count(*) AS n FROM '@/*' WHERE status = 200",
+    rows: [{ n: 1 }],
+    stderr: /"b\.log" has no known format and is read as plain/,
+  },
+  {
+    name: "values that do not fit a declared type are counted",
+    files: { "a.json": jsonLines({ took: 1 }, { took: "slow" }) },
+    sql: "SELECT sum(took) AS total FROM '@/*'",
+    flags: ["--format", 'json:[["took","i64"]]'],
+    rows: [{ total: 1 }],
+    stderr: /1 value of took does not fit its type and is NULL/,
+  },
+];
+
+const SEVERAL_INPUTS: readonly Scenario[] = [
+  {
+    name: "each FROM clause reads its own files",
+    files: { "a.log": request(200) + request(500), "b.json": jsonLines({ status: "ok" }) },
+    sql: "SELECT count(*) AS n FROM '@/a.log' WHERE status = 500 UNION ALL SELECT count(*) + 10 FROM '@/b.json' WHERE status = 'ok'",
+    rows: [{ n: 1 }, { n: 11 }],
+  },
+  {
+    name: "a late key and a late type are found in the second FROM clause",
+    files: { "a.json": late({ n: 2 }), "b.json": late({ wanted: 2, n: 0.5 }) },
+    sql: "SELECT sum(n) AS total FROM '@/a.json' WHERE n IN (SELECT wanted FROM '@/b.json' WHERE n < 1)",
+    rows: [{ total: 2 }],
+  },
+];
+
+export const SCENARIOS: readonly Scenario[] = [
+  ...KEYS_IN_ONE_SAMPLE,
+  ...KEYS_IN_NO_SAMPLE,
+  ...NOTES,
+  ...SEVERAL_INPUTS,
+];
