@@ -2,8 +2,7 @@
 
 import { Worker, type WorkerOptions } from "node:worker_threads";
 import { builtFile } from "../base/package-root.js";
-import { HELPER_OPTIONS, registerPrestarted, THREAD_OPTIONS, takePrestarted } from "../runtime/prestarted-threads.js";
-import type { HeadOrder } from "../sources/file-heads.js";
+import { HELPER_OPTIONS, THREAD_OPTIONS, takePrestarted } from "../runtime/prestarted-threads.js";
 import type { ThreadStart } from "./protocol.js";
 
 export interface ThreadProgram {
@@ -34,14 +33,6 @@ export function startThread(program: ThreadProgram, start: ThreadStart): Worker 
 /** Starts a helper thread for one local scan, reusing the prestarted thread if there is one. */
 export function startHelper(program: ThreadProgram, start: ThreadStart): Worker {
   return begin(takePrestarted("scan") ?? newThread(program, HELPER_OPTIONS), start);
-}
-
-/** Has the helper thread read the heads of files before the scan begins. */
-export function requestFileHeads(order: HeadOrder): void {
-  const worker = takePrestarted("scan") ?? newThread(THREAD_PROGRAM, HELPER_OPTIONS);
-  worker.postMessage(order, [order.replies]);
-  worker.unref();
-  registerPrestarted(new Map([["scan", worker]]));
 }
 
 const newThread = ({ workerFile, nodeFlags }: ThreadProgram, options: WorkerOptions): Worker =>

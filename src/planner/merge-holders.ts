@@ -7,6 +7,7 @@ import type { NodeId } from "../base/ids.js";
 import { LEAF_BYTES } from "../job/tree.js";
 import { SAMPLE_PAGE_BYTES } from "../job/vertex-key.js";
 import type { FileDescription } from "../ports/source-catalog.js";
+import { COMPRESSED_NAME } from "../sources/copies/repeated-files.js";
 import { unreadableFile } from "../sources/unreadable-file.js";
 
 /** What one holder says. */
@@ -27,8 +28,6 @@ export interface MergedFiles {
   /** Whether the holders differ by more than lines that were added meanwhile. */
   readonly isDifferent: boolean;
 }
-
-const PACKED_NAME = /^(.+)\.(?:gz|zst|xz|bz2)$/s;
 
 /** `source`: its name. Holders are in the order of the ring, the same for everybody. */
 export function mergeHolders(source: string, answers: readonly HolderAnswer[]): MergedFiles {
@@ -114,7 +113,7 @@ function isOneFile(left: FileDescription, right: FileDescription): boolean {
 
 /** Of a log that one holder has packed and another one plain: both would count. */
 function repackedProblem(path: string, byPath: ReadonlyMap<string, readonly Version[]>): FileDescription | undefined {
-  const plain = byPath.get(PACKED_NAME.exec(path)?.[1] ?? "");
+  const plain = byPath.get(COMPRESSED_NAME.exec(path)?.[1] ?? "");
   const packed = byPath.get(path) ?? [];
   if (plain === undefined || plain.some(({ name }) => packed.some((version) => version.name === name)))
     return undefined;

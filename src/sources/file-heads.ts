@@ -5,10 +5,12 @@
 
 import { isUtf8 } from "node:buffer";
 import { closeSync, openSync, readSync } from "node:fs";
-import { MessageChannel, type MessagePort, receiveMessageOnPort } from "node:worker_threads";
+import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from "node:worker_threads";
 import { crc32 } from "node:zlib";
+import { builtFile } from "../base/package-root.js";
 import { detectFormat } from "../engine/formats/detect-format.js";
 import { availableCpus } from "../runtime/cgroup-limits.js";
+import { HELPER_OPTIONS, keepAhead, takeAhead } from "../runtime/thread-ahead.js";
 import { isTar } from "./archives/tar.js";
 import { hasCarriageReturns } from "./decoding/carriage-returns.js";
 import { jsonFormOf } from "./decoding/json-form.js";
@@ -107,6 +109,14 @@ export function readHeads(
     if (format === undefined) continue;
     onHead(place, { format, crc32: order.files[at + CRC] ?? 0, isUtf8: order.files[at + UTF8] === 1 });
   }
+}
+
+/** Sends the order to the thread that will later help with the scan. */
+export function askHelper(order: HeadOrder): void {
+  const worker = takeAhead("scan") ?? new Worker(builtFile("bin/worker.js"), HELPER_OPTIONS);
+  worker.postMessage(order, [order.replies]);
+  worker.unref();
+  keepAhead(new Map([["scan", worker]]));
 }
 
 function formatsOfHelper({ state }: HeadOrder, replies: MessagePort): readonly string[] {

@@ -9,6 +9,8 @@ export type InputErrorCode =
   | "not-a-file"
   | "no-match"
   | "changed"
+  /** The path is deliberately not read. The message is a note, unless nothing else can be read. */
+  | "skipped"
   /** Of compressed files. */
   | "unsupported"
   | "corrupt"

@@ -1,9 +1,11 @@
 /** Expands a glob below a directory. */
 
+import { statSync } from "node:fs";
 import { readdir, realpath, stat } from "node:fs/promises";
 import { join, sep } from "node:path";
 import { compileGlob } from "../base/glob.js";
-import type { QuietDirectories } from "./copies/quiet-directories.js";
+import { InputError } from "./input-error.js";
+import { isBeingWritten } from "./quiet-time.js";
 
 /** All paths are relative to the root of the walk. */
 export interface Walk {
@@ -13,13 +15,11 @@ export interface Walk {
   readonly problems: readonly { readonly path: string; readonly problem: string }[];
   /** Symlinks to directories that may contain matching files but were not followed. */
   readonly skippedLinks: readonly string[];
-}
-
-interface WalkOptions {
-  /** Whether a symlink to a directory may be followed. By default, any may. */
-  readonly mayFollow?: (path: string) => boolean;
-  /** Records the directories visited, so that the caller can check cheaply whether the listing is still current. */
-  readonly directories?: QuietDirectories;
+  /**
+   * Returns true if every path certainly still refers to the same file. Adding, renaming or removing a file changes the time of
+   * its directory, so one `stat` per directory replaces one per file.
+   */
+  readonly isCurrent: () => boolean;
 }
 
 /**
@@ -29,14 +29,16 @@ interface WalkOptions {
 export async function walkFiles(
   root: string,
   glob: string,
-  { mayFollow = () => true, directories }: WalkOptions = {},
+  mayFollow: (link: string) => boolean = () => true,
 ): Promise<Walk> {
   const { matches, reachesInto } = compileGlob(glob);
   const paths: string[] = [];
   const skippedLinks: string[] = [];
   const problems: { path: string; problem: string }[] = [];
+  const directoryStates = new Map<string, string | undefined>();
+  let hasLinks = false;
   const visitLink = async (path: string): Promise<void> => {
-    directories?.doubt();
+    hasLinks = true;
     if (!matches(path) && !reachesInto(path)) return;
     const target = await targetKindOf(join(root, path));
     if (matches(path) && target !== "directory") {
@@ -49,7 +51,7 @@ export async function walkFiles(
     }
   };
   const walk = async (relative: string): Promise<void> => {
-    directories?.note(join(root, relative));
+    directoryStates.set(join(root, relative), stateOf(join(root, relative)));
     const entries = await readdir(join(root, relative), { withFileTypes: true }).catch((error: unknown) => {
       if (!isNotFound(error)) problems.push({ path: relative, problem: `cannot be listed: ${codeOf(error)}` });
       return [];
@@ -63,8 +65,27 @@ export async function walkFiles(
     }
   };
   await walk("");
-  return { paths: paths.sort(), problems, skippedLinks };
+  const isCurrent = (): boolean =>
+    !hasLinks && [...directoryStates].every(([path, state]) => state !== undefined && state === stateOf(path));
+  return { paths: paths.sort(), problems, skippedLinks, isCurrent };
 }
+
+/** Returns undefined for a directory that changed recently: its next change could have the same timestamp. */
+function stateOf(directory: string): string | undefined {
+  try {
+    const { dev, ino, mtimeMs, ctimeMs } = statSync(directory);
+    return isBeingWritten(Math.max(mtimeMs, ctimeMs), Date.now()) ? undefined : `${dev} ${ino} ${mtimeMs} ${ctimeMs}`;
+  } catch {
+    return undefined;
+  }
+}
+
+export const skippedLink = (path: string): InputError =>
+  new InputError(
+    "skipped",
+    path,
+    `"${path}" was skipped: ** does not follow symlinks to directories. Name it to read it.`,
+  );
 
 async function targetKindOf(link: string): Promise<"file" | "directory" | "loop" | "inaccessible" | "other"> {
   try {

@@ -79,6 +79,18 @@ describe("With two hosts", () => {
   );
 });
 
+test("A local query names a symlinked directory that ** does not follow, unless its files are read anyway", async () => {
+  writeLog("local/real/a.log", 2);
+  writeLog("outside/a.log", 3);
+  symlinkSync(at("outside"), at("local/sub"));
+  symlinkSync("real", at("local/current"));
+  expect(await runClient(["query", "SELECT count(*) AS n", at("local"), "--format", "plain"])).toEqual({
+    code: 0,
+    stdout: '{"n":2}\n',
+    stderr: `logmr: "${at("local/sub")}" was skipped: ** does not follow symlinks to directories. Name it to read it.\n`,
+  });
+});
+
 describe("With symlinks from one source into another", () => {
   const as = (user: string, ...command: readonly string[]): Promise<Finished> =>
     runClient(command, { XDG_CONFIG_HOME: at(user), XDG_DATA_HOME: at("none") });

@@ -10,7 +10,7 @@ import { runEmbedded } from "./embedded.js";
 export async function detectFiles(files: readonly string[], given: string | undefined): Promise<DetectedFile[]> {
   const detected: DetectedFile[] = [];
   const query = { sql: "SELECT count(*) FROM logs", ...definedOnly({ format: given }) };
-  for (const input of await inspectInputs(files, { hasCopies: true })) {
+  for (const input of await inspectInputs(files, { keepsDuplicates: true })) {
     const { table, formatAt, leftOut } = await runEmbedded({ ...query, files: [input.path], inputs: [input] });
     const { lines, unparsed } = table.counters;
     const { format, reason } = formatAt(0);

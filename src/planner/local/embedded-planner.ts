@@ -5,7 +5,6 @@
 
 import { digestOf } from "../../base/digest.js";
 import type { NodeId } from "../../base/ids.js";
-import { nameList } from "../../base/name-list.js";
 import type { PlanRefusal } from "../../cluster/job/job-events.js";
 import { directiveOf } from "../../engine/formats/changing-format.js";
 import { hasUnlistedKeys } from "../../engine/formats/records/record-keys.js";
@@ -178,10 +177,8 @@ export class EmbeddedPlanner implements Planner {
   /** Returns the notes to print with the result. */
   notes(counters: ScanCounters): readonly string[] {
     const inputs = this.#inputs;
-    const binary = inputs.flatMap(({ leftOut = [] }) => leftOut);
     const inferred = new Set([...new Set(this.formats)].filter(isInferred));
     return [
-      ...(binary.length > 0 ? [`Left out, because they are no text: ${nameList(binary)}.`] : []),
       ...new Set(inputs.flatMap(({ note }) => note ?? [])),
       ...formatNotes(this.#state, {
         nameOf: (file) => inputs[file]?.path ?? "",

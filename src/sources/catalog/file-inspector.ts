@@ -3,7 +3,7 @@
 import { Worker } from "node:worker_threads";
 import type { Digest } from "../../base/ids.js";
 import { builtFile } from "../../base/package-root.js";
-import type { DirectoryQuestion, InspectedFile } from "./describe-directory.js";
+import type { DescribedDirectory, DirectoryQuestion } from "./describe-directory.js";
 import type { InspectorReply, InspectorRequest, MemberQuestion } from "./inspector.js";
 
 const INSPECTOR_FILE = builtFile("bin/inspector.js");
@@ -22,9 +22,9 @@ export class FileInspector {
   }
 
   /** The files of a directory that match the glob, in the order of their paths; undefined if the thread ended over them. */
-  describe(question: DirectoryQuestion, done: (files: readonly InspectedFile[] | undefined) => void): void {
+  describe(question: DirectoryQuestion, done: (found: DescribedDirectory | undefined) => void): void {
     this.#ask<Extract<InspectorRequest, { kind: "describe" }>>({ kind: "describe", ...question }, (reply) =>
-      done(reply?.kind === "described" ? reply.files : undefined),
+      done(reply?.kind === "described" ? reply.found : undefined),
     );
   }
 

@@ -10,8 +10,11 @@ import { assert } from "../../base/assert.js";
 import type { Digest } from "../../base/ids.js";
 import type { Encoding } from "../../job/manifest.js";
 import { MemberFiles } from "../archives/member-files.js";
-import { DirectoryDescriber, type DirectoryQuestion, type InspectedFile } from "./describe-directory.js";
+import { Discovery } from "../discover.js";
+import { InputError } from "../input-error.js";
+import { type DescribedDirectory, type DirectoryQuestion, describeDirectory } from "./describe-directory.js";
 import { describeFile, digestsOf, locatedFile } from "./describe-file.js";
+import { DescribedBefore } from "./described-before.js";
 import { FileGenerations } from "./file-generations.js";
 import { SourceDirectory, type SourceScope } from "./source-directory.js";
 
@@ -32,7 +35,7 @@ export type InspectorRequest = { readonly number: number } & (
 
 /** Without a value: the file could not be read, or not so far. */
 export type InspectorReply = { readonly number: number } & (
-  | { readonly kind: "described"; readonly files: readonly InspectedFile[] }
+  | { readonly kind: "described"; readonly found: DescribedDirectory }
   | { readonly kind: "member"; readonly found: Awaited<ReturnType<MemberFiles["find"]>> }
   | { readonly kind: "digests"; readonly digests: readonly Digest[] | undefined }
 );
@@ -46,7 +49,7 @@ port.on("message", (request: InspectorRequest) => {
 
 async function serve(request: InspectorRequest): Promise<InspectorReply> {
   const { number, kind } = request;
-  if (kind === "describe") return { number, kind: "described", files: await directories.describe(request) };
+  if (kind === "describe") return { number, kind: "described", found: await describeDirectory(request, state) };
   if (kind === "member") return { number, kind, found: await findMember(request).catch(() => undefined) };
   try {
     const file = { descriptor: request.descriptor, start: 0 };
@@ -58,7 +61,12 @@ async function serve(request: InspectorRequest): Promise<InspectorReply> {
 
 const dataDir = String(workerData);
 const members = new MemberFiles(dataDir);
-const directories = new DirectoryDescriber(members, new FileGenerations(dataDir));
+const state = {
+  discovery: new Discovery(),
+  descriptions: new DescribedBefore(),
+  archives: members,
+  generations: new FileGenerations(dataDir),
+};
 
 async function findMember({
   directory,
@@ -69,7 +77,7 @@ async function findMember({
   wallMs,
 }: MemberQuestion & { readonly wallMs: number }) {
   const file = new SourceDirectory({ directory, linkTargets }).open(archive);
-  if (file === undefined || "problem" in file) return undefined;
+  if (file === undefined || file instanceof InputError) return undefined;
   const { descriptor } = file;
   try {
     const findEncoding = async (): Promise<Encoding | undefined> => {

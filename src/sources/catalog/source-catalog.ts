@@ -9,7 +9,6 @@ import type { Clock } from "../../ports/clock.js";
 import type { FileDescription, FileQuestion, OpenOutcome, SourceCatalog } from "../../ports/source-catalog.js";
 import { identityOf } from "../file-identity.js";
 import { unreadableFile } from "../unreadable-file.js";
-import type { InspectedFile } from "./describe-directory.js";
 import { FileInspector } from "./file-inspector.js";
 import { HeldFiles, isContentOf } from "./held-files.js";
 import type { MemberQuestion } from "./inspector.js";
@@ -91,10 +90,14 @@ export class DirectoryCatalog implements SourceCatalog {
     }
     const question = { ...scope, glob, detail, wallMs: this.#clock.wallMs() };
     this.#inspector.describe(question, (inspected) => {
-      for (const file of inspected ?? []) this.#remember(source, file);
+      for (const [identity, descriptor] of inspected?.pinned ?? [])
+        this.#listed.take(identity, descriptor, this.#clock.nowMs());
+      for (const { description, identity } of inspected?.files ?? []) {
+        if (identity !== undefined) this.#remember(versionOf(source, description), identity);
+      }
       // A file that ends the thread that looks at it must not be left out as if it were not there.
       done(
-        inspected?.map(({ description }) => description) ?? [
+        inspected?.files.map(({ description }) => description) ?? [
           unreadableFile(glob, "the thread that looks at files ended over one of them"),
         ],
       );
@@ -144,13 +147,7 @@ export class DirectoryCatalog implements SourceCatalog {
     this.#listed.closeAll();
   }
 
-  #remember(source: string, { description, identity, descriptor }: InspectedFile): void {
-    if (identity === undefined) {
-      if (descriptor !== undefined) closeSync(descriptor);
-      return;
-    }
-    if (descriptor !== undefined) this.#listed.take(identity, descriptor, this.#clock.nowMs());
-    const version = versionOf(source, description);
+  #remember(version: string, identity: string): void {
     this.#described.delete(version);
     this.#described.set(version, identity);
     const oldest = this.#described.keys().next();

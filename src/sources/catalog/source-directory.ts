@@ -6,7 +6,10 @@
 import { closeSync, constants, fstatSync, openSync, readlinkSync, realpathSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { splitGlob } from "../../base/glob.js";
-import { codeOf, isNotFound, isWithin, walkFiles } from "../walk-files.js";
+import { snapshotOf } from "../copies/file-look.js";
+import { InputError } from "../input-error.js";
+import type { Listing } from "../source.js";
+import { codeOf, isNotFound, isWithin, skippedLink, walkFiles } from "../walk-files.js";
 
 /** Maximum number of files that one glob may match. */
 const MAX_FILES = 100_000;
@@ -28,14 +31,6 @@ export interface SourceScope {
   readonly linkTargets: readonly LinkTarget[];
 }
 
-/** Why a path cannot be read. With a `note`, the path is not part of the source, and an answer is complete without it. */
-export interface PathProblem {
-  readonly path: string;
-  /** Continues the path, as in `a.log cannot be opened`. */
-  readonly problem: string;
-  readonly note?: string;
-}
-
 export interface ConfinedFile {
   readonly descriptor: number;
   /** The other source that owns the file, if the path links into one. */
@@ -51,43 +46,47 @@ export class SourceDirectory {
     this.#linkTargets = linkTargets;
   }
 
-  /** Returns the paths that match the glob, and everything that may hide more of them. */
-  async list(glob: string): Promise<{ readonly paths: readonly string[]; readonly problems: readonly PathProblem[] }> {
+  async list(glob: string): Promise<Listing> {
+    const failed = (problem?: InputError): Listing => ({ files: new Map(), problems: problem ? [problem] : [] });
     try {
       statSync(this.#root);
     } catch (error) {
       // A missing root is probably an unmounted file system, not an empty source.
-      return { paths: [], problems: [{ path: glob, problem: `cannot open ${this.#root}: ${codeOf(error)}` }] };
+      return failed(unreadable(glob, `cannot open ${this.#root}: ${codeOf(error)}`));
     }
     const { directory, below } = splitGlob(glob);
-    const start = directory === "" ? { resolved: this.#root } : this.#resolve(directory.slice(0, -1));
-    if (start === undefined || "problem" in start) return { paths: [], problems: start === undefined ? [] : [start] };
-    const refusalOf = (path: string): PathProblem | undefined => {
-      const target = this.#resolve(directory + path);
-      return target !== undefined && "problem" in target ? target : undefined;
-    };
-    const found = await walkFiles(start.resolved, below, { mayFollow: (path) => refusalOf(path) === undefined });
+    const start = directory === "" ? this.#root : this.#resolve(directory.slice(0, -1));
+    if (typeof start !== "string") return failed(start);
+    const walk = await walkFiles(start, below, (link) => typeof this.#resolve(directory + link) === "string");
+    if (walk.paths.length > MAX_FILES) {
+      return failed(unreadable(glob, `matches ${walk.paths.length} files; the limit is ${MAX_FILES}`));
+    }
     const problems = [
-      ...found.problems.map(({ path, problem }) => ({ path: directory + path, problem })),
-      ...found.skippedLinks.map(
-        (path) => refusalOf(path) ?? skipped(directory + path, "is a symlink, which ** does not follow", NAME_IT),
-      ),
+      ...walk.problems.map(({ path, problem }) => unreadable(directory + path, problem)),
+      ...walk.skippedLinks.map((link) => {
+        const target = this.#resolve(directory + link);
+        return target instanceof InputError ? target : skippedLink(directory + link);
+      }),
     ];
-    if (found.paths.length <= MAX_FILES) return { paths: found.paths.map((path) => directory + path), problems };
-    const problem = `matches ${found.paths.length} files; the limit is ${MAX_FILES}`;
-    return { paths: [], problems: [...problems, { path: glob, problem }] };
+    const paths = walk.paths.map((path) => directory + path);
+    return { files: snapshotOf(paths, (path) => this.locate(path)), problems, isCurrent: walk.isCurrent };
+  }
+
+  /** Returns the absolute path, without resolving or checking it. */
+  locate(path: string): string {
+    return join(this.#root, path);
   }
 
   /** Opens a regular file, which the caller must close. Returns undefined if there is no such file. */
-  open(path: string): ConfinedFile | PathProblem | undefined {
+  open(path: string): ConfinedFile | InputError | undefined {
     const target = this.#resolve(path);
-    if (target === undefined || "problem" in target) return target;
+    if (typeof target !== "string") return target;
     let descriptor: number | undefined;
     let problem: string | undefined;
     try {
-      descriptor = openSync(target.resolved, OPEN_FLAGS);
+      descriptor = openSync(target, OPEN_FLAGS);
       // Checking again what the kernel opened catches a parent directory that was swapped for a symlink in between.
-      const opened = process.platform === "linux" ? readlinkSync(`/proc/self/fd/${descriptor}`) : target.resolved;
+      const opened = process.platform === "linux" ? readlinkSync(`/proc/self/fd/${descriptor}`) : target;
       const owner = this.#ownerOf(opened);
       if (!fstatSync(descriptor).isFile()) problem = "is not a regular file";
       else if (typeof owner === "string") problem = "was replaced by a symlink while it was opened";
@@ -96,7 +95,7 @@ export class SourceDirectory {
       if (!isNotFound(error)) problem = `cannot be opened by this node's user: ${codeOf(error)}`;
     }
     if (descriptor !== undefined) closeSync(descriptor);
-    return problem === undefined ? undefined : { path, problem };
+    return problem === undefined ? undefined : unreadable(path, problem);
   }
 
   /** Splits a path that leads through a regular file into the archive and the name of its member. */
@@ -110,18 +109,16 @@ export class SourceDirectory {
   }
 
   /** Resolves symlinks and checks where they lead. Returns undefined if the path does not exist. */
-  #resolve(path: string): { readonly resolved: string } | PathProblem | undefined {
+  #resolve(path: string): string | InputError | undefined {
     if (!isRelative(path)) return undefined;
     try {
       const resolved = realpathSync(join(this.#root, path));
       const owner = this.#ownerOf(resolved);
-      if (owner === "forbidden") return skipped(path, "is a symlink into a source that you may not read");
-      if (owner !== "outside") return { resolved };
-      return skipped(path, `is a symlink to ${resolved}, outside the source`, FOLLOW_IT);
+      if (owner === "forbidden") return skipped(path, "into a source that you may not read");
+      if (owner !== "outside") return resolved;
+      return skipped(path, `to ${resolved}, outside the source. To read it, start that node with --follow-links DIR`);
     } catch (error) {
-      return isNotFound(error)
-        ? undefined
-        : { path, problem: `cannot be opened by this node's user: ${codeOf(error)}` };
+      return isNotFound(error) ? undefined : unreadable(path, `cannot be opened by this node's user: ${codeOf(error)}`);
     }
   }
 
@@ -142,14 +139,11 @@ export class SourceDirectory {
   }
 }
 
-const NAME_IT = "Name it in the glob to read it.";
-const FOLLOW_IT = "To read it, start that node with --follow-links DIR.";
+/** The message follows the path and the node's name in the error that the client sees. */
+const unreadable = (path: string, problem: string): InputError => new InputError("unreadable", path, problem);
 
-const skipped = (path: string, problem: string, advice = ""): PathProblem => ({
-  path,
-  problem,
-  note: `"${path}" was skipped: it ${problem}. ${advice}`.trimEnd(),
-});
+const skipped = (path: string, reason: string): InputError =>
+  new InputError("skipped", path, `"${path}" was skipped: it is a symlink ${reason}.`);
 
 function resolvedOr(directory: string): string {
   try {

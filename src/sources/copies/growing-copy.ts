@@ -3,7 +3,13 @@
  * there twice.
  */
 
-import type { LookMoment } from "./until-settled.js";
+/** One attempt of discovery. */
+export interface Attempt {
+  /** Time since the first attempt began. */
+  readonly elapsedMs: number;
+  /** Whether the timeout has expired, so that no attempt follows. */
+  readonly isLast: boolean;
+}
 
 /** A plain file as it is now. */
 export interface CopiedFile {
@@ -56,7 +62,7 @@ export class GrowingCopies {
    * A file that is younger than another one, was written just now, and has its first bytes, as samples tell; undefined if there is
    * none. While there is one, look again.
    */
-  find(files: readonly CopiedFile[], wallMs: number, { elapsedMs, isLast }: LookMoment): GrowingCopy | undefined {
+  find(files: readonly CopiedFile[], wallMs: number, { elapsedMs, isLast }: Attempt): GrowingCopy | undefined {
     if (!files.some((file) => mayBeGrowing(file, wallMs))) return undefined;
     const sorted = byBeginning(files);
     let first = 0;

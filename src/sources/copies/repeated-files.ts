@@ -1,97 +1,153 @@
-/** Which of the files that a query names are left out, because another one has the same lines. */
+/** Finds listed files that have the same lines: second names, compressed copies and plain copies. */
 
-import { closeSync, fstatSync } from "node:fs";
+import { closeSync, fstatSync, readSync } from "node:fs";
 import { nameList } from "../../base/name-list.js";
+import { identityOf } from "../file-identity.js";
+import { InputError } from "../input-error.js";
 import { isBeingWritten } from "../quiet-time.js";
-import { equalFiles } from "./equal-files.js";
-import { type FileLook, otherNames } from "./file-look.js";
+import type { FileStat, Snapshot } from "./file-look.js";
 import { hasGzipSizeOf, type PackedCopies, type PackedVerdict } from "./packed-copies.js";
 
-/** `access.log.1.gz` of `access.log.1`: what the tools that pack a file in its place add to its name. */
-const PACKED_NAME = /^(.*[^/])\.(?:gz|zst|xz|bz2)$/s;
+/** Matches `access.log.1.gz` and captures `access.log.1`. */
+export const COMPRESSED_NAME = /^(.*[^/])\.(?:gz|zst|xz|bz2)$/s;
 
-export interface RepeatedFiles {
-  /** Paths of files whose lines are in another file of the query, or not there yet. */
-  readonly leftOut: ReadonlySet<string>;
-  /** What to tell of a file that stays, by its path. */
+/** Plain files are compared by this many bytes at each end. Smaller files are ignored: they are often equal by chance. */
+const COMPARED_BYTES = 4096;
+
+export interface Duplicates {
+  /** Paths that must not be read. */
+  readonly skipped: ReadonlySet<string>;
+  /** Notes on the files that are read, by path. */
   readonly notes: ReadonlyMap<string, string>;
-  /** What to tell if no file stays. */
-  readonly unfinished?: string | undefined;
+  /** Compressed files that were skipped because they are still being written, and whose original is not listed. */
+  readonly unfinished: readonly InputError[];
 }
 
-interface LookOptions {
-  /** Opens a regular file; undefined if there is none that may be read. It is closed here. */
+export const NO_DUPLICATES: Duplicates = { skipped: new Set(), notes: new Map(), unfinished: [] };
+
+interface DuplicateOptions {
+  /** As `Source.open`. */
   readonly open: (path: string) => number | undefined;
+  /** Returns the CRC-32 of a file's first bytes, or 0 if it is unknown. Files with different checksums are not compared. */
+  readonly headChecksumOf: (path: string) => number;
   readonly copies: Pick<PackedCopies, "compare">;
   readonly wallMs: number;
-  /** A sum of the first bytes of the file at a place of the look, 0 where it is not known: files with other sums are not compared. */
-  readonly headOf?: (place: number) => number;
-  /** Where a path lies on this machine. */
-  readonly locate?: (path: string) => string;
 }
 
-/** Looks for files that have two names, and for packed files that lie beside a plain one of their name. */
-export async function findRepeatedFiles(look: FileLook, options: LookOptions): Promise<RepeatedFiles> {
-  const others = otherNames(look, options.locate);
-  const leftOut = new Set(others.keys());
+const NOTES: Readonly<Record<PackedVerdict, (plain: string, compressed: string) => string>> = {
+  unfinished: (plain, compressed) => `"${compressed}" was skipped: it is incomplete, and "${plain}" has all its lines.`,
+  copy: (plain, compressed) => `"${compressed}" was skipped: it is a compressed copy of "${plain}".`,
+  "other-time": (plain, compressed) =>
+    `"${compressed}" has the same lines as "${plain}" but a different time, so both are counted. Remove one if it is a copy.`,
+  different: (plain, compressed) => `"${compressed}" is not a copy of "${plain}", so both are counted.`,
+};
+
+export async function findDuplicates(snapshot: Snapshot, options: DuplicateOptions): Promise<Duplicates> {
+  const skipped = new Set<string>();
   const notes = new Map<string, string>();
-  const tell = (path: string, note: string): void => {
-    notes.set(path, [notes.get(path) ?? [], note].flat().join(" "));
+  const unfinished: InputError[] = [];
+  const addNote = (path: string, note: string): void => {
+    notes.set(path, notes.has(path) ? `${notes.get(path)} ${note}` : note);
   };
-  const isAsked = (path: string): boolean => look.has(path) && !others.has(path);
-  for (const [other, path] of others) {
-    tell(path, `"${other}" is left out: it is the same file as "${path}".`);
+  for (const names of groupsOf(
+    snapshot,
+    (_, { ino }) => ino,
+    (_, stat) => identityOf(stat),
+  )) {
+    const kept = names.find((path) => snapshot.get(path)?.isSymlink === false) ?? names[0];
+    for (const alias of names.filter((path) => path !== kept)) {
+      skipped.add(alias);
+      addNote(kept, `"${alias}" was skipped: it is the same file as "${kept}".`);
+    }
   }
-  const alone: string[] = [];
-  for (const packed of look.keys()) {
-    const plain = others.has(packed) ? undefined : PACKED_NAME.exec(packed)?.[1];
+  const aliases = new Set(skipped);
+  for (const path of snapshot.keys()) {
+    const plain = aliases.has(path) ? undefined : COMPRESSED_NAME.exec(path)?.[1];
     if (plain === undefined) continue;
-    const verdict = await compare(plain, packed, isAsked(plain), options);
-    if (verdict === undefined) continue;
-    if (verdict === "unfinished" || (verdict === "copy" && isAsked(plain))) leftOut.add(packed);
-    if (isAsked(plain)) tell(plain, NOTES[verdict](plain, packed));
-    else if (verdict === "unfinished") alone.push(`"${packed}" is still being packed: ask again, or ask "${plain}".`);
+    const isPlainRead = snapshot.has(plain) && !aliases.has(plain);
+    const verdict = await compare(plain, path, isPlainRead, options);
+    if (verdict === "unfinished" || (verdict === "copy" && isPlainRead)) skipped.add(path);
+    if (verdict !== undefined && isPlainRead) addNote(plain, NOTES[verdict](plain, path));
+    else if (verdict === "unfinished") {
+      unfinished.push(
+        new InputError("skipped", path, `"${path}" is still being compressed. Try again, or query "${plain}".`),
+      );
+    }
   }
-  for (const [first, ...copies] of equalFiles(look, leftOut, options.open, options.headOf)) {
+  const sizeAndHead = (path: string, { isRegular, size }: FileStat): number =>
+    isRegular && size >= COMPARED_BYTES && !skipped.has(path)
+      ? size * 2 ** 32 + options.headChecksumOf(path)
+      : Number.NaN;
+  for (const [first, ...copies] of groupsOf(snapshot, sizeAndHead, (path, { size }) =>
+    endsOf(options.open(path), size),
+  )) {
     const names = nameList(copies.map((path) => `"${path}"`));
-    tell(first, `"${first}" has the same lines as ${names}, and each of them counts.`);
+    addNote(first, `"${first}" has the same lines as ${names}, and all of them are counted.`);
   }
-  if (alone.length === 0) return { leftOut, notes };
-  const unfinished = alone.join(" ");
-  const staying = [...look.keys()].find((path) => !leftOut.has(path));
-  if (staying !== undefined) tell(staying, unfinished);
-  return { leftOut, notes, unfinished };
+  return { skipped, notes, unfinished };
 }
 
-/** Undefined where there is nothing to tell, or one of them cannot be read: who reads it says so. */
-async function compare(
-  plain: string,
-  packed: string,
-  isPlainAsked: boolean,
-  { open, copies, wallMs }: LookOptions,
-): Promise<PackedVerdict | undefined> {
-  const plainFile = open(plain);
-  if (plainFile === undefined) return undefined;
-  const packedFile = open(packed);
+/**
+ * Returns the groups of two or more paths that have the same key. The cheap `hashOf` rules out most files, so `keyOf` runs only
+ * for those that collide. A hash of NaN or a key of undefined excludes a file.
+ */
+function groupsOf(
+  snapshot: Snapshot,
+  hashOf: (path: string, stat: FileStat) => number,
+  keyOf: (path: string, stat: FileStat) => string | undefined,
+): readonly (readonly [string, ...string[]])[] {
+  // A sorted array takes a fifth of the memory of a set.
+  const hashes = new Float64Array(snapshot.size);
+  let count = 0;
+  for (const [path, stat] of snapshot) hashes[count++] = stat === undefined ? Number.NaN : hashOf(path, stat);
+  const collisions = new Set(hashes.sort().filter((hash, index) => hash === hashes[index + 1]));
+  const groups = new Map<string, [string, ...string[]]>();
+  for (const [path, stat] of collisions.size === 0 ? [] : snapshot) {
+    const key = stat !== undefined && collisions.has(hashOf(path, stat)) ? keyOf(path, stat) : undefined;
+    if (key === undefined) continue;
+    const group = groups.get(key);
+    if (group === undefined) groups.set(key, [path]);
+    else group.push(path);
+  }
+  return [...groups.values()].filter((group) => group.length > 1);
+}
+
+/** Returns the size and both ends of a file, where different logs have different timestamps. Closes the descriptor. */
+function endsOf(descriptor: number | undefined, size: number): string | undefined {
+  if (descriptor === undefined) return undefined;
   try {
-    if (packedFile === undefined) return undefined;
-    // On its own, a packed file counts as soon as it is finished.
-    const isFinished = (): boolean =>
-      !isBeingWritten(fstatSync(packedFile).mtimeMs, wallMs) || hasGzipSizeOf(plainFile, packedFile);
-    if (!isPlainAsked && isFinished()) return undefined;
-    return await copies.compare(plainFile, packedFile, wallMs, !isPlainAsked);
+    const ends = Buffer.alloc(2 * COMPARED_BYTES);
+    readSync(descriptor, ends, 0, COMPARED_BYTES, 0);
+    readSync(descriptor, ends, COMPARED_BYTES, COMPARED_BYTES, size - COMPARED_BYTES);
+    return `${size} ${ends.toString("latin1")}`;
   } catch {
     return undefined;
   } finally {
-    closeSync(plainFile);
-    if (packedFile !== undefined) closeSync(packedFile);
+    closeSync(descriptor);
   }
 }
 
-const NOTES: Readonly<Record<PackedVerdict, (plain: string, packed: string) => string>> = {
-  unfinished: (plain, packed) => `"${packed}" is left out: it is not finished, and "${plain}" has all of it.`,
-  copy: (plain, packed) => `"${packed}" is left out: it is a packed copy of "${plain}".`,
-  "other-time": (plain, packed) =>
-    `"${packed}" has the lines of "${plain}", and both count: their times differ. Remove one if it is a copy.`,
-  different: (plain, packed) => `"${packed}" is no copy of "${plain}": both count.`,
-};
+/** Returns undefined if there is nothing to report, or if a file cannot be read: describing it reports that. */
+async function compare(
+  plainPath: string,
+  compressedPath: string,
+  isPlainRead: boolean,
+  { open, copies, wallMs }: DuplicateOptions,
+): Promise<PackedVerdict | undefined> {
+  const plain = open(plainPath);
+  if (plain === undefined) return undefined;
+  const compressed = open(compressedPath);
+  try {
+    if (compressed === undefined) return undefined;
+    // Without its original, a compressed file is read as soon as it is complete.
+    const isComplete = (): boolean =>
+      !isBeingWritten(fstatSync(compressed).mtimeMs, wallMs) || hasGzipSizeOf(plain, compressed);
+    if (!isPlainRead && isComplete()) return undefined;
+    return await copies.compare(plain, compressed, wallMs, !isPlainRead);
+  } catch {
+    return undefined;
+  } finally {
+    closeSync(plain);
+    if (compressed !== undefined) closeSync(compressed);
+  }
+}

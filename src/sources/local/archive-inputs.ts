@@ -2,6 +2,7 @@
 
 import { readSync } from "node:fs";
 import { tmpdir } from "node:os";
+import { nameList } from "../../base/name-list.js";
 import type { Encoding } from "../../job/manifest.js";
 import { isBinary } from "../archives/binary.js";
 import { openArchive } from "../archives/open-archive.js";
@@ -9,7 +10,7 @@ import type { TarMember } from "../archives/tar.js";
 import { sampleText } from "../encodings.js";
 import { InputError } from "../input-error.js";
 import { fileLocator } from "../open-reader.js";
-import type { InputFile } from "./inputs.js";
+import type { InputFile } from "./input-file.js";
 
 export interface ArchiveInput {
   readonly path: string;
@@ -23,7 +24,10 @@ export interface ArchiveInput {
  * The logs in an archive, as `logs.tar.gz/web/access.log`. A packed archive is unpacked to a temporary file that the process
  * keeps to its end. Throws an {@link InputError}.
  */
-export async function inspectMembers(archive: ArchiveInput, sampleBytes: number): Promise<readonly InputFile[]> {
+export async function inspectMembers(
+  archive: ArchiveInput,
+  sampleBytes: number,
+): Promise<readonly (InputFile | InputError)[]> {
   const { path, version } = archive;
   const { descriptor, realPath, members } = await openArchive({ ...archive, realPath: path, directory: tmpdir() });
   const inputs: InputFile[] = [];
@@ -52,9 +56,9 @@ export async function inspectMembers(archive: ArchiveInput, sampleBytes: number)
       isSampleWhole: text.isWhole,
     });
   }
-  const [first, ...others] = inputs;
-  if (first === undefined) throw new InputError("no-match", path, `"${path}" has no logs.`);
-  return binaries.length === 0 ? inputs : [{ ...first, leftOut: binaries.map((name) => `${path}/${name}`) }, ...others];
+  if (inputs.length === 0) throw new InputError("no-match", path, `"${path}" has no logs.`);
+  if (binaries.length === 0) return inputs;
+  return [...inputs, new InputError("skipped", path, `Skipped binary files in "${path}": ${nameList(binaries)}.`)];
 }
 
 function headOf(descriptor: number, { start, end }: TarMember, mostBytes: number): Uint8Array {

@@ -8,14 +8,8 @@ import { findDirectives } from "../find-directives.js";
 import type { TextOfFormat } from "../format-fields.js";
 import { isOneShot, openReader } from "../open-reader.js";
 import { type KeySample, sampleKeys } from "../sample-keys.js";
-import type { InputFile } from "./inputs.js";
+import type { InputFile } from "./input-file.js";
 import { isEmptyInput } from "./plain-input.js";
-
-export interface KnownFormat {
-  /** The value of `--format` that `format` was resolved for. */
-  readonly asked: string | undefined;
-  readonly format: string;
-}
 
 /** `requested` overrides detection. Throws a FormatError if it is unknown or does not fit the file. */
 export function formatOfInput(input: InputFile, nowMs: number, requested: string | undefined): string {

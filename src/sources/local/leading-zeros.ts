@@ -6,7 +6,7 @@
 import { fstatSync, readSync } from "node:fs";
 import { SAMPLE_BYTES } from "../file-heads.js";
 import { fileLocator } from "../open-reader.js";
-import type { InputFile } from "./inputs.js";
+import type { InputFile } from "./input-file.js";
 import type { FileVersion } from "./unchanged-inputs.js";
 
 const BLOCK_BYTES = 1024 * 1024;

@@ -5,8 +5,7 @@ import type { Locator } from "../../ports/executor.js";
 import { SAMPLE_BYTES } from "../file-heads.js";
 import { asInputError } from "../input-error.js";
 import { fileLocator } from "../open-reader.js";
-import type { KnownFormat } from "./input-format.js";
-import type { InputFile } from "./inputs.js";
+import type { InputFile, KnownFormat } from "./input-file.js";
 import { type FileVersion, FileVersions } from "./unchanged-inputs.js";
 
 /** And of its end, which may show other columns. */

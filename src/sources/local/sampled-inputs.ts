@@ -1,8 +1,8 @@
 /** Small pieces of large logs, from their first line to their last, that tell quickly what is in all of them. */
 
 import { directiveOf } from "../../engine/formats/changing-format.js";
+import type { InputFile } from "./input-file.js";
 import { formatOfInput, noteFormat } from "./input-format.js";
-import type { InputFile } from "./inputs.js";
 
 /** Of smaller logs all is read as quickly. */
 const MIN_BYTES = 48 * 1024 * 1024;

@@ -3,7 +3,7 @@
  * Groups that have counted it cannot grow, and all of the logs would be read again.
  */
 
-import type { InputFile } from "./inputs.js";
+import type { InputFile } from "./input-file.js";
 
 /** Smaller logs are read again as quickly. */
 const LARGE_LIVE_BYTES = 8 * 1024 * 1024;

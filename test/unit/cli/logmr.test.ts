@@ -41,7 +41,7 @@ describe.skipIf(!existsSync(CLIENT))("logmr (skipped where it is not built)", ()
 
   it.skipIf(!existsSync("/proc/version"))("refuses a file that has no size, and no empty one", () => {
     const refused = run(["query", "SELECT count(*) AS n", "/proc/version"]);
-    expect(refused).toMatchObject({ status: 3, stderr: expect.stringMatching(/does not say how long.*- < \/proc/) });
+    expect(refused).toMatchObject({ status: 3, stderr: expect.stringMatching(/does not report its size.*- < \/proc/) });
     expect(run(["query", "SELECT count(*) AS n", devNull])).toMatchObject({ status: 0, stdout: '{"n":0}\n' });
   });
 

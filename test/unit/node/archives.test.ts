@@ -94,7 +94,7 @@ describe("A query over a tar archive", () => {
       [`${path}/old/access.log.1.gz`, 30n],
       [`${path}/web/access.log`, 20n],
     ]);
-    expect(notes).toEqual([`Left out, because they are no text: ${path}/wtmp.`]);
+    expect(notes).toEqual([`Skipped binary files in "${path}": wtmp.`]);
   });
 
   test.each([

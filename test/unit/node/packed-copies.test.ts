@@ -110,8 +110,8 @@ describe("A query over both", () => {
   };
 
   test.each<[string, number, bigint, RegExp]>([
-    ["leaves out the copy", ROTATED_S, 2n, /a\.log\.gz" is left out: it is a packed copy of ".*a\.log"/],
-    ["has both, of two times", ROTATED_S - 60, 4n, /a\.log\.gz" has the lines of .* both count/],
+    ["leaves out the copy", ROTATED_S, 2n, /a\.log\.gz" was skipped: it is a compressed copy of ".*a\.log"/],
+    ["has both, of two times", ROTATED_S - 60, 4n, /a\.log\.gz" has the same lines as .* both are counted/],
   ])("%s, and says so", async (_what, timeS, count, note) => {
     write("a.log", TEXT);
     write("a.log.gz", gzipSync(TEXT), timeS);
@@ -133,7 +133,7 @@ describe("A query over both", () => {
   test("names a packed file that somebody still writes", async () => {
     write("a.log", large);
     write("a.log.gz", packed.subarray(0, -9), Date.now() / 1000);
-    const isPacked = /a\.log\.gz" is still being packed: ask again, or ask ".*a\.log"/;
+    const isPacked = /a\.log\.gz" is still being compressed\. Try again, or query ".*a\.log"/;
     await expect(ask("a.log.gz")).rejects.toThrow(isPacked);
     write("b.log.gz", gzipSync(TEXT));
     expect(await ask("*.gz")).toEqual({ rows: [[2n]], notes: [expect.stringMatching(isPacked)] });
@@ -149,6 +149,6 @@ test("A plain copy counts, and is named", async () => {
   const { table, notes } = await runEmbedded({ sql: "SELECT count(*)", files: [directory], format: "plain" });
   expect(table.rows).toEqual([[4002n]]);
   expect(notes).toEqual([
-    `"${at("a.log")}" has the same lines as "${at("a.log.bak")}", "${at("b.log")}", and each of them counts.`,
+    `"${at("a.log")}" has the same lines as "${at("a.log.bak")}", "${at("b.log")}", and all of them are counted.`,
   ]);
 });

@@ -2,8 +2,7 @@ import { mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync, writeFileSync 
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { QuietDirectories } from "../../../src/sources/copies/quiet-directories.js";
-import { walkFiles } from "../../../src/sources/walk-files.js";
+import { type Walk, walkFiles } from "../../../src/sources/walk-files.js";
 
 const LATER_MS = 60_000;
 let root = "";
@@ -17,11 +16,7 @@ afterEach(() => {
   rmSync(root, { recursive: true });
 });
 
-async function walk(): Promise<QuietDirectories> {
-  const directories = new QuietDirectories();
-  await walkFiles(root, "**", { directories });
-  return directories;
-}
+const walk = (): Promise<Walk> => walkFiles(root, "**");
 
 function rest(): void {
   const later = Date.now() + LATER_MS;
@@ -32,7 +27,7 @@ test("Names mean the same files while nobody touches a directory that was left a
   rest();
   const directories = await walk();
   writeFileSync(join(root, "a.log"), "more\n", { flag: "a" });
-  expect(directories.areUnchanged).toBe(true);
+  expect(directories.isCurrent()).toBe(true);
 });
 
 test.each<[string, () => void]>([
@@ -44,12 +39,12 @@ test.each<[string, () => void]>([
   rest();
   const directories = await walk();
   change();
-  expect(directories.areUnchanged).toBe(false);
+  expect(directories.isCurrent()).toBe(false);
 });
 
 test("A directory that changed lately is in doubt, and so is one with a link", async () => {
-  expect((await walk()).areUnchanged).toBe(false);
+  expect((await walk()).isCurrent()).toBe(false);
   symlinkSync("a.log", join(root, "link.log"));
   rest();
-  expect((await walk()).areUnchanged).toBe(false);
+  expect((await walk()).isCurrent()).toBe(false);
 });

@@ -163,7 +163,7 @@ describe("describing", () => {
     symlinkSync("b.log", join(logs, "a.log"));
     linkSync(join(logs, "b.log"), join(logs, "c.log"));
     expect(await describeGlob("*.log")).toMatchObject([
-      { path: "b.log", note: expect.stringMatching(/"a\.log" is left out.*"c\.log" is left out/) },
+      { path: "b.log", note: expect.stringMatching(/"a\.log" was skipped.*"c\.log" was skipped/) },
     ]);
   });
 

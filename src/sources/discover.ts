@@ -1,0 +1,211 @@
+/**
+ * File discovery, for local queries and for nodes. Logs are renamed, compressed, copied and truncated while they are listed, so
+ * discovery repeats until it has a consistent snapshot in which every line occurs once.
+ */
+
+import { closeSync, readSync } from "node:fs";
+import { resolve } from "node:path";
+import { setTimeout } from "node:timers/promises";
+import { type FileStat, mayMissFiles, type Snapshot } from "./copies/file-look.js";
+import { type Attempt, type CopiedFile, GrowingCopies, mayBeGrowing } from "./copies/growing-copy.js";
+import { PackedCopies } from "./copies/packed-copies.js";
+import { findDuplicates, NO_DUPLICATES } from "./copies/repeated-files.js";
+import { identityOf } from "./file-identity.js";
+import { asInputError, InputError } from "./input-error.js";
+import type { DescribedFile, Listing, Source } from "./source.js";
+
+/** How long discovery waits for rotation to finish. Renames take milliseconds, and copying a large log takes seconds. */
+const TIMEOUT_MS = 5_000;
+const MIN_BACKOFF_MS = 5;
+const MAX_BACKOFF_MS = 100;
+
+export interface DiscoveryRequest<File extends DescribedFile> {
+  readonly patterns: readonly string[];
+  /** Returns the source of a pattern or of a path that was listed. */
+  readonly sourceOf: (name: string) => Source<File>;
+  /** The time when discovery starts, in milliseconds since the epoch. */
+  readonly wallMs: number;
+  /** Keeps second names and compressed copies, for a caller that examines each file separately. */
+  readonly keepsDuplicates?: boolean | undefined;
+}
+
+export interface Discovered<File> {
+  /** In the order of the patterns, then of the paths. */
+  readonly files: readonly File[];
+  /** Paths that cannot be read. A result is incomplete without them, unless the code is `skipped`. */
+  readonly problems: readonly InputError[];
+}
+
+interface Described<File> extends Discovered<File> {
+  /** Listed paths that yielded no file. */
+  readonly failedPaths: readonly string[];
+}
+
+/** Caches file comparisons between calls, so a node keeps one instance. */
+export class Discovery {
+  readonly #copies = new PackedCopies();
+  readonly #mirrors = new Set<string>();
+
+  /** Throws what `Source.list` throws. */
+  async discover<File extends DescribedFile>(request: DiscoveryRequest<File>): Promise<Discovered<File>> {
+    const growing = new GrowingCopies(this.#mirrors);
+    const startedMs = performance.now();
+    for (let backoffMs = MIN_BACKOFF_MS; ; backoffMs = Math.min(backoffMs * 2, MAX_BACKOFF_MS)) {
+      const elapsedMs = performance.now() - startedMs;
+      const attempt = { elapsedMs, isLast: elapsedMs >= TIMEOUT_MS };
+      const found = await this.#attempt({ ...request, wallMs: request.wallMs + elapsedMs }, attempt, growing);
+      if (found !== undefined) return found;
+      await setTimeout(backoffMs);
+    }
+  }
+
+  /** Returns undefined if files moved and there is time for another attempt. */
+  async #attempt<File extends DescribedFile>(
+    request: DiscoveryRequest<File>,
+    attempt: Attempt,
+    growing: GrowingCopies,
+  ): Promise<Discovered<File> | undefined> {
+    const listedMs = Date.now();
+    const listing = await listAll(request);
+    const before = listing.files;
+    const { files, problems, failedPaths } = await this.#describeAll(request, before);
+    // This precedes the second listing, which then detects a log that was truncated during the comparison.
+    const copy = findGrowingCopy(files, before, request, (candidates) =>
+      growing.find(candidates, request.wallMs, attempt),
+    );
+    if (!attempt.isLast) {
+      if (copy !== undefined) return undefined;
+      const after = listing.isCurrent?.() === true ? before : (await listAll(request)).files;
+      const hasMoved =
+        mayMissFiles(before, after, listedMs) ||
+        files.some((file) => wasReplaced(file, before) || (after !== before && wasMoved(file, after))) ||
+        failedPaths.some((path) => !isUnchanged(before.get(path), after.get(path)));
+      if (hasMoved) return undefined;
+    }
+    // The lines of these files could be counted twice.
+    const unsettled = [...(copy ? [copy] : []), ...files.filter((file) => wasReplaced(file, before)).map(rotatedError)];
+    const unsettledPaths = new Set(unsettled.map(({ path }) => path));
+    return {
+      files: unsettled.length === 0 ? files : files.filter(({ path }) => !unsettledPaths.has(path)),
+      problems: [...listing.problems, ...problems, ...unsettled],
+    };
+  }
+
+  async #describeAll<File extends DescribedFile>(
+    { patterns, sourceOf, wallMs, keepsDuplicates = false }: DiscoveryRequest<File>,
+    snapshot: Snapshot,
+  ): Promise<Described<File>> {
+    const batches = new Map(
+      [...new Set(patterns.map(sourceOf))].map((source) => [source, source.describeBatch?.(snapshot)]),
+    );
+    const batched = (path: string): File | undefined => batches.get(sourceOf(path))?.get(path);
+    const duplicates = keepsDuplicates
+      ? NO_DUPLICATES
+      : await findDuplicates(snapshot, {
+          open: (path) => sourceOf(path).open(path),
+          headChecksumOf: (path) => batched(path)?.version?.headCrc32 ?? 0,
+          copies: this.#copies,
+          wallMs,
+        });
+    const files: File[] = [];
+    const problems = [...duplicates.unfinished];
+    const failedPaths: string[] = [];
+    for (const path of snapshot.keys()) {
+      if (duplicates.skipped.has(path)) continue;
+      const [known, note, count] = [batched(path), duplicates.notes.get(path), files.length];
+      for (const found of known ? [known] : await describeOrFail(sourceOf(path), path, snapshot)) {
+        if (found instanceof InputError) problems.push(found);
+        else files.push(note === undefined ? found : Object.assign(found, { note }));
+      }
+      if (files.length === count) failedPaths.push(path);
+    }
+    return { files, problems, failedPaths };
+  }
+}
+
+/** Lists all patterns. A file that several of them match occurs once. */
+export async function listAll({
+  patterns,
+  sourceOf,
+}: Pick<DiscoveryRequest<DescribedFile>, "patterns" | "sourceOf">): Promise<Listing> {
+  const listings: Listing[] = [];
+  for (const pattern of patterns) listings.push(await sourceOf(pattern).list(pattern));
+  const [first] = listings;
+  if (listings.length === 1 && first !== undefined) return first;
+  const files = new Map<string, FileStat | undefined>();
+  const seen = new Set<string>();
+  for (const [path, stat] of listings.flatMap((listing) => [...listing.files])) {
+    const key = stat === undefined ? path : resolve(path);
+    if (!seen.has(key)) files.set(path, stat);
+    seen.add(key);
+  }
+  const isCurrent = (): boolean => listings.every((listing) => listing.isCurrent?.() === true);
+  return { files, problems: listings.flatMap(({ problems }) => problems), isCurrent };
+}
+
+const describeOrFail = <File extends DescribedFile>(
+  source: Source<File>,
+  path: string,
+  snapshot: Snapshot,
+): Promise<readonly (File | InputError)[]> =>
+  source.describe(path, snapshot).catch((cause: unknown) => {
+    const error = asInputError(cause, path);
+    if (error instanceof InputError) return [error];
+    throw error;
+  });
+
+/** Whether the file that was described is not the one that was listed. */
+function wasReplaced({ path, versionPath = path, version }: DescribedFile, before: Snapshot): boolean {
+  const listed = before.get(versionPath);
+  return version !== undefined && (listed?.ino !== version.inode || listed.size > version.size);
+}
+
+/** Whether the file was renamed, removed or truncated after it was described. */
+function wasMoved({ path, versionPath = path, version }: DescribedFile, after: Snapshot): boolean {
+  const now = after.get(versionPath);
+  return version !== undefined && (now?.ino !== version.inode || now.size < version.size);
+}
+
+const isUnchanged = (before: FileStat | undefined, after: FileStat | undefined): boolean =>
+  before?.ino === after?.ino && before?.size === after?.size && before?.mtimeMs === after?.mtimeMs;
+
+const rotatedError = ({ path }: DescribedFile): InputError =>
+  new InputError("changed", path, `"${path}" changed while it was listed. Run the query again.`);
+
+/** Finds a file that `copytruncate` is still writing. Until the original is truncated, both have the same lines. */
+function findGrowingCopy(
+  files: readonly DescribedFile[],
+  snapshot: Snapshot,
+  { sourceOf, wallMs }: DiscoveryRequest<DescribedFile>,
+  find: (candidates: readonly CopiedFile[]) => ReturnType<GrowingCopies["find"]>,
+): InputError | undefined {
+  if (!files.some(({ version }) => version !== undefined && mayBeGrowing(version, wallMs))) return undefined;
+  const paths = new Map<string, string>();
+  const candidates = files.flatMap(({ path, version, encoding }): readonly CopiedFile[] => {
+    const stat = snapshot.get(path);
+    if (stat === undefined || version === undefined || encoding !== undefined) return [];
+    // Rotation reuses paths, so files are named by identity.
+    paths.set(identityOf(stat), path);
+    const read = (position: number, bytes: number): Uint8Array => readPage(sourceOf(path).open(path), position, bytes);
+    return [
+      { name: identityOf(stat), size: version.size, mtimeMs: version.mtimeMs, birthtimeMs: stat.birthtimeMs, read },
+    ];
+  });
+  const found = find(candidates);
+  if (found === undefined) return undefined;
+  const [copy = "", original] = [paths.get(found.copy), paths.get(found.original)];
+  return new InputError("changed", copy, `"${copy}" is being copied from "${original}". Try again when that is done.`);
+}
+
+/** Closes the descriptor. A file that cannot be read is empty here: its scan reports the error. */
+function readPage(descriptor: number | undefined, position: number, bytes: number): Uint8Array {
+  if (descriptor === undefined) return new Uint8Array();
+  try {
+    const page = new Uint8Array(bytes);
+    return page.subarray(0, readSync(descriptor, page, 0, bytes, position));
+  } catch {
+    return new Uint8Array();
+  } finally {
+    closeSync(descriptor);
+  }
+}
