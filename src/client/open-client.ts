@@ -45,6 +45,6 @@ async function existsLocally(name: string): Promise<boolean> {
   if (existsSync(name)) return true;
   const { directory, below } = splitGlob(name);
   if (!/[*?[{]/.test(name) || !existsSync(directory || ".")) return false;
-  const { walkFiles } = await import("../sources/walk-files.js");
+  const { walkFiles } = await import("../sources/files/walk-files.js");
   return (await walkFiles(directory, below)).paths.length > 0;
 }

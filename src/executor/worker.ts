@@ -19,7 +19,7 @@ import type { PartialDraft } from "../ports/stored-partial.js";
 import { resultMemoryBytes } from "../runtime/memory-size.js";
 import { SpillFile } from "../runtime/spill-file.js";
 import { lowerThreadPriority } from "../runtime/thread-priority.js";
-import { type HeadOrder, helpReadHeads } from "../sources/file-heads.js";
+import { type HeadTask, helpReadHeads } from "../sources/file-heads.js";
 import { ChunkLedger } from "./chunk-ledger.js";
 import { bytesOf } from "./chunks.js";
 import { encodeAnswer } from "./encode-answer.js";
@@ -51,7 +51,7 @@ let outputBytes = Number.POSITIVE_INFINITY;
 let transientBytes = 0;
 let usedBytes = (): number => 0;
 
-port.on("message", function begin(message: HeadOrder | ThreadStart) {
+port.on("message", function begin(message: HeadTask | ThreadStart) {
   if ("paths" in message) {
     helpReadHeads(message);
     return;

@@ -1,9 +1,10 @@
 /**
- * Content keys of vertices: equal keys mean equal partials, on any node, for any later job.
+ * Content-addressed keys of vertices. Equal keys mean equal partials, on any node and in any later job.
  *
- * A range is fingerprinted by sampled pages: the first page of each leaf (1 MiB), folded upwards sixteen at a time, so
- * that the digest of a range does not depend on the span level of the job that asked. A range that ends before its file's
- * last newline is sealed: growth does not change it. Any other is keyed under the file's exact size and mtime.
+ * A range is fingerprinted by the first page of each leaf (1 MiB). These digests are folded sixteen at a time, so a
+ * range's digest does not depend on the job's span level. The file's generation covers edits between the sampled pages.
+ * A range that ends before the file's last newline is sealed, meaning that appends cannot change it. The key of any
+ * other range includes the file's exact size and mtime.
  */
 
 import { assert } from "../base/assert.js";
@@ -28,7 +29,7 @@ import {
 
 export const SAMPLE_PAGE_BYTES = 4096;
 
-/** Where the sampled page of each leaf of a file lies, in order. A file without bytes has no page. */
+/** Returns the sampled page of each leaf, in order. An empty file has none. */
 export function samplePagesOf(fileBytes: number): readonly ByteRange[] {
   return Array.from({ length: Math.ceil(fileBytes / LEAF_BYTES) }, (_, leaf) => ({
     start: leaf * LEAF_BYTES,
@@ -36,7 +37,7 @@ export function samplePagesOf(fileBytes: number): readonly ByteRange[] {
   }));
 }
 
-/** Folds the digests of adjacent ranges of one level into those of ranges `levels` higher. */
+/** Folds the digests of adjacent ranges into the digests of the ranges `levels` higher. */
 export function foldDigests(digests: readonly Digest[], levels: number): readonly Digest[] {
   let folded = digests;
   for (let level = 0; level < levels; level += 1) {
@@ -49,18 +50,18 @@ export function foldDigests(digests: readonly Digest[], levels: number): readonl
   return folded;
 }
 
-/** The level of a file's span ranges: the manifest carries one digest for each of them. */
+/** Returns the level of a file's spans. The manifest has one digest per span. */
 export function spanRangeLevel(spanLevel: SpanLevel, fileBytes: number): number {
   const top = topLevelOf(fileBytes);
   return spanLevel.kind === "files" ? top : Math.min(spanLevel.level, top);
 }
 
-/** The same of a file of a manifest, or one that is described for it: one that is encoded is one range. */
+/** Like {@link spanRangeLevel}, except that an encoded file is always a single span. */
 export function spanRangeLevelOf(spanLevel: SpanLevel, file: Pick<ManifestFile, "scanSize" | "encoding">): number {
   return file.encoding === undefined ? spanRangeLevel(spanLevel, file.scanSize) : topLevelOf(file.scanSize);
 }
 
-/** `ManifestFile.spanDigests` from the sampled pages of a file, in the order of {@link samplePagesOf}. */
+/** Computes `ManifestFile.spanDigests` from a file's sampled pages, in the order of {@link samplePagesOf}. */
 export function spanDigestsOf(
   pages: readonly Uint8Array[],
   spanLevel: SpanLevel,
@@ -74,7 +75,7 @@ export function spanDigestsOf(
 
 const isSealed = (file: ManifestFile, range: ByteRange): boolean => range.end < file.sealedSize;
 
-/** Computes the keys of one manifest's vertices, each once. */
+/** Computes and memoizes the keys of one manifest's vertices. */
 export class VertexKeys {
   readonly #manifest: Manifest;
   readonly #shape: TreeShape;
@@ -89,7 +90,7 @@ export class VertexKeys {
     const name = vertexName(vertex);
     const known = this.#keys.get(name);
     if (known !== undefined) return known;
-    const key = this.#isAlone
+    const key = this.#isLocal
       ? (digestOf(manifestDigest(this.#manifest), "\0", name) as string as VertexKey)
       : vertex.kind === "range"
         ? this.#rangeKey(vertex)
@@ -98,14 +99,12 @@ export class VertexKeys {
     return key;
   }
 
-  /** Files of a command line: no other job has their vertices, so that these need not be named by their bytes. */
-  get #isAlone(): boolean {
+  /** A local query shares no vertices with other jobs, so its keys need not depend on content. */
+  get #isLocal(): boolean {
     return this.#manifest.files[0]?.source === "";
   }
 
-  /**
-   * Names the bytes of a range and how they are read, whatever is asked of them; undefined where they may still grow.
-   */
+  /** Identifies a range's bytes and format, independent of the query. Returns undefined if the range may still grow. */
   contentKeyOf(vertex: RangeVertex): VertexKey | undefined {
     const file = this.#fileOf(vertex);
     const isGrowing = file.encoding === undefined && !isSealed(file, rangeOf(vertex, file.scanSize));
@@ -141,7 +140,7 @@ export class VertexKeys {
     };
   }
 
-  /** Of what lies below a span it is the span's: that names these bytes too, and more. */
+  /** A range below the span level uses its span's digest, which covers the same bytes and more. */
   #rangeDigest(file: ManifestFile, vertex: RangeVertex): Digest | undefined {
     const spanLevel = spanRangeLevelOf(this.#manifest.spanLevel, file);
     if (vertex.level < spanLevel)

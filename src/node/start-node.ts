@@ -22,7 +22,7 @@ import type { PeerNetwork } from "../ports/peer-network.js";
 import type { Store } from "../ports/store.js";
 import { processClock, processRandom } from "../runtime/clock.js";
 import { openFilesWarning } from "../runtime/open-files.js";
-import { DirectoryCatalog } from "../sources/catalog/source-catalog.js";
+import { DirectoryCatalog } from "../sources/catalog/directory-catalog.js";
 import { openAdminServer } from "./adapters/grpc/admin-server.js";
 import { adminService } from "./adapters/grpc/admin-service.js";
 import type { Audit } from "./adapters/grpc/audit-calls.js";

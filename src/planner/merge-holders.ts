@@ -7,7 +7,7 @@ import type { NodeId } from "../base/ids.js";
 import { LEAF_BYTES } from "../job/tree.js";
 import { SAMPLE_PAGE_BYTES } from "../job/vertex-key.js";
 import type { FileDescription } from "../ports/source-catalog.js";
-import { COMPRESSED_NAME } from "../sources/copies/repeated-files.js";
+import { COMPRESSED_NAME } from "../sources/duplicates/find-duplicates.js";
 import { unreadableFile } from "../sources/unreadable-file.js";
 
 /** What one holder says. */

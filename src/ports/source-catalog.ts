@@ -1,11 +1,11 @@
-/** The log files that a node may read: those inside its declared directories, and nothing else, for any job. */
+/** The logs that a node may read. No job can read anything outside the node's configured directories. */
 
 import type { Digest } from "../base/ids.js";
 import type { Encoding, ManifestFile } from "../job/manifest.js";
 import type { Submitter } from "../job/submitter.js";
 import type { Locator } from "./executor.js";
 
-/** A file as its holder sees it now; see `ManifestFile` for the sizes. */
+/** The current state of a file on its holder. See `ManifestFile` for the sizes. */
 export interface FileDescription {
   readonly path: string;
   readonly size: number;
@@ -14,42 +14,50 @@ export interface FileDescription {
   readonly mtimeMs: number;
   readonly format: string;
   readonly encoding?: Encoding;
-  /** Digests of the sampled pages, one for each leaf. */
+  /** The digest of each leaf's sampled page. */
   readonly leafDigests: readonly Digest[];
   /** See `ManifestFile.generation`. */
   readonly generation?: string;
   /** See `ManifestFile.linkedSource`. */
   readonly linkedSource?: string;
-  /** Why it cannot be read; the sizes are 0 then. Absent for a readable file. */
+  /** Why the file cannot be read, in which case the sizes are 0. Absent for a readable file. */
   readonly problem?: string;
-  /** What to tell of it with every answer, such as that a packed copy beside it is left out. With a problem: no answer misses it. */
+  /**
+   * Shown with every result. If `problem` is also set, the path was skipped on purpose, and the result is still
+   * complete.
+   */
   readonly note?: string;
 }
 
-/** Where the bytes of a manifest's file lie on this node. */
+/**
+ * A manifest's file on this node. Where the platform allows, the locator refers to an open descriptor, which survives
+ * rotation.
+ */
 export interface OpenedFile {
   readonly locator: Locator;
   readonly encoding?: Encoding;
 }
 
 /**
- * `not-holder`: the source is not offered here, the path leaves its directory, the file is missing or shorter than the
- * manifest's size, or compressed in a way that this process cannot read. `input-changed`: its sampled pages or, for
- * unsealed parts, its size and mtime differ.
+ * - `not-holder`: this node does not serve the source, the path leaves its directory, the file is missing or shorter
+ *   than in the manifest, or its encoding is unsupported.
+ * - `input-changed`: the sampled pages differ, or for unsealed ranges, the size or mtime.
  */
 export type OpenOutcome = OpenedFile | "not-holder" | "input-changed";
 
-/** `names`: without the digests, which have to be read throughout a file; enough to list it, not to plan a job over it. */
+/**
+ * The detail `names` omits digests, which require reads throughout a file. It suffices for a listing but not for a job.
+ */
 export interface FileQuestion {
   readonly source: string;
   readonly glob: string;
   readonly detail: "versions" | "names";
-  /** Who asks; absent as in `JobRequest`. */
+  /** Absent under the same conditions as in `JobRequest`. */
   readonly submitter?: Submitter;
 }
 
 export interface SourceCatalog {
   describe(question: FileQuestion, done: (files: readonly FileDescription[]) => void): void;
-  /** `done` is called once, at once where nothing has to be read for it. */
+  /** Calls `done` once, synchronously if nothing has to be read. */
   open(file: ManifestFile, done: (outcome: OpenOutcome) => void): void;
 }

@@ -1,11 +1,11 @@
-/** Whether JSON documents are read as JSON lines: whoever asks for another format means the lines as they are. */
+/** JSON documents are converted to JSON lines, unless `--format` names a format other than JSON. */
 
 import { isEncoding, stepsOf } from "../job/manifest.js";
 import type { FileDescription } from "../ports/source-catalog.js";
 
 export const readsJson = (format: string | undefined): boolean => format === undefined || /^json\b/.test(format);
 
-/** A file as it is read for a request for `format`. */
+/** Adjusts the encoding of a description for the value of `--format`. */
 export function describedFor(file: FileDescription, format: string | undefined): FileDescription {
   const { encoding, ...others } = file;
   if (encoding === undefined || readsJson(format)) return file;

@@ -6,11 +6,11 @@
 import { closeSync, readSync } from "node:fs";
 import { resolve } from "node:path";
 import { setTimeout } from "node:timers/promises";
-import { type FileStat, mayMissFiles, type Snapshot } from "./copies/file-look.js";
-import { type Attempt, type CopiedFile, GrowingCopies, mayBeGrowing } from "./copies/growing-copy.js";
-import { PackedCopies } from "./copies/packed-copies.js";
-import { findDuplicates, NO_DUPLICATES } from "./copies/repeated-files.js";
-import { identityOf } from "./file-identity.js";
+import { CompressedCopies } from "./duplicates/compressed-copies.js";
+import { findDuplicates, NO_DUPLICATES } from "./duplicates/find-duplicates.js";
+import { type Attempt, type CopiedFile, GrowingCopies, mayBeGrowing } from "./duplicates/growing-copies.js";
+import { identityOf } from "./files/file-identity.js";
+import { type FileStat, mayMissFiles, type Snapshot } from "./files/snapshot.js";
 import { asInputError, InputError } from "./input-error.js";
 import type { DescribedFile, Listing, Source } from "./source.js";
 
@@ -43,7 +43,7 @@ interface Described<File> extends Discovered<File> {
 
 /** Caches file comparisons between calls, so a node keeps one instance. */
 export class Discovery {
-  readonly #copies = new PackedCopies();
+  readonly #copies = new CompressedCopies();
   readonly #mirrors = new Set<string>();
 
   /** Throws what `Source.list` throws. */

@@ -1,6 +1,6 @@
 /**
- * Encoded files as byte readers: read once, front to back, by a thread of its own, so that decoding and scanning
- * overlap. Memory is 8 MiB of blocks, whatever comes out. A thread that has come to the end of a file decodes the next one.
+ * Reads an encoded file sequentially. A separate thread decodes it, so that decoding and scanning overlap. The shared
+ * buffer takes 8 MiB, however large the text is. The thread is reused for the next file.
  */
 
 import { Worker } from "node:worker_threads";
@@ -16,14 +16,14 @@ import { inputErrorOf, serializeError } from "./decoding/decoding-error.js";
 import { readPastLeadingNuls } from "./decoding/leading-nuls.js";
 
 const DECODER_FILE = builtFile("bin/decoder.js");
-/** After which an idle thread ends. One file follows the other at once, and a node has other uses for the memory. */
+/** An idle thread exits after this time. The next file follows at once, and a node has other uses for the memory. */
 const IDLE_MS = 2000;
 
 export interface EncodedFile extends OpenedFile {
   readonly encoding: Encoding;
 }
 
-/** A thread that decodes, and the memory that it shares. */
+/** A decoding thread and its shared buffer. */
 interface Decoder {
   readonly worker: Worker;
   readonly ring: SharedRing;
@@ -46,7 +46,7 @@ function takeDecoder(): Decoder {
   return { worker, ring: newSharedRing() };
 }
 
-/** Keeps one for the next file. */
+/** Keeps at most one thread for the next file. */
 function keepIdle(decoder: Decoder): void {
   const { worker } = decoder;
   if (idle !== undefined) {
@@ -54,7 +54,7 @@ function keepIdle(decoder: Decoder): void {
     return;
   }
   const end = (): void => {
-    // It exits some time later: until then nobody may take it for the next file.
+    // Termination is asynchronous, and the thread must not be reused in the meantime.
     idle = undefined;
     void worker.terminate();
   };
@@ -68,7 +68,7 @@ export class EncodedReader implements ByteReader {
   #position = 0;
   #isAtEnd = false;
 
-  /** `name` is the file's in messages. */
+  /** `name` appears in errors. */
   constructor({ locator: { path, within }, encoding }: EncodedFile, name = path, memoryBytes?: number) {
     this.#decoder = takeDecoder();
     const { ring, worker } = this.#decoder;
@@ -78,7 +78,7 @@ export class EncodedReader implements ByteReader {
     worker.postMessage(start);
   }
 
-  /** Throws an `InputError` for a file that is damaged, cut off, or made to burst. */
+  /** Throws an InputError if the file is corrupt, truncated or a decompression bomb. */
   read(target: Uint8Array, position: number): number {
     assert(position === this.#position, "an encoded file is read in order");
     if (target.length === 0) return 0;

@@ -1,6 +1,5 @@
 /**
- * Tells the formats of many small files by their beginnings. Two threads take turns at a list of them: opening thousands of
- * files takes longer than to scan them.
+ * Detects the formats of many small files on two threads. Opening thousands of files takes longer than scanning them.
  */
 
 import { isUtf8 } from "node:buffer";
@@ -10,139 +9,137 @@ import { crc32 } from "node:zlib";
 import { builtFile } from "../base/package-root.js";
 import { detectFormat } from "../engine/formats/detect-format.js";
 import { availableCpus } from "../runtime/cgroup-limits.js";
-import { HELPER_OPTIONS, keepAhead, takeAhead } from "../runtime/thread-ahead.js";
+import { HELPER_OPTIONS, registerPrestarted, takePrestarted } from "../runtime/prestarted-threads.js";
 import { isTar } from "./archives/tar.js";
 import { hasCarriageReturns } from "./decoding/carriage-returns.js";
 import { jsonFormOf } from "./decoding/json-form.js";
 import { stepOf } from "./known-bytes.js";
 
-/** How much of a file is looked at to detect its format. */
+/** Size of the sample for format detection. */
 export const SAMPLE_BYTES = 128 * 1024;
-/** Enough to tell a file that was emptied and has grown again: its lines begin with another time. */
+/** Enough to recognize a file that was truncated and has grown again, because its first timestamps differ. */
 export const HEAD_BYTES = 4 * 1024;
 
-/** What the beginning of a file tells. */
 export interface FileHead {
   readonly format: string;
-  /** Of the first {@link HEAD_BYTES}. */
+  /** The CRC-32 of the first {@link HEAD_BYTES}. */
   readonly crc32: number;
   readonly isUtf8: boolean;
 }
 
-/** A regular file, as it was listed. */
 interface ListedFile {
   readonly path: string;
   readonly size: number;
   readonly mtimeMs: number;
 }
 
-/** A list of files that threads work at. */
-export interface HeadOrder {
+/** The list of files that the threads share. */
+export interface HeadTask {
   readonly paths: readonly string[];
-  /** Shared; see {@link NEXT} and what follows it. */
+  /** Shared memory, indexed by {@link NEXT} and the constants after it. */
   readonly state: Int32Array;
-  /** Shared: what is known of each file, and what was found out. */
+  /** Shared memory with {@link FILE_SLOTS} inputs and results per file. */
   readonly files: Float64Array;
-  /** For the formats that the helper found. */
+  /** The helper posts its list of formats here. */
   readonly replies: MessagePort;
 }
 
-/** Slots of the state: the next file to be taken; 1 once the helper has begun, and once it has ended. */
+/** Slots of the state: the index of the next file, and flags for whether the helper has started and finished. */
 const NEXT = 0;
-const BEGUN = 1;
-const ENDED = 2;
+const STARTED = 1;
+const FINISHED = 2;
 const STATE_SLOTS = 3;
 
 /** Slots of a file. */
 const SIZE = 0;
 const MTIME = 1;
 const CRC = 2;
-/** Place of its format in the list of the calling thread, from 1, or in that of the helper, from -1; 0 while it has none. */
+/** Index into the calling thread's formats (from 1) or the helper's (from -1). It is 0 until a format is detected. */
 const FORMAT = 3;
-/** 1 for a file that is UTF-8. */
+/** 1 if the file is valid UTF-8. */
 const UTF8 = 4;
 const FILE_SLOTS = 5;
 
-/** Files that a thread takes at a time. */
-const TAKEN_FILES = 16;
-/** Of so many it pays to start a thread. */
-const MIN_SHARED_FILES = 3000;
-/** More than a thread needs for the files that it has taken, unless a disk hangs. */
+/** Number of files that a thread claims at a time. */
+const BATCH_FILES = 16;
+/** Minimum number of files that justifies a second thread. */
+const MIN_PARALLEL_FILES = 3000;
+/** Longer than the helper needs for the files that it has claimed, unless a disk hangs. */
 const MAX_WAIT_MS = 2000;
 
 interface HeadReaders {
   readonly threads: number;
-  readonly askHelper: (order: HeadOrder) => void;
+  readonly startHelper: (task: HeadTask) => void;
 }
 
 /**
- * Tells `onHead` what the beginnings of files say, by the places of their paths; nothing of those that are not plain text, or
- * not small: they take a longer look. `listed` are the same files; undefined for what is no regular one.
+ * Calls `onHead` with the index of each small, plain text file. Other files need a full description. `listed` parallels
+ * `paths`, and is undefined for anything but a regular file.
  */
 export function readHeads(
   paths: readonly string[],
   listed: readonly (Pick<ListedFile, "size" | "mtimeMs"> | undefined)[],
-  { threads, askHelper }: HeadReaders,
-  onHead: (place: number, head: FileHead) => void,
+  { threads, startHelper }: HeadReaders,
+  onHead: (index: number, head: FileHead) => void,
 ): void {
   const shared = (bytes: number): SharedArrayBuffer => new SharedArrayBuffer(bytes);
   const { port1, port2 } = new MessageChannel();
-  const order: HeadOrder = {
+  const task: HeadTask = {
     paths,
     state: new Int32Array(shared(STATE_SLOTS * Int32Array.BYTES_PER_ELEMENT)),
     files: new Float64Array(shared(paths.length * FILE_SLOTS * Float64Array.BYTES_PER_ELEMENT)),
     replies: port2,
   };
   for (const [index, file] of listed.entries()) {
-    // A file without a size is passed over.
-    order.files[index * FILE_SLOTS + SIZE] = file?.size ?? 0;
-    order.files[index * FILE_SLOTS + MTIME] = file?.mtimeMs ?? 0;
+    // A size of 0 skips the file.
+    task.files[index * FILE_SLOTS + SIZE] = file?.size ?? 0;
+    task.files[index * FILE_SLOTS + MTIME] = file?.mtimeMs ?? 0;
   }
-  if (paths.length >= MIN_SHARED_FILES && Math.min(threads, availableCpus()) > 1) askHelper(order);
-  const own = takeFiles(order, 1);
-  const others = formatsOfHelper(order, port1);
+  if (paths.length >= MIN_PARALLEL_FILES && Math.min(threads, availableCpus()) > 1) startHelper(task);
+  const own = processFiles(task, 1);
+  const others = helperFormats(task, port1);
   port1.close();
-  for (let place = 0; place < paths.length; place += 1) {
-    const at = place * FILE_SLOTS;
-    const number = order.files[at + FORMAT] ?? 0;
+  for (let index = 0; index < paths.length; index += 1) {
+    const at = index * FILE_SLOTS;
+    const number = task.files[at + FORMAT] ?? 0;
     const format = number > 0 ? own[number - 1] : others[-number - 1];
     if (format === undefined) continue;
-    onHead(place, { format, crc32: order.files[at + CRC] ?? 0, isUtf8: order.files[at + UTF8] === 1 });
+    onHead(index, { format, crc32: task.files[at + CRC] ?? 0, isUtf8: task.files[at + UTF8] === 1 });
   }
 }
 
-/** Sends the order to the thread that will later help with the scan. */
-export function askHelper(order: HeadOrder): void {
-  const worker = takeAhead("scan") ?? new Worker(builtFile("bin/worker.js"), HELPER_OPTIONS);
-  worker.postMessage(order, [order.replies]);
+/** Sends the task to the thread that will later help with the scan. */
+export function startHelper(task: HeadTask): void {
+  const worker = takePrestarted("scan") ?? new Worker(builtFile("bin/worker.js"), HELPER_OPTIONS);
+  worker.postMessage(task, [task.replies]);
   worker.unref();
-  keepAhead(new Map([["scan", worker]]));
+  registerPrestarted(new Map([["scan", worker]]));
 }
 
-function formatsOfHelper({ state }: HeadOrder, replies: MessagePort): readonly string[] {
-  if (Atomics.load(state, BEGUN) === 0) return [];
-  Atomics.wait(state, ENDED, 0, MAX_WAIT_MS);
+function helperFormats({ state }: HeadTask, replies: MessagePort): readonly string[] {
+  if (Atomics.load(state, STARTED) === 0) return [];
+  Atomics.wait(state, FINISHED, 0, MAX_WAIT_MS);
   return (receiveMessageOnPort(replies)?.message as readonly string[] | undefined) ?? [];
 }
 
-/** The part of a thread that helps. */
-export function helpReadHeads(order: HeadOrder): void {
-  Atomics.store(order.state, BEGUN, 1);
-  order.replies.postMessage(takeFiles(order, -1));
-  Atomics.store(order.state, ENDED, 1);
-  Atomics.notify(order.state, ENDED);
+/** Runs in the helper thread. */
+export function helpReadHeads(task: HeadTask): void {
+  Atomics.store(task.state, STARTED, 1);
+  task.replies.postMessage(processFiles(task, -1));
+  Atomics.store(task.state, FINISHED, 1);
+  Atomics.notify(task.state, FINISHED);
 }
 
-/** Takes files until none is left; returns the formats that they have. */
-function takeFiles({ paths, state, files }: HeadOrder, sign: 1 | -1): readonly string[] {
-  const room = Buffer.allocUnsafeSlow(SAMPLE_BYTES);
+/** Processes files until none is left, and returns the distinct formats. */
+function processFiles({ paths, state, files }: HeadTask, sign: 1 | -1): readonly string[] {
+  const buffer = Buffer.allocUnsafeSlow(SAMPLE_BYTES);
   const formats = new Map<string, number>();
   while (true) {
-    const first = Atomics.add(state, NEXT, TAKEN_FILES);
+    const first = Atomics.add(state, NEXT, BATCH_FILES);
     if (first >= paths.length) return [...formats.keys()];
-    for (const [index, path] of paths.slice(first, first + TAKEN_FILES).entries()) {
+    for (const [index, path] of paths.slice(first, first + BATCH_FILES).entries()) {
       const at = (first + index) * FILE_SLOTS;
-      const head = headOf({ path, size: files[at + SIZE] ?? 0, mtimeMs: files[at + MTIME] ?? 0 }, room);
+      const head = headOf({ path, size: files[at + SIZE] ?? 0, mtimeMs: files[at + MTIME] ?? 0 }, buffer);
       if (head === undefined) continue;
       const number = formats.get(head.format) ?? formats.size + 1;
       formats.set(head.format, number);
@@ -153,25 +150,25 @@ function takeFiles({ paths, state, files }: HeadOrder, sign: 1 | -1): readonly s
   }
 }
 
-function headOf({ path, size, mtimeMs }: ListedFile, room: Buffer): FileHead | undefined {
-  if (size === 0 || size > room.length) return undefined;
+function headOf({ path, size, mtimeMs }: ListedFile, buffer: Buffer): FileHead | undefined {
+  if (size === 0 || size > buffer.length) return undefined;
   let descriptor: number | undefined;
   try {
     descriptor = openSync(path, "r");
-    if (readSync(descriptor, room, 0, size, 0) < size) return undefined;
-    const text = room.subarray(0, size);
+    if (readSync(descriptor, buffer, 0, size, 0) < size) return undefined;
+    const text = buffer.subarray(0, size);
     if (!isPlainText(path, text)) return undefined;
     const { format } = detectFormat({ bytes: text, isWhole: true, referenceMs: mtimeMs });
-    return { format, crc32: crc32(room.subarray(0, Math.min(size, HEAD_BYTES))), isUtf8: isUtf8(text) };
+    return { format, crc32: crc32(buffer.subarray(0, Math.min(size, HEAD_BYTES))), isUtf8: isUtf8(text) };
   } catch {
-    // Whoever looks again tells why.
+    // The full description of the file reports the error.
     return undefined;
   } finally {
     if (descriptor !== undefined) closeSync(descriptor);
   }
 }
 
-/** Whether the bytes of a whole file are its text; see `encodings.ts` and `leading-zeros.ts` for what others are. */
+/** Whether a whole file is text that needs no decoding and has no leading NUL bytes. */
 const isPlainText = (path: string, bytes: Uint8Array): boolean =>
   bytes[0] !== 0 &&
   stepOf(path, bytes) === undefined &&

@@ -1,6 +1,6 @@
-/** Input that cannot be read as it was asked for. The message names the path and what to do. */
+/** An input that cannot be read. The message names the path and says what to do. */
 
-/** `none` and `ambiguous` are mistakes of the command line; the others are the files'. */
+/** `none` and `ambiguous` are usage errors. The other codes describe a file. */
 export type InputErrorCode =
   | "none"
   | "ambiguous"
@@ -11,7 +11,7 @@ export type InputErrorCode =
   | "changed"
   /** The path is deliberately not read. The message is a note, unless nothing else can be read. */
   | "skipped"
-  /** Of compressed files. */
+  /** This code and those below apply to compressed files and archives. */
   | "unsupported"
   | "corrupt"
   | "cut-off"
@@ -29,27 +29,27 @@ export class InputError extends Error {
   }
 }
 
-/** Whether a name may be that of a cluster's source, such as `web:access*`. A file may have such a name, too. */
+/** Whether a name has the form of a cluster source, such as `web:access*`. It could still be a file name. */
 export const isLikeSource = (name: string): boolean => /^[\w.-]+:/.test(name);
 
-/** The error of a system call on `path`, as an input error; anything that is not one is returned as it is. */
+/** Converts the error of a system call on `path` to an InputError. Other errors are returned unchanged. */
 export function asInputError(error: unknown, path: string): Error {
   if (error instanceof InputError) return error;
   const code = error instanceof Error ? (error as NodeJS.ErrnoException).code : undefined;
   if (code === "ENOENT" || code === "ENOTDIR") {
-    // What is no UTF-8 in a name has become this character, and the name with it finds nothing.
-    const wayOut = path.includes("\ufffd")
-      ? "Its name is not UTF-8: rename it, or give it as standard input."
+    // Invalid UTF-8 in a name was replaced by this character, so the name no longer matches the file.
+    const advice = path.includes("\ufffd")
+      ? "Its name is not UTF-8: rename it, or pipe it to standard input."
       : isLikeSource(path)
-        ? "Check the path, or name a node with --node to ask a cluster for it."
+        ? "Check the path, or pass --node to query a cluster."
         : "Check the path; quote globs to let logmr expand them.";
-    return new InputError("missing", path, `No such file: "${path}". ${wayOut}`, error);
+    return new InputError("missing", path, `No such file: "${path}". ${advice}`, error);
   }
   if (code === "EACCES" || code === "EPERM") {
-    return new InputError("unreadable", path, `No permission to read "${path}". Run as a user who may read it.`, error);
+    return new InputError("unreadable", path, `No permission to read "${path}". Run as a user who can read it.`, error);
   }
   if (code === "ELOOP") {
-    return new InputError("unreadable", path, `"${path}" is a link that leads back to itself. Remove it.`, error);
+    return new InputError("unreadable", path, `"${path}" is a symlink loop. Remove it.`, error);
   }
   if (code === "EISDIR") return new InputError("not-a-file", path, `"${path}" is a directory, not a log file.`, error);
   if (code !== undefined) return new InputError("unreadable", path, `Cannot read "${path}": ${code}.`, error);

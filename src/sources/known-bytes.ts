@@ -1,80 +1,80 @@
-/** Files that are told by their first bytes: those that are decoded, and those that are refused by their name. */
+/** Magic numbers of the file types that are decoded, and of those that are rejected with advice. */
 
 import type { EncodingStep } from "../job/manifest.js";
 import { InputError } from "./input-error.js";
 
-interface KnownBytes {
-  /** The first bytes of such a file; text stands for its ASCII. */
+interface FileType {
+  /** A string stands for its ASCII bytes. */
   readonly magic: readonly number[] | string;
-  /** As messages say it. */
+  /** Completes "the file is …" in messages. */
   readonly title: string;
-  /** What makes text of a file elsewhere, when its path follows. */
+  /** A command that converts such a file to text. */
   readonly tool: string;
 }
 
-interface Decoded extends KnownBytes {
+interface DecodedType extends FileType {
   readonly step: EncodingStep;
 }
 
-const DECODED: readonly Decoded[] = [
+const DECODED: readonly DecodedType[] = [
   { step: "gzip", magic: [0x1f, 0x8b], title: "gzip-compressed", tool: "zcat" },
   { step: "zstd", magic: [0x28, 0xb5, 0x2f, 0xfd], title: "zstd-compressed", tool: "zstdcat" },
   { step: "xz", magic: [0xfd, 0x37, 0x7a, 0x58, 0x5a, 0x00], title: "xz-compressed", tool: "xzcat" },
   { step: "bzip2", magic: "BZh", title: "bzip2-compressed", tool: "bzcat" },
-  // What PowerShell of Windows writes with `>`. The mark tells the order of bytes.
+  // Windows PowerShell writes UTF-16 with `>`. The byte order mark gives the endianness.
   { step: "utf-16le", magic: [0xff, 0xfe], title: "UTF-16", tool: "iconv -f UTF-16 -t UTF-8" },
   { step: "utf-16be", magic: [0xfe, 0xff], title: "UTF-16", tool: "iconv -f UTF-16 -t UTF-8" },
 ];
 
-/** Those that make a file smaller, and leave its text as it was. */
-const PACKINGS: ReadonlySet<EncodingStep> = new Set<EncodingStep>(["gzip", "zstd", "xz", "bzip2"]);
+const COMPRESSIONS: ReadonlySet<EncodingStep> = new Set<EncodingStep>(["gzip", "zstd", "xz", "bzip2"]);
 
-const REFUSED: readonly KnownBytes[] = [
+const UNSUPPORTED: readonly FileType[] = [
   { magic: "PK\x03\x04", title: "a ZIP archive", tool: "unzip -p" },
-  { magic: "PK\x05\x06", title: "a ZIP archive without files", tool: "unzip -p" },
-  { magic: "PK\x07\x08", title: "a ZIP archive in parts", tool: "unzip -p" },
+  { magic: "PK\x05\x06", title: "an empty ZIP archive", tool: "unzip -p" },
+  { magic: "PK\x07\x08", title: "a split ZIP archive", tool: "unzip -p" },
   { magic: [0x37, 0x7a, 0xbc, 0xaf, 0x27, 0x1c], title: "a 7z archive", tool: "7z x -so" },
   { magic: "Rar!\x1a\x07", title: "a RAR archive", tool: "unrar p -inul" },
   { magic: [0x04, 0x22, 0x4d, 0x18], title: "lz4-compressed", tool: "lz4cat" },
   { magic: "LZIP", title: "lzip-compressed", tool: "lzip -dc" },
   { magic: [0x1f, 0x9d], title: "compressed by compress (.Z)", tool: "zcat" },
   { magic: [0x5d, 0x00, 0x00], title: "lzma-compressed", tool: "xzcat --format=lzma" },
-  { magic: "LPKSHHRH", title: "a journal of systemd", tool: "journalctl -o json --file" },
+  { magic: "LPKSHHRH", title: "a systemd journal", tool: "journalctl -o json --file" },
   { magic: "ElfFile\0", title: "a Windows event log", tool: "evtx_dump -o jsonl" },
 ];
 
-function begins(head: Uint8Array, magic: KnownBytes["magic"]): boolean {
+function startsWith(head: Uint8Array, magic: FileType["magic"]): boolean {
   for (let at = 0; at < magic.length; at += 1) {
     if (head[at] !== (typeof magic === "string" ? magic.charCodeAt(at) : magic[at])) return false;
   }
   return true;
 }
 
-/** Whether such bytes begin a file that is decoded, or refused by its name. */
-export const isKnown = (head: Uint8Array): boolean => [...DECODED, ...REFUSED].some(({ magic }) => begins(head, magic));
+/** Whether a file starts with any known magic number. */
+export const isKnown = (head: Uint8Array): boolean =>
+  [...DECODED, ...UNSUPPORTED].some(({ magic }) => startsWith(head, magic));
 
 /**
- * What undoes the outermost encoding of such bytes; undefined if nothing has to. Throws an {@link InputError} with another
- * way for those that cannot be read here.
+ * Returns the outermost decoding step, or undefined for text. Throws an {@link InputError} for an unsupported file
+ * type.
  */
 export function stepOf(path: string, head: Uint8Array): EncodingStep | undefined {
-  const refused = REFUSED.find(({ magic }) => begins(head, magic));
-  if (refused !== undefined) {
-    const { title, tool } = refused;
-    const message = `"${path}" is ${title}, which logmr cannot read. Pipe it, with - for the file: ${tool} ${path} | logmr … -`;
+  const unsupported = UNSUPPORTED.find(({ magic }) => startsWith(head, magic));
+  if (unsupported !== undefined) {
+    const { title, tool } = unsupported;
+    const message = `"${path}" is ${title}, which logmr cannot read. Pipe it to standard input: ${tool} ${path} | logmr … -`;
     throw new InputError("unsupported", path, message);
   }
-  return DECODED.find(({ magic }) => begins(head, magic))?.step;
+  return DECODED.find(({ magic }) => startsWith(head, magic))?.step;
 }
 
-/** What undoes the packing of a file that begins so; undefined if it is not packed, or not in a way that can be read here. */
-export const packingOf = (head: Uint8Array): EncodingStep | undefined =>
-  DECODED.find(({ step, magic }) => PACKINGS.has(step) && begins(head, magic))?.step;
+/** Returns undefined if the file is not compressed in a supported format. */
+export const compressionOf = (head: Uint8Array): EncodingStep | undefined =>
+  DECODED.find(({ step, magic }) => COMPRESSIONS.has(step) && startsWith(head, magic))?.step;
 
-/** Standard input is taken as it comes. Throws an {@link InputError} if that is no text. */
+/** Standard input is not decompressed. Throws an {@link InputError} if it has a known magic number. */
 export function refuseEncodedStdin(head: Uint8Array): void {
-  const known = [...DECODED, ...REFUSED].find(({ magic }) => begins(head, magic));
+  const known = [...DECODED, ...UNSUPPORTED].find(({ magic }) => startsWith(head, magic));
   if (known === undefined) return;
-  const message = `Standard input is ${known.title}. Make text of it: ${known.tool} | logmr … -`;
+  const message = `Standard input is ${known.title}. Convert it to text first: ${known.tool} | logmr … -`;
   throw new InputError("unsupported", "-", message);
 }

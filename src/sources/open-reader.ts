@@ -6,7 +6,7 @@ import type { ByteReader } from "../engine/byte-reader.js";
 import type { ByteWindow, Locator, ScanRange } from "../ports/executor.js";
 import type { OpenedFile } from "../ports/source-catalog.js";
 import { EncodedReader } from "./encoded-reader.js";
-import { FileReader } from "./file-reader.js";
+import { FileReader } from "./files/file-reader.js";
 import { openStdin, STDIN } from "./stdin-reader.js";
 
 /** `scanSize` is how far the caller will read. `fileName` appears in errors. `memoryBytes` limits a decompressor's window. */

@@ -1,4 +1,7 @@
-/** Whether somebody still writes a file: what ends it counts as complete once the file was left alone for this long. */
+/**
+ * A file counts as being written until it has been idle this long. Only then is an unterminated end treated as
+ * complete.
+ */
 
 const QUIET_MS = 10_000;
 

@@ -4,9 +4,9 @@
  */
 
 import type { Encoding } from "../job/manifest.js";
-import type { Snapshot } from "./copies/file-look.js";
+import type { FileVersion } from "./files/file-version.js";
+import type { Snapshot } from "./files/snapshot.js";
 import type { InputError } from "./input-error.js";
-import type { FileVersion } from "./local/unchanged-inputs.js";
 
 export interface Source<File extends DescribedFile> {
   /** Returns the paths that a pattern matches now. Throws an InputError if the pattern itself is an error. */

@@ -1,6 +1,6 @@
 /**
- * Standard input as a byte reader: read once, front to back, with a first block that was looked at before the scan. Where a
- * scan may have to begin anew, what is read is copied to a temporary file.
+ * Reads standard input sequentially, starting with the sample that was read before the scan. If a query may need a
+ * second pass, the input is also copied to a temporary file.
  */
 
 import { randomUUID } from "node:crypto";
@@ -25,18 +25,18 @@ const OWNER_ONLY = 0o600;
 const BLOCK_BYTES = 256 * 1024;
 
 class StdinReader implements ByteReader {
-  #ahead: Uint8Array;
+  #sample: Uint8Array;
   #position = 0;
-  /** Has the bytes behind {@link sample} that were read so far; undefined where nobody wants them again. */
+  /** Holds the bytes read after {@link sample}. Undefined unless a second pass is possible. */
   #copy: StdinCopy | undefined;
-  /** Whether lines end with these alone. */
+  /** Whether lines end with a bare carriage return. */
   readonly #hasCarriageReturns: boolean;
-  /** Makes lines of JSON documents, if that is what comes. */
+  /** Set if the input consists of JSON documents, which are converted to JSON lines. */
   #json: JsonLines | undefined;
-  /** Lines that were made and not taken yet. */
+  /** Converted lines that have not been read yet. */
   #lines: Uint8Array = new Uint8Array(0);
 
-  /** Reads up to `sampleBytes` ahead: {@link sample}. */
+  /** Reads up to `sampleBytes` into {@link sample}. */
   constructor(sampleBytes: number) {
     const block = new Uint8Array(sampleBytes);
     let filled = 0;
@@ -45,34 +45,34 @@ class StdinReader implements ByteReader {
       if (count === 0) break;
       filled += count;
     }
-    const ahead = block.subarray(0, filled);
-    this.#hasCarriageReturns = hasCarriageReturns(ahead);
-    this.#ahead = this.#hasCarriageReturns ? replaceCarriageReturns(ahead) : ahead;
+    const sample = block.subarray(0, filled);
+    this.#hasCarriageReturns = hasCarriageReturns(sample);
+    this.#sample = this.#hasCarriageReturns ? replaceCarriageReturns(sample) : sample;
   }
 
-  /** The first bytes of the stream. They are read again by the scan. */
+  /** The first bytes of the stream. The scan reads them again. */
   get sample(): Uint8Array {
-    return this.#ahead;
+    return this.#sample;
   }
 
-  /** Copies what is read from now on; to be called before anything behind the sample was read. */
+  /** Enables {@link rewind}. Call it before anything after the sample is read. */
   keepCopy(): void {
     this.#copy ??= new StdinCopy();
   }
 
-  /** Goes back to the first byte; false if there is no copy, or no room for it. */
+  /** Returns to the first byte. Returns false if there is no complete copy. */
   rewind(): boolean {
     if (this.#copy?.isWhole !== true) return false;
     this.#position = 0;
     return true;
   }
 
-  /** Before anything is read: JSON documents are read as JSON lines from now on. */
+  /** Converts the input to JSON lines if it consists of JSON documents. Call it before the first read. */
   readJsonDocuments(): void {
-    const place = jsonFormOf(this.#ahead, false);
+    const place = jsonFormOf(this.#sample, false);
     if (place === undefined || this.#json !== undefined) return;
     this.#json = new JsonLines(place);
-    this.#ahead = this.#json.take(this.#ahead);
+    this.#sample = this.#json.take(this.#sample);
   }
 
   read(target: Uint8Array, position: number): number {
@@ -84,17 +84,17 @@ class StdinReader implements ByteReader {
   }
 
   #take(target: Uint8Array, position: number): number {
-    const ahead = this.#ahead.subarray(position, position + target.length);
-    target.set(ahead);
-    if (ahead.length > 0) return ahead.length;
-    const copied = this.#copy?.read(target, position - this.#ahead.length) ?? 0;
+    const sample = this.#sample.subarray(position, position + target.length);
+    target.set(sample);
+    if (sample.length > 0) return sample.length;
+    const copied = this.#copy?.read(target, position - this.#sample.length) ?? 0;
     if (copied > 0) return copied;
-    const count = this.#readOn(target);
+    const count = this.#readNew(target);
     this.#copy?.append(target.subarray(0, count));
     return count;
   }
 
-  #readOn(target: Uint8Array): number {
+  #readNew(target: Uint8Array): number {
     if (this.#json === undefined) return this.#readText(target);
     const block = new Uint8Array(BLOCK_BYTES);
     while (this.#lines.length === 0) {
@@ -118,17 +118,17 @@ class StdinReader implements ByteReader {
   close(): void {}
 }
 
-/** Bytes in a file that has no name any more: whatever ends the process, the system takes it back. */
+/** An unlinked temporary file, which the operating system reclaims however the process ends. */
 class StdinCopy {
   #descriptor: number | undefined;
   #length = 0;
-  /** Whether it has everything that was read. A disk may be full: the query goes on without the copy. */
+  /** False after a write failed. If the disk is full, the query continues without the copy. */
   isWhole = true;
 
   append(bytes: Uint8Array): void {
     if (!this.isWhole || bytes.length === 0) return;
     try {
-      this.#descriptor ??= openNameless();
+      this.#descriptor ??= openUnlinked();
       for (let written = 0; written < bytes.length; ) {
         written += writeSync(this.#descriptor, bytes, written, bytes.length - written, this.#length + written);
       }
@@ -141,14 +141,14 @@ class StdinCopy {
     }
   }
 
-  /** Reads what was copied; 0 where that ends. */
+  /** Returns 0 at the end of the copy. */
   read(target: Uint8Array, position: number): number {
     const left = Math.min(target.length, this.#length - position);
     return this.#descriptor === undefined || left <= 0 ? 0 : readSync(this.#descriptor, target, 0, left, position);
   }
 }
 
-function openNameless(): number {
+function openUnlinked(): number {
   const path = join(tmpdir(), `logmr-stdin-${randomUUID()}`);
   const descriptor = openSync(path, "wx+", OWNER_ONLY);
   unlinkSync(path);
@@ -157,13 +157,13 @@ function openNameless(): number {
 
 let opened: StdinReader | undefined;
 
-/** The one reader of this process's standard input; the first call decides how far it looks ahead. */
+/** Returns the process's only reader of standard input. The first call sets the size of the sample. */
 export function openStdin(sampleBytes: number): StdinReader {
   opened ??= new StdinReader(sampleBytes);
   return opened;
 }
 
-/** Waits where the descriptor is non-blocking, as pipes of some shells are. */
+/** Polls if the descriptor is non-blocking, as the pipes of some shells are. */
 function readBlocking(target: Uint8Array): number {
   while (true) {
     try {

@@ -1,6 +1,6 @@
 import type { FileDescription } from "../ports/source-catalog.js";
 
-/** What stands for a file that a job cannot have; the problem continues its name, as in `a.log is damaged`. */
+/** Describes a file that a job cannot read. Messages show `problem` after the file's name and node. */
 export const unreadableFile = (path: string, problem: string): FileDescription => ({
   path,
   size: 0,

@@ -25,9 +25,9 @@ import { inputPatterns, inspectQuery, type QueryInputs } from "../../planner/loc
 import { availableCpus } from "../../runtime/cgroup-limits.js";
 import { processClock, processRandom } from "../../runtime/clock.js";
 import { defaultMemoryBytes } from "../../runtime/memory-size.js";
+import { refuseChanged } from "../../sources/files/file-version.js";
 import { InputError } from "../../sources/input-error.js";
 import { type InputFile, scanSourceOf } from "../../sources/local/inputs.js";
-import { refuseChanged } from "../../sources/local/unchanged-inputs.js";
 import { openStdin, STDIN } from "../../sources/stdin-reader.js";
 import type { QueryRequest, QueryResult } from "../query-client.js";
 import { selectAccessLogs } from "./access-logs.js";

@@ -1,9 +1,9 @@
 /** Groups that are kept from one query to the next equal one, which then reads only the lines that were added to its files. */
 
 import type { GroupsShelf, GrowingGroups } from "../../executor/growing-groups.js";
+import { refuseChanged } from "../../sources/files/file-version.js";
 import { InputError } from "../../sources/input-error.js";
 import type { InputFile } from "../../sources/local/inputs.js";
-import { refuseChanged } from "../../sources/local/unchanged-inputs.js";
 
 interface Kept {
   readonly groups: GrowingGroups;

@@ -1,8 +1,8 @@
-/** Members of an archive that are no logs, such as images and the files that macOS puts beside others. */
+/** Recognizes archive members that are not logs, such as images and the `._*` files that macOS adds. */
 
 import { isKnown } from "../known-bytes.js";
 
-const LOOKED_AT_BYTES = 8 * 1024;
+const CHECKED_BYTES = 8 * 1024;
 
-/** Whether a file has zeros, as no text has, and is of no kind that is told by its first bytes. */
-export const isBinary = (head: Uint8Array): boolean => !isKnown(head) && head.subarray(0, LOOKED_AT_BYTES).includes(0);
+/** Whether a file contains NUL bytes and does not start with a known magic number. */
+export const isBinary = (head: Uint8Array): boolean => !isKnown(head) && head.subarray(0, CHECKED_BYTES).includes(0);

@@ -1,6 +1,6 @@
 /**
- * Archives whose members are read as files of their own, at their places in the archive. A packed one is unpacked to a
- * temporary file first: its members could be found no other way than by reading all of it for each.
+ * Opens an archive so that its members can be read in place as separate files. A compressed archive is first
+ * decompressed to a temporary file, because it does not allow random access.
  */
 
 import { randomUUID } from "node:crypto";
@@ -14,9 +14,9 @@ import { InputError } from "../input-error.js";
 import { type TarMember, tarMembers } from "./tar.js";
 
 export interface OpenArchive {
-  /** What has the members' bytes: the archive itself, or a temporary file. */
+  /** The file that holds the members: the archive itself, or a temporary file. */
   readonly descriptor: number;
-  /** Where threads open that. */
+  /** The path by which other threads open that file. */
   readonly realPath: string;
   readonly members: readonly TarMember[];
 }
@@ -24,44 +24,45 @@ export interface OpenArchive {
 interface ArchiveFile {
   readonly path: string;
   readonly descriptor: number;
-  /** How threads open it, if it is not packed. */
+  /** The path by which other threads open the archive. */
   readonly realPath: string;
-  /** How it is packed, if it is. */
+  /** Undefined if the archive is not compressed. */
   readonly encoding: Encoding | undefined;
-  /** Where it is unpacked to. */
+  /** The directory for the temporary file. */
   readonly directory: string;
 }
 
 /**
- * The members of a tar archive. Whoever gets another descriptor than `descriptor` closes it, which removes the temporary
- * file. Throws an {@link InputError} for an archive that is damaged, cut off, or has no room to be unpacked.
+ * Lists the members of a tar archive. If the returned descriptor differs from the given one, the caller must close it,
+ * which removes the temporary file. Throws an {@link InputError} if the archive is corrupt or truncated, or the disk is
+ * full.
  */
 export async function openArchive(archive: ArchiveFile): Promise<OpenArchive> {
   const { path, encoding } = archive;
-  const unpacked = encoding === undefined ? archive : await unpack(archive, encoding);
-  const { descriptor, realPath } = unpacked;
+  const opened = encoding === undefined ? archive : await decompress(archive, encoding);
+  const { descriptor, realPath } = opened;
   try {
     const read = (target: Uint8Array, position: number): number =>
       readSync(descriptor, target, 0, target.length, position);
     return { descriptor, realPath, members: tarMembers(read, fstatSync(descriptor).size) };
   } catch (error) {
-    if (unpacked !== archive) closeSync(descriptor);
-    const isCut = error instanceof Error && error.message === UNEXPECTED_END;
+    if (opened !== archive) closeSync(descriptor);
+    const isTruncated = error instanceof Error && error.message === UNEXPECTED_END;
     const detail = error instanceof Error ? error.message : String(error);
-    throw isCut
-      ? new InputError("cut-off", path, `"${path}" ends in the middle of its tar archive. Fetch it again.`, error)
+    throw isTruncated
+      ? new InputError("cut-off", path, `"${path}" is a truncated tar archive. Copy or download it again.`, error)
       : new InputError(
           "corrupt",
           path,
-          `"${path}" is no tar archive that logmr can read: ${detail}. Unpack it.`,
+          `"${path}" cannot be read as a tar archive: ${detail}. Extract it first.`,
           error,
         );
   }
 }
 
-type Unpacked = Pick<OpenArchive, "descriptor" | "realPath">;
+type OpenFile = Pick<OpenArchive, "descriptor" | "realPath">;
 
-async function unpack({ path, descriptor, directory }: ArchiveFile, encoding: Encoding): Promise<Unpacked> {
+async function decompress({ path, descriptor, directory }: ArchiveFile, encoding: Encoding): Promise<OpenFile> {
   const target = temporaryFile(directory);
   try {
     await copy(decodedText(encoding, partsOf(descriptor), { isBeingWritten: false }), target.descriptor);
@@ -70,7 +71,7 @@ async function unpack({ path, descriptor, directory }: ArchiveFile, encoding: En
     closeSync(target.descriptor);
     if (error instanceof DecodingError) throw inputErrorOf(path, serializeError(error));
     const reason = error instanceof Error ? error.message : String(error);
-    const message = `"${path}" cannot be unpacked to ${directory} (${reason}): free some room there, or unpack it yourself.`;
+    const message = `"${path}" cannot be decompressed into ${directory} (${reason}). Free some space there, or extract it first.`;
     throw new InputError("unreadable", path, message, error);
   }
 }
@@ -81,8 +82,8 @@ async function copy(parts: Parts, descriptor: number): Promise<void> {
   }
 }
 
-/** Without a name where the system can open it without: whatever ends the process, nothing is left. */
-function temporaryFile(directory: string): Unpacked {
+/** On Linux the file is unlinked at once, so nothing is left behind however the process ends. */
+function temporaryFile(directory: string): OpenFile {
   const path = join(directory, `logmr-archive-${randomUUID()}`);
   const descriptor = openSync(path, "wx+", 0o600);
   if (process.platform === "linux") {

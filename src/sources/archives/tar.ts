@@ -1,30 +1,30 @@
-/** Members of a tar archive (POSIX ustar and pax, GNU, and the form before them), found by its headers alone. */
+/** Finds the members of a tar archive (V7, POSIX ustar, pax and GNU) by reading only its headers. */
 
 import { UNEXPECTED_END, UnsupportedDataError } from "../decoding/parts.js";
 
 export interface TarMember {
-  /** Below the archive: no `.`, `..` or empty parts. A name that occurs again has a number behind it. */
+  /** A relative path without `.`, `..` or empty segments. A repeated name gets a numeric suffix. */
   readonly name: string;
   readonly mtimeMs: number;
-  /** Where its bytes lie in the archive. */
+  /** The member's offsets in the archive. */
   readonly start: number;
   readonly end: number;
 }
 
-/** Puts bytes of the archive at a position into a target; returns how many there were. */
+/** Reads from a position in the archive. Returns the number of bytes read. */
 export type ReadAt = (target: Uint8Array, position: number) => number;
 
 const BLOCK_BYTES = 512;
-/** Longer names and records of attributes are nobody's. */
+/** Maximum size of a long name or of a block of pax attributes. */
 const MAX_EXTENSION_BYTES = 1024 * 1024;
 const CHECKSUM = { start: 148, end: 156 };
-/** Types of headers: files; what describes the next one; a file with holes in it. */
+/** Header type flags: regular files, two kinds of metadata for the next header, and sparse files. */
 const REGULAR = "\0" + "07";
 const LONG_NAME = "L";
 const ATTRIBUTES = "x";
 const SPARSE = "S";
 
-/** Whether a text begins as a tar archive does: by the sum of its first block. */
+/** Whether the first block has a valid tar checksum. */
 export const isTar = (head: Uint8Array): boolean => head.length >= BLOCK_BYTES && head[0] !== 0 && isHeader(head);
 
 function isHeader(block: Uint8Array): boolean {
@@ -43,13 +43,13 @@ function textIn(block: Uint8Array, start: number, length: number): string {
   return field.toString("utf8", 0, end < 0 ? length : end);
 }
 
-/** Octal digits, or for large numbers a first bit that is set and the number itself. */
+/** Parses octal digits, or a big-endian binary number if the first bit is set. */
 function numberIn(block: Uint8Array, start: number, length: number): number {
   if (((block[start] ?? 0) & 0x80) === 0) return Number.parseInt(textIn(block, start, length).trim() || "0", 8);
   return block.subarray(start + 1, start + length).reduce((number, byte) => number * 256 + byte, 0);
 }
 
-/** Attributes of pax: `LENGTH KEY=VALUE\n`, where the length is that of all of it. */
+/** Parses pax attributes: `LENGTH KEY=VALUE\n`, where LENGTH covers the whole record. */
 function attributesOf(bytes: Uint8Array): ReadonlyMap<string, string> {
   const attributes = new Map<string, string>();
   for (let at = 0; at < bytes.length; ) {
@@ -65,7 +65,9 @@ function attributesOf(bytes: Uint8Array): ReadonlyMap<string, string> {
   return attributes;
 }
 
-/** The regular files of an archive of `size` bytes, also of several that were put together. Throws an Error if it is damaged or cut off. */
+/**
+ * Returns the regular files in an archive, or in several concatenated archives. Throws if it is corrupt or truncated.
+ */
 export function tarMembers(read: ReadAt, size: number): readonly TarMember[] {
   const members: TarMember[] = [];
   const names = new Map<string, number>();
@@ -78,7 +80,7 @@ export function tarMembers(read: ReadAt, size: number): readonly TarMember[] {
     position += BLOCK_BYTES;
     isEnded = block.every((byte) => byte === 0);
     if (isEnded) continue;
-    if (!isHeader(block)) throw new Error("a header with a wrong sum");
+    if (!isHeader(block)) throw new Error("a header has an invalid checksum");
     const type = String.fromCharCode(block[156] ?? 0);
     const length = Number(attributes.get("size") ?? numberIn(block, 124, 12));
     if (!(length >= 0) || position + length > size) throw new Error(UNEXPECTED_END);
@@ -102,7 +104,7 @@ export function tarMembers(read: ReadAt, size: number): readonly TarMember[] {
     attributes = new Map();
     position = next;
   }
-  // One that was cut between two members lacks the zeros at its end.
+  // An archive truncated between two members lacks the final zero blocks.
   if (!isEnded) throw new Error(UNEXPECTED_END);
   return members;
 }

@@ -9,7 +9,7 @@ import { SAMPLE_PAGE_BYTES, samplePagesOf } from "../../job/vertex-key.js";
 import type { FileDescription, FileQuestion } from "../../ports/source-catalog.js";
 import { sampleText } from "../encodings.js";
 import { isBeingWritten } from "../quiet-time.js";
-import { KnownDirectives, type WholeLines } from "./known-directives.js";
+import { DirectiveCache, type WholeLines } from "./directive-cache.js";
 
 const FORMAT_SAMPLE_BYTES = 128 * 1024;
 const END_BYTES = 8 * 1024;
@@ -79,7 +79,7 @@ export async function describeFile(
   };
 }
 
-const directives = new KnownDirectives();
+const directives = new DirectiveCache();
 
 const wholeLines = ({ descriptor, start }: LocatedFile, head: Uint8Array, bytes: number): WholeLines => ({
   key: `${fstatSync(descriptor).ino} ${start}`,

@@ -1,80 +1,82 @@
-/** Asks the thread of `inspector.ts`; starts it with the first question, and anew should it end. */
+/** The client of the inspector thread (`inspector.ts`). Starts the thread on demand, and again if it exits. */
 
 import { Worker } from "node:worker_threads";
 import type { Digest } from "../../base/ids.js";
 import { builtFile } from "../../base/package-root.js";
-import type { DescribedDirectory, DirectoryQuestion } from "./describe-directory.js";
-import type { InspectorReply, InspectorRequest, MemberQuestion } from "./inspector.js";
+import type { DescribedDirectory, DirectoryRequest } from "./directory-source.js";
+import type { InspectorReply, InspectorRequest, MemberRequest } from "./inspector.js";
 
 const INSPECTOR_FILE = builtFile("bin/inspector.js");
 
-type Answer = (reply: InspectorReply | undefined) => void;
+type OnReply = (reply: InspectorReply | undefined) => void;
 
 export class FileInspector {
   #worker: Worker | undefined;
   #nextNumber = 1;
-  readonly #waiting = new Map<number, Answer>();
-  readonly #directory: string;
+  readonly #pending = new Map<number, OnReply>();
+  readonly #dataDir: string;
 
-  /** `directory`: where packed archives are unpacked to. */
-  constructor(directory: string) {
-    this.#directory = directory;
+  constructor(dataDir: string) {
+    this.#dataDir = dataDir;
   }
 
-  /** The files of a directory that match the glob, in the order of their paths; undefined if the thread ended over them. */
-  describe(question: DirectoryQuestion, done: (found: DescribedDirectory | undefined) => void): void {
-    this.#ask<Extract<InspectorRequest, { kind: "describe" }>>({ kind: "describe", ...question }, (reply) =>
+  /** Describes the files that match a glob. Passes undefined if the thread exited first. */
+  describe(request: DirectoryRequest, done: (found: DescribedDirectory | undefined) => void): void {
+    this.#send<Extract<InspectorRequest, { kind: "describe" }>>({ kind: "describe", ...request }, (reply) =>
       done(reply?.kind === "described" ? reply.found : undefined),
     );
   }
 
-  /** Where a member of an archive lies, and its digests; undefined if it is not there, or not so long. */
+  /** Locates a member of an archive and computes its digests. Passes undefined if it is missing or too short. */
   findMember(
-    question: MemberQuestion & { readonly wallMs: number },
+    request: MemberRequest & { readonly wallMs: number },
     done: (found: Extract<InspectorReply, { kind: "member" }>["found"]) => void,
   ): void {
-    this.#ask<Extract<InspectorRequest, { kind: "member" }>>({ kind: "member", ...question }, (reply) =>
+    this.#send<Extract<InspectorRequest, { kind: "member" }>>({ kind: "member", ...request }, (reply) =>
       done(reply?.kind === "member" ? reply.found : undefined),
     );
   }
 
-  /** The digests of the sampled pages of an open file's first bytes; undefined when it is shorter or cannot be read. */
+  /**
+   * Computes the digests of the sampled pages within `fileBytes`. Passes undefined if the file is too short or
+   * unreadable.
+   */
   digests(descriptor: number, fileBytes: number, done: (digests: readonly Digest[] | undefined) => void): void {
-    this.#ask<Extract<InspectorRequest, { kind: "digests" }>>({ kind: "digests", descriptor, fileBytes }, (reply) =>
+    this.#send<Extract<InspectorRequest, { kind: "digests" }>>({ kind: "digests", descriptor, fileBytes }, (reply) =>
       done(reply?.kind === "digests" ? reply.digests : undefined),
     );
   }
 
-  /** Ends the thread; nobody who waits hears more. */
+  /** Terminates the thread. Pending callbacks are never called. */
   async close(): Promise<void> {
-    this.#waiting.clear();
+    this.#pending.clear();
     await this.#worker?.terminate();
   }
 
-  #ask<Request extends InspectorRequest>(question: Omit<Request, "number">, answer: Answer): void {
+  #send<Request extends InspectorRequest>(request: Omit<Request, "number">, onReply: OnReply): void {
     const number = this.#nextNumber++;
-    this.#waiting.set(number, answer);
+    this.#pending.set(number, onReply);
     this.#worker ??= this.#start();
-    this.#worker.postMessage({ ...question, number });
+    this.#worker.postMessage({ ...request, number });
   }
 
   #start(): Worker {
-    const worker = new Worker(INSPECTOR_FILE, { workerData: this.#directory, trackUnmanagedFds: false });
-    // Scanning threads read archives through descriptors that were opened there: should it end, these stay.
-    // A node ends by its listeners, not by this thread.
+    const worker = new Worker(INSPECTOR_FILE, { workerData: this.#dataDir, trackUnmanagedFds: false });
+    // Scanning threads read archives through descriptors that the inspector opened, so those must outlive it. The
+    // thread must not keep the process alive.
     worker.unref();
     worker.on("message", (reply: InspectorReply) => {
-      const answer = this.#waiting.get(reply.number);
-      this.#waiting.delete(reply.number);
-      answer?.(reply);
+      const onReply = this.#pending.get(reply.number);
+      this.#pending.delete(reply.number);
+      onReply?.(reply);
     });
-    // The reason follows as the end of the thread, which answers whoever waits.
+    // An `exit` event follows, which fails the pending requests.
     worker.on("error", () => undefined);
     worker.on("exit", () => {
       this.#worker = undefined;
-      const unanswered = [...this.#waiting.values()];
-      this.#waiting.clear();
-      for (const answer of unanswered) answer(undefined);
+      const pending = [...this.#pending.values()];
+      this.#pending.clear();
+      for (const onReply of pending) onReply(undefined);
     });
     return worker;
   }

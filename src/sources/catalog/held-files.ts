@@ -1,6 +1,6 @@
 /**
- * Files that jobs read, held open so that rotation does not hurt: threads read the descriptor, whatever became of the
- * name. What is held is verified once, and again when the file's size or times change.
+ * Keeps the files of running jobs open. Threads read through the descriptor, so a job survives rotation. A file is
+ * verified against the manifest when it is first opened, and again whenever its size or times change.
  */
 
 import { closeSync, fstatSync, type Stats } from "node:fs";
@@ -8,25 +8,25 @@ import type { Digest } from "../../base/ids.js";
 import type { ManifestFile } from "../../job/manifest.js";
 import { foldDigests } from "../../job/vertex-key.js";
 import type { OpenOutcome } from "../../ports/source-catalog.js";
-import { identityOf } from "../file-identity.js";
+import { identityOf } from "../files/file-identity.js";
 import { fileLocator } from "../open-reader.js";
 import type { FileInspector } from "./file-inspector.js";
 
-/** Below the usual limit of 1024 descriptors a process. */
+/** Stays below the usual limit of 1024 descriptors per process. */
 const MAX_HELD_FILES = 512;
 
-/** A log that grows has another version for each job, and rotation gives each log another name. */
+/** A growing log has a different version for each job, and rotation gives it a different name. */
 const MAX_VERSIONS = 10_000;
 
 /**
- * A descriptor that no job asked for in this long is closed: longer than any span waits for its thread, since a number
- * that is closed too early could come to mean another file.
+ * An unused descriptor is closed after this time. It exceeds the longest wait of a span for a thread, because a
+ * descriptor number that is closed too early could be reused for another file.
  */
 const IDLE_MS = 3_600_000;
 
 interface HeldFile {
   readonly descriptor: number;
-  /** How many versions are held of it. */
+  /** Reference count. */
   versions: number;
 }
 
@@ -44,9 +44,9 @@ export class HeldFiles {
   readonly #inspector: Pick<FileInspector, "digests">;
   /** By device and inode. */
   readonly #files = new Map<string, HeldFile>();
-  /** Those that were used last are at the end. */
+  /** Least recently used first. */
   readonly #versions = new Map<string, HeldVersion>();
-  /** Who waits for a version that is being verified. */
+  /** Callbacks that wait for a version to be verified. */
   readonly #verifying = new Map<string, Done[]>();
   #isClosed = false;
 
@@ -54,7 +54,7 @@ export class HeldFiles {
     this.#inspector = inspector;
   }
 
-  /** Verifies a file that is held for this version of it; false when none is, and `done` is not called then. */
+  /** Verifies the file that is held for this version. Returns false, without calling `done`, if there is none. */
   reopen(file: ManifestFile, nowMs: number, done: Done): boolean {
     const version = versionOf(file);
     const waiting = this.#verifying.get(version);
@@ -81,7 +81,7 @@ export class HeldFiles {
     return true;
   }
 
-  /** Verifies a descriptor that was just opened, and keeps it if it is the file; closes it otherwise. */
+  /** Takes ownership of a newly opened descriptor. Keeps it if it matches the manifest, and closes it otherwise. */
   hold(file: ManifestFile, descriptor: number, fallbackPath: string, nowMs: number, done: Done): void {
     const now = fstatSync(descriptor);
     if (now.size < file.size) {
@@ -91,7 +91,7 @@ export class HeldFiles {
     }
     this.#verify(file, descriptor, done, (isSame) => {
       this.closeIdle(nowMs);
-      const held = isSame ? this.#keep(identityOf(now), descriptor) : undefined;
+      const held = isSame ? this.#retain(identityOf(now), descriptor) : undefined;
       if (held?.descriptor !== descriptor) closeSync(descriptor);
       if (held === undefined) return isSame ? openedAt(file, fallbackPath) : "input-changed";
       this.#versions.set(versionOf(file), { ...held, verified: now, usedMs: nowMs });
@@ -99,10 +99,12 @@ export class HeldFiles {
     });
   }
 
-  /** Counts one more version of a file, which has one descriptor for all of them; undefined where no more can be held. */
-  #keep(identity: string, descriptor: number): Pick<HeldVersion, "identity" | "descriptor"> | undefined {
+  /**
+   * Adds a reference to a file. All its versions share one descriptor. Returns undefined if no more files can be held.
+   */
+  #retain(identity: string, descriptor: number): Pick<HeldVersion, "identity" | "descriptor"> | undefined {
     if (process.platform !== "linux" || this.#isClosed) return undefined;
-    if (this.#versions.size >= MAX_VERSIONS) this.#forgetOldest();
+    if (this.#versions.size >= MAX_VERSIONS) this.#evictOldest();
     const known = this.#files.get(identity);
     if (known === undefined && this.#files.size >= MAX_HELD_FILES) return undefined;
     const file = known ?? { descriptor, versions: 0 };
@@ -118,17 +120,17 @@ export class HeldFiles {
     this.#versions.clear();
   }
 
-  /** Of files that stay open for another version. */
-  #forgetOldest(): void {
+  /** Evicts the oldest version whose file stays open for another version. */
+  #evictOldest(): void {
     for (const [version, { identity }] of this.#versions) {
       if ((this.#files.get(identity)?.versions ?? 0) > 1 && !this.#verifying.has(version)) {
-        this.#forget(version);
+        this.#release(version);
         return;
       }
     }
   }
 
-  #forget(version: string): void {
+  #release(version: string): void {
     const identity = this.#versions.get(version)?.identity ?? "";
     this.#versions.delete(version);
     const file = this.#files.get(identity);
@@ -139,7 +141,7 @@ export class HeldFiles {
     this.#files.delete(identity);
   }
 
-  /** Compares the sampled pages once for all who ask meanwhile. */
+  /** Compares the sampled pages. Concurrent requests for the same version share the result. */
   #verify(file: ManifestFile, descriptor: number, done: Done, conclude: (isSame: boolean) => OpenOutcome): void {
     const version = versionOf(file);
     const waiting = [done];
@@ -147,14 +149,14 @@ export class HeldFiles {
     this.#inspector.digests(descriptor, file.scanSize, (digests) => {
       this.#verifying.delete(version);
       const outcome = conclude(digests !== undefined && isContentOf(file, digests));
-      for (const tell of waiting) tell(outcome);
+      for (const notify of waiting) notify(outcome);
     });
   }
 
-  /** A deleted file that is held still takes its room on the disk. */
+  /** A deleted file takes disk space until it is closed. */
   closeIdle(nowMs: number): void {
     for (const [version, { usedMs }] of this.#versions) {
-      if (nowMs - usedMs >= IDLE_MS && !this.#verifying.has(version)) this.#forget(version);
+      if (nowMs - usedMs >= IDLE_MS && !this.#verifying.has(version)) this.#release(version);
     }
   }
 }
@@ -169,7 +171,7 @@ const opened = (file: ManifestFile, descriptor: number): OpenOutcome => openedAt
 const versionOf = (file: ManifestFile): string =>
   `${file.source}\0${file.path}\0${file.size}\0${file.mtimeMs}\0${file.generation}\0${file.spanDigests.join("")}`;
 
-/** Whether the sampled pages are those of the manifest. How far its digests are folded shows in their number. */
+/** Whether the sampled pages match the manifest. The number of its digests shows how far they were folded. */
 export function isContentOf(file: ManifestFile, leaves: readonly Digest[]): boolean {
   let folded = leaves;
   while (folded.length > Math.max(1, file.spanDigests.length)) folded = foldDigests(folded, 1);

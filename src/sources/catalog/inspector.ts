@@ -9,16 +9,16 @@ import { parentPort, workerData } from "node:worker_threads";
 import { assert } from "../../base/assert.js";
 import type { Digest } from "../../base/ids.js";
 import type { Encoding } from "../../job/manifest.js";
-import { MemberFiles } from "../archives/member-files.js";
 import { Discovery } from "../discover.js";
 import { InputError } from "../input-error.js";
-import { type DescribedDirectory, type DirectoryQuestion, describeDirectory } from "./describe-directory.js";
+import { ConfinedDirectory, type SourceScope } from "./confined-directory.js";
 import { describeFile, digestsOf, locatedFile } from "./describe-file.js";
-import { DescribedBefore } from "./described-before.js";
+import { DescriptionCache } from "./description-cache.js";
+import { type DescribedDirectory, type DirectoryRequest, describeDirectory } from "./directory-source.js";
 import { FileGenerations } from "./file-generations.js";
-import { SourceDirectory, type SourceScope } from "./source-directory.js";
+import { MemberFiles } from "./member-files.js";
 
-export interface MemberQuestion extends SourceScope {
+export interface MemberRequest extends SourceScope {
   /** Of the archive, below the directory. */
   readonly archive: string;
   readonly member: string;
@@ -26,9 +26,9 @@ export interface MemberQuestion extends SourceScope {
 }
 
 export type InspectorRequest = { readonly number: number } & (
-  | ({ readonly kind: "describe" } & DirectoryQuestion)
+  | ({ readonly kind: "describe" } & DirectoryRequest)
   /** A member of an archive, and the digests of its first bytes. */
-  | ({ readonly kind: "member"; readonly wallMs: number } & MemberQuestion)
+  | ({ readonly kind: "member"; readonly wallMs: number } & MemberRequest)
   /** Of an open descriptor's first bytes. */
   | { readonly kind: "digests"; readonly descriptor: number; readonly fileBytes: number }
 );
@@ -63,7 +63,7 @@ const dataDir = String(workerData);
 const members = new MemberFiles(dataDir);
 const state = {
   discovery: new Discovery(),
-  descriptions: new DescribedBefore(),
+  descriptions: new DescriptionCache(),
   archives: members,
   generations: new FileGenerations(dataDir),
 };
@@ -75,8 +75,8 @@ async function findMember({
   member,
   fileBytes,
   wallMs,
-}: MemberQuestion & { readonly wallMs: number }) {
-  const file = new SourceDirectory({ directory, linkTargets }).open(archive);
+}: MemberRequest & { readonly wallMs: number }) {
+  const file = new ConfinedDirectory({ directory, linkTargets }).open(archive);
   if (file === undefined || file instanceof InputError) return undefined;
   const { descriptor } = file;
   try {

@@ -6,19 +6,19 @@ import { join } from "node:path";
 import { splitGlob } from "../../base/glob.js";
 import { FormatError } from "../../engine/formats/format-error.js";
 import { readsJson } from "../asked-encoding.js";
-import { type Snapshot, snapshotOf } from "../copies/file-look.js";
 import { sampleText } from "../encodings.js";
-import { askHelper, HEAD_BYTES, readHeads, SAMPLE_BYTES } from "../file-heads.js";
+import { HEAD_BYTES, readHeads, SAMPLE_BYTES, startHelper } from "../file-heads.js";
+import { FileVersions, versionOf, versionWith } from "../files/file-version.js";
+import { type Snapshot, snapshotOf } from "../files/snapshot.js";
+import { skippedLink, walkFiles } from "../files/walk-files.js";
 import { asInputError, InputError, isLikeSource } from "../input-error.js";
 import { fileLocator } from "../open-reader.js";
 import type { Listing, Source } from "../source.js";
-import { skippedLink, walkFiles } from "../walk-files.js";
 import { inspectMembers } from "./archive-inputs.js";
 import type { InputFile, KnownFormat } from "./input-file.js";
 import { formatOfInput } from "./input-format.js";
 import { inputBehindZeros } from "./leading-zeros.js";
 import { PlainInput } from "./plain-input.js";
-import { FileVersions, versionOf, versionWith } from "./unchanged-inputs.js";
 
 /** With more files than this, small ones are described in a batch, and samples are cut to {@link SHORT_SAMPLE_BYTES}. */
 const MANY_FILES = 100;
@@ -87,15 +87,20 @@ export class FileSource implements Source<InputFile> {
     const stats = [...snapshot.values()].map((stat) => (stat?.isRegular === true ? stat : undefined));
     const versions = new FileVersions(paths.length);
     const formats = new Map<string, KnownFormat>();
-    readHeads(paths, stats, { threads: this.#options.threads ?? 1, askHelper }, (index, { format, crc32, isUtf8 }) => {
-      const [path, stat] = [paths[index], stats[index]];
-      if (path === undefined || stat === undefined) return;
-      versions.set(index, versionWith(stat, crc32, Math.min(stat.size, HEAD_BYTES)));
-      const input = new PlainInput(path, versions, { place: index, isUtf8 });
-      input.knownFormat = formats.get(format) ?? { asked: undefined, format };
-      formats.set(format, input.knownFormat);
-      inputs.set(path, input);
-    });
+    readHeads(
+      paths,
+      stats,
+      { threads: this.#options.threads ?? 1, startHelper },
+      (index, { format, crc32, isUtf8 }) => {
+        const [path, stat] = [paths[index], stats[index]];
+        if (path === undefined || stat === undefined) return;
+        versions.set(index, versionWith(stat, crc32, Math.min(stat.size, HEAD_BYTES)));
+        const input = new PlainInput(path, versions, { place: index, isUtf8 });
+        input.knownFormat = formats.get(format) ?? { asked: undefined, format };
+        formats.set(format, input.knownFormat);
+        inputs.set(path, input);
+      },
+    );
     return inputs;
   }
 }

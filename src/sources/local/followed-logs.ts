@@ -1,22 +1,28 @@
 /**
- * Follows logs over rotations. Once `access.log` was renamed, or copied and cut, its earlier lines are in files beside it, such as
- * `access.log.1` and later `access.log.2.gz`. Renaming and packing keep the time of a file: older ones were never part of the log.
+ * Follows logs across rotations. After `access.log` is renamed, or copied and truncated, its earlier lines are in
+ * siblings such as `access.log.1` and later `access.log.2.gz`. Renaming and compression preserve a file's mtime, so
+ * older siblings were never part of the followed log.
  */
 
 import { closeSync, lstatSync, openSync, readdirSync, readSync, realpathSync, type Stats, statSync } from "node:fs";
 import { basename, dirname, extname, join, resolve } from "node:path";
 import { HEAD_BYTES } from "../file-heads.js";
-import { identityOf } from "../file-identity.js";
+import { identityOf } from "../files/file-identity.js";
 
 export class FollowedLogs {
   readonly #logs: readonly FollowedLog[];
 
-  /** `names`: files, globs and directories. The last two find rotated files by themselves, and stay as they are. */
+  /**
+   * `names` are files, globs and directories. Globs and directories are left alone: they already match rotated files.
+   */
   constructor(names: readonly string[]) {
     this.#logs = names.map((name) => new FollowedLog(name));
   }
 
-  /** The names, each behind the files that have its earlier lines. A file that is gone is left out, unless all are. */
+  /**
+   * Returns each name, preceded by the files that hold its earlier lines. Missing files are omitted, unless all are
+   * missing.
+   */
   files(): readonly string[] {
     const listings = new Map<string, readonly string[]>();
     const list = (directory: string): readonly string[] => {
@@ -29,24 +35,24 @@ export class FollowedLogs {
   }
 }
 
-/** The names in a directory. */
+/** Lists a directory. */
 type List = (directory: string) => readonly string[];
 
 interface SeenFile {
   readonly path: string;
-  readonly info: Stats;
+  readonly stats: Stats;
 }
 
 const SECOND_MS = 1000;
 
 class FollowedLog {
   readonly name: string;
-  /** What the name meant at the last look, and the first {@link HEAD_BYTES} of that. */
+  /** The file that the name last referred to, and its first {@link HEAD_BYTES}. */
   #current: (SeenFile & { readonly head: Buffer }) | undefined;
   #wasRotated = false;
-  /** Of the first look: the time of the log, and the identities of the files beside it. */
+  /** The log's mtime and the identities of its siblings when following began. */
   #start: { readonly mtimeMs: number; readonly others: ReadonlySet<string> } | undefined;
-  /** Of all files that the name has meant. */
+  /** The identities of all files that the name has referred to. */
   readonly #identities = new Set<string>();
 
   constructor(name: string) {
@@ -54,65 +60,72 @@ class FollowedLog {
   }
 
   files(list: List): readonly string[] {
-    const info = statOf(this.name);
-    if (info !== undefined) this.#note(info, list);
+    const stats = statOf(this.name);
+    if (stats !== undefined) this.#observe(stats, list);
     else if (this.#current === undefined) return [this.name];
     else this.#wasRotated = true;
-    return [...(this.#wasRotated ? this.#rotated(list, info) : []), ...(info === undefined ? [] : [this.name])];
+    return [...(this.#wasRotated ? this.#rotated(list, stats) : []), ...(stats === undefined ? [] : [this.name])];
   }
 
-  #note(info: Stats, list: List): void {
+  #observe(stats: Stats, list: List): void {
     const before = this.#current;
-    const isSameFile = before !== undefined && lastingIdentityOf(before.info) === lastingIdentityOf(info);
-    if (isSameFile && before.info.size === info.size && before.info.mtimeMs === info.mtimeMs) return;
+    const isSameFile = before !== undefined && uniqueIdentityOf(before.stats) === uniqueIdentityOf(stats);
+    if (isSameFile && before.stats.size === stats.size && before.stats.mtimeMs === stats.mtimeMs) return;
     const head = headOf(this.name);
     const isGrown =
-      isSameFile && info.size >= before.info.size && before.head.equals(head.subarray(0, before.head.length));
+      isSameFile && stats.size >= before.stats.size && before.head.equals(head.subarray(0, before.head.length));
     this.#wasRotated ||= before !== undefined && !isGrown;
-    this.#current = { path: targetOf(this.name), info, head };
-    this.#identities.add(lastingIdentityOf(info));
+    this.#current = { path: targetOf(this.name), stats, head };
+    this.#identities.add(uniqueIdentityOf(stats));
     this.#start ??= {
-      // Some programs keep whole seconds alone.
-      mtimeMs: Math.floor(info.mtimeMs / SECOND_MS) * SECOND_MS,
-      others: new Set(siblingsOf(this.#current.path, list).map((other) => lastingIdentityOf(other.info))),
+      // Some tools preserve only whole seconds.
+      mtimeMs: Math.floor(stats.mtimeMs / SECOND_MS) * SECOND_MS,
+      others: new Set(siblingsOf(this.#current.path, list).map((other) => uniqueIdentityOf(other.stats))),
     };
   }
 
-  /** The oldest first. */
+  /** Returns the rotated files, oldest first. */
   #rotated(list: List, now: Stats | undefined): readonly string[] {
     const [start, path] = [this.#start, this.#current?.path];
     if (start === undefined || path === undefined) return [];
     const found = siblingsOf(path, list).filter((file) => {
-      const identity = lastingIdentityOf(file.info);
-      if (this.#identities.has(identity)) return now === undefined || identity !== lastingIdentityOf(now);
-      return !start.others.has(identity) && file.info.mtimeMs >= start.mtimeMs && isRotatedName(file.path, path);
+      const identity = uniqueIdentityOf(file.stats);
+      if (this.#identities.has(identity)) return now === undefined || identity !== uniqueIdentityOf(now);
+      return !start.others.has(identity) && file.stats.mtimeMs >= start.mtimeMs && isRotatedName(file.path, path);
     });
     const paths = new Set(found.map((file) => file.path));
-    // While a file is packed, its packed copy is not whole.
-    const whole = found.filter((file) => !(PACKED.test(file.path) && paths.has(file.path.replace(PACKED, ""))));
-    return whole.sort((one, other) => one.info.mtimeMs - other.info.mtimeMs).map((file) => file.path);
+    // A compressed file is incomplete as long as its original exists.
+    const complete = found.filter(
+      (file) => !(COMPRESSION_SUFFIX.test(file.path) && paths.has(file.path.replace(COMPRESSION_SUFFIX, ""))),
+    );
+    return complete.sort((one, other) => one.stats.mtimeMs - other.stats.mtimeMs).map((file) => file.path);
   }
 }
 
-/** An identity that no later file has: numbers of inodes are used again. */
-const lastingIdentityOf = (info: Stats): string => `${identityOf(info)} ${info.birthtimeMs}`;
+/** Includes the birth time, because inode numbers are reused. */
+const uniqueIdentityOf = (stats: Stats): string => `${identityOf(stats)} ${stats.birthtimeMs}`;
 
-const PACKED = /[.](?:gz|bz2|xz|zst)$/;
-/** `access.log.1`, `access.log-20260302` */
-const BEHIND_NAME = /^[._-]\d[\d._T:-]*$/;
-/** `access.1.log`, `access-2026-03-02.log`; but `access-2.log` is the log of another process. */
-const BEFORE_ENDING = /^(?:[.]\d|[_-]\d{4}-?\d\d)[\d._T:-]*$/;
+const COMPRESSION_SUFFIX = /[.](?:gz|bz2|xz|zst)$/;
+/** Matches the suffix of `access.log.1` and `access.log-20260302`. */
+const ROTATED_SUFFIX = /^[._-]\d[\d._T:-]*$/;
+/**
+ * Matches the infix of `access.1.log` and `access-2026-03-02.log`, but not of `access-2.log`, which belongs to another
+ * process.
+ */
+const ROTATED_INFIX = /^(?:[.]\d|[_-]\d{4}-?\d\d)[\d._T:-]*$/;
 
 function isRotatedName(path: string, log: string): boolean {
-  const [name, own, ending] = [basename(path).replace(PACKED, ""), basename(log), extname(log)];
-  if (name.startsWith(own)) return BEHIND_NAME.test(name.slice(own.length));
-  const stem = basename(log, ending);
+  const [name, logName, extension] = [basename(path).replace(COMPRESSION_SUFFIX, ""), basename(log), extname(log)];
+  if (name.startsWith(logName)) return ROTATED_SUFFIX.test(name.slice(logName.length));
+  const stem = basename(log, extension);
   return (
-    name.startsWith(stem) && name.endsWith(ending) && BEFORE_ENDING.test(basename(name, ending).slice(stem.length))
+    name.startsWith(stem) &&
+    name.endsWith(extension) &&
+    ROTATED_INFIX.test(basename(name, extension).slice(stem.length))
   );
 }
 
-/** The other files of its directory whose names begin with the same word. */
+/** Returns the other files in the directory whose names start with the same word. */
 function siblingsOf(path: string, list: List): readonly SeenFile[] {
   const name = basename(path);
   const [word = name] = /^.[^\d.]*/.exec(name) ?? [];
@@ -120,41 +133,41 @@ function siblingsOf(path: string, list: List): readonly SeenFile[] {
     .filter((other) => other !== name && other.startsWith(word))
     .flatMap((other) => {
       const sibling = join(dirname(path), other);
-      const info = statOf(sibling);
-      return info === undefined ? [] : [{ path: sibling, info }];
+      const stats = statOf(sibling);
+      return stats === undefined ? [] : [{ path: sibling, stats }];
     });
 }
 
-/** What cannot be read here is named by the query over it. */
-function orElse<Value>(read: () => Value, otherwise: Value): Value {
+/** Ignores errors. The query reports files that cannot be read. */
+function orElse<Value>(read: () => Value, fallback: Value): Value {
   try {
     return read();
   } catch {
-    return otherwise;
+    return fallback;
   }
 }
 
 const namesIn = (directory: string): readonly string[] => orElse(() => readdirSync(directory), []);
 
-/** Where a link leads; other paths stay as they were written. */
+/** Resolves a symlink. Other paths are returned unchanged. */
 const targetOf = (path: string): string =>
   orElse(() => (lstatSync(path).isSymbolicLink() ? realpathSync(path) : path), path);
 
-/** Undefined for what is no regular file. */
+/** Returns undefined unless the path is a regular file. */
 function statOf(path: string): Stats | undefined {
-  const info = orElse<Stats | undefined>(() => statSync(path), undefined);
-  return info?.isFile() === true ? info : undefined;
+  const stats = orElse<Stats | undefined>(() => statSync(path), undefined);
+  return stats?.isFile() === true ? stats : undefined;
 }
 
 function headOf(path: string): Buffer {
-  const room = Buffer.alloc(HEAD_BYTES);
+  const buffer = Buffer.alloc(HEAD_BYTES);
   const read = (): number => {
     const descriptor = openSync(path, "r");
     try {
-      return readSync(descriptor, room, 0, HEAD_BYTES, 0);
+      return readSync(descriptor, buffer, 0, HEAD_BYTES, 0);
     } finally {
       closeSync(descriptor);
     }
   };
-  return room.subarray(0, orElse(read, 0));
+  return buffer.subarray(0, orElse(read, 0));
 }

@@ -5,9 +5,9 @@
 
 import { fstatSync, readSync } from "node:fs";
 import { SAMPLE_BYTES } from "../file-heads.js";
+import type { FileVersion } from "../files/file-version.js";
 import { fileLocator } from "../open-reader.js";
 import type { InputFile } from "./input-file.js";
-import type { FileVersion } from "./unchanged-inputs.js";
 
 const BLOCK_BYTES = 1024 * 1024;
 /** Of `stat`. */

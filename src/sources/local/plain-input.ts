@@ -3,10 +3,10 @@
 import { closeSync, openSync, readSync } from "node:fs";
 import type { Locator } from "../../ports/executor.js";
 import { SAMPLE_BYTES } from "../file-heads.js";
+import { type FileVersion, FileVersions } from "../files/file-version.js";
 import { asInputError } from "../input-error.js";
 import { fileLocator } from "../open-reader.js";
 import type { InputFile, KnownFormat } from "./input-file.js";
-import { type FileVersion, FileVersions } from "./unchanged-inputs.js";
 
 /** And of its end, which may show other columns. */
 const END_BYTES = 8 * 1024;

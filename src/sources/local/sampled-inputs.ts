@@ -1,21 +1,24 @@
-/** Small pieces of large logs, from their first line to their last, that tell quickly what is in all of them. */
+/** Samples large logs in small, evenly spaced pieces, for a quick estimate of their content. */
 
 import { directiveOf } from "../../engine/formats/changing-format.js";
 import type { InputFile } from "./input-file.js";
 import { formatOfInput, noteFormat } from "./input-format.js";
 
-/** Of smaller logs all is read as quickly. */
+/** Smaller inputs are read in full just as quickly. */
 const MIN_BYTES = 48 * 1024 * 1024;
 const SAMPLE_BYTES = 8 * 1024 * 1024;
-/** One visitor's requests stand together: many small pieces have fewer of them than a few large ones. */
+/** A visitor's requests are adjacent, so many small pieces are more representative than a few large ones. */
 const PIECE_BYTES = 64 * 1024;
-/** Of so many files each shows its first and its last lines; of more, the first and the last do. */
+/**
+ * Up to this many files, the sample includes both ends of each. With more, it includes those of the first and last
+ * file.
+ */
 const MAX_ENDS = 64;
 const END_BYTES = 4 * 1024;
 
 export interface SampledInputs {
   readonly inputs: readonly InputFile[];
-  /** The part of all bytes that they have, 0 to 1. */
+  /** The sampled fraction of all bytes, from 0 to 1. */
   readonly share: number;
 }
 
@@ -25,34 +28,37 @@ interface Piece {
   readonly end: number;
 }
 
-/** Lines are cut where pieces begin and end. `asked`: the format that somebody asked for. Undefined where it would not pay. */
-export function sampleOf(inputs: readonly InputFile[], asked: string | undefined): SampledInputs | undefined {
+/**
+ * Pieces may start and end in mid-line. `requested` is the value of `--format`. Returns undefined if sampling would not
+ * help.
+ */
+export function sampleOf(inputs: readonly InputFile[], requested: string | undefined): SampledInputs | undefined {
   const totalBytes = inputs.reduce((sum, { size = 0 }) => sum + size, 0);
-  if (totalBytes < MIN_BYTES || inputs.some((input) => !isPlain(input, asked))) return undefined;
-  // A piece is of one file.
+  if (totalBytes < MIN_BYTES || inputs.some((input) => !isSeekable(input, requested))) return undefined;
+  // A piece cannot span files.
   const pieceBytes = Math.min(PIECE_BYTES, totalBytes / inputs.length);
   const count = Math.ceil(SAMPLE_BYTES / pieceBytes);
-  const placeOf = (piece: number): number => (piece * (totalBytes - pieceBytes)) / (count - 1);
+  const offsetOf = (piece: number): number => (piece * (totalBytes - pieceBytes)) / (count - 1);
   const pieces = (inputs.length > MAX_ENDS ? [...inputs.slice(0, 1), ...inputs.slice(-1)] : inputs).flatMap(endsOf);
   let [before, next] = [0, 0];
   for (const input of inputs) {
     const { size = 0 } = input;
-    for (; next < count && placeOf(next) < before + size; next += 1) {
-      const start = Math.max(0, Math.min(Math.floor(placeOf(next) - before), size - PIECE_BYTES));
+    for (; next < count && offsetOf(next) < before + size; next += 1) {
+      const start = Math.max(0, Math.min(Math.floor(offsetOf(next) - before), size - PIECE_BYTES));
       pieces.push({ input, start, end: Math.min(size, start + PIECE_BYTES) });
     }
     before += size;
   }
-  const found = distinct(pieces);
+  const found = withoutOverlaps(pieces);
   const sampledBytes = found.reduce((sum, { start, end }) => sum + end - start, 0);
-  return { inputs: found.map((piece) => inputOf(piece, asked)), share: sampledBytes / totalBytes };
+  return { inputs: found.map((piece) => inputOf(piece, requested)), share: sampledBytes / totalBytes };
 }
 
-/** Whether lines anywhere in it can be read without those before. */
-const isPlain = (input: InputFile, asked: string | undefined): boolean =>
+/** Whether any line can be parsed without reading the lines before it. */
+const isSeekable = (input: InputFile, requested: string | undefined): boolean =>
   input.size !== undefined &&
   input.encoding === undefined &&
-  directiveOf(formatOfInput(input, input.mtimeMs, asked)) === undefined;
+  directiveOf(formatOfInput(input, input.mtimeMs, requested)) === undefined;
 
 const endsOf = (input: InputFile): readonly Piece[] => {
   const { size = 0 } = input;
@@ -62,8 +68,8 @@ const endsOf = (input: InputFile): readonly Piece[] => {
   ];
 };
 
-/** Cuts off what another piece has too. */
-function distinct(pieces: readonly Piece[]): readonly Piece[] {
+/** Trims overlapping pieces. */
+function withoutOverlaps(pieces: readonly Piece[]): readonly Piece[] {
   const found: Piece[] = [];
   const order = new Map(pieces.map(({ input }, index) => [input, index]));
   const sorted = [...pieces].sort(
@@ -77,7 +83,7 @@ function distinct(pieces: readonly Piece[]): readonly Piece[] {
   return found;
 }
 
-function inputOf({ input, start, end }: Piece, asked: string | undefined): InputFile {
+function inputOf({ input, start, end }: Piece, requested: string | undefined): InputFile {
   const { path, locator, versionPath = path, mtimeMs } = input;
   const before = locator.within?.start ?? 0;
   const piece: InputFile = {
@@ -90,6 +96,6 @@ function inputOf({ input, start, end }: Piece, asked: string | undefined): Input
     sample: input.sample,
     isSampleWhole: false,
   };
-  noteFormat(piece, asked, formatOfInput(input, mtimeMs, asked));
+  noteFormat(piece, requested, formatOfInput(input, mtimeMs, requested));
   return piece;
 }

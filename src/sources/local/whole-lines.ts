@@ -1,17 +1,17 @@
 /**
- * Logs that are being written, without the line that is not finished. Programs that write in blocks leave half a line at the end.
- * Groups that have counted it cannot grow, and all of the logs would be read again.
+ * Excludes the incomplete last line that a buffered writer leaves in a log. Groups that include it cannot be updated
+ * incrementally, so every refresh would read all logs again.
  */
 
 import type { InputFile } from "./input-file.js";
 
-/** Smaller logs are read again as quickly. */
+/** Smaller inputs are read again just as quickly. */
 const LARGE_LIVE_BYTES = 8 * 1024 * 1024;
-/** A file that was not written for so long ends as it is. */
+/** The last line of a file that has been idle this long is treated as complete. */
 const QUIET_MS = 60_000;
 const NEWLINE = 0x0a;
 
-/** `wallMs`: now, in milliseconds since 1970. Throws an InputError for a file that is gone. */
+/** `wallMs` is the current time in milliseconds since the epoch. Throws an InputError if a file is gone. */
 export function withWholeLines(inputs: readonly InputFile[], wallMs: number): readonly InputFile[] {
   if (inputs.reduce((sum, { size = 0 }) => sum + size, 0) < LARGE_LIVE_BYTES) return inputs;
   return inputs.map((input) => (wallMs - input.mtimeMs < QUIET_MS ? upToLastNewline(input) : input));

@@ -7,7 +7,7 @@ import { runEmbedded } from "../../../src/client/local/embedded.js";
 import type { ManifestFile } from "../../../src/job/manifest.js";
 import type { FileDescription, OpenOutcome } from "../../../src/ports/source-catalog.js";
 import { isTar, tarMembers } from "../../../src/sources/archives/tar.js";
-import { DirectoryCatalog } from "../../../src/sources/catalog/source-catalog.js";
+import { DirectoryCatalog } from "../../../src/sources/catalog/directory-catalog.js";
 import { tarOf } from "./tar-archive.js";
 
 const directory = mkdtempSync(join(tmpdir(), "logmr-archives-"));

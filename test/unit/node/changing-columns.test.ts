@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterAll, describe, expect, test } from "vitest";
 import { runEmbedded } from "../../../src/client/local/embedded.js";
-import { KnownDirectives } from "../../../src/sources/catalog/known-directives.js";
+import { DirectiveCache } from "../../../src/sources/catalog/directive-cache.js";
 
 const directory = mkdtempSync(join(tmpdir(), "logmr-columns-"));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
@@ -65,7 +65,7 @@ describe("the directives of a file that grows", () => {
   }
 
   test("are looked for in its new lines only", () => {
-    const known = new KnownDirectives();
+    const known = new DirectiveCache();
     const reads: number[] = [];
     expect(known.formatOf(wholeLines(EARLY, reads), first)).toBe(first);
     reads.length = 0;
@@ -76,7 +76,7 @@ describe("the directives of a file that grows", () => {
   });
 
   test("are forgotten when it is another file", () => {
-    const known = new KnownDirectives();
+    const known = new DirectiveCache();
     known.formatOf(wholeLines(TEXT, []), first);
     const other = `#Fields: c-ip sc-status\n${"192.0.2.9 500\n".repeat(2 * LINES)}`;
     expect(known.formatOf(wholeLines(other, []), first)).toBe(first);

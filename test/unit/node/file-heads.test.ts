@@ -17,13 +17,13 @@ function writeFile(name: string, text: string | Uint8Array) {
   return { path, size, mtimeMs };
 }
 
-type Help = (order: Parameters<typeof helpReadHeads>[0]) => void;
+type Help = (task: Parameters<typeof helpReadHeads>[0]) => void;
 
-function headsOf(files: readonly ReturnType<typeof writeFile>[], threads: number, askHelper: Help) {
+function headsOf(files: readonly ReturnType<typeof writeFile>[], threads: number, startHelper: Help) {
   const heads: (FileHead | undefined)[] = files.map(() => undefined);
   const paths = files.map(({ path }) => path);
-  readHeads(paths, files, { threads, askHelper }, (place, head) => {
-    heads[place] = head;
+  readHeads(paths, files, { threads, startHelper }, (index, head) => {
+    heads[index] = head;
   });
   return heads;
 }
@@ -60,11 +60,11 @@ test("The formats of plain files are told, and others are left to a longer look"
 test("Of many files a helper takes a part, and has formats of its own", () => {
   const files = Array.from({ length: 3000 }, (_, index) => writeFile(`${index}.log`, index < 20 ? "words\n" : LINE));
   const alone = headsOf(files, 1, noHelper);
-  const help: Help = (order) => {
+  const help: Help = (task) => {
     // The calling thread has taken the first files by then.
-    Atomics.store(order.state, 0, 16);
-    helpReadHeads(order);
-    Atomics.store(order.state, 0, 0);
+    Atomics.store(task.state, 0, 16);
+    helpReadHeads(task);
+    Atomics.store(task.state, 0, 0);
   };
   const formatsOf = (heads: readonly (FileHead | undefined)[]) => heads.map((head) => head?.format);
   expect(formatsOf(headsOf(files, 2, help))).toEqual(formatsOf(alone));

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { type CopiedFile, GrowingCopies } from "../../../src/sources/copies/growing-copy.js";
+import { type CopiedFile, GrowingCopies } from "../../../src/sources/duplicates/growing-copies.js";
 
 const NOW_MS = 1_700_000_000_000;
 const FIRST_LOOK = { elapsedMs: 0, isLast: false };

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync, writeFileSync 
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { type Walk, walkFiles } from "../../../src/sources/walk-files.js";
+import { type Walk, walkFiles } from "../../../src/sources/files/walk-files.js";
 
 const LATER_MS = 60_000;
 let root = "";

@@ -22,7 +22,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { runEmbedded } from "../../../src/client/local/embedded.js";
 import type { ManifestFile } from "../../../src/job/manifest.js";
 import type { FileDescription, OpenOutcome } from "../../../src/ports/source-catalog.js";
-import { DirectoryCatalog } from "../../../src/sources/catalog/source-catalog.js";
+import { DirectoryCatalog } from "../../../src/sources/catalog/directory-catalog.js";
 
 const directory = mkdtempSync(join(tmpdir(), "logmr-rotated-"));
 const at = (name: string): string => join(directory, name);

@@ -24,7 +24,7 @@ import type { ManifestFile } from "../../../src/job/manifest.js";
 import { LEAF_BYTES } from "../../../src/job/tree.js";
 import { foldDigests, spanRangeLevel } from "../../../src/job/vertex-key.js";
 import type { FileDescription, FileQuestion, OpenOutcome } from "../../../src/ports/source-catalog.js";
-import { DirectoryCatalog } from "../../../src/sources/catalog/source-catalog.js";
+import { DirectoryCatalog } from "../../../src/sources/catalog/directory-catalog.js";
 
 let parent = "";
 let logs = "";

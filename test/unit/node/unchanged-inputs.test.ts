@@ -63,7 +63,7 @@ describe.each([
   test.each<[string, () => void, RegExp]>([
     ["rewritten at the same size", () => rewrite(line(10, 200) + line(11, 500)), /was rewritten/],
     ["emptied and grown beyond its size", () => rewrite(line(20, 200).repeat(3)), /was rewritten/],
-    ["cut", () => truncateSync(path, 10), /was cut from \d+ to 10 bytes/],
+    ["cut", () => truncateSync(path, 10), /was truncated from \d+ to 10 bytes/],
     [
       "replaced by another",
       () => {

@@ -6,12 +6,12 @@
 import { closeSync, fstatSync, openSync, readSync, type Stats } from "node:fs";
 import type { Encoding } from "../../job/manifest.js";
 import type { FileDescription, FileQuestion, OpenedFile } from "../../ports/source-catalog.js";
-import { describeFile, digestsOf, type LocatedFile } from "../catalog/describe-file.js";
+import { isBinary } from "../archives/binary.js";
+import { type OpenArchive, openArchive } from "../archives/open-archive.js";
+import type { TarMember } from "../archives/tar.js";
 import { fileLocator } from "../open-reader.js";
 import { unreadableFile } from "../unreadable-file.js";
-import { isBinary } from "./binary.js";
-import { type OpenArchive, openArchive } from "./open-archive.js";
-import type { TarMember } from "./tar.js";
+import { describeFile, digestsOf, type LocatedFile } from "./describe-file.js";
 
 /** As long as the files that jobs read are held: see `held-files.ts`. */
 const IDLE_MS = 3_600_000;

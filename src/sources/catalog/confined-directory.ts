@@ -6,10 +6,10 @@
 import { closeSync, constants, fstatSync, openSync, readlinkSync, realpathSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { splitGlob } from "../../base/glob.js";
-import { snapshotOf } from "../copies/file-look.js";
+import { snapshotOf } from "../files/snapshot.js";
+import { codeOf, isNotFound, isWithin, skippedLink, walkFiles } from "../files/walk-files.js";
 import { InputError } from "../input-error.js";
 import type { Listing } from "../source.js";
-import { codeOf, isNotFound, isWithin, skippedLink, walkFiles } from "../walk-files.js";
 
 /** Maximum number of files that one glob may match. */
 const MAX_FILES = 100_000;
@@ -37,7 +37,7 @@ export interface ConfinedFile {
   readonly linkedSource: string | undefined;
 }
 
-export class SourceDirectory {
+export class ConfinedDirectory {
   readonly #root: string;
   readonly #linkTargets: readonly LinkTarget[];
 

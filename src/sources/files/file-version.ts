@@ -1,6 +1,6 @@
 /**
- * Whether files are still what they were when a query began. A file that only grew is: its new lines were not asked about.
- * Threads open a file by its path, so one that was renamed or removed cannot be told from one that half of them missed.
+ * Checks that files have not changed since a local query began. Appends are allowed, because the new lines are not
+ * read. A rename or removal is an error: threads open files by path, so some may have read a different file.
  */
 
 import { closeSync, fstatSync, openSync, readSync, type Stats, statSync } from "node:fs";
@@ -11,19 +11,19 @@ import { isBeingWritten } from "../quiet-time.js";
 
 type ChangeTimes = Pick<Stats, "ino" | "size" | "mtimeMs" | "ctimeMs">;
 
-/** What tells a file from a later one of the same path. */
+/** Distinguishes a file from a later file with the same path. */
 export interface FileVersion {
   readonly inode: number;
   readonly size: number;
   readonly mtimeMs: number;
-  /** When anything of it changed last; undefined where that was so recent that its next change may have the same time. */
+  /** The ctime. Undefined if it was so recent that the next change could have the same timestamp. */
   readonly changedMs: number | undefined;
-  /** Of its first bytes, and how many they are. */
+  /** The CRC-32 of the first `headBytes` bytes. */
   readonly headCrc32: number;
   readonly headBytes: number;
 }
 
-/** Versions of many files in one array: as an object, each takes 150 bytes. */
+/** Stores the versions of many files in one array. As an object, each takes 150 bytes. */
 export class FileVersions {
   readonly #numbers: Float64Array;
 
@@ -31,8 +31,8 @@ export class FileVersions {
     this.#numbers = new Float64Array(count * VERSION_SLOTS);
   }
 
-  set(place: number, { inode, size, mtimeMs, changedMs = Number.NaN, headCrc32, headBytes }: FileVersion): void {
-    const first = place * VERSION_SLOTS;
+  set(index: number, { inode, size, mtimeMs, changedMs = Number.NaN, headCrc32, headBytes }: FileVersion): void {
+    const first = index * VERSION_SLOTS;
     this.#numbers[first] = inode;
     this.#numbers[first + 1] = size;
     this.#numbers[first + 2] = mtimeMs;
@@ -41,8 +41,8 @@ export class FileVersions {
     this.#numbers[first + 5] = headBytes;
   }
 
-  get(place: number): FileVersion {
-    const slot = (index: number): number => this.#numbers[place * VERSION_SLOTS + index] ?? 0;
+  get(index: number): FileVersion {
+    const slot = (field: number): number => this.#numbers[index * VERSION_SLOTS + field] ?? 0;
     const changedMs = Number.isNaN(slot(3)) ? undefined : slot(3);
     return { inode: slot(0), size: slot(1), mtimeMs: slot(2), changedMs, headCrc32: slot(4), headBytes: slot(5) };
   }
@@ -50,20 +50,20 @@ export class FileVersions {
 
 const VERSION_SLOTS = 6;
 
-/** The version of an open file, of which `head` is the beginning, as much as there is of {@link HEAD_BYTES} at least. */
+/** `head` must hold the first {@link HEAD_BYTES} of the file, or all of a shorter file. */
 export function versionOf(file: ChangeTimes, head: Uint8Array): FileVersion {
   const first = head.subarray(0, HEAD_BYTES);
   return versionWith(file, crc32(first), first.length);
 }
 
-/** The version of a file whose first bytes have a known sum. */
+/** Like {@link versionOf}, for a checksum that is already known. */
 export function versionWith(file: ChangeTimes, headCrc32: number, headBytes: number): FileVersion {
   const { ino, size, mtimeMs, ctimeMs } = file;
   const changedMs = isBeingWritten(ctimeMs, Date.now()) ? undefined : ctimeMs;
   return { inode: ino, size, mtimeMs, changedMs, headCrc32, headBytes };
 }
 
-/** Throws an {@link InputError} for the first file that is another one now, is gone, was rewritten or cut. */
+/** Throws an {@link InputError} for the first file that was replaced, removed, rewritten or truncated. */
 export function refuseChanged(
   files: readonly { readonly path: string; readonly versionPath?: string; readonly version: FileVersion | undefined }[],
 ): void {
@@ -82,12 +82,12 @@ function changeOf(path: string, before: FileVersion): string | undefined {
   const now = currentVersion(path, before.headBytes);
   if (now === undefined) return "was removed or renamed";
   if (now.inode !== before.inode) return "was replaced by another file";
-  if (now.size < before.size) return `was cut from ${before.size} to ${now.size} bytes`;
+  if (now.size < before.size) return `was truncated from ${before.size} to ${now.size} bytes`;
   const isSame = now.size > before.size || now.mtimeMs === before.mtimeMs;
   return isSame && now.headCrc32 === before.headCrc32 ? undefined : "was rewritten";
 }
 
-/** Whether it is certain without reading it. */
+/** Whether the metadata alone proves that the file is unchanged. */
 function isUntouched(path: string, { inode, size, changedMs }: FileVersion): boolean {
   try {
     const now = statSync(path);
@@ -97,13 +97,13 @@ function isUntouched(path: string, { inode, size, changedMs }: FileVersion): boo
   }
 }
 
-const room = new Uint8Array(HEAD_BYTES);
+const headBuffer = new Uint8Array(HEAD_BYTES);
 
 function currentVersion(path: string, headBytes: number): FileVersion | undefined {
   let descriptor: number | undefined;
   try {
     descriptor = openSync(path, "r");
-    return versionOf(fstatSync(descriptor), room.subarray(0, readSync(descriptor, room, 0, headBytes, 0)));
+    return versionOf(fstatSync(descriptor), headBuffer.subarray(0, readSync(descriptor, headBuffer, 0, headBytes, 0)));
   } catch (error) {
     const reason = asInputError(error, path);
     if (reason instanceof InputError && reason.code === "missing") return undefined;

@@ -1,4 +1,4 @@
-/** What a file stays through renames. */
+/** Identifies a file across renames. */
 
 import type { Stats } from "node:fs";
 

@@ -1,12 +1,12 @@
 /**
- * The bytes of a file that somebody still writes, for a decoder that goes on where it stopped: at the end of the file it
- * waits for {@link GrowingBytes.goOn}, and keeps what it knows.
+ * Feeds a growing file to a decoder. At the end of the file the decoder is suspended, with its state intact, until
+ * {@link GrowingBytes.resume} is called.
  */
 
 import { readSync } from "node:fs";
 import type { Parts } from "../decoding/parts.js";
 
-/** Deflate makes at most 1032 bytes of one: 32 MiB of this, which a decoder may hold at once. */
+/** Deflate expands at most 1032-fold, so one part decodes to about 32 MiB at most. */
 const PART_BYTES = 32 * 1024;
 
 export const PAUSED = Symbol("paused");
@@ -17,26 +17,26 @@ export class GrowingBytes {
   #isEnded = false;
   #position = 0;
   #pause: () => void = () => undefined;
-  #resume: () => void = () => undefined;
+  #wake: () => void = () => undefined;
 
   /**
-   * Lets the reader go on with an open file, the same one as before. Resolves when the reader has taken all bytes that are
-   * there now and waits for more. If the file `isWhole`, the reader is told of its end instead.
+   * Continues reading the same file through `descriptor`. Resolves once the decoder has consumed all current bytes. If
+   * `isWhole` is set, the decoder sees the end of its input instead.
    */
-  goOn(descriptor: number, isWhole: boolean): Promise<typeof PAUSED> {
+  resume(descriptor: number, isWhole: boolean): Promise<typeof PAUSED> {
     this.#descriptor = descriptor;
     this.#isWhole = isWhole;
     const paused = new Promise<typeof PAUSED>((resolve) => {
       this.#pause = () => resolve(PAUSED);
     });
-    this.#resume();
+    this.#wake();
     return paused;
   }
 
-  /** Nobody goes on with it: its reader ends, and what it holds is free. */
+  /** Ends the input, which releases the decoder. */
   end(): void {
     this.#isEnded = true;
-    this.#resume();
+    this.#wake();
   }
 
   async *parts(): Parts {
@@ -52,7 +52,7 @@ export class GrowingBytes {
 
   #waitForMore(): Promise<void> {
     const resumed = new Promise<void>((resolve) => {
-      this.#resume = resolve;
+      this.#wake = resolve;
     });
     this.#pause();
     return resumed;

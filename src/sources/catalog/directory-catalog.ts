@@ -1,4 +1,4 @@
-/** The log files that this node offers: the port of `ports/source-catalog.ts` over declared directories. */
+/** The logs that a node serves. Implements the `SourceCatalog` port over the node's configured directories. */
 
 import { closeSync, fstatSync } from "node:fs";
 import { join } from "node:path";
@@ -7,25 +7,25 @@ import { isEncoding, type ManifestFile } from "../../job/manifest.js";
 import { includesSource, type Sources } from "../../job/submitter.js";
 import type { Clock } from "../../ports/clock.js";
 import type { FileDescription, FileQuestion, OpenOutcome, SourceCatalog } from "../../ports/source-catalog.js";
-import { identityOf } from "../file-identity.js";
+import { identityOf } from "../files/file-identity.js";
 import { unreadableFile } from "../unreadable-file.js";
+import { ConfinedDirectory, type SourceScope } from "./confined-directory.js";
 import { FileInspector } from "./file-inspector.js";
 import { HeldFiles, isContentOf } from "./held-files.js";
-import type { MemberQuestion } from "./inspector.js";
-import { ListedFiles } from "./listed-files.js";
-import { SourceDirectory, type SourceScope } from "./source-directory.js";
+import type { MemberRequest } from "./inspector.js";
+import { PinnedFiles } from "./pinned-files.js";
 
 export interface DeclaredSource extends SourceOffer {
   readonly directory: string;
 }
 
-/** Nobody may ask for another file for weeks. */
+/** Idle files are closed by a timer, because the next request may be weeks away. */
 const CLOSE_IDLE_EVERY_MS = 60_000;
 
-/** Files whose version this node has told others; older ones are forgotten. */
+/** Maximum number of described versions whose identity is remembered. */
 const MAX_REMEMBERED = 10_000;
 
-/** A version of a file, as a manifest names it. */
+/** Identifies a version of a file by the fields of its manifest entry. */
 const versionOf = (source: string, { path, size, mtimeMs }: Pick<ManifestFile, "path" | "size" | "mtimeMs">): string =>
   `${source}\0${path}\0${size}\0${mtimeMs}`;
 
@@ -35,15 +35,14 @@ export class DirectoryCatalog implements SourceCatalog {
   readonly #inspector: FileInspector;
   #linkTargets: readonly string[] = [];
   readonly #held: HeldFiles;
-  readonly #listed = new ListedFiles();
-  /** The file that each version was of. */
+  readonly #pinned = new PinnedFiles();
+  /** The identity of the file behind each version that this node described. */
   readonly #described = new Map<string, string>();
   readonly #idleTimer: NodeJS.Timeout;
 
   /**
-   * `unpackDirectory`: where packed archives are unpacked to. `linkTargets`: directories that links in a source may lead to,
-   * beside those of all sources. Throws an Error of the operating system when a directory does
-   * not exist.
+   * `dataDir` holds decompressed archives and the files' generations. `linkTargets` are the `--follow-links`
+   * directories.
    */
   constructor(
     sources: readonly DeclaredSource[],
@@ -57,11 +56,11 @@ export class DirectoryCatalog implements SourceCatalog {
     this.#clock = clock;
     this.#idleTimer = setInterval(() => {
       this.#held.closeIdle(clock.nowMs());
-      this.#listed.closeIdle(clock.nowMs());
+      this.#pinned.closeIdle(clock.nowMs());
     }, CLOSE_IDLE_EVERY_MS).unref();
   }
 
-  /** Offers these sources from now on, and no others. Throws as the constructor does. */
+  /** Replaces the sources and the `--follow-links` directories. */
   offer(sources: readonly DeclaredSource[], linkTargets: readonly string[]): void {
     this.#sources = sources;
     this.#linkTargets = linkTargets;
@@ -88,17 +87,17 @@ export class DirectoryCatalog implements SourceCatalog {
       done([]);
       return;
     }
-    const question = { ...scope, glob, detail, wallMs: this.#clock.wallMs() };
-    this.#inspector.describe(question, (inspected) => {
+    const request = { ...scope, glob, detail, wallMs: this.#clock.wallMs() };
+    this.#inspector.describe(request, (inspected) => {
       for (const [identity, descriptor] of inspected?.pinned ?? [])
-        this.#listed.take(identity, descriptor, this.#clock.nowMs());
+        this.#pinned.add(identity, descriptor, this.#clock.nowMs());
       for (const { description, identity } of inspected?.files ?? []) {
         if (identity !== undefined) this.#remember(versionOf(source, description), identity);
       }
-      // A file that ends the thread that looks at it must not be left out as if it were not there.
+      // Files must not be omitted silently because one of them crashed the inspector.
       done(
         inspected?.files.map(({ description }) => description) ?? [
-          unreadableFile(glob, "the thread that looks at files ended over one of them"),
+          unreadableFile(glob, "one of these files crashed the thread that describes them"),
         ],
       );
     });
@@ -112,14 +111,14 @@ export class DirectoryCatalog implements SourceCatalog {
     }
     const nowMs = this.#clock.nowMs();
     if (this.#held.reopen(file, nowMs, done)) return;
-    const directory = new SourceDirectory(scope);
-    const place = directory.archiveOf(file.path);
-    if (place !== undefined) {
-      this.#openMember(file, { ...scope, ...place, fileBytes: file.scanSize }, done);
+    const directory = new ConfinedDirectory(scope);
+    const member = directory.archiveOf(file.path);
+    if (member !== undefined) {
+      this.#openMember(file, { ...scope, ...member, fileBytes: file.scanSize }, done);
       return;
     }
-    const listed = this.#listed.open(this.#described.get(versionOf(file.source, file)) ?? "");
-    const opened = listed === undefined ? directory.open(file.path) : { descriptor: listed };
+    const pinned = this.#pinned.open(this.#described.get(versionOf(file.source, file)) ?? "");
+    const opened = pinned === undefined ? directory.open(file.path) : { descriptor: pinned };
     const descriptor = opened !== undefined && "descriptor" in opened ? opened.descriptor : undefined;
     if (descriptor === undefined) {
       done("not-holder");
@@ -131,20 +130,20 @@ export class DirectoryCatalog implements SourceCatalog {
     }
   }
 
-  #openMember(file: ManifestFile, question: MemberQuestion, done: (outcome: OpenOutcome) => void): void {
-    this.#inspector.findMember({ ...question, wallMs: this.#clock.wallMs() }, (found) => {
+  #openMember(file: ManifestFile, request: MemberRequest, done: (outcome: OpenOutcome) => void): void {
+    this.#inspector.findMember({ ...request, wallMs: this.#clock.wallMs() }, (found) => {
       if (found === undefined) done("not-holder");
       else if (!isContentOf(file, found.digests)) done("input-changed");
       else done({ ...found.opened, ...(file.encoding === undefined ? {} : { encoding: file.encoding }) });
     });
   }
 
-  /** Closes the files that are held open. */
+  /** Stops the inspector and closes all files. */
   async close(): Promise<void> {
     clearInterval(this.#idleTimer);
     await this.#inspector.close();
     this.#held.closeAll();
-    this.#listed.closeAll();
+    this.#pinned.closeAll();
   }
 
   #remember(version: string, identity: string): void {
@@ -154,11 +153,13 @@ export class DirectoryCatalog implements SourceCatalog {
     if (this.#described.size > MAX_REMEMBERED && oldest.done !== true) this.#described.delete(oldest.value);
   }
 
-  /** Whether this node itself told the manifest's version of the file, and now finds another than a grown one. */
+  /** Whether this node described the manifest's version, and the file has since changed by more than an append. */
   #wasReplaced(file: ManifestFile, descriptor: number): boolean {
-    const told = this.#described.get(versionOf(file.source, file));
-    if (told === undefined) return false;
+    const described = this.#described.get(versionOf(file.source, file));
+    if (described === undefined) return false;
     const now = fstatSync(descriptor);
-    return identityOf(now) !== told || now.size < file.size || (now.size === file.size && now.mtimeMs !== file.mtimeMs);
+    return (
+      identityOf(now) !== described || now.size < file.size || (now.size === file.size && now.mtimeMs !== file.mtimeMs)
+    );
   }
 }

@@ -4,14 +4,14 @@ import { join } from "node:path";
 import { constants, gzipSync } from "node:zlib";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { runEmbedded } from "../../../src/client/local/embedded.js";
-import { PackedCopies, type PackedVerdict } from "../../../src/sources/copies/packed-copies.js";
+import { CompressedCopies, type CopyVerdict } from "../../../src/sources/duplicates/compressed-copies.js";
 import { PACKED, PACKED_TEXT } from "./packed-text.js";
 
 let directory = "";
-let copies: PackedCopies;
+let copies: CompressedCopies;
 beforeEach(() => {
   directory = mkdtempSync(join(tmpdir(), "logmr-copies-"));
-  copies = new PackedCopies();
+  copies = new CompressedCopies();
 });
 afterEach(() => rmSync(directory, { recursive: true }));
 
@@ -26,7 +26,7 @@ function write(name: string, content: string | Uint8Array, timeS = ROTATED_S): v
   utimesSync(at(name), timeS, timeS);
 }
 
-async function compare(wallMs = LATER_MS): Promise<PackedVerdict | undefined> {
+async function compare(wallMs = LATER_MS): Promise<CopyVerdict | undefined> {
   const [plain, packed] = ["a.log", "a.log.gz"].map((name) => openSync(at(name), "r")) as [number, number];
   try {
     return await copies.compare(plain, packed, wallMs);
@@ -45,7 +45,7 @@ function gzipOfTime(text: string, timeS: number): Buffer {
 const TEXT = "one\ntwo\n";
 
 describe("A packed file beside a plain one", () => {
-  test.each<[string, Uint8Array | string, number, PackedVerdict | undefined]>([
+  test.each<[string, Uint8Array | string, number, CopyVerdict | undefined]>([
     ["has its lines and its time", gzipSync(TEXT), ROTATED_S, "copy"],
     ["says its time, and is younger", gzipOfTime(TEXT, ROTATED_S), ROTATED_S + 60, "copy"],
     ["has its lines, of another time", gzipOfTime(TEXT, ROTATED_S - 86_400), ROTATED_S - 86_400, "other-time"],

@@ -1,7 +1,7 @@
 /** A snapshot records which file each path refers to. Comparing two snapshots shows whether rotation hid a file or listed it twice. */
 
 import { lstatSync, type Stats, statSync } from "node:fs";
-import { identityOf } from "../file-identity.js";
+import { identityOf } from "./file-identity.js";
 
 /** The part of `Stats` that is kept per file. */
 export interface FileStat extends Pick<Stats, "dev" | "ino" | "size" | "mtimeMs" | "ctimeMs" | "birthtimeMs"> {
@@ -28,14 +28,14 @@ function statOf(path: string, fields: Float64Array, offset: number): FileStat | 
   try {
     const entry = lstatSync(path);
     const isSymlink = entry.isSymbolicLink();
-    return new PackedStat(isSymlink ? statSync(path) : entry, isSymlink, fields, offset);
+    return new CompactStat(isSymlink ? statSync(path) : entry, isSymlink, fields, offset);
   } catch {
     return undefined;
   }
 }
 
 /** Stores its numbers in an array shared by the snapshot. As object fields they take twice the memory. */
-class PackedStat implements FileStat {
+class CompactStat implements FileStat {
   readonly isRegular: boolean;
   readonly isSymlink: boolean;
   readonly #fields: Float64Array;

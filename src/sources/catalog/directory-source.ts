@@ -4,21 +4,21 @@ import { closeSync, fstatSync } from "node:fs";
 import { setImmediate } from "node:timers/promises";
 import type { Encoding } from "../../job/manifest.js";
 import type { FileDescription, FileQuestion } from "../../ports/source-catalog.js";
-import type { MemberFiles } from "../archives/member-files.js";
-import type { Snapshot } from "../copies/file-look.js";
 import type { Discovery } from "../discover.js";
-import { identityOf } from "../file-identity.js";
+import { identityOf } from "../files/file-identity.js";
+import { versionWith } from "../files/file-version.js";
+import type { Snapshot } from "../files/snapshot.js";
 import { InputError } from "../input-error.js";
-import { versionWith } from "../local/unchanged-inputs.js";
 import type { DescribedFile, Listing, Source } from "../source.js";
 import { unreadableFile } from "../unreadable-file.js";
+import { ConfinedDirectory, type SourceScope } from "./confined-directory.js";
 import { describeFile, locatedFile } from "./describe-file.js";
-import type { DescribedBefore } from "./described-before.js";
+import type { DescriptionCache } from "./description-cache.js";
 import type { FileGenerations } from "./file-generations.js";
-import { canReopen, MAX_LISTED_FILES } from "./listed-files.js";
-import { SourceDirectory, type SourceScope } from "./source-directory.js";
+import type { MemberFiles } from "./member-files.js";
+import { canReopen, MAX_PINNED_FILES } from "./pinned-files.js";
 
-export interface DirectoryQuestion extends Pick<FileQuestion, "glob" | "detail">, SourceScope {
+export interface DirectoryRequest extends Pick<FileQuestion, "glob" | "detail">, SourceScope {
   readonly wallMs: number;
 }
 
@@ -32,18 +32,18 @@ export interface DescribedDirectory {
 /** What the inspector thread keeps between requests. */
 export interface InspectorState {
   readonly discovery: Discovery;
-  readonly descriptions: DescribedBefore;
+  readonly descriptions: DescriptionCache;
   readonly archives: MemberFiles;
   readonly generations: FileGenerations;
 }
 
-export async function describeDirectory(
-  question: DirectoryQuestion,
-  state: InspectorState,
-): Promise<DescribedDirectory> {
-  const source = new DirectorySource(question, state);
-  const request = { patterns: [question.glob], sourceOf: () => source, wallMs: question.wallMs };
-  const { files, problems } = await state.discovery.discover(request);
+export async function describeDirectory(request: DirectoryRequest, state: InspectorState): Promise<DescribedDirectory> {
+  const source = new DirectorySource(request, state);
+  const { files, problems } = await state.discovery.discover({
+    patterns: [request.glob],
+    sourceOf: () => source,
+    wallMs: request.wallMs,
+  });
   state.generations.save();
   const unreadable = problems.map(({ path, code, message }) => ({
     description: { ...unreadableFile(path, message), ...(code === "skipped" && { note: message }) },
@@ -63,20 +63,20 @@ interface DirectoryFile extends DescribedFile {
 class DirectorySource implements Source<DirectoryFile> {
   /** Descriptors of the most recently modified files, by identity. Those are the files that get rotated. */
   readonly pinned = new Map<string, number>();
-  readonly #directory: SourceDirectory;
-  readonly #question: DirectoryQuestion;
+  readonly #directory: ConfinedDirectory;
+  readonly #request: DirectoryRequest;
   readonly #state: InspectorState;
   #newestPaths: ReadonlySet<string> = new Set();
 
-  constructor(question: DirectoryQuestion, state: InspectorState) {
-    this.#directory = new SourceDirectory(question);
-    this.#question = question;
+  constructor(request: DirectoryRequest, state: InspectorState) {
+    this.#directory = new ConfinedDirectory(request);
+    this.#request = request;
     this.#state = state;
   }
 
   async list(glob: string): Promise<Listing> {
     const listing = await this.#directory.list(glob);
-    if (this.#question.detail === "versions" && canReopen) this.#newestPaths = newestOf(listing.files);
+    if (this.#request.detail === "versions" && canReopen) this.#newestPaths = newestOf(listing.files);
     return listing;
   }
 
@@ -93,7 +93,7 @@ class DirectorySource implements Source<DirectoryFile> {
     try {
       const key = this.#directory.locate(path);
       const origin = {
-        ...(this.#question.detail === "versions" && {
+        ...(this.#request.detail === "versions" && {
           generation: this.#state.generations.generationOf(key, descriptor),
         }),
         ...(linkedSource !== undefined && { linkedSource }),
@@ -118,7 +118,7 @@ class DirectorySource implements Source<DirectoryFile> {
   }
 
   async #describeOpen(descriptor: number, path: string): Promise<readonly FileDescription[]> {
-    const { detail, wallMs } = this.#question;
+    const { detail, wallMs } = this.#request;
     const stats = fstatSync(descriptor);
     const key = this.#directory.locate(path);
     const cached = this.#state.descriptions.get(key, stats);
@@ -128,12 +128,12 @@ class DirectorySource implements Source<DirectoryFile> {
       const findEncoding = async (): Promise<Encoding | undefined> => description.encoding;
       return await this.#state.archives.describe({ path: key, name: path, descriptor, findEncoding, wallMs }, detail);
     }
-    if (detail === "versions") this.#state.descriptions.keep(key, stats, description, wallMs);
+    if (detail === "versions") this.#state.descriptions.set(key, stats, description, wallMs);
     return [description];
   }
 }
 
 function newestOf(files: Snapshot): ReadonlySet<string> {
   const newest = [...files].sort(([, left], [, right]) => (right?.mtimeMs ?? 0) - (left?.mtimeMs ?? 0));
-  return new Set(newest.slice(0, MAX_LISTED_FILES).map(([path]) => path));
+  return new Set(newest.slice(0, MAX_PINNED_FILES).map(([path]) => path));
 }

@@ -1,40 +1,40 @@
 /**
- * The format of files that lines within them may change, such as W3C logs with a second `#Fields:` line. A file is looked
- * through once; when it has grown, only what is new.
+ * Caches the directives that change a file's format, such as a second `#Fields:` line in a W3C log. Each file is
+ * searched once, and after an append only the new part is searched.
  */
 
 import { type DirectiveLine, directiveOf, formatFrom } from "../../engine/formats/changing-format.js";
 import { findDirectives } from "../find-directives.js";
 
-/** A file up to the end of its last whole line. */
+/** A file up to the end of its last complete line. */
 export interface WholeLines {
-  /** Tells it from other files. */
+  /** Identifies the file. */
   readonly key: string;
-  /** Its first bytes, and how many it has. */
+  /** The first bytes of the file. `bytes` is its length. */
   readonly head: Uint8Array;
   readonly bytes: number;
   read(target: Uint8Array, position: number): number;
 }
 
-interface Known {
+interface Entry {
   readonly head: Uint8Array;
   readonly bytes: number;
   readonly directives: readonly DirectiveLine[];
 }
 
-/** Enough to tell a file that was emptied and has grown again: its lines begin with another time. */
+/** Enough to recognize a file that was truncated and has grown again, because its first timestamps differ. */
 const HEAD_BYTES = 4 * 1024;
 const MAX_FILES = 10_000;
 
-export class KnownDirectives {
-  readonly #files = new Map<string, Known>();
+export class DirectiveCache {
+  readonly #files = new Map<string, Entry>();
 
-  /** The format with all changes, of which `format` may have some. Throws what reading throws. */
+  /** Returns `format` with all of the file's directives applied. Throws what `read` throws. */
   formatOf(file: WholeLines, format: string): string {
     const directive = directiveOf(format);
     if (directive === undefined || file.bytes <= file.head.length) return format;
-    const known = this.#knownOf(file);
-    const directives = [...known.directives, ...findDirectives(boundedReader(file), directive, known.bytes)];
+    const cached = this.#cachedFor(file);
+    const directives = [...cached.directives, ...findDirectives(boundedReader(file), directive, cached.bytes)];
     this.#files.delete(file.key);
     this.#files.set(file.key, { head: file.head.slice(0, HEAD_BYTES), bytes: file.bytes, directives });
     const oldest = this.#files.keys().next();
@@ -42,13 +42,13 @@ export class KnownDirectives {
     return formatFrom(format, directives);
   }
 
-  #knownOf({ key, head, bytes }: WholeLines): Pick<Known, "bytes" | "directives"> {
-    const known = this.#files.get(key);
+  #cachedFor({ key, head, bytes }: WholeLines): Pick<Entry, "bytes" | "directives"> {
+    const cached = this.#files.get(key);
     const isSame =
-      known !== undefined &&
-      known.bytes <= bytes &&
-      Buffer.from(known.head).equals(head.subarray(0, known.head.length));
-    return isSame ? known : { bytes: 0, directives: [] };
+      cached !== undefined &&
+      cached.bytes <= bytes &&
+      Buffer.from(cached.head).equals(head.subarray(0, cached.head.length));
+    return isSame ? cached : { bytes: 0, directives: [] };
   }
 }
 

@@ -2,11 +2,11 @@
 
 import { closeSync, fstatSync, readSync } from "node:fs";
 import { nameList } from "../../base/name-list.js";
-import { identityOf } from "../file-identity.js";
+import { identityOf } from "../files/file-identity.js";
+import type { FileStat, Snapshot } from "../files/snapshot.js";
 import { InputError } from "../input-error.js";
 import { isBeingWritten } from "../quiet-time.js";
-import type { FileStat, Snapshot } from "./file-look.js";
-import { hasGzipSizeOf, type PackedCopies, type PackedVerdict } from "./packed-copies.js";
+import { type CompressedCopies, type CopyVerdict, hasGzipSizeOf } from "./compressed-copies.js";
 
 /** Matches `access.log.1.gz` and captures `access.log.1`. */
 export const COMPRESSED_NAME = /^(.*[^/])\.(?:gz|zst|xz|bz2)$/s;
@@ -30,11 +30,11 @@ interface DuplicateOptions {
   readonly open: (path: string) => number | undefined;
   /** Returns the CRC-32 of a file's first bytes, or 0 if it is unknown. Files with different checksums are not compared. */
   readonly headChecksumOf: (path: string) => number;
-  readonly copies: Pick<PackedCopies, "compare">;
+  readonly copies: Pick<CompressedCopies, "compare">;
   readonly wallMs: number;
 }
 
-const NOTES: Readonly<Record<PackedVerdict, (plain: string, compressed: string) => string>> = {
+const NOTES: Readonly<Record<CopyVerdict, (plain: string, compressed: string) => string>> = {
   unfinished: (plain, compressed) => `"${compressed}" was skipped: it is incomplete, and "${plain}" has all its lines.`,
   copy: (plain, compressed) => `"${compressed}" was skipped: it is a compressed copy of "${plain}".`,
   "other-time": (plain, compressed) =>
@@ -133,7 +133,7 @@ async function compare(
   compressedPath: string,
   isPlainRead: boolean,
   { open, copies, wallMs }: DuplicateOptions,
-): Promise<PackedVerdict | undefined> {
+): Promise<CopyVerdict | undefined> {
   const plain = open(plainPath);
   if (plain === undefined) return undefined;
   const compressed = open(compressedPath);

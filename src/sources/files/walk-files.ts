@@ -3,9 +3,9 @@
 import { statSync } from "node:fs";
 import { readdir, realpath, stat } from "node:fs/promises";
 import { join, sep } from "node:path";
-import { compileGlob } from "../base/glob.js";
-import { InputError } from "./input-error.js";
-import { isBeingWritten } from "./quiet-time.js";
+import { compileGlob } from "../../base/glob.js";
+import { InputError } from "../input-error.js";
+import { isBeingWritten } from "../quiet-time.js";
 
 /** All paths are relative to the root of the walk. */
 export interface Walk {

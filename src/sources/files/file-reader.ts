@@ -1,9 +1,11 @@
-/** Plain files as byte readers: positioned synchronous reads on a descriptor of its own, so that threads never share one. */
+/**
+ * Reads a plain file with synchronous positioned reads. Each reader has its own descriptor, so threads never share one.
+ */
 
 import { closeSync, openSync, readSync } from "node:fs";
-import type { ByteReader } from "../engine/byte-reader.js";
-import type { ByteWindow, Locator } from "../ports/executor.js";
-import { asInputError, InputError } from "./input-error.js";
+import type { ByteReader } from "../../engine/byte-reader.js";
+import type { ByteWindow, Locator } from "../../ports/executor.js";
+import { asInputError, InputError } from "../input-error.js";
 
 const WHOLE: ByteWindow = { start: 0, end: Number.POSITIVE_INFINITY };
 
@@ -14,8 +16,8 @@ export class FileReader implements ByteReader {
   readonly #within: ByteWindow;
 
   /**
-   * `expectedBytes`: how far the caller will read; `name`: the file's in messages; `within`: where it lies in what `path`
-   * names. Throws an {@link InputError}: at once if the file cannot be opened, later (`changed`) if it ends before that.
+   * `expectedBytes` is how far the caller will read, and `name` appears in errors. Throws an {@link InputError} if the
+   * file cannot be opened. `read` throws one with the code `changed` if the file ends early.
    */
   constructor({ path, within = WHOLE }: Locator, expectedBytes: number, name = path) {
     this.#within = within;
@@ -40,7 +42,7 @@ export class FileReader implements ByteReader {
       throw new InputError(
         "changed",
         this.#name,
-        `"${this.#name}" was cut to ${position} bytes while it was read; it had ${this.#expectedBytes}. Run the query again.`,
+        `"${this.#name}" was truncated from ${this.#expectedBytes} to ${position} bytes while it was read. Run the query again.`,
       );
     }
     return count;

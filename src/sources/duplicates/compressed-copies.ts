@@ -1,0 +1,139 @@
+/**
+ * Decides whether a compressed file duplicates a plain one, as `access.log.1.gz` does while `access.log.1` is being
+ * compressed. It compares the full content, never just names and times, and caches the result.
+ */
+
+import { fstatSync, readSync, type Stats } from "node:fs";
+import { compressionOf } from "../known-bytes.js";
+import { isBeingWritten } from "../quiet-time.js";
+import { CompressedComparison } from "./compressed-comparison.js";
+
+/**
+ * - `unfinished`: the compressed file is incomplete, and the plain file has all of its content.
+ * - `copy`: it is complete and has the plain file's time.
+ * - `other-time`: it is complete but has a different time, so the equal lines may be from different days.
+ * - `different`: it has other content.
+ */
+export type CopyVerdict = "unfinished" | "copy" | "other-time" | "different";
+
+/** A file up to this size is always read to its end, which takes a few milliseconds. */
+const SMALL_BYTES = 1024 ** 2;
+
+/** Maximum number of cached comparisons. */
+const MAX_PAIRS = 10_000;
+/** Maximum number of suspended comparisons. Each holds a decoder of up to 8 MiB. */
+const MAX_SUSPENDED = 16;
+
+/**
+ * Maximum text compared for an incomplete xz file. The xz decoder cannot be suspended, so every attempt starts over.
+ */
+const MAX_UNFINISHED_XZ_BYTES = 64 * 1024 ** 2;
+/** The magic bytes that end an xz file. */
+const XZ_END = Buffer.from("YZ");
+
+/** Offset of the gzip header's MTIME field, in seconds since the epoch. It is 0 if unset. */
+const GZIP_TIME_AT = 4;
+const HEAD_BYTES = 8;
+/** A gzip file ends with the size of its content, modulo 2^32. */
+const GZIP_SIZE_BYTES = 4;
+
+interface Pair {
+  readonly comparison: CompressedComparison;
+  readonly plain: Stats;
+  readonly compressed: Stats;
+}
+
+export class CompressedCopies {
+  /** By both inodes, least recently used first. */
+  readonly #pairs = new Map<string, Pair>();
+
+  /**
+   * Returns undefined if the second file is not compressed. `isToEnd` treats the current end of a large, recently
+   * written file as final. Throws a system error.
+   */
+  async compare(plain: number, compressed: number, wallMs: number, isToEnd = false): Promise<CopyVerdict | undefined> {
+    const plainNow = fstatSync(plain);
+    const compressedNow = fstatSync(compressed);
+    // A compressor creates its output file before it writes anything.
+    if (compressedNow.size === 0) return "unfinished";
+    const head = Buffer.alloc(HEAD_BYTES);
+    readSync(compressed, head, 0, HEAD_BYTES, 0);
+    const step = compressionOf(head);
+    if (step === undefined) return undefined;
+    const isWritten = isBeingWritten(compressedNow.mtimeMs, wallMs);
+    const isFinal =
+      isToEnd ||
+      !isWritten ||
+      compressedNow.size <= SMALL_BYTES ||
+      isSameSecond(compressedNow.mtimeMs, plainNow.mtimeMs);
+    const isTruncatedXz = step === "xz" && !endsWith(compressed, compressedNow.size, XZ_END);
+    const comparison =
+      this.#cached(plain, plainNow, compressedNow) ??
+      new CompressedComparison(step, isTruncatedXz ? MAX_UNFINISHED_XZ_BYTES : undefined);
+    const state = await comparison.run(plain, compressed, isFinal || step === "xz");
+    this.#store({ comparison, plain: plainNow, compressed: compressedNow });
+    if (state === "different") return state;
+    if (state !== "whole") return "unfinished";
+    const headerMs = step === "gzip" ? head.readUInt32LE(GZIP_TIME_AT) * 1000 : 0;
+    const hasSameTime = [headerMs, compressedNow.mtimeMs].some((timeMs) => isSameSecond(timeMs, plainNow.mtimeMs));
+    // Some tools leave MTIME unset, and copy the plain file's time only at the very end.
+    return hasSameTime || (headerMs === 0 && isWritten) ? "copy" : "other-time";
+  }
+
+  /** Returns the cached comparison if it is still valid. */
+  #cached(plain: number, plainNow: Stats, compressedNow: Stats): CompressedComparison | undefined {
+    const key = keyOf(plainNow, compressedNow);
+    const before = this.#pairs.get(key);
+    if (before === undefined) return undefined;
+    const { comparison } = before;
+    // A suspended comparison continues with whatever was appended.
+    const isCompressedValid =
+      comparison.state === "same"
+        ? compressedNow.size >= before.compressed.size
+        : isUnchanged(compressedNow, before.compressed);
+    if (isCompressedValid && (isUnchanged(plainNow, before.plain) || comparison.isStillValidFor(plain)))
+      return comparison;
+    this.#evict(key);
+    return undefined;
+  }
+
+  #store(pair: Pair): void {
+    const key = keyOf(pair.plain, pair.compressed);
+    this.#pairs.delete(key);
+    this.#pairs.set(key, pair);
+    if (pair.comparison.state === "same") {
+      const suspended = [...this.#pairs].filter(([, { comparison }]) => comparison.state === "same");
+      for (const [oldest] of suspended.slice(0, -MAX_SUSPENDED)) this.#evict(oldest);
+    }
+    for (const oldest of this.#pairs.keys()) {
+      if (this.#pairs.size <= MAX_PAIRS) return;
+      this.#evict(oldest);
+    }
+  }
+
+  #evict(key: string): void {
+    this.#pairs.get(key)?.comparison.end();
+    this.#pairs.delete(key);
+  }
+}
+
+/** Whether a gzip file ends with the size of the plain file, as it does once compression is complete. */
+export function hasGzipSizeOf(plain: number, compressed: number): boolean {
+  const size = Buffer.alloc(GZIP_SIZE_BYTES);
+  size.writeUInt32LE(fstatSync(plain).size % 2 ** 32);
+  return endsWith(compressed, fstatSync(compressed).size, size);
+}
+
+const keyOf = (plain: Stats, compressed: Stats): string =>
+  `${plain.dev} ${plain.ino} ${compressed.dev} ${compressed.ino}`;
+
+const isUnchanged = (now: Stats, before: Stats): boolean => now.size === before.size && now.mtimeMs === before.mtimeMs;
+
+const isSameSecond = (oneMs: number, otherMs: number): boolean =>
+  Math.floor(oneMs / 1000) === Math.floor(otherMs / 1000);
+
+function endsWith(descriptor: number, size: number, end: Uint8Array): boolean {
+  const found = Buffer.alloc(end.length);
+  readSync(descriptor, found, 0, found.length, Math.max(0, size - found.length));
+  return found.equals(end);
+}
