@@ -109,7 +109,7 @@ export function readHeads(
 }
 
 /** Sends the task to the thread that will later help with the scan. */
-export function startHelper(task: HeadTask): void {
+export function sendToHelper(task: HeadTask): void {
   const worker = takePrestarted("scan") ?? new Worker(builtFile("bin/worker.js"), HELPER_OPTIONS);
   worker.postMessage(task, [task.replies]);
   worker.unref();

@@ -114,6 +114,13 @@ const SCENARIOS: Readonly<Record<string, () => Promise<void>>> = {
     await waitForMember(name, false);
   },
   sources: async () => expect(await onNode("sources")).toContain("access.log.1.gz"),
+  "cache clear": async () => {
+    const job = await submit();
+    expect(await onNode("result", job)).toBe(ANSWER);
+    expect(await onNode("cache", "clear", "--results")).toContain("on 1 of 1 nodes");
+    await expect(onNode("result", job)).rejects.toMatchObject({ code: 3 });
+    expect(await onNode("query", COUNT)).toBe(ANSWER);
+  },
   "cluster init": async () => {
     await logmr("cluster", "init");
     expect(readdirSync(home)).toEqual(expect.arrayContaining(["cluster.json", "recovery.key"]));

@@ -7,7 +7,7 @@ import { splitGlob } from "../../base/glob.js";
 import { FormatError } from "../../engine/formats/format-error.js";
 import { readsJson } from "../asked-encoding.js";
 import { sampleText } from "../encodings.js";
-import { HEAD_BYTES, readHeads, SAMPLE_BYTES, startHelper } from "../file-heads.js";
+import { HEAD_BYTES, readHeads, SAMPLE_BYTES, sendToHelper } from "../file-heads.js";
 import { FileVersions, versionOf, versionWith } from "../files/file-version.js";
 import { type Snapshot, snapshotOf } from "../files/snapshot.js";
 import { skippedLink, walkFiles } from "../files/walk-files.js";
@@ -90,7 +90,7 @@ export class FileSource implements Source<InputFile> {
     readHeads(
       paths,
       stats,
-      { threads: this.#options.threads ?? 1, startHelper },
+      { threads: this.#options.threads ?? 1, startHelper: sendToHelper },
       (index, { format, crc32, isUtf8 }) => {
         const [path, stat] = [paths[index], stats[index]];
         if (path === undefined || stat === undefined) return;
