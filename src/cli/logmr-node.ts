@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 /**
- * `logmr-node`, the node. One JSON line on stdout when its listeners are open; its log goes to stderr. SIGTERM and SIGINT
- * let it leave the cluster and end with 0; a second one ends it at once.
+ * The `logmr-node` daemon. It prints one JSON line on stdout once its listeners are open, and logs to stderr. SIGTERM
+ * and SIGINT shut it down gracefully with exit code 0; a second signal exits immediately.
  */
 
 import "../node/adapters/libp2p/with-resolvers.js";
@@ -32,10 +32,10 @@ import { nodeCommand } from "./program/node-command.js";
 
 const RESOLVE_AGAIN_MS = 1_000;
 
-/** A node ends within ten seconds of SIGTERM. What it has on disk is whole at any time. */
+/** A node exits within ten seconds of SIGTERM. Its on-disk state is consistent at all times. */
 const STOP_TIMEOUT_MS = 9_500;
 
-/** The flags, the environment and the file, in the order in which they win. */
+/** Reads the flags, the environment and the configuration file, in that order of precedence. */
 function readConfig(arguments_: readonly string[]): NodeConfig {
   const command = nodeCommand().parse(arguments_, { from: "user" });
   const given = command.opts<Record<string, unknown>>();
@@ -67,7 +67,7 @@ function fileSettings(path: string): SettingSource {
     );
   }
   if (typeof content === "object" && !Array.isArray(content)) return { label, values: { ...content } };
-  throw new ConfigError("unreadable", `${path} is not a YAML mapping of settings, such as "name: node-1"`);
+  throw new ConfigError("unreadable", `${path} must be a YAML mapping of settings, such as "name: node-1"`);
 }
 
 function stopOnSignals(node: RunningNode, log: Log): void {
@@ -75,9 +75,9 @@ function stopOnSignals(node: RunningNode, log: Log): void {
   const stop = (signal: NodeJS.Signals): void => {
     if (isStopping) process.exit(EXIT.internal);
     isStopping = true;
-    log.info({ signal }, "Leaving the cluster");
+    log.info({ signal }, "Shutting down");
     globalThis.setTimeout(() => {
-      log.warn({}, "Not everything could be closed in time; the node ends all the same");
+      log.warn({}, "Shutdown timed out; exiting anyway");
       process.exit(EXIT.done);
     }, STOP_TIMEOUT_MS);
     node.stop().then(
@@ -98,7 +98,7 @@ function stopOnSignals(node: RunningNode, log: Log): void {
   });
 }
 
-/** SIGHUP: reads the settings again. Sources and the log's level change at once; what is wrong changes nothing. */
+/** Reloads the sources and the log level on SIGHUP. An invalid configuration changes nothing. */
 function reloadOnSignal(node: RunningNode, log: LevelledLog, started: NodeConfig): void {
   process.on("SIGHUP", () => {
     try {
@@ -106,10 +106,10 @@ function reloadOnSignal(node: RunningNode, log: LevelledLog, started: NodeConfig
       node.reload(config);
       log.setLevel(config.logLevel);
       const sources = config.sources.map(({ name }) => name);
-      log.info({ sources, needRestart: changedForRestart(started, config) }, "The settings were read again");
+      log.info({ sources, needRestart: changedForRestart(started, config) }, "Reloaded the configuration");
     } catch (error) {
       const reason = error instanceof Error ? error.message : String(error);
-      log.error({ reason }, "The settings cannot be used; the node goes on with those that it had");
+      log.error({ reason }, "The configuration is invalid; keeping the previous one");
     }
   });
 }
@@ -122,12 +122,12 @@ function fail(error: unknown): never {
   process.exit(error instanceof ConfigError ? EXIT.usage : EXIT.internal);
 }
 
-/** A node to join whose name does not resolve yet may come: it is asked for again, for ever. */
+/** Retries indefinitely while no seed's name resolves, because its DNS record may not exist yet. */
 async function listenersOf(config: NodeConfig, log: Log): Promise<Listeners> {
   for (;;) {
     const found = await resolveListeners({ ...config, join: seedsOf(config) });
     if (!("unresolved" in found)) return found;
-    log.warn({ unresolved: found.unresolved }, "No node to join is known by name yet; asking again");
+    log.warn({ unresolved: found.unresolved }, "Cannot resolve any address to join; retrying");
     await setTimeout(RESOLVE_AGAIN_MS);
   }
 }
@@ -136,18 +136,18 @@ const INVITATION = { uses: 10, redeemMs: 30 * 60_000 } as const;
 
 function joinLine({ tokens, file }: Trust, listen: string): string {
   const token = tokens.make(file.issuer, INVITATION);
-  return `Within 30 minutes, on up to 10 other machines:  logmr-node --join ${listen} --token ${token}`;
+  return `To add up to 10 nodes within 30 minutes, run:  logmr-node --join ${listen} --token ${token}`;
 }
 
-/** For the eyes of who has founded a cluster: the token is a secret, and logs are kept. */
+/** Prints a join token for a new cluster, but only on a terminal: the token is a secret and must not end up in logs. */
 function invite(founded: Trust, { dataDir }: NodeConfig, listen: string): void {
   if (!process.stderr.isTTY) return;
   const recoveryKey = join(dataDir, "recovery.key");
-  const made = `Made cluster ${founded.cluster}. Only ${recoveryKey} can put out a stolen machine: move it off this one.`;
+  const made = `Created cluster ${founded.cluster}. Move ${recoveryKey} off this machine; you need it to remove a compromised node.`;
   process.stderr.write(`${made}\n${unreachableNote(listen) ?? joinLine(founded, listen)}\n`);
 }
 
-/** Other users of the machine see command lines: what stands there of a token is overwritten. */
+/** Removes the token from the process title, which other users of the machine can see. */
 function hideToken(token: string | undefined): void {
   const words = process.argv.slice(2);
   if (token === undefined || !words.some((word) => word.includes(token))) return;
@@ -155,16 +155,16 @@ function hideToken(token: string | undefined): void {
 }
 
 async function main(): Promise<void> {
-  // Whoever reads the help, or waits for the first line, may go away after it.
+  // The reader of stdout may close the pipe after the help text or the ready line.
   process.stdout.on("error", () => undefined);
   const config = readConfig(process.argv.slice(2));
   hideToken(config.token);
   const log = openStderrLog(config.logLevel, config.logFormat);
   const listeners = await listenersOf(config, log);
-  // A stream that a peer resets, a commit that a full disk refuses: each caller hears of it, the library repeats it here.
-  process.on("unhandledRejection", (reason) => log.error({ reason: String(reason) }, "An operation failed unheard"));
-  // Loaded late: what refuses a setting need not wait for the libraries of a running node, and in a bundle these would
-  // otherwise load before the polyfill that they need.
+  // Libraries report some errors, such as a reset stream or a failed commit, both to the caller and as a rejection.
+  process.on("unhandledRejection", (reason) => log.error({ reason: String(reason) }, "Unhandled promise rejection"));
+  // Loaded lazily so that configuration errors are reported quickly, and so that a bundle loads the polyfill before the
+  // libraries that need it.
   const { startNode } = await import("../node/start-node.js");
   const node = await startNode(config, listeners, log, fail);
   const { id, listen, grpc, http, name } = node.self;

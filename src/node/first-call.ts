@@ -1,25 +1,25 @@
 import { MEMBERS_STATE_KEY } from "../cluster/membership/stored-members.js";
 import type { Store } from "../ports/store.js";
 
-/** The store's name for whether others have got through to this node. */
+/** Store key for whether another node has ever reached this one. */
 const REACHED = "reached";
 const YES = "yes";
 
 /**
- * Whether anybody has ever got through to this node's gRPC port. Until then others leave its files out and say so: a newcomer
- * behind a firewall must not stop the queries of all. Afterwards its files are missed.
+ * Tracks whether another node has ever reached this node's gRPC port. Until then, queries skip its files with a note,
+ * so that a new node behind a firewall cannot block the whole cluster. Afterward, its files are required.
  */
 export class FirstCall {
   readonly #store: Pick<Store, "getState" | "putState">;
   readonly #onFirst: () => void;
   #isUntried: boolean;
 
-  /** `isJoining`: it was told to join others. `onFirst` is called once, at the first call. */
+  /** `isJoining` says whether the node has seeds. `onFirst` is called once, on the first incoming call. */
   constructor(store: Pick<Store, "getState" | "putState">, isJoining: boolean, onFirst: () => void) {
     this.#store = store;
     this.#onFirst = onFirst;
     const kept = store.getState(REACHED);
-    // Released versions wrote down members, and not this.
+    // Older versions stored the members but not this key.
     const isNew = kept === undefined ? store.getState(MEMBERS_STATE_KEY) === undefined : !isYes(kept);
     this.#isUntried = isJoining && isNew;
     store.putState(REACHED, Buffer.from(this.#isUntried ? "no" : YES));
@@ -29,7 +29,7 @@ export class FirstCall {
     return this.#isUntried;
   }
 
-  /** Somebody has called this node. */
+  /** Records an incoming call. */
   called(): void {
     if (!this.#isUntried) return;
     this.#isUntried = false;

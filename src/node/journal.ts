@@ -1,6 +1,6 @@
 /**
- * What an operator reads in a node's log about the cluster: members that come and go, by name; jobs that end; a disk that
- * fills. It looks at the node now and then, so that no core knows of it.
+ * Logs events for operators: membership changes, finished jobs and low disk space. It polls the node, so the cores do
+ * not depend on it.
  */
 
 import type { NodeId } from "../base/ids.js";
@@ -15,15 +15,15 @@ export interface DiskSpace {
   readonly totalBytes: number;
 }
 
-/** Below this share of free space, finished work is no longer kept (`vertex-cache.ts`). */
+/** Below this fraction of free space, the node stops caching (see `vertex-cache.ts`). */
 const SCARCE = 0.05;
-/** Above this share it is well again: between the two, nothing is said twice. */
+/** Recovery is logged above this fraction. The gap between the two thresholds prevents flapping. */
 const AMPLE = 0.08;
 
 const CHANGES: Readonly<Record<MemberState, { readonly level: "info" | "warn"; readonly words: string }>> = {
   alive: { level: "info", words: "is alive" },
-  suspect: { level: "info", words: "does not answer" },
-  dead: { level: "warn", words: "is dead; the logs that only it has are missing" },
+  suspect: { level: "info", words: "is not responding" },
+  dead: { level: "warn", words: "is dead; the logs that only it has are unavailable" },
   left: { level: "info", words: "has left the cluster" },
 };
 
@@ -49,7 +49,7 @@ export class Journal {
     this.#states = new Map(members.map(({ id, state }) => [id, state]));
   }
 
-  /** One line for the end of each job whose answer this node computed. */
+  /** Logs the completion of a job whose result this node computed. */
   ended({ id, state, sql, submitted, ended, bytesTotal, missing, error }: JobStatus): void {
     if (!isTerminal(state)) return;
     const tookMs = submitted === null || ended === null ? null : Date.parse(ended) - Date.parse(submitted);
@@ -58,20 +58,20 @@ export class Journal {
     this.#log[level]({ job: id, state, tookMs, bytes: bytesTotal, missing, sql }, `Job ${id} is ${state}${why}`);
   }
 
-  /** Of the disk with the data directory. */
+  /** Logs changes in the free space of the data directory's disk. */
   disk({ freeBytes, totalBytes }: DiskSpace): void {
     const share = freeBytes / totalBytes;
     const isScarce = share < (this.#isScarce ? AMPLE : SCARCE);
     if (isScarce === this.#isScarce) return;
     this.#isScarce = isScarce;
-    if (isScarce) this.#log.warn({ freeBytes, totalBytes }, "The disk is almost full: finished work is not kept");
-    else this.#log.info({ freeBytes, totalBytes }, "The disk has room again");
+    if (isScarce) this.#log.warn({ freeBytes, totalBytes }, "The disk is almost full; caching is suspended");
+    else this.#log.info({ freeBytes, totalBytes }, "The disk has free space again");
   }
 }
 
 const LOOK_EVERY_MS = 1_000;
 
-/** Lets the journal look at the node and at its disk until the returned function is called. */
+/** Polls the node and its disk until the returned function is called. */
 export function keepJournal(journal: Journal, node: Pick<NodeService, "view">, disk: () => DiskSpace): Cancel {
   const timer = setInterval(() => {
     journal.see(node.view());

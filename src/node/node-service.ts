@@ -1,6 +1,6 @@
 /**
- * What a node does for its clients, whichever way they reach it: gRPC, or a call in the same process when embedded. Every
- * method may be asked of any node about any job.
+ * A node's interface to clients, whether they use gRPC or run a local query in the same process. Every method works on
+ * any node, for any job.
  */
 
 import type { JobId, NodeId } from "../base/ids.js";
@@ -14,15 +14,20 @@ import type { Cancel } from "../ports/clock.js";
 
 export interface Submitted {
   readonly jobId: JobId;
-  /** Durable copies of the job when it was acknowledged; N copies survive N - 1 lost disks. */
+  /** Number of durable replicas when the job was acknowledged. N replicas survive the loss of N - 1 disks. */
   readonly copies: number;
 }
 
 /**
- * `key-conflict`: the client key belongs to a job with another request. `not-joined`: the node was told to join and has
- * not met a peer yet. `leaving`: it goes. `full`: it has as many jobs under way as it takes. `too-many-jobs`: the submitter has as
- * many as one person may. `result-cap`: the cap on the result is above the node's own. `too-few-copies`: fewer durable copies than
- * asked for; the job stays, submit again with its key.
+ * Why a job was not accepted:
+ *
+ * - `key-conflict`: the client key belongs to a job with a different request.
+ * - `not-joined`: the node has seeds but has not reached a member yet.
+ * - `leaving`: the node is shutting down.
+ * - `full`: the node has reached its limit on active jobs.
+ * - `too-many-jobs`: the submitter has reached the per-user limit.
+ * - `result-cap`: the requested result size limit exceeds the node's.
+ * - `too-few-copies`: fewer replicas were stored than requested. The job keeps running; resubmit with the same key.
  */
 export type SubmitRefusal =
   | PlanRefusal
@@ -32,22 +37,22 @@ export type SubmitRefusal =
     }
   | { readonly code: "too-few-copies"; readonly message: string; readonly jobId: JobId; readonly copies: number };
 
-/** A member that is dead or away, as the asked node knows it. */
+/** A member that this node considers dead or away. */
 export interface AbsentMember {
   readonly name: string;
   readonly absentMs: number;
-  /** How long queries wait for it at most, counted from when it went; undefined if nobody expects it back. */
+  /** The longest that queries wait for it, measured from its departure. Undefined if it is not expected back. */
   readonly returnMs: number | undefined;
 }
 
-/** On which terms a job is submitted: how long for members that are missing, and beside how many others. */
+/** Per-call options of a submission, which are not part of the job's request. */
 export interface SubmitTerms {
   readonly patience?: Patience;
-  /** Unfinished jobs that the submitter may have at a time; the node's own limit when absent. */
+  /** Maximum number of unfinished jobs for the submitter. If absent, the node's limit applies. */
   readonly maxJobs?: number;
-  /** Called each time that the submit begins to wait for members. */
+  /** Called whenever the submission starts waiting for members. */
   readonly onWaiting?: (members: readonly AbsentMember[]) => void;
-  /** Aborted when the caller is gone: a submit that waits for members is given up then. */
+  /** Aborted when the caller disconnects, which cancels a submission that is waiting for members. */
   readonly gone?: AbortSignal;
 }
 
@@ -58,14 +63,14 @@ export interface FinishedJob {
 }
 
 /**
- * `undefined`: nobody who answered knows the job. `silent` names members that did not answer and may know it: only when
- * there are none is the job unknown. Absent for none.
+ * Receives undefined if no member that responded has the job. `silent` lists the members that did not respond and might
+ * have it; the job is known not to exist only if there are none.
  */
 export type Told<Answer> = (answer: Answer | undefined, silent?: readonly NodeId[]) => void;
 
-/** What waits at this node. */
+/** The work queued at this node. */
 export interface Backlog extends JobBacklog {
-  /** Bytes of input that wait for a thread. */
+  /** Bytes of input waiting for a thread. */
   readonly queuedBytes: number;
 }
 
@@ -77,28 +82,28 @@ export interface NodeService {
     terms?: SubmitTerms,
   ): void;
   status(id: JobId, done: Told<JobStatus>): Cancel;
-  /** Reports now and at every change, the terminal state last. */
+  /** Reports the current status and every change, ending with the terminal state. */
   watch(id: JobId, onStatus: Told<JobStatus>): Cancel;
-  /** Waits for a running job. */
+  /** Waits for the job to finish. */
   result(id: JobId, done: Told<FinishedJob>): Cancel;
-  /** Of a running job, the answer over what is finished now, and how much that covers; its result once it has ended. */
+  /** Returns a running job's result so far, with its coverage, or a finished job's final result. */
   preview(id: JobId, done: Told<FinishedJob>): Cancel;
   cancel(id: JobId, done: Told<JobStatus>): void;
-  /** Those that run, and the youngest of those that have ended. */
+  /** The running jobs and the most recently finished ones. */
   jobs(): readonly JobStatus[];
-  /** Of all that this node remembers; a state that no job is in may lack. */
+  /** Counts all jobs on this node by state. States with no jobs may be omitted. */
   jobCounts(): ReadonlyMap<JobState, number>;
   view(): View;
-  /** Whether it has met its cluster, or has looked for it for long, and is not about to stop. */
+  /** Whether the node has joined its cluster, or timed out trying, and is not shutting down. */
   isReady(): boolean;
-  /** For how long a member has been dead or away, while this node was running; 0 for one that is there. */
+  /** How long a member has been dead or away, counting only this node's uptime. 0 if the member is present. */
   absentMs(member: NodeId): number;
   /**
-   * Takes another member out for good. One that lives ends first what running jobs need of it. `copies` nodes have it on
-   * disk then.
+   * Permanently removes another member. A live member first finishes its work for running jobs. `copies` is the number
+   * of nodes that have stored the retirement.
    */
   retire(member: NodeId, done: (copies: number) => void): void;
-  /** Bytes of input that this node has scanned since it started. */
+  /** Bytes of input scanned since this node started. */
   scannedBytes(): number;
   backlog(): Backlog;
 }

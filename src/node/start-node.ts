@@ -1,4 +1,4 @@
-/** Assembles a running node: configuration in, open listeners out. Everything that it opens, `stop` closes. */
+/** Builds a running node from its configuration. `stop` closes everything that was opened. */
 
 import { statSync } from "node:fs";
 import { hostname } from "node:os";
@@ -65,23 +65,23 @@ import { watchedExchange } from "./watched-exchange.js";
 
 export interface RunningNode {
   readonly self: NodeDescription;
-  /** Of the cluster that this start has made, if it has. */
+  /** The credentials of the new cluster, if this startup created one. */
   readonly founded: Trust | undefined;
-  /** Resolves if a person takes the node out of its cluster for good: it is to be stopped. */
+  /** Resolves when the node is retired. The caller must then stop it. */
   readonly retired: Promise<Retirement>;
-  /** Leaves the cluster and closes everything. Safe to call twice. */
+  /** Shuts down gracefully. Idempotent. */
   stop(): Promise<void>;
-  /** Offers the sources of these settings from now on; all others need a restart. Throws a {@link ConfigError}. */
+  /** Applies new source settings; other settings need a restart. Throws a {@link ConfigError}. */
   reload(config: Pick<NodeConfig, "sources" | "followLinks">): void;
 }
 
-/** Open calls may end within this time when the node stops. */
+/** Time allowed for in-flight calls to finish during shutdown. */
 const STOP_GRACE_MS = 1_000;
 
 /**
- * Starts a node; its listeners are open when the promise resolves. Throws a ConfigError, a DataDirLockedError, or an Error
- * of the listener that could not be opened; what was opened before is closed then. `onUnusable` hears why a node that runs must
- * not go on, at once and without leaving.
+ * Starts a node and resolves when its listeners are open. On failure, closes whatever was opened and throws a
+ * ConfigError, a DataDirLockedError or the listener's error. `onUnusable` is called if the running node must exit
+ * immediately, without a graceful shutdown.
  */
 export async function startNode(
   config: NodeConfig,
@@ -116,13 +116,13 @@ export async function startNode(
   }
 }
 
-/** Why a node that runs is to end, other than by a signal. */
+/** Callbacks for the reasons, other than signals, why a node must exit. */
 interface Ends {
   readonly onRetired: (retirement: Retirement) => void;
   readonly onUnusable: (error: ConfigError) => void;
 }
 
-/** Opens one thing after the other; each one that is open has its closer in `closers`. */
+/** Opens the node's components in order, adding a cleanup function to `closers` for each. */
 async function assemble(
   config: NodeConfig,
   listeners: Listeners,
@@ -245,7 +245,7 @@ const watchDials = (
       if (reason === LACKS_CREDENTIALS && firstCall.isUntried) {
         onUnusable(new ConfigError("refused", `cannot join ${address}: ${reason}`));
       }
-      log.warn({ address, reason }, "No connection to this address; it is tried again");
+      log.warn({ address, reason }, "Cannot connect; retrying");
       handlers.onDialFailed(address, reason);
     },
   }));
@@ -285,7 +285,7 @@ async function openDataDir(config: NodeConfig, log: Log, closers: (() => unknown
   if (openFiles !== undefined) log.warn({}, openFiles);
   refuseNetworkDisk(dataDir);
   if (process.getuid?.() === 0) {
-    log.warn({}, "The node runs as root, and may read every file: run it as a user who may read the logs");
+    log.warn({}, "The node is running as root; run it as an unprivileged user with read access to the logs");
   }
   const lock = await lockDataDir(dataDir);
   closers.push(() => lock.release());
@@ -294,7 +294,7 @@ async function openDataDir(config: NodeConfig, log: Log, closers: (() => unknown
   const { store, damaged } = await openLmdbStore(dataDir, vertexQuota(cacheBytes));
   closers.push(() => store.close());
   for (const file of damaged)
-    log.error(file, "The store was damaged: it was moved aside, and the node starts without it");
+    log.error(file, "Moved a damaged store aside; starting without it");
   const identity = await loadIdentity(dataDir);
   const name = keptName(dataDir, config.name, hostname());
   const gained = await gainTrust(config, identity, name, log);
@@ -332,12 +332,12 @@ const describeSelf = async (
   semanticsVersion: SEMANTICS_VERSION,
 });
 
-/** The store's name for the gRPC address that this node had last. */
+/** Store key for this node's previous gRPC address. */
 const LAST_ADDRESS = "address";
 
 /**
- * Two processes of one identity would hide each other's files: the younger one ends. It looks where its data directory was
- * used last, and wherever members say that it is.
+ * Two processes with the same identity would hide each other's files, so the newer one exits. Checks the node's
+ * previous address, and returns a function that checks addresses reported by other members.
  */
 function lookForOlder(
   self: NodeDescription,
@@ -349,7 +349,7 @@ function lookForOlder(
   const check = new TwinCheck(
     self.id,
     (address) => {
-      const problem = `${self.name} runs at ${address} with this identity: ${dataDir} is a copy of its data directory`;
+      const problem = `${self.name} is already running at ${address} with this identity; ${dataDir} is a copy of its data directory`;
       onUnusable(new ConfigError("copied-data-dir", `${problem}. Start this node once with --new-identity`));
     },
     trust,
@@ -366,7 +366,7 @@ const vertexQuota = (bytes: number | undefined): { readonly vertexQuotaBytes?: n
 function checkDirectory(name: string, directory: string): void {
   const isDirectory = statSync(directory, { throwIfNoEntry: false })?.isDirectory() === true;
   if (isDirectory) return;
-  throw new ConfigError("bad-value", `the source "${name}" is ${directory}, which is no directory of this machine`);
+  throw new ConfigError("bad-value", `the source "${name}" is ${directory}, which is not a directory`);
 }
 
 async function opening<Opened>(flag: string, address: string, opened: Promise<Opened>): Promise<Opened> {

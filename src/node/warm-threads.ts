@@ -1,7 +1,6 @@
 /**
- * Scans a few built-in lines on each thread of a new node before it says that it is ready. A thread loads its program and V8
- * compiles what each scan needs in that time: otherwise the first spans of a node that joins a running job wait for it, for
- * seconds where the node has a small share of a processor.
+ * Scans a few synthetic lines on each thread before the node reports ready, so that the threads load their code and V8
+ * compiles it. Otherwise a node that joins a running job is slow on its first spans, for seconds under a low CPU quota.
  */
 
 import { rmSync, writeFileSync } from "node:fs";
@@ -13,12 +12,12 @@ import { fileLocator } from "../sources/open-reader.js";
 
 const FORMAT = "combined";
 const LINES = 2_000;
-/** What is common to many questions: groups, sums, quantiles and texts without a kernel. */
+/** Exercises common operations: grouping, sums, quantiles and string functions that have no kernel. */
 const QUERY = `SELECT status, url, count(*), sum(bytes), p99(bytes), max(length(split_part(_raw, ' ', 7)))
   WHERE status < 900 GROUP BY status, url`;
 const FILE = "warm-up.log";
 
-/** Done when each thread has scanned. Never throws: a node whose disk is full starts as well, and is slow at first. */
+/** Resolves when every thread has scanned. Never throws: a node with a full disk still starts, but is slow at first. */
 export async function warmThreads(pool: Executor, directory: string): Promise<void> {
   const path = join(directory, FILE);
   try {
@@ -27,13 +26,13 @@ export async function warmThreads(pool: Executor, directory: string): Promise<vo
     const task = taskOf(path, Buffer.byteLength(lines));
     await Promise.all(Array.from({ length: pool.threads }, () => scanned(pool, task)));
   } catch {
-    // What the threads cannot do now they say when they are asked for it.
+    // A persistent problem will be reported by the first real task.
   } finally {
     rmSync(path, { force: true });
   }
 }
 
-/** Lines of the format, of few kinds. */
+/** Generates access log lines with few distinct values. */
 export function warmUpLines(): string {
   return Array.from({ length: LINES }, (_, line) => {
     const address = `10.0.${line % 7}.${line % 251}`;

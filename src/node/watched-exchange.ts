@@ -2,13 +2,13 @@ import type { Member } from "../cluster/member.js";
 import type { Exchange, ExchangeHandlers } from "../ports/exchange.js";
 
 interface Watch {
-  /** A call to the member did not get through. */
+  /** A call to the member failed to connect. */
   readonly onMissed: (member: Member) => void;
-  /** Somebody has called this node. */
+  /** This node received a call. */
   readonly onCalled: () => void;
 }
 
-/** The same exchange, with a watch over who can be reached. */
+/** Wraps an exchange to observe which members are reachable. */
 export function watchedExchange(exchange: Exchange, { onMissed, onCalled }: Watch): Exchange {
   const noting =
     <Outcome>(member: Member, done: (outcome: Outcome | "unreachable") => void) =>

@@ -83,8 +83,8 @@ describe("A node refuses, and lives on after", () => {
   });
 
   test.each([
-    ["a job that nobody knows", ["status", "0123456789abcdef0123"], 3, /no reachable node knows a job/],
-    ["what is no job's id", ["result", "../../etc/shadow"], 3, /no reachable node knows a job/],
+    ["a job that nobody knows", ["status", "0123456789abcdef0123"], 3, /was not found on any reachable node/],
+    ["what is no job's id", ["result", "../../etc/shadow"], 3, /was not found on any reachable node/],
     ["a known key with another request", ["submit", `${SQL} WHERE status = 1`, "--id", "before"], 2, /another --id/],
     ["a source that is not there", ["submit", "SELECT 1 FROM 'wab:*'"], 3, /did you mean "web"/],
     ["a way out of the source", ["query", "SELECT count(*) FROM 'web:../secret.log'"], 3, /no file of "web" matches/],
@@ -151,7 +151,7 @@ describe("A node does not start", () => {
     await foreign.put("hello", "world");
     await foreign.close();
     const refused = await runNode([...free, "--data-dir", dataDir]);
-    expect(refused).toMatchObject({ code: 1, stdout: "", stderr: expect.stringMatching(/no store of logmr .*hello/) });
+    expect(refused).toMatchObject({ code: 1, stdout: "", stderr: expect.stringMatching(/not a logmr store .*hello/) });
     const kept = open({ path: join(dataDir, "store.lmdb"), noSubdir: true });
     expect(kept.get("hello")).toBe("world");
     await kept.close();
@@ -162,7 +162,7 @@ describe("A node does not start", () => {
     expect(refused).toMatchObject({
       code: 2,
       stdout: "",
-      stderr: expect.stringContaining("cannot read the file of peers"),
+      stderr: expect.stringContaining("cannot read the peers file"),
     });
   });
 });

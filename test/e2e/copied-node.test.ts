@@ -21,7 +21,7 @@ test("Of two nodes with one data directory the one that was started last ends, a
   const clone = await runNode([...listeners, "--data-dir", copy, "--join", again.listen]);
   expect(clone).toMatchObject({
     code: 2,
-    stderr: expect.stringContaining(`web-1 runs at ${again.grpc} with this identity`),
+    stderr: expect.stringContaining(`web-1 is already running at ${again.grpc} with this identity`),
   });
   expect(again.process.exitCode).toBeNull();
 });

@@ -65,9 +65,9 @@ test("members retire accepts --data-dir before and after the subcommand", async 
     return JSON.parse(stdout).length === 3 ? { found: true, seen: stdout } : { seen: stdout };
   });
   const after = await runClient(["members", "retire", "lost-1", "--yes", "--data-dir", dataDir]);
-  expect(after).toMatchObject({ code: 0, stdout: expect.stringContaining("lost-1 is retired") });
+  expect(after).toMatchObject({ code: 0, stdout: expect.stringContaining("Retired lost-1") });
   const before = await runClient(["members", "--data-dir", dataDir, "retire", "lost-2", "--yes"]);
-  expect(before).toMatchObject({ code: 0, stdout: expect.stringContaining("lost-2 is retired") });
+  expect(before).toMatchObject({ code: 0, stdout: expect.stringContaining("Retired lost-2") });
 });
 
 test("Nobody else may open the socket", () => {
@@ -75,7 +75,7 @@ test("Nobody else may open the socket", () => {
 });
 
 test.each([
-  [["--data-dir", "/no/such/directory"], 6, /no node runs with \/no\/such\/directory/],
+  [["--data-dir", "/no/such/directory"], 6, /no node is running with the data directory \/no\/such\/directory/],
   [["--data-dir", dataDir, "--node", "localhost:1"], 2, /--node and --data-dir cannot be used together/],
 ])("A command that cannot ask says why: %j", async (flags, code, message) => {
   expect(await runClient(["members", ...flags])).toMatchObject({ code, stderr: expect.stringMatching(message) });

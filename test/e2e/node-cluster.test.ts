@@ -158,7 +158,7 @@ describe("a cluster of three processes", () => {
 
   test("says so when it knows no such job, or no node answers", async () => {
     const unknown = await runClient(["status", "ffffffffffffffffffff", "--node", grpcOf(0)]);
-    expect(unknown).toMatchObject({ code: 3, stderr: expect.stringMatching(/no reachable node knows a job/) });
+    expect(unknown).toMatchObject({ code: 3, stderr: expect.stringMatching(/was not found on any reachable node/) });
     const unreachable = await runClient(["members", "--node", "127.0.0.1:1"]);
     expect(unreachable).toMatchObject({ code: 6, stderr: expect.stringMatching(/127\.0\.0\.1:1/) });
   });

@@ -16,7 +16,7 @@ afterAll(() => processes.close());
 
 describe("logmr-node does not start", () => {
   test.each([
-    [["--listen", "0.0.0.0:0"], /--listen\) without credentials: --new-cluster .*or --insecure/s],
+    [["--listen", "0.0.0.0:0"], /--listen\) without credentials; pass --new-cluster .*or --insecure/s],
     [["--grpc", "0.0.0.0:0", "--listen", "127.0.0.1:0"], /0\.0\.0\.0:0 \(--grpc\)/],
     [["--http", "[::]:0"], /--http/],
   ])("with a listener beyond loopback and without --insecure: %j", async (flags, message) => {
@@ -28,8 +28,8 @@ describe("logmr-node does not start", () => {
     [["surplus"], {}, /too many arguments/],
     [["--threads", "many"], {}, /--threads is "many"/],
     [["--logs", "web=/no/such/directory"], {}, /no directory/],
-    [["--advertise", "10.0.0.1:7400"], {}, /--advertise is "10.0.0.1:7400"; it is a host without a port/],
-    [[], { LOGMR_TREADS: "1" }, /LOGMR_TREADS is no setting.*LOGMR_THREADS/],
+    [["--advertise", "10.0.0.1:7400"], {}, /--advertise is "10.0.0.1:7400"; expected a host without a port/],
+    [[], { LOGMR_TREADS: "1" }, /LOGMR_TREADS is not a node setting.*LOGMR_THREADS/],
     [[], { LOGMR_THREADS: "0" }, /LOGMR_THREADS is "0"/],
     [["--config", "/no/such/file.yaml"], {}, /cannot read the configuration file/],
   ])("with a bad setting: %j %j", async (flags, variables, message) => {

@@ -45,7 +45,7 @@ afterAll(() => processes.close());
 test("Whoever has not signed in is told how", async () => {
   expect(await as("nobody", "members", "--node", first.grpc)).toMatchObject({
     code: 6,
-    stderr: `logmr: ${first.grpc} wants a certificate: on a node run logmr cluster token --user NAME, then logmr login here\n`,
+    stderr: `logmr: ${first.grpc} requires a certificate; run logmr cluster token --user NAME on a node, then logmr login here\n`,
   });
   expect(await as("nobody", "members")).toMatchObject({ code: 2, stderr: expect.stringMatching(/which node\?/) });
 });
@@ -107,7 +107,7 @@ test("A program gets files, and the name that it has to expect", async () => {
   const secret = await token("--user", "prometheus", "--roles", "metrics");
   const { code, stdout } = await as("prometheus", "login", first.listen, "--token", secret, "--files", files);
   expect({ code, names: readdirSync(files).sort() }).toEqual({ code: 0, names: ["ca.pem", "cert.pem", "key.pem"] });
-  expect(stdout).toMatch(/server's name is [0-9a-f]{20}\.logmr\.internal\.\n$/);
+  expect(stdout).toMatch(/server name of every node is [0-9a-f]{20}\.logmr\.internal\.\n$/);
   for (const name of readdirSync(files)) expect(statSync(join(files, name)).mode & 0o777).toBe(0o600);
 });
 
@@ -115,7 +115,7 @@ test("A token is used once, and no log has it", async () => {
   const secret = await token("--user", "eve");
   expect(await as("eve", "login", first.listen, "--token", secret)).toMatchObject({ code: 0 });
   const again = await as("mallory", "login", first.listen, "--token", secret);
-  expect(again).toMatchObject({ code: 6, stderr: expect.stringMatching(/the token was used by/) });
+  expect(again).toMatchObject({ code: 6, stderr: expect.stringMatching(/the token was already used by/) });
   const key = readFileSync(join(directory, "eve/logmr", readdirSync(join(directory, "eve/logmr"))[0] ?? ""), "utf8");
   for (const text of [secret, key.split("\n")[2] ?? "?"]) {
     expect(first.log() + second.log() + again.stderr).not.toContain(text);
@@ -157,7 +157,7 @@ test("Whose certificates are revoked is told by every node, and may sign in agai
   const revoked = await runClient(["cluster", "revoke", "carol", "--data-dir", dataDir("first")]);
   expect(revoked).toMatchObject({ code: 0, stdout: "Revoked all certificates and tokens of carol on 2 of 2 nodes.\n" });
   for (const node of [first, second]) {
-    const message = "logmr: your certificate has ended (revoked): sign in again\n";
+    const message = "logmr: your certificate was revoked; sign in again\n";
     expect(await as("carol", "members", "--node", node.grpc)).toMatchObject({ code: 2, stderr: message });
   }
   await signIn("carol");
@@ -191,7 +191,7 @@ test("Unknown user and source names cause a warning, and invalid source names an
 });
 
 test.each([
-  [["127.0.0.1:1", "--token", "logmr-join-x"], 2, /--token is no token: it begins with logmr-join-/],
+  [["127.0.0.1:1", "--token", "logmr-join-x"], 2, /--token is not valid; a token starts with logmr-join-/],
   [["nonsense", "--token", `logmr-join-${"A".repeat(43)}`], 2, /"nonsense" is not HOST:PORT/],
 ])("Bad input to login has a reason: %j", async (flags, code, message) => {
   expect(await as("nobody", "login", ...flags)).toMatchObject({ code, stderr: expect.stringMatching(message) });

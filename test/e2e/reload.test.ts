@@ -29,6 +29,6 @@ test("SIGHUP lets a node offer the sources that its file names now, and keeps th
   expect(await count("new")).toMatchObject({ code: 0, stdout: '{"n":2}\n' });
   expect((await count("old")).code).not.toBe(0);
 
-  await reload("logs: [other=/nowhere]\n", "which is no directory of this machine");
+  await reload("logs: [other=/nowhere]\n", "which is not a directory");
   expect(await count("new")).toMatchObject({ code: 0, stdout: '{"n":2}\n' });
 });

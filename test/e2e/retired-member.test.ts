@@ -38,7 +38,7 @@ test("A machine whose disk is lost is replaced with one command, and its old nod
   const unsure = await runClient(["members", "retire", "two", "--node", one.grpc]);
   expect([unsure.code, unsure.stderr]).toEqual([2, expect.stringContaining("web, 1 file, 1.5 KiB when last seen")]);
   const retired = await runClient(["members", "retire", "two", "--yes", "--node", one.grpc]);
-  expect(retired).toMatchObject({ code: 0, stdout: "two is retired. 2 members have that on disk.\n" });
+  expect(retired).toMatchObject({ code: 0, stdout: "Retired two. The change is stored on 2 members.\n" });
   const answer = await ask();
   expect([answer.code, JSON.parse(answer.stdout)]).toEqual([0, [{ lines: 103 }]]);
 

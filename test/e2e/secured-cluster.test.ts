@@ -67,7 +67,7 @@ describe("A cluster with credentials", () => {
     const used = await runNode([...listeners, ...joining]);
     expect(used).toMatchObject({
       code: 2,
-      stderr: expect.stringMatching(/the token was used by web-[23] .*web-[23] /),
+      stderr: expect.stringMatching(/the token was already used by web-[23] .*web-[23] /),
     });
     expect(await runClient(["query", QUERY, "--node", first.grpc])).toMatchObject({ code: 6, stdout: "" });
   });
@@ -77,7 +77,7 @@ describe("A cluster with credentials", () => {
     const { code, stderr } = await runNode([...listeners, "--data-dir", directory("web-5"), "--join", first.listen]);
     expect({ code, stderr }).toEqual({
       code: 2,
-      stderr: expect.stringContaining(`cannot join ${first.listen}: it has credentials, and this node has none`),
+      stderr: expect.stringContaining(`cannot join ${first.listen}: that node is secured, but this one has no credentials`),
     });
   });
 
@@ -91,9 +91,9 @@ describe("A cluster with credentials", () => {
     await stop(second);
     expect(await remove()).toMatchObject({
       code: 2,
-      stderr: expect.stringMatching(/web-3 goes\. This node stays, and web-2 \(first seen today .*Say --yes/),
+      stderr: expect.stringMatching(/removes web-3\. Remaining: this node, web-2 \(first seen today .*Pass --yes/),
     });
-    const changed = "1 of 2 nodes have changed; web-2 is away, and will when it is back.";
+    const changed = "on 1 of 2 nodes; web-2 will be updated after reconnecting.";
     expect(await remove("--yes")).toMatchObject({ code: 0, stdout: expect.stringContaining(changed) });
     const addresses = ["--listen", second.listen, "--grpc", second.grpc, "--http", second.http];
     const kept = ["--data-dir", directory("web-2"), "--logs", `web=${logs}`];
@@ -102,7 +102,7 @@ describe("A cluster with credentials", () => {
     expect(await runClient(["query", QUERY, "--data-dir", directory("web-2")])).toMatchObject({
       stdout: '{"lines":2}\n',
     });
-    expect(third.log()).toContain("not among those that stay");
+    expect(third.log()).toContain("this node was removed");
   });
 
   test("gets no new issuer by another recovery key", async () => {

@@ -59,7 +59,7 @@ describe("A client of a node that drops its packets", () => {
 
   test("says so and ends", async () => {
     const refused = await runClient(["members", "--node", silent.address]);
-    expect(refused).toMatchObject({ code: 6, stdout: "", stderr: expect.stringContaining("no answer at all") });
+    expect(refused).toMatchObject({ code: 6, stdout: "", stderr: expect.stringContaining("connection timed out") });
   });
 
   test("goes on at the next one, by flags and by the environment", async () => {

@@ -2,7 +2,7 @@ import { CommandError, EXIT } from "../../client/exit-codes.js";
 import { LocalAdmin } from "../../client/remote/admin-client.js";
 import { localNode } from "../../client/remote/default-node.js";
 
-/** Asks the node of this machine for what only its own user may do. Throws a CommandError with the node's reason. */
+/** Calls the admin service of a local node. Throws a CommandError with the node's message if the call fails. */
 export async function withAdmin<Result>(
   dataDir: string | undefined,
   use: (admin: LocalAdmin) => Promise<Result>,

@@ -1,4 +1,4 @@
-/** `logmr cluster init`: makes the credentials of a cluster before its nodes, for fleets whose machines are set up by a program. */
+/** `logmr cluster init`: creates a cluster's credentials ahead of its nodes, for automated provisioning. */
 
 import { existsSync } from "node:fs";
 import { Command } from "commander";
@@ -12,17 +12,17 @@ const RECOVERY_FILE = "recovery.key";
 
 export function initCommand(): Command {
   return new Command("init")
-    .description(`make the credentials of a new cluster, as ${CLUSTER_FILE} and ${RECOVERY_FILE} in this directory`)
+    .description(`write ${CLUSTER_FILE} and ${RECOVERY_FILE} for a new cluster to the current directory`)
     .action(async () => {
       for (const path of [CLUSTER_FILE, RECOVERY_FILE]) {
-        if (existsSync(path)) throw new CommandError(EXIT.usage, `${path} exists: move it away, or run this elsewhere`);
+        if (existsSync(path)) throw new CommandError(EXIT.usage, `${path} already exists; move it, or use another directory`);
       }
       const { file, recovery } = await makeCluster();
       replaceFile(RECOVERY_FILE, recovery, 0o600);
       replaceFile(CLUSTER_FILE, encodeClusterFile(file), 0o600);
       standardOutput().write(
-        `Made cluster ${file.cluster}. Whoever has ${CLUSTER_FILE} is a node of it: logmr-node --trust ${CLUSTER_FILE}\n` +
-          `Only ${RECOVERY_FILE} can put out a stolen machine: keep it off all nodes.\n`,
+        `Created cluster ${file.cluster}. Keep ${CLUSTER_FILE} secret, and start each node with: logmr-node --trust ${CLUSTER_FILE}\n` +
+          `Keep ${RECOVERY_FILE} off the nodes; you need it to remove a compromised one.\n`,
       );
     });
 }

@@ -1,4 +1,6 @@
-/** `logmr cluster remove` and `renew`: a new issuer for the cluster, which only machines that stay get. */
+/**
+ * `logmr cluster remove` and `renew`: replace the cluster's issuer and give the new one only to the remaining nodes.
+ */
 
 import { readFileSync } from "node:fs";
 import { createInterface } from "node:readline/promises";
@@ -24,7 +26,7 @@ interface RemoveFlags {
 
 interface Choice {
   readonly goes: readonly ListedMember[];
-  /** Without the node that is asked. */
+  /** Excludes the local node. */
   readonly stays: readonly ListedMember[];
 }
 
@@ -33,19 +35,19 @@ const MAX_LOOKS = 50;
 
 export function removeCommand(): Command {
   return new Command("remove")
-    .description("put stolen machines out, and end all certificates and tokens")
-    .argument("<node...>", "their names, or the ends of their ids")
+    .description("remove compromised nodes and revoke all certificates and tokens")
+    .argument("<node...>", "names or id suffixes of the nodes to remove")
     .addOption(dataDirOption())
-    .requiredOption("--recovery <file>", "the cluster's recovery key, or - to read it from stdin")
-    .option("--yes", "do not ask first", false)
+    .requiredOption("--recovery <file>", "read the cluster's recovery key from this file (- for stdin)")
+    .option("--yes", "skip the confirmation prompt", false)
     .action(async (names: readonly string[], flags: RemoveFlags) => await renew(names, flags));
 }
 
 export function renewCommand(): Command {
   return new Command("renew")
-    .description("end all certificates and tokens, and keep all machines")
+    .description("revoke all certificates and tokens without removing any node")
     .addOption(dataDirOption())
-    .requiredOption("--recovery <file>", "the cluster's recovery key, or - to read it from stdin")
+    .requiredOption("--recovery <file>", "read the cluster's recovery key from this file (- for stdin)")
     .action(async (flags: RemoveFlags) => await renew([], { ...flags, yes: true }));
 }
 
@@ -60,7 +62,7 @@ async function renew(names: readonly string[], flags: RemoveFlags): Promise<void
     const ids = choice.stays.map(({ id }) => id);
     await admin.renew(recoveryKey, ids);
     const away = await untilChanged(choice.stays, list);
-    standardOutput().write(`${changedText(ids.length + 1, away)} People and programs have to sign in again.\n`);
+    standardOutput().write(`${changedText(ids.length + 1, away)} All users must sign in again.\n`);
   });
 }
 
@@ -75,11 +77,11 @@ function readRecovery(path: string): string {
 
 function choose({ self, members }: ListedCluster, names: readonly string[]): Choice {
   const goes = names.map((name) => chosen(members, name));
-  if (goes.some(({ id }) => id === self)) throw new CommandError(EXIT.usage, "run this on a machine that stays");
+  if (goes.some(({ id }) => id === self)) throw new CommandError(EXIT.usage, "a node cannot remove itself; run this command on a remaining node");
   return { goes, stays: members.filter((member) => member.id !== self && !goes.includes(member)) };
 }
 
-/** Shows who stays, until the answer is yes or no: a thief may have let in machines that nobody knows. */
+/** Lists the remaining nodes and asks for confirmation, because an attacker may have admitted nodes of their own. */
 async function confirm(
   cluster: ListedCluster,
   names: readonly string[],
@@ -87,10 +89,10 @@ async function confirm(
 ): Promise<Choice | undefined> {
   const choice = choose(cluster, names);
   const stays = choice.stays.map((member) => `${safeText(member.name)} (${seenText(firstSeen.get(member.id))})`);
-  const question = `${choice.goes.map(({ name }) => safeText(name)).join(", ")} goes. This node stays, and ${stays.join(", ") || "no other"}.`;
-  if (process.stdin.isTTY !== true) throw new CommandError(EXIT.usage, `${question} Say --yes if that is right`);
+  const question = `This removes ${choice.goes.map(({ name }) => safeText(name)).join(", ")}. Remaining: ${["this node", ...stays].join(", ")}.`;
+  if (process.stdin.isTTY !== true) throw new CommandError(EXIT.usage, `${question} Pass --yes to confirm`);
   const terminal = createInterface({ input: process.stdin, output: process.stderr });
-  const answer = (await terminal.question(`${question} Right? [y/N, or names of others that go, too] `)).trim();
+  const answer = (await terminal.question(`${question} Continue? [y/N, or more nodes to remove] `)).trim();
   terminal.close();
   if (/^y(es)?$/i.test(answer)) return choice;
   return /^(no?)?$/i.test(answer)
@@ -99,14 +101,17 @@ async function confirm(
 }
 
 function seenText(atMs: number | undefined): string {
-  if (atMs === undefined) return "never met";
-  // Sweden writes dates as ISO does.
+  if (atMs === undefined) return "never seen";
+  // The Swedish locale formats dates as in ISO 8601.
   const [day, time] = new Date(atMs).toLocaleString("sv").split(" ");
   const [today] = new Date().toLocaleString("sv").split(" ");
   return day === today ? `first seen today ${time?.slice(0, 5)}` : `first seen ${day}`;
 }
 
-/** Those that have not taken the new issuer after some seconds. A member speaks for itself only once it has. */
+/**
+ * Waits up to ten seconds, and returns the members that do not have the new issuer yet. A member's incarnation is 0
+ * until it has reconnected with the new issuer.
+ */
 async function untilChanged(
   stays: readonly ListedMember[],
   list: () => Promise<ListedCluster>,
@@ -123,8 +128,7 @@ async function untilChanged(
 }
 
 function changedText(count: number, away: readonly ListedMember[]): string {
-  const changed = `${count - away.length} of ${count} nodes have changed`;
+  const changed = `Replaced the issuer on ${count - away.length} of ${count} nodes`;
   if (away.length === 0) return `${changed}.`;
-  const [is, will] = away.length === 1 ? ["is", "it is"] : ["are", "they are"];
-  return `${changed}; ${nameList(away.map(({ name }) => safeText(name)))} ${is} away, and will when ${will} back.`;
+  return `${changed}; ${nameList(away.map(({ name }) => safeText(name)))} will be updated after reconnecting.`;
 }

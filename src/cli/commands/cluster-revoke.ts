@@ -1,4 +1,4 @@
-/** `logmr cluster revoke`: ends all certificates of a person or program, as of somebody whose laptop was stolen. */
+/** `logmr cluster revoke`: revokes a user's certificates and tokens, for example after a laptop is stolen. */
 
 import { Command } from "commander";
 import { nameList } from "../../base/name-list.js";
@@ -10,8 +10,8 @@ import { standardError, standardOutput } from "../output/standard-streams.js";
 
 export function revokeCommand(): Command {
   const command = new Command("revoke")
-    .description("end all certificates of a person or program")
-    .argument("<name>", "the person or program, as in logmr cluster token --user NAME")
+    .description("revoke all certificates and tokens of a user")
+    .argument("<name>", "the user name, as given to logmr cluster token --user NAME")
     .addOption(nodeOption())
     .action(async (name: string, { node }: { readonly node?: string }) => {
       const { knowing, absent, unknownUser } = await withNode(node, (client) => client.revoke(name));

@@ -1,4 +1,4 @@
-/** `logmr cluster token`: lets machines join, or a person or program sign in. */
+/** `logmr cluster token`: creates a token with which a node joins or a user signs in. */
 
 import { Command, Option } from "commander";
 import { shortDuration } from "../../base/duration.js";
@@ -31,18 +31,18 @@ const option = <Value>(flag: string, text: string, parse: (text: string) => Valu
 
 export function tokenCommand(): Command {
   return new Command("token")
-    .description("make a token, with which a machine joins or, with --user, a person or program signs in")
+    .description("create a token for a node to join or, with --user, for a user to sign in")
     .addOption(dataDirOption())
-    .addOption(option("--uses <count>", "how often the token may be used", wholeNumber(1, MAX_USES), "1"))
-    .addOption(option("--for <time>", "how long the token may be used, while the node runs", parseDuration, "30m"))
-    .option("--user <name>", "the person or program that signs in")
-    .addOption(option("--roles <roles>", "what NAME may do: metrics, read, submit, admin", names, "read,submit"))
-    .addOption(new Option("--sources <names>", "which logs NAME may ask about").argParser(names).default([], "all"))
-    .addOption(option("--valid <time>", "how long NAME stays signed in", parseDuration, "90d"))
+    .addOption(option("--uses <count>", "allow the token to be used this many times", wholeNumber(1, MAX_USES), "1"))
+    .addOption(option("--for <time>", "expire the token after this time, or when the node stops", parseDuration, "30m"))
+    .option("--user <name>", "create a sign-in token for this person or program")
+    .addOption(option("--roles <roles>", "grant the user these roles: metrics, read, submit, admin", names, "read,submit"))
+    .addOption(new Option("--sources <names>", "restrict the user to these sources").argParser(names).default([], "all"))
+    .addOption(option("--valid <time>", "expire the user's certificate after this time", parseDuration, "90d"))
     .addOption(
       new Option(
         "--max-jobs <count>",
-        "how many unfinished jobs NAME may have at a time (default: as the nodes' --max-jobs says)",
+        "limit the user's unfinished jobs (default: the nodes' --max-jobs)",
       ).argParser(wholeNumber(1, MAX_JOBS)),
     )
     .action(async (flags: TokenFlags) => {
@@ -63,7 +63,7 @@ export function tokenCommand(): Command {
 function invitation({ user, uses, for: forMs }: TokenFlags): string {
   const often = uses === 1 ? "once" : `${uses} times`;
   const command = user === undefined ? "logmr-node --join" : "logmr login";
-  return `For ${user ?? "another machine"}, ${often}, within ${shortDuration(forMs)}:  ${command}`;
+  return `For ${user ?? "a new node"} (usable ${often} within ${shortDuration(forMs)}):  ${command}`;
 }
 
 const userOf = (name: string, { roles, sources, valid, maxJobs }: TokenFlags): UserGrant => ({

@@ -1,4 +1,4 @@
-/** `logmr cluster`: who belongs to a cluster with credentials, and who may ask it. */
+/** `logmr cluster`: manages the credentials of a secured cluster. */
 
 import { Command } from "commander";
 import { initCommand } from "./cluster-init.js";
@@ -8,7 +8,7 @@ import { tokenCommand } from "./cluster-token.js";
 
 export function clusterCommand(): Command {
   return new Command("cluster")
-    .description("let machines and people in, and put them out")
+    .description("manage tokens and certificates")
     .addCommand(initCommand())
     .addCommand(tokenCommand())
     .addCommand(removeCommand())

@@ -1,4 +1,4 @@
-/** `logmr login`: a token becomes a certificate, which all commands use by themselves from then on. */
+/** `logmr login`: exchanges a token for a certificate, which later commands use automatically. */
 
 import { generateKeyPairSync, X509Certificate } from "node:crypto";
 import { mkdirSync } from "node:fs";
@@ -24,13 +24,13 @@ interface LoginFlags {
 
 export function loginCommand(): Command {
   return new Command("login")
-    .description("sign in to a cluster with a token of logmr cluster token --user NAME")
-    .argument("<host:port>", "the peer-to-peer address of the node that made the token, as its message says")
-    .requiredOption("--token <token>", "the token")
-    .option("--files <dir>", "write ca.pem, cert.pem and key.pem there, for programs, and sign nobody in")
+    .description("sign in to a cluster with a token from logmr cluster token --user NAME")
+    .argument("<host:port>", "the peer-to-peer address of the node that created the token")
+    .requiredOption("--token <token>", "redeem this token")
+    .option("--files <dir>", "write ca.pem, cert.pem and key.pem to this directory instead of signing in")
     .action(async (address: string, { token: text, files }: LoginFlags) => {
       const token = decodeToken(text);
-      if (token === undefined) throw new CommandError(EXIT.usage, "--token is no token: it begins with logmr-join-");
+      if (token === undefined) throw new CommandError(EXIT.usage, "--token is not valid; a token starts with logmr-join-");
       if (!isHostPort(address)) {
         throw new CommandError(EXIT.usage, `${JSON.stringify(address)} is not HOST:PORT, such as 10.0.0.5:7400`);
       }
@@ -42,37 +42,37 @@ export function loginCommand(): Command {
       const answer = await signIn(address, token, publicKey).catch((error: unknown) => refuse(address, error));
       const certificate = new X509Certificate(answer.certificate);
       const holder = holderOf(certificate);
-      if (holder?.kind !== "user") throw new CommandError(EXIT.failed, `${address} gave no person's certificate`);
+      if (holder?.kind !== "user") throw new CommandError(EXIT.failed, `${address} did not return a user certificate`);
       const credential = { key, certificate: answer.certificate, issuer: answer.issuer };
       if (files !== undefined) {
         standardOutput().write(writeFiles(files, credential, holder, answer.grpc));
         return;
       }
       keepSignedIn(holder.cluster, credential, [answer.grpc]);
-      // This keeps the addresses of the others, too. Who may not know them has none.
+      // Listing the members also saves their addresses. It fails for a user who has only the metrics role.
       await withNode(answer.grpc, (client) => client.members()).catch(() => undefined);
       const until = new Date(certificate.validTo).toISOString().slice(0, 10);
       standardOutput().write(`Signed in to ${holder.cluster} as ${holder.name} until ${until}: ${mayText(holder)}.\n`);
     });
 }
 
-/** `read, submit; sources web` */
+/** For example, `read, submit; sources web`. */
 const mayText = ({ roles, sources }: UserHolder): string =>
   `${roles.join(", ")}; ${sources === "all" ? "all sources" : `sources ${sources.join(", ")}`}`;
 
-/** What libraries need to know besides the files. */
+/** Writes the PEM files and returns instructions for configuring a TLS client. */
 function writeFiles(directory: string, credential: Credential, { cluster, name }: UserHolder, grpc: string): string {
   const { certificate, key, issuer } = credential;
   mkdirSync(directory, { recursive: true, mode: 0o700 });
   const contents = { "ca.pem": issuer, "cert.pem": certificate, "key.pem": key };
   for (const [file, text] of Object.entries(contents)) replaceFile(join(directory, file), text, 0o600);
   return (
-    `Wrote ca.pem, cert.pem and key.pem of ${name} to ${shellWord(directory)}.\n` +
-    `gRPC is at ${grpc}. Whatever the address, the server's name is ${serverName(cluster)}.\n`
+    `Wrote ca.pem, cert.pem and key.pem for ${name} to ${shellWord(directory)}.\n` +
+    `The gRPC address is ${grpc}. The TLS server name of every node is ${serverName(cluster)}.\n`
   );
 }
 
 async function refuse(address: string, error: unknown): Promise<never> {
   const reason = error instanceof AdmissionError ? error.message : await tokenProblem(address, error);
-  throw new CommandError(EXIT.unreachable, `${address} signs nobody in with this token: ${reason}`, error);
+  throw new CommandError(EXIT.unreachable, `cannot sign in at ${address}: ${reason}`, error);
 }

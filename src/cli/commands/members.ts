@@ -1,4 +1,4 @@
-/** `logmr members`: the cluster as a node sees it. */
+/** `logmr members`: lists the members of a cluster, as seen by one node. */
 
 import { Command, InvalidArgumentError } from "commander";
 import { safeText } from "../../base/safe-text.js";
@@ -39,7 +39,7 @@ function noteBlocked(members: readonly ListedMember[]): void {
   }
 }
 
-/** Which cluster the asked node belongs to; released nodes do not know it. */
+/** Returns the heading with the cluster id. Nodes of protocol version 2 do not report an id. */
 function clusterLines({ self, members }: ListedCluster): readonly string[] {
   const cluster = members.find(({ id }) => id === self)?.cluster;
   return cluster === undefined ? [] : [`cluster ${cluster}`];
@@ -50,12 +50,12 @@ const byName = (left: ListedMember, right: ListedMember): number =>
 
 export function membersCommand(): Command {
   return new Command("members")
-    .description("the cluster as a node sees it")
+    .description("list the members of a cluster")
     .addOption(nodeOption())
-    .option("--all", "also members that were retired", false)
+    .option("--all", "include retired members", false)
     .option(
       "--output <format>",
-      "text says what to do about whom; table has addresses; json (default: text on a terminal, else json)",
+      "print text (with advice), table (with addresses) or json (default: text on a terminal, otherwise json)",
       membersFormat,
     )
     .addCommand(retireCommand())
@@ -72,6 +72,6 @@ export function membersCommand(): Command {
 
 function membersFormat(text: string): "text" | ListingFormat {
   const format = FORMATS.find((known) => known === text);
-  if (format === undefined) throw new InvalidArgumentError(`It is one of ${FORMATS.join(", ")}.`);
+  if (format === undefined) throw new InvalidArgumentError(`Expected one of ${FORMATS.join(", ")}.`);
   return format;
 }

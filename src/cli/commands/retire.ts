@@ -1,4 +1,4 @@
-/** `logmr members retire NAME`: takes a member out for good, also a dead one, and with it the files that only it has. */
+/** `logmr members retire NAME`: permanently removes a member, alive or dead, and the logs that only it has. */
 
 import { createInterface } from "node:readline/promises";
 import { Command } from "commander";
@@ -12,10 +12,10 @@ import { standardOutput } from "../output/standard-streams.js";
 
 export function retireCommand(): Command {
   return new Command("retire")
-    .description("take a member out for good, also a dead one, and with it the files that only it has")
-    .argument("<name>", "its name, or the end of its id")
+    .description("permanently remove a member, alive or dead, and the logs that only it has")
+    .argument("<name>", "the member's name or id suffix")
     .addOption(nodeOption())
-    .option("--yes", "do not ask first", false)
+    .option("--yes", "skip the confirmation prompt", false)
     .action(async (name: string, flags: { readonly node?: string; readonly yes: boolean }, command: Command) => {
       const { node } = command.optsWithGlobals<{ readonly node?: string }>();
       await retire(name, node, flags.yes);
@@ -34,38 +34,38 @@ async function retire(name: string, node: string | undefined, isAgreed: boolean)
   const copies = await withNode(asked, (client) => client.retire(member.id));
   const later = members.filter(({ id, state }) => id !== member.id && (state === "dead" || state === "suspect"));
   const unaware = later.map(
-    (absent) => `; ${safeText(absent.name)} is ${absent.away ? "away" : absent.state} and will hear of it`,
+    (absent) => `; ${safeText(absent.name)} is ${absent.away ? "away" : absent.state} and will be updated after reconnecting`,
   );
-  const kept = `${copies} ${copies === 1 ? "member has" : "members have"} that on disk`;
-  standardOutput().write(`${safeText(member.name)} is retired. ${kept}${unaware.join("")}.\n`);
+  const kept = `The change is stored on ${copies} ${copies === 1 ? "member" : "members"}`;
+  standardOutput().write(`Retired ${safeText(member.name)}. ${kept}${unaware.join("")}.\n`);
 }
 
-/** Of several members with the name the one that does not live: its machine was replaced. */
+/** Finds a member by name or id suffix. If a replaced machine left two members with one name, picks the absent one. */
 export function chosen(members: readonly ListedMember[], name: string): ListedMember {
   const named = members.filter((member) => member.name === name || member.id.endsWith(name.replace("\u2026", "")));
   const absent = named.filter(({ state }) => state !== "alive");
   const [member, ...others] = absent.length === 1 ? absent : named;
   if (member === undefined) {
     const known = members.map((other) => safeText(other.name)).join(", ");
-    throw new CommandError(EXIT.input, `there is no member ${JSON.stringify(name)}; there are ${known}`);
+    throw new CommandError(EXIT.input, `no member is named ${JSON.stringify(name)}; the members are ${known}`);
   }
   if (others.length === 0) return member;
   const ids = named.map((one) => `${idEnd(one)} (${one.state}, ${one.listen})`).join(", ");
   throw new CommandError(
     EXIT.usage,
-    `${named.length} members are named ${safeText(name)}; give the end of an id: ${ids}`,
+    `${named.length} members are named ${safeText(name)}; use an id suffix instead: ${ids}`,
   );
 }
 
 async function isRight(member: ListedMember): Promise<boolean> {
   const loss = lossText(member);
-  const lives = member.state === "alive" ? ", and it is alive," : "";
-  const what = loss === undefined ? "" : `, and with it what only it has: ${loss}`;
-  const question = `${safeText(member.name)} (${idEnd(member)})${lives} goes for good${what}.`;
-  if (process.stdin.isTTY !== true) throw new CommandError(EXIT.usage, `${question} Say --yes if that is right`);
+  const lives = member.state === "alive" ? ", which is still running" : "";
+  const what = loss === undefined ? "" : ` These logs will become unavailable: ${loss}.`;
+  const question = `This permanently removes ${safeText(member.name)} (${idEnd(member)})${lives}.${what}`;
+  if (process.stdin.isTTY !== true) throw new CommandError(EXIT.usage, `${question} Pass --yes to confirm`);
   const terminal = createInterface({ input: process.stdin, output: process.stderr });
   try {
-    return /^y(es)?$/i.test((await terminal.question(`${question} Right? [y/N] `)).trim());
+    return /^y(es)?$/i.test((await terminal.question(`${question} Continue? [y/N] `)).trim());
   } finally {
     terminal.close();
   }

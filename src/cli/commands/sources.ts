@@ -1,4 +1,4 @@
-/** `logmr sources`: the log files that a cluster offers, and who holds them. */
+/** `logmr sources`: lists a cluster's log files and the nodes that hold them. */
 
 import { Command } from "commander";
 import { safeText } from "../../base/safe-text.js";
@@ -18,11 +18,11 @@ interface ListedFile {
   readonly name: string;
   readonly path: string;
   readonly bytes: number;
-  /** Names of the nodes that offer it. */
+  /** Names of the nodes that have the file. */
   readonly holders: readonly string[];
   readonly format: string;
   readonly shared: boolean;
-  /** Bytes at the end that a query leaves out for now. */
+  /** Size of an unfinished last line, which queries skip. */
   readonly tailBytes: number;
 }
 
@@ -37,7 +37,7 @@ const COLUMNS: readonly ListingColumn<ListedFile>[] = [
 
 export function sourcesCommand(): Command {
   return new Command("sources")
-    .description("the log files that a cluster offers, and who holds them")
+    .description("list a cluster's log files and the nodes that hold them")
     .addOption(nodeOption())
     .addOption(listingOutputOption())
     .action(async (flags: { readonly node?: string; readonly output?: ListingFormat }) => {
@@ -54,7 +54,7 @@ export function sourcesCommand(): Command {
         }),
       );
       standardOutput().write(listingText(listed, COLUMNS, flags.output, standardOutput()));
-      if (omitted > 0) standardError().write(`logmr: ${omitted} more files are not listed: an answer takes no more\n`);
+      if (omitted > 0) standardError().write(`logmr: ${omitted} more files are not listed because the response is too large\n`);
       for (const note of notes) standardError().write(`logmr: ${safeText(note)}\n`);
       printNotes(unreachable.map(unreachableNote));
     });

@@ -24,7 +24,7 @@ export function defaultNode(): string | undefined {
   const [signedIn, another] = allSignedIn();
   if (another === undefined) return signedIn?.nodes.join(",");
   const clusters = allSignedIn().map(({ cluster, nodes }) => `${cluster} (${nodes.join(",")})`);
-  throw new CommandError(EXIT.usage, `you are signed in to ${nameList(clusters)}: name a node with --node`);
+  throw new CommandError(EXIT.usage, `you are signed in to ${nameList(clusters)}; choose a cluster with --node`);
 }
 
 /** Returns the default node if `from` names a cluster source, such as `web:access*`, rather than a local file. */
@@ -41,7 +41,7 @@ export function localNode(dataDir?: string): string {
   if (socket !== undefined) return socketAddress(socket);
   throw new CommandError(
     EXIT.unreachable,
-    `no node runs with ${directories.join(" or ")}, or it belongs to another user; ` +
+    `no node is running with the data directory ${directories.join(" or ")}, or it belongs to another user; ` +
       "run this command as the node's user, or pass a different --data-dir",
   );
 }

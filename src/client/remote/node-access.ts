@@ -1,21 +1,21 @@
-/** Reaches nodes with the credential of their cluster, or in plain text where a cluster has none. */
+/** Connects to nodes with the user's credentials for their cluster, or in plaintext if the cluster has none. */
 
 import { isSocketAddress } from "../../node/adapters/grpc/node-address.js";
 import { nodeProblem, wantsCertificate } from "../../node/adapters/grpc/node-problem.js";
 import { greetSecurely } from "../../node/adapters/grpc/secure-greeting.js";
 import type { ListedMember } from "../../node/adapters/grpc/wire-cluster.js";
-import { ENDS_SOON_MS, endedText } from "../../node/security/callers.js";
+import { ENDS_SOON_MS, expiredText } from "../../node/security/callers.js";
 import { hasOwnNode } from "./default-node.js";
 import { findNode } from "./find-node.js";
 import { NodeClient } from "./node-client.js";
 import type { NodeAccess } from "./roaming-client.js";
 import { allSignedIn, keepNodes, markSuperseded, type SignedIn } from "./signed-in.js";
 
-const ISSUER_REPLACED = endedText("the cluster replaced its issuer");
+const ISSUER_REPLACED = "your certificate is no longer valid because the cluster replaced its issuer; sign in again";
 
 /**
- * The first node that answers decides: all that are asked later are of its cluster, and nothing is said to them in plain text if
- * it has credentials.
+ * The first node that responds determines the cluster. All later nodes must belong to it, and if it is secured, no
+ * request is sent in plaintext.
  */
 export class SignedAccess implements NodeAccess {
   readonly #signedIn = allSignedIn();
@@ -24,7 +24,7 @@ export class SignedAccess implements NodeAccess {
   readonly #superseded = new Set(this.#signedIn.filter(({ isSuperseded }) => isSuperseded));
   #chosen: SignedIn | undefined;
 
-  /** `warn` hears of a certificate that ends soon. */
+  /** `warn` receives a message if the certificate expires soon. */
   constructor(warn: (line: string) => void = (line) => void process.stderr.write(line)) {
     this.#warn = warn;
   }
@@ -38,10 +38,10 @@ export class SignedAccess implements NodeAccess {
     findNode(addresses, async (address, signal) => {
       const problem = await this.#problemAt(address, signal);
       const isOwn = problem === wantsCertificate(address) && hasOwnNode();
-      return isOwn ? `${problem}; the node of this machine needs neither: leave out --node` : problem;
+      return isOwn ? `${problem}. To use the local node without a certificate, omit --node` : problem;
     });
 
-  /** The next command finds the cluster by its newest members. */
+  /** Saves the current members' addresses for later commands. */
   readonly learn = (members: readonly ListedMember[]): void => {
     if (this.#chosen === undefined) return;
     const there = members.filter(({ state }) => state !== "left").map(({ grpc }) => grpc);
@@ -61,7 +61,7 @@ export class SignedAccess implements NodeAccess {
 
   async #secureProblem(address: string, signedIn: SignedIn, signal: AbortSignal): Promise<string | undefined> {
     const { cluster, ends } = signedIn;
-    if (ends.getTime() < Date.now()) return endedText(day(ends));
+    if (ends.getTime() < Date.now()) return expiredText(ends);
     if (this.#superseded.has(signedIn)) return ISSUER_REPLACED;
     const greeting = await greetSecurely(address, signedIn, signal);
     if (greeting.kind === "refused" && greeting.cluster === cluster && greeting.issuerNumber > signedIn.issuerNumber) {
@@ -71,19 +71,19 @@ export class SignedAccess implements NodeAccess {
     // Checked again because several addresses are probed concurrently.
     if (this.#superseded.has(signedIn)) return ISSUER_REPLACED;
     if (signal.aborted) return undefined;
-    if (greeting.kind === "stranger") {
-      // Nobody listens, or what does speaks no TLS: only the first is told to a stranger.
+    if (greeting.kind === "unrecognized") {
+      // Either nothing is listening, or the server does not use TLS.
       return (
-        (await nodeProblem(address, signal)) ?? `${address} is open, and ${cluster} is not: nothing was asked there`
+        (await nodeProblem(address, signal)) ?? `${address} does not use TLS, but cluster ${cluster} is secured; no request was sent`
       );
     }
-    if (greeting.cluster !== cluster) return `${address} is of cluster ${greeting.cluster}, and not of ${cluster}`;
+    if (greeting.cluster !== cluster) return `${address} belongs to cluster ${greeting.cluster}, not to ${cluster}`;
     if (greeting.kind === "refused") {
       return `${address} does not accept your certificate; the node may be out of date or removed from the cluster`;
     }
     this.#byAddress.set(address, signedIn);
     if (ends.getTime() - Date.now() < ENDS_SOON_MS) {
-      this.#warn(`logmr: your certificate for ${cluster} ends on ${day(ends)}: sign in again before that\n`);
+      this.#warn(`logmr: your certificate for ${cluster} expires on ${day(ends)}; sign in again before then\n`);
     }
     return undefined;
   }

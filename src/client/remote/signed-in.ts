@@ -1,6 +1,6 @@
 /**
- * Who this user is in which cluster: `~/.config/logmr/CLUSTER.pem` has a key, its certificate, the issuer, and in the lines
- * before them the gRPC addresses of nodes.
+ * The user's credentials, one file per cluster. `~/.config/logmr/CLUSTER.pem` contains the gRPC addresses of the nodes,
+ * followed by the private key, the certificate and the issuer.
  */
 
 import { X509Certificate } from "node:crypto";
@@ -14,7 +14,7 @@ import { CommandError, EXIT } from "../exit-codes.js";
 export interface SignedIn extends Credential {
   readonly cluster: string;
   readonly name: string;
-  /** `HOST:PORT` of gRPC. */
+  /** gRPC addresses, as `HOST:PORT`. */
   readonly nodes: readonly string[];
   readonly ends: Date;
   readonly issuerNumber: number;
@@ -29,7 +29,7 @@ const PEM = /-----BEGIN ([A-Z ]+)-----[^-]+-----END \1-----\n?/g;
 const directory = (): string => join(process.env.XDG_CONFIG_HOME || join(homedir(), ".config"), "logmr");
 const pathOf = (cluster: string): string => join(directory(), `${cluster}.pem`);
 
-/** Replaces what there was for the cluster. Returns the file's path. */
+/** Replaces the credentials for the cluster, and returns the file's path. */
 export function keepSignedIn(
   cluster: string,
   { key, certificate, issuer }: Credential,
@@ -42,8 +42,8 @@ export function keepSignedIn(
 }
 
 /**
- * Puts these addresses in the place of those that are known; the ones that stay keep their order. It changes nothing if the user has
- * signed in anew meanwhile, or where nothing can be written: the command has another purpose.
+ * Updates the saved addresses, keeping the order of existing ones. Does nothing if the user has signed in again in the
+ * meantime or the file cannot be written.
  */
 export function keepNodes({ cluster, certificate }: SignedIn, nodes: readonly string[]): void {
   try {
@@ -52,7 +52,7 @@ export function keepNodes({ cluster, certificate }: SignedIn, nodes: readonly st
     const next = [...new Set([...known.nodes.filter((node) => nodes.includes(node)), ...nodes])];
     if (next.join() !== known.nodes.join()) keepSignedIn(cluster, known, next);
   } catch {
-    // The addresses that are known go on working.
+    // The saved addresses remain usable.
   }
 }
 
@@ -66,7 +66,7 @@ export function markSuperseded({ cluster, certificate }: SignedIn): void {
   }
 }
 
-/** All clusters that this user is signed in to. Throws a CommandError for a file that cannot be used. */
+/** Loads the credentials for all clusters. Throws a CommandError for an unusable file. */
 export function allSignedIn(): readonly SignedIn[] {
   if (!existsSync(directory())) return [];
   return readdirSync(directory())
@@ -77,19 +77,19 @@ export function allSignedIn(): readonly SignedIn[] {
 
 function read(path: string): SignedIn {
   if ((statSync(path).mode & 0o004) !== 0) {
-    throw new CommandError(EXIT.usage, `everyone on this machine can read ${path}: chmod 600 it`);
+    throw new CommandError(EXIT.usage, `${path} is world-readable; restrict it with chmod 600`);
   }
   const text = readFileSync(path, "utf8");
   const [key = "", certificate = "", issuer = ""] = text.match(PEM) ?? [];
   try {
     const parsed = new X509Certificate(certificate);
     const holder = holderOf(parsed);
-    if (holder?.kind !== "user") throw new Error("it is no person's certificate");
+    if (holder?.kind !== "user") throw new Error("not a user certificate");
     const nodes = text.split("\n").flatMap((line) => (line.startsWith(NODE_LINE) ? line.slice(NODE_LINE.length) : []));
     const { cluster, name } = holder;
     const issuerState = { issuerNumber: issuerNumberOf(parsed), isSuperseded: text.startsWith(SUPERSEDED_LINE) };
     return { key, certificate, issuer, cluster, name, nodes, ends: new Date(parsed.validTo), ...issuerState };
   } catch (cause) {
-    throw new CommandError(EXIT.usage, `${path} is damaged: remove it, and sign in again with logmr login`, cause);
+    throw new CommandError(EXIT.usage, `${path} is damaged; delete it and sign in again with logmr login`, cause);
   }
 }

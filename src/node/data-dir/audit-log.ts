@@ -1,28 +1,28 @@
-/** `DIR/audit.log`: who asked what of a node with credentials, a line of JSON each. Old lines go when there are too many. */
+/** `DIR/audit.log`: the calls made to a secured node, as one JSON object per line. The log is rotated by size. */
 
 import { appendFileSync, renameSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
 
 export interface AuditEntry {
-  /** ISO 8601 in UTC, when the call ended. */
+  /** When the call finished, in ISO 8601 UTC. */
   readonly time: string;
-  /** Null for the node's own user, and for somebody without a valid certificate. */
+  /** Null for the node's own user and for callers without a valid certificate. */
   readonly name: string | null;
-  /** `HOST:PORT` of the caller; null for the node's own socket. */
+  /** The caller's `HOST:PORT`, or null for the admin socket. */
   readonly from: string | null;
-  /** Such as `Jobs.Submit`. */
+  /** For example, `Jobs.Submit`. */
   readonly call: string;
   readonly job: string | null;
   readonly sql: string | null;
-  /** Those that the caller may read. */
+  /** The sources that the caller may read. */
   readonly sources: "all" | readonly string[] | null;
-  /** `OK`, or the name of gRPC's code. */
+  /** The name of the gRPC status code, such as `OK`. */
   readonly outcome: string;
 }
 
 const FILE = "audit.log";
 const FILE_BYTES = 16 * 1024 * 1024;
-/** `audit.log`, `audit.log.1` and so on, from the youngest to the oldest. */
+/** Number of files to keep: `audit.log`, `audit.log.1` and so on, newest first. */
 const FILES = 8;
 
 export class AuditLog {
@@ -30,14 +30,13 @@ export class AuditLog {
   readonly #fileBytes: number;
   #bytes: number;
 
-  /** In a node's data directory. */
   constructor(dataDir: string, fileBytes = FILE_BYTES) {
     this.#path = join(dataDir, FILE);
     this.#fileBytes = fileBytes;
     this.#bytes = statSync(this.#path, { throwIfNoEntry: false })?.size ?? 0;
   }
 
-  /** Throws the error of a disk that takes no more. */
+  /** Throws if the disk is full. */
   write(entry: AuditEntry): void {
     const line = Buffer.from(`${JSON.stringify(entry)}\n`);
     if (this.#bytes > 0 && this.#bytes + line.length > this.#fileBytes) this.#rotate();

@@ -1,7 +1,7 @@
 /**
- * One process a data directory. Node has no file locks, so the lock is a symbolic link whose target names its owner: it is made
- * in one step, and on a full disk too. An owner that died without removing it is recognised by its process id and start time,
- * and by its silence, and is replaced.
+ * Ensures that only one process uses a data directory. Node has no file locks, so the lock is a symbolic link whose
+ * target identifies the owner; creating one is atomic and works on a full disk. A stale lock is detected by the owner's
+ * process id, start time and socket, and is replaced.
  */
 
 import { existsSync, mkdirSync, readFileSync, readlinkSync, renameSync, rmSync, symlinkSync } from "node:fs";
@@ -12,7 +12,7 @@ const LOCK_FILE = "lock";
 
 interface Owner {
   readonly pid: number;
-  /** What tells this process from a later one with the same id; empty where the platform does not say. */
+  /** The start time, which guards against process id reuse. Empty if the platform does not provide it. */
   readonly started: string;
 }
 
@@ -21,13 +21,13 @@ export class DataDirLockedError extends Error {
 
   constructor(dataDir: string, owner: string) {
     super(
-      `the data directory ${dataDir} is in use by ${owner}; stop that one, or give this node its own with --data-dir`,
+      `the data directory ${dataDir} is in use by ${owner}; stop that process, or choose another --data-dir`,
     );
     this.name = "DataDirLockedError";
   }
 }
 
-/** The directory cannot be made or written to, or has no room. */
+/** The directory cannot be created or written to, or the disk is full. */
 export class UnusableDataDirError extends Error {
   readonly code = "data-dir-unusable";
 
@@ -39,8 +39,8 @@ export class UnusableDataDirError extends Error {
 }
 
 /**
- * Creates the directory if need be, and locks it until `release`. Throws {@link DataDirLockedError}, and an
- * UnusableDataDirError.
+ * Creates the directory if necessary and locks it until `release` is called. Throws {@link DataDirLockedError} or
+ * {@link UnusableDataDirError}.
  */
 export async function lockDataDir(dataDir: string): Promise<{ readonly release: () => void }> {
   const path = join(dataDir, LOCK_FILE);
@@ -50,8 +50,8 @@ export async function lockDataDir(dataDir: string): Promise<{ readonly release: 
     while (!linkUnlessThere(JSON.stringify(mine), path)) {
       const owner = readOwner(path);
       if (owner !== undefined && isAlive(owner)) throw new DataDirLockedError(dataDir, `process ${owner.pid}`);
-      if (await isOwned(dataDir)) throw new DataDirLockedError(dataDir, "a process of another container");
-      // Whoever moves the stale link away first wins; the other one finds nothing to move and tries to link again.
+      if (await isOwned(dataDir)) throw new DataDirLockedError(dataDir, "a process in another container");
+      // If two processes race, only one moves the stale link. Both then try to create the link again.
       moveAway(path, `${path}.${process.pid}.stale`);
     }
   } catch (error) {
@@ -68,14 +68,16 @@ export async function lockDataDir(dataDir: string): Promise<{ readonly release: 
   };
 }
 
-/** With those above it. Node's own way tries for ever where a parent is there and takes no directory, as /proc does. */
+/**
+ * Like `mkdir -p`. Node's recursive mkdir loops forever if a parent exists but allows no subdirectories, like /proc.
+ */
 function makeDirectory(path: string): void {
   if (existsSync(path)) return;
   if (dirname(path) !== path) makeDirectory(dirname(path));
   try {
     mkdirSync(path, { mode: 0o700 });
   } catch (error) {
-    // Another node may have made it meanwhile.
+    // Another node may have created it concurrently.
     if (!hasCode(error, "EEXIST")) throw error;
   }
 }
@@ -119,7 +121,7 @@ function isAlive(owner: Owner): boolean {
   return started === undefined || owner.started === "" || started === owner.started;
 }
 
-/** The 22nd field of a process's `stat`: its start, in clock ticks since boot. Undefined without /proc. */
+/** Returns a process's start time in clock ticks since boot (field 22 of `stat`), or undefined without /proc. */
 function startOf(pid: number): string | undefined {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, "utf8");

@@ -1,4 +1,4 @@
-/** A node's name, kept in its data directory: one that was given once is its name until another is given. */
+/** Stores a node's name in its data directory, so that `--name` is needed only once. */
 
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -6,7 +6,7 @@ import { replaceFile } from "../../runtime/replace-file.js";
 
 const NAME_FILE = "name";
 
-/** `given`, or the one that was given before, or `fallback`. Throws an Error of the operating system. */
+/** Returns `given`, the stored name, or `fallback`, in that order of preference. Throws on I/O errors. */
 export function keptName(dataDir: string, given: string | undefined, fallback: string): string {
   const path = join(dataDir, NAME_FILE);
   const kept = existsSync(path) ? readFileSync(path, "utf8").trim() : "";

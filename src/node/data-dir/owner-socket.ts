@@ -1,6 +1,6 @@
 /**
- * How the owner of a directory is found where its process id means nothing: in another container that has the same volume. It
- * listens on a socket in the directory, which a file system shows to all processes of its machine.
+ * Detects a directory's owner in another container with the same volume, where process ids are meaningless. The owner
+ * listens on a Unix socket in the directory, which is visible across containers.
  */
 
 import { rmSync } from "node:fs";
@@ -9,7 +9,7 @@ import { socketPath } from "./socket-path.js";
 
 const SOCKET_FILE = "owner";
 
-/** Whether a process of this machine listens there; one that is frozen does. */
+/** Whether a process is listening on the socket. A stopped process counts as listening. */
 export function isOwned(directory: string): Promise<boolean> {
   const path = socketPath(directory, SOCKET_FILE);
   if (path === undefined) return Promise.resolve(false);
@@ -22,7 +22,7 @@ export function isOwned(directory: string): Promise<boolean> {
   });
 }
 
-/** Listens for those who ask, until it is called off. Where there can be no socket, nobody is told, and nothing else changes. */
+/** Listens until the returned function is called. Does nothing if the socket cannot be created. */
 export function showOwner(directory: string): Promise<() => void> {
   const path = socketPath(directory, SOCKET_FILE);
   if (path === undefined) return Promise.resolve(() => undefined);

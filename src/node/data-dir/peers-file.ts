@@ -1,13 +1,10 @@
-/**
- * Nodes to join, named in a file that whoever runs the cluster keeps up to date: one `HOST:PORT` a line; blank lines and
- * what follows a `#` do not count. It is read again whenever it changes.
- */
+/** Reads and watches `--peers-file`: one `HOST:PORT` per line, with blank lines and `#` comments ignored. */
 
 import { readFileSync, statSync } from "node:fs";
 import { parseHostPort } from "../../base/host-port.js";
 import { ConfigError } from "../settings/config.js";
 
-/** By time and size, not by events of the file system: a mounted file that is replaced through a link tells of nothing. */
+/** The file is polled, because a mounted file that is replaced through a symlink produces no file system event. */
 const LOOK_EVERY_MS = 1_000;
 
 /** Throws a {@link ConfigError}. */
@@ -17,7 +14,7 @@ export function readPeersFile(path: string): readonly string[] {
     text = readFileSync(path, "utf8");
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error);
-    throw new ConfigError("unreadable", `cannot read the file of peers ${path}: ${reason}`);
+    throw new ConfigError("unreadable", `cannot read the peers file ${path}: ${reason}`);
   }
   const lines = text.split("\n").map((line) => line.replace(/#.*$/, "").trim());
   for (const [index, line] of lines.entries()) {
@@ -30,12 +27,14 @@ function checkAddress(text: string, where: string): void {
   try {
     parseHostPort(text);
   } catch {
-    const message = `${where} is ${JSON.stringify(text)}; a line is HOST:PORT, such as 10.0.0.5:7400`;
+    const message = `${where} is ${JSON.stringify(text)}; expected HOST:PORT, such as 10.0.0.5:7400`;
     throw new ConfigError("bad-value", message);
   }
 }
 
-/** Calls back at every change, with an error where the file cannot be used any more. Returns what ends it. */
+/**
+ * Calls `onChange` with the new peers, or an error, whenever the file changes. Returns a function that stops watching.
+ */
 export function watchPeersFile(path: string, onChange: (peers: readonly string[] | ConfigError) => void): () => void {
   let seen = stateOf(path);
   const timer = setInterval(() => {
@@ -53,7 +52,7 @@ export function watchPeersFile(path: string, onChange: (peers: readonly string[]
   return () => clearInterval(timer);
 }
 
-/** Differs whenever the file does, by all that is likely. */
+/** Returns a string that almost certainly changes whenever the file does. */
 function stateOf(path: string): string {
   const state = statSync(path, { throwIfNoEntry: false });
   return state === undefined ? "absent" : `${state.ino} ${state.size} ${state.mtimeMs} ${state.ctimeMs}`;

@@ -1,9 +1,9 @@
 /**
- * What two sides say to each other on a new connection before anything else, once libp2p's noise has proved their peer ids.
- * Members show their passes; who has none has a token.
+ * The admission handshake. It runs on each new connection, after Noise has authenticated the peer ids and before any
+ * other protocol. Members present a pass; applicants present a token.
  *
- *     member     member →, ← member, then each says welcome or refused; or who has a newer issuer hands it over
- *     applicant  applicant →, ← member, and only if that is the token's cluster: secret →, ← file or certificate
+ *     member     member →, ← member, then each side sends welcome or refused, or the file if its issuer is newer
+ *     applicant  applicant →, ← member, then, only if that is the token's cluster: secret →, ← file or certificate
  */
 
 import type { NodeId } from "../../base/ids.js";
@@ -22,34 +22,34 @@ import { isPassFor } from "./passes.js";
 import { isTokenOf, type Token } from "./tokens.js";
 import type { Trust } from "./trust.js";
 
-/** An encrypted connection to a peer whose id is proved. */
+/** An encrypted connection to a peer whose id has been authenticated. */
 export interface Dialogue {
   readonly peer: NodeId;
-  /** Where the peer is seen. */
+  /** The peer's remote address. */
   readonly address: string;
   say(message: Message): Promise<void>;
-  /** The next JSON value. Throws an Error if it is longer, or if the connection ends first. */
+  /** Reads the next JSON value. Throws if it exceeds `maxBytes` or the connection closes first. */
   hear(mostBytes: number): Promise<unknown>;
   /** Resolves when the peer has closed the connection. */
   ended(): Promise<void>;
 }
 
-/** What an applicant asks for. */
+/** An applicant's request. */
 export type Wanted = Omit<Message<"join">, "secret"> | Omit<Message<"sign-in">, "secret">;
 
-/** The other side said no, or is not who it has to be: to ask again does not help. */
+/** The peer refused the request or belongs to another cluster. Retrying will not help. */
 export class AdmissionError extends Error {
   override readonly name = "AdmissionError";
 }
 
-/** All that a peer says before it has proved who it is. */
+/** Maximum size of a message from a peer that has not been admitted. */
 const STRANGERS_BYTES = 4 * 1024;
-/** A file with 10,000 nodes that stay. */
+/** Large enough for a cluster file that lists 10,000 nodes. */
 const FILE_BYTES = 1024 * 1024;
 
 /**
- * A member's side. Resolves when the peer is a member by the same issuer; throws an Error with the reason for any other
- * end, after which the connection is to be closed. `grpc`: what people who sign in are told.
+ * Runs a member's side of the handshake. Resolves if the peer is a member with the same issuer. Otherwise throws, and
+ * the caller must close the connection. `grpc` returns the address given to users who sign in.
  */
 export async function admit(trust: Trust, dialogue: Dialogue, grpc: () => string): Promise<void> {
   const { file, pass } = trust;
@@ -63,15 +63,15 @@ export async function admit(trust: Trust, dialogue: Dialogue, grpc: () => string
   if (answer.kind === "refused") throw new Error(safeText(answer.reason));
   if (answer.kind === "file" && isBehind) {
     await trust.renew(decodeClusterFile(answer.text));
-    throw new Error("the cluster has a new issuer, which this node has now; it connects anew");
+    throw new Error("received the cluster's new issuer; reconnecting");
   }
   if (verdict.kind === "refused") return await endWith(dialogue, verdict.reason);
-  if (verdict.kind === "file") return await endWith(dialogue, "the peer had an older issuer, and got the new one");
-  if (isBehind || trust.file !== file) throw new Error("the cluster's issuer changes just now");
+  if (verdict.kind === "file") return await endWith(dialogue, "sent the new issuer to a peer that had an older one");
+  if (isBehind || trust.file !== file) throw new Error("the cluster's issuer is being replaced");
   trust.firstSeen.record(dialogue.peer);
 }
 
-/** What a member with this file says to one that shows `theirs`. */
+/** Decides how to respond to the credentials that a peer presented. */
 function judge(
   file: ClusterFile,
   peer: NodeId,
@@ -80,25 +80,25 @@ function judge(
   const refused = (reason: string): Message<"refused"> => ({ kind: "refused", reason });
   if (!isSignedBy(file.recoveryKey, theirs)) {
     return refused(
-      `this node is of cluster ${file.cluster}, not of ${safeText(theirs.cluster)}. If a disk was replaced: empty that ` +
+      `this node belongs to cluster ${file.cluster}, not to ${safeText(theirs.cluster)}. If a disk was replaced, empty that ` +
         "node's data directory, and start it with --join and --token",
     );
   }
-  if (!isPassFor(theirs.issuer, peer, theirs.pass)) return refused(`the pass is not for ${peer}`);
+  if (!isPassFor(theirs.issuer, peer, theirs.pass)) return refused(`the pass was not issued for ${peer}`);
   if (theirs.issuer === file.issuer || isLater(theirs, file)) return { kind: "welcome" };
   if (file.stays.includes(peer)) return { kind: "file", text: encodeClusterFile(file) };
   return refused(
-    "the cluster has a new issuer, and this node was not among those that stay. If it is to come back: start it with " +
+    "the cluster has a new issuer, and this node was removed. To rejoin, start it with " +
       "--new-identity, --join and --token",
   );
 }
 
-/** Redeems a token of this node. */
+/** Redeems a token that this node created. */
 async function serve(trust: Trust, dialogue: Dialogue, grpc: () => string): Promise<never> {
   const asked = await hearOne(dialogue, ["join", "sign-in"], STRANGERS_BYTES);
   const by = {
     peer: dialogue.peer,
-    name: asked.kind === "join" ? safeText(asked.name) : "somebody",
+    name: asked.kind === "join" ? safeText(asked.name) : "a client",
     address: dialogue.address,
   };
   const granted = trust.tokens.redeem(asked, by);
@@ -113,16 +113,16 @@ async function serve(trust: Trust, dialogue: Dialogue, grpc: () => string): Prom
     const certificate = await issueUserCertificate(file, { ...user, count }, asked.publicKey, validMs);
     await dialogue.say({ kind: "certificate", certificate, issuer: file.issuer, grpc: grpc() });
   }
-  return await endWith(dialogue, "the peer has asked with a token");
+  return await endWith(dialogue, "the peer connected only to redeem a token");
 }
 
-/** Who speaks last waits until the other has read it. */
+/** Waits for the peer to read the last message and close the connection, then throws. */
 async function endWith(dialogue: Dialogue, reason: string): Promise<never> {
   await dialogue.ended();
   throw new Error(reason);
 }
 
-/** An applicant's side: what the token gives. Throws an Error with the reason if that is nothing. */
+/** Runs an applicant's side of the handshake and returns the credentials. Throws if the token is refused. */
 export async function applyWith(
   token: Token,
   wanted: Wanted,
@@ -131,7 +131,7 @@ export async function applyWith(
   await dialogue.say({ kind: "applicant" });
   const member = await hearOne(dialogue, ["member"], STRANGERS_BYTES);
   if (!isTokenOf(token, member.issuer) || !isPassFor(member.issuer, dialogue.peer, member.pass)) {
-    throw new AdmissionError(`whoever answers at ${dialogue.address} is not of the token's cluster; nothing was sent`);
+    throw new AdmissionError(`the node at ${dialogue.address} does not belong to the token's cluster; the token was not sent`);
   }
   await dialogue.say({ ...wanted, secret: token.secret });
   const answer = await hearOne(dialogue, ["refused", "file", "certificate"], FILE_BYTES);
@@ -145,6 +145,6 @@ async function hearOne<Kind extends Message["kind"]>(
   mostBytes: number,
 ): Promise<Message<Kind>> {
   const message = messageOf(await dialogue.hear(mostBytes), kinds);
-  if (message === undefined) throw new Error(`${dialogue.address} says something else than ${kinds.join(" or ")}`);
+  if (message === undefined) throw new Error(`${dialogue.address} sent an unexpected message; expected ${kinds.join(" or ")}`);
   return message;
 }

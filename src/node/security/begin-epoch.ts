@@ -3,7 +3,7 @@ import type { NodeDriver } from "../driver/node-driver.js";
 import { type ClusterFile, epochOf } from "./cluster-file.js";
 import type { Trust } from "./trust.js";
 
-/** What a running node does when its cluster has a new issuer, `before` being the file that it had. */
+/** Returns the listener that restarts membership when the issuer changes. `before` is the previous cluster file. */
 export const beginEpoch =
   (trust: Trust, driver: Pick<NodeDriver, "begin">, log: Log) =>
   (before: ClusterFile): void => {
@@ -11,10 +11,10 @@ export const beginEpoch =
     if (file.number === before.number) {
       log.error(
         {},
-        "Two new issuers were made at a time, and this node had the one that lost: repeat logmr cluster remove",
+        "Two issuers were created concurrently and this node's was discarded; run logmr cluster remove again",
       );
     } else {
-      log.warn({}, "The cluster has a new issuer: people and programs have to sign in again");
+      log.warn({}, "The cluster has a new issuer; all users must sign in again");
     }
     driver.begin(epochOf(file));
   };

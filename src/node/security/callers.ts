@@ -1,38 +1,38 @@
-/** Tells callers apart by the certificates that TLS has checked. */
+/** Identifies callers by certificates that TLS has already verified. */
 
 import { X509Certificate } from "node:crypto";
 import { holderOf } from "./certificates.js";
 import type { Caller } from "./rights.js";
 import type { Trust } from "./trust.js";
 
-/** As Node's TLS gives it. */
+/** A subset of Node's `tls.PeerCertificate`. */
 export interface PeerCertificate {
   readonly raw: Buffer;
   readonly fingerprint256: string;
 }
 
-/** Why a caller is nobody, in words for people. */
+/** Why a caller could not be authenticated, as a message for the user. */
 export interface Unknown {
   readonly problem: string;
 }
 
 interface ReadCertificate {
   readonly holder: Caller | undefined;
-  /** Milliseconds since 1970 UTC. */
+  /** Unix time in milliseconds. */
   readonly endsMs: number;
 }
 
 const LOCAL: Caller = { kind: "local" };
 
-/** Certificates that are kept read: more than people who ask at a time. */
+/** Size of the cache of parsed certificates; more than the expected number of concurrent users. */
 const MAX_READ = 1_000;
 
-/** Whoever has a certificate is told so long before its end. */
+/** Users are warned this long before their certificate expires. */
 export const ENDS_SOON_MS = 14 * 24 * 3_600_000;
 
 const known = new WeakMap<Trust, Callers>();
 
-/** One for all listeners of a node. */
+/** Returns the instance that all listeners of a node share. */
 export function callersOf(trust: Trust | undefined): Callers {
   const callers = (trust && known.get(trust)) ?? new Callers(trust);
   if (trust !== undefined) known.set(trust, callers);
@@ -43,23 +43,23 @@ export class Callers {
   readonly #trust: Trust | undefined;
   readonly #read = new Map<string, ReadCertificate>();
 
-  /** Without `trust` everybody is the node's own user. */
+  /** Without `trust`, every caller has the permissions of the node's own user. */
   constructor(trust: Trust | undefined) {
     this.#trust = trust;
   }
 
   callerOf(certificate: PeerCertificate | undefined): Caller | Unknown {
     if (this.#trust === undefined) return LOCAL;
-    if (certificate === undefined) return { problem: "this needs a certificate: logmr login gives one" };
+    if (certificate === undefined) return { problem: "a certificate is required; get one with logmr login" };
     const { holder, endsMs } = this.#readOnce(certificate);
-    if (holder === undefined) return { problem: "the certificate names nobody" };
+    if (holder === undefined) return { problem: "the certificate does not identify a user or node" };
     if (holder.kind !== "user") return holder;
     this.#trust.users.record(holder.name);
-    if (holder.count < this.#trust.ended.countOf(holder.name)) return ended("revoked");
-    return endsMs < Date.now() ? ended(new Date(endsMs).toISOString().slice(0, 10)) : holder;
+    if (holder.count < this.#trust.ended.countOf(holder.name)) return { problem: REVOKED_TEXT };
+    return endsMs < Date.now() ? { problem: expiredText(new Date(endsMs)) } : holder;
   }
 
-  /** When the certificates end that people and programs have shown here: the latest of each name, in milliseconds since 1970 UTC. */
+  /** The latest expiration time of the certificates that each user has presented here, as Unix time in milliseconds. */
   get ends(): ReadonlyMap<string, number> {
     const ends = new Map<string, number>();
     for (const { holder, endsMs } of this.#read.values()) {
@@ -79,6 +79,6 @@ export class Callers {
   }
 }
 
-export const endedText = (why: string): string => `your certificate has ended (${why}): sign in again`;
+export const REVOKED_TEXT = "your certificate was revoked; sign in again";
 
-const ended = (why: string): Unknown => ({ problem: endedText(why) });
+export const expiredText = (date: Date): string => `your certificate expired on ${date.toISOString().slice(0, 10)}; sign in again`;

@@ -1,6 +1,7 @@
 /**
- * The certificates of a cluster: P-256, valid from 1970 on, so that no clock has to be right. The issuer and nodes never
- * expire, for a node could sign itself a new one at any time. A person's ends after a while, or when the person's count rises.
+ * A cluster's X.509 certificates. They use P-256 and are valid from 1970, so a clock that is behind does not reject
+ * them. Issuer and node certificates never expire, since a node could sign a new one at any time. User certificates
+ * expire, and are revoked by raising the user's revocation count.
  */
 
 import {
@@ -18,7 +19,7 @@ import type { ClusterFile } from "./cluster-file.js";
 export const ROLES = ["metrics", "read", "submit", "admin"] as const;
 export type Role = (typeof ROLES)[number];
 
-/** What TLS takes; all in PEM. */
+/** The PEM strings needed for a TLS connection. */
 export interface Credential {
   readonly certificate: string;
   readonly key: string;
@@ -35,24 +36,26 @@ export interface UserHolder {
   readonly kind: "user";
   readonly cluster: string;
   readonly name: string;
-  /** Certificates with a lower count than the cluster has for the name have ended. */
+  /**
+   * The user's revocation count at the time of issue. The certificate is revoked once the cluster's count is higher.
+   */
   readonly count: number;
   readonly roles: readonly Role[];
   readonly sources: "all" | readonly string[];
-  /** Unfinished jobs at a time; absent for as many as nodes give by themselves. */
+  /** Maximum number of unfinished jobs. If absent, the node's limit applies. */
   readonly maxJobs?: number;
 }
 
-/** Whom a certificate names. */
+/** The identity in a certificate. */
 export type Holder = NodeHolder | UserHolder;
 
 const EPOCH = new Date(0);
-/** RFC 5280 says "no end" so. */
+/** RFC 5280's value for a certificate that does not expire. */
 const NEVER = new Date("9999-12-31T23:59:59Z");
 
 const ECDSA = { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" } as const;
 
-/** The name that the certificates of all nodes have, whatever their addresses. */
+/** The DNS name in every node certificate, regardless of the node's address. */
 export const serverName = (cluster: string): string => `${cluster}.logmr.internal`;
 
 const USER_NAME = /^[A-Za-z0-9][A-Za-z0-9._@+-]{0,63}$/;
@@ -61,7 +64,7 @@ export const isUserName = (text: string): boolean => USER_NAME.test(text);
 
 export const isRole = (text: string): text is Role => ROLES.some((role) => role === text);
 
-/** A new certificate authority that may vouch for the nodes' name alone. */
+/** Creates a certificate authority that is constrained to the cluster's server name. */
 export async function makeIssuer(cluster: string, number: number): Promise<Pick<ClusterFile, "issuer" | "issuerKey">> {
   const { BasicConstraintsExtension, Extension, KeyUsageFlags, KeyUsagesExtension } = await x509();
   const { privateKey, publicKey } = newKeyPair();
@@ -79,7 +82,7 @@ export async function makeIssuer(cluster: string, number: number): Promise<Pick<
   return { issuer, issuerKey: pemOf(privateKey) };
 }
 
-/** A node signs its own: it serves, and calls other nodes. */
+/** Issues a node's own certificate, for use as both server and client. */
 export async function issueNodeCredential(file: ClusterFile, id: NodeId): Promise<Credential> {
   const { ExtendedKeyUsage, ExtendedKeyUsageExtension, SubjectAlternativeNameExtension } = await x509();
   const { privateKey, publicKey } = newKeyPair();
@@ -98,7 +101,7 @@ export async function issueNodeCredential(file: ClusterFile, id: NodeId): Promis
   return { certificate, key: pemOf(privateKey), issuer: file.issuer };
 }
 
-/** For a person or a program, as a client only. `publicKey` is in PEM, and the certificate too. */
+/** Issues a client certificate for a person or program. `publicKey` and the result are in PEM. */
 export async function issueUserCertificate(
   file: ClusterFile,
   user: Omit<UserHolder, "kind" | "cluster">,
@@ -118,7 +121,7 @@ export async function issueUserCertificate(
   });
 }
 
-/** Whom a certificate names by its `logmr://` address. Whether the cluster's issuer has signed it is checked by TLS. */
+/** Reads the identity from a certificate's `logmr://` URI. Does not verify the signature; TLS does that. */
 export function holderOf(certificate: X509Certificate): Holder | undefined {
   const [uri, another] = [...(certificate.subjectAltName ?? "").matchAll(/(?:^|, )URI:logmr:\/\/([^\s,"]*)/g)];
   if (uri?.[1] === undefined || another !== undefined) return undefined;
@@ -134,7 +137,7 @@ export function holderOf(certificate: X509Certificate): Holder | undefined {
   };
 }
 
-/** Neither is part of a source's name. */
+/** Neither character can occur in a source name. */
 const SEPARATOR = "+";
 const ALL = "*";
 
@@ -191,7 +194,7 @@ const derOf = (key: KeyObject): Buffer => key.export({ type: "spki", format: "de
 
 const NAME_CONSTRAINTS = "2.5.29.30";
 
-/** RFC 5280: the name alone is permitted. All IP addresses are excluded, which a permitted name does not do. */
+/** Encodes RFC 5280 name constraints that permit only `name`. IP addresses must be excluded separately. */
 function nameConstraints(name: string): Buffer {
   const subtree = (base: Buffer): Buffer => der(0x30, base);
   const permitted = der(0xa0, subtree(der(0x82, Buffer.from(name))));
@@ -199,13 +202,13 @@ function nameConstraints(name: string): Buffer {
   return der(0x30, permitted, der(0xa1, ...addresses));
 }
 
-/** A value of less than 128 bytes in ASN.1's DER. */
+/** Encodes a DER value of less than 128 bytes. */
 function der(tag: number, ...parts: readonly Buffer[]): Buffer {
   const value = Buffer.concat(parts);
   return Buffer.concat([Buffer.from([tag, value.length]), value]);
 }
 
-/** The library takes 20 ms to load, and a polyfill: only who signs a certificate needs it. */
+/** Loaded lazily: the library takes 20 ms to load, needs a polyfill, and is used only for signing. */
 async function x509(): Promise<typeof import("@peculiar/x509")> {
   await import("reflect-metadata");
   return await import("@peculiar/x509");

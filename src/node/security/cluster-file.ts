@@ -1,6 +1,7 @@
 /**
- * `cluster.json`: whoever has this file is a node of its cluster. It holds a small certificate authority, the *issuer*. The
- * recovery key, which no node keeps, signs each new issuer; a node takes one only if the recovery key that it knows did so.
+ * `cluster.json`, the credentials shared by all nodes: anyone who has this file can act as a node. It contains a
+ * certificate authority, the *issuer*. Each issuer is signed by the recovery key, which is kept off the nodes, and a
+ * node accepts a new issuer only if its cluster's recovery key signed it.
  */
 
 import {
@@ -18,38 +19,38 @@ import type { NodeId } from "../../base/ids.js";
 import type { Epoch } from "../../cluster/membership/epoch.js";
 import { makeIssuer } from "./certificates.js";
 
-/** What the recovery key signs: short enough to be shown on each connection. */
+/** The data signed by the recovery key. It is small enough to send on every connection. */
 export interface SignedIssuer {
-  /** 1 for a new cluster; each new issuer has the next. */
+  /** Starts at 1 and increases with each new issuer. */
   readonly number: number;
   /** The issuer's certificate in PEM. */
   readonly issuer: string;
-  /** {@link staysDigest} of the nodes that may have this file if they have an older one. */
+  /** {@link staysDigest} of the nodes that may exchange an older file for this one. */
   readonly staysDigest: string;
-  /** Base64url, by Ed25519. */
+  /** Ed25519 signature in base64url. */
   readonly signature: string;
 }
 
 export interface ClusterFile extends Omit<SignedIssuer, "staysDigest"> {
-  /** 20 hex digits: a digest of the recovery key, for names and messages. */
+  /** The cluster id: 20 hex digits of the recovery key's digest. */
   readonly cluster: string;
   /** The issuer's private key in PEM. */
   readonly issuerKey: string;
   readonly stays: readonly NodeId[];
-  /** Its public half in PEM. */
+  /** The public recovery key in PEM. */
   readonly recoveryKey: string;
 }
 
 const CLUSTER_DIGITS = 20;
 
-/** A new cluster, and the recovery key in PEM, which belongs on no node. */
+/** Creates a cluster. `recovery` is the private recovery key in PEM, which should not be stored on a node. */
 export async function makeCluster(): Promise<{ readonly file: ClusterFile; readonly recovery: string }> {
   const { privateKey } = generateKeyPairSync("ed25519");
   const recovery = privateKey.export({ type: "pkcs8", format: "pem" }).toString();
   return { file: await makeFile(recovery, 1, []), recovery };
 }
 
-/** The next file of a cluster, with a new issuer. Throws an Error if `recovery` is not the cluster's recovery key. */
+/** Creates the cluster's next file, with a new issuer. Throws if `recovery` is not the cluster's recovery key. */
 export async function renewCluster(
   file: ClusterFile,
   stays: readonly NodeId[],
@@ -85,15 +86,14 @@ export const signedIssuer = ({ number, issuer, stays, signature }: ClusterFile):
   signature,
 });
 
-/** Whether the recovery key has signed this issuer. */
 export function isSignedBy(recoveryKey: string, signed: SignedIssuer): boolean {
   return verify(null, signedBytes(signed), recoveryKey, Buffer.from(signed.signature, "base64url"));
 }
 
-/** For the members that stay. */
+/** The membership epoch that starts with this file. */
 export const epochOf = ({ issuer, stays }: ClusterFile): Epoch => ({ issuer: issuerHash(issuer), stays });
 
-/** Of two issuers that the recovery key has signed, all nodes take the later; of two with one number, the same one. */
+/** Orders issuers by number. Ties are broken by hash, so that all nodes choose the same issuer. */
 export function isLater(left: Pick<SignedIssuer, "number" | "issuer">, right: typeof left): boolean {
   if (left.number !== right.number) return left.number > right.number;
   return issuerHash(left.issuer) > issuerHash(right.issuer);
@@ -105,17 +105,17 @@ export const issuerHash = (issuer: string): string => hash("sha256", new X509Cer
 export const encodeClusterFile = ({ cluster: _derived, ...kept }: ClusterFile): string =>
   `${JSON.stringify(kept, undefined, 2)}\n`;
 
-/** Throws an Error that says what is wrong with the text, without its content. */
+/** Parses and verifies a cluster file. Error messages never include the file's content. */
 export function decodeClusterFile(text: string): ClusterFile {
   const { number, issuer, issuerKey, stays, recoveryKey, signature } = fieldsOf(text);
   const areTexts = [issuer, issuerKey, recoveryKey, signature].every((value) => typeof value === "string");
-  if (!areTexts || !Number.isSafeInteger(number) || !Array.isArray(stays)) throw new Error("it is no cluster file");
+  if (!areTexts || !Number.isSafeInteger(number) || !Array.isArray(stays)) throw new Error("it is not a cluster file");
   const file = { number, issuer, issuerKey, stays, recoveryKey, signature } as Omit<ClusterFile, "cluster">;
-  if (!isWhole(file)) throw new Error("it was changed or is damaged: its signature or its key does not fit");
+  if (!isWhole(file)) throw new Error("it was modified or is damaged: its signature or key does not match");
   return { ...file, cluster: clusterOf(file.recoveryKey) };
 }
 
-/** The signature fits, and the issuer's key is that of its certificate. */
+/** Checks the signature, and that the issuer's key matches its certificate. */
 function isWhole(file: Omit<ClusterFile, "cluster">): boolean {
   try {
     const hasKey = new X509Certificate(file.issuer).checkPrivateKey(createPrivateKey(file.issuerKey));
@@ -130,7 +130,7 @@ function fieldsOf(text: string): Readonly<Record<string, unknown>> {
   try {
     value = JSON.parse(text);
   } catch {
-    throw new Error("it is no JSON");
+    throw new Error("it is not valid JSON");
   }
   return typeof value === "object" && value !== null ? { ...value } : {};
 }

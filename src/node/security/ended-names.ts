@@ -1,6 +1,6 @@
 /**
- * Whose certificates have ended before their time. Each name has a count, which its next certificates carry: those with a lower
- * one have ended. Nodes tell each other the highest.
+ * The revocation list. Each user has a count, which is embedded in new certificates; certificates with a lower count
+ * are revoked. Nodes merge their lists by taking the maximum.
  */
 
 import { existsSync, readFileSync } from "node:fs";
@@ -8,7 +8,7 @@ import { replaceFile } from "../../runtime/replace-file.js";
 
 export type EndedCounts = Readonly<Record<string, number>>;
 
-/** What the file has: counts are those of certificates by this issuer. */
+/** The stored form. The counts apply only to certificates from this issuer. */
 interface Kept {
   readonly issuer: string;
   readonly counts: EndedCounts;
@@ -20,7 +20,10 @@ export class EndedNames {
   #issuer: string;
   #counts: ReadonlyMap<string, number>;
 
-  /** `path`: of the file that keeps them. `issuer` names the cluster's latest one; a crash may have come before {@link begin}. */
+  /**
+   * `issuer` is the hash of the current issuer. Counts stored for another issuer are dropped, because the node may have
+   * crashed before {@link reset}.
+   */
   constructor(path: string, issuer: string) {
     this.#path = path;
     this.#issuer = issuer;
@@ -32,19 +35,19 @@ export class EndedNames {
     return Object.fromEntries(this.#counts);
   }
 
-  /** 0 for a name that was never ended. */
+  /** Returns 0 for a user who was never revoked. */
   countOf(name: string): number {
     return this.#counts.get(name) ?? 0;
   }
 
-  /** Ends all certificates of a name. Returns the count of its next ones. */
+  /** Revokes all certificates of a user, and returns the new count. */
   end(name: string): number {
     const count = this.countOf(name) + 1;
     this.learn({ [name]: count });
     return count;
   }
 
-  /** Takes what another node knows, where that is more. */
+  /** Adopts the counts that are higher than the local ones. */
   learn(counts: EndedCounts): void {
     const news = Object.entries(counts).filter(([name, count]) => count > this.countOf(name));
     if (news.length === 0) return;
@@ -52,13 +55,13 @@ export class EndedNames {
     for (const [name] of news) for (const listener of this.#listeners) listener(name);
   }
 
-  /** A new issuer has ended all certificates, and what nodes said of them may have been a lie. */
+  /** Clears the list. A new issuer invalidates all certificates, and a compromised node may have sent false counts. */
   begin(issuer: string): void {
     this.#issuer = issuer;
     if (this.#counts.size > 0) this.#keep(new Map());
   }
 
-  /** Calls `listener` with each name whose certificates end. */
+  /** Calls `listener` whenever a user's count rises. */
   onEnded(listener: (name: string) => void): void {
     this.#listeners.push(listener);
   }

@@ -1,4 +1,4 @@
-/** How a node comes to its credentials: it founds a cluster, is given the cluster's file, or redeems a token. */
+/** Obtains a node's credentials by creating a cluster, reading a cluster file, or redeeming a token. */
 
 import { existsSync } from "node:fs";
 import { join } from "node:path";
@@ -28,13 +28,13 @@ import {
 const ASK_AGAIN_MS = 1_000;
 
 export interface GainedTrust {
-  /** Undefined for an open node. */
+  /** Undefined for a node without credentials. */
   readonly trust: Trust | undefined;
-  /** This start made the cluster. */
+  /** Whether the cluster was created during this startup. */
   readonly isFounder: boolean;
 }
 
-/** `name`: what the maker of a token calls this node. Throws a ConfigError that says what to do if there are no credentials. */
+/** `name` identifies this node to the token's creator. Throws a ConfigError if the credentials cannot be obtained. */
 export async function gainTrust(config: NodeConfig, identity: Identity, name: string, log: Log): Promise<GainedTrust> {
   const { dataDir, newCluster, newIdentity } = config;
   const recoveryFile = join(dataDir, "recovery.key");
@@ -55,7 +55,7 @@ export async function gainTrust(config: NodeConfig, identity: Identity, name: st
   }
   trust ??= await openTrust(dataDir, identity.id);
   if (existsSync(recoveryFile) && !isFounder) {
-    log.warn({ recoveryFile }, "The recovery key can put out nodes, this one too: move it off this machine");
+    log.warn({ recoveryFile }, "The recovery key is in the data directory; move it off this machine");
   }
   if (trust === undefined) {
     log.warn({}, "This node has no credentials, so anyone who can connect to it can read its logs; see --new-cluster");
@@ -75,20 +75,20 @@ function readToken({ token, tokenFile }: NodeConfig): string | undefined {
   }
 }
 
-/** Files that were given by hand may be older than what the cluster has told this node. */
+/** Adopts a configured cluster file, unless the node has already received a newer one from the cluster. */
 async function takeFile(dataDir: string, trust: Trust | undefined, path: string): Promise<void> {
   const file = readClusterFile(path);
   if (trust === undefined) {
     keepClusterFile(dataDir, file);
   } else if (file.cluster !== trust.cluster) {
-    const problem = `${path} is of cluster ${file.cluster}, but ${dataDir} of ${trust.cluster}`;
-    throw new ConfigError("refused", `${problem}: leave out the file, or use another --data-dir`);
+    const problem = `${path} belongs to cluster ${file.cluster}, but ${dataDir} belongs to ${trust.cluster}`;
+    throw new ConfigError("refused", `${problem}; remove the file from the configuration, or use another --data-dir`);
   } else if (isLater(file, trust.file)) {
     await trust.renew(file);
   }
 }
 
-/** Asks all nodes to join, for only one of them knows the token; again and again those that do not answer. */
+/** Tries every seed, because only the token's creator can redeem it. Retries until all of them have refused. */
 async function redeem(
   config: NodeConfig,
   text: string,
@@ -97,7 +97,7 @@ async function redeem(
   log: Log,
 ): Promise<ClusterFile> {
   const token = decodeToken(text);
-  if (token === undefined) throw new ConfigError("bad-value", "--token is no token: it begins with logmr-join-");
+  if (token === undefined) throw new ConfigError("bad-value", "the token is not valid; a token starts with logmr-join-");
   for (;;) {
     const refusals: string[] = [];
     const seeds = seedsOf(config);
@@ -109,7 +109,7 @@ async function redeem(
           refusals.push(error.message);
         } else {
           const reason = await tokenProblem(seed, error);
-          log.warn({ address: seed, reason }, "No connection to this address; it is tried again");
+          log.warn({ address: seed, reason }, "Cannot connect; retrying");
         }
       }
     }

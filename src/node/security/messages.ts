@@ -1,7 +1,7 @@
-/** What is said on a new connection before it is one of the cluster: JSON objects, each kind with these fields. */
+/** The messages of the admission handshake: JSON objects with a `kind` and the fields listed here. */
 
 const FIELDS = {
-  /** A member: its issuer, as the recovery key has signed it, and its pass. */
+  /** A member's signed issuer and its pass. */
   member: {
     cluster: "string",
     number: "number",
@@ -10,17 +10,17 @@ const FIELDS = {
     signature: "string",
     pass: "string",
   },
-  /** Has no pass yet. */
+  /** Sent by a peer that has no pass yet. */
   applicant: {},
-  /** A machine's token. `name`: what its maker calls the machine in messages. */
+  /** Redeems a node token. `name` identifies the node in messages. */
   join: { secret: "string", name: "string" },
-  /** A person's token, and the public key in PEM that is to be certified. */
+  /** Redeems a user token. `publicKey` is the key to certify, in PEM. */
   "sign-in": { secret: "string", publicKey: "string" },
   welcome: {},
   refused: { reason: "string" },
-  /** The text of `cluster.json`. */
+  /** The content of `cluster.json`. */
   file: { text: "string" },
-  /** A person's, with its issuer, and the `HOST:PORT` of the node's gRPC listener. */
+  /** A user certificate, its issuer, and the `HOST:PORT` of the node's gRPC listener. */
   certificate: { certificate: "string", issuer: "string", grpc: "string" },
 } as const satisfies Record<string, Readonly<Record<string, "string" | "number">>>;
 
@@ -33,7 +33,7 @@ export type Message<Of extends Kind = Kind> = {
   };
 }[Of];
 
-/** The message, if it is one of these kinds and whole. */
+/** Returns the value if it is a well-formed message of one of the given kinds. */
 export function messageOf<Of extends Kind>(value: unknown, kinds: readonly Of[]): Message<Of> | undefined {
   if (typeof value !== "object" || value === null) return undefined;
   const fields = value as Readonly<Record<string, unknown>>;

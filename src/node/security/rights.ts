@@ -1,18 +1,18 @@
 /**
- * Who may do what, in one table: each gRPC method and each HTTP path, with the roles that may use it and how far. A call
- * without a row is nobody's.
+ * The authorization table: for each gRPC method and HTTP path, the roles that may use it and their scope. A call that
+ * is not listed is denied.
  */
 
 import { includesSource, type Sources, type Submitter } from "../../job/submitter.js";
 import type { NodeHolder, Role, UserHolder } from "./certificates.js";
 
-/** `local`: who can open the node's own socket; on a node without credentials, everybody. */
+/** `local` is a caller on the admin socket or, on a node without credentials, any caller. */
 export type Caller = { readonly kind: "local" } | NodeHolder | UserHolder;
 
-/** Over all sources and jobs, over one's own sources, or of one's own jobs. */
+/** What a call may access: everything, the caller's permitted sources, or the caller's own jobs. */
 type Extent = "all" | "own-sources" | "own-jobs";
 
-/** Roles that a person has add up. `local` may do everything that has a row. */
+/** A user gets the scopes of all their roles. `local` may use every listed call. */
 type Row = Readonly<Partial<Record<Role | "node", Extent>>>;
 
 const EVERYBODY: Row = { metrics: "all", read: "all", submit: "all", admin: "all", node: "all" };
@@ -53,7 +53,7 @@ export const RIGHTS: Readonly<Record<string, Row>> = {
   "/logmr.v1.Admin/Renew": LOCAL,
 };
 
-/** Calls that read logs or change something: the audit log has each of them. */
+/** Calls that read logs or change state. They are recorded in the audit log. */
 export const AUDITED: ReadonlySet<string> = new Set([
   "/logmr.v1.Admin/CreateToken",
   "/logmr.v1.Admin/Renew",
@@ -66,14 +66,14 @@ export const AUDITED: ReadonlySet<string> = new Set([
   "/logmr.v1.Jobs/Submit",
 ]);
 
-/** What decides who may see a job. */
+/** The properties of a job that determine who may access it. */
 export interface OwnedJob {
   readonly submitter: string | null;
-  /** Those that it reads. */
+  /** The sources that the job reads. */
   readonly sources: readonly string[];
 }
 
-/** How far a caller may use a call. */
+/** A caller's permissions for one call. */
 export class Permit {
   readonly #caller: Caller;
   readonly #extents: ReadonlySet<Extent>;
@@ -83,13 +83,13 @@ export class Permit {
     this.#extents = extents;
   }
 
-  /** Whose jobs these are; undefined for who needs no name. */
+  /** The owner to record in the caller's jobs. Undefined for local callers and nodes. */
   get submitter(): Submitter | undefined {
     if (this.#caller.kind !== "user") return undefined;
     return { name: this.#caller.name, sources: this.#sources };
   }
 
-  /** Unfinished jobs that the caller may have at a time; undefined for as many as the node gives by itself. */
+  /** The caller's limit on unfinished jobs, or undefined if the node's limit applies. */
   get maxJobs(): number | undefined {
     return this.#caller.kind === "user" ? this.#caller.maxJobs : undefined;
   }
@@ -113,7 +113,7 @@ export class Permit {
   }
 }
 
-/** Undefined if the caller may not use the call: the path of a gRPC method, or that of an HTTP request. */
+/** Returns undefined if the caller may not use `call`, which is a gRPC method path or an HTTP path. */
 export function permitFor(caller: Caller, call: string): Permit | undefined {
   const row = Object.hasOwn(RIGHTS, call) ? RIGHTS[call] : undefined;
   if (row === undefined) return undefined;

@@ -1,6 +1,6 @@
 /**
- * Tokens let machines join and people sign in. Only the node that made a token redeems it, from memory: so it is never used
- * more often than allowed, whatever the network does, and ends with its node. Times are monotonic.
+ * Tokens let nodes join and users sign in. A token exists only in the memory of the node that created it, so its usage
+ * limit holds even during a network partition, and it becomes invalid when that node stops.
  */
 
 import { randomBytes } from "node:crypto";
@@ -10,7 +10,7 @@ import type { UserHolder } from "./certificates.js";
 import { issuerHash } from "./cluster-file.js";
 import type { Message } from "./messages.js";
 
-/** What a person's token gives. */
+/** The permissions that a user token grants. */
 export interface UserGrant extends Pick<UserHolder, "name" | "roles" | "sources" | "maxJobs"> {
   readonly validMs: number;
 }
@@ -18,18 +18,18 @@ export interface UserGrant extends Pick<UserHolder, "name" | "roles" | "sources"
 export interface NewToken {
   readonly uses: number;
   readonly redeemMs: number;
-  /** Undefined for machines. */
+  /** Absent for a node token. */
   readonly user?: UserGrant;
 }
 
-/** Who redeems a token. `address`: where the others see it. */
+/** The peer that redeems a token, with its remote address. */
 export interface Redeemer {
   readonly peer: NodeId;
   readonly name: string;
   readonly address: string;
 }
 
-/** What a token says: a secret for its maker, and by which issuer the maker is known. */
+/** A decoded token. `issuer` lets the applicant authenticate the cluster before it reveals the secret. */
 export interface Token {
   readonly secret: string;
   /** The first half of {@link issuerHash}. */
@@ -40,7 +40,7 @@ const PREFIX = "logmr-join-";
 const SECRET_BYTES = 16;
 const HEX_DIGITS = 2 * SECRET_BYTES;
 
-/** Undefined for a text that is no token. */
+/** Returns undefined if the text is not a valid token. */
 export function decodeToken(text: string): Token | undefined {
   const hex = Buffer.from(text.startsWith(PREFIX) ? text.slice(PREFIX.length) : "", "base64url").toString("hex");
   if (hex.length !== 2 * HEX_DIGITS) return undefined;
@@ -58,12 +58,12 @@ export class TokenBook {
   readonly #entries = new Map<string, Entry>();
   readonly #nowMs: () => number;
 
-  /** `nowMs` never goes back. */
+  /** `nowMs` must be monotonic. */
   constructor(nowMs: () => number) {
     this.#nowMs = nowMs;
   }
 
-  /** The text of a new token that is known by this issuer. */
+  /** Creates a token that is bound to `issuer`, and returns its text. */
   make(issuer: string, token: NewToken): string {
     this.#forgetEnded();
     const secret = randomBytes(SECRET_BYTES).toString("hex");
@@ -72,23 +72,23 @@ export class TokenBook {
   }
 
   /**
-   * What the token gives, or the reason why it gives nothing. Who has redeemed it may ask again, for the answer may have been
-   * lost.
+   * Returns the token's grant, or the reason for refusing it. A peer may redeem a token repeatedly, because the
+   * response may have been lost.
    */
   redeem({ kind, secret }: Message<"join" | "sign-in">, by: Redeemer): NewToken | string {
     this.#forgetEnded();
     const entry = this.#entries.get(secret);
     if (entry === undefined) {
       return (
-        "no such token is known here: it has expired or was revoked, the node was restarted, or another one made it. Make one here: " +
+        "unknown token: it has expired or was revoked, the node was restarted, or another node created it. Create one with: " +
         "logmr cluster token"
       );
     }
     if (kind === "join" && entry.user !== undefined) {
-      return `the token is for ${entry.user.name} to sign in, with logmr login; for a machine: logmr cluster token`;
+      return `this is a sign-in token for ${entry.user.name}; create a node token with: logmr cluster token`;
     }
     if (kind === "sign-in" && entry.user === undefined) {
-      return "the token is for machines; for a person: logmr cluster token --user NAME";
+      return "this is a node token; create a sign-in token with: logmr cluster token --user NAME";
     }
     if (!entry.usedBy.has(by.peer) && entry.usedBy.size >= entry.uses) return usedText(entry);
     entry.usedBy.set(by.peer, { name: by.name, address: by.address, at: new Date() });
@@ -115,5 +115,5 @@ function usedText({ usedBy, user }: Entry): string {
   });
   const machine = another === undefined ? first?.name : "NODE";
   const wayOut = user === undefined ? `remove ${machine}` : `revoke ${user.name}`;
-  return `the token was used by ${texts.join(", ")} UTC. If that is not yours: logmr cluster ${wayOut}`;
+  return `the token was already used by ${texts.join(", ")} UTC. If you do not recognize this, run: logmr cluster ${wayOut}`;
 }

@@ -1,4 +1,4 @@
-/** What a running node of a secured cluster has: its files in `DIR/trust`, and what follows from them. */
+/** The security state of a running node, stored in `DIR/trust`. */
 
 import { existsSync, mkdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
@@ -15,29 +15,31 @@ const TRUST = "trust";
 const CLUSTER_FILE = "cluster.json";
 const ENDED_FILE = "ended.json";
 
-/** Undefined for a node that is open to everyone who reaches it. */
+/** Only a secured node has a `Trust`. */
 export interface Trust {
   readonly id: NodeId;
   readonly cluster: string;
-  /** The cluster's latest file that this node knows; `onRenewed` tells of the next. */
+  /** The current cluster file. `onRenewed` reports changes. */
   readonly file: ClusterFile;
   readonly credential: Credential;
-  /** For libp2p. */
+  /** Proves membership on libp2p connections. */
   readonly pass: string;
   readonly tokens: TokenBook;
   readonly firstSeen: FirstSeen;
   /** The users that this node has created a token for or authenticated. Used to detect mistyped names. */
   readonly users: FirstSeen;
-  /** Takes a later file of the cluster. Throws an Error for one that the recovery key has not signed, or an older one. */
+  /** Switches to a newer cluster file. Throws if the file is not newer or belongs to another cluster. */
   renew(file: ClusterFile): Promise<void>;
-  /** Calls `listener` when there is a new issuer, with the file before: connections by the old one are to end. */
+  /**
+   * Calls `listener` with the previous file when the issuer changes. Connections that use the old issuer must close.
+   */
   onRenewed(listener: (before: ClusterFile) => void): void;
   readonly ended: EndedNames;
 }
 
 const trustDirectory = (dataDir: string): string => join(dataDir, TRUST);
 
-/** Writes `cluster.json` into a data directory: its node is secured from the next start on. */
+/** Stores `cluster.json` in a data directory, which secures the node from its next start. */
 export function keepClusterFile(dataDir: string, file: ClusterFile): void {
   const directory = trustDirectory(dataDir);
   mkdirSync(directory, { recursive: true, mode: 0o700 });
@@ -46,24 +48,24 @@ export function keepClusterFile(dataDir: string, file: ClusterFile): void {
 
 export const hasClusterFile = (dataDir: string): boolean => existsSync(join(trustDirectory(dataDir), CLUSTER_FILE));
 
-/** Without its credentials a node can enter the cluster again with a token, or another one. */
+/** Deletes the credentials, so that the node can use a token to rejoin its cluster or join another one. */
 export function forgetTrust(dataDir: string): void {
   for (const file of [CLUSTER_FILE, ENDED_FILE]) rmSync(join(trustDirectory(dataDir), file), { force: true });
 }
 
-/** A crash may have left secrets beside the files that were being written. */
+/** Removes temporary files with secrets that a crash may have left behind. */
 export function removeUnfinishedSecrets(dataDir: string): void {
   for (const directory of [dataDir, trustDirectory(dataDir)]) removeUnfinished(directory);
 }
 
-/** Undefined if the data directory has no credentials. Throws an Error that names the file if it cannot be used. */
+/** Returns undefined if the data directory has no credentials. Throws if they are unusable. */
 export async function openTrust(dataDir: string, id: NodeId): Promise<Trust | undefined> {
   if (!hasClusterFile(dataDir)) return undefined;
   const file = readClusterFile(join(trustDirectory(dataDir), CLUSTER_FILE));
   return new NodeTrust(dataDir, id, file, await issueNodeCredential(file, id));
 }
 
-/** Throws an Error that names the file if it cannot be used. */
+/** Throws an error that names the file if it is unusable. */
 export function readClusterFile(path: string): ClusterFile {
   try {
     return decodeClusterFile(readSecret(path));
@@ -72,9 +74,9 @@ export function readClusterFile(path: string): ClusterFile {
   }
 }
 
-/** Throws an Error for a file that every user of the machine can read. */
+/** Reads a file, but throws if it is world-readable. */
 export function readSecret(path: string): string {
-  if ((statSync(path).mode & 0o004) !== 0) throw new Error("everyone on this machine can read it; chmod 600 it");
+  if ((statSync(path).mode & 0o004) !== 0) throw new Error("it is world-readable; restrict it with chmod 600");
   return readFileSync(path, "utf8");
 }
 
@@ -116,9 +118,9 @@ class NodeTrust implements Trust {
 
   async renew(file: ClusterFile): Promise<void> {
     if (file.recoveryKey !== this.#file.recoveryKey)
-      throw new Error("another cluster's recovery key has signed this file");
+      throw new Error("this file was signed by another cluster's recovery key");
     const credential = await issueNodeCredential(file, this.id);
-    if (!isLater(file, this.#file)) throw new Error("this node has a later file already");
+    if (!isLater(file, this.#file)) throw new Error("this node already has a newer cluster file");
     const before = this.#file;
     keepClusterFile(this.#dataDir, file);
     this.#file = file;

@@ -1,6 +1,6 @@
 /**
- * A node's settings: one schema that gives type, default, unit, description, flag and environment name, and says how the
- * three places win over each other (flags, then environment, then file). Parsed once, frozen; everything else takes values.
+ * The schema of a node's settings, from which the flags, environment variables and documentation are derived. Flags
+ * override the environment, which overrides the file. The result is parsed once and frozen.
  */
 
 import { resolve } from "node:path";
@@ -13,7 +13,7 @@ import { defaultDataDir } from "./default-data-dir.js";
 import { PART_SIZE_HINT, parsePartSize } from "./part-size.js";
 import { parseResultCap, RESULT_CAP_HINT } from "./result-cap.js";
 
-/** `address`: HOST:PORT, port 0 picks a free one. `source`: NAME=DIR. */
+/** An `address` is HOST:PORT, where port 0 picks a free port. A `source` is NAME=DIR. */
 export type SettingType =
   | "address"
   | "host"
@@ -30,12 +30,12 @@ export type SettingType =
 
 export interface Setting {
   readonly type: SettingType;
-  /** Whether it may be given several times; in the environment the values are separated by commas. */
+  /** Whether the setting can be repeated. In the environment, values are separated by commas. */
   readonly repeated: boolean;
-  /** What the value is called in the help. */
+  /** The name of the value in the help text. */
   readonly placeholder: string;
   readonly description: string;
-  /** Of a `choice`: the texts that it may be. */
+  /** The allowed values of a `choice`. */
   readonly choices?: readonly string[];
 }
 
@@ -55,54 +55,54 @@ const choice = <Choice extends string>(choices: readonly Choice[], description: 
   choices,
 });
 
-/** Keys are the flags without their dashes, and the keys of the file; the environment has LOGMR_ and capitals. */
+/** Each key is a flag without its dashes and a key of the file. Variables are uppercase with the prefix LOGMR_. */
 export const NODE_SETTINGS = {
   listen: setting(
     "address",
     "HOST:PORT",
-    "listener for other nodes (default: port 7400 on loopback; with --join, on the interface that reaches that node)",
+    "listen for other nodes (default: port 7400 on loopback or, with --join, on the interface that reaches that node)",
   ),
   grpc: setting(
     "address",
     "HOST:PORT",
-    "listener for clients and other nodes (default: port 7401 on the host of --listen)",
+    "listen for gRPC calls from clients and other nodes (default: port 7401 on the host of --listen)",
   ),
   http: setting(
     "address",
     "HOST:PORT",
-    "listener for /healthz and /metrics (default: port 7402 on the host of --listen)",
+    "serve health checks and metrics (default: port 7402 on the host of --listen)",
   ),
-  advertise: setting("host", "HOST", "the host that others reach this node by (default: that of each listener)"),
+  advertise: setting("host", "HOST", "advertise this host to other nodes and clients (default: each listener's host)"),
   join: repeated(
     "address",
     "HOST:PORT",
-    "--listen address of any running node, or a DNS name with several addresses; retried for ever",
+    "join the node with this --listen address, or all addresses of a DNS name; retried indefinitely",
   ),
-  "peers-file": setting("text", "FILE", "nodes to join, one HOST:PORT a line; read again whenever it changes"),
-  name: setting("text", "NAME", "this node's name in listings; it is remembered (default: the host's name)"),
+  "peers-file": setting("text", "FILE", "join the nodes listed in FILE, one HOST:PORT per line; reloaded when it changes"),
+  name: setting("text", "NAME", "set the node's name, which is kept across restarts (default: the hostname)"),
   "data-dir": setting(
     "directory",
     "DIR",
-    "where the node keeps its identity, jobs and cache; one node each (default: ~/.local/share/logmr)",
+    "store the node's identity, jobs and cache in DIR, which nodes cannot share (default: ~/.local/share/logmr)",
   ),
-  logs: repeated("source", "NAME=DIR", "offer the logs in DIR under NAME; the files are this node's own"),
+  logs: repeated("source", "NAME=DIR", "serve the logs in DIR, which only this node has, as the source NAME"),
   "shared-logs": repeated(
     "source",
     "NAME=DIR",
-    "the same for a DIR with the same files on every node that offers NAME",
+    "serve the logs in DIR, which are identical on every node that serves NAME",
   ),
   "follow-links": repeated(
     "directory",
     "DIR",
-    "links in the directories above may lead there too, such as /var/log/pods (default: to those directories alone)",
+    "also follow symlinks that lead into DIR, such as /var/log/pods (default: only into source directories)",
   ),
   "cache-size": setting(
     "size",
     "SIZE",
-    "most that finished work, kept for later queries, takes of --data-dir (default: 16GiB)",
+    "limit the size of the query cache in --data-dir (default: 16GiB)",
   ),
-  zone: setting("text", "ZONE", "rack or data centre, as logmr members shows it"),
-  threads: setting("count", "COUNT", "scanning threads (default: one a processor)"),
+  zone: setting("text", "ZONE", "label the node with its rack or data center, for logmr members"),
+  threads: setting("count", "COUNT", "use this many scan threads (default: one per CPU)"),
   memory: setting(
     "size",
     "SIZE",
@@ -111,47 +111,47 @@ export const NODE_SETTINGS = {
   "part-size": setting(
     "part-size",
     "SIZE",
-    "a larger GROUP BY is split into parts of this size, merged by all nodes; give all nodes the same (default: 16MiB)",
+    "merge a large GROUP BY across nodes in hash buckets of this size; use the same value on all nodes (default: 16MiB)",
   ),
   "max-result": setting(
     "result-cap",
     "SIZE",
-    "jobs that ask for a larger result are refused; give all nodes the same (default: 256MiB, at most 1GiB)",
+    "refuse jobs that request a larger result; use the same value on all nodes (default: 256MiB, at most 1GiB)",
   ),
   "max-jobs": setting(
     "count",
     "COUNT",
-    "unfinished jobs that one signed-in person may have at a time; give all nodes the same (default: 16)",
+    "limit the unfinished jobs per signed-in user; use the same value on all nodes (default: 16)",
   ),
-  "log-level": choice(LOG_LEVELS, "least severe messages that the log on stderr has (default: info)"),
+  "log-level": choice(LOG_LEVELS, "log messages of at least this severity (default: info)"),
   "log-format": choice(
     LOG_FORMATS,
-    "lines of text, of JSON, or of JSON with the fields of the Elastic Common Schema (default: text on a terminal, else json)",
+    "log as text, JSON, or Elastic Common Schema JSON (default: text on a terminal, otherwise json)",
   ),
   "back-within": setting(
     "duration",
     "TIME",
-    "how long queries wait for this node's own logs after it was stopped in order (default: 60s)",
+    "make queries wait this long for this node after a graceful shutdown (default: 60s)",
   ),
   "gone-after": setting(
     "duration",
     "TIME",
-    "leave members out of answers that were dead or away for so long, as when machines are scaled down (default: never)",
+    "exclude members from queries once they have been absent this long, for autoscaling (default: never)",
   ),
   "new-identity": setting(
     "switch",
     "",
-    "become another node, once: forget members and jobs; for a retired node that is to come back",
+    "discard the node's identity, members and jobs; pass it once, for example to bring back a retired node",
   ),
   "new-cluster": setting(
     "switch",
     "",
-    "make a new cluster, whose nodes and clients need credentials; without effect where --data-dir has some already",
+    "create a secured cluster; ignored if --data-dir already has credentials",
   ),
   token: setting(
     "text",
     "TOKEN",
-    "what --new-cluster or logmr cluster token printed: lets this node in at the --join address, once",
+    "obtain credentials from the --join node with a token from --new-cluster or logmr cluster token",
   ),
   "token-file": setting(
     "text",
@@ -161,9 +161,9 @@ export const NODE_SETTINGS = {
   trust: setting(
     "text",
     "FILE",
-    "the cluster's file, made by logmr cluster init: lets this node in without a token (default: cluster.json in --data-dir)",
+    "use the credentials from logmr cluster init instead of a token (default: cluster.json in --data-dir)",
   ),
-  insecure: setting("switch", "", "listen beyond loopback without credentials: anyone who connects may read the logs"),
+  insecure: setting("switch", "", "allow non-loopback listeners without credentials; anyone who can connect can read the logs"),
 } as const satisfies Record<string, Setting>;
 
 export type SettingName = keyof typeof NODE_SETTINGS;
@@ -176,7 +176,7 @@ export interface NamedDirectory {
   readonly shared: boolean;
 }
 
-/** What {@link parseNodeConfig} gives; undefined where the default depends on the machine. */
+/** The result of {@link parseNodeConfig}. A value is undefined if its default is determined later. */
 export interface NodeConfig {
   readonly listen: string | undefined;
   readonly grpc: string | undefined;
@@ -207,7 +207,7 @@ export interface NodeConfig {
   readonly insecure: boolean;
 }
 
-/** A setting that cannot be used. The message names where it was given, its value and what would do. */
+/** An invalid setting. The message says where it was set, its value, and what is expected. */
 export class ConfigError extends Error {
   readonly code: "unknown-setting" | "bad-value" | "insecure-listener" | "unreadable" | "copied-data-dir" | "refused";
 
@@ -218,9 +218,9 @@ export class ConfigError extends Error {
   }
 }
 
-/** One place where settings are given. */
+/** The flags, the environment or the configuration file. */
 export interface SettingSource {
-  /** For messages: how a setting is written there. */
+  /** Formats a setting's name as it is written in this source, for error messages. */
   readonly label: (name: string) => string;
   readonly values: Readonly<Record<string, unknown>>;
 }
@@ -228,16 +228,13 @@ export interface SettingSource {
 const MAX_THREADS = 1024;
 export const isSourceName = (text: string): boolean => /^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$/.test(text);
 
-/** What Kubernetes and Docker links set for a service named logmr or logmr-…: addresses, no settings. */
+/** Matches the variables that Kubernetes and Docker links set for a service named logmr or logmr-…. */
 const SERVICE_LINK = /_(?:SERVICE_HOST|SERVICE_PORT(?:_.+)?|PORT(?:_\d+_(?:TCP|UDP)(?:_.+)?)?)$/;
 
-/** The client reads the first three; the last names the file of settings. */
+/** Variables that are not node settings. LOGMR_CONFIG names the configuration file; the client reads the others. */
 const NOT_OF_NODES: ReadonlySet<string> = new Set(["LOGMR_NODE", "LOGMR_FORMATS", "LOGMR_COUNTRIES", "LOGMR_CONFIG"]);
 
-/**
- * The environment's settings: every variable that begins with LOGMR_, but those of the client. An empty one is none: Compose
- * files set those for which there is no value.
- */
+/** Collects the LOGMR_ variables. Empty ones are ignored, because Compose sets variables that have no value to "". */
 export function environmentSettings(environment: Readonly<Record<string, string | undefined>>): SettingSource {
   const values: Record<string, unknown> = {};
   for (const [variable, text] of Object.entries(environment)) {
@@ -250,10 +247,10 @@ export function environmentSettings(environment: Readonly<Record<string, string 
   return { label: environmentName, values };
 }
 
-/** `LOGMR_DATA_DIR` for `data-dir`. */
+/** For example, `LOGMR_DATA_DIR` for `data-dir`. */
 export const environmentName = (setting: string): string => `LOGMR_${setting.toUpperCase().replaceAll("-", "_")}`;
 
-/** Merges the places, the first that gives a setting wins. Throws a {@link ConfigError}. */
+/** Merges the sources; the first one that has a setting wins. Throws a {@link ConfigError}. */
 export function parseNodeConfig(sources: readonly SettingSource[]): NodeConfig {
   for (const source of sources) refuseUnknown(source);
   const given = (name: SettingName): readonly string[] => {
@@ -306,22 +303,22 @@ function refuseUnknown(source: SettingSource): void {
     if (name in NODE_SETTINGS) continue;
     const nearest = nearestName(name, SETTING_NAMES);
     const hint =
-      nearest === undefined ? `there are ${SETTING_NAMES.join(", ")}` : `did you mean ${source.label(nearest)}?`;
-    throw new ConfigError("unknown-setting", `${source.label(name)} is no setting of a node; ${hint}`);
+      nearest === undefined ? `the settings are ${SETTING_NAMES.join(", ")}` : `did you mean ${source.label(nearest)}?`;
+    throw new ConfigError("unknown-setting", `${source.label(name)} is not a node setting; ${hint}`);
   }
 }
 
-/** The checked values of one setting at the place that gives it. */
+/** Validates the values of one setting and returns them as strings. */
 function textsOf(name: SettingName, source: SettingSource, value: unknown): readonly string[] {
   const { type, repeated: mayRepeat, placeholder, choices }: Setting = NODE_SETTINGS[name];
   const values: readonly unknown[] = Array.isArray(value) ? value : [value];
   if (values.length > 1 && !mayRepeat) {
-    throw new ConfigError("bad-value", `${source.label(name)} is given ${values.length} times; once is enough`);
+    throw new ConfigError("bad-value", `${source.label(name)} is given ${values.length} times but accepts only one value`);
   }
   return values.map((one) => {
     const isPlain = typeof one === "string" || typeof one === "number" || typeof one === "boolean";
-    const wanted = mayRepeat ? `${placeholder}, or a list of such texts` : "a plain value";
-    const problem = isPlain ? problemWith(type, String(one), choices) : `it is ${wanted}`;
+    const wanted = mayRepeat ? `${placeholder}, or a list of them` : "a single value";
+    const problem = isPlain ? problemWith(type, String(one), choices) : `expected ${wanted}`;
     if (problem === undefined) return String(one);
     throw new ConfigError("bad-value", `${source.label(name)} is ${JSON.stringify(one)}; ${problem}`);
   });
@@ -330,12 +327,12 @@ function textsOf(name: SettingName, source: SettingSource, value: unknown): read
 function problemWith(type: SettingType, text: string, choices: readonly string[] = []): string | undefined {
   switch (type) {
     case "address":
-      return isHostPort(text) ? undefined : "it is HOST:PORT, such as 10.0.0.5:7400 or [::1]:7400";
+      return isHostPort(text) ? undefined : "expected HOST:PORT, such as 10.0.0.5:7400 or [::1]:7400";
     case "host":
-      return isHost(text) ? undefined : "it is a host without a port, such as 10.0.0.5 or logs-1.example.com";
+      return isHost(text) ? undefined : "expected a host without a port, such as 10.0.0.5 or logs-1.example.com";
     case "count": {
       const isCount = /^\d{1,4}$/.test(text) && Number(text) >= 1 && Number(text) <= MAX_THREADS;
-      return isCount ? undefined : `it is a whole number from 1 to ${MAX_THREADS}`;
+      return isCount ? undefined : `expected an integer from 1 to ${MAX_THREADS}`;
     }
     case "size":
       return parseMemorySize(text) === undefined ? MEMORY_SIZE_HINT : undefined;
@@ -344,18 +341,18 @@ function problemWith(type: SettingType, text: string, choices: readonly string[]
     case "result-cap":
       return parseResultCap(text) === undefined ? RESULT_CAP_HINT : undefined;
     case "duration":
-      return durationMs(text) === undefined ? "it is a duration such as 90s, 5m or 7d" : undefined;
+      return durationMs(text) === undefined ? "expected a duration such as 90s, 5m or 7d" : undefined;
     case "switch":
-      return text === "true" || text === "false" ? undefined : "it is true or false";
+      return text === "true" || text === "false" ? undefined : "expected true or false";
     case "choice":
-      return choices.includes(text) ? undefined : `it is one of ${choices.join(", ")}`;
+      return choices.includes(text) ? undefined : `expected one of ${choices.join(", ")}`;
     case "source":
       return isSourceName(/^([^=]*)=./.exec(text)?.[1] ?? "")
         ? undefined
-        : "it is NAME=DIR, such as web=/var/log/nginx; a name has letters, digits, dots, dashes and underscores";
+        : "expected NAME=DIR, such as web=/var/log/nginx; a name may contain letters, digits, dots, dashes and underscores";
     case "text":
     case "directory":
-      return text === "" ? "it is not empty" : undefined;
+      return text === "" ? "expected a non-empty value" : undefined;
   }
 }
 

@@ -1,4 +1,4 @@
-/** Which addresses a node listens on, which it tells others, and which it must not open without being asked twice. */
+/** Chooses the addresses that a node listens on and advertises, and refuses unsafe ones. */
 
 import { createSocket } from "node:dgram";
 import { lookup } from "node:dns/promises";
@@ -15,14 +15,14 @@ export interface Listeners {
 
 const DEFAULT_PORTS = { listen: 7400, grpc: 7401, http: 7402 } as const;
 
-/** Why there is no interface to choose yet: what became of each node to join. */
+/** No interface can be chosen yet. Lists the lookup error of each seed. */
 export interface UnresolvedSeeds {
   readonly unresolved: readonly string[];
 }
 
 /**
- * The listeners of a configuration. Without `listen` it is loopback, or, with seeds, the interface that reaches the first
- * of them that resolves. Throws a {@link ConfigError} for a listener beyond loopback that nothing allows.
+ * Resolves the listener addresses. The default host is loopback or, with seeds, the interface that routes to the first
+ * seed that resolves. Throws a {@link ConfigError} for a non-loopback listener without credentials or `--insecure`.
  */
 export async function resolveListeners(config: NodeConfig): Promise<Listeners | UnresolvedSeeds> {
   const host = config.listen === undefined ? await defaultHost(config.join) : parseHostPort(config.listen).host;
@@ -44,8 +44,8 @@ async function refuseOpenListeners(listeners: Listeners): Promise<void> {
     if (addresses.every((found) => isLoopback(found.address))) continue;
     throw new ConfigError(
       "insecure-listener",
-      `refusing to listen on ${address} (--${name}) without credentials: --new-cluster (the first node), --token TOKEN ` +
-        "(others), or --insecure, with which anyone who can connect may read the logs",
+      `refusing to listen on ${address} (--${name}) without credentials; pass --new-cluster (first node), --token TOKEN ` +
+        "(other nodes), or --insecure to let anyone who can connect read the logs",
     );
   }
 }
@@ -63,7 +63,7 @@ async function defaultHost(seeds: readonly string[]): Promise<string | Unresolve
   return { unresolved };
 }
 
-/** The local address from which packets to `address` leave. Nothing is sent. */
+/** Returns the source address of the route to `address`. No packet is sent. */
 async function hostThatReaches(address: string): Promise<string> {
   const { host, port } = parseHostPort(address);
   const found = await lookup(host);
@@ -78,7 +78,7 @@ async function hostThatReaches(address: string): Promise<string> {
   }
 }
 
-/** The addresses that others are told: `advertise`, or the listener's host, or one that a wildcard listens on. */
+/** Returns the addresses to advertise: `--advertise`, the listener's host, or a concrete address for a wildcard. */
 export async function advertised(bound: Listeners, config: NodeConfig): Promise<Listeners> {
   const tell = async (address: string): Promise<string> => {
     const { host, port } = parseHostPort(address);

@@ -1,10 +1,10 @@
-/** Data directories on file systems of other machines: the store maps its files into memory, and locks them. */
+/** Refuses data directories on network file systems, where the store's memory mapping and locking are unsafe. */
 
 import { existsSync, statfsSync } from "node:fs";
 import { dirname } from "node:path";
 import { ConfigError } from "./config.js";
 
-/** By the number that Linux gives a file system: linux/magic.h. */
+/** Keyed by the magic numbers in linux/magic.h. */
 const NETWORK_DISKS: ReadonlyMap<number, string> = new Map([
   [0x6969, "NFS"],
   [0x517b, "SMB"],
@@ -14,7 +14,7 @@ const NETWORK_DISKS: ReadonlyMap<number, string> = new Map([
   [0x00c36400, "Ceph"],
 ]);
 
-/** `typeOf`: the number of the file system that a path is on. Throws a {@link ConfigError} with the way out. */
+/** Throws a {@link ConfigError} for a network file system. `typeOf` returns the magic number for a path. */
 export function refuseNetworkDisk(
   dataDir: string,
   typeOf: (path: string) => number = (path) => statfsSync(path).type,
@@ -22,12 +22,12 @@ export function refuseNetworkDisk(
   if (process.platform !== "linux") return;
   let existing = dataDir;
   while (!existsSync(existing) && dirname(existing) !== existing) existing = dirname(existing);
-  // Large numbers may come as negative ones.
+  // Large magic numbers may be reported as negative.
   const disk = NETWORK_DISKS.get(typeOf(existing) >>> 0);
   if (disk === undefined) return;
-  const reason = "the store maps its files into memory, which loses data there";
+  const reason = "memory-mapped files can lose data on a network file system";
   throw new ConfigError(
     "bad-value",
-    `the data directory ${dataDir} is on ${disk}: ${reason}. Give a local one: --data-dir`,
+    `the data directory ${dataDir} is on ${disk}: ${reason}. Choose a local directory with --data-dir`,
   );
 }

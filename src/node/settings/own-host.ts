@@ -1,22 +1,22 @@
-/** The address of this machine that others reach it by, where a node listens on all of them. */
+/** Chooses the address to advertise for a node that listens on all interfaces. */
 
 import { existsSync, readFileSync } from "node:fs";
 import { type NetworkInterfaceInfo, networkInterfaces } from "node:os";
 
-/** An interface of this machine with its addresses. */
+/** A network interface of this machine. */
 export interface OwnInterface {
   readonly name: string;
   readonly addresses: readonly Pick<NetworkInterfaceInfo, "address" | "family" | "internal">[];
-  /** Containers or virtual machines of this machine are behind it, and nobody else. */
+  /** A bridge leads only to this machine's containers or virtual machines. */
   readonly isBridge: boolean;
-  /** Packets to the rest of the world leave by it. */
+  /** Whether the default route uses this interface. */
   readonly isDefault: boolean;
 }
 
-/** Nobody else reaches these: they hold on one link alone. */
+/** Link-local addresses are not routable. */
 const LINK_LOCAL = /^(?:169\.254\.|fe80:)/i;
 
-/** The address that is most likely reached by others: that of the default route first, never a bridge's. */
+/** Returns the address most likely to be reachable, preferring the default route and skipping bridges. */
 export function hostAmong(interfaces: readonly OwnInterface[]): string {
   const candidates = interfaces
     .filter(({ isBridge }) => !isBridge)
@@ -39,14 +39,14 @@ export function ownInterfaces(): readonly OwnInterface[] {
 
 const ANYWHERE = "00000000";
 
-/** From the kernel's table of routes: name, destination and more in columns, the metric in the seventh. */
+/** Parses /proc/net/route. Column 0 is the interface, 1 the destination, 6 the metric and 7 the mask. */
 export function defaultInterface(routes: string): string | undefined {
   const rows = routes.split("\n").map((line) => line.trim().split(/\s+/));
   const defaults = rows.filter((row) => row[1] === ANYWHERE && row[7] === ANYWHERE);
   return defaults.sort((left, right) => Number(left[6]) - Number(right[6]))[0]?.[0];
 }
 
-/** Only Linux has these files. */
+/** These files exist only on Linux. */
 function readOr(path: string, otherwise: string): string {
   try {
     return readFileSync(path, "utf8");

@@ -1,24 +1,24 @@
-/** How large the parts are in which many groups are merged, as people write it. */
+/** Parses `--part-size`, the size of the hash buckets in which a large GROUP BY is merged. */
 
 import { parseByteSize } from "../../base/byte-size.js";
 import type { Protocol } from "../../cluster/protocol.js";
 
 const KIB = 1024;
-/** Less than the rows of a few groups: everything would be merged in as many parts as there can be. */
+/** Smaller than a few groups, so nearly every query would use the maximum number of buckets. */
 const MIN_BYTES = KIB;
-/** Each is in the memory of one node, with what is merged into it. */
+/** A bucket and its inputs must fit in one node's memory. */
 const MAX_BYTES = 1024 * 1024 * KIB;
-/** So many partials of the largest size that is still sent whole make a part. */
+/** Partials up to this fraction (1/64) of a bucket are sent inline. */
 const INLINE_SHARE = 64;
 
-/** For messages about a size that {@link parsePartSize} refuses. */
-export const PART_SIZE_HINT = "it is a size from 1KiB to 1GiB, such as 16MiB";
+/** The hint for a size that {@link parsePartSize} rejects. */
+export const PART_SIZE_HINT = "expected a size from 1KiB to 1GiB, such as 16MiB";
 
 export function parsePartSize(text: string): number | undefined {
   const bytes = parseByteSize(text);
   return bytes !== undefined && bytes >= MIN_BYTES && bytes <= MAX_BYTES ? Math.floor(bytes) : undefined;
 }
 
-/** The limits that follow from it; the protocol's own without one. */
+/** Returns the protocol overrides for the setting, if it is set. */
 export const partLimits = (partBytes: number | undefined): Partial<Protocol> =>
   partBytes === undefined ? {} : { partBytes, inlineBytes: Math.floor(partBytes / INLINE_SHARE) };

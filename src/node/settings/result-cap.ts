@@ -1,24 +1,24 @@
-/** The largest cap on its result that a node takes a job with, as people write it. */
+/** Parses `--max-result`, the highest result size limit that a node accepts in a job. */
 
 import { parseByteSize } from "../../base/byte-size.js";
 import { type Protocol, protocolWith } from "../../cluster/protocol.js";
 import { DEFAULT_MAX_RESULT_BYTES } from "../../job/request.js";
 import { defaultMemoryBytes, outputMemoryBytes, resultMemoryBytes } from "../../runtime/memory-size.js";
 
-/** A request that names no cap is taken by every node. */
+/** Every node must accept a request that uses the default limit. */
 const MIN_BYTES = DEFAULT_MAX_RESULT_BYTES;
-/** A result is one value in memory, in the store, and on its way to the nodes that keep it. */
+/** A result is held as a single value in memory, in the store and during replication. */
 const MAX_BYTES = 2 ** 30;
 
-/** For messages about a size that {@link parseResultCap} refuses. */
-export const RESULT_CAP_HINT = "it is a size from 64MiB to 1GiB, such as 256MiB";
+/** The hint for a size that {@link parseResultCap} rejects. */
+export const RESULT_CAP_HINT = "expected a size from 64MiB to 1GiB, such as 256MiB";
 
 export function parseResultCap(text: string): number | undefined {
   const bytes = parseByteSize(text);
   return bytes !== undefined && bytes >= MIN_BYTES && bytes <= MAX_BYTES ? Math.floor(bytes) : undefined;
 }
 
-/** The limit that follows from it; the protocol's own without one. */
+/** Returns the protocol override for the setting, if it is set. */
 export const resultLimit = (maxResultBytes: number | undefined): Partial<Protocol> =>
   maxResultBytes === undefined ? {} : { maxResultBytes };
 

@@ -1,4 +1,4 @@
-/** The nodes that a node is told to join: by flags, and by a file that may change. */
+/** The seeds of a node: the addresses from `--join` and `--peers-file`. */
 
 import type { Log } from "../../ports/log.js";
 import { readPeersFile, watchPeersFile } from "../data-dir/peers-file.js";
@@ -6,11 +6,13 @@ import type { NodeConfig } from "./config.js";
 
 type SeedConfig = Pick<NodeConfig, "join" | "peersFile">;
 
-/** Throws a ConfigError for a file that cannot be used. */
+/** Throws a ConfigError if the peers file is unusable. */
 export const seedsOf = ({ join, peersFile }: SeedConfig): readonly string[] =>
   peersFile === undefined ? join : [...new Set([...join, ...readPeersFile(peersFile)])];
 
-/** Hands the seeds on whenever the file changes; one that cannot be used changes nothing. Returns what ends it. */
+/**
+ * Calls `use` with the new seeds whenever the peers file changes and is valid. Returns a function that stops watching.
+ */
 export function followSeeds(
   { join, peersFile }: SeedConfig,
   log: Log,
@@ -19,10 +21,10 @@ export function followSeeds(
   if (peersFile === undefined) return () => undefined;
   return watchPeersFile(peersFile, (peers) => {
     if (peers instanceof Error) {
-      log.warn({ peersFile, error: peers.message }, "The file of peers cannot be used; those it named before are kept");
+      log.warn({ peersFile, error: peers.message }, "The peers file is unusable; keeping the previous peers");
       return;
     }
-    log.info({ peersFile, peers }, "The file of peers has changed");
+    log.info({ peersFile, peers }, "Reloaded the peers file");
     use([...new Set([...join, ...peers])]);
   });
 }

@@ -13,21 +13,21 @@ const listed = (name: string, changes: Partial<ListedMember> = {}, id = `id-of-$
 describe("The lines of logmr members", () => {
   it.each<[string, Partial<ListedMember>, string]>([
     ["lives", {}, "web-4  alive"],
-    ["is silent", { state: "suspect" }, "web-4  suspect: it does not answer just now"],
+    ["is silent", { state: "suspect" }, "web-4  suspect (not responding)"],
     [
       "restarts",
       { state: "dead", away: true, absentMs: 12_000, awaitedMs: 48_000 },
-      "web-4  away for 12 s (restarts); queries wait for it for 48 s more",
+      "web-4  away for 12 s (restarting); queries will wait another 48 s",
     ],
     [
       "is dead",
       { state: "dead", absentMs: 3 * 86_400_000 },
-      'web-4  dead for 3 d; "web" on it is missing. Start it, or if it is gone for good: logmr members retire web-4',
+      'web-4  dead for 3 d; its "web" logs are unavailable. Start it, or remove it permanently with: logmr members retire web-4',
     ],
     [
       "was retired",
       { state: "left", retired: { by: "web-1", atMs: Date.UTC(2026, 11, 22) } },
-      "web-4  retired on 2026-12-22, at web-1",
+      "web-4  retired on 2026-12-22 by web-1",
     ],
   ])("say of one that %s what to do", (_what, changes, line) => {
     expect(memberLines([listed("web-4", changes)])).toEqual([line]);
@@ -47,6 +47,6 @@ describe("The member to retire", () => {
     expect(chosen([old, fresh], "two")).toBe(old);
     expect(chosen([old, fresh], "…bbbb")).toBe(fresh);
     expect(() => chosen([fresh, listed("two", {}, "id-cccc")], "two")).toThrow("2 members are named two");
-    expect(() => chosen([old], "tow")).toThrow('there is no member "tow"; there are two');
+    expect(() => chosen([old], "tow")).toThrow('no member is named "tow"; the members are two');
   });
 });

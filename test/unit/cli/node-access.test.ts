@@ -63,26 +63,23 @@ test("A cluster with credentials is never asked in plain text", async () => {
   const { file } = await makeCluster();
   const address = await nodeOf(undefined);
   await signIn(file, [address]);
-  expect(await membersAt(address)).toBe(`${address} is open, and ${file.cluster} is not: nothing was asked there`);
+  expect(await membersAt(address)).toBe(`${address} does not use TLS, but cluster ${file.cluster} is secured; no request was sent`);
 });
 
 test("A node of another cluster is not asked where one of ours was", async () => {
   const [ours, theirs] = [(await makeCluster()).file, (await makeCluster()).file];
   const address = await nodeOf(theirs);
   await signIn(ours, [address]);
-  expect(await membersAt(address)).toBe(`${address} is of cluster ${theirs.cluster}, and not of ${ours.cluster}`);
+  expect(await membersAt(address)).toBe(`${address} belongs to cluster ${theirs.cluster}, not to ${ours.cluster}`);
 });
 
 test("A certificate that has ended, or is of an issuer before, says so", async () => {
   const { file, recovery } = await makeCluster();
   const address = await nodeOf(await renewCluster(file, [], recovery));
   await signIn(file, [address]);
-  const ended = /^your certificate has ended \((.*)\): sign in again$/;
-  expect(ended.exec(String(await membersAt(address)))?.[1]).toBe("the cluster replaced its issuer");
+  expect(await membersAt(address)).toMatch(/because the cluster replaced its issuer; sign in again$/);
   await signIn(file, [address], -DAY_MS);
-  expect(ended.exec(String(await membersAt(address)))?.[1]).toBe(
-    new Date(Date.now() - DAY_MS).toISOString().slice(0, 10),
-  );
+  expect(await membersAt(address)).toBe(`your certificate expired on ${new Date(Date.now() - DAY_MS).toISOString().slice(0, 10)}; sign in again`);
 });
 
 test("A certificate that ends within two weeks is warned of", async () => {
@@ -91,7 +88,7 @@ test("A certificate that ends within two weeks is warned of", async () => {
   await signIn(file, [address], 10 * DAY_MS);
   const warnings: string[] = [];
   expect(await membersAt(address, warnings)).toEqual([]);
-  expect(warnings.join()).toContain(`logmr: your certificate for ${file.cluster} ends on `);
+  expect(warnings.join()).toContain(`logmr: your certificate for ${file.cluster} expires on `);
 });
 
 test("Whoever is signed in to one cluster need not name a node; of two, one must be named", async () => {
@@ -105,15 +102,15 @@ test("Whoever is signed in to one cluster need not name a node; of two, one must
 
 test("The user of this machine's own node hears that it needs no certificate", async () => {
   const address = await nodeOf((await makeCluster()).file);
-  expect(await membersAt(address)).toMatch(/wants a certificate: .* then logmr login here$/);
+  expect(await membersAt(address)).toMatch(/requires a certificate; .* then logmr login here$/);
   mkdirSync(join(directory, "logmr", "trust"), { recursive: true });
   writeFileSync(join(directory, "logmr", "trust", "admin.sock"), "");
-  expect(await membersAt(address)).toMatch(/the node of this machine needs neither: leave out --node$/);
+  expect(await membersAt(address)).toMatch(/To use the local node without a certificate, omit --node$/);
 });
 
 test("A certificate that everybody can read is not used", async () => {
   await signIn((await makeCluster()).file, []);
   const [name = ""] = readdirSync(join(directory, "logmr"));
   chmodSync(join(directory, "logmr", name), 0o644);
-  expect(() => new SignedAccess()).toThrow(/everyone on this machine can read .*: chmod 600 it/);
+  expect(() => new SignedAccess()).toThrow(/is world-readable; restrict it with chmod 600/);
 });

@@ -10,6 +10,6 @@ test.each([
 ])("Who lets others in at %s, on a machine at %s, is told: %s", (listen, ownHost, wanted) => {
   const note =
     wanted &&
-    `Only this machine reaches ${listen}. For others, start the node with ${wanted}, then make a token: logmr cluster token`;
+    `${listen} is reachable only from this machine. To add others, restart the node with ${wanted}, then run: logmr cluster token`;
   expect(unreachableNote(listen, ownHost)).toBe(note);
 });

@@ -123,11 +123,11 @@ describe("a node's configuration", () => {
   });
 
   test.each<[Record<string, unknown>, RegExp]>([
-    [{ lissten: "a:1" }, /^--lissten is no setting of a node; did you mean --listen\?$/],
-    [{ listen: "localhost" }, /^--listen is "localhost"; it is HOST:PORT/],
+    [{ lissten: "a:1" }, /^--lissten is not a node setting; did you mean --listen\?$/],
+    [{ listen: "localhost" }, /^--listen is "localhost"; expected HOST:PORT/],
     [{ listen: "a:70000" }, /HOST:PORT/],
     [{ grpc: "::1:7401" }, /HOST:PORT/],
-    [{ join: ["a:1", "b"] }, /^--join is "b"; it is HOST:PORT/],
+    [{ join: ["a:1", "b"] }, /^--join is "b"; expected HOST:PORT/],
     [{ memory: "1MB" }, /a size of 64MiB or more, such as 512MB/],
     [{ "part-size": "100" }, /a size from 1KiB to 1GiB, such as 16MiB/],
     [{ "max-result": "63MiB" }, /a size from 64MiB to 1GiB, such as 256MiB/],
@@ -138,8 +138,8 @@ describe("a node's configuration", () => {
     [{ name: "" }, /not empty/],
     [{ name: ["a", "b"] }, /given 2 times/],
     [{ name: { a: 1 } }, /plain value/],
-    [{ logs: { web: "/var/log" } }, /^--logs is {"web":"\/var\/log"}; it is NAME=DIR, or a list of such texts$/],
-    [{ join: [["a:1"]] }, /it is HOST:PORT, or a list of such texts$/],
+    [{ logs: { web: "/var/log" } }, /^--logs is {"web":"\/var\/log"}; expected NAME=DIR, or a list of them$/],
+    [{ join: [["a:1"]] }, /expected HOST:PORT, or a list of them$/],
     [{ logs: ["web"] }, /NAME=DIR/],
     [{ logs: ["=/var/log"] }, /NAME=DIR/],
     [{ logs: ["we:b=/var/log"] }, /NAME=DIR/],
@@ -152,7 +152,7 @@ describe("a node's configuration", () => {
 
   test("names an unknown setting as it was written where it was written", () => {
     expect(() => parseNodeConfig([environmentSettings({ LOGMR_DATADIR: "/d" })])).toThrow(
-      "LOGMR_DATADIR is no setting of a node; did you mean LOGMR_DATA_DIR?",
+      "LOGMR_DATADIR is not a node setting; did you mean LOGMR_DATA_DIR?",
     );
     expect(() => parseNodeConfig([file({ grpcs: "a:1" })])).toThrow('did you mean "grpc" in node.yaml?');
   });

@@ -16,7 +16,7 @@ test("A locked directory refuses a second owner and names the first", async () =
   const lock = await lockDataDir(dataDir);
   await expect(lockDataDir(dataDir)).rejects.toThrow(DataDirLockedError);
   await expect(lockDataDir(dataDir)).rejects.toThrow(
-    `the data directory ${dataDir} is in use by process ${process.pid}; stop that one, or give this node its own with --data-dir`,
+    `the data directory ${dataDir} is in use by process ${process.pid}; stop that process, or choose another --data-dir`,
   );
   lock.release();
   expect(lstatSync(join(dataDir, "lock"), { throwIfNoEntry: false })).toBeUndefined();
@@ -53,7 +53,7 @@ test("A lock whose process cannot be seen from here holds for as long as that on
   const lock = await lockDataDir(parent);
   rmSync(join(parent, "lock"));
   symlinkSync(JSON.stringify({ pid: dead(), started: "1" }), join(parent, "lock"));
-  await expect(lockDataDir(parent)).rejects.toThrow("in use by a process of another container; stop that one");
+  await expect(lockDataDir(parent)).rejects.toThrow("in use by a process in another container; stop that process");
   lock.release();
   (await lockDataDir(parent)).release();
 });

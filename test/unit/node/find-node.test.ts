@@ -33,7 +33,7 @@ describe("What speaks against an address", () => {
   test("is that it is a peer-to-peer port", async () => {
     const network = await openPeerNetwork(await temporaryIdentity(), "127.0.0.1:0");
     closers.push(() => network.stop());
-    expect(await problemAt(network.listen)).toContain("peer-to-peer port, for --join");
+    expect(await problemAt(network.listen)).toContain("peer-to-peer port, used for --join");
   });
 
   test("is that it is a port for browsers", async () => {
@@ -42,26 +42,26 @@ describe("What speaks against an address", () => {
 
   test("is that what listens there is no node", async () => {
     const rude = createServer((socket) => socket.destroy());
-    expect(await problemAt(await addressOf(rude))).toContain("no logmr node");
+    expect(await problemAt(await addressOf(rude))).toContain("not a logmr node");
     const foreign = createServer((socket) => socket.resume().end("220 mail.example.com ESMTP\r\n"));
-    expect(await problemAt(await addressOf(foreign))).toContain("no logmr node");
+    expect(await problemAt(await addressOf(foreign))).toContain("not a logmr node");
   });
 
   test("is, for a token, that it is a port for clients", async () => {
     const trust = await trustOf((await makeCluster()).file, "server");
     const node = await openGrpcServer("127.0.0.1:0", new GrpcExchange(trust).server, trust);
     closers.push(() => node.stop(0), removeTrusts);
-    expect(await tokenProblem(node.address, new Error("Encryption failed"))).toContain("take that of --listen");
+    expect(await tokenProblem(node.address, new Error("Encryption failed"))).toContain("on the --listen port");
     const network = await openPeerNetwork(await temporaryIdentity(), "127.0.0.1:0");
     closers.push(() => network.stop());
     expect(await tokenProblem(network.listen, new Error("Encryption failed"))).toBe("Encryption failed");
   });
 
-  test("is that nothing listens there", async () => {
+  test("is that connection refused", async () => {
     const server = createServer();
     const address = await addressOf(server);
     await new Promise((resolve) => server.close(resolve));
-    expect(await problemAt(address)).toContain("nothing listens there");
+    expect(await problemAt(address)).toContain("connection refused");
   });
 
   test("is a name that nobody knows", async () => {

@@ -22,5 +22,5 @@ test("Messages come out as they went in, however the stream cuts them", () => {
 test("A frame that announces more than the cap is refused before anything is kept", () => {
   const frame = encodeFrame(new Uint8Array(0));
   new DataView(frame.buffer).setUint32(0, MAX_FRAME_BYTES + 1);
-  expect(() => new FrameDecoder().push(frame)).toThrow(/over the cap/);
+  expect(() => new FrameDecoder().push(frame)).toThrow(/exceeds the size limit/);
 });

@@ -181,15 +181,15 @@ describe("Submit", () => {
     [{ sql: " \n" }, "key", "invalid", /sql is empty/],
     [{ sql: "x".repeat(64 * 1024 + 1) }, "key", "limit", /65537 bytes/],
     [{ also: ["SELECT 1", "x".repeat(64 * 1024 + 1)] }, "key", "limit", /65537 bytes/],
-    [{ also: Array.from({ length: 101 }, () => "SELECT 1") }, "key", "invalid", /101 queries; 100 is the most/],
+    [{ also: Array.from({ length: 101 }, () => "SELECT 1") }, "key", "invalid", /101 queries; the maximum is 100/],
     [{ also: ["SELECT 1", " "] }, "key", "invalid", /also has an empty query/],
-    [{ continues: "../job" as JobId }, "key", "invalid", /"\.\.\/job", which is no job's id/],
+    [{ continues: "../job" as JobId }, "key", "invalid", /"\.\.\/job", which is not a valid job id/],
     [{ title: "t".repeat(257) }, "key", "invalid", /257 bytes/],
     [{}, "k".repeat(257), "invalid", /257 bytes/],
     [{ deadlineMs: 0 }, "key", "limit", /deadline_ms is 0/],
     [{ maxResultBytes: -1 }, "key", "limit", /max_result_bytes is -1/],
     [{ durability: -2 }, "key", "limit", /durability is -2/],
-    [{ expectHolders: 2 ** 31 - 1 }, "key", "limit", /expect_holders is 2147483647; 10000 is the most/],
+    [{ expectHolders: 2 ** 31 - 1 }, "key", "limit", /expect_holders is 2147483647; the maximum is 10000/],
   ])("refuses %j before the node hears of it", async (change, key, clientCode, message) => {
     serve({});
     const refused = client.submit(key, { ...REQUEST, ...change });
@@ -249,13 +249,13 @@ test("A job that nobody knows who answers, while others do not, is UNAVAILABLE, 
     client.result(ID),
     client.result(ID, true),
   ]) {
-    const message = expect.stringMatching(/2 members .* do not answer.*ask again in 1000 ms/);
+    const message = expect.stringMatching(/2 members .* are not responding; retry in 1000 ms/);
     await expect(ask).rejects.toMatchObject({ code: "unavailable", reason: "JOB_UNANSWERED", message });
   }
 });
 
 test.each(["", "nope", "0123456789ABCDEF0123", "x".repeat(10_000)])(
-  "Nobody is asked about %j, which is no job's id",
+  "Nobody is asked about %j, which is not a valid job id",
   async (id) => {
     serve({});
     for (const ask of [client.status(id), client.cancel(id), client.watch(id, nothing), client.result(id)]) {

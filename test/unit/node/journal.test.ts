@@ -28,7 +28,7 @@ describe("The journal of a node", () => {
     });
     expect(lines).toEqual([
       "info  web-2 is alive (member=web-2 id=id-web-2 state=alive listen=web-2:7400)",
-      "warn  web-2 is dead; the logs that only it has are missing (member=web-2 id=id-web-2 state=dead listen=web-2:7400)",
+      "warn  web-2 is dead; the logs that only it has are unavailable (member=web-2 id=id-web-2 state=dead listen=web-2:7400)",
     ]);
   });
 
@@ -49,7 +49,7 @@ describe("The journal of a node", () => {
     });
     expect(lines.map((line) => line.split(":")[0]?.split(" (")[0])).toEqual([
       "warn  The disk is almost full",
-      "info  The disk has room again",
+      "info  The disk has free space again",
       "warn  The disk is almost full",
     ]);
   });

@@ -42,13 +42,13 @@ describe("listeners", () => {
         listen: "0.0.0.0:0",
       });
       const both = resolveListeners(config({ ...anywhere, ...secured, insecure: true }));
-      await expect(both).rejects.toThrow("a node is secured or open, never both");
+      await expect(both).rejects.toThrow("--insecure cannot be used together with");
     }
   });
 
   test.each([
     [{ "new-cluster": true, join: "127.0.0.1:7400" }, /leave one of them out/],
-    [{ token: "logmr-join-" }, /--token needs --join/],
+    [{ token: "logmr-join-" }, /a token requires --join/],
   ])("are not opened for settings that contradict each other: %j", async (values, message) => {
     await expect(resolveListeners(config(values))).rejects.toThrow(message);
   });

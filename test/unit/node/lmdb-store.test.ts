@@ -86,7 +86,7 @@ test("A truncated store is said to be damaged, and why", async () => {
   await fill();
   truncateSync(storePath(), 256 * 1024);
   await withStore(async ({ damaged }) => {
-    expect(damaged[0]?.reason).toMatch(/cut short|SIGBUS|corrupt/i);
+    expect(damaged[0]?.reason).toMatch(/truncated|SIGBUS|corrupt/i);
   });
 });
 
@@ -160,7 +160,7 @@ test("A file of another program is refused by name, and left as it was", async (
   await foreign.close();
   const before = readFileSync(storePath());
   await expect(openLmdbStore(dataDir)).rejects.toThrow(ForeignStoreError);
-  await expect(openLmdbStore(dataDir)).rejects.toThrow(/store\.lmdb is an LMDB file, but no store .*hello.*--data-dir/);
+  await expect(openLmdbStore(dataDir)).rejects.toThrow(/store\.lmdb is an LMDB file but not a logmr store .*hello.*--data-dir/);
   expect(Buffer.compare(readFileSync(storePath()), before)).toBe(0);
 });
 

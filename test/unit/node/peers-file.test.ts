@@ -21,8 +21,8 @@ describe("a file of peers", () => {
   });
 
   test.each([
-    ["10.0.0.5:7400\nnowhere\n", /peers:2 is "nowhere"; a line is HOST:PORT/],
-    [undefined, /cannot read the file of peers .*ENOENT/],
+    ["10.0.0.5:7400\nnowhere\n", /peers:2 is "nowhere"; expected HOST:PORT/],
+    [undefined, /cannot read the peers file .*ENOENT/],
   ])("that cannot be used says where and why: %j", (content, message) => {
     if (content !== undefined) writeFileSync(path(), content);
     expect(() => readPeersFile(path())).toThrow(ConfigError);
@@ -49,7 +49,7 @@ describe("a file of peers", () => {
     await change("neither address nor comment\n");
     await change("c:1\n");
     stop();
-    expect(seen).toEqual([["a:1", "b:1"], expect.stringContaining("a line is HOST:PORT"), ["c:1"]]);
+    expect(seen).toEqual([["a:1", "b:1"], expect.stringContaining("expected HOST:PORT"), ["c:1"]]);
   });
 });
 

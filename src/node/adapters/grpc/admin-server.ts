@@ -1,6 +1,6 @@
 /**
- * The node's server for the users of its own machine, on a socket that only they can open: the services of every node, and
- * `logmr.v1.Admin`. It is a server of its own, so that no mistake with certificates gives a stranger these rights.
+ * The gRPC server on the admin socket, which only the node's own user can open. It offers the regular services plus
+ * `logmr.v1.Admin`. It is a separate server so that a bug in certificate handling cannot expose the admin service.
  */
 
 import { chmodSync, mkdirSync, rmSync } from "node:fs";
@@ -16,10 +16,10 @@ import { socketAddress } from "./node-address.js";
 import { addReflection } from "./reflection.js";
 import { addNodeServices, bind, stopServer } from "./server.js";
 
-/** Open calls may end within this time when the node stops. */
+/** Time allowed for in-flight calls to finish during shutdown. */
 const STOP_GRACE_MS = 1_000;
 
-/** Listens in `dataDir`, until what it returns is called. Where there can be no socket, the log says so. */
+/** Listens until the returned function is called. Logs a warning if the socket cannot be created. */
 export async function openAdminServer(
   dataDir: string,
   served: ServedNode,
@@ -40,7 +40,7 @@ export async function openAdminServer(
     rmSync(socket, { force: true });
     await bind(server, socketAddress(socket), ServerCredentials.createInsecure());
   } catch (error) {
-    log.warn({ reason: String(error) }, "There can be no socket in the data directory: commands need --node here");
+    log.warn({ reason: String(error) }, "Cannot create the admin socket in the data directory; local commands need --node");
   }
   return () => stopServer(server, STOP_GRACE_MS);
 }

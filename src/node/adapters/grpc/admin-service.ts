@@ -1,4 +1,4 @@
-/** The service `logmr.v1.Admin`: tokens, and who belongs to the cluster. */
+/** The `logmr.v1.Admin` service: creates tokens and replaces the issuer. */
 
 import { type ServerUnaryCall, type sendUnaryData, status } from "@grpc/grpc-js";
 import { nodeId } from "../../../base/ids.js";
@@ -21,16 +21,16 @@ import type { Trust } from "../../security/trust.js";
 import { isSourceName } from "../../settings/config.js";
 import { type Refusal, refusal } from "./error-details.js";
 
-/** For what only a cluster with credentials can do. */
+/** The error for an operation that requires a secured cluster. */
 export function openNode(): Refusal {
-  const problem = "this node has no credentials: it listens on loopback alone, or runs with --insecure";
+  const problem = "this node has no credentials; start it with --new-cluster to create a secured cluster";
   return refusal(status.FAILED_PRECONDITION, problem, { reason: "OPEN_NODE" });
 }
 
 const REDEEM_MS = 30 * 60_000;
 const VALID_MS = 90 * 24 * 60 * 60_000;
 
-/** `trust` is undefined on an open node. `listen`: where others reach this node. */
+/** `trust` is undefined on a node without credentials. `listen` is the advertised peer-to-peer address. */
 export function adminService(trust: Trust | undefined, listen: string, view: () => View): AdminServer {
   const secured =
     <Request, Response>(answer: (trust: Trust, request: Request) => Response | Promise<Response>) =>
@@ -67,16 +67,16 @@ export function adminService(trust: Trust | undefined, listen: string, view: () 
   };
 }
 
-/** Throws an Error for a name or a role that cannot be. */
+/** Validates a grant and applies the defaults. */
 function grantOf({ name, roles, sources, validMs, maxJobs }: WireGrant): UserGrant {
-  if (!isUserName(name)) throw new Error("a name has up to 64 letters, digits, and . _ @ + -");
+  if (!isUserName(name)) throw new Error("a user name must start with a letter or digit, and have up to 64 letters, digits and . _ @ + -");
   const known = roles.filter(isRole);
-  if (known.length === 0 || known.length < roles.length) throw new Error("roles are metrics, read, submit and admin");
+  if (known.length === 0 || known.length < roles.length) throw new Error("the valid roles are metrics, read, submit and admin");
   const isAll = sources.length === 0 || sources.join() === "*";
   const invalid = isAll ? undefined : sources.find((source) => !isSourceName(source));
   if (invalid !== undefined)
     throw new Error(`${JSON.stringify(invalid)} is not a valid source name; separate names with commas`);
-  if (maxJobs !== undefined && maxJobs < 1) throw new Error("max_jobs is at least 1");
+  if (maxJobs !== undefined && maxJobs < 1) throw new Error("max_jobs must be at least 1");
   return {
     ...{ name, roles: known, sources: isAll ? "all" : sources, validMs: Number(validMs ?? VALID_MS) },
     ...(maxJobs === undefined ? {} : { maxJobs }),

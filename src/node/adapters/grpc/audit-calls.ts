@@ -1,4 +1,4 @@
-/** Writes down who reads logs, who changes something, and who is refused. */
+/** An interceptor that audits reads of logs, changes of state, and denied calls. */
 
 import { ServerInterceptingCall, type ServerInterceptor, status } from "@grpc/grpc-js";
 import type { Log } from "../../../ports/log.js";
@@ -7,7 +7,7 @@ import type { Callers } from "../../security/callers.js";
 import { AUDITED } from "../../security/rights.js";
 import { callName } from "./call-name.js";
 
-/** What is told of requests and responses, where they have it. Nothing else is: some are secrets. */
+/** The only message fields that are logged. Other fields may contain secrets. */
 interface Named {
   readonly jobId?: string;
   readonly request?: { readonly sql?: string; readonly also?: readonly string[] };
@@ -18,13 +18,13 @@ export interface Audit {
   readonly log: Log;
 }
 
-/** `isLocal`: the callers come by the node's own socket. */
+/** `isLocal` is true for the server on the admin socket. */
 export function auditing({ file, log }: Audit, callers: Callers, isLocal: boolean): ServerInterceptor {
   const write = (entry: AuditEntry): void => {
     try {
       file.write(entry);
     } catch (error) {
-      log.error({ ...entry, reason: String(error) }, "The audit log cannot be written");
+      log.error({ ...entry, reason: String(error) }, "Cannot write the audit log");
     }
   };
   return ({ path }, call) => {

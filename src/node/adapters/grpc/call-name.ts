@@ -1,2 +1,2 @@
-/** `Jobs.Submit` for `/logmr.v1.Jobs/Submit`. */
+/** Shortens `/logmr.v1.Jobs/Submit` to `Jobs.Submit`. */
 export const callName = (path: string): string => path.slice(path.lastIndexOf(".") + 1).replace("/", ".");

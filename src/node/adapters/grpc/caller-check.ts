@@ -1,4 +1,4 @@
-/** Whether a caller may use a method: asked before anything else of a call is looked at. */
+/** Authenticates and authorizes each gRPC call before its request is read. */
 
 import {
   ServerInterceptingCall,
@@ -6,14 +6,14 @@ import {
   type ServerInterceptor,
   status,
 } from "@grpc/grpc-js";
-import { type Callers, callersOf, endedText, type PeerCertificate } from "../../security/callers.js";
+import { type Callers, callersOf, REVOKED_TEXT, type PeerCertificate } from "../../security/callers.js";
 import { type Caller, type Permit, permitFor } from "../../security/rights.js";
 import type { Trust } from "../../security/trust.js";
 import { type Audit, auditing } from "./audit-calls.js";
 import { callName } from "./call-name.js";
 import { type Refusal, refusal } from "./error-details.js";
 
-/** A call, as interceptors and handlers have it. */
+/** The part of a call that both interceptors and handlers can access. */
 interface Call {
   getAuthContext(): { readonly sslPeerCertificate?: PeerCertificate };
 }
@@ -22,13 +22,13 @@ type EndableCall = Pick<ServerInterceptingCallInterface, "sendStatus">;
 
 export class CallerCheck {
   readonly #callers: Callers;
-  /** Calls of people that go on, by name. */
+  /** In-flight calls by user name, so that a revocation can abort them. */
   readonly #open = new Map<string, Set<EndableCall>>();
 
-  /** For a server; the first one sees all that the others do. */
+  /** The audit interceptor comes first, so that it sees denied calls. */
   readonly interceptors: ServerInterceptor[];
 
-  /** Without `trust` everybody is the node's own user, as on the node's own socket (`isLocal`). */
+  /** Without `trust`, every caller is treated as the node's own user. `isLocal` is true for the admin socket. */
   constructor(trust: Trust | undefined, audit?: Audit, isLocal = false) {
     this.#callers = callersOf(trust);
     this.interceptors = [
@@ -36,11 +36,13 @@ export class CallerCheck {
       (method, call) => this.#intercept(method.path, call),
     ];
     trust?.ended.onEnded((name) => {
-      for (const call of this.#open.get(name) ?? []) call.sendStatus(unauthenticated(endedText("revoked")));
+      for (const call of this.#open.get(name) ?? []) call.sendStatus(unauthenticated(REVOKED_TEXT));
     });
   }
 
-  /** For handlers: the interceptor lets nobody else come so far. Throws an Error for others. */
+  /**
+   * Returns the permissions for a handler. Throws for an unauthorized call, which the interceptor has already denied.
+   */
   permit(call: Call & { getPath(): string }): Permit {
     const permit = this.#permitOf(call, call.getPath());
     if ("details" in permit) throw new Error(permit.details);
@@ -84,5 +86,5 @@ const unauthenticated = (problem: string): Refusal =>
 
 function forbidden(caller: Caller, path: string): Refusal {
   const who = caller.kind === "user" ? `${caller.name} (${caller.roles.join(", ")})` : `a ${caller.kind} caller`;
-  return refusal(status.PERMISSION_DENIED, `${who} may not call ${callName(path)}`, { reason: "FORBIDDEN" });
+  return refusal(status.PERMISSION_DENIED, `${who} does not have permission to call ${callName(path)}`, { reason: "FORBIDDEN" });
 }

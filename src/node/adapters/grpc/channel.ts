@@ -1,11 +1,11 @@
-/** What every gRPC channel and server of logmr is opened with. */
+/** Options for all gRPC channels and servers. */
 
 import type { ChannelOptions } from "@grpc/grpc-js";
 
-/** Messages larger than this are refused by both sides; frames are at most a quarter of it. */
+/** Both sides reject larger messages. A frame is at most a quarter of this. */
 export const MAX_MESSAGE_BYTES = 4 * 1024 * 1024;
 
-/** Bytes in flight on a stream: a frame is up to 1 MiB, and gRPC's own 64 KiB would stop the sender within each. */
+/** Bytes in flight per stream. The default of 64 KiB would stall the sender within every 1 MiB frame. */
 const FLOW_CONTROL_WINDOW_BYTES = 4 * 1024 * 1024;
 
 const BOTH_SIDES: ChannelOptions = {
@@ -15,8 +15,8 @@ const BOTH_SIDES: ChannelOptions = {
 };
 
 /**
- * With keepalive of its own: a node whose puller can no longer be reached would work for it until TCP gives up, which is a
- * quarter of an hour. A client that stands still for some seconds, on a machine with far too much to do, keeps its connection.
+ * Without keepalive, a server would keep working for an unreachable client until TCP times out after 15 minutes. The
+ * timeout is long enough for a client on an overloaded machine.
  */
 export const SERVER_OPTIONS: ChannelOptions = {
   ...BOTH_SIDES,
@@ -25,8 +25,8 @@ export const SERVER_OPTIONS: ChannelOptions = {
 };
 
 /**
- * A proxy of the environment is for the web: it reaches neither the machines of a cluster nor the loopback of this one. Nor do
- * name servers have settings for logmr, which gRPC would ask them for.
+ * Ignores HTTP proxy variables, since a web proxy cannot reach cluster nodes or loopback. Also skips the DNS lookup of
+ * a service config, which logmr does not use.
  */
 const CHANNEL: ChannelOptions = {
   ...BOTH_SIDES,
@@ -37,9 +37,8 @@ const CHANNEL: ChannelOptions = {
 };
 
 /**
- * Between nodes, with keepalive, a frozen server is an error after seconds instead of silence. A connection carries all that two
- * nodes have to do with each other, and a node that is only busy answers a ping late: whoever waits for one vertex asks
- * elsewhere sooner, and loses nothing else.
+ * Options between nodes. Keepalive detects a frozen server within seconds. The timeout is generous because all calls
+ * between two nodes share the connection, and a caller that waits for a vertex tries another node sooner anyway.
  */
 export const CHANNEL_OPTIONS: ChannelOptions = {
   ...CHANNEL,
@@ -47,7 +46,7 @@ export const CHANNEL_OPTIONS: ChannelOptions = {
   "grpc.keepalive_timeout_ms": 6_000,
 };
 
-/** A client has one node to ask and no hurry to give it up: a busy machine answers late. */
+/** Clients use longer timeouts, because they depend on one node and a busy machine responds slowly. */
 export const CLIENT_CHANNEL_OPTIONS: ChannelOptions = {
   ...CHANNEL,
   "grpc.keepalive_time_ms": 5_000,

@@ -1,4 +1,4 @@
-/** The service `logmr.v1.Cluster`: members and sources as this node sees them. */
+/** The `logmr.v1.Cluster` service: members and sources, as seen by this node. */
 
 import { status } from "@grpc/grpc-js";
 import { isRetired, type Member } from "../../../cluster/member.js";
@@ -55,13 +55,13 @@ export function clusterService(
       const member = members.find(({ id }) => id === call.request.id);
       if (member === undefined) {
         callback(
-          refusal(status.NOT_FOUND, `there is no member ${call.request.id.slice(0, 100)}`, {
+          refusal(status.NOT_FOUND, `no member has the id ${call.request.id.slice(0, 100)}`, {
             reason: "MEMBER_UNKNOWN",
           }),
         );
       } else if (member.id === self) {
         callback(
-          refusal(status.FAILED_PRECONDITION, "a node cannot retire itself; ask another one", { reason: "OWN_MEMBER" }),
+          refusal(status.FAILED_PRECONDITION, "a node cannot retire itself; send the request to another node", { reason: "OWN_MEMBER" }),
         );
       } else {
         node.retire(member.id, (copies) => callback(null, { copies }));
@@ -71,7 +71,7 @@ export function clusterService(
       if (revocations === undefined) {
         callback(openNode());
       } else if (!isUserName(name)) {
-        const problem = `${JSON.stringify(name.slice(0, 100))} is no name of a person or program`;
+        const problem = `${JSON.stringify(name.slice(0, 100))} is not a valid user name`;
         callback(refusal(status.INVALID_ARGUMENT, problem, { reason: "INVALID_ARGUMENT" }));
       } else {
         revocations.revoke(name).then(({ acknowledgedBy, isKnownUser }) => {

@@ -1,7 +1,7 @@
 /**
- * What a refused call carries for programs, beside its code and message: a `google.rpc.ErrorInfo` in a
- * `google.rpc.Status`, in the trailer where gRPC libraries look for it. Both messages are a few fields of text, written
- * here by hand: https://github.com/googleapis/googleapis/tree/master/google/rpc, status.proto and error_details.proto.
+ * Machine-readable error details: a `google.rpc.ErrorInfo` inside a `google.rpc.Status`, in the standard trailer. Both
+ * messages are small, so they are encoded by hand. See status.proto and error_details.proto in
+ * https://github.com/googleapis/googleapis/tree/master/google/rpc.
  */
 
 import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
@@ -10,23 +10,23 @@ import { Metadata, type status } from "@grpc/grpc-js";
 const TRAILER = "grpc-status-details-bin";
 const ERROR_INFO = "type.googleapis.com/google.rpc.ErrorInfo";
 const DOMAIN = "logmr";
-/** Wire type of fields with a length. */
+/** Protobuf wire types. */
 const LENGTH_DELIMITED = 2;
 const VARINT = 0;
 
 /**
- * Of a message. It travels in headers, twice, once with three characters for each byte that is not ASCII: many libraries take
- * 8 KiB of them, and beyond 64 KiB Node sends none at all, so that the call would never end.
+ * Maximum size of an error message. It appears in the headers twice, once percent-encoded. Many libraries accept only 8
+ * KiB of headers, and above 64 KiB Node sends none, which would leave the call hanging.
  */
 const MAX_DETAILS_BYTES = 1600;
 
-/** Why, as programs read it: a constant in capitals, and what it speaks of. */
+/** `reason` is an uppercase constant, and `metadata` has its parameters. */
 export interface ErrorInfo {
   readonly reason: string;
   readonly metadata?: Readonly<Record<string, string>>;
 }
 
-/** What a handler of grpc-js answers a refused call with. */
+/** The error that a grpc-js handler responds with. */
 export interface Refusal {
   readonly code: status;
   readonly details: string;
@@ -40,7 +40,7 @@ export function refusal(code: status, message: string, info: ErrorInfo): Refusal
   return { code, details, metadata };
 }
 
-/** A text that is too long loses its middle. Half a character, on which grpc-js would throw, is shown as an unknown one. */
+/** Cuts the middle out of a long message. Split characters become U+FFFD, because grpc-js would throw on them. */
 function headerText(text: string): string {
   const bytes = Buffer.from(text);
   if (bytes.length <= MAX_DETAILS_BYTES) return bytes.toString();
@@ -48,7 +48,7 @@ function headerText(text: string): string {
   return `${bytes.subarray(0, half)} … ${bytes.subarray(-half)}`;
 }
 
-/** The reason of an error that came back; undefined when it is not one of a node's. */
+/** Reads the details of a received error. Returns undefined if it did not come from a logmr node. */
 export function errorInfoOf(metadata: Metadata | undefined): ErrorInfo | undefined {
   const [trailer] = metadata?.get(TRAILER) ?? [];
   if (!(trailer instanceof Buffer)) return undefined;
@@ -82,7 +82,7 @@ function encodeStatus(code: status, details: string, { reason, metadata = {} }: 
   return outer.tag(3, LENGTH_DELIMITED).bytes(any.finish()).finish();
 }
 
-/** The fields with a length, by number. Throws for bytes that are no message. */
+/** Returns the length-delimited fields by number. Throws for a malformed message. */
 function fieldsOf(message: Uint8Array): ReadonlyMap<number, readonly Uint8Array[]> {
   const reader = new BinaryReader(message);
   const fields = new Map<number, Uint8Array[]>();

@@ -1,4 +1,4 @@
-/** The serving side of the exchange: turns gRPC calls into calls of the node's handlers. */
+/** The server side of the exchange: dispatches gRPC calls to the node's handlers. */
 
 import { type ServerWritableStream, status } from "@grpc/grpc-js";
 import type { JobId } from "../../../base/ids.js";
@@ -12,14 +12,14 @@ import { OWN_START } from "./own-start.js";
 import { servePull, servePulls } from "./serve-pulls.js";
 import { submitterFromWire } from "./wire-submitter.js";
 
-/** What a record on its way may take: what is sent more slowly lies in memory for longer than anybody waits for it. */
+/** Timeout for receiving a record. A slower upload would hold memory after its sender has given up. */
 const RECORD_MS = 60_000;
 
 const NOT_STARTED = { code: status.UNAVAILABLE, details: "the node is starting or shutting down" };
 
 const runningMs = (): bigint => BigInt(Math.round(monotonicMs() - OWN_START.atMs));
 
-/** `handlers` is undefined while the node does not serve. */
+/** `handlers` returns undefined while the node is starting or shutting down. */
 export function exchangeServer(handlers: () => ExchangeHandlers | undefined): ExchangeServer {
   return {
     who: (_call, callback) => {
@@ -50,10 +50,10 @@ export function exchangeServer(handlers: () => ExchangeHandlers | undefined): Ex
         callback({ code, details });
       };
       const timer = setTimeout(() => {
-        refuse(status.DEADLINE_EXCEEDED, `the record did not come within ${RECORD_MS / 1000} s`);
+        refuse(status.DEADLINE_EXCEEDED, `the record did not arrive within ${RECORD_MS / 1000} s`);
       }, RECORD_MS);
       call.on("data", ({ data }: { data: Uint8Array }) => {
-        if (!joiner.push(data)) refuse(status.RESOURCE_EXHAUSTED, `over ${MAX_RECORD_BYTES} bytes`);
+        if (!joiner.push(data)) refuse(status.RESOURCE_EXHAUSTED, `the record exceeds ${MAX_RECORD_BYTES} bytes`);
       });
       call.on("error", () => clearTimeout(timer));
       call.on("cancelled", () => clearTimeout(timer));

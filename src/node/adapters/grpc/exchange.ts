@@ -1,6 +1,7 @@
 /**
- * Data between nodes over gRPC (proto/logmr/v1/exchange.proto). The client half keeps one channel for each address it
- * talks to; the server half is registered with the node's gRPC server. What a peer may send is capped before it is kept.
+ * Transfers data between nodes over gRPC (proto/logmr/v1/exchange.proto). The client side keeps one channel per
+ * address, and the server side is registered with the node's gRPC server. Everything received from a peer has a size
+ * limit.
  */
 
 import { connectivityState, status } from "@grpc/grpc-js";
@@ -21,24 +22,24 @@ import { channelSecurity } from "./secure-channel.js";
 import { SharedPulls } from "./shared-pulls.js";
 import { submitterToWire } from "./wire-submitter.js";
 
-/** After it a call that has no outcome is given up; its caller asked elsewhere long before. */
+/** A backstop. Callers try another node long before this timeout. */
 const CALL_TIMEOUT_MS = 60_000;
 
-/** A frozen machine takes connections and says nothing on them; gRPC would wait 20 s for a word. */
+/** A frozen machine accepts connections but never responds, and gRPC would wait 20 s for it. */
 const CONNECT_TIMEOUT_MS = 4_000;
 
 interface PeerChannel {
-  /** The node that it was opened to, and that node's life. */
+  /** The id and generation of the node that the channel was opened to. */
   readonly id: NodeId;
   readonly life: number;
   readonly client: ExchangeClient;
-  /** Of values that are sent only where they are small. */
+  /** Pulls of values with an inline size limit. */
   readonly values: SharedPulls;
   readonly slices: SharedPulls;
 }
 
 export class GrpcExchange implements Exchange {
-  /** By address. */
+  /** Keyed by address. */
   readonly #channels = new Map<string, PeerChannel>();
   readonly #trust: Trust | undefined;
   #handlers: ExchangeHandlers | undefined;
@@ -48,7 +49,7 @@ export class GrpcExchange implements Exchange {
     trust?.onRenewed(() => this.#closeChannels());
   }
 
-  /** For the node's gRPC server. Calls are refused as UNAVAILABLE until {@link start}. */
+  /** The service to register with the gRPC server. Calls fail with UNAVAILABLE until {@link start}. */
   readonly server: ExchangeServer = exchangeServer(() => this.#handlers);
 
   start(handlers: ExchangeHandlers): void {
@@ -118,7 +119,7 @@ export class GrpcExchange implements Exchange {
     );
   }
 
-  /** Closes the channels; calls that are open end as unreachable. */
+  /** Closes the channels. In-flight calls fail as unreachable. */
   close(): void {
     this.#handlers = undefined;
     this.#closeChannels();
@@ -133,7 +134,7 @@ export class GrpcExchange implements Exchange {
     const life = generationOf(member.incarnation);
     const known = this.#channels.get(member.grpc);
     if (known !== undefined && known.id === member.id && known.life >= life) return known;
-    // A channel to a node that was started again may pause for seconds before it tries to connect.
+    // Replace the channel to a restarted node, because the old one may be in a reconnect backoff of several seconds.
     known?.client.close();
     const { credentials, options } = channelSecurity(this.#trust?.credential, member.id);
     const client = new ExchangeClient(member.grpc, credentials, { ...CHANNEL_OPTIONS, ...options });

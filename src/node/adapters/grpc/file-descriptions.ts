@@ -1,4 +1,4 @@
-/** Descriptions of files on the wire: the digests of a large file span several messages. */
+/** Converts file descriptions to and from the wire format. The digests of a large file span several messages. */
 
 import type { Digest } from "../../../base/ids.js";
 import type { FileDescription as WireDescription } from "../../../generated/logmr/v1/exchange.js";
@@ -8,17 +8,17 @@ import { FRAME_BYTES } from "./frames.js";
 
 const DIGEST_BYTES = 16;
 
-/** The digests of 64 Gi of log in one message. */
+/** One message covers 64 GiB of log. */
 const DIGESTS_PER_MESSAGE = FRAME_BYTES / DIGEST_BYTES;
 
-/** What one answer may describe in all; a source with more files than fit is asked for with a narrower glob. */
+/** Maximum number of files in one response. A larger source must be queried with a narrower glob. */
 const MAX_FILES = 1_000_000;
 
 export function* allMessagesOf(files: readonly FileDescription[]): Generator<WireDescription, void> {
   for (const file of files) yield* messagesOf(file);
 }
 
-/** The messages of one file, at least one. */
+/** Yields at least one message. */
 function* messagesOf(file: FileDescription): Generator<WireDescription, void> {
   let first = 0;
   do {
@@ -41,7 +41,7 @@ function* messagesOf(file: FileDescription): Generator<WireDescription, void> {
   } while (first < file.leafDigests.length);
 }
 
-/** Puts the messages of a stream back together. */
+/** Reassembles file descriptions from a stream of messages. */
 export class DescriptionJoiner {
   readonly #files = new Map<string, FileDescription>();
 
@@ -49,7 +49,7 @@ export class DescriptionJoiner {
     return [...this.#files.values()];
   }
 
-  /** False when the peer describes more than it may. */
+  /** Returns false if the peer has sent too many files. */
   push(message: WireDescription | undefined): boolean {
     if (message === undefined) return true;
     if (this.#files.size >= MAX_FILES) return false;
@@ -72,11 +72,11 @@ export class DescriptionJoiner {
   }
 }
 
-/** A kind that this version does not know cannot be read by it, but perhaps by others. */
+/** Marks a file as unreadable if this version does not support its encoding. */
 function encodingOf({ encoding, problem }: WireDescription): Pick<FileDescription, "encoding" | "problem"> {
   if (encoding === "" || problem !== "") return {};
   if (isEncoding(encoding)) return { encoding };
-  return { problem: `is encoded as ${encoding}, which this node does not know` };
+  return { problem: `is encoded as ${encoding}, which this node does not support` };
 }
 
 function* digestsOf(bytes: Uint8Array): Generator<Digest, void> {

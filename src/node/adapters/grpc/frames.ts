@@ -1,20 +1,20 @@
-/** Bytes of any length over a message stream: cut into frames, written no faster than they leave, joined under a cap. */
+/** Sends byte strings of any length over a message stream, with framing, backpressure and a size limit. */
 
-/** One message of a stream; a quarter of the message cap, so that it never comes near it. */
+/** A quarter of the message size limit, which leaves ample room for other fields. */
 export const FRAME_BYTES = 1024 * 1024;
 
-/** Partials and job records: beyond it a peer is broken or hostile. */
+/** Maximum size of a partial or job record. A peer that sends more is broken or malicious. */
 export const MAX_RECORD_BYTES = 1024 * 1024 * 1024;
 
-/** The writing half of a gRPC stream, on either side. */
+/** The writable side of a client or server stream. */
 export interface MessageSink<Message> {
   write(message: Message): boolean;
   once(event: "drain", listener: () => void): unknown;
 }
 
 /**
- * Writes each item as a message, in order, waiting whenever the stream is full. `isOpen` is asked before each write, and
- * false stops it; otherwise `onWritten` is called after the last one.
+ * Writes each item as a message, pausing while the stream is full. Stops if `isOpen` returns false; otherwise calls
+ * `onWritten` after the last item.
  */
 export function writeAll<Item, Message>(
   sink: MessageSink<Message>,
@@ -36,7 +36,7 @@ export function writeAll<Item, Message>(
   }
 }
 
-/** Views of `bytes`, at most `frameBytes` each; one empty frame for no bytes. */
+/** Yields views of at most `frameBytes` bytes. Empty input yields one empty frame. */
 export function* framesOf(bytes: Uint8Array, frameBytes = FRAME_BYTES): Generator<Buffer, void> {
   let start = 0;
   do {
@@ -46,7 +46,7 @@ export function* framesOf(bytes: Uint8Array, frameBytes = FRAME_BYTES): Generato
   } while (start < bytes.length);
 }
 
-/** Collects frames; `push` is false, and the frame is not kept, once more than the cap has come. */
+/** Collects frames. `push` drops the frame and returns false if it would exceed the limit. */
 export class FrameJoiner {
   readonly #frames: Uint8Array[] = [];
   readonly #capBytes: number;

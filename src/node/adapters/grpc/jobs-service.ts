@@ -1,4 +1,4 @@
-/** The service `logmr.v1.Jobs` on top of a node: checks what clients send, and gives each refusal its gRPC code. */
+/** The `logmr.v1.Jobs` service: validates requests and maps refusals to gRPC status codes. */
 
 import { randomUUID } from "node:crypto";
 import { type Deadline, type ServerWritableStream, type sendUnaryData, status } from "@grpc/grpc-js";
@@ -25,17 +25,17 @@ import { withinMessage } from "./within-message.js";
 
 const MAX_SQL_BYTES = 64 * 1024;
 const MAX_CLIENT_KEY_BYTES = 256;
-/** Queries that one scan answers besides the first. */
+/** Maximum number of additional queries that share a job's scan. */
 const MAX_ALSO = 100;
 const MAX_TITLE_BYTES = 256;
 
-/** Within which a member that is silent for a moment answers again, or is suspected. */
+/** Within this time, an unresponsive member either recovers or becomes a suspect. */
 const RETRY_MS = 1_000;
 const REFUSE_AHEAD_MS = 1_000;
-/** Silent members that a refusal names: it travels in a header. */
+/** Maximum number of members listed in an error, which must fit in a header. */
 const MAX_NAMED = 8;
 
-/** What `jobIdOf` gives; nobody is asked about anything else. */
+/** The format produced by `jobIdOf`. Other ids are rejected without asking any peer. */
 const JOB_ID = /^[0-9a-f]{20}$/;
 
 type PermittedCall = Parameters<CallerCheck["permit"]>[0] & { readonly request: { readonly jobId: string } };
@@ -58,7 +58,7 @@ const CODES = {
 } as const satisfies Record<SubmitRefusal["code"], status>;
 
 export function jobsService(node: NodeService, callers: CallerCheck): JobsServer {
-  /** Goes on with a job that the caller may see, or end. */
+  /** Calls `go` if the caller may access the job, and `refuse` otherwise. */
   const withJob = (call: PermittedCall, refuse: (refused: Refusal) => void, go: (id: JobId) => void): void => {
     const id = call.request.jobId as JobId;
     const permit = callers.permit(call);
@@ -156,7 +156,7 @@ function writeResult(
   );
 }
 
-/** A caller with a deadline is refused before it, so that it learns the reason. */
+/** Stops waiting shortly before the call's deadline, so that the caller receives the reason rather than a timeout. */
 function patienceOf(waitMs: bigint | undefined, deadline: Deadline): Patience {
   const leftMs = Number(deadline) - Date.now() - REFUSE_AHEAD_MS;
   return {
@@ -165,33 +165,33 @@ function patienceOf(waitMs: bigint | undefined, deadline: Deadline): Patience {
   };
 }
 
-/** The request with its defaults, or why it is refused before anyone plans it. */
+/** Validates a request and applies the defaults. */
 function checkSubmit(wire: Parameters<typeof requestFromWire>[0] | undefined, clientKey: string): JobRequest | Refusal {
   if (wire === undefined || wire.sql.trim() === "") {
-    return invalid("request.sql is empty; give one SELECT statement");
+    return invalid("request.sql is empty; expected one SELECT statement");
   }
   if (wire.also.some((sql) => sql.trim() === "")) return invalid("request.also has an empty query");
   const [sqlBytes = 0] = [wire.sql, ...wire.also]
     .map((sql) => Buffer.byteLength(sql))
     .sort((one, other) => other - one);
   if (sqlBytes > MAX_SQL_BYTES) {
-    const details = `the query has ${sqlBytes} bytes; ${MAX_SQL_BYTES} is the most`;
+    const details = `the query has ${sqlBytes} bytes; the maximum is ${MAX_SQL_BYTES}`;
     return refusal(status.RESOURCE_EXHAUSTED, details, { reason: "QUERY_TOO_LONG" });
   }
   if (wire.also.length > MAX_ALSO) {
-    return invalid(`request.also has ${wire.also.length} queries; ${MAX_ALSO} is the most`);
+    return invalid(`request.also has ${wire.also.length} queries; the maximum is ${MAX_ALSO}`);
   }
   const { continues } = wire;
   if (continues !== undefined && !JOB_ID.test(continues)) {
-    return invalid(`request.continues is ${JSON.stringify(continues.slice(0, 40))}, which is no job's id`);
+    return invalid(`request.continues is ${JSON.stringify(continues.slice(0, 40))}, which is not a valid job id`);
   }
   const titleBytes = Buffer.byteLength(wire.title ?? "");
   if (titleBytes > MAX_TITLE_BYTES) {
-    return invalid(`request.title has ${titleBytes} bytes; ${MAX_TITLE_BYTES} is the most`);
+    return invalid(`request.title has ${titleBytes} bytes; the maximum is ${MAX_TITLE_BYTES}`);
   }
   const keyBytes = Buffer.byteLength(clientKey);
   if (keyBytes > MAX_CLIENT_KEY_BYTES) {
-    return invalid(`client_key has ${keyBytes} bytes; ${MAX_CLIENT_KEY_BYTES} is the most`);
+    return invalid(`client_key has ${keyBytes} bytes; the maximum is ${MAX_CLIENT_KEY_BYTES}`);
   }
   try {
     return requestFromWire(wire);
@@ -230,14 +230,14 @@ function noResult({ id, state, error, isQueryInvalid }: JobStatus): Refusal {
 
 function unknownJob(id: JobId): Refusal {
   const shown = id.slice(0, 40);
-  const details = `no reachable node knows a job "${shown}"; logmr jobs (Jobs.List) shows those of this node`;
+  const details = `job "${shown}" was not found on any reachable node; list the jobs with logmr jobs (Jobs.List)`;
   return refusal(status.NOT_FOUND, details, { reason: "JOB_UNKNOWN", metadata: { job_id: shown } });
 }
 
-/** Nobody who answered knows the job: it is unknown only if everybody who may know it did answer. */
+/** Reports a job as unknown only if every member that might have it has responded. */
 function notFound(id: JobId, silent: readonly NodeId[] = []): Refusal {
   if (silent.length === 0) return unknownJob(id);
-  const details = `${silent.length} members that may know job "${id}" do not answer, and the others do not know it; ask again in ${RETRY_MS} ms`;
+  const details = `job "${id}" was not found, but ${silent.length} members that might have it are not responding; retry in ${RETRY_MS} ms`;
   const metadata = { job_id: id, silent: silent.slice(0, MAX_NAMED).join(","), retry_ms: String(RETRY_MS) };
   return refusal(status.UNAVAILABLE, details, { reason: "JOB_UNANSWERED", metadata });
 }
@@ -252,7 +252,7 @@ function answerStatus(
   else callback(null, { status: statusToWire(found) });
 }
 
-/** Shows the latest status to a client that may be slow: what it could not take in time is skipped. */
+/** Streams statuses to a client. A slow client skips intermediate statuses and receives the latest one. */
 class StatusStream {
   readonly #call: ServerWritableStream<unknown, WatchStatusResponse>;
   #waiting: JobStatus | undefined;

@@ -1,4 +1,4 @@
-/** Checks a member's ports over connections of their own: a greeting on the peer-to-peer port, `Who` on that of gRPC. */
+/** Checks over fresh connections that a member's ports are reachable, and that the right node is behind them. */
 
 import type { Member } from "../../../cluster/member.js";
 import type { PortProblem } from "../../../cluster/reachability/blocked-port.js";
@@ -8,7 +8,7 @@ import type { Trust } from "../../security/trust.js";
 import { greet, HTTP2_GREETING, PEER_GREETING } from "./greeting.js";
 import { whoAt } from "./who.js";
 
-/** As operators know it. */
+/** Readable names for common error codes. */
 const REASONS: { readonly [code: string]: string } = { ETIMEDOUT: "timeout", ECONNREFUSED: "refused" };
 
 export class MemberCheckOverTcp implements MemberCheck {
@@ -31,10 +31,10 @@ async function checkMember(member: Member, credential: Credential | undefined): 
   if (data !== undefined) return { port: "gRPC", address: grpc, why: data };
   const answer = await whoAt(grpc, credential);
   const isOther = answer !== undefined && answer.id !== member.id;
-  return isOther ? { port: "gRPC", address: grpc, why: `another node answers, ${answer.id}` } : undefined;
+  return isOther ? { port: "gRPC", address: grpc, why: `a different node responded: ${answer.id}` } : undefined;
 }
 
-/** Why no connection can be opened; undefined where one can. */
+/** Returns why a connection cannot be opened, or undefined if it can. */
 async function connectionProblem(address: string, greeting: Buffer): Promise<string | undefined> {
   const outcome = await greet(address, greeting, new AbortController().signal);
   return outcome.kind === "unconnected" ? (REASONS[outcome.code] ?? outcome.code) : undefined;

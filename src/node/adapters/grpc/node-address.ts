@@ -1,4 +1,4 @@
-/** Where a client finds a node: `HOST:PORT`, or `unix:PATH` for the socket of a node of its own machine. */
+/** Node addresses: `HOST:PORT`, or `unix:PATH` for the admin socket of a local node. */
 
 import { formatHostPort, type HostPort, parseHostPort } from "../../../base/host-port.js";
 
@@ -8,10 +8,10 @@ export const socketAddress = (path: string): string => `${UNIX}${path}`;
 
 export const isSocketAddress = (address: string): boolean => address.startsWith(UNIX);
 
-/** What `net.connect` takes. Throws a RangeError for what is no address. */
+/** Returns the options for `net.connect`. Throws a RangeError for an invalid address. */
 export const connectOptions = (address: string): HostPort | { readonly path: string } =>
   isSocketAddress(address) ? { path: address.slice(UNIX.length) } : parseHostPort(address);
 
-/** The address in the form that gRPC takes. Throws a RangeError for what is no address. */
+/** Returns the gRPC target. Throws a RangeError for an invalid address. */
 export const grpcTarget = (address: string): string =>
   isSocketAddress(address) ? address : formatHostPort(parseHostPort(address));

@@ -1,6 +1,6 @@
 /**
- * Why no node answers at an address, in words for people: an unknown name, nobody who listens, silence, another port of a
- * node. gRPC alone waits 20 s for each of them and calls them all unavailable.
+ * Diagnoses why no node responds at an address: an unknown host, a closed port, a timeout, or the wrong port. gRPC
+ * would wait 20 s and report each of these as UNAVAILABLE.
  */
 
 import { parseHostPort } from "../../../base/host-port.js";
@@ -8,15 +8,15 @@ import { greet, HTTP2_GREETING, PEER_GREETING, SETTINGS_FRAME } from "./greeting
 import { isSocketAddress } from "./node-address.js";
 import { greetSecurely } from "./secure-greeting.js";
 
-/** What to tell of a node that wants a certificate from somebody who has none. */
+/** The message for a user who has no certificate for a secured node. */
 export const wantsCertificate = (address: string): string =>
-  `${address} wants a certificate: on a node run logmr cluster token --user NAME, then logmr login here`;
+  `${address} requires a certificate; run logmr cluster token --user NAME on a node, then logmr login here`;
 
-/** What speaks against `address`; undefined when a gRPC server answers there in plain text, or after `signal`. */
+/** Returns an error message, or undefined if a plaintext gRPC server responds or `signal` is aborted. */
 export async function nodeProblem(address: string, signal: AbortSignal): Promise<string | undefined> {
   const reason = await reasonAt(address, signal);
   if (reason === undefined || signal.aborted) return undefined;
-  return reason === SECURED ? wantsCertificate(address) : `no node answers at ${address}: ${reason}`;
+  return reason === SECURED ? wantsCertificate(address) : `cannot reach a node at ${address}: ${reason}`;
 }
 
 const SECURED = Symbol("secured");
@@ -28,50 +28,50 @@ async function reasonAt(address: string, signal: AbortSignal): Promise<string | 
     case "unconnected":
       return connectionProblem(address, greeting.code);
     case "silent":
-      return "it takes connections and says nothing: its machine is frozen or overloaded";
+      return "it accepts connections but does not respond; the machine may be frozen or overloaded";
     case "answer":
       if (greeting.bytes[3] === SETTINGS_FRAME) return undefined;
       return greeting.bytes.toString("latin1").startsWith("HTTP/1.")
-        ? "it is an HTTP port, such as 7402 of a node; --node takes the gRPC port, 7401 by default"
-        : "what answers there is no logmr node";
+        ? "this is an HTTP port; --node takes the gRPC port, 7401 by default"
+        : "the service there is not a logmr node";
     case "closed": {
-      if (isSocketAddress(address)) return "what listens there is no logmr node";
-      if ((await greetSecurely(address, undefined, signal)).kind !== "stranger") return SECURED;
+      if (isSocketAddress(address)) return "the service there is not a logmr node";
+      if ((await greetSecurely(address, undefined, signal)).kind !== "unrecognized") return SECURED;
       const peer = await greet(address, PEER_GREETING, signal);
       return peer.kind === "answer" && isBeginning(peer.bytes, PEER_GREETING)
-        ? "it is a peer-to-peer port, for --join; --node takes the gRPC port, 7401 by default"
-        : "what listens there is no logmr node";
+        ? "this is a peer-to-peer port, used for --join; --node takes the gRPC port, 7401 by default"
+        : "the service there is not a logmr node";
     }
   }
 }
 
-/** The first packet may bring only a part of a greeting, or more than that. */
+/** The first packet may be shorter or longer than the preface. */
 const isBeginning = (bytes: Buffer, greeting: Buffer): boolean =>
   bytes.subarray(0, greeting.length).equals(greeting.subarray(0, bytes.length));
 
 function connectionProblem(address: string, code: string): string {
   switch (code) {
     case "ENOTFOUND":
-      return `no machine is known by the name ${parseHostPort(address).host}`;
+      return `unknown host ${parseHostPort(address).host}`;
     case "EAI_AGAIN":
-      return `the name server that should know ${parseHostPort(address).host} does not answer`;
+      return `the DNS lookup of ${parseHostPort(address).host} timed out`;
     case "ECONNREFUSED":
-      return "nothing listens there; is logmr-node running?";
+      return "connection refused; is logmr-node running?";
     case "EACCES":
-      return "only the node's own user may open it: run this as that user, or give --node";
+      return "permission denied; run this command as the node's user, or pass --node";
     case "ETIMEDOUT":
-      return "there was no answer at all; is the machine up, and the port open in its firewall?";
+      return "connection timed out; is the machine up, and is the port open in its firewall?";
     default:
       return `the connection failed (${code})`;
   }
 }
 
-/** A port for other nodes answers at once; this is for one that does not. */
+/** A peer-to-peer port responds immediately. This limits the wait for other services. */
 const OTHER_PORT_TIMEOUT_MS = 3_000;
 
-/** Why a token was of no use at `address`: it is a port for clients, or what `error` says. */
+/** Explains why a token could not be redeemed at `address`. A common cause is using the gRPC port. */
 export async function tokenProblem(address: string, error: unknown): Promise<string> {
   const { kind } = await greetSecurely(address, undefined, AbortSignal.timeout(OTHER_PORT_TIMEOUT_MS));
-  if (kind !== "stranger") return "it is a port for clients; tokens take that of --listen, 7400 by default";
+  if (kind !== "unrecognized") return "this is the gRPC port; tokens are redeemed on the --listen port, 7400 by default";
   return error instanceof Error ? error.message : String(error);
 }

@@ -1,4 +1,4 @@
-/** This start of the process: two processes of one identity tell each other apart by it, and see who was first. */
+/** Identifies this run of the process, so that two processes with one identity can determine which started first. */
 
 import { randomUUID } from "node:crypto";
 import { monotonicMs } from "../../../runtime/clock.js";

@@ -1,4 +1,4 @@
-/** The asking side of a pull: progress, then the joined and verified partial or one failure. */
+/** The client side of a pull. Reports progress, followed by either the verified partial or one failure. */
 
 import { crc32 } from "node:zlib";
 import { type ServiceError, status } from "@grpc/grpc-js";
@@ -43,7 +43,7 @@ export function startPull(channel: ExchangeClient, request: PullRequest, events:
   };
 }
 
-/** Collects one pull's messages into one outcome. */
+/** Assembles the messages of one pull into its outcome. */
 export class Pull {
   readonly #events: PullEvents;
   readonly #joiner = new FrameJoiner(MAX_RECORD_BYTES);
@@ -54,7 +54,7 @@ export class Pull {
     this.#events = events;
   }
 
-  /** Nothing more becomes of it. */
+  /** Whether the pull has completed, failed or been withdrawn. */
   get isOver(): boolean {
     return this.#over;
   }
@@ -63,7 +63,7 @@ export class Pull {
     this.#over = true;
   }
 
-  /** False when nothing more is wanted of the stream. */
+  /** Handles a message. Returns false if the stream should be canceled. */
   take({ event }: PullResponse): boolean {
     if (this.#over) return false;
     switch (event?.$case) {
@@ -78,7 +78,7 @@ export class Pull {
       case "chunk":
         this.#checksum = crc32(event.value.data, this.#checksum);
         if (!this.#joiner.push(event.value.data)) {
-          this.#fail("failed", `the partial is over ${MAX_RECORD_BYTES} bytes`);
+          this.#fail("failed", `the partial exceeds ${MAX_RECORD_BYTES} bytes`);
         }
         return !this.#over;
       case "end":
@@ -86,7 +86,7 @@ export class Pull {
         return true;
       case "places": {
         const finished = allFromWire(event.value.finished);
-        if (finished === undefined) this.#fail("failed", "the places of a partial name no vertices");
+        if (finished === undefined) this.#fail("failed", "the partial's locations contain an invalid vertex name");
         else this.#places(finished, event.value.found);
         return true;
       }
@@ -105,7 +105,7 @@ export class Pull {
 
   #deliver(end: PartialEnd): void {
     if (Number(end.length) !== this.#joiner.lengthBytes || end.crc32 !== this.#checksum) {
-      this.#fail("failed", "the partial was damaged on its way");
+      this.#fail("failed", "the partial was corrupted in transit");
       return;
     }
     this.#over = true;
@@ -127,7 +127,7 @@ export class Pull {
   }
 }
 
-/** What gRPC reports of a connection that is refused, lost, reset or silent. */
+/** The codes that gRPC reports for a connection that is refused, lost, reset or unresponsive. */
 const UNREACHABLE: ReadonlySet<status> = new Set([
   status.UNAVAILABLE,
   status.CANCELLED,

@@ -1,4 +1,4 @@
-/** Failures of a pull on the wire. `unreachable` is not among them: it is what a caller says of a node it cannot hear. */
+/** Wire codes of pull failures. `unreachable` has no code of its own, because only the caller can determine it. */
 
 import { PullFailureCode } from "../../../generated/logmr/v1/exchange.js";
 import type { PullFailure } from "../../../ports/exchange.js";
@@ -14,7 +14,7 @@ const CODES = {
 
 export const pullFailureCode = (failure: PullFailure): PullFailureCode => CODES[failure];
 
-/** Codes of a later version count as `failed`. */
+/** Maps unknown codes from newer versions to `failed`. */
 export function pullFailureOf(code: PullFailureCode): PullFailure {
   const names = Object.keys(CODES) as PullFailure[];
   return names.find((name) => CODES[name] === code) ?? "failed";

@@ -1,6 +1,6 @@
 /**
- * The answers to a pull, as messages. They are what the generated code makes of them; but that copies the bytes of a partial
- * four times on the way out and once on the way in, and they are nearly all that nodes send each other.
+ * Hand-written serializers for pull responses. They produce the same bytes as the generated code, which copies a
+ * partial four times when sending and once when receiving. Partials are nearly all of the traffic between nodes.
  */
 
 import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
@@ -11,16 +11,16 @@ import {
   type PullResponse,
 } from "../../../generated/logmr/v1/exchange.js";
 
-/** Field numbers with the wire type of what has a length: of a chunk in an answer, and of the bytes in a chunk. */
+/** Tags of PullResponse.chunk and PartialChunk.data. */
 const CHUNK_TAG = (2 << 3) | 2;
 const DATA_TAG = (1 << 3) | 2;
 
-/** Of one pull among many: its number, the answer, and what follows a last chunk. */
+/** Tags of the PullManyResponse fields. */
 const NUMBER_TAG = 1 << 3;
 const RESPONSE_TAG = (2 << 3) | 2;
 const END_TAG = (3 << 3) | 2;
 
-/** Below it nothing is gained. Tags and lengths take less, so that a longer message has all of them or is none. */
+/** Smaller messages use the generated code. Any larger message is long enough to contain all tags and lengths. */
 const MIN_BYTES = 1024;
 
 export function pullResponseToBytes(response: PullResponse): Buffer {
@@ -39,7 +39,7 @@ export function pullManyResponseToBytes(message: PullManyResponse): Buffer {
   return Buffer.concat([head, ...pieces, ...tail]);
 }
 
-/** The heads and the bytes of a chunk; undefined for what is as well written by the generated code. */
+/** Returns the headers and data of a large chunk, or undefined if the generated code should be used. */
 function piecesOf({ event }: PullResponse): readonly Uint8Array[] | undefined {
   if (event?.$case !== "chunk" || event.value.data.length < MIN_BYTES) return undefined;
   const { data } = event.value;
@@ -49,7 +49,7 @@ function piecesOf({ event }: PullResponse): readonly Uint8Array[] | undefined {
 
 const headOf = (tag: number, length: number): Uint8Array => new BinaryWriter().uint32(tag).uint32(length).finish();
 
-/** The bytes of a chunk are a view of the message, which belongs to whoever reads it. */
+/** A chunk's data is a view of `message`, which the caller owns. */
 export function pullResponseFromBytes(message: Buffer): PullResponse {
   const data = message.length < MIN_BYTES ? undefined : dataOf(message);
   return data === undefined
@@ -57,7 +57,7 @@ export function pullResponseFromBytes(message: Buffer): PullResponse {
     : { event: { $case: "chunk", value: { data } } };
 }
 
-/** As {@link pullResponseFromBytes}, of one pull among many. */
+/** Like {@link pullResponseFromBytes}, for PullMany. */
 export function pullManyResponseFromBytes(message: Buffer): PullManyResponse {
   const reader = new BinaryReader(message);
   if (message.length >= MIN_BYTES && reader.uint32() === NUMBER_TAG) {
@@ -75,14 +75,14 @@ export function pullManyResponseFromBytes(message: Buffer): PullManyResponse {
   return ExchangeService.pullMany.responseDeserialize(message);
 }
 
-/** What follows the last chunk, if nothing else does. */
+/** Decodes the remaining bytes if they are exactly one `end` field. */
 function endOf(after: Uint8Array): PartialEnd | undefined {
   const reader = new BinaryReader(after);
   const isAllOfIt = reader.uint32() === END_TAG && reader.uint32() === reader.len - reader.pos;
   return isAllOfIt ? PartialEnd.decode(reader) : undefined;
 }
 
-/** The bytes of a message that is one chunk and nothing else. */
+/** Returns the data if the message is exactly one chunk. */
 function dataOf(message: Buffer): Buffer | undefined {
   const reader = new BinaryReader(message);
   const isAllOfIt = (tag: number): boolean => reader.uint32() === tag && reader.uint32() === reader.len - reader.pos;

@@ -1,4 +1,4 @@
-/** What a node answers to one pull, as messages. */
+/** Converts the events of one pull into response messages. */
 
 import { crc32 } from "node:zlib";
 import type { PartialEnd, PullResponse } from "../../../generated/logmr/v1/exchange.js";
@@ -10,23 +10,23 @@ import { pullFailureCode } from "./pull-codes.js";
 import { skippedToWire } from "./wire-skipped.js";
 import { finishedToWire } from "./wire-wants.js";
 
-/** `end` follows a last chunk. */
+/** `end` is set only with the last chunk. */
 export interface Answer {
   readonly response: PullResponse;
   readonly end?: PartialEnd;
 }
 
-/** Where the answers to one pull go: a call, or its share of one. */
+/** The destination of one pull's responses: a call of its own, or a shared call. */
 export interface ResponseSink extends MessageSink<Answer> {
-  /** Of a chunk at most. */
+  /** Maximum size of a chunk. */
   readonly chunkBytes: number;
-  /** False once the puller is gone. */
+  /** False once the caller has disconnected. */
   isOpen(): boolean;
-  /** Nothing more is written. */
+  /** Called after the last write. */
   end(): void;
 }
 
-/** Writes one pull's events; goes quiet when the puller is gone. */
+/** Writes the events of one pull until the caller disconnects. */
 export class StreamResponder implements PullResponder {
   readonly #sink: ResponseSink;
   #over = false;
@@ -86,7 +86,7 @@ export class StreamResponder implements PullResponder {
     this.#sink.write({ response: { event } });
   }
 
-  /** Whether an outcome may be written: there is one, and none for a puller that is gone. */
+  /** Returns whether an outcome may be written: at most once, and only while the caller is connected. */
   #begin(): boolean {
     if (this.#over || !this.#sink.isOpen()) return false;
     this.#over = true;

@@ -1,6 +1,6 @@
 import type { ClientReadableStream, ServiceError } from "@grpc/grpc-js";
 
-/** Reads a stream to its one end: null after the last message, or the error that cut it short. */
+/** Reads a stream and calls `onEnd` exactly once, with null on success or with the error. */
 export function readStream<Message>(
   call: ClientReadableStream<Message>,
   onMessage: (message: Message) => void,
@@ -15,7 +15,7 @@ export function readStream<Message>(
   call.on("data", (message: Message) => {
     if (!ended) onMessage(message);
   });
-  // A failed call emits both; its error comes first.
+  // A failed call emits `error` and then `end`.
   call.on("error", (error: ServiceError) => end(error));
   call.on("end", () => end(null));
 }

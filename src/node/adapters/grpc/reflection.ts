@@ -1,7 +1,4 @@
-/**
- * Server reflection over the descriptor set of `buf build` and over the health service, so that any gRPC client can be
- * written without the protos.
- */
+/** Adds server reflection for logmr's services and the health service, so that clients do not need the proto files. */
 
 import { BinaryReader } from "@bufbuild/protobuf/wire";
 import type { Server } from "@grpc/grpc-js";
@@ -13,12 +10,12 @@ export function addReflection(server: Server): void {
   const own = filesOf(Buffer.from(descriptorSetBase64, "base64"));
   const health = Object.values(healthService).flatMap(({ requestType }) => requestType.fileDescriptorProtos);
   const fileDescriptorProtos = [...own, ...health];
-  // The service looks at nothing but the files' descriptors.
+  // ReflectionService reads only `fileDescriptorProtos`.
   const definition = { logmr: { format: "Protocol Buffer 3 DescriptorProto", type: {}, fileDescriptorProtos } };
   new ReflectionService(definition as ConstructorParameters<typeof ReflectionService>[0]).addToServer(server);
 }
 
-/** The encoded FileDescriptorProtos of a FileDescriptorSet: its field 1. */
+/** Extracts the encoded FileDescriptorProtos (field 1) from a FileDescriptorSet. */
 function filesOf(descriptorSet: Uint8Array): Buffer[] {
   const reader = new BinaryReader(descriptorSet);
   const files: Buffer[] = [];

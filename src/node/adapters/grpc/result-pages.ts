@@ -1,20 +1,20 @@
-/** A table as the messages of `GetResult`, each well under gRPC's cap: a row that is too large for one is cut. */
+/** Splits a result into `GetResult` messages that stay well below the gRPC size limit. */
 
 import type { GetResultResponse, ResultRow, ResultValue } from "../../../generated/logmr/v1/jobs.js";
 import type { AnswerTable, Value } from "../../../job/result.js";
 import type { JobStatus } from "../../../job/status.js";
 import { columnTypeToWire, countersToWire, statusToWire, valueToWire } from "./wire-jobs.js";
 
-/** A page is closed when its rows reach this. */
+/** A page is sent once its rows reach this size. */
 const PAGE_BYTES = 256 * 1024;
 
-/** A row that may take more is sent in parts. */
+/** Rows that may be larger are split across messages. */
 const MAX_ROW_BYTES = 1024 * 1024;
 
-/** Characters of text in a part, which are at most three times as many bytes. */
+/** Maximum number of UTF-16 code units per message of a split row. Each takes up to three bytes. */
 const PART_CHARACTERS = 256 * 1024;
 
-/** The header, then pages, and the rests of large rows; if `isWithAlso`, the same of the tables that came with this one. */
+/** Yields the header and the rows. With `isWithAlso`, does the same for the job's additional tables. */
 export function* resultMessagesOf(
   status: JobStatus,
   table: AnswerTable,
@@ -53,7 +53,7 @@ const pageOf = (rows: ResultRow[]): GetResultResponse => ({ part: { $case: "page
 const toWire = (table: AnswerTable, value: Value, column: number): ResultValue =>
   valueToWire(value, table.columns[column]?.type ?? "string");
 
-/** Upper bound for short values, close for long ones: a character takes at most three bytes of UTF-8. */
+/** An upper bound. A UTF-16 code unit takes at most three bytes of UTF-8. */
 function estimateBytes(row: readonly Value[]): number {
   return row.reduce<number>((sum, value) => sum + (typeof value === "string" ? value.length * 3 : 16), 8);
 }
@@ -67,7 +67,7 @@ function* largeRow(table: AnswerTable, row: readonly Value[]): Generator<GetResu
 }
 
 interface RowPart {
-  /** Continues the last value of the part before. */
+  /** Continues the last value of the previous part. */
   readonly text: string;
   readonly values: ResultValue[];
 }
@@ -93,7 +93,7 @@ function* partsOf(table: AnswerTable, row: readonly Value[]): Generator<RowPart,
 const restOf = (value: Value, first: Value): string =>
   typeof value === "string" && typeof first === "string" ? value.slice(first.length) : "";
 
-/** At most so many characters, and no half of a surrogate pair. */
+/** Returns a prefix of at most `characters` code units, without splitting a surrogate pair. */
 function beginningOf(text: string, characters: number): string {
   if (text.length <= characters) return text;
   const isSplit = /[\uD800-\uDBFF]/.test(text.charAt(characters - 1));

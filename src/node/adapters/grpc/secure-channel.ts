@@ -1,4 +1,4 @@
-/** gRPC within a cluster that has credentials: TLS 1.3, both sides with a certificate of the cluster's issuer. */
+/** gRPC credentials for a secured cluster: mutual TLS 1.3 with certificates from the cluster's issuer. */
 
 import { X509Certificate } from "node:crypto";
 import { createSecureContext } from "node:tls";
@@ -8,10 +8,10 @@ import { type Credential, holderOf } from "../../security/certificates.js";
 import { secureContextOf, serverCheck } from "../../security/secure-context.js";
 import type { Trust } from "../../security/trust.js";
 
-/** Strangers have no longer; Node's own limit is 120 s. */
+/** Limits how long an unauthenticated peer can hold a connection. Node's default is 120 s. */
 const HANDSHAKE_TIMEOUT_MS = 5_000;
 
-/** Nobody is served without a certificate. A new issuer counts from the next connection on. */
+/** Requires a client certificate. A new issuer applies to subsequent connections. */
 export class NodeServerCredentials extends ServerCredentials {
   constructor(trust: Trust) {
     const always = { requestCert: true, rejectUnauthorized: true, handshakeTimeout: HANDSHAKE_TIMEOUT_MS };
@@ -24,15 +24,14 @@ export class NodeServerCredentials extends ServerCredentials {
   }
 }
 
-/** How a channel is opened. */
 export interface ChannelSecurity {
   readonly credentials: ChannelCredentials;
   readonly options: ChannelOptions;
 }
 
 /**
- * Plain text without a credential. With one, the other side must be a node of its cluster, whatever the address, and `node` if
- * that is given.
+ * Uses plaintext if there is no credential. Otherwise the server must be a node of the credential's cluster and, if
+ * `node` is given, must have that id.
  */
 export function channelSecurity(credential: Credential | undefined, node?: NodeId): ChannelSecurity {
   if (credential === undefined) return { credentials: credentials.createInsecure(), options: {} };
@@ -49,5 +48,5 @@ export function channelSecurity(credential: Credential | undefined, node?: NodeI
 function otherNode(certificate: Buffer, expected: NodeId): Error | undefined {
   const holder = holderOf(new X509Certificate(certificate));
   if (holder?.kind === "node" && holder.id === expected) return undefined;
-  return new Error(`another node answers there than ${expected}`);
+  return new Error(`expected node ${expected}, but a different node responded`);
 }

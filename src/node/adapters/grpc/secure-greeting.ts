@@ -1,4 +1,4 @@
-/** What is behind a port that speaks TLS: of which cluster it is, and whether it serves who asks. */
+/** Probes a TLS port to find out which cluster it belongs to and whether it accepts a credential. */
 
 import { X509Certificate } from "node:crypto";
 import { connect } from "node:tls";
@@ -7,17 +7,17 @@ import { type Credential, holderOf, issuerNumberOf } from "../../security/certif
 import { secureContextOf, serverCheck } from "../../security/secure-context.js";
 import { SETTINGS_FRAME } from "./greeting.js";
 
-/** As for a node that is asked in plain text. */
+/** The same as for a plaintext probe. */
 const TIMEOUT_MS = 15_000;
 
 export type SecureGreeting =
-  /** A node of this cluster takes calls. */
+  /** Both sides accepted each other's certificates. */
   | { readonly kind: "ready"; readonly cluster: string }
-  /** It is of the cluster that it names, or says so, and does not take this certificate or has another issuer. */
+  /** The server claims to belong to `cluster`, but one side did not accept the other's certificate. */
   | { readonly kind: "refused"; readonly cluster: string; readonly issuerNumber: number }
-  | { readonly kind: "stranger" };
+  | { readonly kind: "unrecognized" };
 
-/** Without a credential it learns the cluster alone. `signal` ends it as a stranger. */
+/** Without a credential, only determines the cluster. Aborting `signal` resolves as `unrecognized`. */
 export function greetSecurely(
   address: string,
   credential: Credential | undefined,
@@ -41,11 +41,12 @@ export function greetSecurely(
       clearTimeout(timeout);
       signal.removeEventListener("abort", onAbort);
       socket.destroy();
-      resolve(greeting ?? (cluster === undefined ? { kind: "stranger" } : { kind: "refused", cluster, issuerNumber }));
+      resolve(greeting ?? (cluster === undefined ? { kind: "unrecognized" } : { kind: "refused", cluster, issuerNumber }));
     };
-    const onAbort = (): void => end({ kind: "stranger" });
+    const onAbort = (): void => end({ kind: "unrecognized" });
     signal.addEventListener("abort", onAbort);
-    // A server takes or refuses a certificate after the client has everything that it needs: its first frame tells.
+    // In TLS 1.3 the server checks the client's certificate after the client's handshake completes, so wait for a
+    // frame.
     socket.once("data", (bytes) => {
       if (cluster !== undefined && bytes[3] === SETTINGS_FRAME) end({ kind: "ready", cluster });
       else end();

@@ -1,4 +1,4 @@
-/** Pulls that come to a node: one in a call, or many. */
+/** Serves the Pull and PullMany calls. */
 
 import { type ServerDuplexStream, type ServerWritableStream, status } from "@grpc/grpc-js";
 import type { JobId } from "../../../base/ids.js";
@@ -14,12 +14,12 @@ import { FRAME_BYTES } from "./frames.js";
 import { type Answer, type ResponseSink, StreamResponder } from "./pull-responder.js";
 import { taskFromWire } from "./wire-wants.js";
 
-const NO_TASK = { code: status.INVALID_ARGUMENT, details: "a pull names a map, reduce, slice, slices or part task" };
+const NO_TASK = { code: status.INVALID_ARGUMENT, details: "a pull requires a map, reduce, slice, slices or part task" };
 
-/** Small, so that what one pull is sent does not keep the others' progress waiting. Of slices there is none. */
+/** Small, so that one pull's data does not delay the progress reports of the others. Slices report no progress. */
 const SHARED_CHUNK_BYTES = 64 * 1024;
 
-/** Undefined for a request that makes no sense. */
+/** Returns undefined for an invalid request. */
 function serve(handlers: ExchangeHandlers, wire: PullRequest, sink: ResponseSink): Cancel | undefined {
   const { jobId, manifestDigest, previewMs } = wire;
   const task = taskFromWire(wire);
@@ -28,7 +28,7 @@ function serve(handlers: ExchangeHandlers, wire: PullRequest, sink: ResponseSink
   return handlers.onPull({ jobId: jobId as JobId, manifestDigest, ...task, ...preview }, new StreamResponder(sink));
 }
 
-/** Writes an end as a message of its own. */
+/** Writes `end` as a separate message. */
 function writeApart({ response, end }: Answer, write: (response: PullResponse) => boolean): boolean {
   const isReady = write(response);
   return end === undefined ? isReady : write({ event: { $case: "end", value: end } });
@@ -50,7 +50,7 @@ export function servePulls(
   handlers: ExchangeHandlers,
   call: ServerDuplexStream<PullManyRequest, PullManyResponse>,
 ): void {
-  // Each pull whose bytes wait to leave listens for that.
+  // Each pull that is blocked by backpressure adds a `drain` listener.
   call.setMaxListeners(0);
   const pulls = new PullsOfCall(handlers, call);
   call.on("data", (request: PullManyRequest) => pulls.take(request));
@@ -60,8 +60,8 @@ export function servePulls(
 }
 
 /**
- * The pulls of one call. Each is begun in a turn of the event loop of its own, and none while answers wait to leave: a slice is
- * cut at once, and a node that is asked for hundreds would do nothing else meanwhile.
+ * The pulls of one PullMany call. Each starts in its own event loop turn, and none starts under backpressure. Slicing
+ * is synchronous, so hundreds of requests would otherwise block the node.
  */
 class PullsOfCall {
   readonly #handlers: ExchangeHandlers;
@@ -89,7 +89,7 @@ class PullsOfCall {
     setImmediate(() => this.#beginNext());
   }
 
-  /** The caller asks for nothing more. */
+  /** Called when the client has closed its side of the stream. */
   endWhenServed(): void {
     this.#hasAll = true;
     this.#endIfServed();
@@ -119,7 +119,7 @@ class PullsOfCall {
   }
 
   #begin(number: number, pull: PullRequest): void {
-    // It may be answered before there is anything to withdraw.
+    // The pull may complete synchronously, before `serve` returns its cancel function.
     this.#open.set(number, () => undefined);
     const withdraw = serve(this.#handlers, pull, {
       chunkBytes: pull.task?.$case === "slice" || pull.task?.$case === "slices" ? FRAME_BYTES : SHARED_CHUNK_BYTES,

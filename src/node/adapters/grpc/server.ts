@@ -1,4 +1,4 @@
-/** The node's gRPC server: its own three services, the standard health service, reflection. */
+/** The node's gRPC server: the three logmr services, the standard health service, and reflection. */
 
 import { logVerbosity, Server, ServerCredentials, setLogVerbosity } from "@grpc/grpc-js";
 import { HealthImplementation } from "grpc-health-check";
@@ -18,28 +18,31 @@ import { NodeServerCredentials } from "./secure-channel.js";
 
 const SERVICES = ["logmr.v1.Jobs", "logmr.v1.Cluster", "logmr.v1.Exchange"];
 
-/** Open calls may end within this time when connections by an old issuer are closed. */
+/** Time allowed for in-flight calls to finish when the issuer changes. */
 const DRAIN_MS = 500;
 
 export interface GrpcServer {
-  /** Where it listens, with the port that it got. */
+  /** The bound address, with the actual port. */
   readonly address: string;
-  /** Adds the services that a node's clients call; before it, only the exchange is served. */
+  /** Adds the client services. Until then, only the exchange is available. */
   serve(served: ServedNode): void;
-  /** Tells whoever asks for its health that new calls are for other nodes; it still answers them. */
+  /** Reports NOT_SERVING to health checks, but keeps serving calls. */
   turnAway(): void;
-  /** Ends open calls after a grace of `graceMs`, then closes. */
+  /** Waits up to `graceMs` for in-flight calls, then closes. */
   stop(graceMs: number): Promise<void>;
 }
 
-/** Opens the listener at `listen` (`HOST:PORT`, port 0 picks one), for everybody without `trust`. Throws when the address cannot be listened on. */
+/**
+ * Listens on `listen` (`HOST:PORT`; port 0 picks a free port). Without `trust`, accepts any client. Throws if the
+ * address cannot be bound.
+ */
 export async function openGrpcServer(
   listen: string,
   exchange: ExchangeServer,
   trust?: Trust,
   audit?: Audit,
 ): Promise<GrpcServer> {
-  // What fails is thrown; the library would write it to stderr besides, as no line of our log.
+  // Errors are thrown anyway, and the library's own output would break the log format on stderr.
   if (process.env.GRPC_VERBOSITY === undefined) setLogVerbosity(logVerbosity.NONE);
   const callers = new CallerCheck(trust, audit);
   const server = new Server({ ...SERVER_OPTIONS, interceptors: callers.interceptors });
@@ -73,16 +76,16 @@ export async function openGrpcServer(
   };
 }
 
-/** What a node's clients call. */
+/** Adds the services that clients call. */
 export function addNodeServices(server: Server, callers: CallerCheck, served: ServedNode): void {
   server.addService(JobsService, jobsService(served.node, callers));
   server.addService(ClusterService, clusterService(served, callers));
 }
 
-/** Ends open calls after a grace of `graceMs`, then closes. */
+/** Waits up to `graceMs` for in-flight calls, then closes. */
 export function stopServer(server: Server, graceMs: number): Promise<void> {
   return new Promise((resolve) => {
-    // Connections on which nothing arrives any more would keep it for as long as TCP tries: a quarter of an hour.
+    // Dead connections would otherwise delay shutdown until TCP times out after 15 minutes.
     const force = setTimeout(() => {
       server.forceShutdown();
       resolve();
@@ -94,7 +97,7 @@ export function stopServer(server: Server, graceMs: number): Promise<void> {
   });
 }
 
-/** Returns the port that it got; 0 for a socket. */
+/** Returns the bound port, or 0 for a Unix socket. */
 export function bind(server: Server, address: string, credentials: ServerCredentials): Promise<number> {
   return new Promise((resolve, reject) => {
     server.bindAsync(address, credentials, (error, port) => {

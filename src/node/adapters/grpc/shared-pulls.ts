@@ -1,6 +1,6 @@
 /**
- * Pulls of one node that share a call. A call costs either side about what it takes to send a megabyte, which is more than
- * most answers have. The call lasts as long as there is something to wait for, and a little longer: more may be asked for.
+ * Multiplexes pulls from one node over a single call. Opening a call costs about as much as sending a megabyte, which
+ * is more than most responses contain. The call stays open briefly after the last pull, in case more follow.
  */
 
 import type { ClientDuplexStream } from "@grpc/grpc-js";
@@ -16,7 +16,7 @@ import { Pull, pullToWire } from "./pull-client.js";
 import { pullManyResponseFromBytes } from "./pull-messages.js";
 import { readStream } from "./read-stream.js";
 
-/** A call that nobody used for so long is ended, or twice that. */
+/** An unused call is closed after one to two of these intervals. */
 const IDLE_MS = 100;
 
 interface SharedCall {
@@ -78,7 +78,7 @@ export class SharedPulls {
     else if (pull.isOver) call.pulls.delete(number);
   }
 
-  /** Has the other side stop. */
+  /** Withdraws a pull on the server. */
   #leave(call: SharedCall, number: number): void {
     call.stream.write({ number, pull: undefined, takesEnd: true });
     call.pulls.delete(number);

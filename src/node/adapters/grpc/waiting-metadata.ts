@@ -1,13 +1,13 @@
 /**
- * Whom a submit waits for, in the metadata that come before its response: `logmr-waiting-bin` has a JSON array of
- * `{name, absentMs, returnMs}`.
+ * Reports the members that a submission is waiting for. The initial metadata key `logmr-waiting-bin` holds a JSON array
+ * of `{name, absentMs, returnMs}`.
  */
 
 import { Metadata } from "@grpc/grpc-js";
 import type { AbsentMember } from "../../node-service.js";
 
 const KEY = "logmr-waiting-bin";
-/** Headers are small: a client needs no more names to know what it waits for. */
+/** Keeps the header small. */
 const MAX_NAMED = 8;
 
 export function waitingMetadata(members: readonly AbsentMember[]): Metadata {
@@ -16,7 +16,7 @@ export function waitingMetadata(members: readonly AbsentMember[]): Metadata {
   return metadata;
 }
 
-/** Undefined in metadata of a call that does not wait. */
+/** Returns undefined if the call is not waiting. */
 export function waitingOf(metadata: Metadata): readonly AbsentMember[] | undefined {
   const [value] = metadata.get(KEY);
   if (!(value instanceof Buffer)) return undefined;

@@ -1,4 +1,4 @@
-/** Asks who answers at a gRPC port, over a connection of its own. */
+/** Identifies the node behind a gRPC port, over a fresh connection. */
 
 import { Metadata, type ServiceError } from "@grpc/grpc-js";
 import { ExchangeClient, type WhoResponse } from "../../../generated/logmr/v1/exchange.js";
@@ -6,13 +6,13 @@ import type { Credential } from "../../security/certificates.js";
 import { CHANNEL_OPTIONS } from "./channel.js";
 import { channelSecurity } from "./secure-channel.js";
 
-/** A busy node answers late, and SWIM finds a dead one: this is for ports that are closed. */
+/** Generous, because this check is for blocked ports: a busy node is slow, and SWIM detects dead nodes. */
 const WHO_TIMEOUT_MS = 10_000;
 
-/** Otherwise grpc-js would take a connection that is open already. */
+/** Prevents grpc-js from reusing an open connection. */
 const OWN_CONNECTION = { ...CHANNEL_OPTIONS, "grpc.use_local_subchannel_pool": 1 };
 
-/** Undefined where nobody answers, and from a node that cannot say it, as released ones. */
+/** Returns undefined if there is no response, or if the node is too old to support the call. */
 export function whoAt(address: string, credential: Credential | undefined): Promise<WhoResponse | undefined> {
   const { credentials, options: names } = channelSecurity(credential);
   const client = new ExchangeClient(address, credentials, { ...OWN_CONNECTION, ...names });

@@ -1,4 +1,4 @@
-/** Members and sources on the wire and back. */
+/** Converts members and sources to and from the wire format. */
 
 import type { NodeId } from "../../../base/ids.js";
 import type { Member, MemberState, SourceOffer } from "../../../cluster/member.js";
@@ -18,31 +18,31 @@ const STATES = {
   left: WireState.LEFT,
 } as const satisfies Record<MemberState, WireState>;
 
-/** A source that a member offers; how much there is of one that nobody else has, as the asked node last saw it. */
+/** A member's source. The size is present only for a private source, as last seen by the responding node. */
 interface ListedSource extends SourceOffer {
   readonly files?: number;
   readonly bytes?: number;
 }
 
-/** A member as a node lists it. */
+/** A member in a ListMembers response. */
 export interface ListedMember extends Omit<Member, "away" | "sources" | "gone"> {
   readonly sources: readonly ListedSource[];
-  /** It was stopped in order and is expected back. Absent when false. */
+  /** The member shut down gracefully and is expected back. Absent if false. */
   readonly away?: true;
-  /** For how long it has been dead or away, while the asked node was running. Absent while it is there. */
+  /** How long the member has been dead or away, counting only the responding node's uptime. Absent if it is present. */
   readonly absentMs?: number;
-  /** How much longer queries over its own files wait for it. Absent when they do not. */
+  /** How much longer queries will wait for the member's files. Absent if they do not wait. */
   readonly awaitedMs?: number;
   /** How far its clock is ahead of the cluster's median, or behind if negative. Absent if the skew is negligible. */
   readonly clockSkewMs?: number;
 }
 
-/** What a node knows of a member beside its account. */
+/** A node's local observations about a member, which are not part of the member record. */
 export interface MemberNotes {
   readonly absentMs: number;
   readonly awaitedMs: number;
   readonly clockSkewMs: number;
-  /** What there was of a source that only this member has. */
+  /** The last known size of one of the member's private sources. */
   readonly lastSeen: (source: string) => { readonly files: number; readonly bytes: number } | undefined;
 }
 

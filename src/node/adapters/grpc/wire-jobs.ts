@@ -1,4 +1,4 @@
-/** Jobs on the wire and back: requests, states, statuses, tables. Used by the service and by clients alike. */
+/** Converts job requests, statuses and tables to and from the wire format, for both servers and clients. */
 
 import type { JobId, NodeId } from "../../../base/ids.js";
 import { isoTime } from "../../../base/iso-time.js";
@@ -71,16 +71,16 @@ const PRIORITIES = {
   high: WirePriority.HIGH,
 } as const satisfies Record<JobPriority, WirePriority>;
 
-/** Undefined for the normal one, so that leaving it out is the same request as naming it. Throws a RangeError. */
+/** Maps normal priority to undefined, so that omitting it produces an identical request. Throws a RangeError. */
 function priorityFromWire(wire: WirePriority): JobPriority | undefined {
   if (wire === WirePriority.UNSPECIFIED || wire === WirePriority.NORMAL) return undefined;
   const names = Object.keys(PRIORITIES) as JobPriority[];
   const name = names.find((candidate) => PRIORITIES[candidate] === wire);
-  if (name === undefined) throw new RangeError(`priority is ${wire}; give LOW, NORMAL or HIGH, or leave it out`);
+  if (name === undefined) throw new RangeError(`priority is ${wire}; use LOW, NORMAL or HIGH, or omit it`);
   return name;
 }
 
-/** Fills in the defaults. Throws a RangeError that names the field for a number that is not safe or not positive, or an unknown priority. */
+/** Applies the defaults. Throws a RangeError that names the field if a number or the priority is out of range. */
 export function requestFromWire(wire: WireRequest): JobRequest {
   const priority = priorityFromWire(wire.priority);
   return {
@@ -105,20 +105,20 @@ export function requestFromWire(wire: WireRequest): JobRequest {
 
 function safeNumber(field: string, value: bigint): number {
   const number = Number(value);
-  if (!Number.isSafeInteger(number)) throw new RangeError(`${field} is ${value}, beyond 2^53`);
+  if (!Number.isSafeInteger(number)) throw new RangeError(`${field} is ${value}, which exceeds 2^53`);
   return number;
 }
 
 function positive(field: string, value: bigint): number {
   const number = safeNumber(field, value);
-  if (number <= 0) throw new RangeError(`${field} is ${value}; give a positive number, or leave it out`);
+  if (number <= 0) throw new RangeError(`${field} is ${value}; use a positive number, or omit it`);
   return number;
 }
 
 function holdersFromWire(wire: number): number {
   const holders = positive("expect_holders", BigInt(wire));
   if (holders > MAX_EXPECTED_HOLDERS) {
-    throw new RangeError(`expect_holders is ${holders}; ${MAX_EXPECTED_HOLDERS} is the most`);
+    throw new RangeError(`expect_holders is ${holders}; the maximum is ${MAX_EXPECTED_HOLDERS}`);
   }
   return holders;
 }
@@ -226,7 +226,7 @@ const COLUMN_TYPES = {
 
 export const columnTypeToWire = (type: ResultColumn["type"]): ColumnType => COLUMN_TYPES[type];
 
-/** Types of a later version are shown as text. */
+/** Treats unknown types from newer versions as strings. */
 export function columnTypeFromWire(wire: ColumnType): ResultColumn["type"] {
   const names = Object.keys(COLUMN_TYPES) as ResultColumn["type"][];
   return names.find((name) => COLUMN_TYPES[name] === wire) ?? "string";

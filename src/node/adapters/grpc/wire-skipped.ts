@@ -1,4 +1,4 @@
-/** Skipped ranges on the wire and back. */
+/** Converts skipped ranges to and from the wire format. */
 
 import type { SkippedRange as WireSkipped } from "../../../generated/logmr/v1/exchange.js";
 import type { SkippedRange } from "../../../job/skipped.js";

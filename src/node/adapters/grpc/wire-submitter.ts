@@ -1,4 +1,4 @@
-/** Whose job it is, on the wire and back. */
+/** Converts a job's submitter to and from the wire format. */
 
 import type { Submitter as WireSubmitter } from "../../../generated/logmr/v1/exchange.js";
 import type { Submitter } from "../../../job/submitter.js";

@@ -1,4 +1,4 @@
-/** What a pull wants of a vertex, and where partials lie, on the wire and back. */
+/** Converts pull tasks and the locations of finished partials to and from the wire format. */
 
 import { nodeId } from "../../../base/ids.js";
 import type { PulledWant } from "../../../cluster/reduction/reduction-events.js";
@@ -12,7 +12,6 @@ import { type FinishedVertex, type HashPart, isHashPart, type Leaders } from "..
 import { parseVertexName, vertexName } from "../../../job/tree.js";
 import type { PullRequest } from "../../../ports/exchange.js";
 
-/** The task of a pull, as far as its want is not the whole value. */
 export function taskToWire({ kind, vertex, want }: PullRequest): Pick<WireRequest, "task" | "inlineBytes"> {
   if (want?.kind === "slice") {
     const { part, basis } = want;
@@ -25,7 +24,7 @@ export function taskToWire({ kind, vertex, want }: PullRequest): Pick<WireReques
   return { task: { $case: kind, value: { vertex } }, inlineBytes: BigInt(want?.inlineBytes ?? 0) };
 }
 
-/** Undefined for a task that makes no sense. */
+/** Returns undefined for an invalid task. */
 export function taskFromWire({
   task,
   inlineBytes,
@@ -79,7 +78,7 @@ const leadersFromWire = ({ by, groups, values, rowCount: count, rows: partial }:
   ...(count > 0 ? { rows: { count, partial: new Uint8Array(partial) } } : {}),
 });
 
-/** Undefined if one of them names no vertex. */
+/** Returns undefined if any vertex name is invalid. */
 export function allFromWire(all: readonly WireFinished[]): readonly FinishedVertex[] | undefined {
   const finished: FinishedVertex[] = [];
   for (const { vertex: name, node, bytes, groups, basis, leaders } of all) {

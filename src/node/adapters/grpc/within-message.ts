@@ -1,11 +1,11 @@
 import { MAX_MESSAGE_BYTES } from "./channel.js";
 
-/** What tells the entries of a list apart: a tag and a length. */
+/** Overhead per entry, for its tag and length. */
 const ENTRY_BYTES = 8;
-/** For what travels beside the list. */
+/** Reserved for the message's other fields. */
 const REST_BYTES = 64 * 1024;
 
-/** The first of a list's entries, as many as one message takes. `bytesOf`: an entry's encoded length. */
+/** Returns the longest prefix of `entries` that fits in one message. `bytesOf` returns an entry's encoded size. */
 export function withinMessage<Entry>(entries: readonly Entry[], bytesOf: (entry: Entry) => number): Entry[] {
   let bytes = REST_BYTES;
   const end = entries.findIndex((entry) => {

@@ -1,4 +1,4 @@
-/** The node's HTTP listener: is it up, and its metrics. */
+/** The node's HTTP server, for health checks and metrics. */
 
 import { createServer, type IncomingMessage, type RequestListener, type Server, type ServerResponse } from "node:http";
 import { createServer as createSecureServer } from "node:https";
@@ -14,9 +14,9 @@ import type { Trust } from "../../security/trust.js";
 import type { NodeMetrics } from "../metrics/node-metrics.js";
 
 export interface StatusServer {
-  /** Where it listens, with the port that it got. */
+  /** The bound address, with the actual port. */
   readonly address: string;
-  /** From now on it reports this node; before, it answers 503. */
+  /** Starts reporting on the node. Until then, every path except `/livez` responds with 503. */
   serve(metrics: NodeMetrics, node: Pick<NodeService, "view" | "isReady">): void;
   stop(): Promise<void>;
 }
@@ -27,8 +27,8 @@ interface Serving {
 }
 
 /**
- * Opens the listener at `listen` (`HOST:PORT`, port 0 picks one), for everybody without `trust`. Throws when the address cannot be
- * listened on.
+ * Listens on `listen` (`HOST:PORT`; port 0 picks a free port). Without `trust`, accepts any client. Throws if the
+ * address cannot be bound.
  */
 export async function openStatusServer(listen: string, trust?: Trust): Promise<StatusServer> {
   let serving: Serving | undefined;
@@ -58,10 +58,10 @@ export async function openStatusServer(listen: string, trust?: Trust): Promise<S
   };
 }
 
-/** Without what follows a question mark: whoever scrapes may add parameters. */
+/** Drops the query string, because scrapers may add parameters. */
 const pathOf = (request: IncomingMessage): string => request.url?.split("?", 1)[0] ?? "";
 
-/** With credentials a certificate is asked for, not demanded: probes have none. */
+/** A secured node requests a client certificate but does not require one, because health probes have none. */
 function listener(trust: Trust | undefined, answerOne: RequestListener): Server {
   if (trust === undefined) return createServer(answerOne);
   const server = createSecureServer(
@@ -75,12 +75,12 @@ function listener(trust: Trust | undefined, answerOne: RequestListener): Server 
   return server;
 }
 
-/** Only one that the cluster's issuer has signed. */
+/** Returns the client's certificate only if the cluster's issuer signed it. */
 function certificateOf({ socket }: IncomingMessage): PeerCertificate | undefined {
   return socket instanceof TLSSocket && socket.authorized ? socket.getPeerCertificate() : undefined;
 }
 
-/** `isAllowed`: whether the caller may know more than whether the node is up. */
+/** `isAllowed` says whether the caller may see more than the node's up or down state. */
 function answer(
   method: string | undefined,
   path: string,
@@ -92,25 +92,25 @@ function answer(
     response.writeHead(code, { "content-type": type, "x-content-type-options": "nosniff" });
     response.end(text);
   };
-  if (method !== "GET" && method !== "HEAD") end(405, "only GET is answered here\n");
+  if (method !== "GET" && method !== "HEAD") end(405, "only GET and HEAD are allowed\n");
   else if (path === "/livez") end(200, "ok\n");
   else if (serving === undefined) end(503, "starting\n");
   else if (path === "/healthz") end(200, isAllowed ? healthOf(serving.node.view()) : "ok\n");
   else if (path === "/readyz") {
     const isReady = serving.node.isReady();
-    end(isReady ? 200 : 503, isReady ? "ok\n" : isAllowed ? "looking for the cluster\n" : "not ready\n");
+    end(isReady ? 200 : 503, isReady ? "ok\n" : isAllowed ? "waiting to join the cluster\n" : "not ready\n");
   } else if (path === "/metrics" && !isAllowed) {
-    end(401, "metrics need a certificate of this cluster: logmr login gives one\n");
+    end(401, "metrics require a certificate from this cluster; get one with logmr login\n");
   } else if (path === "/metrics") {
     const { metrics } = serving;
     metrics.text().then(
       (text) => end(200, text, metrics.contentType),
       (error: unknown) => end(500, `${String(error)}\n`),
     );
-  } else end(404, "there are /healthz, /livez, /readyz and /metrics\n");
+  } else end(404, "not found; the available paths are /healthz, /livez, /readyz and /metrics\n");
 }
 
-/** A node that others cannot reach is well itself: to start it anew would not help. */
+/** Blocked ports are listed but do not fail the check, because restarting the node would not fix them. */
 function healthOf({ self, members }: View): string {
   const blocked = members.find(({ id }) => id === self)?.blocked ?? [];
   return ["ok", ...blocked.map((port) => blockedText(port, members)), ""].join("\n");

@@ -1,4 +1,4 @@
-/** Redeems a token at the node that made it: for a machine that joins, or a person who signs in. */
+/** Redeems a token at the node that created it, to join the cluster or sign in. */
 
 import "./with-resolvers.js";
 import { tcp } from "@libp2p/tcp";
@@ -15,23 +15,23 @@ import { memberEncrypter } from "./member-encrypter.js";
 
 const TIMEOUT_MS = 10_000;
 
-/** The cluster's file, for a machine. Throws as {@link redeem}. */
+/** Returns the cluster file for a joining node. Throws like {@link redeem}. */
 export async function join(address: string, token: Token, identity: Identity, name: string): Promise<ClusterFile> {
   const answer = await redeem(address, token, identity, { kind: "join", name });
-  if (answer.kind !== "file") throw new Error(`${address} gave no cluster's file`);
+  if (answer.kind !== "file") throw new Error(`${address} did not return a cluster file`);
   return decodeClusterFile(answer.text);
 }
 
-/** A certificate for a person's public key in PEM. Throws as {@link redeem}. */
+/** Returns a user certificate for a public key in PEM. Throws like {@link redeem}. */
 export async function signIn(address: string, token: Token, publicKey: string): Promise<Message<"certificate">> {
   const answer = await redeem(address, token, await temporaryIdentity(), { kind: "sign-in", publicKey });
-  if (answer.kind !== "certificate") throw new Error(`${address} gave no certificate`);
+  if (answer.kind !== "certificate") throw new Error(`${address} did not return a certificate`);
   return answer;
 }
 
 /**
- * What a token gives at `address`, a node's `HOST:PORT` for other nodes. Throws an AdmissionError if that node refuses it, and
- * any other Error if there is no answer.
+ * Redeems a token at a peer-to-peer address. Throws an AdmissionError if the node refuses it, and another error if the
+ * node does not respond.
  */
 async function redeem(
   address: string,
@@ -47,9 +47,9 @@ async function redeem(
     } catch (error) {
       problem = error;
     }
-    throw new Error("the connection was for the token alone");
+    throw new Error("the connection was opened only to redeem a token");
   });
-  // Noise looks for a common multiplexer, though no stream is ever opened.
+  // Noise negotiates a multiplexer even though no stream is opened.
   const stack = { transports: [tcp()], connectionEncrypters: [apply], streamMuxers: [yamux()] };
   const node = await createLibp2p({ privateKey, ...stack });
   try {

@@ -1,6 +1,6 @@
 /**
- * Yamux on connections that may close at any moment. It announces a new stream in a microtask of its own, in which the
- * connection throws once it is closed: nobody can catch that, and the process would end.
+ * Makes yamux safe on connections that can close at any time. It announces new streams in a microtask, where sending on
+ * a closed connection would throw an uncatchable error and crash the process.
  */
 
 import type { MessageStream, StreamMuxerFactory } from "@libp2p/interface";
@@ -18,8 +18,8 @@ export function yamuxOnClosingLinks(): () => StreamMuxerFactory {
 }
 
 /**
- * What is sent on a connection that closes is lost, as it would be on its way; one that cannot take what is sent is closed.
- * The streams on it hear of its end. False stands for a full buffer, behind which they wait until then.
+ * Drops data sent on a closing connection, and aborts a connection whose `send` throws. Returning false signals
+ * backpressure, so streams wait until they receive the close event.
  */
 function neverThrowing(connection: MessageStream): MessageStream {
   const send = connection.send.bind(connection);

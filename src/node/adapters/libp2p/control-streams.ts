@@ -1,6 +1,6 @@
 /**
- * The direct protocol between two connected nodes: each side opens one long-lived stream for what it sends. A stream that
- * breaks is opened again by the next message; what was queued on it is lost, which the port allows.
+ * The direct protocol between two nodes. Each side opens one long-lived stream for sending. A broken stream is reopened
+ * for the next message, and its queued messages are lost, which the `PeerNetwork` contract allows.
  */
 
 import type { Connection, Stream } from "@libp2p/interface";
@@ -8,10 +8,10 @@ import { encodeFrame } from "./framing.js";
 
 export const CONTROL_PROTOCOL = "/logmr/1/control";
 
-/** Messages that wait for a stream to open or to drain; more are dropped, for old news is worth little. */
+/** Limit on messages waiting for a stream to open or drain. Further ones are dropped, since they would arrive stale. */
 const MAX_QUEUED_MESSAGES = 256;
 
-/** Longer than any silence: the control protocol has its own pings, and a quiet stream is not a broken one. */
+/** Effectively disabled: the protocol has its own pings, and an idle stream is not broken. */
 const INACTIVITY_TIMEOUT_MS = 2 ** 31 - 1;
 
 interface Outbound {
@@ -23,7 +23,7 @@ export class ControlStreams {
   readonly #connectionTo: (peer: string) => Connection | undefined;
   readonly #outbound = new Map<string, Outbound>();
 
-  /** `connectionTo` gives an open connection to a peer, if there is one. */
+  /** `connectionTo` returns an open connection to the peer, if there is one. */
   constructor(connectionTo: (peer: string) => Connection | undefined) {
     this.#connectionTo = connectionTo;
   }
@@ -43,7 +43,7 @@ export class ControlStreams {
     this.#open(peer, connection, outbound).catch(() => this.#forget(peer, outbound));
   }
 
-  /** Drops the stream of a peer that is gone. */
+  /** Drops the stream to a disconnected peer. */
   close(peer: string): void {
     const outbound = this.#outbound.get(peer);
     if (outbound === undefined) return;

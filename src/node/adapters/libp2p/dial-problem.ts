@@ -1,20 +1,19 @@
-/** Why a node could not be connected with, in words for people: libp2p only names the protocol that both would need. */
+/** Explains failed dials. For a credentials mismatch, libp2p reports only the protocol that it could not negotiate. */
 
-/** What a node without credentials speaks, and one that has some. */
+/** The encryption protocols of nodes without and with credentials. */
 const OPEN_PROTOCOL = "/noise";
 export const MEMBER_PROTOCOL = "/logmr/member/1";
 
-/** Why a node without credentials gets no connection to one that has some. */
+/** The reason given when a node without credentials dials a secured node. */
 export const LACKS_CREDENTIALS =
-  "it has credentials, and this node has none: start this one with --token, which logmr cluster token prints there";
+  "that node is secured, but this one has no credentials; run logmr cluster token there, and start this node with --token";
 
-/** `error` is what libp2p gave for the attempt. */
 export function dialProblem(error: unknown): string {
   const reason = error instanceof Error ? error.message : String(error);
   const [, protocol] = /could not negotiate (\S+)/.exec(reason) ?? [];
   if (protocol === OPEN_PROTOCOL) return LACKS_CREDENTIALS;
   if (protocol === MEMBER_PROTOCOL) {
-    return "it runs without credentials: start it with --token, or with --new-cluster if it is the first";
+    return "that node has no credentials; start it with --token, or with --new-cluster if it is the first node";
   }
   return reason;
 }

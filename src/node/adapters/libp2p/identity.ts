@@ -1,4 +1,4 @@
-/** A node's identity: an Ed25519 key in its data directory, made at the first start and kept from then on. */
+/** A node's identity: an Ed25519 key that is generated on first start and stored in the data directory. */
 
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -17,14 +17,14 @@ export interface Identity {
   readonly privateKey: PrivateKey;
 }
 
-/** Reads or makes the key of a data directory. */
+/** Loads the key, generating it if necessary. */
 export async function loadIdentity(dataDir: string): Promise<Identity> {
   const path = join(dataDir, KEY_FILE);
   if (!existsSync(path)) replaceFile(path, privateKeyToProtobuf(await generateKeyPair("Ed25519")), 0o600);
   return identityOf(privateKeyFromProtobuf(readFileSync(path)));
 }
 
-/** An identity that no disk remembers. */
+/** Generates an identity that is not stored. */
 export const temporaryIdentity = async (): Promise<Identity> => identityOf(await generateKeyPair("Ed25519"));
 
 const identityOf = (privateKey: PrivateKey): Identity => ({
@@ -32,7 +32,7 @@ const identityOf = (privateKey: PrivateKey): Identity => ({
   privateKey,
 });
 
-/** The first incarnation of a new run: greater than any that an earlier run of this data directory used. */
+/** Returns the first incarnation for this run, which is higher than any from earlier runs with this data directory. */
 export function nextIncarnation(dataDir: string): number {
   const path = join(dataDir, STARTS_FILE);
   const starts = existsSync(path) ? Number.parseInt(readFileSync(path, "utf8"), 10) || 0 : 0;
@@ -40,7 +40,7 @@ export function nextIncarnation(dataDir: string): number {
   try {
     replaceFile(path, text, 0o644);
   } catch (error) {
-    // On a full disk there is room for what is there already, and logs are missed just then.
+    // Overwriting in place needs no free space, so the node can start on a full disk, when logs are needed most.
     const isFull = error instanceof Error && "code" in error && error.code === "ENOSPC";
     if (!isFull || !existsSync(path)) throw error;
     overwriteFile(path, text);

@@ -1,23 +1,22 @@
 /**
- * Yamux tells the sender of each message that its bytes were taken, in a frame of its own: as many frames as messages, each to
- * be encrypted, sent and read. Here it tells so when a quarter of the window is used. The other side never waits for what is
- * held back: three quarters are open to it.
+ * Batches yamux window updates. By default yamux sends one per message, which doubles the number of frames to encrypt,
+ * send and read. Here an update is sent once a quarter of the window is consumed, so the sender never stalls.
  */
 
 import type { MessageStream } from "@libp2p/interface";
 
-/** Bytes that a stream may send at first before it hears of more. */
+/** The initial window of a stream. */
 const WINDOW_BYTES = 256 * 1024;
 const MAX_HELD_BYTES = WINDOW_BYTES / 4;
 
-/** A frame without data, by yamux's specification: version, type, flags, stream, length; big-endian. */
+/** The yamux frame header: version, type, flags, stream id and length, all big-endian. */
 const HEADER_BYTES = 12;
 const WINDOW_UPDATE = 1;
 const HEADER = { type: 1, flags: 2, stream: 4, length: 8 } as const;
 
-/** The same connection; window updates that yamux sends on it are put together. */
+/** Patches a connection to batch the window updates sent on it. */
 export function withLazyWindows(connection: MessageStream): MessageStream {
-  /** Bytes of each stream that were taken and not told of. */
+  /** Consumed bytes not yet reported, by stream id. */
   const held = new Map<number, number>();
   const send = connection.send.bind(connection);
   connection.send = (data) => {

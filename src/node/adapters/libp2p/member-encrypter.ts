@@ -1,6 +1,6 @@
 /**
- * Noise, and behind it the question whether the peer is of this cluster: nothing else of libp2p runs before it is answered.
- * A node of another protocol, such as an open one, finds none in common.
+ * A connection encrypter that runs Noise and then the admission handshake, before any other libp2p protocol. It has its
+ * own protocol id, so nodes with and without credentials cannot connect to each other.
  */
 
 import type { ConnectionEncrypter, MessageStream, SecureConnectionOptions, SecuredConnection } from "@libp2p/interface";
@@ -13,7 +13,7 @@ import { MEMBER_PROTOCOL } from "./dial-problem.js";
 import { encodeFrame, PREFIX_BYTES } from "./framing.js";
 import { type EncrypterFactory, noiseInWholeWrites } from "./whole-writes.js";
 
-/** `meet` throws an Error for a peer that gets no connection. */
+/** `handshake` throws to reject the peer. */
 export function memberEncrypter(meet: (dialogue: Dialogue) => Promise<void>): EncrypterFactory {
   const open = noiseInWholeWrites();
   return (...components) => {
@@ -34,7 +34,7 @@ export function memberEncrypter(meet: (dialogue: Dialogue) => Promise<void>): En
   };
 }
 
-/** `unwrap` gives the connection back, with what was not heard yet. */
+/** `unwrap` returns the connection, including any bytes that were received but not read. */
 function dialogueOn(
   bare: MessageStream,
   { connection, remotePeer }: SecuredConnection,
@@ -52,7 +52,7 @@ function dialogueOn(
     hear: async (mostBytes) => {
       const prefix = await read(PREFIX_BYTES);
       const length = new DataView(prefix.buffer, prefix.byteOffset).getUint32(0);
-      if (length > mostBytes) throw new Error(`a message of ${length} bytes is too long here`);
+      if (length > mostBytes) throw new Error(`a message of ${length} bytes exceeds the size limit`);
       return decodeJson(await read(length));
     },
     ended: async () => {
@@ -62,7 +62,7 @@ function dialogueOn(
   return { dialogue, unwrap: () => bytes.unwrap() };
 }
 
-/** `HOST:PORT` of the other end. */
+/** Returns the remote `HOST:PORT`. */
 function addressOf(connection: MessageStream): string {
   const text = "remoteAddr" in connection ? String(connection.remoteAddr) : "";
   const [, host, port] = /^\/ip[46]\/([^/]+)\/tcp\/(\d+)/.exec(text) ?? [];

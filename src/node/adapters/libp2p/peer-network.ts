@@ -1,7 +1,7 @@
 /**
- * Control traffic over libp2p: TCP, noise, yamux; one gossip topic that every node subscribes to, and one direct protocol
- * (`control-streams.ts`). Finding peers, keeping up with them and redialling is the membership core's work, not libp2p's:
- * discovery, peer exchange and keep-alive tags stay off.
+ * Control traffic over libp2p (TCP, Noise and yamux), with one gossip topic and one direct protocol (see
+ * `control-streams.ts`). The membership core handles discovery and redialing, so libp2p's discovery, peer exchange and
+ * keep-alive tags are disabled.
  */
 
 import "./with-resolvers.js";
@@ -30,13 +30,13 @@ import { noiseInWholeWrites } from "./whole-writes.js";
 const TOPIC = "/logmr/1/gossip";
 
 /**
- * Nodes offer each other what they heard in the last seconds. So each issuer has a topic of its own: nobody hears from a member that
- * stays what a removed one has said.
+ * Each issuer has its own topic. Gossipsub relays recent messages, so a removed node's messages could otherwise arrive
+ * through a remaining member.
  */
 const topicOf = (trust: Trust | undefined): string =>
   trust === undefined ? TOPIC : `${TOPIC}/${issuerHash(trust.file.issuer)}`;
 
-/** Gossip carries hints; data goes by the exchange. */
+/** Gossip carries only hints. Data goes through the exchange. */
 const MAX_GOSSIP_BYTES = 64 * 1024;
 
 /**
@@ -47,64 +47,61 @@ const MAX_GOSSIP_RPC_BYTES = 512 * MAX_GOSSIP_BYTES;
 
 const DIAL_TIMEOUT_MS = 5_000;
 
-/** A connection that is not let in by then ends. */
+/** Inbound connections that are not admitted within this time are closed. */
 const STRANGERS_TIMEOUT_MS = 5_000;
 
-/** Above libp2p's 32 and 64, which a burst of reconnections exhausts. */
+/** A burst of reconnections exhausts libp2p's defaults of 32 and 64. */
 const MAX_STREAMS = 256;
 
-/** A join storm comes from few addresses; libp2p's default drops all but 5 connections a second of each. */
+/** Many nodes may join at once from a few addresses. libp2p's default allows only 5 connections per second each. */
 const INBOUND_CONNECTIONS_PER_SECOND = 1_000;
 
 /**
- * Members that pass a message on, besides the publisher, who sends it to all that it is connected with: gossipsub's own 6
- * to 12 give each node every message as often, and what is lost on the way is told again within seconds.
+ * A small mesh. The publisher already sends to all its peers, and lost messages are offered again within seconds. With
+ * the default of 6 to 12, each node would receive every message that many times.
  */
 const MESH = { D: 2, Dlo: 1, Dhi: 3, Dout: 0, Dscore: 1, Dlazy: 2 } as const;
 
 /**
- * How long the ids of messages are remembered, 0.2 kB each. They are offered again for six seconds, and one that comes yet
- * later is merged like any other: news may always come twice.
+ * How long message ids are cached, at 0.2 kB each. Messages are offered for six seconds, and later duplicates are
+ * harmless because merging is idempotent.
  */
 const SEEN_MS = 30_000;
 
-/**
- * How often what was published is offered to those who may have missed it. Each offer wakes both event loops, for a
- * millisecond or so each.
- */
+/** How often recent messages are offered to peers. Each offer costs both event loops about a millisecond. */
 const HEARTBEAT_MS = 2_000;
 
 /**
- * Every member is connected with every other one; libp2p's own 300 would end that there. A thousand connections take about
- * 130 MiB and a descriptor each.
+ * The members form a full mesh, which libp2p's default would limit to 300. A thousand connections take about 130 MiB,
+ * and one file descriptor each.
  */
 const MAX_CONNECTIONS = 4_096;
 
-/** The kernel says this often on a quiet connection that it is in use: firewalls forget those that are not after minutes. */
+/** TCP keepalive, because firewalls drop connections that are idle for a few minutes. */
 const KEEP_ALIVE = { keepAlive: true, keepAliveInitialDelay: 60_000 };
 
-/** Connections whose other end is silent are left to the end of the process. */
+/** Connections to unresponsive peers are left open until the process exits. */
 const STOP_TIMEOUT_MS = 1_000;
 
 type Node = Libp2p<{ identify: unknown; ping: unknown; gossip: GossipSub }>;
 
 export interface Libp2pPeerNetwork extends PeerNetwork {
-  /** Where it listens, with the port that it got. */
+  /** The bound address, with the actual port. */
   readonly listen: string;
-  /** Closes every connection; afterwards nothing is delivered any more. */
+  /** Closes all connections. No events are delivered afterward. */
   stop(): Promise<void>;
 }
 
-/** What a secured node needs to know whom it lets in. */
+/** What a secured node needs for the admission handshake. */
 export interface Admission {
   readonly trust: Trust;
-  /** The address of this node's gRPC listener, for people who sign in. */
+  /** Returns this node's gRPC address, which is given to users who sign in. */
   readonly grpc: () => string;
 }
 
 /**
- * Opens the listener at `listen` (`HOST:PORT`, port 0 picks one). Without `admission` it takes everyone. Throws when the
- * address cannot be listened on.
+ * Listens on `listen` (`HOST:PORT`; port 0 picks a free port). Without `admission`, accepts any peer. Throws if the
+ * address cannot be bound.
  */
 export async function openPeerNetwork(
   identity: Identity,
@@ -130,7 +127,7 @@ export async function openPeerNetwork(
       inboundUpgradeTimeout: STRANGERS_TIMEOUT_MS,
       reconnectRetries: 0,
     },
-    // SWIM finds the dead and has their connections closed. Pings on each of 1000 would take a tenth of a core.
+    // SWIM detects dead peers and closes their connections. Pinging 1000 connections would take a tenth of a core.
     connectionMonitor: { enabled: false },
     services: {
       identify: identify(),
@@ -166,7 +163,7 @@ export async function openPeerNetwork(
   return network;
 }
 
-/** libp2p tells why it cannot listen with advice about its own settings around it, and a stack below. */
+/** Extracts the cause from libp2p's listen error, which also contains configuration advice and a stack trace. */
 function inOneLine(error: unknown): unknown {
   const reason = error instanceof Error ? /: Error: (.+)/.exec(error.message)?.[1] : undefined;
   return reason === undefined ? error : new Error(reason, { cause: error });
@@ -220,7 +217,7 @@ class PeerNetworkOverLibp2p implements Libp2pPeerNetwork {
     for (const peer of node.getPeers()) handlers.onConnected(nodeId(peer.toString()));
   }
 
-  /** Gossip of any other topic is not heard from now on. */
+  /** Switches to a new topic and ignores gossip on the old one. */
   changeTopic(topic: string): void {
     const { gossip } = this.#node.services;
     if (this.#handlers !== undefined) {
@@ -261,7 +258,7 @@ class PeerNetworkOverLibp2p implements Libp2pPeerNetwork {
     await Promise.race([this.#node.stop(), setTimeout(STOP_TIMEOUT_MS, undefined, { ref: false })]);
   }
 
-  /** Dials every address of the name at once; throws when none of them answers. */
+  /** Dials all addresses of the host concurrently. Throws if none of them connects. */
   async #dialAll(address: string): Promise<void> {
     const targets = await resolveMultiaddrs(address);
     const known = new Map(this.#node.getConnections().map((connection) => [bareAddress(connection), connection]));
@@ -269,7 +266,7 @@ class PeerNetworkOverLibp2p implements Libp2pPeerNetwork {
       const connection =
         known.get(target.toString()) ??
         (await this.#node.dial(target, { signal: AbortSignal.timeout(DIAL_TIMEOUT_MS) }));
-      // Whoever answered may have been connected before, from its side: say now that the address leads there.
+      // The peer may already be connected inbound, so report which address leads to it.
       if (!this.#stopped && connection.status === "open") {
         this.#handlers?.onConnected(nodeId(connection.remotePeer.toString()), address);
       }
@@ -292,7 +289,7 @@ class PeerNetworkOverLibp2p implements Libp2pPeerNetwork {
     const decoder = new FrameDecoder();
     stream.inactivityTimeout = 2 ** 31 - 1;
     stream.addEventListener("message", ({ data }) => {
-      // What had come before a connection was given up may be told only now.
+      // Data received before the connection was aborted may be delivered afterward.
       if (this.#stopped || connection.status === "aborted") return;
       try {
         for (const message of decoder.push(data.subarray())) this.#handlers?.onMessage(from, message);
@@ -300,12 +297,12 @@ class PeerNetworkOverLibp2p implements Libp2pPeerNetwork {
         stream.abort(error instanceof Error ? error : new Error(String(error)));
       }
     });
-    // The sender closes its end when it goes; ours was never used.
+    // The stream is one-way, so close this side when the sender closes.
     stream.addEventListener("remoteCloseWrite", () => {
       stream.close().catch(() => undefined);
     });
   }
 }
 
-/** The remote end without its peer id. */
+/** Returns the remote multiaddr without the peer id. */
 const bareAddress = (connection: Connection): string => connection.remoteAddr.toString().replace(/\/p2p\/.*$/, "");

@@ -1,6 +1,6 @@
 /**
- * Noise hands over a frame in two pieces, a length of two bytes and what it is of, and TCP writes each by itself: two calls of
- * the system for a message of a few hundred bytes. Here the pieces go out together.
+ * Noise emits each frame as a 2-byte length and a payload, and the TCP transport writes them separately. Coalescing
+ * them halves the number of system calls.
  */
 
 import type { ConnectionEncrypter, MessageStream } from "@libp2p/interface";
@@ -20,7 +20,7 @@ export function noiseInWholeWrites(): EncrypterFactory {
   };
 }
 
-/** The same connection; the pieces of what is sent at once are copied together. */
+/** Patches a connection to copy the buffers of each `send` into one. */
 export function inWholeWrites(connection: MessageStream): MessageStream {
   const send = connection.send.bind(connection);
   connection.send = (data) => send(data instanceof Uint8Array ? data : data.subarray());

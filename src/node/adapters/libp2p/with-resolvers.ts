@@ -1,7 +1,4 @@
-/**
- * `Promise.withResolvers` for Node 20, which lacks it and libp2p needs it while it loads. Import it before anything that
- * imports libp2p.
- */
+/** Polyfills `Promise.withResolvers` on Node 20. libp2p uses it at load time, so import this module first. */
 
 interface Resolvers {
   promise: Promise<unknown>;

@@ -1,14 +1,14 @@
-/** How full the disk is that holds a data directory. */
+/** Reports the usage of the disk that holds a data directory. */
 
 import { statfsSync } from "node:fs";
 
-/** Bytes that are free for this user, and all that the disk has. */
+/** `freeBytes` counts only the space available to unprivileged users. */
 export interface DiskUse {
   readonly freeBytes: number;
   readonly totalBytes: number;
 }
 
-/** Throws an Error of the operating system when the path is gone. */
+/** Throws if the path does not exist. */
 export function diskUseAt(path: string): DiskUse {
   const { bavail, blocks, bsize } = statfsSync(path);
   return { freeBytes: bavail * bsize, totalBytes: blocks * bsize };

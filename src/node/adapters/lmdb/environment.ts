@@ -1,6 +1,6 @@
 /**
- * LMDB files of a data directory. One that does not open, or does not read, is moved aside, and the node starts without
- * it: everything in it can be had again.
+ * Opens the LMDB files in a data directory. A file that cannot be opened or read is moved aside, and the node starts
+ * without it, because its content can be recovered or recomputed.
  */
 
 import { existsSync, renameSync } from "node:fs";
@@ -14,28 +14,28 @@ import { probeStore } from "./probe.js";
 export type Table = Database<Uint8Array, string>;
 
 /**
- * At least what LMDB makes of its lock file, which it maps. It leaves it without blocks: the first write to one that finds the
- * disk full ends the process.
+ * The lock file is preallocated to at least the size that LMDB maps. LMDB would create a sparse file, and writing to
+ * that on a full disk kills the process.
  */
 const LOCK_FILE_BYTES = 16 * 1024;
 
-/** An open file, and the room in it, which whoever writes to it asks for first. */
+/** An open LMDB file. Writers must reserve space through `preallocator` first. */
 export interface Environment {
   readonly root: RootDatabase<Uint8Array, string>;
   readonly room: FileRoom;
 }
 
-/** Where a damaged file lies now, and what was wrong with it. */
+/** The new path of a damaged file, and what was wrong with it. */
 export type Damaged = Readonly<Record<"movedTo" | "reason", string>>;
 
-/** The file in the store's place is another program's: it is neither used nor touched. */
+/** The file belongs to another program, so it is left untouched. */
 export class ForeignStoreError extends Error {
   readonly code = "store-foreign";
   readonly path: string;
 
   constructor(path: string, content: string) {
     super(
-      `${path} is an LMDB file, but no store of logmr (it has ${content}); move it away, or choose another --data-dir`,
+      `${path} is an LMDB file but not a logmr store (it contains ${content}); move it, or choose another --data-dir`,
     );
     this.name = "ForeignStoreError";
     this.path = path;
@@ -43,8 +43,8 @@ export class ForeignStoreError extends Error {
 }
 
 /**
- * Makes way for an environment with these tables: a damaged file in its place is moved aside. The caller has locked the data
- * directory. Throws a {@link ForeignStoreError}, and when the disk is full and nothing was there.
+ * Moves the file at `path` aside if it is damaged. The caller must hold the data directory lock. Throws a {@link
+ * ForeignStoreError}, or an I/O error if the disk is full and there is no lock file yet.
  */
 export async function clearDamaged(path: string, tables: readonly string[]): Promise<Damaged | null> {
   const lockFile = `${path}-lock`;
@@ -59,8 +59,8 @@ export async function clearDamaged(path: string, tables: readonly string[]): Pro
 }
 
 /**
- * Opens or creates it. A commit is on the disk when it is said to be done or, with `isCache`, in the system's page cache:
- * that outlives the process, and not the loss of power. Throws when a new one finds no room.
+ * Opens or creates an environment. Commits are synced to disk, unless `isCache` is set; then they survive a process
+ * crash but not a power loss. Throws if there is no space for a new file.
  */
 export function openEnvironment(path: string, isCache: boolean): Environment {
   const root = open<Uint8Array, string>({
@@ -68,12 +68,12 @@ export function openEnvironment(path: string, isCache: boolean): Environment {
     noSubdir: true,
     encoding: "binary",
     maxDbs: 8,
-    // Overlapping, a flush goes on after its commit is done, and of one that fails nobody hears.
+    // With overlapping sync, the flush continues after the commit resolves, and its errors are lost.
     overlappingSync: false,
     noSync: isCache,
   });
   const room = new FileRoom(root, path);
-  // Its tables are written when they are opened for the first time.
+  // Opening the tables for the first time writes to the file.
   if (root.getKeysCount({ limit: 1 }) === 0) room.extendFor(0);
   return { root, room };
 }
@@ -90,7 +90,7 @@ function freeName(path: string): string {
   }
 }
 
-/** The verified content under a key; undefined when there is none, or not what was put there. */
+/** Returns the value for a key, or undefined if it is missing or fails its checksum. */
 export function readSealed(table: Table, key: string): Uint8Array | undefined {
   const value = table.getBinary(key);
   return value === undefined ? undefined : openValue(key, value);

@@ -1,18 +1,17 @@
 /**
- * Room in the file of an environment for what its next commits write. A write that LMDB cannot finish damages the memory of
- * the process now and then: the text about it is longer than the memory that it is put in (lmdb 3.5.6, `mdb_page_flush`). Of
- * blocks that a file has already, a disk that others fill in the same moment takes none away.
+ * Preallocates space in an LMDB file so that commits never hit a full disk, even if another process fills it
+ * concurrently. A failed write can corrupt memory in lmdb 3.5.6, where `mdb_page_flush` overflows its error buffer.
  */
 
 import { closeSync, fstatSync, openSync, writeSync } from "node:fs";
 import type { RootDatabase } from "lmdb";
 
-/** What a commit writes beside its values: the pages of the trees that lead to them, and the list of free pages. */
+/** A commit's overhead: B-tree pages and the free list. */
 const TREES_BYTES = 1024 ** 2;
 
 export class FileRoom {
   readonly #root: RootDatabase<Uint8Array, string>;
-  /** Opened to append: zeros never land on what LMDB has written in the meantime. */
+  /** Opened in append mode, so that zeros never overwrite data that LMDB has just written. */
   readonly #file: number;
   #fileBytes: number;
 
@@ -23,8 +22,8 @@ export class FileRoom {
   }
 
   /**
-   * Makes the file long enough for the commit of values of so many bytes, those included that are on their way. Throws an
-   * Error of the operating system when it cannot grow: then nothing must be written to the environment.
+   * Extends the file for a commit of `bytes` bytes, which must include pending writes. Throws if the file cannot grow;
+   * the caller must not write in that case.
    */
   extendFor(bytes: number): void {
     const { lastPageNumber, pageSize } = this.#root.getStats() as EnvironmentStats;
@@ -35,7 +34,7 @@ export class FileRoom {
     }
   }
 
-  /** Size of the file, which LMDB enlarges too. */
+  /** The current size of the file, which LMDB may also extend. */
   get fileBytes(): number {
     return fstatSync(this.#file).size;
   }
@@ -47,7 +46,7 @@ export class FileRoom {
 
 const ZEROS = Buffer.alloc(1024 ** 2);
 
-/** What LMDB tells of an environment; the package has no type for it. */
+/** The result of `getStats` on an environment, for which the package has no type. */
 interface EnvironmentStats {
   readonly lastPageNumber: number;
   readonly pageSize: number;

@@ -1,28 +1,25 @@
-/**
- * Opens a store in a child process first: a damaged file can take the process down that maps it (SIGBUS, aborts), and
- * that had better not be the node.
- */
+/** Checks an LMDB file in a child process, because mapping a damaged file can crash the process (SIGBUS or abort). */
 
 import { spawn } from "node:child_process";
 import { packageRoot } from "../../../base/package-root.js";
 
-/** Longer than any healthy walk; a child that hangs is a damaged file too. */
+/** Far longer than a healthy check takes. A child that hangs also indicates a damaged file. */
 const PROBE_TIMEOUT_MS = 60_000;
 
-/** Values are read for so long at most: a large cache on a slow disk is not worth the wait. */
+/** Time limit for reading values, so that a large cache on a slow disk does not delay startup. */
 const MAX_READING_MS = 20_000;
 
-/** More than lies free in one piece, and no more than a process has to spare. */
+/** Size of the test write: larger than typical contiguous free space, but cheap to allocate. */
 const TRIED_BYTES = 4 * 1024 ** 2;
 
-/** Its exit code for a file that is sound, and none of ours. */
+/** The child's exit code for an intact file that is not a logmr store. */
 const FOREIGN = 3;
 
 /**
- * Walks all keys, reads the values, and compares the file's length with what its newest transaction uses: a length that is
- * damaged takes whoever reads by it out of the file. Then it asks for more room than is free within, which takes LMDB
- * through its list of free pages, in a transaction that is given up: a store whose list is damaged reads well and refuses
- * every write. Such a put says nothing, but the transaction is broken after it.
+ * The child's script. It compares the file's size with the latest transaction, and reads all keys and values, because a
+ * corrupt length causes reads outside the file. It then aborts a large test write, which makes LMDB walk the free list:
+ * a file with a corrupt free list is readable but fails every write. The put itself reports no error, but the next read
+ * in the transaction does.
  */
 const PROBE = `
 import { statSync } from "node:fs";
@@ -31,7 +28,7 @@ const { ABORT, open } = lmdb;
 const [, path, ...tables] = process.argv;
 const environment = open({ path, noSubdir: true, readOnly: true, encoding: "binary", maxDbs: 8 });
 const { lastPageNumber, pageSize } = environment.getStats();
-if ((lastPageNumber + 1) * pageSize > statSync(path).size) throw new Error("the file is cut short");
+if ((lastPageNumber + 1) * pageSize > statSync(path).size) throw new Error("the file is truncated");
 const names = [...environment.getKeys()].map(String);
 if (names.length > 0 && !tables.some((table) => names.includes(table))) {
   process.stderr.write(names.slice(0, 3).join(", "));
@@ -57,13 +54,13 @@ if (names.length > 0) {
 process.exit(0);
 `;
 
-/** `foreign`: an LMDB file that something else has written; `reason` says what is in it, or what went wrong. */
+/** `foreign` means that another program wrote the file. `reason` describes its content or the damage. */
 export interface Complaint {
   readonly kind: "damaged" | "foreign";
   readonly reason: string;
 }
 
-/** Null when the file opens and reads, and is empty or has one of these tables. */
+/** Resolves with null if the file is readable, and is empty or contains one of `tables`. */
 export function probeStore(path: string, tables: readonly string[]): Promise<Complaint | null> {
   return new Promise((resolve) => {
     const child = spawn(process.execPath, ["--input-type=module", "--eval", PROBE, path, ...tables], {
@@ -80,7 +77,7 @@ export function probeStore(path: string, tables: readonly string[]): Promise<Com
     child.on("close", (code, signal) => {
       if (code === 0) resolve(null);
       else if (code === FOREIGN) resolve({ kind: "foreign", reason: complaint });
-      else resolve({ kind: "damaged", reason: signal === null ? lastLine(complaint) : `the probe died of ${signal}` });
+      else resolve({ kind: "damaged", reason: signal === null ? lastLine(complaint) : `the probe was killed by ${signal}` });
     });
   });
 }

@@ -1,6 +1,6 @@
 /**
- * The store of a node, in two LMDB files of its data directory: job records and the node's own state, where nothing that was
- * acknowledged may be lost; and finished vertices, a cache, with a directory for large ones. Every value carries a checksum.
+ * A node's persistent store. One LMDB file holds job records and node state, and is durable. A second file, with a
+ * directory for large values, caches finished vertices. Every value has a checksum.
  */
 
 import { join } from "node:path";
@@ -28,21 +28,21 @@ const RECORDS_FILE = "store.lmdb";
 const VERTICES_FILE = "vertices.lmdb";
 const VERTICES_DIRECTORY = "vertices";
 
-/** What must be free on the disk beside a value: some file systems give a block that is written again a new place. */
+/** Free space required in addition to the value, because copy-on-write file systems allocate on overwrite. */
 const SPARE_BYTES = 128 * 1024;
 
-/** What a small value may add to its commit, as pages of the trees that lead to it. */
+/** Allowance for the B-tree pages that one write modifies. */
 const PATH_BYTES = 32 * 1024;
 
 export interface OpenedStore {
   readonly store: LmdbStore;
-  /** The files that were moved aside. */
+  /** The damaged files that were moved aside. */
   readonly damaged: readonly Damaged[];
 }
 
 /**
- * Opens or creates the store of a data directory, which the caller has locked. Throws a `ForeignStoreError`, and an
- * {@link UnusableDataDirError}.
+ * Opens or creates the store. The caller must hold the data directory lock. Throws a `ForeignStoreError` or an {@link
+ * UnusableDataDirError}.
  */
 export async function openLmdbStore(dataDir: string, options: Partial<VertexCacheOptions> = {}): Promise<OpenedStore> {
   const records = join(dataDir, RECORDS_FILE);
@@ -71,7 +71,7 @@ class LmdbStore implements Store {
   readonly #states: Table;
   readonly #vertices: VertexCache;
   readonly #disk: () => DiskUse;
-  /** Of the writes to the file of records that have not ended. */
+  /** Bytes of uncommitted writes to the records file. */
   #pendingBytes = 0;
 
   constructor(kept: Environment, cached: Environment, vertices: VertexCache, disk: () => DiskUse) {
@@ -97,7 +97,7 @@ class LmdbStore implements Store {
   }
 
   deleteRecord(id: JobId): void {
-    // A record that stays is met again at the next start, and deleted then.
+    // If this fails, the record is loaded and deleted again at the next start.
     void this.#write(0, () => this.#records.remove(id));
   }
 
@@ -106,11 +106,11 @@ class LmdbStore implements Store {
   }
 
   putState(name: string, value: Uint8Array, done?: (durable: boolean) => void): void {
-    // A full disk costs what the node would have remembered, and nothing else.
+    // On a full disk, the state is not persisted and the node keeps running.
     void this.#write(value.length, () => this.#states.put(name, sealValue(name, value))).then(done);
   }
 
-  /** Whether it was written. */
+  /** Resolves with whether the write succeeded. */
   async #write(valueBytes: number, write: () => Promise<boolean>): Promise<boolean> {
     const bytes = valueBytes + PATH_BYTES;
     this.#pendingBytes += bytes;
@@ -147,7 +147,7 @@ class LmdbStore implements Store {
     this.#vertices.clear();
   }
 
-  /** What the store takes, and what its disk has left. Throws an Error of the operating system. */
+  /** Returns the disk usage and the size of the store. Throws on I/O errors. */
   diskUse(): DiskUse & { readonly storeBytes: Record<"records" | "vertices", number> } {
     const storeBytes = { records: this.#recordsRoom.fileBytes, vertices: this.#vertices.storedBytes };
     return { ...this.#disk(), storeBytes };

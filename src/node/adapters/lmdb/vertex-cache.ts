@@ -1,7 +1,7 @@
 /**
- * Finished vertices, under a quota: those go first that were not used of late. Small ones are in LMDB, large ones in files of
- * their own. A put is in the file when it returns, so that a killed node finds every vertex that it finished; nothing is flushed,
- * so that no put waits for a disk, and what the loss of power takes is computed again.
+ * An approximate LRU cache of finished vertices. Small ones are stored in LMDB and large ones in separate files. Writes
+ * are synchronous, so they survive a process crash. They are not flushed, so they never wait for the disk; anything
+ * lost in a power failure is recomputed.
  */
 
 import type { VertexKey } from "../../../base/ids.js";
@@ -13,29 +13,26 @@ import { type Environment, readSealed, type Table } from "./environment.js";
 import type { FileRoom } from "./file-room.js";
 import type { VertexFiles } from "./vertex-files.js";
 
-/** LMDB's own map size is no cap. */
+/** LMDB's map size grows automatically, so it does not limit the cache. */
 const DEFAULT_QUOTA_BYTES = 16 * 1024 ** 3;
 
-/**
- * What vertices leave free, of a disk that others use too: a twentieth of it, or this where that is less. Records, which
- * are small, may use it.
- */
+/** The cache leaves 5% of the disk free, up to this many bytes, for job records and other programs. */
 const MAX_SPARED_BYTES = 1024 ** 3;
 const SPARED_SHARE = 1 / 20;
 const LOOK_AT_DISK_EVERY_MS = 1_000;
 
-/** A hundred bytes each: of small vertices there are millions under the quota. */
+/** Size of the LRU list, at about 100 bytes per entry. The cache itself may hold millions of small vertices. */
 const USES_REMEMBERED = 20_000;
-/** Keys that are read at a time where room is made. */
+/** Number of keys read per batch during eviction. */
 const KEYS_AT_ONCE = 100;
 
-/** Larger values get memory of their own; for the others it is kept, as fresh memory costs pages and a collection. */
+/** Values up to this size reuse one buffer, to avoid page faults and garbage collection. */
 const MAX_SEALING_BYTES = 16 * 1024 ** 2;
 
 export interface VertexCacheOptions {
-  /** What vertices may take of the file. */
+  /** Maximum size of the cache. */
   readonly vertexQuotaBytes?: number;
-  /** Of how many vertices it is known that they were used of late. */
+  /** Size of the LRU list. */
   readonly vertexUses?: number;
   readonly disk: () => DiskUse;
 }
@@ -44,15 +41,15 @@ export class VertexCache implements VertexFilesPort {
   readonly #quotaBytes: number;
   readonly #mostUses: number;
   readonly #disk: VertexCacheOptions["disk"];
-  /** What vertices may still use of the disk, as it was when it was looked at. */
+  /** The disk space still available to the cache, and when it was measured. */
   #spareOnDisk: { bytes: number; readonly seenAtMs: number } | undefined;
   readonly #room: FileRoom;
   readonly #table: Table;
   readonly #files: VertexFiles;
-  /** Vertices that this process used of late, the last one at the end: it has seen their checksums to be right. */
+  /** Recently used vertices, oldest first. Their checksums have been verified. */
   readonly #used = new Set<VertexKey>();
   #sealed = Buffer.allocUnsafeSlow(0);
-  /** Up to which key room was last made. */
+  /** The key at which the last eviction scan stopped. */
   #cleared: VertexKey | undefined;
 
   constructor(
@@ -68,7 +65,7 @@ export class VertexCache implements VertexFilesPort {
     this.#table = environment.root.openDB({ name: "vertices", encoding: "binary" });
   }
 
-  /** Size of all its files. */
+  /** Total size of the cache's files. */
   get storedBytes(): number {
     return this.#room.fileBytes + this.#files.totalBytes;
   }
@@ -85,16 +82,16 @@ export class VertexCache implements VertexFilesPort {
     return true;
   }
 
-  /** Keeps the vertex if there is room for it, on the disk and under the quota. */
+  /** Stores the vertex if it fits on the disk and within the quota. */
   put(key: VertexKey, partial: Uint8Array): void {
-    // A vertex has one value, and somebody may be reading this file.
+    // A vertex's value never changes, and the file may be in use.
     if (this.#files.has(key)) return;
     try {
       if (!this.#isSpareOnDisk(partial.length) || !this.#makeRoomFor(partial.length)) return;
       this.#room.extendFor(partial.length);
       this.#table.putSync(key, sealValue(key, partial, this.#memoryFor(sealedBytes(partial))));
     } catch {
-      // The disk is full, or fails: what is not kept is computed again.
+      // The disk is full or failing. The vertex will be recomputed when needed.
       return;
     }
     this.#note(key, true);
@@ -105,7 +102,7 @@ export class VertexCache implements VertexFilesPort {
     try {
       return { key, path, mostBytes: Math.min(this.#quotaBytes - this.#files.heldBytes, this.#lookAtDisk().bytes) };
     } catch {
-      // Of a disk that cannot be looked at nothing is known to be free.
+      // If the free space cannot be determined, assume that there is none.
       return { key, path, mostBytes: 0 };
     }
   }
@@ -148,14 +145,14 @@ export class VertexCache implements VertexFilesPort {
     this.#table.clearSync();
   }
 
-  /** Memory for a value that is in the file when its put returns. */
+  /** Returns a buffer that is valid until the next call. Writes are synchronous, so it can be reused. */
   #memoryFor(bytes: number): Buffer {
     if (bytes > MAX_SEALING_BYTES) return Buffer.allocUnsafe(bytes);
     if (this.#sealed.length < bytes) this.#sealed = Buffer.allocUnsafeSlow(bytes);
     return this.#sealed.subarray(0, bytes);
   }
 
-  /** A vertex was read or written now, or is not there. */
+  /** Marks a vertex as most recently used, or removes it from the list if it is missing. */
   #note(key: VertexKey, isThere: boolean): void {
     this.#used.delete(key);
     if (!isThere) return;
@@ -166,7 +163,7 @@ export class VertexCache implements VertexFilesPort {
     }
   }
 
-  /** Removes the vertices that were used least of late until one of so many bytes fits; false if it never does. */
+  /** Evicts vertices until `bytes` more fit within the quota. Returns false if that is impossible. */
   #makeRoomFor(bytes: number): boolean {
     if (bytes > this.#quotaBytes) return false;
     let excessBytes = this.#storedBytes() + bytes - this.#quotaBytes;
@@ -179,7 +176,7 @@ export class VertexCache implements VertexFilesPort {
     return false;
   }
 
-  /** Returns the bytes of the vertex. */
+  /** Returns the number of bytes freed. */
   #remove(key: VertexKey): number {
     this.#note(key, false);
     const fileBytes = this.#files.remove(key);
@@ -190,7 +187,7 @@ export class VertexCache implements VertexFilesPort {
     return bytes;
   }
 
-  /** Those that were not used of late, once round from where room was last made; then the others, the latest at the end. */
+  /** Yields the vertices outside the LRU list, resuming from the last eviction, and then the list, oldest first. */
   *#leastUsed(): Iterable<VertexKey> {
     for (const key of this.#files.keys) if (!this.#used.has(key)) yield key;
     if (this.#stats().entryCount + this.#files.count > this.#used.size) {
@@ -215,7 +212,7 @@ export class VertexCache implements VertexFilesPort {
     }
   }
 
-  /** What the vertices take, in LMDB by whole pages. */
+  /** The size that counts toward the quota. LMDB's share is measured in whole pages. */
   #storedBytes(): number {
     const { pageSize, treeBranchPageCount, treeLeafPageCount, overflowPages } = this.#stats();
     return pageSize * (treeBranchPageCount + treeLeafPageCount + overflowPages) + this.#files.totalBytes;
@@ -232,7 +229,7 @@ export class VertexCache implements VertexFilesPort {
     return true;
   }
 
-  /** The disk is looked at now and then; in between, what is written counts. */
+  /** Measures the free space periodically. In between, callers subtract what they write. */
   #lookAtDisk(): { bytes: number } {
     const nowMs = performance.now();
     if (this.#spareOnDisk === undefined || nowMs - this.#spareOnDisk.seenAtMs >= LOOK_AT_DISK_EVERY_MS) {
@@ -244,10 +241,10 @@ export class VertexCache implements VertexFilesPort {
   }
 }
 
-/** A key is cut from a longer text, which it would keep in memory: more than twice its own size, for each vertex. */
+/** Keys are slices of longer strings, which V8 would otherwise keep alive at more than twice the key's size. */
 const copyOf = (key: VertexKey): VertexKey => Buffer.from(key, "latin1").toString("latin1") as VertexKey;
 
-/** What LMDB counts of one of its trees; the package has no type for it. */
+/** The result of `getStats` on a table, for which the package has no type. */
 interface TreeStats {
   readonly pageSize: number;
   readonly treeBranchPageCount: number;

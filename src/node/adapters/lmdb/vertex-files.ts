@@ -1,6 +1,6 @@
 /**
- * Large vertices, each in a file that a scanning thread wrote: the key is the file's name, the content is a sealed value. Drafts
- * of an earlier process are removed at the start. The cache that has these files decides what is kept.
+ * Stores large vertices in files written by the scan threads. A file is named after its key and contains a sealed
+ * value. Leftover drafts are removed at startup. `VertexCache` decides what to evict.
  */
 
 import {
@@ -26,20 +26,19 @@ const DRAFT = ".draft";
 
 export class VertexFiles {
   readonly #directory: string;
-  /** Bytes of each partial. */
+  /** The size of each partial. */
   readonly #bytes = new Map<VertexKey, number>();
-  /** Of those that this process wrote. */
+  /** Row marks, available only for files written by this process. */
   readonly #marks = new Map<VertexKey, readonly RowMarks[]>();
-  /** Those of an earlier process, which may have ended with the power: each is read once before it is used. */
+  /** Files from an earlier run, which may have lost power. Each is verified before its first use. */
   readonly #unread = new Set<VertexKey>();
-  /** How often each file is held. */
+  /** Reference counts of the files in use. */
   readonly #holds = new Map<VertexKey, number>();
-  /** Of all files. */
   totalBytes = 0;
   heldBytes = 0;
   #nextDraft = 1;
 
-  /** Creates the directory if it is not there. Throws an Error of the operating system. */
+  /** Creates the directory if necessary. Throws on I/O errors. */
   constructor(directory: string) {
     this.#directory = directory;
     mkdirSync(directory, { recursive: true });
@@ -68,14 +67,14 @@ export class VertexFiles {
     return this.#holds.has(key);
   }
 
-  /** A path that no other draft has: a thread that was given up may still write to its own. */
+  /** Returns a unique path, because an abandoned thread may still be writing an earlier draft. */
   draftPath(key: VertexKey): string {
     const path = join(this.#directory, `${key}.${this.#nextDraft}${DRAFT}`);
     this.#nextDraft += 1;
     return path;
   }
 
-  /** Throws an Error of the operating system. */
+  /** Throws on I/O errors. */
   put({ key, path, bytes, marks }: StoredPartial): void {
     renameSync(path, this.#pathOf(key));
     this.#forget(key);
@@ -99,7 +98,7 @@ export class VertexFiles {
     else if (this.#holds.delete(key)) this.heldBytes -= this.#bytes.get(key) ?? 0;
   }
 
-  /** Undefined for a file that is gone or damaged, which is then removed. */
+  /** Returns undefined, and removes the entry, if the file is missing or damaged. */
   read(key: VertexKey): Uint8Array | undefined {
     if (!this.#bytes.has(key)) return undefined;
     this.#unread.delete(key);
@@ -107,13 +106,13 @@ export class VertexFiles {
       const partial = openValue(key, readFileSync(this.#pathOf(key)));
       if (partial !== undefined) return partial;
     } catch {
-      // It is gone, or the disk fails.
+      // The file is missing or the disk is failing.
     }
     this.remove(key);
     return undefined;
   }
 
-  /** Returns the bytes that are free now. */
+  /** Returns the number of bytes freed. */
   remove(key: VertexKey): number {
     const bytes = this.#forget(key);
     if (bytes > 0) removeFile(this.#pathOf(key));

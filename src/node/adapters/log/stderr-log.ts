@@ -1,10 +1,10 @@
-/** The log on stderr, written at once, so that a crash loses no line. */
+/** Logs to stderr synchronously, so that no line is lost in a crash. */
 
 import { destination, type LoggerOptions, pino, stdTimeFunctions } from "pino";
 import { safeText } from "../../../base/safe-text.js";
 import { LOG_LEVELS, type Log, type LogFormat, type LogLevel } from "../../../ports/log.js";
 
-/** Of the Elastic Common Schema, which Elasticsearch and Splunk read without a mapping. */
+/** Version of the Elastic Common Schema, which Elasticsearch and Splunk read without a mapping. */
 const ECS_VERSION = "8.11.0";
 
 const FORMATS: Readonly<Record<Exclude<LogFormat, "text">, LoggerOptions>> = {
@@ -21,7 +21,7 @@ export interface LevelledLog extends Log {
   setLevel(level: LogLevel): void;
 }
 
-/** `format`: by default text on a terminal, and JSON elsewhere. */
+/** The default format is text on a terminal and JSON otherwise. */
 export function openStderrLog(level: LogLevel = "info", format?: LogFormat): LevelledLog {
   const chosen = format ?? (process.stderr.isTTY ? "text" : "json");
   if (chosen === "text") return textLog(level, (line) => process.stderr.write(line));
@@ -36,7 +36,7 @@ export function openStderrLog(level: LogLevel = "info", format?: LogFormat): Lev
   };
 }
 
-/** Lines such as `18:04:29 warn  web-4 is dead (member=web-4 state=dead)`; the time is that of this machine. */
+/** Writes lines such as `18:04:29 warn web-4 is dead (member=web-4 state=dead)`, in local time. */
 export function textLog(level: LogLevel, write: (line: string) => void): LevelledLog {
   let lowest = level;
   const writer =

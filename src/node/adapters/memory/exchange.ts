@@ -1,4 +1,4 @@
-/** Exchanges of nodes in one process: calls arrive at the node whose gRPC address is asked, or nowhere. */
+/** An in-process exchange that routes calls by the target node's gRPC address. */
 
 import type { JobId } from "../../../base/ids.js";
 import type { Member } from "../../../cluster/member.js";
@@ -8,20 +8,20 @@ import type { FileDescription, FileQuestion } from "../../../ports/source-catalo
 
 interface MemoryNode {
   readonly handlers: ExchangeHandlers;
-  /** Ends each pull that the node is serving as unreachable. */
+  /** For each pull being served, a function that fails it as unreachable. */
   readonly pulls: Set<() => void>;
 }
 
-/** The nodes that can hear each other. */
+/** A set of nodes that can reach each other. */
 export class MemoryExchanges {
   readonly #nodes = new Map<string, MemoryNode>();
 
-  /** The exchange of the node whose members know it by `address`. An embedded node is alone with its own. */
+  /** Returns the exchange of the node at `address`. A local query uses a set with one node. */
   at(address: string): Exchange {
     return new MemoryExchange(this.#nodes, address);
   }
 
-  /** From now on nobody reaches the node, and what it was serving breaks off. */
+  /** Makes the node unreachable and fails the pulls that it is serving. */
   remove(address: string): void {
     const node = this.#nodes.get(address);
     this.#nodes.delete(address);
@@ -48,7 +48,7 @@ class MemoryExchange implements Exchange {
     queueMicrotask(() => {
       if (over) return;
       const node = this.#nodes.get(from.grpc);
-      const breakOff = () => end(() => events.onFailure("unreachable", `nobody answers at ${from.grpc}`));
+      const breakOff = () => end(() => events.onFailure("unreachable", `no node is listening at ${from.grpc}`));
       const end = (outcome: () => void) => {
         if (over) return;
         over = true;

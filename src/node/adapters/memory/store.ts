@@ -1,4 +1,4 @@
-/** A store that lives as long as the process: for embedded runs and tests. */
+/** An in-memory store, for local queries and tests. */
 
 import type { JobId, VertexKey } from "../../../base/ids.js";
 import type { Store } from "../../../ports/store.js";

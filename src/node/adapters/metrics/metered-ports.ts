@@ -1,4 +1,4 @@
-/** Ports of a node that count what passes through them; they do the same as those that they wrap. */
+/** Wrappers that record metrics for the executor and the exchange without changing their behavior. */
 
 import { scannedLinesOf } from "../../../engine/partial/partial-format.js";
 import type { Exchange, ExchangeHandlers, PullEvents, PullResponder } from "../../../ports/exchange.js";

@@ -1,6 +1,6 @@
 /**
- * What `/metrics` tells of a node, in the names and units that Prometheus recommends. Counters and times come from the ports
- * that `metered-ports.ts` wraps; what has a state, such as members and jobs, is asked of the node at each scrape.
+ * The node's Prometheus metrics. `metered-ports.ts` updates the counters and histograms. Gauges, such as members and
+ * jobs, are read from the node on each scrape.
  */
 
 import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from "prom-client";
@@ -12,14 +12,13 @@ import type { ClockSkew } from "../../clock-skew.js";
 import type { NodeService } from "../../node-service.js";
 import { type Callers, ENDS_SOON_MS } from "../../security/callers.js";
 
-/** What a node is asked at each scrape. */
+/** The node methods that each scrape calls. */
 type ObservedNode = Pick<NodeService, "view" | "jobCounts" | "backlog" | "scannedBytes">;
 
-/** Sizes on disk, in bytes. */
 export interface DiskFigures {
   readonly freeBytes: number;
   readonly totalBytes: number;
-  /** Of the files of job records and of finished vertices. */
+  /** File sizes of the job store and the vertex cache. */
   readonly storeBytes: Readonly<Record<"records" | "vertices", number>>;
 }
 
@@ -35,16 +34,16 @@ const PULL_FAILURES = {
   unreachable: true,
 } as const satisfies Record<PullFailure, true>;
 
-/** How a pull of a vertex ended: `partial`, `places` of a value that is too large to send, or why there was none. */
+/** `partial`, `places` for a value too large to send inline, or the reason for a failure. */
 const PULL_OUTCOMES = ["partial", "places", ...(Object.keys(PULL_FAILURES) as PullFailure[])] as const;
 export type PullOutcome = (typeof PULL_OUTCOMES)[number];
 
-/** How a request of another node for a vertex was answered: `found` in the store, `computed` for it, or not at all. */
+/** How a peer's pull was served: `found` in the cache, `computed` on demand, with `places`, or `failed`. */
 const SERVED_OUTCOMES = ["found", "computed", "places", "failed"] as const;
 
 const MEMBER_STATES: readonly MemberState[] = ["alive", "suspect", "dead", "left"];
 
-/** Seconds: a span takes tenths of a second to scan, a root of many groups minutes to merge. */
+/** In seconds. Scanning a span takes tenths of a second, and merging a large root can take minutes. */
 const WORK_BUCKETS = [0.01, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60, 300];
 
 export class NodeMetrics {
@@ -55,33 +54,33 @@ export class NodeMetrics {
   #clocks: Pick<ClockSkew, "maxOffsetMs"> | undefined;
   #callers: Pick<Callers, "ends"> | undefined;
 
-  readonly lines = this.#counter("logmr_scanned_lines_total", "Lines that this node has read.");
+  readonly lines = this.#counter("logmr_scanned_lines_total", "Lines read by this node.");
   readonly unparsedLines = this.#counter(
     "logmr_unparsed_lines_total",
-    "Lines that this node has read and that are no rows of their format.",
+    "Lines read by this node that did not parse.",
   );
   readonly quarantinedRanges = this.#counter(
     "logmr_quarantined_ranges_total",
-    "Ranges of files that scans left out because no process survived reading them.",
+    "File ranges that scans skipped because reading them crashed the process.",
   );
   readonly work = this.#histogram<"kind">(
     "logmr_work_duration_seconds",
-    "Time from the moment that work is given to the threads until it is done: scan, merge, or finish of an answer.",
+    "Duration of scan, merge and finish tasks, including time in the queue.",
     ["kind"],
   );
-  readonly workFailures = this.#counter("logmr_work_failures_total", "Work of the threads that failed.", ["kind"]);
+  readonly workFailures = this.#counter("logmr_work_failures_total", "Scan, merge and finish tasks that failed.", ["kind"]);
   readonly pulls = this.#histogram(
     "logmr_pull_duration_seconds",
-    "Time that pulls of results from other nodes took. What is not a partial is asked for elsewhere.",
+    "Duration of requests for partial results from other nodes. Failed requests are retried on another node.",
     ["outcome"],
   );
   readonly pullsServed = this.#counter(
     "logmr_pulls_served_total",
-    "Results that other nodes asked for, by whether they were in the store.",
+    "Requests from other nodes for partial results, by outcome. A cache hit is counted as found.",
     ["outcome"],
   );
-  readonly receivedBytes = this.#counter("logmr_received_bytes_total", "Bytes of results from other nodes.");
-  readonly sentBytes = this.#counter("logmr_sent_bytes_total", "Bytes of results sent to other nodes.");
+  readonly receivedBytes = this.#counter("logmr_received_bytes_total", "Bytes of partial results received from other nodes.");
+  readonly sentBytes = this.#counter("logmr_sent_bytes_total", "Bytes of partial results sent to other nodes.");
 
   constructor(version: string, disk: () => DiskFigures) {
     this.#disk = disk;
@@ -97,7 +96,7 @@ export class NodeMetrics {
     this.#beginAtZero();
   }
 
-  /** A series that begins with its first event hides that event from `rate`. */
+  /** Initializes every series to zero, because `rate` misses the event that creates a series. */
   #beginAtZero(): void {
     for (const kind of WORK) {
       this.work.zero({ kind });
@@ -107,13 +106,13 @@ export class NodeMetrics {
     for (const outcome of SERVED_OUTCOMES) this.pullsServed.inc({ outcome }, 0);
   }
 
-  /** From now on it tells of this node too. */
+  /** Starts reporting the node's gauges. */
   serve(node: ObservedNode, clocks?: Pick<ClockSkew, "maxOffsetMs">): void {
     this.#clocks = clocks;
     this.#node = node;
   }
 
-  /** From now on it tells whose certificates end soon. */
+  /** Starts reporting expiring certificates. */
   follow(callers: Pick<Callers, "ends">): void {
     this.#callers = callers;
   }
@@ -122,18 +121,18 @@ export class NodeMetrics {
     return this.#registry.contentType;
   }
 
-  /** In the text format that Prometheus reads. */
+  /** Returns the metrics in the Prometheus text format. */
   text(): Promise<string> {
     return this.#registry.metrics();
   }
 
   #collectMembersAndJobs(): void {
-    const members = "Members of the cluster as this node sees it, by state.";
+    const members = "Cluster members as seen by this node, by state.";
     this.#gauge("logmr_members", members, ["state"], (node, gauge) => {
       const seen = node.view().members.filter((member) => !isRetired(member));
       for (const state of MEMBER_STATES) gauge.set({ state }, seen.filter((member) => member.state === state).length);
     });
-    const blocked = "Ports of this node that other members cannot open connections to.";
+    const blocked = "Ports of this node that other members cannot connect to.";
     this.#gauge("logmr_blocked_ports", blocked, [], (node, gauge) => {
       const { self, members: seen } = node.view();
       gauge.set(seen.find(({ id }) => id === self)?.blocked?.length ?? 0);
@@ -142,13 +141,13 @@ export class NodeMetrics {
     this.#gauge("logmr_clock_skew_seconds", skew, [], (_node, gauge) =>
       gauge.set((this.#clocks?.maxOffsetMs ?? 0) / 1000),
     );
-    this.#gauge("logmr_jobs", "Jobs that this node remembers, by state.", ["state"], (node, gauge) => {
+    this.#gauge("logmr_jobs", "Jobs on this node, by state.", ["state"], (node, gauge) => {
       const counts = node.jobCounts();
       for (const state of JOB_STATES) gauge.set({ state }, counts.get(state) ?? 0);
     });
     this.#gauge(
       "logmr_oldest_running_job_seconds",
-      "Time since the oldest running job was submitted; 0 without one.",
+      "Time since the oldest running job was submitted, or 0 if none is running.",
       [],
       (node, gauge) => {
         const { oldestSubmitMs = Date.now() } = node.backlog();
@@ -157,11 +156,11 @@ export class NodeMetrics {
     );
     this.#gauge(
       "logmr_jobs_lacking_copies",
-      "Jobs that this node keeps and that have fewer durable copies than they should.",
+      "Jobs stored on this node that have too few replicas.",
       [],
       (node, gauge) => gauge.set(node.backlog().lackingCopies),
     );
-    const ending = "Time until a certificate ends that somebody has shown here, for those that end within 14 days.";
+    const ending = "Time until a user certificate presented to this node expires, if less than 14 days.";
     this.#gauge("logmr_certificate_seconds", ending, ["name"], (_node, gauge) => {
       gauge.reset();
       for (const [name, endsMs] of this.#callers?.ends ?? []) {
@@ -169,12 +168,12 @@ export class NodeMetrics {
         if (leftMs < ENDS_SOON_MS) gauge.set({ name }, leftMs / 1000);
       }
     });
-    this.#gauge("logmr_queued_bytes", "Bytes of input that wait for a thread of this node.", [], (node, gauge) =>
+    this.#gauge("logmr_queued_bytes", "Bytes of input waiting for a thread.", [], (node, gauge) =>
       gauge.set(node.backlog().queuedBytes),
     );
     new Counter({
       name: "logmr_scanned_bytes_total",
-      help: "Bytes of input that this node has scanned since it started.",
+      help: "Bytes of input scanned by this node.",
       registers: this.#registers,
       collect: this.#whenServing((node, counter: Counter) => {
         counter.reset();
@@ -187,7 +186,7 @@ export class NodeMetrics {
     const disk = this.#disk;
     new Gauge({
       name: "logmr_disk_bytes",
-      help: "The disk with the data directory: what is free for this node, and its size.",
+      help: "Free and total space on the disk that holds the data directory.",
       labelNames: ["kind"],
       registers: this.#registers,
       collect() {
@@ -198,7 +197,7 @@ export class NodeMetrics {
     });
     new Gauge({
       name: "logmr_store_bytes",
-      help: "Size of the files that hold job records and finished vertices.",
+      help: "Size of the job store (records) and the query cache (vertices).",
       labelNames: ["content"],
       registers: this.#registers,
       collect() {
@@ -226,7 +225,7 @@ export class NodeMetrics {
     return new Gauge({ name, help, labelNames, registers: this.#registers, ...follow });
   }
 
-  /** What prom-client calls at each scrape, with the metric as `this`. */
+  /** Adapts `collect` to prom-client, which passes the metric as `this`. */
   #whenServing<Metric>(collect: (node: ObservedNode, metric: Metric) => void): (this: Metric) => void {
     const nodeOf = (): ObservedNode | undefined => this.#node;
     return function (this: Metric): void {

@@ -165,7 +165,7 @@ describe("gRPC", () => {
     for (const [, answer] of refused) {
       expect(answer).toMatchObject({
         code: "forbidden",
-        message: expect.stringMatching(`ada \\(${role}\\) may not call`),
+        message: expect.stringMatching(`ada \\(${role}\\) does not have permission to call`),
       });
     }
   });
@@ -203,7 +203,7 @@ describe("gRPC", () => {
     const count = trust.ended.end("eve");
     expect(await ask(credential, CALLS.members)).toEqual({
       code: "forbidden",
-      message: "your certificate has ended (revoked): sign in again",
+      message: "your certificate was revoked; sign in again",
     });
     expect(await ask(await credentialOf(file, { ...person, count }), CALLS.members)).toEqual({ answer: [] });
     const expired = await credentialOf(file, { ...person, count }, -1_000);
@@ -290,7 +290,7 @@ describe("HTTPS answers", () => {
   const MEMBERS = ["node", "metrics", "read", "submit", "admin"] as const;
   const credentialFor = async (who: (typeof MEMBERS)[number]): Promise<Credential> =>
     who === "node" ? await issueNodeCredential(file, nodeId("other")) : await credentialOf(file, { roles: [who] });
-  const nothing = { code: 404, text: "there are /healthz, /livez, /readyz and /metrics\n" };
+  const nothing = { code: 404, text: "not found; the available paths are /healthz, /livez, /readyz and /metrics\n" };
 
   /** By path: what members are told, and all others. */
   const ANSWERS: Readonly<Record<string, readonly [toMembers: Got, toOthers: Got]>> = {
@@ -303,12 +303,12 @@ describe("HTTPS answers", () => {
       { code: 200, text: "ok\n" },
     ],
     "/readyz": [
-      { code: 503, text: "looking for the cluster\n" },
+      { code: 503, text: "waiting to join the cluster\n" },
       { code: 503, text: "not ready\n" },
     ],
     "/metrics": [
       { code: 200, text: expect.stringContaining("logmr_") },
-      { code: 401, text: "metrics need a certificate of this cluster: logmr login gives one\n" },
+      { code: 401, text: "metrics require a certificate from this cluster; get one with logmr login\n" },
     ],
     "/metrics?name=up": [
       { code: 200, text: expect.stringContaining("logmr_") },
@@ -352,7 +352,7 @@ test("A call that goes on ends when its caller is revoked", async () => {
     seen.push(state);
     trust.ended.end("fay");
   });
-  const message = "your certificate has ended (revoked): sign in again";
+  const message = "your certificate was revoked; sign in again";
   await expect(watched).rejects.toMatchObject({ code: "forbidden", message });
   expect(seen).toEqual(["RUNNING"]);
   client.close();

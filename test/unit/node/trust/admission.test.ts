@@ -28,7 +28,7 @@ describe("a secured node", () => {
     const right = await securedNode((await makeCluster()).file, await dataDirectory());
     left.network.dial(right.network.listen);
     expect(await left.until("failed")).toContain(
-      `this node is of cluster ${right.trust.cluster}, not of ${file.cluster}. If a disk was replaced`,
+      `this node belongs to cluster ${right.trust.cluster}, not to ${file.cluster}. If a disk was replaced`,
     );
     expect(right.events).toEqual([]);
   });
@@ -38,10 +38,10 @@ describe("a secured node", () => {
     const open = await openNode((await dataDirectory()).identity);
     open.network.dial(secured.network.listen);
     expect(await open.until("failed")).toContain(
-      "it has credentials, and this node has none: start this one with --token",
+      "that node is secured, but this one has no credentials; run logmr cluster token there",
     );
     secured.network.dial(open.network.listen);
-    expect(await secured.until("failed")).toContain("it runs without credentials: start it with --token");
+    expect(await secured.until("failed")).toContain("that node has no credentials; start it with --token");
   });
 
   it("hands a new issuer to a node that stays, and connects with it then", async () => {
@@ -50,7 +50,7 @@ describe("a secured node", () => {
     const left = await securedNode(next, staying);
     const right = await securedNode(file, behind);
     right.network.dial(left.network.listen);
-    await right.until("the cluster has a new issuer, which this node has now");
+    await right.until("received the cluster's new issuer");
     expect(right.trust.file).toEqual(next);
     left.network.dial(right.network.listen);
     await left.until(`connected ${right.identity.id}`);
@@ -61,14 +61,14 @@ describe("a secured node", () => {
     const left = await securedNode(await renewCluster(file, [staying.identity.id], recovery), staying);
     const thief = await securedNode(file, removed);
     thief.network.dial(left.network.listen);
-    expect(await thief.until("failed")).toContain("not among those that stay");
+    expect(await thief.until("failed")).toContain("this node was removed");
     left.network.dial(thief.network.listen);
     await left.until("failed");
     expect([left.events, thief.events].flat().filter((event) => event.startsWith("connected"))).toEqual([]);
     expect(thief.trust.file).toEqual(file);
     const accomplice = await securedNode(file, await dataDirectory());
     accomplice.network.dial(left.network.listen);
-    expect(await accomplice.until("failed")).toContain("not among those that stay");
+    expect(await accomplice.until("failed")).toContain("this node was removed");
   });
 
   it("gets a new issuer from any node that has it", async () => {
@@ -78,10 +78,10 @@ describe("a secured node", () => {
     const stays = nodes.map(({ identity }) => identity.id);
     await first.trust.renew(await renewCluster(file, stays, recovery));
     second.network.dial(first.network.listen);
-    await second.until("which this node has now");
+    await second.until("received the cluster's new issuer");
     await first.network.stop();
     third.network.dial(second.network.listen);
-    await third.until("which this node has now");
+    await third.until("received the cluster's new issuer");
     expect(third.trust.file).toEqual(first.trust.file);
   });
 
@@ -114,7 +114,7 @@ describe("a secured node", () => {
     const other = await makeCluster();
     const forged = await renewCluster(await renewCluster(other.file, [], other.recovery), [], other.recovery);
     await expect(trust.renew({ ...forged, cluster: file.cluster })).rejects.toThrow("another cluster's recovery key");
-    await expect(trust.renew(file)).rejects.toThrow("a later file already");
+    await expect(trust.renew(file)).rejects.toThrow("already has a newer cluster file");
   });
 
   it("refuses a node with a member's key alone", async () => {

@@ -44,11 +44,11 @@ describe("a cluster's file", () => {
     ["another issuer's key", (whole: ClusterFile) => ({ ...whole, issuerKey: file.issuerKey })],
     ["another recovery key", (whole: ClusterFile) => ({ ...whole, recoveryKey: "none" })],
   ])("is refused with %s", (_name, change) => {
-    expect(() => decodeClusterFile(encodeClusterFile(change(next)))).toThrow(/changed or is damaged/);
+    expect(() => decodeClusterFile(encodeClusterFile(change(next)))).toThrow(/modified or is damaged/);
   });
 
   it("is refused without its fields", () => {
-    expect(() => decodeClusterFile("{")).toThrow("it is no JSON");
-    expect(() => decodeClusterFile("{}")).toThrow("it is no cluster file");
+    expect(() => decodeClusterFile("{")).toThrow("it is not valid JSON");
+    expect(() => decodeClusterFile("{}")).toThrow("it is not a cluster file");
   });
 });

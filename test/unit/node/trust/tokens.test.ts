@@ -40,7 +40,7 @@ describe("a machine's token", () => {
     expect(await joinAt(maker, token, machine)).toEqual(file);
     const second = joinAt(maker, token, await temporaryIdentity(), "web-5");
     await expect(second).rejects.toThrow(
-      /the token was used by web-4 \(127\.0\.0\.1\) at \d\d:\d\d UTC\. If that is not yours: logmr cluster remove web-4/,
+      /the token was already used by web-4 \(127\.0\.0\.1\) at \d\d:\d\d UTC\. If you do not recognize this, run: logmr cluster remove web-4/,
     );
     await expect(second).rejects.toBeInstanceOf(AdmissionError);
   });
@@ -48,7 +48,7 @@ describe("a machine's token", () => {
   it("is known by its maker alone, and ends with it", async () => {
     const [maker, other] = [await makerOf(), await makerOf()];
     const token = madeBy(maker, MACHINES);
-    await expect(joinAt(other, token, await temporaryIdentity())).rejects.toThrow("no such token is known here");
+    await expect(joinAt(other, token, await temporaryIdentity())).rejects.toThrow("unknown token");
     await maker.network.stop();
     const restarted = await securedNode(file, maker);
     await expect(joinAt(restarted, token, await temporaryIdentity())).rejects.toThrow("the node was restarted");
@@ -58,7 +58,7 @@ describe("a machine's token", () => {
     const impostor = await securedNode((await makeCluster()).file, await dataDirectory());
     const token = madeBy(await makerOf(), MACHINES);
     await expect(joinAt(impostor, token, await temporaryIdentity())).rejects.toThrow(
-      `whoever answers at ${impostor.network.listen} is not of the token's cluster; nothing was sent`,
+      `the node at ${impostor.network.listen} does not belong to the token's cluster; the token was not sent`,
     );
   });
 
@@ -84,7 +84,7 @@ describe("a person's token", () => {
   it("makes no node", async () => {
     const maker = await makerOf();
     const asNode = joinAt(maker, madeBy(maker, ADA), await temporaryIdentity());
-    await expect(asNode).rejects.toThrow("the token is for ada to sign in, with logmr login");
+    await expect(asNode).rejects.toThrow("this is a sign-in token for ada");
   });
 });
 
@@ -129,7 +129,7 @@ it("an impostor with the certificate of the token's issuer hears no byte of the 
     ended: async () => undefined,
   };
   const answer = applyWith(madeBy(member, MACHINES), { kind: "join", name: "web-4" }, dialogue);
-  await expect(answer).rejects.toThrow("nothing was sent");
+  await expect(answer).rejects.toThrow("the token was not sent");
   expect(said).toEqual([{ kind: "applicant" }]);
 });
 
@@ -146,7 +146,7 @@ it("a pass that was copied to another peer id is refused", async () => {
     hear: async () => heard.shift(),
     ended: async () => undefined,
   };
-  await expect(admit(left.trust, dialogue, () => "")).rejects.toThrow("the pass is not for thief");
+  await expect(admit(left.trust, dialogue, () => "")).rejects.toThrow("the pass was not issued for thief");
   expect(said.at(-1)).toMatchObject({ kind: "refused" });
 });
 

@@ -34,5 +34,5 @@ it("only the node's user may read its secrets", async () => {
   expect(statSync(path).mode & 0o777).toBe(0o600);
   expect(statSync(join(dataDir, "trust")).mode & 0o777).toBe(0o700);
   chmodSync(path, 0o644);
-  await expect(open()).rejects.toThrow(`cannot use ${path}: everyone on this machine can read it; chmod 600 it`);
+  await expect(open()).rejects.toThrow(`cannot use ${path}: it is world-readable; restrict it with chmod 600`);
 });
