@@ -5,7 +5,7 @@ lint:
   use:
     - STANDARD
   except:
-    # The services are called Jobs, Cluster and Exchange: the package says the rest.
+    # Names such as logmr.v1.Jobs are clear without a suffix.
     - SERVICE_SUFFIX
 breaking:
   use:

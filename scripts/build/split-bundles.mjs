@@ -27,7 +27,7 @@ const SPLIT_BUNDLES = new Map([
 ]);
 
 /** Redeeming a token is rare and needs libp2p, which is larger than the whole client. */
-export const REDEEMING = "src/node/adapters/libp2p/apply.ts";
+export const REDEEMING = "src/node/adapters/libp2p/redeem-token.ts";
 
 /** Makes the client load that code from a separate bundle. */
 export const loadRedeeming = {

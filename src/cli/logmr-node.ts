@@ -11,10 +11,10 @@ import { setTimeout } from "node:timers/promises";
 import { CommanderError } from "commander";
 import { parse as parseYaml } from "yaml";
 import { EXIT } from "../client/exit-codes.js";
-import { type LevelledLog, openStderrLog } from "../node/adapters/log/stderr-log.js";
+import { type LeveledLog, openStderrLog } from "../node/adapters/log/stderr-log.js";
 import { RetiredError } from "../node/data-dir/retired-node.js";
 import type { Trust } from "../node/security/trust.js";
-import { changedForRestart } from "../node/settings/changed-settings.js";
+import { settingsNeedingRestart } from "../node/settings/changed-settings.js";
 import {
   ConfigError,
   environmentSettings,
@@ -27,10 +27,10 @@ import { type Listeners, resolveListeners } from "../node/settings/listeners.js"
 import { seedsOf } from "../node/settings/seeds.js";
 import type { RunningNode } from "../node/start-node.js";
 import type { Log } from "../ports/log.js";
-import { unreachableNote } from "./cluster/others-reach.js";
+import { loopbackNote } from "./cluster/loopback-note.js";
 import { nodeCommand } from "./program/node-command.js";
 
-const RESOLVE_AGAIN_MS = 1_000;
+const RESOLVE_RETRY_MS = 1_000;
 
 /** A node exits within ten seconds of SIGTERM. Its on-disk state is consistent at all times. */
 const STOP_TIMEOUT_MS = 9_500;
@@ -99,14 +99,14 @@ function stopOnSignals(node: RunningNode, log: Log): void {
 }
 
 /** Reloads the sources and the log level on SIGHUP. An invalid configuration changes nothing. */
-function reloadOnSignal(node: RunningNode, log: LevelledLog, started: NodeConfig): void {
+function reloadOnSignal(node: RunningNode, log: LeveledLog, started: NodeConfig): void {
   process.on("SIGHUP", () => {
     try {
       const config = readConfig(process.argv.slice(2));
       node.reload(config);
       log.setLevel(config.logLevel);
       const sources = config.sources.map(({ name }) => name);
-      log.info({ sources, needRestart: changedForRestart(started, config) }, "Reloaded the configuration");
+      log.info({ sources, needRestart: settingsNeedingRestart(started, config) }, "Reloaded the configuration");
     } catch (error) {
       const reason = error instanceof Error ? error.message : String(error);
       log.error({ reason }, "The configuration is invalid; keeping the previous one");
@@ -128,7 +128,7 @@ async function listenersOf(config: NodeConfig, log: Log): Promise<Listeners> {
     const found = await resolveListeners({ ...config, join: seedsOf(config) });
     if (!("unresolved" in found)) return found;
     log.warn({ unresolved: found.unresolved }, "Cannot resolve any address to join; retrying");
-    await setTimeout(RESOLVE_AGAIN_MS);
+    await setTimeout(RESOLVE_RETRY_MS);
   }
 }
 
@@ -144,7 +144,7 @@ function invite(founded: Trust, { dataDir }: NodeConfig, listen: string): void {
   if (!process.stderr.isTTY) return;
   const recoveryKey = join(dataDir, "recovery.key");
   const made = `Created cluster ${founded.cluster}. Move ${recoveryKey} off this machine; you need it to remove a compromised node.`;
-  process.stderr.write(`${made}\n${unreachableNote(listen) ?? joinLine(founded, listen)}\n`);
+  process.stderr.write(`${made}\n${loopbackNote(listen) ?? joinLine(founded, listen)}\n`);
 }
 
 /** Removes the token from the process title, which other users of the machine can see. */

@@ -18,9 +18,9 @@ export class FirstCall {
   constructor(store: Pick<Store, "getState" | "putState">, isJoining: boolean, onFirst: () => void) {
     this.#store = store;
     this.#onFirst = onFirst;
-    const kept = store.getState(REACHED);
+    const stored = store.getState(REACHED);
     // Older versions stored the members but not this key.
-    const isNew = kept === undefined ? store.getState(MEMBERS_STATE_KEY) === undefined : !isYes(kept);
+    const isNew = stored === undefined ? store.getState(MEMBERS_STATE_KEY) === undefined : !isYes(stored);
     this.#isUntried = isJoining && isNew;
     store.putState(REACHED, Buffer.from(this.#isUntried ? "no" : YES));
   }
@@ -38,4 +38,4 @@ export class FirstCall {
   }
 }
 
-const isYes = (kept: Uint8Array): boolean => Buffer.from(kept).toString() === YES;
+const isYes = (stored: Uint8Array): boolean => Buffer.from(stored).toString() === YES;

@@ -16,34 +16,34 @@ export interface DiskSpace {
 }
 
 /** Below this fraction of free space, the node stops caching (see `vertex-cache.ts`). */
-const SCARCE = 0.05;
+const LOW_DISK_FRACTION = 0.05;
 /** Recovery is logged above this fraction. The gap between the two thresholds prevents flapping. */
-const AMPLE = 0.08;
+const RECOVERED_DISK_FRACTION = 0.08;
 
-const CHANGES: Readonly<Record<MemberState, { readonly level: "info" | "warn"; readonly words: string }>> = {
-  alive: { level: "info", words: "is alive" },
-  suspect: { level: "info", words: "is not responding" },
-  dead: { level: "warn", words: "is dead; the logs that only it has are unavailable" },
-  left: { level: "info", words: "has left the cluster" },
+const CHANGES: Readonly<Record<MemberState, { readonly level: "info" | "warn"; readonly text: string }>> = {
+  alive: { level: "info", text: "is alive" },
+  suspect: { level: "info", text: "is not responding" },
+  dead: { level: "warn", text: "is dead; the logs that only it has are unavailable" },
+  left: { level: "info", text: "has left the cluster" },
 };
 
 export class Journal {
   readonly #log: Log;
   #members: readonly Member[] | undefined;
   #states = new Map<NodeId, MemberState>();
-  #isScarce = false;
+  #isDiskLow = false;
 
   constructor(log: Log) {
     this.#log = log;
   }
 
-  see({ self, members }: View): void {
+  observeMembers({ self, members }: View): void {
     if (members === this.#members) return;
     this.#members = members;
     for (const { id, name, state, listen } of members) {
       if (id !== self && this.#states.get(id) !== state) {
-        const { level, words } = CHANGES[state];
-        this.#log[level]({ member: name, id, state, listen }, `${name} ${words}`);
+        const { level, text } = CHANGES[state];
+        this.#log[level]({ member: name, id, state, listen }, `${name} ${text}`);
       }
     }
     this.#states = new Map(members.map(({ id, state }) => [id, state]));
@@ -61,22 +61,22 @@ export class Journal {
   /** Logs changes in the free space of the data directory's disk. */
   disk({ freeBytes, totalBytes }: DiskSpace): void {
     const share = freeBytes / totalBytes;
-    const isScarce = share < (this.#isScarce ? AMPLE : SCARCE);
-    if (isScarce === this.#isScarce) return;
-    this.#isScarce = isScarce;
-    if (isScarce) this.#log.warn({ freeBytes, totalBytes }, "The disk is almost full; caching is suspended");
+    const isLow = share < (this.#isDiskLow ? RECOVERED_DISK_FRACTION : LOW_DISK_FRACTION);
+    if (isLow === this.#isDiskLow) return;
+    this.#isDiskLow = isLow;
+    if (isLow) this.#log.warn({ freeBytes, totalBytes }, "The disk is almost full; caching is suspended");
     else this.#log.info({ freeBytes, totalBytes }, "The disk has free space again");
   }
 }
 
-const LOOK_EVERY_MS = 1_000;
+const POLL_INTERVAL_MS = 1_000;
 
 /** Polls the node and its disk until the returned function is called. */
-export function keepJournal(journal: Journal, node: Pick<NodeService, "view">, disk: () => DiskSpace): Cancel {
+export function startJournal(journal: Journal, node: Pick<NodeService, "view">, disk: () => DiskSpace): Cancel {
   const timer = setInterval(() => {
-    journal.see(node.view());
+    journal.observeMembers(node.view());
     journal.disk(disk());
-  }, LOOK_EVERY_MS);
+  }, POLL_INTERVAL_MS);
   timer.unref();
   return () => clearInterval(timer);
 }

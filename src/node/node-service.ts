@@ -66,7 +66,7 @@ export interface FinishedJob {
  * Receives undefined if no member that responded has the job. `silent` lists the members that did not respond and might
  * have it; the job is known not to exist only if there are none.
  */
-export type Told<Answer> = (answer: Answer | undefined, silent?: readonly NodeId[]) => void;
+export type JobCallback<Answer> = (answer: Answer | undefined, silent?: readonly NodeId[]) => void;
 
 /** The work queued at this node. */
 export interface Backlog extends JobBacklog {
@@ -81,14 +81,14 @@ export interface NodeService {
     done: (outcome: Submitted | SubmitRefusal) => void,
     terms?: SubmitTerms,
   ): void;
-  status(id: JobId, done: Told<JobStatus>): Cancel;
+  status(id: JobId, done: JobCallback<JobStatus>): Cancel;
   /** Reports the current status and every change, ending with the terminal state. */
-  watch(id: JobId, onStatus: Told<JobStatus>): Cancel;
+  watch(id: JobId, onStatus: JobCallback<JobStatus>): Cancel;
   /** Waits for the job to finish. */
-  result(id: JobId, done: Told<FinishedJob>): Cancel;
+  result(id: JobId, done: JobCallback<FinishedJob>): Cancel;
   /** Returns a running job's result so far, with its coverage, or a finished job's final result. */
-  preview(id: JobId, done: Told<FinishedJob>): Cancel;
-  cancel(id: JobId, done: Told<JobStatus>): void;
+  preview(id: JobId, done: JobCallback<FinishedJob>): Cancel;
+  cancel(id: JobId, done: JobCallback<JobStatus>): void;
   /** The running jobs and the most recently finished ones. */
   jobs(): readonly JobStatus[];
   /** Counts all jobs on this node by state. States with no jobs may be omitted. */

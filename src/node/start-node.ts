@@ -27,10 +27,10 @@ import { openAdminServer } from "./adapters/grpc/admin-server.js";
 import { adminService } from "./adapters/grpc/admin-service.js";
 import type { Audit } from "./adapters/grpc/audit-calls.js";
 import { clearCacheHandler } from "./adapters/grpc/clear-cache.js";
+import { DuplicateIdentityCheck } from "./adapters/grpc/duplicate-identity-check.js";
 import { GrpcExchange } from "./adapters/grpc/exchange.js";
 import { MemberCheckOverTcp } from "./adapters/grpc/member-check.js";
 import { type GrpcServer, openGrpcServer } from "./adapters/grpc/server.js";
-import { TwinCheck } from "./adapters/grpc/twin-check.js";
 import { openStatusServer, type StatusServer } from "./adapters/http/status-server.js";
 import { LACKS_CREDENTIALS } from "./adapters/libp2p/dial-problem.js";
 import { type Identity, loadIdentity, nextIncarnation } from "./adapters/libp2p/identity.js";
@@ -41,15 +41,15 @@ import { NodeMetrics } from "./adapters/metrics/node-metrics.js";
 import { ClockSkew } from "./clock-skew.js";
 import { AuditLog } from "./data-dir/audit-log.js";
 import { lockDataDir } from "./data-dir/data-dir-lock.js";
-import { keptName } from "./data-dir/node-name.js";
-import { forgetIdentity, keepRetirement, refuseRetired } from "./data-dir/retired-node.js";
+import { resolveName } from "./data-dir/node-name.js";
+import { deleteIdentity, refuseRetired, saveRetirement } from "./data-dir/retired-node.js";
 import { NodeDriver } from "./driver/node-driver.js";
 import { FirstCall } from "./first-call.js";
-import { Journal, keepJournal } from "./journal.js";
+import { Journal, startJournal } from "./journal.js";
 import { OutOfMemoryGuard } from "./out-of-memory-guard.js";
 import { beginEpoch } from "./security/begin-epoch.js";
 import { epochOf } from "./security/cluster-file.js";
-import { type GainedTrust, gainTrust } from "./security/gain-trust.js";
+import { type ObtainedTrust, obtainTrust } from "./security/obtain-trust.js";
 import { Revocations } from "./security/revocations.js";
 import type { Trust } from "./security/trust.js";
 import { ConfigError, type NodeConfig } from "./settings/config.js";
@@ -117,7 +117,7 @@ export async function startNode(
 }
 
 /** Callbacks for the reasons, other than signals, why a node must exit. */
-interface Ends {
+interface ExitHandlers {
   readonly onRetired: (retirement: Retirement) => void;
   readonly onUnusable: (error: ConfigError) => void;
 }
@@ -128,7 +128,7 @@ async function assemble(
   listeners: Listeners,
   log: Log,
   closers: (() => unknown)[],
-  { onRetired, onUnusable }: Ends,
+  { onRetired, onUnusable }: ExitHandlers,
 ): Promise<Pick<RunningNode, "self" | "founded" | "reload">> {
   for (const source of config.sources) checkDirectory(source.name, source.directory);
   const opened = await openDataDir(config, log, closers);
@@ -167,10 +167,10 @@ async function assemble(
     self: firstCall.isUntried ? { ...self, isUntried: true } : self,
     ...clusterSettings(config, seeds, trust, clocks),
     ...{ scanSlots: executor.threads, isDurable: true },
-    onOtherSelf: lookForOlder(self, store, config.dataDir, onUnusable, trust),
+    onOtherSelf: detectDuplicates(self, store, config.dataDir, onUnusable, trust),
     onJobEnd: (id: JobId) => driver.status(id, (status) => status && journal.ended(status)),
     onRetired: (retirement: Retirement) => {
-      keepRetirement(config.dataDir, retirement);
+      saveRetirement(config.dataDir, retirement);
       onRetired(retirement);
     },
   };
@@ -180,11 +180,11 @@ async function assemble(
   trust?.onRenewed(beginEpoch(trust, driver, log));
   closers.push(followSeeds(config, log, (seeds) => driver.join(seeds)));
   closers.push(() => {
-    grpc.turnAway();
+    grpc.reportNotServing();
     return new Promise<void>((resolve) => driver.stop(resolve));
   });
   closers.push(watchSharedSources(driver, catalog, watched, processClock));
-  closers.push(keepJournal(journal, driver, () => store.diskUse()));
+  closers.push(startJournal(journal, driver, () => store.diskUse()));
   const served = {
     node: driver,
     finder,
@@ -223,12 +223,20 @@ async function openListeners(
 ): Promise<OpenListeners> {
   const exchange = new GrpcExchange(trust);
   closers.push(() => exchange.close());
-  const grpc = await opening("grpc", listeners.grpc, openGrpcServer(listeners.grpc, exchange.server, trust, audit));
+  const grpc = await explainListenError(
+    "grpc",
+    listeners.grpc,
+    openGrpcServer(listeners.grpc, exchange.server, trust, audit),
+  );
   closers.push(() => grpc.stop(STOP_GRACE_MS));
-  const http = await opening("http", listeners.http, openStatusServer(listeners.http, trust));
+  const http = await explainListenError("http", listeners.http, openStatusServer(listeners.http, trust));
   closers.push(() => http.stop());
   const admission = trust && { trust, grpc: advertisedGrpc };
-  const network = await opening("listen", listeners.listen, openPeerNetwork(identity, listeners.listen, admission));
+  const network = await explainListenError(
+    "listen",
+    listeners.listen,
+    openPeerNetwork(identity, listeners.listen, admission),
+  );
   closers.push(() => network.stop());
   return { exchange, grpc, http, network };
 }
@@ -238,7 +246,7 @@ const watchDials = (
   network: PeerNetwork,
   firstCall: FirstCall,
   log: Log,
-  onUnusable: Ends["onUnusable"],
+  onUnusable: ExitHandlers["onUnusable"],
 ): PeerNetwork =>
   withHandlers(network, (handlers) => ({
     onDialFailed: (address, reason) => {
@@ -272,7 +280,7 @@ const noteIfAlone = ({ members }: View): readonly string[] =>
     ? []
     : ["This node has not connected to any other member yet, so the result covers only its own logs."];
 
-interface DataDir extends GainedTrust {
+interface DataDir extends ObtainedTrust {
   readonly store: OpenedStore["store"];
   readonly identity: Identity;
   readonly name: string;
@@ -289,17 +297,16 @@ async function openDataDir(config: NodeConfig, log: Log, closers: (() => unknown
   }
   const lock = await lockDataDir(dataDir);
   closers.push(() => lock.release());
-  if (newIdentity) forgetIdentity(dataDir);
+  if (newIdentity) deleteIdentity(dataDir);
   refuseRetired(dataDir);
   const { store, damaged } = await openLmdbStore(dataDir, vertexQuota(cacheBytes));
   closers.push(() => store.close());
-  for (const file of damaged)
-    log.error(file, "Moved a damaged store aside; starting without it");
+  for (const file of damaged) log.error(file, "Moved a damaged store aside; starting without it");
   const identity = await loadIdentity(dataDir);
-  const name = keptName(dataDir, config.name, hostname());
-  const gained = await gainTrust(config, identity, name, log);
-  const audit = gained.trust && { file: new AuditLog(dataDir), log };
-  return { store, identity, name, audit, ...gained };
+  const name = resolveName(dataDir, config.name, hostname());
+  const obtained = await obtainTrust(config, identity, name, log);
+  const audit = obtained.trust && { file: new AuditLog(dataDir), log };
+  return { store, identity, name, audit, ...obtained };
 }
 
 const protocolOf = ({ goneAfterMs, partBytes, maxResultBytes, maxJobs, memoryBytes }: NodeConfig): Protocol =>
@@ -339,14 +346,14 @@ const LAST_ADDRESS = "address";
  * Two processes with the same identity would hide each other's files, so the newer one exits. Checks the node's
  * previous address, and returns a function that checks addresses reported by other members.
  */
-function lookForOlder(
+function detectDuplicates(
   self: NodeDescription,
   store: Pick<Store, "getState" | "putState">,
   dataDir: string,
   onUnusable: (error: ConfigError) => void,
   trust: Trust | undefined,
 ): (address: string) => void {
-  const check = new TwinCheck(
+  const check = new DuplicateIdentityCheck(
     self.id,
     (address) => {
       const problem = `${self.name} is already running at ${address} with this identity; ${dataDir} is a copy of its data directory`;
@@ -356,8 +363,8 @@ function lookForOlder(
   );
   const last = store.getState(LAST_ADDRESS);
   store.putState(LAST_ADDRESS, Buffer.from(self.grpc));
-  if (last !== undefined) void check.meet(Buffer.from(last).toString());
-  return (address) => void check.meet(address);
+  if (last !== undefined) void check.probe(Buffer.from(last).toString());
+  return (address) => void check.probe(address);
 }
 
 const vertexQuota = (bytes: number | undefined): { readonly vertexQuotaBytes?: number } =>
@@ -369,7 +376,7 @@ function checkDirectory(name: string, directory: string): void {
   throw new ConfigError("bad-value", `the source "${name}" is ${directory}, which is not a directory`);
 }
 
-async function opening<Opened>(flag: string, address: string, opened: Promise<Opened>): Promise<Opened> {
+async function explainListenError<Opened>(flag: string, address: string, opened: Promise<Opened>): Promise<Opened> {
   try {
     return await opened;
   } catch (error) {

@@ -10,7 +10,7 @@ interface Watch {
 
 /** Wraps an exchange to observe which members are reachable. */
 export function watchedExchange(exchange: Exchange, { onMissed, onCalled }: Watch): Exchange {
-  const noting =
+  const observe =
     <Outcome>(member: Member, done: (outcome: Outcome | "unreachable") => void) =>
     (outcome: Outcome | "unreachable"): void => {
       if (outcome === "unreachable") onMissed(member);
@@ -26,9 +26,9 @@ export function watchedExchange(exchange: Exchange, { onMissed, onCalled }: Watc
           events.onFailure(failure, detail);
         },
       }),
-    replicate: (to, record, done) => exchange.replicate(to, record, noting(to, done)),
-    fetchRecord: (from, jobId, done) => exchange.fetchRecord(from, jobId, noting(from, done)),
-    describe: (from, question, done) => exchange.describe(from, question, noting(from, done)),
+    replicate: (to, record, done) => exchange.replicate(to, record, observe(to, done)),
+    fetchRecord: (from, jobId, done) => exchange.fetchRecord(from, jobId, observe(from, done)),
+    describe: (from, question, done) => exchange.describe(from, question, observe(from, done)),
   };
 }
 

@@ -7,14 +7,14 @@ import type { ListedMember } from "../../node/adapters/grpc/wire-cluster.js";
 import { describeSkew } from "../../node/clock-skew.js";
 
 /** Number of trailing id characters that distinguish members with the same name. */
-const ID_END = 4;
+const ID_SUFFIX_LENGTH = 4;
 
-export const idEnd = ({ id }: Pick<ListedMember, "id">): string => `…${id.slice(-ID_END)}`;
+export const idSuffix = ({ id }: Pick<ListedMember, "id">): string => `…${id.slice(-ID_SUFFIX_LENGTH)}`;
 
 /** Returns one line per member, with the names aligned. */
 export function memberLines(members: readonly ListedMember[]): readonly string[] {
-  const isTwice = ({ name }: ListedMember): boolean => members.filter((other) => other.name === name).length > 1;
-  const labels = members.map((member) => safeText(member.name) + (isTwice(member) ? ` (${idEnd(member)})` : ""));
+  const isDuplicate = ({ name }: ListedMember): boolean => members.filter((other) => other.name === name).length > 1;
+  const labels = members.map((member) => safeText(member.name) + (isDuplicate(member) ? ` (${idSuffix(member)})` : ""));
   const width = Math.max(0, ...labels.map((label) => label.length));
   return members.map(
     (member, index) => `${(labels[index] ?? "").padEnd(width)}  ${stateText(member)}${skewText(member)}`,
@@ -37,8 +37,8 @@ function stateText(member: ListedMember): string {
   }
   const own = ownSources(member).map(({ name }) => `"${safeText(name)}"`);
   const missing = own.length === 0 ? "." : `; its ${own.join(", ")} logs are unavailable.`;
-  const wayOut = `Start it, or remove it permanently with: logmr members retire ${safeText(member.name)}`;
-  return `${away === true ? "away" : "dead"} for ${since}${missing} ${wayOut}`;
+  const advice = `Start it, or remove it permanently with: logmr members retire ${safeText(member.name)}`;
+  return `${away === true ? "away" : "dead"} for ${since}${missing} ${advice}`;
 }
 
 const ownSources = ({ sources }: ListedMember): ListedMember["sources"] => sources.filter(({ shared }) => !shared);

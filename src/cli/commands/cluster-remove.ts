@@ -16,7 +16,7 @@ import type { ListedMember } from "../../node/adapters/grpc/wire-cluster.js";
 import { withAdmin } from "../cluster/local-admin.js";
 import { dataDirOption } from "../options/data-dir-option.js";
 import { standardOutput } from "../output/standard-streams.js";
-import { chosen } from "./retire.js";
+import { findMember } from "./retire.js";
 
 interface RemoveFlags {
   readonly dataDir?: string;
@@ -25,13 +25,13 @@ interface RemoveFlags {
 }
 
 interface Choice {
-  readonly goes: readonly ListedMember[];
+  readonly removed: readonly ListedMember[];
   /** Excludes the local node. */
   readonly stays: readonly ListedMember[];
 }
 
-const LOOK_AGAIN_MS = 200;
-const MAX_LOOKS = 50;
+const POLL_INTERVAL_MS = 200;
+const MAX_POLLS = 50;
 
 export function removeCommand(): Command {
   return new Command("remove")
@@ -76,9 +76,10 @@ function readRecovery(path: string): string {
 }
 
 function choose({ self, members }: ListedCluster, names: readonly string[]): Choice {
-  const goes = names.map((name) => chosen(members, name));
-  if (goes.some(({ id }) => id === self)) throw new CommandError(EXIT.usage, "a node cannot remove itself; run this command on a remaining node");
-  return { goes, stays: members.filter((member) => member.id !== self && !goes.includes(member)) };
+  const removed = names.map((name) => findMember(members, name));
+  if (removed.some(({ id }) => id === self))
+    throw new CommandError(EXIT.usage, "a node cannot remove itself; run this command on a remaining node");
+  return { removed, stays: members.filter((member) => member.id !== self && !removed.includes(member)) };
 }
 
 /** Lists the remaining nodes and asks for confirmation, because an attacker may have admitted nodes of their own. */
@@ -89,7 +90,7 @@ async function confirm(
 ): Promise<Choice | undefined> {
   const choice = choose(cluster, names);
   const stays = choice.stays.map((member) => `${safeText(member.name)} (${seenText(firstSeen.get(member.id))})`);
-  const question = `This removes ${choice.goes.map(({ name }) => safeText(name)).join(", ")}. Remaining: ${["this node", ...stays].join(", ")}.`;
+  const question = `This removes ${choice.removed.map(({ name }) => safeText(name)).join(", ")}. Remaining: ${["this node", ...stays].join(", ")}.`;
   if (process.stdin.isTTY !== true) throw new CommandError(EXIT.usage, `${question} Pass --yes to confirm`);
   const terminal = createInterface({ input: process.stdin, output: process.stderr });
   const answer = (await terminal.question(`${question} Continue? [y/N, or more nodes to remove] `)).trim();
@@ -117,13 +118,13 @@ async function untilChanged(
   list: () => Promise<ListedCluster>,
 ): Promise<readonly ListedMember[]> {
   const expected = stays.filter(({ state }) => state === "alive");
-  for (let looks = 0; ; looks += 1) {
+  for (let polls = 0; ; polls += 1) {
     const { members } = await list();
     const changed = new Set(members.filter(({ incarnation }) => incarnation > 0).map(({ id }) => id));
-    if (looks === MAX_LOOKS || expected.every(({ id }) => changed.has(id))) {
+    if (polls === MAX_POLLS || expected.every(({ id }) => changed.has(id))) {
       return stays.filter(({ id }) => !changed.has(id));
     }
-    await setTimeout(LOOK_AGAIN_MS);
+    await setTimeout(POLL_INTERVAL_MS);
   }
 }
 

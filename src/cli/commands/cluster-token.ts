@@ -5,7 +5,7 @@ import { shortDuration } from "../../base/duration.js";
 import { safeText } from "../../base/safe-text.js";
 import type { UserGrant } from "../../generated/logmr/v1/admin.js";
 import { withAdmin } from "../cluster/local-admin.js";
-import { unreachableNote } from "../cluster/others-reach.js";
+import { loopbackNote } from "../cluster/loopback-note.js";
 import { dataDirOption } from "../options/data-dir-option.js";
 import { parseDuration } from "../options/durations.js";
 import { wholeNumber } from "../options/value-parsers.js";
@@ -36,14 +36,17 @@ export function tokenCommand(): Command {
     .addOption(option("--uses <count>", "allow the token to be used this many times", wholeNumber(1, MAX_USES), "1"))
     .addOption(option("--for <time>", "expire the token after this time, or when the node stops", parseDuration, "30m"))
     .option("--user <name>", "create a sign-in token for this person or program")
-    .addOption(option("--roles <roles>", "grant the user these roles: metrics, read, submit, admin", names, "read,submit"))
-    .addOption(new Option("--sources <names>", "restrict the user to these sources").argParser(names).default([], "all"))
+    .addOption(
+      option("--roles <roles>", "grant the user these roles: metrics, read, submit, admin", names, "read,submit"),
+    )
+    .addOption(
+      new Option("--sources <names>", "restrict the user to these sources").argParser(names).default([], "all"),
+    )
     .addOption(option("--valid <time>", "expire the user's certificate after this time", parseDuration, "90d"))
     .addOption(
-      new Option(
-        "--max-jobs <count>",
-        "limit the user's unfinished jobs (default: the nodes' --max-jobs)",
-      ).argParser(wholeNumber(1, MAX_JOBS)),
+      new Option("--max-jobs <count>", "limit the user's unfinished jobs (default: the nodes' --max-jobs)").argParser(
+        wholeNumber(1, MAX_JOBS),
+      ),
     )
     .action(async (flags: TokenFlags) => {
       const user = flags.user === undefined ? undefined : userOf(flags.user, flags);
@@ -55,15 +58,15 @@ export function tokenCommand(): Command {
         stream.write(`${token}\n`);
         return;
       }
-      const note = unreachableNote(address);
+      const note = loopbackNote(address);
       stream.write(`${invitation(flags)} ${address} --token ${token}\n${note === undefined ? "" : `${note}\n`}`);
     });
 }
 
 function invitation({ user, uses, for: forMs }: TokenFlags): string {
-  const often = uses === 1 ? "once" : `${uses} times`;
+  const times = uses === 1 ? "once" : `${uses} times`;
   const command = user === undefined ? "logmr-node --join" : "logmr login";
-  return `For ${user ?? "a new node"} (usable ${often} within ${shortDuration(forMs)}):  ${command}`;
+  return `For ${user ?? "a new node"} (usable ${times} within ${shortDuration(forMs)}):  ${command}`;
 }
 
 const userOf = (name: string, { roles, sources, valid, maxJobs }: TokenFlags): UserGrant => ({

@@ -7,11 +7,11 @@ import { Command } from "commander";
 import { isHostPort } from "../../base/host-port.js";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
 import { withNode } from "../../client/remote/connect.js";
-import { keepSignedIn } from "../../client/remote/signed-in.js";
+import { saveSignedIn } from "../../client/remote/signed-in.js";
 import { tokenProblem } from "../../node/adapters/grpc/node-problem.js";
-import { signIn } from "../../node/adapters/libp2p/apply.js";
+import { signIn } from "../../node/adapters/libp2p/redeem-token.js";
 import { AdmissionError } from "../../node/security/admission.js";
-import { type Credential, holderOf, serverName, type UserHolder } from "../../node/security/certificates.js";
+import { type Credential, principalOf, serverName, type UserPrincipal } from "../../node/security/certificates.js";
 import { decodeToken } from "../../node/security/tokens.js";
 import { replaceFile } from "../../runtime/replace-file.js";
 import { standardOutput } from "../output/standard-streams.js";
@@ -30,7 +30,8 @@ export function loginCommand(): Command {
     .option("--files <dir>", "write ca.pem, cert.pem and key.pem to this directory instead of signing in")
     .action(async (address: string, { token: text, files }: LoginFlags) => {
       const token = decodeToken(text);
-      if (token === undefined) throw new CommandError(EXIT.usage, "--token is not valid; a token starts with logmr-join-");
+      if (token === undefined)
+        throw new CommandError(EXIT.usage, "--token is not valid; a token starts with logmr-join-");
       if (!isHostPort(address)) {
         throw new CommandError(EXIT.usage, `${JSON.stringify(address)} is not HOST:PORT, such as 10.0.0.5:7400`);
       }
@@ -41,27 +42,30 @@ export function loginCommand(): Command {
       });
       const answer = await signIn(address, token, publicKey).catch((error: unknown) => refuse(address, error));
       const certificate = new X509Certificate(answer.certificate);
-      const holder = holderOf(certificate);
-      if (holder?.kind !== "user") throw new CommandError(EXIT.failed, `${address} did not return a user certificate`);
+      const principal = principalOf(certificate);
+      if (principal?.kind !== "user")
+        throw new CommandError(EXIT.failed, `${address} did not return a user certificate`);
       const credential = { key, certificate: answer.certificate, issuer: answer.issuer };
       if (files !== undefined) {
-        standardOutput().write(writeFiles(files, credential, holder, answer.grpc));
+        standardOutput().write(writeFiles(files, credential, principal, answer.grpc));
         return;
       }
-      keepSignedIn(holder.cluster, credential, [answer.grpc]);
+      saveSignedIn(principal.cluster, credential, [answer.grpc]);
       // Listing the members also saves their addresses. It fails for a user who has only the metrics role.
       await withNode(answer.grpc, (client) => client.members()).catch(() => undefined);
       const until = new Date(certificate.validTo).toISOString().slice(0, 10);
-      standardOutput().write(`Signed in to ${holder.cluster} as ${holder.name} until ${until}: ${mayText(holder)}.\n`);
+      standardOutput().write(
+        `Signed in to ${principal.cluster} as ${principal.name} until ${until}: ${permissionsText(principal)}.\n`,
+      );
     });
 }
 
 /** For example, `read, submit; sources web`. */
-const mayText = ({ roles, sources }: UserHolder): string =>
+const permissionsText = ({ roles, sources }: UserPrincipal): string =>
   `${roles.join(", ")}; ${sources === "all" ? "all sources" : `sources ${sources.join(", ")}`}`;
 
 /** Writes the PEM files and returns instructions for configuring a TLS client. */
-function writeFiles(directory: string, credential: Credential, { cluster, name }: UserHolder, grpc: string): string {
+function writeFiles(directory: string, credential: Credential, { cluster, name }: UserPrincipal, grpc: string): string {
   const { certificate, key, issuer } = credential;
   mkdirSync(directory, { recursive: true, mode: 0o700 });
   const contents = { "ca.pem": issuer, "cert.pem": certificate, "key.pem": key };

@@ -6,7 +6,7 @@ import { safeText } from "../../base/safe-text.js";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
 import { withNode } from "../../client/remote/connect.js";
 import type { ListedMember } from "../../node/adapters/grpc/wire-cluster.js";
-import { idEnd, lossText } from "../cluster/member-lines.js";
+import { idSuffix, lossText } from "../cluster/member-lines.js";
 import { nodeOption } from "../output/listing.js";
 import { standardOutput } from "../output/standard-streams.js";
 
@@ -22,26 +22,27 @@ export function retireCommand(): Command {
     });
 }
 
-async function retire(name: string, node: string | undefined, isAgreed: boolean): Promise<void> {
+async function retire(name: string, node: string | undefined, isConfirmed: boolean): Promise<void> {
   const { self, members } = await withNode(node, (client) => client.cluster());
-  const member = chosen(members, name);
-  if (!isAgreed && !(await isRight(member))) return;
+  const member = findMember(members, name);
+  if (!isConfirmed && !(await confirm(member))) return;
   const other = members.find(({ id, state }) => id !== self && state === "alive");
   if (member.id === self && other === undefined) {
     throw new CommandError(EXIT.usage, `${safeText(member.name)} is the only member; stop it instead`);
   }
-  const asked = member.id === self ? other?.grpc : node;
-  const copies = await withNode(asked, (client) => client.retire(member.id));
-  const later = members.filter(({ id, state }) => id !== member.id && (state === "dead" || state === "suspect"));
-  const unaware = later.map(
-    (absent) => `; ${safeText(absent.name)} is ${absent.away ? "away" : absent.state} and will be updated after reconnecting`,
+  const target = member.id === self ? other?.grpc : node;
+  const copies = await withNode(target, (client) => client.retire(member.id));
+  const offline = members.filter(({ id, state }) => id !== member.id && (state === "dead" || state === "suspect"));
+  const pending = offline.map(
+    (absent) =>
+      `; ${safeText(absent.name)} is ${absent.away ? "away" : absent.state} and will be updated after reconnecting`,
   );
-  const kept = `The change is stored on ${copies} ${copies === 1 ? "member" : "members"}`;
-  standardOutput().write(`Retired ${safeText(member.name)}. ${kept}${unaware.join("")}.\n`);
+  const stored = `The change is stored on ${copies} ${copies === 1 ? "member" : "members"}`;
+  standardOutput().write(`Retired ${safeText(member.name)}. ${stored}${pending.join("")}.\n`);
 }
 
 /** Finds a member by name or id suffix. If a replaced machine left two members with one name, picks the absent one. */
-export function chosen(members: readonly ListedMember[], name: string): ListedMember {
+export function findMember(members: readonly ListedMember[], name: string): ListedMember {
   const named = members.filter((member) => member.name === name || member.id.endsWith(name.replace("\u2026", "")));
   const absent = named.filter(({ state }) => state !== "alive");
   const [member, ...others] = absent.length === 1 ? absent : named;
@@ -50,18 +51,18 @@ export function chosen(members: readonly ListedMember[], name: string): ListedMe
     throw new CommandError(EXIT.input, `no member is named ${JSON.stringify(name)}; the members are ${known}`);
   }
   if (others.length === 0) return member;
-  const ids = named.map((one) => `${idEnd(one)} (${one.state}, ${one.listen})`).join(", ");
+  const ids = named.map((one) => `${idSuffix(one)} (${one.state}, ${one.listen})`).join(", ");
   throw new CommandError(
     EXIT.usage,
     `${named.length} members are named ${safeText(name)}; use an id suffix instead: ${ids}`,
   );
 }
 
-async function isRight(member: ListedMember): Promise<boolean> {
+async function confirm(member: ListedMember): Promise<boolean> {
   const loss = lossText(member);
-  const lives = member.state === "alive" ? ", which is still running" : "";
+  const running = member.state === "alive" ? ", which is still running" : "";
   const what = loss === undefined ? "" : ` These logs will become unavailable: ${loss}.`;
-  const question = `This permanently removes ${safeText(member.name)} (${idEnd(member)})${lives}.${what}`;
+  const question = `This permanently removes ${safeText(member.name)} (${idSuffix(member)})${running}.${what}`;
   if (process.stdin.isTTY !== true) throw new CommandError(EXIT.usage, `${question} Pass --yes to confirm`);
   const terminal = createInterface({ input: process.stdin, output: process.stderr });
   try {

@@ -7,7 +7,7 @@ import { X509Certificate } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
-import { type Credential, holderOf, issuerNumberOf } from "../../node/security/certificates.js";
+import { type Credential, issuerNumberOf, principalOf } from "../../node/security/certificates.js";
 import { replaceFile } from "../../runtime/replace-file.js";
 import { CommandError, EXIT } from "../exit-codes.js";
 
@@ -16,7 +16,7 @@ export interface SignedIn extends Credential {
   readonly name: string;
   /** gRPC addresses, as `HOST:PORT`. */
   readonly nodes: readonly string[];
-  readonly ends: Date;
+  readonly expiresAt: Date;
   readonly issuerNumber: number;
   /** Whether a node has presented a newer issuer. The old issuer's key may be on a stolen machine. */
   readonly isSuperseded: boolean;
@@ -30,7 +30,7 @@ const directory = (): string => join(process.env.XDG_CONFIG_HOME || join(homedir
 const pathOf = (cluster: string): string => join(directory(), `${cluster}.pem`);
 
 /** Replaces the credentials for the cluster, and returns the file's path. */
-export function keepSignedIn(
+export function saveSignedIn(
   cluster: string,
   { key, certificate, issuer }: Credential,
   nodes: readonly string[],
@@ -45,12 +45,12 @@ export function keepSignedIn(
  * Updates the saved addresses, keeping the order of existing ones. Does nothing if the user has signed in again in the
  * meantime or the file cannot be written.
  */
-export function keepNodes({ cluster, certificate }: SignedIn, nodes: readonly string[]): void {
+export function saveNodes({ cluster, certificate }: SignedIn, nodes: readonly string[]): void {
   try {
     const known = existsSync(pathOf(cluster)) ? read(pathOf(cluster)) : undefined;
     if (known === undefined || known.certificate !== certificate || known.isSuperseded) return;
     const next = [...new Set([...known.nodes.filter((node) => nodes.includes(node)), ...nodes])];
-    if (next.join() !== known.nodes.join()) keepSignedIn(cluster, known, next);
+    if (next.join() !== known.nodes.join()) saveSignedIn(cluster, known, next);
   } catch {
     // The saved addresses remain usable.
   }
@@ -83,12 +83,12 @@ function read(path: string): SignedIn {
   const [key = "", certificate = "", issuer = ""] = text.match(PEM) ?? [];
   try {
     const parsed = new X509Certificate(certificate);
-    const holder = holderOf(parsed);
-    if (holder?.kind !== "user") throw new Error("not a user certificate");
+    const principal = principalOf(parsed);
+    if (principal?.kind !== "user") throw new Error("not a user certificate");
     const nodes = text.split("\n").flatMap((line) => (line.startsWith(NODE_LINE) ? line.slice(NODE_LINE.length) : []));
-    const { cluster, name } = holder;
+    const { cluster, name } = principal;
     const issuerState = { issuerNumber: issuerNumberOf(parsed), isSuperseded: text.startsWith(SUPERSEDED_LINE) };
-    return { key, certificate, issuer, cluster, name, nodes, ends: new Date(parsed.validTo), ...issuerState };
+    return { key, certificate, issuer, cluster, name, nodes, expiresAt: new Date(parsed.validTo), ...issuerState };
   } catch (cause) {
     throw new CommandError(EXIT.usage, `${path} is damaged; delete it and sign in again with logmr login`, cause);
   }

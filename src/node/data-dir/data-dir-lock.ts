@@ -6,7 +6,7 @@
 
 import { existsSync, mkdirSync, readFileSync, readlinkSync, renameSync, rmSync, symlinkSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { isOwned, showOwner } from "./owner-socket.js";
+import { isOwned, listenAsOwner } from "./owner-socket.js";
 
 const LOCK_FILE = "lock";
 
@@ -20,9 +20,7 @@ export class DataDirLockedError extends Error {
   readonly code = "data-dir-locked";
 
   constructor(dataDir: string, owner: string) {
-    super(
-      `the data directory ${dataDir} is in use by ${owner}; stop that process, or choose another --data-dir`,
-    );
+    super(`the data directory ${dataDir} is in use by ${owner}; stop that process, or choose another --data-dir`);
     this.name = "DataDirLockedError";
   }
 }
@@ -44,10 +42,10 @@ export class UnusableDataDirError extends Error {
  */
 export async function lockDataDir(dataDir: string): Promise<{ readonly release: () => void }> {
   const path = join(dataDir, LOCK_FILE);
-  const mine: Owner = { pid: process.pid, started: startOf(process.pid) ?? "" };
+  const mine: Owner = { pid: process.pid, started: startTimeOf(process.pid) ?? "" };
   try {
     makeDirectory(dataDir);
-    while (!linkUnlessThere(JSON.stringify(mine), path)) {
+    while (!tryLink(JSON.stringify(mine), path)) {
       const owner = readOwner(path);
       if (owner !== undefined && isAlive(owner)) throw new DataDirLockedError(dataDir, `process ${owner.pid}`);
       if (await isOwned(dataDir)) throw new DataDirLockedError(dataDir, "a process in another container");
@@ -58,10 +56,10 @@ export async function lockDataDir(dataDir: string): Promise<{ readonly release: 
     if (error instanceof DataDirLockedError) throw error;
     throw new UnusableDataDirError(dataDir, error);
   }
-  const hideOwner = await showOwner(dataDir);
+  const stopListening = await listenAsOwner(dataDir);
   return {
     release: () => {
-      hideOwner();
+      stopListening();
       const owner = readOwner(path);
       if (owner?.pid === mine.pid && owner.started === mine.started) rmSync(path, { force: true });
     },
@@ -82,7 +80,7 @@ function makeDirectory(path: string): void {
   }
 }
 
-function linkUnlessThere(target: string, path: string): boolean {
+function tryLink(target: string, path: string): boolean {
   try {
     symlinkSync(target, path);
     return true;
@@ -117,12 +115,12 @@ function isAlive(owner: Owner): boolean {
   } catch (error) {
     return hasCode(error, "EPERM");
   }
-  const started = startOf(owner.pid);
+  const started = startTimeOf(owner.pid);
   return started === undefined || owner.started === "" || started === owner.started;
 }
 
 /** Returns a process's start time in clock ticks since boot (field 22 of `stat`), or undefined without /proc. */
-function startOf(pid: number): string | undefined {
+function startTimeOf(pid: number): string | undefined {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, "utf8");
     return stat.slice(stat.lastIndexOf(")") + 2).split(" ")[19];

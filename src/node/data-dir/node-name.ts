@@ -7,10 +7,10 @@ import { replaceFile } from "../../runtime/replace-file.js";
 const NAME_FILE = "name";
 
 /** Returns `given`, the stored name, or `fallback`, in that order of preference. Throws on I/O errors. */
-export function keptName(dataDir: string, given: string | undefined, fallback: string): string {
+export function resolveName(dataDir: string, given: string | undefined, fallback: string): string {
   const path = join(dataDir, NAME_FILE);
-  const kept = existsSync(path) ? readFileSync(path, "utf8").trim() : "";
-  if (given === undefined) return kept === "" ? fallback : kept;
-  if (given !== kept) replaceFile(path, `${given}\n`, 0o644);
+  const stored = existsSync(path) ? readFileSync(path, "utf8").trim() : "";
+  if (given === undefined) return stored === "" ? fallback : stored;
+  if (given !== stored) replaceFile(path, `${given}\n`, 0o644);
   return given;
 }

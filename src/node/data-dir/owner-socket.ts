@@ -23,7 +23,7 @@ export function isOwned(directory: string): Promise<boolean> {
 }
 
 /** Listens until the returned function is called. Does nothing if the socket cannot be created. */
-export function showOwner(directory: string): Promise<() => void> {
+export function listenAsOwner(directory: string): Promise<() => void> {
   const path = socketPath(directory, SOCKET_FILE);
   if (path === undefined) return Promise.resolve(() => undefined);
   rmSync(path, { force: true });

@@ -5,7 +5,7 @@ import { parseHostPort } from "../../base/host-port.js";
 import { ConfigError } from "../settings/config.js";
 
 /** The file is polled, because a mounted file that is replaced through a symlink produces no file system event. */
-const LOOK_EVERY_MS = 1_000;
+const POLL_INTERVAL_MS = 1_000;
 
 /** Throws a {@link ConfigError}. */
 export function readPeersFile(path: string): readonly string[] {
@@ -36,9 +36,9 @@ function checkAddress(text: string, where: string): void {
  * Calls `onChange` with the new peers, or an error, whenever the file changes. Returns a function that stops watching.
  */
 export function watchPeersFile(path: string, onChange: (peers: readonly string[] | ConfigError) => void): () => void {
-  let seen = stateOf(path);
+  let seen = fingerprintOf(path);
   const timer = setInterval(() => {
-    const now = stateOf(path);
+    const now = fingerprintOf(path);
     if (now === seen) return;
     seen = now;
     try {
@@ -47,13 +47,13 @@ export function watchPeersFile(path: string, onChange: (peers: readonly string[]
       if (!(error instanceof ConfigError)) throw error;
       onChange(error);
     }
-  }, LOOK_EVERY_MS);
+  }, POLL_INTERVAL_MS);
   timer.unref();
   return () => clearInterval(timer);
 }
 
 /** Returns a string that almost certainly changes whenever the file does. */
-function stateOf(path: string): string {
+function fingerprintOf(path: string): string {
   const state = statSync(path, { throwIfNoEntry: false });
   return state === undefined ? "absent" : `${state.ino} ${state.size} ${state.mtimeMs} ${state.ctimeMs}`;
 }

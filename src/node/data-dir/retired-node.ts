@@ -8,21 +8,19 @@ import { replaceFile } from "../../runtime/replace-file.js";
 const RETIRED_FILE = "retired.json";
 
 /** The files that belong to one identity. The vertex cache is not among them. */
-const OF_ONE_IDENTITY = ["identity.key", "starts", RETIRED_FILE, "store.lmdb", "store.lmdb-lock"];
+const IDENTITY_FILES = ["identity.key", "starts", RETIRED_FILE, "store.lmdb", "store.lmdb-lock"];
 
 /** A retired node must not run under its old identity again. */
 export class RetiredError extends Error {
   constructor({ by, atMs }: Retirement) {
     const day = new Date(atMs).toISOString().slice(0, 10);
-    super(
-      `this node was retired on ${day} by ${by}. To add it and its logs back, start it once with --new-identity`,
-    );
+    super(`this node was retired on ${day} by ${by}. To add it and its logs back, start it once with --new-identity`);
     this.name = "RetiredError";
   }
 }
 
 /** Records the retirement before the node exits. Throws on I/O errors. */
-export function keepRetirement(dataDir: string, { by, atMs }: Retirement): void {
+export function saveRetirement(dataDir: string, { by, atMs }: Retirement): void {
   replaceFile(join(dataDir, RETIRED_FILE), `${JSON.stringify({ by, atMs })}\n`, 0o644);
 }
 
@@ -33,6 +31,6 @@ export function refuseRetired(dataDir: string): void {
 }
 
 /** Deletes the key, members and jobs, so that the node starts with a new identity. */
-export function forgetIdentity(dataDir: string): void {
-  for (const file of OF_ONE_IDENTITY) rmSync(join(dataDir, file), { force: true });
+export function deleteIdentity(dataDir: string): void {
+  for (const file of IDENTITY_FILES) rmSync(join(dataDir, file), { force: true });
 }

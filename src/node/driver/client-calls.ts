@@ -11,7 +11,7 @@ import type { AnswerTable } from "../../job/result.js";
 import { isTerminal, type JobStatus } from "../../job/status.js";
 import { rootOf } from "../../job/tree.js";
 import type { Cancel } from "../../ports/clock.js";
-import type { FinishedJob, NodeService, SubmitRefusal, SubmitTerms, Submitted, Told } from "../node-service.js";
+import type { FinishedJob, JobCallback, NodeService, SubmitRefusal, SubmitTerms, Submitted } from "../node-service.js";
 import type { DriverParts } from "./driver-parts.js";
 import { LEAVING } from "./job-effects.js";
 import type { Preview } from "./preview-effects.js";
@@ -48,15 +48,15 @@ export class ClientCalls implements Pick<NodeService, "submit" | "status" | "wat
     gone?.addEventListener("abort", () => this.#parts.inbox.job({ kind: "caller-gone", caller }), { once: true });
   }
 
-  status(id: JobId, done: Told<JobStatus>): Cancel {
+  status(id: JobId, done: JobCallback<JobStatus>): Cancel {
     return this.#askStatus("status", id, done, () => true);
   }
 
-  watch(id: JobId, onStatus: Told<JobStatus>): Cancel {
+  watch(id: JobId, onStatus: JobCallback<JobStatus>): Cancel {
     return this.#askStatus("watch", id, onStatus, (status) => status === undefined || isTerminal(status.state));
   }
 
-  result(id: JobId, done: Told<FinishedJob>): Cancel {
+  result(id: JobId, done: JobCallback<FinishedJob>): Cancel {
     const caller = this.#parts.nextNumber();
     this.#parts.jobEffects.callers.ends.set(caller, (record, status, silent) =>
       done(record === undefined || status === undefined ? undefined : { status, ...tableOf(record) }, silent),
@@ -65,7 +65,7 @@ export class ClientCalls implements Pick<NodeService, "submit" | "status" | "wat
     return () => this.#hangUp(caller);
   }
 
-  preview(id: JobId, done: Told<FinishedJob>): Cancel {
+  preview(id: JobId, done: JobCallback<FinishedJob>): Cancel {
     let stopAnswer: Cancel | undefined;
     const stopStatus = this.status(id, (status) => {
       const manifest = status && this.#parts.jobs.manifestOf(status);
@@ -77,7 +77,7 @@ export class ClientCalls implements Pick<NodeService, "submit" | "status" | "wat
     return () => (stopAnswer ?? stopStatus)();
   }
 
-  #preview(manifest: Manifest, status: JobStatus, done: Told<FinishedJob>): Cancel {
+  #preview(manifest: Manifest, status: JobStatus, done: JobCallback<FinishedJob>): Cancel {
     const shown = (preview: Preview): void => {
       const { doneBytes: bytesDone } = preview;
       const share = status.bytesTotal === 0 ? 0 : bytesDone / status.bytesTotal;
@@ -94,14 +94,14 @@ export class ClientCalls implements Pick<NodeService, "submit" | "status" | "wat
     );
   }
 
-  cancel(id: JobId, done: Told<JobStatus>): void {
+  cancel(id: JobId, done: JobCallback<JobStatus>): void {
     this.#askStatus("cancel", id, done, () => true);
   }
 
   #askStatus(
     what: ClientAction,
     id: JobId,
-    onStatus: Told<JobStatus>,
+    onStatus: JobCallback<JobStatus>,
     isLast: (status: JobStatus | undefined) => boolean,
   ): Cancel {
     const caller = this.#parts.nextNumber();

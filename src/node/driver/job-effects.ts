@@ -12,7 +12,7 @@ import type { Manifest } from "../../job/manifest.js";
 import type { JobStatus } from "../../job/status.js";
 import { forbiddenReading } from "../../job/submitter.js";
 import { counted } from "../../planner/explanation.js";
-import type { SubmitRefusal, Submitted, Told } from "../node-service.js";
+import type { JobCallback, SubmitRefusal, Submitted } from "../node-service.js";
 import type { DriverConfig, DriverPorts } from "./driver-config.js";
 import type { Inbox } from "./inbox.js";
 import { encodeControl } from "./wire.js";
@@ -21,7 +21,7 @@ export interface SubmitCaller {
   readonly done: (outcome: Submitted | SubmitRefusal) => void;
   readonly onWaiting: (absent: readonly NodeId[]) => void;
 }
-export type StatusDone = Told<JobStatus>;
+export type StatusDone = JobCallback<JobStatus>;
 export type EndedDone = (
   record: JobRecord | undefined,
   status: JobStatus | undefined,

@@ -22,11 +22,11 @@ import type {
   AbsentMember,
   Backlog,
   FinishedJob,
+  JobCallback,
   NodeService,
   SubmitRefusal,
   SubmitTerms,
   Submitted,
-  Told,
 } from "../node-service.js";
 import { ClientCalls } from "./client-calls.js";
 import type { DriverConfig, DriverPorts } from "./driver-config.js";
@@ -224,23 +224,23 @@ export class NodeDriver implements NodeService {
     this.#clients.submit(clientKey, request, done, terms);
   }
 
-  status(id: JobId, done: Told<JobStatus>): Cancel {
+  status(id: JobId, done: JobCallback<JobStatus>): Cancel {
     return this.#clients.status(id, done);
   }
 
-  watch(id: JobId, onStatus: Told<JobStatus>): Cancel {
+  watch(id: JobId, onStatus: JobCallback<JobStatus>): Cancel {
     return this.#clients.watch(id, onStatus);
   }
 
-  result(id: JobId, done: Told<FinishedJob>): Cancel {
+  result(id: JobId, done: JobCallback<FinishedJob>): Cancel {
     return this.#clients.result(id, done);
   }
 
-  preview(id: JobId, done: Told<FinishedJob>): Cancel {
+  preview(id: JobId, done: JobCallback<FinishedJob>): Cancel {
     return this.#clients.preview(id, done);
   }
 
-  cancel(id: JobId, done: Told<JobStatus>): void {
+  cancel(id: JobId, done: JobCallback<JobStatus>): void {
     this.#clients.cancel(id, done);
   }
 

@@ -13,7 +13,7 @@ import {
   type ClusterFile,
   decodeClusterFile,
   encodeClusterFile,
-  isLater,
+  isNewer,
   isSignedBy,
   signedIssuer,
 } from "./cluster-file.js";
@@ -23,19 +23,19 @@ import { isTokenOf, type Token } from "./tokens.js";
 import type { Trust } from "./trust.js";
 
 /** An encrypted connection to a peer whose id has been authenticated. */
-export interface Dialogue {
+export interface HandshakeChannel {
   readonly peer: NodeId;
   /** The peer's remote address. */
   readonly address: string;
-  say(message: Message): Promise<void>;
+  send(message: Message): Promise<void>;
   /** Reads the next JSON value. Throws if it exceeds `maxBytes` or the connection closes first. */
-  hear(mostBytes: number): Promise<unknown>;
+  receive(maxBytes: number): Promise<unknown>;
   /** Resolves when the peer has closed the connection. */
-  ended(): Promise<void>;
+  closed(): Promise<void>;
 }
 
 /** An applicant's request. */
-export type Wanted = Omit<Message<"join">, "secret"> | Omit<Message<"sign-in">, "secret">;
+export type TokenRequest = Omit<Message<"join">, "secret"> | Omit<Message<"sign-in">, "secret">;
 
 /** The peer refused the request or belongs to another cluster. Retrying will not help. */
 export class AdmissionError extends Error {
@@ -43,36 +43,40 @@ export class AdmissionError extends Error {
 }
 
 /** Maximum size of a message from a peer that has not been admitted. */
-const STRANGERS_BYTES = 4 * 1024;
+const MAX_UNAUTHENTICATED_BYTES = 4 * 1024;
 /** Large enough for a cluster file that lists 10,000 nodes. */
-const FILE_BYTES = 1024 * 1024;
+const MAX_FILE_BYTES = 1024 * 1024;
 
 /**
  * Runs a member's side of the handshake. Resolves if the peer is a member with the same issuer. Otherwise throws, and
  * the caller must close the connection. `grpc` returns the address given to users who sign in.
  */
-export async function admit(trust: Trust, dialogue: Dialogue, grpc: () => string): Promise<void> {
+export async function admit(trust: Trust, channel: HandshakeChannel, grpc: () => string): Promise<void> {
   const { file, pass } = trust;
-  await dialogue.say({ kind: "member", cluster: file.cluster, pass, ...signedIssuer(file) });
-  const theirs = await hearOne(dialogue, ["member", "applicant"], STRANGERS_BYTES);
-  if (theirs.kind === "applicant") return await serve(trust, dialogue, grpc);
-  const verdict = judge(file, dialogue.peer, theirs);
-  await dialogue.say(verdict);
-  const isBehind = verdict.kind === "welcome" && isLater(theirs, file);
-  const answer = await hearOne(dialogue, ["welcome", "refused", "file"], isBehind ? FILE_BYTES : STRANGERS_BYTES);
+  await channel.send({ kind: "member", cluster: file.cluster, pass, ...signedIssuer(file) });
+  const theirs = await receiveMessage(channel, ["member", "applicant"], MAX_UNAUTHENTICATED_BYTES);
+  if (theirs.kind === "applicant") return await serveApplicant(trust, channel, grpc);
+  const verdict = checkPeer(file, channel.peer, theirs);
+  await channel.send(verdict);
+  const isOutdated = verdict.kind === "welcome" && isNewer(theirs, file);
+  const answer = await receiveMessage(
+    channel,
+    ["welcome", "refused", "file"],
+    isOutdated ? MAX_FILE_BYTES : MAX_UNAUTHENTICATED_BYTES,
+  );
   if (answer.kind === "refused") throw new Error(safeText(answer.reason));
-  if (answer.kind === "file" && isBehind) {
+  if (answer.kind === "file" && isOutdated) {
     await trust.renew(decodeClusterFile(answer.text));
     throw new Error("received the cluster's new issuer; reconnecting");
   }
-  if (verdict.kind === "refused") return await endWith(dialogue, verdict.reason);
-  if (verdict.kind === "file") return await endWith(dialogue, "sent the new issuer to a peer that had an older one");
-  if (isBehind || trust.file !== file) throw new Error("the cluster's issuer is being replaced");
-  trust.firstSeen.record(dialogue.peer);
+  if (verdict.kind === "refused") return await closeWith(channel, verdict.reason);
+  if (verdict.kind === "file") return await closeWith(channel, "sent the new issuer to a peer that had an older one");
+  if (isOutdated || trust.file !== file) throw new Error("the cluster's issuer is being replaced");
+  trust.firstSeen.record(channel.peer);
 }
 
 /** Decides how to respond to the credentials that a peer presented. */
-function judge(
+function checkPeer(
   file: ClusterFile,
   peer: NodeId,
   theirs: Message<"member">,
@@ -85,7 +89,7 @@ function judge(
     );
   }
   if (!isPassFor(theirs.issuer, peer, theirs.pass)) return refused(`the pass was not issued for ${peer}`);
-  if (theirs.issuer === file.issuer || isLater(theirs, file)) return { kind: "welcome" };
+  if (theirs.issuer === file.issuer || isNewer(theirs, file)) return { kind: "welcome" };
   if (file.stays.includes(peer)) return { kind: "file", text: encodeClusterFile(file) };
   return refused(
     "the cluster has a new issuer, and this node was removed. To rejoin, start it with " +
@@ -94,57 +98,60 @@ function judge(
 }
 
 /** Redeems a token that this node created. */
-async function serve(trust: Trust, dialogue: Dialogue, grpc: () => string): Promise<never> {
-  const asked = await hearOne(dialogue, ["join", "sign-in"], STRANGERS_BYTES);
+async function serveApplicant(trust: Trust, channel: HandshakeChannel, grpc: () => string): Promise<never> {
+  const redemption = await receiveMessage(channel, ["join", "sign-in"], MAX_UNAUTHENTICATED_BYTES);
   const by = {
-    peer: dialogue.peer,
-    name: asked.kind === "join" ? safeText(asked.name) : "a client",
-    address: dialogue.address,
+    peer: channel.peer,
+    name: redemption.kind === "join" ? safeText(redemption.name) : "a client",
+    address: channel.address,
   };
-  const granted = trust.tokens.redeem(asked, by);
+  const granted = trust.tokens.redeem(redemption, by);
   const { file } = trust;
   if (typeof granted === "string") {
-    await dialogue.say({ kind: "refused", reason: granted });
-  } else if (asked.kind === "join" || granted.user === undefined) {
-    await dialogue.say({ kind: "file", text: encodeClusterFile(file) });
+    await channel.send({ kind: "refused", reason: granted });
+  } else if (redemption.kind === "join" || granted.user === undefined) {
+    await channel.send({ kind: "file", text: encodeClusterFile(file) });
   } else {
     const { validMs, ...user } = granted.user;
-    const count = trust.ended.countOf(user.name);
-    const certificate = await issueUserCertificate(file, { ...user, count }, asked.publicKey, validMs);
-    await dialogue.say({ kind: "certificate", certificate, issuer: file.issuer, grpc: grpc() });
+    const count = trust.revocationList.countOf(user.name);
+    const certificate = await issueUserCertificate(file, { ...user, count }, redemption.publicKey, validMs);
+    await channel.send({ kind: "certificate", certificate, issuer: file.issuer, grpc: grpc() });
   }
-  return await endWith(dialogue, "the peer connected only to redeem a token");
+  return await closeWith(channel, "the peer connected only to redeem a token");
 }
 
 /** Waits for the peer to read the last message and close the connection, then throws. */
-async function endWith(dialogue: Dialogue, reason: string): Promise<never> {
-  await dialogue.ended();
+async function closeWith(channel: HandshakeChannel, reason: string): Promise<never> {
+  await channel.closed();
   throw new Error(reason);
 }
 
 /** Runs an applicant's side of the handshake and returns the credentials. Throws if the token is refused. */
-export async function applyWith(
+export async function presentToken(
   token: Token,
-  wanted: Wanted,
-  dialogue: Dialogue,
+  request: TokenRequest,
+  channel: HandshakeChannel,
 ): Promise<Message<"file"> | Message<"certificate">> {
-  await dialogue.say({ kind: "applicant" });
-  const member = await hearOne(dialogue, ["member"], STRANGERS_BYTES);
-  if (!isTokenOf(token, member.issuer) || !isPassFor(member.issuer, dialogue.peer, member.pass)) {
-    throw new AdmissionError(`the node at ${dialogue.address} does not belong to the token's cluster; the token was not sent`);
+  await channel.send({ kind: "applicant" });
+  const member = await receiveMessage(channel, ["member"], MAX_UNAUTHENTICATED_BYTES);
+  if (!isTokenOf(token, member.issuer) || !isPassFor(member.issuer, channel.peer, member.pass)) {
+    throw new AdmissionError(
+      `the node at ${channel.address} does not belong to the token's cluster; the token was not sent`,
+    );
   }
-  await dialogue.say({ ...wanted, secret: token.secret });
-  const answer = await hearOne(dialogue, ["refused", "file", "certificate"], FILE_BYTES);
-  if (answer.kind === "refused") throw new AdmissionError(`${dialogue.address}: ${safeText(answer.reason)}`);
+  await channel.send({ ...request, secret: token.secret });
+  const answer = await receiveMessage(channel, ["refused", "file", "certificate"], MAX_FILE_BYTES);
+  if (answer.kind === "refused") throw new AdmissionError(`${channel.address}: ${safeText(answer.reason)}`);
   return answer;
 }
 
-async function hearOne<Kind extends Message["kind"]>(
-  dialogue: Dialogue,
+async function receiveMessage<Kind extends Message["kind"]>(
+  channel: HandshakeChannel,
   kinds: readonly Kind[],
-  mostBytes: number,
+  maxBytes: number,
 ): Promise<Message<Kind>> {
-  const message = messageOf(await dialogue.hear(mostBytes), kinds);
-  if (message === undefined) throw new Error(`${dialogue.address} sent an unexpected message; expected ${kinds.join(" or ")}`);
+  const message = messageOf(await channel.receive(maxBytes), kinds);
+  if (message === undefined)
+    throw new Error(`${channel.address} sent an unexpected message; expected ${kinds.join(" or ")}`);
   return message;
 }

@@ -1,7 +1,7 @@
 /** Identifies callers by certificates that TLS has already verified. */
 
 import { X509Certificate } from "node:crypto";
-import { holderOf } from "./certificates.js";
+import { principalOf } from "./certificates.js";
 import type { Caller } from "./rights.js";
 import type { Trust } from "./trust.js";
 
@@ -12,23 +12,23 @@ export interface PeerCertificate {
 }
 
 /** Why a caller could not be authenticated, as a message for the user. */
-export interface Unknown {
+export interface Unauthenticated {
   readonly problem: string;
 }
 
-interface ReadCertificate {
-  readonly holder: Caller | undefined;
+interface ParsedCertificate {
+  readonly principal: Caller | undefined;
   /** Unix time in milliseconds. */
-  readonly endsMs: number;
+  readonly expiresAtMs: number;
 }
 
 const LOCAL: Caller = { kind: "local" };
 
 /** Size of the cache of parsed certificates; more than the expected number of concurrent users. */
-const MAX_READ = 1_000;
+const MAX_CACHED = 1_000;
 
 /** Users are warned this long before their certificate expires. */
-export const ENDS_SOON_MS = 14 * 24 * 3_600_000;
+export const EXPIRY_WARNING_MS = 14 * 24 * 3_600_000;
 
 const known = new WeakMap<Trust, Callers>();
 
@@ -41,44 +41,46 @@ export function callersOf(trust: Trust | undefined): Callers {
 
 export class Callers {
   readonly #trust: Trust | undefined;
-  readonly #read = new Map<string, ReadCertificate>();
+  readonly #cache = new Map<string, ParsedCertificate>();
 
   /** Without `trust`, every caller has the permissions of the node's own user. */
   constructor(trust: Trust | undefined) {
     this.#trust = trust;
   }
 
-  callerOf(certificate: PeerCertificate | undefined): Caller | Unknown {
+  callerOf(certificate: PeerCertificate | undefined): Caller | Unauthenticated {
     if (this.#trust === undefined) return LOCAL;
     if (certificate === undefined) return { problem: "a certificate is required; get one with logmr login" };
-    const { holder, endsMs } = this.#readOnce(certificate);
-    if (holder === undefined) return { problem: "the certificate does not identify a user or node" };
-    if (holder.kind !== "user") return holder;
-    this.#trust.users.record(holder.name);
-    if (holder.count < this.#trust.ended.countOf(holder.name)) return { problem: REVOKED_TEXT };
-    return endsMs < Date.now() ? { problem: expiredText(new Date(endsMs)) } : holder;
+    const { principal, expiresAtMs } = this.#parse(certificate);
+    if (principal === undefined) return { problem: "the certificate does not identify a user or node" };
+    if (principal.kind !== "user") return principal;
+    this.#trust.users.record(principal.name);
+    if (principal.count < this.#trust.revocationList.countOf(principal.name)) return { problem: REVOKED_TEXT };
+    return expiresAtMs < Date.now() ? { problem: expiredText(new Date(expiresAtMs)) } : principal;
   }
 
   /** The latest expiration time of the certificates that each user has presented here, as Unix time in milliseconds. */
-  get ends(): ReadonlyMap<string, number> {
-    const ends = new Map<string, number>();
-    for (const { holder, endsMs } of this.#read.values()) {
-      if (holder?.kind === "user") ends.set(holder.name, Math.max(endsMs, ends.get(holder.name) ?? 0));
+  get expirations(): ReadonlyMap<string, number> {
+    const expirations = new Map<string, number>();
+    for (const { principal, expiresAtMs } of this.#cache.values()) {
+      if (principal?.kind === "user")
+        expirations.set(principal.name, Math.max(expiresAtMs, expirations.get(principal.name) ?? 0));
     }
-    return ends;
+    return expirations;
   }
 
-  #readOnce({ raw, fingerprint256 }: PeerCertificate): ReadCertificate {
-    const known = this.#read.get(fingerprint256);
+  #parse({ raw, fingerprint256 }: PeerCertificate): ParsedCertificate {
+    const known = this.#cache.get(fingerprint256);
     if (known !== undefined) return known;
     const certificate = new X509Certificate(raw);
-    const read = { holder: holderOf(certificate), endsMs: Date.parse(certificate.validTo) };
-    if (this.#read.size >= MAX_READ) this.#read.clear();
-    this.#read.set(fingerprint256, read);
-    return read;
+    const parsed = { principal: principalOf(certificate), expiresAtMs: Date.parse(certificate.validTo) };
+    if (this.#cache.size >= MAX_CACHED) this.#cache.clear();
+    this.#cache.set(fingerprint256, parsed);
+    return parsed;
   }
 }
 
 export const REVOKED_TEXT = "your certificate was revoked; sign in again";
 
-export const expiredText = (date: Date): string => `your certificate expired on ${date.toISOString().slice(0, 10)}; sign in again`;
+export const expiredText = (date: Date): string =>
+  `your certificate expired on ${date.toISOString().slice(0, 10)}; sign in again`;

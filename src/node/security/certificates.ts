@@ -26,13 +26,13 @@ export interface Credential {
   readonly issuer: string;
 }
 
-export interface NodeHolder {
+export interface NodePrincipal {
   readonly kind: "node";
   readonly cluster: string;
   readonly id: NodeId;
 }
 
-export interface UserHolder {
+export interface UserPrincipal {
   readonly kind: "user";
   readonly cluster: string;
   readonly name: string;
@@ -47,7 +47,7 @@ export interface UserHolder {
 }
 
 /** The identity in a certificate. */
-export type Holder = NodeHolder | UserHolder;
+export type Principal = NodePrincipal | UserPrincipal;
 
 const EPOCH = new Date(0);
 /** RFC 5280's value for a certificate that does not expire. */
@@ -65,7 +65,10 @@ export const isUserName = (text: string): boolean => USER_NAME.test(text);
 export const isRole = (text: string): text is Role => ROLES.some((role) => role === text);
 
 /** Creates a certificate authority that is constrained to the cluster's server name. */
-export async function makeIssuer(cluster: string, number: number): Promise<Pick<ClusterFile, "issuer" | "issuerKey">> {
+export async function createIssuer(
+  cluster: string,
+  number: number,
+): Promise<Pick<ClusterFile, "issuer" | "issuerKey">> {
   const { BasicConstraintsExtension, Extension, KeyUsageFlags, KeyUsagesExtension } = await x509();
   const { privateKey, publicKey } = newKeyPair();
   const name = [{ O: [`logmr ${cluster}`] }, { CN: [`issuer ${number}`] }];
@@ -104,25 +107,25 @@ export async function issueNodeCredential(file: ClusterFile, id: NodeId): Promis
 /** Issues a client certificate for a person or program. `publicKey` and the result are in PEM. */
 export async function issueUserCertificate(
   file: ClusterFile,
-  user: Omit<UserHolder, "kind" | "cluster">,
+  user: Omit<UserPrincipal, "kind" | "cluster">,
   publicKey: string,
   validMs: number,
 ): Promise<string> {
   const { ExtendedKeyUsage, ExtendedKeyUsageExtension, SubjectAlternativeNameExtension } = await x509();
-  const holder: UserHolder = { kind: "user", cluster: file.cluster, ...user };
+  const principal: UserPrincipal = { kind: "user", cluster: file.cluster, ...user };
   return await sign({
     issuer: issuerOf(file),
     subject: { name: subjectName(file, `user ${user.name}`), publicKey: createPublicKey(publicKey) },
     notAfter: new Date(Math.min(Date.now() + validMs, NEVER.getTime())),
     extensions: [
       new ExtendedKeyUsageExtension([ExtendedKeyUsage.clientAuth]),
-      new SubjectAlternativeNameExtension([{ type: "url", value: uriOf(holder) }]),
+      new SubjectAlternativeNameExtension([{ type: "url", value: uriOf(principal) }]),
     ],
   });
 }
 
 /** Reads the identity from a certificate's `logmr://` URI. Does not verify the signature; TLS does that. */
-export function holderOf(certificate: X509Certificate): Holder | undefined {
+export function principalOf(certificate: X509Certificate): Principal | undefined {
   const [uri, another] = [...(certificate.subjectAltName ?? "").matchAll(/(?:^|, )URI:logmr:\/\/([^\s,"]*)/g)];
   if (uri?.[1] === undefined || another !== undefined) return undefined;
   const [cluster = "", kind, name, count, roles, sources, maxJobs] = uri[1].split("/").map(decodeURIComponent);
@@ -141,14 +144,14 @@ export function holderOf(certificate: X509Certificate): Holder | undefined {
 const SEPARATOR = "+";
 const ALL = "*";
 
-function uriOf(holder: Holder): string {
-  const { cluster, kind } = holder;
+function uriOf(principal: Principal): string {
+  const { cluster, kind } = principal;
   const of = (parts: readonly string[]): string =>
     ["logmr:/", cluster, kind, ...parts.map(encodeURIComponent)].join("/");
-  if (holder.kind === "node") return of([holder.id]);
-  const sources = holder.sources === "all" ? ALL : holder.sources.join(SEPARATOR);
-  const maxJobs = holder.maxJobs === undefined ? [] : [String(holder.maxJobs)];
-  return of([holder.name, String(holder.count), holder.roles.join(SEPARATOR), sources, ...maxJobs]);
+  if (principal.kind === "node") return of([principal.id]);
+  const sources = principal.sources === "all" ? ALL : principal.sources.join(SEPARATOR);
+  const maxJobs = principal.maxJobs === undefined ? [] : [String(principal.maxJobs)];
+  return of([principal.name, String(principal.count), principal.roles.join(SEPARATOR), sources, ...maxJobs]);
 }
 
 /** Built as a structure, because characters such as `+` are operators in the string form of a distinguished name. */

@@ -17,7 +17,7 @@ import { canonicalJson } from "../../base/canonical-json.js";
 import { digestOf } from "../../base/digest.js";
 import type { NodeId } from "../../base/ids.js";
 import type { Epoch } from "../../cluster/membership/epoch.js";
-import { makeIssuer } from "./certificates.js";
+import { createIssuer } from "./certificates.js";
 
 /** The data signed by the recovery key. It is small enough to send on every connection. */
 export interface SignedIssuer {
@@ -56,20 +56,20 @@ export async function renewCluster(
   stays: readonly NodeId[],
   recovery: string,
 ): Promise<ClusterFile> {
-  if (publicHalf(recovery) !== file.recoveryKey) throw new Error(`this is not the recovery key of ${file.cluster}`);
+  if (publicKeyOf(recovery) !== file.recoveryKey) throw new Error(`this is not the recovery key of ${file.cluster}`);
   return await makeFile(recovery, file.number + 1, stays);
 }
 
 async function makeFile(recovery: string, number: number, stays: readonly NodeId[]): Promise<ClusterFile> {
-  const recoveryKey = publicHalf(recovery);
+  const recoveryKey = publicKeyOf(recovery);
   const cluster = clusterOf(recoveryKey);
-  const { issuer, issuerKey } = await makeIssuer(cluster, number);
+  const { issuer, issuerKey } = await createIssuer(cluster, number);
   const signed = signedBytes({ number, issuer, staysDigest: staysDigest(stays) });
   const signature = sign(null, signed, createPrivateKey(recovery)).toString("base64url");
   return { number, cluster, issuer, issuerKey, stays, recoveryKey, signature };
 }
 
-const publicHalf = (recovery: string): string =>
+const publicKeyOf = (recovery: string): string =>
   createPublicKey(recovery).export({ type: "spki", format: "pem" }).toString();
 
 const clusterOf = (recoveryKey: string): string => digestOf("cluster\n", recoveryKey).slice(0, CLUSTER_DIGITS);
@@ -94,7 +94,7 @@ export function isSignedBy(recoveryKey: string, signed: SignedIssuer): boolean {
 export const epochOf = ({ issuer, stays }: ClusterFile): Epoch => ({ issuer: issuerHash(issuer), stays });
 
 /** Orders issuers by number. Ties are broken by hash, so that all nodes choose the same issuer. */
-export function isLater(left: Pick<SignedIssuer, "number" | "issuer">, right: typeof left): boolean {
+export function isNewer(left: Pick<SignedIssuer, "number" | "issuer">, right: typeof left): boolean {
   if (left.number !== right.number) return left.number > right.number;
   return issuerHash(left.issuer) > issuerHash(right.issuer);
 }
@@ -108,15 +108,16 @@ export const encodeClusterFile = ({ cluster: _derived, ...kept }: ClusterFile): 
 /** Parses and verifies a cluster file. Error messages never include the file's content. */
 export function decodeClusterFile(text: string): ClusterFile {
   const { number, issuer, issuerKey, stays, recoveryKey, signature } = fieldsOf(text);
-  const areTexts = [issuer, issuerKey, recoveryKey, signature].every((value) => typeof value === "string");
-  if (!areTexts || !Number.isSafeInteger(number) || !Array.isArray(stays)) throw new Error("it is not a cluster file");
+  const areStrings = [issuer, issuerKey, recoveryKey, signature].every((value) => typeof value === "string");
+  if (!areStrings || !Number.isSafeInteger(number) || !Array.isArray(stays))
+    throw new Error("it is not a cluster file");
   const file = { number, issuer, issuerKey, stays, recoveryKey, signature } as Omit<ClusterFile, "cluster">;
-  if (!isWhole(file)) throw new Error("it was modified or is damaged: its signature or key does not match");
+  if (!isIntact(file)) throw new Error("it was modified or is damaged: its signature or key does not match");
   return { ...file, cluster: clusterOf(file.recoveryKey) };
 }
 
 /** Checks the signature, and that the issuer's key matches its certificate. */
-function isWhole(file: Omit<ClusterFile, "cluster">): boolean {
+function isIntact(file: Omit<ClusterFile, "cluster">): boolean {
   try {
     const hasKey = new X509Certificate(file.issuer).checkPrivateKey(createPrivateKey(file.issuerKey));
     return hasKey && isSignedBy(file.recoveryKey, signedIssuer({ ...file, cluster: "" }));

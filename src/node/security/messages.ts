@@ -39,6 +39,6 @@ export function messageOf<Of extends Kind>(value: unknown, kinds: readonly Of[])
   const fields = value as Readonly<Record<string, unknown>>;
   const kind = kinds.find((known) => known === fields.kind);
   if (kind === undefined) return undefined;
-  const isWhole = Object.entries(FIELDS[kind]).every(([name, type]) => typeof fields[name] === type);
-  return isWhole ? (value as Message<Of>) : undefined;
+  const isComplete = Object.entries(FIELDS[kind]).every(([name, type]) => typeof fields[name] === type);
+  return isComplete ? (value as Message<Of>) : undefined;
 }

@@ -7,14 +7,14 @@ import type { NodeId } from "../../base/ids.js";
 import type { Clock } from "../../ports/clock.js";
 import type { PeerNetwork } from "../../ports/peer-network.js";
 import { SIDE_CHANNEL_TAGS, SideChannel } from "../side-channel.js";
-import type { EndedCounts } from "./ended-names.js";
+import type { RevocationCounts } from "./revocation-list.js";
 import type { Trust } from "./trust.js";
 
 /** How long to wait for acknowledgments. A busy node responds slowly. */
 const ACK_TIMEOUT_MS = 5_000;
 
 interface RevocationMessage {
-  readonly counts: EndedCounts;
+  readonly counts: RevocationCounts;
   /** Whether the receiver should reply with its own counts. */
   readonly asks: boolean;
   /** In a request, the user being revoked. A reply repeats the name only if its sender has a record of that user. */
@@ -28,19 +28,19 @@ export interface RevocationResult {
 }
 
 export class Revocations {
-  readonly #trust: Pick<Trust, "ended" | "users">;
+  readonly #trust: Pick<Trust, "revocationList" | "users">;
   readonly #channel: SideChannel<RevocationMessage>;
   readonly #clock: Pick<Clock, "setTimer">;
-  readonly #listeners = new Set<(from: NodeId, counts: EndedCounts, name: unknown) => void>();
+  readonly #listeners = new Set<(from: NodeId, counts: RevocationCounts, name: unknown) => void>();
 
-  constructor(trust: Pick<Trust, "ended" | "users">, network: PeerNetwork, clock: Pick<Clock, "setTimer">) {
+  constructor(trust: Pick<Trust, "revocationList" | "users">, network: PeerNetwork, clock: Pick<Clock, "setTimer">) {
     this.#trust = trust;
     this.#clock = clock;
     this.#channel = new SideChannel(network, SIDE_CHANNEL_TAGS.revocations, {
       onConnected: (peer) => this.#channel.send(peer, this.#message()),
       onMessage: (from, { counts, asks, name }) => {
         if (!areCounts(counts)) return;
-        trust.ended.learn(counts);
+        trust.revocationList.merge(counts);
         const known = typeof name === "string" && trust.users.has(name) ? { name } : {};
         if (asks === true) this.#channel.send(from, { ...this.#message(), ...known });
         else for (const listener of this.#listeners) listener(from, counts, name);
@@ -54,7 +54,7 @@ export class Revocations {
 
   /** Revokes a user's certificates and tokens. Resolves when all connected peers have acknowledged, or on timeout. */
   revoke(name: string): Promise<RevocationResult> {
-    const count = this.#trust.ended.end(name);
+    const count = this.#trust.revocationList.revoke(name);
     const { peers } = this.#channel;
     const acknowledgedBy = new Set<NodeId>();
     let isKnownUser = this.#trust.users.has(name);
@@ -64,7 +64,7 @@ export class Revocations {
         this.#listeners.delete(onReply);
         resolve({ acknowledgedBy, isKnownUser });
       };
-      const onReply = (from: NodeId, counts: EndedCounts, knownName: unknown): void => {
+      const onReply = (from: NodeId, counts: RevocationCounts, knownName: unknown): void => {
         if ((counts[name] ?? 0) >= count) acknowledgedBy.add(from);
         isKnownUser ||= knownName === name;
         if ([...peers].every((peer) => acknowledgedBy.has(peer))) finish();
@@ -78,9 +78,9 @@ export class Revocations {
   }
 
   #message(): RevocationMessage {
-    return { counts: this.#trust.ended.counts, asks: false };
+    return { counts: this.#trust.revocationList.counts, asks: false };
   }
 }
 
-const areCounts = (value: unknown): value is EndedCounts =>
+const areCounts = (value: unknown): value is RevocationCounts =>
   typeof value === "object" && value !== null && Object.values(value).every(Number.isSafeInteger);

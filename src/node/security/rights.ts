@@ -4,43 +4,43 @@
  */
 
 import { includesSource, type Sources, type Submitter } from "../../job/submitter.js";
-import type { NodeHolder, Role, UserHolder } from "./certificates.js";
+import type { NodePrincipal, Role, UserPrincipal } from "./certificates.js";
 
 /** `local` is a caller on the admin socket or, on a node without credentials, any caller. */
-export type Caller = { readonly kind: "local" } | NodeHolder | UserHolder;
+export type Caller = { readonly kind: "local" } | NodePrincipal | UserPrincipal;
 
 /** What a call may access: everything, the caller's permitted sources, or the caller's own jobs. */
-type Extent = "all" | "own-sources" | "own-jobs";
+type Scope = "all" | "own-sources" | "own-jobs";
 
 /** A user gets the scopes of all their roles. `local` may use every listed call. */
-type Row = Readonly<Partial<Record<Role | "node", Extent>>>;
+type Row = Readonly<Partial<Record<Role | "node", Scope>>>;
 
-const EVERYBODY: Row = { metrics: "all", read: "all", submit: "all", admin: "all", node: "all" };
-const PEOPLE: Row = { read: "all", submit: "all", admin: "all" };
-const OVER_SOURCES: Row = { read: "own-sources", submit: "own-sources", admin: "all" };
-const SEE_JOBS: Row = { read: "own-sources", submit: "own-jobs", admin: "all" };
+const EVERYONE: Row = { metrics: "all", read: "all", submit: "all", admin: "all", node: "all" };
+const USERS: Row = { read: "all", submit: "all", admin: "all" };
+const BY_SOURCE: Row = { read: "own-sources", submit: "own-sources", admin: "all" };
+const JOB_READERS: Row = { read: "own-sources", submit: "own-jobs", admin: "all" };
 const NODES: Row = { node: "all" };
 const LOCAL: Row = {};
 
 export const RIGHTS: Readonly<Record<string, Row>> = {
-  "/healthz": EVERYBODY,
-  "/readyz": EVERYBODY,
-  "/metrics": EVERYBODY,
-  "/grpc.health.v1.Health/Check": EVERYBODY,
-  "/grpc.health.v1.Health/List": EVERYBODY,
-  "/grpc.health.v1.Health/Watch": EVERYBODY,
-  "/grpc.reflection.v1.ServerReflection/ServerReflectionInfo": PEOPLE,
-  "/grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo": PEOPLE,
-  "/logmr.v1.Cluster/ListMembers": OVER_SOURCES,
-  "/logmr.v1.Cluster/ListSources": OVER_SOURCES,
+  "/healthz": EVERYONE,
+  "/readyz": EVERYONE,
+  "/metrics": EVERYONE,
+  "/grpc.health.v1.Health/Check": EVERYONE,
+  "/grpc.health.v1.Health/List": EVERYONE,
+  "/grpc.health.v1.Health/Watch": EVERYONE,
+  "/grpc.reflection.v1.ServerReflection/ServerReflectionInfo": USERS,
+  "/grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo": USERS,
+  "/logmr.v1.Cluster/ListMembers": BY_SOURCE,
+  "/logmr.v1.Cluster/ListSources": BY_SOURCE,
   "/logmr.v1.Cluster/RetireMember": LOCAL,
   "/logmr.v1.Cluster/Revoke": { admin: "all" },
   "/logmr.v1.Cluster/ClearCache": { admin: "all", node: "all" },
   "/logmr.v1.Jobs/Submit": { submit: "own-sources", admin: "all" },
-  "/logmr.v1.Jobs/GetStatus": SEE_JOBS,
-  "/logmr.v1.Jobs/WatchStatus": SEE_JOBS,
-  "/logmr.v1.Jobs/GetResult": SEE_JOBS,
-  "/logmr.v1.Jobs/List": SEE_JOBS,
+  "/logmr.v1.Jobs/GetStatus": JOB_READERS,
+  "/logmr.v1.Jobs/WatchStatus": JOB_READERS,
+  "/logmr.v1.Jobs/GetResult": JOB_READERS,
+  "/logmr.v1.Jobs/List": JOB_READERS,
   "/logmr.v1.Jobs/Cancel": { submit: "own-jobs", admin: "all" },
   "/logmr.v1.Exchange/Who": NODES,
   "/logmr.v1.Exchange/Pull": NODES,
@@ -76,11 +76,11 @@ export interface OwnedJob {
 /** A caller's permissions for one call. */
 export class Permit {
   readonly #caller: Caller;
-  readonly #extents: ReadonlySet<Extent>;
+  readonly #scopes: ReadonlySet<Scope>;
 
-  constructor(caller: Caller, extents: ReadonlySet<Extent>) {
+  constructor(caller: Caller, scopes: ReadonlySet<Scope>) {
     this.#caller = caller;
-    this.#extents = extents;
+    this.#scopes = scopes;
   }
 
   /** The owner to record in the caller's jobs. Undefined for local callers and nodes. */
@@ -99,17 +99,17 @@ export class Permit {
   }
 
   get allowsAllJobs(): boolean {
-    return this.#extents.has("all");
+    return this.#scopes.has("all");
   }
 
   allowsJob({ submitter, sources }: OwnedJob): boolean {
     if (this.allowsAllJobs) return true;
-    const isOwn = this.#extents.has("own-jobs") && this.#caller.kind === "user" && submitter === this.#caller.name;
-    return isOwn || (this.#extents.has("own-sources") && sources.every((source) => this.allowsSource(source)));
+    const isOwn = this.#scopes.has("own-jobs") && this.#caller.kind === "user" && submitter === this.#caller.name;
+    return isOwn || (this.#scopes.has("own-sources") && sources.every((source) => this.allowsSource(source)));
   }
 
   get #sources(): Sources {
-    return this.#caller.kind !== "user" || this.#extents.has("all") ? "all" : this.#caller.sources;
+    return this.#caller.kind !== "user" || this.#scopes.has("all") ? "all" : this.#caller.sources;
   }
 }
 
@@ -119,6 +119,6 @@ export function permitFor(caller: Caller, call: string): Permit | undefined {
   if (row === undefined) return undefined;
   if (caller.kind === "local") return new Permit(caller, new Set(["all"]));
   const roles = caller.kind === "node" ? (["node"] as const) : caller.roles;
-  const extents = new Set(roles.flatMap((role) => row[role] ?? []));
-  return extents.size === 0 ? undefined : new Permit(caller, extents);
+  const scopes = new Set(roles.flatMap((role) => row[role] ?? []));
+  return scopes.size === 0 ? undefined : new Permit(caller, scopes);
 }

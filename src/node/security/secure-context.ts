@@ -1,6 +1,6 @@
 import { constants, X509Certificate } from "node:crypto";
 import { checkServerIdentity, type SecureContextOptions } from "node:tls";
-import { type Credential, holderOf, serverName } from "./certificates.js";
+import { type Credential, principalOf, serverName } from "./certificates.js";
 
 /** TLS options for both clients and servers. */
 export const secureContextOf = ({ certificate, key, issuer }: Credential): SecureContextOptions => ({
@@ -16,6 +16,6 @@ interface ServerCheck {
 
 /** Makes a client verify that the server is a node of the credential's cluster, regardless of its address. */
 export function serverCheck({ certificate }: Credential): ServerCheck {
-  const servername = serverName(holderOf(new X509Certificate(certificate))?.cluster ?? "");
+  const servername = serverName(principalOf(new X509Certificate(certificate))?.cluster ?? "");
   return { servername, checkServerIdentity: (_host, shown) => checkServerIdentity(servername, shown) };
 }

@@ -6,12 +6,12 @@
 import { randomBytes } from "node:crypto";
 import { parseHostPort } from "../../base/host-port.js";
 import type { NodeId } from "../../base/ids.js";
-import type { UserHolder } from "./certificates.js";
+import type { UserPrincipal } from "./certificates.js";
 import { issuerHash } from "./cluster-file.js";
 import type { Message } from "./messages.js";
 
 /** The permissions that a user token grants. */
-export interface UserGrant extends Pick<UserHolder, "name" | "roles" | "sources" | "maxJobs"> {
+export interface UserGrant extends Pick<UserPrincipal, "name" | "roles" | "sources" | "maxJobs"> {
   readonly validMs: number;
 }
 
@@ -50,11 +50,11 @@ export function decodeToken(text: string): Token | undefined {
 export const isTokenOf = (token: Token, issuer: string): boolean => issuerHash(issuer).startsWith(token.issuer);
 
 interface Entry extends NewToken {
-  readonly endsAtMs: number;
+  readonly expiresAtMs: number;
   readonly usedBy: Map<NodeId, { readonly name: string; readonly address: string; readonly at: Date }>;
 }
 
-export class TokenBook {
+export class TokenRegistry {
   readonly #entries = new Map<string, Entry>();
   readonly #nowMs: () => number;
 
@@ -65,9 +65,9 @@ export class TokenBook {
 
   /** Creates a token that is bound to `issuer`, and returns its text. */
   make(issuer: string, token: NewToken): string {
-    this.#forgetEnded();
+    this.#removeExpired();
     const secret = randomBytes(SECRET_BYTES).toString("hex");
-    this.#entries.set(secret, { ...token, endsAtMs: this.#nowMs() + token.redeemMs, usedBy: new Map() });
+    this.#entries.set(secret, { ...token, expiresAtMs: this.#nowMs() + token.redeemMs, usedBy: new Map() });
     return PREFIX + Buffer.from(secret + issuerHash(issuer).slice(0, HEX_DIGITS), "hex").toString("base64url");
   }
 
@@ -76,7 +76,7 @@ export class TokenBook {
    * response may have been lost.
    */
   redeem({ kind, secret }: Message<"join" | "sign-in">, by: Redeemer): NewToken | string {
-    this.#forgetEnded();
+    this.#removeExpired();
     const entry = this.#entries.get(secret);
     if (entry === undefined) {
       return (
@@ -102,8 +102,9 @@ export class TokenBook {
     }
   }
 
-  #forgetEnded(): void {
-    for (const [secret, { endsAtMs }] of this.#entries) if (endsAtMs <= this.#nowMs()) this.#entries.delete(secret);
+  #removeExpired(): void {
+    for (const [secret, { expiresAtMs }] of this.#entries)
+      if (expiresAtMs <= this.#nowMs()) this.#entries.delete(secret);
   }
 }
 
@@ -114,6 +115,6 @@ function usedText({ usedBy, user }: Entry): string {
     return `${name} (${parseHostPort(address).host}) at ${at.toISOString().slice(11, 16)}`;
   });
   const machine = another === undefined ? first?.name : "NODE";
-  const wayOut = user === undefined ? `remove ${machine}` : `revoke ${user.name}`;
-  return `the token was already used by ${texts.join(", ")} UTC. If you do not recognize this, run: logmr cluster ${wayOut}`;
+  const remedy = user === undefined ? `remove ${machine}` : `revoke ${user.name}`;
+  return `the token was already used by ${texts.join(", ")} UTC. If you do not recognize this, run: logmr cluster ${remedy}`;
 }

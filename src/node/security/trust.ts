@@ -5,15 +5,15 @@ import { join } from "node:path";
 import type { NodeId } from "../../base/ids.js";
 import { removeUnfinished, replaceFile } from "../../runtime/replace-file.js";
 import { type Credential, issueNodeCredential } from "./certificates.js";
-import { type ClusterFile, decodeClusterFile, encodeClusterFile, isLater, issuerHash } from "./cluster-file.js";
-import { EndedNames } from "./ended-names.js";
+import { type ClusterFile, decodeClusterFile, encodeClusterFile, isNewer, issuerHash } from "./cluster-file.js";
 import { FirstSeen } from "./first-seen.js";
 import { passFor } from "./passes.js";
-import { TokenBook } from "./tokens.js";
+import { RevocationList } from "./revocation-list.js";
+import { TokenRegistry } from "./tokens.js";
 
 const TRUST = "trust";
 const CLUSTER_FILE = "cluster.json";
-const ENDED_FILE = "ended.json";
+const REVOCATIONS_FILE = "ended.json";
 
 /** Only a secured node has a `Trust`. */
 export interface Trust {
@@ -24,7 +24,7 @@ export interface Trust {
   readonly credential: Credential;
   /** Proves membership on libp2p connections. */
   readonly pass: string;
-  readonly tokens: TokenBook;
+  readonly tokens: TokenRegistry;
   readonly firstSeen: FirstSeen;
   /** The users that this node has created a token for or authenticated. Used to detect mistyped names. */
   readonly users: FirstSeen;
@@ -34,13 +34,13 @@ export interface Trust {
    * Calls `listener` with the previous file when the issuer changes. Connections that use the old issuer must close.
    */
   onRenewed(listener: (before: ClusterFile) => void): void;
-  readonly ended: EndedNames;
+  readonly revocationList: RevocationList;
 }
 
 const trustDirectory = (dataDir: string): string => join(dataDir, TRUST);
 
 /** Stores `cluster.json` in a data directory, which secures the node from its next start. */
-export function keepClusterFile(dataDir: string, file: ClusterFile): void {
+export function saveClusterFile(dataDir: string, file: ClusterFile): void {
   const directory = trustDirectory(dataDir);
   mkdirSync(directory, { recursive: true, mode: 0o700 });
   replaceFile(join(directory, CLUSTER_FILE), encodeClusterFile(file), 0o600);
@@ -49,8 +49,8 @@ export function keepClusterFile(dataDir: string, file: ClusterFile): void {
 export const hasClusterFile = (dataDir: string): boolean => existsSync(join(trustDirectory(dataDir), CLUSTER_FILE));
 
 /** Deletes the credentials, so that the node can use a token to rejoin its cluster or join another one. */
-export function forgetTrust(dataDir: string): void {
-  for (const file of [CLUSTER_FILE, ENDED_FILE]) rmSync(join(trustDirectory(dataDir), file), { force: true });
+export function deleteTrust(dataDir: string): void {
+  for (const file of [CLUSTER_FILE, REVOCATIONS_FILE]) rmSync(join(trustDirectory(dataDir), file), { force: true });
 }
 
 /** Removes temporary files with secrets that a crash may have left behind. */
@@ -84,8 +84,8 @@ class NodeTrust implements Trust {
   readonly #dataDir: string;
   readonly id: NodeId;
   readonly #listeners: ((before: ClusterFile) => void)[] = [];
-  readonly ended: EndedNames;
-  readonly tokens = new TokenBook(() => performance.now());
+  readonly revocationList: RevocationList;
+  readonly tokens = new TokenRegistry(() => performance.now());
   readonly firstSeen: FirstSeen;
   readonly users: FirstSeen;
   #file: ClusterFile;
@@ -98,10 +98,10 @@ class NodeTrust implements Trust {
     this.#file = file;
     this.#credential = credential;
     this.#pass = passFor(file, id);
-    this.ended = new EndedNames(join(trustDirectory(dataDir), ENDED_FILE), issuerHash(file.issuer));
+    this.revocationList = new RevocationList(join(trustDirectory(dataDir), REVOCATIONS_FILE), issuerHash(file.issuer));
     this.firstSeen = new FirstSeen(join(trustDirectory(dataDir), "first-seen.json"));
     this.users = new FirstSeen(join(trustDirectory(dataDir), "users.json"));
-    this.ended.onEnded((name) => this.tokens.revoke(name));
+    this.revocationList.onRevoked((name) => this.tokens.revoke(name));
   }
 
   get file(): ClusterFile {
@@ -120,14 +120,14 @@ class NodeTrust implements Trust {
     if (file.recoveryKey !== this.#file.recoveryKey)
       throw new Error("this file was signed by another cluster's recovery key");
     const credential = await issueNodeCredential(file, this.id);
-    if (!isLater(file, this.#file)) throw new Error("this node already has a newer cluster file");
+    if (!isNewer(file, this.#file)) throw new Error("this node already has a newer cluster file");
     const before = this.#file;
-    keepClusterFile(this.#dataDir, file);
+    saveClusterFile(this.#dataDir, file);
     this.#file = file;
     this.#credential = credential;
     this.#pass = passFor(file, this.id);
     this.tokens.revoke();
-    this.ended.begin(issuerHash(file.issuer));
+    this.revocationList.reset(issuerHash(file.issuer));
     for (const listener of this.#listeners) listener(before);
   }
 

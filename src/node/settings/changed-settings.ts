@@ -4,7 +4,7 @@ import type { NodeConfig } from "./config.js";
 const RELOADED: ReadonlySet<string> = new Set<keyof NodeConfig>(["sources", "followLinks", "logLevel"]);
 
 /** Returns the {@link NodeConfig} keys that changed but take effect only after a restart. */
-export const changedForRestart = (before: NodeConfig, after: NodeConfig): readonly string[] =>
+export const settingsNeedingRestart = (before: NodeConfig, after: NodeConfig): readonly string[] =>
   (Object.keys(after) as (keyof NodeConfig)[]).filter(
     (name) => !RELOADED.has(name) && JSON.stringify(before[name]) !== JSON.stringify(after[name]),
   );

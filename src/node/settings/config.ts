@@ -67,18 +67,18 @@ export const NODE_SETTINGS = {
     "HOST:PORT",
     "listen for gRPC calls from clients and other nodes (default: port 7401 on the host of --listen)",
   ),
-  http: setting(
-    "address",
-    "HOST:PORT",
-    "serve health checks and metrics (default: port 7402 on the host of --listen)",
-  ),
+  http: setting("address", "HOST:PORT", "serve health checks and metrics (default: port 7402 on the host of --listen)"),
   advertise: setting("host", "HOST", "advertise this host to other nodes and clients (default: each listener's host)"),
   join: repeated(
     "address",
     "HOST:PORT",
     "join the node with this --listen address, or all addresses of a DNS name; retried indefinitely",
   ),
-  "peers-file": setting("text", "FILE", "join the nodes listed in FILE, one HOST:PORT per line; reloaded when it changes"),
+  "peers-file": setting(
+    "text",
+    "FILE",
+    "join the nodes listed in FILE, one HOST:PORT per line; reloaded when it changes",
+  ),
   name: setting("text", "NAME", "set the node's name, which is kept across restarts (default: the hostname)"),
   "data-dir": setting(
     "directory",
@@ -96,11 +96,7 @@ export const NODE_SETTINGS = {
     "DIR",
     "also follow symlinks that lead into DIR, such as /var/log/pods (default: only into source directories)",
   ),
-  "cache-size": setting(
-    "size",
-    "SIZE",
-    "limit the size of the query cache in --data-dir (default: 16GiB)",
-  ),
+  "cache-size": setting("size", "SIZE", "limit the size of the query cache in --data-dir (default: 16GiB)"),
   zone: setting("text", "ZONE", "label the node with its rack or data center, for logmr members"),
   threads: setting("count", "COUNT", "use this many scan threads (default: one per CPU)"),
   memory: setting(
@@ -143,11 +139,7 @@ export const NODE_SETTINGS = {
     "",
     "discard the node's identity, members and jobs; pass it once, for example to bring back a retired node",
   ),
-  "new-cluster": setting(
-    "switch",
-    "",
-    "create a secured cluster; ignored if --data-dir already has credentials",
-  ),
+  "new-cluster": setting("switch", "", "create a secured cluster; ignored if --data-dir already has credentials"),
   token: setting(
     "text",
     "TOKEN",
@@ -163,7 +155,11 @@ export const NODE_SETTINGS = {
     "FILE",
     "use the credentials from logmr cluster init instead of a token (default: cluster.json in --data-dir)",
   ),
-  insecure: setting("switch", "", "allow non-loopback listeners without credentials; anyone who can connect can read the logs"),
+  insecure: setting(
+    "switch",
+    "",
+    "allow non-loopback listeners without credentials; anyone who can connect can read the logs",
+  ),
 } as const satisfies Record<string, Setting>;
 
 export type SettingName = keyof typeof NODE_SETTINGS;
@@ -232,13 +228,18 @@ export const isSourceName = (text: string): boolean => /^[A-Za-z0-9][A-Za-z0-9._
 const SERVICE_LINK = /_(?:SERVICE_HOST|SERVICE_PORT(?:_.+)?|PORT(?:_\d+_(?:TCP|UDP)(?:_.+)?)?)$/;
 
 /** Variables that are not node settings. LOGMR_CONFIG names the configuration file; the client reads the others. */
-const NOT_OF_NODES: ReadonlySet<string> = new Set(["LOGMR_NODE", "LOGMR_FORMATS", "LOGMR_COUNTRIES", "LOGMR_CONFIG"]);
+const NON_NODE_VARIABLES: ReadonlySet<string> = new Set([
+  "LOGMR_NODE",
+  "LOGMR_FORMATS",
+  "LOGMR_COUNTRIES",
+  "LOGMR_CONFIG",
+]);
 
 /** Collects the LOGMR_ variables. Empty ones are ignored, because Compose sets variables that have no value to "". */
 export function environmentSettings(environment: Readonly<Record<string, string | undefined>>): SettingSource {
   const values: Record<string, unknown> = {};
   for (const [variable, text] of Object.entries(environment)) {
-    if (!variable.startsWith("LOGMR_") || NOT_OF_NODES.has(variable)) continue;
+    if (!variable.startsWith("LOGMR_") || NON_NODE_VARIABLES.has(variable)) continue;
     if (text === undefined || text === "" || SERVICE_LINK.test(variable)) continue;
     const name = variable.slice("LOGMR_".length).toLowerCase().replaceAll("_", "-");
     const known = (NODE_SETTINGS as Readonly<Record<string, Setting>>)[name];
@@ -256,7 +257,7 @@ export function parseNodeConfig(sources: readonly SettingSource[]): NodeConfig {
   const given = (name: SettingName): readonly string[] => {
     for (const source of sources) {
       const value = source.values[name];
-      if (value !== undefined) return textsOf(name, source, value);
+      if (value !== undefined) return validatedValues(name, source, value);
     }
     return [];
   };
@@ -309,16 +310,19 @@ function refuseUnknown(source: SettingSource): void {
 }
 
 /** Validates the values of one setting and returns them as strings. */
-function textsOf(name: SettingName, source: SettingSource, value: unknown): readonly string[] {
+function validatedValues(name: SettingName, source: SettingSource, value: unknown): readonly string[] {
   const { type, repeated: mayRepeat, placeholder, choices }: Setting = NODE_SETTINGS[name];
   const values: readonly unknown[] = Array.isArray(value) ? value : [value];
   if (values.length > 1 && !mayRepeat) {
-    throw new ConfigError("bad-value", `${source.label(name)} is given ${values.length} times but accepts only one value`);
+    throw new ConfigError(
+      "bad-value",
+      `${source.label(name)} is given ${values.length} times but accepts only one value`,
+    );
   }
   return values.map((one) => {
     const isPlain = typeof one === "string" || typeof one === "number" || typeof one === "boolean";
-    const wanted = mayRepeat ? `${placeholder}, or a list of them` : "a single value";
-    const problem = isPlain ? problemWith(type, String(one), choices) : `expected ${wanted}`;
+    const expected = mayRepeat ? `${placeholder}, or a list of them` : "a single value";
+    const problem = isPlain ? problemWith(type, String(one), choices) : `expected ${expected}`;
     if (problem === undefined) return String(one);
     throw new ConfigError("bad-value", `${source.label(name)} is ${JSON.stringify(one)}; ${problem}`);
   });
@@ -362,9 +366,9 @@ function declaredSources(own: readonly string[], shared: readonly string[]): rea
     ...shared.map((text) => namedDirectory(text, true)),
   ];
   const names = declared.map(({ name }) => name);
-  const twice = names.find((name, index) => names.indexOf(name) !== index);
-  if (twice === undefined) return declared;
-  throw new ConfigError("bad-value", `the source "${twice}" is declared twice; give each directory its own name`);
+  const duplicate = names.find((name, index) => names.indexOf(name) !== index);
+  if (duplicate === undefined) return declared;
+  throw new ConfigError("bad-value", `the source "${duplicate}" is declared twice; give each directory its own name`);
 }
 
 function namedDirectory(text: string, shared: boolean): NamedDirectory {

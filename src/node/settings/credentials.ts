@@ -9,8 +9,8 @@ import { ConfigError, type NodeConfig } from "./config.js";
  * The path of a provisioned cluster file: `--trust`, or a file that `logmr cluster init` wrote to the data directory.
  */
 export function givenClusterFile({ trust, dataDir }: Pick<NodeConfig, "trust" | "dataDir">): string | undefined {
-  const left = join(dataDir, "cluster.json");
-  return trust ?? (existsSync(left) ? left : undefined);
+  const inDataDir = join(dataDir, "cluster.json");
+  return trust ?? (existsSync(inDataDir) ? inDataDir : undefined);
 }
 
 /** Whether the node requires credentials from peers and clients. Throws a ConfigError for conflicting settings. */
@@ -19,7 +19,10 @@ export function isSecured(config: NodeConfig): boolean {
   const token = config.token ?? config.tokenFile;
   const isJoining = config.join.length > 0 || config.peersFile !== undefined;
   if (newCluster && isJoining) {
-    throw new ConfigError("bad-value", "--new-cluster and --join cannot be used together; either create a cluster or join one");
+    throw new ConfigError(
+      "bad-value",
+      "--new-cluster and --join cannot be used together; either create a cluster or join one",
+    );
   }
   if (config.token !== undefined && config.tokenFile !== undefined) {
     throw new ConfigError("bad-value", "--token and --token-file cannot be used together");

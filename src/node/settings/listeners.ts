@@ -5,7 +5,7 @@ import { lookup } from "node:dns/promises";
 import { formatHostPort, isLoopback, parseHostPort } from "../../base/host-port.js";
 import { ConfigError, type NodeConfig } from "./config.js";
 import { isSecured } from "./credentials.js";
-import { hostAmong, ownInterfaces } from "./own-host.js";
+import { chooseHost, ownInterfaces } from "./own-host.js";
 
 export interface Listeners {
   readonly listen: string;
@@ -80,12 +80,16 @@ async function hostThatReaches(address: string): Promise<string> {
 
 /** Returns the addresses to advertise: `--advertise`, the listener's host, or a concrete address for a wildcard. */
 export async function advertised(bound: Listeners, config: NodeConfig): Promise<Listeners> {
-  const tell = async (address: string): Promise<string> => {
+  const advertise = async (address: string): Promise<string> => {
     const { host, port } = parseHostPort(address);
     const isWildcard = host === "0.0.0.0" || host === "::";
     return formatHostPort({ host: config.advertise ?? (isWildcard ? await reachableHost(config.join) : host), port });
   };
-  return { listen: await tell(bound.listen), grpc: await tell(bound.grpc), http: await tell(bound.http) };
+  return {
+    listen: await advertise(bound.listen),
+    grpc: await advertise(bound.grpc),
+    http: await advertise(bound.http),
+  };
 }
 
 async function reachableHost(seeds: readonly string[]): Promise<string> {
@@ -93,5 +97,5 @@ async function reachableHost(seeds: readonly string[]): Promise<string> {
     const host = await hostThatReaches(seed).catch(() => undefined);
     if (host !== undefined) return host;
   }
-  return hostAmong(ownInterfaces());
+  return chooseHost(ownInterfaces());
 }

@@ -17,7 +17,7 @@ export interface OwnInterface {
 const LINK_LOCAL = /^(?:169\.254\.|fe80:)/i;
 
 /** Returns the address most likely to be reachable, preferring the default route and skipping bridges. */
-export function hostAmong(interfaces: readonly OwnInterface[]): string {
+export function chooseHost(interfaces: readonly OwnInterface[]): string {
   const candidates = interfaces
     .filter(({ isBridge }) => !isBridge)
     .sort((left, right) => Number(right.isDefault) - Number(left.isDefault))
@@ -37,20 +37,20 @@ export function ownInterfaces(): readonly OwnInterface[] {
   }));
 }
 
-const ANYWHERE = "00000000";
+const DEFAULT_ROUTE = "00000000";
 
 /** Parses /proc/net/route. Column 0 is the interface, 1 the destination, 6 the metric and 7 the mask. */
 export function defaultInterface(routes: string): string | undefined {
   const rows = routes.split("\n").map((line) => line.trim().split(/\s+/));
-  const defaults = rows.filter((row) => row[1] === ANYWHERE && row[7] === ANYWHERE);
+  const defaults = rows.filter((row) => row[1] === DEFAULT_ROUTE && row[7] === DEFAULT_ROUTE);
   return defaults.sort((left, right) => Number(left[6]) - Number(right[6]))[0]?.[0];
 }
 
 /** These files exist only on Linux. */
-function readOr(path: string, otherwise: string): string {
+function readOr(path: string, fallback: string): string {
   try {
     return readFileSync(path, "utf8");
   } catch {
-    return otherwise;
+    return fallback;
   }
 }

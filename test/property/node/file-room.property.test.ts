@@ -27,7 +27,7 @@ test("No commit makes the file longer that had room made for it: a full disk can
       const table = environment.root.openDB({ name: "values", encoding: "binary" });
       for (const writes of commits) {
         const bytes = writes.reduce((sum, one) => sum + (one.isRemoval ? 0 : one.bytes), 0);
-        environment.room.extendFor(bytes);
+        environment.preallocator.extendFor(bytes);
         const before = statSync(path).size;
         environment.root.transactionSync(() => {
           for (const { key, bytes, isRemoval } of writes)

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { memberLines } from "../../../src/cli/cluster/member-lines.js";
-import { chosen } from "../../../src/cli/commands/retire.js";
+import { findMember } from "../../../src/cli/commands/retire.js";
 import type { ListedMember } from "../../../src/node/adapters/grpc/wire-cluster.js";
 import { member } from "../cluster/membership-node.js";
 
@@ -44,9 +44,9 @@ describe("The member to retire", () => {
   const fresh = listed("two", {}, "id-bbbb");
 
   it("is the dead one of two that have the name, or the one whose id ends so", () => {
-    expect(chosen([old, fresh], "two")).toBe(old);
-    expect(chosen([old, fresh], "…bbbb")).toBe(fresh);
-    expect(() => chosen([fresh, listed("two", {}, "id-cccc")], "two")).toThrow("2 members are named two");
-    expect(() => chosen([old], "tow")).toThrow('no member is named "tow"; the members are two');
+    expect(findMember([old, fresh], "two")).toBe(old);
+    expect(findMember([old, fresh], "…bbbb")).toBe(fresh);
+    expect(() => findMember([fresh, listed("two", {}, "id-cccc")], "two")).toThrow("2 members are named two");
+    expect(() => findMember([old], "tow")).toThrow('no member is named "tow"; the members are two');
   });
 });

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { defaultNode } from "../../../src/client/remote/default-node.js";
 import { SignedAccess } from "../../../src/client/remote/node-access.js";
-import { keepSignedIn } from "../../../src/client/remote/signed-in.js";
+import { saveSignedIn } from "../../../src/client/remote/signed-in.js";
 import { GrpcExchange } from "../../../src/node/adapters/grpc/exchange.js";
 import { openGrpcServer } from "../../../src/node/adapters/grpc/server.js";
 import { type ClusterFile, makeCluster, renewCluster } from "../../../src/node/security/cluster-file.js";
@@ -40,7 +40,7 @@ async function nodeOf(file: ClusterFile | undefined): Promise<string> {
 }
 
 async function signIn(file: ClusterFile, nodes: readonly string[], validMs = 90 * DAY_MS): Promise<void> {
-  keepSignedIn(file.cluster, await credentialOf(file, { roles: ["read"] }, validMs), nodes);
+  saveSignedIn(file.cluster, await credentialOf(file, { roles: ["read"] }, validMs), nodes);
 }
 
 /** The members that the node knows, or why it cannot be asked. */
@@ -63,7 +63,9 @@ test("A cluster with credentials is never asked in plain text", async () => {
   const { file } = await makeCluster();
   const address = await nodeOf(undefined);
   await signIn(file, [address]);
-  expect(await membersAt(address)).toBe(`${address} does not use TLS, but cluster ${file.cluster} is secured; no request was sent`);
+  expect(await membersAt(address)).toBe(
+    `${address} does not use TLS, but cluster ${file.cluster} is secured; no request was sent`,
+  );
 });
 
 test("A node of another cluster is not asked where one of ours was", async () => {
@@ -79,7 +81,9 @@ test("A certificate that has ended, or is of an issuer before, says so", async (
   await signIn(file, [address]);
   expect(await membersAt(address)).toMatch(/because the cluster replaced its issuer; sign in again$/);
   await signIn(file, [address], -DAY_MS);
-  expect(await membersAt(address)).toBe(`your certificate expired on ${new Date(Date.now() - DAY_MS).toISOString().slice(0, 10)}; sign in again`);
+  expect(await membersAt(address)).toBe(
+    `your certificate expired on ${new Date(Date.now() - DAY_MS).toISOString().slice(0, 10)}; sign in again`,
+  );
 });
 
 test("A certificate that ends within two weeks is warned of", async () => {

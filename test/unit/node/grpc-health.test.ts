@@ -12,7 +12,7 @@ test("A node is healthy from when it serves clients until it turns them away, an
   try {
     answerWith(server, {});
     expect(await states()).toEqual([{ status: "SERVING" }, { status: "SERVING" }]);
-    server.turnAway();
+    server.reportNotServing();
     expect(await states()).toEqual([{ status: "NOT_SERVING" }, { status: "NOT_SERVING" }]);
   } finally {
     health.close();

@@ -21,10 +21,10 @@ describe("The journal of a node", () => {
   test("tells by name who comes and goes, once, and nothing of the node itself", () => {
     const dead = view(member("web-1", "alive"), member("web-2", "dead"));
     const lines = journalLines((journal) => {
-      journal.see(view(member("web-1", "alive"), member("web-2", "alive")));
-      journal.see(dead);
-      journal.see(dead);
-      journal.see(view(member("web-1", "alive"), member("web-2", "dead")));
+      journal.observeMembers(view(member("web-1", "alive"), member("web-2", "alive")));
+      journal.observeMembers(dead);
+      journal.observeMembers(dead);
+      journal.observeMembers(view(member("web-1", "alive"), member("web-2", "dead")));
     });
     expect(lines).toEqual([
       "info  web-2 is alive (member=web-2 id=id-web-2 state=alive listen=web-2:7400)",

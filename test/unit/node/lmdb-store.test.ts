@@ -160,7 +160,9 @@ test("A file of another program is refused by name, and left as it was", async (
   await foreign.close();
   const before = readFileSync(storePath());
   await expect(openLmdbStore(dataDir)).rejects.toThrow(ForeignStoreError);
-  await expect(openLmdbStore(dataDir)).rejects.toThrow(/store\.lmdb is an LMDB file but not a logmr store .*hello.*--data-dir/);
+  await expect(openLmdbStore(dataDir)).rejects.toThrow(
+    /store\.lmdb is an LMDB file but not a logmr store .*hello.*--data-dir/,
+  );
   expect(Buffer.compare(readFileSync(storePath()), before)).toBe(0);
 });
 
@@ -260,7 +262,7 @@ test("Of vertices whose uses are forgotten others go first, all in their turn", 
       expect(kept.length).toBeGreaterThan(3);
       expect(kept.length).toBeLessThan(8);
     },
-    { vertexQuotaBytes: 8 * PARTIAL.length, vertexUses: 3 },
+    { vertexQuotaBytes: 8 * PARTIAL.length, lruSize: 3 },
   );
 });
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { defaultInterface, hostAmong, type OwnInterface } from "../../../src/node/settings/own-host.js";
+import { chooseHost, defaultInterface, type OwnInterface } from "../../../src/node/settings/own-host.js";
 
 const ipv4 = (address: string, internal = false) => ({ address, family: "IPv4", internal }) as const;
 const ipv6 = (address: string) => ({ address, family: "IPv6", internal: false }) as const;
@@ -30,7 +30,7 @@ describe("A node that listens on all addresses announces", () => {
     ],
     ["loopback where there is nothing else", "127.0.0.1", [LOOPBACK, DOCKER]],
   ])("%s", (_case, address, interfaces) => {
-    expect(hostAmong(interfaces)).toBe(address);
+    expect(chooseHost(interfaces)).toBe(address);
   });
 });
 

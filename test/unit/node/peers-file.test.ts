@@ -2,7 +2,7 @@ import { mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { keptName } from "../../../src/node/data-dir/node-name.js";
+import { resolveName } from "../../../src/node/data-dir/node-name.js";
 import { readPeersFile, watchPeersFile } from "../../../src/node/data-dir/peers-file.js";
 import { ConfigError } from "../../../src/node/settings/config.js";
 
@@ -54,6 +54,8 @@ describe("a file of peers", () => {
 });
 
 test("A node keeps the name that it was given last, and has the fallback before", () => {
-  const names = [undefined, "first", undefined, "second", undefined].map((given) => keptName(directory, given, "host"));
+  const names = [undefined, "first", undefined, "second", undefined].map((given) =>
+    resolveName(directory, given, "host"),
+  );
   expect(names).toEqual(["host", "first", "first", "second", "second"]);
 });

@@ -1,7 +1,7 @@
 import type { MessageStream } from "@libp2p/interface";
 import { describe, expect, it } from "vitest";
-import { withLazyWindows } from "../../../src/node/adapters/libp2p/lazy-windows.js";
-import { inWholeWrites } from "../../../src/node/adapters/libp2p/whole-writes.js";
+import { withBatchedWindowUpdates } from "../../../src/node/adapters/libp2p/batched-window-updates.js";
+import { withCoalescedWrites } from "../../../src/node/adapters/libp2p/coalesced-writes.js";
 
 type Sent = Parameters<MessageStream["send"]>[0];
 
@@ -37,7 +37,7 @@ function frame(type: number, flags: number, stream: number, length: number): Uin
 
 describe("Window updates of yamux", () => {
   it("are held back until a quarter of the window was used, of each stream by itself, and then sent as one", () => {
-    const { link, sent } = linked(withLazyWindows);
+    const { link, sent } = linked(withBatchedWindowUpdates);
     for (let update = 0; update < 6; update += 1) {
       expect(link.send(frame(WINDOW_UPDATE, NO_FLAGS, 3, 10_000))).toBe(true);
       expect(link.send(frame(WINDOW_UPDATE, NO_FLAGS, 5, 500))).toBe(true);
@@ -50,7 +50,7 @@ describe("Window updates of yamux", () => {
   });
 
   it("go at once where they open or close a stream, with what was held back", () => {
-    const { link, sent } = linked(withLazyWindows);
+    const { link, sent } = linked(withBatchedWindowUpdates);
     link.send(frame(WINDOW_UPDATE, NO_FLAGS, 7, 100));
     link.send(frame(WINDOW_UPDATE, FIN, 7, 0));
     link.send(frame(WINDOW_UPDATE, FIN, 7, 0));
@@ -58,7 +58,7 @@ describe("Window updates of yamux", () => {
   });
 
   it("are the only frames that wait", () => {
-    const { link, sent } = linked(withLazyWindows);
+    const { link, sent } = linked(withBatchedWindowUpdates);
     const others = [
       frame(2, NO_FLAGS, 0, 1),
       frame(0, NO_FLAGS, 3, 0),
@@ -72,7 +72,7 @@ describe("Window updates of yamux", () => {
 
 describe("What is sent in pieces", () => {
   it("goes out as one, and what is whole as it is", () => {
-    const { link, sent } = linked(inWholeWrites);
+    const { link, sent } = linked(withCoalescedWrites);
     const whole = new Uint8Array([9, 9]);
     link.send(inPieces(new Uint8Array([0, 3]), new Uint8Array([1, 2, 3])));
     link.send(whole);

@@ -22,7 +22,7 @@ import { isSourceName } from "../../settings/config.js";
 import { type Refusal, refusal } from "./error-details.js";
 
 /** The error for an operation that requires a secured cluster. */
-export function openNode(): Refusal {
+export function unsecuredNodeError(): Refusal {
   const problem = "this node has no credentials; start it with --new-cluster to create a secured cluster";
   return refusal(status.FAILED_PRECONDITION, problem, { reason: "OPEN_NODE" });
 }
@@ -36,7 +36,7 @@ export function adminService(trust: Trust | undefined, listen: string, view: () 
     <Request, Response>(answer: (trust: Trust, request: Request) => Response | Promise<Response>) =>
     ({ request }: ServerUnaryCall<Request, Response>, callback: sendUnaryData<Response>): void => {
       if (trust === undefined) {
-        callback(openNode());
+        callback(unsecuredNodeError());
         return;
       }
       const refuse = (error: unknown): void => {
@@ -69,9 +69,11 @@ export function adminService(trust: Trust | undefined, listen: string, view: () 
 
 /** Validates a grant and applies the defaults. */
 function grantOf({ name, roles, sources, validMs, maxJobs }: WireGrant): UserGrant {
-  if (!isUserName(name)) throw new Error("a user name must start with a letter or digit, and have up to 64 letters, digits and . _ @ + -");
+  if (!isUserName(name))
+    throw new Error("a user name must start with a letter or digit, and have up to 64 letters, digits and . _ @ + -");
   const known = roles.filter(isRole);
-  if (known.length === 0 || known.length < roles.length) throw new Error("the valid roles are metrics, read, submit and admin");
+  if (known.length === 0 || known.length < roles.length)
+    throw new Error("the valid roles are metrics, read, submit and admin");
   const isAll = sources.length === 0 || sources.join() === "*";
   const invalid = isAll ? undefined : sources.find((source) => !isSourceName(source));
   if (invalid !== undefined)

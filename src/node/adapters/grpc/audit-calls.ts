@@ -8,7 +8,7 @@ import { AUDITED } from "../../security/rights.js";
 import { callName } from "./call-name.js";
 
 /** The only message fields that are logged. Other fields may contain secrets. */
-interface Named {
+interface AuditedFields {
   readonly jobId?: string;
   readonly request?: { readonly sql?: string; readonly also?: readonly string[] };
 }
@@ -30,34 +30,34 @@ export function auditing({ file, log }: Audit, callers: Callers, isLocal: boolea
   return ({ path }, call) => {
     const caller = callers.callerOf(call.getAuthContext().sslPeerCertificate);
     if ("kind" in caller && caller.kind === "node") return new ServerInterceptingCall(call);
-    const person = "kind" in caller && caller.kind === "user" ? caller : undefined;
+    const user = "kind" in caller && caller.kind === "user" ? caller : undefined;
     const from = isLocal ? null : call.getPeer();
     let job: string | null = null;
     let sql: string | null = null;
-    let isOver = false;
-    const look = ({ jobId, request }: Named): void => {
+    let isLogged = false;
+    const capture = ({ jobId, request }: AuditedFields): void => {
       job ??= jobId || null;
       sql ??= request?.sql === undefined ? null : [request.sql, ...(request.also ?? [])].join("; ");
     };
     const end = (code: status): void => {
       const isRefused = code === status.PERMISSION_DENIED || code === status.UNAUTHENTICATED;
-      if (isOver || !(isRefused || AUDITED.has(path))) return;
-      isOver = true;
-      const who = { name: person?.name ?? null, from };
-      const what = { call: callName(path), job, sql, sources: person?.sources ?? null };
+      if (isLogged || !(isRefused || AUDITED.has(path))) return;
+      isLogged = true;
+      const who = { name: user?.name ?? null, from };
+      const what = { call: callName(path), job, sql, sources: user?.sources ?? null };
       write({ time: new Date().toISOString(), ...who, ...what, outcome: status[code] });
     };
     return new ServerInterceptingCall(call, {
       start: (next) =>
         next({
-          onReceiveMessage: (message: Named, pass) => {
-            look(message);
+          onReceiveMessage: (message: AuditedFields, pass) => {
+            capture(message);
             pass(message);
           },
           onCancel: () => end(status.CANCELLED),
         }),
-      sendMessage: (message: Named, next) => {
-        look(message);
+      sendMessage: (message: AuditedFields, next) => {
+        capture(message);
         next(message);
       },
       sendStatus: (sent, next) => {

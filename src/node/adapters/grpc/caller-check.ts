@@ -6,7 +6,7 @@ import {
   type ServerInterceptor,
   status,
 } from "@grpc/grpc-js";
-import { type Callers, callersOf, REVOKED_TEXT, type PeerCertificate } from "../../security/callers.js";
+import { type Callers, callersOf, type PeerCertificate, REVOKED_TEXT } from "../../security/callers.js";
 import { type Caller, type Permit, permitFor } from "../../security/rights.js";
 import type { Trust } from "../../security/trust.js";
 import { type Audit, auditing } from "./audit-calls.js";
@@ -18,12 +18,12 @@ interface Call {
   getAuthContext(): { readonly sslPeerCertificate?: PeerCertificate };
 }
 
-type EndableCall = Pick<ServerInterceptingCallInterface, "sendStatus">;
+type AbortableCall = Pick<ServerInterceptingCallInterface, "sendStatus">;
 
 export class CallerCheck {
   readonly #callers: Callers;
   /** In-flight calls by user name, so that a revocation can abort them. */
-  readonly #open = new Map<string, Set<EndableCall>>();
+  readonly #open = new Map<string, Set<AbortableCall>>();
 
   /** The audit interceptor comes first, so that it sees denied calls. */
   readonly interceptors: ServerInterceptor[];
@@ -35,7 +35,7 @@ export class CallerCheck {
       ...(audit === undefined ? [] : [auditing(audit, this.#callers, isLocal)]),
       (method, call) => this.#intercept(method.path, call),
     ];
-    trust?.ended.onEnded((name) => {
+    trust?.revocationList.onRevoked((name) => {
       for (const call of this.#open.get(name) ?? []) call.sendStatus(unauthenticated(REVOKED_TEXT));
     });
   }
@@ -51,24 +51,24 @@ export class CallerCheck {
 
   #intercept(path: string, call: ServerInterceptingCallInterface): ServerInterceptingCall {
     const permit = this.#permitOf(call, path);
-    if (!("details" in permit)) return this.#followed(call, permit.submitter?.name);
+    if (!("details" in permit)) return this.#track(call, permit.submitter?.name);
     return new ServerInterceptingCall(call, {
       start: (next) => next({ onReceiveMetadata: () => call.sendStatus(permit) }),
     });
   }
 
-  #followed(call: ServerInterceptingCallInterface, name: string | undefined): ServerInterceptingCall {
+  #track(call: ServerInterceptingCallInterface, name: string | undefined): ServerInterceptingCall {
     if (name === undefined) return new ServerInterceptingCall(call);
     const calls = this.#open.get(name) ?? new Set();
     this.#open.set(name, calls.add(call));
-    const forget = (): void => {
+    const untrack = (): void => {
       calls.delete(call);
       if (calls.size === 0) this.#open.delete(name);
     };
     return new ServerInterceptingCall(call, {
-      start: (next) => next({ onCancel: forget }),
+      start: (next) => next({ onCancel: untrack }),
       sendStatus: (sent, next) => {
-        forget();
+        untrack();
         next(sent);
       },
     });
@@ -86,5 +86,7 @@ const unauthenticated = (problem: string): Refusal =>
 
 function forbidden(caller: Caller, path: string): Refusal {
   const who = caller.kind === "user" ? `${caller.name} (${caller.roles.join(", ")})` : `a ${caller.kind} caller`;
-  return refusal(status.PERMISSION_DENIED, `${who} does not have permission to call ${callName(path)}`, { reason: "FORBIDDEN" });
+  return refusal(status.PERMISSION_DENIED, `${who} does not have permission to call ${callName(path)}`, {
+    reason: "FORBIDDEN",
+  });
 }

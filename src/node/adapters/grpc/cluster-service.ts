@@ -10,11 +10,11 @@ import type { ClockSkew } from "../../clock-skew.js";
 import type { NodeService } from "../../node-service.js";
 import { isUserName } from "../../security/certificates.js";
 import type { Revocations } from "../../security/revocations.js";
-import { openNode } from "./admin-service.js";
+import { unsecuredNodeError } from "./admin-service.js";
 import type { CallerCheck } from "./caller-check.js";
 import { refusal } from "./error-details.js";
+import { fitInMessage } from "./fit-in-message.js";
 import { type MemberNotes, memberToWire, sourceFileToWire } from "./wire-cluster.js";
-import { withinMessage } from "./within-message.js";
 
 export interface ServedNode {
   readonly node: NodeService;
@@ -61,7 +61,9 @@ export function clusterService(
         );
       } else if (member.id === self) {
         callback(
-          refusal(status.FAILED_PRECONDITION, "a node cannot retire itself; send the request to another node", { reason: "OWN_MEMBER" }),
+          refusal(status.FAILED_PRECONDITION, "a node cannot retire itself; send the request to another node", {
+            reason: "OWN_MEMBER",
+          }),
         );
       } else {
         node.retire(member.id, (copies) => callback(null, { copies }));
@@ -69,7 +71,7 @@ export function clusterService(
     },
     revoke: ({ request: { name } }, callback) => {
       if (revocations === undefined) {
-        callback(openNode());
+        callback(unsecuredNodeError());
       } else if (!isUserName(name)) {
         const problem = `${JSON.stringify(name.slice(0, 100))} is not a valid user name`;
         callback(refusal(status.INVALID_ARGUMENT, problem, { reason: "INVALID_ARGUMENT" }));
@@ -86,8 +88,8 @@ export function clusterService(
       const view = node.view();
       const permit = callers.permit(call);
       const { submitter } = permit;
-      const isAsked = (name: string): boolean => call.request.name === "" || name === call.request.name;
-      const names = sourceNames(view).filter((name) => isAsked(name) && permit.allowsSource(name));
+      const isRequested = (name: string): boolean => call.request.name === "" || name === call.request.name;
+      const names = sourceNames(view).filter((name) => isRequested(name) && permit.allowsSource(name));
       const answers = names.map((source) => {
         const question = { source, glob: "**", detail: "names", ...(submitter && { submitter }) } as const;
         return new Promise<FoundFiles>((resolve) => finder.find(view, question, resolve));
@@ -97,7 +99,7 @@ export function clusterService(
         const listed = all.filter(
           ({ description }) => description.problem === undefined || description.note === undefined,
         );
-        const files = withinMessage(listed.map(sourceFileToWire), (file) => WireFile.encode(file).finish().length);
+        const files = fitInMessage(listed.map(sourceFileToWire), (file) => WireFile.encode(file).finish().length);
         const notes = [...found.flatMap((answer) => answer.notes), ...fileNotes(all)];
         const unreachable = names.filter((_, index) => (found[index]?.unreachable.length ?? 0) > 0);
         callback(null, { files, unreachable, omitted: listed.length - files.length, notes });

@@ -8,16 +8,16 @@ import type { FileDescription } from "../../../ports/source-catalog.js";
 import { monotonicMs } from "../../../runtime/clock.js";
 import { allMessagesOf } from "./file-descriptions.js";
 import { FrameJoiner, framesOf, MAX_RECORD_BYTES, writeAll } from "./frames.js";
-import { OWN_START } from "./own-start.js";
+import { PROCESS_START } from "./process-start.js";
 import { servePull, servePulls } from "./serve-pulls.js";
 import { submitterFromWire } from "./wire-submitter.js";
 
 /** Timeout for receiving a record. A slower upload would hold memory after its sender has given up. */
-const RECORD_MS = 60_000;
+const RECORD_TIMEOUT_MS = 60_000;
 
 const NOT_STARTED = { code: status.UNAVAILABLE, details: "the node is starting or shutting down" };
 
-const runningMs = (): bigint => BigInt(Math.round(monotonicMs() - OWN_START.atMs));
+const runningMs = (): bigint => BigInt(Math.round(monotonicMs() - PROCESS_START.atMs));
 
 /** `handlers` returns undefined while the node is starting or shutting down. */
 export function exchangeServer(handlers: () => ExchangeHandlers | undefined): ExchangeServer {
@@ -25,7 +25,7 @@ export function exchangeServer(handlers: () => ExchangeHandlers | undefined): Ex
     who: (_call, callback) => {
       const serving = handlers();
       if (serving === undefined) callback(NOT_STARTED);
-      else callback(null, { ...serving.onWho(), start: OWN_START.id, runningMs: runningMs() });
+      else callback(null, { ...serving.onWho(), start: PROCESS_START.id, runningMs: runningMs() });
     },
     pull: (call) => {
       const serving = handlers();
@@ -50,8 +50,8 @@ export function exchangeServer(handlers: () => ExchangeHandlers | undefined): Ex
         callback({ code, details });
       };
       const timer = setTimeout(() => {
-        refuse(status.DEADLINE_EXCEEDED, `the record did not arrive within ${RECORD_MS / 1000} s`);
-      }, RECORD_MS);
+        refuse(status.DEADLINE_EXCEEDED, `the record did not arrive within ${RECORD_TIMEOUT_MS / 1000} s`);
+      }, RECORD_TIMEOUT_MS);
       call.on("data", ({ data }: { data: Uint8Array }) => {
         if (!joiner.push(data)) refuse(status.RESOURCE_EXHAUSTED, `the record exceeds ${MAX_RECORD_BYTES} bytes`);
       });

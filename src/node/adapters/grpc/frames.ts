@@ -49,11 +49,11 @@ export function* framesOf(bytes: Uint8Array, frameBytes = FRAME_BYTES): Generato
 /** Collects frames. `push` drops the frame and returns false if it would exceed the limit. */
 export class FrameJoiner {
   readonly #frames: Uint8Array[] = [];
-  readonly #capBytes: number;
+  readonly #maxBytes: number;
   #lengthBytes = 0;
 
-  constructor(capBytes: number) {
-    this.#capBytes = capBytes;
+  constructor(maxBytes: number) {
+    this.#maxBytes = maxBytes;
   }
 
   get lengthBytes(): number {
@@ -61,7 +61,7 @@ export class FrameJoiner {
   }
 
   push(frame: Uint8Array): boolean {
-    if (this.#lengthBytes + frame.length > this.#capBytes) return false;
+    if (this.#lengthBytes + frame.length > this.#maxBytes) return false;
     this.#frames.push(frame);
     this.#lengthBytes += frame.length;
     return true;

@@ -17,11 +17,11 @@ import type { AbsentMember, NodeService, SubmitRefusal, Submitted } from "../../
 import type { Permit } from "../../security/rights.js";
 import type { CallerCheck } from "./caller-check.js";
 import { type Refusal, refusal } from "./error-details.js";
+import { fitInMessage } from "./fit-in-message.js";
 import { writeAll } from "./frames.js";
 import { resultMessagesOf } from "./result-pages.js";
 import { waitingMetadata } from "./waiting-metadata.js";
 import { requestFromWire, statusToWire } from "./wire-jobs.js";
-import { withinMessage } from "./within-message.js";
 
 const MAX_SQL_BYTES = 64 * 1024;
 const MAX_CLIENT_KEY_BYTES = 256;
@@ -33,7 +33,7 @@ const MAX_TITLE_BYTES = 256;
 const RETRY_MS = 1_000;
 const REFUSE_AHEAD_MS = 1_000;
 /** Maximum number of members listed in an error, which must fit in a header. */
-const MAX_NAMED = 8;
+const MAX_LISTED = 8;
 
 /** The format produced by `jobIdOf`. Other ids are rejected without asking any peer. */
 const JOB_ID = /^[0-9a-f]{20}$/;
@@ -59,16 +59,16 @@ const CODES = {
 
 export function jobsService(node: NodeService, callers: CallerCheck): JobsServer {
   /** Calls `go` if the caller may access the job, and `refuse` otherwise. */
-  const withJob = (call: PermittedCall, refuse: (refused: Refusal) => void, go: (id: JobId) => void): void => {
+  const withJob = (call: PermittedCall, refuse: (refused: Refusal) => void, proceed: (id: JobId) => void): void => {
     const id = call.request.jobId as JobId;
     const permit = callers.permit(call);
     if (!JOB_ID.test(id)) refuse(unknownJob(id));
-    else if (permit.allowsAllJobs) go(id);
+    else if (permit.allowsAllJobs) proceed(id);
     else {
       node.status(id, (found, silent) => {
         if (found === undefined) refuse(notFound(id, silent));
-        else if (permit.allowsJob(found)) go(id);
-        else refuse(otherJob(permit, found));
+        else if (permit.allowsJob(found)) proceed(id);
+        else refuse(forbiddenJob(permit, found));
       });
     }
   };
@@ -79,23 +79,23 @@ export function jobsService(node: NodeService, callers: CallerCheck): JobsServer
         callback(checked);
         return;
       }
-      let isTold = false;
-      const gone = new AbortController();
+      let hasSentMetadata = false;
+      const disconnected = new AbortController();
       const { submitter, maxJobs } = callers.permit(call);
       const terms = {
         ...(maxJobs === undefined ? {} : { maxJobs }),
-        gone: gone.signal,
-        patience: patienceOf(call.request.waitMs, call.getDeadline()),
+        gone: disconnected.signal,
+        patience: waitLimitsOf(call.request.waitMs, call.getDeadline()),
         onWaiting: (members: readonly AbsentMember[]) => {
-          if (!isTold) call.sendMetadata(waitingMetadata(members));
-          isTold = true;
+          if (!hasSentMetadata) call.sendMetadata(waitingMetadata(members));
+          hasSentMetadata = true;
         },
       };
       const answer = (outcome: Submitted | SubmitRefusal): void => {
         if ("code" in outcome) callback(submitRefusal(outcome));
         else callback(null, { jobId: outcome.jobId, copies: outcome.copies });
       };
-      call.on("cancelled", () => gone.abort());
+      call.on("cancelled", () => disconnected.abort());
       const request = submitter === undefined ? checked : { ...checked, submitter };
       node.submit(call.request.clientKey || randomUUID(), request, answer, terms);
     },
@@ -119,8 +119,8 @@ export function jobsService(node: NodeService, callers: CallerCheck): JobsServer
       const refuse = (refused: Refusal): unknown => call.emit("error", refused);
       withJob(call, refuse, (id) => {
         const { preview, also } = call.request;
-        const ask = preview ? node.preview.bind(node) : node.result.bind(node);
-        const stop = ask(id, (job, silent) => {
+        const fetchResult = preview ? node.preview.bind(node) : node.result.bind(node);
+        const stop = fetchResult(id, (job, silent) => {
           if (job === undefined) refuse(notFound(id, silent));
           else if (job.table === undefined) refuse(noResult(job.status));
           else writeResult(call, job.status, job.table, also);
@@ -135,7 +135,7 @@ export function jobsService(node: NodeService, callers: CallerCheck): JobsServer
     list: (call, callback) => {
       const permit = callers.permit(call);
       const seen = node.jobs().filter((job) => permit.allowsJob(job));
-      const jobs = withinMessage(seen.map(statusToWire), (job) => WireStatus.encode(job).finish().length);
+      const jobs = fitInMessage(seen.map(statusToWire), (job) => WireStatus.encode(job).finish().length);
       callback(null, { jobs });
     },
   };
@@ -157,7 +157,7 @@ function writeResult(
 }
 
 /** Stops waiting shortly before the call's deadline, so that the caller receives the reason rather than a timeout. */
-function patienceOf(waitMs: bigint | undefined, deadline: Deadline): Patience {
+function waitLimitsOf(waitMs: bigint | undefined, deadline: Deadline): Patience {
   const leftMs = Number(deadline) - Date.now() - REFUSE_AHEAD_MS;
   return {
     ...(waitMs === undefined ? {} : { waitMs: Number(waitMs) }),
@@ -205,7 +205,7 @@ function checkSubmit(wire: Parameters<typeof requestFromWire>[0] | undefined, cl
 
 const invalid = (details: string): Refusal => refusal(status.INVALID_ARGUMENT, details, { reason: "INVALID_ARGUMENT" });
 
-function otherJob({ submitter }: Permit, { id }: JobStatus): Refusal {
+function forbiddenJob({ submitter }: Permit, { id }: JobStatus): Refusal {
   const details = `${submitter?.name ?? "this caller"} does not have permission to access job ${id}`;
   return refusal(status.PERMISSION_DENIED, details, { reason: "FORBIDDEN", metadata: { job_id: id } });
 }
@@ -238,7 +238,7 @@ function unknownJob(id: JobId): Refusal {
 function notFound(id: JobId, silent: readonly NodeId[] = []): Refusal {
   if (silent.length === 0) return unknownJob(id);
   const details = `job "${id}" was not found, but ${silent.length} members that might have it are not responding; retry in ${RETRY_MS} ms`;
-  const metadata = { job_id: id, silent: silent.slice(0, MAX_NAMED).join(","), retry_ms: String(RETRY_MS) };
+  const metadata = { job_id: id, silent: silent.slice(0, MAX_LISTED).join(","), retry_ms: String(RETRY_MS) };
   return refusal(status.UNAVAILABLE, details, { reason: "JOB_UNANSWERED", metadata });
 }
 

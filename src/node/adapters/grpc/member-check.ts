@@ -5,7 +5,7 @@ import type { PortProblem } from "../../../cluster/reachability/blocked-port.js"
 import type { MemberCheck } from "../../../ports/member-check.js";
 import type { Credential } from "../../security/certificates.js";
 import type { Trust } from "../../security/trust.js";
-import { greet, HTTP2_GREETING, PEER_GREETING } from "./greeting.js";
+import { HTTP2_PREFACE, LIBP2P_PREFACE, probePort } from "./probe-port.js";
 import { whoAt } from "./who.js";
 
 /** Readable names for common error codes. */
@@ -25,9 +25,9 @@ export class MemberCheckOverTcp implements MemberCheck {
 
 async function checkMember(member: Member, credential: Credential | undefined): Promise<PortProblem | undefined> {
   const { listen, grpc } = member;
-  const peer = await connectionProblem(listen, PEER_GREETING);
+  const peer = await connectionProblem(listen, LIBP2P_PREFACE);
   if (peer !== undefined) return { port: "peer-to-peer", address: listen, why: peer };
-  const data = await connectionProblem(grpc, HTTP2_GREETING);
+  const data = await connectionProblem(grpc, HTTP2_PREFACE);
   if (data !== undefined) return { port: "gRPC", address: grpc, why: data };
   const answer = await whoAt(grpc, credential);
   const isOther = answer !== undefined && answer.id !== member.id;
@@ -35,7 +35,7 @@ async function checkMember(member: Member, credential: Credential | undefined): 
 }
 
 /** Returns why a connection cannot be opened, or undefined if it can. */
-async function connectionProblem(address: string, greeting: Buffer): Promise<string | undefined> {
-  const outcome = await greet(address, greeting, new AbortController().signal);
+async function connectionProblem(address: string, preface: Buffer): Promise<string | undefined> {
+  const outcome = await probePort(address, preface, new AbortController().signal);
   return outcome.kind === "unconnected" ? (REASONS[outcome.code] ?? outcome.code) : undefined;
 }

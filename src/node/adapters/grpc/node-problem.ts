@@ -4,25 +4,25 @@
  */
 
 import { parseHostPort } from "../../../base/host-port.js";
-import { greet, HTTP2_GREETING, PEER_GREETING, SETTINGS_FRAME } from "./greeting.js";
 import { isSocketAddress } from "./node-address.js";
-import { greetSecurely } from "./secure-greeting.js";
+import { HTTP2_PREFACE, LIBP2P_PREFACE, probePort, SETTINGS_FRAME } from "./probe-port.js";
+import { probeTls } from "./probe-tls.js";
 
 /** The message for a user who has no certificate for a secured node. */
-export const wantsCertificate = (address: string): string =>
+export const certificateRequiredText = (address: string): string =>
   `${address} requires a certificate; run logmr cluster token --user NAME on a node, then logmr login here`;
 
 /** Returns an error message, or undefined if a plaintext gRPC server responds or `signal` is aborted. */
 export async function nodeProblem(address: string, signal: AbortSignal): Promise<string | undefined> {
   const reason = await reasonAt(address, signal);
   if (reason === undefined || signal.aborted) return undefined;
-  return reason === SECURED ? wantsCertificate(address) : `cannot reach a node at ${address}: ${reason}`;
+  return reason === SECURED ? certificateRequiredText(address) : `cannot reach a node at ${address}: ${reason}`;
 }
 
 const SECURED = Symbol("secured");
 
 async function reasonAt(address: string, signal: AbortSignal): Promise<string | typeof SECURED | undefined> {
-  const greeting = await greet(address, HTTP2_GREETING, signal);
+  const greeting = await probePort(address, HTTP2_PREFACE, signal);
   if (signal.aborted) return undefined;
   switch (greeting.kind) {
     case "unconnected":
@@ -36,9 +36,9 @@ async function reasonAt(address: string, signal: AbortSignal): Promise<string | 
         : "the service there is not a logmr node";
     case "closed": {
       if (isSocketAddress(address)) return "the service there is not a logmr node";
-      if ((await greetSecurely(address, undefined, signal)).kind !== "unrecognized") return SECURED;
-      const peer = await greet(address, PEER_GREETING, signal);
-      return peer.kind === "answer" && isBeginning(peer.bytes, PEER_GREETING)
+      if ((await probeTls(address, undefined, signal)).kind !== "unrecognized") return SECURED;
+      const peer = await probePort(address, LIBP2P_PREFACE, signal);
+      return peer.kind === "answer" && matchesPrefix(peer.bytes, LIBP2P_PREFACE)
         ? "this is a peer-to-peer port, used for --join; --node takes the gRPC port, 7401 by default"
         : "the service there is not a logmr node";
     }
@@ -46,7 +46,7 @@ async function reasonAt(address: string, signal: AbortSignal): Promise<string | 
 }
 
 /** The first packet may be shorter or longer than the preface. */
-const isBeginning = (bytes: Buffer, greeting: Buffer): boolean =>
+const matchesPrefix = (bytes: Buffer, greeting: Buffer): boolean =>
   bytes.subarray(0, greeting.length).equals(greeting.subarray(0, bytes.length));
 
 function connectionProblem(address: string, code: string): string {
@@ -71,7 +71,8 @@ const OTHER_PORT_TIMEOUT_MS = 3_000;
 
 /** Explains why a token could not be redeemed at `address`. A common cause is using the gRPC port. */
 export async function tokenProblem(address: string, error: unknown): Promise<string> {
-  const { kind } = await greetSecurely(address, undefined, AbortSignal.timeout(OTHER_PORT_TIMEOUT_MS));
-  if (kind !== "unrecognized") return "this is the gRPC port; tokens are redeemed on the --listen port, 7400 by default";
+  const { kind } = await probeTls(address, undefined, AbortSignal.timeout(OTHER_PORT_TIMEOUT_MS));
+  if (kind !== "unrecognized")
+    return "this is the gRPC port; tokens are redeemed on the --listen port, 7400 by default";
   return error instanceof Error ? error.message : String(error);
 }

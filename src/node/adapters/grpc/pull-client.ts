@@ -33,7 +33,7 @@ export function startPull(channel: ExchangeClient, request: PullRequest, events:
   readStream(
     call,
     (message) => {
-      if (!pull.take(message)) call.cancel();
+      if (!pull.handle(message)) call.cancel();
     },
     (error) => pull.end(error),
   );
@@ -48,24 +48,24 @@ export class Pull {
   readonly #events: PullEvents;
   readonly #joiner = new FrameJoiner(MAX_RECORD_BYTES);
   #checksum = 0;
-  #over = false;
+  #isDone = false;
 
   constructor(events: PullEvents) {
     this.#events = events;
   }
 
   /** Whether the pull has completed, failed or been withdrawn. */
-  get isOver(): boolean {
-    return this.#over;
+  get isDone(): boolean {
+    return this.#isDone;
   }
 
   withdraw(): void {
-    this.#over = true;
+    this.#isDone = true;
   }
 
   /** Handles a message. Returns false if the stream should be canceled. */
-  take({ event }: PullResponse): boolean {
-    if (this.#over) return false;
+  handle({ event }: PullResponse): boolean {
+    if (this.#isDone) return false;
     switch (event?.$case) {
       case "progress":
         this.#events.onProgress({
@@ -80,7 +80,7 @@ export class Pull {
         if (!this.#joiner.push(event.value.data)) {
           this.#fail("failed", `the partial exceeds ${MAX_RECORD_BYTES} bytes`);
         }
-        return !this.#over;
+        return !this.#isDone;
       case "end":
         this.#deliver(event.value);
         return true;
@@ -108,7 +108,7 @@ export class Pull {
       this.#fail("failed", "the partial was corrupted in transit");
       return;
     }
-    this.#over = true;
+    this.#isDone = true;
     const { found: isFound, coveredBytes } = end;
     const preview = coveredBytes > 0n ? { coveredBytes: Number(coveredBytes) } : {};
     const skipped = end.skipped.map(skippedFromWire);
@@ -116,13 +116,13 @@ export class Pull {
   }
 
   #places(finished: readonly FinishedVertex[], isFound: boolean): void {
-    this.#over = true;
+    this.#isDone = true;
     this.#events.onPlaces?.(finished, isFound);
   }
 
   #fail(failure: PullFailure, detail: string): void {
-    if (this.#over) return;
-    this.#over = true;
+    if (this.#isDone) return;
+    this.#isDone = true;
     this.#events.onFailure(failure, detail);
   }
 }

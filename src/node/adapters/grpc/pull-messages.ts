@@ -78,13 +78,13 @@ export function pullManyResponseFromBytes(message: Buffer): PullManyResponse {
 /** Decodes the remaining bytes if they are exactly one `end` field. */
 function endOf(after: Uint8Array): PartialEnd | undefined {
   const reader = new BinaryReader(after);
-  const isAllOfIt = reader.uint32() === END_TAG && reader.uint32() === reader.len - reader.pos;
-  return isAllOfIt ? PartialEnd.decode(reader) : undefined;
+  const fillsMessage = reader.uint32() === END_TAG && reader.uint32() === reader.len - reader.pos;
+  return fillsMessage ? PartialEnd.decode(reader) : undefined;
 }
 
 /** Returns the data if the message is exactly one chunk. */
 function dataOf(message: Buffer): Buffer | undefined {
   const reader = new BinaryReader(message);
-  const isAllOfIt = (tag: number): boolean => reader.uint32() === tag && reader.uint32() === reader.len - reader.pos;
-  return isAllOfIt(CHUNK_TAG) && isAllOfIt(DATA_TAG) ? message.subarray(reader.pos) : undefined;
+  const fillsMessage = (tag: number): boolean => reader.uint32() === tag && reader.uint32() === reader.len - reader.pos;
+  return fillsMessage(CHUNK_TAG) && fillsMessage(DATA_TAG) ? message.subarray(reader.pos) : undefined;
 }

@@ -29,14 +29,14 @@ export interface ResponseSink extends MessageSink<Answer> {
 /** Writes the events of one pull until the caller disconnects. */
 export class StreamResponder implements PullResponder {
   readonly #sink: ResponseSink;
-  #over = false;
+  #isDone = false;
 
   constructor(sink: ResponseSink) {
     this.#sink = sink;
   }
 
   progress({ doneBytes, queuedBytes, isWaiting, activity }: PullProgress): void {
-    if (this.#over || !this.#sink.isOpen()) return;
+    if (this.#isDone || !this.#sink.isOpen()) return;
     const value = {
       doneBytes: BigInt(Math.round(doneBytes)),
       queuedBytes: BigInt(Math.round(queuedBytes)),
@@ -47,7 +47,7 @@ export class StreamResponder implements PullResponder {
   }
 
   partial(partial: Uint8Array, { isFound, coveredBytes = 0, skipped = NOTHING_SKIPPED }: PartialOrigin): void {
-    if (!this.#begin()) return;
+    if (!this.#claimOutcome()) return;
     let checksum = 0;
     let writtenBytes = 0;
     const chunk = (data: Buffer): Answer => {
@@ -69,14 +69,14 @@ export class StreamResponder implements PullResponder {
   }
 
   places(finished: readonly FinishedVertex[], isFound: boolean): void {
-    if (!this.#begin()) return;
+    if (!this.#claimOutcome()) return;
     const value = { finished: finished.map(finishedToWire), found: isFound };
     this.#write({ $case: "places", value });
     this.#sink.end();
   }
 
   fail(failure: PullFailure, detail: string): void {
-    if (!this.#begin()) return;
+    if (!this.#claimOutcome()) return;
     const value = { code: pullFailureCode(failure), detail };
     this.#write({ $case: "failure", value });
     this.#sink.end();
@@ -87,9 +87,9 @@ export class StreamResponder implements PullResponder {
   }
 
   /** Returns whether an outcome may be written: at most once, and only while the caller is connected. */
-  #begin(): boolean {
-    if (this.#over || !this.#sink.isOpen()) return false;
-    this.#over = true;
+  #claimOutcome(): boolean {
+    if (this.#isDone || !this.#sink.isOpen()) return false;
+    this.#isDone = true;
     return true;
   }
 }

@@ -74,16 +74,16 @@ interface RowPart {
 
 function* partsOf(table: AnswerTable, row: readonly Value[]): Generator<RowPart, void> {
   let part: { text: string; values: ResultValue[] } = { text: "", values: [] };
-  let room = PART_CHARACTERS;
+  let remaining = PART_CHARACTERS;
   for (const [column, value] of row.entries()) {
-    const first = typeof value === "string" ? beginningOf(value, room) : value;
+    const first = typeof value === "string" ? prefixOf(value, remaining) : value;
     part.values.push(toWire(table, first, column));
-    room -= typeof first === "string" ? first.length : 1;
-    for (let rest = restOf(value, first); rest !== "" || room <= 0; ) {
+    remaining -= typeof first === "string" ? first.length : 1;
+    for (let rest = restOf(value, first); rest !== "" || remaining <= 0; ) {
       yield part;
-      const text = beginningOf(rest, PART_CHARACTERS);
+      const text = prefixOf(rest, PART_CHARACTERS);
       part = { text, values: [] };
-      room = PART_CHARACTERS - text.length;
+      remaining = PART_CHARACTERS - text.length;
       rest = rest.slice(text.length);
     }
   }
@@ -94,7 +94,7 @@ const restOf = (value: Value, first: Value): string =>
   typeof value === "string" && typeof first === "string" ? value.slice(first.length) : "";
 
 /** Returns a prefix of at most `characters` code units, without splitting a surrogate pair. */
-function beginningOf(text: string, characters: number): string {
+function prefixOf(text: string, characters: number): string {
   if (text.length <= characters) return text;
   const isSplit = /[\uD800-\uDBFF]/.test(text.charAt(characters - 1));
   return text.slice(0, isSplit ? characters - 1 : characters);

@@ -4,7 +4,7 @@ import { X509Certificate } from "node:crypto";
 import { createSecureContext } from "node:tls";
 import { type ChannelCredentials, type ChannelOptions, credentials, ServerCredentials } from "@grpc/grpc-js";
 import type { NodeId } from "../../../base/ids.js";
-import { type Credential, holderOf } from "../../security/certificates.js";
+import { type Credential, principalOf } from "../../security/certificates.js";
 import { secureContextOf, serverCheck } from "../../security/secure-context.js";
 import type { Trust } from "../../security/trust.js";
 
@@ -36,17 +36,17 @@ export interface ChannelSecurity {
 export function channelSecurity(credential: Credential | undefined, node?: NodeId): ChannelSecurity {
   if (credential === undefined) return { credentials: credentials.createInsecure(), options: {} };
   const { servername, checkServerIdentity } = serverCheck(credential);
-  const isRight: typeof checkServerIdentity = (host, certificate) =>
-    checkServerIdentity(host, certificate) ?? (node === undefined ? undefined : otherNode(certificate.raw, node));
+  const verifyServer: typeof checkServerIdentity = (host, certificate) =>
+    checkServerIdentity(host, certificate) ?? (node === undefined ? undefined : checkNodeId(certificate.raw, node));
   const context = createSecureContext(secureContextOf(credential));
   return {
-    credentials: credentials.createFromSecureContext(context, { checkServerIdentity: isRight }),
+    credentials: credentials.createFromSecureContext(context, { checkServerIdentity: verifyServer }),
     options: { "grpc.ssl_target_name_override": servername, "grpc.default_authority": servername },
   };
 }
 
-function otherNode(certificate: Buffer, expected: NodeId): Error | undefined {
-  const holder = holderOf(new X509Certificate(certificate));
+function checkNodeId(certificate: Buffer, expected: NodeId): Error | undefined {
+  const holder = principalOf(new X509Certificate(certificate));
   if (holder?.kind === "node" && holder.id === expected) return undefined;
   return new Error(`expected node ${expected}, but a different node responded`);
 }

@@ -29,7 +29,7 @@ function serve(handlers: ExchangeHandlers, wire: PullRequest, sink: ResponseSink
 }
 
 /** Writes `end` as a separate message. */
-function writeApart({ response, end }: Answer, write: (response: PullResponse) => boolean): boolean {
+function writeSeparately({ response, end }: Answer, write: (response: PullResponse) => boolean): boolean {
   const isReady = write(response);
   return end === undefined ? isReady : write({ event: { $case: "end", value: end } });
 }
@@ -37,7 +37,7 @@ function writeApart({ response, end }: Answer, write: (response: PullResponse) =
 export function servePull(handlers: ExchangeHandlers, call: ServerWritableStream<PullRequest, PullResponse>): void {
   const withdraw = serve(handlers, call.request, {
     chunkBytes: FRAME_BYTES,
-    write: (answer) => writeApart(answer, (response) => call.write(response)),
+    write: (answer) => writeSeparately(answer, (response) => call.write(response)),
     once: (event, listener) => call.once(event, listener),
     isOpen: () => !call.cancelled,
     end: () => call.end(),
@@ -52,8 +52,8 @@ export function servePulls(
 ): void {
   // Each pull that is blocked by backpressure adds a `drain` listener.
   call.setMaxListeners(0);
-  const pulls = new PullsOfCall(handlers, call);
-  call.on("data", (request: PullManyRequest) => pulls.take(request));
+  const pulls = new MultiplexedPulls(handlers, call);
+  call.on("data", (request: PullManyRequest) => pulls.handle(request));
   call.on("end", () => pulls.endWhenServed());
   call.on("cancelled", () => pulls.withdrawAll());
   call.on("error", () => pulls.withdrawAll());
@@ -63,13 +63,13 @@ export function servePulls(
  * The pulls of one PullMany call. Each starts in its own event loop turn, and none starts under backpressure. Slicing
  * is synchronous, so hundreds of requests would otherwise block the node.
  */
-class PullsOfCall {
+class MultiplexedPulls {
   readonly #handlers: ExchangeHandlers;
   readonly #call: ServerDuplexStream<PullManyRequest, PullManyResponse>;
   readonly #waiting = new Map<number, PullRequest>();
   readonly #open = new Map<number, Cancel>();
-  #isBeginning = false;
-  #hasAll = false;
+  #isStarting = false;
+  #isClientDone = false;
   #takesEnd = false;
 
   constructor(handlers: ExchangeHandlers, call: ServerDuplexStream<PullManyRequest, PullManyResponse>) {
@@ -77,21 +77,21 @@ class PullsOfCall {
     this.#call = call;
   }
 
-  take({ number, pull, takesEnd }: PullManyRequest): void {
+  handle({ number, pull, takesEnd }: PullManyRequest): void {
     if (pull === undefined) {
       this.#withdraw(number);
       return;
     }
     this.#takesEnd = takesEnd;
     this.#waiting.set(number, pull);
-    if (this.#isBeginning) return;
-    this.#isBeginning = true;
-    setImmediate(() => this.#beginNext());
+    if (this.#isStarting) return;
+    this.#isStarting = true;
+    setImmediate(() => this.#startNext());
   }
 
   /** Called when the client has closed its side of the stream. */
   endWhenServed(): void {
-    this.#hasAll = true;
+    this.#isClientDone = true;
     this.#endIfServed();
   }
 
@@ -107,18 +107,18 @@ class PullsOfCall {
     this.#endIfServed();
   }
 
-  #beginNext(): void {
+  #startNext(): void {
     const [next] = this.#waiting;
-    this.#isBeginning = next !== undefined;
+    this.#isStarting = next !== undefined;
     if (next === undefined) return;
     const [number, pull] = next;
     this.#waiting.delete(number);
-    this.#begin(number, pull);
-    if (this.#call.writableNeedDrain) this.#call.once("drain", () => this.#beginNext());
-    else setImmediate(() => this.#beginNext());
+    this.#start(number, pull);
+    if (this.#call.writableNeedDrain) this.#call.once("drain", () => this.#startNext());
+    else setImmediate(() => this.#startNext());
   }
 
-  #begin(number: number, pull: PullRequest): void {
+  #start(number: number, pull: PullRequest): void {
     // The pull may complete synchronously, before `serve` returns its cancel function.
     this.#open.set(number, () => undefined);
     const withdraw = serve(this.#handlers, pull, {
@@ -137,10 +137,10 @@ class PullsOfCall {
 
   #write(number: number, answer: Answer): boolean {
     if (this.#takesEnd) return this.#call.write({ number, response: answer.response, end: answer.end });
-    return writeApart(answer, (response) => this.#call.write({ number, response, end: undefined }));
+    return writeSeparately(answer, (response) => this.#call.write({ number, response, end: undefined }));
   }
 
   #endIfServed(): void {
-    if (this.#hasAll && this.#waiting.size === 0 && this.#open.size === 0) this.#call.end();
+    if (this.#isClientDone && this.#waiting.size === 0 && this.#open.size === 0) this.#call.end();
   }
 }

@@ -27,7 +27,7 @@ export interface GrpcServer {
   /** Adds the client services. Until then, only the exchange is available. */
   serve(served: ServedNode): void;
   /** Reports NOT_SERVING to health checks, but keeps serving calls. */
-  turnAway(): void;
+  reportNotServing(): void;
   /** Waits up to `graceMs` for in-flight calls, then closes. */
   stop(graceMs: number): Promise<void>;
 }
@@ -68,7 +68,7 @@ export async function openGrpcServer(
       addNodeServices(server, callers, served);
       setHealth("SERVING");
     },
-    turnAway: () => setHealth("NOT_SERVING"),
+    reportNotServing: () => setHealth("NOT_SERVING"),
     stop: (graceMs) => {
       setHealth("NOT_SERVING");
       return stopServer(server, graceMs);

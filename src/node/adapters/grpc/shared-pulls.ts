@@ -22,7 +22,7 @@ const IDLE_MS = 100;
 interface SharedCall {
   readonly stream: ClientDuplexStream<PullManyRequest, PullManyResponse>;
   readonly pulls: Map<number, Pull>;
-  readonly looks: NodeJS.Timeout;
+  readonly idleTimer: NodeJS.Timeout;
   isUsed: boolean;
 }
 
@@ -47,20 +47,20 @@ export class SharedPulls {
     return () => {
       if (!call.pulls.has(number)) return;
       pull.withdraw();
-      this.#leave(call, number);
+      this.#withdraw(call, number);
     };
   }
 
   #open(): SharedCall {
     const { path, requestSerialize } = ExchangeService.pullMany;
     const stream = this.#channel.makeBidiStreamRequest(path, requestSerialize, pullManyResponseFromBytes);
-    const looks = setInterval(() => this.#endIfIdle(call), IDLE_MS);
-    const call: SharedCall = { stream, pulls: new Map(), looks, isUsed: true };
+    const idleTimer = setInterval(() => this.#endIfIdle(call), IDLE_MS);
+    const call: SharedCall = { stream, pulls: new Map(), idleTimer, isUsed: true };
     readStream(
       call.stream,
-      (answer) => this.#take(call, answer),
+      (answer) => this.#handle(call, answer),
       (error) => {
-        clearInterval(looks);
+        clearInterval(idleTimer);
         if (this.#call === call) this.#call = undefined;
         const pulls = [...call.pulls.values()];
         call.pulls.clear();
@@ -70,23 +70,24 @@ export class SharedPulls {
     return call;
   }
 
-  #take(call: SharedCall, { number, response, end }: PullManyResponse): void {
+  #handle(call: SharedCall, { number, response, end }: PullManyResponse): void {
     const pull = call.pulls.get(number);
     if (pull === undefined || response === undefined) return;
-    const isWanted = pull.take(response) && (end === undefined || pull.take({ event: { $case: "end", value: end } }));
-    if (!isWanted) this.#leave(call, number);
-    else if (pull.isOver) call.pulls.delete(number);
+    const isWanted =
+      pull.handle(response) && (end === undefined || pull.handle({ event: { $case: "end", value: end } }));
+    if (!isWanted) this.#withdraw(call, number);
+    else if (pull.isDone) call.pulls.delete(number);
   }
 
   /** Withdraws a pull on the server. */
-  #leave(call: SharedCall, number: number): void {
+  #withdraw(call: SharedCall, number: number): void {
     call.stream.write({ number, pull: undefined, takesEnd: true });
     call.pulls.delete(number);
   }
 
   #endIfIdle(call: SharedCall): void {
     if (!call.isUsed && call.pulls.size === 0) {
-      clearInterval(call.looks);
+      clearInterval(call.idleTimer);
       this.#call = undefined;
       call.stream.end();
     }

@@ -141,8 +141,8 @@ export function statusToWire(status: JobStatus): WireStatus {
     id: status.id,
     state: STATES[status.state],
     sql: status.sql,
-    submittedMs: momentToWire(status.submitted),
-    endedMs: momentToWire(status.ended),
+    submittedMs: timeToWire(status.submitted),
+    endedMs: timeToWire(status.ended),
     format: status.format ?? "",
     coverage: status.coverage,
     bytesDone: BigInt(Math.round(status.bytesDone)),
@@ -169,9 +169,9 @@ export function statusToWire(status: JobStatus): WireStatus {
   };
 }
 
-const momentToWire = (iso: string | null): bigint | undefined => (iso === null ? undefined : BigInt(Date.parse(iso)));
+const timeToWire = (iso: string | null): bigint | undefined => (iso === null ? undefined : BigInt(Date.parse(iso)));
 
-const momentFromWire = (ms: bigint | undefined): string | null => (ms === undefined ? null : isoTime(Number(ms)));
+const timeFromWire = (ms: bigint | undefined): string | null => (ms === undefined ? null : isoTime(Number(ms)));
 
 const progressToWire = ({ node, bytesDone, bytesTotal }: NodeProgress): WireProgress => ({
   node,
@@ -186,8 +186,8 @@ export function statusFromWire(wire: WireStatus): JobStatus {
     sql: wire.sql,
     title: wire.title === "" ? null : wire.title,
     continues: wire.continues === "" ? null : (wire.continues as JobId),
-    submitted: momentFromWire(wire.submittedMs),
-    ended: momentFromWire(wire.endedMs),
+    submitted: timeFromWire(wire.submittedMs),
+    ended: timeFromWire(wire.endedMs),
     format: wire.format === "" ? null : wire.format,
     coverage: wire.coverage,
     bytesDone: Number(wire.bytesDone),

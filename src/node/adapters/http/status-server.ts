@@ -37,7 +37,7 @@ export async function openStatusServer(listen: string, trust?: Trust): Promise<S
     const path = pathOf(request);
     const caller = callers.callerOf(certificateOf(request));
     const isAllowed = !("problem" in caller) && permitFor(caller, path) !== undefined;
-    answer(request.method, path, serving, response, isAllowed);
+    respond(request.method, path, serving, response, isAllowed);
   });
   const { host, port } = parseHostPort(listen);
   await new Promise<void>((resolve, reject) => {
@@ -62,11 +62,11 @@ export async function openStatusServer(listen: string, trust?: Trust): Promise<S
 const pathOf = (request: IncomingMessage): string => request.url?.split("?", 1)[0] ?? "";
 
 /** A secured node requests a client certificate but does not require one, because health probes have none. */
-function listener(trust: Trust | undefined, answerOne: RequestListener): Server {
-  if (trust === undefined) return createServer(answerOne);
+function listener(trust: Trust | undefined, onRequest: RequestListener): Server {
+  if (trust === undefined) return createServer(onRequest);
   const server = createSecureServer(
     { ...secureContextOf(trust.credential), requestCert: true, rejectUnauthorized: false },
-    answerOne,
+    onRequest,
   );
   trust.onRenewed(() => {
     server.setSecureContext(secureContextOf(trust.credential));
@@ -81,7 +81,7 @@ function certificateOf({ socket }: IncomingMessage): PeerCertificate | undefined
 }
 
 /** `isAllowed` says whether the caller may see more than the node's up or down state. */
-function answer(
+function respond(
   method: string | undefined,
   path: string,
   serving: Serving | undefined,

@@ -8,22 +8,22 @@ import { byteStream } from "@libp2p/utils";
 import { formatHostPort } from "../../../base/host-port.js";
 import { nodeId } from "../../../base/ids.js";
 import { decodeJson, encodeJson } from "../../../base/json-bytes.js";
-import type { Dialogue } from "../../security/admission.js";
+import type { HandshakeChannel } from "../../security/admission.js";
+import { coalescingNoise, type EncrypterFactory } from "./coalesced-writes.js";
 import { MEMBER_PROTOCOL } from "./dial-problem.js";
 import { encodeFrame, PREFIX_BYTES } from "./framing.js";
-import { type EncrypterFactory, noiseInWholeWrites } from "./whole-writes.js";
 
 /** `handshake` throws to reject the peer. */
-export function memberEncrypter(meet: (dialogue: Dialogue) => Promise<void>): EncrypterFactory {
-  const open = noiseInWholeWrites();
+export function memberEncrypter(handshake: (channel: HandshakeChannel) => Promise<void>): EncrypterFactory {
+  const open = coalescingNoise();
   return (...components) => {
     const noise = open(...components);
     const secure =
       (inner: ConnectionEncrypter["secureInbound"]): ConnectionEncrypter["secureInbound"] =>
       async (connection, options) => {
         const secured = await inner(connection, options);
-        const { dialogue, unwrap } = dialogueOn(connection, secured, options);
-        await meet(dialogue);
+        const { channel, unwrap } = channelOn(connection, secured, options);
+        await handshake(channel);
         return { ...secured, connection: unwrap() };
       };
     return {
@@ -35,31 +35,31 @@ export function memberEncrypter(meet: (dialogue: Dialogue) => Promise<void>): En
 }
 
 /** `unwrap` returns the connection, including any bytes that were received but not read. */
-function dialogueOn(
+function channelOn(
   bare: MessageStream,
   { connection, remotePeer }: SecuredConnection,
   options: SecureConnectionOptions = {},
-): { readonly dialogue: Dialogue; readonly unwrap: () => MessageStream } {
+): { readonly channel: HandshakeChannel; readonly unwrap: () => MessageStream } {
   const bytes = byteStream(connection);
   const read = async (count: number): Promise<Uint8Array> => {
     const found = await bytes.read({ ...options, bytes: count });
     return found.subarray();
   };
-  const dialogue: Dialogue = {
+  const channel: HandshakeChannel = {
     peer: nodeId(remotePeer.toString()),
     address: addressOf(bare),
-    say: (message) => bytes.write(encodeFrame(encodeJson(message)), options),
-    hear: async (mostBytes) => {
+    send: (message) => bytes.write(encodeFrame(encodeJson(message)), options),
+    receive: async (maxBytes) => {
       const prefix = await read(PREFIX_BYTES);
       const length = new DataView(prefix.buffer, prefix.byteOffset).getUint32(0);
-      if (length > mostBytes) throw new Error(`a message of ${length} bytes exceeds the size limit`);
+      if (length > maxBytes) throw new Error(`a message of ${length} bytes exceeds the size limit`);
       return decodeJson(await read(length));
     },
-    ended: async () => {
+    closed: async () => {
       await read(1).catch(() => undefined);
     },
   };
-  return { dialogue, unwrap: () => bytes.unwrap() };
+  return { channel, unwrap: () => bytes.unwrap() };
 }
 
 /** Returns the remote `HOST:PORT`. */

@@ -19,13 +19,13 @@ import { admit } from "../../security/admission.js";
 import { issuerHash } from "../../security/cluster-file.js";
 import type { Trust } from "../../security/trust.js";
 import { resolveMultiaddrs } from "./addresses.js";
-import { yamuxOnClosingLinks } from "./closing-links.js";
+import { coalescingNoise } from "./coalesced-writes.js";
 import { CONTROL_PROTOCOL, ControlStreams } from "./control-streams.js";
 import { dialProblem } from "./dial-problem.js";
 import { FrameDecoder } from "./framing.js";
 import type { Identity } from "./identity.js";
 import { memberEncrypter } from "./member-encrypter.js";
-import { noiseInWholeWrites } from "./whole-writes.js";
+import { safeYamux } from "./safe-yamux.js";
 
 const TOPIC = "/logmr/1/gossip";
 
@@ -48,7 +48,7 @@ const MAX_GOSSIP_RPC_BYTES = 512 * MAX_GOSSIP_BYTES;
 const DIAL_TIMEOUT_MS = 5_000;
 
 /** Inbound connections that are not admitted within this time are closed. */
-const STRANGERS_TIMEOUT_MS = 5_000;
+const ADMISSION_TIMEOUT_MS = 5_000;
 
 /** A burst of reconnections exhausts libp2p's defaults of 32 and 64. */
 const MAX_STREAMS = 256;
@@ -115,16 +115,16 @@ export async function openPeerNetwork(
     transports: [tcp({ dialOpts: KEEP_ALIVE, listenOpts: KEEP_ALIVE })],
     connectionEncrypters: [
       admission === undefined
-        ? noiseInWholeWrites()
-        : memberEncrypter((dialogue) => admit(admission.trust, dialogue, admission.grpc)),
+        ? coalescingNoise()
+        : memberEncrypter((channel) => admit(admission.trust, channel, admission.grpc)),
     ],
-    streamMuxers: [yamuxOnClosingLinks()],
+    streamMuxers: [safeYamux()],
     connectionManager: {
       maxConnections: MAX_CONNECTIONS,
       dialTimeout: DIAL_TIMEOUT_MS,
       inboundConnectionThreshold: INBOUND_CONNECTIONS_PER_SECOND,
       maxIncomingPendingConnections: 1_000,
-      inboundUpgradeTimeout: STRANGERS_TIMEOUT_MS,
+      inboundUpgradeTimeout: ADMISSION_TIMEOUT_MS,
       reconnectRetries: 0,
     },
     // SWIM detects dead peers and closes their connections. Pinging 1000 connections would take a tenth of a core.
@@ -148,7 +148,7 @@ export async function openPeerNetwork(
       }),
     },
   }).catch((error: unknown) => {
-    throw inOneLine(error);
+    throw listenError(error);
   });
   const network = new PeerNetworkOverLibp2p(
     identity.id,
@@ -164,7 +164,7 @@ export async function openPeerNetwork(
 }
 
 /** Extracts the cause from libp2p's listen error, which also contains configuration advice and a stack trace. */
-function inOneLine(error: unknown): unknown {
+function listenError(error: unknown): unknown {
   const reason = error instanceof Error ? /: Error: (.+)/.exec(error.message)?.[1] : undefined;
   return reason === undefined ? error : new Error(reason, { cause: error });
 }
@@ -174,8 +174,8 @@ function listenAddressOf(node: Node, listen: string): string {
     .getMultiaddrs()
     .map((address) => /\/tcp\/(\d+)/.exec(address.toString())?.[1])
     .find((found) => found !== undefined);
-  const asked = parseHostPort(listen);
-  return formatHostPort({ host: asked.host, port: port === undefined ? asked.port : Number(port) });
+  const requested = parseHostPort(listen);
+  return formatHostPort({ host: requested.host, port: port === undefined ? requested.port : Number(port) });
 }
 
 class PeerNetworkOverLibp2p implements Libp2pPeerNetwork {

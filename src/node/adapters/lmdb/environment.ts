@@ -8,7 +8,7 @@ import { type Database, open, type RootDatabase } from "lmdb";
 import { safeText } from "../../../base/safe-text.js";
 import { openValue } from "../../../base/sealed-value.js";
 import { replaceFile } from "../../../runtime/replace-file.js";
-import { FileRoom } from "./file-room.js";
+import { Preallocator } from "./preallocator.js";
 import { probeStore } from "./probe.js";
 
 export type Table = Database<Uint8Array, string>;
@@ -22,7 +22,7 @@ const LOCK_FILE_BYTES = 16 * 1024;
 /** An open LMDB file. Writers must reserve space through `preallocator` first. */
 export interface Environment {
   readonly root: RootDatabase<Uint8Array, string>;
-  readonly room: FileRoom;
+  readonly preallocator: Preallocator;
 }
 
 /** The new path of a damaged file, and what was wrong with it. */
@@ -49,9 +49,9 @@ export class ForeignStoreError extends Error {
 export async function clearDamaged(path: string, tables: readonly string[]): Promise<Damaged | null> {
   const lockFile = `${path}-lock`;
   if (!existsSync(lockFile)) replaceFile(lockFile, new Uint8Array(LOCK_FILE_BYTES), 0o664);
-  const complaint = existsSync(path) ? await probeStore(path, tables) : null;
-  if (complaint === null) return null;
-  const { kind, reason } = complaint;
+  const problem = existsSync(path) ? await probeStore(path, tables) : null;
+  if (problem === null) return null;
+  const { kind, reason } = problem;
   if (kind === "foreign") throw new ForeignStoreError(path, safeText(reason));
   const movedTo = freeName(`${path}.damaged`);
   renameSync(path, movedTo);
@@ -72,15 +72,15 @@ export function openEnvironment(path: string, isCache: boolean): Environment {
     overlappingSync: false,
     noSync: isCache,
   });
-  const room = new FileRoom(root, path);
+  const preallocator = new Preallocator(root, path);
   // Opening the tables for the first time writes to the file.
-  if (root.getKeysCount({ limit: 1 }) === 0) room.extendFor(0);
-  return { root, room };
+  if (root.getKeysCount({ limit: 1 }) === 0) preallocator.extendFor(0);
+  return { root, preallocator };
 }
 
-export async function closeEnvironment({ root, room }: Environment): Promise<void> {
+export async function closeEnvironment({ root, preallocator }: Environment): Promise<void> {
   await root.close();
-  room.close();
+  preallocator.close();
 }
 
 function freeName(path: string): string {

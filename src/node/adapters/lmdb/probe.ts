@@ -10,7 +10,7 @@ const PROBE_TIMEOUT_MS = 60_000;
 const MAX_READING_MS = 20_000;
 
 /** Size of the test write: larger than typical contiguous free space, but cheap to allocate. */
-const TRIED_BYTES = 4 * 1024 ** 2;
+const TEST_WRITE_BYTES = 4 * 1024 ** 2;
 
 /** The child's exit code for an intact file that is not a logmr store. */
 const FOREIGN = 3;
@@ -46,7 +46,7 @@ if (names.length > 0) {
   const [table] = tables.filter((table) => names.includes(table));
   const database = writable.openDB({ name: table, encoding: "binary" });
   writable.transactionSync(() => {
-    database.putSync("probe", Buffer.alloc(${TRIED_BYTES}));
+    database.putSync("probe", Buffer.alloc(${TEST_WRITE_BYTES}));
     database.getBinary("probe");
     return ABORT;
   });
@@ -55,13 +55,13 @@ process.exit(0);
 `;
 
 /** `foreign` means that another program wrote the file. `reason` describes its content or the damage. */
-export interface Complaint {
+export interface StoreProblem {
   readonly kind: "damaged" | "foreign";
   readonly reason: string;
 }
 
 /** Resolves with null if the file is readable, and is empty or contains one of `tables`. */
-export function probeStore(path: string, tables: readonly string[]): Promise<Complaint | null> {
+export function probeStore(path: string, tables: readonly string[]): Promise<StoreProblem | null> {
   return new Promise((resolve) => {
     const child = spawn(process.execPath, ["--input-type=module", "--eval", PROBE, path, ...tables], {
       cwd: packageRoot(),
@@ -69,15 +69,16 @@ export function probeStore(path: string, tables: readonly string[]): Promise<Com
       timeout: PROBE_TIMEOUT_MS,
       killSignal: "SIGKILL",
     });
-    let complaint = "";
+    let stderr = "";
     child.stderr.setEncoding("utf8").on("data", (text: string) => {
-      complaint = (complaint + text).slice(-2_000);
+      stderr = (stderr + text).slice(-2_000);
     });
     child.on("error", (error) => resolve({ kind: "damaged", reason: error.message }));
     child.on("close", (code, signal) => {
       if (code === 0) resolve(null);
-      else if (code === FOREIGN) resolve({ kind: "foreign", reason: complaint });
-      else resolve({ kind: "damaged", reason: signal === null ? lastLine(complaint) : `the probe was killed by ${signal}` });
+      else if (code === FOREIGN) resolve({ kind: "foreign", reason: stderr });
+      else
+        resolve({ kind: "damaged", reason: signal === null ? lastLine(stderr) : `the probe was killed by ${signal}` });
     });
   });
 }

@@ -20,7 +20,7 @@ import {
   readSealed,
   type Table,
 } from "./environment.js";
-import type { FileRoom } from "./file-room.js";
+import type { Preallocator } from "./preallocator.js";
 import { VertexCache, type VertexCacheOptions } from "./vertex-cache.js";
 import { VertexFiles } from "./vertex-files.js";
 
@@ -52,11 +52,11 @@ export async function openLmdbStore(dataDir: string, options: Partial<VertexCach
       clearDamaged(records, ["records", "node"]),
       clearDamaged(vertices, ["vertices"]),
     ]);
-    const kept = openEnvironment(records, false);
+    const durable = openEnvironment(records, false);
     const cached = openEnvironment(vertices, true);
     const { disk = () => diskUseAt(dataDir) } = options;
     const files = new VertexFiles(join(dataDir, VERTICES_DIRECTORY));
-    const store = new LmdbStore(kept, cached, new VertexCache(cached, files, { ...options, disk }), disk);
+    const store = new LmdbStore(durable, cached, new VertexCache(cached, files, { ...options, disk }), disk);
     return { store, damaged: damaged.filter((file) => file !== null) };
   } catch (error) {
     if (error instanceof ForeignStoreError) throw error;
@@ -66,7 +66,7 @@ export async function openLmdbStore(dataDir: string, options: Partial<VertexCach
 
 class LmdbStore implements Store {
   readonly #environments: readonly Environment[];
-  readonly #recordsRoom: FileRoom;
+  readonly #preallocator: Preallocator;
   readonly #records: Table;
   readonly #states: Table;
   readonly #vertices: VertexCache;
@@ -74,11 +74,11 @@ class LmdbStore implements Store {
   /** Bytes of uncommitted writes to the records file. */
   #pendingBytes = 0;
 
-  constructor(kept: Environment, cached: Environment, vertices: VertexCache, disk: () => DiskUse) {
-    this.#environments = [kept, cached];
-    this.#recordsRoom = kept.room;
-    this.#records = kept.root.openDB({ name: "records", encoding: "binary" });
-    this.#states = kept.root.openDB({ name: "node", encoding: "binary" });
+  constructor(durable: Environment, cached: Environment, vertices: VertexCache, disk: () => DiskUse) {
+    this.#environments = [durable, cached];
+    this.#preallocator = durable.preallocator;
+    this.#records = durable.root.openDB({ name: "records", encoding: "binary" });
+    this.#states = durable.root.openDB({ name: "node", encoding: "binary" });
     this.#vertices = vertices;
     this.#disk = disk;
   }
@@ -116,7 +116,7 @@ class LmdbStore implements Store {
     this.#pendingBytes += bytes;
     try {
       if (this.#disk().freeBytes < valueBytes + SPARE_BYTES) return false;
-      this.#recordsRoom.extendFor(this.#pendingBytes);
+      this.#preallocator.extendFor(this.#pendingBytes);
       await write();
       return true;
     } catch {
@@ -149,7 +149,7 @@ class LmdbStore implements Store {
 
   /** Returns the disk usage and the size of the store. Throws on I/O errors. */
   diskUse(): DiskUse & { readonly storeBytes: Record<"records" | "vertices", number> } {
-    const storeBytes = { records: this.#recordsRoom.fileBytes, vertices: this.#vertices.storedBytes };
+    const storeBytes = { records: this.#preallocator.fileBytes, vertices: this.#vertices.storedBytes };
     return { ...this.#disk(), storeBytes };
   }
 

@@ -10,21 +10,21 @@ import type { PartialDraft, StoredPartial, VertexFiles as VertexFilesPort } from
 import { removeFile } from "../../../runtime/replace-file.js";
 import type { DiskUse } from "./disk.js";
 import { type Environment, readSealed, type Table } from "./environment.js";
-import type { FileRoom } from "./file-room.js";
+import type { Preallocator } from "./preallocator.js";
 import type { VertexFiles } from "./vertex-files.js";
 
 /** LMDB's map size grows automatically, so it does not limit the cache. */
 const DEFAULT_QUOTA_BYTES = 16 * 1024 ** 3;
 
 /** The cache leaves 5% of the disk free, up to this many bytes, for job records and other programs. */
-const MAX_SPARED_BYTES = 1024 ** 3;
-const SPARED_SHARE = 1 / 20;
-const LOOK_AT_DISK_EVERY_MS = 1_000;
+const MAX_RESERVED_BYTES = 1024 ** 3;
+const RESERVED_FRACTION = 1 / 20;
+const DISK_CHECK_INTERVAL_MS = 1_000;
 
 /** Size of the LRU list, at about 100 bytes per entry. The cache itself may hold millions of small vertices. */
-const USES_REMEMBERED = 20_000;
+const DEFAULT_LRU_SIZE = 20_000;
 /** Number of keys read per batch during eviction. */
-const KEYS_AT_ONCE = 100;
+const EVICTION_BATCH_KEYS = 100;
 
 /** Values up to this size reuse one buffer, to avoid page faults and garbage collection. */
 const MAX_SEALING_BYTES = 16 * 1024 ** 2;
@@ -33,52 +33,48 @@ export interface VertexCacheOptions {
   /** Maximum size of the cache. */
   readonly vertexQuotaBytes?: number;
   /** Size of the LRU list. */
-  readonly vertexUses?: number;
+  readonly lruSize?: number;
   readonly disk: () => DiskUse;
 }
 
 export class VertexCache implements VertexFilesPort {
   readonly #quotaBytes: number;
-  readonly #mostUses: number;
+  readonly #lruSize: number;
   readonly #disk: VertexCacheOptions["disk"];
   /** The disk space still available to the cache, and when it was measured. */
-  #spareOnDisk: { bytes: number; readonly seenAtMs: number } | undefined;
-  readonly #room: FileRoom;
+  #diskBudget: { bytes: number; readonly seenAtMs: number } | undefined;
+  readonly #preallocator: Preallocator;
   readonly #table: Table;
   readonly #files: VertexFiles;
   /** Recently used vertices, oldest first. Their checksums have been verified. */
   readonly #used = new Set<VertexKey>();
   #sealed = Buffer.allocUnsafeSlow(0);
   /** The key at which the last eviction scan stopped. */
-  #cleared: VertexKey | undefined;
+  #evictionCursor: VertexKey | undefined;
 
-  constructor(
-    environment: Environment,
-    files: VertexFiles,
-    { disk, vertexQuotaBytes, vertexUses }: VertexCacheOptions,
-  ) {
+  constructor(environment: Environment, files: VertexFiles, { disk, vertexQuotaBytes, lruSize }: VertexCacheOptions) {
     this.#files = files;
     this.#quotaBytes = vertexQuotaBytes ?? DEFAULT_QUOTA_BYTES;
-    this.#mostUses = vertexUses ?? USES_REMEMBERED;
+    this.#lruSize = lruSize ?? DEFAULT_LRU_SIZE;
     this.#disk = disk;
-    this.#room = environment.room;
+    this.#preallocator = environment.preallocator;
     this.#table = environment.root.openDB({ name: "vertices", encoding: "binary" });
   }
 
   /** Total size of the cache's files. */
   get storedBytes(): number {
-    return this.#room.fileBytes + this.#files.totalBytes;
+    return this.#preallocator.fileBytes + this.#files.totalBytes;
   }
 
   get(key: VertexKey): Uint8Array | undefined {
     const partial = this.#files.read(key) ?? readSealed(this.#table, key);
-    this.#note(key, partial !== undefined);
+    this.#touch(key, partial !== undefined);
     return partial;
   }
 
   has(key: VertexKey): boolean {
     if (!this.#used.has(key) && !this.#files.has(key)) return this.get(key) !== undefined;
-    this.#note(key, true);
+    this.#touch(key, true);
     return true;
   }
 
@@ -87,20 +83,24 @@ export class VertexCache implements VertexFilesPort {
     // A vertex's value never changes, and the file may be in use.
     if (this.#files.has(key)) return;
     try {
-      if (!this.#isSpareOnDisk(partial.length) || !this.#makeRoomFor(partial.length)) return;
-      this.#room.extendFor(partial.length);
-      this.#table.putSync(key, sealValue(key, partial, this.#memoryFor(sealedBytes(partial))));
+      if (!this.#reserveDisk(partial.length) || !this.#evictFor(partial.length)) return;
+      this.#preallocator.extendFor(partial.length);
+      this.#table.putSync(key, sealValue(key, partial, this.#bufferFor(sealedBytes(partial))));
     } catch {
       // The disk is full or failing. The vertex will be recomputed when needed.
       return;
     }
-    this.#note(key, true);
+    this.#touch(key, true);
   }
 
   draft(key: VertexKey): PartialDraft {
     const path = this.#files.draftPath(key);
     try {
-      return { key, path, mostBytes: Math.min(this.#quotaBytes - this.#files.heldBytes, this.#lookAtDisk().bytes) };
+      return {
+        key,
+        path,
+        mostBytes: Math.min(this.#quotaBytes - this.#files.heldBytes, this.#currentDiskBudget().bytes),
+      };
     } catch {
       // If the free space cannot be determined, assume that there is none.
       return { key, path, mostBytes: 0 };
@@ -109,8 +109,8 @@ export class VertexCache implements VertexFilesPort {
 
   keep(draft: StoredPartial): StoredPartial | undefined {
     try {
-      if (!this.#makeRoomFor(draft.bytes)) return undefined;
-      this.#lookAtDisk().bytes -= draft.bytes;
+      if (!this.#evictFor(draft.bytes)) return undefined;
+      this.#currentDiskBudget().bytes -= draft.bytes;
       this.#files.put(draft);
     } catch {
       return undefined;
@@ -124,7 +124,7 @@ export class VertexCache implements VertexFilesPort {
 
   hold(key: VertexKey): StoredPartial | undefined {
     const file = this.#files.hold(key);
-    if (file !== undefined) this.#note(key, true);
+    if (file !== undefined) this.#touch(key, true);
     return file;
   }
 
@@ -134,41 +134,41 @@ export class VertexCache implements VertexFilesPort {
 
   drop(key: VertexKey): void {
     this.#files.remove(key);
-    this.#note(key, false);
+    this.#touch(key, false);
   }
 
   /** Deletes all vertices. A running job recomputes the ones it still needs. */
   clear(): void {
     for (const key of [...this.#files.keys]) this.#files.remove(key);
     this.#used.clear();
-    this.#room.extendFor(0);
+    this.#preallocator.extendFor(0);
     this.#table.clearSync();
   }
 
   /** Returns a buffer that is valid until the next call. Writes are synchronous, so it can be reused. */
-  #memoryFor(bytes: number): Buffer {
+  #bufferFor(bytes: number): Buffer {
     if (bytes > MAX_SEALING_BYTES) return Buffer.allocUnsafe(bytes);
     if (this.#sealed.length < bytes) this.#sealed = Buffer.allocUnsafeSlow(bytes);
     return this.#sealed.subarray(0, bytes);
   }
 
   /** Marks a vertex as most recently used, or removes it from the list if it is missing. */
-  #note(key: VertexKey, isThere: boolean): void {
+  #touch(key: VertexKey, exists: boolean): void {
     this.#used.delete(key);
-    if (!isThere) return;
+    if (!exists) return;
     this.#used.add(copyOf(key));
     for (const oldest of this.#used) {
-      if (this.#used.size <= this.#mostUses) return;
+      if (this.#used.size <= this.#lruSize) return;
       this.#used.delete(oldest);
     }
   }
 
   /** Evicts vertices until `bytes` more fit within the quota. Returns false if that is impossible. */
-  #makeRoomFor(bytes: number): boolean {
+  #evictFor(bytes: number): boolean {
     if (bytes > this.#quotaBytes) return false;
     let excessBytes = this.#storedBytes() + bytes - this.#quotaBytes;
     if (excessBytes <= 0) return true;
-    for (const key of this.#leastUsed()) {
+    for (const key of this.#evictionOrder()) {
       if (this.#files.isHeld(key)) continue;
       excessBytes -= this.#remove(key);
       if (excessBytes <= 0) return true;
@@ -178,20 +178,20 @@ export class VertexCache implements VertexFilesPort {
 
   /** Returns the number of bytes freed. */
   #remove(key: VertexKey): number {
-    this.#note(key, false);
+    this.#touch(key, false);
     const fileBytes = this.#files.remove(key);
     if (fileBytes > 0) return fileBytes;
     const bytes = this.#table.getBinaryFast(key)?.length ?? 0;
-    this.#room.extendFor(0);
+    this.#preallocator.extendFor(0);
     this.#table.removeSync(key);
     return bytes;
   }
 
   /** Yields the vertices outside the LRU list, resuming from the last eviction, and then the list, oldest first. */
-  *#leastUsed(): Iterable<VertexKey> {
+  *#evictionOrder(): Iterable<VertexKey> {
     for (const key of this.#files.keys) if (!this.#used.has(key)) yield key;
     if (this.#stats().entryCount + this.#files.count > this.#used.size) {
-      const begin = this.#cleared;
+      const begin = this.#evictionCursor;
       yield* this.#unusedBetween(begin, undefined);
       yield* this.#unusedBetween(undefined, begin);
     }
@@ -201,10 +201,10 @@ export class VertexCache implements VertexFilesPort {
   *#unusedBetween(start: VertexKey | undefined, end: VertexKey | undefined): Iterable<VertexKey> {
     let next = start;
     for (;;) {
-      const range = { ...(next && { start: next }), ...(end && { end }), limit: KEYS_AT_ONCE };
+      const range = { ...(next && { start: next }), ...(end && { end }), limit: EVICTION_BATCH_KEYS };
       const keys = [...(this.#table.getKeys(range) as Iterable<VertexKey>)].filter((key) => key !== next);
       for (const key of keys) {
-        this.#cleared = key;
+        this.#evictionCursor = key;
         if (!this.#used.has(key)) yield key;
       }
       next = keys.at(-1);
@@ -222,22 +222,22 @@ export class VertexCache implements VertexFilesPort {
     return this.#table.getStats() as TreeStats;
   }
 
-  #isSpareOnDisk(bytes: number): boolean {
-    const spare = this.#lookAtDisk();
-    if (bytes > spare.bytes) return false;
-    spare.bytes -= bytes;
+  #reserveDisk(bytes: number): boolean {
+    const budget = this.#currentDiskBudget();
+    if (bytes > budget.bytes) return false;
+    budget.bytes -= bytes;
     return true;
   }
 
   /** Measures the free space periodically. In between, callers subtract what they write. */
-  #lookAtDisk(): { bytes: number } {
+  #currentDiskBudget(): { bytes: number } {
     const nowMs = performance.now();
-    if (this.#spareOnDisk === undefined || nowMs - this.#spareOnDisk.seenAtMs >= LOOK_AT_DISK_EVERY_MS) {
+    if (this.#diskBudget === undefined || nowMs - this.#diskBudget.seenAtMs >= DISK_CHECK_INTERVAL_MS) {
       const { freeBytes, totalBytes } = this.#disk();
-      const spared = Math.min(MAX_SPARED_BYTES, totalBytes * SPARED_SHARE);
-      this.#spareOnDisk = { bytes: freeBytes - spared, seenAtMs: nowMs };
+      const reserved = Math.min(MAX_RESERVED_BYTES, totalBytes * RESERVED_FRACTION);
+      this.#diskBudget = { bytes: freeBytes - reserved, seenAtMs: nowMs };
     }
-    return this.#spareOnDisk;
+    return this.#diskBudget;
   }
 }
 

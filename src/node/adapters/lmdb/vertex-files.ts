@@ -31,7 +31,7 @@ export class VertexFiles {
   /** Row marks, available only for files written by this process. */
   readonly #marks = new Map<VertexKey, readonly RowMarks[]>();
   /** Files from an earlier run, which may have lost power. Each is verified before its first use. */
-  readonly #unread = new Set<VertexKey>();
+  readonly #unverified = new Set<VertexKey>();
   /** Reference counts of the files in use. */
   readonly #holds = new Map<VertexKey, number>();
   totalBytes = 0;
@@ -47,7 +47,7 @@ export class VertexFiles {
       if (name.endsWith(DRAFT) || bytes < 0) rmSync(join(directory, name), { force: true });
       else this.#add(name as VertexKey, bytes);
     }
-    for (const key of this.#bytes.keys()) this.#unread.add(key);
+    for (const key of this.#bytes.keys()) this.#unverified.add(key);
   }
 
   get count(): number {
@@ -59,7 +59,7 @@ export class VertexFiles {
   }
 
   has(key: VertexKey): boolean {
-    if (this.#unread.delete(key) && !isSealedFile(key, this.#pathOf(key))) this.remove(key);
+    if (this.#unverified.delete(key) && !isSealedFile(key, this.#pathOf(key))) this.remove(key);
     return this.#bytes.has(key);
   }
 
@@ -101,7 +101,7 @@ export class VertexFiles {
   /** Returns undefined, and removes the entry, if the file is missing or damaged. */
   read(key: VertexKey): Uint8Array | undefined {
     if (!this.#bytes.has(key)) return undefined;
-    this.#unread.delete(key);
+    this.#unverified.delete(key);
     try {
       const partial = openValue(key, readFileSync(this.#pathOf(key)));
       if (partial !== undefined) return partial;
@@ -127,7 +127,7 @@ export class VertexFiles {
 
   #forget(key: VertexKey): number {
     const bytes = this.#bytes.get(key) ?? 0;
-    this.#unread.delete(key);
+    this.#unverified.delete(key);
     this.#bytes.delete(key);
     this.#marks.delete(key);
     this.totalBytes -= bytes;

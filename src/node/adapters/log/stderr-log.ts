@@ -17,12 +17,12 @@ const FORMATS: Readonly<Record<Exclude<LogFormat, "text">, LoggerOptions>> = {
   },
 };
 
-export interface LevelledLog extends Log {
+export interface LeveledLog extends Log {
   setLevel(level: LogLevel): void;
 }
 
 /** The default format is text on a terminal and JSON otherwise. */
-export function openStderrLog(level: LogLevel = "info", format?: LogFormat): LevelledLog {
+export function openStderrLog(level: LogLevel = "info", format?: LogFormat): LeveledLog {
   const chosen = format ?? (process.stderr.isTTY ? "text" : "json");
   if (chosen === "text") return textLog(level, (line) => process.stderr.write(line));
   const logger = pino({ ...FORMATS[chosen], level }, destination({ fd: 2, sync: true }));
@@ -37,7 +37,7 @@ export function openStderrLog(level: LogLevel = "info", format?: LogFormat): Lev
 }
 
 /** Writes lines such as `18:04:29 warn web-4 is dead (member=web-4 state=dead)`, in local time. */
-export function textLog(level: LogLevel, write: (line: string) => void): LevelledLog {
+export function textLog(level: LogLevel, write: (line: string) => void): LeveledLog {
   let lowest = level;
   const writer =
     (own: LogLevel): Log["info"] =>

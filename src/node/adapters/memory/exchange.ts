@@ -25,7 +25,7 @@ export class MemoryExchanges {
   remove(address: string): void {
     const node = this.#nodes.get(address);
     this.#nodes.delete(address);
-    for (const breakOff of node?.pulls ?? []) breakOff();
+    for (const abort of node?.pulls ?? []) abort();
   }
 }
 
@@ -43,26 +43,26 @@ class MemoryExchange implements Exchange {
   }
 
   pull(from: Member, request: PullRequest, events: PullEvents): Cancel {
-    let over = false;
+    let isDone = false;
     let withdraw: Cancel = () => undefined;
     queueMicrotask(() => {
-      if (over) return;
+      if (isDone) return;
       const node = this.#nodes.get(from.grpc);
-      const breakOff = () => end(() => events.onFailure("unreachable", `no node is listening at ${from.grpc}`));
+      const abort = () => end(() => events.onFailure("unreachable", `no node is listening at ${from.grpc}`));
       const end = (outcome: () => void) => {
-        if (over) return;
-        over = true;
-        node?.pulls.delete(breakOff);
+        if (isDone) return;
+        isDone = true;
+        node?.pulls.delete(abort);
         outcome();
       };
       if (node === undefined) {
-        breakOff();
+        abort();
         return;
       }
-      node.pulls.add(breakOff);
+      node.pulls.add(abort);
       withdraw = node.handlers.onPull(request, {
         progress: (progress) => {
-          if (!over) events.onProgress(progress);
+          if (!isDone) events.onProgress(progress);
         },
         partial: (partial, origin) => end(() => events.onPartial(partial, origin)),
         places: (finished, isFound) => end(() => events.onPlaces?.(finished, isFound)),
@@ -70,8 +70,8 @@ class MemoryExchange implements Exchange {
       });
     });
     return () => {
-      if (over) return;
-      over = true;
+      if (isDone) return;
+      isDone = true;
       withdraw();
     };
   }

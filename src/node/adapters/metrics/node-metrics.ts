@@ -10,7 +10,7 @@ import { JOB_STATES } from "../../../job/status.js";
 import type { PullFailure } from "../../../ports/exchange.js";
 import type { ClockSkew } from "../../clock-skew.js";
 import type { NodeService } from "../../node-service.js";
-import { type Callers, ENDS_SOON_MS } from "../../security/callers.js";
+import { type Callers, EXPIRY_WARNING_MS } from "../../security/callers.js";
 
 /** The node methods that each scrape calls. */
 type ObservedNode = Pick<NodeService, "view" | "jobCounts" | "backlog" | "scannedBytes">;
@@ -52,13 +52,10 @@ export class NodeMetrics {
   readonly #disk: () => DiskFigures;
   #node: ObservedNode | undefined;
   #clocks: Pick<ClockSkew, "maxOffsetMs"> | undefined;
-  #callers: Pick<Callers, "ends"> | undefined;
+  #callers: Pick<Callers, "expirations"> | undefined;
 
   readonly lines = this.#counter("logmr_scanned_lines_total", "Lines read by this node.");
-  readonly unparsedLines = this.#counter(
-    "logmr_unparsed_lines_total",
-    "Lines read by this node that did not parse.",
-  );
+  readonly unparsedLines = this.#counter("logmr_unparsed_lines_total", "Lines read by this node that did not parse.");
   readonly quarantinedRanges = this.#counter(
     "logmr_quarantined_ranges_total",
     "File ranges that scans skipped because reading them crashed the process.",
@@ -68,7 +65,9 @@ export class NodeMetrics {
     "Duration of scan, merge and finish tasks, including time in the queue.",
     ["kind"],
   );
-  readonly workFailures = this.#counter("logmr_work_failures_total", "Scan, merge and finish tasks that failed.", ["kind"]);
+  readonly workFailures = this.#counter("logmr_work_failures_total", "Scan, merge and finish tasks that failed.", [
+    "kind",
+  ]);
   readonly pulls = this.#histogram(
     "logmr_pull_duration_seconds",
     "Duration of requests for partial results from other nodes. Failed requests are retried on another node.",
@@ -79,7 +78,10 @@ export class NodeMetrics {
     "Requests from other nodes for partial results, by outcome. A cache hit is counted as found.",
     ["outcome"],
   );
-  readonly receivedBytes = this.#counter("logmr_received_bytes_total", "Bytes of partial results received from other nodes.");
+  readonly receivedBytes = this.#counter(
+    "logmr_received_bytes_total",
+    "Bytes of partial results received from other nodes.",
+  );
   readonly sentBytes = this.#counter("logmr_sent_bytes_total", "Bytes of partial results sent to other nodes.");
 
   constructor(version: string, disk: () => DiskFigures) {
@@ -93,11 +95,11 @@ export class NodeMetrics {
     info.set({ version, protocol_version: PROTOCOL_VERSION, semantics_version: SEMANTICS_VERSION }, 1);
     this.#collectMembersAndJobs();
     this.#collectDisk();
-    this.#beginAtZero();
+    this.#initializeSeries();
   }
 
   /** Initializes every series to zero, because `rate` misses the event that creates a series. */
-  #beginAtZero(): void {
+  #initializeSeries(): void {
     for (const kind of WORK) {
       this.work.zero({ kind });
       this.workFailures.inc({ kind }, 0);
@@ -113,7 +115,7 @@ export class NodeMetrics {
   }
 
   /** Starts reporting expiring certificates. */
-  follow(callers: Pick<Callers, "ends">): void {
+  follow(callers: Pick<Callers, "expirations">): void {
     this.#callers = callers;
   }
 
@@ -160,12 +162,12 @@ export class NodeMetrics {
       [],
       (node, gauge) => gauge.set(node.backlog().lackingCopies),
     );
-    const ending = "Time until a user certificate presented to this node expires, if less than 14 days.";
-    this.#gauge("logmr_certificate_seconds", ending, ["name"], (_node, gauge) => {
+    const expiry = "Time until a user certificate presented to this node expires, if less than 14 days.";
+    this.#gauge("logmr_certificate_seconds", expiry, ["name"], (_node, gauge) => {
       gauge.reset();
-      for (const [name, endsMs] of this.#callers?.ends ?? []) {
-        const leftMs = endsMs - Date.now();
-        if (leftMs < ENDS_SOON_MS) gauge.set({ name }, leftMs / 1000);
+      for (const [name, expiresAtMs] of this.#callers?.expirations ?? []) {
+        const leftMs = expiresAtMs - Date.now();
+        if (leftMs < EXPIRY_WARNING_MS) gauge.set({ name }, leftMs / 1000);
       }
     });
     this.#gauge("logmr_queued_bytes", "Bytes of input waiting for a thread.", [], (node, gauge) =>

@@ -200,7 +200,7 @@ describe("gRPC", () => {
     const person = { name: "eve", roles: ["read"] } as const;
     const credential = await credentialOf(file, person);
     expect(await ask(credential, CALLS.members)).toEqual({ answer: [] });
-    const count = trust.ended.end("eve");
+    const count = trust.revocationList.revoke("eve");
     expect(await ask(credential, CALLS.members)).toEqual({
       code: "forbidden",
       message: "your certificate was revoked; sign in again",
@@ -330,7 +330,7 @@ describe("HTTPS answers", () => {
     ["whose certificate has expired", async () => await credentialOf(file, { roles: ["admin"] }, -1_000)],
     ["who was revoked", async () => await credentialOf(file, { name: "gone", roles: ["admin"] })],
   ])("%s, with no more than whether the node is up", async (_who, credentialOfOther) => {
-    if (trust.ended.countOf("gone") === 0) trust.ended.end("gone");
+    if (trust.revocationList.countOf("gone") === 0) trust.revocationList.revoke("gone");
     const credential = await credentialOfOther();
     for (const [path, [, told]] of Object.entries(ANSWERS))
       expect([path, await get(path, credential)]).toEqual([path, told]);
@@ -350,7 +350,7 @@ test("A call that goes on ends when its caller is revoked", async () => {
   const seen: string[] = [];
   const watched = client.watch(ID, ({ state }) => {
     seen.push(state);
-    trust.ended.end("fay");
+    trust.revocationList.revoke("fay");
   });
   const message = "your certificate was revoked; sign in again";
   await expect(watched).rejects.toMatchObject({ code: "forbidden", message });

@@ -5,8 +5,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { type NodeId, nodeId } from "../../../../src/base/ids.js";
-import { EndedNames } from "../../../../src/node/security/ended-names.js";
 import { FirstSeen } from "../../../../src/node/security/first-seen.js";
+import { RevocationList } from "../../../../src/node/security/revocation-list.js";
 import { Revocations } from "../../../../src/node/security/revocations.js";
 import type { PeerNetwork, PeerNetworkHandlers } from "../../../../src/ports/peer-network.js";
 
@@ -23,7 +23,7 @@ class Cluster {
   /** Messages that no node should have had to understand. */
   readonly passedOn: unknown[] = [];
 
-  add(name: string): { readonly ended: EndedNames; readonly revocations: Revocations } {
+  add(name: string): { readonly ended: RevocationList; readonly revocations: Revocations } {
     const self = nodeId(name);
     const network: PeerNetwork = {
       self,
@@ -35,11 +35,15 @@ class Cluster {
       },
       publish: () => undefined,
     };
-    const ended = new EndedNames(join(directory, name), "issuer");
+    const ended = new RevocationList(join(directory, name), "issuer");
     // Whoever does not answer is waited for until the test says so.
-    const revocations = new Revocations({ ended, users: new FirstSeen(join(directory, `${name}-users`)) }, network, {
-      setTimer: () => () => undefined,
-    });
+    const revocations = new Revocations(
+      { revocationList: ended, users: new FirstSeen(join(directory, `${name}-users`)) },
+      network,
+      {
+        setTimer: () => () => undefined,
+      },
+    );
     revocations.network.start({
       onConnected: () => undefined,
       onDisconnected: () => undefined,
@@ -75,10 +79,10 @@ test("All that are connected know at once, and say so; one that was cut off lear
 test("Revoked on both sides of a split, a name has ended on both, and counts never fall", () => {
   const cluster = new Cluster();
   const [a, b] = [cluster.add("a"), cluster.add("b")];
-  a.ended.end("ada");
-  a.ended.end("ada");
-  b.ended.end("ada");
-  b.ended.end("bob");
+  a.ended.revoke("ada");
+  a.ended.revoke("ada");
+  b.ended.revoke("ada");
+  b.ended.revoke("bob");
   cluster.connect("a", "b");
   for (const { ended } of [a, b]) expect(ended.counts).toEqual({ ada: 2, bob: 1 });
 });

@@ -5,9 +5,13 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { nodeId } from "../../../../src/base/ids.js";
-import { type Credential, issueUserCertificate, type UserHolder } from "../../../../src/node/security/certificates.js";
+import {
+  type Credential,
+  issueUserCertificate,
+  type UserPrincipal,
+} from "../../../../src/node/security/certificates.js";
 import type { ClusterFile } from "../../../../src/node/security/cluster-file.js";
-import { keepClusterFile, openTrust, type Trust } from "../../../../src/node/security/trust.js";
+import { openTrust, saveClusterFile, type Trust } from "../../../../src/node/security/trust.js";
 
 const directories: string[] = [];
 
@@ -15,7 +19,7 @@ const directories: string[] = [];
 export async function trustOf(file: ClusterFile, node: string): Promise<Trust> {
   const dataDir = mkdtempSync(join(tmpdir(), "logmr-trust-"));
   directories.push(dataDir);
-  keepClusterFile(dataDir, file);
+  saveClusterFile(dataDir, file);
   const trust = await openTrust(dataDir, nodeId(node));
   if (trust === undefined) throw new Error("there is a cluster file, and no trust");
   return trust;
@@ -25,7 +29,7 @@ export function removeTrusts(): void {
   for (const directory of directories.splice(0)) rmSync(directory, { recursive: true });
 }
 
-type Person = Pick<UserHolder, "roles"> & Partial<Pick<UserHolder, "name" | "sources" | "count" | "maxJobs">>;
+type Person = Pick<UserPrincipal, "roles"> & Partial<Pick<UserPrincipal, "name" | "sources" | "count" | "maxJobs">>;
 
 /** A person's credential, for an hour unless `validMs` says otherwise. */
 export async function credentialOf(file: ClusterFile, person: Person, validMs = 3_600_000): Promise<Credential> {

@@ -8,11 +8,11 @@ import { beforeAll, describe, expect, it } from "vitest";
 import { nodeId } from "../../../../src/base/ids.js";
 import {
   type Credential,
-  holderOf,
   issueNodeCredential,
   issueUserCertificate,
+  principalOf,
   serverName,
-  type UserHolder,
+  type UserPrincipal,
 } from "../../../../src/node/security/certificates.js";
 import { type ClusterFile, makeCluster } from "../../../../src/node/security/cluster-file.js";
 
@@ -29,7 +29,7 @@ beforeAll(async () => {
 
 async function userCredential(
   validMs = DAY_MS,
-  user: Omit<UserHolder, "kind" | "cluster"> = ADA,
+  user: Omit<UserPrincipal, "kind" | "cluster"> = ADA,
   of = file,
 ): Promise<Credential> {
   const { privateKey, publicKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
@@ -60,17 +60,21 @@ async function meet(server: Credential, client: Credential, name = serverName(fi
 
 describe("certificates", () => {
   it("name their holders", async () => {
-    expect(holderOf(new X509Certificate(node.certificate))).toEqual({
+    expect(principalOf(new X509Certificate(node.certificate))).toEqual({
       kind: "node",
       cluster: file.cluster,
       id: "12D3KooWnode",
     });
     const { certificate } = await userCredential();
-    expect(holderOf(new X509Certificate(certificate))).toEqual({ kind: "user", cluster: file.cluster, ...ADA });
+    expect(principalOf(new X509Certificate(certificate))).toEqual({ kind: "user", cluster: file.cluster, ...ADA });
     const all = { name: "ada+ops@example.com", count: 0, roles: ["admin"], sources: "all", maxJobs: 50 } as const;
     const admin = await userCredential(DAY_MS, all);
-    expect(holderOf(new X509Certificate(admin.certificate))).toEqual({ kind: "user", cluster: file.cluster, ...all });
-    expect(holderOf(new X509Certificate(file.issuer))).toBeUndefined();
+    expect(principalOf(new X509Certificate(admin.certificate))).toEqual({
+      kind: "user",
+      cluster: file.cluster,
+      ...all,
+    });
+    expect(principalOf(new X509Certificate(file.issuer))).toBeUndefined();
   });
 
   it.each([..."._@+-"])("keep %s in a user name in the subject", async (character) => {

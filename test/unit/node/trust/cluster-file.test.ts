@@ -4,7 +4,7 @@ import {
   type ClusterFile,
   decodeClusterFile,
   encodeClusterFile,
-  isLater,
+  isNewer,
   isSignedBy,
   makeCluster,
   renewCluster,
@@ -29,7 +29,7 @@ describe("a cluster's file", () => {
   it("is followed by one that the same recovery key has signed", () => {
     expect(next).toMatchObject({ number: 2, cluster: file.cluster, recoveryKey: file.recoveryKey });
     expect(isSignedBy(file.recoveryKey, signedIssuer(next))).toBe(true);
-    expect([isLater(next, file), isLater(file, next), isLater(file, file)]).toEqual([true, false, false]);
+    expect([isNewer(next, file), isNewer(file, next), isNewer(file, file)]).toEqual([true, false, false]);
   });
 
   it("is not followed by one of another recovery key", async () => {

@@ -4,11 +4,11 @@ import { cpSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
-import { allSignedIn, keepSignedIn } from "../../../../src/client/remote/signed-in.js";
+import { allSignedIn, saveSignedIn } from "../../../../src/client/remote/signed-in.js";
 import { type Identity, loadIdentity } from "../../../../src/node/adapters/libp2p/identity.js";
 import { type ClusterFile, makeCluster, renewCluster } from "../../../../src/node/security/cluster-file.js";
-import { gainTrust } from "../../../../src/node/security/gain-trust.js";
-import { keepClusterFile, type Trust } from "../../../../src/node/security/trust.js";
+import { obtainTrust } from "../../../../src/node/security/obtain-trust.js";
+import { saveClusterFile, type Trust } from "../../../../src/node/security/trust.js";
 import { parseNodeConfig } from "../../../../src/node/settings/config.js";
 import { credentialOf } from "../rights/secured-node.js";
 import { filesIn, withPowerFor } from "./losing-power.js";
@@ -23,9 +23,9 @@ beforeAll(async () => {
   root = mkdtempSync(join(tmpdir(), "logmr-power-"));
   const { file: made, recovery } = await makeCluster();
   [file, next] = [made, await renewCluster(made, [], recovery)];
-  keepClusterFile(join(root, "member"), file);
+  saveClusterFile(join(root, "member"), file);
   const { trust } = await start(join(root, "member"));
-  trust.ended.end("ada");
+  trust.revocationList.revoke("ada");
 });
 afterAll(() => rmSync(root, { recursive: true }));
 
@@ -35,7 +35,7 @@ const log = { info: () => undefined, warn: () => undefined, error: () => undefin
 async function start(dataDir: string, flags = {}): Promise<{ readonly identity: Identity; readonly trust: Trust }> {
   const config = parseNodeConfig([{ label: (name) => name, values: { "data-dir": dataDir, ...flags } }]);
   const identity = await loadIdentity(dataDir);
-  const { trust } = await gainTrust(config, identity, "node", log);
+  const { trust } = await obtainTrust(config, identity, "node", log);
   return { identity, trust: trust ?? expect.fail("the node has no credentials") };
 }
 
@@ -92,7 +92,7 @@ describe("A loss of power at any step leaves the old or the new credentials, who
       seen.add(trust.file.number);
       const isNew = trust.file.number === next.number;
       expect(trust.file).toEqual(isNew ? next : file);
-      expect(trust.ended.countOf("ada")).toBe(isNew ? 0 : 1);
+      expect(trust.revocationList.countOf("ada")).toBe(isNew ? 0 : 1);
       if (isDone) expect(isNew).toBe(true);
     };
     await atEachStep(renew, look, "member");
@@ -100,9 +100,9 @@ describe("A loss of power at any step leaves the old or the new credentials, who
   });
 
   test("of a member that hears whose certificates end", async () => {
-    const revoke = async (dataDir: string) => (await start(dataDir)).trust.ended.end("bob");
+    const revoke = async (dataDir: string) => (await start(dataDir)).trust.revocationList.revoke("bob");
     const look = async (dataDir: string, isDone: boolean) => {
-      const { ended } = (await start(dataDir)).trust;
+      const { revocationList: ended } = (await start(dataDir)).trust;
       expect(ended.countOf("ada")).toBe(1);
       expect(isDone ? [1] : [0, 1]).toContain(ended.countOf("bob"));
     };
@@ -113,7 +113,7 @@ describe("A loss of power at any step leaves the old or the new credentials, who
     const credential = await credentialOf(file, { roles: ["read"] });
     const signIn = (directory: string, node: string) => {
       vi.stubEnv("XDG_CONFIG_HOME", directory);
-      keepSignedIn(file.cluster, credential, [node]);
+      saveSignedIn(file.cluster, credential, [node]);
     };
     signIn(join(root, "person"), "old:1");
     const look = async (_directory: string, isDone: boolean) => {

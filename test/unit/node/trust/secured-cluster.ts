@@ -10,7 +10,7 @@ import {
   openPeerNetwork,
 } from "../../../../src/node/adapters/libp2p/peer-network.js";
 import type { ClusterFile } from "../../../../src/node/security/cluster-file.js";
-import { keepClusterFile, openTrust, type Trust } from "../../../../src/node/security/trust.js";
+import { openTrust, saveClusterFile, type Trust } from "../../../../src/node/security/trust.js";
 
 const closers: (() => unknown)[] = [];
 
@@ -43,7 +43,7 @@ export async function securedNode(
   file: ClusterFile,
   { dataDir, identity }: Pick<SecuredNode, "dataDir" | "identity">,
 ): Promise<SecuredNode> {
-  keepClusterFile(dataDir, file);
+  saveClusterFile(dataDir, file);
   const trust = await openTrust(dataDir, identity.id);
   if (trust === undefined) throw new Error("no trust");
   return { dataDir, trust, ...(await openNode(identity, { trust, grpc: () => "127.0.0.1:7401" })) };

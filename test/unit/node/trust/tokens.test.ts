@@ -3,12 +3,12 @@
 import { generateKeyPairSync, X509Certificate } from "node:crypto";
 import { afterEach, beforeAll, describe, expect, it } from "vitest";
 import { nodeId } from "../../../../src/base/ids.js";
-import { join, signIn } from "../../../../src/node/adapters/libp2p/apply.js";
 import { type Identity, temporaryIdentity } from "../../../../src/node/adapters/libp2p/identity.js";
-import { AdmissionError, admit, applyWith, type Dialogue } from "../../../../src/node/security/admission.js";
-import { holderOf } from "../../../../src/node/security/certificates.js";
+import { join, signIn } from "../../../../src/node/adapters/libp2p/redeem-token.js";
+import { AdmissionError, admit, type HandshakeChannel, presentToken } from "../../../../src/node/security/admission.js";
+import { principalOf } from "../../../../src/node/security/certificates.js";
 import { type ClusterFile, makeCluster, renewCluster } from "../../../../src/node/security/cluster-file.js";
-import { decodeToken, type NewToken, type Token, TokenBook } from "../../../../src/node/security/tokens.js";
+import { decodeToken, type NewToken, type Token, TokenRegistry } from "../../../../src/node/security/tokens.js";
 import { closeAll, dataDirectory, type SecuredNode, securedNode } from "./secured-cluster.js";
 
 const MACHINES: NewToken = { uses: 1, redeemMs: 60_000 };
@@ -71,14 +71,14 @@ describe("a machine's token", () => {
 describe("a person's token", () => {
   it("gives a certificate for the person's key", async () => {
     const maker = await makerOf();
-    maker.trust.ended.end("ada");
+    maker.trust.revocationList.revoke("ada");
     const answer = await signIn(maker.network.listen, madeBy(maker, ADA), PUBLIC_KEY);
     expect(answer).toMatchObject({ issuer: file.issuer, grpc: "127.0.0.1:7401" });
     const certificate = new X509Certificate(answer.certificate);
     expect(certificate.publicKey.export({ type: "spki", format: "pem" })).toBe(PUBLIC_KEY);
     const { cluster } = file;
     const roles = { roles: ["read"], sources: ["web"] };
-    expect(holderOf(certificate)).toEqual({ kind: "user", cluster, name: "ada", count: 1, ...roles });
+    expect(principalOf(certificate)).toEqual({ kind: "user", cluster, name: "ada", count: 1, ...roles });
   });
 
   it("makes no node", async () => {
@@ -99,7 +99,7 @@ it("a new issuer invalidates all tokens", async () => {
 
 it("a token ends by a clock that nobody sets back", () => {
   let nowMs = 0;
-  const book = new TokenBook(() => nowMs);
+  const book = new TokenRegistry(() => nowMs);
   const redeem = (text: string) =>
     book.redeem(
       { kind: "join", name: "web-4", secret: decodeToken(text)?.secret ?? "" },
@@ -118,17 +118,17 @@ it.each(["", "logmr-join-", "logmr-join-abc", "x".repeat(54)])("%j is no token",
 it("an impostor with the certificate of the token's issuer hears no byte of the secret", async () => {
   const member = await makerOf();
   const said: unknown[] = [];
-  const dialogue: Dialogue = {
+  const dialogue: HandshakeChannel = {
     peer: nodeId("impostor"),
     address: "10.0.0.9:7400",
-    say: async (message) => void said.push(message),
-    hear: async () => ({
+    send: async (message) => void said.push(message),
+    receive: async () => ({
       ...{ kind: "member", cluster: file.cluster, number: file.number, issuer: file.issuer, signature: file.signature },
       ...{ staysDigest: staysDigestOfNobody, pass: member.trust.pass },
     }),
-    ended: async () => undefined,
+    closed: async () => undefined,
   };
-  const answer = applyWith(madeBy(member, MACHINES), { kind: "join", name: "web-4" }, dialogue);
+  const answer = presentToken(madeBy(member, MACHINES), { kind: "join", name: "web-4" }, dialogue);
   await expect(answer).rejects.toThrow("the token was not sent");
   expect(said).toEqual([{ kind: "applicant" }]);
 });
@@ -139,12 +139,12 @@ it("a pass that was copied to another peer id is refused", async () => {
   const { number, issuer, signature } = file;
   const copied = { kind: "member", cluster: file.cluster, number, issuer, signature, pass: right.trust.pass };
   const heard = [{ ...copied, staysDigest: staysDigestOfNobody }, { kind: "welcome" }];
-  const dialogue: Dialogue = {
+  const dialogue: HandshakeChannel = {
     peer: nodeId("thief"),
     address: "10.0.0.9:1",
-    say: async (message) => void said.push(message),
-    hear: async () => heard.shift(),
-    ended: async () => undefined,
+    send: async (message) => void said.push(message),
+    receive: async () => heard.shift(),
+    closed: async () => undefined,
   };
   await expect(admit(left.trust, dialogue, () => "")).rejects.toThrow("the pass was not issued for thief");
   expect(said.at(-1)).toMatchObject({ kind: "refused" });

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { nodeId } from "../../../../src/base/ids.js";
 import { makeCluster } from "../../../../src/node/security/cluster-file.js";
-import { keepClusterFile, openTrust, type Trust } from "../../../../src/node/security/trust.js";
+import { openTrust, saveClusterFile, type Trust } from "../../../../src/node/security/trust.js";
 
 let dataDir: string;
 beforeEach(() => {
@@ -20,16 +20,20 @@ it("a node without a cluster's file has no trust", async () => {
 
 it("a node remembers its cluster and whose certificates have ended", async () => {
   const { file } = await makeCluster();
-  keepClusterFile(dataDir, file);
+  saveClusterFile(dataDir, file);
   const trust = await open();
   expect(trust?.file).toEqual(file);
-  expect([trust?.ended.countOf("ada"), trust?.ended.end("ada"), trust?.ended.end("ada")]).toEqual([0, 1, 2]);
+  expect([
+    trust?.revocationList.countOf("ada"),
+    trust?.revocationList.revoke("ada"),
+    trust?.revocationList.revoke("ada"),
+  ]).toEqual([0, 1, 2]);
   const again = await open();
-  expect([again?.ended.countOf("ada"), again?.ended.countOf("bob")]).toEqual([2, 0]);
+  expect([again?.revocationList.countOf("ada"), again?.revocationList.countOf("bob")]).toEqual([2, 0]);
 });
 
 it("only the node's user may read its secrets", async () => {
-  keepClusterFile(dataDir, (await makeCluster()).file);
+  saveClusterFile(dataDir, (await makeCluster()).file);
   const path = join(dataDir, "trust/cluster.json");
   expect(statSync(path).mode & 0o777).toBe(0o600);
   expect(statSync(join(dataDir, "trust")).mode & 0o777).toBe(0o700);

@@ -7,9 +7,9 @@ import { closeSync, fstatSync, openSync, writeSync } from "node:fs";
 import type { RootDatabase } from "lmdb";
 
 /** A commit's overhead: B-tree pages and the free list. */
-const TREES_BYTES = 1024 ** 2;
+const COMMIT_OVERHEAD_BYTES = 1024 ** 2;
 
-export class FileRoom {
+export class Preallocator {
   readonly #root: RootDatabase<Uint8Array, string>;
   /** Opened in append mode, so that zeros never overwrite data that LMDB has just written. */
   readonly #file: number;
@@ -27,7 +27,7 @@ export class FileRoom {
    */
   extendFor(bytes: number): void {
     const { lastPageNumber, pageSize } = this.#root.getStats() as EnvironmentStats;
-    const neededBytes = (lastPageNumber + 1) * pageSize + bytes + TREES_BYTES;
+    const neededBytes = (lastPageNumber + 1) * pageSize + bytes + COMMIT_OVERHEAD_BYTES;
     while (this.#fileBytes < neededBytes) {
       const zeros = ZEROS.subarray(0, neededBytes - this.#fileBytes);
       this.#fileBytes += writeSync(this.#file, zeros);

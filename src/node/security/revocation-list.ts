@@ -6,15 +6,15 @@
 import { existsSync, readFileSync } from "node:fs";
 import { replaceFile } from "../../runtime/replace-file.js";
 
-export type EndedCounts = Readonly<Record<string, number>>;
+export type RevocationCounts = Readonly<Record<string, number>>;
 
 /** The stored form. The counts apply only to certificates from this issuer. */
-interface Kept {
+interface StoredList {
   readonly issuer: string;
-  readonly counts: EndedCounts;
+  readonly counts: RevocationCounts;
 }
 
-export class EndedNames {
+export class RevocationList {
   readonly #path: string;
   readonly #listeners: ((name: string) => void)[] = [];
   #issuer: string;
@@ -27,11 +27,11 @@ export class EndedNames {
   constructor(path: string, issuer: string) {
     this.#path = path;
     this.#issuer = issuer;
-    const kept = existsSync(path) ? (JSON.parse(readFileSync(path, "utf8")) as Kept) : undefined;
-    this.#counts = new Map(kept?.issuer === issuer ? Object.entries(kept.counts) : []);
+    const stored = existsSync(path) ? (JSON.parse(readFileSync(path, "utf8")) as StoredList) : undefined;
+    this.#counts = new Map(stored?.issuer === issuer ? Object.entries(stored.counts) : []);
   }
 
-  get counts(): EndedCounts {
+  get counts(): RevocationCounts {
     return Object.fromEntries(this.#counts);
   }
 
@@ -41,34 +41,34 @@ export class EndedNames {
   }
 
   /** Revokes all certificates of a user, and returns the new count. */
-  end(name: string): number {
+  revoke(name: string): number {
     const count = this.countOf(name) + 1;
-    this.learn({ [name]: count });
+    this.merge({ [name]: count });
     return count;
   }
 
   /** Adopts the counts that are higher than the local ones. */
-  learn(counts: EndedCounts): void {
-    const news = Object.entries(counts).filter(([name, count]) => count > this.countOf(name));
-    if (news.length === 0) return;
-    this.#keep(new Map([...this.#counts, ...news]));
-    for (const [name] of news) for (const listener of this.#listeners) listener(name);
+  merge(counts: RevocationCounts): void {
+    const raised = Object.entries(counts).filter(([name, count]) => count > this.countOf(name));
+    if (raised.length === 0) return;
+    this.#save(new Map([...this.#counts, ...raised]));
+    for (const [name] of raised) for (const listener of this.#listeners) listener(name);
   }
 
   /** Clears the list. A new issuer invalidates all certificates, and a compromised node may have sent false counts. */
-  begin(issuer: string): void {
+  reset(issuer: string): void {
     this.#issuer = issuer;
-    if (this.#counts.size > 0) this.#keep(new Map());
+    if (this.#counts.size > 0) this.#save(new Map());
   }
 
   /** Calls `listener` whenever a user's count rises. */
-  onEnded(listener: (name: string) => void): void {
+  onRevoked(listener: (name: string) => void): void {
     this.#listeners.push(listener);
   }
 
-  #keep(counts: ReadonlyMap<string, number>): void {
+  #save(counts: ReadonlyMap<string, number>): void {
     this.#counts = counts;
-    const kept: Kept = { issuer: this.#issuer, counts: this.counts };
-    replaceFile(this.#path, `${JSON.stringify(kept)}\n`, 0o600);
+    const stored: StoredList = { issuer: this.#issuer, counts: this.counts };
+    replaceFile(this.#path, `${JSON.stringify(stored)}\n`, 0o600);
   }
 }

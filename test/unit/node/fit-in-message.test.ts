@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { SourceFile } from "../../../src/generated/logmr/v1/cluster.js";
 import { MAX_MESSAGE_BYTES } from "../../../src/node/adapters/grpc/channel.js";
-import { withinMessage } from "../../../src/node/adapters/grpc/within-message.js";
+import { fitInMessage } from "../../../src/node/adapters/grpc/fit-in-message.js";
 
 const bytesOf = (file: SourceFile): number => SourceFile.encode(file).finish().length;
 const files = (count: number): readonly SourceFile[] =>
@@ -16,9 +16,9 @@ const files = (count: number): readonly SourceFile[] =>
   }));
 
 test("Of a list that is too long for a message as many entries go as it takes, the first ones", () => {
-  expect(withinMessage(files(100), bytesOf)).toEqual(files(100));
+  expect(fitInMessage(files(100), bytesOf)).toEqual(files(100));
   const many = files(100_000);
-  const sent = withinMessage(many, bytesOf);
+  const sent = fitInMessage(many, bytesOf);
   expect(sent).toEqual(many.slice(0, sent.length));
   expect(sent.length).toBeLessThan(many.length);
   const bytes = sent.reduce((sum, file) => sum + bytesOf(file) + 4, 0);

@@ -4,7 +4,7 @@ import "./with-resolvers.js";
 import { tcp } from "@libp2p/tcp";
 import { yamux } from "@libp2p/yamux";
 import { createLibp2p } from "libp2p";
-import { applyWith, type Wanted } from "../../security/admission.js";
+import { presentToken, type TokenRequest } from "../../security/admission.js";
 import { type ClusterFile, decodeClusterFile } from "../../security/cluster-file.js";
 import type { Message } from "../../security/messages.js";
 import type { Token } from "../../security/tokens.js";
@@ -37,20 +37,20 @@ async function redeem(
   address: string,
   token: Token,
   { privateKey }: Identity,
-  wanted: Wanted,
+  request: TokenRequest,
 ): Promise<Message<"file"> | Message<"certificate">> {
   let answer: Message<"file"> | Message<"certificate"> | undefined;
   let problem: unknown;
-  const apply = memberEncrypter(async (dialogue) => {
+  const encrypter = memberEncrypter(async (channel) => {
     try {
-      answer = await applyWith(token, wanted, dialogue);
+      answer = await presentToken(token, request, channel);
     } catch (error) {
       problem = error;
     }
     throw new Error("the connection was opened only to redeem a token");
   });
   // Noise negotiates a multiplexer even though no stream is opened.
-  const stack = { transports: [tcp()], connectionEncrypters: [apply], streamMuxers: [yamux()] };
+  const stack = { transports: [tcp()], connectionEncrypters: [encrypter], streamMuxers: [yamux()] };
   const node = await createLibp2p({ privateKey, ...stack });
   try {
     const addresses = [...(await resolveMultiaddrs(address))];

@@ -6,28 +6,28 @@ import { setTimeout } from "node:timers/promises";
 import type { Log } from "../../ports/log.js";
 import { replaceFile } from "../../runtime/replace-file.js";
 import { tokenProblem } from "../adapters/grpc/node-problem.js";
-import { join as joinAt } from "../adapters/libp2p/apply.js";
 import type { Identity } from "../adapters/libp2p/identity.js";
+import { join as joinAt } from "../adapters/libp2p/redeem-token.js";
 import { ConfigError, type NodeConfig } from "../settings/config.js";
 import { givenClusterFile } from "../settings/credentials.js";
 import { seedsOf } from "../settings/seeds.js";
 import { AdmissionError } from "./admission.js";
-import { type ClusterFile, isLater, makeCluster } from "./cluster-file.js";
+import { type ClusterFile, isNewer, makeCluster } from "./cluster-file.js";
 import { decodeToken } from "./tokens.js";
 import {
-  forgetTrust,
+  deleteTrust,
   hasClusterFile,
-  keepClusterFile,
   openTrust,
   readClusterFile,
   readSecret,
   removeUnfinishedSecrets,
+  saveClusterFile,
   type Trust,
 } from "./trust.js";
 
-const ASK_AGAIN_MS = 1_000;
+const RETRY_MS = 1_000;
 
-export interface GainedTrust {
+export interface ObtainedTrust {
   /** Undefined for a node without credentials. */
   readonly trust: Trust | undefined;
   /** Whether the cluster was created during this startup. */
@@ -35,23 +35,28 @@ export interface GainedTrust {
 }
 
 /** `name` identifies this node to the token's creator. Throws a ConfigError if the credentials cannot be obtained. */
-export async function gainTrust(config: NodeConfig, identity: Identity, name: string, log: Log): Promise<GainedTrust> {
+export async function obtainTrust(
+  config: NodeConfig,
+  identity: Identity,
+  name: string,
+  log: Log,
+): Promise<ObtainedTrust> {
   const { dataDir, newCluster, newIdentity } = config;
   const recoveryFile = join(dataDir, "recovery.key");
   removeUnfinishedSecrets(dataDir);
   const token = newIdentity || !hasClusterFile(dataDir) ? readToken(config) : undefined;
-  if (newIdentity && token !== undefined) forgetTrust(dataDir);
+  if (newIdentity && token !== undefined) deleteTrust(dataDir);
   let trust = await openTrust(dataDir, identity.id);
   const isFounder = trust === undefined && newCluster;
   const given = givenClusterFile(config);
   if (given !== undefined) {
-    await takeFile(dataDir, trust, given);
+    await adoptFile(dataDir, trust, given);
   } else if (isFounder) {
     const { file, recovery } = await makeCluster();
     replaceFile(recoveryFile, recovery, 0o600);
-    keepClusterFile(dataDir, file);
+    saveClusterFile(dataDir, file);
   } else if (trust === undefined && token !== undefined) {
-    keepClusterFile(dataDir, await redeem(config, token, identity, name, log));
+    saveClusterFile(dataDir, await redeem(config, token, identity, name, log));
   }
   trust ??= await openTrust(dataDir, identity.id);
   if (existsSync(recoveryFile) && !isFounder) {
@@ -76,14 +81,14 @@ function readToken({ token, tokenFile }: NodeConfig): string | undefined {
 }
 
 /** Adopts a configured cluster file, unless the node has already received a newer one from the cluster. */
-async function takeFile(dataDir: string, trust: Trust | undefined, path: string): Promise<void> {
+async function adoptFile(dataDir: string, trust: Trust | undefined, path: string): Promise<void> {
   const file = readClusterFile(path);
   if (trust === undefined) {
-    keepClusterFile(dataDir, file);
+    saveClusterFile(dataDir, file);
   } else if (file.cluster !== trust.cluster) {
     const problem = `${path} belongs to cluster ${file.cluster}, but ${dataDir} belongs to ${trust.cluster}`;
     throw new ConfigError("refused", `${problem}; remove the file from the configuration, or use another --data-dir`);
-  } else if (isLater(file, trust.file)) {
+  } else if (isNewer(file, trust.file)) {
     await trust.renew(file);
   }
 }
@@ -97,7 +102,8 @@ async function redeem(
   log: Log,
 ): Promise<ClusterFile> {
   const token = decodeToken(text);
-  if (token === undefined) throw new ConfigError("bad-value", "the token is not valid; a token starts with logmr-join-");
+  if (token === undefined)
+    throw new ConfigError("bad-value", "the token is not valid; a token starts with logmr-join-");
   for (;;) {
     const refusals: string[] = [];
     const seeds = seedsOf(config);
@@ -114,6 +120,6 @@ async function redeem(
       }
     }
     if (seeds.length > 0 && refusals.length === seeds.length) throw new ConfigError("refused", refusals.join("; "));
-    await setTimeout(ASK_AGAIN_MS);
+    await setTimeout(RETRY_MS);
   }
 }

@@ -3,4 +3,4 @@
 import { randomUUID } from "node:crypto";
 import { monotonicMs } from "../../../runtime/clock.js";
 
-export const OWN_START = { id: randomUUID(), atMs: monotonicMs() } as const;
+export const PROCESS_START = { id: randomUUID(), atMs: monotonicMs() } as const;

@@ -3,14 +3,14 @@
 import { X509Certificate } from "node:crypto";
 import { connect } from "node:tls";
 import { parseHostPort } from "../../../base/host-port.js";
-import { type Credential, holderOf, issuerNumberOf } from "../../security/certificates.js";
+import { type Credential, issuerNumberOf, principalOf } from "../../security/certificates.js";
 import { secureContextOf, serverCheck } from "../../security/secure-context.js";
-import { SETTINGS_FRAME } from "./greeting.js";
+import { SETTINGS_FRAME } from "./probe-port.js";
 
 /** The same as for a plaintext probe. */
 const TIMEOUT_MS = 15_000;
 
-export type SecureGreeting =
+export type TlsProbeResult =
   /** Both sides accepted each other's certificates. */
   | { readonly kind: "ready"; readonly cluster: string }
   /** The server claims to belong to `cluster`, but one side did not accept the other's certificate. */
@@ -18,11 +18,11 @@ export type SecureGreeting =
   | { readonly kind: "unrecognized" };
 
 /** Without a credential, only determines the cluster. Aborting `signal` resolves as `unrecognized`. */
-export function greetSecurely(
+export function probeTls(
   address: string,
   credential: Credential | undefined,
   signal: AbortSignal,
-): Promise<SecureGreeting> {
+): Promise<TlsProbeResult> {
   return new Promise((resolve) => {
     let cluster: string | undefined;
     let issuerNumber = Number.NaN;
@@ -32,16 +32,18 @@ export function greetSecurely(
       // These are only claims unless the socket is authorized.
       const { raw } = socket.getPeerCertificate();
       const certificate = raw && new X509Certificate(raw);
-      const holder = certificate && holderOf(certificate);
+      const holder = certificate && principalOf(certificate);
       if (holder?.kind === "node") [cluster, issuerNumber] = [holder.cluster, issuerNumberOf(certificate)];
       if (cluster === undefined || credential === undefined || !socket.authorized) end();
     });
     const timeout = setTimeout(() => end(), TIMEOUT_MS);
-    const end = (greeting?: SecureGreeting): void => {
+    const end = (result?: TlsProbeResult): void => {
       clearTimeout(timeout);
       signal.removeEventListener("abort", onAbort);
       socket.destroy();
-      resolve(greeting ?? (cluster === undefined ? { kind: "unrecognized" } : { kind: "refused", cluster, issuerNumber }));
+      resolve(
+        result ?? (cluster === undefined ? { kind: "unrecognized" } : { kind: "refused", cluster, issuerNumber }),
+      );
     };
     const onAbort = (): void => end({ kind: "unrecognized" });
     signal.addEventListener("abort", onAbort);

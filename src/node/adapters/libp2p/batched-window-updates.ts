@@ -15,7 +15,7 @@ const WINDOW_UPDATE = 1;
 const HEADER = { type: 1, flags: 2, stream: 4, length: 8 } as const;
 
 /** Patches a connection to batch the window updates sent on it. */
-export function withLazyWindows(connection: MessageStream): MessageStream {
+export function withBatchedWindowUpdates(connection: MessageStream): MessageStream {
   /** Consumed bytes not yet reported, by stream id. */
   const held = new Map<number, number>();
   const send = connection.send.bind(connection);

@@ -1,7 +1,7 @@
 import "../../../src/node/adapters/libp2p/with-resolvers.js";
 import type { Logger, MessageStream } from "@libp2p/interface";
 import { expect, test } from "vitest";
-import { yamuxOnClosingLinks } from "../../../src/node/adapters/libp2p/closing-links.js";
+import { safeYamux } from "../../../src/node/adapters/libp2p/safe-yamux.js";
 
 const silence = (): Logger =>
   Object.assign(() => undefined, {
@@ -37,7 +37,7 @@ class Link extends EventTarget {
 
 function linked() {
   const link = new Link();
-  const muxer = yamuxOnClosingLinks()().createStreamMuxer(link as unknown as MessageStream);
+  const muxer = safeYamux()().createStreamMuxer(link as unknown as MessageStream);
   return { link, muxer };
 }
 

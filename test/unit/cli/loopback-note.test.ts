@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { unreachableNote } from "../../../src/cli/cluster/others-reach.js";
+import { loopbackNote } from "../../../src/cli/cluster/loopback-note.js";
 
 test.each([
   ["10.0.0.5:7400", "10.0.0.5", undefined],
@@ -11,5 +11,5 @@ test.each([
   const note =
     wanted &&
     `${listen} is reachable only from this machine. To add others, restart the node with ${wanted}, then run: logmr cluster token`;
-  expect(unreachableNote(listen, ownHost)).toBe(note);
+  expect(loopbackNote(listen, ownHost)).toBe(note);
 });

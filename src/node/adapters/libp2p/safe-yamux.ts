@@ -5,14 +5,14 @@
 
 import type { MessageStream, StreamMuxerFactory } from "@libp2p/interface";
 import { yamux } from "@libp2p/yamux";
-import { withLazyWindows } from "./lazy-windows.js";
+import { withBatchedWindowUpdates } from "./batched-window-updates.js";
 
-export function yamuxOnClosingLinks(): () => StreamMuxerFactory {
+export function safeYamux(): () => StreamMuxerFactory {
   const open = yamux();
   return () => {
     const factory = open();
     const create = factory.createStreamMuxer.bind(factory);
-    factory.createStreamMuxer = (connection) => create(withLazyWindows(neverThrowing(connection)));
+    factory.createStreamMuxer = (connection) => create(withBatchedWindowUpdates(withSafeSend(connection)));
     return factory;
   };
 }
@@ -21,7 +21,7 @@ export function yamuxOnClosingLinks(): () => StreamMuxerFactory {
  * Drops data sent on a closing connection, and aborts a connection whose `send` throws. Returning false signals
  * backpressure, so streams wait until they receive the close event.
  */
-function neverThrowing(connection: MessageStream): MessageStream {
+function withSafeSend(connection: MessageStream): MessageStream {
   const send = connection.send.bind(connection);
   connection.send = (data) => {
     if (connection.status !== "open") return false;
