@@ -77,7 +77,9 @@ describe("A cluster with credentials", () => {
     const { code, stderr } = await runNode([...listeners, "--data-dir", directory("web-5"), "--join", first.listen]);
     expect({ code, stderr }).toEqual({
       code: 2,
-      stderr: expect.stringContaining(`cannot join ${first.listen}: that node is secured, but this one has no credentials`),
+      stderr: expect.stringContaining(
+        `cannot join ${first.listen}: that node is secured, but this one has no credentials`,
+      ),
     });
   });
 

@@ -15,7 +15,8 @@ export function initCommand(): Command {
     .description(`write ${CLUSTER_FILE} and ${RECOVERY_FILE} for a new cluster to the current directory`)
     .action(async () => {
       for (const path of [CLUSTER_FILE, RECOVERY_FILE]) {
-        if (existsSync(path)) throw new CommandError(EXIT.usage, `${path} already exists; move it, or use another directory`);
+        if (existsSync(path))
+          throw new CommandError(EXIT.usage, `${path} already exists; move it, or use another directory`);
       }
       const { file, recovery } = await makeCluster();
       replaceFile(RECOVERY_FILE, recovery, 0o600);

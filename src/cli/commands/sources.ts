@@ -54,7 +54,8 @@ export function sourcesCommand(): Command {
         }),
       );
       standardOutput().write(listingText(listed, COLUMNS, flags.output, standardOutput()));
-      if (omitted > 0) standardError().write(`logmr: ${omitted} more files are not listed because the response is too large\n`);
+      if (omitted > 0)
+        standardError().write(`logmr: ${omitted} more files are not listed because the response is too large\n`);
       for (const note of notes) standardError().write(`logmr: ${safeText(note)}\n`);
       printNotes(unreachable.map(unreachableNote));
     });

@@ -60,8 +60,8 @@ export class SignedAccess implements NodeAccess {
   }
 
   async #secureProblem(address: string, signedIn: SignedIn, signal: AbortSignal): Promise<string | undefined> {
-    const { cluster, expiresAt: ends } = signedIn;
-    if (ends.getTime() < Date.now()) return expiredText(ends);
+    const { cluster, expiresAt } = signedIn;
+    if (expiresAt.getTime() < Date.now()) return expiredText(expiresAt);
     if (this.#superseded.has(signedIn)) return ISSUER_REPLACED;
     const probe = await probeTls(address, signedIn, signal);
     if (probe.kind === "refused" && probe.cluster === cluster && probe.issuerNumber > signedIn.issuerNumber) {
@@ -83,8 +83,8 @@ export class SignedAccess implements NodeAccess {
       return `${address} does not accept your certificate; the node may be out of date or removed from the cluster`;
     }
     this.#byAddress.set(address, signedIn);
-    if (ends.getTime() - Date.now() < EXPIRY_WARNING_MS) {
-      this.#warn(`logmr: your certificate for ${cluster} expires on ${day(ends)}; sign in again before then\n`);
+    if (expiresAt.getTime() - Date.now() < EXPIRY_WARNING_MS) {
+      this.#warn(`logmr: your certificate for ${cluster} expires on ${day(expiresAt)}; sign in again before then\n`);
     }
     return undefined;
   }

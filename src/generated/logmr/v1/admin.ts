@@ -24,35 +24,35 @@ export const protobufPackage = "logmr.v1";
 export const protobufFileName = "logmr/v1/admin.proto";
 
 export interface CreateTokenRequest {
-  /** How often it may be redeemed; once when absent. */
+  /** How many times the token can be redeemed. Default: 1. */
   uses?:
     | number
     | undefined;
-  /** Within which time, in milliseconds; 30 minutes when absent. */
+  /** Lifetime of the token, in milliseconds. Default: 30 minutes. */
   redeemMs?:
     | bigint
     | undefined;
-  /** For a person or a program; absent for machines. */
+  /** Set for a user token; absent for a node token. */
   user: UserGrant | undefined;
 }
 
 export interface UserGrant {
   name: string;
-  /** Of metrics, read, submit and admin. */
+  /** Any of metrics, read, submit and admin. */
   roles: string[];
-  /** Names of sources; all when empty. */
+  /** The sources that the user may read. Empty means all. */
   sources: string[];
-  /** How long the certificate is valid, in milliseconds; 90 days when absent. */
+  /** Lifetime of the certificate, in milliseconds. Default: 90 days. */
   validMs?:
     | bigint
     | undefined;
-  /** Unfinished jobs that the person may have at a time, at least 1; when absent, as many as the asked node's --max-jobs says. */
+  /** Maximum number of unfinished jobs, at least 1. Default: the node's --max-jobs. */
   maxJobs?: number | undefined;
 }
 
 export interface CreateTokenResponse {
   token: string;
-  /** HOST:PORT of the peer-to-peer listener, at which it is redeemed. */
+  /** HOST:PORT of the peer-to-peer listener that redeems the token. */
   address: string;
   /** Problems that did not prevent the token from being created, such as a source that no member offers. */
   warnings: string[];
@@ -62,7 +62,7 @@ export interface FirstSeenRequest {
 }
 
 export interface FirstSeenResponse {
-  /** By the member's id, in milliseconds since 1970 UTC. Members that this node never met are not in it. */
+  /** Unix time in milliseconds, by member id. Omits members that this node has never connected to. */
   firstSeenMs: { [key: string]: bigint };
 }
 
@@ -72,9 +72,9 @@ export interface FirstSeenResponse_FirstSeenMsEntry {
 }
 
 export interface RenewRequest {
-  /** Text of recovery.key. */
+  /** The content of recovery.key. */
   recoveryKey: string;
-  /** Ids of the members that stay, beside the node that is asked. */
+  /** Ids of the members that remain, in addition to this node. */
   stays: string[];
 }
 
@@ -550,13 +550,14 @@ export const RenewResponse: MessageFns<RenewResponse> = {
 };
 
 /**
- * What only the users of a node's own machine may do: who can open DIR/trust/admin.sock. No port has this service.
+ * Administration of a node. This service is available only on the Unix socket DIR/trust/admin.sock, never on a TCP
+ * port.
  *
- * FAILED_PRECONDITION, reason OPEN_NODE: the node has no credentials, because it listens on loopback alone or with --insecure.
+ * FAILED_PRECONDITION, reason OPEN_NODE: the node has no credentials.
  */
 export type AdminService = typeof AdminService;
 export const AdminService = {
-  /** Makes a token that lets machines join, or a person sign in. Only this node redeems it, until it ends. */
+  /** Creates a token with which a node joins or a user signs in. Only this node can redeem it, and only until it stops. */
   createToken: {
     path: "/logmr.v1.Admin/CreateToken" as const,
     requestStream: false as const,
@@ -566,7 +567,7 @@ export const AdminService = {
     responseSerialize: (value: CreateTokenResponse): Buffer => Buffer.from(CreateTokenResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): CreateTokenResponse => CreateTokenResponse.decode(value),
   },
-  /** When this node first met the members: who is new may be a machine that a thief let in. */
+  /** Returns when this node first saw each member, which helps to spot nodes admitted by an attacker. */
   firstSeen: {
     path: "/logmr.v1.Admin/FirstSeen" as const,
     requestStream: false as const,
@@ -576,7 +577,7 @@ export const AdminService = {
     responseSerialize: (value: FirstSeenResponse): Buffer => Buffer.from(FirstSeenResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): FirstSeenResponse => FirstSeenResponse.decode(value),
   },
-  /** Replaces the cluster's issuer: everybody but the members that stay is put out. */
+  /** Replaces the cluster's issuer. This revokes all certificates and tokens, and removes all members not listed. */
   renew: {
     path: "/logmr.v1.Admin/Renew" as const,
     requestStream: false as const,
@@ -589,16 +590,16 @@ export const AdminService = {
 } as const;
 
 export interface AdminServer extends UntypedServiceImplementation {
-  /** Makes a token that lets machines join, or a person sign in. Only this node redeems it, until it ends. */
+  /** Creates a token with which a node joins or a user signs in. Only this node can redeem it, and only until it stops. */
   createToken: handleUnaryCall<CreateTokenRequest, CreateTokenResponse>;
-  /** When this node first met the members: who is new may be a machine that a thief let in. */
+  /** Returns when this node first saw each member, which helps to spot nodes admitted by an attacker. */
   firstSeen: handleUnaryCall<FirstSeenRequest, FirstSeenResponse>;
-  /** Replaces the cluster's issuer: everybody but the members that stay is put out. */
+  /** Replaces the cluster's issuer. This revokes all certificates and tokens, and removes all members not listed. */
   renew: handleUnaryCall<RenewRequest, RenewResponse>;
 }
 
 export interface AdminClient extends Client {
-  /** Makes a token that lets machines join, or a person sign in. Only this node redeems it, until it ends. */
+  /** Creates a token with which a node joins or a user signs in. Only this node can redeem it, and only until it stops. */
   createToken(
     request: CreateTokenRequest,
     callback: (error: ServiceError | null, response: CreateTokenResponse) => void,
@@ -614,7 +615,7 @@ export interface AdminClient extends Client {
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: CreateTokenResponse) => void,
   ): ClientUnaryCall;
-  /** When this node first met the members: who is new may be a machine that a thief let in. */
+  /** Returns when this node first saw each member, which helps to spot nodes admitted by an attacker. */
   firstSeen(
     request: FirstSeenRequest,
     callback: (error: ServiceError | null, response: FirstSeenResponse) => void,
@@ -630,7 +631,7 @@ export interface AdminClient extends Client {
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: FirstSeenResponse) => void,
   ): ClientUnaryCall;
-  /** Replaces the cluster's issuer: everybody but the members that stay is put out. */
+  /** Replaces the cluster's issuer. This revokes all certificates and tokens, and removes all members not listed. */
   renew(
     request: RenewRequest,
     callback: (error: ServiceError | null, response: RenewResponse) => void,

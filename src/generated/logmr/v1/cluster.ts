@@ -26,10 +26,10 @@ export const protobufFileName = "logmr/v1/cluster.proto";
 export const MemberState = {
   UNSPECIFIED: 0,
   ALIVE: 1,
-  /** SUSPECT - Did not answer lately; it may still refute. */
+  /** SUSPECT - Missed a recent probe, but can still refute the suspicion. */
   SUSPECT: 2,
   DEAD: 3,
-  /** LEFT - Shut down in order. */
+  /** LEFT - Retired, or absent for longer than --gone-after. */
   LEFT: 4,
   UNRECOGNIZED: -1,
 } as const;
@@ -65,14 +65,14 @@ export interface UnclearedNode {
 }
 
 export interface RevokeRequest {
-  /** As in logmr cluster token --user NAME. */
+  /** The user name, as given to logmr cluster token --user. */
   name: string;
 }
 
 export interface RevokeResponse {
-  /** Members that know, the asked one included. */
+  /** Number of members that have applied the revocation, including this node. */
   knowing: number;
-  /** Names of the others; they learn it when they are back. */
+  /** Names of the other members. They apply it when they reconnect. */
   absent: string[];
   /** Set if no node that responded has a record of the name, which suggests a typo. The name is revoked anyway. */
   unknownUser: boolean;
@@ -83,30 +83,30 @@ export interface SourceOffer {
   name: string;
   /** Whether every node that offers the name has the same files. */
   shared: boolean;
-  /** Of a source that only this member has, as the asked node last saw it; absent if it never did. */
+  /** The size of a private source, as last seen by this node. Absent if it has never been seen. */
   files?: number | undefined;
   bytes?: bigint | undefined;
 }
 
-/** Who took a member out for good, and when. */
+/** Where and when a member was retired. */
 export interface Retirement {
-  /** Name of the node that was asked to. */
+  /** Name of the node that handled the request. */
   by: string;
-  /** Milliseconds since 1970 UTC. */
+  /** Unix time in milliseconds. */
   atMs: bigint;
 }
 
-/** A port that members cannot open connections to, as its own node says. */
+/** A port that other members cannot connect to, as reported by the port's node. */
 export interface BlockedPort {
   /** "gRPC" or "peer-to-peer". */
   port: string;
-  /** HOST:PORT, as the node announces it. */
+  /** The advertised HOST:PORT. */
   address: string;
-  /** Such as "timeout" or "refused". */
+  /** For example, "timeout" or "refused". */
   why: string;
   /** Ids of the members that cannot reach it. */
   from: string[];
-  /** The host that the node's connections come from, if that is not the announced one. */
+  /** The source address of the node's connections, if it differs from the advertised host. */
   cameFrom: string;
 }
 
@@ -119,32 +119,32 @@ export interface Member {
   grpc: string;
   http: string;
   zone: string;
-  /** Scanning threads. */
+  /** Number of scan threads. */
   threads: number;
-  /** Grows with every start of the node. */
+  /** Increases with every start of the node. */
   incarnation: bigint;
   sources: SourceOffer[];
   protocolVersion: number;
   semanticsVersion: number;
-  /** It was stopped in order and is expected back; its state is dead until then. */
+  /** The member shut down gracefully and is expected back. Its state is DEAD until then. */
   away: boolean;
-  /** For how long it has been dead or away, while the asked node was running. */
+  /** How long the member has been dead or away, counting only this node's uptime. */
   absentMs: bigint;
-  /** How much longer queries over its own files wait for it. */
+  /** How much longer queries will wait for the member's files. */
   awaitedMs: bigint;
   retired:
     | Retirement
     | undefined;
-  /** The cluster that it belongs to: 20 hex digits. Empty for nodes of protocol version 2. */
+  /** The cluster id: 20 hex digits. Empty for nodes of protocol version 2. */
   cluster: string;
-  /** Ports of it that others cannot reach. */
+  /** The member's ports that other members cannot reach. */
   blocked: BlockedPort[];
   /** How far the member's clock is ahead of the cluster's median, or behind if negative. 0 if within 5 seconds. */
   clockSkewMs: bigint;
 }
 
 export interface ListMembersRequest {
-  /** Also those that were retired. */
+  /** Include retired members. */
   all: boolean;
 }
 
@@ -153,41 +153,41 @@ export interface RetireMemberRequest {
 }
 
 export interface RetireMemberResponse {
-  /** Nodes that have it on disk. */
+  /** Number of nodes that have stored the retirement. */
   copies: number;
 }
 
 export interface ListMembersResponse {
-  /** Id of the node that answers. */
+  /** Id of the responding node. */
   self: string;
   members: Member[];
 }
 
 export interface ListSourcesRequest {
-  /** Only this source; all when empty. */
+  /** List only this source. Empty means all. */
   name: string;
 }
 
 export interface ListSourcesResponse {
   files: SourceFile[];
-  /** Sources whose holders could not be asked just now. */
+  /** Sources with holders that did not respond. */
   unreachable: string[];
-  /** How many files there are beyond those that one message takes. */
+  /** Number of files omitted because of the message size limit. */
   omitted: number;
-  /** What to tell of the sources, such as that a node lacks files that others have. */
+  /** Warnings about the sources, such as a node that lacks files of a shared source. */
   notes: string[];
 }
 
 export interface SourceFile {
-  /** Name of the source and path within it: a query names the file as 'name:path'. */
+  /** The source name and the path within it. A query refers to the file as 'name:path'. */
   name: string;
   path: string;
   bytes: bigint;
-  /** Names of the nodes that offer it. */
+  /** Names of the nodes that have the file. */
   holders: string[];
   format: string;
   shared: boolean;
-  /** Bytes at the end that a query leaves out for now: a last line that is still being written. */
+  /** Size of an unfinished last line, which queries skip. */
   tailBytes: bigint;
 }
 
@@ -1422,10 +1422,10 @@ export const SourceFile: MessageFns<SourceFile> = {
   },
 };
 
-/** Cluster: the cluster as the asked node sees it. */
+/** The members and sources of the cluster, as seen by the node that receives the call. */
 export type ClusterService = typeof ClusterService;
 export const ClusterService = {
-  /** Every node that this one remembers, itself included. */
+  /** Lists all known members, including this node. Each member shows only the sources that the caller may read. */
   listMembers: {
     path: "/logmr.v1.Cluster/ListMembers" as const,
     requestStream: false as const,
@@ -1436,8 +1436,8 @@ export const ClusterService = {
     responseDeserialize: (value: Buffer): ListMembersResponse => ListMembersResponse.decode(value),
   },
   /**
-   * Takes a member out for good, also a dead one, and with it the files that only it has. One that lives ends first what
-   * running jobs need of it. NOT_FOUND: no such member. FAILED_PRECONDITION: it is the asked node itself.
+   * Permanently removes a member, alive or dead, and the logs that only it has. A live member first finishes its work
+   * for running jobs. NOT_FOUND: no such member. FAILED_PRECONDITION: a node cannot retire itself.
    */
   retireMember: {
     path: "/logmr.v1.Cluster/RetireMember" as const,
@@ -1449,7 +1449,7 @@ export const ClusterService = {
       Buffer.from(RetireMemberResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): RetireMemberResponse => RetireMemberResponse.decode(value),
   },
-  /** The log files that a query may name, and who holds them. */
+  /** Lists the log files that can be queried, and the nodes that hold them. */
   listSources: {
     path: "/logmr.v1.Cluster/ListSources" as const,
     requestStream: false as const,
@@ -1459,7 +1459,7 @@ export const ClusterService = {
     responseSerialize: (value: ListSourcesResponse): Buffer => Buffer.from(ListSourcesResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): ListSourcesResponse => ListSourcesResponse.decode(value),
   },
-  /** Ends all certificates of a person or program, on every node. FAILED_PRECONDITION: the cluster has no credentials. */
+  /** Revokes a user's certificates and unused tokens on every node. FAILED_PRECONDITION: the cluster has no credentials. */
   revoke: {
     path: "/logmr.v1.Cluster/Revoke" as const,
     requestStream: false as const,
@@ -1482,23 +1482,23 @@ export const ClusterService = {
 } as const;
 
 export interface ClusterServer extends UntypedServiceImplementation {
-  /** Every node that this one remembers, itself included. */
+  /** Lists all known members, including this node. Each member shows only the sources that the caller may read. */
   listMembers: handleUnaryCall<ListMembersRequest, ListMembersResponse>;
   /**
-   * Takes a member out for good, also a dead one, and with it the files that only it has. One that lives ends first what
-   * running jobs need of it. NOT_FOUND: no such member. FAILED_PRECONDITION: it is the asked node itself.
+   * Permanently removes a member, alive or dead, and the logs that only it has. A live member first finishes its work
+   * for running jobs. NOT_FOUND: no such member. FAILED_PRECONDITION: a node cannot retire itself.
    */
   retireMember: handleUnaryCall<RetireMemberRequest, RetireMemberResponse>;
-  /** The log files that a query may name, and who holds them. */
+  /** Lists the log files that can be queried, and the nodes that hold them. */
   listSources: handleUnaryCall<ListSourcesRequest, ListSourcesResponse>;
-  /** Ends all certificates of a person or program, on every node. FAILED_PRECONDITION: the cluster has no credentials. */
+  /** Revokes a user's certificates and unused tokens on every node. FAILED_PRECONDITION: the cluster has no credentials. */
   revoke: handleUnaryCall<RevokeRequest, RevokeResponse>;
   /** Deletes the query cache on every reachable node. */
   clearCache: handleUnaryCall<ClearCacheRequest, ClearCacheResponse>;
 }
 
 export interface ClusterClient extends Client {
-  /** Every node that this one remembers, itself included. */
+  /** Lists all known members, including this node. Each member shows only the sources that the caller may read. */
   listMembers(
     request: ListMembersRequest,
     callback: (error: ServiceError | null, response: ListMembersResponse) => void,
@@ -1515,8 +1515,8 @@ export interface ClusterClient extends Client {
     callback: (error: ServiceError | null, response: ListMembersResponse) => void,
   ): ClientUnaryCall;
   /**
-   * Takes a member out for good, also a dead one, and with it the files that only it has. One that lives ends first what
-   * running jobs need of it. NOT_FOUND: no such member. FAILED_PRECONDITION: it is the asked node itself.
+   * Permanently removes a member, alive or dead, and the logs that only it has. A live member first finishes its work
+   * for running jobs. NOT_FOUND: no such member. FAILED_PRECONDITION: a node cannot retire itself.
    */
   retireMember(
     request: RetireMemberRequest,
@@ -1533,7 +1533,7 @@ export interface ClusterClient extends Client {
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: RetireMemberResponse) => void,
   ): ClientUnaryCall;
-  /** The log files that a query may name, and who holds them. */
+  /** Lists the log files that can be queried, and the nodes that hold them. */
   listSources(
     request: ListSourcesRequest,
     callback: (error: ServiceError | null, response: ListSourcesResponse) => void,
@@ -1549,7 +1549,7 @@ export interface ClusterClient extends Client {
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: ListSourcesResponse) => void,
   ): ClientUnaryCall;
-  /** Ends all certificates of a person or program, on every node. FAILED_PRECONDITION: the cluster has no credentials. */
+  /** Revokes a user's certificates and unused tokens on every node. FAILED_PRECONDITION: the cluster has no credentials. */
   revoke(
     request: RevokeRequest,
     callback: (error: ServiceError | null, response: RevokeResponse) => void,

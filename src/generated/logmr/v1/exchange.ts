@@ -31,13 +31,13 @@ export const protobufFileName = "logmr/v1/exchange.proto";
 
 export const PullFailureCode = {
   UNSPECIFIED: 0,
-  /** UNKNOWN_JOB - The node has no manifest of the job yet. */
+  /** UNKNOWN_JOB - The node does not have the job's manifest yet. */
   UNKNOWN_JOB: 1,
   /** NOT_HOLDER - The node cannot read the bytes. */
   NOT_HOLDER: 2,
-  /** DECLINED - Another semantics version, or shutting down. */
+  /** DECLINED - The node has a different semantics version or is shutting down. */
   DECLINED: 3,
-  /** INPUT_CHANGED - The file is not the manifest's any more. */
+  /** INPUT_CHANGED - The file no longer matches the manifest. */
   INPUT_CHANGED: 4,
   FAILED: 5,
   UNRECOGNIZED: -1,
@@ -61,19 +61,19 @@ export interface WhoRequest {
 export interface WhoResponse {
   /** The node's id. */
   id: string;
-  /** Its cluster: 20 hex digits. */
+  /** The cluster id: 20 hex digits. */
   cluster: string;
-  /** Differs from one start of a node to the next, and between two copies of one data directory. */
+  /** A random id of this run of the process. */
   start: string;
-  /** For how long it has been running. */
+  /** The process's uptime. */
   runningMs: bigint;
 }
 
 /** A vertex that is computed by scanning byte ranges of log files. */
 export interface MapTask {
   /**
-   * Canonical name of the vertex: r<file>.<level>.<index> is a range of the manifest's file number <file>,
-   * f<level>.<index> a run of whole files.
+   * Canonical name of the vertex. r<file>.<level>.<index> is a range of the manifest's file number <file>, and
+   * f<level>.<index> is a run of whole files.
    */
   vertex: string;
 }
@@ -84,30 +84,30 @@ export interface ReduceTask {
   vertex: string;
 }
 
-/** The groups of a vertex whose hash (docs/partial-format.md) begins with these bits. */
+/** A hash bucket: the groups of a vertex whose hash (docs/partial-format.md) starts with a given prefix. */
 export interface HashPart {
-  /** How many bits, from 0 for all groups to 10. */
+  /** Length of the prefix, from 0 (all groups) to 10. */
   bits: number;
-  /** The bits, as a number below 2^bits. */
+  /** The prefix, as a number below 2^bits. */
   prefix: number;
-  /** If there are any, only groups are needed whose hash begins with one of these numbers of 10 bits. More do no harm. */
+  /** If not empty, only groups with one of these 10-bit hash prefixes are needed. Sending others is harmless. */
   only: number[];
 }
 
-/** The groups of a partial that have most of an aggregate, in that order. */
+/** Top-k candidates: the groups of a partial with the highest values of an aggregate, in descending order. */
 export interface Leaders {
-  /** Number of the aggregate in the plan. */
+  /** Index of the aggregate in the plan. */
   by: number;
-  /** The first 48 bits of their hashes, as numbers. */
+  /** The first 48 bits of each group's hash. */
   groups: number[];
   values: number[];
-  /** Above 0: as many of these groups, the first ones, are in rows. */
+  /** Number of leading groups that are included in rows. */
   rowCount: number;
-  /** A partial of these groups alone. */
+  /** A partial that contains only those groups. */
   rows: Buffer;
 }
 
-/** A vertex whose partial lies finished at a node. */
+/** The location of a finished partial. */
 export interface FinishedVertex {
   /** As in MapTask. */
   vertex: string;
@@ -115,34 +115,34 @@ export interface FinishedVertex {
   node: string;
   bytes: bigint;
   groups: bigint;
-  /** Tells the partial from any other one of the vertex. */
+  /** The partial digest, which distinguishes this partial from others of the same vertex. */
   basis: string;
-  /** Only in answers, and not in all of them. */
+  /** Optional, and only in responses. */
   leaders: Leaders | undefined;
 }
 
-/** A part of the groups of a finished partial. */
+/** Requests one hash bucket of a finished partial. */
 export interface SliceTask {
   /** As in MapTask. */
   vertex: string;
   part:
     | HashPart
     | undefined;
-  /** Of the partial that is cut; another one is refused. */
+  /** The expected partial digest. The request fails if the node has a different partial. */
   basis: string;
 }
 
-/** The same of several finished partials that the node has, merged. */
+/** Requests one hash bucket, merged across several finished partials on the node. */
 export interface SlicesTask {
-  /** As in MapTask: the partials are of vertices below it. */
+  /** As in MapTask. The partials belong to its descendants. */
   vertex: string;
   part: HashPart | undefined;
   finished: FinishedVertex[];
 }
 
 /**
- * A part of all groups of a vertex, merged from slices of the partials that the vertex is made of, without the groups that
- * cannot be in the job's answer.
+ * Requests one hash bucket of a whole vertex, merged from slices of its finished partials. Groups that cannot appear in
+ * the job's result are dropped.
  */
 export interface PartTask {
   /** As in MapTask. */
@@ -153,7 +153,7 @@ export interface PartTask {
 
 export interface PullRequest {
   jobId: string;
-  /** Of the manifest that the caller works for; a node that has another one fetches the caller's. */
+  /** Digest of the caller's manifest. A node with a different manifest fetches the caller's. */
   manifestDigest: string;
   task:
     | { $case: "map"; value: MapTask }
@@ -162,34 +162,37 @@ export interface PullRequest {
     | { $case: "part"; value: PartTask }
     | { $case: "slices"; value: SlicesTask }
     | undefined;
-  /** Above 0: only what is finished of the vertex, gathered within so many milliseconds; nothing is computed for it. */
+  /** If positive, return only what is already finished, collected within this many milliseconds. Starts no new work. */
   previewMs: number;
-  /** Of a map or a reduce task, above 0: a partial of more bytes is not sent; the answer says what it is made of. */
+  /** If positive, a map or reduce task whose partial exceeds this size responds with locations instead of data. */
   inlineBytes: bigint;
 }
 
 export interface PullManyRequest {
-  /** The caller's, another one for each pull of the call. */
+  /** Chosen by the caller, and unique within the call. */
   number: number;
-  /** Absent: the pull of this number is withdrawn. */
+  /** If absent, withdraws the pull with this number. */
   pull:
     | PullRequest
     | undefined;
-  /** The caller takes an end that comes with a last chunk. Otherwise each is a message of its own, as in Pull. */
+  /**
+   * Whether the caller accepts the end in the same message as the last chunk. Otherwise it is sent separately, as in
+   * Pull.
+   */
   takesEnd: boolean;
 }
 
 export interface PullManyResponse {
-  /** Of the pull that it answers. */
+  /** The number of the corresponding request. */
   number: number;
   response:
     | PullResponse
     | undefined;
-  /** What follows a last chunk, in the same message. */
+  /** Set together with the last chunk. */
   end: PartialEnd | undefined;
 }
 
-/** Progress any number of times; then chunks and an end, or places, or a failure. */
+/** Any number of progress events, followed by chunks and an end, by places, or by a failure. */
 export interface PullResponse {
   event:
     | { $case: "progress"; value: PullProgress }
@@ -201,34 +204,34 @@ export interface PullResponse {
 }
 
 export interface PullProgress {
-  /** Bytes of the vertex that are scanned. */
+  /** Bytes of the vertex scanned so far. */
   doneBytes: bigint;
-  /** Bytes that wait to be scanned at the node, for all its work. */
+  /** Bytes waiting to be scanned on the node, across all jobs. */
   queuedBytes: bigint;
-  /** The vertex is scanned as a whole, and no thread of the node is free for it. */
+  /** The vertex is a single scan task that is waiting for a thread. */
   waiting: boolean;
-  /** Changes as long as the vertex is worked for, or waits at a node that gets on with other work. */
+  /** A counter that changes while the vertex, or other work ahead of it in the queue, makes progress. */
   activity: bigint;
 }
 
-/** A piece of the sealed partial (docs/partial-format.md), 1 MiB at most. */
+/** A piece of the sealed partial (docs/partial-format.md), at most 1 MiB. */
 export interface PartialChunk {
   data: Buffer;
 }
 
 export interface PartialEnd {
-  /** Of the whole partial: its length and its CRC-32, for what the network may do to it. */
+  /** Length and CRC-32 of the whole partial, to detect corruption in transit. */
   length: bigint;
   crc32: number;
-  /** The node had the partial when it was asked for it. */
+  /** Whether the partial was already cached. */
   found: boolean;
-  /** Of a preview: bytes of the vertex that it covers. */
+  /** For a preview, the bytes of the vertex that it covers. */
   coveredBytes: bigint;
-  /** What the partial lacks of its vertex; empty for a whole one, which alone may be kept for other jobs. */
+  /** Ranges missing from the partial. Only a complete partial may be cached for other jobs. */
   skipped: SkippedRange[];
 }
 
-/** What a partial is made of that is larger than was asked for: every group of the vertex is in one of these or in several. */
+/** The locations of the pieces of a partial that exceeds inline_bytes. Every group is in at least one of them. */
 export interface PartialPlaces {
   finished: FinishedVertex[];
   /** As in PartialEnd. */
@@ -236,8 +239,8 @@ export interface PartialPlaces {
 }
 
 /**
- * The lines that begin in a range of bytes of the manifest's file of that number: reading them ended three processes that
- * did nothing else.
+ * A quarantined byte range of a file, identified by its index in the manifest. Reading the lines that start in the
+ * range crashed three isolated processes.
  */
 export interface SkippedRange {
   file: number;
@@ -250,15 +253,15 @@ export interface PullFailure {
   detail: string;
 }
 
-/** A frame of an encoded record, 1 MiB at most. */
+/** A frame of an encoded record, at most 1 MiB. */
 export interface ReplicateRequest {
   data: Buffer;
 }
 
 export interface ReplicateResponse {
-  /** Whether the copy would survive the loss of power. */
+  /** Whether the replica would survive a power loss. */
   durable: boolean;
-  /** The node does not want it, whatever its disk takes: the job ended otherwise there, or is retired. */
+  /** The node rejects the replica regardless of disk space, because the job finished differently there or has expired. */
   declined: boolean;
 }
 
@@ -266,22 +269,22 @@ export interface FetchRecordRequest {
   jobId: string;
 }
 
-/** A frame of an encoded record, 1 MiB at most. */
+/** A frame of an encoded record, at most 1 MiB. */
 export interface FetchRecordResponse {
   data: Buffer;
 }
 
 export interface DescribeRequest {
   source: string;
-  /** Matched against paths within the source: *, ?, [...] within a segment, ** across segments. */
+  /** Matched against paths within the source. *, ? and [...] match within a segment, and ** across segments. */
   glob: string;
-  /** Without the digests, which have to be read throughout a file: enough to list the files. */
+  /** Omit the digests, which require reads throughout each file. Sufficient for listing files. */
   namesOnly: boolean;
-  /** Whose job needs the files; absent for a node's own user, and on nodes without credentials. */
+  /** The job's submitter. Absent for a node's own user and in clusters without credentials. */
   submitter: Submitter | undefined;
 }
 
-/** PERMISSION_DENIED if the source is not among those that the submitter may read. */
+/** Describe fails with PERMISSION_DENIED if the submitter may not read the source. */
 export interface Submitter {
   name: string;
   allSources: boolean;
@@ -289,27 +292,27 @@ export interface Submitter {
 }
 
 export interface DescribeResponse {
-  /** A description may span messages: the digests of a large file continue in the next ones with the same path. */
+  /** The digests of a large file continue in subsequent messages with the same path. */
   file: FileDescription | undefined;
 }
 
-/** A file as its holder sees it now. */
+/** The current state of a file on its holder. */
 export interface FileDescription {
   path: string;
   size: bigint;
-  /** Bytes that a job reads; less than the size while an unterminated last line is being written. */
+  /** Bytes that a job reads. Less than size while an unterminated last line is being written. */
   scanSize: bigint;
   /** Offset after the last newline within scan_size. */
   sealedSize: bigint;
   mtimeMs: number;
   format: string;
-  /** 16 bytes for each MiB of the file: the digest of the first 4 KiB of that MiB. */
+  /** One 16-byte digest per MiB of the file, covering the first 4 KiB of that MiB. */
   leafDigests: Buffer;
-  /** Why the file cannot be read; empty for a readable one. */
+  /** Why the file cannot be read. Empty if it is readable. */
   problem: string;
-  /** How to make text of the bytes, such as "gzip" or "xz+json"; empty if they are the text. Sizes are those of the bytes. */
+  /** The file's encoding, such as "gzip" or "xz+json". Empty for plain text. Sizes refer to the encoded bytes. */
   encoding: string;
-  /** What to tell of the file with every answer; empty for nothing. */
+  /** A note to show with every result that reads the file. May be empty. */
   note: string;
   /** Changes when the file is replaced, truncated or rewritten, but not when it is appended to. Opaque; empty if unknown. */
   generation: string;
@@ -2400,14 +2403,14 @@ export const FileDescription: MessageFns<FileDescription> = {
 };
 
 /**
- * Exchange: what nodes ask of each other. Data moves only when someone asks for it, and a caller whom nobody answers asks
- * elsewhere.
+ * The internal service between nodes. Data moves only on request, and a caller that gets no response tries another
+ * node.
  */
 export type ExchangeService = typeof ExchangeService;
 export const ExchangeService = {
   /**
-   * Asks for the partial aggregate of a vertex of a job's tree. The node computes it unless it has it already, and
-   * reports progress meanwhile. Cancelling the call withdraws the request.
+   * Requests the partial aggregate of a vertex in a job's tree. Unless it is cached, the node computes it and reports
+   * progress. Canceling the call withdraws the request.
    */
   pull: {
     path: "/logmr.v1.Exchange/Pull" as const,
@@ -2419,8 +2422,8 @@ export const ExchangeService = {
     responseDeserialize: (value: Buffer): PullResponse => PullResponse.decode(value),
   },
   /**
-   * Many pulls in one call, for answers that are small: a call of its own costs more than each. They are begun one after the
-   * other. Ends once the caller has ended its side.
+   * Multiplexes pulls with small responses, for which a separate call would cost more than the data. The pulls start in
+   * order. The call ends after the client has closed its side.
    */
   pullMany: {
     path: "/logmr.v1.Exchange/PullMany" as const,
@@ -2431,7 +2434,7 @@ export const ExchangeService = {
     responseSerialize: (value: PullManyResponse): Buffer => Buffer.from(PullManyResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): PullManyResponse => PullManyResponse.decode(value),
   },
-  /** Hands over a copy of a job's record, in frames; answered once the copy is durable. */
+  /** Sends a replica of a job record, in frames. Responds once the replica is durable. */
   replicate: {
     path: "/logmr.v1.Exchange/Replicate" as const,
     requestStream: true as const,
@@ -2441,7 +2444,7 @@ export const ExchangeService = {
     responseSerialize: (value: ReplicateResponse): Buffer => Buffer.from(ReplicateResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): ReplicateResponse => ReplicateResponse.decode(value),
   },
-  /** The record of a job, in frames. NOT_FOUND if the node has none. */
+  /** Streams a job record in frames. NOT_FOUND if the node does not have it. */
   fetchRecord: {
     path: "/logmr.v1.Exchange/FetchRecord" as const,
     requestStream: false as const,
@@ -2451,7 +2454,7 @@ export const ExchangeService = {
     responseSerialize: (value: FetchRecordResponse): Buffer => Buffer.from(FetchRecordResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): FetchRecordResponse => FetchRecordResponse.decode(value),
   },
-  /** The files that the node holds of a source. */
+  /** Lists the node's files in a source. */
   describe: {
     path: "/logmr.v1.Exchange/Describe" as const,
     requestStream: false as const,
@@ -2461,7 +2464,7 @@ export const ExchangeService = {
     responseSerialize: (value: DescribeResponse): Buffer => Buffer.from(DescribeResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): DescribeResponse => DescribeResponse.decode(value),
   },
-  /** Who answers here. Asked over a new connection, for a firewall may stop new ones and let open ones pass. */
+  /** Identifies the node. Call it on a new connection, because a firewall may block only new connections. */
   who: {
     path: "/logmr.v1.Exchange/Who" as const,
     requestStream: false as const,
@@ -2475,40 +2478,40 @@ export const ExchangeService = {
 
 export interface ExchangeServer extends UntypedServiceImplementation {
   /**
-   * Asks for the partial aggregate of a vertex of a job's tree. The node computes it unless it has it already, and
-   * reports progress meanwhile. Cancelling the call withdraws the request.
+   * Requests the partial aggregate of a vertex in a job's tree. Unless it is cached, the node computes it and reports
+   * progress. Canceling the call withdraws the request.
    */
   pull: handleServerStreamingCall<PullRequest, PullResponse>;
   /**
-   * Many pulls in one call, for answers that are small: a call of its own costs more than each. They are begun one after the
-   * other. Ends once the caller has ended its side.
+   * Multiplexes pulls with small responses, for which a separate call would cost more than the data. The pulls start in
+   * order. The call ends after the client has closed its side.
    */
   pullMany: handleBidiStreamingCall<PullManyRequest, PullManyResponse>;
-  /** Hands over a copy of a job's record, in frames; answered once the copy is durable. */
+  /** Sends a replica of a job record, in frames. Responds once the replica is durable. */
   replicate: handleClientStreamingCall<ReplicateRequest, ReplicateResponse>;
-  /** The record of a job, in frames. NOT_FOUND if the node has none. */
+  /** Streams a job record in frames. NOT_FOUND if the node does not have it. */
   fetchRecord: handleServerStreamingCall<FetchRecordRequest, FetchRecordResponse>;
-  /** The files that the node holds of a source. */
+  /** Lists the node's files in a source. */
   describe: handleServerStreamingCall<DescribeRequest, DescribeResponse>;
-  /** Who answers here. Asked over a new connection, for a firewall may stop new ones and let open ones pass. */
+  /** Identifies the node. Call it on a new connection, because a firewall may block only new connections. */
   who: handleUnaryCall<WhoRequest, WhoResponse>;
 }
 
 export interface ExchangeClient extends Client {
   /**
-   * Asks for the partial aggregate of a vertex of a job's tree. The node computes it unless it has it already, and
-   * reports progress meanwhile. Cancelling the call withdraws the request.
+   * Requests the partial aggregate of a vertex in a job's tree. Unless it is cached, the node computes it and reports
+   * progress. Canceling the call withdraws the request.
    */
   pull(request: PullRequest, options?: Partial<CallOptions>): ClientReadableStream<PullResponse>;
   pull(request: PullRequest, metadata?: Metadata, options?: Partial<CallOptions>): ClientReadableStream<PullResponse>;
   /**
-   * Many pulls in one call, for answers that are small: a call of its own costs more than each. They are begun one after the
-   * other. Ends once the caller has ended its side.
+   * Multiplexes pulls with small responses, for which a separate call would cost more than the data. The pulls start in
+   * order. The call ends after the client has closed its side.
    */
   pullMany(): ClientDuplexStream<PullManyRequest, PullManyResponse>;
   pullMany(options: Partial<CallOptions>): ClientDuplexStream<PullManyRequest, PullManyResponse>;
   pullMany(metadata: Metadata, options?: Partial<CallOptions>): ClientDuplexStream<PullManyRequest, PullManyResponse>;
-  /** Hands over a copy of a job's record, in frames; answered once the copy is durable. */
+  /** Sends a replica of a job record, in frames. Responds once the replica is durable. */
   replicate(
     callback: (error: ServiceError | null, response: ReplicateResponse) => void,
   ): ClientWritableStream<ReplicateRequest>;
@@ -2525,21 +2528,21 @@ export interface ExchangeClient extends Client {
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: ReplicateResponse) => void,
   ): ClientWritableStream<ReplicateRequest>;
-  /** The record of a job, in frames. NOT_FOUND if the node has none. */
+  /** Streams a job record in frames. NOT_FOUND if the node does not have it. */
   fetchRecord(request: FetchRecordRequest, options?: Partial<CallOptions>): ClientReadableStream<FetchRecordResponse>;
   fetchRecord(
     request: FetchRecordRequest,
     metadata?: Metadata,
     options?: Partial<CallOptions>,
   ): ClientReadableStream<FetchRecordResponse>;
-  /** The files that the node holds of a source. */
+  /** Lists the node's files in a source. */
   describe(request: DescribeRequest, options?: Partial<CallOptions>): ClientReadableStream<DescribeResponse>;
   describe(
     request: DescribeRequest,
     metadata?: Metadata,
     options?: Partial<CallOptions>,
   ): ClientReadableStream<DescribeResponse>;
-  /** Who answers here. Asked over a new connection, for a firewall may stop new ones and let open ones pass. */
+  /** Identifies the node. Call it on a new connection, because a firewall may block only new connections. */
   who(request: WhoRequest, callback: (error: ServiceError | null, response: WhoResponse) => void): ClientUnaryCall;
   who(
     request: WhoRequest,

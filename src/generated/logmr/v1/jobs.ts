@@ -46,13 +46,13 @@ export namespace JobPriority {
   export type UNRECOGNIZED = typeof JobPriority.UNRECOGNIZED;
 }
 
-/** A job only ever moves to a state further down in this list. */
+/** A job's state moves only down this list. */
 export const JobState = {
   UNSPECIFIED: 0,
   RUNNING: 1,
   FAILED: 2,
   CANCELLED: 3,
-  /** INCOMPLETE - Ended without some of its files, as the submitter allowed. */
+  /** INCOMPLETE - Finished without some of its files, as permitted by allow_incomplete. */
   INCOMPLETE: 4,
   COMPLETED: 5,
   UNRECOGNIZED: -1,
@@ -97,77 +97,75 @@ export namespace ColumnType {
   export type UNRECOGNIZED = typeof ColumnType.UNRECOGNIZED;
 }
 
-/** What a job is to do. Its defaults are the zero values' meanings given with each field. */
+/** The definition of a job. */
 export interface JobRequest {
-  /** One SELECT; FROM names files of the cluster as 'NAME:glob'. At most 64 KiB. */
+  /** One SELECT statement of at most 64 KiB. FROM refers to the cluster's files as 'NAME:glob'. */
   sql: string;
-  /** Name of the log format; detected for each file when absent. */
+  /** The log format. Default: detected for each file. */
   format?:
     | string
     | undefined;
-  /** Only rows whose time is at or after it; milliseconds since 1970 UTC. */
+  /** Include only rows at or after this Unix time in milliseconds. */
   sinceMs?:
     | bigint
     | undefined;
-  /** Only rows whose time is before it; milliseconds since 1970 UTC. */
+  /** Include only rows before this Unix time in milliseconds. */
   untilMs?:
     | bigint
     | undefined;
-  /** Whether an answer that lacks files is acceptable; it then says which. */
+  /** Accept a result that lacks some files. The status lists them. */
   allowIncomplete: boolean;
-  /** How long the job may wait for what is missing, in milliseconds; 10 minutes when absent. */
+  /** How long the job may wait for unavailable files, in milliseconds. Default: 10 minutes. */
   deadlineMs?:
     | bigint
     | undefined;
   /**
-   * Cap on the encoded result in bytes; 64 MiB when absent. OUT_OF_RANGE, reason RESULT_CAP, above that of the node,
-   * 256 MiB unless it was told otherwise.
+   * Maximum size of the encoded result, in bytes. Default: 64 MiB. A value above the node's --max-result (256 MiB by
+   * default) fails with OUT_OF_RANGE, reason RESULT_CAP.
    */
   maxResultBytes?:
     | bigint
     | undefined;
-  /** Durable copies that the acknowledgement must state, or the submit answers UNAVAILABLE. */
+  /** Minimum number of durable replicas. With fewer, Submit fails with UNAVAILABLE. */
   durability?:
     | number
     | undefined;
   /**
-   * Holders that the answer needs in all: nodes with a private source, and one for a shared source. Fewer than these
-   * count as missing. At most 10,000; those that the cluster remembers when absent.
+   * Minimum number of holders, at most 10,000. Each node with a private source counts as one, and so does each shared
+   * source. Any shortfall counts as missing. Default: the holders known to the cluster.
    */
   expectHolders?:
     | number
     | undefined;
-  /** Its share of the scanning threads while other jobs wait for them too. No job waits for another to end. */
+  /** The job's share of the scan threads when jobs compete for them. No job waits for another to finish. */
   priority: JobPriority;
   /**
-   * Where days begin, and how times are shown: a name of IANA's such as Europe/Berlin, or an offset such as +02:00. UTC when
-   * absent.
+   * The time zone for day boundaries and output: an IANA name such as Europe/Berlin, or an offset such as +02:00.
+   * Default: UTC.
    */
   timeZone?:
     | string
     | undefined;
-  /**
-   * Tables for the files that the query joins: FROM 'web:*.log' JOIN 'hosts.csv' … takes the one that is named hosts.csv.
-   * At most 2 MiB together.
-   */
+  /** The tables that the query joins, at most 2 MiB in total. JOIN 'hosts.csv' uses the table named hosts.csv. */
   lookups: LookupTable[];
   /**
-   * More SELECTs, which the same scan answers: at most 100, each of 64 KiB at most. Each groups its rows, or has aggregates, and
-   * reads the files of sql: FROM is the same, or logs. GetResult gives their tables behind that of sql.
+   * Up to 100 additional queries, of at most 64 KiB each, that share the scan. Each must have GROUP BY or aggregates,
+   * and must use the same FROM as sql, or FROM logs. GetResult returns their tables after the first.
    */
   also: string[];
-  /** What lists call the job, in 256 bytes at most; its sql when absent. */
+  /** The job's title in listings, at most 256 bytes. Default: the query. */
   title?:
     | string
     | undefined;
   /**
-   * Id of a job whose queries have the same FROM and format: this one reads the files as that one found them, whatever was written or
-   * rotated since, and has its now(). Where that cannot be, the job is planned as any other. INVALID_ARGUMENT if nobody knows the job.
+   * Id of an earlier job with the same FROM and format. The new job uses that job's snapshot of the files and its
+   * now(), even if the files have since grown or been rotated. If that is impossible, the job is planned normally.
+   * INVALID_ARGUMENT if the earlier job is not found.
    */
   continues?: string | undefined;
 }
 
-/** A small table that travels with a job. */
+/** A small table that is sent with a job. */
 export interface LookupTable {
   name: string;
   columns: ResultColumn[];
@@ -179,20 +177,20 @@ export interface SubmitRequest {
     | JobRequest
     | undefined;
   /**
-   * Makes retries safe: any text that the client will not use for another request, at most 256 bytes. When empty the
-   * node makes one up, and a retry is another job.
+   * Makes retries idempotent: any string of at most 256 bytes that is unique to this request. If empty, the node
+   * generates one, and a retry creates a new job.
    */
   clientKey: string;
   /**
-   * How long to wait for any holder that is missing, in milliseconds, before the job is refused or goes without it.
-   * When absent, the node waits only for those that restart, and not where an incomplete answer is allowed.
+   * How long to wait for any unavailable holder, in milliseconds, before the job is refused or proceeds without it. By
+   * default, the node waits only for holders that are restarting, and not at all with allow_incomplete.
    */
   waitMs?: bigint | undefined;
 }
 
 export interface SubmitResponse {
   jobId: string;
-  /** Nodes on which the job is durable; N copies survive the loss of N - 1 disks. */
+  /** Number of durable replicas. N replicas survive the loss of N - 1 disks. */
   copies: number;
 }
 
@@ -200,58 +198,64 @@ export interface JobStatus {
   id: string;
   state: JobState;
   sql: string;
-  /** Share of the job's bytes that the answer covers, or would cover now; 0 to 1. */
+  /** Fraction of the job's bytes that the result covers so far, from 0 to 1. */
   coverage: number;
-  /** Begins anew, as coverage does, if values do not fit the types that the first lines of the files told. */
+  /** Restarts from 0, as does coverage, if the job is rerun because values did not fit the inferred types. */
   bytesDone: bigint;
   bytesTotal: bigint;
-  /** Pieces of the input that are handed out to nodes. */
+  /** Units of input that are assigned to nodes. */
   chunksDone: bigint;
   chunksTotal: bigint;
   /** Names of the members that the job runs on. */
   nodes: string[];
-  /** Durable copies of the job that this node knows of. */
+  /** Number of durable replicas known to this node. */
   copies: number;
-  /** Files that the answer lacks, or would lack now, as NAME:path; NAME:glob where nobody remembers which they are. */
+  /**
+   * Files that are missing from the result or currently unavailable, as NAME:path, or NAME:glob if the paths are
+   * unknown.
+   */
   missing: string[];
-  /** Lines that the format did not match. */
+  /** Lines that did not parse. */
   unparsed: bigint;
   manifestDigest: string;
-  /** Id of the node that computes the final answer, as far as this node knows. */
+  /** Id of the node that computes the final result, if known. */
   root: string;
   /** Why the job failed; empty otherwise. */
   error: string;
-  /** Holders that give their files, of holders_total: a node for each private source, one for a shared source. */
+  /**
+   * Number of available holders, out of holders_total. Each node with a private source counts as one, and so does each
+   * shared source.
+   */
   holders: number;
   holdersTotal: number;
-  /**
-   * How far each node is with its part of the input, as the node that computes the final answer (root) knows; other nodes
-   * leave it empty.
-   */
+  /** The progress of each node. Reported only by the root node. */
   nodeProgress: NodeProgress[];
-  /** Names of the other holders, one for each that holders lacks of holders_total; "a or b" for those of a shared source. */
+  /** Names of the unavailable holders. A shared source appears as "a or b". */
   absentHolders: string[];
-  /** The format that the job was submitted with; empty where each file's own was found out. */
+  /** The format in the request. Empty if formats were detected. */
   format: string;
-  /** Columns with values that did not fit the type that the first lines of the files told, and are NULL in the answer. */
+  /** Columns in which some values did not fit the inferred type and became NULL. */
   unfitting: string[];
   /**
-   * Milliseconds since 1970 UTC. Submitted by the clock of the node that took the job, ended by that of the node that
-   * answers: when it first knew of the end. Absent while the job runs.
+   * Unix times in milliseconds. submitted_ms is from the clock of the node that accepted the job. ended_ms is when the
+   * responding node first saw the job finish, and is absent while the job is running.
    */
   submittedMs?: bigint | undefined;
   endedMs?:
     | bigint
     | undefined;
-  /** What the holders told of the files when the job was planned, such as that a packed copy is left out. */
+  /**
+   * Warnings, such as a compressed duplicate that was skipped, clock skew, or the nodes that a running job is waiting
+   * for.
+   */
   notes: string[];
-  /** Name of the person whose job it is; empty for a node's own user, and on nodes without credentials. */
+  /** The user who submitted the job. Empty for a node's own user and in clusters without credentials. */
   submitter: string;
-  /** Names of the sources that it reads. */
+  /** The sources that the job reads. */
   sources: string[];
-  /** As in the request; empty for none. */
+  /** Copied from the request. Empty if not set. */
   title: string;
-  /** As in the request; empty for none. */
+  /** Copied from the request. Empty if not set. */
   continues: string;
 }
 
@@ -259,7 +263,7 @@ export interface NodeProgress {
   /** Name of the member. */
   node: string;
   bytesDone: bigint;
-  /** Bytes of the pieces that are the node's to scan, unless it is slow or dies. */
+  /** Bytes assigned to the node. They may be reassigned if it is slow or fails. */
   bytesTotal: bigint;
 }
 
@@ -282,15 +286,15 @@ export interface WatchStatusResponse {
 export interface GetResultRequest {
   jobId: string;
   /**
-   * Of a running job, the answer over what is finished now: the status in the header is RUNNING, its coverage that of the
-   * rows. Of one that has ended, its result.
+   * For a running job, return the result so far. The header's status is then RUNNING, and its coverage describes the
+   * rows. Has no effect on a finished job.
    */
   preview: boolean;
-  /** The tables of all queries of the job, in their order; else that of its sql alone. */
+  /** Also return the tables of JobRequest.also, in order. */
   also: boolean;
 }
 
-/** The first message of a table is its header, the others are pages and rests; an empty table has neither. */
+/** Each table starts with a header, followed by pages and rests. An empty table has only a header. */
 export interface GetResultResponse {
   part: { $case: "header"; value: ResultHeader } | { $case: "page"; value: ResultPage } | {
     $case: "rest";
@@ -299,12 +303,12 @@ export interface GetResultResponse {
 }
 
 export interface ResultHeader {
-  /** With the first table. */
+  /** Set only for the first table. */
   status: JobStatus | undefined;
   columns: ResultColumn[];
   counters: ScanCounters | undefined;
   rowCount: bigint;
-  /** How many groups there are, before HAVING and LIMIT; absent for a job of one query. */
+  /** Number of groups before HAVING and LIMIT. Absent for a job with a single query. */
   groups?: bigint | undefined;
 }
 
@@ -317,15 +321,15 @@ export interface ResultPage {
   rows: ResultRow[];
 }
 
-/** Continues the last row of the page before, which was too large for one message. */
+/** Continues the last row of the previous page, which was too large for one message. */
 export interface ResultRest {
-  /** Appended to the last value of the row so far, which is a string; may be empty. */
+  /** Appended to the row's last value so far, which is a string. May be empty. */
   text: string;
   /** The values that follow. */
   values: ResultValue[];
 }
 
-/** One value for each column of the header, fewer where a ResultRest follows. */
+/** One value per column, or fewer if a ResultRest follows. */
 export interface ResultRow {
   values: ResultValue[];
 }
@@ -338,22 +342,22 @@ export interface ResultValue {
     | { $case: "boolValue"; value: boolean }
     | { $case: "stringValue"; value: string }
     | //
-    /** Microseconds since 1970 UTC. */
+    /** Unix time in microseconds. */
     { $case: "timestampMicros"; value: bigint }
     | //
-    /** An integer beyond 64 bits, in decimal: sums are exact. */
+    /** An integer that exceeds 64 bits, in decimal. Sums are exact. */
     { $case: "bigInteger"; value: string }
     | undefined;
 }
 
-/** What was seen on the way to an answer. */
+/** Statistics of the scan. */
 export interface ScanCounters {
-  /** Every line read, rows or not. */
+  /** All lines read, including unparsed ones. */
   lines: bigint;
   bytes: bigint;
-  /** Lines that the format did not match. */
+  /** Lines that did not parse. */
   unparsed: bigint;
-  /** Values that did not convert and count as NULL. */
+  /** Values that could not be converted and became NULL. */
   malformedFields: bigint;
 }
 
@@ -2261,42 +2265,42 @@ export const ListResponse: MessageFns<ListResponse> = {
 };
 
 /**
- * Jobs: submit a query to a cluster, watch it, fetch its answer. Every method may be called on any node about any job;
- * the node finds out what it does not know.
+ * Submits queries to a cluster, monitors them and fetches their results. Every method works on any node, for any job.
  *
- * A first client: Submit with an sql text such as
+ * To get started, call Submit with a query such as
  *   SELECT status, count(*) FROM 'web:access*.log' GROUP BY status
- * where "web" is a source that Cluster.ListSources names; then GetResult with the returned job_id, which waits for the
- * job to end and streams its rows. A client that loses its node repeats the call at another one (Cluster.ListMembers):
- * every method may be repeated, Submit with the same client_key.
+ * where "web" is a source from Cluster.ListSources. Then call GetResult with the returned job_id; it waits for the job
+ * to finish and streams the rows. If the node fails, retry on another one from Cluster.ListMembers. Every method is
+ * idempotent, provided that Submit has a client_key.
  *
- * An error carries, beside its status code and message, a google.rpc.ErrorInfo in the trailer grpc-status-details-bin
- * (the google.rpc.Status that most gRPC libraries decode), with the domain "logmr" and a reason for programs:
+ * Errors carry a google.rpc.ErrorInfo in the trailer grpc-status-details-bin (a google.rpc.Status, which most gRPC
+ * libraries decode). Its domain is "logmr", and its reason is one of:
  *   INVALID_QUERY, INVALID_ARGUMENT, SOURCE_UNKNOWN, NO_FILES, HOLDERS_MISSING, KEY_CONFLICT, NOT_JOINED, LEAVING, FULL,
- *   REACHED_ELSEWHERE (metadata: elsewhere, HOST:PORT of a node that reaches a holder which this one cannot reach),
+ *   REACHED_ELSEWHERE (metadata: elsewhere, the HOST:PORT of a node that can reach a holder that this node cannot),
  *   TOO_FEW_COPIES (metadata: job_id, copies), JOB_UNKNOWN (job_id), JOB_UNANSWERED (job_id, silent, retry_ms),
  *   NO_RESULT (job_id, state), QUERY_TOO_LONG
- * and from nodes with credentials FORBIDDEN (PERMISSION_DENIED), CERTIFICATE_ENDED (UNAUTHENTICATED) and TOO_MANY_JOBS.
- * NOT_JOINED, LEAVING, REACHED_ELSEWHERE, TOO_FEW_COPIES and JOB_UNANSWERED are worth a retry at once, at another node; FULL,
- * TOO_MANY_JOBS and HOLDERS_MISSING later.
+ * Secured nodes add FORBIDDEN (PERMISSION_DENIED), CERTIFICATE_ENDED (UNAUTHENTICATED) and TOO_MANY_JOBS.
+ *
+ * Retry NOT_JOINED, LEAVING, REACHED_ELSEWHERE, TOO_FEW_COPIES and JOB_UNANSWERED immediately on another node. Retry
+ * FULL, TOO_MANY_JOBS and HOLDERS_MISSING later.
  */
 export type JobsService = typeof JobsService;
 export const JobsService = {
   /**
-   * Plans the job and stores it on several nodes, then acknowledges. Safe to retry with the same client_key: the same
-   * key with the same request is the same job.
+   * Plans the job and stores it on several nodes before responding. Safe to retry: the same client_key with the same
+   * request identifies the same job.
    *
-   * While a holder of the source restarts the call waits for it, by default a minute at most. The response's metadata come at
-   * once then: logmr-waiting-bin is a JSON array of {name, absentMs, returnMs}.
+   * If a holder of the source is restarting, the call waits for it, by default for up to a minute. The initial metadata
+   * is then sent immediately, with a JSON array of {name, absentMs, returnMs} in logmr-waiting-bin.
    *
-   * INVALID_ARGUMENT: the query cannot be compiled; the message quotes it and points at the place.
-   * NOT_FOUND: no such source, or no file of it matches. ALREADY_EXISTS: the key belongs to another request.
-   * FAILED_PRECONDITION: a holder of the source is missing and an incomplete answer was not allowed.
-   * UNAVAILABLE: the node has not joined its cluster yet, or fewer copies could be stored than were asked for; the
-   * message has the job's id, the job stays, and a retry with its key tops the copies up.
-   * RESOURCE_EXHAUSTED: the query text is longer than 64 KiB, or the node has as many jobs under way as it takes,
-   * or the submitter as many as one person may.
-   * OUT_OF_RANGE: a number is negative where it may not be, beyond 2^53, or beyond what its field takes.
+   * INVALID_ARGUMENT: the query does not compile. The message quotes it and marks the position.
+   * NOT_FOUND: the source does not exist, or no file matches.
+   * ALREADY_EXISTS: the key belongs to a different request.
+   * FAILED_PRECONDITION: a holder of the source is unavailable, and allow_incomplete is not set.
+   * UNAVAILABLE: the node has not joined its cluster yet, or fewer replicas were stored than requested. In the latter
+   * case the job keeps running, the message has its id, and a retry with the same key adds the missing replicas.
+   * RESOURCE_EXHAUSTED: the query exceeds 64 KiB, or the node or the user has reached the limit on unfinished jobs.
+   * OUT_OF_RANGE: a number is negative, exceeds 2^53, or exceeds its field's limit.
    */
   submit: {
     path: "/logmr.v1.Jobs/Submit" as const,
@@ -2308,8 +2312,9 @@ export const JobsService = {
     responseDeserialize: (value: Buffer): SubmitResponse => SubmitResponse.decode(value),
   },
   /**
-   * NOT_FOUND: no reachable node knows the job. UNAVAILABLE: none that answered does, and some did not answer; so for the
-   * other methods that name a job.
+   * Returns a job's status. These errors apply to all methods that take a job id:
+   * NOT_FOUND: no reachable node has the job.
+   * UNAVAILABLE: the job was not found, but some nodes that might have it did not respond.
    */
   getStatus: {
     path: "/logmr.v1.Jobs/GetStatus" as const,
@@ -2320,7 +2325,7 @@ export const JobsService = {
     responseSerialize: (value: GetStatusResponse): Buffer => Buffer.from(GetStatusResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): GetStatusResponse => GetStatusResponse.decode(value),
   },
-  /** The status now and at every change; ends after a terminal state. */
+  /** Streams the current status and every change, ending with a terminal state. */
   watchStatus: {
     path: "/logmr.v1.Jobs/WatchStatus" as const,
     requestStream: false as const,
@@ -2331,9 +2336,9 @@ export const JobsService = {
     responseDeserialize: (value: Buffer): WatchStatusResponse => WatchStatusResponse.decode(value),
   },
   /**
-   * Waits for a running job, then streams its table: one message with the header, then pages of rows. As a preview it does
-   * not wait. No message is larger than 2 MiB; a row that is arrives in parts (ResultRest).
-   * FAILED_PRECONDITION: the job failed or was cancelled and has no table; the message says why.
+   * Waits for the job to finish, then streams its result: a header followed by pages of rows. A preview does not wait.
+   * No message exceeds 2 MiB; a larger row is split (see ResultRest).
+   * FAILED_PRECONDITION: the job failed or was canceled. The message gives the cause.
    */
   getResult: {
     path: "/logmr.v1.Jobs/GetResult" as const,
@@ -2344,7 +2349,7 @@ export const JobsService = {
     responseSerialize: (value: GetResultResponse): Buffer => Buffer.from(GetResultResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): GetResultResponse => GetResultResponse.decode(value),
   },
-  /** Ends a running job; a job that has ended stays as it is. Returns the state after the call. */
+  /** Cancels a running job, and returns its status. Has no effect on a finished job. */
   cancel: {
     path: "/logmr.v1.Jobs/Cancel" as const,
     requestStream: false as const,
@@ -2354,10 +2359,7 @@ export const JobsService = {
     responseSerialize: (value: CancelResponse): Buffer => Buffer.from(CancelResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): CancelResponse => CancelResponse.decode(value),
   },
-  /**
-   * The jobs that run, then those that this node remembers, the youngest first: at most a thousand, and what one message of
-   * 4 MiB takes.
-   */
+  /** Lists the running jobs, then the finished ones, newest first. Limited to 1000 jobs and 4 MiB. */
   list: {
     path: "/logmr.v1.Jobs/List" as const,
     requestStream: false as const,
@@ -2371,60 +2373,58 @@ export const JobsService = {
 
 export interface JobsServer extends UntypedServiceImplementation {
   /**
-   * Plans the job and stores it on several nodes, then acknowledges. Safe to retry with the same client_key: the same
-   * key with the same request is the same job.
+   * Plans the job and stores it on several nodes before responding. Safe to retry: the same client_key with the same
+   * request identifies the same job.
    *
-   * While a holder of the source restarts the call waits for it, by default a minute at most. The response's metadata come at
-   * once then: logmr-waiting-bin is a JSON array of {name, absentMs, returnMs}.
+   * If a holder of the source is restarting, the call waits for it, by default for up to a minute. The initial metadata
+   * is then sent immediately, with a JSON array of {name, absentMs, returnMs} in logmr-waiting-bin.
    *
-   * INVALID_ARGUMENT: the query cannot be compiled; the message quotes it and points at the place.
-   * NOT_FOUND: no such source, or no file of it matches. ALREADY_EXISTS: the key belongs to another request.
-   * FAILED_PRECONDITION: a holder of the source is missing and an incomplete answer was not allowed.
-   * UNAVAILABLE: the node has not joined its cluster yet, or fewer copies could be stored than were asked for; the
-   * message has the job's id, the job stays, and a retry with its key tops the copies up.
-   * RESOURCE_EXHAUSTED: the query text is longer than 64 KiB, or the node has as many jobs under way as it takes,
-   * or the submitter as many as one person may.
-   * OUT_OF_RANGE: a number is negative where it may not be, beyond 2^53, or beyond what its field takes.
+   * INVALID_ARGUMENT: the query does not compile. The message quotes it and marks the position.
+   * NOT_FOUND: the source does not exist, or no file matches.
+   * ALREADY_EXISTS: the key belongs to a different request.
+   * FAILED_PRECONDITION: a holder of the source is unavailable, and allow_incomplete is not set.
+   * UNAVAILABLE: the node has not joined its cluster yet, or fewer replicas were stored than requested. In the latter
+   * case the job keeps running, the message has its id, and a retry with the same key adds the missing replicas.
+   * RESOURCE_EXHAUSTED: the query exceeds 64 KiB, or the node or the user has reached the limit on unfinished jobs.
+   * OUT_OF_RANGE: a number is negative, exceeds 2^53, or exceeds its field's limit.
    */
   submit: handleUnaryCall<SubmitRequest, SubmitResponse>;
   /**
-   * NOT_FOUND: no reachable node knows the job. UNAVAILABLE: none that answered does, and some did not answer; so for the
-   * other methods that name a job.
+   * Returns a job's status. These errors apply to all methods that take a job id:
+   * NOT_FOUND: no reachable node has the job.
+   * UNAVAILABLE: the job was not found, but some nodes that might have it did not respond.
    */
   getStatus: handleUnaryCall<GetStatusRequest, GetStatusResponse>;
-  /** The status now and at every change; ends after a terminal state. */
+  /** Streams the current status and every change, ending with a terminal state. */
   watchStatus: handleServerStreamingCall<WatchStatusRequest, WatchStatusResponse>;
   /**
-   * Waits for a running job, then streams its table: one message with the header, then pages of rows. As a preview it does
-   * not wait. No message is larger than 2 MiB; a row that is arrives in parts (ResultRest).
-   * FAILED_PRECONDITION: the job failed or was cancelled and has no table; the message says why.
+   * Waits for the job to finish, then streams its result: a header followed by pages of rows. A preview does not wait.
+   * No message exceeds 2 MiB; a larger row is split (see ResultRest).
+   * FAILED_PRECONDITION: the job failed or was canceled. The message gives the cause.
    */
   getResult: handleServerStreamingCall<GetResultRequest, GetResultResponse>;
-  /** Ends a running job; a job that has ended stays as it is. Returns the state after the call. */
+  /** Cancels a running job, and returns its status. Has no effect on a finished job. */
   cancel: handleUnaryCall<CancelRequest, CancelResponse>;
-  /**
-   * The jobs that run, then those that this node remembers, the youngest first: at most a thousand, and what one message of
-   * 4 MiB takes.
-   */
+  /** Lists the running jobs, then the finished ones, newest first. Limited to 1000 jobs and 4 MiB. */
   list: handleUnaryCall<ListRequest, ListResponse>;
 }
 
 export interface JobsClient extends Client {
   /**
-   * Plans the job and stores it on several nodes, then acknowledges. Safe to retry with the same client_key: the same
-   * key with the same request is the same job.
+   * Plans the job and stores it on several nodes before responding. Safe to retry: the same client_key with the same
+   * request identifies the same job.
    *
-   * While a holder of the source restarts the call waits for it, by default a minute at most. The response's metadata come at
-   * once then: logmr-waiting-bin is a JSON array of {name, absentMs, returnMs}.
+   * If a holder of the source is restarting, the call waits for it, by default for up to a minute. The initial metadata
+   * is then sent immediately, with a JSON array of {name, absentMs, returnMs} in logmr-waiting-bin.
    *
-   * INVALID_ARGUMENT: the query cannot be compiled; the message quotes it and points at the place.
-   * NOT_FOUND: no such source, or no file of it matches. ALREADY_EXISTS: the key belongs to another request.
-   * FAILED_PRECONDITION: a holder of the source is missing and an incomplete answer was not allowed.
-   * UNAVAILABLE: the node has not joined its cluster yet, or fewer copies could be stored than were asked for; the
-   * message has the job's id, the job stays, and a retry with its key tops the copies up.
-   * RESOURCE_EXHAUSTED: the query text is longer than 64 KiB, or the node has as many jobs under way as it takes,
-   * or the submitter as many as one person may.
-   * OUT_OF_RANGE: a number is negative where it may not be, beyond 2^53, or beyond what its field takes.
+   * INVALID_ARGUMENT: the query does not compile. The message quotes it and marks the position.
+   * NOT_FOUND: the source does not exist, or no file matches.
+   * ALREADY_EXISTS: the key belongs to a different request.
+   * FAILED_PRECONDITION: a holder of the source is unavailable, and allow_incomplete is not set.
+   * UNAVAILABLE: the node has not joined its cluster yet, or fewer replicas were stored than requested. In the latter
+   * case the job keeps running, the message has its id, and a retry with the same key adds the missing replicas.
+   * RESOURCE_EXHAUSTED: the query exceeds 64 KiB, or the node or the user has reached the limit on unfinished jobs.
+   * OUT_OF_RANGE: a number is negative, exceeds 2^53, or exceeds its field's limit.
    */
   submit(
     request: SubmitRequest,
@@ -2442,8 +2442,9 @@ export interface JobsClient extends Client {
     callback: (error: ServiceError | null, response: SubmitResponse) => void,
   ): ClientUnaryCall;
   /**
-   * NOT_FOUND: no reachable node knows the job. UNAVAILABLE: none that answered does, and some did not answer; so for the
-   * other methods that name a job.
+   * Returns a job's status. These errors apply to all methods that take a job id:
+   * NOT_FOUND: no reachable node has the job.
+   * UNAVAILABLE: the job was not found, but some nodes that might have it did not respond.
    */
   getStatus(
     request: GetStatusRequest,
@@ -2460,7 +2461,7 @@ export interface JobsClient extends Client {
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: GetStatusResponse) => void,
   ): ClientUnaryCall;
-  /** The status now and at every change; ends after a terminal state. */
+  /** Streams the current status and every change, ending with a terminal state. */
   watchStatus(request: WatchStatusRequest, options?: Partial<CallOptions>): ClientReadableStream<WatchStatusResponse>;
   watchStatus(
     request: WatchStatusRequest,
@@ -2468,9 +2469,9 @@ export interface JobsClient extends Client {
     options?: Partial<CallOptions>,
   ): ClientReadableStream<WatchStatusResponse>;
   /**
-   * Waits for a running job, then streams its table: one message with the header, then pages of rows. As a preview it does
-   * not wait. No message is larger than 2 MiB; a row that is arrives in parts (ResultRest).
-   * FAILED_PRECONDITION: the job failed or was cancelled and has no table; the message says why.
+   * Waits for the job to finish, then streams its result: a header followed by pages of rows. A preview does not wait.
+   * No message exceeds 2 MiB; a larger row is split (see ResultRest).
+   * FAILED_PRECONDITION: the job failed or was canceled. The message gives the cause.
    */
   getResult(request: GetResultRequest, options?: Partial<CallOptions>): ClientReadableStream<GetResultResponse>;
   getResult(
@@ -2478,7 +2479,7 @@ export interface JobsClient extends Client {
     metadata?: Metadata,
     options?: Partial<CallOptions>,
   ): ClientReadableStream<GetResultResponse>;
-  /** Ends a running job; a job that has ended stays as it is. Returns the state after the call. */
+  /** Cancels a running job, and returns its status. Has no effect on a finished job. */
   cancel(
     request: CancelRequest,
     callback: (error: ServiceError | null, response: CancelResponse) => void,
@@ -2494,10 +2495,7 @@ export interface JobsClient extends Client {
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: CancelResponse) => void,
   ): ClientUnaryCall;
-  /**
-   * The jobs that run, then those that this node remembers, the youngest first: at most a thousand, and what one message of
-   * 4 MiB takes.
-   */
+  /** Lists the running jobs, then the finished ones, newest first. Limited to 1000 jobs and 4 MiB. */
   list(request: ListRequest, callback: (error: ServiceError | null, response: ListResponse) => void): ClientUnaryCall;
   list(
     request: ListRequest,

@@ -40,7 +40,10 @@ export async function openAdminServer(
     rmSync(socket, { force: true });
     await bind(server, socketAddress(socket), ServerCredentials.createInsecure());
   } catch (error) {
-    log.warn({ reason: String(error) }, "Cannot create the admin socket in the data directory; local commands need --node");
+    log.warn(
+      { reason: String(error) },
+      "Cannot create the admin socket in the data directory; local commands need --node",
+    );
   }
   return () => stopServer(server, STOP_GRACE_MS);
 }
