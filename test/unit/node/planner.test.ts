@@ -299,7 +299,7 @@ describe("a query with another within it", () => {
     const manifest = expectManifest(await plan("SELECT count(*) FROM 'web:*' WHERE url = (SELECT url FROM 'web:*')"));
     expect(planner.proceed(manifest, answerOf([["/a"], ["/b"]]))).toMatchObject({
       code: "invalid-query",
-      message: expect.stringContaining("gives 2 rows where one value is needed"),
+      message: expect.stringContaining("returns 2 rows where one value is needed"),
     });
     const large = "x".repeat(9 * 2 ** 20);
     expect(planner.proceed(manifest, answerOf([[large]]))).toMatchObject({
