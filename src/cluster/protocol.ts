@@ -114,6 +114,10 @@ export const PROTOCOL_SETTINGS = {
     16 * 1024 * 1024,
     "target input size per hash bucket: several buckets per member, each a short merge",
   ),
+  mergingBytes: bytes(
+    512 * 1024 * 1024,
+    "total size of the hash buckets of one job that a node merges at a time; their slices are held in memory",
+  ),
   pinnedBytes: bytes(128 * 1024 * 1024, "partials of a job cached in memory while slices are cut from them"),
   retryMinMs: ms(100, "initial backoff after every candidate for a vertex has failed"),
   retryMaxMs: ms(2000, "maximum backoff; retries continue as long as the job runs"),

@@ -219,7 +219,8 @@ export class ReductionCore {
 
   #advanceBuckets({ buckets }: RunningJob): void {
     if (buckets === undefined || buckets.isOver) return;
-    for (const fetch of buckets.wanted) this.#fetches.advance(fetch);
+    const { view, options } = this.#state;
+    for (const fetch of buckets.wanted(view.members.length, options.protocol)) this.#fetches.advance(fetch);
     if (buckets.isOver || !buckets.isComplete) return;
     buckets.isOver = true;
     const keys = buckets.fetches.map((fetch) => fetch.key);

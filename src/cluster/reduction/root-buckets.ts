@@ -6,6 +6,7 @@
 
 import type { Digest, VertexKey } from "../../base/ids.js";
 import { type FinishedVertex, type HashPart, MAX_PART_BITS } from "../../job/hash-part.js";
+import type { Protocol } from "../protocol.js";
 import { VertexFetch } from "./fetching/vertex-fetch.js";
 import type { JobContext } from "./job-context.js";
 import { keyOfWant } from "./vertex-want.js";
@@ -13,7 +14,7 @@ import { keyOfWant } from "./vertex-want.js";
 /** Maximum slices per job. Each is a separate request that costs both nodes about a millisecond. */
 const MAX_SLICES = 4096;
 
-/** Number of buckets requested concurrently. */
+/** Maximum number of buckets requested concurrently. */
 const CONCURRENT_BUCKETS = 32;
 
 /**
@@ -43,9 +44,10 @@ export class RootBuckets {
     });
   }
 
-  /** The buckets that may be requested now. */
-  get wanted(): readonly VertexFetch[] {
-    return this.fetches.filter((fetch) => !fetch.isDone).slice(0, CONCURRENT_BUCKETS);
+  /** Returns the buckets to request now: as many as `members` nodes have memory for. */
+  wanted(members: number, { mergingBytes, partBytes }: Protocol): readonly VertexFetch[] {
+    const count = Math.min(CONCURRENT_BUCKETS, members * Math.max(1, Math.floor(mergingBytes / partBytes)));
+    return this.fetches.filter((fetch) => !fetch.isDone).slice(0, count);
   }
 
   get isComplete(): boolean {

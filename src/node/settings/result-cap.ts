@@ -24,7 +24,8 @@ export const resultLimit = (maxResultBytes: number | undefined): Partial<Protoco
 
 /** Lowers the limits on results and partials that a node retains in memory to what `--memory` allows. */
 export function retentionLimits(memoryBytes: number = defaultMemoryBytes()): Partial<Protocol> {
-  const { endedResultBytes, pinnedBytes } = protocolWith({});
+  const defaults = protocolWith({});
   const maxBytes = resultMemoryBytes(outputMemoryBytes(memoryBytes));
-  return { endedResultBytes: Math.min(endedResultBytes, maxBytes), pinnedBytes: Math.min(pinnedBytes, maxBytes) };
+  const names = ["endedResultBytes", "pinnedBytes", "mergingBytes"] as const;
+  return Object.fromEntries(names.map((name) => [name, Math.min(defaults[name], maxBytes)]));
 }
