@@ -8,6 +8,7 @@ import { assert } from "../base/assert.js";
 import { canonicalJson } from "../base/canonical-json.js";
 import type { Digest } from "../base/ids.js";
 import { addCounters, NO_COUNTERS, type ScanCounters } from "../job/result.js";
+import type { Accumulator, FoundGroups, PlanFamily } from "./accumulator.js";
 import type { ByteReader } from "./byte-reader.js";
 import type { RowFormat, RowWriter } from "./finish/row-writer.js";
 import type { Kernels } from "./kernels/kernels.js";
@@ -34,18 +35,7 @@ import { RangeScanner, type VertexRange } from "./range-scanner.js";
 import type { ScanEvents } from "./scan-events.js";
 import { type MemoryBudget, sharedBudget } from "./spill-space.js";
 
-/** The groups of one plan: an accumulator's, or those of a plan that shares its scan. */
-export type FoundGroups = Pick<VertexAccumulator, "rows" | "spilledGroups" | "counters">;
-
-/** Plans that are answered from the same tables, which no other plan needs. */
-export interface PlanFamily {
-  /** Places in the `also` of the plan. */
-  readonly plans: readonly number[];
-  /** As in {@link RowBlock}. */
-  readonly tables: readonly number[];
-}
-
-export class VertexAccumulator {
+export class VertexAccumulator implements Accumulator {
   /** The memory budget of the thread, if it has one. */
   readonly budgetBytes: number | undefined;
   readonly #plan: MapPlan;
@@ -100,12 +90,10 @@ export class VertexAccumulator {
     return { ...this.#counters, findings: this.#groups.rowLimit?.findingsWithinLimit(findings) ?? findings };
   }
 
-  /** Bytes of input that this stands for: lengths of scanned ranges, and what merged partials stand for. */
   get coverageBytes(): number {
     return this.#coverageBytes;
   }
 
-  /** The first line that was no row, of those that were scanned here or noted; merged partials tell of none. */
   get firstUnparsed(): UnparsedLine | undefined {
     return this.#firstUnparsed;
   }
@@ -114,12 +102,6 @@ export class VertexAccumulator {
     return this.#groupings.reduce((sum, { count }) => sum + count, 0);
   }
 
-  /** What the plans that share the scan found, in their order. */
-  get also(): readonly FoundGroups[] {
-    return this.foundBy([...this.#also.keys()]);
-  }
-
-  /** The same of some of these plans, by their places. */
   foundBy(plans: readonly number[]): readonly FoundGroups[] {
     const { counters } = this;
     const groupings = plans.flatMap((plan) => this.#also[plan] ?? []);
@@ -131,7 +113,6 @@ export class VertexAccumulator {
     }));
   }
 
-  /** The plans that share the scan, by the tables that they are answered from. */
   get families(): readonly PlanFamily[] {
     const bases = this.#also.map((grouping) => this.#derived.baseOf(grouping));
     return [...new Set(bases)].map((base) => ({
@@ -140,29 +121,19 @@ export class VertexAccumulator {
     }));
   }
 
-  /**
-   * Whether several accumulators of the plan can be merged share by share: a group's details have hashes of their own, and
-   * the rows of a row query have a limit in common.
-   */
   get hasShares(): boolean {
     return this.#groupings.length === 1 && this.#groups.hasShares;
   }
 
-  /** Whether they can be merged by shares of the partitions of some keys: single rows too, if all of them are wanted. */
   get hasPartitions(): boolean {
     return this.#groupings.length === 1 && this.#groups.hasPartitions;
   }
 
-  /**
-   * Takes in the lines that begin in a range; returns how many rows of it are part of the answer. Throws what the reader
-   * throws, and a `PlanError` for what cannot be computed or kept.
-   */
   scan(reader: ByteReader, range: VertexRange, events: ScanEvents = {}): number {
     this.#derived.invalidate();
     return this.#scanner.scan(reader, range, events);
   }
 
-  /** As {@link scan}, of small files as a whole, whose readers are opened and closed one after the other. */
   scanFiles<File extends VertexRange>(
     files: readonly File[],
     open: (file: File) => ByteReader,
@@ -172,18 +143,10 @@ export class VertexAccumulator {
     return this.#scanner.scanFiles(files, open, events);
   }
 
-  /**
-   * Takes in rows that another query gave, which has these columns: they are the fields of the plan. Throws a `PlanError` and
-   * a `ScalarError` for what cannot be computed.
-   */
   feed(columns: readonly RowColumn[], rows: FedRows): void {
     this.#groups.feed(columns, rows);
   }
 
-  /**
-   * Merges a sealed partial of the same plan, or those of its groups that are of a share. Throws a `PartialError`, before any
-   * change, if it is not a good one.
-   */
   absorb(partial: Uint8Array, share = ALL_GROUPS): void {
     const opened = openPartial(partial, this.#planDigest, this.#schemas);
     for (const [index, rows] of opened.tables.entries()) {
@@ -195,10 +158,6 @@ export class VertexAccumulator {
     if (share.index === 0) this.addCounters(opened.counters, opened.coverageBytes);
   }
 
-  /**
-   * Merges a partial of the same plan that lies somewhere else, or those of its groups that are of some shares. Whoever reads it
-   * checks its checksum, and resets the accumulator if that is wrong. Throws a `PartialError` as {@link absorb}.
-   */
   absorbFrom(partial: RowSource, shares: readonly GroupShare[] = [ALL_GROUPS]): void {
     this.#derived.invalidate();
     const opened = openEnds(partial, this.#planDigest, this.#schemas);
@@ -216,10 +175,6 @@ export class VertexAccumulator {
     if (shares.some(({ index }) => index === 0)) this.addCounters(opened.counters, opened.coverageBytes);
   }
 
-  /**
-   * The rows of all tables, in no stated order, as views into this thread's memory of whole rows, 512 KiB at most but for
-   * single larger rows. Valid until the accumulator changes.
-   */
   *rowBlocks(): Iterable<RowBlock> {
     let before = 0;
     for (const grouping of this.#groupings) {
@@ -229,10 +184,6 @@ export class VertexAccumulator {
     }
   }
 
-  /**
-   * Merges a block of {@link rowBlocks} of another accumulator of the same plan in this process, or those of its groups that
-   * are of a share; returns how many rows those were. Its counters are added apart.
-   */
   absorbRows(block: RowBlock, share = ALL_GROUPS): number {
     assert(
       block.rows.buffer !== this.#batch.kernels.memory.memory.buffer,
@@ -243,24 +194,20 @@ export class VertexAccumulator {
     return this.#merge(block, share);
   }
 
-  /** Writes the rows of a plan whose rows are writable as they come, instead of keeping them. */
   rowWriter(finish: FinishPlan, format: RowFormat): RowWriter {
     return this.#groups.rowWriter(finish, format);
   }
 
-  /** A copy of some of the groups alone, by their handles in {@link rows}; for a plan that {@link hasShares}. */
   copyRows(chosen: readonly GroupRow[]): RowBlock {
     return this.#groups.copyRows(chosen);
   }
 
-  /** Puts what is left in memory to what was spilled, if anything was; other threads can then {@link absorbRuns}. */
   spilledRuns(): SpilledRuns | undefined {
     const runs = this.#groupings.map((grouping) => (this.#derived.has(grouping) ? undefined : grouping.spilledRuns()));
     if (runs.every((ofOne) => ofOne === undefined)) return undefined;
     return this.#groupings.flatMap(({ tables }, index) => runs[index] ?? tables.map(() => []));
   }
 
-  /** Takes over what another accumulator of the same plan spilled; its counters are added apart. */
   absorbRuns(runs: SpilledRuns): void {
     this.#derived.invalidate();
     let before = 0;
@@ -276,18 +223,15 @@ export class VertexAccumulator {
     this.#coverageBytes += coverageBytes;
   }
 
-  /** Keeps a line that is no row if it comes before the one that is known. */
   noteUnparsed(found: UnparsedLine | undefined): void {
     if (found === undefined) return;
     if (this.#firstUnparsed === undefined || found.position < this.#firstUnparsed.position) this.#firstUnparsed = found;
   }
 
-  /** The partial's bytes: the same for the same groups, counters and coverage, however they came about. */
   seal(): Uint8Array {
     return this.beginSeal().toBytes();
   }
 
-  /** Like {@link seal}, but lets the caller choose where the bytes go once their size is known. */
   beginSeal(): PendingPartial {
     this.#derived.fill(this.#also);
     const tables = this.#groupings.flatMap((grouping) => grouping.rangedTables());
@@ -299,7 +243,6 @@ export class VertexAccumulator {
     return this.#groupings.flatMap(({ schema }) => schema.tables);
   }
 
-  /** A partial of some of the groups alone, by their handles in the latest {@link rows}; for a plan that shares no scan. */
   sealRows(chosen: readonly GroupRow[]): Uint8Array {
     return this.#groups.sealRows(this.#head, chosen);
   }
@@ -309,20 +252,14 @@ export class VertexAccumulator {
     return { planDigest: this.#planDigest, contents };
   }
 
-  /**
-   * The groups in place, or those of a share, none of which is spilled; valid until the accumulator changes. The `count` of
-   * a share is that of all groups.
-   */
   rows(share = ALL_GROUPS): GroupRows {
     return this.#groups.rows(share);
   }
 
-  /** The groups range by range, where they did not fit the memory together. */
   spilledGroups(): SpilledGroups | undefined {
     return this.#groups.spilledGroups();
   }
 
-  /** Empties it for the next vertex of the plan; memory and compiled programs are kept. */
   reset(): void {
     this.#derived.invalidate();
     for (const grouping of this.#groupings) grouping.reset();

@@ -6,6 +6,7 @@
 
 import { closeSync } from "node:fs";
 import { tmpdir } from "node:os";
+import type { Accumulator } from "../engine/accumulator.js";
 import type { ByteReader } from "../engine/byte-reader.js";
 import { type Answers, answerAll, type GroupedAnswer } from "../engine/finish/answer-also.js";
 import type { StepRooms } from "../engine/finish/answer-steps.js";
@@ -14,7 +15,6 @@ import type { UnparsedLine } from "../engine/operators/first-unparsed.js";
 import type { SpilledRuns } from "../engine/partial/partial-spill.js";
 import type { MapPlan, QueryPlan } from "../engine/plan.js";
 import type { SpillHandle } from "../engine/spill-space.js";
-import type { VertexAccumulator } from "../engine/vertex-accumulator.js";
 import type { AnswerTable } from "../job/result.js";
 import type { Cancel } from "../ports/clock.js";
 import type { Executor, PartialHandle, ScanTask, TaskEvents } from "../ports/executor.js";
@@ -41,8 +41,8 @@ import { THREAD_PROGRAM, type ThreadProgram } from "./thread-program.js";
 const SPILL_WAY_OUT = "free some, name another directory with TMPDIR";
 
 class MergedPartial implements PartialHandle {
-  readonly accumulator: VertexAccumulator;
-  constructor(accumulator: VertexAccumulator) {
+  readonly accumulator: Accumulator;
+  constructor(accumulator: Accumulator) {
     this.accumulator = accumulator;
   }
   encoded(): Uint8Array {
@@ -66,24 +66,34 @@ export function scanShape<Source extends ScanSource>(
 export interface PoolObserver {
   onProgress(doneBytes: number): void;
   onFailed(error: Error): void;
+  /** Called just before the result table is delivered. */
+  onFinished(result: LocalRunResult): void;
+}
+
+/** What a local query produces in addition to its result table. */
+export interface LocalRunResult {
+  /** The results of the queries that shared the scan. */
+  readonly also: readonly GroupedAnswer[];
+  readonly stats: {
+    readonly threads: number;
+    readonly groups: number;
+    readonly spilledBytes: number;
+    /** Wall time of the scan. */
+    readonly scanMs: number;
+    /** Wall time of merging the threads' groups. */
+    readonly mergeMs: number;
+  };
 }
 
 export class EmbeddedPool implements Executor {
   readonly threads: number;
   readonly slices = SEALED_SLICES;
-  /** Threads of the last scan. */
-  threadsUsed = 1;
-  /** Groups of the last finished table. */
-  groups = 0;
-  /** Answers of the queries that came with the last finished one. */
-  also: readonly GroupedAnswer[] = [];
-  /** How long the last scan took. */
-  scanMs = 0;
   /** Where the rows of the next scan are written as they come, for a plan that allows it. */
   output: RowOutputOrder | undefined;
   /** Where the groups of an earlier scan may wait, and those of this one are put when the pool is closed. */
   shelf: GroupsShelf | undefined;
   #growing: { readonly map: MapPlan; readonly groups: GrowingGroups } | undefined;
+  #scanStats = { threads: 1, scanMs: 0 };
   #lastFound: ThreadGroups | undefined;
   #observer: PoolObserver | undefined;
   readonly #kernels: WebAssembly.Module;
@@ -126,18 +136,13 @@ export class EmbeddedPool implements Executor {
     for (let helper = 0; helper < count; helper += 1) this.#waiting.push(this.#startHelper(memoryBytes));
   }
 
-  /** How long it took then to merge the groups of its threads. */
-  get mergeMs(): number {
-    return this.#lastFound?.mergeMs ?? 0;
-  }
-
   /** The first line of the last scan that was no row. */
   get firstUnparsed(): UnparsedLine | undefined {
     return (this.#lastFound?.own ?? this.#growing?.groups.accumulator)?.firstUnparsed;
   }
 
   /** Bytes that were put out of memory. */
-  get spilledBytes(): number {
+  get #spilledBytes(): number {
     return this.#space.length + this.#helperSpilledBytes + (this.#rooms?.spilledBytes ?? 0);
   }
 
@@ -147,7 +152,6 @@ export class EmbeddedPool implements Executor {
     if (grown !== undefined) return this.#answer(events, () => new MergedPartial(grown));
     const keptRanges = this.shelf !== undefined && canGrow(task) ? task.ranges : undefined;
     const { threads, chunks } = scanShape(task.ranges, this.threads);
-    this.threadsUsed = threads;
     const scan = new ParallelScan(this.#crewFor(task, threads, events), task, joinFiles(chunks));
     const startedMs = monotonicMs();
     scan
@@ -155,7 +159,7 @@ export class EmbeddedPool implements Executor {
       .then((groups) => (keptRanges === undefined ? groups : this.#keep(map, keptRanges, groups)))
       .then(
         (groups) => {
-          this.scanMs = scan.scannedAtMs - startedMs;
+          this.#scanStats = { threads, scanMs: scan.scannedAtMs - startedMs };
           this.#lastFound = groups;
           events.onDone(groups);
         },
@@ -165,7 +169,7 @@ export class EmbeddedPool implements Executor {
   }
 
   /** The groups of the task, if those of the shelf can be brought up to date. */
-  #grownFor({ map, ranges }: ScanTask): VertexAccumulator | undefined {
+  #grownFor({ map, ranges }: ScanTask): Accumulator | undefined {
     const groups = this.shelf?.take(map);
     if (groups?.grow(ranges) !== true) {
       groups?.settle();
@@ -194,14 +198,22 @@ export class EmbeddedPool implements Executor {
 
   /** The rows of the answer are good until the pool is closed, or used again. */
   finish(plan: QueryPlan, root: PartialHandle | readonly PartialSource[], events: TaskEvents<AnswerTable>): Cancel {
-    if (root instanceof ThreadGroups && root.isAnsweredTogether(plan)) {
-      root.answerTogether(plan, this.#openRooms).then(
-        (answer) => events.onDone(this.#shown(answer)),
-        (error: Error) => this.#fail(events, error),
-      );
-      return () => {};
-    }
-    return this.#answer(events, () => this.#shown(answerAll(plan, this.#groupsOf(root, plan.map), this.#openRooms)));
+    const finish = async (): Promise<Answers> =>
+      root instanceof ThreadGroups
+        ? await root.finish(plan, this.#openRooms)
+        : answerAll(plan, this.#groupsOf(root, plan.map), this.#openRooms);
+    finish().then(
+      ({ table, groups, also = [] }) => {
+        const mergeMs = this.#lastFound?.mergeMs ?? 0;
+        this.#observer?.onFinished({
+          also,
+          stats: { ...this.#scanStats, groups, spilledBytes: this.#spilledBytes, mergeMs },
+        });
+        events.onDone(table);
+      },
+      (error: Error) => this.#fail(events, error),
+    );
+    return () => {};
   }
 
   observe(observer: PoolObserver): void {
@@ -210,7 +222,7 @@ export class EmbeddedPool implements Executor {
 
   close(): void {
     const growing = this.#growing;
-    if (growing?.groups.settle() === true && this.spilledBytes === 0) this.shelf?.put(growing.map, growing.groups);
+    if (growing?.groups.settle() === true && this.#spilledBytes === 0) this.shelf?.put(growing.map, growing.groups);
     this.#solos?.close();
     this.#begun?.reader.close();
     for (const helper of this.#helpers) helper.close();
@@ -245,14 +257,7 @@ export class EmbeddedPool implements Executor {
     return this.#rooms;
   };
 
-  #shown({ table, groups, also = [] }: Answers): AnswerTable {
-    this.also = also;
-    this.groups = groups;
-    return table;
-  }
-
-  #groupsOf(partial: PartialHandle | readonly PartialSource[], map: MapPlan): VertexAccumulator {
-    if (partial instanceof ThreadGroups) return partial.merged();
+  #groupsOf(partial: PartialHandle | readonly PartialSource[], map: MapPlan): Accumulator {
     if (partial instanceof MergedPartial) return partial.accumulator;
     const accumulator = this.#accumulators.begin(map);
     absorbAll(accumulator, "encoded" in partial ? [partial.encoded()] : partial);
@@ -277,12 +282,11 @@ export class EmbeddedPool implements Executor {
         if (isFresh) this.#accumulators = new ThreadAccumulator(Kernels.instantiate(this.#kernels), budget);
         return this.#accumulators.begin(map);
       },
-      absorbSpilled: (accumulator, spilled) => {
+      adoptSpilled: (spilled) => {
         for (const { handle, bytes } of filesOf(spilled)) {
           this.#helperFiles.add(handle);
           this.#helperSpilledBytes += bytes;
         }
-        accumulator.absorbRuns(spilled);
       },
       output: this.output,
       solos: () => this.#openSolos(memoryBytes),

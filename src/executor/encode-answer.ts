@@ -2,16 +2,16 @@
 
 import { assert } from "../base/assert.js";
 import { decodeResult, encodeWithin } from "../cluster/job/result-codec.js";
+import type { FoundGroups, SealAccumulator } from "../engine/accumulator.js";
 import { answerOf } from "../engine/finish/answer.js";
 import { answerSteps, type StepRooms } from "../engine/finish/answer-steps.js";
 import type { QueryPlan } from "../engine/plan.js";
-import type { FoundGroups, VertexAccumulator } from "../engine/vertex-accumulator.js";
 import type { AnswerTable } from "../job/result.js";
 
 /** Undefined if they take more than `mostBytes` together. Throws what the functions of the plans throw, and a SpillError. */
 export function encodeAnswer(
   plan: QueryPlan,
-  accumulator: VertexAccumulator,
+  accumulator: SealAccumulator,
   rooms: () => StepRooms,
   mostBytes: number,
 ): Uint8Array | undefined {
@@ -21,7 +21,7 @@ export function encodeAnswer(
   };
   if (plan.also === undefined) return encodeWithin(answer(plan, accumulator), mostBytes);
   const also: AnswerTable[] = [];
-  const found = accumulator.also;
+  const found = accumulator.foundBy([...plan.also.keys()]);
   let leftBytes = mostBytes;
   for (const [index, other] of plan.also.entries()) {
     const groups = found[index];

@@ -1,8 +1,8 @@
 /** The groups of a finished scan, which can take in what its files have gained since. */
 
+import type { Accumulator } from "../engine/accumulator.js";
 import { formatByName } from "../engine/formats/formats.js";
 import { inputOrderLimit, type MapPlan } from "../engine/plan.js";
-import type { VertexAccumulator } from "../engine/vertex-accumulator.js";
 import { segmentsOf } from "../job/format-segments.js";
 import type { ScanRange, ScanTask } from "../ports/executor.js";
 import type { SpillFile } from "../runtime/spill-file.js";
@@ -18,13 +18,13 @@ export interface GroupsShelf {
 const MAX_GROWTHS = 10_000;
 
 export class GrowingGroups {
-  readonly accumulator: VertexAccumulator;
+  readonly accumulator: Accumulator;
   readonly #space: SpillFile;
   #ranges: readonly ScanRange[];
   #growths = 0;
 
   /** The accumulator has all groups of the ranges, in kernels of its own; it spills to `space`. */
-  constructor(accumulator: VertexAccumulator, space: SpillFile, ranges: readonly ScanRange[]) {
+  constructor(accumulator: Accumulator, space: SpillFile, ranges: readonly ScanRange[]) {
     this.accumulator = accumulator;
     this.#space = space;
     this.#ranges = ranges;

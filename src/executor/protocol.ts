@@ -2,14 +2,13 @@
 
 import type { MessagePort } from "node:worker_threads";
 import type { VertexKey } from "../base/ids.js";
-import type { ByPlace, GroupedAnswer } from "../engine/finish/answer-also.js";
-import type { FirstOfShare } from "../engine/finish/first-of-share.js";
+import type { MergeAccumulator } from "../engine/accumulator.js";
+import type { FinishOutput, FinishTask } from "../engine/finish/parallel-finish.js";
 import type { UnparsedLine } from "../engine/operators/first-unparsed.js";
 import type { GroupShare } from "../engine/partial/group-share.js";
 import type { SpilledRuns } from "../engine/partial/partial-spill.js";
 import type { RowBlock } from "../engine/partial/plan-groups.js";
 import type { MapPlan, QueryPlan } from "../engine/plan.js";
-import type { VertexAccumulator } from "../engine/vertex-accumulator.js";
 import type { ScanCounters } from "../job/result.js";
 import type { MergeOptions, PassedOver, ScanRange, SeenPiece } from "../ports/executor.js";
 import {
@@ -48,19 +47,17 @@ export type ThreadRequest =
   /** Take chunks off a shared list until none is left, into one sealed partial. `work` names them: see `pieceOf`. */
   | {
       readonly kind: "scan";
-      readonly task: number;
       readonly work: string;
       readonly map: MapPlan;
       readonly chunks: readonly ScanRange[];
       /** Shared memory of a `ChunkLedger`, in which this thread is number 0. */
       readonly ledger: Int32Array;
-      readonly passedOver?: PassedOver;
-      readonly draft?: PartialDraft;
+      readonly passedOver?: PassedOver | undefined;
+      readonly draft?: PartialDraft | undefined;
     }
   /** The same, keeping the groups in this thread's memory. */
   | {
       readonly kind: "scan-shared";
-      readonly task: number;
       readonly map: MapPlan;
       readonly chunks: readonly Chunk[];
       readonly ledger: Int32Array;
@@ -71,27 +68,10 @@ export type ThreadRequest =
       /** Where rows are written as they come. */
       readonly output?: RowOutputOrder;
     }
-  /**
-   * After a `scan-shared`: merge a share of the groups of other threads into its own, and find the first of that share, or take it
-   * into the groups of the plan's first step. The thread then ends.
-   */
-  | {
-      readonly kind: "merge-share";
-      readonly task: number;
-      readonly plan: QueryPlan;
-      readonly share: GroupShare;
-      readonly others: readonly RowBlock[];
-    }
-  /** Instead of that: merge the groups that other threads have for some of the scan's queries, and answer these. The thread then ends. */
-  | {
-      readonly kind: "answer-also";
-      readonly task: number;
-      readonly plans: ByPlace<QueryPlan>;
-      readonly others: readonly RowBlock[];
-    }
+  /** After a `scan-shared`: run one task of the parallel finish, then exit. */
+  | { readonly kind: "finish-task"; readonly task: FinishTask }
   | ({
       readonly kind: "merge";
-      readonly task: number;
       readonly map: MapPlan;
       readonly partials: readonly PartialSource[];
       /** What this thread merges of an answer, while others merge the rest; absent for what `part` says. */
@@ -101,7 +81,6 @@ export type ThreadRequest =
     } & MergeOptions)
   | {
       readonly kind: "finish";
-      readonly task: number;
       readonly plan: QueryPlan;
       readonly partials: readonly PartialSource[];
       readonly mostBytes: number;
@@ -115,36 +94,30 @@ export interface ThreadRows {
   readonly spilled?: SpilledRuns;
 }
 
-export function threadRowsOf(accumulator: VertexAccumulator): ThreadRows {
+export function threadRowsOf(accumulator: MergeAccumulator): ThreadRows {
   const spilled = accumulator.spilledRuns();
   return { blocks: [...accumulator.rowBlocks()], ...(spilled === undefined ? {} : { spilled }) };
 }
 
 export type ThreadReply =
-  | { readonly kind: "progress"; readonly task: number; readonly doneBytes: number }
+  | { readonly kind: "progress"; readonly doneBytes: number }
   /** `seen` of a scan alone. */
   | {
       readonly kind: "partial";
-      readonly task: number;
       readonly partial: Uint8Array | WrittenPartial;
       readonly seen?: readonly SeenPiece[];
     }
   | ({
       readonly kind: "rows";
-      readonly task: number;
       readonly groups: number;
       readonly counters: ScanCounters;
       readonly coverageBytes: number;
       readonly firstUnparsed: UnparsedLine | undefined;
     } & ThreadRows)
-  | ({ readonly kind: "share"; readonly task: number } & FirstOfShare)
-  /** `groups`: those in front of the step. */
-  | ({ readonly kind: "step"; readonly task: number; readonly groups: number } & ThreadRows)
-  /** Their counters are this thread's alone. */
-  | { readonly kind: "also"; readonly task: number; readonly answers: ByPlace<GroupedAnswer> }
+  | { readonly kind: "finish-output"; readonly output: FinishOutput<ThreadRows> }
   /** Encoded: the event loop of a node takes bytes over, and no rows. */
-  | { readonly kind: "answer"; readonly task: number; readonly answer: Uint8Array }
-  | { readonly kind: "failed"; readonly task: number; readonly error: TransferredError };
+  | { readonly kind: "answer"; readonly answer: Uint8Array }
+  | { readonly kind: "failed"; readonly error: TransferredError };
 
 /** An error as it crosses threads: its class is lost, its code is not. */
 export interface TransferredError {

@@ -1,6 +1,7 @@
 /** What every scanning thread does, worker or main: ranges of files into one accumulator. */
 
 import { assert } from "../base/assert.js";
+import type { Accumulator, ScanAccumulator } from "../engine/accumulator.js";
 import type { ByteReader } from "../engine/byte-reader.js";
 import type { Kernels } from "../engine/kernels/kernels.js";
 import type { MapPlan } from "../engine/plan.js";
@@ -28,7 +29,7 @@ class ScanCancelled extends Error {
 export class ThreadAccumulator {
   readonly #kernels: Kernels;
   #budget: MemoryBudget | undefined;
-  #current: VertexAccumulator | undefined;
+  #current: Accumulator | undefined;
   /** The plan of the current one, as JSON: plans of several queries are long, and come with each task. */
   #plan = "";
 
@@ -50,13 +51,13 @@ export class ThreadAccumulator {
   }
 
   /** What was begun last, with what came in since. */
-  get current(): VertexAccumulator {
+  get current(): Accumulator {
     assert(this.#current !== undefined, "a thread is asked for its groups after it has scanned");
     return this.#current;
   }
 
   /** An empty accumulator for the plan. What an earlier call returned is void. */
-  begin(map: MapPlan): VertexAccumulator {
+  begin(map: MapPlan): Accumulator {
     const plan = JSON.stringify(map);
     if (this.#current !== undefined && this.#plan === plan) {
       this.#current.reset();
@@ -82,7 +83,7 @@ export interface ChunkEvents {
 
 /** One thread's part in a scan. Opens each file once for as long as consecutive chunks read it. */
 export class ChunkScanner {
-  readonly #accumulator: VertexAccumulator;
+  readonly #accumulator: ScanAccumulator;
   readonly #ledger: ChunkLedger;
   readonly #thread: number;
   #reader: ByteReader | undefined;
@@ -95,7 +96,7 @@ export class ChunkScanner {
    * `order` where there is one.
    */
   constructor(
-    accumulator: VertexAccumulator,
+    accumulator: ScanAccumulator,
     ledger: ChunkLedger,
     thread: number,
     takeReader: (range: ScanRange) => ByteReader | undefined = () => undefined,

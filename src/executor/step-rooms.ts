@@ -1,9 +1,9 @@
 /** Where a thread computes the steps of a plan behind the first: kernels and temporary files beside those of its scans. */
 
+import type { Accumulator } from "../engine/accumulator.js";
 import type { StepRooms } from "../engine/finish/answer-steps.js";
 import { Kernels } from "../engine/kernels/kernels.js";
 import type { MapPlan } from "../engine/plan.js";
-import type { VertexAccumulator } from "../engine/vertex-accumulator.js";
 import { SpillFile } from "../runtime/spill-file.js";
 import type { ThreadMemory } from "./protocol.js";
 import { ThreadAccumulator } from "./scanning.js";
@@ -30,7 +30,7 @@ export class ThreadStepRooms implements StepRooms {
     return this.#memory.bytes;
   }
 
-  begin(map: MapPlan): VertexAccumulator {
+  begin(map: MapPlan): Accumulator {
     this.#turn = (this.#turn + 1) % 2;
     const room = this.#rooms.get(this.#turn) ?? this.#open();
     this.#rooms.set(this.#turn, room);

@@ -4,6 +4,7 @@ import { closeSync, openSync, readFileSync, readSync, rmSync, writeSync } from "
 import { crc32 } from "node:zlib";
 import type { VertexKey } from "../base/ids.js";
 import { CHECKSUM_BYTES, openValue } from "../base/sealed-value.js";
+import type { Accumulator, MergeAccumulator } from "../engine/accumulator.js";
 import { leadersOf } from "../engine/finish/leaders.js";
 import { ALL_GROUPS, type GroupShare, hasNoOthers, shareOfPart } from "../engine/partial/group-share.js";
 import { PartialError } from "../engine/partial/partial-error.js";
@@ -12,7 +13,6 @@ import { MARKED_PARTS, marksAround, type RowMarks } from "../engine/partial/row-
 import type { RowSource } from "../engine/partial/row-merger.js";
 import type { PendingPartial } from "../engine/partial/seal-partial.js";
 import type { MapPlan } from "../engine/plan.js";
-import type { VertexAccumulator } from "../engine/vertex-accumulator.js";
 import { ALL_PARTS, type HashPart, MAX_PART_BITS } from "../job/hash-part.js";
 import type { PartialHandle } from "../ports/executor.js";
 import {
@@ -31,7 +31,7 @@ const OWNER_ONLY = 0o600;
 /** Writes a partial to a draft file. Returns undefined, and leaves no file, if the partial is small or there is no space for it. */
 export function writePartial(
   pending: PendingPartial,
-  accumulator: VertexAccumulator,
+  accumulator: Accumulator,
   map: MapPlan,
   { key, path, mostBytes, leading }: PartialDraft,
 ): WrittenPartial | undefined {
@@ -102,7 +102,7 @@ export const bytesOf = (partials: readonly PartialSource[]): number =>
  * or none does.
  */
 export function absorbAll(
-  accumulator: VertexAccumulator,
+  accumulator: MergeAccumulator,
   partials: readonly PartialSource[],
   share = ALL_GROUPS,
   isInTurn = false,
@@ -111,7 +111,7 @@ export function absorbAll(
 }
 
 function absorbShares(
-  accumulator: VertexAccumulator,
+  accumulator: MergeAccumulator,
   partials: readonly PartialSource[],
   shares: readonly GroupShare[],
   isChecked: (index: number) => boolean = () => true,
@@ -126,7 +126,7 @@ function absorbShares(
 
 /** Merges the groups of a part. What other nodes have cut for it is merged as it is. */
 export function absorbPart(
-  accumulator: VertexAccumulator,
+  accumulator: MergeAccumulator,
   partials: readonly PartialSource[],
   part: HashPart = ALL_PARTS,
 ): void {
@@ -147,7 +147,7 @@ export function absorbPart(
 
 /** False if the file is gone or damaged: what was merged is of no use then. */
 function absorbStored(
-  accumulator: VertexAccumulator,
+  accumulator: MergeAccumulator,
   partial: StoredPartial,
   shares: readonly GroupShare[],
   isChecked: boolean,

@@ -1,131 +1,146 @@
 /**
- * What the threads of a scan found. Very many groups stay where they were found until someone asks for them: all threads
- * merge them then, or the calling one alone.
+ * The groups that the threads of a local scan produced. Large tables stay in their threads until the query is finished, either
+ * in parallel or by the calling thread alone.
  */
 
 import { assert } from "../base/assert.js";
-import { answerOf } from "../engine/finish/answer.js";
+import type { Accumulator, MergeAccumulator } from "../engine/accumulator.js";
 import { type Answers, answerAll } from "../engine/finish/answer-also.js";
-import { answerSteps, type StepRooms } from "../engine/finish/answer-steps.js";
+import type { StepRooms } from "../engine/finish/answer-steps.js";
+import {
+  combineFinish,
+  type FinishOutput,
+  type FinishTask,
+  type HelperGroups,
+  MIN_PARALLEL_GROUPS,
+  planParallelFinish,
+  runFinishTask,
+} from "../engine/finish/parallel-finish.js";
 import type { SpilledRuns } from "../engine/partial/partial-spill.js";
 import type { QueryPlan } from "../engine/plan.js";
-import type { VertexAccumulator } from "../engine/vertex-accumulator.js";
 import type { SkippedRange } from "../job/skipped.js";
 import type { PartialHandle } from "../ports/executor.js";
 import { monotonicMs } from "../runtime/clock.js";
-import { answerApart } from "./answer-apart.js";
-import { answerTogether, type GroupsApart, isAnsweredTogether, MIN_GROUPS_APART } from "./answer-together.js";
 import type { HelperThread } from "./helper-thread.js";
 import { ThreadDied } from "./isolation/thread-died.js";
-import { receiveError, type ThreadReply } from "./protocol.js";
+import { receiveError, type ThreadReply, type ThreadRows } from "./protocol.js";
 
-export interface ThreadGroupsCrew {
-  /** For the groups of one thread. */
+export interface ThreadGroupsContext {
+  /** The budget for one thread's groups. */
   readonly memoryBytes: number;
-  /** An empty accumulator of the calling thread, in kernels that are as new if `isFresh`. */
-  readonly accumulator: (isFresh: boolean) => VertexAccumulator;
-  /** Takes over what a helper has put out of memory. */
-  readonly absorbSpilled: (accumulator: VertexAccumulator, spilled: SpilledRuns) => void;
+  /** Returns an empty accumulator for the calling thread, in a new WebAssembly instance if `isFresh`. */
+  readonly accumulator: (isFresh: boolean) => Accumulator;
+  /** Takes ownership of a helper's spill files. */
+  readonly adoptSpilled: (spilled: SpilledRuns) => void;
 }
 
 export class ThreadGroups implements PartialHandle {
-  readonly #crew: ThreadGroupsCrew;
-  readonly #findAgain: (death: ThreadDied) => Promise<void>;
-  readonly #skipped: SkippedRange[] = [];
-  #own: VertexAccumulator;
-  #apart: GroupsApart[] = [];
+  readonly skipped: readonly SkippedRange[];
+  readonly #context: ThreadGroupsContext;
+  readonly #scanAgain: (death: ThreadDied) => Promise<void>;
+  readonly #unmerged: (HelperGroups & { readonly helper: HelperThread })[] = [];
+  #own: Accumulator;
   #mergeMs = 0;
 
-  /** `findAgain`: scans everything once more, into these, after a thread died with a part of them. */
-  constructor(crew: ThreadGroupsCrew, findAgain: (death: ThreadDied) => Promise<void>) {
-    this.#crew = crew;
-    this.#findAgain = findAgain;
-    this.#own = crew.accumulator(false);
+  /** `scanAgain` repeats the whole scan into this object if a thread dies during the finish. */
+  constructor(
+    context: ThreadGroupsContext,
+    skipped: readonly SkippedRange[],
+    scanAgain: (death: ThreadDied) => Promise<void>,
+  ) {
+    this.#context = context;
+    this.skipped = skipped;
+    this.#scanAgain = scanAgain;
+    this.#own = context.accumulator(false);
   }
 
-  /** Those of the calling thread, and what was merged into them. */
-  get own(): VertexAccumulator {
+  /** The calling thread's groups, including those that were merged into them. */
+  get own(): Accumulator {
     return this.#own;
   }
 
-  get skipped(): readonly SkippedRange[] {
-    return this.#skipped;
-  }
-
-  /** How long it took to merge them, so far. */
+  /** Time spent merging so far. */
   get mergeMs(): number {
     return this.#mergeMs;
   }
 
-  /** Loses the calling thread's: of memory in which a kernel stopped midway nothing can be trusted. */
+  /** Discards the calling thread's groups. Its memory cannot be trusted after a kernel was interrupted. */
   loseOwn(): void {
-    this.#own = this.#crew.accumulator(true);
+    this.#own = this.#context.accumulator(true);
   }
 
-  skip(range: SkippedRange): void {
-    this.#skipped.push(range);
-  }
-
-  /** Takes over those of a helper, or its failure, which is thrown. */
+  /** Adds a helper's groups, or throws its error. */
   add(helper: HelperThread, reply: ThreadReply): void {
     if (reply.kind === "failed") throw receiveError(reply.error);
-    assert(reply.kind === "rows", "a helper answers with its groups");
-    const { blocks, groups, spilled, counters, coverageBytes } = reply;
-    this.#own.addCounters(counters, coverageBytes);
+    assert(reply.kind === "rows", "a helper replies with its groups");
+    this.#own.addCounters(reply.counters, reply.coverageBytes);
     this.#own.noteUnparsed(reply.firstUnparsed);
+    const { blocks, groups, spilled } = reply;
     const isDivisible = this.#own.hasPartitions || this.#own.families.length > 0;
-    if (groups >= MIN_GROUPS_APART && spilled === undefined && isDivisible) {
-      this.#apart.push({ helper, blocks, groups });
-      return;
-    }
-    this.#merge([{ helper, blocks, groups }]);
-    if (spilled !== undefined) this.#crew.absorbSpilled(this.#own, spilled);
+    if (groups >= MIN_PARALLEL_GROUPS && spilled === undefined && isDivisible)
+      this.#unmerged.push({ helper, blocks, groups });
+    else this.#merge(helper, reply);
   }
 
   encoded(): Uint8Array {
     return this.merged().seal();
   }
 
-  /** All of them in the calling thread, which merges those that are still apart. */
-  merged(): VertexAccumulator {
-    this.#merge(this.#apart.splice(0));
+  /** Merges all groups into the calling thread's accumulator and returns it. */
+  merged(): Accumulator {
+    for (const rows of this.#unmerged.splice(0)) this.#merge(rows.helper, rows);
     return this.#own;
   }
 
-  #merge(theirs: readonly GroupsApart[]): void {
+  /** Computes the result through all stages of the plan, in parallel if that is faster. */
+  async finish(plan: QueryPlan, rooms: () => StepRooms): Promise<Answers> {
+    const [ownTask, ...tasks] = planParallelFinish(plan, this.#own, this.#unmerged, this.#context.memoryBytes) ?? [];
+    if (ownTask === undefined) return answerAll(plan, this.merged(), rooms);
     const startedMs = monotonicMs();
-    for (const { helper, blocks } of theirs) {
-      // What is left of it is in memory that others have too, or in its file.
-      helper.close();
-      for (const block of blocks) this.#own.absorbRows(block);
+    const helpers = this.#unmerged.splice(0).map(({ helper }) => helper);
+    try {
+      const requests = Promise.all(tasks.map((task, index) => this.#request(helpers[index], task)));
+      const runHere = async (): Promise<FinishOutput> => runFinishTask(ownTask, this.#own, rooms);
+      const [own, others] = await Promise.all([runHere(), requests]);
+      return combineFinish(plan, this.#own, own, others, rooms);
+    } catch (error) {
+      if (!(error instanceof ThreadDied)) throw error;
+      // Partly merged tables cannot be used.
+      this.#own = this.#context.accumulator(false);
+      await this.#scanAgain(error);
+      return answerAll(plan, this.merged(), rooms);
+    } finally {
+      for (const helper of helpers) helper.close();
+      this.#mergeMs += monotonicMs() - startedMs;
     }
+  }
+
+  async #request(
+    helper: HelperThread | undefined,
+    task: FinishTask,
+  ): Promise<FinishOutput<(target: MergeAccumulator) => void>> {
+    assert(helper !== undefined, "there is one task per helper");
+    // The task reports no progress, because merging what fits in memory takes seconds at most.
+    const reply = await helper.run({ kind: "finish-task", task }, () => 0);
+    if (reply instanceof Error) throw reply;
+    if (reply.kind === "failed") throw receiveError(reply.error);
+    assert(reply.kind === "finish-output", "a helper replies with the output of its task");
+    const { output } = reply;
+    return output.kind === "stage" ? { ...output, stage: (target) => this.#absorb(target, output.stage) } : output;
+  }
+
+  #merge(helper: HelperThread, rows: ThreadRows): void {
+    const startedMs = monotonicMs();
+    // The helper's rows outlive it, in shared memory or in its spill file.
+    helper.close();
+    this.#absorb(this.#own, rows);
     this.#mergeMs += monotonicMs() - startedMs;
   }
 
-  /** Whether all threads together come to the answer sooner than this one alone. */
-  isAnsweredTogether(plan: QueryPlan): boolean {
-    return isAnsweredTogether(plan, this.#own, this.#apart, this.#crew.memoryBytes);
-  }
-
-  /** Through all steps of the plan, which the calling thread takes in `rooms`. */
-  async answerTogether(plan: QueryPlan, rooms: () => StepRooms): Promise<Answers> {
-    const startedMs = monotonicMs();
-    const apart = this.#apart.splice(0);
-    try {
-      if (plan.also !== undefined) {
-        const also = await answerApart(plan.also, this.#own, apart, rooms);
-        return { ...answerSteps(plan, answerOf(plan, this.#own), rooms), also };
-      }
-      return await answerTogether(plan, this.#own, apart, { rooms, absorbSpilled: this.#crew.absorbSpilled });
-    } catch (error) {
-      if (!(error instanceof ThreadDied)) throw error;
-      // Tables that were merged by halves are of no use.
-      this.#own = this.#crew.accumulator(false);
-      await this.#findAgain(error);
-      return answerAll(plan, this.merged(), rooms);
-    } finally {
-      for (const { helper } of apart) helper.close();
-      this.#mergeMs += monotonicMs() - startedMs;
-    }
+  #absorb(target: MergeAccumulator, { blocks, spilled }: ThreadRows): void {
+    for (const block of blocks) target.absorbRows(block);
+    if (spilled === undefined) return;
+    this.#context.adoptSpilled(spilled);
+    target.absorbRuns(spilled);
   }
 }

@@ -40,7 +40,6 @@ export class ThreadPool implements Executor {
   readonly #solos: SoloRuns;
   readonly #notes: AttemptNotes | undefined;
   readonly #memory: ThreadMemory;
-  #nextTask = 1;
 
   /** `memory`: that of each thread. What `notes` says an earlier process died at is suspect from the start. */
   constructor(threads: number, memory: ThreadMemory, options: ThreadPoolOptions = {}) {
@@ -60,7 +59,6 @@ export class ThreadPool implements Executor {
         threads: this.#set,
         solos: this.#solos,
         book: this.#book,
-        takeNumber: () => this.#takeNumber(),
         merge: (partials, mergeEvents) => this.merge(task.map, partials, mergeEvents),
       },
       task,
@@ -76,7 +74,7 @@ export class ThreadPool implements Executor {
     events: TaskEvents<PartialHandle>,
     options: MergeOptions = {},
   ): Cancel {
-    const request: ThreadRequest = { kind: "merge", task: this.#takeNumber(), map, partials, ...options };
+    const request: ThreadRequest = { kind: "merge", map, partials, ...options };
     return this.#run(request, bytesOf(partials), events.onFailed, (reply) => {
       if (reply.kind === "partial") events.onDone(handleOf(reply.partial));
     });
@@ -94,7 +92,7 @@ export class ThreadPool implements Executor {
     const shares = sharesFor(this.threads, partials, this.#memory.bytes);
     const maxBytes = (this.#memory.outputBytes ?? Number.POSITIVE_INFINITY) / shares;
     const merge = (share: GroupShare, ended: TaskEvents<Uint8Array>): Cancel => {
-      const request = { kind: "merge", task: this.#takeNumber(), map: plan.map, partials, share, first: plan } as const;
+      const request = { kind: "merge", map: plan.map, partials, share, first: plan } as const;
       return this.#run({ ...request, maxBytes }, bytesOf(partials), ended.onFailed, (reply) => {
         if (reply.kind === "partial") ended.onDone(handleOf(reply.partial).encoded());
       });
@@ -108,7 +106,7 @@ export class ThreadPool implements Executor {
     events: TaskEvents<AnswerTable>,
     mostBytes: number,
   ): Cancel {
-    const request: ThreadRequest = { kind: "finish", task: this.#takeNumber(), plan, partials, mostBytes };
+    const request: ThreadRequest = { kind: "finish", plan, partials, mostBytes };
     return this.#run(request, bytesOf(partials), events.onFailed, (reply) => {
       if (reply.kind === "answer") events.onDone(decodeResult(reply.answer));
     });
@@ -142,11 +140,5 @@ export class ThreadPool implements Executor {
     };
     attempt(() => attempt(onFailed));
     return () => cancel();
-  }
-
-  #takeNumber(): number {
-    const number = this.#nextTask;
-    this.#nextTask += 1;
-    return number;
   }
 }

@@ -1,19 +1,16 @@
 /** A scanning thread: does one request after the other, synchronously, on its own kernels and memory. */
 
-import { parentPort } from "node:worker_threads";
-import { assert, unreachable } from "../base/assert.js";
+import { type MessagePort, parentPort } from "node:worker_threads";
+import { assert } from "../base/assert.js";
 import { formatByteSize } from "../base/byte-size.js";
 import { tooLargeMessage } from "../cluster/job/result-codec.js";
-import { answerAlso } from "../engine/finish/answer-also.js";
-import { firstOfShare } from "../engine/finish/first-of-share.js";
+import type { Accumulator } from "../engine/accumulator.js";
 import { isAnswered } from "../engine/finish/leaders.js";
-import { sealFirstRows } from "../engine/finish/seal-first-rows.js";
-import { isStepShared, stepOfShare } from "../engine/finish/step-of-share.js";
+import { runFinishTask, sealFirstRows } from "../engine/finish/parallel-finish.js";
 import { Kernels } from "../engine/kernels/kernels.js";
 import type { PendingPartial } from "../engine/partial/seal-partial.js";
 import type { MapPlan } from "../engine/plan.js";
 import { SpillError } from "../engine/spill-space.js";
-import type { VertexAccumulator } from "../engine/vertex-accumulator.js";
 import { REHEARSAL, RESULT_TOO_LARGE, type SeenPiece } from "../ports/executor.js";
 import type { PartialDraft } from "../ports/stored-partial.js";
 import { resultMemoryBytes } from "../runtime/memory-size.js";
@@ -39,194 +36,178 @@ import { ThreadStepRooms } from "./step-rooms.js";
 import { absorbAll, absorbPart, writePartial } from "./stored-partials.js";
 
 const MIB = 1024 * 1024;
-
-/** Each message wakes the event loop, which reports to others twice a second. */
+/** Minimum interval between progress messages. Each wakes the event loop, which reports to peers only twice per second. */
 const PROGRESS_MS = 50;
-
-assert(parentPort !== null, "this module runs in a worker thread");
-const port = parentPort;
-let replies = port;
-let outputBytes = Number.POSITIVE_INFINITY;
-/** Memory of later stages and of results, which stays allocated until a garbage collection that may never come. */
-let transientBytes = 0;
-let usedBytes = (): number => 0;
-
-port.on("message", function begin(message: HeadTask | ThreadStart) {
-  if ("paths" in message) {
-    helpReadHeads(message);
-    return;
-  }
-  port.off("message", begin);
-  const { kernels, memory, notes, yields, replies: otherPort } = message;
-  if (otherPort !== undefined) replies = otherPort;
-  if (yields === true) lowerThreadPriority();
-  const space = new SpillFile(memory.directory, memory.wayOut);
-  const accumulators = new ThreadAccumulator(Kernels.instantiate(kernels), { bytes: memory.bytes, space });
-  const writer = notes === undefined ? undefined : new NoteWriter(notes);
-  outputBytes = memory.outputBytes ?? outputBytes;
-  usedBytes = () => accumulators.memoryBytes + transientBytes;
-  port.on("message", (request: ThreadRequest) => {
-    try {
-      if (request.kind === "finish") finish(request, accumulators.begin(request.plan.map), { kernels, memory });
-      else if (request.kind === "merge-share") mergeShare(request, accumulators.current, { kernels, memory });
-      else if (request.kind === "answer-also") answerSome(request, accumulators.current, { kernels, memory });
-      else serve(request, accumulators, writer);
-    } catch (error) {
-      // Anything else ends the thread: its pool starts another one, with fresh memory.
-      if (!isOperatingError(error)) throw error;
-      reply({ kind: "failed", task: request.task, error: transferError(error) });
-    } finally {
-      if (request.kind === "merge-share" || request.kind === "answer-also") port.close();
-      // Others merge the groups of a helper, which are in shared memory, and what it spilled.
-      if (request.kind === "answer-also") space.close();
-      else if (request.kind !== "scan-shared" && request.kind !== "merge-share") space.clear();
-    }
-  });
-});
-
-function reply(message: ThreadReply, transfer: readonly ArrayBuffer[] = []): void {
-  replies.postMessage({ ...message, usedBytes: usedBytes() }, transfer);
-}
-
-function serve(
-  request: Exclude<ThreadRequest, { readonly kind: "finish" | "merge-share" | "answer-also" }>,
-  accumulators: ThreadAccumulator,
-  writer: NoteWriter | undefined,
-): void {
-  switch (request.kind) {
-    case "scan":
-      scan(request, accumulators.begin(request.map), writer);
-      return;
-    case "scan-shared":
-      scanShared(request, accumulators.begin(request.map));
-      return;
-    case "merge": {
-      const { task, map, partials, share, part, first, draft } = request;
-      const accumulator = accumulators.begin(map);
-      if (share === undefined) absorbPart(accumulator, partials, part);
-      else absorbAll(accumulator, partials, share, true);
-      if (first === undefined) replySealed(task, accumulator, map, draft);
-      else if (part === undefined || isAnswered(first, accumulator, part)) {
-        replyPartial(task, sealFirstRows(first, accumulator), [], request.maxBytes);
-      } else {
-        const message = "the answer has other groups than those that lead in the partials";
-        reply({ kind: "failed", task, error: { name: "Error", message } });
-      }
-      return;
-    }
-    default:
-      unreachable(request);
-  }
-}
 
 type RequestOf<Kind extends ThreadRequest["kind"]> = Extract<ThreadRequest, { readonly kind: Kind }>;
 
-function finish(
-  { task, plan, partials, mostBytes }: RequestOf<"finish">,
-  accumulator: VertexAccumulator,
-  { kernels, memory }: Pick<ThreadStart, "kernels" | "memory">,
-): void {
-  absorbAll(accumulator, partials);
-  const rooms = new ThreadStepRooms(kernels, { ...memory, bytes: memory.outputBytes ?? memory.bytes });
-  try {
-    const maxBytes = Math.min(mostBytes, resultMemoryBytes(outputBytes));
-    const answer = encodeAnswer(plan, accumulator, () => rooms, maxBytes);
-    transientBytes += rooms.usedBytes + (answer?.length ?? maxBytes);
-    if (answer === undefined && maxBytes < mostBytes) throw outputTooLarge("the result", maxBytes);
-    if (answer === undefined) {
-      const error = { name: "ResultTooLarge", code: RESULT_TOO_LARGE, message: tooLargeMessage(mostBytes) };
-      reply({ kind: "failed", task, error });
-    } else {
-      reply({ kind: "answer", task, answer }, ownBufferOf(answer));
-    }
-  } finally {
-    rooms.close();
-  }
-}
+class RequestHandler {
+  readonly #start: ThreadStart;
+  readonly #replies: MessagePort;
+  readonly #space: SpillFile;
+  readonly #accumulators: ThreadAccumulator;
+  readonly #notes: NoteWriter | undefined;
+  readonly #outputBytes: number;
+  /** Memory of later stages and results, which stays allocated until a garbage collection that may never come. */
+  #transientBytes = 0;
 
-function mergeShare(
-  { task, plan, others, share }: RequestOf<"merge-share">,
-  accumulator: VertexAccumulator,
-  { kernels, memory }: Pick<ThreadStart, "kernels" | "memory">,
-): void {
-  if (!isStepShared(plan)) {
-    reply({ kind: "share", task, ...firstOfShare(plan, accumulator, others, share) });
-    return;
-  }
-  // A query with steps leaves as much memory to them as to its scan, half of it to the calling thread.
-  const rooms = new ThreadStepRooms(kernels, { ...memory, bytes: Math.floor(memory.bytes / 2) });
-  const { step, groups } = stepOfShare(plan, accumulator, others, share, () => rooms);
-  reply({ kind: "step", task, groups, ...threadRowsOf(step) });
-}
-
-function answerSome(
-  { task, plans, others }: RequestOf<"answer-also">,
-  accumulator: VertexAccumulator,
-  { kernels, memory }: Pick<ThreadStart, "kernels" | "memory">,
-): void {
-  for (const block of others) accumulator.absorbRows(block);
-  const rooms = new ThreadStepRooms(kernels, memory);
-  try {
-    reply({ kind: "also", task, answers: answerAlso(plans, accumulator, () => rooms) });
-  } finally {
-    rooms.close();
-  }
-}
-
-function scan(
-  { task, work, map, chunks, ledger, passedOver, draft }: RequestOf<"scan">,
-  accumulator: VertexAccumulator,
-  writer: NoteWriter | undefined,
-): void {
-  if (passedOver !== undefined) accumulator.addCounters(passedOver.counters, passedOver.coverageBytes);
-  const notes = work === REHEARSAL ? undefined : writer;
-  const seen: SeenPiece[] = [];
-  const scanner = new ChunkScanner(accumulator, new ChunkLedger(ledger), 0);
-  let finishedBytes = 0;
-  let toldAtMs = performance.now();
-  const tell = (doneBytes: number): void => {
-    if (performance.now() - toldAtMs < PROGRESS_MS) return;
-    toldAtMs = performance.now();
-    reply({ kind: "progress", task, doneBytes });
-  };
-  try {
-    scanner.scan(chunks, undefined, {
-      onBegin: (chunk) => notes?.begin(pieceOf(work, chunk)),
-      onProgress: (_chunk, doneBytes) => tell(finishedBytes + doneBytes),
-      onDone: (chunk) => {
-        finishedBytes += chunk.end - chunk.start;
-      },
-      onSeen: ({ fileIndex, start, end }, sight) => seen.push({ fileIndex, start, end, ...sight }),
+  constructor(start: ThreadStart, replies: MessagePort) {
+    const { kernels, memory, notes } = start;
+    this.#start = start;
+    this.#replies = replies;
+    this.#space = new SpillFile(memory.directory, memory.wayOut);
+    this.#accumulators = new ThreadAccumulator(Kernels.instantiate(kernels), {
+      bytes: memory.bytes,
+      space: this.#space,
     });
-  } finally {
-    scanner.close();
-    notes?.end();
+    this.#notes = notes === undefined ? undefined : new NoteWriter(notes);
+    this.#outputBytes = memory.outputBytes ?? Number.POSITIVE_INFINITY;
   }
-  replySealed(task, accumulator, map, draft, seen);
-}
 
-function replySealed(
-  task: number,
-  accumulator: VertexAccumulator,
-  map: MapPlan,
-  draft: PartialDraft | undefined,
-  seen: readonly SeenPiece[] = [],
-): void {
-  const pending = accumulator.beginSeal();
-  const written = draft === undefined ? undefined : writePartial(pending, accumulator, map, draft);
-  if (written === undefined) replyPartial(task, pending, seen);
-  else reply({ kind: "partial", task, partial: written, seen });
-}
+  handle(request: ThreadRequest): void {
+    try {
+      if (request.kind === "scan") this.#scan(request);
+      else if (request.kind === "scan-shared") this.#scanShared(request);
+      else if (request.kind === "merge") this.#merge(request);
+      else if (request.kind === "finish") this.#finish(request);
+      else this.#runFinishTask(request);
+    } catch (error) {
+      // Any other error ends the thread, and the pool starts a new one with fresh memory.
+      if (!isOperatingError(error)) throw error;
+      this.#reply({ kind: "failed", error: transferError(error) });
+    } finally {
+      // After a shared scan, the calling thread reads this thread's spill file.
+      if (request.kind === "finish-task") this.#space.close();
+      else if (request.kind !== "scan-shared") this.#space.clear();
+    }
+  }
 
-function replyPartial(
-  task: number,
-  pending: Pick<PendingPartial, "bytes" | "toBytes">,
-  seen: readonly SeenPiece[],
-  maxBytes = outputBytes,
-): void {
-  if (pending.bytes > maxBytes) throw outputTooLarge("an intermediate result", maxBytes);
-  const partial = pending.toBytes();
-  reply({ kind: "partial", task, partial, seen }, ownBufferOf(partial));
+  #scan({ work, map, chunks, ledger, passedOver, draft }: RequestOf<"scan">): void {
+    const accumulator = this.#accumulators.begin(map);
+    if (passedOver !== undefined) accumulator.addCounters(passedOver.counters, passedOver.coverageBytes);
+    const notes = work === REHEARSAL ? undefined : this.#notes;
+    const seen: SeenPiece[] = [];
+    const scanner = new ChunkScanner(accumulator, new ChunkLedger(ledger), 0);
+    let finishedBytes = 0;
+    let reportedAtMs = performance.now();
+    try {
+      scanner.scan(chunks, undefined, {
+        onBegin: (chunk) => notes?.begin(pieceOf(work, chunk)),
+        onProgress: (_chunk, doneBytes) => {
+          if (performance.now() - reportedAtMs < PROGRESS_MS) return;
+          reportedAtMs = performance.now();
+          this.#reply({ kind: "progress", doneBytes: finishedBytes + doneBytes });
+        },
+        onDone: (chunk) => {
+          finishedBytes += chunk.end - chunk.start;
+        },
+        onSeen: ({ fileIndex, start, end }, sight) => seen.push({ fileIndex, start, end, ...sight }),
+      });
+    } finally {
+      scanner.close();
+      notes?.end();
+    }
+    this.#replySealed(accumulator, map, draft, seen);
+  }
+
+  #scanShared(request: RequestOf<"scan-shared">): void {
+    const accumulator = this.#accumulators.begin(request.map);
+    const ledger = new ChunkLedger(request.ledger);
+    const scanner = new ChunkScanner(accumulator, ledger, request.thread, undefined, request.output);
+    let unreportedBytes = 0;
+    try {
+      scanner.scan(request.chunks, quotaOf(request.map, request.quota), {
+        onDone: (chunk) => {
+          unreportedBytes += bytesOf(chunk);
+          const wholeMib = Math.floor(unreportedBytes / MIB);
+          ledger.addScannedMib(wholeMib);
+          unreportedBytes -= wholeMib * MIB;
+        },
+      });
+    } finally {
+      scanner.close();
+    }
+    const { counters, coverageBytes, firstUnparsed } = accumulator;
+    const rows = threadRowsOf(accumulator);
+    this.#reply({ kind: "rows", ...rows, groups: accumulator.groupCount, counters, coverageBytes, firstUnparsed });
+    ledger.noteAnswer(request.thread);
+  }
+
+  #merge({ map, partials, share, part, first, draft, maxBytes }: RequestOf<"merge">): void {
+    const accumulator = this.#accumulators.begin(map);
+    if (share === undefined) absorbPart(accumulator, partials, part);
+    else absorbAll(accumulator, partials, share, true);
+    if (first === undefined) this.#replySealed(accumulator, map, draft, []);
+    else if (part === undefined || isAnswered(first, accumulator, part)) {
+      this.#replyInMemory(sealFirstRows(first, accumulator), [], maxBytes);
+    } else {
+      const message = "the top-k candidates do not cover the result";
+      this.#reply({ kind: "failed", error: { name: "Error", message } });
+    }
+  }
+
+  #finish({ plan, partials, mostBytes }: RequestOf<"finish">): void {
+    const { kernels, memory } = this.#start;
+    const accumulator = this.#accumulators.begin(plan.map);
+    absorbAll(accumulator, partials);
+    const rooms = new ThreadStepRooms(kernels, { ...memory, bytes: memory.outputBytes ?? memory.bytes });
+    try {
+      const limitBytes = Math.min(mostBytes, resultMemoryBytes(this.#outputBytes));
+      const answer = encodeAnswer(plan, accumulator, () => rooms, limitBytes);
+      this.#transientBytes += rooms.usedBytes + (answer?.length ?? limitBytes);
+      if (answer !== undefined) this.#reply({ kind: "answer", answer }, answer);
+      else if (limitBytes < mostBytes) throw outputTooLarge("the result", limitBytes);
+      else {
+        const error = { name: "ResultTooLarge", code: RESULT_TOO_LARGE, message: tooLargeMessage(mostBytes) };
+        this.#reply({ kind: "failed", error });
+      }
+    } finally {
+      rooms.close();
+    }
+  }
+
+  #runFinishTask({ task }: RequestOf<"finish-task">): void {
+    const { kernels, memory } = this.#start;
+    // A query with stages reserves as much memory for them as for its scan, and the calling thread gets half of that.
+    const bytes = task.kind === "stage" ? Math.floor(memory.bytes / 2) : memory.bytes;
+    const rooms = new ThreadStepRooms(kernels, { ...memory, bytes });
+    const output = runFinishTask(task, this.#accumulators.current, () => rooms);
+    if (output.kind === "stage") {
+      this.#reply({ kind: "finish-output", output: { ...output, stage: threadRowsOf(output.stage) } });
+      return;
+    }
+    rooms.close();
+    this.#reply({ kind: "finish-output", output });
+  }
+
+  #replySealed(
+    accumulator: Accumulator,
+    map: MapPlan,
+    draft: PartialDraft | undefined,
+    seen: readonly SeenPiece[],
+  ): void {
+    const pending = accumulator.beginSeal();
+    const written = draft === undefined ? undefined : writePartial(pending, accumulator, map, draft);
+    if (written === undefined) this.#replyInMemory(pending, seen);
+    else this.#reply({ kind: "partial", partial: written, seen });
+  }
+
+  #replyInMemory(
+    pending: Pick<PendingPartial, "bytes" | "toBytes">,
+    seen: readonly SeenPiece[],
+    maxBytes = this.#outputBytes,
+  ): void {
+    if (pending.bytes > maxBytes) throw outputTooLarge("an intermediate result", maxBytes);
+    const partial = pending.toBytes();
+    this.#reply({ kind: "partial", partial, seen }, partial);
+  }
+
+  /** The buffer of `transferred` is moved instead of copied. */
+  #reply(message: ThreadReply, transferred?: Uint8Array): void {
+    const usedBytes = this.#accumulators.memoryBytes + this.#transientBytes;
+    const buffer = transferred?.buffer;
+    this.#replies.postMessage({ ...message, usedBytes }, buffer instanceof ArrayBuffer ? [buffer] : []);
+  }
 }
 
 const outputTooLarge = (what: string, maxBytes: number): SpillError =>
@@ -235,28 +216,19 @@ const outputTooLarge = (what: string, maxBytes: number): SpillError =>
     `${what} is larger than ${formatByteSize(maxBytes)}, the most that fits in this node's memory budget: add LIMIT, narrow the query, or raise --memory`,
   );
 
-/** What is handed over instead of being copied. */
-const ownBufferOf = ({ buffer }: Uint8Array): readonly ArrayBuffer[] => (buffer instanceof ArrayBuffer ? [buffer] : []);
+assert(parentPort !== null, "this module runs in a worker thread");
+const port = parentPort;
 
-function scanShared(request: RequestOf<"scan-shared">, accumulator: VertexAccumulator): void {
-  const ledger = new ChunkLedger(request.ledger);
-  const scanner = new ChunkScanner(accumulator, ledger, request.thread, undefined, request.output);
-  let unreportedBytes = 0;
-  try {
-    scanner.scan(request.chunks, quotaOf(request.map, request.quota), {
-      onDone: (chunk) => {
-        unreportedBytes += bytesOf(chunk);
-        const wholeMib = Math.floor(unreportedBytes / MIB);
-        ledger.addScannedMib(wholeMib);
-        unreportedBytes -= wholeMib * MIB;
-      },
-    });
-  } finally {
-    scanner.close();
+port.on("message", function begin(message: HeadTask | ThreadStart) {
+  if ("paths" in message) {
+    helpReadHeads(message);
+    return;
   }
-  const { counters, coverageBytes, firstUnparsed } = accumulator;
-  const rows = threadRowsOf(accumulator);
-  const groups = accumulator.groupCount;
-  reply({ kind: "rows", task: request.task, ...rows, groups, counters, coverageBytes, firstUnparsed });
-  ledger.noteAnswer(request.thread);
-}
+  port.off("message", begin);
+  if (message.yields === true) lowerThreadPriority();
+  const handler = new RequestHandler(message, message.replies ?? port);
+  port.on("message", (request: ThreadRequest) => {
+    handler.handle(request);
+    if (request.kind === "finish-task") port.close();
+  });
+});

@@ -1,5 +1,6 @@
 /** Queries whose groups are larger than the memory of their process, in real cgroups. */
 
+import { gzipSync } from "node:zlib";
 import { spawnSync } from "node:child_process";
 import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -17,6 +18,7 @@ afterAll(async () => {
 });
 
 const logs = join(processes.directory, "logs");
+const compressed = join(processes.directory, "compressed");
 const log = join(logs, "access.log");
 const lineOf = (index: number): string =>
   `10.0.0.1 - - [10/Oct/2024:13:55:36 +0000] "GET /${String(index).padStart(8, "0")} HTTP/1.1" 200 7 "-" "${"a".repeat(412)}"`;
@@ -27,8 +29,11 @@ const REPEATED = 777_777;
 function writeLog(): void {
   mkdirSync(logs);
   writeFileSync(log, `${lineOf(REPEATED)}\n`);
+  mkdirSync(compressed);
   for (let start = 0; start < LINES; start += 10_000) {
-    appendFileSync(log, Array.from({ length: 10_000 }, (_, index) => `${lineOf(start + index)}\n`).join(""));
+    const text = Array.from({ length: 10_000 }, (_, index) => `${lineOf(start + index)}\n`).join("");
+    appendFileSync(log, text);
+    appendFileSync(join(compressed, "access.log.gz"), gzipSync(text, { level: 1 }));
   }
 }
 
@@ -93,6 +98,16 @@ describe("in a cgroup", { timeout: TIMEOUT_MS }, () => {
       const seen = statusMib(node, "RssAnon") - idleMib;
       return seen < 64 ? { found: true, seen } : { seen };
     });
+    await stop(node);
+  });
+
+  test("a node answers in 512 MiB over a compressed log, which one thread scans as a whole", async () => {
+    const cgroup = track(Cgroup.withMemory(512));
+    const node = await startNode(cgroup, "compressed", ["--logs", `old=${compressed}`]);
+    const sql = "SELECT _raw, count(*) AS n FROM 'old:*' GROUP BY _raw LIMIT 10";
+    const { code, stdout } = await runClient(["query", sql, "--node", node.grpc, "--output", "json"]);
+    expect({ code, oomKills: cgroup.oomKills }).toEqual({ code: 0, oomKills: 0 });
+    expect(JSON.parse(stdout)).toEqual(singleRows(10));
     await stop(node);
   });
 

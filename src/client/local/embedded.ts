@@ -9,7 +9,7 @@ import { protocolWith } from "../../cluster/protocol.js";
 import { areRowsWritable } from "../../engine/finish/row-writer.js";
 import { OWN_COUNTRIES } from "../../engine/sql/compile-options.js";
 import { hasStages, tablesOfQuery } from "../../engine/sql/compile-query.js";
-import { EmbeddedPool } from "../../executor/embedded-pool.js";
+import { EmbeddedPool, type LocalRunResult } from "../../executor/embedded-pool.js";
 import { newOutputState, type RowOutputOrder, writtenRows } from "../../executor/row-output.js";
 import { SEMANTICS_VERSION } from "../../job/manifest.js";
 import { DEFAULT_DEADLINE_MS, type JobRequest, jobIdOf } from "../../job/request.js";
@@ -276,6 +276,7 @@ async function execute<Used>(
   use: (run: Run) => Promise<Used>,
 ): Promise<Used> {
   let failure: Error | undefined;
+  let result: LocalRunResult | undefined;
   const totalBytes = inputs.some((input) => input.size === undefined)
     ? undefined
     : inputs.reduce((sum, input) => sum + (input.size ?? 0), 0);
@@ -283,6 +284,9 @@ async function execute<Used>(
     onProgress: (doneBytes) => options.onProgress?.(doneBytes, totalBytes),
     onFailed: (error) => {
       failure = error;
+    },
+    onFinished: (finished) => {
+      result = finished;
     },
   });
   const driver = new NodeDriver(
@@ -307,10 +311,8 @@ async function execute<Used>(
     const { status, table } = await submitAndWait(driver, options);
     signal?.throwIfAborted();
     if (failure !== undefined) throw failure;
-    if (table === undefined) throw new FailedJobError(status.error ?? "it ended without a result");
-    const { threadsUsed: threads, groups, also, spilledBytes, scanMs, mergeMs } = pool;
-    const { coverage } = status;
-    return await use({ table, also, status, stats: { threads, groups, coverage, spilledBytes, scanMs, mergeMs } });
+    if (table === undefined || result === undefined) throw new FailedJobError(status.error ?? "it ended without a result");
+    return await use({ table, also: result.also, status, stats: { ...result.stats, coverage: status.coverage } });
   } finally {
     signal?.removeEventListener("abort", cancel);
     driver.stop(() => undefined);

@@ -2,8 +2,8 @@
 
 import { assert } from "../../base/assert.js";
 import { inMemory, type ResultTable } from "../../job/result.js";
+import type { SealAccumulator } from "../accumulator.js";
 import type { QueryPlan } from "../plan.js";
-import type { VertexAccumulator } from "../vertex-accumulator.js";
 import { type Answer, answerOf } from "./answer.js";
 import { answerSteps, type StepRooms } from "./answer-steps.js";
 
@@ -19,7 +19,7 @@ export type ByPlace<Value> = ReadonlyMap<number, Value>;
 /** The accumulator has all groups of these plans. Throws what their functions throw, and a SpillError. */
 export function answerAlso(
   plans: ByPlace<QueryPlan>,
-  accumulator: VertexAccumulator,
+  accumulator: SealAccumulator,
   rooms: () => StepRooms,
 ): ByPlace<GroupedAnswer> {
   const found = accumulator.foundBy([...plans.keys()]);
@@ -39,7 +39,7 @@ export interface Answers extends Answer {
 }
 
 /** As {@link answerAlso}, of a plan and all that share its scan. The rows of its own answer are good until the accumulator changes. */
-export function answerAll(plan: QueryPlan, accumulator: VertexAccumulator, rooms: () => StepRooms): Answers {
+export function answerAll(plan: QueryPlan, accumulator: SealAccumulator, rooms: () => StepRooms): Answers {
   const also = [...answerAlso(new Map(plan.also?.entries()), accumulator, rooms).values()];
   return { ...answerSteps(plan, answerOf(plan, accumulator), rooms), also };
 }

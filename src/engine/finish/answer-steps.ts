@@ -2,9 +2,9 @@
 
 import { assert } from "../../base/assert.js";
 import type { Value } from "../../job/result.js";
+import type { Accumulator } from "../accumulator.js";
 import type { RowBatches } from "../operators/row-batches.js";
 import type { FinishPlan, MapPlan, QueryPlan, RowStep } from "../plan.js";
-import type { VertexAccumulator } from "../vertex-accumulator.js";
 import { type Answer, answerOf } from "./answer.js";
 import { withWindows } from "./window-rows.js";
 import { windowsInOrder } from "./windows-in-order.js";
@@ -13,7 +13,7 @@ import { windowsInOrder } from "./windows-in-order.js";
 export interface StepRooms {
   /** For what is in memory beside them. */
   readonly memoryBytes: number;
-  begin(map: MapPlan): VertexAccumulator;
+  begin(map: MapPlan): Accumulator;
 }
 
 /** What a step gives to the next one. */
@@ -27,11 +27,7 @@ export const answerSteps = ({ finish, steps = [] }: QueryPlan, first: Answer, ro
   answerBehind(steps, windowed(finish, steps, first, rooms), rooms);
 
 /** Takes what the first part of a plan gave into the groups of its first step. */
-export function feedFirstStep(
-  { finish, steps = [] }: QueryPlan,
-  first: Answer,
-  rooms: () => StepRooms,
-): VertexAccumulator {
+export function feedFirstStep({ finish, steps = [] }: QueryPlan, first: Answer, rooms: () => StepRooms): Accumulator {
   const [next] = steps;
   assert(next !== undefined, "the plan has a step");
   return feedStep(next, windowed(finish, steps, first, rooms), rooms);
@@ -40,7 +36,7 @@ export function feedFirstStep(
 /** Goes on from the groups of the first of some steps. `groups`: how many there were in front of all steps. */
 export function answerFed(
   steps: readonly RowStep[],
-  accumulator: VertexAccumulator,
+  accumulator: Accumulator,
   groups: number,
   rooms: () => StepRooms,
 ): Answer {
@@ -69,7 +65,7 @@ function feedStep(
   { columns, before = [], map }: RowStep,
   { table, batches }: StepAnswer,
   rooms: () => StepRooms,
-): VertexAccumulator {
+): Accumulator {
   const accumulator = rooms().begin(map);
   accumulator.feed(columns, batches ?? (before.length === 0 ? table.rows : inTurn(before, table.rows)));
   accumulator.addCounters(table.counters);

@@ -2,10 +2,10 @@
 
 import { assert } from "../../base/assert.js";
 import type { AnswerTable } from "../../job/result.js";
+import type { FoundGroups } from "../accumulator.js";
 import type { GroupReader, GroupRow } from "../partial/group-rows.js";
 import type { SpilledGroups } from "../partial/plan-groups.js";
 import type { QueryPlan } from "../plan.js";
-import type { FoundGroups } from "../vertex-accumulator.js";
 import { answerOfShown, firstRows, outputColumns, outputRows, rowsWanted, shownGroups } from "./finish-query.js";
 import { withinPlaces } from "./first-places.js";
 import { mergeSorted } from "./merge-sorted.js";

@@ -1,13 +1,13 @@
 /** What tells, without a look at all groups of a partial, which of them can be in an answer like the ten URLs with most bytes. */
 
 import { type HashPart, LEADER_BITS, type Leaders, type LeadingOrder } from "../../job/hash-part.js";
+import type { Accumulator } from "../accumulator.js";
 import { ROW } from "../kernels/layout.js";
 import type { GroupRow, GroupRows } from "../partial/group-rows.js";
 import { rowPlaces } from "../partial/group-share.js";
 import { openPartial } from "../partial/partial-format.js";
 import { partialSchemaOf } from "../partial/partial-schema.js";
 import { type MapPlan, mapPlanDigest, type QueryPlan, type SortKey } from "../plan.js";
-import type { VertexAccumulator } from "../vertex-accumulator.js";
 import { numberReader } from "./evaluate.js";
 import { firstRows, rowsWanted } from "./finish-query.js";
 
@@ -39,7 +39,7 @@ export function leadingOrder(plan: QueryPlan): LeadingOrder | undefined {
 
 /** The groups that have most of an aggregate; undefined for groups with details, and for those that did not fit the memory. */
 export function leadersOf(
-  accumulator: VertexAccumulator,
+  accumulator: Accumulator,
   map: MapPlan,
   { by, rows: wanted }: LeadingOrder,
 ): Leaders | undefined {
@@ -88,7 +88,7 @@ function inOrder(
 const groupAt = (rows: DataView, row: number): number =>
   rows.getUint32(row + ROW.hash + 4, true) * 2 ** 16 + rows.getUint16(row + ROW.hash + 2, true);
 
-type MergedGroups = Pick<VertexAccumulator, "rows" | "copyRows">;
+type MergedGroups = Pick<Accumulator, "rows" | "copyRows">;
 
 /** Whether the groups that were merged for a part have all rows of its answer. */
 export function isAnswered(plan: QueryPlan, accumulator: MergedGroups, { only, least }: HashPart): boolean {

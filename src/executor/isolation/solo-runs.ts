@@ -47,6 +47,11 @@ export class SoloRuns {
   }
 
   run(piece: Piece, map: MapPlan, chunk: ScanRange, done: (outcome: SoloOutcome) => void): Cancel {
+    if (this.#book.verdictOf(piece.id) === "quarantined") {
+      done({ kind: "skipped" });
+      return () => undefined;
+    }
+    this.#book.suspect(piece);
     const run: Run = { piece, map, chunk, done };
     this.#waiting.push(run);
     this.#next();

@@ -32,6 +32,6 @@ process.once("message", ({ map, chunk, memory }: SoloRequest) => {
   });
   worker.on("exit", () => process.exit(THREAD_ENDED));
   const { shared } = newLedger(1, 1);
-  const request: ThreadRequest = { kind: "scan", task: 0, work: "", map, chunks: [chunk], ledger: shared };
+  const request: ThreadRequest = { kind: "scan", work: "", map, chunks: [chunk], ledger: shared };
   worker.postMessage(request);
 });

@@ -1,11 +1,11 @@
 /** Groups of several threads, each of which merges a share of them all and finds what of it matters to the answer. */
 
+import type { MergeAccumulator } from "../../../src/engine/accumulator.js";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { answerOf } from "../../../src/engine/finish/answer.js";
-import { answerFed, answerSteps, type StepRooms } from "../../../src/engine/finish/answer-steps.js";
-import { firstOfShare } from "../../../src/engine/finish/first-of-share.js";
-import { isStepShared, stepOfShare } from "../../../src/engine/finish/step-of-share.js";
+import { answerSteps, type StepRooms } from "../../../src/engine/finish/answer-steps.js";
+import { combineFinish, isStepShared, runFinishTask } from "../../../src/engine/finish/parallel-finish.js";
 import { Kernels } from "../../../src/engine/kernels/kernels.js";
 import type { MapPlan, QueryPlan } from "../../../src/engine/plan.js";
 import { compileQuery } from "../../../src/engine/sql/compile-query.js";
@@ -37,6 +37,7 @@ test.each([
   const plan = compileQuery(sql, { nowMs: 0, fields: FIELDS });
   const accumulators = Array.from({ length: THREADS }, () => new VertexAccumulator(Kernels.instantiate(), plan.map));
   const last = new VertexAccumulator(Kernels.instantiate(), plan.map);
+  const rooms = roomsOf();
   const texts = fc.tuple(...Array.from({ length: THREADS }, () => logText(20)));
   fc.assert(
     fc.property(texts, (parts) => {
@@ -52,10 +53,10 @@ test.each([
       });
       const firsts = accumulators.map((accumulator, index) => {
         const others = tables.filter((_, table) => table !== index).flat();
-        return firstOfShare(plan, accumulator, others, { index, of: THREADS });
+        return runFinishTask({ kind: "first", plan, others, share: { index, of: THREADS } }, accumulator, rooms);
       });
       last.reset();
-      for (const { first } of firsts) last.absorbRows(first);
+      for (const output of firsts) if (output.kind === "first") last.absorbRows(output.first);
       expect(answered(plan, last).rows).toEqual(alone.rows);
       expect(firsts.reduce((sum, { groups }) => sum + groups, 0)).toBe(alone.groups);
     }),
@@ -90,16 +91,21 @@ test.each([
         accumulator.scan(memoryReader(text), wholeRange(text));
         return [...accumulator.rowBlocks()];
       });
-      const shares = accumulators.map((accumulator, index) => {
+      const [own, ...theirs] = accumulators.map((accumulator, index) => {
         const others = tables.filter((_, table) => table !== index).flat();
-        return stepOfShare(plan, accumulator, others, { index, of: THREADS }, allRooms[index] ?? roomsOf());
+        const task = { kind: "stage", plan, others, share: { index, of: THREADS } } as const;
+        return runFinishTask(task, accumulator, allRooms[index] ?? roomsOf());
       });
-      const [own, ...theirs] = shares.map(({ step }) => step);
-      for (const step of theirs) for (const block of step.rowBlocks()) own?.absorbRows(block);
-      const groups = shares.reduce((sum, share) => sum + share.groups, 0);
-      const together = own && answerFed(plan.steps ?? [], own, groups, rooms);
+      const helpers = theirs.map((output) => {
+        if (output.kind !== "stage") return output;
+        const stage = (target: MergeAccumulator): void => {
+          for (const block of output.stage.rowBlocks()) target.absorbRows(block);
+        };
+        return { ...output, stage };
+      });
+      const together = own && combineFinish(plan, last, own, helpers, rooms);
       expect([...(together?.table.rows ?? [])]).toEqual(rows);
-      expect(groups).toBe(alone.groups);
+      expect(together?.groups).toBe(alone.groups);
     }),
     { numRuns: 100 },
   );

@@ -3,7 +3,7 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { answerQuery } from "../../../src/engine/finish/finish-query.js";
-import { sealFirstRows } from "../../../src/engine/finish/seal-first-rows.js";
+import { sealFirstRows } from "../../../src/engine/finish/parallel-finish.js";
 import { Kernels } from "../../../src/engine/kernels/kernels.js";
 import { shareOfPart } from "../../../src/engine/partial/group-share.js";
 import { isSliceable, partialSize } from "../../../src/engine/partial/partial-size.js";
