@@ -12,7 +12,7 @@ import type { GroupRow, GroupRows } from "./partial/group-rows.js";
 import type { GroupShare } from "./partial/group-share.js";
 import type { SpilledRuns } from "./partial/partial-spill.js";
 import type { RowBlock, SpilledGroups } from "./partial/plan-groups.js";
-import type { RowSource } from "./partial/row-merger.js";
+import type { RowSource } from "./partial/row-source.js";
 import type { PendingPartial } from "./partial/seal-partial.js";
 import type { FinishPlan, RowColumn } from "./plan.js";
 import type { VertexRange } from "./range-scanner.js";
@@ -20,6 +20,8 @@ import type { ScanEvents } from "./scan-events.js";
 
 /** Adds log lines, or the rows of an earlier stage. Methods throw a `PlanError` for what cannot be computed or stored. */
 export interface ScanAccumulator {
+  /** The thread's memory budget, if it has one. */
+  readonly budgetBytes: number | undefined;
   /** The first unparsed line that was scanned here or passed to `noteUnparsed`. Partials do not record one. */
   readonly firstUnparsed: UnparsedLine | undefined;
   /** Scans the lines that begin in `range`, and returns how many of them belong to the result. Passes on the reader's errors. */

@@ -27,8 +27,8 @@ import {
   type SpilledGroups,
   type TablePlace,
 } from "./partial/plan-groups.js";
-import type { RowSource } from "./partial/row-merger.js";
 import type { RowSchema } from "./partial/row-schema.js";
+import type { RowSource } from "./partial/row-source.js";
 import { type PartialHead, PendingPartial } from "./partial/seal-partial.js";
 import { type FinishPlan, inputOrderLimit, type MapPlan, mapPlanDigest, type RowColumn } from "./plan.js";
 import { RangeScanner, type VertexRange } from "./range-scanner.js";
@@ -36,7 +36,6 @@ import type { ScanEvents } from "./scan-events.js";
 import { type MemoryBudget, sharedBudget } from "./spill-space.js";
 
 export class VertexAccumulator implements Accumulator {
-  /** The memory budget of the thread, if it has one. */
   readonly budgetBytes: number | undefined;
   readonly #plan: MapPlan;
   readonly #batch: Batch;

@@ -1,9 +1,9 @@
 /** Queries whose groups are larger than the memory of their process, in real cgroups. */
 
-import { gzipSync } from "node:zlib";
 import { spawnSync } from "node:child_process";
 import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { gzipSync } from "node:zlib";
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import { builtFile } from "../../src/base/package-root.js";
 import { Cgroup, whyNoCgroups } from "./cgroups.js";

@@ -7,6 +7,6 @@ const { isMainThread, parentPort } = require("node:worker_threads");
 
 if (!isMainThread) {
   parentPort.on("message", ({ kind }) => {
-    if (kind === "merge-share") process.exit(1);
+    if (kind === "finish-task") process.exit(1);
   });
 }

@@ -311,7 +311,8 @@ async function execute<Used>(
     const { status, table } = await submitAndWait(driver, options);
     signal?.throwIfAborted();
     if (failure !== undefined) throw failure;
-    if (table === undefined || result === undefined) throw new FailedJobError(status.error ?? "it ended without a result");
+    if (table === undefined || result === undefined)
+      throw new FailedJobError(status.error ?? "it ended without a result");
     return await use({ table, also: result.also, status, stats: { ...result.stats, coverage: status.coverage } });
   } finally {
     signal?.removeEventListener("abort", cancel);

@@ -6,9 +6,8 @@
 import { fieldsOfMap } from "../operators/expressions.js";
 import { TIME } from "../operators/plan-steps.js";
 import type { RowBatches } from "../operators/row-batches.js";
-import type { GroupColumn } from "../partial/group-columns.js";
-import type { GroupRow, GroupRows } from "../partial/group-rows.js";
-import { nearDistance, type OrderedColumn } from "../partial/rows-in-order.js";
+import type { GroupColumn, GroupRow, GroupRows, OrderedColumn } from "../partial/group-rows.js";
+import { nearDistance } from "../partial/rows-in-order.js";
 import type { Expression, FinishPlan, RowStep, SortKey, WindowCall, WindowStep } from "../plan.js";
 
 const PLACES: ReadonlyMap<string, OrderedColumn> = new Map([

@@ -1,5 +1,6 @@
 /** How the kernels find the key of the group to which a row of a side table belongs. */
 
+import type { GroupTable } from "../kernels/group-table.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import type { Kernels } from "../kernels/kernels.js";
 import { LOAD_SLACK_BYTES } from "../kernels/layout.js";
@@ -28,3 +29,7 @@ export class DetailGroups {
     return [this.#groups.fixedKeys, this.#groups.stringKeys, this.#isString, this.#scratch.address];
   }
 }
+
+/** What the longest row of a table takes, or more. */
+export const longestBlockBytes = (table: GroupTable): number =>
+  table.blocks().reduce((longest, { start, end }) => Math.max(longest, end - start), 0);

@@ -9,10 +9,10 @@ import type { Kernels } from "../kernels/kernels.js";
 import { SORT_ENTRY_BYTES } from "../kernels/layout.js";
 import type { Region } from "../kernels/linear-memory.js";
 import type { Batch } from "../operators/batch.js";
+import { longestBlockBytes } from "./detail-groups.js";
 import { GroupProbe } from "./group-probe.js";
 import type { PartialSchema } from "./partial-schema.js";
 import type { PartialTable } from "./partial-table.js";
-import { longestBlockBytes } from "./side-index.js";
 
 /** {u64 row, u64 row} */
 const BEST_BYTES = 16;

@@ -7,14 +7,9 @@ import type { Kernels } from "../kernels/kernels.js";
 import { BATCH_ROWS, OUTPUT_TYPE } from "../kernels/layout.js";
 import type { Region } from "../kernels/linear-memory.js";
 import type { ReadColumn } from "../operators/row-batches.js";
+import type { GroupColumn } from "./group-rows.js";
 import { storeOrder } from "./kernel-order.js";
 import type { PartialSchema } from "./partial-schema.js";
-
-/** A key, or an aggregate that has an accumulator, by its number. */
-export interface GroupColumn {
-  readonly kind: "key" | "aggregate";
-  readonly index: number;
-}
 
 export class GroupColumns {
   readonly #kernels: Kernels;

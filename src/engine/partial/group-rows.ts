@@ -6,8 +6,6 @@
 import type { Value } from "../../job/result.js";
 import type { RowBatches } from "../operators/row-batches.js";
 import type { SortKey } from "../plan.js";
-import type { GroupColumn } from "./group-columns.js";
-import type { OrderedColumns } from "./rows-in-order.js";
 
 /** A row handle: opaque, valid until the table changes. */
 export type GroupRow = number;
@@ -58,3 +56,21 @@ export interface GroupRows extends GroupReader {
   /** The same of all groups, in no stated order; `columns` by their places in a row. */
   asTheyLie(columns: readonly (GroupColumn | undefined)[]): RowBatches | undefined;
 }
+
+/** A key, or an aggregate that has an accumulator, by its number. */
+export interface GroupColumn {
+  readonly kind: "key" | "aggregate";
+  readonly index: number;
+}
+
+export interface OrderedColumns {
+  readonly partition: readonly SortKey[];
+  readonly order: readonly SortKey[];
+  /** By their places in a row; undefined for those that nobody reads. */
+  readonly columns: readonly (OrderedColumn | undefined)[];
+}
+
+/** A value of the row `distance` places further on in its partition, or a number that says where the row stands there. */
+export type OrderedColumn =
+  | (GroupColumn & { readonly distance: number })
+  | { readonly kind: "number" | "rank" | "group" };

@@ -3,11 +3,10 @@
  * group is in two of them.
  */
 
-import { ALL_PARTS, MAX_PART_BITS } from "../../job/hash-part.js";
+import { ALL_PARTS } from "../../job/hash-part.js";
 import { ROW } from "../kernels/layout.js";
 import type { SortKey } from "../plan.js";
 import { PartialError } from "./partial-error.js";
-import { partialHeaderBytes, singleHeaderOf } from "./partial-format.js";
 
 /** The range numbered `index` of `of` ranges. */
 export interface GroupShare {
@@ -27,17 +26,6 @@ const TWO_TO_32 = 2 ** 32;
 /** `hashHigh` is the upper half of the group's hash. `probeRows` of the kernels says the same. */
 export const isOfShare = ({ index, of }: GroupShare, hashHigh: number): boolean =>
   Math.floor((hashHigh * of) / TWO_TO_32) === index;
-
-/** Whether the groups of a partial of one table are all of those whose hash begins with one of these numbers of so many bits. */
-export function hasNoOthers(partial: Uint8Array, prefixes: readonly number[]): boolean {
-  const { accumulatorBytes, rowsBytes } = singleHeaderOf(partial);
-  const start = partial.byteOffset + partialHeaderBytes(1);
-  const rows = new DataView(partial.buffer, start, rowsBytes);
-  for (const row of rowPlaces(rows, accumulatorBytes)) {
-    if (!prefixes.includes(rows.getUint32(row + ROW.hashHigh, true) >>> (32 - MAX_PART_BITS))) return false;
-  }
-  return true;
-}
 
 /** Where in the rows of a table each of them begins. Throws a {@link PartialError} for a row without all its accumulators. */
 export function* rowPlaces(rows: DataView, accumulatorBytes: number): Iterable<number> {

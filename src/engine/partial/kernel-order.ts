@@ -8,7 +8,6 @@ import type { Region } from "../kernels/linear-memory.js";
 import type { SortKey } from "../plan.js";
 import type { GroupRow } from "./group-rows.js";
 import type { PartialSchema } from "./partial-schema.js";
-import type { PartitionShare } from "./partition-share.js";
 
 /** Of the accumulators that ranks are read from. */
 const ORDER_KINDS: ReadonlyMap<number | undefined, number> = new Map([
@@ -42,7 +41,11 @@ export class KernelOrder {
    * The first `wanted` rows of a table, or of a share of it, in order. Takes no memory for longer: a spilled answer asks this of each
    * range.
    */
-  first(table: GroupTable, wanted: number, share?: PartitionShare): readonly GroupRow[] {
+  first(
+    table: GroupTable,
+    wanted: number,
+    share?: { keepRanked(from: Address, end: Address): Address },
+  ): readonly GroupRow[] {
     if (Math.min(wanted, table.rowCount) <= 0) return [];
     const { call, memory } = this.#kernels;
     const ranked = this.#rank(table);

@@ -8,8 +8,8 @@ import type { Digest } from "../../base/ids.js";
 import type { ScanCounters } from "../../job/result.js";
 import { decodeFindings, encodeFindings } from "./findings-codec.js";
 import { PartialError } from "./partial-error.js";
-import type { RowSource } from "./row-merger.js";
 import type { RowSchema } from "./row-schema.js";
+import type { RowSource } from "./row-source.js";
 
 const PARTIAL_VERSION = 3;
 /** The checksum, and how many bytes of findings are in front of it. */

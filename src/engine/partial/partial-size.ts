@@ -2,8 +2,11 @@
 
 import { digestOf } from "../../base/digest.js";
 import type { PartialSize } from "../../job/hash-part.js";
+import { MAX_PART_BITS } from "../../job/hash-part.js";
+import { ROW } from "../kernels/layout.js";
 import type { MapPlan } from "../plan.js";
-import { type PartialBytes, partialEndsOf, partialHeaderBytes } from "./partial-format.js";
+import { rowPlaces } from "./group-share.js";
+import { type PartialBytes, partialEndsOf, partialHeaderBytes, singleHeaderOf } from "./partial-format.js";
 import { partialSchemaOf } from "./partial-schema.js";
 
 /** Row queries have their LIMIT in every partial and need no cutting. */
@@ -21,3 +24,14 @@ export function partialSize(partial: PartialBytes): PartialSize {
 /** A digest of the first header and of what is behind the rows: the checksum there is of every byte. */
 export const basisOf = (header: Uint8Array, end: Uint8Array): string =>
   digestOf(header.subarray(0, partialHeaderBytes(1)), end);
+
+/** Whether the groups of a partial of one table are all of those whose hash begins with one of these numbers of so many bits. */
+export function hasNoOthers(partial: Uint8Array, prefixes: readonly number[]): boolean {
+  const { accumulatorBytes, rowsBytes } = singleHeaderOf(partial);
+  const start = partial.byteOffset + partialHeaderBytes(1);
+  const rows = new DataView(partial.buffer, start, rowsBytes);
+  for (const row of rowPlaces(rows, accumulatorBytes)) {
+    if (!prefixes.includes(rows.getUint32(row + ROW.hashHigh, true) >>> (32 - MAX_PART_BITS))) return false;
+  }
+  return true;
+}

@@ -19,7 +19,7 @@ import { isOnlyCounted, type PartialSchema, partialSchemaOf } from "./partial-sc
 import { PartialSpill, type SpilledRuns } from "./partial-spill.js";
 import { PartialTable } from "./partial-table.js";
 import { DetailCounter } from "./regrouped-side.js";
-import type { RowSource } from "./row-merger.js";
+import type { RowSource } from "./row-source.js";
 import { type PartialHead, type RangedTable, sealChosen } from "./seal-partial.js";
 import { SideIndex } from "./side-index.js";
 import { SortedGroups } from "./sorted-groups.js";

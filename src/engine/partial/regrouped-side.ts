@@ -9,10 +9,11 @@ import type { Kernels } from "../kernels/kernels.js";
 import { LOAD_SLACK_BYTES, ROW } from "../kernels/layout.js";
 import type { Region } from "../kernels/linear-memory.js";
 import type { Batch } from "../operators/batch.js";
+import { longestBlockBytes } from "./detail-groups.js";
 import { GroupProbe } from "./group-probe.js";
 import { PartialTable } from "./partial-table.js";
 import { type RowSchema, rowSchema } from "./row-schema.js";
-import { longestBlockBytes, SideIndex } from "./side-index.js";
+import { SideIndex } from "./side-index.js";
 import type { RunWriter, SpilledTable } from "./spilled-table.js";
 
 /** What regrouping works with. */

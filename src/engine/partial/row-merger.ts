@@ -11,17 +11,9 @@ import { PartialError } from "./partial-error.js";
 import type { OpenedRows } from "./partial-format.js";
 import { PartitionShare } from "./partition-share.js";
 import type { RowSchema } from "./row-schema.js";
+import type { RowSource } from "./row-source.js";
 
 const COPY_BYTES = 512 * 1024;
-
-/** Rows that lie somewhere else. */
-export interface RowSource {
-  readonly length: number;
-  /** Fills `target` with the bytes from `offset` on. */
-  copyTo(target: Uint8Array, offset: number): void;
-  /** Of a partial: where the rows of a table that are of a share lie, with few others. Undefined where that is not known. */
-  rowsOf?(table: number, share: GroupShare): { readonly start: number; readonly length: number } | undefined;
-}
 
 const sourceOf = (rows: Uint8Array): RowSource => ({
   length: rows.length,

@@ -3,7 +3,8 @@
 import type { Address } from "../kernels/kernel-exports.js";
 import type { Kernels } from "../kernels/kernels.js";
 import type { ReadColumn, RowBatches } from "../operators/row-batches.js";
-import { type GroupColumn, GroupColumns } from "./group-columns.js";
+import { GroupColumns } from "./group-columns.js";
+import type { GroupColumn } from "./group-rows.js";
 import type { GroupShare } from "./group-share.js";
 import type { PartialSchema } from "./partial-schema.js";
 import type { PartialTable } from "./partial-table.js";

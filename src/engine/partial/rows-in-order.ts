@@ -6,23 +6,10 @@ import type { Kernels } from "../kernels/kernels.js";
 import { BATCH_ROWS } from "../kernels/layout.js";
 import type { Region } from "../kernels/linear-memory.js";
 import type { ReadColumn, RowBatches } from "../operators/row-batches.js";
-import type { SortKey } from "../plan.js";
-import { type GroupColumn, GroupColumns } from "./group-columns.js";
-import type { GroupRow } from "./group-rows.js";
+import { GroupColumns } from "./group-columns.js";
+import type { GroupRow, OrderedColumn, OrderedColumns } from "./group-rows.js";
 import { storeOrder } from "./kernel-order.js";
 import type { PartialSchema } from "./partial-schema.js";
-
-/** A value of the row `distance` places further on in its partition, or a number that says where the row stands there. */
-export type OrderedColumn =
-  | (GroupColumn & { readonly distance: number })
-  | { readonly kind: "number" | "rank" | "group" };
-
-export interface OrderedColumns {
-  readonly partition: readonly SortKey[];
-  readonly order: readonly SortKey[];
-  /** By their places in a row; undefined for those that nobody reads. */
-  readonly columns: readonly (OrderedColumn | undefined)[];
-}
 
 /** Numbers of a batch, with that of the row before in front. */
 const NUMBERS_BYTES = (BATCH_ROWS + 1) * 8;

@@ -5,9 +5,9 @@ import type { Kernels } from "../kernels/kernels.js";
 import { ROW, SORT_COUNTER_BYTES, SORT_ENTRY_BYTES } from "../kernels/layout.js";
 import type { Region } from "../kernels/linear-memory.js";
 import type { DetailGroups } from "./detail-groups.js";
+import { longestBlockBytes } from "./detail-groups.js";
 import type { GroupRow } from "./group-rows.js";
 import { MARKED_PARTS } from "./row-marks.js";
-import { longestBlockBytes } from "./side-index.js";
 import type { ListEntries } from "./spilled-table.js";
 
 const GATHER_BYTES = 512 * 1024;

@@ -4,11 +4,11 @@
  * the number of details of the only group, and nothing ordered by value where numbers are all that is asked for.
  */
 
-import type { GroupTable } from "../kernels/group-table.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import type { Kernels } from "../kernels/kernels.js";
 import { LOAD_SLACK_BYTES, SORT_COUNTER_BYTES, SORT_ENTRY_BYTES } from "../kernels/layout.js";
 import type { Region } from "../kernels/linear-memory.js";
+import { longestBlockBytes } from "./detail-groups.js";
 import type { GroupRow } from "./group-rows.js";
 import type { PartialTable } from "./partial-table.js";
 import type { RowSchema } from "./row-schema.js";
@@ -117,7 +117,3 @@ export class SideIndex {
 
 /** Where in the key bytes a detail of fixed width lies; anywhere for text, whose order is not asked for. */
 const valueOffset = (schema: RowSchema, isText: number): number => (isText === 0 ? (schema.fixedKeys - 1) * 8 : 0);
-
-/** What the longest row of a table takes, or more. */
-export const longestBlockBytes = (table: GroupTable): number =>
-  table.blocks().reduce((longest, { start, end }) => Math.max(longest, end - start), 0);

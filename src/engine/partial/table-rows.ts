@@ -7,8 +7,8 @@ import type { Kernels } from "../kernels/kernels.js";
 import { ROW } from "../kernels/layout.js";
 import type { RowBatches } from "../operators/row-batches.js";
 import type { SortKey } from "../plan.js";
-import { type GroupColumn, GroupColumns } from "./group-columns.js";
-import type { GroupRow, GroupRows, RankedRows } from "./group-rows.js";
+import { GroupColumns } from "./group-columns.js";
+import type { GroupColumn, GroupRow, GroupRows, OrderedColumns, RankedRows } from "./group-rows.js";
 import { ALL_GROUPS, type GroupShare, isOfShare } from "./group-share.js";
 import { KernelOrder } from "./kernel-order.js";
 import { KeyReader } from "./key-reader.js";
@@ -16,7 +16,7 @@ import type { PartialSchema, ResultPlace } from "./partial-schema.js";
 import type { PartialTable } from "./partial-table.js";
 import { PartitionShare } from "./partition-share.js";
 import { RowsAsTheyLie } from "./rows-as-they-lie.js";
-import { type OrderedColumns, RowsInOrder } from "./rows-in-order.js";
+import { RowsInOrder } from "./rows-in-order.js";
 import type { SideIndex } from "./side-index.js";
 
 export class TableRows implements GroupRows {

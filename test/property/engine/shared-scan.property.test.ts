@@ -87,7 +87,7 @@ test("answers of queries that share a scan", () => {
         for (const [index, plan] of plans.entries()) {
           const alone = new VertexAccumulator(Kernels.instantiate(), plan.map);
           alone.scan(memoryReader(text), wholeRange(text));
-          const shared = index === 0 ? together : together.also[index - 1];
+          const shared = index === 0 ? together : together.foundBy([index - 1])[0];
           const rows = shared && finishQuery(plan, shared.rows(), shared.counters).rows;
           expect(rows, queries[index]).toEqual(finishQuery(plan, alone.rows(), alone.counters).rows);
         }

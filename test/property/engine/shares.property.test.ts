@@ -1,8 +1,8 @@
 /** Groups of several threads, each of which merges a share of them all and finds what of it matters to the answer. */
 
-import type { MergeAccumulator } from "../../../src/engine/accumulator.js";
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import type { MergeAccumulator } from "../../../src/engine/accumulator.js";
 import { answerOf } from "../../../src/engine/finish/answer.js";
 import { answerSteps, type StepRooms } from "../../../src/engine/finish/answer-steps.js";
 import { combineFinish, isStepShared, runFinishTask } from "../../../src/engine/finish/parallel-finish.js";

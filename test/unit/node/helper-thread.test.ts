@@ -29,7 +29,6 @@ test("What a helper answers last is heard, also by who was busy until it was gon
     const scanned = helper.run(
       {
         kind: "scan-shared",
-        task: 0,
         map: plan.map,
         chunks: [],
         ledger: ledger.shared,
@@ -42,9 +41,9 @@ test("What a helper answers last is heard, also by who was busy until it was gon
     if (round % 2 === 0 && ledger.awaitAnswer(0, 60_000)) helper.hear();
     expect(await scanned).toMatchObject({ kind: "rows", groups: 0 });
     const share = { index: 0, of: 1 };
-    const merged = helper.run({ kind: "merge-share", task: 0, plan, share, others: [] }, () => 0);
+    const merged = helper.run({ kind: "finish-task", task: { kind: "first", plan, share, others: [] } }, () => 0);
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, BUSY_MS);
-    expect(await merged).toMatchObject({ kind: "share", groups: 0 });
+    expect(await merged).toMatchObject({ kind: "finish-output", output: { kind: "first", groups: 0 } });
     helper.close();
   }
 });
