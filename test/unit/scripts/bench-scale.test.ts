@@ -206,8 +206,8 @@ describe("The scaling report", () => {
     ]);
   });
 
-  it("says which bars are broken", () => {
-    expect(terminalReport(REPORT)).toMatch(/efficiency at 8 nodes\s+≥ 0.85\s+0.80\s+broken/);
+  it("says which targets are missed", () => {
+    expect(terminalReport(REPORT)).toMatch(/efficiency at 8 nodes\s+≥ 0.85\s+0.80\s+missed/);
   });
 
   it("keeps what an earlier one measured and it did not", () => {
@@ -229,7 +229,7 @@ describe("The scaling report", () => {
     expect(markdownReport(REPORT).match(/^### .*$/gm)).toEqual([
       "### map-heavy",
       "### Compared with single-machine tools",
-      "### Bars",
+      "### Targets",
     ]);
     expect(markdownReport(REPORT)).toContain("| mawk | 1 | 1.50 s | 1.40 s |");
     expect(Object.keys(plotsOf(REPORT))).toEqual(["speed-up.svg", "efficiency.svg"]);

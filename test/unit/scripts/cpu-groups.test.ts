@@ -71,7 +71,7 @@ describe("Where groups are made", () => {
     const file = join(root, "no-directory");
     writeFileSync(file, "");
     const mounts = `cgroup ${file} cgroup rw,cpu,cpuacct 0 0\n`;
-    expect(() => CpuGroups.open("nodes", mounts)).toThrow(`control groups cannot be made in ${file}`);
+    expect(() => CpuGroups.open("nodes", mounts)).toThrow(`cannot create cgroups in ${file}`);
   });
 
   it("is version 1 where that has the controllers, whatever version 2 offers", () => {

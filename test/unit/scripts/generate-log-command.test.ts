@@ -44,7 +44,7 @@ describe("generate-log", () => {
     { args: ["--lines", "3"], message: /--output is missing/ },
     { args: ["--output", "-"], message: /either --bytes or --lines/ },
     { args: ["--output", "-", "--lines", "3", "--bytes", "3"], message: /either --bytes or --lines/ },
-    { args: ["--output", "-", "--bytes", "1 parsec"], message: /1 parsec is no size/ },
+    { args: ["--output", "-", "--bytes", "1 parsec"], message: /1 parsec is not a valid size/ },
     {
       args: ["--output", "-", "--lines", "3", "--format", "xml"],
       message: /xml is unknown: choose combined, common, json, application, traces/,
