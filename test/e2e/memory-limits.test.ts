@@ -103,7 +103,7 @@ describe("in a cgroup", { timeout: TIMEOUT_MS }, () => {
 
   test("a node answers in 512 MiB over a compressed log, which one thread scans as a whole", async () => {
     const cgroup = track(Cgroup.withMemory(512));
-    const node = await startNode(cgroup, "compressed", ["--logs", `old=${compressed}`]);
+    const node = await startNode(cgroup, "gzip", ["--logs", `old=${compressed}`]);
     const sql = "SELECT _raw, count(*) AS n FROM 'old:*' GROUP BY _raw LIMIT 10";
     const { code, stdout } = await runClient(["query", sql, "--node", node.grpc, "--output", "json"]);
     expect({ code, oomKills: cgroup.oomKills }).toEqual({ code: 0, oomKills: 0 });
