@@ -1,6 +1,6 @@
 /**
- * `logmr`, the client: one file a command in `commands/`, loaded when it is used. Results go to stdout, everything else to
- * stderr; `exit-codes.ts` says how it ends.
+ * The `logmr` command. Each subcommand is a file in `commands/`, loaded on demand. Results go to stdout and everything
+ * else to stderr. `client/exit-codes.ts` lists the exit codes.
  */
 
 import { existsSync } from "node:fs";
@@ -12,7 +12,7 @@ import { standardError } from "./output/standard-streams.js";
 import { programWith } from "./program/client-program.js";
 import { COMMANDS } from "./program/lazy-commands.js";
 
-/** Want of memory or disk: the message says what to do, and a stack would not help. */
+/** Out of memory or disk space. The message says what to do, and a stack trace would not help. */
 const EXPLAINED_ERRORS: ReadonlySet<string> = new Set(["SpillError", "KernelError"]);
 
 function reportFailure(error: unknown): void {
@@ -28,7 +28,7 @@ function reportFailure(error: unknown): void {
   process.exitCode = code;
 }
 
-/** What a command line means that begins with no command: `logmr access.log` is a report, `logmr "SELECT …" access.log` a query. */
+/** Supplies an omitted command: `logmr access.log` is a report, and `logmr "SELECT …" access.log` is a query. */
 function withCommand(given: readonly string[]): readonly string[] {
   const [first = ""] = given;
   if (first === "" || first.startsWith("-") || first === "help" || COMMANDS.some(({ name }) => name === first))
@@ -38,7 +38,7 @@ function withCommand(given: readonly string[]): readonly string[] {
   return isFile ? ["report", ...given] : given;
 }
 
-/** Runs one command to its end; `process.exitCode` says how it went. Never rejects. */
+/** Runs one command and sets `process.exitCode`. Never rejects. */
 export async function runClient(given: readonly string[]): Promise<void> {
   try {
     const arguments_ = withCommand(given);

@@ -1,3 +1,3 @@
-/** A word as a shell reads it back: as it is where nothing in it means anything, else in single quotes. */
+/** Quotes a word for a POSIX shell, if it contains special characters. */
 export const shellWord = (text: string): string =>
   /^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", String.raw`'\''`)}'`;

@@ -1,29 +1,29 @@
-/** What the commands' exit codes mean, and the one place where errors become codes. */
+/** Exit codes, and the mapping from errors to them. */
 
 export const EXIT = {
   done: 0,
   internal: 1,
-  /** Bad usage or query. */
+  /** Invalid arguments or query. */
   usage: 2,
-  /** Input missing, unreadable or changed while it was read; with `--strict`, lines left out. */
+  /** An input is missing, unreadable or changed while being read. With `--strict`, also unparsed lines. */
   input: 3,
-  /** An incomplete answer, allowed and shown. */
+  /** An incomplete result was allowed and printed. */
   incomplete: 4,
-  /** The job failed or was cancelled, or its answer is incomplete and that was not allowed. */
+  /** The job failed or was canceled, or an incomplete result was not allowed. */
   failed: 5,
-  /** No node reachable. */
+  /** No node is reachable. */
   unreachable: 6,
   /** `report --check`: the verdict is `bad`. */
   bad: 7,
   /** `report --check`: the verdict is `unknown`, because there are no records to judge. */
   unknown: 8,
-  /** Of `logmr-node`: it was retired, and must not be started again as it is; EX_CONFIG, for RestartPreventExitStatus. */
+  /** `logmr-node` was retired and must not be restarted. This is EX_CONFIG, for systemd's RestartPreventExitStatus. */
   retired: 78,
 } as const;
 
 export type ExitCode = (typeof EXIT)[keyof typeof EXIT];
 
-/** Ends a command with a message and a code of its own. */
+/** An error with a message for the user and a specific exit code. */
 export class CommandError extends Error {
   readonly code: ExitCode;
 
@@ -34,9 +34,9 @@ export class CommandError extends Error {
   }
 }
 
-/** Errors of the query and of the way it was asked, by class; named, so that no command loads what it does not use. */
+/** Error classes that indicate a usage mistake. They are matched by name, so that no command has to load them. */
 const USAGE_ERRORS: ReadonlySet<string> = new Set(["QueryError", "FormatError", "PlanError", "ScalarError"]);
-/** Input errors that are mistakes of the command line. */
+/** Input errors that are mistakes on the command line. */
 const USAGE_INPUT_CODES: ReadonlySet<unknown> = new Set(["none", "ambiguous"]);
 
 export function exitCodeOf(error: unknown): ExitCode {

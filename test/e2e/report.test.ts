@@ -77,7 +77,7 @@ describe("logmr report", () => {
 
   it("refuses a file's name that promises another form", () => {
     const { status, stderr } = report([log, "-o", "report.pdf"]);
-    expect(stderr).toMatch(/no report is written as \.pdf: name it \.html/);
+    expect(stderr).toMatch(/a report cannot be written as \.pdf; use \.html/);
     expect(status).toBe(2);
   });
 
@@ -218,9 +218,9 @@ describe("logmr report", () => {
         from: "chart:",
         to: "charts:",
         line: 5,
-        message: /"charts" is not known; a panel has title, sql/,
+        message: /unknown key "charts"; a panel has title, sql/,
       },
-      { what: "a chart", from: "table", to: "pie", line: 5, message: /"pie" is no chart; there are bars, table/ },
+      { what: "a chart", from: "table", to: "pie", line: 5, message: /unknown chart "pie"; the charts are bars, table/ },
       { what: "YAML", from: "- title: Latest", to: "- title: Latest: one", line: 3, message: /Nested mappings/ },
     ])("refuses a mistake in $what, and says where it is", ({ from, to, line, message }) => {
       const { status, stdout, stderr } = reportWith(PANELS.replace(from, to));

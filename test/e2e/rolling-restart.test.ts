@@ -79,5 +79,5 @@ test("A query waits for a node that restarts, and says so; an incomplete answer 
   nodes[1] = await start(1, two);
   const { code, stdout, stderr } = await waiting;
   expect([code, JSON.parse(stdout)]).toEqual([0, [{ lines: ALL_LINES }]]);
-  expect(stderr).toMatch(/^waiting for two, which restarts: \d+ s of at most 60 s\n$/);
+  expect(stderr).toMatch(/^waiting for two to restart: \d+ s of at most 60 s\n$/);
 });

@@ -1,4 +1,4 @@
-/** How jobs are shown: one line each in a table. Programs get `JobStatus` as it is. */
+/** The table of jobs, one row each. JSON output has the full `JobStatus`. */
 
 import { shortDuration } from "../../base/duration.js";
 import type { JobStatus } from "../../job/status.js";
@@ -19,17 +19,17 @@ export const JOB_COLUMNS: readonly ListingColumn<JobStatus>[] = [
   { name: "error", type: "string", value: (job) => job.error ?? "" },
 ];
 
-/** Without the jobs that another one of the same person has continued: a report is one line. */
+/** Hides jobs that were continued by the same submitter, so that a report takes one row. */
 export function withoutContinued(jobs: readonly JobStatus[]): readonly JobStatus[] {
   const nameOf = (id: string | null, { submitter }: JobStatus): string => `${id} ${submitter}`;
   const continued = new Set(jobs.map((job) => nameOf(job.continues, job)));
   return jobs.filter((job) => !continued.has(nameOf(job.id, job)));
 }
 
-/** How long a job has run until its end, or until now; null where the node does not tell. */
+/** Returns a job's duration so far, or null if the node did not report its start time. */
 export function tookOf({ submitted, ended }: Pick<JobStatus, "submitted" | "ended">, nowMs: number): string | null {
   if (submitted === null) return null;
   const endMs = ended === null ? nowMs : Date.parse(ended);
-  // Two machines' clocks: a short job may seem to end before it began.
+  // The two times may come from different clocks, so the difference can be negative.
   return shortDuration(Math.max(0, endMs - Date.parse(submitted)));
 }

@@ -1,4 +1,4 @@
-/** A running job as a person watches it: a bar for its tree, one for its bytes, and one for each node. */
+/** Renders a running job with progress bars for its spans, its bytes and each node. */
 
 import { displayWidth, fitWidth, safeText } from "../../base/safe-text.js";
 import type { JobStatus } from "../../job/status.js";
@@ -9,7 +9,7 @@ const BYTES_PER_MB = 1_000_000;
 const MAX_NODES = 24;
 const MAX_NAME_COLUMNS = 20;
 
-/** Speed over the last seconds: the bytes of a job come in spans, and one moment says little. */
+/** The rate is averaged over this window, because progress arrives one span at a time. */
 const RATE_WINDOW_MS = 5_000;
 
 export class ProgressRate {
@@ -21,7 +21,7 @@ export class ProgressRate {
     if (from > 0) this.#samples = this.#samples.slice(from);
   }
 
-  /** Bytes a second; undefined while nothing has come. */
+  /** Undefined until there has been progress. */
   get bytesPerSecond(): number | undefined {
     const [first, last] = [this.#samples[0], this.#samples.at(-1)];
     if (first === undefined || last === undefined || last.atMs <= first.atMs || last.bytes <= first.bytes) {
@@ -31,7 +31,7 @@ export class ProgressRate {
   }
 }
 
-/** The lines to show, none wider than `columns`. */
+/** Returns lines no wider than `columns`. */
 export function jobView(status: JobStatus, bytesPerSecond: number | undefined, columns: number): readonly string[] {
   const { id, state, sql, title, chunksDone, chunksTotal, bytesDone, bytesTotal, nodeProgress } = status;
   const shown = nodeProgress.slice(0, MAX_NODES);

@@ -1,6 +1,6 @@
 /**
- * A job on a terminal until it ends. How far each node is only the one knows that computes the root, which may change: it
- * is asked beside the node that is watched.
+ * Shows a job on a terminal until it ends. Only the node that computes the root has per-node progress, so that node,
+ * which can change, is polled in addition to the watched one.
  */
 
 import type { NodeClient } from "../../client/remote/node-client.js";
@@ -12,13 +12,11 @@ import { jobView, ProgressRate } from "./job-view.js";
 
 const REDRAW_MS = 500;
 
-/** What it needs of a client of the cluster. */
 export interface JobWatcher {
   watch(jobId: string, onStatus: (status: JobStatus) => void): Promise<void>;
   members(): Promise<readonly { readonly id: string; readonly grpc: string }[]>;
 }
 
-/** A client of one node. */
 export type NodeStatus = Pick<NodeClient, "status" | "close">;
 
 export class LiveStatus {
@@ -40,7 +38,7 @@ export class LiveStatus {
     this.#lines = new RedrawnLines(stream);
   }
 
-  /** Resolves when the job has ended, with its end on the screen. */
+  /** Resolves when the job has ended and its final state is displayed. */
   async follow(): Promise<void> {
     const timer = setInterval(() => this.refresh().then(() => this.#draw()), REDRAW_MS);
     try {
@@ -55,7 +53,7 @@ export class LiveStatus {
     }
   }
 
-  /** Asks the node of the root how far each node is; what cannot be learned is left as it was. */
+  /** Fetches per-node progress from the root's node. On failure, the previous values remain. */
   async refresh(): Promise<void> {
     const root = this.#latest?.root;
     if (root === undefined || root === null) return;

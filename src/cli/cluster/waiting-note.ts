@@ -1,4 +1,6 @@
-/** Says on stderr for whom a query waits: redrawn each second on a terminal, one line each time elsewhere. */
+/**
+ * Shows which nodes a query is waiting for. A terminal is updated every second; other streams get one line per change.
+ */
 
 import { safeText } from "../../base/safe-text.js";
 import type { AbsentMember } from "../../node/node-service.js";
@@ -8,21 +10,20 @@ import type { OutputStream } from "../output/standard-streams.js";
 const REDRAW_MS = 1_000;
 const CLEAR_LINE = "\r\u001b[2K";
 
-/** `waiting for web-5, which restarts: 4 s of at most 60 s`; `waitedMs` is how long ago the node said so. */
+/** For example, `waiting for web-5 to restart: 4 s of at most 60 s`. `waitedMs` is the age of the node's report. */
 export function waitingText(members: readonly AbsentMember[], waitedMs: number): string {
   const names = members.map(({ name }) => safeText(name)).join(", ");
   const seconds = (ms: number): number => Math.floor(ms / 1000);
   const absentMs = Math.max(0, ...members.map((member) => member.absentMs)) + waitedMs;
   const expected = members.flatMap(({ returnMs }) => returnMs ?? []);
-  if (members.length === 0) return "waiting for nodes that are missing";
-  if (expected.length < members.length) return `waiting for ${names}: no answer for ${seconds(absentMs)} s`;
-  const verb = members.length === 1 ? "restarts" : "restart";
-  return `waiting for ${names}, which ${verb}: ${seconds(absentMs)} s of at most ${seconds(Math.max(...expected))} s`;
+  if (members.length === 0) return "waiting for missing nodes";
+  if (expected.length < members.length) return `waiting for ${names}: no response for ${seconds(absentMs)} s`;
+  return `waiting for ${names} to restart: ${seconds(absentMs)} s of at most ${seconds(Math.max(...expected))} s`;
 }
 
-/** `waiting for web-5: 1 s of 2 s`, where `--wait` says how long. */
+/** For example, `waiting for web-5: 1 s of 2 s`, if `--wait` sets the limit. */
 function limitedText(members: readonly AbsentMember[], waitedMs: number, waitMs: number): string {
-  const names = members.length === 0 ? "nodes that are missing" : members.map(({ name }) => safeText(name)).join(", ");
+  const names = members.length === 0 ? "missing nodes" : members.map(({ name }) => safeText(name)).join(", ");
   return `waiting for ${names}: ${Math.floor(waitedMs / 1000)} s of ${waitMs / 1000} s`;
 }
 
@@ -32,7 +33,7 @@ export class WaitingNote {
   readonly #startMs = monotonicMs();
   #timer: NodeJS.Timeout | undefined;
 
-  /** `waitMs`: what `--wait` says, if it was given. */
+  /** `waitMs` is the value of `--wait`. */
   constructor(stream: OutputStream, waitMs?: number) {
     this.#stream = stream;
     this.#waitMs = waitMs;
@@ -56,7 +57,6 @@ export class WaitingNote {
     this.#timer = setInterval(draw, REDRAW_MS);
   }
 
-  /** Takes the line off the terminal. */
   clear(): void {
     if (this.#timer === undefined) return;
     clearInterval(this.#timer);

@@ -1,4 +1,4 @@
-/** `logmr cancel`: stops a job; one that has ended stays as it is. */
+/** `logmr cancel`: cancels a job. A job that has already ended is not affected. */
 
 import { Command } from "commander";
 import { withNode } from "../../client/remote/connect.js";
@@ -7,8 +7,7 @@ import { standardOutput } from "../output/standard-streams.js";
 
 export function cancelCommand(): Command {
   return new Command("cancel")
-    .description("stop a job")
-    .argument("<job>", "the job's id")
+    .argument("<job>", "the job ID")
     .addOption(nodeOption())
     .action(async (job: string, flags: { readonly node?: string }) => {
       const status = await withNode(flags.node, (client) => client.cancel(job));

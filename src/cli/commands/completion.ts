@@ -1,4 +1,4 @@
-/** `logmr completion`: a script that completes commands and flags in a shell. */
+/** `logmr completion`: prints a shell completion script. */
 
 import { Argument, Command } from "commander";
 import { standardOutput } from "../output/standard-streams.js";
@@ -8,8 +8,7 @@ import { programOutlines } from "../program/program-outlines.js";
 
 export function completionCommand(commands: readonly LazyCommand[]): Command {
   return new Command("completion")
-    .description("a script that completes commands and flags in a shell")
-    .addArgument(new Argument("<shell>", "the shell that runs it").choices(SHELLS))
+    .addArgument(new Argument("<shell>", "the shell to generate the script for").choices(SHELLS))
     .action(async (shell: Shell) => {
       standardOutput().write(completionScript(shell, await programOutlines(commands)));
     });

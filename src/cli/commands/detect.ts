@@ -52,7 +52,7 @@ function jsonOf({ file, format, lines, parsed, columns }: DetectedFile): string 
   return safeJson(`${head},"columns":[${fields.join(",")}]}`);
 }
 
-/** The files, then the columns of each set of files that have the same ones. */
+/** Prints the files, then the columns of each group of files that have the same columns. */
 async function printTables(detected: readonly DetectedFile[]): Promise<void> {
   await printTable(filesTable(detected), "table", standardOutput());
   const groups = new Map<string, DetectedFile[]>();

@@ -1,4 +1,4 @@
-/** `logmr formats`: the known formats and their fields; of one format also what its fields hold. */
+/** `logmr formats`: lists the known formats and their fields, or one format with example values. */
 
 import { Command } from "commander";
 import { plainText } from "../../engine/finish/cell-text.js";
@@ -24,7 +24,7 @@ export function formatsCommand(): Command {
     });
 }
 
-/** A row for each field of each format; one for a format whose fields depend on the file. */
+/** Returns a row for each field of each format. A format whose fields depend on the file has a single row. */
 export function formatsTable(own: readonly NamedFormat[] = []): ResultTable {
   const defined = own.map(({ name, text }) => [name, null, null, wrappedText(text)?.inner ?? text]);
   const fixed = FORMATS.flatMap((format) =>
@@ -34,7 +34,7 @@ export function formatsTable(own: readonly NamedFormat[] = []): ResultTable {
   return textTable(["format", "field", "type", "description"], [...defined, ...fixed, ...sampled]);
 }
 
-/** A row for each field of one format. Throws a `FormatError` for an unknown one. */
+/** Returns a row for each field of one format. Throws a `FormatError` for an unknown format. */
 function formatTable(name: string): ResultTable {
   const columns = ["format", "field", "type", "description", "example"];
   const sampled = SAMPLED_FORMATS.find((format) => format.name === name.toLowerCase());
@@ -42,7 +42,7 @@ function formatTable(name: string): ResultTable {
     standardError().write(`logmr: the fields of ${sampled.name} depend on the file; run logmr detect FILE\n`);
     return textTable(columns, [[sampled.name, null, null, sampled.description, null]]);
   }
-  // Where a year is not written, the time of the file tells it.
+  // A timestamp without a year normally takes it from the file's modification time.
   const noFile = { bytes: new Uint8Array(), referenceMs: Date.now() };
   const format = formatByName(sampled === undefined ? name : resolveFormat(name, noFile).format);
   const { sample } = format;

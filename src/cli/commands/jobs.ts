@@ -1,4 +1,4 @@
-/** `logmr jobs`: the jobs that a node remembers. */
+/** `logmr jobs`: lists the jobs that a node has records of. */
 
 import { Command } from "commander";
 import { withNode } from "../../client/remote/connect.js";
@@ -8,7 +8,6 @@ import { standardOutput } from "../output/standard-streams.js";
 
 export function jobsCommand(): Command {
   return new Command("jobs")
-    .description("the jobs that a node remembers")
     .addOption(nodeOption())
     .addOption(listingOutputOption())
     .action(async (flags: { readonly node?: string; readonly output?: ListingFormat }) => {

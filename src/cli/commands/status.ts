@@ -1,4 +1,4 @@
-/** `logmr status`: how far a job is, once or until its end; without a job, all that the node remembers. */
+/** `logmr status`: shows the progress of a job, once or until it ends. Without a job ID, lists all jobs. */
 
 import { Command } from "commander";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
@@ -46,14 +46,14 @@ async function runStatus(job: string | undefined, flags: StatusFlags): Promise<v
   });
 }
 
-/** On a terminal a live view; otherwise every change. */
+/** Shows a live view on a terminal. Otherwise, prints every change. */
 async function follow(client: RoamingClient, job: string, format: ListingFormat | undefined): Promise<void> {
   if (format === undefined && standardOutput().isTTY) {
     await new LiveStatus(client, job, standardOutput(), (address) => client.openAt(address)).follow();
   } else await client.watch(job, (status) => show(status, format, true));
 }
 
-/** One object; one line each when more will follow. */
+/** With `isOneOfMany`, JSON is printed on a single line. */
 function show(status: JobStatus, format: ListingFormat | undefined, isOneOfMany: boolean): void {
   const chosen = format ?? (standardOutput().isTTY ? "table" : "json");
   if (chosen === "json") {

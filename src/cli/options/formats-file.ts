@@ -1,6 +1,6 @@
 /**
- * `--formats FILE`: one's own formats, each with lines that show what it reads. They are tried out when the file is read, so
- * that a mistake is found before a query counts on it.
+ * `--formats FILE`: user-defined formats, each with sample lines. The samples are tested when the file is loaded, so
+ * that a mistake is found before a query depends on it.
  */
 
 import { isScalar, type Node } from "yaml";
@@ -15,11 +15,11 @@ import { YamlFile } from "./yaml-file.js";
 
 export interface NamedFormat {
   readonly name: string;
-  /** What `formatByName` and any node take. */
+  /** The definition, as `formatByName` and nodes accept it. */
   readonly text: string;
 }
 
-/** Throws a {@link CommandError} that names the file, the line and what is wrong there. */
+/** Throws a {@link CommandError} with the file name and line of a mistake. */
 export function parseFormatsFile(path: string, content: string): readonly NamedFormat[] {
   return new FormatsFile(path, content).formats();
 }
@@ -34,35 +34,39 @@ class FormatsFile {
   formats(): readonly NamedFormat[] {
     const { contents } = this.#yaml;
     if (contents === null) return [];
-    return this.#yaml.entries(contents, "formats by their names").map(([name, node]) => this.#format(name, node));
+    return this.#yaml
+      .entries(contents, "a mapping from names to formats")
+      .map(([name, node]) => this.#format(name, node));
   }
 
   #format(name: string, node: Node): NamedFormat {
     if (!OWN_NAME.test(name))
-      throw this.#yaml.mistake(node, `a format's name has small letters, digits, - and _; "${name}" has not`);
-    const parts = new Map(this.#yaml.entries(node, `"format" and "samples" of ${name}`));
+      throw this.#yaml.mistake(node, `invalid format name "${name}"; use lowercase letters, digits, - and _`);
+    const parts = new Map(this.#yaml.entries(node, `"format" and "samples" for ${name}`));
     const unknown = [...parts].find(([key]) => !["format", "fields", "samples"].includes(key));
     if (unknown !== undefined) {
       throw this.#yaml.mistake(
         unknown[1],
-        `"${unknown[0]}" is not known; a format has "format", "fields" and "samples"`,
+        `unknown key "${unknown[0]}"; a format has "format", "fields" and "samples"`,
       );
     }
-    const written = parts.get("format");
-    if (written === undefined)
+    const definition = parts.get("format");
+    if (definition === undefined)
       throw this.#yaml.mistake(node, `${name} has no "format", such as re:(?<time>\\S+) (?<message>.*)`);
     const fields = parts.get("fields");
     const sources =
       fields === undefined
         ? []
-        : this.#yaml.entries(fields, "fields by their names").map((entry) => this.#source(entry));
-    const text = ownText({ name, sources, inner: this.#yaml.text(written) });
+        : this.#yaml.entries(fields, "a mapping from field names to keys").map((entry) => this.#source(entry));
+    const text = ownText({ name, sources, inner: this.#yaml.text(definition) });
     const samples = parts.get("samples");
     const listed =
-      samples === undefined ? [] : this.#yaml.items(samples, '"samples" is a list: each begins with "- line:"');
+      samples === undefined
+        ? []
+        : this.#yaml.items(samples, '"samples" must be a list, where each item begins with "- line:"');
     if (listed.length === 0)
-      throw this.#yaml.mistake(samples ?? node, `${name} needs "samples": lines, and what is read of them`);
-    this.#tryOut(text, written, listed);
+      throw this.#yaml.mistake(samples ?? node, `${name} needs "samples": example lines with their expected values`);
+    this.#testSamples(text, definition, listed);
     return { name, text };
   }
 
@@ -70,55 +74,55 @@ class FormatsFile {
     if (isScalar(node)) return { field, from: this.#yaml.text(node) };
     const parts = new Map(this.#yaml.entries(node, `the key that becomes ${field}`));
     const from = parts.get("from");
-    if (from === undefined) throw this.#yaml.mistake(node, `${field} needs "from": the key that it is in the file`);
+    if (from === undefined) throw this.#yaml.mistake(node, `${field} needs "from": its key in the log`);
     const unitNode = parts.get("unit");
     const unit = unitNode === undefined ? undefined : this.#yaml.text(unitNode);
     if (unit !== undefined && !isTimeUnit(unit)) {
       throw this.#yaml.mistake(
         unitNode ?? node,
-        `"${unit}" is no unit; there are ${Object.keys(TIME_UNITS).join(", ")}`,
+        `unknown unit "${unit}"; the units are ${Object.keys(TIME_UNITS).join(", ")}`,
       );
     }
     return { field, from: this.#yaml.text(from), ...(unit === undefined ? {} : { unit }) };
   }
 
-  /** All lines together tell the keys of JSON and logfmt. */
-  #tryOut(text: string, written: Node, samples: readonly Node[]): void {
+  /** The keys of JSON and logfmt are inferred from all samples together. */
+  #testSamples(text: string, definition: Node, samples: readonly Node[]): void {
     const cases = samples.map((sample) => {
       const parts = new Map(this.#yaml.entries(sample, `"line" and "expect"`));
       const line = parts.get("line");
       if (line === undefined) throw this.#yaml.mistake(sample, 'a sample needs a "line"');
       const expect = parts.get("expect");
-      const expected = expect === undefined ? [] : this.#yaml.entries(expect, "values by the names of their fields");
+      const expected = expect === undefined ? [] : this.#yaml.entries(expect, "a mapping from field names to values");
       return { line, bytes: Buffer.from(this.#yaml.text(line)), expected };
     });
     const bytes = Buffer.concat(cases.flatMap((one) => [one.bytes, Buffer.from("\n")]));
-    const format = this.#resolved(text, written, bytes);
+    const format = this.#resolved(text, definition, bytes);
     for (const { line, bytes: lineBytes, expected } of cases) {
       const names = new Set(expected.map(([name]) => name));
       const row = runFieldProgram(formatByName(format), new Uint8Array(lineBytes), names);
-      if (row === undefined) throw this.#yaml.mistake(line, "the format does not read this line");
+      if (row === undefined) throw this.#yaml.mistake(line, "this line does not match the format");
       for (const [name, node] of expected) {
         const { type } = formatByName(format).fields.find((field) => field.name === name) ?? fieldNamed(name);
-        const value = shown(row.values.get(name) ?? null, type);
-        const wanted = isScalar(node) && node.value === null ? null : this.#yaml.text(node);
-        if (!isSame(value, wanted, type))
-          throw this.#yaml.mistake(node, `${name} is ${JSON.stringify(value)}, not ${JSON.stringify(wanted)}`);
+        const value = valueText(row.values.get(name) ?? null, type);
+        const expectedValue = isScalar(node) && node.value === null ? null : this.#yaml.text(node);
+        if (!isSame(value, expectedValue, type))
+          throw this.#yaml.mistake(node, `${name} is ${JSON.stringify(value)}, not ${JSON.stringify(expectedValue)}`);
       }
     }
   }
 
-  #resolved(text: string, written: Node, bytes: Uint8Array): string {
+  #resolved(text: string, definition: Node, bytes: Uint8Array): string {
     try {
       return resolveFormat(text, { bytes, isWhole: true, referenceMs: 0 }).format;
     } catch (error) {
-      if (error instanceof FormatError) throw this.#yaml.mistake(written, error.message);
+      if (error instanceof FormatError) throw this.#yaml.mistake(definition, error.message);
       throw error;
     }
   }
 }
 
-function shown(value: FieldValue, type: string): string | null {
+function valueText(value: FieldValue, type: string): string | null {
   if (value === null) return null;
   if (value instanceof Uint8Array) return Buffer.from(value).toString();
   if (type !== "timestamp" || typeof value !== "bigint") return String(value);
@@ -128,9 +132,12 @@ function shown(value: FieldValue, type: string): string | null {
   return new Date(Number(value / 1000n)).toISOString().replace("Z", `${micros}Z`);
 }
 
-function isSame(value: string | null, wanted: string | null, type: string): boolean {
-  if (value === null || wanted === null || value === wanted) return value === wanted;
+function isSame(value: string | null, expectedValue: string | null, type: string): boolean {
+  if (value === null || expectedValue === null || value === expectedValue) return value === expectedValue;
   if (type === "timestamp")
-    return Date.parse(value) === Date.parse(/(?:Z|[+-]\d\d:?\d\d)$/.test(wanted) ? wanted : `${wanted}Z`);
-  return type === "f64" && Number(value) === Number(wanted);
+    return (
+      Date.parse(value) ===
+      Date.parse(/(?:Z|[+-]\d\d:?\d\d)$/.test(expectedValue) ? expectedValue : `${expectedValue}Z`)
+    );
+  return type === "f64" && Number(value) === Number(expectedValue);
 }

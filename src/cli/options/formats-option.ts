@@ -1,9 +1,10 @@
-/** `--formats FILE`, for all commands that read files. What the file defines becomes the text of `--format`. */
+/** `--formats FILE`, for all commands that read logs. The definitions are passed on in the value of `--format`. */
 
 import { readFileSync } from "node:fs";
 import type { Command } from "commander";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
 import type { NamedFormat } from "./formats-file.js";
+import { GROUP } from "./option-groups.js";
 
 export interface OwnFormatFlags {
   readonly ownFormats?: readonly NamedFormat[];
@@ -11,7 +12,8 @@ export interface OwnFormatFlags {
 
 export function withOwnFormats(command: Command): Command {
   return command
-    .option("--formats <file>", "YAML file with your own formats (default: $LOGMR_FORMATS)")
+    .optionsGroup(GROUP.input)
+    .option("--formats <file>", "load user-defined formats from this YAML file (default: $LOGMR_FORMATS)")
     .hook("preAction", async (_program, action) => {
       const { formats, format, node } = action.opts<{ formats?: string; format?: string; node?: string }>();
       const path = formats ?? process.env.LOGMR_FORMATS;
@@ -38,11 +40,11 @@ function contentOf(path: string): string {
     return readFileSync(path, "utf8");
   } catch (cause) {
     const reason = cause instanceof Error ? cause.message : String(cause);
-    throw new CommandError(EXIT.input, `cannot read the formats of ${path}: ${reason}`, cause);
+    throw new CommandError(EXIT.input, `cannot read the formats file ${path}: ${reason}`, cause);
   }
 }
 
-/** `shop` and `compose:shop` with the text of shop. */
+/** Replaces a user-defined name, as in `shop` or `compose:shop`, with its definition. */
 async function withText(asked: string, own: readonly NamedFormat[]): Promise<string> {
   const { withoutWrappers } = await import("../../engine/formats/wrappers.js");
   const { wrappers, inner } = withoutWrappers(asked);

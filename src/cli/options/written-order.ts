@@ -1,13 +1,13 @@
-/** Command lines as people write them: files before the question. */
+/** Accepts the query in any position among the input arguments. */
 
-const QUESTION = /^(?:\s|\(|--.*\n)*(?:SELECT|WITH)\b/i;
+const SQL_START = /^(?:\s|\(|--.*\n)*(?:SELECT|WITH)\b/i;
 
-/** Whether an argument is a query, not a file. */
-export const isQuestion = (argument: string): boolean => QUESTION.test(argument);
+/** Whether an argument is SQL rather than a file name. */
+export const isQuestion = (argument: string): boolean => SQL_START.test(argument);
 
-/** The question first, and the files behind it, in whichever order they were written. */
+/** Separates the query from the inputs. */
 export function questionFirst(sql: string, files: readonly string[]): readonly [sql: string, files: readonly string[]] {
   const at = isQuestion(sql) ? -1 : files.findIndex(isQuestion);
-  const question = files[at];
-  return question === undefined ? [sql, files] : [question, [sql, ...files.toSpliced(at, 1)]];
+  const query = files[at];
+  return query === undefined ? [sql, files] : [query, [sql, ...files.toSpliced(at, 1)]];
 }

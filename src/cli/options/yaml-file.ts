@@ -1,4 +1,4 @@
-/** A YAML file that somebody wrote: whatever is wrong in it is told with its file and line. */
+/** A user's YAML file. Errors include the file name and line. */
 
 import { isMap, isScalar, LineCounter, type Node, type Pair, parseDocument, type YAMLMap } from "yaml";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
@@ -9,7 +9,7 @@ export class YamlFile {
   readonly #path: string;
   readonly #lines = new LineCounter();
 
-  /** Throws a {@link CommandError} for what is no YAML. */
+  /** Throws a {@link CommandError} for invalid YAML. */
   constructor(path: string, content: string) {
     this.#path = path;
     const document = parseDocument(content, { lineCounter: this.#lines });
@@ -18,29 +18,29 @@ export class YamlFile {
     this.contents = document.contents;
   }
 
-  /** `what` has to stand there. */
-  entries(node: Node, what: string): readonly (readonly [string, Node])[] {
-    if (!isMap(node)) throw this.mistake(node, `here stand ${what}`);
+  /** Returns the entries of a mapping. `expected` describes the mapping in an error. */
+  entries(node: Node, expected: string): readonly (readonly [string, Node])[] {
+    if (!isMap(node)) throw this.mistake(node, `expected ${expected}`);
     return (node as YAMLMap<Node, Node | null>).items.map(({ key, value }: Pair<Node, Node | null>) => {
-      if (value === null) throw this.mistake(key, `there is nothing behind "${this.text(key)}"`);
+      if (value === null) throw this.mistake(key, `"${this.text(key)}" has no value`);
       return [this.text(key), value] as const;
     });
   }
 
-  /** `what`: the list, and how its items begin. */
-  items(node: Node, what: string): readonly Node[] {
+  /** Returns the items of a list. `problem` is the error if the node is not a list. */
+  items(node: Node, problem: string): readonly Node[] {
     const items = "items" in node && !isMap(node) ? node.items : undefined;
-    if (!Array.isArray(items)) throw this.mistake(node, what);
+    if (!Array.isArray(items)) throw this.mistake(node, problem);
     return items as readonly Node[];
   }
 
-  /** As it is written: a time is not read as a date. */
+  /** Returns a scalar as written, so that a time is not converted to a date. */
   text(node: Node): string {
-    if (!isScalar(node)) throw this.mistake(node, "here stands a text");
+    if (!isScalar(node)) throw this.mistake(node, "expected a string");
     return typeof node.value === "string" ? node.value : (node.source ?? String(node.value));
   }
 
-  /** `place`: a node, or the offset of a character. */
+  /** `place` is a node or a character offset. */
   mistake(place: Node | number, problem: string, cause?: unknown): CommandError {
     const offset = typeof place === "number" ? place : (place.range?.[0] ?? 0);
     const { line } = this.#lines.linePos(offset);

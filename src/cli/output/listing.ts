@@ -1,4 +1,4 @@
-/** Listings other than query results: a table for people, JSON for programs, from the same objects. */
+/** Listings other than query results, printed as a table or as JSON from the same objects. */
 
 import { Option } from "commander";
 import { safeDocument } from "../../base/safe-text.js";
@@ -26,7 +26,6 @@ export const nodeOption = (
     )
     .helpGroup(GROUP.cluster);
 
-/** A column of a listing's table. */
 export interface ListingColumn<Item> extends ResultColumn {
   readonly value: (item: Item) => Value;
 }
@@ -35,7 +34,7 @@ export interface ListingColumn<Item> extends ResultColumn {
 export const jsonLine = (value: unknown, indent?: number): string =>
   safeDocument(`${JSON.stringify(value, undefined, indent)}\n`, true);
 
-/** The text of a listing: a table of its columns, or the objects themselves. */
+/** Formats `items` as a table of `columns`, or as JSON with all of their properties. */
 export function listingText<Item>(
   items: readonly Item[],
   columns: readonly ListingColumn<Item>[],

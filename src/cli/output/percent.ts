@@ -1,2 +1,2 @@
-/** A share of 0 to 1 as people read it, rounded down: what lacks something is never shown as 100 %. */
+/** Formats a fraction as a percentage. It is rounded down, so that an incomplete result never shows 100%. */
 export const percent = (share: number): string => `${(Math.floor(share * 1000) / 10).toFixed(1)} %`;

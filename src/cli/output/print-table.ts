@@ -1,4 +1,4 @@
-/** Result tables on a stream, in the format that was asked for or that suits the stream. */
+/** Prints result tables in the requested format, or in the default format for the stream. */
 
 import { safeDocument } from "../../base/safe-text.js";
 import type { AnswerTable } from "../../job/result.js";
@@ -10,13 +10,12 @@ import { csvFormat, jsonFormat, markdownFormat, ndjsonFormat } from "./text-form
 export const OUTPUT_FORMATS = ["table", "json", "ndjson", "csv", "markdown"] as const;
 export type OutputFormat = (typeof OUTPUT_FORMATS)[number];
 
-/** Rows are written in blocks of about this many characters. */
+/** Approximate size of each write. */
 const BLOCK_CHARACTERS = 64 * 1024;
 
-/** A table on a terminal, NDJSON in a pipe. */
 export const defaultFormat = (stream: OutputStream): OutputFormat => (stream.isTTY ? "table" : "ndjson");
 
-/** The text of a table, in chunks. `columns`: the width that the format `table` keeps to. */
+/** Formats a table in chunks. `columns` is the maximum width of the `table` format. */
 export function formatTable(table: AnswerTable, format: OutputFormat, columns: number): Iterable<string> {
   switch (format) {
     case "table":

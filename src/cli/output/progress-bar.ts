@@ -1,4 +1,4 @@
-/** A line on a terminal's stderr that shows how far a scan is; nothing anywhere else. */
+/** A one-line progress bar for a terminal. */
 
 import { monotonicMs } from "../../runtime/clock.js";
 import type { OutputStream } from "./standard-streams.js";
@@ -17,7 +17,7 @@ export class ProgressBar {
     this.#stream = stream;
   }
 
-  /** The total is undefined for a stream without a known end. */
+  /** `totalBytes` is undefined for a stream of unknown length. */
   update(doneBytes: number, totalBytes: number | undefined): void {
     const nowMs = monotonicMs();
     if (nowMs - this.#drawnAtMs < REDRAW_MS) return;
@@ -26,7 +26,6 @@ export class ProgressBar {
     this.#stream.write(CLEAR_LINE + progressText(doneBytes, totalBytes));
   }
 
-  /** Takes the line away. */
   clear(): void {
     if (this.#isDrawn) this.#stream.write(CLEAR_LINE);
     this.#isDrawn = false;

@@ -1,4 +1,4 @@
-/** Lines on a terminal that are drawn again in place; the last ones stay. */
+/** Redraws a few terminal lines in place. The last version stays on the screen. */
 
 import type { OutputStream } from "./standard-streams.js";
 
@@ -12,7 +12,7 @@ export class RedrawnLines {
     this.#stream = stream;
   }
 
-  /** Lines must be no wider than the terminal. */
+  /** Lines must not be wider than the terminal. */
   draw(lines: readonly string[]): void {
     const up = this.#drawn === 0 ? "" : `\u001b[${this.#drawn}A\r${CLEAR_TO_END}`;
     this.#stream.write(`${up}${lines.map((line) => `${line}\n`).join("")}`);

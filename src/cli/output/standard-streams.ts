@@ -1,26 +1,26 @@
 /**
- * The client's standard output and error. Node's own streams take 5 to 8 ms to load, which is a good part of a short query:
- * files and pipes are written to without them. Only terminals need Node's.
+ * Standard output and standard error. Node's stream classes take 5 to 8 ms to load, a noticeable part of a short query,
+ * so files and pipes are written directly. Only terminals use Node's streams.
  */
 
 import { fstatSync, writeSync } from "node:fs";
 import { EXIT } from "../../client/exit-codes.js";
 
-/** What is written to: a standard stream, or a test's. */
+/** A standard stream, or a substitute in tests. */
 export interface OutputStream {
   readonly isTTY?: boolean;
-  /** Size of a terminal. */
+  /** The size of a terminal. */
   readonly columns?: number;
   readonly rows?: number;
-  /** `taken` is called when there is room for more. */
-  write(text: string, taken?: () => void): unknown;
-  /** Of a terminal. */
+  /** `onWritten` is called when the stream can accept more. */
+  write(text: string, onWritten?: () => void): unknown;
+  /** Only for a terminal. */
   hasColors?(): boolean;
 }
 
 type OnError = (error: NodeJS.ErrnoException) => void;
 
-/** How long a reader is waited for that has left no room in a pipe that does not block. */
+/** Delay before retrying a write to a full non-blocking pipe. */
 const FULL_PIPE_MS = 1;
 const pause = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
 
@@ -35,7 +35,7 @@ export class DescriptorOutput implements OutputStream {
     this.#onError = onError;
   }
 
-  write(text: string, taken?: () => void): void {
+  write(text: string, onWritten?: () => void): void {
     const bytes = Buffer.from(text);
     for (let at = 0; at < bytes.length; ) {
       try {
@@ -49,11 +49,11 @@ export class DescriptorOutput implements OutputStream {
         Atomics.wait(pause, 0, 0, FULL_PIPE_MS);
       }
     }
-    taken?.();
+    onWritten?.();
   }
 }
 
-/** A reader that went away, such as `head`, has all it wanted: that is no error. */
+/** Exits after a write error. A closed pipe, such as after `head`, is not a failure. */
 export function endWithOutput(reason: string): never {
   if (reason === "EPIPE") process.exit(process.exitCode ?? EXIT.done);
   standardError().write(`logmr: cannot write the output: ${reason}\n`);
@@ -62,8 +62,8 @@ export function endWithOutput(reason: string): never {
 
 const endWithError: OnError = (error) => endWithOutput(error.code === "EPIPE" ? error.code : error.message);
 
-/** Notes and progress that nobody reads must not cost the answer. */
-const goOn = (): void => undefined;
+/** A failure to write notes or progress must not fail the command. */
+const ignoreError = (): void => undefined;
 
 function open(descriptor: 1 | 2, onError: OnError): OutputStream {
   if (!isTerminal(descriptor)) return new DescriptorOutput(descriptor, onError);
@@ -71,7 +71,9 @@ function open(descriptor: 1 | 2, onError: OnError): OutputStream {
   return stream.on("error", onError);
 }
 
-/** Or may be one: Node tells terminals from other devices. A descriptor that is closed is Node's to deal with. */
+/**
+ * True for any character device or closed descriptor. Node's streams then determine whether it really is a terminal.
+ */
 function isTerminal(descriptor: number): boolean {
   try {
     return fstatSync(descriptor).isCharacterDevice();
@@ -89,6 +91,6 @@ export function standardOutput(): OutputStream {
 }
 
 export function standardError(): OutputStream {
-  errorOutput ??= open(2, goOn);
+  errorOutput ??= open(2, ignoreError);
   return errorOutput;
 }

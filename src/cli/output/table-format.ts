@@ -1,17 +1,17 @@
-/** Result tables for people: aligned columns that fit the terminal. */
+/** Formats a result as aligned columns that fit the terminal. */
 
 import { displayWidth, fitWidth, safeText } from "../../base/safe-text.js";
 import { isNumeric, plainText } from "../../engine/finish/cell-text.js";
 import type { AnswerTable, Value } from "../../job/result.js";
 
 const GAP = "  ";
-/** Below this a column of text says nothing; the table rather grows wider than the terminal. */
+/** Minimum width of a string column. Rather than go below it, the table exceeds the terminal's width. */
 const NARROWEST_COLUMNS = 8;
 const NULL_TEXT = "NULL";
 
 /**
- * Lines of a table at most `columns` wide, where its numbers and its narrowest columns allow that: wide columns of text
- * give way first. Text is escaped; NULL is written out. Rows are read twice, so that none need be kept.
+ * Yields lines at most `columns` wide where possible, truncating the widest string columns first. Strings are escaped,
+ * and NULL is spelled out. The rows are iterated twice, so that none has to be buffered.
  */
 export function* tableFormat(table: AnswerTable, columns: number): Iterable<string> {
   const cellsOf = (row: readonly Value[]): readonly string[] =>

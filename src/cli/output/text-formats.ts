@@ -1,4 +1,4 @@
-/** Result tables for programs: JSON, NDJSON, CSV and Markdown. Each format is a series of chunks of text. */
+/** Formats results as JSON, NDJSON, CSV and Markdown. Each format yields chunks of text. */
 
 import { safeText } from "../../base/safe-text.js";
 import { isNumeric, plainText } from "../../engine/finish/cell-text.js";
@@ -10,7 +10,7 @@ function* jsonObjects({ columns, rows }: AnswerTable): Iterable<string> {
   for (const row of rows) yield jsonObject(columns, labels, row);
 }
 
-/** An array of objects, one a line. */
+/** An array with one object per line. */
 export function* jsonFormat(table: AnswerTable): Iterable<string> {
   let separator = "[\n";
   for (const object of jsonObjects(table)) {
@@ -20,21 +20,20 @@ export function* jsonFormat(table: AnswerTable): Iterable<string> {
   yield table.rows.length === 0 ? "[]\n" : "\n]\n";
 }
 
-/** An object a line. */
 export function* ndjsonFormat(table: AnswerTable): Iterable<string> {
   for (const object of jsonObjects(table)) yield `${object}\n`;
 }
 
-/** A line with the names, and one for each row. */
+/** A header line, then one line per row. */
 export function* csvFormat({ columns, rows }: AnswerTable): Iterable<string> {
   yield csvHeader(columns);
   for (const row of rows) yield csvLine(columns, row);
 }
 
-/** What shows as this text in Markdown. */
+/** Escapes a string for Markdown. */
 export const markdownText = (text: string): string => safeText(text).replace(/[\\`*_{}[\]<>#|~&]/g, "\\$&");
 
-/** A GitHub table, numbers to the right. */
+/** A GitHub table, with numbers aligned right. */
 export function* markdownFormat(table: AnswerTable): Iterable<string> {
   const line = (cells: readonly string[]): string => `| ${cells.join(" | ")} |\n`;
   yield line(table.columns.map(({ name }) => markdownText(name)));

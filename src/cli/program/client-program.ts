@@ -1,6 +1,6 @@
-/** The command line of `logmr`, with its commands and examples. */
+/** Builds the `logmr` command line from its list of commands. */
 
-import { Command } from "commander";
+import { Command, Option } from "commander";
 import { packageVersion } from "../../base/package-root.js";
 import { withDataDir } from "../options/data-dir-option.js";
 import { withOwnFormats } from "../options/formats-option.js";
@@ -8,15 +8,15 @@ import { standardError, standardOutput } from "../output/standard-streams.js";
 
 export interface LazyCommand {
   readonly name: string;
-  /** Arguments as the help shows them. */
+  /** The arguments, as shown in the help. */
   readonly usage: string;
   readonly description: string;
-  /** Command lines that work as they are, given such files or a node. */
+  /** Command lines that work as written, given such files or a node. */
   readonly examples: readonly string[];
-  /** Whether one's own formats are good for it. */
+  /** Adds `--formats`. */
   readonly readsFormats?: boolean;
-  /** Whether it can ask a node. */
-  readonly asksNode?: boolean;
+  /** Adds `--data-dir`. */
+  readonly usesNode?: boolean;
   load(): Promise<Command>;
 }
 
@@ -26,35 +26,41 @@ Examples:
   logmr query "SELECT url, sum(bytes) AS sent WHERE status < 400 GROUP BY url ORDER BY sent DESC LIMIT 10" 'logs/*.log'
   zcat access.log.gz | logmr query "SELECT date_trunc('hour', time) AS hour, count(*) GROUP BY 1" -
   logmr report access.log
-  logmr submit --node localhost:7401 "SELECT status, count(*) FROM 'web:*.log' GROUP BY status"
+  logmr query "SELECT status, count(*) GROUP BY status" web:access.log --node localhost:7401
 `;
 
 const WRITERS = {
   writeOut: (text: string): unknown => standardOutput().write(text),
   writeErr: (text: string): unknown => standardError().write(text),
+  outputError: (text: string, write: (text: string) => void): void => write(text.replace(/^error:/, "logmr:")),
 };
 
-/** Loads the commands that `isLoaded` picks; the others stand in the help only. */
+const helpOption = (): Option => new Option("-h, --help", "show this help");
+
+/** Loads the commands that `isLoaded` selects. The others only appear in the help. */
 export async function programWith(
   commands: readonly LazyCommand[],
   isLoaded: (name: string) => boolean,
 ): Promise<Command> {
   const program = new Command("logmr")
-    .description("Ask SQL questions of log files where they lie: on this machine, or on many")
-    .version(packageVersion())
-    .showHelpAfterError("(logmr --help lists the commands)")
+    .description("Query log files in place with SQL, on one machine or many")
+    .version(packageVersion(), "-V, --version", "print the version")
+    .addHelpOption(helpOption())
+    .helpCommand("help [command]", "show the help for a command")
+    .showHelpAfterError("(run logmr --help to list the commands)")
     .addHelpText("after", EXAMPLES)
     .configureOutput(WRITERS)
     .exitOverride();
   for (const entry of commands) {
-    const loaded = isLoaded(entry.name) ? await entry.load() : placeholder(entry);
-    const asking = entry.asksNode === true ? withDataDir(loaded) : loaded;
-    const command = entry.readsFormats === true ? withOwnFormats(asking) : asking;
+    const command = isLoaded(entry.name) ? await entry.load() : new Command(entry.name).usage(entry.usage);
+    if (entry.usesNode === true) withDataDir(command);
+    if (entry.readsFormats === true) withOwnFormats(command);
+    command.description(entry.description);
     command.addHelpText("after", ["\nExamples:", ...entry.examples].join("\n  "));
-    program.addCommand(command.configureOutput(WRITERS).exitOverride());
+    for (const each of [command, ...command.commands]) {
+      each.configureOutput(WRITERS).exitOverride().addHelpOption(helpOption());
+    }
+    program.addCommand(command);
   }
   return program;
 }
-
-const placeholder = (entry: LazyCommand): Command =>
-  new Command(entry.name).usage(entry.usage).description(entry.description);

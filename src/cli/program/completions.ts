@@ -1,14 +1,16 @@
-/** Scripts that complete commands and flags in a shell. Names of files are completed by the shell itself. */
+/** Generates shell completion scripts for commands and flags. The shell completes file names itself. */
 
 import type { CommandOutline, OutlineFlag } from "./program-outline.js";
 
 export const SHELLS = ["bash", "zsh", "fish"] as const;
 export type Shell = (typeof SHELLS)[number];
 
-const flagNames = (flags: readonly OutlineFlag[]): string =>
-  flags.flatMap(({ name, short }) => (short === undefined ? [name] : [name, short])).join(" ");
+const flagNames = (flags: readonly OutlineFlag[]): string => flags.flatMap(({ names }) => names).join(" ");
 
-/** A function for `complete`: the second word is a command where there are some, and flags begin with a dash. */
+/**
+ * Generates the function for `complete`: the second word is a command, if the program has any, and flags begin with a
+ * dash.
+ */
 function bashFunction({ name, flags, commands }: CommandOutline): string {
   const place = name.replaceAll("-", "_");
   const words = [...commands.map((command) => command.name), flagNames(flags)].join(" ");
@@ -27,10 +29,10 @@ complete -o default -F _${place}_completion ${name}
 const fishText = (text: string): string => `'${text.replace(/[\\']/g, "\\$&")}'`;
 
 function fishFlags(program: string, condition: string, flags: readonly OutlineFlag[]): readonly string[] {
-  return flags.map(({ name, short, takesValue, description }) => {
-    const letter = short === undefined ? "" : ` -s ${short.slice(1)}`;
+  return flags.map(({ names, takesValue, description }) => {
+    const spellings = names.map((name) => name.replace(/^--/, "-l ").replace(/^-(?=\w$)/, "-s ")).join(" ");
     const value = takesValue ? " -r" : "";
-    return `complete -c ${program}${condition} -l ${name.slice(2)}${letter}${value} -d ${fishText(description)}`;
+    return `complete -c ${program}${condition} ${spellings}${value} -d ${fishText(description)}`;
   });
 }
 
@@ -43,7 +45,7 @@ function fishLines({ name: program, flags, commands }: CommandOutline): readonly
   ];
 }
 
-/** A script for a shell to run when it starts. */
+/** Returns a script for the shell to source at startup. */
 export function completionScript(shell: Shell, programs: readonly CommandOutline[]): string {
   if (shell === "fish") return `${programs.flatMap(fishLines).join("\n")}\n`;
   const functions = programs.map(bashFunction).join("");

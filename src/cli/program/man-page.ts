@@ -1,8 +1,8 @@
-/** Manual pages in the man macros of roff, from the same definitions as `--help`. */
+/** Generates man pages in roff from the same definitions as `--help`. */
 
 import type { CommandOutline, OutlineFlag } from "./program-outline.js";
 
-/** A backslash begins an escape, a dash would become a hyphen, and a dot or quote at the start of a line is a request. */
+/** In roff, a backslash starts an escape, a dash becomes a hyphen, and a leading dot or quote starts a request. */
 const roff = (text: string): string =>
   text
     .replaceAll("\\", "\\e")
@@ -19,7 +19,7 @@ function commandLines({ name, usage, description, flags, examples }: CommandOutl
   return [`.SS ${roff(`${name} ${usage}`)}`, roff(description), ...flagLines(flags), ...exampleLines(examples)];
 }
 
-/** `seeAlso`: names of other pages of section 1. */
+/** `seeAlso` names other pages in section 1. */
 export function manPage(program: CommandOutline, version: string, seeAlso: readonly string[]): string {
   const { name, usage, description, flags, commands } = program;
   return [

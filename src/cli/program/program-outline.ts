@@ -1,16 +1,16 @@
-/** The commands and flags of a program as data, for what is written from them: manual pages and completions. */
+/** A program's commands and flags as data, from which man pages, completions and the command reference are generated. */
 
 import type { Command } from "commander";
 
 export interface OutlineFlag {
-  /** `--output`, without its value. */
-  readonly name: string;
-  /** `-o`; undefined if there is none. */
-  readonly short: string | undefined;
-  /** `--output <format>`, as the help shows it. */
+  /** The spellings without a value, such as `--help` and `-h`. */
+  readonly names: readonly string[];
+  /** As shown in the help, such as `--output <format>`. */
   readonly usage: string;
   readonly takesValue: boolean;
   readonly description: string;
+  /** The heading under which the help lists it. */
+  readonly group: string;
 }
 
 export interface CommandOutline {
@@ -18,9 +18,9 @@ export interface CommandOutline {
   /** What follows the name on a command line. */
   readonly usage: string;
   readonly description: string;
+  readonly arguments: readonly { readonly name: string; readonly description: string }[];
   readonly flags: readonly OutlineFlag[];
   readonly commands: readonly CommandOutline[];
-  /** Command lines that work as they are; of a program none. */
   readonly examples: readonly string[];
 }
 
@@ -30,17 +30,16 @@ export function outlineOf(command: Command): CommandOutline {
     name: command.name(),
     usage: command.usage(),
     description: help.commandDescription(command),
-    flags: help.visibleOptions(command).flatMap((option) =>
-      option.long === undefined
-        ? []
-        : {
-            name: option.long,
-            short: option.short,
-            usage: option.flags,
-            takesValue: option.required || option.optional,
-            description: help.optionDescription(option),
-          },
-    ),
+    arguments: help
+      .visibleArguments(command)
+      .map((argument) => ({ name: argument.name(), description: help.argumentDescription(argument) })),
+    flags: help.visibleOptions(command).map((option) => ({
+      names: [option.long, option.short].filter((name) => name !== undefined),
+      usage: option.flags,
+      takesValue: option.required || option.optional,
+      description: help.optionDescription(option),
+      group: option.helpGroupHeading ?? "Options:",
+    })),
     commands: command.commands.map((inner) => outlineOf(inner)),
     examples: [],
   };

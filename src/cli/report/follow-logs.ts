@@ -1,20 +1,20 @@
-/** Shows something again whenever its logs have changed, until somebody ends the process. */
+/** Polls logs and redraws when they change, until the process is stopped. */
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { CommandError, EXIT, exitCodeOf } from "../../client/exit-codes.js";
 
-const LOOK_MS = 150;
-/** While a log is rotated, files are missing or change while they are read. That takes less time. */
-const PATIENCE_MS = 1500;
-/** After that. */
+const POLL_MS = 150;
+/** Errors are not reported for this long, because files briefly disappear or change during rotation. */
+const GRACE_MS = 1500;
+/** Polling interval after an error has been reported. */
 const RETRY_MS = 1000;
 
 /**
- * `look`: a text that changes with the logs. Throws any error of the first look and the first `show`. Later, what may pass is tried
- * again, and `onStale` is called once if it lasts.
+ * `poll` returns a token that changes with the logs. Any error before the first successful `show` is thrown. After
+ * that, transient errors are retried, and `onStale` is called once if they persist.
  */
 export async function followLogs(
-  look: () => Promise<string>,
+  poll: () => Promise<string>,
   show: () => Promise<void>,
   onStale: (error: Error) => void = () => undefined,
 ): Promise<never> {
@@ -22,21 +22,21 @@ export async function followLogs(
   let [goodAtMs, isStale] = [0, false];
   for (;;) {
     try {
-      const seen = await look();
-      if (seen !== shown || isStale) await show();
-      [shown, goodAtMs, isStale] = [seen, performance.now(), false];
+      const token = await poll();
+      if (token !== shown || isStale) await show();
+      [shown, goodAtMs, isStale] = [token, performance.now(), false];
     } catch (error) {
-      if (shown === undefined || !mayPass(error)) throw error;
-      const isLasting = performance.now() - goodAtMs >= PATIENCE_MS;
-      if (isLasting && !isStale) onStale(error);
-      isStale = isLasting;
+      if (shown === undefined || !isTransient(error)) throw error;
+      const isPersistent = performance.now() - goodAtMs >= GRACE_MS;
+      if (isPersistent && !isStale) onStale(error);
+      isStale = isPersistent;
     }
-    await sleep(isStale ? RETRY_MS : LOOK_MS);
+    await sleep(isStale ? RETRY_MS : POLL_MS);
   }
 }
 
-/** Files and nodes come back. So do fields, which a log lacks while it has half of its first line. */
-function mayPass(error: unknown): error is Error {
+/** Missing files and nodes are transient. So are unknown fields, while a log has only part of its first line. */
+function isTransient(error: unknown): error is Error {
   const code = exitCodeOf(error);
-  return error instanceof CommandError && code === EXIT.usage ? mayPass(error.cause) : code !== EXIT.internal;
+  return error instanceof CommandError && code === EXIT.usage ? isTransient(error.cause) : code !== EXIT.internal;
 }

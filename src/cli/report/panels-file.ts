@@ -1,4 +1,4 @@
-/** `--panels FILE`: panels of one's own in YAML, each with a title, a query and how it is drawn. */
+/** `--panels FILE`: user-defined panels in YAML, each with a title, a query and a chart type. */
 
 import { readFileSync } from "node:fs";
 import type { Node } from "yaml";
@@ -10,14 +10,14 @@ import { YamlFile } from "../options/yaml-file.js";
 
 const KEYS = ["title", "sql", "chart"];
 
-/** Throws a {@link CommandError} that names the file, the line and what is wrong there. */
+/** Throws a {@link CommandError} with the file name and line of a mistake. */
 export function readPanelsFile(path: string): readonly PanelQuery[] {
   let content: string;
   try {
     content = readFileSync(path, "utf8");
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error);
-    throw new CommandError(EXIT.usage, `cannot read the file of --panels: ${reason}`, error);
+    throw new CommandError(EXIT.usage, `cannot read the --panels file: ${reason}`, error);
   }
   return parsePanels(path, content);
 }
@@ -25,11 +25,11 @@ export function readPanelsFile(path: string): readonly PanelQuery[] {
 function parsePanels(path: string, content: string): readonly PanelQuery[] {
   const yaml = new YamlFile(path, content);
   if (yaml.contents === null) return [];
-  return yaml.items(yaml.contents, 'here stands a list of panels: each begins with "- title:"').map((node) => {
-    const parts = new Map(yaml.entries(node, '"title", "sql" and "chart" of a panel'));
+  return yaml.items(yaml.contents, 'expected a list of panels, each beginning with "- title:"').map((node) => {
+    const parts = new Map(yaml.entries(node, '"title", "sql" and "chart" for a panel'));
     const unknown = [...parts].find(([key]) => !KEYS.includes(key));
     if (unknown !== undefined)
-      throw yaml.mistake(unknown[1], `"${unknown[0]}" is not known; a panel has ${nameList(KEYS)}`);
+      throw yaml.mistake(unknown[1], `unknown key "${unknown[0]}"; a panel has ${nameList(KEYS)}`);
     const needed = (key: string): Node => {
       const found = parts.get(key);
       if (found === undefined) throw yaml.mistake(node, `this panel has no "${key}"`);
@@ -38,7 +38,7 @@ function parsePanels(path: string, content: string): readonly PanelQuery[] {
     const [title, sql, chartNode] = [needed("title"), needed("sql"), parts.get("chart")];
     const chart = chartNode === undefined ? "bars" : yaml.text(chartNode);
     if (!isChart(chart))
-      throw yaml.mistake(chartNode ?? node, `"${chart}" is no chart; there are ${nameList(OWN_CHARTS)}`);
+      throw yaml.mistake(chartNode ?? node, `unknown chart "${chart}"; the charts are ${nameList(OWN_CHARTS)}`);
     return {
       title: yaml.text(title),
       sql: yaml.text(sql),

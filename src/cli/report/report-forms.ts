@@ -1,4 +1,4 @@
-/** The forms of a report, by their names in `--output` and by the ends of file names. */
+/** The output formats of a report, by their `--output` name and file extension. */
 
 import { readFileSync } from "node:fs";
 import { builtFile } from "../../base/package-root.js";
@@ -16,25 +16,25 @@ import { renderTerminal } from "../../report/terminal/terminal-report.js";
 import type { TerminalOptions } from "../../report/terminal/terminal-style.js";
 import { csvFormat, markdownFormat, markdownText } from "../output/text-formats.js";
 
-interface Surroundings {
+interface RenderContext {
   readonly terminal: TerminalOptions;
-  /** For the page of an access log alone. */
+  /** Only for the page of an access log. */
   readonly cube?: Cube | undefined;
-  /** For that of other logs. */
+  /** Only for the page of other logs. */
   readonly cells?: LogCells | undefined;
 }
 
 export const REPORT_FORMS = {
-  terminal: (report: Report, { terminal }: Surroundings) => renderTerminal(report, terminal),
+  terminal: (report: Report, { terminal }: RenderContext) => renderTerminal(report, terminal),
   html: renderPage,
   json: renderJson,
   csv: (report: Report) => [...csvFormat(tableOfRows(report))].join(""),
   md: renderMarkdown,
-} as const satisfies Record<string, (report: Report, surroundings: Surroundings) => string>;
+} as const satisfies Record<string, (report: Report, surroundings: RenderContext) => string>;
 
 export type ReportForm = keyof typeof REPORT_FORMS;
 
-const ENDINGS: ReadonlyMap<string, ReportForm> = new Map([
+const FORM_BY_EXTENSION: ReadonlyMap<string, ReportForm> = new Map([
   ["html", "html"],
   ["htm", "html"],
   ["json", "json"],
@@ -43,41 +43,43 @@ const ENDINGS: ReadonlyMap<string, ReportForm> = new Map([
   ["markdown", "md"],
 ]);
 
-/** A report with such a name would not open, or not be read as what it is. */
-const NOT_WRITTEN: ReadonlySet<string> = new Set(
+/** Extensions of unsupported formats. A report with such a name would fail to open, or be misread. */
+const UNSUPPORTED_EXTENSIONS: ReadonlySet<string> = new Set(
   "pdf doc docx odt xls xlsx ods png gz zip ndjson jsonl tsv xml yaml".split(" "),
 );
 
 /**
- * The form that a file's name asks for, such as `html` for `report.html`; undefined for other names. Throws a
- * {@link CommandError} for a form that no report has, such as that of `report.pdf`.
+ * Returns the format for a file's extension, or undefined for an unknown one. Throws a {@link CommandError} for an
+ * unsupported format, such as `report.pdf`.
  */
 export function formOfFile(path: string): ReportForm | undefined {
-  const ending = /\.([a-z]+)$/i.exec(path)?.[1]?.toLowerCase() ?? "";
-  if (NOT_WRITTEN.has(ending)) {
-    const others = "name it .html, .json, .csv or .md, or choose a form with --output";
-    throw new CommandError(EXIT.usage, `no report is written as .${ending}: ${others}`);
+  const extension = /\.([a-z]+)$/i.exec(path)?.[1]?.toLowerCase() ?? "";
+  if (UNSUPPORTED_EXTENSIONS.has(extension)) {
+    const others = "use .html, .json, .csv or .md, or choose a format with --output";
+    throw new CommandError(EXIT.usage, `a report cannot be written as .${extension}; ${others}`);
   }
-  return ENDINGS.get(ending);
+  return FORM_BY_EXTENSION.get(extension);
 }
 
 const MAX_PAGE_BYTES = 1_000_000;
 
 const builtText = (name: string): string => readFileSync(builtFile(`bin/${name}`), "utf8").trim();
 
-function renderPage(report: Report, { cube, cells }: Surroundings): string {
+function renderPage(report: Report, { cube, cells }: RenderContext): string {
   if (cells !== undefined) {
     const data = packed(cells);
-    // A log of very many kinds of messages has tables alone: a page is mailed, and opened on phones.
+    // With too many distinct messages, the page has only static tables, so that it stays small enough for email and
+    // phones.
     if (data.length <= MAX_CHARACTERS) {
       return renderHtml(report, undefined, { cells: data, script: builtText("log-page.js") });
     }
   }
   if (cube === undefined) return renderHtml(report);
   const [script = "", style = ""] = ["report-page.js", "report-page.css"].map(builtText);
-  const roomBytes = MAX_PAGE_BYTES - Buffer.byteLength(renderHtml(report, { cube: "", script, style }));
-  // Long panels of one's own make the page larger, and leave the cube half of its room.
-  const characters = Math.min(MAX_CHARACTERS, Math.max(MAX_CHARACTERS / 2, roomBytes));
+  const freeBytes = MAX_PAGE_BYTES - Buffer.byteLength(renderHtml(report, { cube: "", script, style }));
+  // Large user-defined panels can push the page over its limit, because the cube always gets at least half of its
+  // budget.
+  const characters = Math.min(MAX_CHARACTERS, Math.max(MAX_CHARACTERS / 2, freeBytes));
   return renderHtml(report, { cube: encodeCube(cube, characters), script, style });
 }
 

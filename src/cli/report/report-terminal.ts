@@ -1,4 +1,4 @@
-/** What a report is drawn for: a terminal, or a file or pipe, which has no colours and the width of a small one. */
+/** Determines how a report is drawn. A file or pipe gets no colors and the width of a small terminal. */
 
 import type { TerminalOptions } from "../../report/terminal/terminal-style.js";
 import type { OutputStream } from "../output/standard-streams.js";
@@ -15,7 +15,9 @@ export function reportTerminal(output: OutputStream | undefined): TerminalOption
   };
 }
 
-/** The first of these that is set names the characters, as in `de_DE.UTF-8`. Many containers set none, and can show all. */
+/**
+ * The first variable that is set gives the encoding, as in `de_DE.UTF-8`. Many containers set none and support UTF-8.
+ */
 function isAsciiLocale(environment: Readonly<Record<string, string | undefined>>): boolean {
   const { LC_ALL, LC_CTYPE, LANG } = environment;
   const locale = [LC_ALL, LC_CTYPE, LANG].find((name) => name !== undefined && name !== "");

@@ -1,6 +1,6 @@
 /**
- * The process that answers one question. The caller's own goes on with its work meanwhile, and whatever the answer takes is
- * gone with this one: memory, threads, temporary files, which have no names.
+ * A child process that runs one query, so that the caller's event loop is not blocked. Its memory, threads and unlinked
+ * temporary files are all released when it exits.
  */
 
 import { type ChildProcess, fork } from "node:child_process";
@@ -9,26 +9,26 @@ import { EXIT } from "../exit-codes.js";
 import { LogmrError } from "./logmr-error.js";
 import type { Reply, Request } from "./messages.js";
 
-/** A cluster's job is cancelled first, which its node may be too ill for. */
-const PATIENCE_MS = 5_000;
+/** Time before the child is killed. It first cancels its cluster job, which can hang if the node is unhealthy. */
+const KILL_TIMEOUT_MS = 5_000;
 
-export class AnsweringProcess {
+export class QueryProcess {
   readonly #child: ChildProcess;
   readonly #signal: AbortSignal | undefined;
   readonly #ended: Promise<void>;
   #hasEnded = false;
-  /** Takes the reply that is waited for. A race with the end would keep all replies until then. */
-  #hear: (reply: Reply | undefined) => void = () => undefined;
+  /** Resolves the pending request. Using `Promise.race` with the exit would retain every reply until then. */
+  #onReply: (reply: Reply | undefined) => void = () => undefined;
 
   constructor(signal: AbortSignal | undefined) {
     this.#signal = signal;
     const child = fork(builtFile("bin/answer.js"), { execArgv: [], serialization: "advanced" });
     this.#child = child;
-    child.on("message", (reply: Reply) => this.#hear(reply));
+    child.on("message", (reply: Reply) => this.#onReply(reply));
     this.#ended = new Promise((resolve) => {
       const end = (): void => {
         this.#hasEnded = true;
-        this.#hear(undefined);
+        this.#onReply(undefined);
         resolve();
       };
       child.once("exit", end).once("error", end);
@@ -38,45 +38,45 @@ export class AnsweringProcess {
     void this.#ended.then(() => signal?.removeEventListener("abort", stop));
   }
 
-  /** Throws a {@link LogmrError}, or the reason of the signal. One request at a time. */
-  async ask(request: Request): Promise<Exclude<Reply, { kind: "failed" }>> {
-    this.#keepsCaller(true);
+  /** Sends one request at a time. Throws a {@link LogmrError}, or the signal's reason. */
+  async send(request: Request): Promise<Exclude<Reply, { kind: "failed" }>> {
+    this.#setKeepAlive(true);
     try {
       const reply = await this.#replyTo(request);
       this.#signal?.throwIfAborted();
-      if (reply === undefined) throw new LogmrError("internal", EXIT.internal, "the process that answers has died");
+      if (reply === undefined) throw new LogmrError("internal", EXIT.internal, "the query process exited unexpectedly");
       if (reply.kind !== "failed") return reply;
       await this.end();
       throw new LogmrError(reply.code, reply.exitCode, reply.message);
     } finally {
-      this.#keepsCaller(false);
+      this.#setKeepAlive(false);
     }
   }
 
-  /** As Ctrl-C ends the command. */
+  /** Stops the child as Ctrl-C would. */
   async end(): Promise<void> {
     if (this.#hasEnded) return;
-    this.#keepsCaller(true);
+    this.#setKeepAlive(true);
     this.#child.kill("SIGINT");
-    const timer = setTimeout(() => this.#child.kill("SIGKILL"), PATIENCE_MS);
+    const timer = setTimeout(() => this.#child.kill("SIGKILL"), KILL_TIMEOUT_MS);
     await this.#ended;
     clearTimeout(timer);
   }
 
-  /** Undefined from a process that has ended. */
+  /** Resolves to undefined if the child has exited. */
   #replyTo(request: Request): Promise<Reply | undefined> {
     return new Promise((resolve) => {
-      this.#hear = resolve;
+      this.#onReply = resolve;
       if (this.#hasEnded) resolve(undefined);
       else this.#child.send(request, () => undefined);
     });
   }
 
-  /** A caller that asks for nothing more may end. */
-  #keepsCaller(isWaiting: boolean): void {
-    for (const held of [this.#child, this.#child.channel]) {
-      if (isWaiting) held?.ref();
-      else held?.unref();
+  /** The child keeps the caller's process alive only while a request is pending. */
+  #setKeepAlive(isWaiting: boolean): void {
+    for (const handle of [this.#child, this.#child.channel]) {
+      if (isWaiting) handle?.ref();
+      else handle?.unref();
     }
   }
 }

@@ -1,8 +1,8 @@
-/** A question without an answer. */
+/** A query failed. */
 export class LogmrError extends Error {
-  /** What went wrong, such as `unknown-column`, `missing` or `unreachable`. */
+  /** The cause, such as `unknown-column`, `missing` or `unreachable`. */
   readonly code: string;
-  /** What the command `logmr query` ends with for the same reason. */
+  /** The exit code of `logmr query` for the same failure. */
   readonly exitCode: number;
 
   constructor(code: string, exitCode: number, message: string) {

@@ -1,11 +1,11 @@
-/** What the process of the caller and the one that answers say to each other. Each request has one reply. */
+/** Messages between the caller's process and the child process. Each request has one reply. */
 
 import type { Column, QueryOptions, Summary, Value } from "./types.js";
 
-export type Question = { readonly sql: string; readonly options: Omit<QueryOptions, "signal"> };
+export type QueryMessage = { readonly sql: string; readonly options: Omit<QueryOptions, "signal"> };
 
-/** The question first, then `more` for each block of rows. */
-export type Request = Question | "more";
+/** The query comes first, followed by `more` for each block of rows. */
+export type Request = QueryMessage | "more";
 
 export type Reply =
   | { readonly kind: "columns"; readonly columns: readonly Column[] }

@@ -1,22 +1,22 @@
-/** `import { query } from "logmr"`: the questions of `logmr query`, asked by a program. */
+/** `import { query } from "logmr"`: the library equivalent of `logmr query`. */
 
 import { EXIT } from "../exit-codes.js";
-import { AnsweringProcess } from "./answering-process.js";
+import { QueryProcess } from "./answering-process.js";
 import { LogmrError } from "./logmr-error.js";
 import type { Answer, Column, QueryOptions, Row, Summary, Value } from "./types.js";
 
 export { LogmrError } from "./logmr-error.js";
 export type { Answer, Column, QueryOptions, Row, Summary, Value } from "./types.js";
 
-/** Asks a question of log files, or of a cluster. Its answer throws a {@link LogmrError} if there is none. */
+/** Queries log files or a cluster. If the query fails, reading the result throws a {@link LogmrError}. */
 export function query(sql: string, options: QueryOptions = {}): Answer {
-  return new AnswerOfProcess(sql, options);
+  return new ProcessAnswer(sql, options);
 }
 
-class AnswerOfProcess implements Answer {
+class ProcessAnswer implements Answer {
   readonly #sql: string;
   readonly #options: QueryOptions;
-  #process: AnsweringProcess | undefined;
+  #process: QueryProcess | undefined;
   #columns: Promise<readonly Column[]> | undefined;
   #isRead = false;
   summary: Summary | undefined;
@@ -27,12 +27,12 @@ class AnswerOfProcess implements Answer {
   }
 
   get columns(): Promise<readonly Column[]> {
-    this.#columns ??= this.#begin();
+    this.#columns ??= this.#start();
     return this.#columns;
   }
 
   async *[Symbol.asyncIterator](): AsyncGenerator<Row, void, undefined> {
-    if (this.#isRead) throw new LogmrError("usage", EXIT.usage, "the rows of an answer can be read once: ask again");
+    if (this.#isRead) throw new LogmrError("usage", EXIT.usage, "the rows can be read only once; run the query again");
     this.#isRead = true;
     try {
       const names = (await this.columns).map(({ name }) => name);
@@ -47,16 +47,16 @@ class AnswerOfProcess implements Answer {
     }
   }
 
-  async #begin(): Promise<readonly Column[]> {
+  async #start(): Promise<readonly Column[]> {
     const { signal, ...options } = this.#options;
     signal?.throwIfAborted();
-    this.#process = new AnsweringProcess(signal);
-    const reply = await this.#process.ask({ sql: this.#sql, options });
+    this.#process = new QueryProcess(signal);
+    const reply = await this.#process.send({ sql: this.#sql, options });
     return reply.kind === "columns" ? reply.columns : [];
   }
 
   async #nextRows(): Promise<readonly (readonly Value[])[] | undefined> {
-    const reply = await this.#process?.ask("more");
+    const reply = await this.#process?.send("more");
     if (reply?.kind === "end") this.summary = reply.summary;
     return reply?.kind === "rows" ? reply.rows : undefined;
   }

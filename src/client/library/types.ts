@@ -1,27 +1,30 @@
-/** What programs that import logmr see, beside `query` and its error. */
+/** The public types of the library. */
 
 export interface QueryOptions {
-  /** Paths, globs and directories, from the working directory. Not needed where the query says `FROM '…'`. */
+  /**
+   * Files, globs and directories relative to the working directory, or cluster sources such as `web:access.log`. Not
+   * needed if the query has `FROM '…'`.
+   */
   readonly files?: string | readonly string[];
-  /** Asks a cluster instead, through the gRPC address of any node: `10.0.0.5:7401`. */
+  /** The gRPC address of any node of the cluster to query, such as `10.0.0.5:7401`. */
   readonly node?: string;
-  /** The format's name, a template of nginx or Apache, or `re:REGEX`. Left out, it is detected. */
+  /** A format name, an nginx or Apache template, or `re:REGEX`. By default, the format is detected. */
   readonly format?: string;
-  /** Only rows at or after: a date, or text as `--since` takes it, such as `24h`. */
+  /** Reads only rows at or after this time: a date, or a string as for `--since`, such as `24h`. */
   readonly since?: string | Date;
-  /** Only rows before. */
+  /** Reads only rows before this time. */
   readonly until?: string | Date;
-  /** Where days begin, and the offset of shown times: `Europe/Berlin`, `+02:00` or `local`; UTC if left out. */
+  /** Time zone for day boundaries and displayed times: `Europe/Berlin`, `+02:00` or `local`. The default is UTC. */
   readonly tz?: string;
-  /** Database for `country()`, as `.mmdb`; without one, logmr has a table of its own. */
+  /** Path of an `.mmdb` database for `country()`. The default is the built-in table. */
   readonly countries?: string;
-  /** Scanning threads; one a processor if left out. */
+  /** Number of scan threads. The default is one per CPU. */
   readonly threads?: number;
-  /** For groups, such as `512MB`; more go to temporary files. */
+  /** Memory limit, such as `512MB`. Above it, groups spill to temporary files. */
   readonly memory?: string;
-  /** Takes an answer that lacks files or parts of them: `summary.missing` names these. */
+  /** Returns a partial result if some input is unavailable. `summary.missing` lists that input. */
   readonly allowIncomplete?: boolean;
-  /** Ends the work when it is aborted; the answer then throws the signal's reason. */
+  /** Cancels the query. Reading the result then throws the signal's reason. */
   readonly signal?: AbortSignal;
 }
 
@@ -30,28 +33,30 @@ export interface Column {
   readonly type: "i64" | "f64" | "bool" | "string" | "timestamp";
 }
 
-/** An `i64` is a number, beyond 2^53 a bigint. A `timestamp` is text in ISO 8601, in UTC or with the offset of `tz`. NULL is null. */
+/**
+ * An `i64` is a number, or a bigint beyond 2^53. A `timestamp` is an ISO 8601 string in UTC or with the offset of `tz`.
+ */
 export type Value = number | bigint | string | boolean | null;
 
-/** The values by the names of their columns. */
+/** Values by column name. */
 export type Row = Readonly<Record<string, Value>>;
 
 export interface Summary {
   readonly lines: number;
   readonly bytes: number;
-  /** Lines left out, because they do not fit their file's format. */
+  /** Lines that were skipped because they did not parse. */
   readonly unparsed: number;
-  /** Fields that could not be read as their type, and are null. */
+  /** Fields that could not be converted to their type, and are null. */
   readonly malformedFields: number;
-  /** What the answer lacks; nothing, unless `allowIncomplete` is set. */
+  /** Input that was not read. Empty unless `allowIncomplete` is set. */
   readonly missing: readonly string[];
-  /** Remarks, such as about a file of no known format. */
+  /** Warnings, such as a file with an unknown format. */
   readonly notes: readonly string[];
 }
 
-/** The rows, to be gone through once. The work begins with the first row, or the columns, that are asked for. */
+/** The rows, which can be iterated once. The query starts when the first row or the columns are requested. */
 export interface Answer extends AsyncIterable<Row> {
   readonly columns: Promise<readonly Column[]>;
-  /** There once the last row was read. */
+  /** Available after the last row has been read. */
   readonly summary: Summary | undefined;
 }

@@ -1,4 +1,4 @@
-/** What a query over files of this machine would do and read, without doing it. */
+/** `--explain` for local files. */
 
 import { formatByteSize } from "../../base/byte-size.js";
 import { nodeId } from "../../base/ids.js";
@@ -14,7 +14,7 @@ import { scanSourceOf } from "../../sources/local/inputs.js";
 import { selectAccessLogs } from "./access-logs.js";
 import { type EmbeddedOptions, readLookups } from "./embedded.js";
 
-/** A table of steps. Reads the beginning of each file, to know its format. Throws what `runEmbedded` throws before it scans. */
+/** Returns a table of steps. Reads only the start of each file, to detect its format. */
 export async function explainEmbedded(options: EmbeddedOptions): Promise<ResultTable> {
   const { inputs: found, sources: ofEach } = await inspectQuery(options, { format: options.format });
   const inputs = options.accessLogsOnly ? selectAccessLogs(found, options.format).logs : found;

@@ -1,4 +1,4 @@
-/** Groups that are kept from one query to the next equal one, which then reads only the lines that were added to its files. */
+/** Caches groups between runs of the same query, so that the next run reads only the appended lines. */
 
 import type { GroupsShelf, GrowingGroups } from "../../executor/growing-groups.js";
 import { refuseChanged } from "../../sources/files/file-version.js";
@@ -7,16 +7,16 @@ import type { InputFile } from "../../sources/local/inputs.js";
 
 interface Kept {
   readonly groups: GrowingGroups;
-  /** What they are of. */
+  /** The files that the groups were computed from. */
   readonly inputs: readonly InputFile[];
 }
 
 export class KeptGroups {
-  /** By the JSON of their plans. */
+  /** Keyed by the plan's JSON. */
   #earlier = new Map<string, Kept>();
   #latest = new Map<string, Kept>();
 
-  /** For the pool of a query over these files. */
+  /** Returns the cache for a query over these files. */
   shelfFor(inputs: readonly InputFile[]): GroupsShelf {
     return {
       take: (map) => {
@@ -30,7 +30,7 @@ export class KeptGroups {
     };
   }
 
-  /** Forgets the groups that no query has asked for since the last call. */
+  /** Evicts the groups that no query has used since the previous call. */
   sweep(): void {
     this.#earlier = this.#latest;
     this.#latest = new Map();

@@ -1,4 +1,4 @@
-/** Files that were asked for and cannot be read, where an answer may lack them. */
+/** Tracks the unreadable files of a query that may return an incomplete result. */
 
 import { statSync } from "node:fs";
 import type { JobStatus } from "../../job/status.js";
@@ -16,21 +16,24 @@ export class LackingInputs {
     this.#isAllowed = isAllowed;
   }
 
-  /** Why each cannot be read. */
+  /** The error message for each file. */
   get reasons(): readonly string[] {
     return [...this.#errors.values()].map(({ message }) => message);
   }
 
-  /** Takes over that a file cannot be read. Throws the error where nothing may be lacking. */
+  /** Records an unreadable file. Throws the error unless an incomplete result is allowed. */
   readonly add = (error: unknown, path: string): void => {
-    // Errors of other threads have the name, and are of no class.
+    // An error from another thread keeps its name but loses its class.
     const reason = error instanceof Error && error.name === "InputError" ? error : asInputError(error, path);
     if (!this.#isAllowed || reason.name !== "InputError") throw reason;
     this.#errors.set(path, reason);
     this.#bytes += sizeOf(path);
   };
 
-  /** The inputs without the one that an error of the scan is about. Throws the error if there is none, or no other. */
+  /**
+   * Returns the inputs without the file that caused a scan error. Rethrows the error if it names no input, or the last
+   * one.
+   */
   without(error: unknown, inputs: readonly InputFile[]): readonly InputFile[] {
     const path = error instanceof Error && error.name === "InputError" && "path" in error ? error.path : undefined;
     const rest = inputs.filter((input) => input.path !== path && input.versionPath !== path);
@@ -39,13 +42,13 @@ export class LackingInputs {
     return rest;
   }
 
-  /** Throws the first error if nothing is left to read. */
+  /** Throws the first error if no readable input remains. */
   check(inputs: readonly InputFile[]): void {
     const [first] = this.#errors.values();
     if (inputs.length === 0 && first !== undefined) throw first;
   }
 
-  /** The status of an answer over `inputs`, with what it lacks. */
+  /** Adds the unreadable files to the status of a query over `inputs`. */
   complete(status: Status, inputs: readonly InputFile[]): Status {
     if (this.#errors.size === 0) return status;
     const readBytes = inputs.reduce((sum, { size = 0 }) => sum + size, 0);

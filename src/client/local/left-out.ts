@@ -1,4 +1,4 @@
-/** What an answer over files of this machine left out: lines that are no rows, and where the first of them is. */
+/** Locates the first line of a local query that did not parse. */
 
 import { closeSync, openSync, readSync } from "node:fs";
 import { formatByName, shortName } from "../../engine/formats/formats.js";
@@ -9,11 +9,11 @@ import type { ScanCounters } from "../../job/result.js";
 import type { InputFile } from "../../sources/local/inputs.js";
 import type { LeftOut } from "../query-client.js";
 
-/** How far into a file lines are counted again to number one of them; a place further down is given in bytes. */
+/** Maximum number of bytes to reread to find a line number. Beyond it, the byte offset is reported. */
 const MAX_COUNTED_BYTES = 16 * 1024 * 1024;
 const NEWLINE = 0x0a;
 
-/** Undefined if every line was a row, or was meant to be none. */
+/** Returns undefined if no line failed to parse. */
 export function leftOutOf(
   { lines, unparsed }: ScanCounters,
   found: UnparsedLine | undefined,
@@ -34,7 +34,7 @@ export function leftOutOf(
   return { lines, unparsed, first };
 }
 
-/** The number of the line that begins at a byte of a file; undefined far down, and where the file is gone. */
+/** Returns the number of the line at a byte offset, or undefined if the offset is too large or the file is gone. */
 function lineAt({ locator }: InputFile, offset: number): number | undefined {
   if (offset > MAX_COUNTED_BYTES) return undefined;
   let descriptor: number | undefined;

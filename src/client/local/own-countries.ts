@@ -1,4 +1,4 @@
-/** The user's own database of countries, which `country()` reads in all queries of this process. */
+/** The user's country database, which `country()` uses in all queries of this process. */
 
 import { readFileSync } from "node:fs";
 import { MmdbError, readMmdb } from "../../engine/countries/read-mmdb.js";
@@ -8,13 +8,13 @@ import { asInputError, InputError } from "../../sources/input-error.js";
 let path: string | undefined;
 let table: ResultTable | undefined;
 
-/** `file`: in MaxMind's format, read when a query needs it; undefined for the table that comes with logmr. */
+/** Selects a MaxMind database, which is read on first use. Undefined selects the built-in table. */
 export function useCountriesOf(file: string | undefined): void {
   path = file;
   table = undefined;
 }
 
-/** As queries take it along; undefined if they need none, or the user has none. Throws an {@link InputError}. */
+/** Returns the database as a lookup table, or undefined if none is selected or needed. Throws an {@link InputError}. */
 export function ownCountries(queries: readonly string[]): ResultTable | undefined {
   if (path === undefined || !queries.some((sql) => /\bcountry\s*\(/i.test(sql))) return undefined;
   table ??= readTable(path);
@@ -31,7 +31,12 @@ function storedOf(file: string): Buffer {
     return readMmdb(readFileSync(file)).stored();
   } catch (error) {
     if (!(error instanceof MmdbError)) throw asInputError(error, file);
-    const wayOut = "Download it again, or leave out --countries: logmr has a table of its own.";
-    throw new InputError("corrupt", file, `"${file}" gives no countries: ${error.message}. ${wayOut}`, error);
+    const wayOut = "Download it again, or omit --countries to use the built-in table.";
+    throw new InputError(
+      "corrupt",
+      file,
+      `"${file}" is not a valid country database: ${error.message}. ${wayOut}`,
+      error,
+    );
   }
 }

@@ -1,4 +1,4 @@
-/** A client of `logmr.v1.Admin`: of a node of this machine, over its socket. */
+/** A client for the `logmr.v1.Admin` service on the socket of a local node. */
 
 import { credentials, type ServiceError, status } from "@grpc/grpc-js";
 import {
@@ -14,7 +14,7 @@ type Done<Response> = (error: ServiceError | null, response: Response) => void;
 export class LocalAdmin {
   readonly #client: AdminClient;
 
-  /** `address`: of the form `unix:PATH`. */
+  /** `address` has the form `unix:PATH`. */
   constructor(address: string) {
     this.#client = new AdminClient(address, credentials.createInsecure(), CLIENT_CHANNEL_OPTIONS);
   }
@@ -28,7 +28,10 @@ export class LocalAdmin {
     return new Map(Object.entries(firstSeenMs).map(([id, ms]) => [id, Number(ms)]));
   }
 
-  /** Everybody but the node and the members with these ids is put out. `recoveryKey`: in PEM. */
+  /**
+   * Replaces the issuer, which removes every member except this node and the IDs in `stays`. `recoveryKey` is in PEM
+   * format.
+   */
   async renew(recoveryKey: string, stays: readonly string[]): Promise<void> {
     await call((done) => this.#client.renew({ recoveryKey, stays: [...stays] }, done));
   }
@@ -38,12 +41,12 @@ export class LocalAdmin {
   }
 }
 
-/** Rejects with an Error that says what the node says. */
+/** Rejects with the node's error message. */
 function call<Response>(start: (done: Done<Response>) => unknown): Promise<Response> {
   return new Promise((resolve, reject) => {
     start((error, response) => {
       if (error === null) resolve(response);
-      else reject(new Error(error.code === status.UNAVAILABLE ? "the node does not answer" : error.details));
+      else reject(new Error(error.code === status.UNAVAILABLE ? "the node is not responding" : error.details));
     });
   });
 }

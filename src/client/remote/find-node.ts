@@ -1,17 +1,17 @@
-/** Which of several nodes to ask: the first that answers. */
+/** Finds the first of several nodes that responds. */
 
 import { nodeProblem } from "../../node/adapters/grpc/node-problem.js";
 
-/** A node that is silent for so long is no reason to wait with the next one; it may still be the first to answer. */
-const PATIENCE_MS = 1_000;
+/** Delay before the next address is tried in parallel. A slow node can still win. */
+const STAGGER_MS = 1_000;
 
 export interface UnansweredNode {
   readonly address: string;
-  /** A sentence that names the address. */
+  /** An error message that includes the address. */
   readonly problem: string;
 }
 
-/** `HOST:PORT` of a node that answers, or why none of them does. */
+/** Returns the address of a node that responds, or the error for each address. */
 export function findNode(
   addresses: readonly string[],
   problemAt: typeof nodeProblem = nodeProblem,
@@ -19,19 +19,19 @@ export function findNode(
   return new Promise((resolve) => {
     const unanswered: UnansweredNode[] = [];
     const others = new AbortController();
-    let begun = 0;
-    let patience: NodeJS.Timeout | undefined;
+    let started = 0;
+    let timer: NodeJS.Timeout | undefined;
     const end = (outcome: string | readonly UnansweredNode[]): void => {
-      clearTimeout(patience);
+      clearTimeout(timer);
       others.abort();
       resolve(outcome);
     };
     const tryNext = (): void => {
-      clearTimeout(patience);
-      const address = addresses[begun];
+      clearTimeout(timer);
+      const address = addresses[started];
       if (address === undefined) return;
-      begun += 1;
-      patience = setTimeout(tryNext, PATIENCE_MS);
+      started += 1;
+      timer = setTimeout(tryNext, STAGGER_MS);
       void problemAt(address, others.signal).then((problem) => {
         if (others.signal.aborted) return;
         if (problem === undefined) return end(address);
@@ -44,6 +44,5 @@ export function findNode(
   });
 }
 
-/** What to tell a person of nodes of which none answers. */
 export const noNodeAnswers = (unanswered: readonly UnansweredNode[]): string =>
   [...new Set(unanswered.map(({ problem }) => problem))].join("\n");

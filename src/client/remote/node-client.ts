@@ -1,4 +1,4 @@
-/** A client of any node: the services `Jobs` and `Cluster` as promises. */
+/** A promise-based client for the `Jobs` and `Cluster` services of one node. */
 
 import { status as code, Metadata, type ServiceError } from "@grpc/grpc-js";
 import {
@@ -34,7 +34,7 @@ import {
 import type { AbsentMember } from "../../node/node-service.js";
 import type { Credential } from "../../node/security/certificates.js";
 
-/** How a node refused a call, by the meaning of its gRPC code; `unreachable`: it did not answer. */
+/** The kind of failure, derived from the gRPC status code. `unreachable` means that the node did not respond. */
 export type NodeRefusal =
   | "unreachable"
   | "unavailable"
@@ -50,9 +50,9 @@ export class NodeClientError extends Error {
   readonly code: NodeRefusal;
   /** `HOST:PORT` of the node. */
   readonly node: string;
-  /** The node's own reason, such as `LEAVING`: see proto/logmr/v1/jobs.proto. Undefined where no node gave one. */
+  /** The node's error reason, such as `LEAVING`; see proto/logmr/v1/jobs.proto. */
   readonly reason: string | undefined;
-  /** `HOST:PORT` of a node that can do what this one cannot, where the node names one. */
+  /** `HOST:PORT` of a node to try instead, if this node suggested one. */
   readonly elsewhere: string | undefined;
 
   constructor(refusal: NodeRefusal, node: string, message: string, cause?: unknown) {
@@ -77,22 +77,22 @@ const REFUSALS: Partial<Record<code, NodeRefusal>> = {
   [code.UNAUTHENTICATED]: "forbidden",
 };
 
-/** Nobody cancels on this side: such a call was cut off by a node that goes. */
-const UNANSWERED: readonly code[] = [code.UNAVAILABLE, code.DEADLINE_EXCEEDED, code.CANCELLED];
+/** CANCELLED is included because a node that shuts down cuts off its calls with that code. */
+const NO_RESPONSE: readonly code[] = [code.UNAVAILABLE, code.DEADLINE_EXCEEDED, code.CANCELLED];
 
-/** Calls that should answer at once give up after this. */
+/** Timeout for calls that should return immediately. */
 const CALL_TIMEOUT_MS = 30_000;
 
-/** The job's id, and how many durable copies it had when it was acknowledged. */
+/** The job ID, and the number of durable replicas when the job was acknowledged. */
 export interface SubmittedJob {
   readonly jobId: string;
   readonly copies: number;
 }
 
 export interface SubmitOptions {
-  /** How long to wait for any node that is missing; by default only for those that restart. */
+  /** How long to wait for any missing node. By default, only restarting nodes are waited for. */
   readonly waitMs?: number;
-  /** Called when the node says for whom it waits. */
+  /** Called when the node reports which members it is waiting for. */
   readonly onWaiting?: (members: readonly AbsentMember[]) => void;
 }
 
@@ -102,18 +102,18 @@ export interface ResultOfJob {
 }
 
 export interface ListedCluster {
-  /** Id of the node that was asked. */
+  /** ID of the node that responded. */
   readonly self: string;
   readonly members: readonly ListedMember[];
 }
 
 export interface ListedSources {
   readonly files: readonly SourceFile[];
-  /** Sources whose holders could not be asked. */
+  /** Sources with an unreachable holder. */
   readonly unreachable: readonly string[];
-  /** Files beyond those that one answer takes. */
+  /** Number of files that did not fit in the response. */
   readonly omitted: number;
-  /** What to tell of the sources, such as that a node lacks files that others have. */
+  /** Warnings, such as a node that is missing files that others have. */
   readonly notes: readonly string[];
 }
 
@@ -122,7 +122,9 @@ export class NodeClient {
   readonly #jobs: JobsClient;
   readonly #cluster: ClusterClient;
 
-  /** In plain text without a credential. Throws a RangeError for what is no address. Nothing is connected before the first call. */
+  /**
+   * Uses plaintext if there is no credential. Connects on the first call. Throws a RangeError for an invalid address.
+   */
   constructor(address: string, credential?: Credential) {
     this.address = grpcTarget(address);
     const { credentials, options } = channelSecurity(credential);
@@ -131,7 +133,7 @@ export class NodeClient {
     this.#cluster = new ClusterClient(this.address, credentials, clientOptions);
   }
 
-  /** A node that answers late is given up, but not one that says that it waits for others. */
+  /** Times out, unless the node reports that it is waiting for other nodes. */
   submit(clientKey: string, request: JobRequest, { waitMs, onWaiting }: SubmitOptions = {}): Promise<SubmittedJob> {
     const message = {
       clientKey,
@@ -154,27 +156,27 @@ export class NodeClient {
   }
 
   async status(jobId: string): Promise<JobStatus> {
-    const answer = await this.#call<{ status: WireStatus | undefined }>((done) =>
+    const response = await this.#call<{ status: WireStatus | undefined }>((done) =>
       this.#jobs.getStatus({ jobId }, new Metadata(), withTimeout(), done),
     );
-    return this.#statusOf(answer.status);
+    return this.#statusOf(response.status);
   }
 
   async cancel(jobId: string): Promise<JobStatus> {
-    const answer = await this.#call<{ status: WireStatus | undefined }>((done) =>
+    const response = await this.#call<{ status: WireStatus | undefined }>((done) =>
       this.#jobs.cancel({ jobId }, new Metadata(), withTimeout(), done),
     );
-    return this.#statusOf(answer.status);
+    return this.#statusOf(response.status);
   }
 
   async jobs(): Promise<readonly JobStatus[]> {
-    const answer = await this.#call<{ jobs: WireStatus[] }>((done) =>
+    const response = await this.#call<{ jobs: WireStatus[] }>((done) =>
       this.#jobs.list({}, new Metadata(), withTimeout(), done),
     );
-    return answer.jobs.map(statusFromWire);
+    return response.jobs.map(statusFromWire);
   }
 
-  /** Calls `onStatus` now and at every change; resolves after the terminal state. */
+  /** Calls `onStatus` immediately and on every change. Resolves when the job ends. */
   watch(jobId: string, onStatus: (status: JobStatus) => void): Promise<void> {
     return new Promise((resolve, reject) => {
       readStream(
@@ -185,7 +187,7 @@ export class NodeClient {
     });
   }
 
-  /** Waits for a running job; as a preview, gives what there is of its answer now. */
+  /** Waits for a running job, or with `preview` returns its partial result immediately. */
   result(jobId: string, preview = false): Promise<ResultOfJob> {
     const collected = new ResultCollector();
     return new Promise((resolve, reject) => {
@@ -195,34 +197,34 @@ export class NodeClient {
         (error) => {
           const result = collected.result;
           if (error !== null) reject(this.#errorOf(error));
-          else if (result === undefined) reject(this.#error("internal", "the node sent a result without its header"));
+          else if (result === undefined) reject(this.#error("internal", "the node sent a result without a header"));
           else resolve(result);
         },
       );
     });
   }
 
-  /** The cluster's members as the node sees them, and its own id; with `all` also those that were retired. */
+  /** Returns the node's ID and its view of the members. `all` includes retired members. */
   async cluster(all = false): Promise<ListedCluster> {
-    const answer = await this.#call<{ self: string; members: Parameters<typeof memberFromWire>[0][] }>((done) =>
+    const response = await this.#call<{ self: string; members: Parameters<typeof memberFromWire>[0][] }>((done) =>
       this.#cluster.listMembers({ all }, new Metadata(), withTimeout(), done),
     );
-    return { self: answer.self, members: answer.members.map(memberFromWire) };
+    return { self: response.self, members: response.members.map(memberFromWire) };
   }
 
   async members(): Promise<readonly ListedMember[]> {
     return (await this.cluster()).members;
   }
 
-  /** Takes a member out for good; returns how many nodes have that on disk. */
+  /** Retires a member permanently. Returns the number of nodes that have stored the retirement. */
   async retire(id: string): Promise<number> {
-    const answer = await this.#call<{ copies: number }>((done) =>
+    const response = await this.#call<{ copies: number }>((done) =>
       this.#cluster.retireMember({ id }, new Metadata(), withTimeout(), done),
     );
-    return answer.copies;
+    return response.copies;
   }
 
-  /** Ends all certificates of a person or program; returns who knows. */
+  /** Revokes all certificates of a user or program. */
   async revoke(name: string): Promise<RevokeResponse> {
     return await this.#call<RevokeResponse>((done) =>
       this.#cluster.revoke({ name }, new Metadata(), withTimeout(), done),
@@ -264,19 +266,21 @@ export class NodeClient {
     return new NodeClientError(refusal, this.address, message, cause);
   }
 
-  /** A node that is unavailable gives its reason. Without one, that is what gRPC says of a connection that failed. */
+  /**
+   * UNAVAILABLE with a reason comes from a node. Without one, it comes from gRPC and means that the connection failed.
+   */
   #errorOf(error: ServiceError): NodeClientError {
     const refusal = REFUSALS[error.code];
     if (refusal !== undefined) return this.#error(refusal, error.details, error);
     if (error.code === code.UNIMPLEMENTED) {
-      const message = `what answers at ${this.address} is no logmr node, or one that starts; check that --node names its gRPC address`;
+      const message = `the server at ${this.address} is not a logmr node, or is still starting; check that --node names its gRPC address`;
       return this.#error("unreachable", message, error);
     }
     if (error.code === code.UNAVAILABLE && errorInfoOf(error.metadata) !== undefined) {
       return this.#error("unavailable", error.details, error);
     }
-    if (UNANSWERED.includes(error.code)) {
-      const message = `no node answers at ${this.address}; check that it runs and that --node names its gRPC address`;
+    if (NO_RESPONSE.includes(error.code)) {
+      const message = `no node answers at ${this.address}; check that it is running and that --node names its gRPC address`;
       return this.#error("unreachable", message, error);
     }
     return this.#error("internal", `the node at ${this.address} failed: ${error.details}`, error);
@@ -285,7 +289,7 @@ export class NodeClient {
 
 const withTimeout = () => ({ deadline: Date.now() + CALL_TIMEOUT_MS });
 
-/** Puts the messages of `GetResult` back into tables. */
+/** Reassembles tables from the messages of `GetResult`. */
 class ResultCollector {
   #status: JobStatus | undefined;
   readonly #tables: (Omit<ResultTable, "rows"> & { readonly rows: Value[][] })[] = [];
@@ -319,8 +323,8 @@ class ResultCollector {
   #continue({ text, values }: ResultRest): void {
     const row = this.#tables.at(-1)?.rows.at(-1) ?? [];
     const last = row.length - 1;
-    const begun = row[last];
-    if (typeof begun === "string") row[last] = begun + text;
+    const prefix = row[last];
+    if (typeof prefix === "string") row[last] = prefix + text;
     row.push(...values.map(valueFromWire));
   }
 

@@ -1,6 +1,6 @@
 /**
- * A client that outlives the node it was given: it learns the other members from the first answer, and goes on with one
- * of them when a node stops answering. Every call may be repeated: a submit carries its client key, the rest only ask.
+ * A client that fails over: it fetches the member list from the first node, and switches to another member when that
+ * node stops responding. Every call is safe to retry, because a submission carries an idempotency key.
  */
 
 import { setTimeout } from "node:timers/promises";
@@ -18,11 +18,10 @@ import {
   type SubmittedJob,
 } from "./node-client.js";
 
-/** A pause before nodes are tried again of which none answers, and how often. */
+/** Delay and number of retries when no node responds. */
 const RETRY_MS = 500;
 const RETRIES = 2;
 
-/** What it needs of a client of one node. */
 export type NodeCalls = Pick<
   NodeClient,
   | "address"
@@ -41,12 +40,12 @@ export type NodeCalls = Pick<
   | "close"
 >;
 
-/** How nodes are reached. */
+/** Opens connections to nodes. */
 export interface NodeAccess {
-  /** Throws a RangeError unless the address is `HOST:PORT`. Nothing is connected before the first call. */
+  /** Connects on the first call. Throws a RangeError unless the address is `HOST:PORT`. */
   readonly open: (address: string) => NodeCalls;
   readonly find: typeof findNode;
-  /** Hears who belongs to the cluster, each time that a node has said it. */
+  /** Called with every member list that a node returns. */
   readonly learn?: (members: readonly ListedMember[]) => void;
 }
 
@@ -54,82 +53,82 @@ const OVER_GRPC: NodeAccess = { open: (address) => new NodeClient(address), find
 
 export class RoamingClient {
   readonly #access: NodeAccess;
-  /** Where to go when the current node is gone; the nodes given up are at the end. */
+  /** Fallback addresses. Nodes that have failed come last. */
   #others: readonly string[] = [];
   #current: NodeCalls;
-  #hasAnswered = false;
-  #learning: Promise<void> | undefined;
+  #hasResponded = false;
+  #discovery: Promise<void> | undefined;
 
-  /** Throws a RangeError unless the address is `HOST:PORT`. Nothing is connected before the first call. */
+  /** Connects on the first call. Throws a RangeError unless the address is `HOST:PORT`. */
   constructor(address: string, others: readonly string[] = [], access: NodeAccess = OVER_GRPC) {
     this.#access = access;
     this.#others = others;
     this.#current = access.open(address);
   }
 
-  /** `HOST:PORT` of the node that is asked now. */
+  /** `HOST:PORT` of the current node. */
   get address(): string {
     return this.#current.address;
   }
 
   submit(clientKey: string, request: JobRequest, options?: SubmitOptions): Promise<SubmittedJob> {
-    this.#learn().catch(() => undefined);
-    return this.#ask((node) => node.submit(clientKey, request, options));
+    this.#discover().catch(() => undefined);
+    return this.#call((node) => node.submit(clientKey, request, options));
   }
 
   status(jobId: string): Promise<JobStatus> {
-    return this.#ask((node) => node.status(jobId));
+    return this.#call((node) => node.status(jobId));
   }
 
   cancel(jobId: string): Promise<JobStatus> {
-    return this.#ask((node) => node.cancel(jobId));
+    return this.#call((node) => node.cancel(jobId));
   }
 
   jobs(): Promise<readonly JobStatus[]> {
-    return this.#ask((node) => node.jobs());
+    return this.#call((node) => node.jobs());
   }
 
   async members(): Promise<readonly ListedMember[]> {
-    const members = await this.#ask((node) => node.members());
+    const members = await this.#call((node) => node.members());
     this.#access.learn?.(members);
     return members;
   }
 
   async cluster(all = false): Promise<ListedCluster> {
-    const cluster = await this.#ask((node) => node.cluster(all));
+    const cluster = await this.#call((node) => node.cluster(all));
     this.#access.learn?.(cluster.members);
     return cluster;
   }
 
   retire(id: string): Promise<number> {
-    return this.#ask((node) => node.retire(id));
+    return this.#call((node) => node.retire(id));
   }
 
   revoke(name: string): ReturnType<NodeClient["revoke"]> {
-    return this.#ask((node) => node.revoke(name));
+    return this.#call((node) => node.revoke(name));
   }
 
   clearCache(results: boolean): ReturnType<NodeClient["clearCache"]> {
-    return this.#ask((node) => node.clearCache(results));
+    return this.#call((node) => node.clearCache(results));
   }
 
   sources(): Promise<ListedSources> {
-    return this.#ask((node) => node.sources());
+    return this.#call((node) => node.sources());
   }
 
-  /** Calls `onStatus` now and at every change; resolves after the terminal state. */
+  /** Calls `onStatus` immediately and on every change. Resolves when the job ends. */
   async watch(jobId: string, onStatus: (status: JobStatus) => void): Promise<void> {
-    await this.#learn();
-    await this.#ask((node) => node.watch(jobId, onStatus));
+    await this.#discover();
+    await this.#call((node) => node.watch(jobId, onStatus));
   }
 
-  /** Waits for a running job; as a preview, gives what there is of its answer now. */
+  /** Waits for a running job, or with `preview` returns its partial result immediately. */
   async result(jobId: string, preview = false): Promise<ResultOfJob> {
-    await this.#learn();
-    return await this.#ask((node) => node.result(jobId, preview));
+    await this.#discover();
+    return await this.#call((node) => node.result(jobId, preview));
   }
 
-  /** A client of another node of the cluster; the caller's to close. */
+  /** Opens a client for another node of the cluster. The caller must close it. */
   openAt(address: string): NodeCalls {
     return this.#access.open(address);
   }
@@ -138,28 +137,28 @@ export class RoamingClient {
     this.#current.close();
   }
 
-  /** A node that is the only one known must answer once: if it never did, its address is the caller's mistake. */
-  async #ask<Answer>(call: (node: NodeCalls) => Promise<Answer>): Promise<Answer> {
+  /** If the only known node has never responded, its address is probably wrong, so the call is not retried. */
+  async #call<Result>(call: (node: NodeCalls) => Promise<Result>): Promise<Result> {
     for (let failures = 0; ; failures += 1) {
       try {
-        const answer = await call(this.#current);
-        this.#hasAnswered = true;
-        return answer;
+        const result = await call(this.#current);
+        this.#hasResponded = true;
+        return result;
       } catch (error) {
-        const mayGoOn = this.#hasAnswered || this.#others.length > 0;
-        if (!isGone(error) || !mayGoOn || failures >= this.#others.length + RETRIES) throw error;
-        await this.#learning;
+        const canRetry = this.#hasResponded || this.#others.length > 0;
+        if (!shouldFailOver(error) || !canRetry || failures >= this.#others.length + RETRIES) throw error;
+        await this.#discovery;
         const elsewhere = error instanceof NodeClientError ? error.elsewhere : undefined;
-        // Of the nodes that it knows: nobody leads it anywhere else.
+        // Redirects are followed only to known members.
         if (elsewhere !== undefined && this.#others.includes(elsewhere))
           this.#others = [...new Set([elsewhere, ...this.#others])];
-        await this.#moveOn();
+        await this.#failOver();
       }
     }
   }
 
-  /** Throws when no node answers any more. */
-  async #moveOn(): Promise<void> {
+  /** Switches to a node that responds. Throws if there is none. */
+  async #failOver(): Promise<void> {
     const known = [...this.#others, this.#current.address];
     for (let tries = 0; ; tries += 1) {
       const next = await this.#access.find(known);
@@ -175,23 +174,30 @@ export class RoamingClient {
     }
   }
 
-  /** Asks for the members once. A node that cannot say them can still answer. */
-  async #learn(): Promise<void> {
-    this.#learning ??= this.#current.members().then(
+  /** Fetches the member list once. A failure is ignored, because the node may still serve the query. */
+  async #discover(): Promise<void> {
+    this.#discovery ??= this.#current.members().then(
       (members) => {
-        this.#hasAnswered = true;
+        this.#hasResponded = true;
         this.#access.learn?.(members);
         const alive = members.filter((member) => member.state === "alive" && member.grpc !== this.#current.address);
         this.#others = [...new Set([...alive.map((member) => member.grpc), ...this.#others])];
       },
       () => undefined,
     );
-    await this.#learning;
+    await this.#discovery;
   }
 }
 
-/** It comes or goes, or those who may know do not answer it: another one may reach them. */
-const ELSEWHERE: readonly (string | undefined)[] = ["LEAVING", "NOT_JOINED", "REACHED_ELSEWHERE", "JOB_UNANSWERED"];
+/**
+ * Error reasons for which another node may succeed: this one is joining or leaving, or cannot reach the nodes it needs.
+ */
+const FAILOVER_REASONS: readonly (string | undefined)[] = [
+  "LEAVING",
+  "NOT_JOINED",
+  "REACHED_ELSEWHERE",
+  "JOB_UNANSWERED",
+];
 
-const isGone = (error: unknown): boolean =>
-  error instanceof NodeClientError && (error.code === "unreachable" || ELSEWHERE.includes(error.reason));
+const shouldFailOver = (error: unknown): boolean =>
+  error instanceof NodeClientError && (error.code === "unreachable" || FAILOVER_REASONS.includes(error.reason));

@@ -53,14 +53,14 @@ test("a cluster's node needs no file: the text of the format says all", () => {
 describe("a mistake is refused with its line:", () => {
   test.each([
     ["a: [", "own.yaml:1: "],
-    ["A:\n  format: plain", "own.yaml:2: a format's name has small letters"],
-    ["a:\n  formt: x", 'own.yaml:2: "formt" is not known'],
+    ["A:\n  format: plain", "own.yaml:2: invalid format name"],
+    ["a:\n  formt: x", 'own.yaml:2: unknown key "formt"'],
     ["a:\n  samples: []", 'own.yaml:2: a has no "format"'],
     ["a:\n  format: plain", 'own.yaml:2: a needs "samples"'],
     ["a:\n  format: 're:(?<x>'\n  samples:\n    - line: x", "own.yaml:2: The format's pattern cannot be read"],
-    ["a:\n  format: 're:(?<x>a)'\n  samples:\n    - line: b", "own.yaml:4: the format does not read this line"],
+    ["a:\n  format: 're:(?<x>a)'\n  samples:\n    - line: b", "own.yaml:4: this line does not match the format"],
     ["a:\n  format: 're:(?<x>a)'\n  samples:\n    - line: a\n      expect: { x: b }", 'own.yaml:5: x is "a", not "b"'],
-    ["a:\n  format: json\n  fields:\n    time: { from: t, unit: h }\n  samples: []", 'own.yaml:4: "h" is no unit'],
+    ["a:\n  format: json\n  fields:\n    time: { from: t, unit: h }\n  samples: []", 'own.yaml:4: unknown unit "h"'],
   ])("%j", (content, message) => {
     expect(() => parseFormatsFile("own.yaml", content)).toThrow(message);
   });

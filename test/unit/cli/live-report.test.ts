@@ -69,7 +69,7 @@ describe("drawScreen", () => {
       what: "how many do not",
       rows: 3,
       note: undefined,
-      lines: ["one", "2 more lines: enlarge the window, or lower --top"],
+      lines: ["one", "2 more lines: enlarge the window or reduce --top"],
     },
     { what: "a note last", rows: 4, note: "stale", lines: ["one", "two", "stale"] },
     { what: "a note of two rows", rows: 4, note: "x".repeat(81), lines: ["one", "x".repeat(81)] },
