@@ -14,9 +14,11 @@ if (sql === undefined || file === undefined || threads === undefined) {
 }
 // Start the threads before the client loads, as the launcher does.
 const prestarted = prestartThreads(["query", sql, file, "--threads", threads], builtFile("bin"));
-const { registerPrestarted, runEmbedded } = createRequire(import.meta.url)(builtFile("bin/client.js")) as typeof client;
+const { registerPrestarted, runLocalQuery } = createRequire(import.meta.url)(
+  builtFile("bin/client.js"),
+) as typeof client;
 registerPrestarted(prestarted);
-const { stats } = await runEmbedded({
+const { stats } = await runLocalQuery({
   sql,
   files: [file],
   threads: Number(threads),

@@ -18,7 +18,7 @@ const INTRODUCTION = `# Commands
 <!-- Generated from the command definitions by npm run generate. Do not edit. -->
 
 This page lists every command and flag of \`logmr\`. \`logmr COMMAND --help\` prints the same information. See also the
-[exit codes](troubleshooting.md#exit-codes), and the settings of \`logmr-node\` in [operations](operations.md).
+[exit codes](queries.md#exit-codes), and the settings of \`logmr-node\` in [operations](operations.md).
 
 The command can be omitted: \`logmr access.log\` runs \`report\`, and \`logmr "SELECT …" access.log\` runs \`query\`.
 

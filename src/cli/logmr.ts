@@ -7,7 +7,7 @@ import { existsSync } from "node:fs";
 import { CommanderError } from "commander";
 import { safeLines } from "../base/safe-text.js";
 import { CommandError, EXIT, exitCodeOf } from "../client/exit-codes.js";
-import { isQuestion } from "./options/written-order.js";
+import { isSql } from "./options/sql-argument.js";
 import { standardError } from "./output/standard-streams.js";
 import { programWith } from "./program/client-program.js";
 import { COMMANDS } from "./program/lazy-commands.js";
@@ -33,8 +33,8 @@ function withCommand(given: readonly string[]): readonly string[] {
   const [first = ""] = given;
   if (first === "" || first.startsWith("-") || first === "help" || COMMANDS.some(({ name }) => name === first))
     return given;
-  const isFile = !isQuestion(first) && (/[./*:]/.test(first) || existsSync(first));
-  if (isQuestion(first) || (isFile && given.some(isQuestion))) return ["query", ...given];
+  const isFile = !isSql(first) && (/[./*:]/.test(first) || existsSync(first));
+  if (isSql(first) || (isFile && given.some(isSql))) return ["query", ...given];
   return isFile ? ["report", ...given] : given;
 }
 

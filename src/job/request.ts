@@ -15,6 +15,8 @@ export interface JobRequest {
   readonly continues?: JobId;
   /** Name of the format. If absent, it is detected per file. */
   readonly format?: string;
+  /** The `NAME:glob` inputs that `FROM logs` reads. Absent if the query names its inputs. */
+  readonly inputs?: readonly string[];
   /** If some of the files are access logs, the others are skipped. Absent otherwise. */
   readonly accessLogsOnly?: true;
   /** Inclusive lower bound on `time`, as Unix milliseconds. */

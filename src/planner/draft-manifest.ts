@@ -16,6 +16,7 @@ import { formatNotes } from "./format-notes.js";
 import { type ManifestDraft, stateOf } from "./manifest-state.js";
 import { type FoundInput, isReadable, lackingOf, missingFilesRefusal } from "./missing-files.js";
 import { mergeSelections, unifyFormats } from "./query-state.js";
+import { selectFiles } from "./request-files.js";
 import type { FoundFiles, SourceFile } from "./source-files.js";
 import { noFilesIn } from "./source-glob.js";
 
@@ -28,8 +29,18 @@ export function draftManifest(
 ): ManifestDraft | PlanRefusal {
   const [refusal] = inputs.flatMap((input) => missingFilesRefusal(input, job) ?? emptyRefusal(input) ?? []);
   if (refusal !== undefined) return refusal;
-  const { files: found, filesByFrom } = mergeSelections(
+  const { selections, notes: skipped } = selectFiles(
+    job.request,
     inputs.map(({ from, found: { files } }) => ({ from, files: files.filter(isReadable) })),
+    ({ source, description: { path, format, scanSize } }) => ({
+      path: `${source}:${path}`,
+      format,
+      isEmpty: scanSize === 0,
+    }),
+    (file, format) => ({ ...file, description: { ...file.description, format } }),
+  );
+  const { files: found, filesByFrom } = mergeSelections(
+    selections,
     (file) => JSON.stringify(identityOf(file)),
     (left, right) => compareFiles(identityOf(left), identityOf(right)),
   );
@@ -60,6 +71,7 @@ export function draftManifest(
   };
   const notes = new Set([
     ...inputs.flatMap((input) => holderNotes(input.found)),
+    ...skipped,
     ...formatNotes(stateOf(draft), {
       nameOf: (file) => fileName(files[file]),
       hasInvalidUtf8: () => false,

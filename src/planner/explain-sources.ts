@@ -12,6 +12,7 @@ import { compileStage } from "./compile-stage.js";
 import { counted, explanation } from "./explanation.js";
 import { decodeLookups } from "./manifest-state.js";
 import { mergeSelections, type QueryState, type Question, unifyFormats } from "./query-state.js";
+import { selectFiles } from "./request-files.js";
 import { sourceNames } from "./source-files.js";
 import { noFilesIn, sourceGlobsOf } from "./source-glob.js";
 
@@ -35,13 +36,19 @@ interface Offer {
 export function explainSources(request: Question, { files, members }: Offer, nowMs: number): ResultTable | PlanRefusal {
   const globs = sourceGlobsOf(request, sourceNames({ members }));
   if ("code" in globs) return globs;
-  const selections = globs.map((input) => {
+  const matched = globs.map((input) => {
     const { matches } = compileGlob(input.glob);
     const matching = files.filter(({ name, path }) => name === input.source && matches(path));
     return { ...input, files: preferExactMatch(input.glob, matching, ({ path }) => path) };
   });
-  const empty = selections.find((selection) => selection.files.length === 0);
+  const empty = matched.find((selection) => selection.files.length === 0);
   if (empty !== undefined) return noFilesIn(empty);
+  const { selections } = selectFiles(
+    request,
+    matched,
+    ({ path, format, bytes }) => ({ path, format: format || "plain", isEmpty: bytes === 0n }),
+    (file, format) => ({ ...file, format }),
+  );
   const { files: read, filesByFrom } = mergeSelections(selections, ({ name, path, holders }) =>
     JSON.stringify([name, path, holders]),
   );

@@ -131,10 +131,11 @@ function permittedGlobs({ request, view }: PlanJob): readonly SourceGlob[] | Pla
 /** Whether a job can reuse the files of an earlier one: it reads the same inputs the same way, and needs no more holders. */
 function canContinue({ request }: PlanJob, { request: before, semanticsVersion, lacking }: Manifest): boolean {
   const hasSameInputs = JSON.stringify(fromTextsOf(request)) === JSON.stringify(fromTextsOf(before));
+  const hasSameFilter = request.accessLogsOnly === before.accessLogsOnly;
   const hasEnoughHolders = (request.expectHolders ?? 0) <= (before.expectHolders ?? 0);
   const isCompleteEnough = lacking === undefined || request.allowIncomplete;
   const isCompatible = request.format === before.format && semanticsVersion === SEMANTICS_VERSION;
-  return hasSameInputs && hasEnoughHolders && isCompleteEnough && isCompatible;
+  return hasSameInputs && hasSameFilter && hasEnoughHolders && isCompleteEnough && isCompatible;
 }
 
 /** Plans the scan that replaces the current one. The higher `widenings` makes every node prefer the new manifest. */

@@ -14,7 +14,10 @@ import type { JobRequest } from "../job/request.js";
 import type { AnswerTable } from "../job/result.js";
 
 /** The parts of a request that determine its result. */
-export type Question = Pick<JobRequest, "sql" | "also" | "format" | "sinceMs" | "untilMs" | "timeZone" | "lookups">;
+export type Question = Pick<
+  JobRequest,
+  "sql" | "also" | "format" | "sinceMs" | "untilMs" | "timeZone" | "lookups" | "inputs" | "accessLogsOnly"
+>;
 
 /** Maps the text of each FROM clause to the indexes of the files that it selects. */
 export type FilesByFrom = ReadonlyMap<string, readonly number[]>;

@@ -5,6 +5,9 @@ import { sourcesOfQuery } from "../engine/sql/compile-query.js";
 import { nearestName } from "../engine/sql/nearest-name.js";
 import type { Question } from "./query-state.js";
 
+/** Each input is a separate request to the holders of its source. */
+const MAX_INPUTS = 64;
+
 export interface SourceGlob {
   /** The text of the FROM clause, `source:glob`. */
   readonly from: string;
@@ -13,16 +16,22 @@ export interface SourceGlob {
 }
 
 /** Returns the distinct texts of the FROM clauses, except tables sent with the request. Throws a QueryError. */
-export const fromTextsOf = ({ sql, lookups = [] }: Question): readonly (string | null)[] =>
-  sourcesOfQuery(sql).filter((from) => !lookups.some(({ name }) => name === from));
+export const fromTextsOf = ({ sql, lookups = [], inputs }: Question): readonly (string | null)[] =>
+  inputs ?? sourcesOfQuery(sql).filter((from) => !lookups.some(({ name }) => name === from));
 
 /** Resolves each FROM clause against the `known` sources. Throws a QueryError for a syntax error. */
 export function sourceGlobsOf(request: Question, known: readonly string[]): readonly SourceGlob[] | PlanRefusal {
   const offered = known.length === 0 ? "this cluster offers no sources yet" : `it offers ${known.join(", ")}`;
+  if (request.inputs !== undefined && (request.inputs.length > MAX_INPUTS || sourcesOfQuery(request.sql)[0] !== null)) {
+    return {
+      code: "invalid-argument",
+      message: `a job takes up to ${MAX_INPUTS} inputs, and must read them FROM logs`,
+    };
+  }
   const globs: SourceGlob[] = [];
   for (const from of fromTextsOf(request)) {
     const separator = from?.indexOf(":") ?? -1;
-    if (from === null || separator < 1 || separator === from.length - 1) {
+    if (from === null || separator < 1) {
       const message = `a cluster query needs FROM 'NAME:glob', such as 'web:**/*.log'; ${offered}`;
       return { code: "invalid-argument", message };
     }
@@ -32,7 +41,7 @@ export function sourceGlobsOf(request: Question, known: readonly string[]): read
       const hint = nearest === undefined ? offered : `did you mean "${nearest}"? ${offered}`;
       return { code: "source-unknown", message: `no node offers a source "${source}"; ${hint}` };
     }
-    globs.push({ from, source, glob: from.slice(separator + 1) });
+    globs.push({ from, source, glob: from.slice(separator + 1) || "**" });
   }
   return globs;
 }

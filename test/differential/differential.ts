@@ -6,7 +6,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { runEmbedded } from "../../src/client/local/embedded.js";
+import { runLocalQuery } from "../../src/client/local/local-query.js";
 import { RandomStream } from "../sim/random-stream.js";
 import { differenceOf } from "./compare-tables.js";
 import type { DuckDb } from "./duckdb.js";
@@ -106,7 +106,7 @@ export class Differential {
   }
 
   async #ask(log: GeneratedLog, sql: string): Promise<Answer> {
-    const { table } = await runEmbedded({ sql, files: [this.logPath], format: log.format, threads: 1 });
+    const { table } = await runLocalQuery({ sql, files: [this.logPath], format: log.format, threads: 1 });
     const { lines, unparsed } = table.counters;
     return { rows: table.rows, lines, unparsed };
   }

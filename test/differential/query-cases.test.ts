@@ -7,7 +7,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { packageRoot } from "../../src/base/package-root.js";
-import { runEmbedded } from "../../src/client/local/embedded.js";
+import { runLocalQuery } from "../../src/client/local/local-query.js";
 import { differenceOf } from "./compare-tables.js";
 import { DuckDb, installedDuckDb } from "./duckdb.js";
 import type { Cell } from "./generated-log.js";
@@ -96,7 +96,7 @@ describe.skipIf(MISSING !== "")(`the expected tables of the query cases${MISSING
 
   it.each(CASES)("$title", async ({ title, sql }) => {
     const file = join(FOLDER, "inputs/shop.log");
-    const { table } = await runEmbedded({ sql, files: [file], format: "combined", threads: 1 });
+    const { table } = await runLocalQuery({ sql, files: [file], format: "combined", threads: 1 });
     let problem: string | undefined;
     try {
       const theirs = await judge.query(withFrom(sql));

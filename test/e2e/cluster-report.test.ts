@@ -153,8 +153,3 @@ test("a report that may lack a node is of the others throughout, and says so", a
   const nodes = panels.find(({ id }: { id: string }) => id === "nodes");
   expect(nodes.rows).toMatchObject([{ label: "web-1", hits: summary.requests }]);
 });
-
-test("a report of a cluster wants one source", async () => {
-  const { code, stderr } = await runClient(["report", "--node", node, "web:a", "web:b"]);
-  expect({ code, stderr }).toMatchObject({ code: 2, stderr: expect.stringMatching(/name one source/) });
-});

@@ -2,7 +2,7 @@ import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { DEFAULT_LOG_OPTIONS, generateLog } from "../../scripts/generate/log/log-generator.js";
-import { runEmbedded } from "../../src/client/local/embedded.js";
+import { runLocalQuery } from "../../src/client/local/local-query.js";
 import { NodeClient, NodeClientError } from "../../src/client/remote/node-client.js";
 import { encodeResult } from "../../src/cluster/job/result-codec.js";
 import { tokenize } from "../../src/engine/sql/parsing/tokens.js";
@@ -73,7 +73,7 @@ async function embeddedAnswers(directory: string, queries: readonly string[]): P
   const answers: string[] = [];
   for (const sql of queries) {
     const question = { sql: fromFiles(sql, `${directory}/*.log`), files: [], format: "combined", ...zoneOf(sql) };
-    const { table } = await runEmbedded(question);
+    const { table } = await runLocalQuery(question);
     answers.push(textOf(table));
   }
   return answers;

@@ -2,7 +2,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { DEFAULT_LOG_OPTIONS, generateLog } from "../../scripts/generate/log/log-generator.js";
-import { runEmbedded } from "../../src/client/local/embedded.js";
+import { runLocalQuery } from "../../src/client/local/local-query.js";
 import { NodeClient } from "../../src/client/remote/node-client.js";
 import { DEFAULT_DEADLINE_MS, DEFAULT_MAX_RESULT_BYTES } from "../../src/job/request.js";
 import type { ResultTable } from "../../src/job/result.js";
@@ -60,7 +60,7 @@ test("LIMIT without ORDER BY reads no more of a cluster's files than it needs, a
     ["SELECT url FROM '*.log' LIMIT 0", 0],
   ];
   for (const [index, [sql, lines]] of cases.entries()) {
-    const { table } = await runEmbedded({ sql: sql.replace("*.log", `${logs}/*.log`), files: [] });
+    const { table } = await runLocalQuery({ sql: sql.replace("*.log", `${logs}/*.log`), files: [] });
     for (const answer of await ask(sql, `case ${index}`)) {
       expect(answer.rows).toEqual(table.rows);
       expect(answer.counters.lines).toBe(lines);

@@ -2,7 +2,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { DEFAULT_LOG_OPTIONS, generateLog } from "../../scripts/generate/log/log-generator.js";
-import { runEmbedded } from "../../src/client/local/embedded.js";
+import { runLocalQuery } from "../../src/client/local/local-query.js";
 import { NodeClient } from "../../src/client/remote/node-client.js";
 import { RoamingClient } from "../../src/client/remote/roaming-client.js";
 import { encodeResult } from "../../src/cluster/job/result-codec.js";
@@ -79,7 +79,7 @@ const textOf = (table: AnswerTable): string =>
   Buffer.from(encodeResult({ ...table, counters: NO_COUNTERS })).toString();
 
 const embeddedAnswer = async (number: number): Promise<string> =>
-  textOf((await runEmbedded({ sql: question(number).replace("{files}", `'${logs}/*.log'`), files: [] })).table);
+  textOf((await runLocalQuery({ sql: question(number).replace("{files}", `'${logs}/*.log'`), files: [] })).table);
 
 async function kill(index: number): Promise<void> {
   nodes[index]?.process.kill("SIGKILL");

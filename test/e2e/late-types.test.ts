@@ -3,7 +3,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { runEmbedded } from "../../src/client/local/embedded.js";
+import { runLocalQuery } from "../../src/client/local/local-query.js";
 import { NodeClient } from "../../src/client/remote/node-client.js";
 import { DEFAULT_DEADLINE_MS, DEFAULT_MAX_RESULT_BYTES } from "../../src/job/request.js";
 import { eventually, type NodeProcess, Processes, runClient } from "./node-process.js";
@@ -68,7 +68,7 @@ test("a node that dies while the job begins anew changes nothing", async () => {
     return seen === nodes.length ? { found: seen, seen } : { seen };
   });
   const sql = "SELECT host, sum(took) AS total, max(n) AS last GROUP BY host ORDER BY host";
-  const { table: right } = await runEmbedded({ sql: over(sql, `${logs}/*`), files: [] });
+  const { table: right } = await runLocalQuery({ sql: over(sql, `${logs}/*`), files: [] });
 
   const limits = { deadlineMs: DEFAULT_DEADLINE_MS, maxResultBytes: DEFAULT_MAX_RESULT_BYTES };
   const request = { sql: over(sql, "app:*"), allowIncomplete: false, durability: 2, ...limits };

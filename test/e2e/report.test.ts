@@ -220,7 +220,13 @@ describe("logmr report", () => {
         line: 5,
         message: /unknown key "charts"; a panel has title, sql/,
       },
-      { what: "a chart", from: "table", to: "pie", line: 5, message: /unknown chart "pie"; the charts are bars, table/ },
+      {
+        what: "a chart",
+        from: "table",
+        to: "pie",
+        line: 5,
+        message: /unknown chart "pie"; the charts are bars, table/,
+      },
       { what: "YAML", from: "- title: Latest", to: "- title: Latest: one", line: 3, message: /Nested mappings/ },
     ])("refuses a mistake in $what, and says where it is", ({ from, to, line, message }) => {
       const { status, stdout, stderr } = reportWith(PANELS.replace(from, to));

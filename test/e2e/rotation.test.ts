@@ -17,7 +17,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { runEmbedded } from "../../src/client/local/embedded.js";
+import { runLocalQuery } from "../../src/client/local/local-query.js";
 import { NodeClient } from "../../src/client/remote/node-client.js";
 import { DEFAULT_DEADLINE_MS, DEFAULT_MAX_RESULT_BYTES } from "../../src/job/request.js";
 import { type NodeProcess, Processes } from "./node-process.js";
@@ -69,7 +69,7 @@ async function askNode(folder: string): Promise<bigint> {
 
 async function askFiles(folder: string): Promise<bigint> {
   const files = [join(root, folder, "access.log*")];
-  const { table } = await runEmbedded({ sql: "SELECT count(*)", files, format: "plain", threads: 1 });
+  const { table } = await runLocalQuery({ sql: "SELECT count(*)", files, format: "plain", threads: 1 });
   return table.rows[0]?.[0] as bigint;
 }
 

@@ -3,7 +3,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { runEmbedded } from "../../src/client/local/embedded.js";
+import { runLocalQuery } from "../../src/client/local/local-query.js";
 import { NodeClient } from "../../src/client/remote/node-client.js";
 import { DEFAULT_DEADLINE_MS, DEFAULT_MAX_RESULT_BYTES } from "../../src/job/request.js";
 import { mmdbFile } from "../mmdb-file.js";
@@ -76,7 +76,7 @@ test("A node that dies between two parts changes nothing", async () => {
   const sql =
     "SELECT host, count(*) AS n FROM logs WHERE took > (SELECT avg(took) FROM logs) GROUP BY host " +
     "UNION ALL SELECT 'all', count(*) FROM logs WHERE took IN (SELECT max(took) FROM logs) ORDER BY host";
-  const { table: right } = await runEmbedded({ sql: over(sql, `${logs}/*`), files: [] });
+  const { table: right } = await runLocalQuery({ sql: over(sql, `${logs}/*`), files: [] });
 
   const limits = { deadlineMs: DEFAULT_DEADLINE_MS, maxResultBytes: DEFAULT_MAX_RESULT_BYTES };
   const request = { sql: over(sql, "app:*"), allowIncomplete: false, durability: 2, ...limits };

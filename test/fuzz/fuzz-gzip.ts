@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gunzipSync, gzipSync } from "node:zlib";
-import { runEmbedded } from "../../src/client/local/embedded.js";
+import { runLocalQuery } from "../../src/client/local/local-query.js";
 import { stepOf } from "../../src/sources/known-bytes.js";
 import { expectSame, FuzzError, unlessRefused } from "./check.js";
 import type { FuzzTarget } from "./fuzz.js";
@@ -40,7 +40,7 @@ export const GZIP: FuzzTarget = {
       writeFileSync(file, bytes);
       const isGzip = bytes[0] === 0x1f && bytes[1] === 0x8b;
       const expected = isGzip ? linesOf(bytes) : undefined;
-      const { table } = await runEmbedded({ sql: "SELECT count(*)", files: [file], format: "plain", threads: 1 });
+      const { table } = await runLocalQuery({ sql: "SELECT count(*)", files: [file], format: "plain", threads: 1 });
       if (isGzip) expectSame("lines", Number(table.rows[0]?.[0]), expected, bytes);
     } catch (error) {
       if (!(error instanceof Error) || !["InputError", "ScanError"].includes(error.name)) throw error;

@@ -1,7 +1,7 @@
 /** Runs every case of the `*.sql` files here, embedded, on the kernels; `read-cases.ts` says what they look like. */
 
 import { describe, expect, it } from "vitest";
-import { runEmbedded } from "../../src/client/local/embedded.js";
+import { runLocalQuery } from "../../src/client/local/local-query.js";
 import { plainText } from "../../src/engine/finish/cell-text.js";
 import { QueryError } from "../../src/engine/sql/query-error.js";
 import type { ResultTable } from "../../src/job/result.js";
@@ -16,7 +16,7 @@ function tableText({ columns, rows }: ResultTable): string {
 
 async function outcomeOf(sql: string, file: string): Promise<string> {
   try {
-    return tableText((await runEmbedded({ sql, files: [file], format: "combined", threads: 1 })).table);
+    return tableText((await runLocalQuery({ sql, files: [file], format: "combined", threads: 1 })).table);
   } catch (error) {
     if (error instanceof QueryError) return `error ${error.code}\n${error.message}`;
     throw error;

@@ -2,7 +2,7 @@
 
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { runEmbedded } from "../../../src/client/local/embedded.js";
+import { runLocalQuery } from "../../../src/client/local/local-query.js";
 import { encodeResult } from "../../../src/cluster/job/result-codec.js";
 import { type AnswerTable, NO_COUNTERS } from "../../../src/job/result.js";
 import type { Query } from "./queries.js";
@@ -36,7 +36,7 @@ export class Oracle {
   }
 
   async #runQuery(query: Query, files: readonly string[]): Promise<string> {
-    const { table } = await runEmbedded({ sql: query.sql.replace("{from}", "logs"), files });
+    const { table } = await runLocalQuery({ sql: query.sql.replace("{from}", "logs"), files });
     return textOf(table, query);
   }
 }

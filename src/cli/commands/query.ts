@@ -20,7 +20,7 @@ import {
   INPUTS_HELP,
   type QueryFlags,
 } from "../options/query-options.js";
-import { questionFirst } from "../options/written-order.js";
+import { separateQuery } from "../options/sql-argument.js";
 import { nodeOption } from "../output/listing.js";
 import { checkNotRead, writeOutputFile } from "../output/output-file.js";
 import { defaultFormat, type OutputFormat, printTable, tableBlocks } from "../output/print-table.js";
@@ -61,7 +61,7 @@ export function queryCommand(): Command {
 }
 
 async function runQuery(first: string, others: readonly string[], flags: Flags): Promise<void> {
-  const [sql, inputs] = questionFirst(first, others);
+  const [sql, inputs] = separateQuery(first, others);
   const startedMs = monotonicMs();
   if (inputs.length === 0 && existsSync(sql)) {
     const problem = `"${sql}" is a file, but a query is expected first: logmr query "SELECT …" ${shellWord(sql)}`;

@@ -23,7 +23,7 @@ import { printResult } from "./result.js";
 export function submitCommand(): Command {
   const command = new Command("submit")
     .argument("<sql>", "a SELECT statement; without FROM, it reads the inputs")
-    .argument("[inputs...]", "a cluster source: web:, web:access*")
+    .argument("[inputs...]", "cluster sources, such as web: or web:access.log")
     .action(runSubmit);
   addNoteOptions(addSqlOptions(command)).option("--wait", "wait for the job and print its result instead of its ID");
   return addJobOptions(command.addOption(nodeOption()));

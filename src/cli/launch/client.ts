@@ -4,7 +4,7 @@ import { type PrestartedThreads, registerPrestarted } from "../../runtime/presta
 import { runClient } from "../logmr.js";
 
 export { answerCaller } from "../../client/library/answer-caller.js";
-export { runEmbedded } from "../../client/local/embedded.js";
+export { runLocalQuery } from "../../client/local/local-query.js";
 export { registerPrestarted };
 
 /** Time allowed for cleanup, such as closing files and stopping threads, after a command has finished. */

@@ -35,7 +35,8 @@ export interface QueryFlags extends TimeFlags {
   readonly priority?: JobPriority;
 }
 
-export const INPUTS_HELP = 'files, directories, globs, "-" for standard input, or a cluster source: web:, web:access*';
+export const INPUTS_HELP =
+  'files, directories, globs, "-" for standard input, or cluster sources such as web: or web:access.log';
 
 const MAX_THREADS = 256;
 const MAX_REPLICAS = 16;

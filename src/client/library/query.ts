@@ -1,8 +1,8 @@
 /** `import { query } from "logmr"`: the library equivalent of `logmr query`. */
 
 import { EXIT } from "../exit-codes.js";
-import { QueryProcess } from "./answering-process.js";
 import { LogmrError } from "./logmr-error.js";
+import { QueryProcess } from "./query-process.js";
 import type { Answer, Column, QueryOptions, Row, Summary, Value } from "./types.js";
 
 export { LogmrError } from "./logmr-error.js";

@@ -12,10 +12,11 @@ import { availableCpus } from "../../runtime/cgroup-limits.js";
 import { processClock } from "../../runtime/clock.js";
 import { scanSourceOf } from "../../sources/local/inputs.js";
 import { selectAccessLogs } from "./access-logs.js";
-import { type EmbeddedOptions, readLookups } from "./embedded.js";
+import type { LocalQueryOptions } from "./local-options.js";
+import { readLookups } from "./local-query.js";
 
 /** Returns a table of steps. Reads only the start of each file, to detect its format. */
-export async function explainEmbedded(options: EmbeddedOptions): Promise<ResultTable> {
+export async function explainLocalQuery(options: LocalQueryOptions): Promise<ResultTable> {
   const { inputs: found, sources: ofEach } = await inspectQuery(options, { format: options.format });
   const inputs = options.accessLogsOnly ? selectAccessLogs(found, options.format).logs : found;
   const lookups = await readLookups([options.sql], tablesOfQuery(options.sql));

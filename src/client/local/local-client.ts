@@ -8,15 +8,16 @@ import { stateOfInputs } from "../../sources/local/inputs.js";
 import { STDIN } from "../../sources/stdin-reader.js";
 import { CommandError, EXIT } from "../exit-codes.js";
 import type { ClientOptions, DetectedFile, QueryClient, QueryRequest, QueryResult, Snapshot } from "../query-client.js";
-import { askEmbedded, type EmbeddedOptions } from "./embedded.js";
-import type { KeptGroups } from "./kept-groups.js";
+import type { GroupCache } from "./group-cache.js";
+import type { LocalQueryOptions } from "./local-options.js";
+import { streamLocalQuery } from "./local-query.js";
 
 export class LocalQueryClient implements QueryClient {
   readonly node = undefined;
   readonly #options: ClientOptions;
   #files: readonly string[];
   /** Set by the first {@link poll}. */
-  #followed: { readonly logs: FollowedLogs; readonly kept: KeptGroups } | undefined;
+  #followed: { readonly logs: FollowedLogs; readonly kept: GroupCache } | undefined;
 
   constructor(options: ClientOptions) {
     this.#options = options;
@@ -26,7 +27,7 @@ export class LocalQueryClient implements QueryClient {
   async query<Output>(request: QueryRequest, consume: (result: QueryResult) => Promise<Output>): Promise<Output> {
     const { observer, maxResultBytes } = this.#options;
     try {
-      return await askEmbedded(this.#optionsFor(request), (result) => {
+      return await streamLocalQuery(this.#optionsFor(request), (result) => {
         observer?.onIdle?.();
         if (maxResultBytes !== undefined && exceedsEncoded(result.table, maxResultBytes)) {
           throw new CommandError(EXIT.failed, tooLargeMessage(maxResultBytes));
@@ -39,8 +40,8 @@ export class LocalQueryClient implements QueryClient {
   }
 
   async explain(request: QueryRequest): Promise<ResultTable> {
-    const { explainEmbedded } = await import("./explain.js");
-    return await explainEmbedded(this.#optionsFor(request));
+    const { explainLocalQuery } = await import("./explain.js");
+    return await explainLocalQuery(this.#optionsFor(request));
   }
 
   async detect(): Promise<readonly DetectedFile[]> {
@@ -63,13 +64,13 @@ export class LocalQueryClient implements QueryClient {
     }
     this.#followed ??= {
       logs: new (await import("../../sources/local/followed-logs.js")).FollowedLogs(inputs),
-      kept: new (await import("./kept-groups.js")).KeptGroups(),
+      kept: new (await import("./group-cache.js")).GroupCache(),
     };
     this.#files = this.#followed.logs.files();
     return await stateOfInputs(this.#files);
   }
 
-  #optionsFor({ writing, ...request }: QueryRequest): EmbeddedOptions {
+  #optionsFor({ writing, ...request }: QueryRequest): LocalQueryOptions {
     const { format, accessLogsOnly, allowIncomplete, threads, memoryBytes, maxResultBytes, observer } = this.#options;
     return {
       ...request,

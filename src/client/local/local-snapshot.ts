@@ -12,21 +12,21 @@ import { withWholeLines } from "../../sources/local/whole-lines.js";
 import { STDIN } from "../../sources/stdin-reader.js";
 import type { BufferedQuery, ClientOptions, Snapshot } from "../query-client.js";
 import { selectAccessLogs } from "./access-logs.js";
-import { runEmbedded } from "./embedded.js";
-import type { KeptGroups } from "./kept-groups.js";
+import type { GroupCache } from "./group-cache.js";
+import { runLocalQuery } from "./local-query.js";
 import { withSpooledInput } from "./spooled-input.js";
 
 /** `kept` is given when the files are followed as they grow. Standard input is copied to a temporary file. */
 export async function withLocalSnapshot<Output>(
   options: ClientOptions,
-  kept: KeptGroups | undefined,
+  kept: GroupCache | undefined,
   use: (snapshot: Snapshot) => Promise<Output>,
 ): Promise<Output> {
   const run = async (spooled: string): Promise<Output> => await use(await takeSnapshot(options, kept, spooled));
   return options.inputs.includes(STDIN) ? await withSpooledInput(run) : await run(STDIN);
 }
 
-async function takeSnapshot(options: ClientOptions, kept: KeptGroups | undefined, spooled: string): Promise<Snapshot> {
+async function takeSnapshot(options: ClientOptions, kept: GroupCache | undefined, spooled: string): Promise<Snapshot> {
   const { format, memoryBytes, observer, threads = availableCpus() } = options;
   const files = options.inputs.map((name) => (name === STDIN ? spooled : name));
   const nameOfFile = (path: string): string => (path === spooled ? STDIN : path);
@@ -39,7 +39,7 @@ async function takeSnapshot(options: ClientOptions, kept: KeptGroups | undefined
   const texts = logs.map((input) => textOfInput(input, formatOfInput(input, Date.now(), format)));
   const common = { files, ...definedOnly({ format, memoryBytes }) };
   const overPart = (part: readonly InputFile[]): BufferedQuery => {
-    return (request) => runEmbedded({ ...request, ...common, inputs: part, threads: 1 });
+    return (request) => runLocalQuery({ ...request, ...common, inputs: part, threads: 1 });
   };
   const firstLog = logs.find(({ sample }) => sample.length > 0);
   return {
@@ -60,7 +60,7 @@ async function takeSnapshot(options: ClientOptions, kept: KeptGroups | undefined
     peek: overPart(firstLog === undefined ? logs : [firstLog]),
     async query(request) {
       const all = { ...request, ...common, inputs: logs, threads, kept };
-      const running = runEmbedded({ ...all, ...definedOnly({ onProgress: observer?.onProgress }) });
+      const running = runLocalQuery({ ...all, ...definedOnly({ onProgress: observer?.onProgress }) });
       const { leftOut, ...result } = await running.finally(() => observer?.onIdle?.());
       const first = leftOut?.first && { ...leftOut.first, path: nameOfFile(leftOut.first.path) };
       return {

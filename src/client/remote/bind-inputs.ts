@@ -1,18 +1,19 @@
+import type { JobRequest } from "../../job/request.js";
 import { CommandError, EXIT } from "../exit-codes.js";
 
-/** Returns the source that input arguments name, as FROM would: `web:` is short for `web:**`. */
-export function sourceOfInputs([source = "", other]: readonly string[]): string {
-  if (other === undefined) return source.replace(/^[^:]+:$/, "$&**");
-  const advice = "name one source, and select its files with a glob such as 'web:{access,api}.log'";
-  throw new CommandError(EXIT.usage, `a cluster query takes one input argument; ${advice}`);
-}
+/** Expands `web:` to `web:**`. */
+export const sourceOfInput = (input: string): string => input.replace(/^[^:]+:$/, "$&**");
 
-/** Makes a query read the source in the input arguments. Without arguments, the parser is not loaded. */
-export async function bindInputs(sql: string, inputs: readonly string[]): Promise<string> {
-  if (inputs.length === 0) return sql;
+/**
+ * Makes a query read the input arguments. A single input is written into the SQL, which keeps job listings readable and
+ * works with older nodes. Without arguments, the parser is not loaded.
+ */
+export async function bindInputs(sql: string, inputs: readonly string[]): Promise<Pick<JobRequest, "sql" | "inputs">> {
+  const [first, second] = inputs;
+  if (first === undefined) return { sql };
   const { bindSource, sourcesOfQuery } = await import("../../engine/sql/compile-query.js");
   const [from = null] = sourcesOfQuery(sql);
-  if (from === null) return bindSource(sql, sourceOfInputs(inputs));
+  if (from === null) return second === undefined ? { sql: bindSource(sql, sourceOfInput(first)) } : { sql, inputs };
   const problem = `the query reads FROM '${from}', but inputs are given too`;
   throw new CommandError(EXIT.usage, `${problem}; use FROM logs, or omit the inputs`);
 }

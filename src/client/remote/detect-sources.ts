@@ -2,7 +2,7 @@ import { compileGlob, preferExactMatch } from "../../base/glob.js";
 import { nameList } from "../../base/name-list.js";
 import { shortName } from "../../engine/formats/formats.js";
 import type { ClientOptions, DetectedFile } from "../query-client.js";
-import { sourceOfInputs } from "./bind-inputs.js";
+import { sourceOfInput } from "./bind-inputs.js";
 import { runJob } from "./jobs.js";
 import type { RoamingClient } from "./roaming-client.js";
 
@@ -15,7 +15,7 @@ export async function detectSources(client: RoamingClient, options: ClientOption
   const { files, omitted } = await client.sources();
   if (omitted > 0) options.observer?.onNote?.(`the cluster's listing is truncated: ${omitted} files are not checked`);
   const detected: DetectedFile[] = [];
-  for (const source of options.inputs.map((input) => sourceOfInputs([input]))) {
+  for (const source of options.inputs.map(sourceOfInput)) {
     // Fails like any query if the source is unknown, no file matches, or a node is missing.
     await run(source, "SELECT _file LIMIT 1");
     const [name, glob] = [source.slice(0, source.indexOf(":")), source.slice(source.indexOf(":") + 1)];

@@ -5,9 +5,13 @@ import type { JobStatus } from "../../job/status.js";
 import type { LeftOut, QueryResult } from "../query-client.js";
 import type { ResultOfJob } from "./node-client.js";
 
-export async function queryResultOf({ table, status }: ResultOfJob): Promise<QueryResult<ResultTable>> {
+export async function queryResultOf(
+  { table, status }: ResultOfJob,
+  inputs: readonly string[] = [],
+): Promise<QueryResult<ResultTable>> {
   return {
     ...(await warningsOf(status, table.counters)),
+    ...(inputs.length === 0 ? {} : { patterns: inputs }),
     table,
     also: (table.also ?? []).map((other) => ({ table: other, groups: other.groups ?? 0 })),
     status,
@@ -26,6 +30,6 @@ export async function warningsOf(
   // Most jobs have no unparsed lines, so the parser is loaded only here.
   const { readsUnparsed: isOfUnparsed, sourcesOfQuery } = await import("../../engine/sql/compile-query.js");
   const leftOut = { unparsed, ...(lines === undefined ? {} : { lines }), first: undefined };
-  const patterns = sourcesOfQuery(status.sql).flatMap((from) => from ?? []);
+  const patterns = sourcesOfQuery(status.sql).flatMap((from) => from ?? status.sources.map((name) => `${name}:`));
   return { notes, leftOut: isOfUnparsed(status.sql) ? undefined : leftOut, patterns };
 }

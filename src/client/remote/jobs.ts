@@ -25,13 +25,12 @@ const EXIT_AFTER_INTERRUPT = 130;
 export async function jobRequestOf(options: ClientOptions, query: JobQuery): Promise<JobRequest> {
   const { format, durability, expectHolders, priority } = options;
   const { also = [], title, continues, sinceMs, untilMs, timeZone } = query;
-  const sql = await bindInputs(query.sql, options.inputs);
   return {
-    sql,
+    ...(await bindInputs(query.sql, options.inputs)),
     ...definedOnly({ format, durability, expectHolders, priority, title, continues, sinceMs, untilMs, timeZone }),
     ...(also.length === 0 ? {} : { also }),
     ...(options.accessLogsOnly === true ? { accessLogsOnly: true } : {}),
-    ...(await lookupsOf([sql, ...also])),
+    ...(await lookupsOf([query.sql, ...also])),
     allowIncomplete: options.allowIncomplete ?? false,
     deadlineMs: options.deadlineMs ?? DEFAULT_DEADLINE_MS,
     maxResultBytes: options.maxResultBytes ?? DEFAULT_MAX_RESULT_BYTES,

@@ -12,7 +12,7 @@ const MAX_LOOKUP_BYTES = 2 * MIB;
 /** Reads the tables that the queries need. Most need none, and a quick check avoids loading the parser for them. */
 export async function lookupsOf(queries: readonly string[]): Promise<Pick<JobRequest, "lookups">> {
   if (!queries.some((sql) => /\bjoin\b|\bcountry\b/i.test(sql))) return {};
-  const { readLookups } = await import("../local/embedded.js");
+  const { readLookups } = await import("../local/local-query.js");
   const { lookupsOfQuery } = await import("../../engine/sql/compile-query.js");
   const tables = await readLookups(queries, [...new Set(queries.flatMap(lookupsOfQuery))]);
   const lookups = [...tables].map(([name, table]) => ({ name, table: Buffer.from(encodeResult(table)).toString() }));

@@ -24,7 +24,7 @@ export class RemoteQueryClient implements QueryClient {
       const job = await runJob(client, this.#options, request);
       const members = this.#options.countsThreads === true ? await client.members() : [];
       const workers = members.filter(({ name }) => job.status.nodes.includes(name));
-      const { stats, ...rest } = await queryResultOf(job);
+      const { stats, ...rest } = await queryResultOf(job, this.#options.inputs);
       return { ...rest, stats: { ...stats, threads: workers.reduce((sum, { threads }) => sum + threads, 0) } };
     });
     return await consume(result);

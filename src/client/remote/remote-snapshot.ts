@@ -3,7 +3,6 @@
 import type { JobRequest } from "../../job/request.js";
 import { CommandError, EXIT } from "../exit-codes.js";
 import type { BufferedQuery, ClientOptions, Snapshot } from "../query-client.js";
-import { sourceOfInputs } from "./bind-inputs.js";
 import { queryResultOf } from "./job-result.js";
 import { type JobQuery, runJob } from "./jobs.js";
 import type { ResultOfJob } from "./node-client.js";
@@ -13,7 +12,7 @@ import type { RoamingClient } from "./roaming-client.js";
 const MAX_TITLE_SOURCE = 72;
 
 export async function remoteSnapshot(client: RoamingClient, options: ClientOptions, label: string): Promise<Snapshot> {
-  const source = sourceOfInputs(options.inputs);
+  const source = options.inputs.join(" ");
   const title = `${label} of ${source.length > MAX_TITLE_SOURCE ? `${source.slice(0, MAX_TITLE_SOURCE)}…` : source}`;
   let previous: Pick<JobRequest, "continues"> = {};
   const run = async (request: JobQuery): Promise<ResultOfJob> => {
@@ -23,7 +22,7 @@ export async function remoteSnapshot(client: RoamingClient, options: ClientOptio
     const problem = `the node at ${client.address} runs an older version, which cannot combine queries in one job`;
     throw new CommandError(EXIT.failed, `${problem}; upgrade it`);
   };
-  const query: BufferedQuery = async (request) => await queryResultOf(await run(request));
+  const query: BufferedQuery = async (request) => await queryResultOf(await run(request), options.inputs);
   const { table, status } = await run({ sql: "SELECT * FROM logs LIMIT 1" });
   return {
     names: options.inputs,

@@ -7,8 +7,9 @@ import { gzipSync } from "node:zlib";
 import fc from "fast-check";
 import { afterAll, describe, expect, it } from "vitest";
 import { DEFAULT_LOG_OPTIONS, generateLog } from "../../../scripts/generate/log/log-generator.js";
-import { type EmbeddedOptions, runEmbedded } from "../../../src/client/local/embedded.js";
-import { KeptGroups } from "../../../src/client/local/kept-groups.js";
+import { GroupCache } from "../../../src/client/local/group-cache.js";
+import type { LocalQueryOptions } from "../../../src/client/local/local-options.js";
+import { runLocalQuery } from "../../../src/client/local/local-query.js";
 
 const directory = mkdtempSync(join(tmpdir(), "logmr-kept-"));
 afterAll(() => rmSync(directory, { recursive: true }));
@@ -69,9 +70,9 @@ const CASES = [
   },
 ];
 
-async function answerOf(options: EmbeddedOptions) {
+async function answerOf(options: LocalQueryOptions) {
   try {
-    const { table, also, leftOut } = await runEmbedded({ threads: 1, ...options });
+    const { table, also, leftOut } = await runLocalQuery({ threads: 1, ...options });
     return { table, also, leftOut };
   } catch (error) {
     return String(error);
@@ -88,7 +89,7 @@ describe.each(CASES)("$name", ({ text: written, asked }) => {
 
   it("are answered as if all was read again", async () => {
     const property = fc.asyncProperty(fc.array(step, { minLength: 3, maxLength: 6 }), async (steps) => {
-      const [log, kept] = [newLog(), new KeptGroups()];
+      const [log, kept] = [newLog(), new GroupCache()];
       let end = text.indexOf("\n", 2000) + 1;
       writeFileSync(log, text.subarray(0, end));
       for (const { kind, bytes } of [{ kind: "nothing", bytes: 0 }, ...steps]) {
@@ -111,7 +112,7 @@ describe("kept groups", () => {
   const text = generated("combined", 40_000);
   const half = text.indexOf("\n", text.length / 2) + 1;
 
-  async function isReadWhole(options: EmbeddedOptions): Promise<boolean> {
+  async function isReadWhole(options: LocalQueryOptions): Promise<boolean> {
     let isRead = false;
     const answer = await answerOf({ ...options, onProgress: () => (isRead = true) });
     expect(answer).toEqual(await answerOf({ ...options, kept: undefined }));
@@ -119,7 +120,7 @@ describe("kept groups", () => {
   }
 
   it("spare reading a log and its packed predecessor again, until nobody asks for them", async () => {
-    const [log, kept] = [newLog(), new KeptGroups()];
+    const [log, kept] = [newLog(), new GroupCache()];
     writeFileSync(`${log}.1.gz`, gzipSync(text.subarray(0, half)));
     writeFileSync(log, text.subarray(half));
     const options = { ...OF_REQUESTS, files: [`${log}.1.gz`, log], kept, threads: 2 };
@@ -134,7 +135,7 @@ describe("kept groups", () => {
   });
 
   it("are given up once they outgrow the memory", async () => {
-    const [log, kept] = [newLog(), new KeptGroups()];
+    const [log, kept] = [newLog(), new GroupCache()];
     const sql = "SELECT _raw || _raw || _raw || _raw AS k, count(*) GROUP BY 1 ORDER BY 1 LIMIT 3";
     const options = { sql, files: [log], kept, memoryBytes: 16 * 2 ** 20 };
     const first = text.indexOf("\n", 5000) + 1;

@@ -21,8 +21,5 @@ it("is one line in a pipe", () => {
   const stream = { write: (text: string) => written.push(text) };
   new WaitingNote(stream).show([five]);
   new WaitingNote(stream, 2_000).show([five]);
-  expect(written).toEqual([
-    "waiting for web-5 to restart: 4 s of at most 60 s\n",
-    "waiting for web-5: 0 s of 2 s\n",
-  ]);
+  expect(written).toEqual(["waiting for web-5 to restart: 4 s of at most 60 s\n", "waiting for web-5: 0 s of 2 s\n"]);
 });

@@ -1,7 +1,7 @@
 /** Command lines as people write them. */
 
 import { describe, expect, it } from "vitest";
-import { questionFirst } from "../../../src/cli/options/written-order.js";
+import { separateQuery } from "../../../src/cli/options/sql-argument.js";
 
 describe("a question and files", () => {
   const sql = "SELECT count(*)";
@@ -15,5 +15,5 @@ describe("a question and files", () => {
     ],
     ["a.log", ["b.log"], ["a.log", ["b.log"]]],
     ["count(*)", [], ["count(*)", []]],
-  ] as const)("%j and %j", (first, others, expected) => expect(questionFirst(first, others)).toEqual(expected));
+  ] as const)("%j and %j", (first, others, expected) => expect(separateQuery(first, others)).toEqual(expected));
 });

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterAll, describe, expect, test } from "vitest";
-import { runEmbedded } from "../../../src/client/local/embedded.js";
+import { runLocalQuery } from "../../../src/client/local/local-query.js";
 import type { ManifestFile } from "../../../src/job/manifest.js";
 import type { FileDescription, OpenOutcome } from "../../../src/ports/source-catalog.js";
 import { isTar, tarMembers } from "../../../src/sources/archives/tar.js";
@@ -89,7 +89,7 @@ describe("A query over a tar archive", () => {
     ["logs.tar.gz", gzipSync(ARCHIVE)],
   ])("reads each member of %s as a file, and names what is no text", async (name, bytes) => {
     const path = write(name, bytes);
-    const { table, notes } = await runEmbedded({ sql: COUNTS, files: [path] });
+    const { table, notes } = await runLocalQuery({ sql: COUNTS, files: [path] });
     expect(table.rows).toEqual([
       [`${path}/old/access.log.1.gz`, 30n],
       [`${path}/web/access.log`, 20n],
@@ -103,7 +103,11 @@ describe("A query over a tar archive", () => {
     ["none.tar", tarOf([{ name: "web/", type: "5" }]), "no-match"],
   ])("is refused over %s", async (name, bytes, code) => {
     const path = write(name, bytes);
-    await expect(runEmbedded({ sql: COUNTS, files: [path] })).rejects.toMatchObject({ name: "InputError", code, path });
+    await expect(runLocalQuery({ sql: COUNTS, files: [path] })).rejects.toMatchObject({
+      name: "InputError",
+      code,
+      path,
+    });
   });
 });
 

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterAll, describe, expect, test } from "vitest";
-import { runEmbedded } from "../../../src/client/local/embedded.js";
+import { runLocalQuery } from "../../../src/client/local/local-query.js";
 import { DirectiveCache } from "../../../src/sources/catalog/directive-cache.js";
 
 const directory = mkdtempSync(join(tmpdir(), "logmr-columns-"));
@@ -41,12 +41,12 @@ describe.each([
     ],
     ["shows the columns of all lines, also in the first one", "SELECT * LIMIT 1", [["192.0.2.7", 200n, null]]],
   ])("%s", async (_name, sql, rows) => {
-    const { table } = await runEmbedded({ sql, files: [path], threads: 1 });
+    const { table } = await runLocalQuery({ sql, files: [path], threads: 1 });
     expect(table.rows).toEqual(rows);
   });
 
   test("still refuses a column that no line has", async () => {
-    const answer = runEmbedded({ sql: "SELECT nonsense", files: [path], threads: 1 });
+    const answer = runLocalQuery({ sql: "SELECT nonsense", files: [path], threads: 1 });
     await expect(answer).rejects.toMatchObject({ code: "unknown-column" });
   });
 });

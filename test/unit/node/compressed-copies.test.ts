@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { constants, gzipSync } from "node:zlib";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { runEmbedded } from "../../../src/client/local/embedded.js";
+import { runLocalQuery } from "../../../src/client/local/local-query.js";
 import { CompressedCopies, type CopyVerdict } from "../../../src/sources/duplicates/compressed-copies.js";
 import { PACKED, PACKED_TEXT } from "./packed-text.js";
 
@@ -105,7 +105,7 @@ describe("A packed file beside a plain one", () => {
 
 describe("A query over both", () => {
   const ask = async (...files: readonly string[]): Promise<{ rows: unknown; notes: readonly string[] }> => {
-    const { table, notes } = await runEmbedded({ sql: "SELECT count(*)", files: files.map(at), format: "plain" });
+    const { table, notes } = await runLocalQuery({ sql: "SELECT count(*)", files: files.map(at), format: "plain" });
     return { rows: table.rows, notes };
   };
 
@@ -146,7 +146,7 @@ test("A plain copy counts, and is named", async () => {
   write("c.log", text.replace(/log\n$/, "cat\n"));
   write("small.log", "started\n");
   write("small.log.bak", "started\n");
-  const { table, notes } = await runEmbedded({ sql: "SELECT count(*)", files: [directory], format: "plain" });
+  const { table, notes } = await runLocalQuery({ sql: "SELECT count(*)", files: [directory], format: "plain" });
   expect(table.rows).toEqual([[4002n]]);
   expect(notes).toEqual([
     `"${at("a.log")}" has the same lines as "${at("a.log.bak")}", "${at("b.log")}", and all of them are counted.`,

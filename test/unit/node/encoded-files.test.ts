@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterAll, describe, expect, it } from "vitest";
 import { builtFile } from "../../../src/base/package-root.js";
-import { runEmbedded } from "../../../src/client/local/embedded.js";
+import { runLocalQuery } from "../../../src/client/local/local-query.js";
 import type { ResultTable } from "../../../src/job/result.js";
 import { PACKED, PACKED_TEXT } from "./packed-text.js";
 
@@ -24,7 +24,7 @@ function write(name: string, bytes: Uint8Array): string {
 
 async function answerOf(...files: readonly string[]): Promise<Pick<ResultTable, "rows" | "counters">> {
   const sql = "SELECT status, count(*), sum(bytes) GROUP BY 1 ORDER BY 1";
-  const { table } = await runEmbedded({ sql, files, format: "combined", threads: 2 });
+  const { table } = await runLocalQuery({ sql, files, format: "combined", threads: 2 });
   return { rows: table.rows, counters: table.counters };
 }
 
@@ -63,7 +63,7 @@ describe.skipIf(!existsSync(builtFile("bin/decoder.js")))("encoded files (skippe
       return `${time}.000000001Z stdout F ${text.startsWith(" ") ? text : `${time}Z ${text}`}\n`;
     });
     const path = write("container.log.gz", gzipSync(lines.join("")));
-    const { table } = await runEmbedded({ sql: "SELECT level, message", files: [path], threads: 1 });
+    const { table } = await runLocalQuery({ sql: "SELECT level, message", files: [path], threads: 1 });
     expect(table.rows).toEqual([
       ["INFO", expect.stringContaining("started")],
       ["ERROR", expect.stringContaining("failed\n  at shop.js:7")],
@@ -72,7 +72,7 @@ describe.skipIf(!existsSync(builtFile("bin/decoder.js")))("encoded files (skippe
 
   it("may have lines that end with carriage returns alone", async () => {
     const path = write("old-mac.csv", Buffer.from("status,took\r200,1.5\r404,0.25\r"));
-    const { table } = await runEmbedded({ sql: "SELECT status, took", files: [path], threads: 1 });
+    const { table } = await runLocalQuery({ sql: "SELECT status, took", files: [path], threads: 1 });
     expect(table.rows).toEqual([
       [200n, 1.5],
       [404n, 0.25],
@@ -113,7 +113,7 @@ describe.skipIf(!existsSync(builtFile("bin/decoder.js")))("encoded files (skippe
   it.each(PACKED)("of %s answer as the text does", async (name, bytes) => {
     const sql = "SELECT count(*), min(_raw), max(_raw)";
     const [packed, text] = [write(`text.${name}`, bytes), write("text", Buffer.from(PACKED_TEXT))];
-    const [ours, expected] = await Promise.all([packed, text].map((file) => runEmbedded({ sql, files: [file] })));
+    const [ours, expected] = await Promise.all([packed, text].map((file) => runLocalQuery({ sql, files: [file] })));
     expect(ours?.table.rows).toEqual(expected?.table.rows);
   });
 
@@ -122,7 +122,7 @@ describe.skipIf(!existsSync(builtFile("bin/decoder.js")))("encoded files (skippe
     ["the array of an object", JSON.stringify({ Records: [{ n: 1 }, { n: 2 }] })],
   ])("of JSON have the records of %s, also packed", async (name, text) => {
     const files = [write(`${name}.json`, Buffer.from(text)), write(`${name} packed.json.gz`, gzipSync(text))];
-    const { table } = await runEmbedded({ sql: "SELECT n ORDER BY n", files });
+    const { table } = await runLocalQuery({ sql: "SELECT n ORDER BY n", files });
     expect(table.rows.map(([n]) => Number(n))).toEqual([1, 1, 2, 2]);
   });
 });

@@ -1,12 +1,12 @@
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
-import { explainEmbedded } from "../../../src/client/local/explain.js";
+import { explainLocalQuery } from "../../../src/client/local/explain.js";
 
 const shop = join(dirname(fileURLToPath(import.meta.url)), "../../query-cases/inputs/shop.log");
 
 const stepsOf = async (sql: string): Promise<readonly string[]> => {
-  const { rows } = await explainEmbedded({ sql, files: [shop], threads: 2 });
+  const { rows } = await explainLocalQuery({ sql, files: [shop], threads: 2 });
   return rows.map(([step, detail]) => `${step}: ${String(detail).replace(shop, "shop.log")}`);
 };
 

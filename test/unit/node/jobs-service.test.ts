@@ -114,6 +114,8 @@ describe("Submit", () => {
             also: [],
             title: undefined,
             continues: undefined,
+            accessLogsOnly: false,
+            inputs: [],
           },
         };
         raw.submit(message, new Metadata(), (error) => (error === null ? resolve() : reject(error)));

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterAll, describe, expect, test } from "vitest";
-import { runEmbedded } from "../../../src/client/local/embedded.js";
+import { runLocalQuery } from "../../../src/client/local/local-query.js";
 
 const directory = mkdtempSync(join(tmpdir(), "logmr-lacking-"));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
@@ -17,8 +17,8 @@ writeFileSync(at("archive.log"), "PK\x03\x04");
 symlinkSync("loop.log", at("loop.log"));
 
 const BROKEN = ["archive.log", "cut-late.gz", "loop.log"].map(at);
-const ask = (files: readonly string[], allowIncomplete: boolean): ReturnType<typeof runEmbedded> =>
-  runEmbedded({ sql: "SELECT count(*)", files, allowIncomplete, format: "plain", threads: 1 });
+const ask = (files: readonly string[], allowIncomplete: boolean): ReturnType<typeof runLocalQuery> =>
+  runLocalQuery({ sql: "SELECT count(*)", files, allowIncomplete, format: "plain", threads: 1 });
 
 describe("Files that cannot be read", () => {
   test.each([...BROKEN, at("gone.log")])("refuse a query over them and others: %s", async (path) => {
@@ -41,7 +41,7 @@ describe("Files that cannot be read", () => {
 test("JSON documents keep their lines where another format is asked for", async () => {
   writeFileSync(at("rows.json"), '[{"a":1},\n{"a":2}]\n');
   const rows = async (format?: string): Promise<unknown> =>
-    (await runEmbedded({ sql: "SELECT _raw", files: [at("rows.json")], ...(format === undefined ? {} : { format }) }))
+    (await runLocalQuery({ sql: "SELECT _raw", files: [at("rows.json")], ...(format === undefined ? {} : { format }) }))
       .table.rows;
   expect(await rows()).toEqual([['{"a":1}'], ['{"a":2}']]);
   expect(await rows("plain")).toEqual([['[{"a":1},'], ['{"a":2}]']]);

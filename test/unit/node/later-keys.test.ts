@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterAll, describe, expect, test } from "vitest";
-import { runEmbedded } from "../../../src/client/local/embedded.js";
+import { runLocalQuery } from "../../../src/client/local/local-query.js";
 
 const directory = mkdtempSync(join(tmpdir(), "logmr-keys-"));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
@@ -28,7 +28,7 @@ describe.each([
   const path = join(directory, name);
   writeFileSync(path, bytes);
   const rowsOf = async (sql: string): Promise<readonly unknown[]> =>
-    (await runEmbedded({ sql, files: [path], threads: 1 })).table.rows;
+    (await runLocalQuery({ sql, files: [path], threads: 1 })).table.rows;
 
   test("has a column that one line has", async () => {
     expect(
@@ -37,7 +37,7 @@ describe.each([
   });
 
   test("shows it among all columns", async () => {
-    const { table } = await runEmbedded({ sql: `SELECT * WHERE n = ${LATE}`, files: [path], threads: 1 });
+    const { table } = await runLocalQuery({ sql: `SELECT * WHERE n = ${LATE}`, files: [path], threads: 1 });
     expect(table.columns.map((column) => column.name)).toEqual(["level", "n", "user.id", "error", "disk.free"]);
     expect(table.rows).toEqual([["info", BigInt(LATE), BigInt(LATE), "full", 1.5]]);
   });

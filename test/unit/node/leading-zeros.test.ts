@@ -4,7 +4,7 @@ import { closeSync, mkdtempSync, openSync, rmSync, writeFileSync, writeSync } fr
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { runEmbedded } from "../../../src/client/local/embedded.js";
+import { runLocalQuery } from "../../../src/client/local/local-query.js";
 
 const directory = mkdtempSync(join(tmpdir(), "logmr-zeros-"));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
@@ -22,7 +22,7 @@ test.each([
   const descriptor = openSync(path, "w");
   writeSync(descriptor, `started\n${TEXT}`, zeros);
   closeSync(descriptor);
-  const { table, leftOut } = await runEmbedded({
+  const { table, leftOut } = await runLocalQuery({
     sql: "SELECT count(*), count(DISTINCT remote_addr), max(length(_raw))",
     files: [path],
   });
@@ -33,6 +33,6 @@ test.each([
 test("finds no line in a file of zeros", async () => {
   const path = join(directory, "zeros.log");
   writeFileSync(path, Buffer.alloc(10_000));
-  const { table } = await runEmbedded({ sql: "SELECT count(*)", files: [path] });
+  const { table } = await runLocalQuery({ sql: "SELECT count(*)", files: [path] });
   expect(table.rows).toEqual([[0n]]);
 });

@@ -7,7 +7,7 @@ import { gzipSync } from "node:zlib";
 import { afterAll, afterEach, describe, expect, test, vi } from "vitest";
 import { digestOf } from "../../../src/base/digest.js";
 import type { VertexKey } from "../../../src/base/ids.js";
-import { askEmbedded, runEmbedded } from "../../../src/client/local/embedded.js";
+import { runLocalQuery, streamLocalQuery } from "../../../src/client/local/local-query.js";
 import { encodeResult } from "../../../src/cluster/job/result-codec.js";
 import { COMBINED } from "../../../src/engine/formats/known/access-log.js";
 import { compileQuery } from "../../../src/engine/sql/compile-query.js";
@@ -48,8 +48,8 @@ describe.each([
   test("has the same rows in two megabytes as in all memory there is", async () => {
     const scratch = mkdtempSync(join(directory, "scratch-"));
     vi.stubEnv("TMPDIR", scratch);
-    const little = await runEmbedded({ sql, files: [log], threads: 1, memoryBytes: 2_000_000 });
-    const ample = await runEmbedded({ sql, files: [log], threads: 1 });
+    const little = await runLocalQuery({ sql, files: [log], threads: 1, memoryBytes: 2_000_000 });
+    const ample = await runLocalQuery({ sql, files: [log], threads: 1 });
     expect(ample.stats.spilledBytes).toBe(0);
     expect(little.stats.spilledBytes).toBeGreaterThan(1_000_000);
     expect(little.stats.groups).toBe(ample.stats.groups);
@@ -61,7 +61,7 @@ describe.each([
 test("rows that are gone through by two at a time are refused to the first, not left out", async () => {
   const sql = "SELECT url, count(*) AS n GROUP BY url";
   const options = { sql, files: [log], threads: 1, memoryBytes: 2_000_000 };
-  await askEmbedded(options, async ({ table }) => {
+  await streamLocalQuery(options, async ({ table }) => {
     const first = table.rows[Symbol.iterator]();
     first.next();
     expect([...table.rows]).toHaveLength(30_000);
@@ -75,8 +75,8 @@ test("threads that spill give the answer of one that does not", async () => {
   for (const [index, file] of files.entries())
     writeFileSync(file, gzipSync(logOf(170_000, String(index)), { level: 1 }));
   const sql = "SELECT url, count(*) AS n GROUP BY url, _raw, _raw || url ORDER BY n DESC, url LIMIT 100";
-  const little = await runEmbedded({ sql, files, threads: 3, memoryBytes: 2 ** 27 });
-  const ample = await runEmbedded({ sql, files, threads: 1 });
+  const little = await runLocalQuery({ sql, files, threads: 3, memoryBytes: 2 ** 27 });
+  const ample = await runLocalQuery({ sql, files, threads: 1 });
   expect(little.stats).toMatchObject({ threads: 2, groups: 340_000 });
   expect(little.stats.spilledBytes).toBeGreaterThan(10_000_000);
   expect(little.table).toEqual(ample.table);
@@ -144,14 +144,14 @@ describe("a node's threads", () => {
 });
 
 test("the values of one group that do not fit are refused, and the message says what to do", async () => {
-  const asked = runEmbedded({ sql: "SELECT mode(url)", files: [log], threads: 1, memoryBytes: 4_000_000 });
+  const asked = runLocalQuery({ sql: "SELECT mode(url)", files: [log], threads: 1, memoryBytes: 4_000_000 });
   await expect(asked).rejects.toMatchObject({ name: "SpillError", code: "memory" });
   await expect(asked).rejects.toThrow(/one group take .* a thread has 1\.9 MiB .*raise --memory/);
 });
 
 test("a temporary directory that is not there is named", async () => {
   vi.stubEnv("TMPDIR", join(directory, "missing"));
-  const asked = runEmbedded({ sql: "SELECT url GROUP BY url", files: [log], threads: 1, memoryBytes: 2_000_000 });
+  const asked = runLocalQuery({ sql: "SELECT url GROUP BY url", files: [log], threads: 1, memoryBytes: 2_000_000 });
   await expect(asked).rejects.toMatchObject({ name: "SpillError", code: "io" });
   await expect(asked).rejects.toThrow(/missing.*TMPDIR, or raise --memory/);
 });

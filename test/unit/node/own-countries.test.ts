@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { runEmbedded } from "../../../src/client/local/embedded.js";
+import { runLocalQuery } from "../../../src/client/local/local-query.js";
 import { useCountriesOf } from "../../../src/client/local/own-countries.js";
 import { mmdbFile } from "../../mmdb-file.js";
 
@@ -23,6 +23,6 @@ test("every query of a scan knows the user's countries", async () => {
   writeFileSync(database, mmdbFile({ "00001010": { country: { iso_code: "AT" } } }, { version: 4, recordBits: 24 }));
   useCountriesOf(database);
   const also = ["SELECT country(remote_addr), count(*) FROM logs GROUP BY 1"];
-  const answer = await runEmbedded({ sql: "SELECT count(*) FROM logs", also, files: [log], threads: 1 });
+  const answer = await runLocalQuery({ sql: "SELECT count(*) FROM logs", also, files: [log], threads: 1 });
   expect(answer.also.map(({ table }) => [...table.rows])).toEqual([[["AT", 1n]]]);
 });

@@ -19,7 +19,7 @@ import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { runEmbedded } from "../../../src/client/local/embedded.js";
+import { runLocalQuery } from "../../../src/client/local/local-query.js";
 import type { ManifestFile } from "../../../src/job/manifest.js";
 import type { FileDescription, OpenOutcome } from "../../../src/ports/source-catalog.js";
 import { DirectoryCatalog } from "../../../src/sources/catalog/directory-catalog.js";
@@ -123,7 +123,7 @@ async function readByNode(then: () => void): Promise<readonly string[]> {
 
 async function readByCommand(): Promise<readonly string[]> {
   const files = [at("a.log*")];
-  const { table } = await runEmbedded({ sql: "SELECT _raw", files, format: "plain", threads: 1 });
+  const { table } = await runLocalQuery({ sql: "SELECT _raw", files, format: "plain", threads: 1 });
   return table.rows.map(([line]) => String(line));
 }
 

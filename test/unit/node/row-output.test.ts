@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { csvFormat } from "../../../src/cli/output/text-formats.js";
-import { askEmbedded, runEmbedded } from "../../../src/client/local/embedded.js";
+import { runLocalQuery, streamLocalQuery } from "../../../src/client/local/local-query.js";
 
 const line = (row: number): string =>
   `10.0.0.1 - - [10/Oct/2024:13:00:00 +0000] "GET /${row} HTTP/1.1" 200 ${row} "-" "-"\n`;
@@ -19,13 +19,13 @@ test("Rows of several files and chunks are written in their order, and none is l
     const question = { sql: "SELECT bytes, url FROM logs", files, threads: 1 };
     const written = join(directory, "out.csv");
     const descriptor = openSync(written, "w");
-    const { groups, rows } = await askEmbedded(
+    const { groups, rows } = await streamLocalQuery(
       { ...question, writing: { format: "csv", descriptor } },
       async ({ table, stats }) => ({ groups: stats.groups, rows: table.rows.length }),
     );
     closeSync(descriptor);
     expect([groups, rows]).toEqual([140_000, 0]);
-    const { table } = await runEmbedded(question);
+    const { table } = await runLocalQuery(question);
     expect(readFileSync(written, "utf8")).toBe([...csvFormat(table)].join(""));
   } finally {
     rmSync(directory, { recursive: true, force: true });
@@ -39,7 +39,7 @@ test("An output that takes no more ends the query", async () => {
   const descriptor = openSync(path, "r");
   try {
     const writing = { format: "ndjson", descriptor } as const;
-    await expect(askEmbedded({ sql: "SELECT url", files: [path], writing }, async () => 0)).rejects.toMatchObject({
+    await expect(streamLocalQuery({ sql: "SELECT url", files: [path], writing }, async () => 0)).rejects.toMatchObject({
       code: "output-failed",
       message: "EBADF",
     });

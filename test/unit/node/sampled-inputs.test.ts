@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, truncateSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { runEmbedded } from "../../../src/client/local/embedded.js";
+import { runLocalQuery } from "../../../src/client/local/local-query.js";
 import { inspectInputs } from "../../../src/sources/local/inputs.js";
 import { sampleOf } from "../../../src/sources/local/sampled-inputs.js";
 
@@ -29,7 +29,7 @@ describe("the sample of large logs", () => {
     const sample = sampleOf(inputs, undefined);
     expect(sample?.share).toBeLessThan(0.2);
     const sql = "SELECT url, count(*) AS hits GROUP BY url ORDER BY url";
-    const { table } = await runEmbedded({ sql, files: [], inputs: sample?.inputs ?? [] });
+    const { table } = await runLocalQuery({ sql, files: [], inputs: sample?.inputs ?? [] });
     expect(table.rows.map(([url]) => url)).toEqual(["/0", "/1", "/10", "/11", "/12", "/2", "/20", "/21", "/22"]);
     expect(table.counters.bytes / (60 * MIB)).toBeCloseTo(sample?.share ?? 0, 3);
   });

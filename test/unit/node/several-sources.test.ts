@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { runEmbedded } from "../../../src/client/local/embedded.js";
+import { runLocalQuery } from "../../../src/client/local/local-query.js";
 
 const directory = mkdtempSync(join(tmpdir(), "logmr-sources-"));
 afterAll(() => rmSync(directory, { recursive: true }));
@@ -22,7 +22,8 @@ const access = fileOf(
 const codes = fileOf("codes.csv", "status,meaning\n404,missing\n500,broken\n");
 const app = fileOf("app.json", '{"status":"up","took":5}\n{"status":"down","took":7}\n');
 
-const ask = async (sql: string, files: readonly string[] = []) => (await runEmbedded({ sql, files, threads: 1 })).table;
+const ask = async (sql: string, files: readonly string[] = []) =>
+  (await runLocalQuery({ sql, files, threads: 1 })).table;
 
 test("each SELECT of a UNION reads its own files, with its own columns", async () => {
   const table = await ask(

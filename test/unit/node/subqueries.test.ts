@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { runEmbedded } from "../../../src/client/local/embedded.js";
-import { explainEmbedded } from "../../../src/client/local/explain.js";
+import { explainLocalQuery } from "../../../src/client/local/explain.js";
+import { runLocalQuery } from "../../../src/client/local/local-query.js";
 import type { Value } from "../../../src/job/result.js";
 
 const directory = mkdtempSync(join(tmpdir(), "logmr-subqueries-"));
@@ -19,7 +19,7 @@ const log = write("n.jsonl", Array.from({ length: LINES }, (_, n) => `{"n":${n =
 const names = write("names.csv", "code,name\n1,one\n2,two\n");
 
 const rowsOf = async (sql: string): Promise<readonly (readonly Value[])[]> =>
-  (await runEmbedded({ sql, files: [log], threads: 1 })).table.rows;
+  (await runLocalQuery({ sql, files: [log], threads: 1 })).table.rows;
 
 test("a list of hundreds of values from a subquery means the same as a short one", async () => {
   const even = "(SELECT n FROM logs WHERE n % 2 = 0)";
@@ -40,7 +40,7 @@ test("a file on the right of a JOIN is read in its own format, and a missing one
 });
 
 test("--explain says that a subquery comes first", async () => {
-  const { rows } = await explainEmbedded({
+  const { rows } = await explainLocalQuery({
     sql: "SELECT n FROM logs WHERE n = (SELECT max(n) FROM logs)",
     files: [log],
     threads: 1,

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { runEmbedded } from "../../../src/client/local/embedded.js";
+import { runLocalQuery } from "../../../src/client/local/local-query.js";
 import type { Value } from "../../../src/job/result.js";
 
 const directory = mkdtempSync(join(tmpdir(), "logmr-text-values-"));
@@ -17,7 +17,7 @@ function write(name: string, lines: readonly string[]): string {
 }
 
 async function rowsOf(sql: string, path: string): Promise<readonly (readonly Value[])[]> {
-  const { table } = await runEmbedded({ sql, files: [path], threads: 1 });
+  const { table } = await runLocalQuery({ sql, files: [path], threads: 1 });
   return table.rows;
 }
 
@@ -54,7 +54,7 @@ describe("numbers in quotes", () => {
   });
 
   test("are no values that were lost where one says that there is none", async () => {
-    const { notes } = await runEmbedded({ sql: "SELECT sum(took)", files: [path], threads: 1 });
+    const { notes } = await runLocalQuery({ sql: "SELECT sum(took)", files: [path], threads: 1 });
     expect(notes).toEqual([]);
   });
 });
@@ -77,7 +77,7 @@ test("times among which one value is none are times where these are wanted", asy
   const hour = BigInt(Date.UTC(2026, 0, 31, 11)) * 1000n;
   expect(await rowsOf("SELECT date_trunc('hour', time) WHERE time < '2026-01-31 11:30:00'", path)).toEqual([[hour]]);
   const options = { sql: "SELECT time", files: [path], threads: 1, sinceMs: Date.UTC(2026, 0, 31) };
-  expect((await runEmbedded(options)).table.rows).toEqual([["2026-01-31T12:00:00+01:00"]]);
+  expect((await runLocalQuery(options)).table.rows).toEqual([["2026-01-31T12:00:00+01:00"]]);
 });
 
 test.each([
@@ -161,7 +161,7 @@ test("a file that is not UTF-8 is named, with the way out; one whose sample cuts
   const notesOf = async (text: Buffer): Promise<readonly string[]> => {
     const path = write("letters.csv", []);
     writeFileSync(path, text);
-    return (await runEmbedded({ sql: "SELECT count(*)", files: [path] })).notes;
+    return (await runLocalQuery({ sql: "SELECT count(*)", files: [path] })).notes;
   };
   expect(await notesOf(Buffer.from("name,n\ncaf\u00e9,1\n", "latin1"))).toEqual([
     expect.stringMatching(/letters\.csv" is not UTF-8.*iconv -f WINDOWS-1252/),

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { runEmbedded } from "../../../src/client/local/embedded.js";
+import { runLocalQuery } from "../../../src/client/local/local-query.js";
 
 const directory = mkdtempSync(join(tmpdir(), "logmr-times-"));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
@@ -28,7 +28,7 @@ const epoch = hourly("epoch.json", (hour) => `{"ts":17724${hour}600.5,"n":1}`);
 const timeless = hourly("timeless.json", () => '{"n":1}');
 
 const ask = async (files: readonly string[]) =>
-  await runEmbedded({ sql: "SELECT count(*)", files, threads: 1, sinceMs: Date.UTC(2026, 2, 2, 10) });
+  await runLocalQuery({ sql: "SELECT count(*)", files, threads: 1, sinceMs: Date.UTC(2026, 2, 2, 10) });
 
 test.each([
   ["the time of its lines is called otherwise", [logstash], 2n],

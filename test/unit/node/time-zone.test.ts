@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { runEmbedded } from "../../../src/client/local/embedded.js";
+import { runLocalQuery } from "../../../src/client/local/local-query.js";
 import { scalarFunction } from "../../../src/engine/functions/catalog.js";
 import { timeZoneNamed } from "../../../src/engine/functions/scalar/time-zone.js";
 
@@ -28,7 +28,7 @@ beforeAll(() => {
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const ask = async (sql: string, timeZone: string): Promise<readonly (readonly unknown[])[]> =>
-  (await runEmbedded({ sql, files: [path], threads: 1, timeZone })).table.rows;
+  (await runLocalQuery({ sql, files: [path], threads: 1, timeZone })).table.rows;
 
 describe("a query in a time zone", () => {
   it("has days of 23 and of 25 hours", async () => {

@@ -2,7 +2,7 @@ import { appendFileSync, mkdtempSync, renameSync, rmSync, truncateSync, utimesSy
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
-import { runEmbedded } from "../../../src/client/local/embedded.js";
+import { runLocalQuery } from "../../../src/client/local/local-query.js";
 import { inspectInputs } from "../../../src/sources/local/inputs.js";
 
 const line = (second: number, status: number): string =>
@@ -25,7 +25,7 @@ let others: readonly string[] = [];
 /** The number of rows, where `change` happens between the reading of the file and the end of the query. */
 async function countWhile(change: () => void): Promise<unknown> {
   let isDone = false;
-  const { table } = await runEmbedded({
+  const { table } = await runLocalQuery({
     sql: "SELECT count(*)",
     files: [path, ...others],
     threads: 1,
@@ -83,7 +83,7 @@ describe.each([
 test("Queries over files that were looked at once read the same bytes", async () => {
   const inputs = await inspectInputs([path]);
   const count = async (): Promise<unknown> => {
-    const { table } = await runEmbedded({ sql: "SELECT count(*)", files: [path], inputs });
+    const { table } = await runLocalQuery({ sql: "SELECT count(*)", files: [path], inputs });
     return table.rows[0]?.[0];
   };
   expect(await count()).toBe(2n);

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { runEmbedded } from "../../../src/client/local/embedded.js";
+import { runLocalQuery } from "../../../src/client/local/local-query.js";
 
 const directory = mkdtempSync(join(tmpdir(), "logmr-wide-"));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
@@ -26,18 +26,18 @@ describe("a row of more columns than a row has keys", () => {
   const file = write("wide.json", [3, 1, 2].map(line));
 
   it("has all its values, in the order of the file", async () => {
-    const { table } = await runEmbedded({ sql: "SELECT * FROM logs", files: [file] });
+    const { table } = await runLocalQuery({ sql: "SELECT * FROM logs", files: [file] });
     expect(table.columns.map(({ name }) => name)).toEqual(names);
     expect(table.rows).toEqual([3, 1, 2].map(row));
   });
 
   it("is sorted by what it is to be sorted by", async () => {
-    const { table } = await runEmbedded({ sql: "SELECT * FROM logs ORDER BY k0 DESC LIMIT 2", files: [file] });
+    const { table } = await runLocalQuery({ sql: "SELECT * FROM logs ORDER BY k0 DESC LIMIT 2", files: [file] });
     expect(table.rows).toEqual([3, 2].map(row));
   });
 
   it("is no row where there is none, whatever fields there could be", async () => {
-    const { table } = await runEmbedded({ sql: "SELECT * FROM logs", files: [write("empty.log", [])] });
+    const { table } = await runLocalQuery({ sql: "SELECT * FROM logs", files: [write("empty.log", [])] });
     expect(table.rows).toEqual([]);
   });
 });
@@ -47,7 +47,7 @@ describe("a CSV of 10,000 columns", () => {
   const file = write("wide.csv", [header, header.map((_, index) => index), header.map(() => 1)].map(String));
 
   it("has a row for each of its lines", async () => {
-    const { table } = await runEmbedded({ sql: "SELECT count(*), sum(c9999), min(c0) FROM logs", files: [file] });
+    const { table } = await runLocalQuery({ sql: "SELECT count(*), sum(c9999), min(c0) FROM logs", files: [file] });
     expect(table.rows).toEqual([[2n, 10_000n, 0n]]);
   });
 });
@@ -56,6 +56,6 @@ describe("more keys than a group has room for", () => {
   it("are refused by their number", async () => {
     const file = write("keys.json", [line(1)]);
     const sql = `SELECT count(*) FROM logs GROUP BY ${names.join(", ")}`;
-    await expect(runEmbedded({ sql, files: [file] })).rejects.toThrow("groups by 100 keys; at most 32 are possible");
+    await expect(runLocalQuery({ sql, files: [file] })).rejects.toThrow("groups by 100 keys; at most 32 are possible");
   });
 });

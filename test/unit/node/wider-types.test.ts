@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { runEmbedded } from "../../../src/client/local/embedded.js";
+import { runLocalQuery } from "../../../src/client/local/local-query.js";
 import { exceedsEncoded } from "../../../src/cluster/job/result-codec.js";
 import type { Value } from "../../../src/job/result.js";
 
@@ -29,7 +29,7 @@ const jsonOf = (early: readonly string[], late: readonly string[]): string =>
   ].join("\n");
 
 async function rowsOf(sql: string, ...files: readonly string[]): Promise<readonly (readonly Value[])[]> {
-  const { table } = await runEmbedded({ sql, files, threads: 1 });
+  const { table } = await runLocalQuery({ sql, files, threads: 1 });
   return table.rows;
 }
 
@@ -72,7 +72,7 @@ describe("whole numbers that turn into fractions", () => {
   });
 
   test("stay as they are asked for where a format says the types", async () => {
-    const { table, notes } = await runEmbedded({ sql: "SELECT sum(v)", files: [path], format: 'json:[["v","i64"]]' });
+    const { table, notes } = await runLocalQuery({ sql: "SELECT sum(v)", files: [path], format: 'json:[["v","i64"]]' });
     expect(table.rows).toEqual([[10n]]);
     expect(notes.join()).toContain("1 value of v does not fit");
     expect(exceedsEncoded(table, 10)).toBe(true);

@@ -3,7 +3,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { runEmbedded } from "../../../src/client/local/embedded.js";
+import { runLocalQuery } from "../../../src/client/local/local-query.js";
 import type { QueryRunner, ReportOptions } from "../../../src/report/access-report.js";
 import { collectPage } from "../../../src/report/collect-page.js";
 import { collectReport } from "../../../src/report/collect-report.js";
@@ -104,7 +104,7 @@ async function withRunner<Collected>(
   }
 }
 
-async function answersOf(asked: Parameters<typeof runEmbedded>[0]): ReturnType<QueryRunner> {
-  const answer = await runEmbedded({ ...asked, threads: 1 });
+async function answersOf(asked: Parameters<typeof runLocalQuery>[0]): ReturnType<QueryRunner> {
+  const answer = await runLocalQuery({ ...asked, threads: 1 });
   return [{ table: answer.table, groups: answer.stats.groups }, ...answer.also];
 }

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { functionPage, REQUESTS, SECTIONS } from "../../../scripts/generate/function-page/page-text.js";
 import { packageRoot } from "../../../src/base/package-root.js";
-import { runEmbedded } from "../../../src/client/local/embedded.js";
+import { runLocalQuery } from "../../../src/client/local/local-query.js";
 import { plainText } from "../../../src/engine/finish/cell-text.js";
 
 let folder = "";
@@ -23,7 +23,7 @@ it("is up to date", () => {
 
 it.each(SECTIONS)("%s: the examples have these results", async (_, manuals) => {
   const examples = manuals.map(({ example }, index) => `${example} AS c${index}`).join(", ");
-  const { table } = await runEmbedded({
+  const { table } = await runLocalQuery({
     sql: `SELECT ${examples} LIMIT 1`,
     files: [join(folder, "requests.csv")],
     threads: 1,

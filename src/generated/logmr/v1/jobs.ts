@@ -162,7 +162,16 @@ export interface JobRequest {
    * now(), even if the files have since grown or been rotated. If that is impossible, the job is planned normally.
    * INVALID_ARGUMENT if the earlier job is not found.
    */
-  continues?: string | undefined;
+  continues?:
+    | string
+    | undefined;
+  /** If some of the files are access logs, skip the others and name them in a note. */
+  accessLogsOnly: boolean;
+  /**
+   * What FROM logs, or a query without FROM, reads: up to 64 inputs of the form 'NAME:glob'. A file that several of them
+   * match is read once. INVALID_ARGUMENT if the query names its own inputs as well.
+   */
+  inputs: string[];
 }
 
 /** A small table that is sent with a job. */
@@ -393,6 +402,8 @@ function createBaseJobRequest(): JobRequest {
     also: [],
     title: undefined,
     continues: undefined,
+    accessLogsOnly: false,
+    inputs: [],
   };
 }
 
@@ -454,6 +465,12 @@ export const JobRequest: MessageFns<JobRequest> = {
     }
     if (message.continues !== undefined) {
       writer.uint32(122).string(message.continues);
+    }
+    if (message.accessLogsOnly !== false) {
+      writer.uint32(128).bool(message.accessLogsOnly);
+    }
+    for (const v of message.inputs) {
+      writer.uint32(138).string(v!);
     }
     return writer;
   },
@@ -589,6 +606,22 @@ export const JobRequest: MessageFns<JobRequest> = {
             }
 
             message.continues = reader.string();
+            continue;
+          }
+          case 16: {
+            if (tag !== 128) {
+              break;
+            }
+
+            message.accessLogsOnly = reader.bool();
+            continue;
+          }
+          case 17: {
+            if (tag !== 138) {
+              break;
+            }
+
+            message.inputs.push(reader.string());
             continue;
           }
         }

@@ -42,6 +42,8 @@ export function requestToWire(request: JobRequest): WireRequest {
     also: [...(request.also ?? [])],
     title: request.title,
     continues: request.continues,
+    accessLogsOnly: request.accessLogsOnly ?? false,
+    inputs: [...(request.inputs ?? [])],
   };
 }
 
@@ -100,6 +102,8 @@ export function requestFromWire(wire: WireRequest): JobRequest {
     ...(wire.also.length === 0 ? {} : { also: wire.also }),
     ...(wire.title === undefined ? {} : { title: wire.title }),
     ...(wire.continues === undefined ? {} : { continues: wire.continues as JobId }),
+    ...(wire.accessLogsOnly ? { accessLogsOnly: true } : {}),
+    ...(wire.inputs.length === 0 ? {} : { inputs: wire.inputs }),
   };
 }
 

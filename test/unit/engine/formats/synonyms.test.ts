@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { runEmbedded } from "../../../../src/client/local/embedded.js";
+import { runLocalQuery } from "../../../../src/client/local/local-query.js";
 import type { Value } from "../../../../src/job/result.js";
 
 const FILES = {
@@ -27,7 +27,7 @@ afterAll(() => rmSync(directory, { recursive: true }));
 
 async function rowsOf(sql: string, ...names: readonly (keyof typeof FILES)[]): Promise<readonly (readonly Value[])[]> {
   const files = names.map((name) => join(directory, name));
-  return (await runEmbedded({ sql, files, threads: 1 })).table.rows;
+  return (await runLocalQuery({ sql, files, threads: 1 })).table.rows;
 }
 
 describe("level and severity are the same column", () => {
@@ -69,7 +69,7 @@ describe("level and severity are the same column", () => {
 
 test("a column is called as it was asked for, and SELECT * has the name that the format shows", async () => {
   const namesOf = async (sql: string): Promise<readonly string[]> =>
-    (await runEmbedded({ sql, files: [join(directory, "shop.log")], threads: 1 })).table.columns.map(
+    (await runLocalQuery({ sql, files: [join(directory, "shop.log")], threads: 1 })).table.columns.map(
       ({ name }) => name,
     );
   expect(await namesOf("SELECT level, severity")).toEqual(["level", "severity"]);

@@ -7,7 +7,7 @@ import type { InputFile } from "../../sources/local/inputs.js";
 
 type Status = Pick<JobStatus, "state" | "coverage" | "missing">;
 
-export class LackingInputs {
+export class MissingInputs {
   readonly #isAllowed: boolean;
   readonly #errors = new Map<string, Error>();
   #bytes = 0;

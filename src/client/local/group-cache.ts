@@ -11,7 +11,7 @@ interface Kept {
   readonly inputs: readonly InputFile[];
 }
 
-export class KeptGroups {
+export class GroupCache {
   /** Keyed by the plan's JSON. */
   #earlier = new Map<string, Kept>();
   #latest = new Map<string, Kept>();

@@ -1,0 +1,196 @@
+/** Runs a query over local files, in as many passes as it needs. */
+
+import { areRowsWritable } from "../../engine/finish/row-writer.js";
+import { OWN_COUNTRIES } from "../../engine/sql/compile-options.js";
+import { hasStages, tablesOfQuery } from "../../engine/sql/compile-query.js";
+import { EmbeddedPool } from "../../executor/embedded-pool.js";
+import { newOutputState, type RowOutputOrder, writtenRows } from "../../executor/row-output.js";
+import { type AnswerTable, inMemory, type ResultTable } from "../../job/result.js";
+import { noteOnSkipped } from "../../planner/access-logs.js";
+import { EmbeddedPlanner, type LookupTables } from "../../planner/local/embedded-planner.js";
+import { inputPatterns, inspectQuery, type QueryInputs } from "../../planner/local/query-inputs.js";
+import { availableCpus } from "../../runtime/cgroup-limits.js";
+import { processClock } from "../../runtime/clock.js";
+import { defaultMemoryBytes } from "../../runtime/memory-size.js";
+import { refuseChanged } from "../../sources/files/file-version.js";
+import { InputError } from "../../sources/input-error.js";
+import { type InputFile, scanSourceOf } from "../../sources/local/inputs.js";
+import { openStdin, STDIN } from "../../sources/stdin-reader.js";
+import type { QueryResult } from "../query-client.js";
+import { selectAccessLogs } from "./access-logs.js";
+import { leftOutOf } from "./left-out.js";
+import { type LocalJobResult, runLocalJob, SELF } from "./local-job.js";
+import type { LocalQueryOptions } from "./local-options.js";
+import { MissingInputs } from "./missing-inputs.js";
+import { ownCountries } from "./own-countries.js";
+
+export interface LocalResult<Table extends AnswerTable = ResultTable> extends QueryResult<Table> {
+  readonly stats: LocalJobResult["stats"];
+  /** Returns the format of the input at an index, and why it was chosen. */
+  readonly formatAt: (index: number) => { readonly format: string; readonly reason: string };
+}
+
+/** What the passes of a query share until its files are looked up again. */
+interface Attempt extends QueryInputs {
+  readonly nowMs: number;
+  readonly lookups: LookupTables;
+  readonly missing: MissingInputs;
+  readonly notes: readonly string[];
+  /** Created by the first pass over these inputs. */
+  planner?: EmbeddedPlanner | undefined;
+}
+
+/** The result of a pass, or the reason why another one is needed. */
+type Pass =
+  | { readonly kind: "done"; readonly result: LocalResult<AnswerTable> }
+  /** The pass completed a subquery, or found types or columns that the samples did not show. */
+  | { readonly kind: "plan-changed" }
+  /** A file found by a glob or directory was rotated, so the files must be looked up again. */
+  | { readonly kind: "file-rotated"; readonly error: unknown }
+  /** The query can continue only if the error is about one file and an incomplete result is allowed. */
+  | { readonly kind: "failed"; readonly error: unknown };
+
+/** Maximum number of attempts if files are rotated while they are read. */
+const MAX_ATTEMPTS = 5;
+const PLAN_CHANGED: Pass = { kind: "plan-changed" };
+const CANNOT_REREAD =
+  "this query reads its input more than once, but standard input could not be copied because the disk is full; read from a file instead";
+
+/** Like {@link streamLocalQuery}, but buffers the rows. */
+export const runLocalQuery = (options: LocalQueryOptions): Promise<LocalResult> =>
+  streamLocalQuery(options, async (result) => ({ ...result, table: inMemory(result.table) }));
+
+/**
+ * Runs a query and passes its result to `consume`. Rows are produced on demand, and are valid only until `consume` returns.
+ * Throws a `QueryError`, a `FormatError`, an {@link InputError} for a file that is unreadable or changed, a `SpillError` if
+ * the groups fit neither in memory nor on disk, or a `FailedJobError` if a range crashes its reader.
+ */
+export async function streamLocalQuery<Output>(
+  options: LocalQueryOptions,
+  consume: (result: LocalResult<AnswerTable>) => Promise<Output>,
+): Promise<Output> {
+  const { threads = availableCpus(), memoryBytes = defaultMemoryBytes() } = options;
+  let attempt = await startAttempt(options, threads);
+  let attempts = 1;
+  for (;;) {
+    const pool = new EmbeddedPool(threads, memoryBytes, hasStages(options.sql));
+    let pass: Pass;
+    try {
+      pass = await runPass(options, attempt, pool).catch((error: unknown) => classify(error, options, attempt));
+      if (pass.kind === "done") return await consume(pass.result);
+    } finally {
+      pool.close();
+    }
+    if (pass.kind === "file-rotated" && attempts < MAX_ATTEMPTS) {
+      attempts += 1;
+      attempt = await startAttempt(options, threads);
+    } else if (pass.kind !== "plan-changed") {
+      attempt = { ...attempt, inputs: attempt.missing.without(pass.error, attempt.inputs), planner: undefined };
+    }
+  }
+}
+
+/** Reads the small tables that queries need: the `files` that they join, and the user's country database. */
+export async function readLookups(queries: readonly string[], files: readonly string[]): Promise<LookupTables> {
+  const tables = new Map<string, ResultTable>();
+  const countries = ownCountries(queries);
+  if (countries !== undefined) tables.set(OWN_COUNTRIES, countries);
+  for (const path of files) {
+    const { table } = await runLocalQuery({ sql: `SELECT * FROM '${path.replaceAll("'", "''")}'`, files: [] });
+    tables.set(path, table);
+  }
+  return tables;
+}
+
+async function startAttempt(options: LocalQueryOptions, threads: number): Promise<Attempt> {
+  const { sql, also = [], format } = options;
+  const nowMs = processClock.wallMs();
+  const missing = new MissingInputs(options.allowIncomplete ?? false);
+  const { inputs: found, sources }: QueryInputs =
+    options.inputs === undefined
+      ? await inspectQuery(options, { onUnreadable: missing.add, format, threads })
+      : { inputs: options.inputs, sources: undefined };
+  const { logs: inputs, skipped } = options.accessLogsOnly
+    ? selectAccessLogs(found, format)
+    : { logs: found, skipped: [] };
+  missing.check(inputs);
+  const lookups = await readLookups([sql, ...also], tablesOfQuery(sql));
+  return { nowMs, inputs, sources, lookups, missing, notes: noteOnSkipped(skipped) };
+}
+
+async function runPass(options: LocalQueryOptions, attempt: Attempt, pool: EmbeddedPool): Promise<Pass> {
+  const { nowMs, inputs, sources, lookups, missing } = attempt;
+  // Threads start before planning, so that they are ready when the scan begins.
+  pool.shelf = options.kept?.shelfFor(inputs);
+  if (pool.shelf === undefined) pool.expect(inputs, scanSourceOf);
+  const { also = [], format } = options;
+  attempt.planner ??= new EmbeddedPlanner(SELF.id, nowMs, inputs, format, { also, lookups, sources });
+  const { planner } = attempt;
+  pool.output = directOutput(options, planner);
+  const { map, part } = planner.compile(options);
+  const stdin = inputs.some(({ path }) => path === STDIN) ? openStdin(0) : undefined;
+  if (part !== undefined || planner.mayWiden(options)) stdin?.keepCopy();
+  let job: LocalJobResult;
+  try {
+    job = await runLocalJob(options, inputs, planner, pool);
+  } catch (error) {
+    if (codeOf(error) === "fields-changed" && stdin?.rewind() !== false && planner.findChanges()) return PLAN_CHANGED;
+    throw error;
+  }
+  refuseChanged(inputs);
+  const counters = planner.seenBefore(job.table.counters);
+  const canReread = stdin?.rewind() !== false;
+  if (canReread && planner.takeOver(job.table.counters.findings ?? [])) return PLAN_CHANGED;
+  if (part !== undefined) {
+    if (!canReread) throw new InputError("none", STDIN, CANNOT_REREAD);
+    planner.takePart(part, inMemory(job.table), pool.firstUnparsed);
+    return PLAN_CHANGED;
+  }
+  const written = pool.output === undefined ? 0 : writtenRows(pool.output.shared);
+  const result: LocalResult<AnswerTable> = {
+    table: { ...job.table, counters },
+    also: job.also,
+    status: missing.complete(job.status, inputs),
+    stats: written === 0 ? job.stats : { ...job.stats, groups: written },
+    notes: [...missing.reasons, ...attempt.notes, ...planner.notes(counters)],
+    leftOut: map.ofUnparsed ? undefined : leftOutOf(counters, pool.firstUnparsed ?? planner.firstUnparsed, inputs),
+    patterns: inputPatterns(options),
+    paths: inputs.map(({ path }) => path),
+    isWritten: written > 0,
+    formatAt: (index) => ({ format: planner.formats[index] ?? "plain", reason: planner.reasonOf(index) }),
+  };
+  return { kind: "done", result };
+}
+
+/** The scan may write rows directly only if nothing that it finds can change the plan or invalidate those rows. */
+function directOutput(options: LocalQueryOptions, planner: EmbeddedPlanner): RowOutputOrder | undefined {
+  const { writing, allowIncomplete = false } = options;
+  if (writing === undefined || allowIncomplete || planner.mayWiden(options)) return undefined;
+  const plan = planner.compile(options);
+  if (!areRowsWritable(plan) || planner.mayChange) return undefined;
+  return { ...writing, finish: plan.finish, shared: newOutputState() };
+}
+
+/** A changed file counts as rotated only if the user did not name it: a glob can find its lines again under a new name. */
+function classify(thrown: unknown, options: LocalQueryOptions, { inputs }: Attempt): Pass {
+  const error = rootCause(thrown, inputs);
+  const path = error instanceof Error && "path" in error ? error.path : undefined;
+  if (typeof path !== "string" || codeOf(error) !== "changed" || options.inputs !== undefined) {
+    return { kind: "failed", error };
+  }
+  const patterns = inputPatterns(options);
+  return { kind: patterns.includes(path) || patterns.includes(STDIN) ? "failed" : "file-rotated", error };
+}
+
+/** A file that appears missing or corrupt may have been replaced since the query began. If so, that is the real error. */
+function rootCause(error: unknown, inputs: readonly InputFile[]): unknown {
+  if (!(error instanceof Error && error.name === "InputError")) return error;
+  try {
+    refuseChanged(inputs);
+    return error;
+  } catch (change) {
+    return change;
+  }
+}
+
+const codeOf = (error: unknown): unknown => (error instanceof Error && "code" in error ? error.code : undefined);
