@@ -29,7 +29,15 @@ export class LoadClient {
 
   /** Returns the job ID, or undefined if the node is at capacity. */
   async submit(sql: string, timeoutMs = CALL_TIMEOUT_MS): Promise<string | undefined> {
-    const request = { sql, allowIncomplete: false, priority: JobPriority.NORMAL, lookups: [], also: [], inputs: [], accessLogsOnly: false };
+    const request = {
+      sql,
+      allowIncomplete: false,
+      priority: JobPriority.NORMAL,
+      lookups: [],
+      also: [],
+      inputs: [],
+      accessLogsOnly: false,
+    };
     const key = randomUUID();
     try {
       const { jobId } = await this.#timed<{ jobId: string }>("submit", (done) =>

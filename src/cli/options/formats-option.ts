@@ -3,8 +3,10 @@
 import { readFileSync } from "node:fs";
 import type { Command } from "commander";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
+import { nodeFor } from "../../client/open-client.js";
 import type { NamedFormat } from "./formats-file.js";
 import { GROUP } from "./option-groups.js";
+import { separateQuery } from "./sql-argument.js";
 
 export interface OwnFormatFlags {
   readonly ownFormats?: readonly NamedFormat[];
@@ -25,11 +27,12 @@ export function withOwnFormats(command: Command): Command {
         action.setOptionValue("format", await withText(format, own));
         return;
       }
-      // The nodes of a cluster have detected their files already.
-      const files: unknown = action.processedArgs.at(-1);
-      const hasFiles = Array.isArray(files) && files.length > 0;
-      const asksCluster = node !== undefined || (!hasFiles && Boolean(process.env.LOGMR_NODE));
-      if (asksCluster || action.name() === "submit") return;
+      // A cluster's nodes detect formats on their own.
+      if (action.name() === "submit") return;
+      const rest: string[] = action.processedArgs.find(Array.isArray) ?? [];
+      const [sql, inputs] =
+        action.name() === "query" ? separateQuery(action.processedArgs[0], rest) : [undefined, rest];
+      if ((await nodeFor({ inputs, node }, sql)) !== undefined) return;
       const { detectionText } = await import("../../engine/formats/detect-own.js");
       action.setOptionValue("format", detectionText(own.map(({ text }) => text)));
     });

@@ -35,7 +35,7 @@ const WRITERS = {
   outputError: (text: string, write: (text: string) => void): void => write(text.replace(/^error:/, "logmr:")),
 };
 
-const helpOption = (): Option => new Option("-h, --help", "show this help");
+const helpOption = (): Option => new Option("-h, --help", "show this help").helpGroup("Options:");
 
 /** Loads the commands that `isLoaded` selects. The others only appear in the help. */
 export async function programWith(
