@@ -1,6 +1,7 @@
 import { compileGlob, preferExactMatch } from "../../base/glob.js";
 import { nameList } from "../../base/name-list.js";
-import { shortName } from "../../engine/formats/formats.js";
+import { fieldExamples } from "../../engine/formats/field-examples.js";
+import { formatByName, shortName } from "../../engine/formats/formats.js";
 import type { ClientOptions, DetectedFile } from "../query-client.js";
 import { sourceOfInput } from "./bind-inputs.js";
 import { runJob } from "./jobs.js";
@@ -25,18 +26,15 @@ export async function detectSources(client: RoamingClient, options: ClientOption
       const file = `${name}:${path}`;
       const copies = matching.filter((copy) => copy.path === path);
       const { lines, unparsed } = (await run(file, "SELECT count(*)")).table.counters;
-      const { columns, rows } = (await run(file, `SELECT * LIMIT ${EXAMPLE_ROWS}`)).table;
-      const examples = columns.map((column, index) => ({
-        ...column,
-        example: rows.find((row) => row[index] !== null)?.[index] ?? null,
-      }));
+      const { rows } = (await run(file, `SELECT _raw LIMIT ${EXAMPLE_ROWS}`)).table;
+      const sample = rows.map(([line]) => Buffer.from(String(line)));
       detected.push({
         file,
         format: [...new Set(copies.map(({ format }) => shortName(format)))].join(", "),
         lines,
         parsed: lines - unparsed,
         reason: `detected by ${nameList(copies.flatMap(({ holders }) => holders).sort())}`,
-        columns: examples.filter((column) => column.name !== "_raw"),
+        columns: fieldExamples(formatByName(copies[0]?.format ?? "plain"), sample),
         leftOut: undefined,
       });
     }
