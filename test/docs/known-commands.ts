@@ -59,6 +59,10 @@ function problemsWithFlags(program: string, words: readonly string[]): readonly 
     return command[0].startsWith("-") ? [] : [`logmr has no command "${command[0]}"`];
   }
   const flags = words.filter((word) => /^--?[a-z]/.test(word)).map((word) => word.split("=")[0] ?? "");
+  const [, subcommand = ""] = words;
+  if (command.length > 0 && /^[a-z]+$/.test(subcommand) && help(program, ...command).includes(`\n  ${subcommand} [`)) {
+    command.push(subcommand);
+  }
   const known = help(program, ...command);
   return flags
     .filter((flag) => !new RegExp(`^  (?:-\\w, )?${flag}\\b(?!-)`, "m").test(known))
