@@ -1,40 +1,43 @@
-/** Formats that change within a file: a line such as `#Fields: date time c-ip` tells the columns of the lines behind it. */
+/**
+ * Formats that change within a file: a directive such as `#Fields: date time c-ip` defines the columns of the following
+ * lines.
+ */
 
 import { type FormatSegment, formatOfSegments, segmentsOf } from "../../job/format-segments.js";
 import type { FieldSpec, Format } from "./format.js";
 import { nextW3cText, W3C_DIRECTIVE } from "./w3c.js";
 
-/** What begins a line that may change the format; undefined for a format that no line changes. */
+/** Returns the prefix of lines that can change the format, or undefined if the format is fixed. */
 export const directiveOf = (format: string): string | undefined =>
   segmentsOf(format).every((segment) => segment.format.startsWith("w3c:")) ? W3C_DIRECTIVE : undefined;
 
-/** The format behind a directive; undefined if it names no columns. */
+/** Returns the format after a directive, or undefined if it lists no columns. */
 const formatBehind = (before: string, directive: string): string | undefined => nextW3cText(before, directive);
 
-/** A line that begins with a directive, and its offset in the file's text. */
+/** A directive and its offset in the decoded file. */
 export interface DirectiveLine {
   readonly start: number;
   readonly text: string;
 }
 
-/** The segments that directives make of a file of a format, of which one that is known may be among them. */
+/** Splits a file into format segments at its directives. */
 export function segmentsFrom(format: string, directives: readonly DirectiveLine[]): readonly FormatSegment[] {
   const segments = [...segmentsOf(format).slice(0, 1)];
   for (const { start, text } of directives) {
     const last = segments.at(-1);
     const before = last?.format ?? format;
-    // What the first line tells is in the format already.
+    // The first line's directive is already part of the format.
     const behind = start === last?.start ? undefined : formatBehind(before, text);
     if (behind !== undefined && behind !== before) segments.push({ start, format: behind });
   }
   return segments;
 }
 
-/** {@link segmentsFrom} as the text of a format. */
+/** Like {@link segmentsFrom}, but returns a format string. */
 export const formatFrom = (format: string, directives: readonly DirectiveLine[]): string =>
   formatOfSegments(segmentsFrom(format, directives));
 
-/** The format with the changes that a file's first lines tell; `lines` are views of its text, from its first line on. */
+/** Applies the directives in a sample. `lines` must be views into the file's text, starting at its first line. */
 export function withChanges(format: string, lines: readonly Uint8Array[]): string {
   const directive = directiveOf(format);
   const [first] = lines;
@@ -46,7 +49,7 @@ export function withChanges(format: string, lines: readonly Uint8Array[]): strin
   return formatFrom(format, directives);
 }
 
-/** The fields of all segments; each line is read by the format of its own. */
+/** Returns the union of all segments' fields. Each line is still parsed with its own segment's format. */
 export function changingFormat(name: string, formats: readonly Format[]): Format {
   const fields = new Map<string, FieldSpec>();
   for (const format of formats) {

@@ -1,4 +1,4 @@
-/** Which format a file has, judged by the lines of a sample from its beginning. */
+/** Detects a file's format from a sample of its first lines. */
 
 import { markBytes } from "../byte-order-mark.js";
 import { withChanges } from "./changing-format.js";
@@ -27,35 +27,35 @@ import { W3C_DIRECTIVE, w3cText } from "./w3c.js";
 import { MAX_WRAPPERS, unwrapLines, type Wrapper, wrappedText } from "./wrappers.js";
 
 export interface DetectedFormat {
-  /** A text that `formatByName` takes. */
+  /** A format string for `formatByName`. */
   readonly format: string;
-  /** Lines of the sample that were looked at, and how many of them are rows of the format. */
+  /** Number of sample lines examined. `parsed` is the number that the format parses. */
   readonly lines: number;
   readonly parsed: number;
-  /** What spoke for it, and what else was near; found out when it is asked for. */
+  /** Explains the choice and lists the runners-up. Computed on demand. */
   readonly reason: () => string;
 }
 
-/** The beginning of a file, and when it was last written; the year of times without one depends on that. */
+/** The start of a file and its modification time, which supplies the year for timestamps without one. */
 export interface FormatSample {
   readonly bytes: Uint8Array;
-  /** Whether the file ends where the sample does: its last line is whole then, with a newline or without. */
+  /** The sample is the whole file, so its last line is complete even without a newline. */
   readonly isWhole?: boolean;
-  /** The last bytes of a longer file, from any place of a line on: they may show columns that its beginning lacks. */
+  /** The last bytes of a longer file, starting mid-line. They may have columns that the start lacks. */
   readonly end?: Uint8Array;
   readonly referenceMs: number;
 }
 
-/** Lines that are held against every format, without remarks. */
+/** Number of lines tested against each format, excluding comments and empty lines. */
 const JUDGED_LINES = 100;
-/** Of a file's end. */
+/** Number of lines examined at the end of a file. */
 const LAST_LINES = 20;
-/** Named beside the one that was found. */
+/** Number of runners-up to report. */
 const NEAR_FORMATS = 3;
 
 /**
- * The format that most lines of the sample have; `plain` if fewer than half have any. Among equals the one whose optional
- * fields are there, then the more specific one.
+ * Returns the format that parses most of the sample, or `plain` if none parses half. Ties go to the format whose
+ * optional fields are present, and then to the more specific one.
  */
 export function detectFormat(sample: FormatSample): DetectedFormat {
   const told = combinedLinesOf(sample) ?? jsonLinesOf(sample);
@@ -79,7 +79,7 @@ export function detectFormat(sample: FormatSample): DetectedFormat {
 
 type ToldFormat = Pick<DetectedFormat, "format" | "lines">;
 
-/** A class, since V8 keeps a hidden class for each literal that has a getter, and with it the sample of each file. */
+/** A class, because an object literal with a getter keeps each file's sample alive through its hidden class. */
 class LazyDetection implements DetectedFormat {
   readonly format: string;
   readonly lines: number;
@@ -98,28 +98,28 @@ class LazyDetection implements DetectedFormat {
   }
 }
 
-/** The format of a whole file whose lines are all of the Combined Log Format. */
+/** Fast path for a whole file in the Combined Log Format. */
 function combinedLinesOf({ bytes, isWhole = false }: FormatSample): ToldFormat | undefined {
   const valid = isWhole ? validLines(bytes, JUDGED_LINES) : undefined;
   return valid === undefined ? undefined : { format: COMBINED.name, lines: valid };
 }
 
-/** What Docker and Caddy write in each line, and line ends that take a longer look. */
+/** Markers of Docker and Caddy logs and of CRLF line endings, which need the slow path. */
 const UNUSUAL_JSON = ['"stream":', '"uri"', "\r"];
 
-/** The format of lines that all are JSON objects, which no other format reads better: none needs to be tried. */
+/** Fast path for lines that are all JSON objects and match no more specific format. */
 function jsonLinesOf({ bytes, isWhole = false }: FormatSample): ToldFormat | undefined {
   if (bytes[0] !== OPEN_BRACE) return undefined;
   const text = latin1Of(bytes);
   if (UNUSUAL_JSON.some((unusual) => text.includes(unusual))) return undefined;
   const lines = text.split("\n");
-  // Behind the last newline is nothing, or a line that may be cut.
+  // The text after the last newline is empty or may be truncated.
   if (!isWhole || lines.at(-1) === "") lines.pop();
   const format = textOf(inferJsonLines(lines));
   return format === undefined ? undefined : { format, lines: Math.min(lines.length, JUDGED_LINES) };
 }
 
-/** `depth`: wrappers around these lines. */
+/** `depth` is the number of wrappers around these lines. */
 function detectOfLines(lines: readonly Uint8Array[], referenceMs: number, depth = 0): DetectedFormat {
   const judged = judgedLines(lines);
   const plain = { format: PLAIN.name, lines: judged.length, parsed: judged.length };
@@ -144,7 +144,7 @@ function detectOfLines(lines: readonly Uint8Array[], referenceMs: number, depth 
   return detectedAs(best.text, judged, () => best, candidates);
 }
 
-/** A format of lines with what speaks for it: how it reads them, and which other `candidates` do, both found out when they are asked for. */
+/** Builds a detection result whose explanation is computed lazily. */
 function detectedAs(
   format: string,
   judged: readonly Uint8Array[],
@@ -160,20 +160,20 @@ function detectedAs(
   return new LazyDetection({ format, lines: judged.length }, () => read().parsed, reason);
 }
 
-/** Empty lines and those that begin with `#`, such as the directives of W3C: rows of no format, and no proof against one. */
+/** Empty lines and `#` comments, such as W3C directives, count neither for nor against a format. */
 const isRemark = (line: Uint8Array): boolean => line.length === 0 || line[0] === 0x23;
 
 const judgedLines = (lines: readonly Uint8Array[]): readonly Uint8Array[] =>
   lines.filter((line) => !isRemark(line)).slice(0, JUDGED_LINES);
 
-/** All lines of a sample. One that the sample's end may have cut is left out, unless it is the only one. */
+/** Returns the lines of a sample, dropping a possibly truncated last line unless it is the only one. */
 export function sampleLines({ bytes, isWhole = false }: FormatSample): readonly Uint8Array[] {
   const lines = splitLines(bytes.subarray(markBytes(bytes)));
   const isCut = !isWhole && bytes.length > 0 && bytes[bytes.length - 1] !== 0x0a;
   return isCut && lines.length > 1 ? lines.slice(0, -1) : lines;
 }
 
-/** The formats to try, the more specific first. Each is worked out when it is its turn. */
+/** Lazily yields the candidate formats, most specific first. */
 function* candidateTexts(
   lines: readonly Uint8Array[],
   containers: readonly string[],
@@ -204,7 +204,7 @@ const isObject = (line: Uint8Array): boolean => line[0] === OPEN_BRACE && line.a
 const OPEN_BRACE = 0x7b;
 const CLOSE_BRACE = 0x7d;
 
-/** And what is tried at the end: any lines with a time, and plain text. */
+/** Formats that `candidateTexts` yields at their own positions. */
 const TRIED_APART: ReadonlySet<Format> = new Set([
   TRAEFIK,
   TRAEFIK_JSON,
@@ -214,7 +214,10 @@ const TRIED_APART: ReadonlySet<Format> = new Set([
   PLAIN,
 ]);
 
-/** Formats whose columns a header names. Offsets within a wrapper's lines are none of the file. */
+/**
+ * Returns formats defined by a header. Directives inside a wrapper are ignored, because their offsets are not file
+ * offsets.
+ */
 function directedTexts(lines: readonly Uint8Array[], depth: number): readonly string[] {
   const text = w3cText(lines);
   if (text !== undefined) return [depth === 0 ? withChanges(text, lines) : text];
@@ -227,21 +230,24 @@ const textOf = (spec: RecordSpec | undefined): string | undefined =>
   spec === undefined ? undefined : recordText(spec);
 
 /**
- * Formats of a container runtime's lines, which nothing else writes: they are tried before all others, since a line that
- * the format inside does not read, such as a banner, is still a line of syslog or an object of JSON.
+ * Returns container runtime formats. They are unambiguous and are tried first, because a line that the inner format
+ * rejects, such as a banner, would still match syslog or JSON.
  */
 const containerTexts = (lines: readonly Uint8Array[], referenceMs: number, depth: number): readonly string[] => [
   ...CONTAINER_WRAPPERS.flatMap((wrapper) => told(wrappedTextOf(wrapper, lines, referenceMs, depth))),
   ...tellingText(TIMESTAMPS, lines, referenceMs, depth),
 ];
 
-/** Other formats behind the header of syslog. */
+/** Returns other formats wrapped in a syslog header. */
 const headedTexts = (lines: readonly Uint8Array[], referenceMs: number, depth: number): readonly string[] =>
   [syslogText(referenceMs), SYSLOG_ISO.name, SYSLOG_5424.name].flatMap((name) =>
     tellingText(wrapperByName(name), lines, referenceMs, depth),
   );
 
-/** None where what is inside has no format of its own: there are better ones then for the whole line. */
+/**
+ * Returns the wrapped format only if the inner lines have a format of their own. Otherwise a whole-line format fits
+ * better.
+ */
 function tellingText(
   wrapper: Wrapper,
   lines: readonly Uint8Array[],
@@ -249,7 +255,8 @@ function tellingText(
   depth: number,
 ): readonly string[] {
   const isOfMessages = (text: string): boolean => isMessage(shortName(wrappedText(text)?.inner ?? ""));
-  // What is inside takes long to find, and mostly it is messages, as the first lines show where no later one names columns.
+  // Inner detection is slow and usually finds plain messages. The first lines settle that unless a later one lists
+  // columns.
   const some = lines.slice(0, TELLING_LINES);
   const first = some.length < lines.length ? wrappedTextOf(wrapper, some, referenceMs, depth) : undefined;
   const namesColumns = (line: Uint8Array): boolean => latin1Of(line).includes(W3C_DIRECTIVE);
@@ -258,13 +265,16 @@ function tellingText(
   return text === undefined || isOfMessages(text) ? [] : [text];
 }
 
-/** More than are judged, since remarks are not. */
+/** More than `JUDGED_LINES`, to allow for comments. */
 const TELLING_LINES = 2 * JUDGED_LINES;
 
-/** Whether lines of a format are messages like others: sentences have commas, and the kernel tells its uptime in each. */
+/**
+ * Formats that ordinary messages match by accident: sentences contain commas, and kernel messages start with the
+ * uptime.
+ */
 const isMessage = (name: string): boolean => name === PLAIN.name || /^(?:csv|tsv|syslog|dmesg|timed)/.test(name);
 
-/** Undefined where fewer than half of the lines are of the wrapper. */
+/** Returns undefined if the wrapper parses fewer than half of the lines. */
 function wrappedTextOf(
   wrapper: Wrapper,
   lines: readonly Uint8Array[],
@@ -280,14 +290,14 @@ function wrappedTextOf(
   const { format } = detectOfLines(inner, referenceMs, depth + 1);
   const text = `${wrapper.name}:${format}`;
   if (formatByName(format).begins === undefined) return text;
-  // A stack trace is part of a record there, but each of its lines stands alone in a wrapper.
+  // A stack trace is part of one record in the inner format, but the wrapper has a separate line for each frame.
   const judged = lines.slice(0, JUDGED_LINES);
   return readsHalf(fitOf(text, judged, 0), judged) ? text : `${wrapper.name}:${PLAIN.name}`;
 }
 
 /**
- * The text of the format that was asked for, as a file has it: a name whose fields only the file tells becomes a text that
- * tells them; without one the format is detected. Throws a {@link FormatError} for what is no format, or not this file's.
+ * Resolves a requested format for a file, filling in fields that only the sample can supply. Without a request, detects
+ * the format. Throws a {@link FormatError} if the format is unknown or does not fit the file.
  */
 export function resolveFormat(
   asked: string | undefined,
@@ -343,8 +353,8 @@ function sampledText(name: string, lines: readonly Uint8Array[]): string | undef
 }
 
 /**
- * The text of the format that was asked for, where only what was detected of the file is at hand. Throws a
- * {@link FormatError} if the fields of that format are not known, since another was detected.
+ * Resolves a requested format from the detected one, without a sample. Throws a {@link FormatError} if it needs a
+ * sample and a different format was detected.
  */
 export function overrideFormat(asked: string, detected: string): string {
   const own = wrappedText(asked);

@@ -1,4 +1,4 @@
-/** Detection among formats of one's own: they come first, since who wrote them knows the files. */
+/** Detection of user-defined formats. They are preferred, because their author knows the files. */
 
 import type { DetectedFormat } from "./detect-format.js";
 import { FormatError } from "./format-error.js";
@@ -9,23 +9,26 @@ import { unwrapLines, wrappedText } from "./wrappers.js";
 
 const DETECT = "detect:";
 const JUDGED_LINES = 100;
-/** Other formats must read so many times as much. */
+/** A built-in format must parse this many times as many lines to win. */
 const OWN_LEAD = 1.5;
 
-/** What asks for detection among all known formats and these; it travels as `--format` does. */
+/** Encodes a request to detect among the built-in formats and these. It is passed like `--format`. */
 export const detectionText = (own: readonly string[]): string => `${DETECT}${JSON.stringify(own)}`;
 
-/** The formats of {@link detectionText}; undefined for any other text. */
+/** Decodes {@link detectionText}. Returns undefined for any other string. */
 export function detectionAmong(text: string | undefined): readonly string[] | undefined {
   if (text?.startsWith(DETECT) !== true) return undefined;
   const parsed: unknown = JSON.parse(text.slice(DETECT.length));
   return Array.isArray(parsed) ? parsed.map(String) : [];
 }
 
-/** Works out the text of a format for lines, as `resolveFormat` does. */
+/** Resolves a format string for a sample, like `resolveFormat`. */
 type Resolve = (text: string, lines: readonly Uint8Array[]) => string;
 
-/** One of `own` that reads half of the lines and no fewer than what was `found`; also within a wrapper, such as that of Docker. */
+/**
+ * Prefers a user-defined format that parses half of the lines and is competitive with `found`, also inside a wrapper
+ * such as Docker's.
+ */
 export function preferOwn(
   own: readonly string[],
   lines: readonly Uint8Array[],
@@ -51,7 +54,7 @@ export function preferOwn(
 
 const isRow = (format: string, line: Uint8Array): boolean => runFieldProgram(formatByName(format), line) !== undefined;
 
-/** Undefined where the lines are of another kind, or have none of the keys that become fields. */
+/** Returns undefined if the lines have a different format or lack a mapped key. */
 function resolvedOwn(text: string, lines: readonly Uint8Array[], resolve: Resolve): string | undefined {
   try {
     const resolved = resolve(text, lines);

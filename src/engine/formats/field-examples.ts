@@ -1,4 +1,4 @@
-/** The fields of a format with what they hold, as some lines show it. */
+/** Example values for the fields of a format. */
 
 import { assert } from "../../base/assert.js";
 import type { ResultColumn, Value } from "../../job/result.js";
@@ -6,13 +6,13 @@ import { COMMON_FIELDS, type FieldSpec, type Format } from "./format.js";
 import { runFieldProgram } from "./interpreter/field-program.js";
 import type { FieldValue } from "./interpreter/values.js";
 
-/** A value that a field has in the first line that has one; null where none has. */
+/** A field with its first non-NULL value in the sample, or null. */
 export interface FieldExample extends FieldSpec {
   readonly type: ResultColumn["type"];
   readonly example: Value;
 }
 
-/** The fields that are the format's own, in its order: those that `SELECT *` gives. */
+/** Returns the format's own fields in order, as `SELECT *` does. */
 export function fieldExamples(format: Format, lines: readonly Uint8Array[]): readonly FieldExample[] {
   const fields = format.fields.filter(({ name }) => !COMMON_FIELDS.some((common) => common.name === name));
   const names = new Set(fields.map(({ name }) => name));

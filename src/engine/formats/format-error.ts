@@ -1,6 +1,6 @@
-/** Operating errors about formats. */
+/** Errors about formats. */
 
-/** `bad-text`: of a format that is made from text; `needs-sample`: a format whose fields only a file's beginning tells. */
+/** `bad-text`: a malformed format string. `needs-sample`: the format's fields can only be inferred from a file. */
 export type FormatErrorCode = "unknown-format" | "bad-template" | "bad-text" | "needs-sample";
 
 export class FormatError extends Error {

@@ -1,4 +1,4 @@
-/** How well a format reads the lines of a sample, and which of several reads them best. */
+/** Scores how well formats parse a sample. */
 
 import { segmentsOf } from "../../job/format-segments.js";
 import type { Format } from "./format.js";
@@ -9,18 +9,18 @@ import { beginsRecord } from "./record-shapes.js";
 
 export interface Fit {
   readonly text: string;
-  /** Lines that are rows, or go on with one. */
+  /** Lines that are records or continue one. */
   readonly parsed: number;
-  /** The same, where those that go on count half: another format may read them for what they are. */
+  /** Like `parsed`, but continuation lines count half, because another format may parse them properly. */
   readonly weight: number;
-  /** Rows that also have what is optional. */
+  /** Records whose optional fields are present too. */
   readonly whole: number;
   readonly isGeneral: boolean;
-  /** Lines that the format knows to be no rows, such as a header. */
+  /** Lines that the format ignores, such as a header. */
   readonly remarks: number;
 }
 
-/** A format that reads none of so many is not tried on. */
+/** A format that parses none of this many lines is abandoned. */
 export const HOPELESS_LINES = 25;
 
 export const readsHalf = ({ parsed, remarks }: Fit, lines: readonly Uint8Array[]): boolean =>
@@ -28,10 +28,10 @@ export const readsHalf = ({ parsed, remarks }: Fit, lines: readonly Uint8Array[]
 
 const isWhole = ({ whole, weight }: Fit): boolean => whole * 2 >= weight;
 
-/** Of what a more telling format reads, a general one must read so many times as much. */
+/** A general format must parse this many times as many lines as a specific one to win. */
 const GENERAL_LEAD = 1.25;
 
-/** Negative where `left` is better; equals keep their order. */
+/** Returns a negative number if `left` is better. */
 function compareFits(left: Fit, right: Fit): number {
   const [leftLead, rightLead] = [left, right].map(({ isGeneral }) => (isGeneral ? GENERAL_LEAD : 1));
   const difference = right.weight * (leftLead ?? 1) - left.weight * (rightLead ?? 1);
@@ -45,8 +45,8 @@ export const allFits = (texts: Iterable<string>, lines: readonly Uint8Array[]): 
     .sort(compareFits);
 
 /**
- * The first of {@link allFits}, without trying on what cannot be better than what was found: a query is small work beside
- * its detection where everything is tried.
+ * Returns the first of {@link allFits}, skipping work that cannot beat the best fit so far. Trying everything would
+ * take longer than a small query.
  */
 export function bestFit(texts: Iterable<string>, lines: readonly Uint8Array[]): Fit | undefined {
   let best: Fit | undefined;
@@ -58,7 +58,7 @@ export function bestFit(texts: Iterable<string>, lines: readonly Uint8Array[]): 
   return best;
 }
 
-/** How many lines a format reads; of one that reads fewer than `least`, some number below that. */
+/** Scores a format. If it cannot reach the minimum, returns some lower score early. */
 export function fitOf(text: string, lines: readonly Uint8Array[], least: number): Fit {
   const format: Format = formatByName(text);
   const formats = segmentsOf(text).map((segment) => formatByName(segment.format));
@@ -67,7 +67,7 @@ export function fitOf(text: string, lines: readonly Uint8Array[], least: number)
   let joined = 0;
   let whole = 0;
   let remarks = 0;
-  // The header of CSV speaks for it: any line with a time is also "timed", which has no header.
+  // A CSV header counts in favor of CSV. Otherwise "timed" would win on any file whose lines start with a timestamp.
   let known = 0;
   let isRow = false;
   const [first] = format.required;
@@ -91,9 +91,9 @@ export function fitOf(text: string, lines: readonly Uint8Array[], least: number)
     joined += (record?.lines ?? 1) - 1;
     if (row.isWhole) whole += 1;
   }
-  // An export without a record is its header.
+  // An export without records consists of its header.
   if (remarks === lines.length) [rows, known] = [remarks, 0];
-  // What any line with a time fits must have many of them: other lines go on with the one before.
+  // A general multiline format must start many records, since it accepts any other line as a continuation.
   const isSparse = format.isGeneral === true && format.begins !== undefined && rows * 4 < lines.length;
   return {
     text,
@@ -105,7 +105,7 @@ export function fitOf(text: string, lines: readonly Uint8Array[], least: number)
   };
 }
 
-/** What a line is to the first of some formats that reads it, or else to the last. */
+/** Parses a line with the first format that accepts it, or returns the last format's outcome. */
 function readAsAny(formats: readonly Format[], line: Uint8Array, names: ReadonlySet<string>) {
   let read: ReturnType<typeof readLine> = "unparsed";
   for (const format of formats) {
@@ -115,7 +115,7 @@ function readAsAny(formats: readonly Format[], line: Uint8Array, names: Readonly
   return read;
 }
 
-/** False if something seems to stand in front of the line: see `unlikely` of the format. */
+/** Returns false if the line appears to have a prefix. See {@link Format.unlikely}. */
 function isLikely({ unlikely = {} }: Format, { values }: ParsedLine): boolean {
   return Object.entries(unlikely).every(([field, pattern]) => {
     const value = values.get(field);

@@ -1,4 +1,4 @@
-/** What a format is: data that the tokenizer runs, and the fields that come of it. */
+/** A format is data: a program for the tokenizer, and the fields that it produces. */
 
 import type { GuessedType, TextContent, ValueType } from "../plan.js";
 import type { MessageDerivation } from "./message-derivations.js";
@@ -9,35 +9,36 @@ export interface FieldSpec {
   readonly name: string;
   readonly type: ValueType;
   readonly description: string;
-  /** What its text is, if that is known. */
+  /** What a string field contains, if known. */
   readonly holds?: TextContent;
-  /** `SELECT *` leaves it out, since few files of the format have it. */
+  /** Omitted from `SELECT *`, because few files of the format have it. */
   readonly isHidden?: boolean;
 }
 
-/** How a time is written; see `formats/interpreter/time-layouts.ts`. */
+/** A timestamp layout. See `formats/interpreter/time-layouts.ts`. */
 export type TimeLayout =
   | "clf"
   | "clf-local"
   | "iso"
-  /** As `iso`, with a T between date and clock. */
+  /** Like `iso`, but requires a T between date and time. */
   | "rfc3339"
   | "ctime"
-  /** One of `iso`, `clf`, `clf-local`, `ctime`, or a number, whichever it looks like. */
+  /** Any of `iso`, `clf`, `clf-local`, `ctime` or an epoch number, detected per value. */
   | "any"
-  /** Without a year: `lastMonth` is the last it may lie in, as months since the year 0. */
+  /** Has no year. `lastMonth` is the latest possible month, counted from year 0. */
   | { readonly syslog: { readonly lastMonth: number } }
   /**
-   * By a pattern of strftime with `%Y %y %m %b %d %a %H %M %S %p %T %F`; a fraction may follow the seconds, but not those of
-   * `%i`. `%z` is an offset or nothing, `%Z` an offset or a zone such as `CET`. Without a year, `lastMonth` is as for syslog.
+   * A strftime pattern with `%Y %y %m %b %d %a %H %M %S %p %T %F`. `%S` accepts a fraction, and `%i` is seconds without
+   * one. `%z` is an optional offset, and `%Z` is an offset or a name such as `CET`. Without a year, `lastMonth` works
+   * as for syslog.
    */
   | { readonly written: string; readonly lastMonth?: number }
-  /** A number; the units in a second, of which only whole seconds have a fraction. */
+  /** An epoch number with this many units per second. Only seconds may have a fraction. */
   | { readonly epoch: 1 | 1000 | 1_000_000 };
 
 /**
- * The type of a value. A double is divided by its `divisor`: 1000 makes seconds of milliseconds. A `wholeDivisor` divides only
- * numbers without a fraction: with 1000, both `13` and `0.013` are 0.013.
+ * The type of a value. A double is divided by `divisor`: 1000 converts milliseconds to seconds. `wholeDivisor` applies
+ * only to numbers without a fraction: with 1000, both `13` and `0.013` become 0.013.
  */
 export type Conversion =
   | { readonly type: "string" }
@@ -46,36 +47,36 @@ export type Conversion =
   | { readonly type: "bool" }
   | { readonly type: "timestamp"; readonly layout: TimeLayout };
 
-/** A value of a record. If it `isRequired`, a line without it, or where it does not convert, is no row. */
+/** A field of a record. With `isRequired`, a line is unparsed if the value is missing or does not convert. */
 export interface RecordField {
   readonly field: string;
   readonly conversion: Conversion;
   readonly isRequired?: boolean;
-  /** The type that the first lines suggest; absent if the format itself has a type for the field. */
+  /** The type inferred from the sample. Absent if the format defines the field's type. */
   readonly guessed?: GuessedType;
 }
 
 export interface KeyedField extends RecordField {
-  /** The key, and those within nested objects. */
+  /** The key, followed by the keys of nested objects. */
   readonly path: readonly string[];
-  /** Other paths to the same name: `{"a":{"b":1}}` and `{"a.b":1}`. If a line has several, the last one counts. */
+  /** Other paths with the same name, as in `{"a":{"b":1}}` and `{"a.b":1}`. The last one in a line wins. */
   readonly others?: readonly (readonly string[])[];
 }
 
-/** A regular expression that takes a whole line; see `regex/line-pattern.ts`. */
+/** A regular expression that matches a whole line. See `regex/line-pattern.ts`. */
 export interface PatternOperation {
   readonly kind: "pattern";
   readonly pattern: string;
   readonly groups: readonly { readonly field: string; readonly index: number }[];
 }
 
-/** Operations that read a whole line. */
+/** Operations that consume a whole line. */
 export type RecordOperation =
-  /** A JSON object: `{"a":"x\\ty"}`. Escapes are decoded. The value of an array or an object is its text. */
+  /** A JSON object. Escapes are decoded, and an array or object becomes its JSON text. */
   | { readonly kind: "json"; readonly fields: readonly KeyedField[] }
-  /** Pairs of logfmt: `level=info msg="it works"`. The first word must be a pair. */
+  /** logfmt pairs, as in `level=info msg="it works"`. The first word must be a pair. */
   | { readonly kind: "logfmt"; readonly fields: readonly KeyedField[] }
-  /** As many values as `columns`, separated by `delimiter`; null skips one. The lines `header` and `others` are no rows. */
+  /** One value per entry of `columns`; null skips a value. Lines equal to `header` or `others` are ignored. */
   | {
       readonly kind: "csv";
       readonly delimiter: string;
@@ -85,90 +86,95 @@ export type RecordOperation =
     };
 
 /**
- * One operation of a field program, applied where the one before stopped. `field` names what it fills: a field of the
- * format or a part that a derivation takes; null skips. A token that is exactly `-` is NULL, except in records.
+ * One operation of a field program, applied where the previous one stopped. `field` names the field or intermediate
+ * value to fill, or is null to skip the token. Outside records, the token `-` is NULL.
  */
 export type FieldOperation =
   | RecordOperation
   | PatternOperation
   | WordOperation
   /**
-   * Up to `delimiter`, 1 to 8 ASCII characters, which is stepped over: of `GET /a`, a space as delimiter gives `GET`. With
-   * `mayEnd` the end of the line is a delimiter too.
+   * Reads up to `delimiter` (1 to 8 ASCII characters) and skips it. With `mayEnd`, the end of the line also ends the
+   * token.
    */
   | { readonly kind: "until"; readonly delimiter: string; readonly mayEnd?: boolean; readonly field: string | null }
-  /** One character or more, up to any of 1 to 4 ASCII characters or the line's end: of `web-1 | up`, ` |` gives `web-1`. */
+  /** Reads at least one character, up to any of 1 to 4 ASCII characters or the end of the line. */
   | { readonly kind: "until-any"; readonly delimiters: string; readonly field: string | null }
-  /** Values with `, ` or ` : ` between them, up to any other space: of `0.1, 0.2 200` the list is `0.1, 0.2`. */
+  /** Reads values separated by `, ` or ` : `, up to any other space: `0.1, 0.2 200` gives `0.1, 0.2`. */
   | { readonly kind: "list"; readonly field: string | null }
   /**
-   * An optional part between two texts of 1 to 8 characters: of `[pid 7] started`, `[pid ` and `] ` give `7`. If `open` does not
-   * stand here, the field is NULL and nothing is taken.
+   * Reads an optional token between two strings of 1 to 8 characters, such as `[pid ` and `] `. Without `open`, the
+   * field is NULL and nothing is consumed.
    */
   | { readonly kind: "between"; readonly open: string; readonly close: string; readonly field: string | null }
-  /** The rest of the line. */
+  /** Reads the rest of the line. */
   | { readonly kind: "rest"; readonly field: string | null }
-  /** Any number of spaces. */
+  /** Skips any number of spaces. */
   | { readonly kind: "spaces" }
-  /** An optional text of 1 to 8 ASCII characters. Without it nothing is taken. */
+  /** Skips an optional string of 1 to 8 ASCII characters. */
   | { readonly kind: "skip"; readonly text: string }
-  /** Exactly this text, 1 to 8 ASCII characters; otherwise the operation fails. */
+  /** Requires exactly this string of 1 to 8 ASCII characters. */
   | { readonly kind: "literal"; readonly text: string }
   /**
-   * What stands before the time of an access log's line, and the bracket that opens it: a client or a list of them, and a
-   * user, perhaps with a virtual host. `formats/interpreter/access-head.ts` says how they are told apart.
+   * Reads the start of an access log line through the timestamp's opening bracket: an optional virtual host, the client
+   * or clients, and the user. See `formats/interpreter/access-head.ts`.
    */
   | { readonly kind: "access-head"; readonly host: string; readonly client: string; readonly user: string }
-  /** `dd/Mon/yyyy:hh:mm:ss +hhmm`. */
+  /** Reads `dd/Mon/yyyy:hh:mm:ss +hhmm`. */
   | { readonly kind: "clf-time"; readonly field: string }
-  /** A time in that layout, or `-`. */
+  /** Reads a timestamp in this layout, or `-`. */
   | { readonly kind: "time"; readonly layout: TimeLayout; readonly field: string }
-  /** Decimal digits that fit an i64, or `-`; then one character `delimiter`, or the end of the line if `mayEnd`. */
+  /** Reads an i64 or `-`, followed by the one-character `delimiter` or, with `mayEnd`, the end of the line. */
   | { readonly kind: "integer"; readonly delimiter: string; readonly mayEnd: boolean; readonly field: string }
-  /** Text in double quotes, such as `"a \"b\""`: a backslash escapes the next byte. */
+  /** Reads a double-quoted string, in which a backslash escapes the next byte. */
   | { readonly kind: "quoted"; readonly field: string | null }
-  /** Text up to `delimiter`, one character, with or without double quotes; with `mayEnd` also up to the line's end. */
+  /** Reads an optionally quoted value up to the one-character `delimiter` or, with `mayEnd`, the end of the line. */
   | { readonly kind: "value"; readonly delimiter: string; readonly mayEnd?: boolean; readonly field: string | null }
-  /** A request without quotes, `GET /a b HTTP/1.1`: up to the delimiter after `HTTP/…`, otherwise up to the first one. */
+  /**
+   * Reads an unquoted request such as `GET /a b HTTP/1.1`, up to the delimiter after `HTTP/…` or else the first
+   * delimiter.
+   */
   | {
       readonly kind: "bare-request";
       readonly delimiter: string;
       readonly mayEnd?: boolean;
       readonly field: string | null;
     }
-  /** Structured data of syslog (RFC 5424): `[id key="value"]`, or `-`. */
+  /** Reads RFC 5424 structured data: `[id key="value"]` or `-`. */
   | { readonly kind: "structured-data"; readonly field: string | null }
-  /** A line with this character here is a comment: no row, and not counted as unparsed. */
+  /** Ignores a line with this character here as a comment. It does not count as unparsed. */
   | { readonly kind: "not"; readonly character: string }
-  /** A line that is exactly this text is a header: no row, and not counted as unparsed. */
+  /** Ignores a line equal to this header. It does not count as unparsed. */
   | { readonly kind: "header"; readonly text: string }
   /**
-   * A line that begins with `prefix` has to be `whole`, apart from spaces: `#Fields: date time`. Any other one ends the scan with
-   * an error, since the columns are not the expected ones from there on.
+   * Requires a line that starts with `prefix` to equal `whole`, ignoring spaces. Any other such line fails the scan,
+   * because the columns have changed.
    */
   | { readonly kind: "same-directive"; readonly prefix: string; readonly whole: string }
-  /** Goes on within the text of a field of a record, which has a value in every row. */
+  /** Continues parsing inside a field of the record, which must be present in every row. */
   | { readonly kind: "enter"; readonly field: string; readonly keepsEmpty?: boolean }
-  /** Goes on within the text of all lines of the record, as {@link RecordJoin} says. */
+  /** Continues parsing in the joined text of the record's lines. See {@link RecordJoin}. */
   | { readonly kind: "joined" };
 
-/** How lines with something in front become records of several lines. */
+/** Describes how wrapped lines are joined into multiline records. */
 export interface RecordJoin {
-  /** Takes what is in front, and ends with an `enter`. */
+  /** Consumes the wrapper, ending with an `enter`. */
   readonly wrapper: readonly FieldOperation[];
-  /** Fields that tell apart whose lines lie between each other; four at most. */
+  /** Up to four fields that identify interleaved streams. */
   readonly streams: readonly string[];
-  /** Tells that a line goes on in the next one of its stream: a tag `P`, or a long text without a line end. */
+  /** Marks a partial line that continues in its stream's next line: the tag `P`, or a long text without a newline. */
   readonly part?: { readonly field: string; readonly kind: "tag" | "no-line-end" };
-  /** As {@link Format.begins}, of what is inside. */
+  /** {@link Format.begins} of the inner format. */
   readonly begins?: readonly string[];
 }
 
-/** Fields computed from others, for every row. */
+/** Fields computed from other fields, for every row. */
 export type Derivation =
   | TextDerivation
   | MessageDerivation
-  /** `METHOD URL PROTOCOL`; without a protocol, a URL without spaces still counts. What does not split is NULL. */
+  /**
+   * Splits `METHOD URL PROTOCOL`. The protocol may be missing if the URL has no spaces. Otherwise the parts are NULL.
+   */
   | {
       readonly kind: "request";
       readonly from: string;
@@ -176,9 +182,9 @@ export type Derivation =
       readonly url: string;
       readonly protocol: string;
     }
-  /** A URL up to its first `?`, and what is behind it. */
+  /** Splits a URL at its first `?`. */
   | { readonly kind: "url"; readonly from: string; readonly path: string; readonly query: string }
-  /** Up to the last `delimiter` and behind it; without one, all is the `whole` one, and the other NULL. */
+  /** Splits at the last `delimiter`. Without one, the side named by `whole` gets the text and the other is NULL. */
   | {
       readonly kind: "split-last";
       readonly from: string;
@@ -187,17 +193,23 @@ export type Derivation =
       readonly behind: string;
       readonly whole: "before" | "behind";
     }
-  /** Path and query with a `?` between them. */
+  /** Joins a path and a query with `?`. */
   | { readonly kind: "join-url"; readonly from: string; readonly query: string; readonly url: string }
-  /** The number of a syslog message. */
+  /** Decodes a syslog priority. */
   | { readonly kind: "priority"; readonly from: string; readonly severity: string; readonly facility: string }
-  /** Seconds that parts of a whole took, to the microsecond; NULL if one is missing, or negative since it never began. */
+  /**
+   * Sums durations in seconds, to the microsecond. NULL if any is missing or negative, which means that it never
+   * started.
+   */
   | { readonly kind: "duration"; readonly from: string; readonly others: readonly string[]; readonly field: string }
   /** The same column under another name. */
   | { readonly kind: "copy"; readonly from: string; readonly field: string }
-  /** The first string of an array in JSON. */
+  /** The first string of a JSON array. */
   | { readonly kind: "first"; readonly from: string; readonly field: string }
-  /** A token as a value; what does not convert is NULL and counted, or makes the line no row if `isRequired`. */
+  /**
+   * Converts a token. On failure, the field is NULL and counted as malformed, or with `isRequired` the line is
+   * unparsed.
+   */
   | {
       readonly kind: "convert";
       readonly from: string;
@@ -207,31 +219,31 @@ export type Derivation =
     };
 
 export interface Format {
-  /** A known name, or the text that the format was made from: either finds it again. */
+  /** A known name or the format string that it was built from. `formatByName` accepts both. */
   readonly name: string;
   readonly description: string;
-  /** A line is a row if and only if these succeed, and the derivations that are required. */
+  /** A line parses if and only if these operations and the required derivations succeed. */
   readonly required: readonly FieldOperation[];
-  /** Run behind the required ones; where one fails, its field and all later ones are NULL. */
+  /** Run after the required operations. If one fails, its field and all later ones are NULL. */
   readonly optional: readonly FieldOperation[];
-  /** In the order in which they are computed. */
+  /** In evaluation order. */
   readonly derivations: readonly Derivation[];
   readonly fields: readonly FieldSpec[];
   /**
-   * Values that show that something was put in front of the line, such as a container's name. Detection does not count such
-   * lines; queries do.
+   * Values suggesting that the line has a prefix, such as a container name. Detection does not count such lines, but
+   * queries do.
    */
   readonly unlikely?: Readonly<Record<string, RegExp>>;
   /**
-   * How the lines look that begin a record, as record-shapes.ts has it. Other lines go on with the record before them, to the
-   * end of `_raw` and of what takes the rest of the line. Without it each line is a record.
+   * Shapes of the lines that start a record; see record-shapes.ts. Other lines are appended to the previous record's
+   * `_raw` and to its `rest` field. If absent, each line is a record.
    */
   readonly begins?: readonly string[];
-  /** Instead of `begins`, for lines with something in front, such as the time of a container's log. */
+  /** Replaces `begins` for wrapped lines, such as those of a container log. */
   readonly joins?: RecordJoin;
-  /** A typical line: `logmr formats NAME` shows what its fields hold. */
+  /** A typical line, used by `logmr formats NAME`. */
   readonly sample?: string;
-  /** Its lines can be those of a more specific format too, as with syslog and JSON. */
+  /** Lines of a more specific format may match this one too, as with syslog and JSON. */
   readonly isGeneral?: boolean;
 }
 
@@ -242,7 +254,7 @@ export const COMMON_FIELDS: readonly FieldSpec[] = [
   { name: "_node", type: "string", description: "the node that holds the file; NULL for shared sources" },
 ];
 
-/** The fields that an operation fills. */
+/** Returns the fields that an operation fills. */
 function filledBy(operation: FieldOperation): readonly string[] {
   switch (operation.kind) {
     case "json":
@@ -267,7 +279,7 @@ function filledBy(operation: FieldOperation): readonly string[] {
   }
 }
 
-/** Every name that a format fills a column of, also those of parts that become other fields. */
+/** Returns every column name that a format uses, including intermediate values. */
 export const namesIn = ({ fields, required, optional, derivations }: Format): ReadonlySet<string> =>
   new Set([
     ...fields.map(({ name }) => name),
@@ -275,7 +287,7 @@ export const namesIn = ({ fields, required, optional, derivations }: Format): Re
     ...derivations.flatMap(outputsOf),
   ]);
 
-/** The fields to extract for a plan that reads `names`: also what they are derived from, and what rows depend on. */
+/** Returns the fields to extract for a plan that reads `names`, including their inputs and the required fields. */
 export function neededNames(format: Format, names: ReadonlySet<string>): ReadonlySet<string> {
   const needed = new Set(names);
   for (const operation of format.required) {
@@ -290,7 +302,7 @@ export function neededNames(format: Format, names: ReadonlySet<string>): Readonl
   return needed;
 }
 
-/** Whether an empty line is meant to be no row: it is one of plain text, and of values in a single column. */
+/** Tests whether empty lines are ignored. They are rows in plain text and in single-column CSV. */
 export function mayBeEmpty({ required: [first] }: Format): boolean {
   return first !== undefined && !(first.kind === "csv" && first.columns.length === 1);
 }
@@ -303,12 +315,12 @@ export function recordFieldsOf(operation: FieldOperation): readonly RecordField[
   return operation.kind === "csv" ? operation.columns.filter((column) => column !== null) : [];
 }
 
-/** How many optional operations a plan needs that reads `needed`: those behind fill nothing it wants. */
+/** Returns how many leading optional operations are needed to fill `needed`. */
 export function neededOptional(format: Format, needed: ReadonlySet<string>): number {
   return format.optional.findLastIndex((operation) => filledBy(operation).some((name) => needed.has(name))) + 1;
 }
 
-/** What a derivation reads, and what it fills. */
+/** Returns the fields that a derivation reads. */
 function inputsOf(derivation: Derivation): readonly string[] {
   if (derivation.kind === "either") return [derivation.from, derivation.other];
   if (derivation.kind === "date-time") return [derivation.from, derivation.clock];
@@ -333,7 +345,7 @@ export function outputsOf(derivation: Derivation): readonly string[] {
   }
 }
 
-/** Contract names of the fields of logs, what they hold and mean. */
+/** The standard field names, with their types and descriptions. */
 const KNOWN_FIELDS: Readonly<Record<string, readonly [ValueType, string]>> = {
   time: ["timestamp", "when it happened"],
   remote_addr: ["string", "the client's address or host name"],
@@ -377,12 +389,12 @@ export function fieldNamed(name: string, type?: ValueType): FieldSpec {
   return { name, type: type ?? knownType, description };
 }
 
-/** Fields by name, with those that every format has. */
+/** Returns the named fields, followed by the common ones. */
 export const fieldsNamed = (...names: readonly string[]): readonly FieldSpec[] => [
   ...names.map((name) => fieldNamed(name)),
   ...COMMON_FIELDS,
 ];
 
-/** Lets an `enter` go on with a line of which nothing is left. */
+/** Makes an `enter` accept an empty remainder. */
 export const keepEmpty = (operation: FieldOperation): FieldOperation =>
   operation.kind === "enter" ? { ...operation, keepsEmpty: true } : operation;

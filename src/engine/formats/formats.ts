@@ -1,9 +1,10 @@
 /**
- * The known formats. A format is data, a field program and the names and types of its fields; the kernels run it, and a
- * plain twin in `formats/interpreter/` says what it means. Formats that depend on a file are made from text that says all.
+ * The registry of formats. A format is data: a field program and a list of typed fields. The kernels run it, and the
+ * reference implementation in `formats/interpreter/` defines its meaning. A format that depends on a file is fully
+ * described by a format string.
  *
- * `known/` has the formats that are the same for every file, `templates/` makes one of what a server was told to log, and
- * `records/` finds the columns of JSON, logfmt and CSV.
+ * `known/` has the fixed formats, `templates/` builds formats from server log templates, and `records/` infers the
+ * columns of JSON, logfmt and CSV.
  */
 
 import { segmentsOf } from "../../job/format-segments.js";
@@ -36,7 +37,7 @@ import { messageWrapper, requireFewWrappers, type Wrapper, wrapFormat, wrappedTe
 
 export type { FieldSpec, Format } from "./format.js";
 
-/** Formats that are the same for every file; of those that read a line equally well, the first is taken. */
+/** The fixed formats. Among formats that parse a line equally well, the first wins. */
 export const FORMATS: readonly Format[] = [
   ...[TRAEFIK, ...NGINX_LOGS, ...ACCESS_LOGS],
   ...[AWS_ALB, AWS_ELB, AWS_NLB, AWS_S3, CLOUDFRONT, CLOUD_STORAGE, SQUID, CADDY, TRAEFIK_JSON],
@@ -45,7 +46,7 @@ export const FORMATS: readonly Format[] = [
   ...[ANY_TIMED, PLAIN],
 ];
 
-/** Formats of which a file's beginning, or its time, tells the rest. */
+/** Formats that are completed from a file's sample or modification time. */
 export const SAMPLED_FORMATS: readonly { readonly name: string; readonly description: string }[] = [
   { name: "json", description: "JSON lines: every key is a field, nested ones as a.b" },
   { name: "logfmt", description: "key=value pairs: every key is a field" },
@@ -64,13 +65,12 @@ export const SAMPLED_FORMATS: readonly { readonly name: string; readonly descrip
 ];
 
 const byName: ReadonlyMap<string, Format> = new Map(FORMATS.map((format) => [format.name, format]));
-/** Formats made from texts, kept since every batch of ranges asks for them again. */
+/** Cache of formats built from format strings, since every batch of ranges requests them again. */
 const made = new Map<string, Format>();
 const MAX_MADE = 256;
 
 /**
- * The format of a name or a text: a known name in any case, a template, or what {@link FORMATS} and the sample of a file
- * made. Throws a {@link FormatError}.
+ * Returns the format for a known name (case-insensitive), a template or a format string. Throws a {@link FormatError}.
  */
 export function formatByName(text: string): Format {
   const known = byName.get(text) ?? made.get(text) ?? byName.get(text.toLowerCase());
@@ -113,25 +113,25 @@ function formatOfText(text: string): Format {
   );
 }
 
-/** A container's wrapper, or one of syslog, such as `syslog:2024-11`. Throws a {@link FormatError}. */
+/** Returns a container wrapper or a syslog wrapper such as `syslog:2024-11`. Throws a {@link FormatError}. */
 export const wrapperByName = (name: string): Wrapper =>
   [...CONTAINER_WRAPPERS, TIMESTAMPS].find((wrapper) => wrapper.name === name) ?? messageWrapper(formatByName(name));
 
-/** A field of a format by its name; undefined if it has none of that name. */
+/** Looks up a field by name. */
 export const fieldOf = (format: Format, name: string): FieldSpec | undefined =>
   format.fields.find((field) => field.name === name);
 
-/** How far behind the beginning of a record its lines may begin, in bytes; 0 where each line is a record. */
+/** Returns how many bytes after the start of a record its last line may start, or 0 for single-line records. */
 export function reachOf(text: string): number {
   const { begins, joins } = formatByName(text);
   if (joins !== undefined) return WRAPPED_REACH_BYTES;
   return begins === undefined ? 0 : RECORD_REACH_BYTES;
 }
 
-/** Formats whose columns are those that a file names. */
+/** Formats whose columns come from a header. */
 const HEADED: ReadonlySet<string> = new Set(["w3c", "zeek", "vpcflow"]);
 
-/** A format's name without what a file told: `json`, `docker:combined`. */
+/** Returns a format's name without its file-specific details, such as `json` or `docker:combined`. */
 export function shortName(text: string): string {
   const [first] = segmentsOf(text);
   if (first !== undefined && first.format !== text) return shortName(first.format);

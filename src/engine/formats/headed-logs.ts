@@ -1,6 +1,6 @@
 /**
- * Logs whose beginning names the columns, other than W3C: those of Zeek, and flow logs of Amazon's networks. The names travel in
- * the format's text: `zeek:ts time,uid string`, `vpcflow:version account-id …`.
+ * Zeek logs and Amazon VPC flow logs, whose headers list the columns. The names are part of the format string: `zeek:ts
+ * time,uid string` or `vpcflow:version account-id …`.
  */
 
 import {
@@ -16,13 +16,13 @@ import { FormatError } from "./format-error.js";
 
 const latin1 = (line: Uint8Array): string => Buffer.from(line).toString("latin1");
 
-/** A column: the field of its text, or what that is converted to. */
+/** A column and its conversion. */
 interface Column {
   readonly name: string;
   readonly conversion: Conversion;
 }
 
-/** The names by which all logs have them, of fields that a log calls otherwise. */
+/** Standard aliases for columns that these logs name differently. */
 const OTHER_NAMES: Readonly<Record<string, string>> = {
   ts: "time",
   start: "time",
@@ -67,7 +67,7 @@ function headedFormat(
 const ZEEK_FIELDS = "#fields\t";
 const ZEEK_TYPES = "#types\t";
 
-/** Of the types of Zeek those that are no text here. */
+/** Conversions for Zeek's non-string types. */
 const ZEEK_CONVERSIONS: Readonly<Record<string, Conversion>> = {
   time: { type: "timestamp", layout: { epoch: 1 } },
   interval: { type: "f64" },
@@ -77,7 +77,7 @@ const ZEEK_CONVERSIONS: Readonly<Record<string, Conversion>> = {
   port: { type: "i64" },
 };
 
-/** The text of the format of a sample that begins as a log of Zeek does. */
+/** Returns the format string for a Zeek sample, or undefined for any other. */
 export function zeekText(lines: readonly Uint8Array[]): string | undefined {
   const texts = lines.slice(0, HEADER_LINES).map(latin1);
   const valuesOf = (prefix: string): readonly string[] =>
@@ -119,12 +119,12 @@ const FLOW_NUMBERS = new Set([
 ]);
 const FLOW_HEADER = /^(?=.*\b(?:interface-id|srcaddr|pkt-srcaddr)\b)[a-z][a-z0-9-]*(?: [a-z][a-z0-9-]*)+$/;
 
-/** What a flow log has where nobody chose columns; logs that were exported lack this header. */
+/** The default columns. Exported logs lack this header. */
 const FLOW_COLUMNS =
   "version account-id interface-id srcaddr dstaddr srcport dstport protocol packets bytes start end action log-status";
 const USUAL_FLOW = /^2 \d{12} eni-\S+(?: \S+){11}$/;
 
-/** The text of the format of a sample that begins as a flow log does. */
+/** Returns the format string for a flow log sample, or undefined for any other. */
 export function flowText([first]: readonly Uint8Array[]): string | undefined {
   const header = first === undefined ? "" : latin1(first);
   if (USUAL_FLOW.test(header)) return `vpcflow:${FLOW_COLUMNS}`;

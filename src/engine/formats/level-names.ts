@@ -1,4 +1,4 @@
-/** Words by which logs say how serious a message is, in lower case. */
+/** Known log levels, in lowercase. */
 export const LEVEL_NAMES: readonly string[] = [
   ...["info", "warn", "error", "debug", "warning", "notice", "trace", "fatal", "critical", "severe", "information"],
   ...[
@@ -16,13 +16,13 @@ export const LEVEL_NAMES: readonly string[] = [
     "finer",
     "finest",
   ],
-  // .NET, Serilog and zerolog shorten them.
+  // Abbreviations used by .NET, Serilog and zerolog.
   ...["inf", "wrn", "dbg", "vrb", "ftl", "trc", "pnc", "fail", "crit", "dbug", "trce"],
-  // RabbitMQ writes four letters of each.
+  // RabbitMQ's four-letter levels.
   ...["noti", "erro", "alrt", "emgc"],
-  // What else stands in a level's place: in PostgreSQL's log, in MySQL's, of Python's loguru.
+  // Other words that PostgreSQL, MySQL and Loguru log in place of a level.
   ...["statement", "detail", "hint", "context", "query", "location", "system", "success", "audit"],
 ];
 
-/** Levels of capitals alone may have other names, as `AUDIT2`; those are no proof of a format. */
+/** Matches unknown levels. Uppercase ones such as `AUDIT2` parse, but are not evidence for a format. */
 export const NO_LEVEL = new RegExp(`^(?!(?:${LEVEL_NAMES.join("|")}|debug[1-5])$)`, "i");

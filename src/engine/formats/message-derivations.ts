@@ -1,7 +1,7 @@
-/** Fields made of others in what applications and systems write. */
+/** Derived fields of application and system logs. */
 
 export type MessageDerivation =
-  /** A name for a text of one character, such as `INFO` for `I`; another text is its own name. */
+  /** Expands a one-character code, such as `I` to `INFO`. Other values are unchanged. */
   | {
       readonly kind: "named";
       readonly from: string;
@@ -9,10 +9,10 @@ export type MessageDerivation =
       readonly names: Readonly<Record<string, string>>;
     }
   /**
-   * The first level within the first {@link LEVEL_REACH} characters of a text: a known one in capitals, or in any case between
-   * `[]`, `<>`, `()`, `||` or tabs, or as the first word with a colon behind.
+   * Finds the first known level in the first {@link LEVEL_REACH} characters. It must be uppercase, enclosed in `[]`,
+   * `<>`, `()`, `||` or tabs, or the first word followed by a colon.
    */
   | { readonly kind: "level-within"; readonly from: string; readonly field: string };
 
-/** Where a level is looked for; also in `kernels/assembly/levels.ts`. */
+/** Must match `kernels/assembly/levels.ts`. */
 export const LEVEL_REACH = 100;

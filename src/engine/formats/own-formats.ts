@@ -1,17 +1,17 @@
 /**
- * Formats that people define, in text that says all of them: `own:shop:re:(?<time>…) …` is a format called shop, and
- * `own:worker?time=ts,ms&level=lvl:json` is JSON whose key `ts`, in milliseconds, also is the field `time`.
+ * User-defined formats, encoded as format strings. `own:shop:re:(?<time>…) …` is a format named shop.
+ * `own:worker?time=ts,ms&level=lvl:json` is JSON whose key `ts`, in milliseconds, is also the field `time`.
  */
 
 import type { Conversion, Derivation, FieldOperation, FieldSpec, Format, KeyedField } from "./format.js";
 import { COMMON_FIELDS, fieldNamed } from "./format.js";
 import { FormatError } from "./format-error.js";
 
-/** A number's unit, and how many of them are a second. */
+/** Units per second. */
 export const TIME_UNITS = { s: 1, ms: 1000, us: 1_000_000 } as const;
 export type TimeUnit = keyof typeof TIME_UNITS;
 
-/** A field that is another one, such as the key of a file. */
+/** Maps a key of the file to a standard field. */
 export interface FieldSource {
   readonly field: string;
   readonly from: string;
@@ -29,7 +29,7 @@ export const OWN_NAME = /^[a-z][a-z0-9_-]*$/;
 
 export const isOwn = (outer: string): boolean => outer.startsWith("own:");
 
-/** What people call the format of an `outer`. */
+/** Returns the display name of an `outer` string. */
 export const ownName = (outer: string): string => /^own:([^?]*)/.exec(outer)?.[1] ?? outer;
 
 export function ownText({ name, sources, inner }: OwnFormat): string {
@@ -39,13 +39,13 @@ export function ownText({ name, sources, inner }: OwnFormat): string {
   return `own:${name}${parameters.length === 0 ? "" : `?${parameters.join("&")}`}:${inner}`;
 }
 
-/** `outer`: the text up to the colon before the inner format. Throws a {@link FormatError}. */
+/** `outer` is the format string up to the colon before the inner format. Throws a {@link FormatError}. */
 export function ownFormat(outer: string, inner: Format): Format {
   const mapped = ownSources(outer).reduce(addField, inner);
   return { ...mapped, name: `${outer}:${inner.name}`, description: `${ownName(outer)}, a format of your own` };
 }
 
-/** The fields that are others, of the text before the inner format. Throws a {@link FormatError}. */
+/** Parses the field mappings of an `outer` string. Throws a {@link FormatError}. */
 export function ownSources(outer: string): readonly FieldSource[] {
   const [, parameters = ""] = /^[^?]*\?(.*)$/s.exec(outer) ?? [];
   return parameters.split("&").flatMap((parameter) => sourceOf(outer, parameter));
@@ -63,7 +63,7 @@ function sourceOf(outer: string, parameter: string): readonly FieldSource[] {
 export const isTimeUnit = (text: unknown): text is TimeUnit =>
   typeof text === "string" && Object.hasOwn(TIME_UNITS, text);
 
-/** The format with one field more. The other field stays, as the text that it is in the file. */
+/** Adds a mapped field. The source field remains available as a string. */
 function addField(format: Format, source: FieldSource): Format {
   const known = format.fields.find(({ name }) => name === source.from);
   if (known === undefined) return format;
@@ -98,7 +98,7 @@ function conversionOf(
   return type === "i64" || type === "bool" ? { conversion: { type } } : {};
 }
 
-/** Takes a key as text, and no longer the one that has the new field's name. */
+/** Reads the source key as a string, and drops any key that has the new field's name. */
 function asText(operation: FieldOperation, from: string, field: string): FieldOperation {
   if (operation.kind !== "json" && operation.kind !== "logfmt") return operation;
   const fields = operation.fields

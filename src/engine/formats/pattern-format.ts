@@ -1,6 +1,7 @@
 /**
- * Formats from a regular expression, `re:(?<time>\S+) (?<level>\w+) (?<message>.*)`: each group with a name is a field. What the
- * names of the dictionary mean, such as `time` and `status`, their groups are read as; `(?<took:f64>…)` names a type.
+ * Formats defined by a regular expression, as in `re:(?<time>\S+) (?<level>\w+) (?<message>.*)`. Each named group is a
+ * field. Standard names such as `time` and `status` get their standard types, and `(?<took:f64>…)` sets a type
+ * explicitly.
  */
 
 import type { ValueType } from "../plan.js";
@@ -16,7 +17,7 @@ const TYPES: ReadonlyMap<string, ValueType> = new Map(
   (["string", "i64", "f64", "bool", "timestamp"] as const).map((type) => [type, type]),
 );
 
-/** Throws a {@link FormatError} that quotes the pattern and points at the place. */
+/** Throws a {@link FormatError} that quotes the pattern and points at the error. */
 export function patternFormat(pattern: string): Format {
   try {
     return formatOf(pattern, compileLinePattern(pattern));
@@ -63,7 +64,7 @@ function formatOf(pattern: string, { names }: LinePattern): Format {
   };
 }
 
-/** Of a pattern: `-` and `.` are themselves, `d` is digits, `(…)?` may lack, `?` is anything else. */
+/** Summarizes a pattern: `-` and `.` are literal, `d` is digits, `(…)?` is optional, and `?` is anything else. */
 function shapeOf(node: PatternNode): string {
   switch (node.kind) {
     case "set": {
@@ -86,7 +87,7 @@ function shapeOf(node: PatternNode): string {
   }
 }
 
-/** Whether what a group takes is a number, or a duration such as `9ms`: it counts as one where a number is wanted. */
+/** Tests whether a group matches only numbers or durations such as `9ms`, which convert implicitly. */
 const takesNumbers = (node: PatternNode): boolean =>
   /^(?:-|\(-\)\?)?d(?:\.d|\(\.d\)\?)?(?:ns|us|ms|s|m|h)?$/.test(shapeOf(node));
 
@@ -95,7 +96,7 @@ function conversionOf(type: ValueType): Exclude<Conversion, { readonly type: "st
   return type === "i64" || type === "f64" || type === "bool" ? { type } : undefined;
 }
 
-/** A group `request` also has a method and a URL, unless other groups have these names. */
+/** Derives the method and URL from a `request` group, unless other groups have those names. */
 function addRequestParts(fields: FieldSpec[], derivations: Derivation[]): void {
   const has = (name: string): boolean => fields.some((field) => field.name === name);
   const partOf = (name: string): string => {

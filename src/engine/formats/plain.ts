@@ -1,4 +1,4 @@
-/** Lines as they are: what a file of no known format is read as. */
+/** The fallback for files in no known format: one row per line. */
 
 import { COMMON_FIELDS, type Format } from "./format.js";
 

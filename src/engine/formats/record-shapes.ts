@@ -1,20 +1,20 @@
 /**
- * How lines look that begin a record, in formats whose records have several lines: texts of up to 16 characters, one for each
- * of the first bytes of a line. `d` is a digit, `^` a capital letter, `?` any byte; any other character is itself. So
- * `dddd-dd-dd?dd:dd` is what a line begins with that has a date and a time.
+ * Shapes of the lines that start a multiline record. A shape has up to 16 characters, one per leading byte: `d` is a
+ * digit, `^` is an uppercase letter, `?` is any byte, and anything else is literal. For example, `dddd-dd-dd?dd:dd`
+ * matches a date and time.
  */
 
 import { assert } from "../../base/assert.js";
 
 export const SHAPE_CHARACTERS = 16;
 
-/** Lines that begin further behind the beginning of a record than this are no part of it. */
+/** A line that starts more than this many bytes after the start of a record is not part of it. */
 export const RECORD_REACH_BYTES = 1024 * 1024;
 
-/** The same where something stands in front of each line: records of several streams lie between each other. */
+/** The same limit for wrapped lines, where the records of several streams are interleaved. */
 export const WRAPPED_REACH_BYTES = 64 * 1024;
 
-/** The lowest byte of a class, and how many others it has. */
+/** The byte range from `lowest` through `lowest + width`. */
 interface ByteClass {
   readonly lowest: number;
   readonly width: number;
@@ -27,7 +27,7 @@ const CLASSES: Readonly<Record<string, ByteClass>> = {
   "?": ANY,
 };
 
-/** One class for each of the first 16 bytes. */
+/** Returns a class for each of the first 16 bytes. */
 export function classesOf(shape: string): readonly ByteClass[] {
   assert(shape.length > 0 && shape.length <= SHAPE_CHARACTERS, `the shape "${shape}" has 1 to 16 characters`);
   return Array.from({ length: SHAPE_CHARACTERS }, (_, index) => {
@@ -37,10 +37,10 @@ export function classesOf(shape: string): readonly ByteClass[] {
   });
 }
 
-/** Of the shapes that lines were held against, the classes of as many bytes as they have. */
+/** Cache of the classes of each shape. */
 const knownClasses = new Map<string, readonly ByteClass[]>();
 
-/** Whether a line begins a record. */
+/** Tests whether a line starts a record. */
 export function beginsRecord(line: Uint8Array, shapes: readonly string[]): boolean {
   if (line[0] === 0) return true;
   return shapes.some((shape) => {

@@ -1,17 +1,14 @@
-/** Names that mean one field in every log: a query may use either, whichever one a file has. */
+/** Field names that are interchangeable in queries, whichever one a file has. */
 
 const SYNONYMS: readonly (readonly string[])[] = [["level", "severity"]];
 
-/** The other names of a field, such as `severity` for `level`; in lower case. */
+/** Returns a field's other names in lowercase, such as `severity` for `level`. */
 export function synonymsOf(name: string): readonly string[] {
   const lower = name.toLowerCase();
   return SYNONYMS.find((names) => names.includes(lower))?.filter((other) => other !== lower) ?? [];
 }
 
-/**
- * The field that a name means: the one of exactly this name, or else one that is called so in another case or has another
- * of its names. A plain field is found by its exact name alone.
- */
+/** Resolves a name to a field. An exact match wins. A name with synonyms also matches any of them, ignoring case. */
 export function fieldMeantBy<Field extends { readonly name: string }>(
   fields: readonly Field[],
   name: string,

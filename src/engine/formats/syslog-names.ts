@@ -1,4 +1,4 @@
-/** The names of syslog's numbers (RFC 5424, 6.2.1), as tools write them. */
+/** The conventional names of syslog severities and facilities (RFC 5424, section 6.2.1). */
 
 export const SEVERITIES: readonly string[] = ["emerg", "alert", "crit", "err", "warning", "notice", "info", "debug"];
 

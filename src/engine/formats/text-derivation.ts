@@ -1,23 +1,26 @@
-/** Fields that are other fields, written as people mean them. */
+/** Derivations that normalize text fields. */
 
 export type TextDerivation =
-  /** A field by another name. */
+  /** An alias. */
   | { readonly kind: "same"; readonly from: string; readonly field: string }
-  /** A text, or the other one where that is NULL. */
+  /** `from`, or `other` if that is NULL. */
   | { readonly kind: "either"; readonly from: string; readonly other: string; readonly field: string }
-  /** A client's address: the first of a list, without brackets and port. `[2001:db8::8]:443` is `2001:db8::8`. */
+  /** The first address of a list, without brackets and port: `[2001:db8::8]:443` becomes `2001:db8::8`. */
   | { readonly kind: "address"; readonly from: string; readonly field: string }
-  /** An address without brackets and port; a list of several stays as it is. Done in place, since few have either. */
+  /**
+   * Strips the brackets and port from a single address and leaves lists unchanged. Done in place, since it rarely
+   * applies.
+   */
   | { readonly kind: "without-port"; readonly from: string; readonly field: string }
-  /** The path of a URL without scheme and host; others as they are. */
+  /** Strips the scheme and host from an absolute URL. */
   | { readonly kind: "local-path"; readonly from: string; readonly field: string }
-  /** A text in which `%20` stands for a blank, and other `%hh` for other characters; with `plus`, `+` is a blank too. */
+  /** Decodes `%hh` escapes. With `plus`, also decodes `+` as a space. */
   | { readonly kind: "blanks"; readonly from: string; readonly plus: boolean; readonly field: string }
-  /** What numbers of a list such as `2.000, 0.250 : -` add up to, to the microsecond; NULL if there is none. */
+  /** The sum of a list such as `2.000, 0.250 : -`, to the microsecond. NULL if it has no numbers. */
   | { readonly kind: "total"; readonly from: string; readonly type: "i64" | "f64"; readonly field: string }
-  /** What stands behind a label, up to `, ` or the end; in quotes, up to the last of them before that. */
+  /** The optionally quoted value after a label, up to `, ` or the end. */
   | { readonly kind: "labelled"; readonly from: string; readonly label: string; readonly field: string }
-  /** The time of a date and a clock, `2026-03-02` and `10:37:05`, that stand apart. */
+  /** Combines a separate date and time, such as `2026-03-02` and `10:37:05`. */
   | { readonly kind: "date-time"; readonly from: string; readonly clock: string; readonly field: string }
-  /** An integer; what is below 1, as the status of a request without an answer, is NULL. */
+  /** NULL for integers below 1, such as the status of a request without a response. */
   | { readonly kind: "positive"; readonly from: string; readonly field: string };

@@ -1,4 +1,4 @@
-/** What the columns of W3C logs are called here, and what they hold. Any other column keeps its name: `s-port` is `s_port`. */
+/** Standard field names for W3C columns. Other columns keep their names, normalized: `s-port` becomes `s_port`. */
 
 const NAMES: Readonly<Record<string, string>> = {
   "c-ip": "remote_addr",
@@ -29,7 +29,7 @@ const NAMES: Readonly<Record<string, string>> = {
 
 const COUNTS = /(?:^|[-_])(?:bytes|count|length|port|size|substatus)$|^sc-win32-status$/i;
 
-/** The field of a column. */
+/** Returns the field name of a column. */
 export const w3cFieldName = (column: string): string =>
   NAMES[column.toLowerCase()] ??
   (column
@@ -38,5 +38,5 @@ export const w3cFieldName = (column: string): string =>
     .toLowerCase() ||
     "unnamed");
 
-/** Whether a column without a name of its own here holds whole numbers. */
+/** Tests whether a nonstandard column holds integers. */
 export const isW3cCount = (column: string): boolean => COUNTS.test(column);

@@ -1,8 +1,7 @@
 /**
- * The W3C extended format, as IIS, Tomcat, Exchange and CloudFront write it: a `#Fields:` line names the columns. Its text
- * travels in the format's own, `w3c:date time c-ip …`, with what stands between the values of the file between the names, and
- * quotes around names if there are some around values. Lines that begin with `#` are no rows, and one that names other
- * columns ends the scan.
+ * The W3C extended log format of IIS, Tomcat, Exchange and CloudFront, where a `#Fields:` line lists the columns. The
+ * format string, as in `w3c:date time c-ip …`, separates and quotes the names the way the file does its values. Lines
+ * that start with `#` are ignored, but an unexpected `#Fields:` line fails the scan.
  */
 
 import type { FieldSpec, RecordField } from "./format.js";
@@ -21,15 +20,15 @@ import { isW3cCount, w3cFieldName } from "./w3c-names.js";
 export const W3C_DIRECTIVE = "#Fields:";
 const SEPARATORS = /[\s,]+/;
 
-/** What the `#Fields:` lines of a file do not tell: how its lines have the columns. */
+/** The delimiter and quoting, which `#Fields:` does not specify. */
 interface Layout {
   readonly delimiter: string;
   readonly isQuoted: boolean;
 }
 
 /**
- * The text of the format of a sample that has a `#Fields:` line which names some; undefined without one, and for the standard
- * log of CloudFront, which has a format of its own.
+ * Returns the format string for a sample with a `#Fields:` line. Returns undefined without one, and for CloudFront's
+ * standard log, which has its own format.
  */
 export function w3cText(lines: readonly Uint8Array[]): string | undefined {
   const texts = lines.map((line) => Buffer.from(line).toString("latin1"));
@@ -42,13 +41,13 @@ export function w3cText(lines: readonly Uint8Array[]): string | undefined {
   return undefined;
 }
 
-/** The format behind another `#Fields:` line further down: the file parts its values as before. Undefined without columns. */
+/** Returns the format after a later `#Fields:` line, keeping the layout. Returns undefined if it lists no columns. */
 export function nextW3cText(before: string, directive: string): string | undefined {
   const columns = columnsIn(directive);
   return columns.length === 0 ? undefined : textOf(columns, layoutIn(before));
 }
 
-/** The columns that a `#Fields:` line names; none in any other line. */
+/** Returns the columns of a `#Fields:` line, or none for any other line. */
 const columnsIn = (line: string): readonly string[] =>
   line.startsWith(W3C_DIRECTIVE)
     ? line
@@ -60,13 +59,13 @@ const columnsIn = (line: string): readonly string[] =>
 const textOf = (columns: readonly string[], { delimiter, isQuoted }: Layout): string =>
   `w3c:${columns.map((column) => (isQuoted ? `"${column}"` : column)).join(delimiter)}`;
 
-/** Of the text of a format. */
+/** Reads the layout from a format string. */
 const layoutIn = (text: string): Layout => ({
   delimiter: /[\t,]/.exec(text)?.[0] ?? " ",
   isQuoted: text.includes('"'),
 });
 
-/** CloudFront names columns with spaces between them, and parts values by tabs. */
+/** Infers the layout from the rows, because CloudFront separates names with spaces but values with tabs. */
 function layoutOf(list: string, texts: readonly string[]): Layout {
   const rows = texts.filter((text) => text !== "" && !text.startsWith("#"));
   if (/\S,\S/.test(list)) return { delimiter: ",", isQuoted: false };
@@ -74,7 +73,7 @@ function layoutOf(list: string, texts: readonly string[]): Layout {
   return { delimiter, isQuoted: rows.some((text) => text.startsWith('"') || text.includes(`${delimiter}"`)) };
 }
 
-/** Throws a {@link FormatError} for a list of fields that is empty. */
+/** Throws a {@link FormatError} if the list is empty. */
 export function w3cFormat(list: string): Format {
   const columns = list
     .split(SEPARATORS)
@@ -96,7 +95,7 @@ export function w3cFormat(list: string): Format {
   };
 }
 
-/** Operations and fields of the columns, in their order. */
+/** Builds the operations and fields for a list of columns. */
 class ColumnProgram {
   readonly derivations: Derivation[] = [];
   readonly fields: FieldSpec[] = [];
@@ -112,7 +111,7 @@ class ColumnProgram {
     this.#addUrls();
   }
 
-  /** Values with commas between them are CSV. */
+  /** Comma-separated values are parsed as CSV. */
   #record(): FieldOperation {
     const fields = this.#columns.map((column): RecordField | null => {
       const token = this.#describe(column);
@@ -146,9 +145,9 @@ class ColumnProgram {
 
   readonly #has = (name: string): boolean => this.fields.some((field) => field.name === name);
 
-  /** Adds the field of a column; returns what its token fills, null for nothing. */
+  /** Adds a column's field. Returns the name that its token fills, or null. */
   #describe(column: string): string | null {
-    // A stem without a column for the query is all that there is of the URL.
+    // Without a query column, the stem is the whole URL.
     const isUrl = column === "cs-uri-stem" && !this.#columns.includes("cs-uri-query");
     const name = isUrl ? "url" : column === "time" ? "clock" : w3cFieldName(column);
     if (this.#has(name)) return null;
@@ -160,25 +159,25 @@ class ColumnProgram {
     return column;
   }
 
-  /** How a column's text becomes its field, if the field is not that text. */
+  /** Returns the derivation of a field, or undefined if it is the column's text. */
   #derivationOf(from: string, { name: field, type }: FieldSpec): Derivation | undefined {
     const { delimiter, isQuoted } = this.#layout;
     if (field === "remote_addr") return { kind: "address", from, field };
     if (field === "user_agent") return isQuoted ? undefined : { kind: "blanks", from, plus: delimiter === " ", field };
     const conversion = CONVERSIONS[type];
-    // Only what every server writes may decide which lines are rows.
+    // Only fields that every server writes may be required.
     const isRequired = field === "status" || field === "bytes";
     return conversion === undefined ? undefined : { kind: "convert", from, field, conversion, isRequired };
   }
 
-  /** The time, where other columns stand between date and clock. */
+  /** Combines the date and time if they are not adjacent. */
   #addTimeOfParts(): void {
     if (this.#has("time") || !this.#has("date") || !this.#has("clock")) return;
     this.derivations.push({ kind: "date-time", from: "date", clock: "clock", field: "time" });
     this.fields.unshift(fieldNamed("time"));
   }
 
-  /** The fields of a URL that follow from those that there are. */
+  /** Derives the missing URL fields from those that are present. */
   #addUrls(): void {
     if (this.#has("url") && !this.#has("path")) {
       this.derivations.push({ kind: "url", from: "url", path: "path", query: "query" });
@@ -190,7 +189,7 @@ class ColumnProgram {
   }
 }
 
-/** IIS writes the time taken in milliseconds, which are whole; Tomcat and CloudFront in seconds, which have a fraction. */
+/** IIS logs the time taken in whole milliseconds. Tomcat and CloudFront log fractional seconds. */
 const CONVERSIONS: Readonly<Record<string, Exclude<Conversion, { readonly type: "string" }>>> = {
   i64: { type: "i64" },
   f64: { type: "f64", wholeDivisor: 1000 },

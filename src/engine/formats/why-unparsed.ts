@@ -1,13 +1,13 @@
-/** Says to a person why a line is no row of its format. */
+/** Explains why a line does not parse. */
 
 import { fitWidth, safeText } from "../../base/safe-text.js";
 import { type Derivation, type FieldOperation, type Format, recordFieldsOf } from "./format.js";
 import { failedStepOf } from "./interpreter/field-program.js";
 
-/** Columns of the text that is quoted. */
+/** Maximum display width of the quoted text. */
 const QUOTED_COLUMNS = 60;
 
-/** Such as `"starting up" stands where time belongs`; printable. */
+/** Returns a printable description of the first parse failure. */
 export function whyUnparsed(format: Format, line: Uint8Array): string {
   const failed = failedStepOf(format, line);
   const text = quoted(failed?.rest ?? Buffer.from(line).toString("latin1"));
@@ -40,7 +40,7 @@ function wantedBy(step: FieldOperation | Derivation, format: Format): string | u
   }
 }
 
-/** The next field that the format names, for a step that fills none. */
+/** Returns the next named field, for a step that fills none. */
 function nextField(step: FieldOperation | Derivation, { required }: Format): string | undefined {
   const behind = required.slice(required.findIndex(({ kind }, at) => kind === step.kind && required[at] === step) + 1);
   return behind.flatMap((operation) => ("field" in operation ? (operation.field ?? []) : []))[0];

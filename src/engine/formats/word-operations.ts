@@ -1,11 +1,11 @@
-/** Operations for what applications and systems write before a message. */
+/** Operations for the prefixes of application and system messages. */
 
 export type WordOperation =
-  /** A known level in any case, or another word of 3 to 12 capitals and digits; it ends where its letters and digits end. */
+  /** Reads a known level in any case, or any word of 3 to 12 uppercase letters and digits. */
   | { readonly kind: "level"; readonly field: string | null }
   /**
-   * `[ text ]` and the blanks behind; those around the text are no part of it, and brackets within it are closed first. If it
-   * `mayLack`, it is NULL where it does not stand, or where `follower`, a character, does not stand behind it.
+   * Reads `[ text ]` and any following spaces. The text is trimmed and may contain balanced brackets. With `mayLack`,
+   * the field is NULL if the brackets are missing or are not followed by `follower`.
    */
   | {
       readonly kind: "bracketed";
@@ -13,7 +13,7 @@ export type WordOperation =
       readonly follower?: string;
       readonly field: string | null;
     }
-  /** The host of a line of syslog and the blanks behind; NULL where the program stands in its place: `su: …`, `su[17]: …`. */
+  /** Reads a syslog host and any following spaces. NULL if the program comes first, as in `su: …` or `su[17]: …`. */
   | { readonly kind: "host"; readonly field: string }
-  /** The program of a line of syslog: a word, or several before a process in brackets, as in `Google Chrome[17]`. */
+  /** Reads a syslog program: one word, or several before a bracketed PID, as in `Google Chrome[17]`. */
   | { readonly kind: "program"; readonly field: string };

@@ -1,6 +1,6 @@
 /**
- * Lines with something put in front of them, or around them: by a container runtime, by a tool that shows the logs of several
- * containers, by syslog. A text such as `docker:combined` names the wrapper, then the format of what is inside.
+ * Wrappers are prefixes or envelopes added to lines by a container runtime, a log viewer or syslog. A format string
+ * such as `docker:combined` names the wrapper and then the inner format.
  */
 
 import {
@@ -20,36 +20,36 @@ import { PLAIN } from "./plain.js";
 import { synonymsOf } from "./synonyms.js";
 
 export interface Wrapper {
-  /** What stands before the colon in the name of a format: `docker` in `docker:combined`. */
+  /** The prefix in a format string, such as `docker` in `docker:combined`. */
   readonly name: string;
   readonly description: string;
-  /** Takes what is in front of a line, and ends with an `enter`: the format inside begins there. */
+  /** Consumes the wrapper, ending with an `enter` into the inner text. */
   readonly operations: readonly FieldOperation[];
   readonly derivations: readonly Derivation[];
-  /** Fields that tell whose lines they are, and how a line is told that goes on in the next: see `RecordJoin`. */
+  /** Fields that identify a line's stream. See `RecordJoin`. */
   readonly streams: readonly string[];
   readonly part?: RecordJoin["part"];
-  /** What it knows of a line. A field inside that has one of these names, or a synonym, hides it. */
+  /** The wrapper's own fields. An inner field with the same name or a synonym shadows one. */
   readonly fields: readonly FieldSpec[];
   readonly unlikely?: Readonly<Record<string, RegExp>>;
-  /** How its lines look, for detection. It runs on the first lines of a file. */
+  /** A pattern that detection tests against the first lines of a file. */
   readonly looksLike?: RegExp;
 }
 
-/** A wrapper may be within a wrapper, as when syslog takes the lines of Docker. */
+/** Wrappers can nest, for example when Docker logs to syslog. */
 export const MAX_WRAPPERS = 4;
 
 const WRAPPED =
   /^(own:[a-z][a-z0-9_-]*(?:\?[^:]*)?|docker|cri|compose|kubectl|stern|timestamps|syslog-iso|syslog5424|syslog:\d{4}-\d\d|syslog(?!:\d)):(.*)$/is;
 
-/** The text of a format within a wrapper. */
+/** A format string, split at its outermost wrapper. */
 export interface WrappedText {
-  /** `docker`, `syslog:2024-11`; or `syslog` where nobody has looked at the file yet. */
+  /** For example, `docker` or `syslog:2024-11`. Plain `syslog` means that the file has not been sampled yet. */
   readonly outer: string;
   readonly inner: string;
 }
 
-/** Undefined for a text that names no wrapper. `syslog:2024-11` alone is syslog itself. */
+/** Returns undefined if the string has no wrapper. `syslog:2024-11` alone is the syslog format. */
 export function wrappedText(text: string): WrappedText | undefined {
   const [, outer, inner] = WRAPPED.exec(text) ?? [];
   return outer === undefined || inner === undefined
@@ -57,14 +57,14 @@ export function wrappedText(text: string): WrappedText | undefined {
     : { outer: isOwn(outer) ? outer : outer.toLowerCase(), inner };
 }
 
-/** All wrappers of a text, as they are written, and what is inside. */
+/** Splits a format string into all its wrappers and the innermost format. */
 export function withoutWrappers(text: string): { readonly wrappers: string; readonly inner: string } {
   let inner = text;
   for (let next = wrappedText(inner); next !== undefined; next = wrappedText(inner)) inner = next.inner;
   return { wrappers: text.slice(0, text.length - inner.length), inner };
 }
 
-/** Throws a {@link FormatError}. */
+/** Throws a {@link FormatError} if there are too many wrappers. */
 export function requireFewWrappers(text: string): void {
   let inner: string | undefined = text;
   for (let count = 0; inner !== undefined; count += 1) {
@@ -78,26 +78,26 @@ export function requireFewWrappers(text: string): void {
   }
 }
 
-/** Within a wrapper a text is a field: `_raw` is the whole line, with what is in front. */
+/** Plain text inside a wrapper becomes `message`, since `_raw` includes the wrapper. */
 const TEXT: Format = {
   ...PLAIN,
   optional: [{ kind: "rest", field: "message" }],
   fields: [{ name: "message", type: "string", description: "the text" }, ...COMMON_FIELDS],
 };
 
-/** The format of lines of `wrapped` within a wrapper. Names of the inner format's fields come first. */
+/** Wraps a format. The inner format's field names take precedence. */
 export function wrapFormat(wrapper: Wrapper, wrapped: Format): Format {
   const inner = wrapped === PLAIN ? TEXT : wrapped;
   const taken = namesIn(inner);
   const isTaken = (name: string): boolean => taken.has(name) || synonymsOf(name).some((other) => taken.has(other));
-  /** What is hidden needs another name: the kernels have one column for each. */
+  /** Shadowed fields need another name, because the kernels have one column per name. */
   const renamed = (name: string): string => (isTaken(name) ? `${name} in front` : name);
   const fields = inner.fields.filter((field) => !COMMON_FIELDS.includes(field));
   const unlikely = Object.entries(wrapper.unlikely ?? {}).map(([name, pattern]) => [renamed(name), pattern]);
   const operations = wrapper.operations.map((operation) => renameFields(operation, renamed));
   const joins = joinOf(wrapper, inner);
   const isJoined = joins !== undefined && inner.joins === undefined;
-  // A record may begin with a line without text.
+  // A record may start with an empty line.
   const entered = isJoined ? operations.map(keepEmpty) : operations;
   const joined: readonly FieldOperation[] = isJoined ? [{ kind: "joined" }] : [];
   return {
@@ -114,7 +114,7 @@ export function wrapFormat(wrapper: Wrapper, wrapped: Format): Format {
 
 const MAX_STREAM_FIELDS = 4;
 
-/** Within wrappers in wrappers all of them are taken off before lines are joined. */
+/** All nested wrappers are removed before lines are joined. */
 function joinOf(wrapper: Wrapper, inner: Format): RecordJoin | undefined {
   const { operations, streams, part } = wrapper;
   const within = inner.joins;
@@ -131,7 +131,7 @@ function joinOf(wrapper: Wrapper, inner: Format): RecordJoin | undefined {
   };
 }
 
-/** Of the texts in operations and derivations, those that name no field. */
+/** String properties of operations and derivations that are not field names. */
 const OTHER_TEXTS: ReadonlySet<string> = new Set([
   ...["kind", "delimiter", "delimiters", "open", "close", "text", "layout", "whole", "follower"],
 ]);
@@ -145,13 +145,16 @@ function renameFields<Part extends FieldOperation | Derivation>(part: Part, rena
   return Object.fromEntries(entries) as Part;
 }
 
-/** Goes on within what is left of the line, as if that were a line of its own. */
+/** Continues parsing the rest of the line as a line of its own. */
 export const enterRest = (field: string): readonly FieldOperation[] => [
   { kind: "rest", field },
   { kind: "enter", field },
 ];
 
-/** What a format has in front of its `message`, as a wrapper: a message of syslog may be a line of any other format. */
+/**
+ * Turns everything before a format's `message` into a wrapper, since a syslog message can be a line of any other
+ * format.
+ */
 export function messageWrapper(format: Format): Wrapper {
   const isMessage = (operation: FieldOperation): boolean => operation.kind === "rest" && operation.field === "message";
   return {
@@ -169,7 +172,7 @@ export function messageWrapper(format: Format): Wrapper {
   };
 }
 
-/** The lines within a wrapper's lines; those that are not of the wrapper are left out. */
+/** Returns the inner lines, dropping those that the wrapper does not parse. */
 export const unwrapLines = (
   { operations, streams, part }: Wrapper,
   lines: readonly Uint8Array[],

@@ -1,30 +1,30 @@
 /**
- * What stands before the time of an access log's line, word by word. A server may write the virtual host in front of the
- * client, and the addresses of X-Forwarded-For in its place; all three begin alike, so that only all words together tell:
+ * Parses the part of an access log line before the timestamp. A server may log a virtual host before the client, or
+ * X-Forwarded-For in place of it. The variants start alike, so all the words are needed to tell them apart:
  *
  *     192.0.2.7 - ada [                       client
  *     www.example.org:443 192.0.2.7 - ada [   host, client
  *     192.0.2.7 www.example.org - ada [       client, host
- *     203.0.113.9, 192.0.2.7 - ada [          list of clients, also behind a host
+ *     203.0.113.9, 192.0.2.7 - ada [          list of clients, optionally after a host
  */
 
 export interface AccessHead {
-  /** Without its port; null where the line has none. */
+  /** Without the port. Null if the line has no host. */
   readonly host: string | null;
   readonly client: string;
   readonly user: string;
-  /** Behind the bracket that opens the time. */
+  /** Offset after the timestamp's opening bracket. */
   readonly next: number;
 }
 
-/** A stretch of the text, and the space behind it. */
+/** A space-delimited word and its offsets. */
 interface Word {
   readonly text: string;
   readonly start: number;
   readonly end: number;
 }
 
-/** What stands at a place of the line; undefined if it is no beginning of an access log's line. */
+/** Returns undefined if the text at this offset does not start an access log line. */
 export function readAccessHead(line: string, at: number): AccessHead | undefined {
   const first = wordAt(line, at);
   const second = wordAt(line, first.end + 1);
@@ -44,7 +44,7 @@ export function readAccessHead(line: string, at: number): AccessHead | undefined
   return isHostSecond ? behindHost(line, second.text, first, client.end) : behindHost(line, null, first);
 }
 
-/** `ident`: the word behind the client, if the first one is a host and something stands behind that word. */
+/** `ident` is the word after the client, assuming that the first word is a host, if another word follows it. */
 function isHostFirst(first: string, second: string, third: string, ident: string | undefined): boolean {
   if (ident === undefined) return false;
   if (second === "-") return third === "-" && !isAddress(first);
@@ -58,13 +58,13 @@ function behindHost(line: string, host: string | null, client: Word, clientEnd =
   const end = line.indexOf(" [", ident.end + 1);
   if (name === undefined || end < 0) return undefined;
   const user = line.slice(ident.end + 1, end);
-  // What follows a missing user is none: another field stands there.
+  // Text after a missing user is another field, not a user name.
   const isMissing = user.startsWith("- ");
   if (ident.text !== "-" && user !== "-" && /(?:^| )-(?: |$)/.test(user)) return undefined;
   return { host: name, client: client.text, user: isMissing ? "-" : user, next: end + 2 };
 }
 
-/** Without its port. Undefined for what no host ends with, such as the bracket of `nginx[7]:`. */
+/** Strips the port. Returns undefined if the word cannot be a host, like `nginx[7]:`. */
 function nameOfHost(word: string): string | undefined {
   const isInBrackets = word.startsWith("[");
   const name = isLongAddress(word) && !isInBrackets ? word : word.replace(/:\d*$/, "");
@@ -72,7 +72,7 @@ function nameOfHost(word: string): string | undefined {
   return /[\w*.\-\x80-\xff]$/.test(name) || (isInBrackets && isLongAddress(name)) ? name : undefined;
 }
 
-/** IPv6, or IPv4 perhaps with a port. */
+/** Matches IPv6, or IPv4 with an optional port. */
 const isAddress = (word: string): boolean => isLongAddress(word) || (/^[\d.:]+$/.test(word) && word.includes("."));
 
 const isLongAddress = (word: string): boolean => word.indexOf(":") !== word.lastIndexOf(":");
@@ -83,7 +83,7 @@ function wordAt(line: string, start: number): Word {
   return { text: line.slice(start, end), start, end };
 }
 
-/** A client, or a list of them with `, ` between. */
+/** Reads a client, or a list of clients separated by `, `. */
 function clientAt(line: string, start: number): Word {
   let { end } = wordAt(line, start);
   while (end < line.length && end > start && line[end - 1] === ",") end = wordAt(line, end + 1).end;

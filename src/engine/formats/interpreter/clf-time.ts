@@ -1,9 +1,9 @@
-/** Twin of the time kernel. */
+/** Reference implementation of the CLF timestamp kernel. */
 
 const TIME = /^(\d\d)\/([A-Z][a-z]{2})\/(\d{4}):(\d\d):(\d\d):(\d\d) ([+-])(\d\d)(\d\d)$/;
 const MONTHS = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
 
-/** Microseconds since 1970 UTC of a time such as `10/Oct/2000:13:55:36 -0700`; undefined if it is not one. */
+/** Parses a timestamp such as `10/Oct/2000:13:55:36 -0700` to Unix microseconds. Returns undefined if it is invalid. */
 export function parseClfTime(text: string): bigint | undefined {
   const match = TIME.exec(text);
   if (match === null) return undefined;

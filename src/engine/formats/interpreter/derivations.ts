@@ -1,4 +1,4 @@
-/** Twin of the kernels that make fields of others. Text has one character a byte. */
+/** Reference implementation of the derivation kernels. Strings are Latin-1, one character per byte. */
 
 import { unreachable } from "../../../base/assert.js";
 import type { Derivation } from "../format.js";
@@ -19,7 +19,7 @@ const put = (values: Values, name: string, text: string | null): void => {
   values.set(name, text === null ? null : bytesOfLatin1(text));
 };
 
-/** Adds what a derivation fills to the values of a line. */
+/** Adds a derivation's outputs to the values of a line. */
 export function derive(derivation: Derivation, values: Values): { readonly isMalformed: boolean } {
   const text = textIn(values, derivation.from);
   switch (derivation.kind) {

@@ -1,4 +1,4 @@
-/** Twin of the tokenizer kernels: runs a format's field program over one line, byte by byte. */
+/** Reference implementation of the tokenizer kernels: runs a field program over one line. */
 
 import { unreachable } from "../../../base/assert.js";
 import { compileLinePattern } from "../../regex/line-pattern.js";
@@ -24,28 +24,28 @@ import { bytesOfLatin1, convertToken, type FieldValue } from "./values.js";
 import { takeWord } from "./words.js";
 
 export interface ParsedLine {
-  /** Values by field name. A field that was not reached is absent, and one that nobody reads. */
+  /** Values by field name. Fields that were not reached or not requested are absent. */
   readonly values: ReadonlyMap<string, FieldValue>;
   /** Whether all optional operations succeeded. */
   readonly isWhole: boolean;
-  /** Malformed fields in the eyes of a plan that reads the given names. */
+  /** Number of malformed fields among the requested ones. */
   readonly malformed: number;
 }
 
 interface Taken {
   readonly next: number;
-  /** Of a string its text, which becomes bytes where somebody reads it. */
+  /** A string is converted to bytes only if its field is requested. */
   readonly value: FieldValue | string;
 }
 
 const MAX_I64 = 2n ** 63n - 1n;
 const NO_NAMES: ReadonlySet<string> = new Set();
 
-/** A line whose program runs. Text has one character a byte. */
+/** The state of parsing one line. Strings are Latin-1, one character per byte. */
 class LineRun {
   readonly values = new Map<string, FieldValue>();
   malformed = 0;
-  /** Whether the line is meant to be no row: an empty one, a comment, a header. */
+  /** Whether the line is ignored because it is empty, a comment or a header. */
   isRemark = false;
   #text: string;
   #cursor = 0;
@@ -59,7 +59,7 @@ class LineRun {
     this.#needed = needed;
   }
 
-  /** What is left of the text, with one character a byte. */
+  /** The unconsumed text. */
   get rest(): string {
     return this.#text.slice(this.#cursor);
   }
@@ -68,7 +68,7 @@ class LineRun {
     return this.#cursor === this.#text.length;
   }
 
-  /** Whether the operation succeeded. */
+  /** Returns whether the operation succeeded. */
   run(operation: FieldOperation): boolean {
     switch (operation.kind) {
       case "json":
@@ -81,7 +81,7 @@ class LineRun {
         return this.#takePattern(operation);
       case "enter": {
         const value = this.values.get(operation.field);
-        // A text that is NULL was a dash.
+        // A NULL value was a dash in the input.
         const text = value instanceof Uint8Array ? Buffer.from(value).toString("latin1") : "-";
         this.#text = text.replace(/\n$/, "").replace(/\r$/, "");
         this.#cursor = 0;
@@ -121,7 +121,7 @@ class LineRun {
     return true;
   }
 
-  /** Whether the derivation leaves the line a row. */
+  /** Returns false if a required derivation failed. */
   derive(derivation: Derivation): boolean {
     const { isMalformed } = derive(derivation, this.values);
     if (isRequired(derivation)) return !isMalformed;
@@ -153,7 +153,7 @@ class LineRun {
     if (tokenOf === undefined) return false;
     this.#cursor = this.#text.length;
     for (const field of recordFieldsOf(operation)) {
-      // What is required is needed; converting what nobody reads takes longer than the walk.
+      // Skip unrequested fields, since converting them costs more than parsing. Required fields are always needed.
       if (!this.#needed.has(field.field)) continue;
       const { value, isMalformed } = convertToken(tokenOf(field), field.conversion, operation.kind === "csv");
       if (field.isRequired === true && value === null) return false;
@@ -189,12 +189,12 @@ function lastToken(tokens: RecordTokens, { path, others = [] }: KeyedField): Rec
 
 const latin1OfUtf8 = (text: string): string => Buffer.from(text).toString("latin1");
 
-/** What a plan that reads certain names wants of a format. */
+/** The parts of a format that a set of field names needs. */
 interface Wanted {
   readonly format: Format;
   readonly names: ReadonlySet<string>;
   readonly needed: ReadonlySet<string>;
-  /** How many of the optional operations fill something of it. */
+  /** Number of optional operations needed. */
   readonly optional: number;
   readonly derivations: readonly Derivation[];
 }
@@ -207,10 +207,10 @@ function wantedOf(format: Format, names: ReadonlySet<string>): Wanted {
   return { format, names, needed, optional: neededOptional(format, needed), derivations };
 }
 
-/** Lines come in rows: it is worked out once for all of a format that are read for the same names. */
+/** Cache for consecutive lines with the same format and names. */
 let latest: Wanted | undefined;
 
-/** The fields of a line for a plan that reads `names`; undefined if it is no row of the format. */
+/** Returns the fields of a line for a plan that reads `names`, or undefined if the line does not parse. */
 export function runFieldProgram(
   format: Format,
   line: Uint8Array,
@@ -221,8 +221,8 @@ export function runFieldProgram(
 }
 
 /**
- * As {@link runFieldProgram}, but tells a `remark`, which is meant to be no row, from a line that is `unparsed`. `joined`: what
- * is inside, if that is put together from several lines.
+ * Like {@link runFieldProgram}, but distinguishes ignored lines (`remark`) from `unparsed` ones. `joined` is the inner
+ * text of a record joined from several wrapped lines.
  */
 export function readLine(
   format: Format,
@@ -253,7 +253,7 @@ export function readLine(
   return { values: run.values, isWhole, malformed: run.malformed };
 }
 
-/** Where a line stops being a row: the first required step that fails, and the text before it, one character a byte. */
+/** Returns the first required step that fails, and the remaining text as Latin-1. */
 export function failedStepOf(
   format: Format,
   line: Uint8Array,
@@ -264,7 +264,7 @@ export function failedStepOf(
   return undefined;
 }
 
-/** Takes one operation off a text at a place; undefined where it fails. */
+/** Applies one operation at an offset. Returns undefined if it fails. */
 function take(operation: PlainOperation, text: string, cursor: number): Taken | undefined {
   switch (operation.kind) {
     case "until": {

@@ -1,4 +1,4 @@
-/** Twin of the kernels that join lines to records. */
+/** Reference implementation of the kernels that join lines into records. */
 
 import type { Format } from "../format.js";
 import { beginsRecord, RECORD_REACH_BYTES } from "../record-shapes.js";
@@ -8,16 +8,16 @@ import { joinWrapped } from "./join-texts.js";
 import { splitLines } from "./lines.js";
 import { joinCsvLines } from "./split-csv.js";
 
-/** A record: its first line, all of its text up to its last line that is not empty, and how many lines it has. */
+/** A record: its first line, its text through the last nonempty line, and its line count. */
 export interface LogRecord {
   readonly first: Uint8Array;
   readonly text: Uint8Array;
   readonly lines: number;
-  /** Where lines have something in front: the text behind that, of all lines; and how much of it is the first one's. */
+  /** For wrapped lines: the joined inner text, and the length of the first line's part. */
   readonly inner?: { readonly text: Uint8Array; readonly firstLength: number };
 }
 
-/** The records of a text whose `lines` are views into it. */
+/** Joins lines into records. `lines` must be views into one buffer. */
 export function joinRecords(
   lines: readonly Uint8Array[],
   shapes: readonly string[],
@@ -41,11 +41,11 @@ export function joinRecords(
   return records;
 }
 
-/** The records of a text in a format: its lines, unless those are joined. */
+/** Splits a text into the records of a format. */
 export const recordsOf = (format: Format, text: Uint8Array): readonly LogRecord[] =>
   recordsOfLines(format, splitLines(text));
 
-/** The same, of lines that are views into one text. */
+/** Like {@link recordsOf}, for lines that are views into one buffer. */
 export function recordsOfLines(
   { begins, joins, required: [first] }: Format,
   lines: readonly Uint8Array[],
@@ -57,7 +57,7 @@ export function recordsOfLines(
     : joinRecords(lines, begins, RECORD_REACH_BYTES);
 }
 
-/** As `readLine`, for a record: what takes the rest of its first line has the others too, and so has what is made of it. */
+/** Like `readLine`, for a record. The `rest` field and its derivations include the continuation lines. */
 export function readRecord(
   format: Format,
   { first, text, inner }: LogRecord,

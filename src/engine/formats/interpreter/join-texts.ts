@@ -1,4 +1,4 @@
-/** Twin of the kernel that joins lines by what is inside a wrapper. */
+/** Reference implementation of the kernel that joins wrapped lines by their inner text. */
 
 import { type Format, keepEmpty, type RecordJoin } from "../format.js";
 import { PLAIN } from "../plain.js";
@@ -12,21 +12,21 @@ const DOCKER_PART_BYTES = 16 * 1024 - 4;
 const WITHIN = "text within";
 const LINE_END = new Uint8Array([0x0a]);
 
-/** A record that is being put together; `texts` are those inside. */
+/** A record being assembled. `texts` are the inner texts. */
 interface OpenRecord {
   readonly lines: Uint8Array[];
   readonly texts: { readonly text: Uint8Array; readonly isPart: boolean }[];
   readonly isOpen: boolean;
 }
 
-/** The records of lines in the order in which they begin. */
+/** Joins lines into records, ordered by their first line. */
 export const joinWrapped = (
   join: RecordJoin,
   lines: readonly Uint8Array[],
   reachBytes = WRAPPED_REACH_BYTES,
 ): readonly LogRecord[] => openRecords(join, lines, reachBytes).map(recordOf);
 
-/** What is inside each line, with parts of lines put together; nothing for lines that the wrapper does not read. */
+/** Returns the inner text of each line, with partial lines joined. Drops lines that the wrapper does not parse. */
 export const textsInside = ({ begins: _, ...join }: RecordJoin, lines: readonly Uint8Array[]): readonly Uint8Array[] =>
   openRecords(join, lines, WRAPPED_REACH_BYTES).flatMap(({ texts }) =>
     texts.length === 0 ? [] : [concatenated(texts.map(({ text }) => text))],

@@ -1,9 +1,9 @@
-/** Twin of the line kernels. */
+/** Reference implementation of the line kernels. */
 
 const NEWLINE = 0x0a;
 const CARRIAGE_RETURN = 0x0d;
 
-/** The lines of a text, without their newline and one carriage return before it. Text behind the last newline is a line. */
+/** Splits text into lines, stripping LF or CRLF. Text after the last newline is a line too. */
 export function splitLines(text: Uint8Array): readonly Uint8Array[] {
   const lines: Uint8Array[] = [];
   let start = 0;

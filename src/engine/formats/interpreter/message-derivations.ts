@@ -1,4 +1,4 @@
-/** Twin of the kernels that make fields of logs of applications. Text has one character a byte. */
+/** Reference implementation of the derivations for application logs. Strings are Latin-1, one character per byte. */
 
 import { LEVEL_NAMES } from "../level-names.js";
 import { LEVEL_REACH, type MessageDerivation } from "../message-derivations.js";

@@ -1,15 +1,15 @@
-/** Twins of the kernels that take records apart: JSON objects, pairs of logfmt, values of CSV. */
+/** Reference implementations of the JSON, logfmt and CSV tokenizers. */
 
-/** What a token of a record is; `bare` is a number, or text of a notation that does not tell numbers from strings. */
+/** `bare` is a number, or a value in a syntax that does not distinguish numbers from strings. */
 export type TokenKind = "text" | "escaped" | "bare" | "truth" | "nothing" | "nested";
 
 export interface RecordToken {
   readonly kind: TokenKind;
-  /** As it is written, one character a byte, without quotes. */
+  /** The raw text as Latin-1, without quotes. */
   readonly text: string;
 }
 
-/** Tokens by the JSON of their path, in the order of their ends; of equal paths the last. */
+/** Tokens keyed by the JSON of their path, ordered by where they end. The last duplicate wins. */
 export type RecordTokens = ReadonlyMap<string, RecordToken>;
 
 export const pathKey = (path: readonly string[]): string => JSON.stringify(path);
@@ -19,18 +19,18 @@ const QUOTE = '"';
 const BACKSLASH = "\\";
 
 const isBlank = (character: string | undefined): boolean => character === " " || character === "\t";
-/** Digits, `+`, `-`, `.`, `e`, `E`. */
+/** Matches digits, `+`, `-`, `.`, `e` and `E`. */
 const isOfNumber = (code: number): boolean =>
   (code >= 0x30 && code <= 0x39) || code === 0x2b || code === 0x2d || code === 0x2e || code === 0x65 || code === 0x45;
 
-/** A member as most are: nothing is escaped, the value is no object and no array, and the key is its own JSON. */
+/** The common case: a scalar member without escapes, whose key is its own JSON encoding. */
 const PLAIN_MEMBER =
   /"([ !#-[\]-\u00ff]*)":[ \t]*(?:"([^"\\]*)"|(-?\d[\d+\-.eE]*|-[+\-.eE]*)|(true|false)|null)(?=[,}])/y;
 
-/** What Python writes into JSON: it has no value. */
+/** Non-finite numbers as Python writes them. They are NULL. */
 const NO_NUMBERS = ["NaN", "Infinity", "-Infinity"];
 
-/** Takes single characters and looks for quotes, since the first lines of every file come by: see infer-records.ts. */
+/** Avoids per-character work where possible, because it parses the sample of every file. See infer-records.ts. */
 class JsonWalk {
   readonly tokens = new Map<string, RecordToken>();
   readonly #text: string;
@@ -40,7 +40,7 @@ class JsonWalk {
     this.#text = text;
   }
 
-  /** Whether the text is an object and nothing else. */
+  /** Returns true if the text is exactly one object. */
   run(): boolean {
     this.#skipBlanks();
     if (!this.#object([], 0)) return false;
@@ -58,7 +58,7 @@ class JsonWalk {
     return true;
   }
 
-  /** What stands between two quotes; undefined, and nowhere in particular, if the first or the last is missing. */
+  /** Reads a quoted string. If a quote is missing, returns undefined and leaves the position unspecified. */
   #string(): string | undefined {
     if (!this.#takes(QUOTE)) return undefined;
     const start = this.#at;
@@ -69,7 +69,7 @@ class JsonWalk {
     return this.#text.slice(start, close);
   }
 
-  /** Whether an odd number of backslashes stands between `start` and `at`. */
+  /** Tests whether an odd number of backslashes precedes `at`. */
   #isEscaped(start: number, at: number): boolean {
     let first = at;
     while (first > start && this.#text[first - 1] === BACKSLASH) first -= 1;
@@ -98,7 +98,7 @@ class JsonWalk {
     return this.#value([...path, key], depth);
   }
 
-  /** Takes a member at once if it is plain; `opening` begins the JSON of its path. */
+  /** Fast path for a plain member. `opening` is the prefix of its path's JSON. */
   #plainMember(opening: string): boolean {
     PLAIN_MEMBER.lastIndex = this.#at;
     const match = PLAIN_MEMBER.exec(this.#text);
@@ -111,7 +111,7 @@ class JsonWalk {
   }
 
   #keep(key: string, token: RecordToken): void {
-    // What a map has already would keep its place.
+    // Delete first, because a Map keeps the position of an existing key.
     this.tokens.delete(key);
     this.tokens.set(key, token);
   }
@@ -146,7 +146,7 @@ class JsonWalk {
     return keep(kind, kind === "nothing" ? "" : word);
   }
 
-  /** Steps over brackets that balance, whatever is in them. */
+  /** Skips balanced brackets without validating their contents. */
   #array(): boolean {
     let depth = 0;
     while (this.#at < this.#text.length) {
@@ -170,7 +170,7 @@ function plainToken(text: string | undefined, bare: string | undefined, truth: s
   return truth === undefined ? { kind: "nothing", text: "" } : { kind: "truth", text: truth };
 }
 
-/** The values of a JSON object by their paths; undefined if the text, of one character a byte, is none. */
+/** Returns the values of a JSON object by path, or undefined if the Latin-1 text is not an object. */
 export function jsonTokens(text: string): RecordTokens | undefined {
   const walk = new JsonWalk(text);
   return walk.run() ? walk.tokens : undefined;
@@ -178,7 +178,7 @@ export function jsonTokens(text: string): RecordTokens | undefined {
 
 const PAIR = /[ \t]*([^ \t="]+)(?:=(?:"((?:[^"\\]|\\[\s\S])*)"(?=[ \t]|$)|(?!")([^ \t]*)))?(?=[ \t]|$)/y;
 
-/** The pairs of a line of logfmt; undefined if it is none. */
+/** Returns the pairs of a logfmt line, or undefined if it is not logfmt. */
 export function logfmtTokens(line: string): RecordTokens | undefined {
   const text = line.replace(/[ \t]+$/, "");
   const tokens = new Map<string, RecordToken>();
@@ -200,15 +200,17 @@ export function logfmtTokens(line: string): RecordTokens | undefined {
   return hasPair ? tokens : undefined;
 }
 
-/** Whether the names of CSV have blanks in front, as in `time, level, took`. Then those of values are no part of them either. */
+/**
+ * Tests whether a CSV header has spaces after its delimiters, as in `time, level, took`. Values are then trimmed too.
+ */
 export function hasBlanks({ header, delimiter }: { readonly header: string; readonly delimiter: string }): boolean {
   const [, ...names] = header.split(delimiter);
   return names.length > 0 && names.every((name) => name.startsWith(" "));
 }
 
 /**
- * The values between the delimiters of a line; undefined if a quote is not closed or has text behind it. `skipsBlanks`:
- * {@link hasBlanks}.
+ * Splits a CSV line. Returns undefined if a quote is unclosed or followed by text. For `skipsBlanks`, see {@link
+ * hasBlanks}.
  */
 export function csvTokens(line: string, delimiter: string, skipsBlanks = false): readonly RecordToken[] | undefined {
   const tokens: RecordToken[] = [];
@@ -231,7 +233,7 @@ export function csvTokens(line: string, delimiter: string, skipsBlanks = false):
   }
 }
 
-/** The same for a row below `header`. */
+/** Like {@link csvTokens}, for a row under `header`. */
 export const csvTokensOf = (
   line: string,
   head: { readonly header: string; readonly delimiter: string },

@@ -1,4 +1,4 @@
-/** Twin of the request kernels, over text of one character a byte. */
+/** Reference implementation of the request kernels. Strings are Latin-1, one character per byte. */
 
 export interface RequestParts {
   readonly method: string | null;
@@ -21,7 +21,7 @@ export function splitRequest(request: string | null): RequestParts {
   return { method, url, protocol: null, isMalformed: true };
 }
 
-/** The part up to the first `?`, and what is behind it. */
+/** Splits a URL at its first `?`. */
 export function splitUrl(url: string | null): { readonly path: string | null; readonly query: string | null } {
   if (url === null) return { path: null, query: null };
   const mark = url.indexOf("?");

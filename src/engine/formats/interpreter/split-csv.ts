@@ -1,4 +1,4 @@
-/** Twin of the kernel that splits CSV, whose quoted values may have line breaks. */
+/** Reference implementation of the kernel that splits CSV, where quoted values may contain line breaks. */
 
 import type { LogRecord } from "./join-records.js";
 
@@ -8,10 +8,13 @@ const QUOTE = 0x22;
 const NEWLINE = 0x0a;
 const CARRIAGE_RETURN = 0x0d;
 
-/** The records that lines are: views into one text, in order. A line that is no record, nor begins one, stands alone. */
+/**
+ * Joins lines into CSV records. The lines must be ordered views into one buffer. A line that starts no valid record
+ * stays alone.
+ */
 export function joinCsvLines(lines: readonly Uint8Array[], delimiter: string, columns: number): readonly LogRecord[] {
   const records: LogRecord[] = [];
-  // Lines that were taken out of others have no text in common.
+  // Unwrapped lines do not share a buffer.
   if (lines.some(({ buffer }) => buffer !== lines[0]?.buffer)) {
     return lines.map((line) => ({ first: line, text: line, lines: 1 }));
   }
@@ -42,13 +45,13 @@ export function joinCsvLines(lines: readonly Uint8Array[], delimiter: string, co
   return records;
 }
 
-/** The end of the text that the last line of it is in, whose own end may lack a carriage return. */
+/** Returns the end offset of a line, excluding any carriage return. */
 const endOf = (line: Uint8Array | undefined): number => (line === undefined ? 0 : line.byteOffset + line.length);
 
 const hasOddQuotes = (line: Uint8Array): boolean =>
   line.reduce((count, byte) => count + (byte === QUOTE ? 1 : 0), 0) % 2 === 1;
 
-/** Bytes of the record that a text begins with, without its newline; undefined if it begins with none of so many columns. */
+/** Returns the length of the first record without its newline, or undefined if it has the wrong number of columns. */
 function recordLength(text: Uint8Array, delimiter: number, columns: number, isWhole: boolean): number | undefined {
   let at = 0;
   for (let column = 0; column < columns; column += 1) {

@@ -1,4 +1,4 @@
-/** Twin of the kernels of rewritten.ts. Text has one character a byte. */
+/** Reference implementation of the text derivation kernels. Strings are Latin-1, one character per byte. */
 
 import { unreachable } from "../../../base/assert.js";
 import type { TextDerivation } from "../text-derivation.js";
@@ -8,7 +8,7 @@ import { bytesOfLatin1, type Converted, type FieldValue } from "./values.js";
 const NULL: Converted = { value: null, isMalformed: false };
 const MALFORMED: Converted = { value: null, isMalformed: true };
 
-/** The value that a derivation makes of others. */
+/** Computes the value of a derivation. */
 export function deriveText(derivation: TextDerivation, values: ReadonlyMap<string, FieldValue>): Converted {
   const from = values.get(derivation.from) ?? null;
   if (derivation.kind === "same") return good(from);

@@ -1,4 +1,4 @@
-/** Twin of the kernels for times: what each layout means. */
+/** Reference implementation of the timestamp kernels, which defines each layout. */
 
 import { unreachable } from "../../../base/assert.js";
 import type { TimeLayout } from "../format.js";
@@ -7,7 +7,7 @@ import { parseWrittenTime } from "./written-times.js";
 import { ZONE_MINUTES } from "./zone-names.js";
 
 export interface ParsedTime {
-  /** Microseconds since 1970 UTC. */
+  /** Unix microseconds. */
   readonly micros: bigint;
   readonly length: number;
 }
@@ -17,7 +17,7 @@ const CLOCK = String.raw`(\d\d):(\d\d):(\d\d)`;
 const FRACTION = String.raw`(?:[.,](\d+))?`;
 const ISO = new RegExp(String.raw`^(\d{4})([-/])(\d\d)\2(\d\d)[Tt \t]${CLOCK}${FRACTION}`);
 const ZONE = /^ ?([+-])([01]\d|2[0-3])(?::?([0-5]\d)|(?![A-Za-z0-9:]))/;
-/** Most words behind a time, such as levels, do not end like a zone. */
+/** Most other words after a timestamp, such as levels, do not end like a zone name. */
 const ZONE_NAME = /^ ([A-Z]{2,4}[CT])(?![A-Za-z0-9])/;
 const CLF_LOCAL = new RegExp(String.raw`^(\d\d)/([A-Z][a-z]{2})/(\d{4}):${CLOCK}${FRACTION}`);
 const CTIME = new RegExp(String.raw`^[\s\S]{3} ([A-Z][a-z]{2}) (\d\d| \d) ${CLOCK}${FRACTION} (\d{4})`);
@@ -26,7 +26,7 @@ const EPOCH = /^(\d{1,17})(?!\d)(?:[.,](\d+))?/;
 const MAX_EPOCH_SECONDS = 253_402_300_800n;
 const MONTHS = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
 
-/** The time that a text, of one character a byte, begins with; undefined if there is none. */
+/** Parses the timestamp at the start of a Latin-1 string. Returns undefined if there is none. */
 export function parseTime(layout: TimeLayout, text: string): ParsedTime | undefined {
   if (typeof layout === "object") {
     if ("written" in layout) return parseWrittenTime(layout.written, layout.lastMonth ?? 0, text);
@@ -52,7 +52,7 @@ export function parseTime(layout: TimeLayout, text: string): ParsedTime | undefi
   }
 }
 
-/** The layout is told by the first characters, the unit of a whole number by its digits. */
+/** Infers the layout from the first characters, and the unit of an epoch number from its length. */
 function parseAny(text: string): ParsedTime | undefined {
   if (!/^\d/.test(text)) return parseCTime(text);
   if (text.length > 10 && text[2] === "/")

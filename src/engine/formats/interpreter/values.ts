@@ -1,11 +1,11 @@
-/** Twins of the kernels that turn tokens into values. Text has one character a byte. */
+/** Reference implementation of the conversion kernels. Strings are Latin-1, one character per byte. */
 
 import { unreachable } from "../../../base/assert.js";
 import type { Conversion } from "../format.js";
 import type { RecordToken, TokenKind } from "./records.js";
 import { parseTime } from "./time-layouts.js";
 
-/** A string is its bytes, an integer or a time a bigint. */
+/** A string is a byte array. An integer or a timestamp is a bigint. */
 export type FieldValue = Uint8Array | bigint | number | boolean | null;
 
 export interface Converted {
@@ -20,10 +20,10 @@ const MAX_I64 = 2n ** 63n - 1n;
 
 export const bytesOfLatin1 = (text: string): Uint8Array => new Uint8Array(Buffer.from(text, "latin1"));
 
-/** A number may stand in quotes. */
+/** Numbers may be quoted. */
 const mayBeNumber = (kind: TokenKind): boolean => kind === "bare" || kind === "text";
 
-/** A token as a conversion reads it. Escapes are those of CSV with `isCsv`, else those of JSON. */
+/** Converts a token, decoding CSV escapes if `isCsv` is set and JSON escapes otherwise. */
 export function convertToken(token: RecordToken | undefined, conversion: Conversion, isCsv: boolean): Converted {
   if (token === undefined || token.kind === "nothing") return NULL;
   const { kind, text } = token;

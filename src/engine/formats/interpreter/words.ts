@@ -1,4 +1,4 @@
-/** Twin of the kernels for what stands before a message. Text has one character a byte. */
+/** Reference implementation of the kernels for message prefixes. Strings are Latin-1, one character per byte. */
 
 import { unreachable } from "../../../base/assert.js";
 import { LEVEL_NAMES } from "../level-names.js";

@@ -1,8 +1,8 @@
-/** Twin of the kernel for times by a pattern of strftime, such as `%d-%b-%Y %T`. */
+/** Reference implementation of the kernel for strftime patterns such as `%d-%b-%Y %T`. */
 
 import { ZONE_MINUTES } from "./zone-names.js";
 
-/** What was read of a time; the cursor is where the next part begins. */
+/** The parts parsed so far, and the offset of the next one. */
 interface Reading {
   readonly text: string;
   cursor: number;
@@ -30,10 +30,10 @@ function takeNumber(reading: Reading, pattern: RegExp): number | undefined {
   return digits === undefined ? undefined : Number(digits);
 }
 
-/** One or two digits; of two characters the first may be a blank. */
+/** One or two digits, optionally padded with a space. */
 const PADDED = / \d|\d{1,2}/y;
 
-/** What each directive takes; false where it is not there. */
+/** The parser of each directive. It returns false if the directive does not match. */
 const DIRECTIVES: Readonly<Record<string, (reading: Reading) => boolean>> = {
   Y: (reading) => set(reading, "year", takeNumber(reading, /\d{4}/y)),
   y: (reading) => {
@@ -76,7 +76,7 @@ function set(reading: Reading, part: NumberPart, value: number | undefined): boo
   return value !== undefined;
 }
 
-/** `Z`, `+hh:mm`, `+hhmm` or `+hh`, with a blank before the sign or none. */
+/** Reads `Z`, `+hh:mm`, `+hhmm` or `+hh`, with an optional space before the sign. */
 function takeOffset(reading: Reading): boolean {
   const offset = take(reading, /[Zz]| ?([+-])([01]\d|2[0-3])(?::?([0-5]\d))?/y);
   if (offset === undefined) return false;
@@ -85,7 +85,7 @@ function takeOffset(reading: Reading): boolean {
   return true;
 }
 
-/** Microseconds since 1970 UTC and the length of a time that a text, of one character a byte, begins with. */
+/** Parses the timestamp at the start of a Latin-1 string. Returns Unix microseconds and the length consumed. */
 export function parseWrittenTime(
   pattern: string,
   lastMonth: number,
@@ -112,7 +112,7 @@ export function parseWrittenTime(
   return { micros, length: reading.cursor };
 }
 
-/** The directives and characters of a pattern, `%T` and `%F` as what they stand for. */
+/** Splits a pattern into directives and characters, expanding `%T` and `%F`. */
 function partsOf(pattern: string): Iterable<RegExpExecArray> {
   return pattern
     .replaceAll("%T", "%H:%M:%S")
@@ -122,10 +122,10 @@ function partsOf(pattern: string): Iterable<RegExpExecArray> {
 
 const KNOWN = new Set(Object.keys(DIRECTIVES));
 
-/** Letters that a pattern may have behind `%`. */
+/** The supported directive letters. */
 export const WRITTEN_LETTERS: readonly string[] = [...KNOWN, "F", "T"];
 
-/** A pattern as the kernel takes it: letters of directives with the highest bit set, and a zero behind all. */
+/** Encodes a pattern for the kernel: NUL-terminated, with the high bit set on directive letters. */
 export function patternBytes(pattern: string): Uint8Array {
   const codes = Array.from(partsOf(pattern), ([part]) => {
     const letter = part.startsWith("%") ? part.slice(1) : "";

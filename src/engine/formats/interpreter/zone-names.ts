@@ -1,4 +1,4 @@
-/** Abbreviations of zones with their minutes east of UTC, as GNU date reads them: `CST` is that of America, `IST` that of India. */
+/** Time zone abbreviations in minutes east of UTC, as GNU date reads them: `CST` is American and `IST` is Indian. */
 export const ZONE_MINUTES: Readonly<Record<string, number>> = {
   UTC: 0,
   GMT: 0,

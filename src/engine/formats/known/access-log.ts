@@ -1,7 +1,7 @@
 /**
- * The access logs of Apache, nginx and Traefik. They need the line through `bytes`; what follows may be missing. A server may
- * change what it writes within a file, so each line tells by itself whether it has a host in front, several clients, a referer
- * and an agent. The formats of the family differ in one thing: which fields `SELECT *` shows.
+ * Access logs of Apache, nginx and Traefik. A line must parse through `bytes`; the rest is optional. A server's
+ * configuration can change within a file, so the virtual host, client list, referer and user agent are detected per
+ * line. The formats differ only in the fields that `SELECT *` shows.
  */
 
 import { type Derivation, type FieldOperation, type Format, fieldNamed, fieldsNamed } from "../format.js";
@@ -24,10 +24,10 @@ const REFERER_AND_AGENT: readonly FieldOperation[] = [
   { kind: "quoted", field: "user_agent" },
 ];
 
-/** Some servers write the port of the client behind its address. */
+/** Some servers append the client's port to its address. */
 export const CLIENT_ALONE: Derivation = { kind: "without-port", from: "remote_addr", field: "remote_addr" };
 
-/** Method, URL, protocol, path and query of a `request`. */
+/** Derives the method, URL, protocol, path and query from `request`. */
 export const REQUEST_PARTS: readonly Derivation[] = [
   { kind: "request", from: "request", method: "method", url: "url", protocol: "protocol" },
   { kind: "url", from: "url", path: "path", query: "query" },
@@ -48,7 +48,7 @@ const COMMON_NAMES = [
 const AGENT_NAMES = ["referer", "user_agent"];
 const COMBINED_NAMES = [...COMMON_NAMES, ...AGENT_NAMES];
 
-/** A format of the family. Fields that it does not show can still be named: some lines may have them. */
+/** Builds a format of this family. Hidden fields can still be queried, since some lines may have them. */
 function accessFormat(name: string, description: string, shown: readonly string[]): Format {
   const others = [...AGENT_NAMES, "host"].filter((field) => !shown.includes(field));
   return {
@@ -92,10 +92,10 @@ const HOSTCOMBINED = accessFormat("hostcombined", "Combined Log Format behind a 
   "host",
 ]);
 
-/** All read the same lines, and the same values of them. */
+/** These all parse the same lines to the same values. */
 export const ACCESS_LOGS: readonly Format[] = [VCOMBINED, VCOMMON, COMBINED, COMMON, FORWARDED, HOSTCOMBINED];
 
-/** The formats that may have written some lines, the more specific first; none if no line is of an access log. */
+/** Returns the formats that may have produced these lines, most specific first. */
 export function accessLogsOf(lines: readonly Uint8Array[]): readonly Format[] {
   const rows = lines.flatMap((line) => runFieldProgram(VCOMBINED, line, SHOWN_BY_LINES) ?? []);
   if (rows.length === 0) return [];
@@ -110,8 +110,8 @@ export function accessLogsOf(lines: readonly Uint8Array[]): readonly Format[] {
 }
 
 /**
- * Whether all lines are of the Combined Log Format with nothing before, between or behind: no other format reads them better,
- * so that none needs to be tried. `valid` of them are rows of it for certain.
+ * Tests whether all lines are in the plain Combined Log Format, so that no other format needs to be tried. `valid`
+ * counts those that are certain to parse.
  */
 export function usualLines(lines: readonly Uint8Array[]): { readonly areAll: boolean; readonly valid: number } {
   let valid = 0;
@@ -125,7 +125,7 @@ export function usualLines(lines: readonly Uint8Array[]): { readonly areAll: boo
 
 const USUAL_LINE = /^[\w.:-]+ [^ ]+ [^ ]+ \[[^\]]+\] "[^"]*" \d+ (?:\d+|-) "[^"]*" "[^"]*"$/;
 const QUOTED = '"[^"\\\\\n]*(?:\\\\.[^"\\\\\n]*)*"';
-/** The same with a time that there is, and no user whom `unlikely` speaks of; clients may have sent quotes. */
+/** Like `USUAL_LINE`, with a valid date, a user that `unlikely` does not match, and escaped quotes allowed. */
 const VALID = `[\\w.:-]+ [^ \n]+ [^ [|\n][^ \n]* \\[(?:${[
   "(?:0[1-9]|1\\d|2[0-8])/(?:Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)",
   "(?:29|30)/(?:Jan|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)",
@@ -136,12 +136,12 @@ const VALID = `[\\w.:-]+ [^ \n]+ [^ [|\n][^ \n]* \\[(?:${[
 const VALID_LINE = new RegExp(`^${VALID}$`);
 const NEXT_VALID_LINE = new RegExp(`${VALID}\r?(?:\n|$)`, "y");
 
-/** Bytes that 100 lines hardly ever exceed. */
+/** 100 lines rarely exceed this size. */
 const FIRST_BYTES = 64 * 1024;
 
 /**
- * How many lines a text begins with, `most` at most, if all of them are valid as {@link usualLines} has it; undefined where one is
- * not, or is cut. Most files of most people are told by this alone, without an object for each line.
+ * Counts the leading lines, up to a limit, if all are valid as defined by {@link usualLines}. Returns undefined if one
+ * is invalid or truncated. This detects most files without allocating per line.
  */
 export function validLines(text: Uint8Array, most: number): number | undefined {
   const first = Buffer.from(text.buffer, text.byteOffset, Math.min(text.length, FIRST_BYTES)).toString("latin1");

@@ -1,4 +1,4 @@
-/** Requests as the servers of web frameworks write them, where they have a form of their own. */
+/** Request logs of web framework servers that have their own format. */
 
 import { COMMON_FIELDS, type FieldOperation, type FieldSpec, type Format, fieldNamed, fieldsNamed } from "../format.js";
 import { CLIENT_ALONE } from "./access-log.js";
@@ -27,7 +27,7 @@ export const UWSGI: Format = {
     { kind: "integer", delimiter: " ", mayEnd: false, field: "bytes" },
     text("bytes "),
     { kind: "between", open: "in ", close: " msecs (", field: "milliseconds" },
-    // With --log-micros. Such requests have no time here, rather than one that is a thousand times too long.
+    // With --log-micros, `request_time` is NULL rather than 1000 times too large.
     { kind: "between", open: "in ", close: "micros (", field: null },
     until(" ", "protocol"),
     { kind: "integer", delimiter: ")", mayEnd: false, field: "status" },
@@ -68,7 +68,7 @@ export const GIN: Format = {
     SPACES,
     until(" ", "method"),
     SPACES,
-    // Gin 1.4 and older write no quotes.
+    // Gin 1.4 and older do not quote the URL.
     { kind: "skip", text: '"' },
     { kind: "until", delimiter: '"', mayEnd: true, field: "url" },
   ],

@@ -1,4 +1,4 @@
-/** What applications write by the usual patterns of their frameworks: a time, what tells the place, and the message. */
+/** The default log patterns of application frameworks. */
 
 import type { FieldOperation, Format } from "../format.js";
 import {
@@ -16,7 +16,7 @@ import {
   written,
 } from "./message-log.js";
 
-/** Formats that called the level so when they were new go on showing it under this name. */
+/** Formats that were released with a `severity` field keep that name. */
 const SEVERITY: FieldOperation = { kind: "level", field: "severity" };
 const HAS_BLANK = / /;
 
@@ -300,7 +300,7 @@ const OTHERS: readonly Format[] = [
     begins: ["[dd-^??-dddd dd:"],
     required: [text("["), written("%d-%b-%Y %T %Z"), text("] ")],
     optional: [{ kind: "between", open: "PHP ", close: ":  ", field: "level" }, MESSAGE],
-    // Such as `Fatal error`.
+    // For example, `Fatal error`.
     unlikely: { level: /^$/ },
   }),
   messageLog({
@@ -316,7 +316,7 @@ const OTHERS: readonly Format[] = [
     begins: ["dddd/dd/dd dd:dd"],
     required: [written("%Y/%m/%d %T"), text(" ")],
     derivations: [{ kind: "level-within", from: "message", field: "level" }],
-    // nginx writes errors behind such a time too.
+    // nginx error logs start with the same timestamp.
     isGeneral: true,
   }),
 ];

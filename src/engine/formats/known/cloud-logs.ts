@@ -1,4 +1,6 @@
-/** Access logs of Amazon's and Google's load balancers, stores and delivery networks. Required through status and bytes. */
+/**
+ * Access logs of AWS and Google load balancers, object stores and CDNs. Lines must parse through the status and bytes.
+ */
 
 import {
   type Conversion,
@@ -14,14 +16,14 @@ const skipped: FieldOperation = { kind: "until", delimiter: " ", field: null };
 const word = (field: string): FieldOperation => ({ kind: "until", delimiter: " ", field });
 const number = (field: string): FieldOperation => ({ kind: "integer", delimiter: " ", mayEnd: false, field });
 const space: FieldOperation = { kind: "literal", text: " " };
-/** In quotes, but for a `-`. */
+/** Quoted, unless it is `-`. */
 const value = (field: string | null): FieldOperation => ({ kind: "value", delimiter: " ", field });
 const lastValue = (field: string): FieldOperation => ({ kind: "value", delimiter: " ", mayEnd: true, field });
 
-/** Of a request: until it is sent to the target, until that answers, until the answer is sent to the client. */
+/** The phases of a request: sending it to the target, waiting for the target, and responding to the client. */
 const PHASES = ["request", "target", "response"] as const;
 
-/** From the client's address through the bytes that were sent, for both kinds of load balancer. */
+/** From the client address through the bytes sent, for both ELB and ALB. */
 const BALANCED: readonly FieldOperation[] = [
   word("client"),
   word("target"),
@@ -180,7 +182,7 @@ export const AWS_S3: Format = {
 const tab = (field: string | null): FieldOperation => ({ kind: "until", delimiter: "\t", field });
 const lastTab = (field: string): FieldOperation => ({ kind: "until", delimiter: "\t", mayEnd: true, field });
 
-/** The columns of CloudFront's standard log, as far as its format reads them. */
+/** The leading columns of CloudFront's standard log. */
 const CLOUDFRONT_COLUMNS =
   "date time x-edge-location sc-bytes c-ip cs-method cs(Host) cs-uri-stem sc-status cs(Referer) cs(User-Agent) cs-uri-query";
 

@@ -1,4 +1,4 @@
-/** What container runtimes, and the tools that show their logs, put around the lines of an application. */
+/** Wrappers that container runtimes and their log viewers put around an application's lines. */
 
 import { type FieldOperation, fieldNamed } from "../format.js";
 import { enterRest, type Wrapper } from "../wrappers.js";
@@ -9,13 +9,13 @@ const until = (delimiter: string, field: string | null): FieldOperation => ({ ki
 
 const INSIDE = enterRest("container_line");
 
-/** Compose colours names where it writes to a terminal, and `script` keeps that. */
+/** Compose colors service names on a terminal, and `script` records those codes. */
 const COLOUR: FieldOperation = { kind: "between", open: "\x1b[", close: "m", field: null };
 
-/** Before a line, it empties the one on which it shows what it waits for. */
+/** Compose erases its progress line before it prints a log line. */
 const EMPTIES_LINE: FieldOperation = { kind: "skip", text: "\x1b[2K" };
 
-/** A name with a number, or one that is filled up with blanks: other lines have bars too, often behind a level. */
+/** Requires a numbered or padded name, because other logs also contain `|`, often after a level. */
 const COMPOSE_LINE =
   /^(?:.\[2K)?(?:.\[[\d;]*m)?(?!(?:trace|debug|info|notice|warn|warning|error|fatal|critical) )(?:[a-z][\w.-]*[-_]\d+ +|[a-z][\w.@-]* {2,})\|/i;
 
@@ -90,12 +90,12 @@ export const CONTAINER_WRAPPERS: readonly Wrapper[] = [
     derivations: [],
     streams: ["pod", "container"],
     fields: [fieldNamed("pod"), fieldNamed("container")],
-    // Names of pods end with what their owner added: a number, or five letters that make no words.
+    // Pod names end in an ordinal or in five random characters without vowels.
     looksLike: /^[a-z0-9][a-z0-9.-]*-(?:\d+|[bcdfghjklmnpqrstvwxz2456789]{5}) [a-z0-9-]+ /,
   },
 ];
 
-/** `docker logs --timestamps`, `kubectl logs --timestamps`: no other tool writes so many digits. */
+/** Output of `docker logs --timestamps` and `kubectl logs --timestamps`, recognized by its long fraction. */
 export const TIMESTAMPS: Wrapper = {
   name: "timestamps",
   description: "the times of docker logs --timestamps",

@@ -1,4 +1,4 @@
-/** Access logs of Envoy: its own default, and that of Istio, which has more of the connection. */
+/** Envoy access logs: the default format, and Istio's, which adds connection details. */
 
 import { type Derivation, type FieldOperation, type Format, fieldsNamed } from "../format.js";
 import { REQUEST_PARTS } from "./access-log.js";
@@ -77,7 +77,7 @@ export const ISTIO: Format = {
     { kind: "until", delimiter: " ", mayEnd: true, field: "route" },
   ],
   derivations: [
-    // Without a proxy in front the client is the peer.
+    // Without a proxy, the client is the peer.
     { kind: "either", from: "forwarded_for", other: "peer", field: "client" },
     ...DERIVATIONS.map((derivation) =>
       derivation.kind === "address" ? { ...derivation, from: "client" } : derivation,

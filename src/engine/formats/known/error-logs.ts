@@ -1,4 +1,4 @@
-/** The error logs of nginx and Apache. Behind the message they tell of the request, which is no part of it. */
+/** Error logs of nginx and Apache. The request details that follow the message become separate fields. */
 
 import { type Derivation, type Format, fieldsNamed } from "../format.js";
 import { REQUEST_PARTS } from "./access-log.js";

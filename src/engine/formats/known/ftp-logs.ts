@@ -1,11 +1,11 @@
-/** Transfers as the servers of FTP write them: ProFTPD, vsftpd, wu-ftpd, Pure-FTPd. */
+/** Transfer logs of ProFTPD, vsftpd, wu-ftpd and Pure-FTPd. */
 
 import { type FieldOperation, type Format, fieldsNamed } from "../format.js";
 import { CLIENT_ALONE } from "./access-log.js";
 
 const word = (field: string | null): FieldOperation => ({ kind: "until", delimiter: " ", field });
 
-/** See xferlog(5). Names of files have `_` in place of blanks. */
+/** See xferlog(5). Spaces in file names are logged as `_`. */
 export const XFERLOG: Format = {
   name: "xferlog",
   description: "transfers of FTP servers; direction is i for incoming, o for outgoing, d for deleted",

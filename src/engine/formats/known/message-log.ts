@@ -1,4 +1,4 @@
-/** Short ways to write formats of messages: operations, and what they have in common. */
+/** Helpers for defining message log formats. */
 
 import { type Derivation, type FieldOperation, type Format, fieldsNamed, outputsOf } from "../format.js";
 import { NO_LEVEL } from "../level-names.js";
@@ -23,31 +23,33 @@ export const mayBracket = (field: string | null, follower?: string): FieldOperat
   field,
   ...(follower === undefined ? {} : { follower }),
 });
-/** A time by a pattern of strftime. */
+/** A timestamp in a strftime pattern. */
 export const written = (pattern: string, lastMonth?: number): FieldOperation => ({
   kind: "time",
   layout: lastMonth === undefined ? { written: pattern } : { written: pattern, lastMonth },
   field: "time",
 });
 
-/** What a format of messages adds to the common rest. */
+/** The definition of a message log format. */
 export interface MessageLog {
   readonly name: string;
   readonly description: string;
   readonly sample: string;
   readonly required: readonly FieldOperation[];
-  /** Behind what is required; the message, which may be empty, unless this says otherwise. */
+  /** Defaults to a possibly empty message. */
   readonly optional?: readonly FieldOperation[];
   readonly derivations?: readonly Derivation[];
-  /** Parts of which derivations make others, and so no fields. */
+  /** Intermediate values that are not exposed as fields. */
   readonly parts?: readonly string[];
   readonly unlikely?: Readonly<Record<string, RegExp>>;
   readonly isGeneral?: boolean;
-  /** As a format has it. Where the time comes first, with a bracket before it or none, the shape of that time unless told. */
+  /**
+   * See {@link Format.begins}. If the line starts with a timestamp, optionally in brackets, this defaults to its shape.
+   */
   readonly begins?: readonly string[];
 }
 
-/** Any character may part the date: some write `2026/03/02`. */
+/** Accepts any date separator, as in `2026/03/02`. */
 const ISO_SHAPE = "dddd?dd?dd?dd:dd";
 
 function shapesOf([first, second]: readonly FieldOperation[]): readonly string[] | undefined {
@@ -57,7 +59,7 @@ function shapesOf([first, second]: readonly FieldOperation[]): readonly string[]
     : undefined;
 }
 
-/** The fields come in the order of the line, those that are derived behind them, the message last. */
+/** Builds a format. Fields are in line order, followed by derived fields and then the message. */
 export function messageLog(log: MessageLog): Format {
   const { required, optional = [MESSAGE], derivations = [], parts = [], unlikely = {} } = log;
   const taken = [...required, ...optional].flatMap((operation) =>

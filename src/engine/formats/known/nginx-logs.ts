@@ -1,4 +1,4 @@
-/** Access logs that begin as the combined format, and go on with what nginx adds to it in its own settings. */
+/** nginx access logs that extend the combined format. */
 
 import { type Derivation, type FieldOperation, type Format, fieldNamed } from "../format.js";
 import { COMBINED } from "./access-log.js";
@@ -57,9 +57,9 @@ const NGINX_INGRESS: Format = {
 
 export const NGINX_LOGS: readonly Format[] = [NGINX_MAIN, NGINX_INGRESS];
 
-/** A status, bytes, referer and agent, and behind them what one of the formats has. */
+/** Matches the status, bytes, referer and user agent, followed by either extension. */
 const LONGER = /" \d{3} (?:\d+|-) "[^"]*" "(?:[^"\\]|\\.)*" (?:"[^"]*"$|\d+ [\d.]+ \[)/;
 
-/** The formats that may have written some lines; none where nothing stands behind the agent. */
+/** Returns the candidate formats, or none if no line continues after the user agent. */
 export const nginxLogsOf = (lines: readonly Uint8Array[]): readonly Format[] =>
   lines.some((line) => LONGER.test(Buffer.from(line).toString("latin1"))) ? NGINX_LOGS : [];

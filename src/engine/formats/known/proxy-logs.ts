@@ -1,4 +1,4 @@
-/** Access logs of proxies: Squid, HAProxy, Caddy. Envoy's are in envoy-logs.ts. */
+/** Access logs of Squid, HAProxy, Caddy and Traefik. See envoy-logs.ts for Envoy. */
 
 import {
   type Conversion,
@@ -22,7 +22,7 @@ const seconds = (from: string, field: string): Derivation => ({
   field,
   conversion: MILLISECONDS,
 });
-/** A status is below 1 where there was no answer. */
+/** A status below 1 means that there was no response. */
 const STATUS: Derivation = { kind: "positive", from: "answer", field: "status" };
 
 export const SQUID: Format = {
@@ -60,10 +60,10 @@ export const SQUID: Format = {
 };
 
 const SYSLOG_HEADER: FieldOperation = { kind: "until", delimiter: "]: ", field: null };
-/** Before what is still growing when `option logasap` writes the line. */
+/** With `option logasap`, a `+` precedes values that were still growing. */
 const LEAST: FieldOperation = { kind: "skip", text: "+" };
 
-/** From the client through the server, in all logs of HAProxy. */
+/** From the client through the server, common to all HAProxy logs. */
 const SERVED: readonly FieldOperation[] = [
   { kind: "until", delimiter: " [", field: "client" },
   { kind: "time", layout: "clf-local", field: "time" },
@@ -105,7 +105,7 @@ export const HAPROXY: Format = {
     { kind: "between", open: "{", close: "} ", field: null },
     { kind: "between", open: "{", close: "} ", field: null },
     { kind: "literal", text: '"' },
-    // The end of a long line is missing, and its quote with it. Quotes within are written as #22.
+    // A truncated line lacks its closing quote. Inner quotes are logged as #22.
     { kind: "until", delimiter: '"', mayEnd: true, field: "request" },
   ],
   derivations: [
@@ -140,7 +140,7 @@ export const HAPROXY_TCP: Format = {
   ],
   optional: [word("termination"), word(null), { kind: "until", delimiter: " ", mayEnd: true, field: null }],
   derivations: [
-    // The HTTP log has more times here, which are no number.
+    // The HTTP log has more timers here, so this conversion fails for it.
     { kind: "convert", from: "milliseconds", field: "request_time", conversion: MILLISECONDS, isRequired: true },
     ...SERVED_CLIENT,
     seconds("connect_milliseconds", "connect_seconds"),
@@ -152,7 +152,7 @@ export const HAPROXY_TCP: Format = {
   ),
 };
 
-/** As `format raw` writes a log to the standard output: without the header of syslog. */
+/** Returns the variant without a syslog header, which `format raw` writes to standard output. */
 function rawLog(format: Format, name: string, description: string): Format {
   const sample = format.sample?.replace(/^.*?\]: /, "") ?? "";
   return { ...format, name, description, sample, required: format.required.slice(1) };
@@ -177,7 +177,7 @@ export const CADDY: Format = {
       kind: "json",
       fields: [
         member("time", "ts", { type: "timestamp", layout: { epoch: 1 } }, true),
-        // Behind a proxy, remote_ip is that proxy. The last of them in a line counts.
+        // Behind a proxy, remote_ip is the proxy. The last of these keys in a line wins.
         {
           ...member("client", "request.client_ip"),
           others: [
@@ -213,10 +213,10 @@ export const CADDY: Format = {
   ),
 };
 
-/** Nanoseconds, as seconds. */
+/** Converts nanoseconds to seconds. */
 const NANOSECONDS: Conversion = { type: "f64", divisor: 1_000_000_000 };
 
-/** A file of it is detected as `json`, so that queries find Traefik's own names; reports read it as this. */
+/** These files are detected as `json`, so that queries can use Traefik's own field names. Reports use this format. */
 export const TRAEFIK_JSON: Format = {
   name: "traefikjson",
   description: "Traefik's JSON access log, with the names of other access logs",

@@ -1,4 +1,4 @@
-/** Syslog, old (RFC 3164, whose times have no year: see yearless-logs.ts) and new (RFC 5424). */
+/** Syslog formats: RFC 3164, whose timestamps have no year (see yearless-logs.ts), and RFC 5424. */
 
 import { type FieldOperation, type Format, fieldsNamed, type TimeLayout } from "../format.js";
 
@@ -11,7 +11,7 @@ const BEHIND_APP: readonly FieldOperation[] = [
 ];
 const NAMES = ["time", "host", "app", "pid", "severity", "facility", "message"];
 
-/** Lines as RFC 3164 has them; the program may have blanks in its name, and the host may lack. */
+/** Builds an RFC 3164 format. The program name may contain spaces, and the host is optional. */
 export function oldSyslog(name: string, description: string, layout: TimeLayout): Format {
   return {
     name,
@@ -31,7 +31,9 @@ export function oldSyslog(name: string, description: string, layout: TimeLayout)
   };
 }
 
-/** What applications write behind a time: nothing, a level, something in brackets, a name with a colon. */
+/**
+ * What application logs have after a timestamp instead of a host: nothing, a level, brackets, or a name with a colon.
+ */
 const NO_HOST = /^$|[[\](){}"=]|:$|^(?:trace|debug|info|notice|warn|warning|error|fatal|critical)$/i;
 
 export const SYSLOG_ISO: Format = oldSyslog("syslog-iso", "syslog as RFC 3164, with times of RFC 3339", "rfc3339");

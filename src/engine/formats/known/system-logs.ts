@@ -1,4 +1,4 @@
-/** The logs of databases, of systems, and of whatever else writes a time and a message. */
+/** Logs of databases, operating systems and other services. */
 
 import type { Format } from "../format.js";
 import {
@@ -162,7 +162,7 @@ const SYSTEMS: readonly Format[] = [
 
 export const SYSTEM_LOGS: readonly Format[] = [...DATABASES, ...SYSTEMS];
 
-/** For lines that nothing else reads: tried last. */
+/** The fallback for lines that start with a timestamp. It is tried last. */
 export const ANY_TIMED: Format = messageLog({
   name: "timed",
   description: "any lines that begin with a time; the level is the first that is named behind it",

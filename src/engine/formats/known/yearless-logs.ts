@@ -1,6 +1,6 @@
 /**
- * Formats whose times have no year. They are taken as UTC, and as the latest that lies in or before a month that is part of the
- * format's text, `syslog:2024-11`. For a file it is that of the day after its last change.
+ * Formats whose timestamps have no year. Each is read as the latest UTC time in or before the month in the format
+ * string, as in `syslog:2024-11`. For a file, that is the month of the day after its last modification.
  */
 
 import type { Format } from "../format.js";
@@ -11,7 +11,7 @@ import { oldSyslog } from "./syslog.js";
 interface YearlessLog {
   readonly name: string;
   readonly description: string;
-  /** `text`: the format's name with the month; `lastMonth` is counted from the year 0. */
+  /** `text` is the format string. `lastMonth` is counted from year 0. */
   readonly format: (text: string, lastMonth: number) => Format;
 }
 
@@ -90,23 +90,26 @@ const REDIS3: YearlessLog = {
     }),
 };
 
-/** In the order in which they are tried on a file. */
+/** In detection order. */
 export const YEARLESS_LOGS: readonly YearlessLog[] = [KLOG, LOGCAT, REDIS3, SYSLOG];
 
 const DAY_MS = 86_400_000;
 
 export const syslogText = (referenceMs: number): string => `syslog:${monthOf(referenceMs)}`;
 
-/** The month of the day after a time. */
+/** Returns the month of the following day. */
 const monthOf = (referenceMs: number): string => new Date(referenceMs + DAY_MS).toISOString().slice(0, 7);
 
-/** The text of a yearless format for a file that was last written at a time; undefined for another format. */
+/** Returns the format string for a file with this modification time, or undefined if the format has years. */
 export function yearlessText(name: string, referenceMs: number): string | undefined {
   if (!YEARLESS_LOGS.some((log) => log.name === name)) return undefined;
   return `${name}:${monthOf(referenceMs)}`;
 }
 
-/** The format of such a text; undefined if it is none. Throws a {@link FormatError} for one without a month. */
+/**
+ * Parses such a format string, or returns undefined for any other. Throws a {@link FormatError} if the month is
+ * invalid.
+ */
 export function yearlessFormat(formatText: string): Format | undefined {
   const [name = "", month = ""] = formatText.split(/:(.*)/s);
   const log = formatText.includes(":") ? YEARLESS_LOGS.find((known) => known.name === name) : undefined;

@@ -1,4 +1,4 @@
-/** Apache's `LogFormat`: text with directives such as `%h`, `%>s`, `%{Referer}i`. */
+/** Parses Apache's `LogFormat`, with directives such as `%h`, `%>s` and `%{Referer}i`. */
 
 import { timesOf } from "./apache-times.js";
 import {
@@ -56,7 +56,7 @@ const HEADERS: Readonly<Record<string, string>> = {
 
 const ESCAPES: Readonly<Record<string, string>> = { '\\"': '"', "\\t": "\t", "\\\\": "\\", "%%": "%" };
 
-/** Throws a {@link FormatError} for a directive that does not exist. `\"` and `\t` are meant as Apache reads them. */
+/** Decodes `\"` and `\t` as Apache does. Throws a {@link FormatError} for an unsupported directive. */
 export function parseApacheTemplate(template: string): TemplateParts {
   requireAscii(template);
   const texts = [""];
@@ -90,7 +90,7 @@ export function parseApacheTemplate(template: string): TemplateParts {
     const variable = variableOf(argument, letter);
     if (variable === undefined)
       throw templateError(template, match.index, `${all} is not a directive that logmr reads`);
-    // The query of `%U%q` begins with its `?`.
+    // In `%U%q`, the query includes its leading `?`.
     if (letter === "q" && texts.length > 1 && texts.at(-1) === "" && variables.at(-1)?.field === "path") {
       variables.splice(-1, 1, { field: "url", at: match.index });
       continue;

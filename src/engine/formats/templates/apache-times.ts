@@ -1,14 +1,14 @@
-/** Times that Apache writes with `%{…}t`: a number, or a pattern of strftime, perhaps in pieces: `%{%T}t.%{msec_frac}t`. */
+/** Parses Apache's `%{…}t`: an epoch number or a strftime pattern, possibly in pieces as in `%{%T}t.%{msec_frac}t`. */
 
 import type { TimeLayout } from "../format.js";
 
 interface ApacheTime {
   readonly layout: TimeLayout;
-  /** The text between this time and the next one. */
+  /** The literal text between this timestamp and the next. */
   readonly behind: string;
 }
 
-/** The times that directives and the text between them stand for, each of as many as go together; undefined if one is none. */
+/** Groups consecutive time directives greedily into timestamps. Returns undefined if one is unsupported. */
 export function timesOf(directives: string): readonly ApacheTime[] | undefined {
   const ends = Array.from(directives.matchAll(/\}t/g), ({ index }) => index + 2);
   for (const end of ends.reverse()) {
@@ -22,7 +22,7 @@ export function timesOf(directives: string): readonly ApacheTime[] | undefined {
   return undefined;
 }
 
-/** Since 1970; `sec` and `msec_frac` next to each other are milliseconds. */
+/** Epoch layouts. `sec` directly followed by `msec_frac` is milliseconds. */
 const NUMBERS: readonly (readonly [RegExp, TimeLayout])[] = [
   [/^(?:sec|%s)(?:[.,][mu]sec_frac)?$/, { epoch: 1 }],
   [/^(?:msec|(?:sec|%s)msec_frac)$/, { epoch: 1000 }],
@@ -48,7 +48,7 @@ function layoutOf(directives: string): TimeLayout | undefined {
   if (number !== undefined) return number[1];
   const written = text
     .replace(/%[A-Za-z]/g, (directive) => LONGER[directive] ?? directive)
-    // `%S` is read with a fraction, `%i` without: a comma and a number may follow it.
+    // `%S` accepts a fraction and `%i` does not, since a comma and another number may follow.
     .replace(/%S(?:([.,][mu]sec_frac)|)/g, (_, fraction?: string) => (fraction === undefined ? "%i" : "%S"))
     .replace(/%I(?=.*%p)/, "%H");
   if (written === CLF) return "clf";

@@ -1,14 +1,14 @@
-/** The template within what people copy from a server's configuration: a directive, or the text in its quotes. */
+/** Extracts a template from a directive or quoted string pasted from a server's configuration. */
 
-/** `log_format main '…' '…';` of nginx, or its texts alone: one behind the other, over as many lines as it likes. */
+/** nginx's `log_format main '…' '…';`, or just its strings, which may span several lines. */
 const NGINX =
   /^\s*(?:log_format\s+\S+\s+(?:escape=\w+\s+)?)?((?:\s*(?:'(?:[^'\\]|\\.)*'|"(?:[^"\\]|\\.)*"))+)\s*;?\s*$/s;
-/** `LogFormat "…" combined` of Apache, with or without a name behind it; `CustomLog file "…"`. */
+/** Apache's `LogFormat "…"` with an optional nickname, or `CustomLog file "…"`. */
 const APACHE = /^\s*(?:LogFormat|CustomLog\s+(?:"[^"]*"|\S+))\s+"((?:[^"\\]|\\.)*)"(?:\s+\S+)*\s*$/is;
 
 const TEXT = /'((?:[^'\\]|\\.)*)'|"((?:[^"\\]|\\.)*)"/gs;
 
-/** What the directive says that lines look like; anything else is returned as it is. */
+/** Returns the template inside a directive. Other input is returned unchanged. */
 export function withoutDirective(text: string): string {
   const apache = APACHE.exec(text)?.[1];
   if (apache !== undefined) return apache;
@@ -16,14 +16,11 @@ export function withoutDirective(text: string): string {
   if (nginx === undefined) return text;
   const texts = [...nginx.matchAll(TEXT)].map(([, single, double]) => single ?? double ?? "");
   if (!/^\s*log_format\s/.test(text) && !isWholeTemplate(text, texts)) return text;
-  // Apache's escapes are part of its templates.
+  // Apache's escapes are part of its template syntax, so only nginx's are decoded.
   return text.includes("$") ? texts.join("").replace(/\\(["'\\])/g, "$1") : texts.join("");
 }
 
-/**
- * Whether texts in quotes are a template, in one piece or on several lines. Lines may have such quotes too:
- * `"$host" "$status"`, each around one variable.
- */
+/** Tests whether the quotes enclose a whole template, as opposed to being part of it as in `"$host" "$status"`. */
 function isWholeTemplate(text: string, [first = "", ...others]: readonly string[]): boolean {
   if (/^\s*'/.test(text) || text.trim().includes("\n")) return true;
   return others.length === 0 && (first.match(/[$%]/g) ?? []).length > 1;

@@ -1,4 +1,4 @@
-/** nginx's `log_format`: text with `$variable` or `${variable}`. */
+/** Parses nginx's `log_format`, with `$variable` and `${variable}`. */
 
 import {
   INTEGER,
@@ -10,12 +10,12 @@ import {
   type Variable,
 } from "./template-parts.js";
 
-/** Variables that are called as their fields, with what they hold. */
+/** Defines variables whose fields have the same name. */
 function called(names: string, variable: Omit<Variable, "field">): Readonly<Record<string, Variable>> {
   return Object.fromEntries(names.split(" ").map((name) => [name, { ...variable, field: name }]));
 }
 
-/** Of each server behind that was tried; what they took is added up. */
+/** One value per upstream server tried. The values are summed. */
 const UPSTREAM_SECONDS = { isList: true, total: "f64" } as const;
 
 const KNOWN: Readonly<Record<string, Variable>> = {
@@ -57,7 +57,7 @@ const KNOWN: Readonly<Record<string, Variable>> = {
   sent_http_content_type: { field: "mime_type" },
 };
 
-/** Throws a {@link FormatError} for a `$` without a name. A variable that has no contract name is a field of its own name. */
+/** An unknown variable becomes a field of the same name. Throws a {@link FormatError} for a `$` without a name. */
 export function parseNginxTemplate(template: string): TemplateParts {
   requireAscii(template);
   const texts = [""];

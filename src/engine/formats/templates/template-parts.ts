@@ -1,34 +1,34 @@
-/** What templates are made of, and how their mistakes are shown. */
+/** Types and errors shared by the template parsers. */
 
 import type { Conversion, TimeLayout } from "../format.js";
 import { FormatError } from "../format-error.js";
 
-/** What a server writes in a place of its template. */
+/** A placeholder in a template. */
 export interface Variable {
-  /** The field that it fills; null for none. */
+  /** The field to fill, or null. */
   readonly field: string | null;
-  /** How its token becomes the field's value, where that is not its text. */
+  /** The conversion, if the field is not a string. */
   readonly conversion?: Exclude<Conversion, { readonly type: "string" }>;
-  /** Of several variables for one field, this one fills it; the first, where none is preferred. */
+  /** This variable wins if several map to one field. Otherwise the first wins. */
   readonly isPreferred?: boolean;
-  /** Several values, if there are several, with spaces between them. */
+  /** The value may be a list that contains spaces. */
   readonly isList?: boolean;
-  /** What the numbers of a list add up to is the value, of this type. */
+  /** The field is the sum of the list, with this type. */
   readonly total?: "i64" | "f64";
-  /** Of times, which say themselves where they end. */
+  /** Set for timestamps, which are self-delimiting. */
   readonly time?: TimeLayout;
 }
 
-/** A template: text, a variable, text, a variable, …, text. There is one text more than there are variables. */
+/** Alternating literal texts and variables. There is one more text than there are variables. */
 export interface TemplateParts {
   readonly texts: readonly string[];
   readonly variables: readonly (Variable & {
-    /** Where it stands in the template. */
+    /** Offset in the template. */
     readonly at: number;
   })[];
 }
 
-/** A mistake at a place of a template. */
+/** Returns an error that points at an offset in the template. */
 export function templateError(template: string, at: number, problem: string): FormatError {
   return new FormatError(
     "bad-template",
@@ -36,7 +36,7 @@ export function templateError(template: string, at: number, problem: string): Fo
   );
 }
 
-/** Throws a {@link FormatError} for text that field programs cannot hold. */
+/** Throws a {@link FormatError} for characters that field programs cannot represent. */
 export function requireAscii(template: string): void {
   const at = template.search(/[^\t\x20-\x7e]/);
   if (at >= 0) throw templateError(template, at, "templates are printable ASCII on one line");
@@ -45,7 +45,7 @@ export function requireAscii(template: string): void {
 export const INTEGER: Conversion & { type: "i64" } = { type: "i64" };
 export const SECONDS: Conversion & { type: "f64" } = { type: "f64" };
 
-/** A field's name for what has none in the contract: small letters, digits and `_`. */
+/** Normalizes a nonstandard field name to lowercase letters, digits and `_`. */
 export const plainName = (text: string): string =>
   text
     .replace(/\W+/g, "_")

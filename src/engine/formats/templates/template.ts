@@ -1,6 +1,6 @@
 /**
- * Formats from the templates by which servers are told to log: nginx `log_format` (`$remote_addr - $remote_user …`) and
- * Apache `LogFormat` (`%h %l %u %t …`). A template becomes the field program that reads what it wrote.
+ * Compiles an nginx `log_format` (`$remote_addr - $remote_user …`) or an Apache `LogFormat` (`%h %l %u %t …`) into a
+ * field program.
  */
 
 import type { ValueType } from "../../plan.js";
@@ -11,12 +11,12 @@ import { withoutDirective } from "./log-directive.js";
 import { parseNginxTemplate } from "./nginx-template.js";
 import { type TemplateParts, templateError } from "./template-parts.js";
 
-/** Of a literal, and of what ends a token. */
+/** Maximum length of a literal or delimiter. */
 const MAX_BYTES = 8;
-/** No line has one: what ends here ends with the line. */
+/** A delimiter that no line contains, so the token extends to the end of the line. */
 const NOWHERE = "\n";
 
-/** Also of a template within the directive that sets it. Throws a {@link FormatError} that quotes it and points at the place. */
+/** Accepts a template or the whole directive. Throws a {@link FormatError} that points at the error. */
 export function templateFormat(text: string): Format {
   const template = withoutDirective(text);
   const parts = template.includes("$") ? parseNginxTemplate(template) : parseApacheTemplate(template);
@@ -25,13 +25,13 @@ export function templateFormat(text: string): Format {
 
 class ProgramBuilder {
   readonly #template: string;
-  /** What is left of the texts; a token takes what ends it from the text behind. */
+  /** The remaining literal texts. Each token consumes its delimiter from the text after it. */
   readonly #texts: string[];
   readonly #variables: TemplateParts["variables"];
   readonly #operations: FieldOperation[] = [];
   readonly #derivations: Derivation[] = [];
   readonly #names: string[] = [];
-  /** Of fields that are no text. */
+  /** Types of the non-string fields. */
   readonly #types = new Map<string, ValueType>();
 
   constructor(template: string, { texts, variables }: TemplateParts) {
@@ -59,7 +59,7 @@ class ProgramBuilder {
     };
   }
 
-  /** The variable through which a line must parse: bytes and status, or all if there is neither. */
+  /** Returns the last required variable: the later of bytes and status, or the last variable if there is neither. */
   #lastRequired(): number {
     const indexOf = (name: string): number => this.#variables.findIndex(({ field }) => field === name);
     const found = Math.max(indexOf("bytes"), indexOf("status"));
@@ -108,7 +108,7 @@ class ProgramBuilder {
     }
   }
 
-  /** The text behind a variable; without the quote that opens a quoted variable behind it. */
+  /** Returns the text after a variable, excluding the opening quote of the next variable. */
   #delimiterOf(index: number): string {
     const behind = this.#texts[index + 1] ?? "";
     const isQuoteNext = behind.endsWith('"') && (this.#texts[index + 2]?.startsWith('"') ?? false);
@@ -116,7 +116,7 @@ class ProgramBuilder {
     return behind.length > 1 && isQuoteNext && !isTimeNext ? behind.slice(0, -1) : behind;
   }
 
-  /** What the token of a variable fills: its field, or a part that is converted to it. Null if the field is filled already. */
+  /** Returns the field or intermediate value that a variable fills, or null if another variable fills it. */
   #tokenOf(index: number, isInPrefix: boolean): string | null {
     const { field = null, conversion, total } = this.#variables[index] ?? {};
     if (field === null || this.#placeOf(field) !== index) return null;
@@ -134,7 +134,7 @@ class ProgramBuilder {
     return from;
   }
 
-  /** The variable that fills a field, where several could. */
+  /** Returns the index of the variable that fills a field. */
   #placeOf(field: string): number {
     const preferred = this.#variables.findIndex(
       (variable) => variable.field === field && variable.isPreferred === true,
@@ -148,7 +148,7 @@ class ProgramBuilder {
     }
   }
 
-  /** What is within the request or the URL, and is not logged apart. */
+  /** Derives the parts of the request and URL that are not logged separately. */
   #addRequestParts(): void {
     const partOf = (name: string): string => {
       if (this.#names.includes(name)) return `${name} within`;
