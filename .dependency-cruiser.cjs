@@ -1,7 +1,29 @@
-/**
- * The layers: base < job < engine | cluster < node (ports, driver) < adapters < report, cli. `scripts/check/check-layers.ts`
- * runs these rules and proves first, on a canary of each, that they are seen.
- */
+/** Import rules for `src`. `scripts/check/check-layers.ts` first verifies each rule on a canary, and then runs them. */
+
+/** A directory may import only from the layers before its own. Directories in one layer are independent. */
+const LAYERS = [
+  ["base", "generated"],
+  ["job"],
+  ["engine", "cluster"],
+  ["ports"],
+  ["runtime"],
+  ["sources"],
+  ["planner"],
+  ["executor"],
+  ["node"],
+  ["client"],
+  ["report"],
+  ["cli"],
+];
+
+const layerRules = LAYERS.flatMap((layer, index) =>
+  layer.map((directory) => ({
+    name: `layer-${directory}`,
+    severity: "error",
+    from: { path: `^src/${directory}/` },
+    to: { path: `^src/(?!(${[...LAYERS.slice(0, index).flat(), directory].join("|")})/)` },
+  })),
+);
 
 const IO_PACKAGES =
   "node_modules/(libp2p|@libp2p|@chainsafe|@multiformats|@grpc|@peculiar|grpc-health-check|lmdb|pino)/";
@@ -9,30 +31,7 @@ const IO_PACKAGES =
 /** @type {import("dependency-cruiser").IConfiguration} */
 module.exports = {
   forbidden: [
-    {
-      name: "base-is-the-ground",
-      severity: "error",
-      from: { path: "^src/base/" },
-      to: { path: "^src/(?!base/)" },
-    },
-    {
-      name: "job-is-pure",
-      severity: "error",
-      from: { path: "^src/job/" },
-      to: { path: "^src/(?!base/|job/)" },
-    },
-    {
-      name: "engine-knows-no-cluster",
-      severity: "error",
-      from: { path: "^src/engine/" },
-      to: { path: "^src/(?!base/|job/|engine/)" },
-    },
-    {
-      name: "cluster-knows-no-engine",
-      severity: "error",
-      from: { path: "^src/cluster/" },
-      to: { path: "^src/(?!base/|job/|cluster/)" },
-    },
+    ...layerRules,
     {
       name: "cores-import-no-packages",
       severity: "error",
@@ -46,45 +45,27 @@ module.exports = {
       to: { dependencyTypes: ["core"] },
     },
     {
-      name: "ports-know-no-adapters",
-      severity: "error",
-      from: { path: "^src/ports/" },
-      to: { path: "^src/(?!base/|job/|engine/|cluster/|ports/)" },
-    },
-    {
-      name: "driver-knows-no-adapters",
+      name: "driver-imports-only-ports",
       severity: "error",
       from: { path: "^src/node/driver/" },
       to: { path: "^src/(node/adapters/|report/|cli/|engine/(?!plan))" },
     },
     {
       name: "only-adapters-do-io",
-      comment: "The CLI's client of a cluster is the other end of the gRPC adapter, and uses it.",
+      comment: "The remote client is the other end of the gRPC adapter, and node/security needs X.509.",
       severity: "error",
       from: { path: "^src/", pathNot: "^src/(node/adapters/|node/security/|client/remote/|generated/)" },
       to: { path: IO_PACKAGES },
     },
     {
-      name: "node-knows-no-face",
-      severity: "error",
-      from: { path: "^src/node/" },
-      to: { path: "^src/(report|cli)/" },
-    },
-    {
-      name: "report-knows-no-command",
-      severity: "error",
-      from: { path: "^src/report/" },
-      to: { path: "^src/cli/" },
-    },
-    {
-      name: "sources-know-no-tests",
+      name: "src-imports-no-tests",
       severity: "error",
       from: { path: "^src/" },
       to: { path: "^(test|scripts)/" },
     },
     {
       name: "no-cycles",
-      comment: "Types may refer to each other; values that need each other to load may not.",
+      comment: "Covers run-time imports. Cycles of type-only imports are not checked.",
       severity: "error",
       from: { path: "^src/" },
       to: { circular: true, viaOnly: { dependencyTypesNot: ["type-only"] } },

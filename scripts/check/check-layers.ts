@@ -1,6 +1,6 @@
 /**
- * Holds the sources against the layers of `.dependency-cruiser.cjs`, and the pure cores against ambient state. First it
- * proves, on a canary tree with one violation of each rule, that the tool sees what it should see.
+ * Checks the import rules in `.dependency-cruiser.cjs`, and that the pure cores use no ambient state. It first runs the
+ * rules on a canary tree with one violation of each, to verify that they detect it.
  */
 
 import { spawnSync } from "node:child_process";
@@ -18,23 +18,38 @@ interface CruiseSummary {
   readonly totalCruised: number;
 }
 
-/** Each breaks the rule it is named after, and nothing else need be seen. */
+/** For each directory, one that it must not import. */
+const FORBIDDEN_IMPORTS: Readonly<Record<string, string>> = {
+  base: "job",
+  job: "engine",
+  engine: "cluster",
+  cluster: "engine",
+  ports: "runtime",
+  runtime: "sources",
+  sources: "planner",
+  planner: "executor",
+  executor: "node",
+  node: "client",
+  client: "report",
+  report: "cli",
+};
+
+/** One violation of each rule, by rule name. */
 const CANARY: Readonly<Record<string, { readonly file: string; readonly source: string }>> = {
-  "base-is-the-ground": { file: "src/base/canary.ts", source: 'import "../job/target.js";' },
-  "job-is-pure": { file: "src/job/canary.ts", source: 'import "../engine/target.js";' },
-  "engine-knows-no-cluster": { file: "src/engine/canary.ts", source: 'import "../cluster/target.js";' },
-  "cluster-knows-no-engine": { file: "src/cluster/canary.ts", source: 'import "../engine/target.js";' },
+  ...Object.fromEntries(
+    Object.entries(FORBIDDEN_IMPORTS).map(([from, to]) => [
+      `layer-${from}`,
+      { file: `src/${from}/layer-canary.ts`, source: `import "../${to}/target.js";` },
+    ]),
+  ),
   "cores-import-no-packages": { file: "src/cluster/npm-canary.ts", source: 'import "lmdb";' },
   "cores-import-no-node-modules": { file: "src/cluster/fs-canary.ts", source: 'import "node:fs";' },
-  "ports-know-no-adapters": { file: "src/ports/canary.ts", source: 'import "../node/adapters/target.js";' },
-  "driver-knows-no-adapters": { file: "src/node/driver/canary.ts", source: 'import "../adapters/target.js";' },
+  "driver-imports-only-ports": { file: "src/node/driver/canary.ts", source: 'import "../adapters/target.js";' },
   "only-adapters-do-io": { file: "src/report/canary.ts", source: 'import "lmdb";' },
-  "node-knows-no-face": { file: "src/node/canary.ts", source: 'import "../cli/target.js";' },
-  "report-knows-no-command": { file: "src/report/cli-canary.ts", source: 'import "../cli/target.js";' },
-  "sources-know-no-tests": { file: "src/cli/canary.ts", source: 'import "../../test/target.js";' },
+  "src-imports-no-tests": { file: "src/cli/canary.ts", source: 'import "../../test/target.js";' },
   "no-cycles": { file: "src/job/back.ts", source: 'import "./cycle.js";' },
 };
-const CANARY_TARGETS = ["job", "engine", "cluster", "node/adapters", "cli"].map((folder) => `src/${folder}/target.ts`);
+const CANARY_TARGETS = [...Object.values(FORBIDDEN_IMPORTS), "node/adapters"].map((path) => `src/${path}/target.ts`);
 
 const AMBIENT =
   /\bDate\b|\bMath\.random\b|\bset(?:Timeout|Interval|Immediate)\b|\bqueueMicrotask\b|\bprocess\.|\bPromise\b|\basync\b/;
@@ -69,7 +84,7 @@ function plantCanary(directory: string): void {
   symlinkSync(join(packageRoot(), "node_modules"), join(directory, "node_modules"));
 }
 
-/** Rules of the canary that the tool did not report. */
+/** Returns the rules whose canary was not reported. */
 function unseenRules(): readonly string[] {
   const directory = mkdtempSync(join(tmpdir(), "logmr-layers-"));
   try {
@@ -100,15 +115,13 @@ function ambientUses(): readonly string[] {
 
 function main(): void {
   const unseen = unseenRules();
-  if (unseen.length > 0) fail(`The layer check is blind: it did not see violations of ${unseen.join(", ")}.`);
+  if (unseen.length > 0) fail(`The layer check is broken: it missed violations of ${unseen.join(", ")}.`);
   const { violations, totalCruised } = cruise(packageRoot());
   for (const { rule, from, to } of violations) process.stderr.write(`${rule.name}: ${from} → ${to}\n`);
   const ambient = ambientUses();
   for (const use of ambient) process.stderr.write(`ambient state in a pure core: ${use}\n`);
-  if (violations.length + ambient.length > 0) fail("The layers do not hold.");
-  process.stdout.write(
-    `Layers hold: ${totalCruised} modules, ${Object.keys(CANARY).length} rules each seen to fail.\n`,
-  );
+  if (violations.length + ambient.length > 0) fail("The layer check failed.");
+  process.stdout.write(`Layer check passed: ${totalCruised} modules, ${Object.keys(CANARY).length} rules verified.\n`);
 }
 
 function fail(message: string): never {
