@@ -27,7 +27,7 @@ describe("logmr-node does not start", () => {
     [["--lisen", "127.0.0.1:0"], {}, /Did you mean --listen/],
     [["surplus"], {}, /too many arguments/],
     [["--threads", "many"], {}, /--threads is "many"/],
-    [["--logs", "web=/no/such/directory"], {}, /no directory/],
+    [["--logs", "web=/no/such/directory"], {}, /is not a directory/],
     [["--advertise", "10.0.0.1:7400"], {}, /--advertise is "10.0.0.1:7400"; expected a host without a port/],
     [[], { LOGMR_TREADS: "1" }, /LOGMR_TREADS is not a node setting.*LOGMR_THREADS/],
     [[], { LOGMR_THREADS: "0" }, /LOGMR_THREADS is "0"/],

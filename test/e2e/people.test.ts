@@ -47,7 +47,10 @@ test("Whoever has not signed in is told how", async () => {
     code: 6,
     stderr: `logmr: ${first.grpc} requires a certificate; run logmr cluster token --user NAME on a node, then logmr login here\n`,
   });
-  expect(await as("nobody", "members")).toMatchObject({ code: 2, stderr: expect.stringMatching(/which node\?/) });
+  expect(await as("nobody", "members")).toMatchObject({
+    code: 2,
+    stderr: expect.stringMatching(/no node was specified/),
+  });
 });
 
 describe("Once signed in", () => {

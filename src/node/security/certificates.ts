@@ -14,7 +14,6 @@ import {
 } from "node:crypto";
 import type { Extension, JsonName } from "@peculiar/x509";
 import { type NodeId, nodeId } from "../../base/ids.js";
-import type { ClusterFile } from "./cluster-file.js";
 
 export const ROLES = ["metrics", "read", "submit", "admin"] as const;
 export type Role = (typeof ROLES)[number];
@@ -24,6 +23,13 @@ export interface Credential {
   readonly certificate: string;
   readonly key: string;
   readonly issuer: string;
+}
+
+/** A cluster's certificate authority, with the issuer's certificate and private key in PEM. */
+interface Authority {
+  readonly cluster: string;
+  readonly issuer: string;
+  readonly issuerKey: string;
 }
 
 export interface NodePrincipal {
@@ -65,10 +71,7 @@ export const isUserName = (text: string): boolean => USER_NAME.test(text);
 export const isRole = (text: string): text is Role => ROLES.some((role) => role === text);
 
 /** Creates a certificate authority that is constrained to the cluster's server name. */
-export async function createIssuer(
-  cluster: string,
-  number: number,
-): Promise<Pick<ClusterFile, "issuer" | "issuerKey">> {
+export async function createIssuer(cluster: string, number: number): Promise<Omit<Authority, "cluster">> {
   const { BasicConstraintsExtension, Extension, KeyUsageFlags, KeyUsagesExtension } = await x509();
   const { privateKey, publicKey } = newKeyPair();
   const name = [{ O: [`logmr ${cluster}`] }, { CN: [`issuer ${number}`] }];
@@ -86,7 +89,7 @@ export async function createIssuer(
 }
 
 /** Issues a node's own certificate, for use as both server and client. */
-export async function issueNodeCredential(file: ClusterFile, id: NodeId): Promise<Credential> {
+export async function issueNodeCredential(file: Authority, id: NodeId): Promise<Credential> {
   const { ExtendedKeyUsage, ExtendedKeyUsageExtension, SubjectAlternativeNameExtension } = await x509();
   const { privateKey, publicKey } = newKeyPair();
   const certificate = await sign({
@@ -106,7 +109,7 @@ export async function issueNodeCredential(file: ClusterFile, id: NodeId): Promis
 
 /** Issues a client certificate for a person or program. `publicKey` and the result are in PEM. */
 export async function issueUserCertificate(
-  file: ClusterFile,
+  file: Authority,
   user: Omit<UserPrincipal, "kind" | "cluster">,
   publicKey: string,
   validMs: number,
@@ -155,7 +158,7 @@ function uriOf(principal: Principal): string {
 }
 
 /** Built as a structure, because characters such as `+` are operators in the string form of a distinguished name. */
-const subjectName = ({ cluster }: ClusterFile, unit: string): JsonName => [{ O: [`logmr ${cluster}`] }, { OU: [unit] }];
+const subjectName = ({ cluster }: Authority, unit: string): JsonName => [{ O: [`logmr ${cluster}`] }, { OU: [unit] }];
 
 /** Returns the number of the issuer that a certificate claims to be signed by, or NaN if it names none. */
 export const issuerNumberOf = ({ issuer }: X509Certificate): number => Number(/^CN=issuer (\d+)$/m.exec(issuer)?.[1]);
@@ -184,7 +187,7 @@ async function sign({ issuer, subject, notAfter, extensions }: Signing): Promise
   return `${certificate.toString("pem")}\n`;
 }
 
-function issuerOf({ issuer, issuerKey }: ClusterFile): Signing["issuer"] {
+function issuerOf({ issuer, issuerKey }: Authority): Signing["issuer"] {
   const { subject, publicKey } = new X509Certificate(issuer);
   return { name: subject.split("\n").join(", "), key: createPrivateKey(issuerKey), publicKey };
 }

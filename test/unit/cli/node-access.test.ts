@@ -101,7 +101,7 @@ test("Whoever is signed in to one cluster need not name a node; of two, one must
   await signIn(files[0], ["a:1", "b:1"]);
   expect(defaultNode()).toBe("a:1,b:1");
   await signIn(files[1], ["c:1"]);
-  expect(() => defaultNode()).toThrow(/you are signed in to .*: name a node with --node/);
+  expect(() => defaultNode()).toThrow(/you are signed in to .*; choose a cluster with --node/);
 });
 
 test("The user of this machine's own node hears that it needs no certificate", async () => {

@@ -48,9 +48,9 @@ describe("The journal of a node", () => {
       for (const freeBytes of [50, 4, 6, 4, 9, 4]) journal.disk({ freeBytes, totalBytes: 100 });
     });
     expect(lines.map((line) => line.split(":")[0]?.split(" (")[0])).toEqual([
-      "warn  The disk is almost full",
+      "warn  The disk is almost full; caching is suspended",
       "info  The disk has free space again",
-      "warn  The disk is almost full",
+      "warn  The disk is almost full; caching is suspended",
     ]);
   });
 });

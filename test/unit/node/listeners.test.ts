@@ -47,7 +47,7 @@ describe("listeners", () => {
   });
 
   test.each([
-    [{ "new-cluster": true, join: "127.0.0.1:7400" }, /leave one of them out/],
+    [{ "new-cluster": true, join: "127.0.0.1:7400" }, /cannot be used together/],
     [{ token: "logmr-join-" }, /a token requires --join/],
   ])("are not opened for settings that contradict each other: %j", async (values, message) => {
     await expect(resolveListeners(config(values))).rejects.toThrow(message);
