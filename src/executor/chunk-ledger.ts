@@ -1,6 +1,7 @@
 /**
- * Who scans which chunk, in memory that the threads of a scan share: it outlives a thread that dies, and says what it had
- * taken and what it was at. Whoever watches sees there whether a thread advances.
+ * Tracks which thread scans which chunk. The ledger is in shared memory, so it survives a thread's death and shows
+ * which chunks the thread had claimed and which it was scanning. The watchdog also reads each thread's progress from
+ * it.
  */
 
 const NEXT_CHUNK = 0;
@@ -9,28 +10,31 @@ const SCANNED_MIB = 2;
 const THREAD_COUNT = 3;
 const TAKES_RUNS = 4;
 const THREADS = 5;
-/** Slots of a thread: the chunk that it is at, counted from 1; how many steps it has made; 1 once it has answered. */
+/**
+ * Per-thread slots: the current chunk (1-based), the progress counter, and a flag that is 1 once the thread has
+ * replied.
+ */
 const CURRENT = 0;
 const STEPS = 1;
 const ANSWERED = 2;
 const THREAD_SLOTS = 3;
 
-/** After the threads' slots: for each chunk the thread that took it, counted from 1. */
+/** The per-thread slots are followed by one slot per chunk, which holds the thread that took it (1-based). */
 export class ChunkLedger {
   readonly shared: Int32Array;
   readonly #chunks: number;
   readonly #threads: number;
-  /** By thread: chunks that it has claimed here, and not taken yet. */
+  /** For each thread, the chunks that it has claimed through this instance but not yet started. */
   readonly #runs = new Map<number, { next: number; readonly end: number }>();
 
-  /** `shared` is of {@link newLedger}, the same in all threads. */
+  /** `shared` comes from {@link newLedger} and is the same array in all threads. */
   constructor(shared: Int32Array) {
     this.shared = shared;
     this.#threads = Atomics.load(shared, THREAD_COUNT);
     this.#chunks = shared.length - THREADS - this.#threads * THREAD_SLOTS;
   }
 
-  /** The next chunk for a thread, which it is at from now on; undefined when none is left. */
+  /** Returns the thread's next chunk and records it as current. Returns undefined if no chunks remain. */
   take(thread: number): number | undefined {
     const chunk = this.#next(thread);
     if (chunk >= this.#chunks) {
@@ -42,7 +46,10 @@ export class ChunkLedger {
     return chunk;
   }
 
-  /** Runs shrink with what is left, so that threads still end together: guided self-scheduling (Polychronopoulos and Kuck, 1987). */
+  /**
+   * Runs shrink with the remaining work so that threads finish together: guided self-scheduling (Polychronopoulos and
+   * Kuck, 1987).
+   */
   #next(thread: number): number {
     const run = this.#runs.get(thread);
     if (run !== undefined && run.next < run.end) return run.next++;
@@ -53,7 +60,7 @@ export class ChunkLedger {
     return first;
   }
 
-  /** The thread is at no chunk. */
+  /** Marks the thread as idle. */
   rest(thread: number): void {
     Atomics.store(this.shared, this.#slot(thread, CURRENT), 0);
   }
@@ -66,29 +73,29 @@ export class ChunkLedger {
     return Atomics.load(this.shared, this.#slot(thread, STEPS));
   }
 
-  /** The chunk that a thread is at. */
+  /** Returns the chunk that a thread is scanning. */
   currentOf(thread: number): number | undefined {
     const current = Atomics.load(this.shared, this.#slot(thread, CURRENT));
     return current === 0 ? undefined : current - 1;
   }
 
-  /** The thread has sent its answer. */
+  /** Records that the thread has sent its reply. */
   noteAnswer(thread: number): void {
     Atomics.store(this.shared, this.#slot(thread, ANSWERED), 1);
     Atomics.notify(this.shared, this.#slot(thread, ANSWERED));
   }
 
-  /** Whether a thread has sent its answer, which the calling one waits for so long at most, doing nothing else. */
+  /** Blocks until a thread has sent its reply. Returns false on timeout. */
   awaitAnswer(thread: number, mostMs: number): boolean {
     return Atomics.wait(this.shared, this.#slot(thread, ANSWERED), 0, mostMs) !== "timed-out";
   }
 
-  /** Every chunk that a thread took, the one that it is at included. */
+  /** Returns every chunk that a thread took, including its current one. */
   takenBy(thread: number): readonly number[] {
     return this.#ownedBy(1 + thread);
   }
 
-  /** Chunks that nobody took, such as the rest of the run of a thread that died. */
+  /** Chunks that no thread took, such as the rest of a dead thread's run. */
   get untaken(): readonly number[] {
     return this.#ownedBy(0);
   }
@@ -123,7 +130,7 @@ export class ChunkLedger {
   }
 }
 
-/** Memory for a ledger over `chunks` chunks of `threads` threads. With `takesRuns`, each thread takes runs of neighbouring chunks. */
+/** Allocates a ledger. With `takesRuns`, each thread claims runs of adjacent chunks. */
 export function newLedger(chunks: number, threads: number, takesRuns = false): ChunkLedger {
   const slots = THREADS + threads * THREAD_SLOTS + chunks;
   const shared = new Int32Array(new SharedArrayBuffer(slots * Int32Array.BYTES_PER_ELEMENT));

@@ -1,36 +1,41 @@
-/** How a scan is cut into chunks: what a thread takes at a time, and what is lost and suspected when it dies. */
+/**
+ * Splits a scan into chunks. A chunk is the unit of scheduling, and the unit that becomes a suspect when a thread dies.
+ */
 
 import { SMALL_FILE_BYTES } from "../engine/operators/small-files.js";
 import type { ScanRange } from "../ports/executor.js";
 import { isStream } from "../sources/open-reader.js";
 
-/** What of a range decides how it is cut and shared. */
+/** The fields of a range that determine how it is split and distributed. */
 export type ScanSource = Pick<ScanRange, "locator" | "encoding" | "start" | "end" | "fileName">;
 
-/** What a thread takes at a time: a piece of a file, or a small file with others behind it. */
+/** One unit of work for a thread: part of a file, or a series of small files. */
 export interface Chunk extends ScanRange {
-  /** Whole files of the same format, which follow it in the manifest. */
+  /** Whole files of the same format that follow this one in the manifest. */
   readonly behind?: FilesBehind;
 }
 
-/** In few objects: thousands of files are sent to each thread. */
+/** Uses parallel arrays to keep the object count low, because thousands of files are sent to each thread. */
 interface FilesBehind {
   readonly paths: readonly string[];
   readonly sizes: readonly number[];
-  /** As {@link ScanRange.fileIndex}. */
+  /** See {@link ScanRange.fileIndex}. */
   readonly indexes: readonly number[];
 }
 
-/** Few enough files that threads finish together, and as much text as a batch of several queries takes. */
+/**
+ * Maximum size of a multi-file chunk. Small enough that threads finish together, and large enough to fill a multi-query
+ * batch.
+ */
 const JOINED_BYTES = 1024 * 1024;
 
 /**
- * Small enough that threads finish together and that little is left out with a chunk that nobody survives; large enough
- * that the line cut at each border costs nothing.
+ * Small enough that threads finish together and that skipping a quarantined chunk loses little data. Large enough that
+ * handling the line at each boundary has negligible cost.
  */
 const CHUNK_BYTES = 4 * 1024 * 1024;
 
-/** Cuts ranges, in order; streams stay whole. */
+/** Splits ranges into chunks, preserving their order. Streams are not split. */
 export function chunksOf<Source extends ScanSource>(ranges: readonly Source[]): readonly Source[] {
   const chunks: Source[] = [];
   for (const range of ranges) {
@@ -46,7 +51,7 @@ export function chunksOf<Source extends ScanSource>(ranges: readonly Source[]): 
   return chunks;
 }
 
-/** Puts small files that are next to each other into chunks. */
+/** Combines consecutive small files into chunks. */
 export function joinFiles(ranges: readonly ScanRange[]): readonly Chunk[] {
   const chunks: Chunk[] = [];
   let first: ScanRange | undefined;
@@ -82,7 +87,7 @@ const filesBehind = (ranges: readonly ScanRange[]): FilesBehind => ({
   indexes: ranges.map(({ fileIndex }) => fileIndex),
 });
 
-/** Whether it is a whole file of its own, and small. */
+/** Whether the range covers an entire small, standalone file. */
 const isSmallFile = (range: ScanRange): boolean =>
   range.start === 0 &&
   range.end === range.scanSize &&
@@ -91,7 +96,7 @@ const isSmallFile = (range: ScanRange): boolean =>
   range.locator.within === undefined &&
   !isStream(range);
 
-/** The ranges that a chunk stands for, in order. */
+/** Returns the ranges in a chunk, in order. */
 export function rangesOf({ behind, ...first }: Chunk): readonly ScanRange[] {
   if (behind === undefined) return [first];
   const others = behind.paths.map((path, index) => {
@@ -102,6 +107,6 @@ export function rangesOf({ behind, ...first }: Chunk): readonly ScanRange[] {
   return [first, ...others];
 }
 
-/** Bytes of a chunk. */
+/** Returns the size of a chunk, in bytes. */
 export const bytesOf = ({ start, end, behind }: Chunk): number =>
   behind === undefined ? end - start : behind.sizes.reduce((sum, size) => sum + size, end);

@@ -1,7 +1,7 @@
 /**
- * The map pool of a process that only answers its own question: the calling thread scans too, and helpers join it where
- * the input is large enough to pay for starting them. Groups stay in the threads' shared memories and are merged block by
- * block into the caller's; nothing is encoded unless someone asks.
+ * The executor for local queries. The calling thread scans, and helper threads join it if the input is large enough to
+ * justify their startup cost. Groups stay in each thread's shared memory and are merged block by block into the calling
+ * thread's table. Partials are encoded only on request.
  */
 
 import { closeSync } from "node:fs";
@@ -50,7 +50,7 @@ class MergedPartial implements PartialHandle {
   }
 }
 
-/** How many of `mostThreads` pay for a scan, and the pieces that they share, in order. */
+/** Returns the number of threads worth using for a scan, up to the given maximum, and the chunks to scan, in order. */
 export function scanShape<Source extends ScanSource>(
   ranges: readonly Source[],
   mostThreads: number,
@@ -62,7 +62,7 @@ export function scanShape<Source extends ScanSource>(
   };
 }
 
-/** What the owner of the pool wants to hear of its scan, besides the one who asked for it. */
+/** Reports scan events to the pool's owner, in addition to the caller that submitted the task. */
 export interface PoolObserver {
   onProgress(doneBytes: number): void;
   onFailed(error: Error): void;
@@ -88,9 +88,9 @@ export interface LocalRunResult {
 export class EmbeddedPool implements Executor {
   readonly threads: number;
   readonly slices = SEALED_SLICES;
-  /** Where the rows of the next scan are written as they come, for a plan that allows it. */
+  /** Where the next scan streams its rows, if the plan allows streaming. */
   output: RowOutputOrder | undefined;
-  /** Where the groups of an earlier scan may wait, and those of this one are put when the pool is closed. */
+  /** Cache that may hold the groups of an earlier scan. This scan's groups are added to it when the pool is closed. */
   shelf: GroupsShelf | undefined;
   #growing: { readonly map: MapPlan; readonly groups: GrowingGroups } | undefined;
   #scanStats = { threads: 1, scanMs: 0 };
@@ -99,20 +99,23 @@ export class EmbeddedPool implements Executor {
   readonly #kernels: WebAssembly.Module;
   readonly #program: ThreadProgram;
   readonly #helpers: HelperThread[] = [];
-  /** Those that were started and have no work yet. */
+  /** Helpers that have started but have no work yet. */
   readonly #waiting: HelperThread[] = [];
-  /** The first file, where it is encoded: that takes longer than its scan. */
+  /** An early reader for the first file, if it is encoded, because decoding takes longer than scanning. */
   #begun: { readonly source: ScanSource; readonly reader: ByteReader } | undefined;
   #solos: SoloRuns | undefined;
   #accumulators: ThreadAccumulator;
   readonly #memoryBytes: number;
   #rooms: ThreadStepRooms | undefined;
   readonly #space: SpillFile;
-  /** Files of helpers, which are read when these may be gone. */
+  /** The helpers' spill files, which may be read after the helpers have exited. */
   readonly #helperFiles = new Set<SpillHandle>();
   #helperSpilledBytes = 0;
 
-  /** `memoryBytes`: for the groups of all threads together; half of it if the query `hasSteps`, which need the rest. */
+  /**
+   * `memoryBytes` is the total budget for the groups of all threads. If the query has later stages, half is reserved
+   * for them.
+   */
   constructor(threads: number, memoryBytes: number, hasSteps = false, program: ThreadProgram = THREAD_PROGRAM) {
     this.threads = threadsWithin(memoryBytes, threads);
     this.#program = program;
@@ -122,7 +125,7 @@ export class EmbeddedPool implements Executor {
     this.#accumulators = new ThreadAccumulator(Kernels.instantiate(this.#kernels));
   }
 
-  /** Starts the threads that a scan of such inputs will want, so that they are ready once it is planned. */
+  /** Starts the threads that a scan of these inputs will need, so that they are ready when planning ends. */
   expect<Input>(inputs: readonly Input[], sourceOf: (input: Input) => ScanSource): void {
     const count = helpersFor(inputs, sourceOf, this.threads);
     const memoryBytes = threadMemoryBytes(this.#memoryBytes, 1 + count);
@@ -136,12 +139,12 @@ export class EmbeddedPool implements Executor {
     for (let helper = 0; helper < count; helper += 1) this.#waiting.push(this.#startHelper(memoryBytes));
   }
 
-  /** The first line of the last scan that was no row. */
+  /** The first unparsed line of the last scan. */
   get firstUnparsed(): UnparsedLine | undefined {
     return (this.#lastFound?.own ?? this.#growing?.groups.accumulator)?.firstUnparsed;
   }
 
-  /** Bytes that were put out of memory. */
+  /** Total bytes spilled to disk. */
   get #spilledBytes(): number {
     return this.#space.length + this.#helperSpilledBytes + (this.#rooms?.spilledBytes ?? 0);
   }
@@ -168,7 +171,10 @@ export class EmbeddedPool implements Executor {
     return () => scan.cancel();
   }
 
-  /** The groups of the task, if those of the shelf can be brought up to date. */
+  /**
+   * Updates the cached groups for the task and returns them. Returns undefined if there are none or they cannot be
+   * updated.
+   */
   #grownFor({ map, ranges }: ScanTask): Accumulator | undefined {
     const groups = this.shelf?.take(map);
     if (groups?.grow(ranges) !== true) {
@@ -179,11 +185,11 @@ export class EmbeddedPool implements Executor {
     return groups.accumulator;
   }
 
-  /** Merges the groups of all threads, for the shelf. Throws a SpillError. */
+  /** Merges the groups of all threads so that they can be cached. Throws a SpillError. */
   #keep(map: MapPlan, ranges: ScanTask["ranges"], found: ThreadGroups): ThreadGroups {
     if (found.skipped.length > 0) return found;
     this.#growing = { map, groups: new GrowingGroups(found.merged(), this.#space, ranges) };
-    // The next accumulator would take over the memory of these kernels.
+    // Otherwise the next accumulator would reuse the memory that holds these groups.
     this.#accumulators = new ThreadAccumulator(Kernels.instantiate(this.#kernels));
     return found;
   }
@@ -196,7 +202,7 @@ export class EmbeddedPool implements Executor {
     });
   }
 
-  /** The rows of the answer are good until the pool is closed, or used again. */
+  /** The result rows are valid until the pool is closed or reused. */
   finish(plan: QueryPlan, root: PartialHandle | readonly PartialSource[], events: TaskEvents<AnswerTable>): Cancel {
     const finish = async (): Promise<Answers> =>
       root instanceof ThreadGroups
@@ -232,7 +238,7 @@ export class EmbeddedPool implements Executor {
     this.#rooms?.close();
   }
 
-  /** Computes at once; what cannot be computed, such as a sum that overflows, is the task's failure. */
+  /** Runs `compute` synchronously. An error, such as a sum that overflows, is reported as a task failure. */
   #answer<Result>(events: TaskEvents<Result>, compute: () => Result): Cancel {
     let result: Result;
     try {
@@ -303,7 +309,7 @@ export class EmbeddedPool implements Executor {
     return helper;
   }
 
-  /** Loaded when a thread has died: a short query is mostly loading. */
+  /** Imported only after a thread has died, because module loading dominates the run time of a short query. */
   async #openSolos(memoryBytes: number): Promise<SoloRuns> {
     const [{ SoloRuns }, { SuspectBook }] = await Promise.all([
       import("./isolation/solo-runs.js"),
@@ -316,7 +322,7 @@ export class EmbeddedPool implements Executor {
 
 const memoryOf = (bytes: number): ThreadMemory => ({ bytes, directory: tmpdir(), wayOut: SPILL_WAY_OUT });
 
-/** Threads besides the calling one that are worth their start. */
+/** Returns the number of helper threads that justify their startup cost. */
 function helpersFor<Input>(inputs: readonly Input[], sourceOf: (input: Input) => ScanSource, threads: number): number {
   let textBytes = 0;
   let areStreams = true;

@@ -1,4 +1,7 @@
-/** The answers of a plan and of those that share its scan, encoded one after the other: each needs the memory of the thread. */
+/**
+ * Encodes the results of a plan and of the queries that share its scan, one at a time, because each needs the thread's
+ * memory.
+ */
 
 import { assert } from "../base/assert.js";
 import { decodeResult, encodeWithin } from "../cluster/job/result-codec.js";
@@ -8,7 +11,10 @@ import { answerSteps, type StepRooms } from "../engine/finish/answer-steps.js";
 import type { QueryPlan } from "../engine/plan.js";
 import type { AnswerTable } from "../job/result.js";
 
-/** Undefined if they take more than `mostBytes` together. Throws what the functions of the plans throw, and a SpillError. */
+/**
+ * Returns undefined if the results together exceed the size limit. Throws a SpillError, or any error from the plans'
+ * functions.
+ */
 export function encodeAnswer(
   plan: QueryPlan,
   accumulator: SealAccumulator,

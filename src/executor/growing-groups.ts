@@ -1,4 +1,4 @@
-/** The groups of a finished scan, which can take in what its files have gained since. */
+/** The groups of a finished scan, which can be updated incrementally with data appended to its files. */
 
 import type { Accumulator } from "../engine/accumulator.js";
 import { formatByName } from "../engine/formats/formats.js";
@@ -8,13 +8,13 @@ import type { ScanRange, ScanTask } from "../ports/executor.js";
 import type { SpillFile } from "../runtime/spill-file.js";
 import { isOneShot, isSameFile, isStream, openReader } from "../sources/open-reader.js";
 
-/** Where groups wait between the pools of two queries. Whoever gives them out knows that their files have only grown. */
+/** Caches groups between queries. The implementation must ensure that the files have only been appended to. */
 export interface GroupsShelf {
   take(map: MapPlan): GrowingGroups | undefined;
   put(map: MapPlan, groups: GrowingGroups): void;
 }
 
-/** Each answer leaves a few KiB behind in the memory of the kernels. */
+/** Each query leaks a few KiB of kernel memory, so reuse is limited. */
 const MAX_GROWTHS = 10_000;
 
 export class GrowingGroups {
@@ -23,7 +23,7 @@ export class GrowingGroups {
   #ranges: readonly ScanRange[];
   #growths = 0;
 
-  /** The accumulator has all groups of the ranges, in kernels of its own; it spills to `space`. */
+  /** `accumulator` holds all groups of the ranges in its own WebAssembly instance, and spills to `space`. */
   constructor(accumulator: Accumulator, space: SpillFile, ranges: readonly ScanRange[]) {
     this.accumulator = accumulator;
     this.#space = space;
@@ -31,8 +31,8 @@ export class GrowingGroups {
   }
 
   /**
-   * Scans what `ranges` have behind the known ones. False if the groups are not those of `ranges` then, and of no more use: a file
-   * is another one, or its last record went on.
+   * Scans the data that `ranges` add to the ranges already scanned. Returns false if a file was replaced or its last
+   * record was extended, in which case the groups must be discarded.
    */
   grow(ranges: readonly ScanRange[]): boolean {
     const known = this.#ranges;
@@ -43,7 +43,7 @@ export class GrowingGroups {
     return ranges.every((range, index) => this.#scanRest({ ...range, start: known[index]?.end ?? 0 }));
   }
 
-  /** To be called after each answer. False if groups were spilled: they are lost now. */
+  /** Call this after each query. Returns false if any groups were spilled, because this discards them. */
   settle(): boolean {
     const isWhole = this.#space.length === 0;
     this.#space.close();
@@ -61,15 +61,18 @@ export class GrowingGroups {
         reader.close();
       }
     } catch {
-      // The scan of everything meets it again, and knows what to do.
+      // The full scan will hit the same error and handle it.
       return false;
     }
-    // A range passes over what belongs to a record before it, such as the rest of a line or of a stack trace.
+    // A scan skips bytes that belong to the preceding record, such as the rest of a line or of a stack trace.
     return this.accumulator.counters.bytes - bytesBefore === rest.end - rest.start;
   }
 }
 
-/** Whether groups of the task can grow: all of its lines are read, and none waits for the next one as its second half. */
+/**
+ * Whether the task's groups can be updated incrementally: the scan must read every line, and no format may join split
+ * lines.
+ */
 export function canGrow({ map, ranges }: ScanTask): boolean {
   if (ranges.some(isOneShot)) return false;
   const formats = [...new Set(ranges.map(({ format }) => format))].flatMap(segmentsOf);

@@ -1,4 +1,4 @@
-/** A thread beside the calling one, for one task. It may be started before there is work, and may die at any time. */
+/** A helper thread for one task. It may be started before there is work, and may die at any time. */
 
 import { MessageChannel, type MessagePort, receiveMessageOnPort, type Worker } from "node:worker_threads";
 import { monotonicMs } from "../runtime/clock.js";
@@ -6,7 +6,7 @@ import { ThreadDied } from "./isolation/thread-died.js";
 import type { ThreadReply, ThreadRequest, ThreadStart } from "./protocol.js";
 import { startHelper, type ThreadProgram } from "./thread-program.js";
 
-/** How many times within its patience a helper is looked at. */
+/** Number of progress checks per stall timeout. */
 const LOOKS = 8;
 
 export class HelperThread {
@@ -28,14 +28,17 @@ export class HelperThread {
         cause = error;
       });
       this.#worker.on("exit", (code) => {
-        // A thread that ends behind its last answer may be seen to end before that is.
+        // If a thread exits right after replying, the exit event may arrive before the reply.
         this.hear();
         resolve(this.#deathOf(code, cause));
       });
     });
   }
 
-  /** The thread's answer, or how it died. `steps` grows while it advances; without that for too long it is ended. */
+  /**
+   * Returns the thread's reply, or the cause of its death. The thread is terminated if the `steps` counter stalls for
+   * too long.
+   */
   async run(request: ThreadRequest, steps: () => number): Promise<ThreadReply | ThreadDied> {
     const answered = new Promise<ThreadReply>((resolve) => {
       this.#onReply = resolve;
@@ -48,7 +51,7 @@ export class HelperThread {
     return outcome;
   }
 
-  /** Takes an answer that is there now: the event loop would come to it some milliseconds later. */
+  /** Receives a pending reply immediately. The event loop would deliver it a few milliseconds later. */
   hear(): void {
     const received = receiveMessageOnPort(this.#replies);
     if (received === undefined) return;

@@ -1,4 +1,4 @@
-/** The map pool of a node, with what its data directory knows of chunks that end whatever reads them. */
+/** Creates a node's executor and loads its crash records from the data directory. */
 
 import { join } from "node:path";
 import { packageVersion } from "../base/package-root.js";
@@ -10,12 +10,15 @@ import { AttemptNotes } from "./isolation/attempt-notes.js";
 import { SuspectBook } from "./isolation/suspect-book.js";
 import { ThreadPool } from "./thread-pool.js";
 
-/** What the threads are at; and the pieces that are suspected or convicted, for the operator to read or delete. */
+/**
+ * These files hold each thread's current chunk, and the suspect and quarantined chunks, which the operator may read or
+ * delete.
+ */
 const NOTES_FILE = "attempts";
 const BOOK_FILE = "quarantine.json";
 
 interface PoolSettings {
-  /** The caller holds its lock. */
+  /** The caller must hold the lock on this directory. */
   readonly dataDir: string;
   readonly threads: number | undefined;
   readonly memoryBytes: number | undefined;

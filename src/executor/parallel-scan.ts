@@ -1,6 +1,6 @@
 /**
- * One scan of a process that scans on its own thread too. Threads that die, the own one included, lose what they had; it is
- * scanned again by fresh ones, but for the chunk that a thread was at: that one runs alone, in a child process.
+ * A scan in which the calling thread participates. If any thread dies, including the calling one, its groups are lost
+ * and a new thread rescans its chunks. The chunk that it was scanning runs separately, in a child process.
  */
 
 import type { ByteReader } from "../engine/byte-reader.js";
@@ -21,22 +21,28 @@ import { ChunkScanner, USUAL_RATIO } from "./scanning.js";
 import { ThreadGroups, type ThreadGroupsContext } from "./thread-groups.js";
 
 const MIB = 1024 * 1024;
-/** The calling thread's number in the ledger; helpers come after it. */
+/** The calling thread's number in the ledger. Helpers have higher numbers. */
 const OWN = 0;
-/** What the calling thread scans under one deadline. */
+/** Bytes that the calling thread scans under one deadline. */
 const SLICE_BYTES = 64 * MIB;
-/** What takes no longer than a thread's patience: a disk that is slower costs a retry in a thread whose steps are watched. */
+/**
+ * Bytes expected to be scanned within one stall timeout. A slower disk causes a retry in a thread whose progress is
+ * monitored.
+ */
 const PATIENT_BYTES = 32 * MIB;
-/** Threads end their parts of a scan within a chunk of each other; where files are streams, one may be at its own for long. */
+/**
+ * How long to block for a helper's reply. Threads usually finish within one chunk of each other, but a stream can take
+ * much longer.
+ */
 const SOON_MS = 20;
 export interface ParallelScanContext extends ThreadGroupsContext {
   readonly patienceMs: number;
   readonly takeHelper: () => HelperThread;
-  /** One that has begun to read the range, for the calling thread. */
+  /** Returns a reader that has already started on the range, if any, for use by the calling thread. */
   readonly takeReader: (range: ScanRange) => ByteReader | undefined;
   readonly solos: () => Promise<SoloRuns>;
   readonly onProgress: (doneBytes: number) => void;
-  /** Where rows are written as they come. What a thread has written cannot be taken back: one that dies ends the scan. */
+  /** Where rows are streamed. Written rows cannot be retracted, so the scan fails if a thread dies. */
   readonly output: RowOutputOrder | undefined;
 }
 
@@ -48,7 +54,7 @@ interface Helped {
 
 export class ParallelScan {
   readonly #crew: ParallelScanContext;
-  /** Without its ranges, which take more memory than the chunks. */
+  /** Omits the task's ranges, which use more memory than the chunks. */
   readonly #task: Pick<ScanTask, "map">;
   readonly #chunks: readonly Chunk[];
   readonly #totalBytes: number;
@@ -72,7 +78,7 @@ export class ParallelScan {
     this.#ledger = newLedger(0, 0);
   }
 
-  /** When every thread had answered, and their groups were still apart. */
+  /** The time at which all threads had replied, before their groups were merged. */
   get scannedAtMs(): number {
     return this.#scannedAtMs;
   }
@@ -82,9 +88,9 @@ export class ParallelScan {
     this.#ledger.cancel();
   }
 
-  /** Scans with so many threads, the calling one among them. Throws what a scan throws. */
+  /** Scans with the given number of threads, including the calling thread. Propagates scan errors. */
   async run(threads: number): Promise<ThreadGroups> {
-    // The callers still hold the task's ranges: once they have returned, the memory is free.
+    // Yield so that the callers return and release their references to the task's ranges.
     await undefined;
     const chunks = this.#chunks;
     const quota = this.#begin(chunks, threads);
@@ -98,15 +104,15 @@ export class ParallelScan {
   }
 
   #begin(chunks: readonly Chunk[], threads: number): Int32Array {
-    // Neighbouring chunks have the same hours and visitors, for which each thread of a report would make groups. Streams differ
-    // too much in size for runs.
+    // Adjacent chunks share hours and visitors, so in a report every thread would otherwise create the same groups.
+    // Streams vary too much in size to be claimed in runs.
     const takesRuns = this.#task.map.also !== undefined && !chunks.some(isStream);
     this.#ledger = newLedger(chunks.length, threads, takesRuns);
     if (this.#isCancelled) this.#ledger.cancel();
     return makeQuota(chunks.length);
   }
 
-  /** Scans until no chunk is left; returns what is lost if the thread may not go on. */
+  /** Scans until no chunks remain. Returns a ThreadDeath if the calling thread cannot continue. */
   #scanHere(chunks: readonly Chunk[], quota: RowQuota | undefined): ThreadDeath | undefined {
     const ledger = this.#ledger;
     const scanner = new ChunkScanner(this.#groups.own, ledger, OWN, this.#crew.takeReader, this.#crew.output);
@@ -137,7 +143,7 @@ export class ParallelScan {
     }
   }
 
-  /** Undefined where nobody can say when the next byte comes. */
+  /** Returns the deadline for one slice, or undefined if the input or output can block indefinitely. */
   #sliceMs(chunks: readonly Chunk[]): number | undefined {
     if (chunks.some(isOneShot) || this.#crew.output !== undefined) return undefined;
     const largest = chunks.reduce((most, chunk) => {
@@ -146,7 +152,7 @@ export class ParallelScan {
     return Math.round(this.#crew.patienceMs * (1 + (SLICE_BYTES + largest) / PATIENT_BYTES));
   }
 
-  /** Puts a helper on the shared list; resolves with its groups, or with what is lost with it. */
+  /** Has a helper scan from the shared list. Resolves with its groups, or with a ThreadDeath. */
   async #help(
     helper: HelperThread,
     chunks: readonly Chunk[],
@@ -165,7 +171,7 @@ export class ParallelScan {
       quota,
       ...(output === undefined ? {} : { output }),
     };
-    // Whoever reads the output may take any time.
+    // The output's reader may block indefinitely, so stall detection is disabled while streaming.
     const outcome = await helper.run(request, () => (output === undefined ? ledger.stepsOf(thread) : monotonicMs()));
     return outcome instanceof Error ? { thread, error: outcome } : { helper, reply: outcome };
   }

@@ -1,4 +1,4 @@
-/** Messages between a pool and its scanning threads. Everything is structured-clone data. */
+/** Messages between a pool and its worker threads. All of them can be structured-cloned. */
 
 import type { MessagePort } from "node:worker_threads";
 import type { VertexKey } from "../base/ids.js";
@@ -21,11 +21,11 @@ import type { Chunk } from "./chunks.js";
 import type { NoteSlot } from "./isolation/attempt-notes.js";
 import type { RowOutputOrder } from "./row-output.js";
 
-/** What a thread may keep in memory, and where the rest goes. */
+/** A thread's memory budget and spill directory. */
 export interface ThreadMemory {
   readonly bytes: number;
   readonly directory: string;
-  /** How another directory is chosen, for messages. */
+  /** Advice for error messages on how to get more spill space. */
   readonly wayOut: string;
   /** The largest result or partial that the thread may return in memory, and the budget for later stages. Set on a node. */
   readonly outputBytes?: number;
@@ -35,16 +35,16 @@ export interface ThreadMemory {
 export interface ThreadStart {
   readonly kernels: WebAssembly.Module;
   readonly memory: ThreadMemory;
-  /** Where to write down what it is at; absent where no later process wants to know. */
+  /** Where the thread records its current chunk. Absent if no crash records are kept. */
   readonly notes?: NoteSlot;
-  /** The process's event loop answers others meanwhile. */
+  /** Lowers the thread's priority, so that the process's event loop stays responsive. */
   readonly yields?: boolean;
-  /** Where to send replies; absent where they go to the owner of the worker. */
+  /** Where to send replies. Defaults to the parent port. */
   readonly replies?: MessagePort;
 }
 
 export type ThreadRequest =
-  /** Take chunks off a shared list until none is left, into one sealed partial. `work` names them: see `pieceOf`. */
+  /** Scan all chunks in the list into one sealed partial. `work` identifies the task: see `pieceOf`. */
   | {
       readonly kind: "scan";
       readonly work: string;
@@ -55,7 +55,7 @@ export type ThreadRequest =
       readonly passedOver?: PassedOver | undefined;
       readonly draft?: PartialDraft | undefined;
     }
-  /** The same, keeping the groups in this thread's memory. */
+  /** Like `scan`, but keeps the groups in this thread's memory. */
   | {
       readonly kind: "scan-shared";
       readonly map: MapPlan;
@@ -65,7 +65,7 @@ export type ThreadRequest =
       readonly thread: number;
       /** Shared memory of a `RowQuota` over the chunks. */
       readonly quota: Int32Array;
-      /** Where rows are written as they come. */
+      /** Where rows are streamed. */
       readonly output?: RowOutputOrder;
     }
   /** After a `scan-shared`: run one task of the parallel finish, then exit. */
@@ -74,7 +74,7 @@ export type ThreadRequest =
       readonly kind: "merge";
       readonly map: MapPlan;
       readonly partials: readonly PartialSource[];
-      /** What this thread merges of an answer, while others merge the rest; absent for what `part` says. */
+      /** The hash bucket that this thread merges in a parallel finish. If absent, `part` selects the groups. */
       readonly share?: GroupShare;
       /** The largest partial to return in memory, if that is less than the thread's `outputBytes`. */
       readonly maxBytes?: number;
@@ -86,11 +86,11 @@ export type ThreadRequest =
       readonly mostBytes: number;
     };
 
-/** What an accumulator has in a thread that may end. */
+/** An accumulator's rows, in a form that outlives its thread. */
 export interface ThreadRows {
-  /** Views into its shared memory. */
+  /** Views into the thread's shared memory. */
   readonly blocks: readonly RowBlock[];
-  /** Rows that did not fit there, in a file that outlives the thread; there are no blocks then. */
+  /** Rows that were spilled to a file. If this is set, `blocks` is empty. */
   readonly spilled?: SpilledRuns;
 }
 
@@ -101,7 +101,7 @@ export function threadRowsOf(accumulator: MergeAccumulator): ThreadRows {
 
 export type ThreadReply =
   | { readonly kind: "progress"; readonly doneBytes: number }
-  /** `seen` of a scan alone. */
+  /** `seen` is set only for scans. */
   | {
       readonly kind: "partial";
       readonly partial: Uint8Array | WrittenPartial;
@@ -115,11 +115,11 @@ export type ThreadReply =
       readonly firstUnparsed: UnparsedLine | undefined;
     } & ThreadRows)
   | { readonly kind: "finish-output"; readonly output: FinishOutput<ThreadRows> }
-  /** Encoded: the event loop of a node takes bytes over, and no rows. */
+  /** The result is encoded, so that a node's event loop receives bytes rather than row objects. */
   | { readonly kind: "answer"; readonly answer: Uint8Array }
   | { readonly kind: "failed"; readonly error: TransferredError };
 
-/** An error as it crosses threads: its class is lost, its code is not. */
+/** An error sent between threads. It keeps its code but loses its class. */
 export interface TransferredError {
   readonly name: string;
   readonly message: string;
@@ -129,8 +129,8 @@ export interface TransferredError {
 }
 
 /**
- * Whether an error is an outcome that some code expects and names. Any other one (a trap of the kernels, a broken
- * invariant, a stack that overflows) leaves a thread in a state that nobody vouches for.
+ * Whether an error is an expected failure with its own code. Any other error (a kernel trap, a violated invariant, a
+ * stack overflow) leaves the thread in an unknown state.
  */
 export function isOperatingError(error: unknown): boolean {
   if (!(error instanceof Error) || !("code" in error)) return false;

@@ -1,6 +1,6 @@
 /**
- * Rows that are written while they are read: each thread writes those of its chunk when it is that chunk's turn, so that they
- * come in the order of the input, and no thread has more than those of one chunk.
+ * Streams rows during the scan. Each thread writes a chunk's rows when that chunk's turn comes, so rows appear in input
+ * order and no thread buffers more than one chunk's rows.
  */
 
 import { writeSync } from "node:fs";
@@ -9,22 +9,28 @@ import type { RowFormat, RowWriter } from "../engine/finish/row-writer.js";
 import type { FinishPlan } from "../engine/plan.js";
 import type { ChunkLedger } from "./chunk-ledger.js";
 
-/** Slots of the shared memory: the chunk whose turn it is, rows that were written, the errno of a failure, 1 while somebody writes. */
+/**
+ * Shared memory slots: the chunk whose turn it is, the number of rows written, the errno of a failure, and 1 during a
+ * write.
+ */
 const TURN = 0;
 const ROWS = 1;
 const FAILURE = 2;
 const WRITING = 3;
 const SLOTS = 4;
 
-/** Rows of a chunk that are held until its turn, at least: large enough that writing costs nothing beside reading. */
+/**
+ * Bytes of rows that a thread buffers before it waits for its turn. Large enough that writes are cheap compared with
+ * scanning.
+ */
 const HELD_BYTES = 4 * 1024 * 1024;
 const LOOK_MS = 1000;
-/** Looks at threads that neither write nor get on: the one whose turn it is has died then. */
+/** After this many checks with no writes and no progress, the thread whose turn it is is presumed dead. */
 const MAX_LOOKS = 120;
-/** How long a reader is waited for that has left no room in a pipe that does not block. */
+/** Delay before retrying a write to a full non-blocking pipe. */
 const FULL_PIPE_MS = 1;
 
-/** What threads are told of it. */
+/** The output settings that are sent to each thread. */
 export interface RowOutputOrder {
   readonly finish: FinishPlan;
   readonly format: RowFormat;
@@ -37,7 +43,10 @@ export const newOutputState = (): BigInt64Array =>
 
 export const writtenRows = (shared: BigInt64Array): number => Number(Atomics.load(shared, ROWS));
 
-/** The output takes no more. The message is the name of the system's error alone: `EPIPE` where its reader went away. */
+/**
+ * A write to the output failed. The message is only the system error name, such as `EPIPE` if the reader closed the
+ * pipe.
+ */
 class OutputError extends Error {
   readonly code = "output-failed";
 
@@ -49,7 +58,7 @@ class OutputError extends Error {
 
 const pause = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
 
-/** One thread's part in it. */
+/** Writes one thread's rows. */
 export class RowOutput {
   readonly #order: RowOutputOrder;
   readonly #writer: RowWriter;
@@ -63,12 +72,12 @@ export class RowOutput {
     this.#thread = thread;
   }
 
-  /** To be called after each batch of a chunk. Throws an {@link OutputError}. */
+  /** Call this after each batch of a chunk. Throws an {@link OutputError}. */
   note(chunk: number): void {
     if (this.#writer.heldBytes > HELD_BYTES) this.#write(chunk);
   }
 
-  /** Writes what is left of a chunk, and leaves the turn to the next one. Throws an {@link OutputError}. */
+  /** Writes a chunk's remaining rows and passes the turn to the next chunk. Throws an {@link OutputError}. */
   end(chunk: number): void {
     this.#write(chunk);
     Atomics.store(this.#order.shared, TURN, BigInt(chunk + 1));
@@ -95,7 +104,7 @@ export class RowOutput {
       if (failure !== 0) throw new OutputError(getSystemErrorName(failure));
       const turn = Atomics.load(shared, TURN);
       if (turn === chunk) return;
-      // Who waits gets on; whoever watches it must not take it for dead.
+      // Count waiting as progress, so that the watchdog does not consider this thread hung.
       this.#ledger.step(this.#thread);
       const isSilent =
         Atomics.wait(shared, TURN, turn, LOOK_MS) === "timed-out" && Atomics.load(shared, WRITING) === 0n;

@@ -1,12 +1,15 @@
 /**
- * Lets the threads of one scan stop together once the first rows in the order of the input are certain: as soon as the
- * chunks up to some place hold enough of them, nothing behind that place can be part of the answer. Which rows are shown
- * does not depend on it; how many lines were read does.
+ * Lets the threads of a scan stop early once the first rows in input order are known. When a prefix of the chunks
+ * contains enough rows, no later chunk can contribute to the result. This affects how many lines are read, but not
+ * which rows are returned.
  */
 
 import { inputOrderLimit, type MapPlan } from "../engine/plan.js";
 
-/** Index of the last chunk that matters; then, for each chunk, 0 while it is scanned, else 1 + its rows. */
+/**
+ * Layout: the index of the last chunk needed, then one slot per chunk that holds 0 until it is done and 1 + its row
+ * count afterward.
+ */
 const LAST_CHUNK = 0;
 const FIRST_COUNT = 1;
 const MAX_COUNT = 2 ** 31 - 2;
@@ -16,13 +19,13 @@ export class RowQuota {
   readonly #limit: number;
   readonly #shared: Int32Array;
 
-  /** `shared` is from {@link makeQuota}, the same in all threads. */
+  /** `shared` comes from {@link makeQuota} and is the same array in all threads. */
   constructor(limit: number, shared: Int32Array) {
     this.#limit = limit;
     this.#shared = shared;
   }
 
-  /** Whether a chunk that has given `rows` so far need not be read any further. */
+  /** Whether the scan of a chunk that has produced `rows` so far can stop. */
   isEnough(chunk: number, rows: number): boolean {
     return rows >= this.#limit || this.isBeyond(chunk);
   }
@@ -31,7 +34,7 @@ export class RowQuota {
     return chunk > Atomics.load(this.#shared, LAST_CHUNK);
   }
 
-  /** Takes down that a chunk is done. */
+  /** Records the row count of a finished chunk. */
   note(chunk: number, rows: number): void {
     Atomics.store(this.#shared, FIRST_COUNT + chunk, 1 + Math.min(rows, MAX_COUNT));
     let total = 0;
@@ -47,13 +50,13 @@ export class RowQuota {
   }
 }
 
-/** The quota of a plan whose scan may stop early; undefined for others. */
+/** Returns the quota for a plan whose scan may stop early, or undefined for other plans. */
 export function quotaOf(map: MapPlan, shared: Int32Array): RowQuota | undefined {
   const limit = inputOrderLimit(map);
   return limit === undefined ? undefined : new RowQuota(limit, shared);
 }
 
-/** Shared memory for a quota over `chunks` chunks. */
+/** Allocates the shared memory for a quota. */
 export function makeQuota(chunks: number): Int32Array {
   const shared = new Int32Array(new SharedArrayBuffer((FIRST_COUNT + chunks) * Int32Array.BYTES_PER_ELEMENT));
   shared[LAST_CHUNK] = chunks;

@@ -1,4 +1,4 @@
-/** What every scanning thread does, worker or main: ranges of files into one accumulator. */
+/** Scans file ranges into an accumulator. Used by both worker threads and the main thread. */
 
 import { assert } from "../base/assert.js";
 import type { Accumulator, ScanAccumulator } from "../engine/accumulator.js";
@@ -16,7 +16,7 @@ import { bytesOf, type Chunk, rangesOf } from "./chunks.js";
 import { RowOutput, type RowOutputOrder } from "./row-output.js";
 import type { RowQuota } from "./row-quota.js";
 
-/** Thrown out of a scan whose asker went away. */
+/** Thrown to abort a scan that its caller has canceled. */
 class ScanCancelled extends Error {
   readonly code = "cancelled";
   constructor() {
@@ -25,12 +25,12 @@ class ScanCancelled extends Error {
   }
 }
 
-/** One accumulator a thread: the kernels' memory is its table, and is kept warm between tasks of one plan. */
+/** Holds a thread's accumulator. Its table is in kernel memory, and is reused across tasks with the same plan. */
 export class ThreadAccumulator {
   readonly #kernels: Kernels;
   #budget: MemoryBudget | undefined;
   #current: Accumulator | undefined;
-  /** The plan of the current one, as JSON: plans of several queries are long, and come with each task. */
+  /** The current accumulator's plan, as JSON. Multi-query plans are long and are sent with every task. */
   #plan = "";
 
   /** Without a budget, all groups stay in memory. */
@@ -44,19 +44,19 @@ export class ThreadAccumulator {
     return this.#kernels.memory.bytes.length;
   }
 
-  /** Of what is begun from now on. */
+  /** Sets the budget for subsequent calls to `begin`. */
   setBudget(budget: MemoryBudget): void {
     this.#budget = budget;
     this.#current = undefined;
   }
 
-  /** What was begun last, with what came in since. */
+  /** The accumulator that `begin` last returned. */
   get current(): Accumulator {
     assert(this.#current !== undefined, "a thread is asked for its groups after it has scanned");
     return this.#current;
   }
 
-  /** An empty accumulator for the plan. What an earlier call returned is void. */
+  /** Returns an empty accumulator for the plan, and invalidates any accumulator returned earlier. */
   begin(map: MapPlan): Accumulator {
     const plan = JSON.stringify(map);
     if (this.#current !== undefined && this.#plan === plan) {
@@ -70,18 +70,18 @@ export class ThreadAccumulator {
   }
 }
 
-/** What a scan tells of its chunks. */
+/** Per-chunk callbacks of a scan. */
 export interface ChunkEvents {
-  /** Before a chunk is begun. */
+  /** Called before a chunk is scanned. */
   onBegin?(chunk: ScanRange): void;
-  /** Bytes of the chunk that were read. */
+  /** Reports how many bytes of the chunk have been read. */
   onProgress?(chunk: ScanRange, doneBytes: number): void;
   onDone?(chunk: ScanRange): void;
   /** See {@link ScanEvents}. */
   onSeen?(chunk: ScanRange, sight: Sight): void;
 }
 
-/** One thread's part in a scan. Opens each file once for as long as consecutive chunks read it. */
+/** Scans chunks on one thread. Keeps a file open across consecutive chunks. */
 export class ChunkScanner {
   readonly #accumulator: ScanAccumulator;
   readonly #ledger: ChunkLedger;
@@ -92,8 +92,8 @@ export class ChunkScanner {
   readonly #output: RowOutput | undefined;
 
   /**
-   * `thread` is its number in the ledger; `takeReader` may have a reader that has begun to read a range; rows are written to
-   * `order` where there is one.
+   * `thread` is the thread's number in the ledger. `takeReader` may supply a reader that has already started on a
+   * range. If `order` is given, rows are streamed to it.
    */
   constructor(
     accumulator: ScanAccumulator,
@@ -113,8 +113,8 @@ export class ChunkScanner {
   }
 
   /**
-   * Takes chunks off the shared list until it is empty, the quota of rows is filled, or more than `budgetBytes` were
-   * scanned: true in the last case alone. Throws {@link ScanCancelled} once the ledger says so.
+   * Takes chunks from the shared list until it is empty, the row quota is met, or `budgetBytes` have been scanned.
+   * Returns true only in the last case. Throws {@link ScanCancelled} if the ledger is canceled.
    */
   scan(
     chunks: readonly Chunk[],
@@ -146,7 +146,7 @@ export class ChunkScanner {
     return true;
   }
 
-  /** Rows that are written as they come leave room for the next ones. */
+  /** Streams rows during the scan, which frees memory for later rows. */
   #writingOf(chunk: number): Pick<ScanEvents, "isEnough"> {
     const output = this.#output;
     if (output === undefined) return {};
@@ -195,19 +195,19 @@ export class ChunkScanner {
   }
 }
 
-/** How much larger the text of an encoded log is, about: most are compressed. */
+/** Approximate ratio of decoded to encoded size. Most encoded logs are compressed. */
 export const USUAL_RATIO = 10;
 
 /**
- * About how many bytes of a stream so much text stands for: it always advances, and is never more than there are. How far
- * the decoder has come is not asked: it runs ahead.
+ * Estimates how many bytes of a stream correspond to `textBytes` of decoded text. The estimate always increases and
+ * never exceeds the stream's size. The decoder's position is not used, because it reads ahead.
  */
 function streamProgress({ start, end }: ScanRange, textBytes: number): number {
   const size = end - start;
   return size === 0 ? 0 : size * (1 - Math.exp(-textBytes / (USUAL_RATIO * size)));
 }
 
-/** A stream is read until it ends, whatever length stands for it in the tree of its job. */
+/** A stream is read to its end, regardless of its nominal length in the job's tree. */
 const endless = (range: ScanRange): ScanRange => ({
   ...range,
   end: Number.POSITIVE_INFINITY,

@@ -1,4 +1,4 @@
-/** What can be told of the partials that the threads seal. */
+/** Functions that inspect sealed partials. */
 
 import { leadersIn, leadingOrder } from "../engine/finish/leaders.js";
 import { leastAnswerBytes } from "../engine/partial/least-answer.js";

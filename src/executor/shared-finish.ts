@@ -1,6 +1,6 @@
 /**
- * The answer of partials with very many groups, by all threads: each merges its share of all groups, and hands over those that can
- * be in the answer. The first of a union are the first of the firsts.
+ * Finishes a query with many groups in parallel. Each thread merges one hash bucket and returns the groups that can
+ * appear in the result. The top k of a union are among the top k of its parts.
  */
 
 import type { GroupShare } from "../engine/partial/group-share.js";
@@ -11,15 +11,18 @@ import type { TaskEvents } from "../ports/executor.js";
 import type { PartialSource } from "../ports/stored-partial.js";
 import { bytesOf } from "./stored-partials.js";
 
-/** Of less, one thread makes the answer sooner than several can be asked. */
+/** Below this size, a single thread finishes faster than the work can be distributed. */
 const MIN_SHARED_BYTES = 1024 * 1024;
 
-/** A thread merges several shares one after the other if its groups are in more bytes of files: each takes that much less memory. */
+/**
+ * Target size of one hash bucket in the input files. Larger inputs get several buckets per thread, merged in turn to
+ * save memory.
+ */
 const SHARE_BYTES = 32 * 1024 * 1024;
 
 /**
- * Into how many shares the groups of these partials are cut for so many threads. Partials in memory are copied for each share, and
- * files are read by their marks: no share should be smaller than what lies between two of these.
+ * Returns the number of hash buckets to split the partials into. In-memory partials are copied once per bucket. Files
+ * are read between marks, so a bucket should not be smaller than the interval between two marks.
  */
 export function sharesFor(
   threads: number,
@@ -32,11 +35,13 @@ export function sharesFor(
   return threads * Math.max(1, Math.min(wanted, Math.floor(MARKED_PARTS / threads)));
 }
 
-/** Whether the groups of these partials are worth sharing, and can be: rows have a limit in common. */
+/**
+ * Whether a parallel finish is both worthwhile and possible. Row queries are excluded because their limit is global.
+ */
 export const isShared = ({ keys, rows, also = [] }: MapPlan, partials: readonly PartialSource[]): boolean =>
   keys.length > 0 && rows === undefined && also.length === 0 && bytesOf(partials) >= MIN_SHARED_BYTES;
 
-/** `merge` has a thread merge one of the `shares`, `finish` makes the answer of what all have handed over. The first failure is told. */
+/** Calls `merge` for each hash bucket, then `finish` with all of their outputs. Reports only the first failure. */
 export function finishTogether(
   shares: number,
   merge: (share: GroupShare, events: TaskEvents<Uint8Array>) => Cancel,

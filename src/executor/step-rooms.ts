@@ -1,4 +1,7 @@
-/** Where a thread computes the steps of a plan behind the first: kernels and temporary files beside those of its scans. */
+/**
+ * Workspaces for the later stages of a plan. Their kernels and spill files are separate from those of the thread's
+ * scans.
+ */
 
 import type { Accumulator } from "../engine/accumulator.js";
 import type { StepRooms } from "../engine/finish/answer-steps.js";
@@ -13,14 +16,14 @@ interface Room {
   readonly space: SpillFile;
 }
 
-/** Two rooms, which take turns. */
+/** Two workspaces, used alternately. */
 export class ThreadStepRooms implements StepRooms {
   readonly #kernels: WebAssembly.Module;
   readonly #memory: ThreadMemory;
   readonly #rooms = new Map<number, Room>();
   #turn = 0;
 
-  /** `memory`: that of both together. */
+  /** `memory` is the total for both workspaces. */
   constructor(kernels: WebAssembly.Module, memory: ThreadMemory) {
     this.#kernels = kernels;
     this.#memory = memory;
@@ -37,7 +40,7 @@ export class ThreadStepRooms implements StepRooms {
     return room.accumulators.begin(map);
   }
 
-  /** Bytes that were put out of memory. */
+  /** Total bytes spilled to disk. */
   get spilledBytes(): number {
     return [...this.#rooms.values()].reduce((sum, room) => sum + room.space.length, 0);
   }

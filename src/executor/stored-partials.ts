@@ -1,4 +1,4 @@
-/** Partials in files, as threads write and read them. Their bytes are those of a sealed value of the store. */
+/** Reads and writes partial files on worker threads. The files have the same format as the store's sealed values. */
 
 import { closeSync, openSync, readFileSync, readSync, rmSync, writeSync } from "node:fs";
 import { crc32 } from "node:zlib";
@@ -24,7 +24,7 @@ import {
   type WrittenPartial,
 } from "../ports/stored-partial.js";
 
-/** Smaller ones are as well in a message. */
+/** Smaller partials are sent in a message instead. */
 const MIN_WRITTEN_BYTES = 256 * 1024;
 
 const OWNER_ONLY = 0o600;
@@ -70,13 +70,13 @@ function writeAll(file: number, bytes: Uint8Array, position: number): void {
   }
 }
 
-/** What a pool hands over of what its thread has sealed. */
+/** Wraps a partial that a thread has sealed in a handle. */
 export function handleOf(partial: Uint8Array | WrittenPartial): PartialHandle {
   if (partial instanceof Uint8Array) return { encoded: () => partial };
   return { encoded: () => readPartial(partial), written: partial };
 }
 
-/** Throws an Error of the operating system, and a {@link PartialsLostError}. */
+/** Throws a system error or a {@link PartialsLostError}. */
 function readPartial({ key, path }: StoredPartial): Uint8Array {
   const partial = openValue(key, readFileSync(path));
   if (partial === undefined) throw new PartialsLostError([key]);
@@ -98,9 +98,9 @@ export const bytesOf = (partials: readonly PartialSource[]): number =>
   partials.reduce((sum, partial) => sum + (partial instanceof Uint8Array ? partial.length : partial.bytes), 0);
 
 /**
- * Merges partials of the accumulator's plan, or those of their groups that are of a share. Throws a {@link PartialsLostError} that
- * names files that are not good: all of them, or with `isInTurn` those that fall to this share, as all shares come to one answer
- * or none does.
+ * Merges partials of the accumulator's plan, optionally only one hash bucket. Throws a {@link PartialsLostError} that
+ * lists the missing or corrupt files. With `isInTurn`, each bucket verifies only its portion of the files, which is
+ * enough because a failure in any bucket fails the whole result.
  */
 export function absorbAll(
   accumulator: MergeAccumulator,
@@ -125,7 +125,7 @@ function absorbShares(
   if (lost.length > 0) throw new PartialsLostError(lost);
 }
 
-/** Merges the groups of a part. What other nodes have cut for it is merged as it is. */
+/** Merges the groups in `part`. Partials that other nodes have already filtered for it are merged whole. */
 export function absorbPart(
   accumulator: MergeAccumulator,
   partials: readonly PartialSource[],
@@ -146,7 +146,7 @@ export function absorbPart(
   );
 }
 
-/** False if the file is gone or damaged: what was merged is of no use then. */
+/** Returns false if the file is missing or corrupt, in which case the merged groups must be discarded. */
 function absorbStored(
   accumulator: MergeAccumulator,
   partial: StoredPartial,
@@ -168,8 +168,8 @@ function absorbStored(
 }
 
 /**
- * Reads a partial from its start to its end, with glances ahead, and adds up its checksum on the way. Where it has marks, it leaves
- * out rows that are not wanted.
+ * Reads a partial sequentially, with occasional lookahead, and computes its checksum along the way. If the partial has
+ * marks, rows that are not needed are skipped.
  */
 class SummedFile implements RowSource {
   readonly length: number;
@@ -178,11 +178,11 @@ class SummedFile implements RowSource {
   readonly #isSummed: boolean;
   #sum = 0;
   #summedTo = 0;
-  /** The mark up to which is read next. */
+  /** The mark at which the current read ends. */
   #reached = { table: 0, mark: 0 };
   #isRight = true;
 
-  /** `isSummed` is no matter where there are marks: what is read is checked then. */
+  /** `isSummed` is ignored if there are marks, because the bytes read are then always verified. */
   constructor(file: number, { bytes, marks }: Pick<StoredPartial, "bytes" | "marks">, isSummed: boolean) {
     this.#isSummed = isSummed || marks !== undefined;
     this.#marks = marks;
@@ -207,7 +207,7 @@ class SummedFile implements RowSource {
     return { start: this.#summedTo, length: (offsets[last] ?? 0) - this.#summedTo };
   }
 
-  /** Goes on at a mark, if all was right up to the one that was to be reached. */
+  /** Verifies the offset and checksum at the end of the current read, then skips to the given mark. */
   #skipTo(table: number, mark: number): void {
     const reached = this.#marks?.[this.#reached.table];
     this.#isRight &&= this.#summedTo === reached?.offsets[this.#reached.mark];
@@ -217,7 +217,7 @@ class SummedFile implements RowSource {
     this.#sum = next?.sums[mark] ?? 0;
   }
 
-  /** Whether what was read is what was sealed under this key. */
+  /** Whether the bytes read match the value that was sealed under this key. */
   isRight(key: VertexKey): boolean {
     if (!this.#isSummed) return true;
     if (this.#marks !== undefined) this.#skipTo(this.#marks.length - 1, MARKED_PARTS);

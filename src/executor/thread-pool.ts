@@ -1,6 +1,6 @@
 /**
- * The map pool of a node: the event loop never scans. What a thread does not survive is done again: a merge or an answer
- * once, a scan as `span-scan.ts` says.
+ * A node's executor. Scans never run on the event loop. If a thread dies, a merge or finish is retried once, and a scan
+ * is recovered as described in `span-scan.ts`.
  */
 
 import { decodeResult } from "../cluster/job/result-codec.js";
@@ -22,12 +22,12 @@ import { bytesOf, handleOf } from "./stored-partials.js";
 import { THREAD_PROGRAM, type ThreadProgram } from "./thread-program.js";
 import { ThreadSet } from "./thread-set.js";
 
-/** Bytes of partials that merge, or become an answer, well within a thread's patience. */
+/** Bytes of partials that can be merged or finished well within one stall timeout. */
 const PATIENT_BYTES = 64 * 1024 * 1024;
 
 export interface ThreadPoolOptions {
   readonly program?: ThreadProgram;
-  /** Absent where nothing is to be known after the process has ended. */
+  /** Omit this if crash records need not outlive the process. */
   readonly notes?: AttemptNotes;
   readonly book?: SuspectBook;
 }
@@ -41,7 +41,7 @@ export class ThreadPool implements Executor {
   readonly #notes: AttemptNotes | undefined;
   readonly #memory: ThreadMemory;
 
-  /** `memory`: that of each thread. What `notes` says an earlier process died at is suspect from the start. */
+  /** `memory` is per thread. Chunks that `notes` recorded when the previous process crashed start as suspects. */
   constructor(threads: number, memory: ThreadMemory, options: ThreadPoolOptions = {}) {
     const { program = THREAD_PROGRAM, notes, book = new SuspectBook() } = options;
     this.threads = threads;
@@ -112,14 +112,17 @@ export class ThreadPool implements Executor {
     });
   }
 
-  /** Ends the threads; tasks that still run never report. */
+  /** Terminates the threads. Running tasks never call back. */
   async close(): Promise<void> {
     this.#solos.close();
     await this.#set.close();
     this.#notes?.clear();
   }
 
-  /** A task that only reads what it is given: a thread that dies over it may have been ill before. */
+  /**
+   * Runs a task that only reads its input, and retries it once, because a thread may die of damage from an earlier
+   * task.
+   */
   #run(
     request: ThreadRequest,
     bytes: number,

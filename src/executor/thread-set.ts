@@ -1,6 +1,6 @@
 /**
- * The worker threads of a node, one task a thread at a time, first come first served. A thread that dies, or makes no step
- * for too long and is ended, is replaced; whoever gave it its task decides what follows.
+ * A node's worker threads. Each runs one task at a time from a FIFO queue. A thread that dies, or is terminated after
+ * stalling, is replaced. The task's submitter decides whether to retry.
  */
 
 import type { Worker } from "node:worker_threads";
@@ -16,9 +16,9 @@ export interface ThreadTask {
   readonly request: ThreadRequest;
   onReply(reply: ThreadReply): void;
   onDied(error: ThreadDied): void;
-  /** Grows while the thread advances. */
+  /** Returns a counter that increases while the thread makes progress. */
   readonly steps?: () => number;
-  /** Steps of the usual length that may pass unseen: what a task without steps is allowed. */
+  /** Multiplier for the stall timeout, for tasks that report no progress. */
   readonly patience?: number;
 }
 
@@ -26,7 +26,7 @@ interface Thread {
   readonly worker: Worker;
   task: ThreadTask | undefined;
   steps: number;
-  /** When the task began or was last seen to have made a step; monotonic. */
+  /** Monotonic time at which the task started or last made progress. */
   advancedAtMs: number;
   hasHung: boolean;
   /** Replaces the thread if it stays idle. */
@@ -38,7 +38,7 @@ const RECYCLE_BYTES = 32 * 1024 * 1024;
 /** Long enough that the tasks of one job, or a quick series of jobs, reuse the memory. */
 const RECYCLE_IDLE_MS = 3000;
 
-/** How many times within its patience a thread is looked at. */
+/** Number of progress checks per stall timeout. */
 const LOOKS = 8;
 
 export class ThreadSet {
@@ -50,7 +50,7 @@ export class ThreadSet {
   #watch: NodeJS.Timeout | undefined;
   #isClosed = false;
 
-  /** `memory`: that of each thread. */
+  /** `memory` is per thread. */
   constructor(threads: number, program: ThreadProgram, memory: ThreadMemory, notes: AttemptNotes | undefined) {
     this.#program = program;
     this.#notes = notes;
@@ -58,7 +58,7 @@ export class ThreadSet {
     for (let slot = 0; slot < threads; slot += 1) this.#threads.push(this.#start(slot));
   }
 
-  /** Returns how to stop hearing of the task; one that waits is taken off the queue. */
+  /** Queues a task. The returned function suppresses its callbacks, and dequeues it if it has not started. */
   run(task: ThreadTask): Cancel {
     let isWanted = true;
     const heard: ThreadTask = {
@@ -81,7 +81,7 @@ export class ThreadSet {
     };
   }
 
-  /** Ends the threads; tasks that still run never report. */
+  /** Terminates the threads. Running tasks never call back. */
   async close(): Promise<void> {
     this.#isClosed = true;
     this.#queue.length = 0;
@@ -146,7 +146,7 @@ export class ThreadSet {
     this.#dispatch();
   }
 
-  /** Looks at the threads again and again while one of them works. */
+  /** Checks the threads periodically while any of them is busy. */
   #setWatch(): void {
     if (this.#watch !== undefined || this.#isClosed) return;
     if (this.#threads.every((thread) => thread.task === undefined)) return;
@@ -173,7 +173,7 @@ export class ThreadSet {
   }
 }
 
-/** Nobody will hear of what a task may have written. */
+/** Deletes any draft file of a task whose result will not be delivered. */
 function removeDraft(request: ThreadRequest): void {
   if ("draft" in request && request.draft !== undefined) removeFile(request.draft.path);
 }

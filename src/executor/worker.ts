@@ -1,4 +1,4 @@
-/** A scanning thread: does one request after the other, synchronously, on its own kernels and memory. */
+/** A worker thread. Handles requests synchronously, one at a time, with its own kernels and memory. */
 
 import { type MessagePort, parentPort } from "node:worker_threads";
 import { assert } from "../base/assert.js";

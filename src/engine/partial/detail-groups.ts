@@ -1,4 +1,4 @@
-/** How the kernels find the key of the group to which a row of a side table belongs. */
+/** Builds the arguments that kernels need to extract the group key from a side-table row. */
 
 import type { GroupTable } from "../kernels/group-table.js";
 import type { Address } from "../kernels/kernel-exports.js";
@@ -7,7 +7,7 @@ import { LOAD_SLACK_BYTES } from "../kernels/layout.js";
 import type { Region } from "../kernels/linear-memory.js";
 import type { RowSchema } from "./row-schema.js";
 
-/** The last arguments of kernels such as `probeSideRows`. */
+/** The trailing arguments of kernels such as `probeSideRows`. */
 export type GroupKeyArguments = readonly [fixedCount: number, stringCount: number, isString: number, scratch: Address];
 
 export class DetailGroups {
@@ -16,20 +16,20 @@ export class DetailGroups {
   readonly #isString: number;
   #scratch: Region | undefined;
 
-  /** `groups` and `details`: the schemas of the groups' table and of the side table. */
+  /** Takes the schemas of the group table and of the side table. */
   constructor(kernels: Kernels, groups: RowSchema, details: RowSchema) {
     this.#kernels = kernels;
     this.#groups = groups;
     this.#isString = details.stringKeys > groups.stringKeys ? 1 : 0;
   }
 
-  /** For rows of at most so many bytes. */
+  /** Returns the arguments for rows of up to `rowBytes` bytes. */
   keysWithin(rowBytes: number): GroupKeyArguments {
     this.#scratch = this.#kernels.memory.enlarge(this.#scratch, rowBytes + LOAD_SLACK_BYTES);
     return [this.#groups.fixedKeys, this.#groups.stringKeys, this.#isString, this.#scratch.address];
   }
 }
 
-/** What the longest row of a table takes, or more. */
+/** Returns an upper bound on the size of a table's longest row. */
 export const longestBlockBytes = (table: GroupTable): number =>
   table.blocks().reduce((longest, { start, end }) => Math.max(longest, end - start), 0);

@@ -1,7 +1,7 @@
 /**
- * Drops the details that cannot decide any more, from side tables of which one or two details of each group do: the lowest
- * or highest text, the first or last value. Which are kept follows from what there is, so that it does not show in a
- * partial when and how often others were dropped.
+ * Drops side-table rows that can no longer affect the result. Applies to tables in which only one or two rows per group
+ * matter: the minimum or maximum string, or the first or last value. The surviving rows depend only on the data, so a
+ * partial is the same regardless of when or how often pruning ran.
  */
 
 import { GroupTable } from "../kernels/group-table.js";
@@ -16,11 +16,11 @@ import type { PartialTable } from "./partial-table.js";
 
 /** {u64 row, u64 row} */
 const BEST_BYTES = 16;
-/** Details that come in before it is worth looking, at least. */
+/** Minimum number of new rows between pruning passes. */
 const SLACK_ROWS = 65_536;
 const MIN_GATHER_BYTES = 512 * 1024;
 
-/** The rules by which details of a side table are kept; none where all of them matter. */
+/** Returns the rules that select which rows of a side table to keep. Returns an empty list if all rows are needed. */
 export function rulesOfSide({ results }: PartialSchema, side: number): readonly number[] {
   const rules = new Set<number | undefined>();
   for (const result of results)
@@ -39,7 +39,7 @@ export class DetailPruner {
   #gathered: Region | undefined;
   #nextRows = SLACK_ROWS;
 
-  /** `rules`: one or two. */
+  /** `rules` has one or two entries. */
   constructor(
     kernels: Kernels,
     groups: PartialTable,
@@ -55,31 +55,31 @@ export class DetailPruner {
     this.#probe = new GroupProbe(kernels, groups.schema, batch);
   }
 
-  /** To be called whenever details came in: looks again when there are twice as many. */
+  /** Call this after adding rows. Prunes when the row count has doubled. */
   pruneGrown(): void {
     const { rowCount } = this.#side.groups;
     if (rowCount < this.#nextRows) return;
-    // Where most are kept, copying them would take more memory than the others give back.
+    // If most rows survive, copying them takes more memory than dropping the rest frees.
     this.#pruneTo(rowCount / 2);
     this.#nextRows = 2 * this.#side.groups.rowCount + SLACK_ROWS;
   }
 
-  /** What pruning takes besides the side table, at most about. */
+  /** Approximate upper bound on the memory that pruning needs in addition to the side table. */
   get workingBytes(): number {
     return this.#side.groups.heldBytes;
   }
 
-  /** To be called when the side table starts empty. */
+  /** Call this after the side table has been emptied. */
   reset(): void {
     this.#nextRows = SLACK_ROWS;
   }
 
-  /** Drops every detail that does not decide. */
+  /** Drops every row that cannot affect the result. */
   prune(): void {
     this.#pruneTo(this.#side.groups.rowCount - 1);
   }
 
-  /** Drops them if no more than `mostRows` are kept. */
+  /** Prunes only if the number of surviving rows is within the given maximum. */
   #pruneTo(mostRows: number): void {
     const { groups: table, schema } = this.#side;
     if (table.rowCount === 0) return;
@@ -105,7 +105,7 @@ export class DetailPruner {
     this.#best.release();
   }
 
-  /** Entries of the rows to keep; returns how many there are. */
+  /** Lists the rows to keep and returns their count. */
   #listBest(): number {
     const { call, memory } = this.#kernels;
     const sizeBytes = this.#best.rowCount * this.#rules.length * SORT_ENTRY_BYTES + 4;
@@ -124,7 +124,7 @@ export class DetailPruner {
     for (const part of rows) merger.mergeTrusted(part);
   }
 
-  /** Copies of the listed rows. */
+  /** Returns copies of the listed rows. */
   #gather(count: number): readonly Uint8Array[] {
     const { call, memory } = this.#kernels;
     const { groups: table } = this.#side;

@@ -1,14 +1,17 @@
-/** The findings of a partial as bytes, between its rows and its trailer: the same for the same findings, in any order. */
+/**
+ * Encodes a partial's findings, which are stored between its rows and its trailer. The encoding does not depend on
+ * input order.
+ */
 
 import type { Finding } from "../../job/findings.js";
 import { PartialError } from "./partial-error.js";
 
-/** One after the other; the field's name follows, padded to a multiple of 8. */
+/** Layout of one finding. The field name follows, padded to a multiple of 8 bytes. */
 const FINDING = { tokenClass: 0, nameBytes: 4, position: 8, sizeBytes: 16 } as const;
 
 const paddedTo8 = (bytes: number): number => Math.ceil(bytes / 8) * 8;
 
-/** Nothing for none, as nearly every partial has. */
+/** Returns an empty array if there are no findings, which is the usual case. */
 export function encodeFindings(findings: readonly Finding[] = []): Uint8Array {
   const named = findings
     .map((finding) => ({ ...finding, name: Buffer.from(finding.field) }))
@@ -27,7 +30,7 @@ export function encodeFindings(findings: readonly Finding[] = []): Uint8Array {
   return bytes;
 }
 
-/** Takes bytes whose checksum held. Throws a {@link PartialError} where they are no findings all the same. */
+/** Decodes bytes whose checksum has been verified. Throws a {@link PartialError} if they are malformed. */
 export function decodeFindings(bytes: Uint8Array): readonly Finding[] {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   const findings: Finding[] = [];

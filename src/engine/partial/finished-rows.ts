@@ -1,6 +1,6 @@
 /**
- * Finished rows: groups whose details are no longer needed. A finished row is the group's, and behind its keys, as keys of
- * their own, stands what its listed aggregates come to. Without such aggregates it is the group's row as it is.
+ * A finished row is a group that no longer needs its side-table rows. It is the group's row with the final values of
+ * its listed aggregates appended as extra keys. Without listed aggregates, it is identical to the group's row.
  */
 
 import type { Value } from "../../job/result.js";
@@ -13,11 +13,11 @@ import { KeyReader } from "./key-reader.js";
 import type { PartialSchema } from "./partial-schema.js";
 import { FIXED_KEY_BYTES, locateKey, type RowSchema, rowSchema, STRING_LENGTH_BYTES } from "./row-schema.js";
 
-/** Where the value of a listed aggregate stands. */
+/** The location of a listed aggregate's value. */
 interface ListedPlace {
   readonly aggregate: number;
   readonly type: ValueType;
-  /** Number of its key. */
+  /** Index of the key that holds the value. */
   readonly key: number;
 }
 
@@ -27,7 +27,7 @@ export interface FinishedSchema {
   readonly listed: readonly ListedPlace[];
 }
 
-/** Throws a PlanError for more keys and listed aggregates than a row has room for. */
+/** Throws a PlanError if a row cannot hold all keys and listed aggregates. */
 export function finishedSchemaOf(plan: MapPlan, partial: PartialSchema): FinishedSchema {
   const keyTypes = plan.keys.map(({ type }) => type);
   const listed: ListedPlace[] = [];
@@ -36,7 +36,7 @@ export function finishedSchemaOf(plan: MapPlan, partial: PartialSchema): Finishe
     if (result.kind !== "listed" || call === undefined) return;
     listed.push({ aggregate, type: resultTypeOf(call), key: keyTypes.length + listed.length });
   });
-  // A double keeps its bits: the ordered form would make -0 a 0.
+  // Store doubles as raw bits, because the order-preserving encoding would turn -0 into 0.
   const listedTypes = listed.map(({ type }): ValueType => (type === "f64" ? "i64" : type));
   return { partial, row: rowSchema([...keyTypes, ...listedTypes], partial.groups.accumulators), listed };
 }
@@ -47,7 +47,7 @@ export class FinishedReader implements GroupReader {
   readonly #schema: FinishedSchema;
   readonly #listed: ReadonlyMap<number, ListedPlace>;
 
-  /** Void once the kernels' memory grows. */
+  /** The reader becomes invalid when kernel memory grows. */
   constructor(kernels: Kernels, schema: FinishedSchema) {
     this.#keys = new KeyReader(kernels, schema.row);
     this.#view = kernels.memory.view;
@@ -99,7 +99,7 @@ export class FinishedReader implements GroupReader {
 
 const encoder = new TextEncoder();
 
-/** The finished row of a group, for plans with listed aggregates. */
+/** Builds a group's finished row, for plans with listed aggregates. */
 export function finishedRow(
   kernels: Kernels,
   { partial, row: target, listed }: FinishedSchema,

@@ -1,4 +1,4 @@
-/** Keys and accumulators of groups, read by the kernels as columns of a batch. */
+/** Uses the kernels to read group keys and accumulators as batch columns. */
 
 import type { Value } from "../../job/result.js";
 import type { GroupTable } from "../kernels/group-table.js";
@@ -30,7 +30,7 @@ export class GroupColumns {
     this.#nulls = kernels.memory.enlarge(undefined, BATCH_ROWS);
   }
 
-  /** Whether the kernels know how to read a column. */
+  /** Whether the kernels can read a column. */
   static canRead({ results }: PartialSchema, { kind, index }: GroupColumn): boolean {
     if (kind === "key") return true;
     const result = results[index];
@@ -38,7 +38,10 @@ export class GroupColumns {
     return result.place.aggregate.rankKind(result.place.argumentType) !== undefined;
   }
 
-  /** How many of `count` rows, whose addresses lie at `rows`, have no more than `mostBytes` of texts; one at least. Makes room. */
+  /**
+   * Returns how many of the `count` rows fit within the limit on string bytes (at least one), and allocates space for
+   * their strings. `rows` points to an array of row addresses.
+   */
   fitTexts(
     reads: readonly { readonly column: GroupColumn; readonly rows: Address }[],
     count: number,
@@ -64,7 +67,10 @@ export class GroupColumns {
     return { rows, textBytes };
   }
 
-  /** The column of the first `count` rows at `rows`, where {@link texts} will lie at `textsAt`; NULL for row 0. */
+  /**
+   * Reads a column of the first `count` rows at `rows`. {@link texts} will be placed at `textsAt`. Row address 0 yields
+   * NULL.
+   */
   read(column: GroupColumn, rows: Address, count: number, textsAt: Address): ReadColumn {
     const { memory } = this.#kernels;
     const width = column.kind === "key" ? this.#readKey(column.index, rows, count, textsAt) : 8;
@@ -77,13 +83,13 @@ export class GroupColumns {
     };
   }
 
-  /** Of all columns that were read since there was room for them. */
+  /** The string bytes of all columns read since the last `fitTexts`. */
   get texts(): Uint8Array {
     const start = this.#texts?.address ?? 0;
     return this.#kernels.memory.bytes.subarray(start, start + this.#textBytes);
   }
 
-  /** The same plan may be answered again and again in this memory. */
+  /** Frees the buffers, because the same plan may be evaluated repeatedly in this memory. */
   release(): void {
     const { memory } = this.#kernels;
     for (const region of [this.#values, this.#nulls]) memory.release(region);
@@ -111,7 +117,7 @@ export class GroupColumns {
     return type === "bool" ? 1 : 8;
   }
 
-  /** Returns a sum that 64 bits do not hold, if there is one. */
+  /** Returns the first sum that overflows 64 bits, if any. */
   #readAccumulators(aggregate: number, rows: Address, count: number): Value | undefined {
     const { call, memory } = this.#kernels;
     const result = this.#schema.results[aggregate];

@@ -1,6 +1,6 @@
 /**
- * Looks up the groups of the rows of a side table in a table of their own: the keys there are the group's, with an i64 0
- * behind the fixed ones.
+ * Looks up the group of each side-table row in a separate table. That table's key is the group key, with an i64 0 after
+ * the fixed-width keys.
  */
 
 import type { GroupTable } from "../kernels/group-table.js";
@@ -15,7 +15,7 @@ import type { RowSchema } from "./row-schema.js";
 
 const KEYS_BYTES = 512 * 1024;
 
-/** Rows of a side table whose groups were looked up: `count` from `row` on, and the rows of their groups. */
+/** Called for `count` side-table rows starting at `row`. `found` points to the addresses of their groups' rows. */
 export type OnFound = (row: Address, count: number, found: Address) => void;
 
 export class GroupProbe {
@@ -32,7 +32,7 @@ export class GroupProbe {
     this.#counted = kernels.memory.allocate(4);
   }
 
-  /** Finds or makes in `table` the group of every row that a side table has now. */
+  /** Finds or inserts in `table` the group of every row currently in the side table. */
   lookup(side: PartialTable, table: GroupTable, onFound: OnFound): void {
     const neededBytes = KEYS_BYTES + longestBlockBytes(side.groups) + LOAD_SLACK_BYTES;
     if (this.#keys === undefined || this.#keys.sizeBytes < neededBytes) {

@@ -1,6 +1,6 @@
 /**
- * Read access to the groups of a merged table, without a JavaScript object per group: finishing (HAVING, ORDER BY, LIMIT)
- * looks at numbers first and builds values only for the rows that are printed.
+ * Read access to the groups of a merged table without creating a JavaScript object per group. Finishing (HAVING, ORDER
+ * BY, LIMIT) compares numbers first, and builds values only for the rows that it returns.
  */
 
 import type { Value } from "../../job/result.js";
@@ -10,19 +10,19 @@ import type { SortKey } from "../plan.js";
 /** A row handle: opaque, valid until the table changes. */
 export type GroupRow = number;
 
-/** How doubles become ranks, of which the lower ones come first; NaN decides nothing. */
+/** Maps doubles to ranks. Lower ranks sort first, and a NaN rank is inconclusive. */
 export interface RankOrder {
   readonly sign: 1 | -1;
   /** The rank of NULL and of NaN. */
   readonly missing: number;
 }
 
-/** Groups in the order of visits, and for each a double to be ordered by, NaN for NULL. */
+/** Groups in iteration order, each with a double to sort by (NaN for NULL). */
 export interface RankedRows {
   readonly count: number;
   /**
-   * Of the groups numbered `from` up to `end`, those whose double times `sign` is not above `worst`; `missing` stands for
-   * that product where there is no double. Valid until the next call.
+   * Returns the groups in [from, end) whose double times `sign` is at most `worst`. `missing` replaces that product for
+   * a missing value. The result is valid until the next call.
    */
   rowsWithinBound(from: number, end: number, order: RankOrder, worst: number): Iterable<GroupRow>;
 }
@@ -31,33 +31,33 @@ export interface RankedRows {
 export interface GroupReader {
   isKeyNull(row: GroupRow, key: number): boolean;
   keyValue(row: GroupRow, key: number): Value;
-  /** A key of a numeric type, timestamp or bool as a double (rounded beyond 2^53); NaN for NULL. */
+  /** Returns a numeric, timestamp or bool key as a double (rounded beyond 2^53), or NaN for NULL. */
   keyNumber(row: GroupRow, key: number): number;
-  /** The order of two groups by a key of text: by its bytes, NULL behind all. */
+  /** Compares two groups bytewise by a string key. NULL sorts last. */
   compareTexts(left: GroupRow, right: GroupRow, key: number): number;
   aggregateValue(row: GroupRow, aggregate: number): Value;
-  /** The final value as a double (rounded beyond 2^53); NaN for NULL. */
+  /** Returns the final value as a double (rounded beyond 2^53), or NaN for NULL. */
   aggregateNumber(row: GroupRow, aggregate: number): number;
 }
 
 export interface GroupRows extends GroupReader {
   readonly count: number;
-  /** Visits every group once, in no stated order. */
+  /** Visits every group once, in unspecified order. */
   forEachRow(visit: (row: GroupRow) => void): void;
   /**
-   * The final values of all groups as doubles, of many at once, each part of them valid until the next; undefined for
-   * aggregates that have no such way.
+   * Returns the final values of all groups as doubles, in blocks that are each valid until the next. Returns undefined
+   * if the aggregate does not support this.
    */
   rankByAggregate(aggregate: number): Iterable<RankedRows> | undefined;
-  /** The first `wanted` groups in order, found by the kernels; undefined where they do not know the order. */
+  /** Returns the first `wanted` groups in sort order, or undefined if the kernels do not support the sort keys. */
   firstInOrder(sortKeys: readonly SortKey[], wanted: number): readonly GroupRow[] | undefined;
-  /** Columns of groups that are in order, read by the kernels; undefined where they cannot. */
+  /** Returns the columns of sorted groups in batches, or undefined if the kernels cannot read them. */
   inOrder(rows: readonly GroupRow[], columns: OrderedColumns): RowBatches | undefined;
-  /** The same of all groups, in no stated order; `columns` by their places in a row. */
+  /** Like `inOrder`, but for all groups in unspecified order. `columns` is indexed by position in the row. */
   asTheyLie(columns: readonly (GroupColumn | undefined)[]): RowBatches | undefined;
 }
 
-/** A key, or an aggregate that has an accumulator, by its number. */
+/** Identifies a key, or an aggregate that has an accumulator, by index. */
 export interface GroupColumn {
   readonly kind: "key" | "aggregate";
   readonly index: number;
@@ -66,11 +66,14 @@ export interface GroupColumn {
 export interface OrderedColumns {
   readonly partition: readonly SortKey[];
   readonly order: readonly SortKey[];
-  /** By their places in a row; undefined for those that nobody reads. */
+  /** Indexed by position in the row. Unused columns are undefined. */
   readonly columns: readonly (OrderedColumn | undefined)[];
 }
 
-/** A value of the row `distance` places further on in its partition, or a number that says where the row stands there. */
+/**
+ * A value from the row `distance` positions later in the partition, or the row's number, rank or peer group within the
+ * partition.
+ */
 export type OrderedColumn =
   | (GroupColumn & { readonly distance: number })
   | { readonly kind: "number" | "rank" | "group" };

@@ -1,6 +1,6 @@
 /**
- * Shares of all groups, for threads that merge the same tables side by side: equal ranges of the groups' hashes, so that no
- * group is in two of them.
+ * Hash buckets let several threads merge the same tables in parallel. The buckets are equal ranges of the group hash,
+ * so each group is in exactly one.
  */
 
 import { ALL_PARTS } from "../../job/hash-part.js";
@@ -8,26 +8,26 @@ import { ROW } from "../kernels/layout.js";
 import type { SortKey } from "../plan.js";
 import { PartialError } from "./partial-error.js";
 
-/** The range numbered `index` of `of` ranges. */
+/** Bucket number `index` out of `of` buckets. */
 export interface GroupShare {
   readonly index: number;
   readonly of: number;
-  /** Keys of the groups whose hash counts instead, so that groups with the same ones are in the same share. */
+  /** If set, only these keys are hashed, so that groups that agree on them fall into the same bucket. */
   readonly partition?: readonly SortKey[];
 }
 
 export const ALL_GROUPS: GroupShare = { index: 0, of: 1 };
 
-/** What other nodes name by the first bits of hashes. */
+/** Converts a hash prefix, which is how nodes identify a bucket. */
 export const shareOfPart = ({ bits, prefix } = ALL_PARTS): GroupShare => ({ index: prefix, of: 2 ** bits });
 
 const TWO_TO_32 = 2 ** 32;
 
-/** `hashHigh` is the upper half of the group's hash. `probeRows` of the kernels says the same. */
+/** `hashHigh` is the upper half of the group's hash. Must match the `probeRows` kernel. */
 export const isOfShare = ({ index, of }: GroupShare, hashHigh: number): boolean =>
   Math.floor((hashHigh * of) / TWO_TO_32) === index;
 
-/** Where in the rows of a table each of them begins. Throws a {@link PartialError} for a row without all its accumulators. */
+/** Yields the offset of each row of a table. Throws a {@link PartialError} if a row's accumulators are truncated. */
 export function* rowPlaces(rows: DataView, accumulatorBytes: number): Iterable<number> {
   const fixedBytes = ROW.accumulators + accumulatorBytes;
   for (let row = 0; row < rows.byteLength; ) {

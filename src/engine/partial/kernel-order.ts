@@ -1,4 +1,4 @@
-/** An order of a table's rows that the kernels know: they sort the rows, find the first ones, and drop what comes behind. */
+/** A row order that the kernels support. They can sort by it, select the top rows, and drop the rest. */
 
 import type { GroupTable } from "../kernels/group-table.js";
 import type { Address, VectorAddress } from "../kernels/kernel-exports.js";
@@ -9,7 +9,7 @@ import type { SortKey } from "../plan.js";
 import type { GroupRow } from "./group-rows.js";
 import type { PartialSchema } from "./partial-schema.js";
 
-/** Of the accumulators that ranks are read from. */
+/** Maps an accumulator's rank kind to its order kind. */
 const ORDER_KINDS: ReadonlyMap<number | undefined, number> = new Map([
   [RANK_KIND.count, ORDER_KIND.count],
   [RANK_KIND.sum, ORDER_KIND.sum],
@@ -30,7 +30,7 @@ export class KernelOrder {
     this.#address = address;
   }
 
-  /** Undefined where a sort key is neither a key nor an accumulator of the rows. */
+  /** Returns undefined if a sort key is neither a key nor an accumulator of the rows. */
   static of(kernels: Kernels, schema: PartialSchema, sortKeys: readonly SortKey[]): KernelOrder | undefined {
     const address = sortKeys.length === 0 ? undefined : storeOrder(kernels, schema, sortKeys);
     if (address === undefined) return undefined;
@@ -38,8 +38,8 @@ export class KernelOrder {
   }
 
   /**
-   * The first `wanted` rows of a table, or of a share of it, in order. Takes no memory for longer: a spilled answer asks this of each
-   * range.
+   * Returns the first `wanted` rows of a table or hash bucket, in order. Frees its working memory before returning,
+   * because it is called once per range when groups were spilled.
    */
   first(
     table: GroupTable,
@@ -63,7 +63,10 @@ export class KernelOrder {
     return rows;
   }
 
-  /** Drops all but the first `wanted` rows of a table, of which there are more, and from now on those that come behind them. */
+  /**
+   * Keeps only the first `wanted` rows, and sets a bound for rejecting later rows. The table must have more than
+   * `wanted` rows.
+   */
   keepFirst(table: GroupTable, wanted: number): void {
     const { call, memory } = this.#kernels;
     const { address: entries } = this.#rank(table);
@@ -76,12 +79,12 @@ export class KernelOrder {
     table.keepUpToBound(this.#address);
   }
 
-  /** Forgets what was dropped, for rows of something else. */
+  /** Clears the bound, so that the order can be reused for other rows. */
   reset(): void {
     this.#kernels.memory.view.setUint32(this.#address + ROW_ORDER.bound, 0, true);
   }
 
-  /** Takes those rows of a batch for dead of which the first sort key alone, a key in `column`, says that they come too late. */
+  /** Marks as dead the batch rows that sort after the bound on the first sort key alone. `column` holds that key. */
   dropAfterBound(table: GroupTable, column: VectorAddress, live: Address, rows: number): void {
     const { call, memory } = this.#kernels;
     const hasBound = memory.view.getUint32(this.#address + ROW_ORDER.bound, true) !== 0;
@@ -93,7 +96,7 @@ export class KernelOrder {
     return this.#address;
   }
 
-  /** Entries of all rows, with as much room behind them. */
+  /** Builds sort entries for all rows, followed by an equal amount of scratch space. */
   #rank(table: GroupTable): Region {
     const { call, memory } = this.#kernels;
     this.#entries = memory.enlarge(this.#entries, 2 * table.rowCount * SORT_ENTRY_BYTES);
@@ -105,7 +108,9 @@ export class KernelOrder {
   }
 }
 
-/** Writes the `RowOrder` of assembly/order-rows.ts; undefined where a sort key is neither a key nor an accumulator of the rows. */
+/**
+ * Writes the `RowOrder` of assembly/order-rows.ts. Returns undefined if a sort key is neither a key nor an accumulator.
+ */
 export function storeOrder(
   { memory }: Kernels,
   schema: Pick<PartialSchema, "groups" | "results">,
@@ -129,7 +134,7 @@ export function storeOrder(
   return address;
 }
 
-/** Kind, place and number in the null mask of what a sort key reads in a row. */
+/** Returns the kind, position and null-mask bit of the value that a sort key reads. */
 function placeOf(
   { groups, results }: Pick<PartialSchema, "groups" | "results">,
   expression: SortKey["expression"],

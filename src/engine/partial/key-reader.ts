@@ -1,4 +1,4 @@
-/** Reads the keys of a table's rows where they lie. */
+/** Reads the keys of a table's rows in place. */
 
 import type { Value } from "../../job/result.js";
 import { signedNumber } from "../functions/aggregates/numbers.js";
@@ -13,7 +13,7 @@ export class KeyReader {
   readonly #view: DataView;
   readonly #texts: Buffer;
 
-  /** Void once the kernels' memory grows. */
+  /** The reader becomes invalid when kernel memory grows. */
   constructor(kernels: Kernels, schema: RowSchema) {
     this.#schema = schema;
     this.#bytes = kernels.memory.bytes;
@@ -42,7 +42,7 @@ export class KeyReader {
     }
   }
 
-  /** NaN for NULL and for text. */
+  /** Returns NaN for NULL and for strings. */
   number(row: GroupRow, key: number): number {
     const place = this.#place(key);
     if (place.type === "string" || this.isNull(row, key)) return Number.NaN;
@@ -51,7 +51,7 @@ export class KeyReader {
     return place.type === "f64" ? doubleOfOrdered(view.getBigInt64(at, true)) : signedNumber(view, at);
   }
 
-  /** The order of two rows by a key of text: by its bytes, NULL behind all. */
+  /** Compares two rows bytewise by a string key. NULL sorts last. */
   compareTexts(left: GroupRow, right: GroupRow, key: number): number {
     const order = Number(this.isNull(left, key)) - Number(this.isNull(right, key));
     if (order !== 0) return order;
@@ -67,7 +67,7 @@ export class KeyReader {
     return first.length - second.length;
   }
 
-  /** Where the bytes of a key lie. */
+  /** Returns the address and length of a key's bytes. */
   #locate(row: GroupRow, place: KeyPlace): { readonly at: number; readonly length: number } {
     const keyAt = this.#keyAddress(row);
     const keyLength = this.#view.getUint32(row + ROW.keyLength, true);

@@ -1,4 +1,4 @@
-/** Why bytes are not a partial aggregate of a plan. */
+/** The reason that bytes are not a valid partial for a plan. */
 
 export type PartialErrorCode = "malformed" | "version" | "checksum" | "other-plan";
 

@@ -1,6 +1,6 @@
 /**
- * The partial format, version 3: header, rows of its tables in canonical order, findings, checksum. docs/partial-format.md has
- * it byte by byte. Nothing of a partial is trusted before {@link openPartial} has checked it.
+ * The partial format, version 3: a header, the rows of each table in canonical order, findings, and a checksum. See
+ * docs/partial-format.md for the byte layout. A partial is untrusted until {@link openPartial} has validated it.
  */
 
 import { crc32 } from "node:zlib";
@@ -12,7 +12,7 @@ import type { RowSchema } from "./row-schema.js";
 import type { RowSource } from "./row-source.js";
 
 const PARTIAL_VERSION = 3;
-/** The checksum, and how many bytes of findings are in front of it. */
+/** The trailer holds the checksum and the length of the findings that precede it. */
 const TRAILER_BYTES = 8;
 /** `LGMP` in memory order. */
 const MAGIC = 0x504d474c;
@@ -29,22 +29,22 @@ const HEADER = {
   tables: 64,
 } as const;
 
-/** What the header says of each table, one after the other. */
+/** Layout of a table descriptor. The header has one per table. */
 const TABLE = { rowCount: 0, accumulatorBytes: 4, fixedKeys: 8, stringKeys: 12, rowsBytes: 16, sizeBytes: 24 } as const;
 
 export const partialHeaderBytes = (tableCount: number): number => HEADER.tables + tableCount * TABLE.sizeBytes;
 
-/** What a partial says of itself, besides its rows. */
+/** A partial's metadata. */
 export interface PartialContents {
   readonly counters: ScanCounters;
-  /** Bytes of input that it stands for. */
+  /** Bytes of input that the partial covers. */
   readonly coverageBytes: number;
 }
 
 /** The rows of a table, in canonical order. */
 export interface OpenedRows {
   readonly rowCount: number;
-  /** Their inner lengths are not checked yet. */
+  /** The length fields inside the rows have not been validated yet. */
   readonly rows: Uint8Array;
 }
 
@@ -58,7 +58,7 @@ export interface TableSize {
   readonly rowsBytes: number;
 }
 
-/** A partial of the right size, without its rows and checksum, and the places for the rows of each table. */
+/** Allocates a partial and writes its header. Also returns the slice that each table's rows must be written to. */
 export function beginPartial(
   planDigest: Digest,
   contents: PartialContents,
@@ -73,7 +73,7 @@ export function beginPartial(
   return { partial, rows };
 }
 
-/** Size of a partial with such tables. */
+/** Returns the size of a partial with the given tables. */
 export function partialBytes(
   tables: readonly Pick<TableSize, "rowsBytes">[],
   { counters }: Pick<PartialContents, "counters">,
@@ -82,7 +82,7 @@ export function partialBytes(
   return tables.reduce((sum, { rowsBytes }) => sum + rowsBytes, others);
 }
 
-/** Writes everything in front of the rows; returns where these begin. */
+/** Writes the header and returns the offset of the first row. */
 export function writeHeader(
   partial: Uint8Array,
   planDigest: Digest,
@@ -113,14 +113,14 @@ function setContents(view: DataView, { counters, coverageBytes }: PartialContent
   setCount(view, HEADER.coverageBytes, coverageBytes);
 }
 
-/** Writes what is behind the rows, once these and the header are in place. */
+/** Writes the findings and the trailer. The header and rows must already be written. */
 export function finishPartial(partial: Uint8Array, { counters }: Pick<PartialContents, "counters">): void {
   const findings = encodeFindings(counters.findings);
   const rowsEnd = partial.length - TRAILER_BYTES - findings.length;
   partial.set(endWith(crc32(partial.subarray(0, rowsEnd)), findings), rowsEnd);
 }
 
-/** What is behind the rows. `sum`: the CRC-32 of header and rows. */
+/** Returns the findings and the trailer. `sum` is the CRC-32 of the header and rows. */
 export const endOfPartial = (sum: number, { counters }: Pick<PartialContents, "counters">): Uint8Array =>
   endWith(sum, encodeFindings(counters.findings));
 
@@ -128,7 +128,7 @@ function endWith(sum: number, findings: Uint8Array): Uint8Array {
   const end = new Uint8Array(findings.length + TRAILER_BYTES);
   end.set(findings);
   const view = viewOf(end);
-  // Of no bytes, zlib says 0, whatever the sum was.
+  // For empty input, zlib returns 0 regardless of the initial value.
   view.setUint32(findings.length, findings.length === 0 ? sum : crc32(findings, sum), true);
   view.setUint32(findings.length + 4, findings.length, true);
   return end;
@@ -176,7 +176,7 @@ export function singleHeaderOf(partial: PartialBytes): {
   return { rowCount, accumulatorBytes: view.getUint32(at + TABLE.accumulatorBytes, true), rowsBytes };
 }
 
-/** Checks that the bytes are a whole partial of the plan; throws a {@link PartialError} otherwise. */
+/** Validates that the bytes are a complete partial of the plan. Throws a {@link PartialError} otherwise. */
 export function openPartial(partial: Uint8Array, planDigest: Digest, schemas: readonly RowSchema[]): OpenedPartial {
   checkKind(partial, partial.length);
   const end = partial.length - TRAILER_BYTES;
@@ -190,7 +190,7 @@ export function openPartial(partial: Uint8Array, planDigest: Digest, schemas: re
   return { ...contents, tables: tables.map(rowsOf) };
 }
 
-/** Where in a partial the rows of a table are. */
+/** The location of a table's rows in a partial. */
 interface RowsPlace {
   readonly rowCount: number;
   readonly start: number;
@@ -198,8 +198,8 @@ interface RowsPlace {
 }
 
 /**
- * As {@link openPartial}, of a partial that is somewhere else, without its rows. Whoever reads these checks the checksum: it is
- * that of all bytes.
+ * Like {@link openPartial}, but for a partial that is not in memory, and without reading its rows. The checksum covers
+ * all bytes, so the caller must verify it while reading the rows.
  */
 export function openEnds(
   partial: RowSource,
@@ -210,7 +210,7 @@ export function openEnds(
   return readEnds(header, end, planDigest, schemas, partial.length);
 }
 
-/** Checks what stands in front, of a partial of so many bytes. */
+/** Validates the minimum length, magic number and version. */
 function checkKind(partial: Uint8Array, length: number): void {
   if (length < HEADER.tables + TRAILER_BYTES) {
     throw new PartialError("malformed", `A partial of ${length} bytes is too short; pull it again`);
@@ -228,7 +228,7 @@ function checkKind(partial: Uint8Array, length: number): void {
   }
 }
 
-/** `header`: the first bytes of a partial, or all. `end`: what is behind its rows. */
+/** `header` is a prefix of the partial, or all of it. `end` is the bytes after the rows. */
 function readEnds(
   header: Uint8Array,
   end: Uint8Array,
@@ -255,7 +255,9 @@ function readEnds(
   };
 }
 
-/** Where the rows of each table are, up to `end`; undefined if the tables have not the shape of the plan's. */
+/**
+ * Locates each table's rows, which must stop at `end`. Returns undefined if the table layouts do not match the plan.
+ */
 function placesOf(view: DataView, schemas: readonly RowSchema[], end: number): readonly RowsPlace[] | undefined {
   let start = partialHeaderBytes(schemas.length);
   const tables: RowsPlace[] = [];
@@ -275,7 +277,10 @@ function placesOf(view: DataView, schemas: readonly RowSchema[], end: number): r
   return tables;
 }
 
-/** Findings follow; what is said of their length is checked with that of the rows. */
+/**
+ * Returns the offset at which the findings start. Their stated length is validated later, together with that of the
+ * rows.
+ */
 const rowsEndOf = (partial: Uint8Array): number =>
   partial.length - TRAILER_BYTES - viewOf(partial).getUint32(partial.length - 4, true);
 
@@ -291,7 +296,7 @@ function setCount(view: DataView, at: number, count: number): void {
   view.setBigUint64(at, BigInt(count), true);
 }
 
-/** Lines that a partial was made of, read from its header alone. */
+/** Reads a partial's line counts from its header. */
 export function scannedLinesOf(partial: Uint8Array): Pick<ScanCounters, "lines" | "unparsed"> {
   const view = new DataView(partial.buffer, partial.byteOffset, partial.byteLength);
   return { lines: getCount(view, HEADER.lines), unparsed: getCount(view, HEADER.unparsed) };

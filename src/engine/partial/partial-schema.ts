@@ -1,6 +1,6 @@
 /**
- * The tables of a plan's partials: that of the groups, and a side table for each kind of details that its aggregates list.
- * It follows from the map plan alone.
+ * The tables in a plan's partials: the group table, plus a side table for each kind of value that its aggregates list.
+ * The schema depends only on the map plan.
  */
 
 import { canonicalJson } from "../../base/canonical-json.js";
@@ -11,14 +11,14 @@ import { PlanError } from "../operators/plan-error.js";
 import type { AggregateCall, Expression, MapPlan, ValueType } from "../plan.js";
 import { type AccumulatorPlace, type RowSchema, rowSchema } from "./row-schema.js";
 
-/** Details that one or more aggregates list. */
+/** A table of values that one or more aggregates list. */
 export interface SideTable {
   readonly details: SideTableKind;
   readonly argument: Expression;
   readonly filter: Expression | null;
-  /** What places go by instead of the time. */
+  /** The expression that orders the values, if it is not the time. */
   readonly order: Expression | undefined;
-  /** Its last key is the detail's. */
+  /** The last key is the listed value. */
   readonly schema: RowSchema;
 }
 
@@ -28,7 +28,7 @@ export type ResultPlace =
   | {
       readonly kind: "listed";
       readonly aggregate: ListedAggregate;
-      /** Number of its side table. */
+      /** Index of the aggregate's side table. */
       readonly side: number;
       readonly type: ValueType;
       readonly parameters: readonly number[];
@@ -37,13 +37,13 @@ export type ResultPlace =
 export interface PartialSchema {
   readonly groups: RowSchema;
   readonly sides: readonly SideTable[];
-  /** The groups' table first. */
+  /** The group table comes first. */
   readonly tables: readonly RowSchema[];
   /** One for each aggregate of the plan. */
   readonly results: readonly ResultPlace[];
 }
 
-/** Throws a {@link PlanError} for aggregates, argument types and numbers of keys that partials cannot hold. */
+/** Throws a {@link PlanError} if partials do not support the plan's aggregates, argument types or number of keys. */
 export function partialSchemaOf(plan: MapPlan): PartialSchema {
   const keyTypes = plan.keys.map(({ type }) => type);
   const bound = plan.aggregates.map(bindAggregate);
@@ -70,7 +70,7 @@ export function partialSchemaOf(plan: MapPlan): PartialSchema {
   return { groups, sides: [...sides.values()], tables, results };
 }
 
-/** Whether nobody asks for more than the number of a group's details in a side table. */
+/** Whether the aggregates that use a side table need only its row count per group. */
 export function isOnlyCounted({ results }: PartialSchema, side: number): boolean {
   const users = results.flatMap((result) =>
     result.kind === "listed" && result.side === side ? [result.aggregate] : [],

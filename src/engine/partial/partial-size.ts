@@ -1,4 +1,4 @@
-/** What is known of a sealed partial without its rows; and whether partials of a plan can be cut by the hashes of their groups. */
+/** Reads a sealed partial's metadata, and determines whether a plan's partials can be split by group hash. */
 
 import { digestOf } from "../../base/digest.js";
 import type { PartialSize } from "../../job/hash-part.js";
@@ -9,23 +9,29 @@ import { rowPlaces } from "./group-share.js";
 import { type PartialBytes, partialEndsOf, partialHeaderBytes, singleHeaderOf } from "./partial-format.js";
 import { partialSchemaOf } from "./partial-schema.js";
 
-/** Row queries have their LIMIT in every partial and need no cutting. */
+/** Row queries apply their LIMIT in every partial, so they need no splitting. */
 export const isSliceable = ({ keys, rows, also }: MapPlan): boolean =>
   keys.length > 0 && rows === undefined && also === undefined;
 
 export const hasDetails = (plan: MapPlan): boolean => partialSchemaOf(plan).sides.length > 0;
 
-/** Throws a {@link PartialError} for other than a partial. */
+/** Throws a {@link PartialError} if the bytes are not a partial. */
 export function partialSize(partial: PartialBytes): PartialSize {
   const { groups, header, end } = partialEndsOf(partial);
   return { bytes: partial.length, groups, basis: basisOf(header, end) };
 }
 
-/** A digest of the first header and of what is behind the rows: the checksum there is of every byte. */
+/**
+ * Returns the partial digest, which hashes the header through the first table and the bytes after the rows. Those
+ * include the checksum, which covers the rest.
+ */
 export const basisOf = (header: Uint8Array, end: Uint8Array): string =>
   digestOf(header.subarray(0, partialHeaderBytes(1)), end);
 
-/** Whether the groups of a partial of one table are all of those whose hash begins with one of these numbers of so many bits. */
+/**
+ * Whether every group in a single-table partial has a hash that starts with one of the given `MAX_PART_BITS`-bit
+ * prefixes.
+ */
 export function hasNoOthers(partial: Uint8Array, prefixes: readonly number[]): boolean {
   const { accumulatorBytes, rowsBytes } = singleHeaderOf(partial);
   const start = partial.byteOffset + partialHeaderBytes(1);

@@ -1,6 +1,6 @@
 /**
- * Keeps the tables of a partial within a budget: when they outgrow it, all their rows are put out of memory and they start
- * empty. Brought back together, range after range of the hash, equal keys meet again.
+ * Keeps a partial's tables within a memory budget. When they exceed it, all rows are spilled and the tables are
+ * emptied. The rows are later reloaded one hash range at a time, which merges equal keys.
  */
 
 import { assert } from "../../base/assert.js";
@@ -14,15 +14,15 @@ import type { RowSchema } from "./row-schema.js";
 import type { RangedTable } from "./seal-partial.js";
 import { RunWriter, SPILL_PARTS, type SpilledRun, SpilledTable } from "./spilled-table.js";
 
-/** What a row takes besides its bytes when it is back in memory: slots, its rank, its place in an order. */
+/** Per-row memory overhead after reloading: hash slots, rank and sort entry. */
 const ROW_OVERHEAD_BYTES = 96;
-/** What the value of a listed aggregate takes, which is computed once for each group and kept for comparisons. */
+/** Memory for one value of a listed aggregate, which is computed once per group and cached for comparisons. */
 const LISTED_VALUE_BYTES = 160;
 
-/** The runs of each table, as threads tell each other of them. */
+/** The runs of each table, in the form that is sent between threads. */
 export type SpilledRuns = readonly (readonly SpilledRun[])[];
 
-/** Parts of an order, half-open, that fit the memory together. */
+/** A half-open range of spill partitions that fit in memory together. */
 interface PartRange {
   readonly from: number;
   readonly end: number;
@@ -47,21 +47,23 @@ export class PartialSpill {
     return this.#spilled.some(({ runs }) => runs.length > 0);
   }
 
-  /** To be called whenever rows came in; `workingBytes` are needed besides the tables. Throws a SpillError. */
+  /**
+   * Call this after adding rows. `workingBytes` is the memory needed in addition to the tables. Throws a SpillError.
+   */
   keepBounded(workingBytes: number): void {
     let heldBytes = workingBytes;
     for (const { groups } of this.#tables) heldBytes += groups.heldBytes;
     if (heldBytes > this.#budget.bytes && this.#budget.hasRoom?.() !== true) this.spill();
   }
 
-  /** Puts all rows out of memory. */
+  /** Spills all rows. */
   spill(): void {
     for (const [index, table] of this.#tables.entries()) {
       this.#spillTable({ table, spilled: this.#spilledOf(index) });
     }
   }
 
-  /** What another thread spilled, or this one tells of. */
+  /** All runs, including those adopted from other threads. */
   get runs(): SpilledRuns {
     return this.#spilled.map(({ runs }) => runs);
   }
@@ -70,7 +72,7 @@ export class PartialSpill {
     for (const [index, ofTable] of runs.entries()) this.#spilled[index]?.add(ofTable);
   }
 
-  /** As if nothing had been spilled; the bytes stay in their space. */
+  /** Discards the runs without freeing their disk space. */
   forget(): void {
     for (const spilled of this.#spilled) spilled.clear();
   }
@@ -110,14 +112,14 @@ export class PartialSpill {
     }
   }
 
-  /** The same rows, parted by the order in which a partial has them. */
+  /** Repartitions the rows by their canonical order in a partial. */
   #inOrder(side: StoredTable): StoredTable {
     const ordered = { table: side.table, spilled: new SpilledTable(this.#budget.space) };
     for (const { groups, sealer } of this.#load(side)) ordered.spilled.add(this.#writer.write(groups, sealer.lister()));
     return ordered;
   }
 
-  /** All details of a group have to be together for that. */
+  /** Regroups the rows first, because pruning needs all side-table rows of a group in memory together. */
   #prune(side: StoredTable, groupSchema: RowSchema, pruner: DetailPruner): StoredTable {
     const context = { kernels: this.#kernels, writer: this.#writer, groups: groupSchema };
     const regrouper = new SideRegrouper(context, new SpilledTable(this.#budget.space));
@@ -132,9 +134,9 @@ export class PartialSpill {
   }
 
   /**
-   * Brings the groups back with their details, those of one range of the groups' hashes after the other; what was spilled
-   * stays. Each group has `listedCount` values of listed aggregates. A side table that has a counter is counted, and the counter's table filled in its place. Throws a SpillError
-   * where the details of a group are too many to be in memory.
+   * Reloads the groups with their side-table rows, one hash range at a time. The spilled data is kept. Each group has
+   * `listedCount` values of listed aggregates. If a side table has a counter, the counter's table is loaded instead.
+   * Throws a SpillError if the side-table rows of one group do not fit in memory.
    */
   *ranges(
     groupSchema: RowSchema,
@@ -148,14 +150,14 @@ export class PartialSpill {
     const { bytes } = this.#budget;
     refuseLargeParts(regrouped, bytes);
     for (const range of rangesOf([groups, ...regrouped], bytes, listedCount * LISTED_VALUE_BYTES)) {
-      // All first, so that one takes the memory that another has no use for.
+      // Release all tables first, so that each can reuse memory that the others no longer need.
       for (const { table } of [groups, ...regrouped]) table.groups.release();
       for (const stored of [groups, ...regrouped]) bringBack(stored, range);
       yield;
     }
   }
 
-  /** Puts the rows of a side table, or what its counter makes of them, in the order of their groups. */
+  /** Repartitions a side table's rows, or their counts, by group hash. */
   #regroup(side: StoredTable, context: RegroupContext, counter: DetailCounter | undefined): StoredTable {
     const regrouper = new SideRegrouper(context, new SpilledTable(this.#budget.space));
     if (counter === undefined) {
@@ -198,7 +200,7 @@ export class PartialSpill {
   }
 }
 
-/** A table, and rows of it that are out of memory. */
+/** A table and its spilled rows. */
 interface StoredTable {
   readonly table: PartialTable;
   readonly spilled: SpilledTable;
@@ -215,8 +217,8 @@ const heldBytesOf = ({ spilled }: StoredTable, part: number, extraRowBytes = 0):
 };
 
 /**
- * Cuts an order into ranges whose rows take about `capacityBytes` in memory, unless a single part takes more. Those of the
- * first table take `extraRowBytes` each besides.
+ * Combines spill partitions into ranges that take about `capacityBytes` in memory. A single partition may exceed that.
+ * Each row of the first table takes an additional `extraRowBytes`.
  */
 function rangesOf(tables: readonly StoredTable[], capacityBytes: number, extraRowBytes = 0): readonly PartRange[] {
   const ranges: PartRange[] = [];
@@ -238,7 +240,7 @@ function rangesOf(tables: readonly StoredTable[], capacityBytes: number, extraRo
   return ranges;
 }
 
-/** Hashes spread groups, but the details of one group stay together. */
+/** Hashing spreads the groups evenly, but cannot split the side-table rows of one group. */
 function refuseLargeParts(sides: readonly StoredTable[], capacityBytes: number): void {
   for (const side of sides) {
     for (let part = 0; part < SPILL_PARTS; part += 1) {

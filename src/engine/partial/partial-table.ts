@@ -1,4 +1,4 @@
-/** One table of a partial in the making: its rows, and the ways in and out of it. */
+/** One table of a partial under construction, with its merger and sealer. */
 
 import { GroupTable } from "../kernels/group-table.js";
 import type { Address } from "../kernels/kernel-exports.js";
@@ -14,7 +14,7 @@ import { RowMerger } from "./row-merger.js";
 import type { RowSchema } from "./row-schema.js";
 import { Sealer } from "./seal.js";
 
-/** A double, the row's address, and room for the address of a row that is ahead. */
+/** Per row: a double, the row's address, and space for the address of a row within the bound. */
 const RANK_BYTES = 16;
 
 export class PartialTable {
@@ -26,7 +26,10 @@ export class PartialTable {
   readonly #batch: Batch;
   #ranks: Region | undefined;
 
-  /** `slotSeed` and `hasSlots` are the {@link GroupTable}'s, `groupSchema` that of a side table's groups. */
+  /**
+   * `slotSeed` and `hasSlots` are passed to the {@link GroupTable}. For a side table, `groupSchema` is the group
+   * table's schema.
+   */
   constructor(
     kernels: Kernels,
     schema: RowSchema,
@@ -43,7 +46,7 @@ export class PartialTable {
     this.sealer = new Sealer(kernels, this.groups, details);
   }
 
-  /** All rows, ranked by an accumulator that `rankRows` reads as `kind`: a block at a time, in memory that stays near. */
+  /** Ranks all rows by an accumulator that `rankRows` reads as `kind`. Works one block at a time for cache locality. */
   *rank(offset: number, kind: number): Iterable<RankedRows> {
     const { memory, call } = this.#kernels;
     for (const { start, end } of this.groups.blocks()) {
@@ -62,7 +65,7 @@ export class PartialTable {
     }
   }
 
-  /** Addresses of the rows of a share, part by part, each good until the next; a batch of rows at most. */
+  /** Yields the row addresses of a hash bucket, at most one batch at a time. Each list is valid until the next. */
   *lists(share: GroupShare): Generator<{ readonly rows: Address; readonly count: number }, void> {
     const { probe, sources } = this.#batch;
     const { address } = this.groups;

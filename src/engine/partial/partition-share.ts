@@ -1,4 +1,4 @@
-/** The rows of a table that are of a share of whole partitions, as the kernels find them. */
+/** Uses the kernels to select the rows of a table that are in a hash bucket of whole partitions. */
 
 import type { GroupTable } from "../kernels/group-table.js";
 import type { Address } from "../kernels/kernel-exports.js";
@@ -21,7 +21,7 @@ export class PartitionShare {
     this.#share = share;
   }
 
-  /** Undefined for a share of groups. */
+  /** Returns undefined if the bucket is defined by group hash rather than by partition. */
   static of(kernels: Kernels, groups: RowSchema, table: GroupTable, share: GroupShare): PartitionShare | undefined {
     const partition = share.partition && storeOrder(kernels, { groups, results: [] }, share.partition);
     return partition === undefined ? undefined : new PartitionShare(kernels, table.address, partition, share);
@@ -32,13 +32,13 @@ export class PartitionShare {
     return this.#kernels.call.isInHashBucket(this.#partition, this.#table, row, index, of) !== 0;
   }
 
-  /** Drops the others of `count` rows that the kernel `probeRows` prepared; returns how many are left. */
+  /** Filters `count` rows prepared by the `probeRows` kernel down to this bucket. Returns the number that remain. */
   keepProbed(probe: Address, sources: Address, count: number): number {
     const { index, of } = this.#share;
     return this.#kernels.call.keepProbed(this.#partition, this.#table, probe, sources, count, index, of);
   }
 
-  /** Drops the others of the entries of a {@link KernelOrder}; returns the address behind the last. */
+  /** Filters the entries of a {@link KernelOrder} down to this bucket. Returns the new end address. */
   keepRanked(from: Address, end: Address): Address {
     const { index, of } = this.#share;
     return this.#kernels.call.keepRanked(this.#partition, this.#table, from, end, index, of) >>> 0;

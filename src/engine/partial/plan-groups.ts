@@ -1,6 +1,6 @@
 /**
- * The groups of one map plan in the making: its tables in a thread's memory, and what was put out of there. Several plans
- * over the same rows have one each, side by side in the same kernels.
+ * The groups of one map plan during aggregation: its tables in a thread's memory, plus any spilled rows. Plans that
+ * share a scan each have their own instance, in the same kernels.
  */
 
 import { assert } from "../../base/assert.js";
@@ -27,46 +27,46 @@ import { TableRows } from "./table-rows.js";
 
 /** Whole rows of one of a plan's tables. */
 export interface RowBlock {
-  /** Its number; the groups' is 0. */
+  /** The table's index. The group table is 0. */
   readonly table: number;
   readonly rows: Uint8Array;
 }
 
-/** One of a plan's tables, which the plans that share a scan number throughout. */
+/** Identifies a table of one plan. Tables are numbered consecutively across the plans that share a scan. */
 export interface TablePlace {
   readonly grouping: PlanGroups;
   readonly table: number;
 }
 
-/** The groups of an accumulator that outgrew its memory. */
+/** The groups of an accumulator that exceeded its memory budget. */
 export interface SpilledGroups {
-  /** The groups of one range of hashes after the other; each is good until the next. */
+  /** Yields the groups one hash range at a time. Each range is valid until the next. */
   ranges(): Iterable<GroupRows>;
-  /** Where they can be put away in another order. */
+  /** Storage for spilling the groups in sort order. */
   readonly sorted: SortedGroups;
 }
 
-/** Places of slots; see GroupTable. Any odd number does where nobody chooses keys. */
+/** Seed for slot placement; see GroupTable. Any odd number works if the keys are not adversarial. */
 export const DEFAULT_SLOT_SEED = 0x9e37_79b9_7f4a_7c15n;
 
 export class PlanGroups {
   readonly plan: MapPlan;
   readonly schema: PartialSchema;
-  /** Those of the schema, the groups' first. */
+  /** The schema's tables, starting with the group table. */
   readonly tables: readonly PartialTable[];
   readonly rowLimit: RowLimit | undefined;
   readonly #kernels: Kernels;
   readonly #batch: Batch;
   readonly #groups: PartialTable;
   readonly #sides: readonly SideIndex[];
-  /** One for each side table of which not all details matter. */
+  /** Set for each side table that can be pruned. */
   readonly #pruners: readonly (DetailPruner | undefined)[];
   readonly #budget: MemoryBudget | undefined;
   readonly #spill: PartialSpill | undefined;
-  /** Whether the tables hold rows that are out of memory too, because an answer has gone through them. */
+  /** Whether the tables hold copies of spilled rows, reloaded to compute a result. */
   #isBroughtBack = false;
 
-  /** Throws a `PlanError` for what the kernels cannot compute. */
+  /** Throws a `PlanError` if the kernels do not support the plan. */
   constructor(batch: Batch, plan: MapPlan, slotSeed: bigint, budget: MemoryBudget | undefined) {
     const { kernels } = batch;
     this.#kernels = kernels;
@@ -99,7 +99,7 @@ export class PlanGroups {
     return this.#groups.groups.rowCount;
   }
 
-  /** Memory in use. */
+  /** Memory in use, in bytes. */
   get heldBytes(): number {
     return this.tables.reduce((sum, { groups }) => sum + groups.heldBytes, 0);
   }
@@ -115,7 +115,7 @@ export class PlanGroups {
     return keys.length > 0 && (rows === undefined || rows.limit === null) && this.#sides.length === 0;
   }
 
-  /** As `VertexAccumulator.feed`. */
+  /** See `VertexAccumulator.feed`. */
   feed(columns: readonly RowColumn[], rows: FedRows): void {
     const feeder = new RowFeeder(this.#batch, this.tables, this.schema, this.plan, columns);
     const onBatch = (): void => this.keepBounded();
@@ -123,12 +123,12 @@ export class PlanGroups {
     else feeder.feed(rows, onBatch);
   }
 
-  /** Before rows of sealed partials are merged. */
+  /** Call this before merging rows from sealed partials. */
   enableSlots(): void {
     this.#groups.groups.enableSlots();
   }
 
-  /** As `VertexAccumulator.rowBlocks`. */
+  /** See `VertexAccumulator.rowBlocks`. */
   *rowBlocks(): Iterable<RowBlock> {
     this.prune();
     for (const [table, { groups }] of this.tables.entries()) {
@@ -138,7 +138,7 @@ export class PlanGroups {
     }
   }
 
-  /** Drops the rows and details that are in no answer. */
+  /** Drops the rows and side-table rows that cannot affect the result. */
   prune(): void {
     this.rowLimit?.apply();
     for (const pruner of this.#pruners) pruner?.prune();
@@ -148,17 +148,17 @@ export class PlanGroups {
     return this.tables[table]?.merger.mergeTrusted(rows, () => this.keepBounded(), share) ?? 0;
   }
 
-  /** Merges the rows of a table that this process or an earlier one sealed, out of where they lie. */
+  /** Merges a table's rows directly from storage. This process or an earlier one must have sealed them. */
   mergeFrom(table: number, rows: RowSource, share: GroupShare): void {
     this.tables[table]?.merger.mergeFrom(rows, () => this.keepBounded(), share);
   }
 
-  /** As `VertexAccumulator.rowWriter`. */
+  /** See `VertexAccumulator.rowWriter`. */
   rowWriter(finish: FinishPlan, format: RowFormat): RowWriter {
     return new RowWriter(this.#kernels, this.#groups, finish, format);
   }
 
-  /** A copy of some of the groups alone, by their handles in {@link rows}; for a plan that {@link hasShares}. */
+  /** Copies the chosen groups, given their handles in {@link rows}. Requires {@link hasShares}. */
   copyRows(chosen: readonly GroupRow[]): RowBlock {
     assert(this.#sides.length === 0, "the details of the chosen groups would be missing");
     const { sealer } = this.#groups;
@@ -167,7 +167,7 @@ export class PlanGroups {
     return { table: 0, rows };
   }
 
-  /** As `VertexAccumulator.spilledRuns`. */
+  /** See `VertexAccumulator.spilledRuns`. */
   spilledRuns(): SpilledRuns | undefined {
     if (this.#spill?.isSpilled !== true) return undefined;
     if (this.#isBroughtBack) for (const { groups } of this.tables) groups.reset();
@@ -176,13 +176,13 @@ export class PlanGroups {
     return this.#spill.runs;
   }
 
-  /** Takes over what another accumulator of the same plan spilled. */
+  /** Adopts the runs that another accumulator of the same plan spilled. */
   absorbRuns(runs: SpilledRuns): void {
     assert(this.#spill !== undefined, "who spills has a budget, and all threads have one");
     this.#spill.adopt(runs);
   }
 
-  /** The tables as a partial has them, whether they are in memory or were spilled. */
+  /** Returns the tables in the form needed for sealing, whether they are in memory or spilled. */
   rangedTables(): readonly RangedTable[] {
     this.rowLimit?.apply();
     const spill = this.#spill;
@@ -194,7 +194,7 @@ export class PlanGroups {
     return this.tables.map((_, index) => spill.rangedTable(index, this.schema.groups, this.#pruners[index - 1]));
   }
 
-  /** A partial of some of the groups alone, by their handles in the latest {@link rows}. */
+  /** Seals a partial of only the chosen groups, given their handles from the latest call to {@link rows}. */
   sealRows(head: PartialHead, chosen: readonly GroupRow[]): Uint8Array {
     const details = this.#sides.map((side) =>
       chosen.flatMap((group) => {
@@ -205,13 +205,13 @@ export class PlanGroups {
     return sealChosen(head, this.tables, [chosen, ...details]);
   }
 
-  /** As `VertexAccumulator.rows`. */
+  /** See `VertexAccumulator.rows`. */
   rows(share = ALL_GROUPS): GroupRows {
     this.rowLimit?.apply();
     return new TableRows(this.#kernels, this.schema, this.#groups, this.#sides, share);
   }
 
-  /** The groups range by range, where they did not fit the memory together. */
+  /** Returns the groups range by range if they were spilled, or undefined otherwise. */
   spilledGroups(): SpilledGroups | undefined {
     const [spill, budget] = [this.#spill, this.#budget];
     if (budget === undefined || spill === undefined || this.spilledRuns() === undefined) return undefined;
@@ -229,7 +229,7 @@ export class PlanGroups {
     };
   }
 
-  /** Drops the groups, while others use the same space. */
+  /** Drops the groups without clearing the spill space, which other plans may be using. */
   empty(): void {
     for (const { groups } of this.tables) groups.reset();
     this.#spill?.forget();
@@ -244,7 +244,7 @@ export class PlanGroups {
     this.#spill?.reset();
   }
 
-  /** To be called whenever rows came in: puts out of memory what is beyond the budget. Throws a SpillError. */
+  /** Call this after adding rows. Spills if the budget is exceeded. Throws a SpillError. */
   keepBounded(): void {
     this.rowLimit?.keepBounded();
     for (const pruner of this.#pruners) pruner?.pruneGrown();
@@ -253,7 +253,7 @@ export class PlanGroups {
     this.#spill.keepBounded(Math.max(0, ...pruning));
   }
 
-  /** One for each side table of which only the number of details matters. */
+  /** Creates a counter for each side table whose rows are only counted. */
   #detailCounters(): readonly (DetailCounter | undefined)[] {
     return this.schema.sides.map((_, side) =>
       isOnlyCounted(this.schema, side)

@@ -1,7 +1,7 @@
 /**
- * The details of a side table that was spilled, brought into the order of their groups, so that a range of groups meets its
- * details. What only counts details keeps their number instead of them: ten million distinct values of one group would
- * have to be in memory together otherwise.
+ * Repartitions a spilled side table by group hash, so that a range of groups can be loaded with its side-table rows.
+ * Rows that are only counted are replaced with their count. Otherwise, a group with ten million distinct values would
+ * need all of them in memory at once.
  */
 
 import { COUNT } from "../functions/aggregates/count.js";
@@ -16,14 +16,13 @@ import { type RowSchema, rowSchema } from "./row-schema.js";
 import { SideIndex } from "./side-index.js";
 import type { RunWriter, SpilledTable } from "./spilled-table.js";
 
-/** What regrouping works with. */
 export interface RegroupContext {
   readonly kernels: Kernels;
   readonly writer: RunWriter;
   readonly groups: RowSchema;
 }
 
-/** Writes the rows that a side table has now, parted by the hashes of their groups. */
+/** Writes a side table's current rows, partitioned by group hash. */
 export class SideRegrouper {
   readonly spilled: SpilledTable;
   readonly #context: RegroupContext;
@@ -48,10 +47,10 @@ export class SideRegrouper {
   }
 }
 
-/** For each group the number of its details: a table whose rows have the group's key, and an i64 0 as the detail. */
+/** Counts the side-table rows of each group, in a table whose key is the group key plus an i64 0. */
 export class DetailCounter {
   readonly table: PartialTable;
-  /** Finds the number of a group. */
+  /** Finds a group's count. */
   readonly index: SideIndex;
   readonly #kernels: Kernels;
   readonly #probe: GroupProbe;
@@ -65,7 +64,9 @@ export class DetailCounter {
     this.#probe = new GroupProbe(kernels, groups.schema, batch);
   }
 
-  /** Counts the rows that a side table has now; none may be counted twice. After each batch `onCounted` is called. */
+  /**
+   * Counts the rows currently in a side table. Each row must be passed only once. Calls `onCounted` after each batch.
+   */
   count(side: PartialTable, onCounted: () => void): void {
     this.#probe.lookup(side, this.table.groups, (_row, count, found) => {
       this.#kernels.call.countRows(found, count, ROW.accumulators);

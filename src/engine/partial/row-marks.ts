@@ -1,19 +1,22 @@
 /**
- * Marks in a table of a sealed partial: where the groups of certain hashes begin, or their details, and the checksum of all bytes in
- * front of them. Who needs a part of the groups reads no others, and still knows that its bytes are right.
+ * Marks index a table of a sealed partial. Each holds the offset at which the rows of a hash prefix start, and the
+ * checksum of all preceding bytes. A reader can therefore read and verify one hash bucket without reading the rest.
  */
 
 import type { GroupShare } from "./group-share.js";
 
-/** Groups are marked by the first bits of their hashes. The kernels order details by as many: see assembly/side-rows.ts. */
+/**
+ * Number of leading group-hash bits that marks distinguish. The kernels sort side-table rows by the same bits: see
+ * assembly/side-rows.ts.
+ */
 const MARK_BITS = 6;
 export const MARKED_PARTS = 2 ** MARK_BITS;
 
-/** One mark in front of each part, and one behind the last. */
+/** There is one mark before each bucket and one after the last. */
 export interface RowMarks {
-  /** Bytes of the partial up to the mark. */
+  /** Byte offset of each mark in the partial. */
   readonly offsets: Float64Array;
-  /** CRC-32 of these bytes. */
+  /** CRC-32 of the bytes before each mark. */
   readonly sums: Uint32Array;
 }
 
@@ -31,7 +34,7 @@ export class RowMarker implements RowMarks {
   }
 }
 
-/** The marks around all groups of a share. */
+/** Returns the marks that enclose all groups of a hash bucket. */
 export const marksAround = ({ index, of }: GroupShare): { readonly first: number; readonly last: number } => ({
   first: Math.floor((index * MARKED_PARTS) / of),
   last: Math.ceil(((index + 1) * MARKED_PARTS) / of),

@@ -1,4 +1,7 @@
-/** Merges rows of elsewhere into a table: a copy into this thread's memory, a lookup of the keys, a merge per aggregate. */
+/**
+ * Merges external rows into a table: copies them into this thread's memory, looks up their keys, and merges each
+ * aggregate.
+ */
 
 import type { GroupTable } from "../kernels/group-table.js";
 import type { Kernels } from "../kernels/kernels.js";
@@ -27,11 +30,11 @@ export class RowMerger {
   readonly #batch: Batch;
   readonly #details: DetailGroups | undefined;
   #copied: Region;
-  /** What was merged last is of this share. */
+  /** The hash bucket of the most recent merge. */
   #share = ALL_GROUPS;
   #partitions: PartitionShare | undefined;
 
-  /** `details`: of a side table, whose rows are ordered by their groups, and are of their shares. */
+  /** `details` is set for a side table, whose rows are ordered and bucketed by their group. */
   constructor(kernels: Kernels, table: GroupTable, schema: RowSchema, batch: Batch, details?: DetailGroups) {
     this.#details = details;
     this.#kernels = kernels;
@@ -42,14 +45,14 @@ export class RowMerger {
   }
 
   /**
-   * Merges those of some whole rows that are of a share; returns how many. This process made them: they are not checked
-   * again. After each part of them `onMerged` is called.
+   * Merges the rows that are in a hash bucket and returns their count. The rows are not validated, because this process
+   * produced them. Calls `onMerged` after each block.
    */
   mergeTrusted(rows: Uint8Array, onMerged?: () => void, share = ALL_GROUPS): number {
     return this.mergeFrom(sourceOf(rows), onMerged, share);
   }
 
-  /** As {@link mergeTrusted}, of rows that are not in memory. */
+  /** Like {@link mergeTrusted}, for rows that are not in memory. */
   mergeFrom(rows: RowSource, onMerged?: () => void, share = ALL_GROUPS): number {
     let merged = 0;
     let offset = 0;
@@ -67,12 +70,14 @@ export class RowMerger {
     return merged;
   }
 
-  /** Checks every row of a table of a partial, and merges none; throws a {@link PartialError} if one is wrong. */
+  /**
+   * Validates every row in one table of a partial, without merging. Throws a {@link PartialError} if a row is invalid.
+   */
   check({ rows: bytes, rowCount }: OpenedRows): void {
     const rows = sourceOf(bytes);
     let offset = 0;
     let counted = 0;
-    // The last row of a copy stands in front of the next one, so that the order is checked across copies.
+    // Each copy starts with the last row of the previous one, so that the order is also checked across copies.
     let previousOffset = -1;
     while (offset < rows.length) {
       const from = previousOffset < 0 ? offset : previousOffset;
@@ -94,7 +99,7 @@ export class RowMerger {
     }
   }
 
-  /** Checks the rows in [start, end), the first of which was checked before if `isFirstKnown`. */
+  /** Validates the rows in [start, end). If `isFirstKnown`, the first row has already been validated. */
   #checkCopy(start: number, end: number, isFirstKnown: boolean): { last: number; end: number; count: number } {
     const { call, memory } = this.#kernels;
     const { fixedKeys, stringKeys } = this.#schema;
@@ -116,7 +121,7 @@ export class RowMerger {
     return { last, end: checkedTo, count };
   }
 
-  /** Whether a row that is not good would have fitted, so that it is wrong, not cut. */
+  /** Whether a rejected row fits in the copy, which means that it is invalid rather than truncated. */
   #isWrong(row: number, end: number): boolean {
     if (end - row < ROW.accumulators) return false;
     return row + this.#table.rowBytes(this.#kernels.memory.view.getUint32(row + ROW.keyLength, true)) <= end;
@@ -129,7 +134,7 @@ export class RowMerger {
     return { address, length };
   }
 
-  /** A row did not fit into the copy. */
+  /** Doubles the copy buffer after a row did not fit. */
   #enlarge(rows: RowSource, offset: number, length: number): void {
     if (offset + length === rows.length) throw wrongRow(offset);
     this.#copied = this.#kernels.memory.allocate(this.#copied.sizeBytes * 2);
@@ -139,7 +144,7 @@ export class RowMerger {
     const { call } = this.#kernels;
     const { probe, sources, groups } = this.#batch;
     const table = this.#table;
-    // All details are of the only share: their groups need not be found out.
+    // With a single bucket, every side-table row belongs to it, so the group keys are not needed.
     const groupKeys = share.of === 1 ? undefined : this.#groupKeys();
     const partitions = this.#partitionsOf(share);
     const { index, of } = partitions === undefined ? share : ALL_GROUPS;
@@ -157,14 +162,16 @@ export class RowMerger {
     return merged;
   }
 
-  /** Undefined for a share of groups. */
+  /** Returns undefined if the bucket is defined by group hash rather than by partition. */
   #partitionsOf(share: GroupShare): PartitionShare | undefined {
     if (share !== this.#share) this.#partitions = PartitionShare.of(this.#kernels, this.#schema, this.#table, share);
     this.#share = share;
     return this.#partitions;
   }
 
-  /** How `probeSideRows` finds the key of a detail's group, and room for it; undefined for the table of groups. */
+  /**
+   * Returns the arguments that `probeSideRows` needs to extract a row's group key, or undefined for the group table.
+   */
   #groupKeys(): GroupKeyArguments | undefined {
     return this.#details?.keysWithin(this.#copied.sizeBytes);
   }

@@ -1,24 +1,24 @@
-/** The shape of a table's rows: where in a row each accumulator lies, and where in the key bytes each key. */
+/** The layout of a table's rows: the offset of each accumulator, and the position of each key within the key bytes. */
 
 import type { Aggregate } from "../functions/aggregates/aggregate.js";
 import { ROW } from "../kernels/layout.js";
 import { PlanError } from "../operators/plan-error.js";
 import type { ValueType } from "../plan.js";
 
-/** Bits of the null mask. */
+/** Limited by the width of the null mask. */
 const MAX_KEYS = 32;
 export const FIXED_KEY_BYTES = 8;
 export const STRING_LENGTH_BYTES = 4;
 
 export interface KeyPlace {
   readonly type: ValueType;
-  /** Its number among the keys of fixed width, or among the strings. */
+  /** Index among the fixed-width keys, or among the string keys. */
   readonly index: number;
 }
 
 export interface AccumulatorPlace {
   readonly aggregate: Aggregate;
-  /** Of the argument; i64 for `count(*)`. */
+  /** i64 for `count(*)`. */
   readonly argumentType: ValueType;
   /** Offset in the row. */
   readonly offset: number;
@@ -32,7 +32,7 @@ export interface RowSchema {
   readonly accumulatorBytes: number;
 }
 
-/** Rows with keys of these types. Throws a {@link PlanError} if there are too many. */
+/** Returns the layout for the given keys and aggregates. Throws a {@link PlanError} if there are too many keys. */
 export function rowSchema(
   keyTypes: readonly ValueType[],
   aggregates: readonly Omit<AccumulatorPlace, "offset">[],
@@ -60,7 +60,7 @@ export function rowSchema(
   return { keys, fixedKeys, stringKeys, accumulators, accumulatorBytes: offset - ROW.accumulators };
 }
 
-/** Where the bytes of a key lie, relative to the row's key bytes. */
+/** The location of a key, relative to the start of the row's key bytes. */
 export interface KeyBytes {
   readonly start: number;
   readonly length: number;

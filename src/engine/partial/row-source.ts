@@ -1,10 +1,13 @@
 import type { GroupShare } from "./group-share.js";
 
-/** Rows that lie somewhere else. */
+/** Rows stored outside the kernels' memory. */
 export interface RowSource {
   readonly length: number;
-  /** Fills `target` with the bytes from `offset` on. */
+  /** Fills `target` with the bytes starting at `offset`. */
   copyTo(target: Uint8Array, offset: number): void;
-  /** Of a partial: where the rows of a table that are of a share lie, with few others. Undefined where that is not known. */
+  /**
+   * For a partial, returns a byte range that contains a table's rows in a hash bucket and few others, or undefined if
+   * unknown.
+   */
   rowsOf?(table: number, share: GroupShare): { readonly start: number; readonly length: number } | undefined;
 }

@@ -1,4 +1,4 @@
-/** All groups of a share as columns of batches, in no stated order: they are neither listed nor sorted. */
+/** Reads all groups of a hash bucket as column batches, in storage order, without building a full list or sorting. */
 
 import type { Address } from "../kernels/kernel-exports.js";
 import type { Kernels } from "../kernels/kernels.js";
@@ -11,10 +11,10 @@ import type { PartialTable } from "./partial-table.js";
 
 export class RowsAsTheyLie implements RowBatches {
   readonly #groupColumns: GroupColumns;
-  /** By their places in a row; undefined for those that nobody reads. */
+  /** Indexed by position in the row. Unused columns are undefined. */
   readonly #columns: readonly (GroupColumn | undefined)[];
   readonly #lists: Iterator<{ readonly rows: Address; readonly count: number }>;
-  /** Addresses of the rows of the batch, and how many are listed from there on. */
+  /** Points to the row addresses of the current batch. `#listed` is the number of addresses that remain from there. */
   #rows: Address = 0;
   #listed = 0;
   #count = 0;

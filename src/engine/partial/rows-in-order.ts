@@ -1,4 +1,7 @@
-/** Groups in an order as columns of batches, for windows over them: their values, those of groups nearby, and their places. */
+/**
+ * Reads sorted groups as column batches for window functions: their values, the values of neighboring groups, and their
+ * positions.
+ */
 
 import type { GroupTable } from "../kernels/group-table.js";
 import type { Address } from "../kernels/kernel-exports.js";
@@ -11,7 +14,7 @@ import type { GroupRow, OrderedColumn, OrderedColumns } from "./group-rows.js";
 import { storeOrder } from "./kernel-order.js";
 import type { PartialSchema } from "./partial-schema.js";
 
-/** Numbers of a batch, with that of the row before in front. */
+/** Size of one array of numbers for a batch, including a leading slot for the previous row. */
 const NUMBERS_BYTES = (BATCH_ROWS + 1) * 8;
 const NUMBERED = { number: 0, rank: 1, group: 2 } as const;
 const FARTHEST = 2 ** 31 - 1;
@@ -23,15 +26,15 @@ export class RowsInOrder implements RowBatches {
   readonly #columns: OrderedColumns["columns"];
   readonly #partition: Address;
   readonly #order: Address;
-  /** Their addresses. */
+  /** Points to the array of row addresses. */
   readonly #rows: Address;
   readonly #total: number;
-  /** One after the other, as in {@link NUMBERED}. */
+  /** Three consecutive arrays, in the order of {@link NUMBERED}. */
   readonly #numbers: Address;
   readonly #noNulls: Address;
-  /** Rows aside of those of the batch, by their distance. */
+  /** For each distance, the addresses of the rows at that distance from the batch's rows. */
   readonly #aside = new Map<number, Address>();
-  /** Until there are no more rows. */
+  /** Freed after the last batch. */
   readonly #regions: Region[] = [];
   #from = 0;
   #count = 0;
@@ -68,7 +71,7 @@ export class RowsInOrder implements RowBatches {
     new Uint32Array(memory.bytes.buffer, this.#rows, rows.length).set(rows);
   }
 
-  /** Undefined where the kernels cannot read a column, or a sort key is neither a key nor an accumulator. */
+  /** Returns undefined if the kernels cannot read a column, or if a sort key is neither a key nor an accumulator. */
   static of(
     kernels: Kernels,
     schema: PartialSchema,
@@ -87,7 +90,7 @@ export class RowsInOrder implements RowBatches {
 
   advance(places: readonly number[], mostTextBytes: number): { readonly rows: number; readonly textBytes: number } {
     const { call, memory } = this.#kernels;
-    // The numbers of the last row of the batch before go in front.
+    // Carry the numbers of the previous batch's last row into the leading slots.
     for (let at = this.#numbers; at < this.#numbers + 3 * NUMBERS_BYTES; at += NUMBERS_BYTES) {
       memory.bytes.copyWithin(at, at + this.#count * 8, at + this.#count * 8 + 8);
     }
@@ -113,7 +116,7 @@ export class RowsInOrder implements RowBatches {
     return fitting;
   }
 
-  /** The same plan may be answered again and again in this memory. */
+  /** Frees the buffers, because the same plan may be evaluated repeatedly in this memory. */
   #release(): void {
     for (const region of this.#regions.splice(0)) this.#kernels.memory.release(region);
     this.#groupColumns.release();
@@ -147,5 +150,5 @@ export class RowsInOrder implements RowBatches {
   }
 }
 
-/** A distance that the kernels take: none of their tables has more rows. */
+/** Clamps a distance to the range that the kernels accept. No table has more rows than that. */
 export const nearDistance = (distance: number): number => Math.max(-FARTHEST, Math.min(FARTHEST, distance));

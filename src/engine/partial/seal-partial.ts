@@ -1,4 +1,4 @@
-/** Writes the tables of a vertex as a partial: the same bytes for the same rows and contents, however they came about. */
+/** Serializes a vertex's tables as a partial. The same rows and metadata always produce the same bytes. */
 
 import { crc32 } from "node:zlib";
 import type { Digest } from "../../base/ids.js";
@@ -19,7 +19,7 @@ import type { PartialTable } from "./partial-table.js";
 import { MARKED_PARTS, RowMarker, type RowMarks } from "./row-marks.js";
 import { type Append, fillFromStart } from "./seal.js";
 
-/** What stands in front of the rows. */
+/** The data for a partial's header. */
 export interface PartialHead {
   readonly planDigest: Digest;
   readonly contents: PartialContents;
@@ -29,7 +29,7 @@ export interface Sealed {
   /** CRC-32 of all bytes. */
   readonly sum: number;
   readonly size: PartialSize;
-  /** Of each table. */
+  /** One entry per table. */
   readonly marks: readonly RowMarks[];
 }
 
@@ -90,7 +90,7 @@ export class PendingPartial {
   }
 }
 
-/** Some rows of each table. */
+/** Seals a partial that contains only the chosen rows of each table. */
 export function sealChosen(
   { planDigest, contents }: PartialHead,
   tables: readonly PartialTable[],

@@ -1,4 +1,4 @@
-/** Writes the rows of a table in canonical order: equal rows give equal bytes. */
+/** Writes a table's rows in canonical order, so that equal rows produce identical bytes. */
 
 import type { GroupTable } from "../kernels/group-table.js";
 import type { Kernels } from "../kernels/kernels.js";
@@ -13,7 +13,7 @@ import type { ListEntries } from "./spilled-table.js";
 const GATHER_BYTES = 512 * 1024;
 const PART_SHIFT = 32 - Math.log2(MARKED_PARTS);
 
-/** Takes the next bytes; they are good until it returns. */
+/** Receives the next bytes, which are valid only during the call. */
 export type Append = (bytes: Uint8Array) => void;
 
 /** Like {@link Append}, for one or more rows whose groups are in hash bucket number `bucket` of {@link MARKED_PARTS}. */
@@ -28,7 +28,7 @@ export function fillFromStart(target: Uint8Array): Append {
   };
 }
 
-/** Working memory of sealing, kept from one vertex to the next. */
+/** Sorts and writes rows. Its working memory is reused across vertices. */
 export class Sealer {
   readonly #kernels: Kernels;
   readonly #table: GroupTable;
@@ -39,7 +39,7 @@ export class Sealer {
   #scratch: Region;
   #gathered: Region;
 
-  /** `details`: of a side table, whose rows are ordered by their groups first. */
+  /** `details` is set for a side table, whose rows are ordered by group first. */
   constructor(kernels: Kernels, table: GroupTable, details?: DetailGroups) {
     this.#details = details;
     this.#kernels = kernels;
@@ -52,7 +52,7 @@ export class Sealer {
     this.#gathered = memory.allocate(GATHER_BYTES);
   }
 
-  /** Gives all rows in order, in parts that are good until the next one. */
+  /** Passes all rows to `append` in order, in blocks that are each valid until the next. */
   appendRows(append: AppendRows): void {
     const { rowCount } = this.#table;
     this.#enlarge(rowCount);
@@ -62,7 +62,7 @@ export class Sealer {
     this.#writeListed(rowCount, append);
   }
 
-  /** Lists rows by the order that a partial has them in; good until the table changes. */
+  /** Returns a function that lists rows with their canonical sort keys. It is valid until the table changes. */
   lister(): ListEntries {
     const { call } = this.#kernels;
     const { address } = this.#table;
@@ -71,13 +71,13 @@ export class Sealer {
     return (start, end, entries) => call.listSideRows(address, start, end, entries, ...groupKeys) >>> 0;
   }
 
-  /** What some rows take, by their addresses. */
+  /** Returns the total size of the rows at the given addresses. */
   bytesOf(chosen: readonly GroupRow[]): number {
     const { view } = this.#kernels.memory;
     return chosen.reduce((sum, row) => sum + this.#table.rowBytes(view.getUint32(row + ROW.keyLength, true)), 0);
   }
 
-  /** Writes some rows, by their addresses, to `rows`, which has just the room for them. */
+  /** Writes the rows at the given addresses to `rows`, which must be exactly large enough. */
   writeChosen(chosen: readonly GroupRow[], rows: Uint8Array): void {
     this.#enlarge(chosen.length);
     let top = this.#entries.address;
@@ -107,7 +107,7 @@ export class Sealer {
     }
   }
 
-  /** The number of the first sorted entry, from `from` on, that is behind a part. */
+  /** Returns the index of the first sorted entry, at or after `from`, that is past the given bucket. */
   #endOfPart(part: number, from: number, count: number): number {
     const { view } = this.#kernels.memory;
     let [low, high] = [from, count];

@@ -1,7 +1,7 @@
 /**
- * Finds the details of a group in a side table. All its rows are listed once, ordered by the address of their group's row
- * and, where the detail has a fixed width, by its value; the details of a group are then neighbours. Nothing is listed for
- * the number of details of the only group, and nothing ordered by value where numbers are all that is asked for.
+ * Finds a group's rows in a side table. The index lists all rows once, sorted by the address of their group's row and
+ * then by value if it has a fixed width, so that each group's rows are contiguous. If only counts are needed, the sort
+ * by value is skipped, and a query without group keys needs no list at all.
  */
 
 import type { Address } from "../kernels/kernel-exports.js";
@@ -13,25 +13,25 @@ import type { GroupRow } from "./group-rows.js";
 import type { PartialTable } from "./partial-table.js";
 import type { RowSchema } from "./row-schema.js";
 
-/** Digits of 11 bits in an i64, and in an address, even. */
+/** Number of 11-bit radix digits in an i64 and in an address, rounded up to an even number. */
 const VALUE_DIGITS = 6;
 const ADDRESS_DIGITS = 4;
 const ENTRY_WORDS = SORT_ENTRY_BYTES / 4;
 const ROW_WORD = 2;
 
-/** A part of the ordered list of details. */
+/** A range of the sorted list of side-table rows. */
 export interface DetailRange {
   readonly start: number;
   readonly end: number;
 }
 
-/** What is asked of a side table, and what its rows are. */
+/** Describes what a side table's rows hold and how they are used. */
 export interface SideUse {
-  /** Whether a row counts details instead of being one. */
+  /** Whether each row holds a count of values instead of a single value. */
   readonly isCounted: boolean;
-  /** Whether the number of a group's rows is all that is asked for. */
+  /** Whether only the number of rows per group is needed. */
   readonly isOnlyCounted: boolean;
-  /** Whether details may come in any order, as the registers of an estimate. */
+  /** Whether the order of the rows is irrelevant, as for the registers of a sketch. */
   readonly isUnordered?: boolean;
 }
 
@@ -47,7 +47,7 @@ export class SideIndex {
   #words: Uint32Array = new Uint32Array();
   #count = 0;
 
-  /** Its working memory is kept from one vertex to the next. */
+  /** The working memory is reused across vertices. */
   constructor(kernels: Kernels, groups: PartialTable, side: PartialTable, use: SideUse) {
     this.side = side;
     this.use = use;
@@ -60,7 +60,7 @@ export class SideIndex {
     this.#key = memory.allocate(LOAD_SLACK_BYTES);
   }
 
-  /** Lists the rows that there are now. */
+  /** Indexes the side table's current rows. */
   build(): void {
     const { memory, call } = this.#kernels;
     const { groups: table, schema } = this.side;
@@ -86,23 +86,23 @@ export class SideIndex {
     this.#words = new Uint32Array(memory.bytes.buffer, entries, this.#count * ENTRY_WORDS);
   }
 
-  /** The details of the group with this row. */
+  /** Returns the range of a group's side-table rows. */
   detailsOf(group: GroupRow): DetailRange {
     if (this.#isOfOneNumber) return { start: 0, end: this.#count };
     return { start: this.#firstFrom(group), end: this.#firstFrom(group + 1) };
   }
 
-  /** The row of a detail. */
+  /** Returns the address of the side-table row at `index`. */
   rowAt(index: number): number {
     return this.#words[index * ENTRY_WORDS + ROW_WORD] ?? 0;
   }
 
-  /** Every row is of the only group. */
+  /** Whether there is a single group and only its count is needed. */
   get #isOfOneNumber(): boolean {
     return this.use.isOnlyCounted && this.#groups.schema.keys.length === 0;
   }
 
-  /** The first entry whose group is not before an address. */
+  /** Returns the first entry whose group address is at least `group`. */
   #firstFrom(group: number): number {
     let low = 0;
     let high = this.#count;
@@ -115,5 +115,8 @@ export class SideIndex {
   }
 }
 
-/** Where in the key bytes a detail of fixed width lies; anywhere for text, whose order is not asked for. */
+/**
+ * Returns the offset of a fixed-width value in the key bytes. For strings the offset is arbitrary, because they are not
+ * sorted.
+ */
 const valueOffset = (schema: RowSchema, isText: number): number => (isText === 0 ? (schema.fixedKeys - 1) * 8 : 0);

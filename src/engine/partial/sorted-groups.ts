@@ -1,4 +1,4 @@
-/** Groups that were put out of memory in an order of their own: runs of finished rows, read again block by block. */
+/** Groups spilled in sort order, as runs of finished rows that are read back block by block. */
 
 import type { GroupTable } from "../kernels/group-table.js";
 import type { Address } from "../kernels/kernel-exports.js";
@@ -9,17 +9,17 @@ import type { SpillHandle, SpillSpace } from "../spill-space.js";
 import { FinishedReader, type FinishedSchema, finishedRow } from "./finished-rows.js";
 import type { GroupReader, GroupRow } from "./group-rows.js";
 
-/** Rows that are written at once. */
+/** Rows per write. */
 const WRITTEN_ROWS = 4096;
 const WRITTEN_BYTES = 512 * 1024;
-/** For reading all runs together, unless they are very many. */
+/** Total read buffer size for all runs. Exceeded if there are very many runs. */
 const READ_BYTES = 16 * 1024 * 1024;
 const MIN_READ_BYTES = 16 * 1024;
 const MAX_READ_BYTES = 1024 * 1024;
-/** Of the entries that the kernels list, the word that is the row's address. */
+/** Index of the word that holds the row address in a sort entry. */
 const ROW_WORD = 2;
 
-/** Rows in an order, in the space. */
+/** The location of a sorted run in the spill space. */
 interface StoredRun {
   readonly handle: SpillHandle;
   readonly position: number;
@@ -30,7 +30,7 @@ export class SortedGroups {
   readonly #kernels: Kernels;
   readonly #space: SpillSpace;
   readonly #schema: FinishedSchema;
-  /** The table of the groups; finished rows have the same head. */
+  /** The group table. Finished rows have the same header and accumulators as its rows. */
   readonly #groups: GroupTable;
   readonly #runs: StoredRun[] = [];
   #longestRowBytes = 0;
@@ -44,7 +44,7 @@ export class SortedGroups {
     this.#groups = groups;
   }
 
-  /** Puts groups away as a run in the order of `rows`. Throws a SpillError. */
+  /** Spills groups as one run, in the order of `rows`. Throws a SpillError. */
   add(groups: GroupReader, rows: readonly GroupRow[]): void {
     if (rows.length === 0) return;
     const run = { position: -1, bytes: 0 };
@@ -61,7 +61,7 @@ export class SortedGroups {
     this.#runs.push({ ...run, handle: this.#space.handle });
   }
 
-  /** The runs, to be read from their beginnings; takes the memory for it. */
+  /** Returns a reader for each run, and allocates their buffers. */
   open(): readonly RunReader[] {
     const { memory } = this.#kernels;
     const shareBytes = Math.floor(READ_BYTES / Math.max(1, this.#runs.length));
@@ -72,12 +72,12 @@ export class SortedGroups {
     );
   }
 
-  /** Reads the rows of all runs; to be made after `open`. */
+  /** Returns a reader for the rows of all runs. Call this after `open`. */
   reader(): GroupReader {
     return new FinishedReader(this.#kernels, this.#schema);
   }
 
-  /** The rows as they are, gathered by the kernels. */
+  /** Copies the rows unchanged, using the kernels. */
   #copyRows(rows: readonly GroupRow[], append: (bytes: Uint8Array) => void): void {
     const { call, memory } = this.#kernels;
     this.#entries ??= memory.allocate(WRITTEN_ROWS * SORT_ENTRY_BYTES + 4);
@@ -113,7 +113,7 @@ export class SortedGroups {
   }
 }
 
-/** Reads a run block by block. The row at its head stands in memory until it advances. */
+/** Reads a run block by block. The current row stays in memory until the reader advances. */
 export class RunReader {
   readonly #kernels: Kernels;
   readonly #space: SpillSpace;
@@ -121,12 +121,12 @@ export class RunReader {
   readonly #run: StoredRun;
   readonly #block: Region;
   #head: GroupRow | undefined;
-  /** Address behind the last whole row of the block. */
+  /** The address just past the last complete row in the block. */
   #end: Address = 0;
-  /** Bytes of the run up to there. */
+  /** Bytes of the run read up to `#end`. */
   #readBytes = 0;
 
-  /** `block` has room for the longest row. */
+  /** `block` must be large enough for the longest row. */
   constructor(kernels: Kernels, space: SpillSpace, groups: GroupTable, run: StoredRun, block: Region) {
     this.#kernels = kernels;
     this.#space = space;

@@ -1,6 +1,6 @@
 /**
- * The rows of one table that were put out of memory. They lie in runs, each of which is parted by the highest bits of an
- * order, its rows' hash: so the rows of any range of that order can be brought back from all runs without the others.
+ * The spilled rows of one table. Each run is partitioned by the top bits of the row hash, so that any hash range can be
+ * reloaded from all runs without reading the rest.
  */
 
 import type { GroupTable } from "../kernels/group-table.js";
@@ -10,27 +10,27 @@ import type { Region } from "../kernels/linear-memory.js";
 import type { SpillHandle, SpillSpace } from "../spill-space.js";
 import type { RowMerger } from "./row-merger.js";
 
-/** Parts of a run: what one pass of the radix sort tells apart. */
+/** Partitions per run, which is the fan-out of one radix sort pass. */
 export const SPILL_PARTS = 2048;
 const PART_SHIFT = 64 - 11;
-/** Rows that are ordered at once, about; the memory for it comes on top of the budget. */
+/** Approximate number of rows sorted at once. The memory for this is not counted against the budget. */
 const RUN_ROWS = 2 ** 18;
 const GATHER_BYTES = 1024 * 1024;
 
-/** A run, as threads tell each other of it. */
+/** Describes a run, in the form that is sent between threads. */
 export interface SpilledRun {
   readonly handle: SpillHandle;
-  /** Of its first byte in its space. */
+  /** Offset of the run in its spill space. */
   readonly position: number;
   readonly rowCount: number;
-  /** For each part, the bytes of the run up to its end. */
+  /** The end offset of each partition, relative to the start of the run. */
   readonly partEnds: Float64Array;
 }
 
-/** Lists {u64 order, u64 row} of the rows at [start, end); returns the address behind the last entry. */
+/** Writes a {u64 order, u64 row} entry for each row in [start, end). Returns the address just past the last entry. */
 export type ListEntries = (start: number, end: number, entries: number) => number;
 
-/** Working memory for writing runs of any table: taken when the first one is written. */
+/** Writes runs for any table. Its working memory is allocated on first use. */
 export class RunWriter {
   readonly #kernels: Kernels;
   readonly #space: SpillSpace;
@@ -45,7 +45,7 @@ export class RunWriter {
     this.#space = space;
   }
 
-  /** Writes all rows of a table, which keeps them, as runs ordered by what `list` says. Throws a SpillError. */
+  /** Writes all rows of a table as runs, in the order given by `list`. The table is unchanged. Throws a SpillError. */
   write(table: GroupTable, list: ListEntries): readonly SpilledRun[] {
     const { memory } = this.#kernels;
     this.#counters ??= memory.allocate(SORT_COUNTER_BYTES + 4);
@@ -70,7 +70,7 @@ export class RunWriter {
     return runs;
   }
 
-  /** Room for the entries of `rows` rows, twice. */
+  /** Allocates entry and scratch space for `rows` rows. */
   #listing(rows: number): { readonly entries: Region; readonly scratch: Region } {
     const sizeBytes = Math.max(rows, 1) * SORT_ENTRY_BYTES;
     const { memory } = this.#kernels;
@@ -83,7 +83,7 @@ export class RunWriter {
     const { call, memory } = this.#kernels;
     const { entries, scratch } = this.#listing(rowCount);
     const counters = this.#counters?.address ?? 0;
-    // Afterwards each counter holds the number of the entry behind its part.
+    // After this call, each counter holds the end index of its partition.
     call.scatterByDigit(entries.address, scratch.address, rowCount, PART_SHIFT, counters);
     const entryEnds = new Uint32Array(memory.bytes.slice(counters, counters + SPILL_PARTS * 4).buffer);
     const partEnds = new Float64Array(SPILL_PARTS);
@@ -109,7 +109,10 @@ export class RunWriter {
     return { handle: this.#space.handle, position: position ?? 0, rowCount, partEnds };
   }
 
-  /** Appends the rows of entries [from, end) to what is gathered, while there is room; returns where it stopped. */
+  /**
+   * Appends the rows of entries [from, end) to the gather buffer until it is full. Returns the index of the first entry
+   * not copied.
+   */
   #gather(table: GroupTable, entries: number, from: number, end: number): number {
     const { call, memory } = this.#kernels;
     const written = (this.#counters?.address ?? 0) + SORT_COUNTER_BYTES;
@@ -130,12 +133,12 @@ export class RunWriter {
   }
 }
 
-/** All runs of a table, of whichever thread. */
+/** All runs of a table, from any thread. */
 export class SpilledTable {
   readonly #space: SpillSpace;
   readonly #runs: SpilledRun[] = [];
 
-  /** `space`: any of the process. */
+  /** `space` can be any spill space of this process. */
   constructor(space: SpillSpace) {
     this.#space = space;
   }
@@ -152,7 +155,7 @@ export class SpilledTable {
     this.#runs.length = 0;
   }
 
-  /** What the rows of a part take in all runs together; the same key may be in several. */
+  /** Returns the size of a partition across all runs. A key that occurs in several runs is counted in each. */
   sizeOf(part: number): { readonly bytes: number; readonly rows: number } {
     let bytes = 0;
     let rows = 0;
@@ -164,7 +167,7 @@ export class SpilledTable {
     return { bytes, rows };
   }
 
-  /** Merges the rows of the parts [from, end) into a table. */
+  /** Merges the rows of partitions [from, end) into a table. */
   mergeParts(from: number, end: number, merger: RowMerger): void {
     for (const run of this.#runs) {
       const start = endOf(run, from - 1);

@@ -1,4 +1,4 @@
-/** {@link GroupRows} over the tables of a partial, where they lie. A row handle is its address. */
+/** Implements {@link GroupRows} directly on a partial's tables. A row handle is the row's address. */
 
 import type { Value } from "../../job/result.js";
 import type { SideRows } from "../functions/aggregates/listed-aggregate.js";
@@ -25,7 +25,7 @@ export class TableRows implements GroupRows {
   readonly #groups: PartialTable;
   readonly #results: readonly ResultPlace[];
   readonly #sides: readonly SideDetails[];
-  /** Values of listed aggregates that were asked for, by aggregate and row. */
+  /** Cached values of listed aggregates, by aggregate and row. */
   readonly #known: readonly Map<GroupRow, Value>[];
   readonly #keys: KeyReader;
   readonly #share: GroupShare;
@@ -33,7 +33,7 @@ export class TableRows implements GroupRows {
   readonly #view: DataView;
   readonly #words: Uint32Array;
 
-  /** `sides` are those of the schema, in its order. Rows that are not of the share are passed over, but for `count`. */
+  /** `sides` must be in schema order. Rows outside the hash bucket are skipped, although `count` includes them. */
   constructor(
     kernels: Kernels,
     schema: PartialSchema,
@@ -47,7 +47,7 @@ export class TableRows implements GroupRows {
     this.#share = share;
     this.#results = schema.results;
     this.#known = schema.results.map(() => new Map());
-    // First, because it may grow the memory, of which views are taken after it.
+    // Build the indexes first, because that may grow the memory and invalidate views.
     for (const side of sides) side.build();
     this.#partitions = PartitionShare.of(kernels, groups.schema, groups.groups, share);
     this.#sides = sides.map((side) => new SideDetails(kernels, side));
@@ -121,7 +121,7 @@ export class TableRows implements GroupRows {
     return new RowsAsTheyLie(this.#kernels, this.#schema, this.#groups, columns, this.#share);
   }
 
-  /** Few rows are ahead, so that these alone are looked at. */
+  /** Filters by hash bucket after applying the bound, because few rows are within the bound. */
   *#sharedOf(parts: Iterable<RankedRows>): Iterable<RankedRows> {
     const isShared = (row: GroupRow): boolean => this.#isShared(row);
     for (const { count, rowsWithinBound } of parts) {
@@ -144,7 +144,7 @@ export class TableRows implements GroupRows {
     return value === null || typeof value === "string" ? Number.NaN : Number(value);
   }
 
-  /** Computed once for each group: sorting asks for it again and again. */
+  /** Cached per group, because sorting reads the value repeatedly. */
   #listedValue(row: GroupRow, result: Extract<ResultPlace, { readonly kind: "listed" }>, aggregate: number): Value {
     const known = this.#known[aggregate]?.get(row);
     if (known !== undefined) return known;
@@ -167,7 +167,7 @@ export class TableRows implements GroupRows {
   }
 }
 
-/** The details of one group after the other. */
+/** A cursor over the side-table rows of one group at a time. */
 class SideDetails implements SideRows {
   readonly memory: DataView;
   readonly #index: SideIndex;

@@ -1,18 +1,18 @@
 /**
- * What each thread of a node is at, in a small file that outlives the process: after an unclean death of the process it
- * names the suspects. It is written before each chunk and never synced: the kernel keeps what a dead process wrote, and
- * a machine that lost power was not brought down by a chunk. Of a fixed size, so that a full disk does not hinder it.
+ * Records each thread's current chunk in a small file, which identifies the suspects after a process crash. The file is
+ * written before each chunk and never synced: the OS keeps the writes of a crashed process, and a power failure is not
+ * caused by a chunk. The file has a fixed size, so it still works on a full disk.
  */
 
 import { existsSync, openSync, readFileSync, writeFileSync, writeSync } from "node:fs";
 import type { Piece } from "./piece.js";
 
 const SLOT_BYTES = 1024;
-/** Long names are cut: the id is what counts. */
+/** Longer file names are truncated. Only the ID is needed to identify a chunk. */
 const MAX_NAME = 400;
 const NOTHING = Buffer.alloc(SLOT_BYTES);
 
-/** Where a thread writes. */
+/** The location of one thread's note. */
 export interface NoteSlot {
   readonly path: string;
   readonly slot: number;
@@ -20,11 +20,11 @@ export interface NoteSlot {
 
 export class AttemptNotes {
   readonly path: string;
-  /** What an earlier process was at when it died. */
+  /** The chunks that the previous process was scanning when it crashed. */
   readonly suspects: readonly Piece[];
   readonly #slots: number;
 
-  /** Takes over what an earlier process left. Throws an Error of the operating system when the file cannot be written. */
+  /** Loads and clears the previous process's notes. Throws a system error if the file cannot be written. */
   constructor(path: string, slots: number) {
     this.path = path;
     this.#slots = slots;
@@ -36,7 +36,7 @@ export class AttemptNotes {
     return { path: this.path, slot };
   }
 
-  /** Nobody is at anything: for a process that ends in order. */
+  /** Marks all threads as idle. Called on graceful shutdown. */
   clear(): void {
     writeFileSync(this.path, Buffer.alloc(this.#slots * SLOT_BYTES), { mode: 0o600 });
   }
@@ -55,7 +55,7 @@ function readSlots(bytes: Buffer): readonly Piece[] {
   return pieces;
 }
 
-/** Undefined for a note that was torn by the death of its writer. */
+/** Returns undefined for a torn write. */
 function parsePiece(text: string): Piece | undefined {
   try {
     const { id, file, start, end } = JSON.parse(text) as Partial<Record<keyof Piece, unknown>>;
@@ -66,7 +66,7 @@ function parsePiece(text: string): Piece | undefined {
   }
 }
 
-/** A thread's side: one write for each chunk. A note that cannot be written is none; the scan goes on. */
+/** Writes one thread's notes, one per chunk. Write errors are ignored and the scan continues. */
 export class NoteWriter {
   readonly #path: string;
   readonly #position: number;
@@ -92,7 +92,7 @@ export class NoteWriter {
       this.#descriptor ??= openSync(this.#path, "r+");
       writeSync(this.#descriptor, note, 0, SLOT_BYTES, this.#position);
     } catch {
-      // A disk that fails here, or a file that was cleaned away, costs the suspicion, not the answer.
+      // A disk error or a deleted file affects only crash attribution, not the result.
     }
   }
 }

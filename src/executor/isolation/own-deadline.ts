@@ -1,18 +1,18 @@
 /**
- * A deadline for work of the calling thread. Nobody else could end an endless loop here: V8 can, from a thread of its own,
- * also in the middle of a kernel.
+ * Enforces a deadline on the calling thread. Only V8 can interrupt an infinite loop on this thread: its watchdog runs
+ * on a separate thread and can stop execution even inside a kernel.
  */
 
 import { Script } from "node:vm";
 
-/** Where the script finds its work. A context of its own would take 2 ms to make. */
+/** Name of the global through which the script calls the work function. Creating a separate context would take 2 ms. */
 const WORK = "logmr work under a deadline";
 
-/** The call takes a tenth of a millisecond: worth it around many megabytes. */
+/** Each call costs about 0.1 ms, so it should cover many megabytes of input. */
 export class OwnDeadline {
   readonly #script = new Script(`globalThis[${JSON.stringify(WORK)}]()`);
 
-  /** Throws an Error with the code `ERR_SCRIPT_EXECUTION_TIMEOUT` in the middle of work that takes longer. */
+  /** If `work` exceeds the deadline, interrupts it and throws an Error with the code `ERR_SCRIPT_EXECUTION_TIMEOUT`. */
   run<Result>(deadlineMs: number, work: () => Result): Result {
     Reflect.set(globalThis, WORK, work);
     try {

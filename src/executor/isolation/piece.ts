@@ -1,18 +1,18 @@
-/** A piece of work as it is known across threads, processes and restarts: a chunk, and what is computed from it. */
+/** Identifies a unit of work, a chunk plus its computation, across threads, processes and restarts. */
 
 import { digestOf } from "../../base/digest.js";
 import type { ScanRange } from "../../ports/executor.js";
 
 export interface Piece {
-  /** Equal for equal bytes and an equal plan. */
+  /** The same for identical bytes and an identical plan. */
   readonly id: string;
-  /** For people: the file as clients name it, and the range of bytes in which the lines begin. */
+  /** For display: the file name that clients see, and the byte range in which the lines start. */
   readonly file: string;
   readonly start: number;
   readonly end: number;
 }
 
-/** `work` names the vertex, and with it the content and the plan. */
+/** `work` identifies the vertex, and therefore the content and the plan. */
 export const pieceOf = (work: string, { fileName: file, start, end }: ScanRange): Piece => ({
   id: digestOf(work, "\0", file, "\0", `${start}-${end}`),
   file,

@@ -1,6 +1,6 @@
 /**
- * Runs suspects alone, one at a time, each in a child process: only what ends that process convicts. A piece that was done
- * there is done; one that ended three such processes is skipped.
+ * Runs suspects one at a time, each in its own child process, so that a crash can be attributed to one chunk. A
+ * successful run yields the chunk's partial. A chunk that crashes three child processes is skipped.
  */
 
 import { type ChildProcess, fork } from "node:child_process";
@@ -29,7 +29,7 @@ interface Run {
   readonly done: (outcome: SoloOutcome) => void;
 }
 
-/** What a child's descriptor for the file is called there: after the standard ones and the channel. */
+/** The input file's descriptor number in the child. It follows the standard streams and the IPC channel. */
 const CHILD_DESCRIPTOR = 4;
 const MAX_COMPLAINT = 500;
 
@@ -62,7 +62,7 @@ export class SoloRuns {
     };
   }
 
-  /** Ends the child; nobody who waits hears more. */
+  /** Kills the child process. Pending callbacks are never called. */
   close(): void {
     this.#waiting.length = 0;
     this.#stopCurrent();
@@ -80,7 +80,7 @@ export class SoloRuns {
     const run = this.#waiting.shift();
     if (run === undefined) return;
     if (this.#book.verdictOf(run.piece.id) === "quarantined") {
-      // Convicted while it waited, for another job.
+      // Another job's run quarantined the chunk while this run was queued.
       run.done({ kind: "skipped" });
       this.#next();
       return;
@@ -127,12 +127,12 @@ export class SoloRuns {
 
 type SoloEnd =
   | { readonly reply: Extract<ThreadReply, { kind: "partial" | "failed" }> }
-  /** The process died; how, in words. */
+  /** The process died. `cause` describes how. */
   | { readonly cause: string }
-  /** There was none: nothing is known of the chunk. */
+  /** The process could not be started, which says nothing about the chunk. */
   | { readonly error: Error };
 
-/** One child process, from its start to its end. It is killed when it makes no step for too long. */
+/** Manages one child process, and kills it if it makes no progress for too long. */
 class SoloChild {
   readonly #child: ChildProcess;
   readonly #patienceMs: number;

@@ -1,6 +1,6 @@
 /**
- * One suspect alone: a process whose only thread scans one chunk, started by `solo-runs.ts`. The thread leaves the event
- * loop to notice that the parent is gone, so that nothing spins on after it.
+ * The child process that `solo-runs.ts` starts to scan one suspect chunk. The scan runs in a worker thread, which
+ * leaves the event loop free to detect the parent's exit, so that no orphan keeps running.
  */
 
 import { assert } from "../../base/assert.js";
@@ -17,7 +17,7 @@ export interface SoloRequest {
   readonly memory: ThreadMemory;
 }
 
-/** How this process ends when its thread does; any other end counts the same. */
+/** Exit code used when the worker thread exits. The parent treats every other exit the same way. */
 const THREAD_ENDED = 1;
 
 assert(process.send !== undefined, "this module runs in a child process with a channel");

@@ -1,7 +1,8 @@
 /**
- * Pieces of work that are suspected of ending the process that does them, and those that are known to. A suspect only runs
- * alone, in a child process; only deaths there count; after three of them the piece is quarantined, and skipped from then
- * on. A node keeps the book in its data directory as JSON, for its operator to read; deleting the file clears it.
+ * Tracks chunks that are suspected or known to crash the process that scans them. A suspect always runs in its own
+ * child process, and only crashes of that process count. After three crashes, the chunk is quarantined and skipped. A
+ * node stores this list as JSON in its data directory, where the operator can read it or delete it to clear the
+ * quarantine.
  */
 
 import { existsSync, readFileSync } from "node:fs";
@@ -9,17 +10,20 @@ import type { Log } from "../../ports/log.js";
 import { replaceFile } from "../../runtime/replace-file.js";
 import type { Piece } from "./piece.js";
 
-/** Deaths alone that convict. */
+/** Number of crashes in isolation after which a chunk is quarantined. */
 const DEATHS_TO_QUARANTINE = 3;
 
-/** The oldest are forgotten: a book of more pieces tells of a fault of the program, not of the input. */
+/**
+ * The oldest entries are evicted beyond this limit. So many suspects indicate a bug in the program rather than bad
+ * input.
+ */
 const MAX_ENTRIES = 1_000;
 
 interface Entry extends Piece {
   readonly deaths: number;
-  /** How the last process ended that died over it alone; empty before. */
+  /** The cause of the last crash in isolation. Empty if there has been none. */
   readonly cause: string;
-  /** Of the program that judged it: another version may do better. */
+  /** The program version that recorded the entry. Another version may not crash. */
   readonly version: string;
 }
 
@@ -27,7 +31,7 @@ export type Verdict = "sound" | "suspect" | "quarantined";
 
 export interface BookFile {
   readonly path: string;
-  /** Of this program. */
+  /** The current program version. */
   readonly version: string;
   readonly log: Pick<Log, "warn">;
 }
@@ -36,7 +40,10 @@ export class SuspectBook {
   readonly #file: BookFile | undefined;
   readonly #entries = new Map<string, Entry>();
 
-  /** Without a file the book ends with the process. A file that cannot be read, or is of another version, counts as empty. */
+  /**
+   * Without a file, entries are kept only in memory. An unreadable file, or one from another version, is treated as
+   * empty.
+   */
   constructor(file?: BookFile) {
     this.#file = file;
     this.#load();
@@ -53,13 +60,13 @@ export class SuspectBook {
     return entry.deaths >= DEATHS_TO_QUARANTINE ? "quarantined" : "suspect";
   }
 
-  /** A process ended while it did this among other things. */
+  /** Records a crash while this chunk was being scanned alongside other work. */
   suspect(piece: Piece): void {
     if (this.#entries.has(piece.id)) return;
     this.#set({ ...piece, deaths: 0, cause: "", version: this.#file?.version ?? "" });
   }
 
-  /** A process ended while it did this alone. Returns what that makes of the piece. */
+  /** Records a crash while this chunk was being scanned in isolation. Returns the new verdict. */
   diedAlone(piece: Piece, cause: string): Verdict {
     const deaths = (this.#entries.get(piece.id)?.deaths ?? 0) + 1;
     this.#set({ ...piece, deaths, cause, version: this.#file?.version ?? "" });
@@ -69,7 +76,7 @@ export class SuspectBook {
     return verdict;
   }
 
-  /** It was done: whatever ended the process was something else. */
+  /** Clears a suspect that was scanned successfully, since the crash had another cause. */
   survived(piece: Piece): void {
     if (this.#entries.delete(piece.id)) this.#save();
   }
@@ -82,7 +89,7 @@ export class SuspectBook {
     this.#save();
   }
 
-  /** An operator who has deleted the file wants the pieces tried again. */
+  /** The operator deletes the file to have the chunks retried. */
   #forgetIfCleared(): void {
     if (this.#file !== undefined && !existsSync(this.#file.path)) this.#entries.clear();
   }
@@ -93,7 +100,7 @@ export class SuspectBook {
     try {
       replaceFile(this.#file.path, `${JSON.stringify(entries, null, 2)}\n`, 0o600);
     } catch {
-      // On a full disk the book lasts as long as the process.
+      // If the disk is full, the entries are kept only in memory.
     }
   }
 

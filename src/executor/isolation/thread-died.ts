@@ -1,4 +1,4 @@
-/** The end of a thread in the middle of its work. The message says how. */
+/** Reports that a thread died during a task. The message gives the cause. */
 export class ThreadDied extends Error {
   readonly code = "thread-died";
 
