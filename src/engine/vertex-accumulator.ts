@@ -1,7 +1,7 @@
 /**
- * The value of one vertex, as a thread computes it: ranges are scanned into it, partials are merged into it, and it is
- * sealed to the bytes of the partial format or read in place. It owns its kernels' memory until the next accumulator is
- * made on them.
+ * Computes the value of one vertex on a thread. Ranges are scanned and partials are merged into it, and it is then
+ * sealed as a partial or read in place. It owns its kernels' memory until another accumulator is created on the same
+ * kernels.
  */
 
 import { assert } from "../base/assert.js";
@@ -40,13 +40,13 @@ export class VertexAccumulator implements Accumulator {
   readonly #plan: MapPlan;
   readonly #batch: Batch;
   readonly #scanner: RangeScanner;
-  /** Those of the plan, and behind them those of the plans that share its scan; equal plans have theirs in common. */
+  /** The main plan's groups, followed by those of the plans that share its scan. Identical plans share one entry. */
   readonly #groupings: readonly PlanGroups[];
-  /** Of each of the plans that share the scan. */
+  /** One entry for each plan that shares the scan. */
   readonly #also: readonly PlanGroups[];
   readonly #groups: PlanGroups;
   readonly #derived: DerivedGroups;
-  /** All tables, by the numbers that blocks, runs and partials give them. */
+  /** All tables, indexed by the table numbers used in blocks, runs and partials. */
   readonly #places: readonly TablePlace[];
   #knownDigest: Digest | undefined;
   #counters: ScanCounters = NO_COUNTERS;
@@ -54,9 +54,9 @@ export class VertexAccumulator implements Accumulator {
   #firstUnparsed: UnparsedLine | undefined;
 
   /**
-   * Takes over the memory of `kernels`: accumulators made on them before are void. `slotSeed` should be secret where
-   * others choose the keys. Groups beyond `budget` are spilled; without one, all stay in memory. Throws a `PlanError` for
-   * what the kernels cannot compute.
+   * Takes over the memory of `kernels`, which invalidates earlier accumulators on them. `slotSeed` should be secret if
+   * the keys are untrusted. Groups that exceed `budget` are spilled; without a budget, all stay in memory. Throws a
+   * `PlanError` if the kernels do not support the plan.
    */
   constructor(kernels: Kernels, plan: MapPlan, slotSeed = DEFAULT_SLOT_SEED, budget?: MemoryBudget) {
     this.#plan = plan;
@@ -77,7 +77,9 @@ export class VertexAccumulator implements Accumulator {
     this.#places = this.#groupings.flatMap((grouping) => grouping.tables.map((_, table) => ({ grouping, table })));
   }
 
-  /** Computed for who needs it: Node's hash functions take 3 ms to load, and a thread that only scans needs none. */
+  /**
+   * Computed lazily, because Node's hash functions take 3 ms to load and a thread that only scans does not need them.
+   */
   get #planDigest(): Digest {
     this.#knownDigest ??= mapPlanDigest(this.#plan);
     return this.#knownDigest;
@@ -163,7 +165,7 @@ export class VertexAccumulator implements Accumulator {
     for (const grouping of this.#groupings) grouping.enableSlots();
     for (const [index, whole] of opened.tables.entries()) {
       const { grouping, table } = this.#placeOf(index);
-      // Before anything is asked of the source: it checks that what it was asked for is read.
+      // Skip before calling `rowsOf`, because the source verifies that every requested range is read.
       if (this.#derived.has(grouping)) continue;
       for (const share of shares) {
         const { start, length } = partial.rowsOf?.(index, share) ?? whole;

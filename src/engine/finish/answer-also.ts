@@ -1,4 +1,4 @@
-/** The answers of queries that share the scan of another one. */
+/** Computes the results of queries that share another query's scan. */
 
 import { assert } from "../../base/assert.js";
 import { inMemory, type ResultTable } from "../../job/result.js";
@@ -9,14 +9,14 @@ import { answerSteps, type StepRooms } from "./answer-steps.js";
 
 export interface GroupedAnswer {
   readonly table: ResultTable;
-  /** Groups there are, before HAVING and LIMIT. */
+  /** Number of groups before HAVING and LIMIT. */
   readonly groups: number;
 }
 
-/** Plans or their answers, by their places in the `also` of the plan that was scanned. */
+/** Plans or their results, keyed by index in the scanned plan's `also` list. */
 export type ByPlace<Value> = ReadonlyMap<number, Value>;
 
-/** The accumulator has all groups of these plans. Throws what their functions throw, and a SpillError. */
+/** The accumulator must hold all groups of these plans. Throws a SpillError, or any error from the plans' functions. */
 export function answerAlso(
   plans: ByPlace<QueryPlan>,
   accumulator: SealAccumulator,
@@ -33,12 +33,15 @@ export function answerAlso(
   );
 }
 
-/** The answer of a query, and those of its `also` in their order. */
+/** The result of a query, plus the results of its `also` queries, in order. */
 export interface Answers extends Answer {
   readonly also?: readonly GroupedAnswer[];
 }
 
-/** As {@link answerAlso}, of a plan and all that share its scan. The rows of its own answer are good until the accumulator changes. */
+/**
+ * Like {@link answerAlso}, for a plan and all plans that share its scan. The main result's rows are valid until the
+ * accumulator changes.
+ */
 export function answerAll(plan: QueryPlan, accumulator: SealAccumulator, rooms: () => StepRooms): Answers {
   const also = [...answerAlso(new Map(plan.also?.entries()), accumulator, rooms).values()];
   return { ...answerSteps(plan, answerOf(plan, accumulator), rooms), also };

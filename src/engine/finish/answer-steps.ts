@@ -1,4 +1,4 @@
-/** The steps of a plan behind the first: each is a query over the rows that the one before gave, and over its windows. */
+/** Runs the later stages of a plan. Each stage is a query over the previous stage's rows and window values. */
 
 import { assert } from "../../base/assert.js";
 import type { Value } from "../../job/result.js";
@@ -9,31 +9,40 @@ import { type Answer, answerOf } from "./answer.js";
 import { withWindows } from "./window-rows.js";
 import { windowsInOrder } from "./windows-in-order.js";
 
-/** Accumulators of the steps. One is good until the next but one is begun: a step reads the rows of the one before. */
+/**
+ * Provides accumulators for the stages. The two most recent are valid, because each stage reads the rows of the
+ * previous one.
+ */
 export interface StepRooms {
-  /** For what is in memory beside them. */
+  /** Budget for data held outside the accumulators. */
   readonly memoryBytes: number;
   begin(map: MapPlan): Accumulator;
 }
 
-/** What a step gives to the next one. */
+/** The output that a stage passes to the next. */
 interface StepAnswer extends Answer {
-  /** Its rows with their windows, where the kernels compute them. */
+  /** The rows with their window values, if the kernels compute them. */
   readonly batches?: RowBatches;
 }
 
-/** Goes on from what the first step gave to the answer of the plan. Throws what its functions throw, and a SpillError. */
+/**
+ * Runs the later stages on `first` and returns the final result. Throws a SpillError, or any error from the plan's
+ * functions.
+ */
 export const answerSteps = ({ finish, steps = [] }: QueryPlan, first: Answer, rooms: () => StepRooms): Answer =>
   answerBehind(steps, windowed(finish, steps, first, rooms), rooms);
 
-/** Takes what the first part of a plan gave into the groups of its first step. */
+/** Feeds the plan's initial result into the accumulator of the first stage in `steps`. */
 export function feedFirstStep({ finish, steps = [] }: QueryPlan, first: Answer, rooms: () => StepRooms): Accumulator {
   const [next] = steps;
   assert(next !== undefined, "the plan has a step");
   return feedStep(next, windowed(finish, steps, first, rooms), rooms);
 }
 
-/** Goes on from the groups of the first of some steps. `groups`: how many there were in front of all steps. */
+/**
+ * Continues from the accumulator of the first stage in `steps`. `groups` is the number of groups that the scan
+ * produced.
+ */
 export function answerFed(
   steps: readonly RowStep[],
   accumulator: Accumulator,

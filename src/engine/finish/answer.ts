@@ -1,4 +1,4 @@
-/** From an accumulator that holds a whole job to its answer, whether its groups are in memory or were spilled. */
+/** Computes the result from an accumulator that holds a whole job, whether its groups are in memory or spilled. */
 
 import { assert } from "../../base/assert.js";
 import type { AnswerTable } from "../../job/result.js";
@@ -14,13 +14,13 @@ import type { ShownGroups } from "./windows-in-order.js";
 
 export interface Answer {
   readonly table: AnswerTable;
-  /** Groups there are, before HAVING and LIMIT. */
+  /** Number of groups before HAVING and LIMIT. */
   readonly groups: number;
-  /** Those of the table's rows, where they are in memory. */
+  /** The groups that the result rows come from, if they are in memory. */
   readonly shown?: ShownGroups;
 }
 
-/** The rows of the answer are good until the accumulator changes. Throws a SpillError. */
+/** The result rows are valid until the accumulator changes. Throws a SpillError. */
 export function answerOf(plan: QueryPlan, accumulator: FoundGroups): Answer {
   const spilled = accumulator.spilledGroups();
   if (spilled !== undefined) return answerSpilled(plan, spilled, accumulator);
@@ -30,12 +30,12 @@ export function answerOf(plan: QueryPlan, accumulator: FoundGroups): Answer {
 }
 
 /**
- * An external sort: the groups come range after range of their hash; of each the first rows are put away in order, and
- * merged when they are asked for.
+ * An external sort. The groups are loaded one hash range at a time, and the top rows of each range are spilled as a
+ * sorted run. The runs are merged lazily as the result is read.
  */
 function answerSpilled(plan: QueryPlan, { ranges, sorted }: SpilledGroups, { counters }: FoundGroups): Answer {
   const { limit, offset } = plan.finish;
-  // Windows see what a limit leaves over, which is known when all ranges are merged.
+  // Windows apply to the rows that remain after LIMIT and OFFSET, which are known only after all ranges are merged.
   const isLimited = limit !== null || offset > 0;
   let groups = 0;
   let kept = 0;
@@ -59,7 +59,10 @@ function answerSpilled(plan: QueryPlan, { ranges, sorted }: SpilledGroups, { cou
   return { table: { columns: outputColumns(plan), rows, counters }, groups };
 }
 
-/** The readers of the runs are shared: who goes on with rows that another has begun to go through would miss some. */
+/**
+ * Rejects interleaved iteration. The run readers are shared, so an iterator that resumed after another had started
+ * would miss rows.
+ */
 function oneAtATime(begin: () => Iterable<GroupRow>): () => Iterable<GroupRow> {
   let turns = 0;
   return function* () {

@@ -1,6 +1,6 @@
 /**
- * Expressions over one group, compiled once into closures: exact values for what is printed, and doubles for what only
- * has to be compared, which covers half a million groups without an object for each.
+ * Compiles expressions over a group into closures. Exact values are used for output. Doubles are used for comparisons,
+ * which handles half a million groups without allocating an object for each.
  */
 
 import { assert } from "../../base/assert.js";
@@ -10,13 +10,13 @@ import { literalValue } from "../functions/literal-value.js";
 import type { GroupReader, GroupRow } from "../partial/group-rows.js";
 import type { CallExpression, Expression } from "../plan.js";
 
-/** Where the values of a group are, or of any row. */
+/** Reads the values of a group or of any other row. */
 type ValueReader = Pick<GroupReader, "keyValue" | "aggregateValue">;
 
 export type ExactReader = (row: GroupRow) => Value;
 export type NumberReader = (row: GroupRow) => number;
 
-/** The value of `expression` for a group. */
+/** Returns a function that evaluates `expression` for a group. */
 export function exactReader(expression: Expression, rows: ValueReader): ExactReader {
   switch (expression.kind) {
     case "literal": {
@@ -48,8 +48,9 @@ function callReader(expression: CallExpression, rows: ValueReader): ExactReader 
 }
 
 /**
- * The value of `expression` as a double, NaN for NULL; undefined for text, and for what has no shortcut. Rounding keeps
- * order: where two doubles differ, the exact values differ the same way.
+ * Returns a function that evaluates `expression` as a double (NaN for NULL), or undefined for strings and for
+ * expressions with no fast path. Rounding preserves order: if two doubles differ, the exact values differ in the same
+ * direction.
  */
 export function numberReader(expression: Expression, rows: GroupReader): NumberReader | undefined {
   if (expression.type === "string") return undefined;
@@ -70,7 +71,10 @@ export function numberReader(expression: Expression, rows: GroupReader): NumberR
   }
 }
 
-/** Only monotone shortcuts: a conversion to double, and a quotient of doubles, are exactly what the function computes. */
+/**
+ * Only monotonic fast paths are allowed. A cast to double and a division of doubles give exactly the same result as the
+ * function.
+ */
 function numericCall(expression: CallExpression, rows: GroupReader): NumberReader | undefined {
   const operands = expression.arguments.map((argument) => numberReader(argument, rows));
   const [left, right] = operands;
@@ -83,7 +87,7 @@ function numericCall(expression: CallExpression, rows: GroupReader): NumberReade
 
 const EXACT_LIMIT = 2 ** 53;
 
-/** Whether a predicate is true for a group. Numbers are compared as doubles where doubles cannot err. */
+/** Returns a function that tests a predicate on a group. Numbers are compared as doubles when that is exact. */
 export function truthReader(expression: Expression, rows: GroupReader): (row: GroupRow) => boolean {
   const exact = exactReader(expression, rows);
   const fallback = (row: GroupRow): boolean => exact(row) === true;

@@ -1,7 +1,7 @@
 /**
- * The finish half of a query: from the merged groups to the table that is shown. Runs once, on the root. Groups are
- * filtered, ordered and cut as handles into the group table; values exist only for the rows that remain, and only when
- * they are asked for.
+ * The finish phase of a query, which turns the merged groups into the result table. It runs once, at the root. Groups
+ * are filtered, sorted and limited as handles into the group table. Values are built lazily, and only for the remaining
+ * rows.
  */
 
 import {
@@ -22,17 +22,17 @@ import { firstKeyRank, fullSortKeys, isOrderSeen, rankOrder, rowComparison } fro
 import { TopRows } from "./top-rows.js";
 import type { ShownGroups } from "./windows-in-order.js";
 
-/** HAVING, ORDER BY, OFFSET, LIMIT and the output columns over `rows`. `counters` are passed on. */
+/** Applies HAVING, ORDER BY, OFFSET, LIMIT and the output columns to `rows`. `counters` is passed through. */
 export function finishQuery(plan: QueryPlan, rows: GroupRows, counters: ScanCounters): ResultTable {
   return inMemory(answerQuery(plan, rows, counters));
 }
 
-/** As {@link finishQuery}; the rows of the answer are good for as long as those of `rows` are. */
+/** Like {@link finishQuery}, but the result rows are valid only as long as `rows` is. */
 export function answerQuery(plan: QueryPlan, rows: GroupRows, counters: ScanCounters): AnswerTable {
   return answerOfShown(plan, shownGroups(plan, rows), counters);
 }
 
-/** The groups that HAVING, ORDER BY, OFFSET and LIMIT leave. */
+/** Returns the groups that remain after HAVING, ORDER BY, OFFSET and LIMIT. */
 export function shownGroups(plan: QueryPlan, rows: GroupRows): ShownGroups {
   const groups = plan.map.keys.length === 0 && rows.count === 0 ? emptyGroup(plan) : rows;
   const { having, offset } = plan.finish;
@@ -54,7 +54,7 @@ function columnType({ type }: Expression): ResultColumn["type"] {
   return type === "interval" ? "i64" : type;
 }
 
-/** The output columns of the groups that `handles` gives, `length` of them. */
+/** Returns the output rows for the `length` groups that `handles` yields. */
 export function outputRows(
   plan: QueryPlan,
   groups: GroupReader,
@@ -70,7 +70,7 @@ export function outputRows(
   };
 }
 
-/** OFFSET and LIMIT together: how many groups, the first in their order, decide the answer. */
+/** Returns OFFSET plus LIMIT, which is the number of leading groups that determine the result. */
 export const rowsWanted = ({ finish }: QueryPlan): number =>
   finish.limit === null ? Number.POSITIVE_INFINITY : finish.offset + finish.limit;
 
@@ -82,7 +82,7 @@ function allRows(groups: GroupRows, holds?: (row: GroupRow) => boolean): GroupRo
   return all;
 }
 
-/** The groups that HAVING keeps, no more than are wanted; in order, if that matters. */
+/** Returns the groups that pass HAVING, up to OFFSET plus LIMIT. They are sorted if the order matters. */
 export function firstRows(plan: QueryPlan, groups: GroupRows): readonly GroupRow[] {
   const { having, limit, offset } = plan.finish;
   if (limit === null && offset === 0 && !isOrderSeen(plan)) {
@@ -112,14 +112,14 @@ interface FirstKeyRanks {
   readonly order: RankOrder;
 }
 
-/** The ranks of the first sort key, where they can be had for all groups at once. */
+/** Returns the ranks of the first sort key, if they can be computed in bulk. */
 function firstKeyRanks(key: SortKey | undefined, groups: GroupRows): FirstKeyRanks | undefined {
   if (key?.expression.kind !== "aggregate") return undefined;
   const parts = groups.rankByAggregate(key.expression.index);
   return parts === undefined ? undefined : { parts, order: rankOrder(key) };
 }
 
-/** The bound is worst at first, so that the steps begin small. */
+/** Starts with small steps, because the bound is loosest at the beginning. */
 function offerRanked({ parts, order }: FirstKeyRanks, top: TopRows, offer: (row: GroupRow) => void): void {
   let step = FIRST_STEP_ROWS;
   for (const ranked of parts) {
@@ -131,10 +131,10 @@ function offerRanked({ parts, order }: FirstKeyRanks, top: TopRows, offer: (row:
 }
 
 const FIRST_STEP_ROWS = 64;
-/** Up to here a heap finds the first groups sooner than the kernels rank all of them. */
+/** Up to this many rows, a heap finds the top groups faster than ranking all groups in the kernels. */
 const FEW_ROWS = 256;
 
-/** Without GROUP BY there is one group even if no row matched: it counts 0, and everything else is NULL. */
+/** Without GROUP BY, there is one group even if no row matched. Its counts are 0 and its other aggregates are NULL. */
 function emptyGroup(plan: QueryPlan): GroupRows {
   const { aggregates } = plan.map;
   const isCount = (aggregate: number): boolean => isCounting(aggregates[aggregate]?.function ?? "");

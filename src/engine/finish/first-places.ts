@@ -1,19 +1,22 @@
 /**
- * The first rows of each partition, where a later filter drops the others: of `QUALIFY row_number() OVER (PARTITION BY status
- * ORDER BY bytes DESC) <= 3` three rows for each status. The others are not even read.
+ * Keeps only the first rows of each partition when a later filter would drop the rest. For example, `QUALIFY
+ * row_number() OVER (PARTITION BY status ORDER BY bytes DESC) <= 3` needs three rows per status. The other rows are
+ * never materialized.
  */
 
 import type { GroupReader, GroupRow } from "../partial/group-rows.js";
 import type { Expression, QueryPlan, RowStep, WindowStep } from "../plan.js";
 import { rowComparison } from "./row-order.js";
 
-/** Functions whose value is the number of rows ahead, and one; equal rows may share it. */
+/** Functions that return 1 plus the number of preceding rows. Peers may share a value. */
 const PLACES: ReadonlySet<string> = new Set(["row_number", "rank"]);
 
-/** Functions that do not see which rows share a place in the order. */
+/** Functions whose value does not depend on which rows are peers. */
 const WITHOUT_PEERS: ReadonlySet<string> = new Set(["row_number", "lag"]);
 
-/** Without the rows whose place no filter behind the windows of the plan lets pass. `rows` are those of the plan, in order. */
+/**
+ * Drops the rows whose rank cannot pass a filter that follows the plan's windows. `rows` must be in the plan's order.
+ */
 export function withinPlaces(plan: QueryPlan, groups: GroupReader, rows: readonly GroupRow[]): readonly GroupRow[] {
   const { windows, columns } = plan.finish;
   const most = windows === undefined ? undefined : mostPlaces(windows, columns.length, plan.steps ?? []);
@@ -49,8 +52,8 @@ export function withinPlaces(plan: QueryPlan, groups: GroupReader, rows: readonl
 }
 
 /**
- * The highest place that the steps behind some windows may show; undefined for all, and where a function sees rows further on.
- * `before`: how many columns stand before those of the windows.
+ * Returns the highest rank that the later stages can let through. Returns undefined if there is no bound, or if a
+ * function looks at later rows. `before` is the number of columns that precede the window columns.
  */
 function mostPlaces({ calls }: WindowStep, before: number, steps: readonly RowStep[]): number | undefined {
   if (!calls.every(({ takesRuns }) => takesRuns)) return undefined;
@@ -76,7 +79,7 @@ const conditionsOf = (filter: Expression | null): readonly Expression[] =>
       ? []
       : [filter];
 
-/** The highest value of the fields with which `field <= 3`, `< 4` or `= 3` can be true. */
+/** Returns the highest value of the named fields that can satisfy a condition such as `field <= 3`, `< 4` or `= 3`. */
 function mostOf(condition: Expression, names: readonly string[]): number {
   if (condition.kind !== "call") return Number.POSITIVE_INFINITY;
   const [field, limit] = condition.arguments;

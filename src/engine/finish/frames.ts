@@ -1,10 +1,10 @@
-/** Which rows of a partition the frame of each row has. */
+/** Computes the window frame of each row in a partition. */
 
 import type { Value } from "../../job/result.js";
 import type { Frames } from "../functions/windows/window-function.js";
 import type { FrameBound, SortKey, WindowFrame } from "../plan.js";
 
-/** The order of a partition that frames by value go by: one key, of numbers or times. */
+/** The sort key values that a RANGE frame uses. There is a single key, which is numeric or a time. */
 export interface OrderValues {
   readonly values: readonly Value[];
   readonly key: Pick<SortKey, "descending" | "nullsFirst">;
@@ -21,7 +21,7 @@ export function framesOf(frame: WindowFrame, length: number, peers: Frames, orde
   return { starts, ends };
 }
 
-/** Where a bound of a row's frame lies: the first row in it, or the one behind the last. */
+/** Returns the position of a frame bound: the first row in the frame, or the row after the last. */
 type PlaceOfBound = (bound: FrameBound, row: number, isStart: boolean) => number;
 
 function boundPlaces(
@@ -59,7 +59,7 @@ function groupPlaces(length: number, peers: Frames): (row: number, offset: numbe
   };
 }
 
-/** Bounds move in one direction with the rows, and so do the places that they are looked for from. */
+/** Bounds only move forward as the rows advance, so each search resumes where the previous one stopped. */
 function valuePlaces(
   { values, key }: OrderValues,
   peers: Frames,
@@ -71,7 +71,7 @@ function valuePlaces(
   const direction = key.descending ? -1 : 1;
   return (row, sign, offset, isStart) => {
     const value = values[row] ?? null;
-    // NULLs are peers of each other, and near to nothing else.
+    // NULLs are peers of each other, and are not within range of any other value.
     if (value === null) return (isStart ? peers.starts[row] : peers.ends[row]) ?? row;
     const border = moved(value, sign * direction, offset);
     const side = isStart ? "start" : "end";

@@ -1,4 +1,7 @@
-/** What tells, without a look at all groups of a partial, which of them can be in an answer like the ten URLs with most bytes. */
+/**
+ * Top-k candidates identify the groups of a partial that can appear in a result such as the ten URLs with the most
+ * bytes, without examining all of its groups.
+ */
 
 import { type HashPart, LEADER_BITS, type Leaders, type LeadingOrder } from "../../job/hash-part.js";
 import type { Accumulator } from "../accumulator.js";
@@ -11,22 +14,22 @@ import { type MapPlan, mapPlanDigest, type QueryPlan, type SortKey } from "../pl
 import { numberReader } from "./evaluate.js";
 import { firstRows, rowsWanted } from "./finish-query.js";
 
-/** Of what people ask logs about, the hundredth mostly has a hundredth of what the tenth has. */
+/** Candidates per partial. In typical log queries, the 100th group has about 1% of the value of the 10th. */
 const LEADERS = 128;
 
-/** For an answer of more rows the last leader has too much. */
+/** For larger results, the last candidate's value is too high to be a useful bound. */
 const MAX_ROWS = 64;
 
-/** So many times as many leaders as the answer has rows come with their rows: the first of all are mostly among those. */
+/** Rows are included for this many candidates per result row, because the overall top groups are usually among them. */
 const ROWS_RATIO = 4;
 
-/** More would take longer to send than to ask for. */
+/** Above this size, sending the rows up front is slower than requesting them later. */
 const MAX_ROWS_BYTES = 8 * 1024;
 
-/** All partials together have of a group what each of them has, added up. */
+/** Aggregates whose total for a group is the sum of its values in each partial. */
 const ADDED: ReadonlySet<string | undefined> = new Set(["count", "sum"]);
 
-/** The aggregate of which the shown groups have most, and how many these are; undefined for plans with another order. */
+/** Returns the aggregate that a top-k query ranks by and the number of rows it needs, or undefined for other plans. */
 export function leadingOrder(plan: QueryPlan): LeadingOrder | undefined {
   const { map, finish } = plan;
   const [first] = finish.orderBy;
@@ -37,7 +40,10 @@ export function leadingOrder(plan: QueryPlan): LeadingOrder | undefined {
   return isAdded && finish.having === null && rows > 0 && rows <= MAX_ROWS ? { by, rows } : undefined;
 }
 
-/** The groups that have most of an aggregate; undefined for groups with details, and for those that did not fit the memory. */
+/**
+ * Returns the groups with the highest values of an aggregate, or undefined if the plan has side tables or the groups
+ * were spilled.
+ */
 export function leadersOf(
   accumulator: Accumulator,
   map: MapPlan,
@@ -59,7 +65,10 @@ export function leadersOf(
   return partial.length > MAX_ROWS_BYTES ? leaders : { ...leaders, rows: { count, partial } };
 }
 
-/** The same of a sealed partial, by a look at every group: for small ones. Throws a {@link PartialError} for other bytes. */
+/**
+ * Like {@link leadersOf}, for a small sealed partial. Reads every group. Throws a {@link PartialError} if the partial
+ * is invalid.
+ */
 export function leadersIn(partial: Uint8Array, map: MapPlan, by: number): Leaders | undefined {
   const { groups } = partialSchemaOf(map);
   const rows = openPartial(partial, mapPlanDigest(map), [groups]).tables[0]?.rows ?? new Uint8Array();
@@ -67,7 +76,10 @@ export function leadersIn(partial: Uint8Array, map: MapPlan, by: number): Leader
   return first && { by, groups: first.map(({ group }) => group), values: first.map(({ value }) => value) };
 }
 
-/** Groups by what they have of an aggregate, with the first {@link LEADER_BITS} bits of their hashes; undefined with details. */
+/**
+ * Returns the groups in descending order of an aggregate, each identified by the first {@link LEADER_BITS} bits of its
+ * hash. Returns undefined if the plan has side tables.
+ */
 function inOrder(
   rows: Uint8Array,
   map: MapPlan,
@@ -84,19 +96,22 @@ function inOrder(
   return all.sort((left, right) => right.value - left.value);
 }
 
-/** The first {@link LEADER_BITS} bits of the hash of a row. */
+/** Returns the first {@link LEADER_BITS} bits of a row's hash. */
 const groupAt = (rows: DataView, row: number): number =>
   rows.getUint32(row + ROW.hash + 4, true) * 2 ** 16 + rows.getUint16(row + ROW.hash + 2, true);
 
 type MergedGroups = Pick<Accumulator, "rows" | "copyRows">;
 
-/** Whether the groups that were merged for a part have all rows of its answer. */
+/** Whether the groups merged for a hash bucket include every row of its result. */
 export function isAnswered(plan: QueryPlan, accumulator: MergedGroups, { only, least }: HashPart): boolean {
   if (least === undefined) return true;
   return reaches(plan, accumulator, least) && (only !== undefined || !hasTwins(plan.map, accumulator));
 }
 
-/** Whether two groups have hashes that begin alike. Then nobody knows whether both came with the leaders of all partials. */
+/**
+ * Whether two groups have the same hash prefix. If so, there is no way to tell whether every partial's candidates
+ * included both.
+ */
 function hasTwins(map: MapPlan, accumulator: MergedGroups): boolean {
   const all: GroupRow[] = [];
   accumulator.rows().forEachRow((row) => all.push(row));
@@ -106,7 +121,7 @@ function hasTwins(map: MapPlan, accumulator: MergedGroups): boolean {
   return new Set(Array.from(places, (row) => groupAt(view, row))).size < all.length;
 }
 
-/** Whether the last row of the answer has so much of what it is ordered by. */
+/** Whether the sort value of the last result row reaches the threshold. */
 function reaches(plan: QueryPlan, accumulator: MergedGroups, least: number): boolean {
   const rows = accumulator.rows();
   const [key] = plan.finish.orderBy;
@@ -114,7 +129,7 @@ function reaches(plan: QueryPlan, accumulator: MergedGroups, least: number): boo
   return key !== undefined && last !== undefined && valueReader(key, rows)(last) >= least;
 }
 
-/** 0 for NULL, which comes last. */
+/** Reads NULL as 0, because it sorts last. */
 function valueReader({ expression }: SortKey, rows: GroupRows): (row: GroupRow) => number {
   const read = numberReader(expression, rows);
   return (row) => read?.(row) || 0;

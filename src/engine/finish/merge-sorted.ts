@@ -1,16 +1,19 @@
-/** Merges sorted runs of groups: a heap of runs, the one whose next group comes first on top. */
+/** Merges sorted runs of groups, using a min-heap of runs ordered by their next group. */
 
 import type { GroupRow } from "../partial/group-rows.js";
 
 export interface SortedRun {
-  /** Goes back to the first group. */
+  /** Returns to the first group. */
   rewind(): void;
-  /** The group that is next; undefined behind the last. Void after `advance`. */
+  /** The next group, or undefined at the end of the run. Invalid after `advance`. */
   readonly head: GroupRow | undefined;
   advance(): void;
 }
 
-/** Of the union of `runs`, in the order of `compare`, `length` groups from `offset` on. A handle is good until the next. */
+/**
+ * Merges `runs` in `compare` order and yields `length` groups, starting at `offset`. Each handle is valid until the
+ * next.
+ */
 export function* mergeSorted(
   runs: readonly SortedRun[],
   compare: (left: GroupRow, right: GroupRow) => number,

@@ -1,24 +1,24 @@
-/** Rows as lines of CSV and as lines of JSON. The kernels write the usual ones: see assembly/write-rows.ts. */
+/** Formats rows as CSV and JSON lines. The kernels handle the common cases: see assembly/write-rows.ts. */
 
 import type { ResultColumn, Value } from "../../job/result.js";
 import { jsonText, plainText } from "./cell-text.js";
 
-/** How a spreadsheet recognises a formula; a tab or line break before it does not stop it. */
+/** Matches text that a spreadsheet may treat as a formula. A leading tab or line break does not prevent that. */
 const FORMULA = /^[=+\-@\t\r\n]/;
 
-/** RFC 4180. Text that a spreadsheet would run as a formula gets an apostrophe in front. */
+/** Quotes a field per RFC 4180. Text that a spreadsheet would run as a formula is prefixed with an apostrophe. */
 function csvText(text: string): string {
   const harmless = FORMULA.test(text) ? `'${text}` : text;
   return /[",\r\n]/.test(harmless) ? `"${harmless.replaceAll('"', '""')}"` : harmless;
 }
 
-/** Readers pass over a line with nothing in it: a single empty value is written as "". */
+/** CSV readers skip blank lines, so a single empty value is written as "". */
 const csvLineOf = (cells: readonly string[]): string => `${cells.join(",") || '""'}\r\n`;
 
 export const csvHeader = (columns: readonly ResultColumn[]): string =>
   csvLineOf(columns.map(({ name }) => csvText(name)));
 
-/** NULL is empty. */
+/** NULL is written as an empty field. */
 export const csvLine = (columns: readonly ResultColumn[], row: readonly Value[]): string =>
   csvLineOf(
     columns.map(({ type }, index) => {
@@ -27,11 +27,11 @@ export const csvLine = (columns: readonly ResultColumn[], row: readonly Value[])
     }),
   );
 
-/** What stands in front of each value of an object. */
+/** Returns the text that precedes each value in a JSON object. */
 export const jsonLabels = (columns: readonly ResultColumn[]): readonly string[] =>
   columns.map(({ name }, index) => `${index === 0 ? "{" : ","}${JSON.stringify(name)}:`);
 
-/** An object without a line end; `labels` are those of {@link jsonLabels}. */
+/** Formats a row as a JSON object with no trailing newline. `labels` comes from {@link jsonLabels}. */
 export const jsonObject = (
   columns: readonly ResultColumn[],
   labels: readonly string[],

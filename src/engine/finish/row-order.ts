@@ -1,6 +1,6 @@
 /**
- * The total order of groups that a query asks for: ORDER BY, then the remaining output columns, then the keys, so that
- * the same groups always come out in the same order and LIMIT always cuts at the same place.
+ * The total order of a query's groups: ORDER BY, then the remaining output columns, then the keys. This makes the
+ * output order and the LIMIT cutoff deterministic.
  */
 
 import { canonicalJson } from "../../base/canonical-json.js";
@@ -15,7 +15,7 @@ import { exactReader, numberReader } from "./evaluate.js";
 /** Compares the exact values of two groups under one sort key. */
 type RowComparison = (left: GroupRow, right: GroupRow) => number;
 
-/** NULL goes last, whichever the direction, unless it is asked to go first. */
+/** NULL sorts last in both directions, unless NULLS FIRST is specified. */
 function compareNullable(left: Value, right: Value, key: SortKey): number {
   if (left === null || right === null) {
     const nullsLast = Number(left === null) - Number(right === null);
@@ -25,15 +25,20 @@ function compareNullable(left: Value, right: Value, key: SortKey): number {
   return key.descending ? -order : order;
 }
 
-/** Whether somebody sees in which order the rows of a plan come: who reads the answer, windows, or a step that goes by places. */
+/**
+ * Whether the order of a plan's rows is observable: in the final result, by a window, or by a stage that uses row
+ * positions.
+ */
 export function isOrderSeen({ finish, steps: [next] = [] }: QueryPlan): boolean {
   return next === undefined || finish.windows !== undefined || seesOrder(next);
 }
 
-/** Whether a step goes by the places of its rows. */
+/** Whether a stage depends on the positions of its input rows. */
 export const seesOrder = ({ map }: RowStep): boolean => readsPositions(map, partialSchemaOf(map));
 
-/** Sort keys in order, each expression once: those written, the output columns, the group keys. Single rows have their own. */
+/**
+ * Returns the distinct sort keys: ORDER BY, then the output columns, then the group keys. Row queries define their own.
+ */
 export function fullSortKeys(plan: QueryPlan): readonly SortKey[] {
   if (plan.map.rows !== undefined) return sortKeysOf(plan.map.rows);
   const columns = plan.finish.columns.map(({ expression }) => expression);
@@ -44,7 +49,7 @@ export function fullSortKeys(plan: QueryPlan): readonly SortKey[] {
   for (const key of [...plan.finish.orderBy, ...implied]) {
     const text = canonicalJson(key.expression);
     if (key.expression.kind !== "literal" && !distinct.has(text)) distinct.set(text, key);
-    // No two groups have all keys in common: nothing is left to decide.
+    // The group keys are unique, so no ties remain once all of them are included.
     if (key.expression.kind === "key" && unsorted.delete(key.expression.index) && unsorted.size === 0) break;
   }
   return [...distinct.values()];
@@ -78,7 +83,7 @@ function exactComparison(key: SortKey, rows: GroupReader): RowComparison {
   };
 }
 
-/** Negative when `left` comes first. Zero only for groups that no output tells apart. */
+/** Returns a comparator that is negative if `left` sorts first, and zero only for groups with identical output. */
 export function rowComparison(sortKeys: readonly SortKey[], rows: GroupReader): RowComparison {
   const comparisons = sortKeys.map((key) => exactComparison(key, rows));
   return (left, right) => {
@@ -91,8 +96,8 @@ export function rowComparison(sortKeys: readonly SortKey[], rows: GroupReader): 
 }
 
 /**
- * A double for each group that never contradicts the order of the first sort key: smaller comes first, equal decides
- * nothing, and neither does NaN. Undefined where the key has no such number.
+ * Returns a function that maps each group to a double consistent with the first sort key. Smaller values sort first;
+ * ties and NaN are inconclusive. Returns undefined if the key has no such mapping.
  */
 export function firstKeyRank(key: SortKey | undefined, rows: GroupReader): ((row: GroupRow) => number) | undefined {
   if (key === undefined) return undefined;
@@ -105,7 +110,10 @@ export function firstKeyRank(key: SortKey | undefined, rows: GroupReader): ((row
   };
 }
 
-/** NULLs that go last rank behind all. Among doubles they cannot be told from NaN, which has a place of its own. */
+/**
+ * NULLs that sort last get the highest rank, except for doubles: there, NULL is indistinguishable from NaN, which sorts
+ * differently.
+ */
 export function rankOrder({ expression, descending, nullsFirst }: SortKey): RankOrder {
   const isNullLast = !nullsFirst && expression.type !== "f64";
   return { sign: descending ? -1 : 1, missing: isNullLast ? Number.POSITIVE_INFINITY : Number.NaN };

@@ -1,6 +1,6 @@
 /**
- * The rows of a table as text, in the order in which they came. The kernels write them; a row with a value that they leave to
- * others, such as bytes that are no UTF-8, is written as any answer is.
+ * Formats a table's rows as text, in insertion order. The kernels do the formatting. A row with a value that they do
+ * not handle, such as invalid UTF-8, falls back to the regular result formatter.
  */
 
 import type { ResultColumn } from "../../job/result.js";
@@ -13,12 +13,12 @@ import type { FinishPlan, QueryPlan } from "../plan.js";
 import { outputColumns } from "./finish-query.js";
 import { csvHeader, csvLine, jsonLabels, jsonObject } from "./row-lines.js";
 
-/** What rows can be written as while a scan runs. */
+/** The formats in which rows can be streamed during a scan. */
 export type RowFormat = "csv" | "ndjson";
 
 const TARGET_BYTES = 1024 * 1024;
 
-/** Whether the answer is all rows as they lie in the input, so that none has to wait for another. */
+/** Whether the result is all rows in input order, so that they can be streamed. */
 export function areRowsWritable({ map, finish, steps, also, part }: QueryPlan): boolean {
   const [first] = map.rows?.orderBy ?? [];
   const isInOrder = first?.expression.kind === "key" && map.keys[first.expression.index]?.kind === "position";
@@ -40,7 +40,7 @@ export class RowWriter {
   readonly #target: number;
   #text: Region;
 
-  /** For a plan whose rows {@link areRowsWritable}. */
+  /** The plan must satisfy {@link areRowsWritable}. */
   constructor(kernels: Kernels, table: PartialTable, finish: FinishPlan, format: RowFormat) {
     this.#kernels = kernels;
     this.#table = table;
@@ -56,7 +56,7 @@ export class RowWriter {
     memory.view.setUint32(this.#order + ROW_ORDER.stringKeys, table.schema.stringKeys, true);
   }
 
-  /** What stands above the rows. */
+  /** The header line, if the format has one. */
   get header(): string {
     return this.#format === "csv" ? csvHeader(this.#columns) : "";
   }
@@ -69,12 +69,12 @@ export class RowWriter {
     return this.#table.groups.rowsBytes;
   }
 
-  /** Drops the rows, once they are written. */
+  /** Drops the rows after they have been written. */
   drop(): void {
     this.#table.groups.reset();
   }
 
-  /** The text of all rows, part by part; each is good until the next. */
+  /** Yields the text of all rows in blocks. Each block is valid until the next. */
   *texts(): Iterable<Uint8Array> {
     const { groups } = this.#table;
     for (const { start, end } of groups.blocks()) {
@@ -117,7 +117,7 @@ export class RowWriter {
     return `${jsonObject(this.#columns, jsonLabels(this.#columns), values)}\n`;
   }
 
-  /** Stores {kind, place, key, type, label, length of the label} of each. */
+  /** Stores {kind, place, key, type, label, label length} for each column, and returns the address. */
   #describeColumns(): number {
     const { memory } = this.#kernels;
     const labels =

@@ -1,12 +1,12 @@
 /**
- * The first `count` of many groups in a total order. A bounded heap keeps the best so far with its worst on top; most
- * groups are turned away by one comparison of doubles with that worst.
+ * Selects the top k groups in a total order. A bounded heap holds the best groups so far, with the worst at the root.
+ * Most groups are rejected by a single comparison of doubles with the root.
  */
 
 import type { GroupRow } from "../partial/group-rows.js";
 
 export interface RowOrder {
-  /** A double that never contradicts `compare`; see `firstKeyRank`. */
+  /** A double that is consistent with `compare`; see `firstKeyRank`. */
   readonly rank: ((row: GroupRow) => number) | undefined;
   compare(left: GroupRow, right: GroupRow): number;
 }
@@ -14,7 +14,7 @@ export interface RowOrder {
 export class TopRows {
   readonly #order: RowOrder;
   readonly #capacity: number;
-  /** A max-heap: every row comes no earlier than its children's rows. */
+  /** A max-heap: no row sorts before its children. */
   readonly #heap: GroupRow[] = [];
   #worstRank = Number.POSITIVE_INFINITY;
 
@@ -23,7 +23,7 @@ export class TopRows {
     this.#capacity = capacity;
   }
 
-  /** A group of a higher rank comes too late in any case. */
+  /** Any group with a higher rank is rejected. */
   get worstRank(): number {
     return this.#worstRank;
   }
@@ -44,7 +44,7 @@ export class TopRows {
     if (this.#heap.length === this.#capacity) this.#worstRank = this.#order.rank?.(this.#at(0)) ?? this.#worstRank;
   }
 
-  /** The kept groups, first to last. */
+  /** Returns the retained groups in order. */
   sorted(): readonly GroupRow[] {
     return [...this.#heap].sort((left, right) => this.#order.compare(left, right));
   }

@@ -1,6 +1,6 @@
 /**
- * Window functions: rows that come in the order of their partitions, and within each in its own order, get a value more for
- * each call. A partition is in memory as a whole, unless all calls can go on from what they know of the rows before.
+ * Evaluates window functions. Input rows are sorted by partition and then by the window order, and each call appends
+ * one value to each row. A whole partition is held in memory unless every call can be computed incrementally.
  */
 
 import { assert } from "../../base/assert.js";
@@ -14,13 +14,13 @@ import { framesOf } from "./frames.js";
 
 type Row = readonly Value[];
 
-/** Rows of a partition that are taken at once, where it can be taken in runs. */
+/** Rows processed at once when a partition can be computed incrementally. */
 const RUN_ROWS = 8192;
-/** What a row takes in memory, about: an array, and for each value a word, a number of its own, or the text. */
+/** Estimated memory per row: the array, plus a pointer and a boxed number or a string for each value. */
 const ROW_BYTES = 32;
 const VALUE_BYTES = 32;
 
-/** `rows` with the values of the calls behind their own. A partition may take `mostBytes` in memory. */
+/** Returns `rows` with the value of each call appended. Throws a SpillError if a partition exceeds the memory limit. */
 export function withWindows(step: WindowStep, rows: RowSequence, mostBytes: number, runRows = RUN_ROWS): RowSequence {
   const takesRuns = step.calls.every((call) => call.takesRuns);
   return {
@@ -40,7 +40,7 @@ export function withWindows(step: WindowStep, rows: RowSequence, mostBytes: numb
         }
         if (isNew) partition = new PartitionWindows(step);
         run.push(row);
-        // Rows with the same place in the order may still be very many.
+        // A peer group cannot be split, so it may still be very large.
         if (takesRuns && run.length <= runRows) continue;
         bytes += bytesOf(row);
         if (bytes > mostBytes) throw tooLarge(mostBytes);
@@ -63,7 +63,7 @@ const bytesOf = (row: Row): number =>
 const areEqual = (left: Row, right: Row, places: readonly number[]): boolean =>
   places.every((place) => Object.is(left[place], right[place]));
 
-/** The calls of a step over one partition. */
+/** Evaluates a stage's window calls over one partition. */
 class PartitionWindows {
   readonly #step: WindowStep;
   readonly #order: readonly number[];
@@ -79,7 +79,7 @@ class PartitionWindows {
     });
   }
 
-  /** Whether the order does not tell two rows apart. */
+  /** Whether two rows are equal in the window order. */
   arePeers(left: Row, right: Row): boolean {
     return areEqual(left, right, this.#order);
   }
@@ -97,7 +97,7 @@ class PartitionWindows {
     for (const [index, row] of rows.entries()) yield [...row, ...columns.map((values) => values[index] ?? null)];
   }
 
-  /** All rows are equal where there is no order. */
+  /** Without ORDER BY, all rows are peers. */
   #peersOf(rows: readonly Row[]): Frames {
     const starts = new Int32Array(rows.length);
     const ends = new Int32Array(rows.length);

@@ -1,6 +1,7 @@
 /**
- * Rows that the kernels hand to the next step, with windows that they compute: places in the partition, and values of rows a fixed
- * distance away. All other windows, and those of rows that were spilled, are computed by `window-rows.ts`.
+ * Passes rows to the next stage through the kernels, along with the window functions that they support: ranking
+ * functions, and values at a fixed offset. `window-rows.ts` computes all other windows, and all windows over spilled
+ * rows.
  */
 
 import { fieldsOfMap } from "../operators/expressions.js";
@@ -16,20 +17,23 @@ const PLACES: ReadonlyMap<string, OrderedColumn> = new Map([
   ["dense_rank", { kind: "group" }],
 ]);
 
-/** Towards which side a function looks. */
+/** The direction in which each function looks. */
 const SIDES: ReadonlyMap<string, number> = new Map([
   ["lag", -1],
   ["lead", 1],
 ]);
 
-/** The groups that a finish half shows. */
+/** The groups that the finish phase outputs. */
 export interface ShownGroups {
   readonly groups: GroupRows;
-  /** In its order; undefined for all groups, where nobody sees in which order they come. */
+  /** The groups in output order. Undefined means all groups, when their order is not observable. */
   readonly rows: readonly GroupRow[] | undefined;
 }
 
-/** The rows and the values of their windows, as the next step reads them; undefined where the kernels cannot compute them. */
+/**
+ * Returns the rows and their window values as batches for the next stage, or undefined if the kernels cannot compute
+ * them.
+ */
 export function windowsInOrder(
   { columns, windows }: FinishPlan,
   next: RowStep | undefined,
@@ -38,7 +42,10 @@ export function windowsInOrder(
   if (next === undefined || next.before !== undefined) return undefined;
   const expressions = columns.map(({ expression }) => expression);
   const read = new Set([...fieldsOfMap(next.map), TIME.name]);
-  /** Without those that nobody reads; undefined if one is missing that somebody does. */
+  /**
+   * Blanks out the columns that the next stage does not read. Returns undefined if a column that it reads is
+   * unavailable.
+   */
   const onlyRead = <Column>(known: readonly (Column | undefined)[]): readonly (Column | undefined)[] | undefined => {
     const isRead = next.columns.map(({ name }) => read.has(name));
     if (isRead.some((isWanted, place) => isWanted && known[place] === undefined)) return undefined;
