@@ -45,6 +45,11 @@ export interface ManifestFile {
   readonly encoding?: Encoding;
   /** Size at planning time. A holder with a shorter copy is not eligible. */
   readonly size: number;
+  /**
+   * Number of NUL bytes at the start of the file, which are skipped. Absent if zero. `size` includes them; all other
+   * sizes, offsets and digests refer to the bytes after them.
+   */
+  readonly holeSize?: number;
   /** Number of bytes to scan. Less than `size` if an unterminated last line is still being written. */
   readonly scanSize: number;
   /**

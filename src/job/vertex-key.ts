@@ -132,6 +132,7 @@ export class VertexKeys {
       path: file.path,
       node: file.node,
       format: formatWithin(file.format, range),
+      hole: file.holeSize,
       range: [range.start, range.end],
       content: this.#rangeDigest(file, vertex),
       generation: file.generation,

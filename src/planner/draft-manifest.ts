@@ -109,6 +109,7 @@ function manifestFile({ source, node, description }: SourceFile, spanLevel: Span
     node,
     format,
     size,
+    ...(description.holeSize !== undefined && { holeSize: description.holeSize }),
     scanSize,
     // The last record of a range can extend past the end of that range.
     sealedSize: Math.max(0, sealedSize - reachOf(format)),

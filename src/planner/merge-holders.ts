@@ -105,6 +105,7 @@ function mergeVersions(all: readonly Version[]): readonly FileDescription[] {
 function isOneFile(left: FileDescription, right: FileDescription): boolean {
   if (left.encoding !== right.encoding) return false;
   const [short, long] = left.scanSize <= right.scanSize ? [left, right] : [right, left];
+  if (short.scanSize > 0 && short.holeSize !== long.holeSize) return false;
   return short.leafDigests.every((digest, leaf) => {
     const isWholePage = short.scanSize - leaf * LEAF_BYTES >= SAMPLE_PAGE_BYTES || short.scanSize === long.scanSize;
     return !isWholePage || long.leafDigests.length === 0 || digest === long.leafDigests[leaf];

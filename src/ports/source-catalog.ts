@@ -9,6 +9,7 @@ import type { Locator } from "./executor.js";
 export interface FileDescription {
   readonly path: string;
   readonly size: number;
+  readonly holeSize?: number;
   readonly scanSize: number;
   readonly sealedSize: number;
   readonly mtimeMs: number;

@@ -213,9 +213,44 @@ const SEVERAL_INPUTS: readonly Scenario[] = [
   },
 ];
 
+/** What `copytruncate` leaves in the log of a program that was started with `>`. */
+const HOLE = "\0".repeat(300_000);
+
+const LEADING_NULS: readonly Scenario[] = [
+  {
+    name: "NUL bytes at the start of a log are skipped",
+    files: {
+      "a.log": request(200),
+      "b.log": HOLE + request(200) + request(500),
+      "c.log": `\0\0\0${request(200)}`,
+      "d.log.gz": gzipSync(HOLE + request(200)),
+      "e.log": HOLE,
+    },
+    sql: "SELECT status, count(*) AS n, max(length(_raw)) AS longest FROM '@/*' GROUP BY status ORDER BY status",
+    rows: [
+      { status: 200, n: 4, longest: request(200).length - 1 },
+      { status: 500, n: 1, longest: request(500).length - 1 },
+    ],
+  },
+  {
+    name: "a log of several ranges is read in full after its NUL bytes",
+    files: { "a.json": HOLE.repeat(5) + JSON_HEAD.repeat(20) + jsonLines({ n: 2, last: 7 }) },
+    sql: "SELECT sum(n) AS total, max(last) AS latest FROM '@/*'",
+    rows: [{ total: 3002, latest: 7 }],
+  },
+  {
+    name: "a file of unknown format after NUL bytes is named",
+    files: { "a.log": request(200), "b.log": `${HOLE}200|GET|/a|an unknown layout\n<>\n` },
+    sql: "SELECT count(*) AS n FROM '@/*' WHERE status = 200",
+    rows: [{ n: 1 }],
+    stderr: /^[^\n]*"b\.log" has no known format and is read as plain[^\n]*\n$/,
+  },
+];
+
 export const SCENARIOS: readonly Scenario[] = [
   ...KEYS_IN_ONE_SAMPLE,
   ...KEYS_IN_NO_SAMPLE,
   ...NOTES,
+  ...LEADING_NULS,
   ...SEVERAL_INPUTS,
 ];

@@ -1,7 +1,7 @@
 /** Runs each scenario locally and on a cluster, and compares rows, notes and exit codes. */
 
 import { spawnSync } from "node:child_process";
-import { mkdirSync, utimesSync, writeFileSync } from "node:fs";
+import { appendFileSync, mkdirSync, truncateSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { CLIENT_FILE, environment, eventually, type Finished, Processes, runClient } from "./node-process.js";
@@ -65,3 +65,27 @@ test.each(SCENARIOS.map((scenario, index) => [scenario.name, scenario, index] as
     expect(normalized({ ...piped, code: piped.status }, directory)).toEqual(local);
   },
 );
+
+test("a log with a hole stays correct as it grows and is truncated again", async () => {
+  const path = join(logs, "hole.json");
+  const lines = (n: number, count: number): string => `{"n":${n},"pad":"${"x".repeat(1000)}"}\n`.repeat(count);
+  const expectTotal = async (total: number): Promise<void> => {
+    const query = (from: string, ...more: readonly string[]): Promise<Finished> =>
+      runClient(["query", `SELECT sum(n) AS total FROM '${from}'`, "--output", "json", ...more]);
+    const local = await query(path);
+    expect(JSON.parse(local.stdout)).toEqual([{ total }]);
+    expect(await query("app:hole.json", "--node", node)).toEqual(local);
+  };
+  const writeAfterHole = (holeSize: number, text: string): void => {
+    writeFileSync(path, "");
+    truncateSync(path, holeSize);
+    appendFileSync(path, text);
+  };
+
+  writeAfterHole(5_000_001, lines(1, 2500));
+  await expectTotal(2500);
+  appendFileSync(path, lines(2, 1500));
+  await expectTotal(5500);
+  writeAfterHole(5_000_001 + lines(1, 4000).length, lines(3, 2500));
+  await expectTotal(7500);
+});

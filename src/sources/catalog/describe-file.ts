@@ -8,6 +8,7 @@ import type { Encoding } from "../../job/manifest.js";
 import { SAMPLE_PAGE_BYTES, samplePagesOf } from "../../job/vertex-key.js";
 import type { FileDescription, FileQuestion } from "../../ports/source-catalog.js";
 import { sampleText } from "../encodings.js";
+import { endOfHole } from "../files/leading-hole.js";
 import { isBeingWritten } from "../quiet-time.js";
 import { DirectiveCache, type WholeLines } from "./directive-cache.js";
 
@@ -25,6 +26,9 @@ export interface LocatedFile {
   /** Whether somebody may still write it. */
   readonly canGrow: boolean;
 }
+
+/** An open file, and the offset at which its text starts. */
+export type OpenText = Pick<LocatedFile, "descriptor" | "start">;
 
 interface DescribingOptions {
   readonly wallMs: number;
@@ -47,36 +51,58 @@ export const locatedFile = (descriptor: number): LocatedFile => {
 export async function describeFile(
   file: LocatedFile,
   path: string,
-  { wallMs, detail }: DescribingOptions,
+  options: DescribingOptions,
 ): Promise<FileDescription | ArchiveFound> {
   const { descriptor, start, size, mtimeMs } = file;
-  const head = Buffer.alloc(Math.min(FORMAT_SAMPLE_BYTES, size));
-  readFully(file, head, 0);
+  const head = headOf(file);
   const sample = await sampleText(path, descriptor, head, { size, sampleBytes: FORMAT_SAMPLE_BYTES, start });
   const { encoding } = sample;
   if (sample.isArchive) return { kind: "archive", encoding };
-  const format = (bytes: Uint8Array, isWhole: boolean, end?: Uint8Array): string =>
-    detectFormat({ bytes, isWhole, ...(end === undefined ? {} : { end }), referenceMs: mtimeMs }).format;
-  const digests = (bytes: number): readonly Digest[] => (detail === "names" ? [] : digestsOf(file, bytes));
   if (encoding !== undefined) {
-    // No newline of what is in it can be found without reading all of it: it counts as it is, and never as sealed.
+    // Finding the last newline would require decoding the whole file, so it is read in full and never sealed.
     const sizes = { size, scanSize: size, sealedSize: 0 };
-    const textFormat = format(sample.bytes, sample.isWhole);
-    return { path, ...sizes, mtimeMs, encoding, format: textFormat, leafDigests: digests(size) };
+    const { format } = detectFormat({ bytes: sample.bytes, isWhole: sample.isWhole, referenceMs: mtimeMs });
+    return {
+      path,
+      ...sizes,
+      mtimeMs,
+      encoding,
+      format,
+      leafDigests: options.detail === "names" ? [] : digestsOf(file, size),
+    };
   }
-  const lastNewline = endOfLastLine(file);
-  const scanSize = file.canGrow && isBeingWritten(mtimeMs, wallMs) ? lastNewline : size;
-  const isHeadWhole = scanSize <= head.length;
-  const firstFormat = format(head.subarray(0, scanSize), isHeadWhole, isHeadWhole ? undefined : endOf(file, scanSize));
+  // Archive members with NUL bytes are skipped as binary, so only whole files have holes.
+  if (head[0] !== 0 || start > 0) return { path, size, ...describeText(file, head, options) };
+  const holeSize = endOfHole(descriptor, size);
+  const text = { ...file, start: holeSize, size: size - holeSize };
+  return { path, size, holeSize, ...describeText(text, headOf(text), options) };
+}
+
+/** Describes text that needs no decoding. */
+function describeText(
+  file: LocatedFile,
+  head: Uint8Array,
+  { wallMs, detail }: DescribingOptions,
+): Omit<FileDescription, "path" | "size"> {
+  const { size, mtimeMs } = file;
+  const sealedSize = endOfLastLine(file);
+  const scanSize = file.canGrow && isBeingWritten(mtimeMs, wallMs) ? sealedSize : size;
+  const isWhole = scanSize <= head.length;
+  const sample = { bytes: head.subarray(0, scanSize), isWhole, ...(!isWhole && { end: endOf(file, scanSize) }) };
+  const { format } = detectFormat({ ...sample, referenceMs: mtimeMs });
   return {
-    path,
-    size,
     scanSize,
-    sealedSize: lastNewline,
+    sealedSize,
     mtimeMs,
-    format: detail === "names" ? firstFormat : directives.formatOf(wholeLines(file, head, lastNewline), firstFormat),
-    leafDigests: digests(scanSize),
+    format: detail === "names" ? format : directives.formatOf(wholeLines(file, head, sealedSize), format),
+    leafDigests: detail === "names" ? [] : digestsOf(file, scanSize),
   };
+}
+
+function headOf(file: LocatedFile): Uint8Array {
+  const head = Buffer.alloc(Math.min(FORMAT_SAMPLE_BYTES, file.size));
+  readFully(file, head, 0);
+  return head;
 }
 
 const directives = new DirectiveCache();
@@ -111,7 +137,7 @@ function endOfLastLine(file: LocatedFile): number {
 }
 
 /** The digests of the sampled pages of a file's first `fileBytes`. Throws when it is shorter. */
-export function digestsOf(file: Pick<LocatedFile, "descriptor" | "start">, fileBytes: number): readonly Digest[] {
+export function digestsOf(file: OpenText, fileBytes: number): readonly Digest[] {
   const page = Buffer.alloc(SAMPLE_PAGE_BYTES);
   return samplePagesOf(fileBytes).map(({ start, end }) => {
     const part = page.subarray(0, end - start);
@@ -120,11 +146,7 @@ export function digestsOf(file: Pick<LocatedFile, "descriptor" | "start">, fileB
   });
 }
 
-function readFully(
-  { descriptor, start }: Pick<LocatedFile, "descriptor" | "start">,
-  target: Uint8Array,
-  position: number,
-): void {
+function readFully({ descriptor, start }: OpenText, target: Uint8Array, position: number): void {
   for (let filled = 0; filled < target.length; ) {
     const count = readSync(descriptor, target, filled, target.length - filled, start + position + filled);
     if (count === 0) throw new RangeError(`the file ends at ${position + filled}`);

@@ -3,6 +3,7 @@
 import { Worker } from "node:worker_threads";
 import type { Digest } from "../../base/ids.js";
 import { builtFile } from "../../base/package-root.js";
+import type { OpenText } from "./describe-file.js";
 import type { DescribedDirectory, DirectoryRequest } from "./directory-source.js";
 import type { InspectorReply, InspectorRequest, MemberRequest } from "./inspector.js";
 
@@ -41,8 +42,8 @@ export class FileInspector {
    * Computes the digests of the sampled pages within `fileBytes`. Passes undefined if the file is too short or
    * unreadable.
    */
-  digests(descriptor: number, fileBytes: number, done: (digests: readonly Digest[] | undefined) => void): void {
-    this.#send<Extract<InspectorRequest, { kind: "digests" }>>({ kind: "digests", descriptor, fileBytes }, (reply) =>
+  digests(file: OpenText, fileBytes: number, done: (digests: readonly Digest[] | undefined) => void): void {
+    this.#send<Extract<InspectorRequest, { kind: "digests" }>>({ kind: "digests", file, fileBytes }, (reply) =>
       done(reply?.kind === "digests" ? reply.digests : undefined),
     );
   }

@@ -146,7 +146,7 @@ export class HeldFiles {
     const version = versionOf(file);
     const waiting = [done];
     this.#verifying.set(version, waiting);
-    this.#inspector.digests(descriptor, file.scanSize, (digests) => {
+    this.#inspector.digests({ descriptor, start: file.holeSize ?? 0 }, file.scanSize, (digests) => {
       this.#verifying.delete(version);
       const outcome = conclude(digests !== undefined && isContentOf(file, digests));
       for (const notify of waiting) notify(outcome);
@@ -161,8 +161,9 @@ export class HeldFiles {
   }
 }
 
-const openedAt = ({ encoding }: ManifestFile, path: string): OpenOutcome => ({
-  locator: fileLocator(path),
+const openedAt = ({ encoding, holeSize }: ManifestFile, path: string): OpenOutcome => ({
+  // The window has no end, so that every version of a growing file has the same locator.
+  locator: fileLocator(path, holeSize === undefined ? undefined : { start: holeSize, end: Number.MAX_SAFE_INTEGER }),
   ...(encoding === undefined ? {} : { encoding }),
 });
 

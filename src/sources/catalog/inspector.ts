@@ -12,7 +12,7 @@ import type { Encoding } from "../../job/manifest.js";
 import { Discovery } from "../discover.js";
 import { InputError } from "../input-error.js";
 import { ConfinedDirectory, type SourceScope } from "./confined-directory.js";
-import { describeFile, digestsOf, locatedFile } from "./describe-file.js";
+import { describeFile, digestsOf, locatedFile, type OpenText } from "./describe-file.js";
 import { DescriptionCache } from "./description-cache.js";
 import { type DescribedDirectory, type DirectoryRequest, describeDirectory } from "./directory-source.js";
 import { FileGenerations } from "./file-generations.js";
@@ -30,7 +30,7 @@ export type InspectorRequest = { readonly number: number } & (
   /** A member of an archive, and the digests of its first bytes. */
   | ({ readonly kind: "member"; readonly wallMs: number } & MemberRequest)
   /** Of an open descriptor's first bytes. */
-  | { readonly kind: "digests"; readonly descriptor: number; readonly fileBytes: number }
+  | { readonly kind: "digests"; readonly file: OpenText; readonly fileBytes: number }
 );
 
 /** Without a value: the file could not be read, or not so far. */
@@ -52,8 +52,7 @@ async function serve(request: InspectorRequest): Promise<InspectorReply> {
   if (kind === "describe") return { number, kind: "described", found: await describeDirectory(request, state) };
   if (kind === "member") return { number, kind, found: await findMember(request).catch(() => undefined) };
   try {
-    const file = { descriptor: request.descriptor, start: 0 };
-    return { number, kind: "digests", digests: digestsOf(file, request.fileBytes) };
+    return { number, kind: "digests", digests: digestsOf(request.file, request.fileBytes) };
   } catch {
     return { number, kind: "digests", digests: undefined };
   }

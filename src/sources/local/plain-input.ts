@@ -9,7 +9,7 @@ import { fileLocator } from "../open-reader.js";
 import type { InputFile, KnownFormat } from "./input-file.js";
 
 /** And of its end, which may show other columns. */
-const END_BYTES = 8 * 1024;
+export const END_BYTES = 8 * 1024;
 
 /** Whether there are no lines to tell a format from. */
 export const isEmptyInput = (input: InputFile): boolean =>

@@ -318,6 +318,8 @@ export interface FileDescription {
   generation: string;
   /** The other source of the node that the path links into; empty if there is none. */
   linkedSource: string;
+  /** Number of NUL bytes at the start of the file. scan_size, sealed_size and leaf_digests refer to the bytes after them. */
+  holeSize: bigint;
 }
 
 function createBaseWhoRequest(): WhoRequest {
@@ -2227,6 +2229,7 @@ function createBaseFileDescription(): FileDescription {
     note: "",
     generation: "",
     linkedSource: "",
+    holeSize: 0n,
   };
 }
 
@@ -2276,6 +2279,12 @@ export const FileDescription: MessageFns<FileDescription> = {
     }
     if (message.linkedSource !== "") {
       writer.uint32(170).string(message.linkedSource);
+    }
+    if (message.holeSize !== 0n) {
+      if (BigInt.asIntN(64, message.holeSize) !== message.holeSize) {
+        throw new globalThis.Error("value provided for field message.holeSize of type int64 too large");
+      }
+      writer.uint32(176).int64(message.holeSize);
     }
     return writer;
   },
@@ -2387,6 +2396,14 @@ export const FileDescription: MessageFns<FileDescription> = {
             }
 
             message.linkedSource = reader.string();
+            continue;
+          }
+          case 22: {
+            if (tag !== 176) {
+              break;
+            }
+
+            message.holeSize = reader.int64() as bigint;
             continue;
           }
         }

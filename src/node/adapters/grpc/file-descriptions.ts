@@ -26,6 +26,7 @@ function* messagesOf(file: FileDescription): Generator<WireDescription, void> {
     yield {
       path: file.path,
       size: BigInt(file.size),
+      holeSize: BigInt(file.holeSize ?? 0),
       scanSize: BigInt(file.scanSize),
       sealedSize: BigInt(file.sealedSize),
       mtimeMs: file.mtimeMs,
@@ -57,6 +58,7 @@ export class DescriptionJoiner {
     this.#files.set(message.path, {
       path: message.path,
       size: Number(message.size),
+      ...(message.holeSize === 0n ? {} : { holeSize: Number(message.holeSize) }),
       scanSize: Number(message.scanSize),
       sealedSize: Number(message.sealedSize),
       mtimeMs: message.mtimeMs,

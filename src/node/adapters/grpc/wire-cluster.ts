@@ -116,6 +116,6 @@ export function sourceFileToWire(file: SourceFile): WireSourceFile {
     holders: file.holders.filter(({ state }) => state !== "dead").map(({ name }) => name),
     format: file.description.format,
     shared: file.node === null,
-    tailBytes: BigInt(file.description.size - file.description.scanSize),
+    tailBytes: BigInt(file.description.size - (file.description.holeSize ?? 0) - file.description.scanSize),
   };
 }
