@@ -3,6 +3,7 @@
 import type { PlanRefusal } from "../cluster/job/job-events.js";
 import { sourcesOfQuery } from "../engine/sql/compile-query.js";
 import { nearestName } from "../engine/sql/nearest-name.js";
+import { includesSource, type Submitter } from "../job/submitter.js";
 import type { Question } from "./query-state.js";
 
 /** Each input is a separate request to the holders of its source. */
@@ -19,9 +20,16 @@ export interface SourceGlob {
 export const fromTextsOf = ({ sql, lookups = [], inputs }: Question): readonly (string | null)[] =>
   inputs ?? sourcesOfQuery(sql).filter((from) => !lookups.some(({ name }) => name === from));
 
-/** Resolves each FROM clause against the `known` sources. Throws a QueryError for a syntax error. */
-export function sourceGlobsOf(request: Question, known: readonly string[]): readonly SourceGlob[] | PlanRefusal {
-  const offered = known.length === 0 ? "this cluster offers no sources yet" : `it offers ${known.join(", ")}`;
+/**
+ * Resolves each FROM clause against the `known` sources. A refusal names only the sources that the submitter may read.
+ * Throws a QueryError for a syntax error.
+ */
+export function sourceGlobsOf(
+  request: Question & { readonly submitter?: Submitter | undefined },
+  known: readonly string[],
+): readonly SourceGlob[] | PlanRefusal {
+  const visible = known.filter((source) => includesSource(request.submitter?.sources ?? "all", source));
+  const offered = visible.length === 0 ? "this cluster offers no sources yet" : `it offers ${visible.join(", ")}`;
   if (request.inputs !== undefined && (request.inputs.length > MAX_INPUTS || sourcesOfQuery(request.sql)[0] !== null)) {
     return {
       code: "invalid-argument",
@@ -37,7 +45,7 @@ export function sourceGlobsOf(request: Question, known: readonly string[]): read
     }
     const source = from.slice(0, separator);
     if (!known.includes(source)) {
-      const nearest = nearestName(source, known);
+      const nearest = nearestName(source, visible);
       const hint = nearest === undefined ? offered : `did you mean "${nearest}"? ${offered}`;
       return { code: "source-unknown", message: `no node offers a source "${source}"; ${hint}` };
     }

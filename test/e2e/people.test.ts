@@ -73,6 +73,11 @@ describe("Once signed in", () => {
     expect(JSON.parse(listed.stdout)).toMatchObject([{ name: "web", path: "access.log" }, { name: "web" }]);
   });
 
+  test("the error for a mistyped source names only the sources that the user may read", async () => {
+    const { stderr } = await as("ada", "query", lines("ap"));
+    expect(stderr).toContain('no node offers a source "ap"; it offers web\n');
+  });
+
   test("members lists only the sources that the user may read", async () => {
     const members = JSON.parse((await as("ada", "members")).stdout) as { sources: { name: string }[] }[];
     expect(members.map(({ sources }) => sources.map(({ name }) => name))).toEqual([["web"], ["web"]]);

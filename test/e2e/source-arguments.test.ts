@@ -98,6 +98,11 @@ test("query -o writes the format of the extension, and never overwrites an input
   expect((await runClient(["report", api, "--output", "markdown"])).stdout).toMatch(/^# /);
 });
 
+test("a format name after -o is refused instead of creating a file", async () => {
+  const refused = await runClient(["query", COUNT, api, "-o", "csv"]);
+  expect(refused).toMatchObject({ code: 2, stderr: expect.stringContaining("use --output csv") });
+});
+
 test.each(["local", "cluster"])("a %s query rejects with the reason of its signal", async (kind) => {
   const controller = new AbortController();
   const reason = new Error("stopped");

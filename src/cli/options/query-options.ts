@@ -2,6 +2,7 @@
 
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { parseByteSize } from "../../base/byte-size.js";
+import { CommandError, EXIT } from "../../client/exit-codes.js";
 import { useCountriesOf } from "../../client/local/own-countries.js";
 import type { ClientOptions } from "../../client/query-client.js";
 import type { TimeFlags } from "../../client/time-range.js";
@@ -88,7 +89,10 @@ export const addOutputFileOption = (command: Command): Command =>
     .hook("preAction", (_program, action) => {
       const { o } = action.opts<QueryFlags>();
       if (o === "-") action.setOptionValue("o", undefined);
-      else if (o !== undefined) checkOutputFile(o);
+      else if (o === "md" || OUTPUT_FORMATS.some((format) => format === o)) {
+        const advice = `use --output ${o} to select the format, or -o ./${o} for a file of that name`;
+        throw new CommandError(EXIT.usage, `-o takes a file name; ${advice}`);
+      } else if (o !== undefined) checkOutputFile(o);
     });
 
 export const addNoteOptions = (command: Command): Command =>

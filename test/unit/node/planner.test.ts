@@ -209,7 +209,7 @@ describe("a plan is refused", () => {
     ["SELECT count(*) FROM logs", "invalid-argument", /FROM 'NAME:glob'.*chat, locked, mail, web/],
     ["SELECT count(*)", "invalid-argument", /FROM 'NAME:glob'/],
     ["SELECT count(*) FROM 'a.log'", "invalid-argument", /FROM 'NAME:glob'/],
-    ["SELECT count(*) FROM 'web:'", "invalid-argument", /FROM 'NAME:glob'/],
+    ["SELECT count(*) FROM ':*'", "invalid-argument", /FROM 'NAME:glob'/],
     ["SELECT count(*) FROM 'wob:*'", "source-unknown", /no node offers a source "wob"; did you mean "web"\?/],
     ["SELECT count(*) FROM 'gone:*'", "source-unknown", /it offers chat, locked, mail, web/],
     ["SELECT count(*) FROM 'locked:*'", "holders-missing", /locked:a\.log on one \(no permission\)/],
