@@ -50,9 +50,9 @@ describe("A submit", () => {
     const submit = (key: string) =>
       core.step(0, { kind: "submit", caller: 1, jobId: jobIdOf(key), clientKey: key, request: requestOf() });
     expect(kinds(submit("job"))).toEqual(["plan"]);
-    expect(outcomes(submit("other"))).toEqual([{ kind: "full", jobs: 1, most: 1 }]);
+    expect(outcomes(submit("other"))).toEqual([{ kind: "full", jobs: 1, limit: 1 }]);
     core.step(0, { kind: "planned", jobId: JOB, outcome: manifestOf([2]) });
-    expect(outcomes(submit("other"))).toEqual([{ kind: "full", jobs: 1, most: 1 }]);
+    expect(outcomes(submit("other"))).toEqual([{ kind: "full", jobs: 1, limit: 1 }]);
     core.step(0, { kind: "ask", what: "cancel", caller: 2, jobId: JOB });
     const record = core.workingRecord(JOB);
     if (record === undefined) throw new Error("the job is not known");
@@ -64,7 +64,7 @@ describe("A submit", () => {
     const core = new JobCore(viewOf("a", "a"), true, protocolWith({ maxResultBytes: 100 }));
     const submit = (maxResultBytes: number) =>
       core.step(0, { kind: "submit", caller: 1, jobId: JOB, clientKey: "job", request: requestOf({ maxResultBytes }) });
-    expect(outcomes(submit(101))).toEqual([{ kind: "result-cap", askedBytes: 101, mostBytes: 100 }]);
+    expect(outcomes(submit(101))).toEqual([{ kind: "result-cap", requestedBytes: 101, maxBytes: 100 }]);
     expect(kinds(submit(100))).toEqual(["plan"]);
     const taken = new JobCore(viewOf("a", "a b"), true, protocolWith({ maxResultBytes: 100 }));
     const request = requestOf({ maxResultBytes: 101 });
