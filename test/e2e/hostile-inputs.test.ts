@@ -201,7 +201,7 @@ describe("paths that are no logs:", () => {
     ["a missing file", "missing.log", "No such file"],
     ["a dangling link", "dangling.log", "No such file"],
     ["links in a circle", "loop-a.log", "loop-a.log"],
-    ["a pipe", "pipe", "can be read as standard input: - < "],
+    ["a pipe", "pipe", "Read a pipe as standard input: - < "],
     ["a directory without files", "empty-directory", "has no files"],
     ["a glob without files", "*.nothing", "matches no file"],
   ])("%s", (_what, name, problem) => {
@@ -249,9 +249,9 @@ describe("paths that are no logs:", () => {
 
     it.each([
       ["a file", "secret.log", "secret.log"],
-      ["a directory", "partly/locked", "partly/locked (cannot be listed: EACCES)"],
-      ["a directory within one", "partly", "partly/locked (cannot be listed: EACCES)"],
-      ["a directory that a glob reaches", "partly/**/*.log", "partly/locked (cannot be listed: EACCES)"],
+      ["a directory", "partly/locked", 'partly/locked" cannot be listed: EACCES'],
+      ["a directory within one", "partly", 'partly/locked" cannot be listed: EACCES'],
+      ["a directory that a glob reaches", "partly/**/*.log", 'partly/locked" cannot be listed: EACCES'],
     ])("%s", (_what, path, named) => {
       expectRefusal(asNobody(path), 3, at(named));
     });

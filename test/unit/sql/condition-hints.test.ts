@@ -13,7 +13,7 @@ test.each([
   ["referer = '-'", "write referer IS NULL"],
   ["referer = NULL", "write referer IS NULL"],
   ["referer <> NULL", "write referer IS NOT NULL"],
-  ["url NOT IN ('/', NULL)", "leave it out"],
+  ["url NOT IN ('/', NULL)", "remove it"],
 ])("%s has a hint", (condition, advice) => {
   const nested = `WITH t AS (SELECT count(*) FILTER (WHERE ${condition}) AS n) SELECT n FROM t WHERE n > 0`;
   for (const sql of [`SELECT url WHERE status = 200 AND (${condition})`, nested]) {

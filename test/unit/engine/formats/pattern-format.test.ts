@@ -72,7 +72,7 @@ describe("a mistake is shown at its place:", () => {
     [String.raw`(?<time>\S+`, "no closing )", 0],
     ["(?<a>.)(?<a>.)", 'a field "a" already', 7],
     ["(?<a:int>.)", 'no type is called "int"', 0],
-    [String.raw`(?<a>.)\1`, "going back to a group", 7],
+    [String.raw`(?<a>.)\1`, "backreferences are not supported", 7],
     [String.raw`\d+`, "no group has a name", 0],
     ["(?<_raw>.)", 'a field "_raw" already', 0],
   ])("%s", (pattern, problem, place) => {
