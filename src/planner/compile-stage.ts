@@ -23,10 +23,10 @@ export function compileStage(state: QueryState): Stage {
     const plan = compileQueries(state);
     return { plan: withRecordKeys(plan, state.request, distinctFormats(state, plan.from)) };
   } catch (error) {
-    const key = error instanceof QueryError ? error.column : undefined;
-    const plan = key === undefined ? undefined : planKeySearch(state, key);
-    if (key === undefined || plan === undefined) throw error;
-    return { plan, searchedKey: key };
+    if (!(error instanceof QueryError) || error.column === undefined) throw error;
+    const plan = planKeySearch(state, error.column, error.position);
+    if (plan === undefined) throw error;
+    return { plan, searchedKey: error.column };
   }
 }
 
@@ -64,6 +64,7 @@ function compileQueries(state: QueryState): QueryPlan {
     nowMs,
     lookups,
     parts: results,
+    mayBeColumn: (name, position) => planKeySearch(state, name, position) !== undefined,
     ...fieldsOf(state, null),
     ...(filesByFrom && { fieldsOf: new Map([...filesByFrom.keys()].map((from) => [from, fieldsOf(state, from)])) }),
     ...(sinceMs !== undefined && { sinceMs }),

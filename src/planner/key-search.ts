@@ -15,18 +15,23 @@ import { filesOf, hasDeclaredColumns, type QueryState, replaceFormats, unifyForm
 /** Maximum number of characters of a key that the text search matches. */
 const MAX_SUFFIX_LENGTH = 32;
 
-/** Returns the plan of the next search for `key`, or undefined if there is nowhere left to search. */
-export function planKeySearch(state: QueryState, key: string): QueryPlan | undefined {
+/**
+ * Returns the plan of the next search for the `key` at offset `position` of the query, or undefined if there is nowhere left
+ * to search.
+ */
+export function planKeySearch(state: QueryState, key: string, position: number): QueryPlan | undefined {
   if (hasDeclaredColumns(state.request) || readsUnparsed(state.request.sql)) return undefined;
-  for (const [index, from] of [...(state.filesByFrom?.keys() ?? [null])].entries()) {
+  const clauses = [...(state.filesByFrom?.keys() ?? [null])];
+  for (const [index, from] of clauses.entries()) {
     const files = [...filesOf(state, from)];
     const specs = [...new Set(files.map((file) => state.formats[file] ?? "plain"))].flatMap(
       (format) => keyedSpecOf(format) ?? [],
     );
     const isListed = specs.some(({ columns }) => columns.some((column) => isSameKey(columnName(column), key)));
     if (isListed || !files.some((file) => state.traitsOf(file).hasUnlistedKeys)) continue;
-    // Subqueries have positive IDs.
-    const [textId, exactId] = [-2 * index - 1, -2 * index - 2];
+    // Each name and FROM clause has its own pair of IDs. Subqueries have positive IDs.
+    const search = position * clauses.length + index;
+    const [textId, exactId] = [-2 * search - 1, -2 * search - 2];
     const textMatches = state.results.get(textId)?.rows.length;
     const kinds = new Set(specs.map(({ kind }) => kind));
     if (textMatches === undefined) return { ...textSearch(key, kinds), from, part: textId };

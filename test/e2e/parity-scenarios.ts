@@ -52,6 +52,19 @@ const KEYS_IN_ONE_SAMPLE: readonly Scenario[] = [
     rows: ["early", "json", "gzip", "logfmt", "docker", "cri"].map((error) => ({ error })),
   },
   {
+    name: "a late key takes precedence over an alias, and an alias without a key still works",
+    files: { "a.json": late({ n: 2, took: 7 }) },
+    sql: "SELECT n * 2 AS twice, n AS took FROM '@/*' WHERE twice > 0 AND took = 7",
+    rows: [{ twice: 4, took: 2 }],
+    onStdin: true,
+  },
+  {
+    name: "an aggregate of a late key can have the key's name",
+    files: { "a.json": late({ took: 7 }) },
+    sql: "SELECT max(took) AS took FROM '@/*'",
+    rows: [{ took: 7 }],
+  },
+  {
     name: "a late value of another type widens the column",
     files: { "a.json": jsonLines({ took: 1 }), "b.json": late({ took: 2.5 }) },
     sql: "SELECT sum(took) AS total FROM '@/*'",

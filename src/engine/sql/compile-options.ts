@@ -28,6 +28,11 @@ export interface CompileOptions {
   readonly fieldsOf?: ReadonlyMap<string | null, FieldsOfFiles>;
   /** Whether unknown names are NULL columns. Set when there are no rows to infer columns from. */
   readonly areFieldsOpen?: boolean;
+  /**
+   * Whether the files may have a column that is not in `fields`, for the name at this offset of the query. Such a name is
+   * reported as unknown instead of being resolved as an alias, because the column would take precedence.
+   */
+  readonly mayBeColumn?: (name: string, position: number) => boolean;
   /** The columns that hold a row's timestamp in some of the files. Absent if all files use the same one. */
   readonly timeColumns?: readonly string[] | undefined;
   /** Lookup tables sent with the query, by their FROM string. */

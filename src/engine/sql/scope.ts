@@ -149,4 +149,6 @@ export interface BindingContext {
   readonly budget: ExpansionBudget;
   /** A custom table for `country()`, or undefined for the built-in one. */
   readonly countries: string | undefined;
+  /** See `CompileOptions.mayBeColumn`. */
+  readonly mayBeColumn: ((name: string, position: number) => boolean) | undefined;
 }

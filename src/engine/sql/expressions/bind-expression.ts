@@ -246,9 +246,11 @@ export class ExpressionBinder implements Binder {
     const named = isKnownQualifier ? fields.get(node.name) : undefined;
     const item = isQualified ? undefined : aliases.get(node.name.toLowerCase());
     // With open columns, a name may be both an unknown field and the alias of an aggregate, which is not allowed here.
-    const isOpenField = fields.areOpen && !scope.aggregates && scope.clause !== "GROUP BY";
+    const readsRows = !scope.aggregates && scope.clause !== "GROUP BY";
+    const isOpenField = fields.areOpen && readsRows;
     const isAlias = item !== undefined && !isOpenField && !scope.within.includes(item);
     if (isAlias && (scope.aliases === "first" || named === undefined)) {
+      if (readsRows && this.context.mayBeColumn?.(node.name, node.start)) throw this.#unknownColumn(node);
       return this.bind(item.expression, { ...scope, aliases: "last", within: [...scope.within, item] });
     }
     const field = named ?? (isKnownQualifier ? fields.synonym(node.name) : undefined);

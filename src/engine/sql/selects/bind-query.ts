@@ -125,7 +125,7 @@ export class QueryBinder implements Subqueries {
   }
 
   get #context(): StatementContext {
-    const { nowMs, lookups } = this.#options;
+    const { nowMs, lookups, mayBeColumn } = this.#options;
     const [[countries] = []] = lookups?.get(OWN_COUNTRIES)?.rows ?? [];
     return {
       sql: this.#sql,
@@ -134,6 +134,7 @@ export class QueryBinder implements Subqueries {
       subqueries: this,
       budget: this.#budget,
       countries: countries?.toString(),
+      mayBeColumn,
     };
   }
 

@@ -42,7 +42,10 @@ interface BoundClauses {
 }
 
 /** The context that all SELECTs of a statement share. */
-export type StatementContext = Pick<BindingContext, "sql" | "nowMs" | "zone" | "subqueries" | "budget" | "countries">;
+export type StatementContext = Pick<
+  BindingContext,
+  "sql" | "nowMs" | "zone" | "subqueries" | "budget" | "countries" | "mayBeColumn"
+>;
 
 /** Throws a QueryError. */
 export function bindSelect(statement: StatementContext, select: SyntaxSelect, relation: Relation): BoundQuery {
