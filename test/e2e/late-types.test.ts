@@ -31,6 +31,9 @@ const QUERIES = [
 /** The query over a source of a cluster, or over the files. */
 const over = (sql: string, from: string): string => sql.replace(/( WHERE| GROUP| ORDER| LIMIT|$)/, ` FROM '${from}'$1`);
 
+/** With LIMIT, the counts in a note depend on how far the scan got before it stopped. */
+const withoutCounts = (notes: string): string => notes.replace(/\d+ values/g, "N values");
+
 async function clusterOf(size: number, logs: string): Promise<readonly NodeProcess[]> {
   const flags = ["--shared-logs", `app=${logs}`, "--threads", "1"];
   const first = await processes.node(flags);
@@ -49,7 +52,8 @@ describe.each([1, 3])("on %i nodes", (size) => {
       expect(embedded.stdout).toMatch(/^\[\n\{/);
       for (const { grpc } of nodes) {
         const answer = await runClient(["query", over(sql, "app:*"), "--output", "json", "--node", grpc]);
-        expect(answer, sql).toEqual({ code: 0, stdout: embedded.stdout, stderr: "" });
+        expect(answer, sql).toMatchObject({ code: 0, stdout: embedded.stdout });
+        expect(withoutCounts(answer.stderr), sql).toBe(withoutCounts(embedded.stderr));
       }
     }
   });
