@@ -18,7 +18,8 @@ export default defineConfig({
     exclude: suite === "slow" ? QUICK : [],
     setupFiles: ["test/seed-properties.ts"],
     pool: "forks",
-    maxWorkers: 2,
+    // The slow suite spends much of its time waiting for nodes.
+    maxWorkers: suite === "slow" ? 3 : 2,
     // On a busy machine, tests that restart nodes repeatedly take minutes.
     testTimeout: 300_000,
     hookTimeout: 300_000,

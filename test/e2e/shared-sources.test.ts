@@ -25,7 +25,7 @@ test("A shared source gives the same answer at every node, though one of them ha
       return seen.filter(({ state }) => state === "alive").length === 3 ? { found: true, seen } : { seen };
     });
     const sql = "SELECT count(*) AS n FROM 'app:*.log'";
-    expect(await runClient(["query", sql, "--node", grpc, "--output", "json"])).toEqual({
+    expect(await runClient(["query", sql, "--format", "plain", "--node", grpc, "--output", "json"])).toEqual({
       code: 0,
       stdout: expect.stringContaining('"n":10'),
       stderr: 'logmr: two lacks 2 files of "app" that others have: is it mounted?\n',
@@ -85,7 +85,8 @@ test("A node that is not asked for the files of a shared source says that it has
   rmSync(logOf(other));
   const note = `logmr: "copy" on ${other} has other files than on the nodes that were asked: is it mounted?\n`;
   await untilNoted(note);
-  expect(await runClient(["query", "SELECT count(*) AS n FROM 'copy:*.log'", "--node", grpc])).toEqual({
+  const sql = "SELECT count(*) AS n FROM 'copy:*.log'";
+  expect(await runClient(["query", sql, "--format", "plain", "--node", grpc])).toEqual({
     code: 0,
     stdout: '{"n":5}\n',
     stderr: note,
