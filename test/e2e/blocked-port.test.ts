@@ -50,7 +50,16 @@ test("A gRPC port that others cannot reach is named by the members, and no longe
   const health = await fetch(`http://127.0.1.2:${portOf(second.http)}/healthz`);
   expect(await health.text()).toBe(`ok\n${complaint.slice("second: ".length)}\n`);
   const ask = async () =>
-    await runClient(["query", "SELECT count(*) AS n FROM 'web:*.log'", "--node", first.grpc, "--output", "json"]);
+    await runClient([
+      "query",
+      "SELECT count(*) AS n FROM 'web:*.log'",
+      "--format",
+      "plain",
+      "--node",
+      first.grpc,
+      "--output",
+      "json",
+    ]);
   const without = await ask();
   expect([without.code, JSON.parse(without.stdout)]).toEqual([0, [{ n: 10 }]]);
   expect(without.stderr).toContain(`second is new, and nobody has reached ${second.grpc} yet: "web" on it is left out`);

@@ -51,7 +51,7 @@ test("A gRPC server that is no node is unreachable as one", async () => {
   const asking = new NodeClient(`127.0.0.1:${await listenOn(stranger)}`);
   await expect(asking.members()).rejects.toMatchObject({
     code: "unreachable",
-    message: expect.stringContaining("no logmr node"),
+    message: expect.stringContaining("not a logmr node"),
   });
   asking.close();
   stranger.forceShutdown();
