@@ -43,7 +43,7 @@ test("A node that is told to join another cluster stays in its own, and says how
   await untilSeen(wrong, ["db-1", "db-2"]);
   const log = await eventually(async () => {
     const seen = wrong.log();
-    return seen.includes("take it out of --join") ? { found: seen, seen } : { seen };
+    return seen.includes("remove it from --join") ? { found: seen, seen } : { seen };
   });
   expect(log).toMatch(/127\.0\.0\.1:\d+ belongs to cluster a{20}, but this node belongs to d{20}; .*--new-identity/);
   expect(await namesAt(web)).toEqual(["web-1"]);

@@ -154,7 +154,7 @@ async function runPass(options: LocalQueryOptions, attempt: Attempt, pool: Embed
     stats: written === 0 ? job.stats : { ...job.stats, groups: written },
     notes: [...missing.reasons, ...attempt.notes, ...planner.notes(counters)],
     leftOut: map.ofUnparsed ? undefined : leftOutOf(counters, pool.firstUnparsed ?? planner.firstUnparsed, inputs),
-    patterns: inputPatterns(options),
+    patterns: options.inputs === undefined ? inputPatterns(options) : options.files,
     paths: inputs.map(({ path }) => path),
     isWritten: written > 0,
     formatAt: (index) => ({ format: planner.formats[index] ?? "plain", reason: planner.reasonOf(index) }),
