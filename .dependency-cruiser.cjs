@@ -5,7 +5,7 @@ const LAYERS = [
   ["base", "generated"],
   ["job"],
   ["engine", "cluster"],
-  ["ports"],
+  ["ports", "analysis"],
   ["runtime"],
   ["sources"],
   ["planner"],

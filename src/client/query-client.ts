@@ -3,6 +3,7 @@
  * depend on whether it reads local files (`local/`) or a cluster's sources (`remote/`).
  */
 
+import type { AnalysisRequest, AnalysisResult } from "../analysis/run-query.js";
 import type { RowFormat } from "../engine/front/execution.js";
 import type { CanonicalOrigins, FieldExample } from "../engine/front/formats.js";
 import type { JobPriority, Seek } from "../job/request.js";
@@ -82,10 +83,7 @@ export interface TimeRange {
   readonly seek?: Seek;
 }
 
-export interface QueryRequest extends TimeRange {
-  readonly sql: string;
-  /** More aggregate queries to compute in the same scan. Each reads `FROM logs`. */
-  readonly also?: readonly string[];
+export interface QueryRequest extends AnalysisRequest, TimeRange {
   /**
    * Cancels the query, which then rejects with the signal's reason. A local scan occupies the calling thread, so abort it
    * from `onProgress`, or run it in a child process as the library does.
@@ -97,8 +95,7 @@ export interface QueryRequest extends TimeRange {
 
 export interface QueryResult<Table extends LazyResultTable = LazyResultTable> {
   readonly table: Table;
-  /** The results of {@link QueryRequest.also}, in order. `groups` is counted before HAVING and LIMIT. */
-  readonly also: readonly { readonly table: ResultTable; readonly groups: number }[];
+  readonly also: AnalysisResult["also"];
   readonly status: Pick<JobStatus, "state" | "coverage" | "missing"> & Partial<Pick<JobStatus, "absentHolders">>;
   /** `skippedBytes` are the stored bytes that seeking skipped. */
   readonly stats: Readonly<Record<"threads" | "groups" | "spilledBytes" | "skippedBytes", number>>;

@@ -1,0 +1,23 @@
+/** How an analysis reads logs. Commands, reports, the console and alert rules each supply their own {@link RunQuery}. */
+
+import type { ResultTable } from "../job/result.js";
+
+export interface AnalysisRequest {
+  /** Reads `FROM logs`, or has no FROM. */
+  readonly sql: string;
+  /** More aggregate queries to compute in the same scan. */
+  readonly also?: readonly string[];
+  /** Inclusive, in milliseconds since 1970 UTC. */
+  readonly sinceMs?: number;
+  /** Exclusive. */
+  readonly untilMs?: number;
+}
+
+export interface AnalysisResult {
+  readonly table: ResultTable;
+  /** The results of {@link AnalysisRequest.also}, in order. `groups` is counted before HAVING and LIMIT. */
+  readonly also: readonly { readonly table: ResultTable; readonly groups: number }[];
+}
+
+/** @public Runs a query over the inputs of an analysis and buffers its rows. The caller keeps track of notes and coverage. */
+export type RunQuery = (request: AnalysisRequest) => Promise<AnalysisResult>;
