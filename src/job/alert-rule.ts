@@ -1,0 +1,64 @@
+/** Alert rules and receivers, as `logmr alerts apply` parses them. They are stored and replicated as JSON. */
+
+export interface RuleSet {
+  readonly rules: readonly AlertRule[];
+  readonly receivers: readonly Receiver[];
+}
+
+export interface AlertRule {
+  readonly name: string;
+  readonly condition: RuleCondition;
+  /** The inputs, as `NAME:glob`. If the SQL names its sources, these are the ones that it names. */
+  readonly sources: readonly string[];
+  /** The rule is evaluated at each multiple of this interval since the Unix epoch, called a tick. */
+  readonly everyMs: number;
+  /** A tick reads the records from `tick - windowMs` up to, but not including, `tick`. */
+  readonly windowMs: number;
+  /** How long the condition must hold before the alert fires. */
+  readonly forMs: number;
+  /** Names of receivers. */
+  readonly notify: readonly string[];
+  /** Added to each alert, such as `severity: page`. */
+  readonly labels: Labels;
+  readonly description?: string;
+}
+
+export type Labels = Readonly<Record<string, string>>;
+
+export type RuleCondition = ThresholdCondition | SqlCondition | AnomalyCondition | NewPatternCondition;
+
+/** Both bounds are exclusive. If both are set, either one raises the alert. */
+export interface Bounds {
+  readonly above?: number;
+  readonly below?: number;
+}
+
+/** Compares the number of matching records. An empty search matches every record. */
+export interface ThresholdCondition extends Bounds {
+  readonly kind: "threshold";
+  readonly search: string;
+}
+
+/** Each row of the result is one alert. With bounds, only the rows whose value exceeds them are. */
+export interface SqlCondition extends Bounds {
+  readonly kind: "sql";
+  readonly sql: string;
+  /** Set if the query limits the time with `now()` and the rule has no window of its own. */
+  readonly ignoresWindow?: true;
+}
+
+export interface AnomalyCondition {
+  readonly kind: "anomaly";
+  readonly search: string;
+}
+
+export interface NewPatternCondition {
+  readonly kind: "new-pattern";
+  readonly search: string;
+}
+
+/** A URL may contain a secret, so it must not be logged or shown to users other than admins. */
+export type Receiver = { readonly name: string } & (
+  | { readonly kind: "webhook" | "alertmanager"; readonly url: string }
+  | { readonly kind: "nats"; readonly url: string; readonly subject: string }
+);

@@ -1,0 +1,72 @@
+import { describe, expect, test } from "vitest";
+import type { RuleSet } from "../../../src/job/alert-rule.js";
+import {
+  advanceRule,
+  MAX_ALERTS_PER_RULE,
+  type Observation,
+  openEvents,
+  type RuleStatus,
+} from "../../../src/job/alert-status.js";
+
+type Outcome = Omit<Observation, "tickMs">;
+
+const BREACH = { labels: {}, value: 30 };
+/** `.` is ok, `#` a breach, `?` unknown, and `!` a breach despite missing logs. */
+const OUTCOMES: Readonly<Record<string, Outcome>> = {
+  ".": { value: 1, breaches: [] },
+  "#": { value: 30, breaches: [BREACH] },
+  "?": { value: 1, breaches: [], unknown: "no logs from web-3" },
+  "!": { value: 30, breaches: [BREACH], unknown: "no logs from web-3" },
+};
+
+function replay(outcomes: readonly Outcome[], forTicks = 0) {
+  const rule: Pick<RuleSet["rules"][number], "name" | "everyMs" | "forMs"> = {
+    name: "errors",
+    everyMs: 1000,
+    forMs: forTicks * 1000,
+  };
+  const statuses: RuleStatus[] = [];
+  const events = outcomes.flatMap((outcome, tick) => {
+    const step = advanceRule(rule, statuses.at(-1), { ...outcome, tickMs: tick * 1000 });
+    statuses.push(step.status);
+    return step.events;
+  });
+  const ids = [...new Set(events.map(({ alert }) => alert.id))];
+  const sent = events.map(({ state, tickMs, alert }) => `${"ABC"[ids.indexOf(alert.id)]} ${state} ${tickMs / 1000}`);
+  return { statuses, events, sent, states: statuses.map(({ state }) => state[0]).join("") };
+}
+
+const outcomesOf = (text: string): readonly Outcome[] => [...text].flatMap((symbol) => OUTCOMES[symbol] ?? []);
+const rows = (...paths: readonly string[]): Outcome => ({
+  value: paths.length,
+  breaches: paths.map((path) => ({ labels: { path }, value: 1 })),
+});
+
+describe("advanceRule", () => {
+  test.each([
+    [".##.#", 0, "offof", ["A firing 1", "A resolved 3", "B firing 4"]],
+    [".##.###.", 2, "oppoppfo", ["A firing 6", "A resolved 7"]],
+    [".?.", 0, "ouo", []],
+    [".???.", 0, "ouuuo", ["A unknown 2", "A resolved 4"]],
+    [".???.", 3, "ouuuo", []],
+    ["#??#.", 0, "fuufo", ["A firing 0", "A unknown 2", "A resolved 4"]],
+    ["??!?.", 0, "uufuo", ["A unknown 1", "A firing 2", "A resolved 4"]],
+    ["#?#", 2, "puf", ["A firing 2"]],
+    ["!!!", 2, "uuf", ["A firing 2"]],
+  ])("%s with for = %d ticks passes through %s", (observed, forTicks, states, sent) => {
+    expect(replay(outcomesOf(observed), forTicks)).toMatchObject({ states, sent });
+  });
+
+  test("each row is an alert of its own, and missing logs resolve none", () => {
+    const { sent, statuses } = replay([rows("/a"), rows("/a", "/b"), ...outcomesOf("?"), rows("/b"), rows()]);
+    expect(sent).toEqual(["A firing 0", "B firing 1", "A resolved 3", "B resolved 4"]);
+    expect(statuses.map((status) => openEvents(status).length)).toEqual([1, 2, 2, 1, 0]);
+  });
+
+  test("at the limit, the alerts that are firing keep their place", () => {
+    const paths = Array.from({ length: 2 * MAX_ALERTS_PER_RULE }, (_, index) => `/${index}`);
+    const { events } = replay([rows(...paths), rows(...paths.toReversed())]);
+    expect(events).toHaveLength(MAX_ALERTS_PER_RULE);
+    expect(events.every(({ state, tickMs }) => state === "firing" && tickMs === 0)).toBe(true);
+  });
+});
