@@ -1,6 +1,7 @@
 /** Decides what a newly listed file is: the continuation of a lost file, a copy of a followed one, or a new log. */
 
 import { normalize } from "node:path";
+import { isCompressedPath, isRotatedPath, unrotatedPath } from "../../base/rotated-names.js";
 import type { EncodingStep } from "../../job/manifest.js";
 import { isTar } from "../archives/tar.js";
 import { readPrefix } from "../decoding/parts.js";
@@ -12,7 +13,6 @@ import { type FileText, spoolText } from "./file-text.js";
 import { CHECKED_BYTES, type FileGap, FollowedFile } from "./followed-file.js";
 import type { FollowedFiles } from "./followed-files.js";
 import type { ListedFile, LogPlace } from "./log-place.js";
-import { isCompressedPath, isRotatedPath, unrotatedPath } from "./rotated-names.js";
 
 /** The parts of a follower that admitting a file uses. */
 export interface FollowerParts {

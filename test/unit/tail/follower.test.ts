@@ -19,10 +19,10 @@ import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import fc from "fast-check";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { unrotatedPath } from "../../../src/base/rotated-names.js";
 import type { FilePosition } from "../../../src/sources/follow/followed-file.js";
 import { Follower } from "../../../src/sources/follow/follower.js";
 import { type LogPlace, localPlace, sourcePlace } from "../../../src/sources/follow/log-place.js";
-import { unrotatedPath } from "../../../src/sources/follow/rotated-names.js";
 
 /** Reads everything that a follower yields, and keeps its positions as a client would. */
 class Reader {
