@@ -224,6 +224,8 @@ export type Derivation =
       readonly reach: number;
       readonly field: string;
     }
+  /** `_pattern` of the message. `request` names the method and the integer status, if the format has them. */
+  | { readonly kind: "mask"; readonly from: string; readonly request: readonly string[]; readonly field: string }
   /** The same column under another name. */
   | { readonly kind: "copy"; readonly from: string; readonly field: string }
   /** The first string of a JSON array. */
@@ -351,6 +353,7 @@ function inputsOf(derivation: Derivation): readonly string[] {
   if (derivation.kind === "pick")
     return derivation.sources.flatMap((source) => ("field" in source ? source.field : []));
   if (derivation.kind === "either") return [derivation.from, derivation.other];
+  if (derivation.kind === "mask") return [derivation.from, ...derivation.request];
   if (derivation.kind === "date-time") return [derivation.from, derivation.clock];
   if (derivation.kind === "duration") return [derivation.from, ...derivation.others];
   return derivation.kind === "join-url" ? [derivation.from, derivation.query] : [derivation.from];

@@ -16,6 +16,7 @@ import { LOOKUP } from "./scalar/lookup.js";
 import { MATHEMATICS } from "./scalar/mathematics.js";
 import { MESSAGES } from "./scalar/message-template.js";
 import { PACKING } from "./scalar/packing.js";
+import { PATTERN_OF } from "./scalar/pattern-of.js";
 import { PATTERNS } from "./scalar/patterns.js";
 import { QUANTITY } from "./scalar/quantity.js";
 import { TEXT } from "./scalar/text.js";
@@ -35,7 +36,7 @@ const TIMES = [...TIME, ...TIME_PARTS, ...TIME_DIFFERENCES, ...TIME_ZONES];
 const LOGS = [...URLS, ...ADDRESSES, ...COUNTRIES, ...USER_AGENTS, ...MESSAGES];
 const ALL: readonly ScalarFunction[] = [
   ...[COMPARISONS, LOGIC, ARITHMETIC, MATHEMATICS, TEXTS, TIMES, CASTS, [QUANTITY]].flat(),
-  ...[PATTERNS, PACKING, [LOOKUP, COUNTRY_IN], ENCODINGS, LOGS].flat(),
+  ...[PATTERNS, PACKING, [LOOKUP, COUNTRY_IN, PATTERN_OF], ENCODINGS, LOGS].flat(),
 ];
 const BY_NAME: ReadonlyMap<string, ScalarFunction> = new Map(ALL.map((entry) => [entry.name, entry]));
 

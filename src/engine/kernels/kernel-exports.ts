@@ -159,6 +159,7 @@ export interface KernelExports {
   rankInOrder(order: number, table: number, from: number, end: number, entries: number): number;
   selectInOrder(order: number, table: number, entries: number, count: number, limit: number): void;
   sortInOrder(order: number, table: number, entries: number, count: number, scratch: number): void;
+  maskPatterns(message: number, method: number, status: number, target: number, out: number, rows: number): void;
   decodeByteArrays(text: number, kinds: number, target: number, rows: number): void;
   stripColors(text: number, target: number, rows: number): void;
   isInHashBucket(partition: number, table: number, row: number, bucket: number, bucketCount: number): number;

@@ -4,6 +4,7 @@ import type { Derivation } from "../formats/format.js";
 import { FACILITIES, SEVERITIES } from "../formats/syslog-names.js";
 import { conversionStep } from "./conversion-step.js";
 import { asciiCodes, type FieldContext, layoutArguments } from "./field-context.js";
+import { maskStep } from "./mask-step.js";
 import { messageStep } from "./message-prefix-steps.js";
 import { pickStep } from "./pick-steps.js";
 import type { Step } from "./step.js";
@@ -75,6 +76,10 @@ export function derivationStep(context: FieldContext, derivation: Derivation): S
       const out = context.newColumn(derivation.field, "timestamp").vector;
       const { code, parameter } = layoutArguments(batch, derivation.layout);
       return (rows) => call.findTimes(from.vector, code, parameter, derivation.reach, out, rows);
+    }
+    case "mask": {
+      const request = derivation.request.map((name) => context.columnOf(name));
+      return maskStep(batch, from, context.newColumn(derivation.field, "string"), request);
     }
     case "copy":
       context.columns.set(derivation.field, from);

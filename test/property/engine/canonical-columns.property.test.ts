@@ -34,12 +34,13 @@ const line = fc
   .map((members) => `{${members.map(([key, text]) => `"${key}":${text}`).join(",")}}`);
 
 test("the kernels compute the canonical columns like the reference implementation", () => {
-  const names = ["_time", "_level", "_message"];
+  const names = ["_time", "_level", "_message", "_pattern"];
   const keys = [
     field("_offset", "i64"),
     field("_time", "timestamp"),
     field("_level", "string"),
     field("_message", "string"),
+    field("_pattern", "string"),
   ];
   const map = plan({ keys, aggregates: [aggregate("count")] });
   const accumulator = new VertexAccumulator(Kernels.instantiate(), map);
@@ -58,7 +59,7 @@ test("the kernels compute the canonical columns like the reference implementatio
         .map((one) => (one instanceof Uint8Array ? Buffer.from(one).toString() : one)),
     );
     const rows = tableOf(accumulator, map).toSorted(([left], [right]) => Number(left) - Number(right));
-    expect(rows.map((row) => row.slice(1, 4))).toEqual(expected);
+    expect(rows.map((row) => row.slice(1, 5))).toEqual(expected);
     expect(accumulator.counters.malformedFields).toBe(parsed.reduce((sum, { malformed }) => sum + malformed, 0));
   });
   fc.assert(property, { numRuns: 100, seed: 7 });

@@ -1,6 +1,6 @@
 /**
- * Adds the canonical columns to a format: `_time`, `_level`, `_message` and `_offset`. A structured access log also gets
- * the standard access log fields. All of them are hidden from `SELECT *`, and a log's own field of the same name wins.
+ * Adds the canonical columns to a format: `_time`, `_level`, `_message`, `_offset` and `_pattern`. A structured access log also
+ * gets the standard access log fields. All of them are hidden from `SELECT *`, and a log's own field of the same name wins.
  *
  * `sources.ts` decides where the values come from, based on the data in `profiles.ts`.
  */
@@ -9,7 +9,7 @@ import { type Derivation, type FieldSpec, type Format, fieldNamed } from "../for
 import { resolveField } from "../synonyms.js";
 import { withClientAddress } from "./client-address.js";
 import { CONTAINER_TEXT, DATE_AND_TIME, type PickDerivation, RECORD_TEXT } from "./pick.js";
-import { requestFieldsOf, requestValue } from "./request-fields.js";
+import { type RequestFields, requestFieldsOf, requestValue } from "./request-fields.js";
 import { recordOperationOf, SampledKeys } from "./sampled-keys.js";
 import { type Sources, sourcesOf } from "./sources.js";
 
@@ -18,6 +18,7 @@ export const CANONICAL_FIELDS: readonly FieldSpec[] = [
   { name: "_level", type: "string", description: "trace, debug, info, warn, error or fatal", isHidden: true },
   { name: "_message", type: "string", description: "the text without color codes, or else the record", isHidden: true },
   { name: "_offset", type: "i64", description: "the record's byte offset in the decompressed file", isHidden: true },
+  { name: "_pattern", type: "string", description: "the message with its variables masked", isHidden: true },
 ];
 
 /** Returns the intermediate value that holds a canonical column, even if the log's own key has taken its name. */
@@ -73,6 +74,8 @@ export function extendLike(format: Format, sampled: Format): Format {
       field: canonicalValue("_message"),
     },
   ];
+  const request = keys && requestFieldsOf(keys);
+  derivations.push(...(request?.derivations ?? []), patternOf(sampled, sources, request));
   const fields: FieldSpec[] = [];
   const taken = new Set(sampled.fields.map(({ name }) => name.toLowerCase()));
   const add = (field: FieldSpec, from: string | Pick<PickDerivation, "as" | "sources">): void => {
@@ -90,8 +93,6 @@ export function extendLike(format: Format, sampled: Format): Format {
     add({ name: CONTAINER_TEXT, type: "string", description: "the unwrapped text" }, { as: "text", sources: texts });
   }
   if (keys !== undefined) {
-    const request = requestFieldsOf(keys);
-    derivations.push(...(request?.derivations ?? []));
     if (request !== undefined) add(fieldNamed("time"), RECORD_TIME);
     for (const name of request?.names ?? []) add(fieldNamed(name), requestValue(name));
     const level = resolveField(sampled.fields, "level") === undefined ? levelAlias(sources, keys) : undefined;
@@ -104,6 +105,16 @@ export function extendLike(format: Format, sampled: Format): Format {
   });
   extended.set(result, result);
   return result;
+}
+
+/** The pattern of a request consists of its method and status. */
+function patternOf({ fields }: Format, { level: [first] }: Sources, keyed: RequestFields | undefined): Derivation {
+  const has = (name: string, type: string): boolean =>
+    fields.some((field) => field.name === name && field.type === type);
+  const isRequest = first?.scale === "status" && "field" in first && has("method", "string") && has("status", "i64");
+  const names = ["method", "status"];
+  const request = isRequest ? names : keyed === undefined ? [] : names.map(requestValue);
+  return { kind: "mask", from: canonicalValue("_message"), request, field: canonicalValue("_pattern") };
 }
 
 /** Joins a separate date and time of day with a space. */

@@ -1,5 +1,6 @@
 /** Reference implementation of the derivation kernels. Strings are Latin-1, one character per byte. */
 
+import { maskMessage, requestPattern } from "../../functions/scalar/pattern-of.js";
 import type { Derivation } from "../format.js";
 import { FACILITIES, SEVERITIES } from "../syslog-names.js";
 import { deriveMessagePart } from "./message-derivations.js";
@@ -18,6 +19,15 @@ const textIn = (values: Values, name: string): string | null => {
 const put = (values: Values, name: string, text: string | null): void => {
   values.set(name, text === null ? null : bytesOfLatin1(text));
 };
+
+function patternOf(
+  message: string | null,
+  [method = "", status = ""]: readonly string[],
+  values: Values,
+): string | null {
+  const code = values.get(status);
+  return typeof code === "bigint" ? requestPattern(textIn(values, method), code) : message && maskMessage(message);
+}
 
 /** Adds a derivation's outputs to the values of a line. */
 export function derive(
@@ -65,6 +75,9 @@ export function derive(
       values.set(derivation.field, Number.isFinite(micros) ? micros / 1e6 : null);
       break;
     }
+    case "mask":
+      put(values, derivation.field, patternOf(text, derivation.request, values));
+      break;
     case "copy":
       values.set(derivation.field, values.get(derivation.from) ?? null);
       break;

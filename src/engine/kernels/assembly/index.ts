@@ -66,6 +66,7 @@ export { digestStrings, hashStrings } from "./md5";
 export * from "./string-builders";
 export * from "./locations";
 export { rankInOrder, selectInOrder, sortInOrder } from "./order-rows";
+export { maskPatterns } from "./mask-patterns";
 export * from "./messages";
 export * from "./partitions";
 export * from "./picks";

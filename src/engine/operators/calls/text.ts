@@ -5,6 +5,7 @@ import type { CallExpression } from "../../plan.js";
 import { needlesOfLike } from "../../regex/needles.js";
 import type { Batch, Column } from "../batch.js";
 import { literalText } from "../literals.js";
+import { maskStep } from "../mask-step.js";
 import { PlanError } from "../plan-error.js";
 import { ScratchBuffer } from "../scratch-buffer.js";
 import { argumentOf, type CallCompiler, type Compilation } from "./call-compiler.js";
@@ -108,6 +109,12 @@ const folding =
 const compileConcatenation: CallCompiler = (compiler, call) =>
   joinColumns(compiler, compiler.compile(argumentOf(call, 0)), compiler.compile(argumentOf(call, 1)));
 
+const compilePattern: CallCompiler = (compiler, call) => {
+  const out = compiler.batch.newColumn("string");
+  compiler.addStep(maskStep(compiler.batch, compiler.compile(argumentOf(call, 0)), out));
+  return out;
+};
+
 export const TEXT: Readonly<Record<string, CallCompiler>> = {
   like: like(false),
   ilike: like(true),
@@ -117,5 +124,6 @@ export const TEXT: Readonly<Record<string, CallCompiler>> = {
   join: compileConcatenation,
   length: compileLength,
   lower: folding("A"),
+  pattern_of: compilePattern,
   upper: folding("a"),
 };

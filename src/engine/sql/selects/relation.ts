@@ -43,9 +43,12 @@ export interface BoundQuery {
   readonly view?: Relation;
 }
 
+const RAW: Expression = { kind: "field", type: "string", name: "_raw" };
+
 /** The canonical columns of an unparsed line, which has no fields except the common ones. */
 const UNPARSED_COLUMNS = CANONICAL_FIELDS.map((field): FieldName => {
   const { name, type } = field;
+  if (name === "_pattern") return { ...field, definition: call("pattern_of", type, RAW) };
   const source = name === "_offset" ? RECORD_OFFSET : name === "_message" ? "_raw" : undefined;
   return { ...field, definition: source === undefined ? literalOf(type, null) : { kind: "field", type, name: source } };
 });
@@ -59,8 +62,11 @@ function recordColumn(field: FieldName): FieldName {
   if (canonical === undefined) return field;
   const { name, type } = canonical;
   const value: Expression = { kind: "field", type, name: canonicalValue(name) };
-  const raw: Expression = { kind: "field", type, name: "_raw" };
-  return { ...canonical, definition: name === "_message" ? call("coalesce", type, value, raw) : value };
+  if (name === "_pattern") {
+    const unparsed = call("case", type, call("is_null", "bool", value), RAW, literalOf(type, null));
+    return { ...canonical, definition: call("coalesce", type, value, call("pattern_of", type, unparsed)) };
+  }
+  return { ...canonical, definition: name === "_message" ? call("coalesce", type, value, RAW) : value };
 }
 
 /** Replaces a log's own key with the canonical column of the same name. */

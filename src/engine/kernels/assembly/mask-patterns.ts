@@ -1,0 +1,191 @@
+/** Computes `_pattern`. The reference implementation is functions/scalar/pattern-of.ts. */
+
+import { copyBytes } from "./bytes";
+import { i64At, isNull, isWordByte, setI64, setNull, spanAddress, spanLength, spanOf, Vector } from "./vector";
+import { writeInteger } from "./write-rows";
+
+const MAX_PATTERN_BYTES: usize = 400;
+const MAX_QUOTED_BYTES: usize = 200;
+const MAX_METHOD_BYTES: u32 = 32;
+
+const SPACE: u32 = 0x20;
+const SLASH: u32 = 0x2f;
+const COLON: u32 = 0x3a;
+const COMMA: u32 = 0x2c;
+/** `<*>`, ` <path> ` and `://` as little-endian words. */
+const ANY: u32 = 0x3e2a3c;
+const ANY_PATH: u64 = 0x203e687461703c20;
+const SCHEME_END: u32 = 0x2f2f3a;
+
+/** Classes of bytes. A word may be a variable only if it has a NOTABLE byte: a digit, `/`, `\` or `@`. */
+const WORD: u32 = 1;
+const NOTABLE: u32 = 2;
+const QUOTE: u32 = 4;
+const ENDS_URL: u32 = 8;
+const CLASSES = memory.data<u8>([
+  8, 8, 8, 8, 8, 8, 8, 8, 8, 8, 8, 8, 8, 8, 8, 8, 8, 8, 8, 8, 8, 8, 8, 8, 8, 8, 8, 8, 8, 8, 8, 8,
+  // space to ?
+  8, 0, 12, 1, 1, 1, 0, 12, 8, 8, 0, 1, 8, 1, 1, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 0, 8, 8, 0, 8, 0,
+  // @ to _
+  3, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 8, 3, 8, 0, 1,
+  // ` to DEL
+  0, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 8, 0, 8, 1, 0,
+]);
+
+/** The months and weekdays as little-endian words. */
+const DATE_NAMES = memory.data<u32>([
+  0x6e614a, 0x626546, 0x72614d, 0x727041, 0x79614d, 0x6e754a, 0x6c754a, 0x677541, 0x706553, 0x74634f, 0x766f4e, 0x636544,
+  0x6e6f4d, 0x657554, 0x646557, 0x756854, 0x697246, 0x746153, 0x6e7553,
+]);
+const DATE_NAME_COUNT: usize = 19;
+
+@inline
+function classAt(at: usize): u32 {
+  const byte = u32(load<u8>(at));
+  return byte < 0x80 ? u32(load<u8>(CLASSES + byte)) : 0;
+}
+
+@inline
+function tripleAt(at: usize): u32 {
+  return load<u32>(at) & 0xffffff;
+}
+
+function isPath(start: usize, end: usize): bool {
+  let slashes = u32(load<u8>(start) == SLASH && end - start > 1);
+  for (let at = start; at < end; at++) slashes += u32(load<u8>(at) == SLASH) + (u32(load<u8>(at) == 0x5c) << 1);
+  return slashes > 1;
+}
+
+/** Tests for a name such as `ssh2`, which cannot be a hexadecimal number. */
+function isNumberedName(start: usize, end: usize): bool {
+  if (end - start > 6 || u32(load<u8>(end - 1)) - 0x30 >= 10) return false;
+  let isHex = true;
+  for (let at = start; at < end - 1; at++) {
+    const letter = (u32(load<u8>(at)) | 0x20) - 0x61;
+    if (letter >= 26) return false;
+    isHex = isHex && letter < 6;
+  }
+  return !isHex;
+}
+
+function isVariable(start: usize, end: usize): bool {
+  for (let at = start; at < end; at++) {
+    const byte = u32(load<u8>(at));
+    if (byte - 0x30 < 10) return !isNumberedName(start, end);
+    if (byte == 0x40 && at > start) return true;
+  }
+  return isPath(start, end);
+}
+
+/** Removes a month or weekday, and the space after it, from the end of the pattern. */
+@inline
+function withoutDateName(pattern: usize, top: usize): usize {
+  if (top < pattern + 4 || load<u8>(top - 1) != SPACE) return top;
+  const name = top - 4 - usize(load<u8>(top - 2) == COMMA);
+  if (name < pattern || u32(load<u8>(name)) - 0x41 >= 26) return top;
+  if (name > pattern && isWordByte(load<u8>(name - 1))) return top;
+  for (let index: usize = 0; index < DATE_NAME_COUNT; index++) {
+    if (tripleAt(name) == load<u32>(DATE_NAMES + (index << 2))) return name;
+  }
+  return top;
+}
+
+/** Appends `<*>`, or joins it to the variable before it. Returns the new end of the pattern. */
+function appendVariable(pattern: usize, end: usize): usize {
+  const top = withoutDateName(pattern, withoutDateName(pattern, end));
+  if (top >= pattern + 3) {
+    const last = u32(load<u8>(top - 1));
+    const isList = last == SPACE && load<u8>(top - 2) == COMMA;
+    const before = top - usize(last == SPACE || last == COLON || last == COMMA) - usize(isList);
+    if (before >= pattern + 3 && tripleAt(before - 3) == ANY) return before;
+  }
+  store<u32>(top, ANY);
+  return top + 3;
+}
+
+/** Returns the address after the quoted word at `at`, or 0 if there is none or it is a JSON key. */
+function endOfQuoted(at: usize, end: usize): usize {
+  const limit = min(end, at + MAX_QUOTED_BYTES + 2);
+  let next = at + 1;
+  while (next < limit && load<u8>(next) > SPACE && (classAt(next) & QUOTE) == 0) next++;
+  if (next == at + 1 || next == limit || load<u8>(next) != load<u8>(at)) return 0;
+  return next + 1 < end && load<u8>(next, 1) == COLON ? 0 : next + 1;
+}
+
+/** Writes the pattern of the message [start, end), and returns the address after it. */
+function maskMessage(start: usize, end: usize, pattern: usize): usize {
+  const limit = pattern + MAX_PATTERN_BYTES;
+  let at = start;
+  let top = pattern;
+  while (at < end && load<u8>(at) <= SPACE) at++;
+  while (at < end && top <= limit) {
+    const byte = u32(load<u8>(at));
+    let classes = classAt(at);
+    if ((classes & WORD) == 0) {
+      if (byte == 0x0a) break;
+      const isOpening = (classes & QUOTE) != 0 && (at == start || !isWordByte(load<u8>(at - 1)));
+      const quoted = isOpening ? endOfQuoted(at, end) : 0;
+      if (quoted != 0) {
+        store<u64>(top, u64(byte) | (u64(ANY) << 8) | (u64(byte) << 32));
+        top += 5;
+        at = quoted;
+        continue;
+      }
+      if (byte > SPACE || load<u8>(at - 1) > SPACE) store<u8>(top++, max(byte, SPACE));
+      at++;
+      continue;
+    }
+    let word = at;
+    for (at++; at < end && (classAt(at) & WORD) != 0; at++) classes |= classAt(at);
+    const isQuery = at < end && load<u8>(at) == 0x3f && isPath(word, at);
+    if (isQuery || (tripleAt(at) == SCHEME_END && at + 3 <= end)) {
+      while (at < end && (classAt(at) & ENDS_URL) == 0) at++;
+      top = appendVariable(pattern, top);
+      continue;
+    }
+    if ((classes & NOTABLE) != 0) {
+      // Periods at the end of a word are punctuation.
+      let body = at;
+      while (load<u8>(body - 1) == 0x2e) body--;
+      if (isVariable(word, body)) {
+        top = appendVariable(pattern, top);
+        word = body;
+      }
+    }
+    if (at - word <= 16) v128.store(top, v128.load(word));
+    else copyBytes(top, word, u32(min(at - word, MAX_PATTERN_BYTES + 1)));
+    top += at - word;
+  }
+  if (top > limit) for (top = limit; top > pattern && (load<u8>(top) & 0xc0) == 0x80; ) top--;
+  return top > pattern && load<u8>(top - 1) == SPACE ? top - 1 : top;
+}
+
+/** Writes a pattern such as `GET <path> 503`, and returns the address after it. */
+function writeRequest(method: u64, status: i64, pattern: usize): usize {
+  const isKnown = spanLength(method) - 1 < MAX_METHOD_BYTES;
+  if (isKnown) copyBytes(pattern, spanAddress(method), spanLength(method));
+  else store<u32>(pattern, ANY);
+  const top = pattern + (isKnown ? spanLength(method) : 3);
+  store<u64>(top, ANY_PATH);
+  return writeInteger(top + 8, status);
+}
+
+/**
+ * A row with a status is a request. Others get the pattern of their message. `target` must hold MAX_PATTERN_BYTES for each
+ * row and for two more, because a pattern is cut after it has been written.
+ */
+export function maskPatterns(message: Vector, method: Vector, status: Vector, target: usize, out: Vector, rows: u32): void {
+  let top = target;
+  for (let row: u32 = 0; row < rows; row++) {
+    const pattern = top;
+    const isRequest = isNull(status, row) == 0;
+    if (isRequest) {
+      top = writeRequest(isNull(method, row) != 0 ? 0 : u64(i64At(method, row)), i64At(status, row), pattern);
+    } else if (isNull(message, row) == 0) {
+      const span = u64(i64At(message, row));
+      top = maskMessage(spanAddress(span), spanAddress(span) + spanLength(span), pattern);
+    }
+    setI64(out, row, spanOf(pattern, u32(top - pattern)));
+    setNull(out, row, isRequest ? 0 : isNull(message, row));
+  }
+}
