@@ -3,7 +3,7 @@
 import type { ResultTable } from "../job/result.js";
 
 export interface AnalysisRequest {
-  /** Reads `FROM logs`, or has no FROM. */
+  /** Reads `FROM logs` or `FROM records()`, or has no FROM. The queries in `also` must read the same. */
   readonly sql: string;
   /** More aggregate queries to compute in the same scan. */
   readonly also?: readonly string[];

@@ -75,19 +75,20 @@ function compileQueries(state: QueryState): QueryPlan {
   const queries = [request.sql, ...(request.also ?? [])].map((sql) => ({ sql, plan: compile(sql, options) }));
   const plans = queries.map(({ plan }) => plan);
   for (const { sql, plan } of queries) {
-    const problem = plans.length === 1 ? undefined : sharedScanProblem(plan, plans[0]?.from ?? null);
+    const problem = plans.length === 1 ? undefined : sharedScanProblem(plan, plans[0] ?? plan);
     if (problem !== undefined) throw new QueryError("not-supported", sql, 0, problem);
   }
   return combinePlans(plans);
 }
 
-/** Explains why a query cannot share a scan of `files` with other queries, or returns undefined if it can. */
-function sharedScanProblem({ map, from, part }: QueryPlan, files: string | null): string | undefined {
-  if (from !== null && from !== files)
-    return `all queries of a job must read the same files; use FROM '${files ?? "…"}'`;
+/** Explains why a query cannot share a scan with the first query of its job, or returns undefined if it can. */
+function sharedScanProblem({ map, from, part }: QueryPlan, first: QueryPlan): string | undefined {
+  if (from !== null && from !== first.from)
+    return `all queries of a job must read the same files; use FROM '${first.from ?? "…"}'`;
   if (part !== undefined) return "a query that scans the logs more than once must be a separate job";
   if (map.rows !== undefined) return "a query that returns individual rows must be a separate job";
-  return map.ofUnparsed === true || map.withUnparsed === true
-    ? "a query of unparsed lines must be a separate job"
-    : undefined;
+  if (map.ofUnparsed === true) return "a query of unparsed lines must be a separate job";
+  return map.withUnparsed === first.map.withUnparsed
+    ? undefined
+    : "either all queries of a job must read FROM records(), or none";
 }

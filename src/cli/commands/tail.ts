@@ -7,6 +7,7 @@ import { safeJson, safeText } from "../../base/safe-text.js";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
 import type { TailGap } from "../../client/library/types.js";
 import { MAX_CONTEXT } from "../../client/search/search-request.js";
+import { counted, RateLimit } from "../../client/tail/rate-limit.js";
 import { Tail, type TailEvents, type TailStart } from "../../client/tail/tail-logs.js";
 import { timesOf } from "../../client/time-range.js";
 import { type LogRecord, parseSearch, type Search } from "../../engine/front/search.js";
@@ -16,7 +17,6 @@ import { nodeOption } from "../output/listing.js";
 import { writeNonblocking } from "../output/nonblocking-write.js";
 import { printNotes } from "../output/result-notes.js";
 import { standardError, standardOutput } from "../output/standard-streams.js";
-import { counted, RateLimit } from "../search/rate-limit.js";
 import { type PrinterOptions, printerFor, type RecordPrinter } from "../search/record-printer.js";
 import { addSearchOptions, SearchCommand, type SearchFlags } from "../search/search-arguments.js";
 
@@ -157,7 +157,7 @@ class TailOutput implements TailEvents {
 
   #reportSkipped(): void {
     const notice = this.#limit?.takeNotice();
-    if (notice !== undefined) void this.#writeRule("◆", notice);
+    if (notice !== undefined) void this.#writeRule("◆", `${notice} --all prints all.`);
   }
 
   #writeRule(mark: string, text: string): Promise<void> {

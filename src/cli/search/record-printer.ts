@@ -2,12 +2,12 @@
 
 import { basename, sep } from "node:path";
 import { displayWidth, safeJson, safeText } from "../../base/safe-text.js";
+import { fieldsOfRecord } from "../../client/search/record-fields.js";
 import { type LogRecord, type MatchRange, matchFinder, recordJson, type Search } from "../../engine/front/search.js";
 import { offsetOfMoment, offsetsOf, timestampParts, timeZoneNamed } from "../../engine/front/time.js";
 import { asciiText, type Paint, painter, type TerminalOptions } from "../../report/terminal/terminal-style.js";
 import { standardOutput } from "../output/standard-streams.js";
 import { reportTerminal } from "../report/report-terminal.js";
-import { fieldsOfRecord } from "./record-fields.js";
 
 export const RECORD_OUTPUTS = ["text", "raw", "ndjson"] as const;
 export type RecordOutput = (typeof RECORD_OUTPUTS)[number];

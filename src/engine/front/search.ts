@@ -1,5 +1,7 @@
 /** The search syntax, and its translation to SQL. */
 
+/** @public */
+export { fieldFilterOf, fieldTerm, phraseTerm, withTerm, withValue } from "../search/edit-search.js";
 export {
   compareRecords,
   fileKeyOf,
@@ -13,4 +15,5 @@ export {
 } from "../search/log-record.js";
 export { type MatchRange, matchFinder } from "../search/match-ranges.js";
 export { parseSearch, type Search } from "../search/parse-search.js";
-export { fieldNamesOf, fieldTestsOf, searchPredicate, sqlString } from "../search/search-sql.js";
+/** @public */
+export { fieldNamesOf, fieldTestsOf, searchPredicate, sqlName, sqlString } from "../search/search-sql.js";

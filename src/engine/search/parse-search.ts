@@ -32,14 +32,21 @@ export type SearchNode =
   | { readonly kind: "and" | "or"; readonly operands: readonly SearchNode[] }
   | { readonly kind: "not"; readonly operand: SearchNode };
 
+/** An operand of the outermost AND. An outermost OR is one term, and its text is in parentheses. */
+export interface SearchTerm {
+  readonly text: string;
+  readonly node: SearchNode;
+}
+
 export interface Search {
   readonly text: string;
+  readonly terms: readonly SearchTerm[];
   /** An empty search is an AND without operands, and matches every record. */
   readonly root: SearchNode;
 }
 
 /** Throws a QueryError that points at the mistake in `text`. */
-export const parseSearch = (text: string): Search => ({ text, root: new SearchParser(text).parse() });
+export const parseSearch = (text: string): Search => new SearchParser(text).parse();
 
 /** Each level takes several in SQL, which has a limit of its own. */
 const MAX_NESTING = 32;
@@ -48,8 +55,8 @@ const SPACE = /\s*/y;
 const KEYWORD = /(?:AND|OR|NOT)(?=[\s()]|$)/y;
 /** `--force` and a lone hyphen are words. */
 const NEGATION = /-(?=[^\s)-])/y;
-/** `error: timeout`, `std::vector` and `https://host` are words. */
-const FIELD = /[\p{L}_@][\p{L}\p{N}_@.-]*(?::?[<>]=?|:(?!:|\/\/))(?=[^\s)])/uy;
+/** `error: timeout`, `std::vector` and `https://host` are words. Any name can be written in backticks. */
+const FIELD = /(?:[\p{L}_@][\p{L}\p{N}_@.-]*|`(?:[^`]|``)+`)(?::?[<>]=?|:(?!:|\/\/))(?=[^\s)])/uy;
 const PHRASE = /"(?:[^"\\]|\\[\s\S])*"/y;
 /** The closing slash must end the term, so that `/api/users` is a word. */
 const REGEX = /\/(?:[^/\\[]|\\.|\[(?:[^\]\\]|\\.)*\])+\/(?=[\s)]|$)/y;
@@ -62,6 +69,7 @@ interface FieldPrefix extends Pick<FieldTest, "name" | "operator"> {
 
 class SearchParser {
   readonly #text: string;
+  readonly #terms: SearchTerm[] = [];
   #at = 0;
   #depth = 0;
 
@@ -69,11 +77,13 @@ class SearchParser {
     this.#text = text;
   }
 
-  parse(): SearchNode {
-    if (this.#text.trim() === "") return { kind: "and", operands: [] };
+  parse(): Search {
+    const text = this.#text;
+    if (text.trim() === "") return { text, terms: [], root: { kind: "and", operands: [] } };
     const root = this.#or(undefined);
     if (this.#at < this.#text.length) throw this.#unopened();
-    return root;
+    const isOr = root.kind === "or" && this.#terms.length > 1;
+    return { text, terms: isOr ? [{ text: `(${text.trim()})`, node: root }] : this.#terms, root };
   }
 
   /** `field` applies to every term of a group such as `level:(error OR warn)`. */
@@ -84,10 +94,13 @@ class SearchParser {
   }
 
   #and(field: FieldPrefix | undefined): SearchNode {
-    const operands = [this.#unary(field)];
-    while (this.#takeKeyword("AND") || (!this.#isAtEnd() && this.#peek(KEYWORD) !== "OR")) {
-      operands.push(this.#unary(field));
-    }
+    const operands: SearchNode[] = [];
+    do {
+      const start = this.#at;
+      const node = this.#unary(field);
+      operands.push(node);
+      if (this.#depth === 0) this.#terms.push({ text: this.#text.slice(start, this.#at).trim(), node });
+    } while (this.#takeKeyword("AND") || (!this.#isAtEnd() && this.#peek(KEYWORD) !== "OR"));
     return connect("and", operands);
   }
 
@@ -107,7 +120,8 @@ class SearchParser {
     const written = this.#take(FIELD);
     if (written === undefined) return undefined;
     const operator = (["<=", ">=", "<", ">"] as const).find((symbol) => written.endsWith(symbol)) ?? ":";
-    return { name: written.replace(/[:<>=]+$/, ""), operator, written };
+    const name = written.replace(/[:<>=]+$/, "");
+    return { name: name.startsWith("`") ? name.slice(1, -1).replaceAll("``", "`") : name, operator, written };
   }
 
   #term(field: FieldPrefix | undefined): SearchNode {

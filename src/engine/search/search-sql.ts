@@ -18,6 +18,8 @@ const LEVEL_ALIASES: ReadonlyMap<string, string> = new Map([
 const NUMBER = /^-?\d+(?:\.\d+)?$/;
 
 export const sqlString = (text: string): string => `'${text.replaceAll("'", "''")}'`;
+/** @public */
+export const sqlName = (name: string): string => `"${name.replaceAll('"', '""')}"`;
 
 /**
  * Returns a condition for `FROM records()`. A test of a name that `isField` rejects is searched for as text. If
@@ -93,7 +95,7 @@ const SPELLINGS: readonly ((text: string) => string)[] = [
 
 function fieldTest(search: string, test: FieldTest): string {
   const { name, operator, value } = test;
-  const column = CANONICAL_COLUMNS.get(name) ?? `"${name}"`;
+  const column = CANONICAL_COLUMNS.get(name) ?? sqlName(name);
   const isLiteral = value.kind !== "regex" && partsOf(value).length === 1;
   if (operator !== ":" && !isLiteral) {
     throw new QueryError("syntax", search, test.position, `${operator} needs a plain value, such as 500 or 1.5s`);

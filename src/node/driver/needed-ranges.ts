@@ -9,14 +9,14 @@ import type { Remaining } from "./zone-maps.js";
 
 /**
  * Returns undefined if the job must account for every line. The filter narrows only a scan of `records()`, because the
- * others count the unparsed lines of all files.
+ * others count the unparsed lines of all files. It does not narrow a shared scan, whose plans have different filters.
  */
 export function neededRanges(manifest: Manifest, map: MapPlan, all: readonly ScanRange[]): Remaining | undefined {
   if (manifest.request.seek === undefined && map.withUnparsed !== true) return undefined;
   const ranges = all.flatMap((range): readonly ScanRange[] => {
     const file = manifest.files[range.fileIndex];
     const start = Math.max(range.start, file === undefined ? 0 : seekOffsetOf(manifest, file));
-    const matching = matchingRanges(map.withUnparsed === true ? map.filter : null, range);
+    const matching = matchingRanges(map.withUnparsed === true && map.also === undefined ? map.filter : null, range);
     // A stream can only be read as a whole.
     if (range.encoding !== undefined || range.locator.kind !== "file") {
       return start < range.end && matching.length > 0 ? [range] : [];

@@ -59,6 +59,7 @@ describe("a plan over a shared source", () => {
     ["SELECT count(*) FROM 'web:*'", /all queries of a job must read the same files; use FROM 'web:\*\.log'/],
     ["SELECT url FROM logs", /returns individual rows must be a separate job/],
     ["SELECT count(*) FROM unparsed()", /unparsed lines must be a separate job/],
+    ["SELECT count(*) FROM records()", /either all queries of a job must read FROM records\(\), or none/],
     [
       "SELECT count(*) FROM logs WHERE url IN (SELECT url FROM logs WHERE status = 404)",
       /more than once must be a separate job/,

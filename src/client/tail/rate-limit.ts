@@ -1,4 +1,4 @@
-/** Limits live records to what a person can follow on a terminal, and counts the rest. */
+/** Limits live records to what a person can follow, and counts the rest. */
 
 import type { LogRecord } from "../../engine/front/search.js";
 
@@ -30,7 +30,7 @@ export class RateLimit {
   takeNotice(): string | undefined {
     if (this.#skipped === 0) return undefined;
     const errors = this.#errors === 0 ? "" : `, with ${counted(this.#errors, "error")}`;
-    const notice = `${counted(this.#skipped, "line")} skipped${errors}: too fast to show. --all prints all.`;
+    const notice = `${counted(this.#skipped, "line")} skipped${errors}: too fast to show.`;
     this.#skipped = 0;
     this.#errors = 0;
     return notice;

@@ -1,0 +1,92 @@
+/** Builds search text from the names and values in a log. Whatever they contain, they never become search syntax. */
+
+import { parseSearch, type Search, type SearchNode } from "./parse-search.js";
+import { regexOfParts } from "./pattern-regex.js";
+
+const SHORT_NAMES: ReadonlyMap<string, string> = new Map([
+  ["_level", "level"],
+  ["_node", "node"],
+]);
+const PLAIN_NAME = /^[\p{L}_@][\p{L}\p{N}_@.-]*$/u;
+const PLAIN_VALUE = /^(?!(?:AND|OR|NOT)$)[\p{L}\p{N}_@][\p{L}\p{N}_@.+-]*$/u;
+/** A text box drops line breaks, and a terminal interprets other control characters. */
+const CONTROL = /\p{Cc}/gu;
+
+/** Returns a term that finds this text anywhere in a record. */
+export const phraseTerm = (text: string): string => `"${text.replace(/["\\]/g, "\\$&")}"`;
+
+function nameText(name: string): string {
+  return SHORT_NAMES.get(name) ?? (PLAIN_NAME.test(name) ? name : `\`${name.replaceAll("`", "``")}\``);
+}
+
+function valueText(value: string, matchesCase: boolean): string {
+  if (!matchesCase && value.search(CONTROL) < 0) return PLAIN_VALUE.test(value) ? value : phraseTerm(value);
+  const escaped = regexOfParts([value], false)
+    .replaceAll("/", "\\/")
+    .replace(CONTROL, (found) => `\\x${found.charCodeAt(0).toString(16).padStart(2, "0")}`);
+  return `/(?-i)\\A${escaped}\\z/`;
+}
+
+/**
+ * Returns a term such as `version:4.18.0` that tests a column for a value. Like any term without a capital, it ignores
+ * case, unless `matchesCase` is set.
+ */
+export const fieldTerm = (name: string, value: string, matchesCase = false): string =>
+  `${nameText(name)}:${valueText(value, matchesCase)}`;
+
+/** A term that selects or excludes values of one field, such as `node:(web-1 OR web-2)` or `-level:debug`. */
+export interface FieldFilter {
+  readonly name: string;
+  /** Each value as a term of its own, in the form of {@link fieldTerm}. */
+  readonly terms: readonly string[];
+  readonly isExcluded: boolean;
+}
+
+/** @public Returns undefined for any other term. */
+export function fieldFilterOf(node: SearchNode): FieldFilter | undefined {
+  const inner = node.kind === "not" ? node.operand : node;
+  const tests = inner.kind === "or" ? inner.operands : [inner];
+  const name = tests[0]?.kind === "field" ? tests[0].name : "";
+  const terms = tests.flatMap((test) => {
+    if (test.kind !== "field" || test.name !== name || test.operator !== ":") return [];
+    const { kind, text } = test.value;
+    if (kind === "regex") return `${nameText(name)}:/${text}/`;
+    return kind === "word" && text.includes("*") ? [] : fieldTerm(name, text);
+  });
+  return terms.length === tests.length ? { name, terms, isExcluded: node.kind === "not" } : undefined;
+}
+
+/** Returns the text of a search that also requires `term`. */
+export function withTerm({ terms }: Pick<Search, "terms">, term: string): string {
+  const texts = terms.map(({ text }) => text);
+  if (texts.includes(term)) return texts.join(" ");
+  // A word such as /api would start a regular expression that a slash in a later term ends.
+  const mayOpenRegex = texts.some((text) => /(?:^|[\s:(-])\/[^/]*$/.test(text.replace(/"(?:[^"\\]|\\.)*"/g, "")));
+  return (mayOpenRegex ? [term, ...texts] : [...texts, term]).join(" ");
+}
+
+/**
+ * Selects or excludes a value, given as a {@link fieldTerm}, or removes it if the search already does. A second value of
+ * a field is an alternative: `node:(web-1 OR web-2)`.
+ */
+export function withValue({ terms }: Search, term: string, isExcluded: boolean): string {
+  const name = fieldFilterOf(parseSearch(term).root)?.name ?? "";
+  const filters = terms.map(({ node }) => fieldFilterOf(node));
+  // A value cannot be both selected and excluded, so the last filter of each kind is rewritten.
+  const [same = -1, opposite = -1] = [isExcluded, !isExcluded].map((kind) =>
+    filters.findLastIndex((filter) => filter?.name === name && filter.isExcluded === kind),
+  );
+  const without = (index: number): readonly string[] => filters[index]?.terms.filter((other) => other !== term) ?? [];
+  const prefix = `${nameText(name)}:`;
+  const filterText = (all: readonly string[], isNegated: boolean): string => {
+    const values = all.map((one) => one.slice(prefix.length)).join(" OR ");
+    return all.length === 0 ? "" : `${isNegated ? "-" : ""}${prefix}${all.length > 1 ? `(${values})` : values}`;
+  };
+  const toggled = filters[same]?.terms.includes(term) === true ? without(same) : [...without(same), term];
+  return [filterText(without(opposite), !isExcluded), filterText(toggled, isExcluded)]
+    .filter((text) => text !== "")
+    .reduce(
+      (text, added) => withTerm(parseSearch(text), added),
+      terms.flatMap(({ text }, index) => (index === same || index === opposite ? [] : text)).join(" "),
+    );
+}
