@@ -17,6 +17,7 @@ import {
   LMDB,
   loadRedeeming,
   loadSplitBundles,
+  NATS,
   prepareLmdb,
   RARELY_USED,
   REDEEMING,
@@ -110,7 +111,7 @@ const built = await Promise.all([
   build({ ...node, outdir: "dist/bin", entryPoints: { redeeming: REDEEMING } }),
   build({ ...node, outdir: "dist/bin", entryPoints: { "logmr-node": "src/cli/logmr-node.ts" } }),
   build({ ...commonJs, outdir: "dist/library", entryPoints: { query: "src/client/library/query.ts" } }),
-  build({ ...whole, outdir: "dist/bin", entryPoints: RARELY_USED }),
+  build({ ...whole, outdir: "dist/bin", entryPoints: { ...RARELY_USED, nats: NATS } }),
   build({ ...whole, outdir: "dist/lmdb", entryPoints: { index: LMDB } }),
 ]);
 for (const [name, file] of [

@@ -37,6 +37,9 @@ export const loadRedeeming = {
   },
 };
 
+/** The NATS packages share their error classes, so they must be in one bundle. */
+export const NATS = "src/node/adapters/nats/client.ts";
+
 /** lmdb's ES modules hang when bundled, so its CommonJS build is used. */
 export const LMDB = "node_modules/lmdb/dist/index.cjs";
 
@@ -47,6 +50,7 @@ export const loadSplitBundles = {
     build.onResolve({ filter: /^[@a-z]/ }, ({ path }) =>
       SPLIT_BUNDLES.has(path) ? { path: SPLIT_BUNDLES.get(path), external: true } : undefined,
     );
+    build.onResolve({ filter: /\/nats\/client\.js$/ }, () => ({ path: "./nats.js", external: true }));
   },
 };
 

@@ -35,7 +35,13 @@ export class CommandError extends Error {
 }
 
 /** Error classes that indicate a usage mistake. They are matched by name, so that no command has to load them. */
-const USAGE_ERRORS: ReadonlySet<string> = new Set(["QueryError", "FormatError", "PlanError", "ScalarError"]);
+const USAGE_ERRORS: ReadonlySet<string> = new Set([
+  "QueryError",
+  "FormatError",
+  "PlanError",
+  "ScalarError",
+  "YamlError",
+]);
 /** Input errors that are mistakes on the command line. */
 const USAGE_INPUT_CODES: ReadonlySet<unknown> = new Set(["none", "ambiguous"]);
 

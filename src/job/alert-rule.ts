@@ -21,6 +21,8 @@ export interface AlertRule {
   /** Added to each alert, such as `severity: page`. */
   readonly labels: Labels;
   readonly description?: string;
+  /** The rule as its file spells it. */
+  readonly yaml?: string;
 }
 
 export type Labels = Readonly<Record<string, string>>;

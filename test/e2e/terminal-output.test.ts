@@ -5,7 +5,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { builtFile } from "../../src/base/package-root.js";
-import { shellWord } from "../../src/cli/shell-word.js";
+import { shellWord } from "../../src/base/shell-word.js";
 import { environment, Processes, runClient } from "./node-process.js";
 
 const processes = new Processes();

@@ -5,6 +5,7 @@ import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { Command } from "commander";
 import { isHostPort } from "../../base/host-port.js";
+import { shellWord } from "../../base/shell-word.js";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
 import { withNode } from "../../client/remote/connect.js";
 import { saveSignedIn } from "../../client/remote/signed-in.js";
@@ -15,7 +16,6 @@ import { type Credential, principalOf, serverName, type UserPrincipal } from "..
 import { decodeToken } from "../../node/security/tokens.js";
 import { replaceFile } from "../../runtime/replace-file.js";
 import { standardOutput } from "../output/standard-streams.js";
-import { shellWord } from "../shell-word.js";
 
 interface LoginFlags {
   readonly token: string;

@@ -3,6 +3,7 @@
 import { existsSync } from "node:fs";
 import { extname } from "node:path";
 import { Command } from "commander";
+import { shellWord } from "../../base/shell-word.js";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
 import { openClient } from "../../client/open-client.js";
 import type { QueryClient, QueryRequest, QueryResult, TimeRange } from "../../client/query-client.js";
@@ -33,7 +34,6 @@ import {
   printNotes,
 } from "../output/result-notes.js";
 import { endWithOutput, standardError, standardOutput } from "../output/standard-streams.js";
-import { shellWord } from "../shell-word.js";
 
 interface Flags extends QueryFlags {
   readonly wait?: number;

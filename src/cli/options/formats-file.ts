@@ -4,6 +4,7 @@
  */
 
 import { isScalar, type Node } from "yaml";
+import { YamlFile } from "../../base/yaml-file.js";
 import {
   CUSTOM_NAME,
   customText,
@@ -17,7 +18,6 @@ import {
   runFieldProgram,
   TIME_UNITS,
 } from "../../engine/front/formats.js";
-import { YamlFile } from "./yaml-file.js";
 
 export interface NamedFormat {
   readonly name: string;
@@ -25,7 +25,7 @@ export interface NamedFormat {
   readonly text: string;
 }
 
-/** Throws a {@link CommandError} with the file name and line of a mistake. */
+/** Throws a YamlError with the file name and line of a mistake. */
 export function parseFormatsFile(path: string, content: string): readonly NamedFormat[] {
   return new FormatsFile(path, content).formats();
 }

@@ -3,10 +3,10 @@
 import { formatByteSize } from "../../base/byte-size.js";
 import { nameList } from "../../base/name-list.js";
 import { safeText } from "../../base/safe-text.js";
+import { shellWord } from "../../base/shell-word.js";
 import { EXIT } from "../../client/exit-codes.js";
 import type { FirstUnparsedLine, QueryResult } from "../../client/query-client.js";
 import type { LazyResultTable } from "../../job/result.js";
-import { shellWord } from "../shell-word.js";
 import { percent } from "./percent.js";
 import { standardError } from "./standard-streams.js";
 

@@ -133,6 +133,14 @@ export const COMMANDS: readonly LazyCommand[] = [
     load: async () => (await import("../commands/sources.js")).sourcesCommand(),
   },
   {
+    name: "alerts",
+    usage: "COMMAND",
+    description: "manage and test alert rules",
+    examples: ["logmr alerts test rules.yaml access.log"],
+    usesNode: true,
+    load: async () => (await import("../commands/alerts.js")).alertsCommand(),
+  },
+  {
     name: "cache",
     usage: "COMMAND",
     description: "manage the query cache of a cluster",

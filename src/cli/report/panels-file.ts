@@ -3,10 +3,10 @@
 import { readFileSync } from "node:fs";
 import type { Node } from "yaml";
 import { nameList } from "../../base/name-list.js";
+import { YamlFile } from "../../base/yaml-file.js";
 import { CommandError, EXIT, exitCodeOf } from "../../client/exit-codes.js";
 import type { PanelQuery } from "../../report/build-report.js";
 import { CUSTOM_CHARTS, isChart } from "../../report/custom-panels.js";
-import { YamlFile } from "../options/yaml-file.js";
 
 const KEYS = ["title", "sql", "chart"];
 

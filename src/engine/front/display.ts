@@ -2,4 +2,4 @@
 
 export { isNumeric, jsonText, plainText } from "../finish/cell-text.js";
 export { csvHeader, csvLine, jsonLabels, jsonObject } from "../finish/row-lines.js";
-export { nearestName } from "../sql/nearest-name.js";
+export { nearestName, suggestion } from "../sql/nearest-name.js";

@@ -1,0 +1,67 @@
+/** Collects what a notification shows about the records behind an alert. */
+
+import { sqlString } from "../../engine/front/search.js";
+import type { AlertRule } from "../../job/alert-rule.js";
+import type { AlertEvent } from "../../job/alert-status.js";
+import type { RunQuery } from "../run-query.js";
+import { floorTo, type RunRuleQuery, runSearches } from "./rule-query.js";
+import { atTick, recordsOfRow, withoutSource } from "./rule-sql.js";
+
+export interface Evidence {
+  /** The newest matching records, oldest first. */
+  readonly samples?: readonly string[];
+  /** The number of matching records in the window. */
+  readonly lines?: number;
+  /** The nodes with matching records, the most affected first. */
+  readonly nodes?: readonly string[];
+  /** The first finding of `logmr why`. */
+  readonly finding?: Readonly<Record<"field" | "value", string> & Record<"share" | "baselineShare", number>>;
+}
+
+const MAX_SAMPLES = 5;
+const MAX_SAMPLE_CHARACTERS = 1000;
+const MAX_NODES = 20;
+
+/** Returns the period that a tick judged. */
+export function windowOf({ condition, windowMs }: AlertRule, tickMs: number): { sinceMs: number; untilMs: number } {
+  const untilMs = condition.kind === "anomaly" ? floorTo(tickMs, windowMs) : tickMs;
+  return { sinceMs: untilMs - windowMs, untilMs };
+}
+
+/** Yields more of the evidence after each query, so that a caller can stop at a deadline. Throws what a query throws. */
+export async function* collectEvidence(
+  rule: AlertRule,
+  { alert, tickMs }: AlertEvent,
+  runRule: RunRuleQuery,
+): AsyncGenerator<Evidence> {
+  const { condition: test, sources: inputs } = rule;
+  const run: RunQuery = (request) => runRule({ ...request, inputs });
+  const window = windowOf(rule, tickMs);
+  const { pattern } = alert.labels;
+  const own =
+    test.kind === "sql"
+      ? recordsOfRow(atTick(withoutSource(test.sql), tickMs), alert.labels)
+      : pattern === undefined
+        ? "true"
+        : `_pattern = ${sqlString(pattern)}`;
+  if (own === undefined) return;
+  const search = test.kind === "sql" ? "" : test.search;
+  let condition = "";
+  const newest = await runSearches(runRule, [search], ([predicate]) => {
+    condition = `${predicate} AND ${own}`;
+    const sql = `SELECT left(_raw, ${MAX_SAMPLE_CHARACTERS}) FROM records() WHERE ${condition} ORDER BY _time DESC, _offset DESC LIMIT ${MAX_SAMPLES}`;
+    return { sql, inputs, ...window };
+  });
+  if (newest.table.rows.length === 0) return;
+  yield { samples: newest.table.rows.map(([raw]) => `${raw}`).reverse() };
+  const { rows } = (
+    await run({
+      sql: `SELECT _node, count(*) FROM records() WHERE ${condition} GROUP BY 1 ORDER BY 2 DESC, 1`,
+      ...window,
+    })
+  ).table;
+  yield {
+    lines: rows.reduce((sum, [, count]) => sum + Number(count), 0),
+    nodes: rows.flatMap(([node]) => (typeof node === "string" ? node : [])).slice(0, MAX_NODES),
+  };
+}

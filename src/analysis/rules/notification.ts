@@ -1,0 +1,120 @@
+/** The content of a notification. Webhooks and NATS subjects receive it as JSON. */
+
+import { isoTime } from "../../base/iso-time.js";
+import { nameList } from "../../base/name-list.js";
+import { fitWidth, safeText } from "../../base/safe-text.js";
+import { shellWord } from "../../base/shell-word.js";
+import type { AlertRule, Labels } from "../../job/alert-rule.js";
+import type { AlertEvent } from "../../job/alert-status.js";
+import { type Evidence, windowOf } from "./alert-evidence.js";
+import { describeRule, ruleDuration } from "./describe-rule.js";
+import { atTick, sourcesOfRuleSql } from "./rule-sql.js";
+
+export interface Notification {
+  /** Identifies the episode. Receivers deduplicate by `id` and `state`. */
+  readonly id: string;
+  readonly rule: string;
+  readonly state: AlertEvent["state"];
+  readonly value: number | null;
+  /** When the episode began, in ISO 8601 and UTC. */
+  readonly since: string;
+  /** The tick at which the state changed. */
+  readonly time: string;
+  /** One paragraph that is safe to post in a chat. The other properties hold log text unchanged. */
+  readonly text: string;
+  readonly samples: readonly string[];
+  readonly nodes: readonly string[];
+  readonly finding: NonNullable<Evidence["finding"]> | null;
+  /** The labels of the alert and of its rule. */
+  readonly labels: Labels;
+  /** Why the logs are incomplete. */
+  readonly reason: string | null;
+  /** A shell command that shows more. */
+  readonly command: string;
+}
+
+const MAX_QUOTED_COLUMNS = 200;
+
+/**
+ * Disarms what chat services interpret even in a code span: Slack's `<!channel>` and `<url|text>`, and `@name`. Such
+ * characters are replaced with lookalikes, because no escape works everywhere.
+ */
+export const inertText = (text: string): string =>
+  safeText(text)
+    .replace(/<(?=[!@#/\p{L}])/gu, "\u2039")
+    .replace(/(?<![\p{L}\p{N}])@|@(?=everyone|here)/gu, "\uff20")
+    .replaceAll("`", "'");
+
+/** A code span turns off Markdown and links. */
+export const quoted = (text: string): string => `\`${fitWidth(inertText(text), MAX_QUOTED_COLUMNS) || " "}\``;
+
+export function notificationOf(rule: AlertRule, event: AlertEvent, evidence: Evidence): Notification {
+  const { state, alert, tickMs, unknown } = event;
+  const { samples = [], nodes = [], finding = null, lines = null } = evidence;
+  const value = rule.condition.kind === "new-pattern" ? lines : alert.value;
+  const command = commandOf(rule, event);
+  const sample = samples.at(-1);
+  const sentences = [
+    headlineOf(rule, event),
+    rule.description !== undefined && safeText(rule.description.replace(/\s+/g, " ")),
+    state === "firing" && `Rule: ${quoted(describeRule(rule))}.`,
+    state === "firing" && unknown !== undefined && `The logs are incomplete: ${quoted(unknown)}.`,
+    nodes.length > 0 && `Nodes: ${inertText(nameList(nodes))}.`,
+    finding !== null &&
+      `${percent(finding.share)} have ${quoted(`${finding.field}=${finding.value}`)}, compared with ${percent(finding.baselineShare)} of other lines.`,
+    sample !== undefined && `Latest line: ${quoted(sample)}.`,
+    // A command must not be altered, so it is omitted if it is not inert.
+    state !== "resolved" && inertText(command) === command && `To see more, run \`${command}\``,
+  ];
+  return {
+    ...{ id: alert.id, rule: rule.name, state, value, since: isoTime(alert.startMs), time: isoTime(tickMs) },
+    text: sentences.filter((sentence) => sentence !== false).join(" "),
+    ...{ samples, nodes, finding, labels: { ...alert.labels, ...rule.labels }, reason: unknown ?? null, command },
+  };
+}
+
+const percent = (share: number): string => `${Number((share * 100).toFixed(share < 0.01 ? 1 : 0))}%`;
+
+function headlineOf(
+  { name, condition, windowMs }: AlertRule,
+  { state, alert, tickMs, unknown = "" }: AlertEvent,
+): string {
+  const labels = Object.entries(alert.labels).map(([key, value]) => ` ${quoted(`${key}=${value}`)}`);
+  const subject = name + labels.join("");
+  if (state === "unknown") return `${subject} cannot be evaluated: ${quoted(unknown)}.`;
+  if (state === "resolved") {
+    const outcome = alert.firingMs === undefined ? "can be evaluated again" : "is resolved";
+    return `${subject} ${outcome} after ${ruleDuration(tickMs - (alert.firingMs ?? alert.startMs))}.`;
+  }
+  if (condition.kind === "new-pattern") return `${subject} is firing: the pattern is new.`;
+  if (condition.kind === "sql")
+    return `${subject} is firing${alert.detail === undefined ? "" : `: ${quoted(alert.detail)}`}.`;
+  const count = `${alert.value} ${alert.value === 1 ? "line" : "lines"} in ${ruleDuration(windowMs)}`;
+  return `${subject} is firing: ${[count, alert.detail ?? []].flat().join(", ")}.`;
+}
+
+/** The command contains text from the rule, but never from the logs. */
+function commandOf(rule: AlertRule, { state, tickMs, alert }: AlertEvent): string {
+  const { condition } = rule;
+  if (state === "unknown") return "logmr alerts list";
+  const sources = rule.sources.map((source) => source.replace(/:\*\*$/, ":"));
+  const { sinceMs, untilMs } = windowOf(rule, tickMs);
+  const [since, until] = [sinceMs, untilMs].map((ms) => isoTime(ms).replace(".000", ""));
+  const window = ["--since", `${since}`, "--until", `${until}`];
+  const words = ((): readonly string[] => {
+    if (condition.kind === "sql") {
+      const inputs = sourcesOfRuleSql(condition.sql).length === 0 ? sources : [];
+      return [
+        "query",
+        atTick(condition.sql, tickMs),
+        ...inputs,
+        ...window.slice(condition.ignoresWindow === true ? 2 : 0),
+      ];
+    }
+    if (condition.kind === "new-pattern") return ["patterns", ...sources, ...window];
+    // When lines are absent, the last ones before the window are of interest.
+    const isAbsence = condition.kind === "threshold" && (alert.value ?? 0) < (condition.below ?? 0);
+    return ["search", condition.search, ...sources, ...(isAbsence ? ["-n", "20"] : window)];
+  })();
+  return ["logmr", ...words].map(shellWord).join(" ");
+}

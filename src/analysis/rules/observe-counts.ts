@@ -1,0 +1,154 @@
+/**
+ * Observes the rules that count matches. One query counts the matches of many searches per time bucket, and a window is
+ * a sum of buckets. The query's lower bound changes rarely and it has no upper bound, so a node reuses its cached
+ * partials and reads only the bytes that were appended since the previous tick.
+ */
+
+import { parseSearch, searchPredicate } from "../../engine/front/search.js";
+import type { AlertRule, AnomalyCondition, ThresholdCondition } from "../../job/alert-rule.js";
+import type { Observation } from "../../job/alert-status.js";
+import { canJudge, findAnomalies, type Series } from "../anomaly/detector.js";
+import {
+  DAY_MS,
+  exceeds,
+  floorTo,
+  gcd,
+  isQueryError,
+  msOf,
+  type Observer,
+  type RunRuleQuery,
+  runSearches,
+  type TickSpan,
+  unknownOf,
+} from "./rule-query.js";
+
+export type CountRule = AlertRule & { readonly condition: ThresholdCondition | AnomalyCondition };
+
+/** Leaves room for the rest of the query within its limit of 64 KiB. */
+const MAX_PREDICATE_BYTES = 48 * 1024;
+/** The lower bound of a query stays the same for at least this many ticks. */
+const MIN_STABLE_TICKS = 60;
+/** Longer windows get their own scan, so that they do not make every rule read far back. */
+const LONG_WINDOW_MS = 3_600_000;
+/** Three weeks of five-minute windows. Shorter windows have a shorter history. */
+const MAX_HISTORY_WINDOWS = 6048;
+const MAX_HISTORY_MS = 21 * DAY_MS;
+
+/** The width of a bucket. It divides a day, because only then does `time_bucket` count from the Unix epoch. */
+const stepOf = ({ condition, everyMs, windowMs }: CountRule): number =>
+  gcd(gcd(windowMs, DAY_MS), condition.kind === "anomaly" ? 0 : everyMs);
+
+/** How far before a tick a rule reads. */
+const reachOf = ({ condition, windowMs }: CountRule): number =>
+  condition.kind === "anomaly"
+    ? Math.max(Math.min(MAX_HISTORY_MS, MAX_HISTORY_WINDOWS * windowMs), 30 * windowMs)
+    : windowMs;
+
+/** Rules with the same key share a scan. */
+export const scanKeyOf = (rule: CountRule): string =>
+  JSON.stringify([rule.sources, rule.everyMs, stepOf(rule), rule.condition.kind, rule.windowMs > LONG_WINDOW_MS]);
+
+/** Returns an observer or an error for each rule. The rules must have the same {@link scanKeyOf}. */
+export async function observeCounts(
+  rules: readonly CountRule[],
+  span: TickSpan,
+  run: RunRuleQuery,
+): Promise<readonly (Observer | Error)[]> {
+  const inHalves = async (): Promise<readonly (Observer | Error)[]> => [
+    ...(await observeCounts(rules.slice(0, rules.length >> 1), span, run)),
+    ...(await observeCounts(rules.slice(rules.length >> 1), span, run)),
+  ];
+  const predicates = rules.map(({ condition }) => searchPredicate(parseSearch(condition.search)));
+  if (rules.length > 1 && Buffer.byteLength(predicates.join(FILTER)) > MAX_PREDICATE_BYTES) return await inHalves();
+  try {
+    return await scan(rules, span, run);
+  } catch (error) {
+    // A search that does not fit the logs must not disable the other rules.
+    if (rules.length > 1 && isQueryError(error)) return await inHalves();
+    return rules.map(() => (error instanceof Error ? error : new Error(String(error))));
+  }
+}
+
+const FILTER = ", count(*) FILTER (WHERE ";
+
+async function scan(rules: readonly CountRule[], span: TickSpan, run: RunRuleQuery): Promise<readonly Observer[]> {
+  const [first] = rules;
+  if (first === undefined) return [];
+  const reachMs = Math.max(...rules.map(reachOf));
+  const stableMs = Math.max(reachMs, MIN_STABLE_TICKS * first.everyMs);
+  const stepMs = stepOf(first);
+  const sinceMs = floorTo(floorTo(span.firstMs - reachMs, stableMs), stepMs);
+  const searches = [...new Set(rules.map(({ condition }) => condition.search))].sort();
+  const result = await runSearches(run, searches, (predicates) => {
+    const counts = predicates.map((predicate) => `${FILTER}${predicate})`).join("");
+    const sql = `SELECT time_bucket('${stepMs / 1000} seconds', _time)${counts} FROM records() GROUP BY 1 ORDER BY 1`;
+    return { sql, inputs: first.sources, sinceMs, ...(span.lastMs > span.firstMs && { untilMs: span.lastMs }) };
+  });
+  const startsMs = result.table.rows.map(([start]) => msOf(start));
+  return rules.map((rule) => {
+    const index = searches.indexOf(rule.condition.search);
+    const count = rangeCounter(
+      startsMs,
+      result.table.rows.map((row) => Number(row[index + 1])),
+    );
+    const common = { ...unknownOf(result), ...result.notes[index] };
+    const { condition } = rule;
+    if (condition.kind === "anomaly") return anomalyObserver(rule, count, startsMs[0], span, common);
+    // Missing records can only raise a count.
+    const bounds = common.unknown === undefined ? condition : { ...condition, below: 0 };
+    return (tickMs) => {
+      const value = count(tickMs - rule.windowMs, tickMs);
+      return { tickMs, value, breaches: exceeds(value, bounds) ? [{ labels: {}, value }] : [], ...common };
+    };
+  });
+}
+
+type RangeCounter = (fromMs: number, untilMs: number) => number;
+
+/** Returns a function that sums the buckets that start in a half-open range. `startsMs` must be sorted. */
+function rangeCounter(startsMs: readonly number[], counts: readonly number[]): RangeCounter {
+  let total = 0;
+  const totals = [0, ...counts.map((count) => (total += count))];
+  const totalBefore = (ms: number): number => {
+    let [low, high] = [0, startsMs.length];
+    while (low < high) {
+      const middle = (low + high) >> 1;
+      if ((startsMs[middle] ?? 0) < ms) low = middle + 1;
+      else high = middle;
+    }
+    return totals[low] ?? 0;
+  };
+  return (fromMs, untilMs) => totalBefore(untilMs) - totalBefore(fromMs);
+}
+
+/** Judges the last complete window at a multiple of its length. `oldestMs` is where the logs begin. */
+function anomalyObserver(
+  rule: CountRule,
+  count: RangeCounter,
+  oldestMs: number | undefined,
+  span: TickSpan,
+  common: Pick<Observation, "unknown" | "note">,
+): Observer {
+  const stepMs = rule.windowMs;
+  // The window in which the logs begin is incomplete.
+  const startMs = floorTo(Math.max(oldestMs ?? span.lastMs, span.firstMs - reachOf(rule)), stepMs) + stepMs;
+  const indexAt = (tickMs: number): number => Math.floor((tickMs - startMs) / stepMs) - 1;
+  const values = Array.from({ length: indexAt(span.lastMs) + 1 }, (_, index) =>
+    count(startMs + index * stepMs, startMs + (index + 1) * stepMs),
+  );
+  const series: Series = { startMs, stepMs, values, kind: "count" };
+  const deviations = common.unknown === undefined ? findAnomalies(series) : [];
+  const firstJudged = values.findIndex((_, index) => canJudge(series, index));
+  return (tickMs) => {
+    const endMs = floorTo(tickMs, stepMs);
+    const value = count(endMs - stepMs, endMs);
+    const isYoung = firstJudged < 0 || indexAt(tickMs) < firstJudged;
+    const note = isYoung && { note: "the logs do not reach back far enough to show what is normal" };
+    // One normal window does not end an anomaly.
+    const breaches = deviations
+      .filter(({ detectedMs, untilMs }) => detectedMs <= endMs && endMs <= untilMs + stepMs)
+      .slice(-1)
+      .map(({ expected }) => ({ labels: {}, value, detail: `usually about ${Math.round(expected.typical)}` }));
+    return { tickMs, value, breaches, ...note, ...common };
+  };
+}

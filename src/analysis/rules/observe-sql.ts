@@ -1,0 +1,140 @@
+/** Observes a rule that is written in SQL. Each row of its result is one alert. */
+
+import { shortDuration } from "../../base/duration.js";
+import { isNumeric, plainText } from "../../engine/front/display.js";
+import type { AlertRule, SqlCondition } from "../../job/alert-rule.js";
+import { type Breach, MAX_ALERTS_PER_RULE, type Observation } from "../../job/alert-status.js";
+import type { ResultColumn, Value } from "../../job/result.js";
+import { exceeds, gcd, labelValue, type Observer, type RunRuleQuery, type TickSpan, unknownOf } from "./rule-query.js";
+import { atTick, measurementTest, sourcesOfRuleSql, windowedSql, withLimit, withoutSource } from "./rule-sql.js";
+
+type Row = readonly Value[];
+
+/** With more rows, an alert that is absent from the result may still be active, so none is resolved. */
+const MAX_ROWS = 10_000;
+/** A backtest that needs one query per tick skips ticks to stay within this number. */
+const MAX_QUERIES = 500;
+const QUERIES_PER_SCAN = 60;
+
+export async function observeSql(
+  rule: AlertRule,
+  condition: SqlCondition,
+  span: TickSpan,
+  run: RunRuleQuery,
+): Promise<Observer> {
+  const query = new SqlRule(rule, condition, run);
+  return (span.lastMs > span.firstMs && (await query.allWindows(span))) || (await query.eachWindow(span));
+}
+
+class SqlRule {
+  readonly #rule: AlertRule;
+  readonly #condition: SqlCondition;
+  readonly #run: RunRuleQuery;
+  readonly #sql: string;
+  readonly #inputs: readonly string[];
+  readonly #isMeasurement: (column: string) => boolean;
+
+  constructor(rule: AlertRule, condition: SqlCondition, run: RunRuleQuery) {
+    this.#rule = rule;
+    this.#condition = condition;
+    this.#run = run;
+    this.#sql = withoutSource(condition.sql);
+    this.#inputs = sourcesOfRuleSql(this.#sql).length === 0 ? rule.sources : [];
+    this.#isMeasurement = measurementTest(this.#sql);
+  }
+
+  /** Runs one query per tick. */
+  async eachWindow({ firstMs, lastMs }: TickSpan): Promise<Observer> {
+    const { everyMs, windowMs } = this.#rule;
+    const strideMs = everyMs * Math.ceil(((lastMs - firstMs) / everyMs + 1) / MAX_QUERIES);
+    const observations: Observation[] = [];
+    for (let tickMs = firstMs; tickMs <= lastMs; tickMs += strideMs) {
+      const sql = withLimit(atTick(this.#sql, tickMs), MAX_ROWS + 1);
+      const since = this.#condition.ignoresWindow !== true && { sinceMs: tickMs - windowMs };
+      const result = await this.#run({ sql, inputs: this.#inputs, ...since, untilMs: tickMs });
+      observations.push({ tickMs, ...this.#observe(result.table.columns, result.table.rows, unknownOf(result)) });
+    }
+    const note = strideMs > everyMs && {
+      note: `this query needs one scan per tick, so it was evaluated only every ${shortDuration(strideMs)}; test a shorter period to see every tick`,
+    };
+    return (tickMs) => ({
+      value: null,
+      breaches: [],
+      ...observations[Math.floor((tickMs - firstMs) / strideMs)],
+      ...note,
+      tickMs,
+    });
+  }
+
+  /**
+   * Computes all windows in a few scans, or returns undefined if the query does not allow that. Windows that do not
+   * overlap are the groups of one query, and the queries for the different alignments share a scan.
+   */
+  async allWindows({ firstMs, lastMs }: TickSpan): Promise<Observer | undefined> {
+    const { everyMs, windowMs } = this.#rule;
+    const windowed = windowedSql(this.#sql);
+    const alignments = windowMs / gcd(windowMs, everyMs);
+    if (windowed === undefined || alignments > MAX_QUERIES) return undefined;
+    const inputs = this.#inputs;
+    if (!windowed.isGrouped) {
+      // A window without records has no group, so the result for it must be empty.
+      const { table } = await this.#run({ sql: this.#sql, inputs, sinceMs: 0, untilMs: 1 });
+      if (this.#observe(table.columns, table.rows, {}).breaches.length > 0) return undefined;
+    }
+    const offsetsMs = Array.from({ length: alignments }, (_, index) => (firstMs + index * everyMs) % windowMs);
+    const rowsByTick = new Map<number, Row[]>();
+    let [columns, unknown]: [readonly ResultColumn[], Pick<Observation, "unknown">] = [[], {}];
+    while (offsetsMs.length > 0) {
+      const batch = offsetsMs.splice(0, QUERIES_PER_SCAN);
+      const [sql = "", ...also] = batch.map((offsetMs) =>
+        windowed.keyedBy(`(epoch_ms(date_trunc('second', _time)) - ${offsetMs}) // ${windowMs}`),
+      );
+      const result = await this.#run({ sql, also, inputs, sinceMs: firstMs - windowMs, untilMs: lastMs });
+      [columns, unknown] = [result.table.columns.slice(0, -1), { ...unknown, ...unknownOf(result) }];
+      for (const [index, { table }] of [result, ...result.also].entries()) {
+        for (const row of table.rows) {
+          const tickMs = (Number(row.at(-1)) + 1) * windowMs + (batch[index] ?? 0);
+          const rows = rowsByTick.get(tickMs) ?? [];
+          if (rows.length < (windowed.limit ?? MAX_ROWS + 1)) rows.push(row);
+          rowsByTick.set(tickMs, rows);
+        }
+      }
+    }
+    return (tickMs) => ({ tickMs, ...this.#observe(columns, rowsByTick.get(tickMs) ?? [], unknown) });
+  }
+
+  #observe(
+    columns: readonly ResultColumn[],
+    rows: readonly Row[],
+    { unknown }: Pick<Observation, "unknown">,
+  ): Omit<Observation, "tickMs"> {
+    // Missing records could change any row.
+    if (unknown !== undefined) return { value: null, breaches: [], unknown };
+    const indexed = columns.map((column, index) => ({ ...column, index }));
+    const measured = indexed.filter(({ name }) => this.#isMeasurement(name));
+    const labeled = indexed.filter((column) => !measured.includes(column));
+    const numeric = measured.filter(({ type }) => isNumeric(type));
+    const valueColumn = numeric.find(({ name }) => name.toLowerCase() === "value") ?? numeric[0];
+    const isBounded = (this.#condition.above ?? this.#condition.below) !== undefined;
+    if (isBounded && valueColumn === undefined) {
+      throw new Error('"above" and "below" need a numeric aggregate, or a numeric column named value');
+    }
+    const breaches = rows.flatMap((row): Breach[] => {
+      const cell = valueColumn && row[valueColumn.index];
+      const value = cell !== null && Number.isFinite(Number(cell)) ? Number(cell) : null;
+      if (isBounded && (value === null || !exceeds(value, this.#condition))) return [];
+      const textOf = ({ index, type }: (typeof indexed)[number]): string => plainText(row[index] ?? null, type);
+      const labels = Object.fromEntries(labeled.map((column) => [column.name, labelValue(textOf(column))]));
+      const detail = labelValue(measured.map((column) => `${column.name}=${textOf(column)}`).join(", "));
+      return [{ labels, value, ...(detail !== "" && { detail }) }];
+    });
+    return {
+      value: labeled.length === 0 ? (breaches[0]?.value ?? breaches.length) : breaches.length,
+      breaches,
+      ...(rows.length > MAX_ROWS && { unknown: `the result has more than ${MAX_ROWS} rows; aggregate or filter them` }),
+      ...(breaches.length > MAX_ALERTS_PER_RULE && {
+        note: `only ${MAX_ALERTS_PER_RULE} of ${breaches.length} rows are alerts`,
+      }),
+    };
+  }
+}

@@ -1,0 +1,259 @@
+/** Parses a rules file, which `docs/alert-rules.md` describes. */
+
+import { isSeq, type Node } from "yaml";
+import { durationMs } from "../../base/duration.js";
+import { YamlFile } from "../../base/yaml-file.js";
+import { suggestion } from "../../engine/front/display.js";
+import { parseSearch, searchPredicate } from "../../engine/front/search.js";
+import { QueryError } from "../../engine/front/sql.js";
+import type { AlertRule, Bounds, Labels, Receiver, RuleCondition, RuleSet } from "../../job/alert-rule.js";
+import { checkRuleSql, sourcesOfRuleSql, usesCurrentTime } from "./rule-sql.js";
+
+export interface ParseOptions {
+  /** The receivers that the cluster already has. Without them, `notify` is checked only if the file has receivers. */
+  readonly knownReceivers?: readonly string[];
+  /** Whether a rule may omit `sources`, because the caller supplies the inputs. */
+  readonly hasInputs?: boolean;
+}
+
+const MAX_FILE_CHARACTERS = 1024 * 1024;
+const MAX_RULES = 1000;
+const MAX_SEARCH_CHARACTERS = 2000;
+const MAX_TEXT_CHARACTERS = 1000;
+/** Limits the number of time buckets that one evaluation counts. */
+const MAX_WINDOW_TICKS = 100_000;
+const DEFAULT_EVERY_MS = 60_000;
+const DEFAULT_WINDOW_MS = 300_000;
+
+const NAME = /^[A-Za-z0-9][\w.-]{0,99}$/;
+const SOURCE = /^([A-Za-z0-9][\w.-]{0,63})(?::(.*))?$/;
+/** The label names that every version of Alertmanager accepts. */
+const LABEL_NAME = /^[A-Za-z_]\w*$/;
+const RECEIVER_KINDS = ["webhook", "alertmanager", "nats"] as const;
+const RULE_KEYS = [
+  ...["name", "search", "sql", "sources", "every", "window", "above", "below", "anomaly", "new-pattern"],
+  ...["for", "notify", "labels", "description"],
+];
+
+/** Throws a YamlError with the line of the first mistake. */
+export function parseRules(path: string, text: string, options: ParseOptions = {}): RuleSet {
+  const content = text.replace(/^\uFEFF/, "").replace(/\r\n?/g, "\n");
+  const isTooLarge = content.length > MAX_FILE_CHARACTERS;
+  const yaml = new YamlFile(path, isTooLarge ? "" : content);
+  if (isTooLarge) throw yaml.mistake(0, "the file is larger than 1 MiB; split it");
+  if (yaml.contents === null) throw yaml.mistake(0, 'the file is empty; expected "rules" or "receivers"');
+  const file = new Mapping(yaml, yaml.contents, "a rules file", ["rules", "receivers"]);
+  const receivers = namedItems(file, "receivers", "a receiver", ["name", ...RECEIVER_KINDS]).map(parseReceiver);
+  const { knownReceivers, hasInputs = false } = options;
+  const names = [...new Set([...receivers.map(({ name }) => name), ...(knownReceivers ?? [])])];
+  const known = knownReceivers === undefined && names.length === 0 ? undefined : names;
+  const rules = namedItems(file, "rules", "a rule", RULE_KEYS).map((rule) => ({
+    ...parseRule(rule, known, hasInputs),
+    yaml: linesOf(content, rule.node),
+  }));
+  return { rules, receivers };
+}
+
+/** A YAML mapping with a fixed set of keys. */
+class Mapping {
+  readonly yaml: YamlFile;
+  readonly node: Node;
+  readonly #noun: string;
+  readonly #values: ReadonlyMap<string, Node>;
+
+  constructor(yaml: YamlFile, node: Node, noun: string, keys: readonly string[]) {
+    this.yaml = yaml;
+    this.node = node;
+    this.#noun = noun;
+    this.#values = new Map(yaml.entries(node, `${noun}, with keys such as "${keys[0]}" and "${keys[1]}"`));
+    const unknown = [...this.#values.keys()].find((key) => !keys.includes(key));
+    if (unknown === undefined) return;
+    throw this.mistake(
+      unknown,
+      `unknown key "${unknown}"${suggestion(unknown, keys) || `; ${noun} has ${keys.join(", ")}`}`,
+    );
+  }
+
+  get(key: string): Node | undefined {
+    return this.#values.get(key);
+  }
+
+  text(key: string): string | undefined {
+    const node = this.get(key);
+    return node && this.yaml.text(node).trim();
+  }
+
+  required(key: string): string {
+    const text = this.text(key);
+    if (text === undefined || text === "") throw this.mistake(key, `${this.#noun} needs "${key}"`);
+    return text;
+  }
+
+  /** Accepts a single item without brackets. */
+  list(key: string): readonly Node[] {
+    const node = this.get(key);
+    if (node === undefined || ("value" in node && node.value === null)) return [];
+    return isSeq(node) ? this.yaml.items(node, "expected a list") : [node];
+  }
+
+  /** Points at the key, or at the mapping if it lacks the key. */
+  mistake(key: string, problem: string): Error {
+    return this.yaml.mistake(this.yaml.keyOf(this.node, key), problem);
+  }
+}
+
+function namedItems(file: Mapping, key: string, noun: string, keys: readonly string[]): readonly Mapping[] {
+  const names = new Set<string>();
+  return file.list(key).map((node) => {
+    const item = new Mapping(file.yaml, node, noun, keys);
+    const name = item.required("name");
+    if (!NAME.test(name)) {
+      throw item.mistake("name", `invalid name "${name}"; use up to 100 letters, digits, dots, dashes and underscores`);
+    }
+    if (names.has(name)) throw item.mistake("name", `two ${key} are named "${name}"; rename one of them`);
+    if (names.add(name).size > MAX_RULES) throw item.mistake("name", `a file can have at most ${MAX_RULES} ${key}`);
+    return item;
+  });
+}
+
+function parseReceiver(receiver: Mapping): Receiver {
+  const name = receiver.required("name");
+  const [kind, other] = RECEIVER_KINDS.filter((key) => receiver.get(key) !== undefined);
+  if (kind === undefined || other !== undefined) {
+    throw receiver.mistake(other ?? "name", 'a receiver needs exactly one of "webhook", "alertmanager" and "nats"');
+  }
+  if (kind !== "nats") return { name, kind, url: urlOf(receiver, kind, /^https?:\/\//, "http:// or https://") };
+  const nats = new Mapping(receiver.yaml, receiver.get(kind) ?? receiver.node, "a NATS receiver", ["url", "subject"]);
+  const subject = nats.required("subject");
+  if (!/^[^\s.*>]+(?:\.[^\s.*>]+)*$/.test(subject)) {
+    throw nats.mistake("subject", `invalid subject "${subject}"; write one such as alerts.logs, without wildcards`);
+  }
+  return { name, kind, url: urlOf(nats, "url", /^(?:nats|tls):\/\//, "nats:// or tls://"), subject };
+}
+
+function urlOf(mapping: Mapping, key: string, scheme: RegExp, expected: string): string {
+  const url = mapping.required(key);
+  if (scheme.test(url) && URL.canParse(url)) return url;
+  throw mapping.mistake(key, `"${key}" is not a valid URL; it must begin with ${expected}`);
+}
+
+function parseRule(rule: Mapping, receivers: readonly string[] | undefined, hasInputs: boolean): AlertRule {
+  const everyMs = durationOf(rule, "every") ?? DEFAULT_EVERY_MS;
+  const windowMs = durationOf(rule, "window") ?? Math.max(DEFAULT_WINDOW_MS, everyMs);
+  if (windowMs / everyMs > MAX_WINDOW_TICKS) {
+    throw rule.mistake(
+      "window",
+      `"window" is more than ${MAX_WINDOW_TICKS} times "every"; evaluate the rule less often`,
+    );
+  }
+  const notify = rule.list("notify").map((node) => {
+    const name = rule.yaml.text(node);
+    if (receivers === undefined || receivers.includes(name)) return name;
+    throw rule.yaml.mistake(
+      node,
+      `unknown receiver "${name}"${suggestion(name, receivers) || '; define it under "receivers"'}`,
+    );
+  });
+  const condition = conditionOf(rule);
+  const description = rule.text("description")?.slice(0, MAX_TEXT_CHARACTERS);
+  return {
+    ...{ name: rule.required("name"), condition, sources: sourcesOf(rule, condition, hasInputs) },
+    ...{ everyMs, windowMs, forMs: durationOf(rule, "for") ?? 0 },
+    ...{ notify: [...new Set(notify)], labels: labelsOf(rule) },
+    ...(description !== undefined && { description }),
+  };
+}
+
+function durationOf(rule: Mapping, key: string): number | undefined {
+  const text = rule.text(key);
+  if (text === undefined) return undefined;
+  const ms = text === "0" ? 0 : durationMs(text);
+  if (ms !== undefined && ms % 1000 === 0 && (ms > 0 || key === "for")) return ms;
+  throw rule.mistake(key, `"${key}" is "${text}"; expected a duration of 1s or more, such as 30s, 5m or 2h`);
+}
+
+function conditionOf(rule: Mapping): RuleCondition {
+  const bounds = boundsOf(rule);
+  const [kind, other] = [
+    ...(Object.keys(bounds).length === 0 ? [] : (["threshold"] as const)),
+    ...(["anomaly", "new-pattern"] as const).filter((key) => isEnabled(rule, key)),
+  ];
+  if (other !== undefined) throw rule.mistake(other, `a rule has one condition; move "${other}" to a rule of its own`);
+  if (rule.get("sql") !== undefined) {
+    if (rule.get("search") !== undefined) throw rule.mistake("sql", 'a rule has "search" or "sql", but not both');
+    if (kind !== undefined && kind !== "threshold")
+      throw rule.mistake(kind, `"${kind}" needs "search" instead of "sql"`);
+    const sql = rule.required("sql");
+    check(rule, "sql", () => checkRuleSql(sql));
+    const ignoresWindow = rule.get("window") === undefined && usesCurrentTime(sql);
+    return { kind: "sql", sql, ...bounds, ...(ignoresWindow && { ignoresWindow }) };
+  }
+  if (kind === undefined) {
+    throw rule.mistake("name", 'this rule has no condition; add "above", "below", "anomaly", "new-pattern" or "sql"');
+  }
+  const search = rule.text("search") ?? "";
+  if (search.length > MAX_SEARCH_CHARACTERS) {
+    throw rule.mistake("search", `the search is longer than ${MAX_SEARCH_CHARACTERS} characters; split the rule`);
+  }
+  check(rule, "search", () => searchPredicate(parseSearch(search)));
+  if ((bounds.below ?? 1) <= 0)
+    throw rule.mistake("below", 'a count is never below 0; to alert on absence, write "below: 1"');
+  return { kind, search, ...bounds };
+}
+
+function boundsOf(rule: Mapping): Bounds {
+  const entries = ["above", "below"].flatMap((key) => {
+    const text = rule.text(key);
+    if (text === undefined) return [];
+    if (text !== "" && Number.isFinite(Number(text))) return [[key, Number(text)] as const];
+    throw rule.mistake(key, `"${key}" is "${text}"; expected a number, such as 25`);
+  });
+  const bounds: Bounds = Object.fromEntries(entries);
+  if ((bounds.below ?? Number.NEGATIVE_INFINITY) <= (bounds.above ?? Number.POSITIVE_INFINITY)) return bounds;
+  throw rule.mistake("below", 'every value would raise the alert; "below" must not be greater than "above"');
+}
+
+function isEnabled(rule: Mapping, key: string): boolean {
+  const text = rule.text(key) ?? "false";
+  if (/^(?:true|false)$/i.test(text)) return text.toLowerCase() === "true";
+  throw rule.mistake(key, `"${key}" is "${text}"; expected true or false`);
+}
+
+function check(rule: Mapping, key: string, compile: () => unknown): void {
+  try {
+    compile();
+  } catch (error) {
+    throw error instanceof QueryError ? rule.mistake(key, `invalid ${key}: ${error.message}`) : error;
+  }
+}
+
+function sourcesOf(rule: Mapping, condition: RuleCondition, hasInputs: boolean): readonly string[] {
+  const named = condition.kind === "sql" ? sourcesOfRuleSql(condition.sql) : [];
+  const key = named.length === 0 ? "sources" : "sql";
+  const listed = rule.list("sources").map((node) => rule.yaml.text(node));
+  const sources = (named.length === 0 ? listed : named).map((source) => {
+    const [, name, glob] = SOURCE.exec(source) ?? [];
+    if (name !== undefined) return `${name}:${glob || "**"}`;
+    throw rule.mistake(key, `"${source}" is not a source; write its name, such as web or web:access*.log`);
+  });
+  if (sources.length > 0 || hasInputs) return [...new Set(sources)].sort();
+  throw rule.mistake(key, 'a rule needs "sources", such as [web]');
+}
+
+function labelsOf(rule: Mapping): Labels {
+  const node = rule.get("labels");
+  const entries = node === undefined ? [] : rule.yaml.entries(node, "labels, such as {severity: page}");
+  return Object.fromEntries(
+    entries.map(([name, value]) => {
+      if (LABEL_NAME.test(name)) return [name, rule.yaml.text(value).slice(0, MAX_TEXT_CHARACTERS)];
+      throw rule.yaml.mistake(value, `invalid label name "${name}"; use letters, digits and underscores`);
+    }),
+  );
+}
+
+/** Returns the text of a list item, without the indentation of the list. */
+function linesOf(content: string, { range }: Node): string {
+  const [start = 0, end = 0] = range ?? [];
+  const indentation = new RegExp(`\n {0,${start - content.lastIndexOf("\n", start) - 1}}`, "g");
+  return `- ${content.slice(start, end).trimEnd().replace(indentation, "\n  ")}`;
+}

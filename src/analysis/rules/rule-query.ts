@@ -1,0 +1,102 @@
+/** What the evaluation of every kind of rule shares. */
+
+import { digestOf } from "../../base/digest.js";
+import { nameList } from "../../base/name-list.js";
+import { PREFER_CANONICAL } from "../../engine/front/formats.js";
+import { fieldTestsOf, parseSearch, searchPredicate } from "../../engine/front/search.js";
+import type { Bounds } from "../../job/alert-rule.js";
+import type { Observation } from "../../job/alert-status.js";
+import type { Value } from "../../job/result.js";
+import type { JobStatus } from "../../job/status.js";
+import type { AnalysisRequest, AnalysisResult } from "../run-query.js";
+
+export interface RuleRequest extends AnalysisRequest {
+  /** What `FROM logs` reads. Empty if the SQL names its sources. */
+  readonly inputs: readonly string[];
+}
+
+export interface RuleResult extends AnalysisResult {
+  readonly status: Pick<JobStatus, "state" | "missing"> & Partial<Pick<JobStatus, "absentHolders">>;
+}
+
+/** Runs a query, allowing an incomplete result. It must not seek, because a rule must see every record. */
+export type RunRuleQuery = (request: RuleRequest) => Promise<RuleResult>;
+
+/** The first and the last tick to observe. They are equal in a live evaluation. */
+export interface TickSpan {
+  readonly firstMs: number;
+  readonly lastMs: number;
+}
+
+/** Returns a rule's observation at a tick of the span that was queried. */
+export type Observer = (tickMs: number) => Observation;
+
+export const DAY_MS = 86_400_000;
+
+export const floorTo = (ms: number, stepMs: number): number => Math.floor(ms / stepMs) * stepMs;
+
+export const gcd = (left: number, right: number): number => (right === 0 ? left : gcd(right, left % right));
+
+/** Converts a timestamp of a result to Unix milliseconds. */
+export const msOf = (micros: Value | undefined): number => Math.floor(Number(micros) / 1000);
+
+export const exceeds = (value: number, { above, below }: Bounds): boolean =>
+  (above !== undefined && value > above) || (below !== undefined && value < below);
+
+/** Alerts are replicated, so their text is limited. */
+const MAX_LABEL_CHARACTERS = 200;
+
+/** Shortens a long value. A digest keeps different values distinct. */
+export const labelValue = (text: string): string =>
+  text.length <= MAX_LABEL_CHARACTERS
+    ? text
+    : `${[...text.slice(0, MAX_LABEL_CHARACTERS)].slice(0, -10).join("")}…${digestOf(text).slice(0, 8)}`;
+
+/** Explains what an incomplete result lacks. */
+export function unknownOf({ status }: RuleResult): Pick<Observation, "unknown"> {
+  if (status.state === "COMPLETED") return {};
+  const { absentHolders = [], missing } = status;
+  return {
+    unknown: absentHolders.length > 0 ? `no logs from ${nameList(absentHolders)}` : `cannot read ${nameList(missing)}`,
+  };
+}
+
+export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
+
+/** An error from a cluster has only its message. That of an invalid query ends by pointing at the mistake. */
+export const isQueryError = (error: unknown): boolean => /\^$/.test(messageOf(error));
+
+/** The result of a query that was built from searches. */
+export interface SearchResult extends RuleResult {
+  /** For each search, a warning if a term was taken as text. */
+  readonly notes: readonly Pick<Observation, "note">[];
+}
+
+/**
+ * Runs the query that `requestOf` builds from the SQL conditions of the searches. As in `logmr search`, `name:value` is
+ * text if the logs have no such field. A comparison with an unknown field rejects, because it could never match.
+ */
+export async function runSearches(
+  run: RunRuleQuery,
+  texts: readonly string[],
+  requestOf: (predicates: readonly string[]) => RuleRequest,
+): Promise<SearchResult> {
+  const searches = texts.map(parseSearch);
+  const tests = searches.map(({ root }) => fieldTestsOf(root));
+  const fields = new Set(tests.flat().map(({ name }) => name));
+  for (;;) {
+    const request = requestOf(searches.map((search) => searchPredicate(search, (name) => fields.has(name))));
+    try {
+      const result = await run({ ...request, sql: request.sql + PREFER_CANONICAL });
+      const notes = tests.map((own) => {
+        const test = own.find(({ name }) => !fields.has(name));
+        return test === undefined ? {} : { note: `"${test.name}" is not a field, so the term is searched for as text` };
+      });
+      return { ...result, notes };
+    } catch (error) {
+      const [, unknown = ""] = /unknown column "([^"]+)"/.exec(messageOf(error)) ?? [];
+      const isCompared = tests.flat().some(({ name, operator }) => name === unknown && operator !== ":");
+      if (isCompared || !fields.delete(unknown)) throw error;
+    }
+  }
+}

@@ -1,0 +1,185 @@
+/** Inspects and rewrites the SQL of a rule. Every function throws a QueryError for a syntax error. */
+
+import { isoTime } from "../../base/iso-time.js";
+import { sqlString } from "../../engine/front/search.js";
+import {
+  AGGREGATE_NAMES,
+  compileQuery,
+  parseStatement,
+  QueryError,
+  type SyntaxItem,
+  type SyntaxQuery,
+  type SyntaxSource,
+  tokenize,
+} from "../../engine/front/sql.js";
+import type { Labels } from "../../job/alert-rule.js";
+
+/** Replaces the text from `start` up to `end`. */
+type Edit = readonly [start: number, end: number, text: string];
+
+const edited = (sql: string, edits: readonly Edit[]): string =>
+  edits
+    .toSorted(([left], [right]) => right - left)
+    .reduce((text, [start, end, replacement]) => text.slice(0, start) + replacement + text.slice(end), sql);
+
+/** Finds the mistakes that do not depend on the columns of the logs. */
+export function checkRuleSql(sql: string): void {
+  const [lookup] = parseStatement(sql).lookups;
+  if (lookup !== undefined) {
+    throw new QueryError(
+      "not-supported",
+      sql,
+      sql.indexOf(lookup),
+      "a rule cannot join a file; use IN or CASE instead",
+    );
+  }
+  try {
+    compileQuery(sql, { nowMs: 0, fields: [], areFieldsOpen: true });
+  } catch (error) {
+    if (!(error instanceof QueryError && ["type-mismatch", "unknown-column"].includes(error.code))) throw error;
+  }
+}
+
+/** Returns the sources that the query names in FROM. */
+export const sourcesOfRuleSql = (sql: string): readonly string[] => [
+  ...new Set(parseStatement(sql).logs.flatMap(({ from }) => from ?? [])),
+];
+
+/** If the query names a single source, makes it read `FROM logs`, so that a backtest can supply other inputs. */
+export function withoutSource(sql: string): string {
+  if (sourcesOfRuleSql(sql).length !== 1) return sql;
+  const edits = parseStatement(sql).logs.map(({ reference, readsUnparsed, readsAll }): Edit => {
+    return [...reference, readsUnparsed ? "unparsed()" : readsAll === true ? "records()" : "logs"];
+  });
+  return edited(sql, edits);
+}
+
+/** Makes `now()` and its relatives denote the tick, so that every node and a backtest compute the same result. */
+export function atTick(sql: string, tickMs: number): string {
+  const tokens = tokenize(sql);
+  const edits = tokens.flatMap(({ kind, text, start, end }, index): Edit[] => {
+    const [open, close] = tokens.slice(index + 1, index + 3);
+    const callEnd = open?.text === "(" && close?.text === ")" ? close.end : undefined;
+    const names =
+      callEnd === undefined ? /^current_(?:date|timestamp)$/i : /^(?:now|today|current_(?:date|timestamp))$/i;
+    if (kind !== "word" || !names.test(text)) return [];
+    const time = `TIMESTAMP '${isoTime(tickMs)}'`;
+    return [[start, callEnd ?? end, /date|day/i.test(text) ? `date_trunc('day', ${time})` : time]];
+  });
+  return edited(sql, edits);
+}
+
+export const usesCurrentTime = (sql: string): boolean => atTick(sql, 0) !== sql;
+
+/** Adds a LIMIT to a query that has none. */
+export function withLimit(sql: string, rows: number): string {
+  const { limit, offset } = parseStatement(sql).query;
+  return limit !== null || offset > 0 ? sql : `${sql.slice(0, endOf(sql))} LIMIT ${rows}`;
+}
+
+/** Returns the offset after the last token, ignoring a semicolon. */
+const endOf = (sql: string): number =>
+  tokenize(sql).findLast(({ kind, text }) => kind !== "end" && !(kind === "symbol" && text === ";"))?.end ?? 0;
+
+/**
+ * Returns a test for the result columns that measure something: those computed from an aggregate or a window function,
+ * and `value`. They change from tick to tick, whereas the other columns identify an alert.
+ */
+export function measurementTest(sql: string): (column: string) => boolean {
+  const names = new Set(["value"]);
+  const isMeasured = (expression: string): boolean =>
+    callsAggregate(expression) ||
+    tokenize(expression).some(({ kind, text }) => kind !== "string" && names.has(text.toLowerCase()));
+  for (const { alias, start, end } of itemsOf(parseStatement(sql).query)) {
+    const expression = sql.slice(start, end);
+    if (isMeasured(expression)) names.add(alias?.toLowerCase() ?? compact(expression));
+  }
+  return (column) => names.has(column.toLowerCase()) || names.has(compact(column));
+}
+
+const compact = (expression: string): string => expression.toLowerCase().replace(/[\s"]/g, "");
+
+const callsAggregate = (expression: string): boolean =>
+  tokenize(expression).some(({ kind, text }, index, tokens) => {
+    const word = kind === "word" ? text.toLowerCase() : "";
+    return word === "over" || (AGGREGATE_NAMES.includes(word) && tokens[index + 1]?.text === "(");
+  });
+
+/** Returns the select items of a query and its subqueries, innermost first. A CTE is visited once. */
+function itemsOf(node: SyntaxQuery | SyntaxSource, seen = new Set<unknown>()): readonly SyntaxItem[] {
+  if (node.kind === "logs" || seen.has(node)) return [];
+  seen.add(node);
+  if (node.kind === "select") return [...itemsOf(node.source, seen), ...node.items];
+  const children = node.kind === "query" ? [node.query] : node.kind === "join" ? [node.left, node.right] : node.arms;
+  return children.flatMap((child) => itemsOf(child, seen));
+}
+
+/** A query that computes the results of many windows at once. */
+export interface WindowedSql {
+  /** Returns the query with `key` as one more group key and last column, and without its LIMIT. */
+  readonly keyedBy: (key: string) => string;
+  readonly limit: number | null;
+  /** False if the query has no GROUP BY, and so may return a row for a window without records. */
+  readonly isGrouped: boolean;
+}
+
+/** Returns undefined unless the query is a single aggregation whose text does not depend on the tick. */
+export function windowedSql(sql: string): WindowedSql | undefined {
+  const { query, hasStages } = parseStatement(sql);
+  if (query.kind !== "select" || hasStages || query.source.kind !== "logs" || usesCurrentTime(sql)) return undefined;
+  const { items, groupBy, source, limit } = query;
+  const isGrouped = groupBy === "all" || groupBy.length > 0;
+  const aggregates = items.map(({ start, end }) => callsAggregate(sql.slice(start, end)));
+  const isPlain = !query.distinct && query.offset === 0 && !source.readsUnparsed && source.readsAll !== true;
+  if (!isPlain || !/^\s*select\b/i.test(sql) || !(isGrouped || aggregates.includes(true))) return undefined;
+  const clauses = clausesOf(sql, items);
+  const startOf = (...keywords: readonly string[]): number | undefined =>
+    clauses.find(({ keyword }) => keyword === "" || keywords.includes(keyword))?.start;
+  const [listEnd, groupEnd] = [clauses[0]?.start, startOf("having", "order", "limit")];
+  const position = items.length + 1;
+  const grouping = groupBy === "all" ? " " : isGrouped ? `\n, ${position} ` : `\nGROUP BY ${position} `;
+  const tail = sql.slice(groupEnd, startOf("limit"));
+  return {
+    keyedBy: (key) => `${sql.slice(0, listEnd)}\n, ${key} ${sql.slice(listEnd, groupEnd)}${grouping}${tail}`,
+    limit,
+    isGrouped: isGrouped && aggregates.includes(false),
+  };
+}
+
+/** Returns a condition for the records behind the row with these labels, or undefined if the query reads no logs directly. */
+export function recordsOfRow(sql: string, labels: Labels): string | undefined {
+  let { query } = parseStatement(sql);
+  while (query.kind === "select" && query.source.kind === "query") query = query.source.query;
+  if (query.kind !== "select" || query.source.kind !== "logs") return undefined;
+  const keys = query.items.flatMap(({ alias, start, end }) => {
+    const expression = sql.slice(start, end);
+    const label = Object.entries(labels).find(([name]) => compact(name) === compact(alias ?? expression));
+    // A label shows a timestamp in ISO 8601, and NULL as empty text.
+    if (label === undefined || /^\d{4}-\d\d-\d\dT/.test(label[1])) return [];
+    return `coalesce(CAST(${expression} AS VARCHAR), '') = ${sqlString(label[1])}`;
+  });
+  const clauses = clausesOf(sql, query.items);
+  const index = clauses.findIndex(({ keyword }) => keyword === "where");
+  const where = index < 0 ? "true" : sql.slice(clauses[index]?.end, clauses[index + 1]?.start);
+  return [`(${where}\n)`, ...keys].join(" AND ");
+}
+
+interface Clause {
+  /** In lowercase. Empty for the end of the SELECT. */
+  readonly keyword: string;
+  readonly start: number;
+  readonly end: number;
+}
+
+/** Returns the keywords that begin the clauses after a select list, followed by the end of its SELECT. */
+function clausesOf(sql: string, items: readonly SyntaxItem[]): readonly Clause[] {
+  const clauses: Clause[] = [];
+  let depth = 0;
+  for (const { kind, text, start, end } of tokenize(sql).filter((token) => token.start >= (items.at(-1)?.end ?? 0))) {
+    if (kind === "symbol") depth += Number(text === "(") - Number(text === ")");
+    if (depth < 0) return [...clauses, { keyword: "", start, end }];
+    const keyword = kind === "word" && depth === 0 ? text.toLowerCase() : "";
+    if (/^(?:from|where|group|having|qualify|order|limit)$/.test(keyword)) clauses.push({ keyword, start, end });
+  }
+  return [...clauses, { keyword: "", start: endOf(sql), end: endOf(sql) }];
+}

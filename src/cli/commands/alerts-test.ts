@@ -1,0 +1,111 @@
+/** `logmr alerts test`: replays rules over past logs. */
+
+import { readFileSync } from "node:fs";
+import { Command } from "commander";
+import type { Backtest, Episode } from "../../analysis/rules/backtest.js";
+import { describeRule, ruleDuration } from "../../analysis/rules/describe-rule.js";
+import { safeText } from "../../base/safe-text.js";
+import { CommandError, EXIT } from "../../client/exit-codes.js";
+import { timesOf } from "../../client/time-range.js";
+import { isoTimestamp } from "../../engine/front/time.js";
+import type { AlertRule } from "../../job/alert-rule.js";
+import { localTime } from "../../report/local-time.js";
+import { withCustomFormats } from "../options/formats-option.js";
+import { GROUP } from "../options/option-groups.js";
+import {
+  addInputOptions,
+  addResourceOptions,
+  clientOptionsOf,
+  INPUTS_HELP,
+  type QueryFlags,
+} from "../options/query-options.js";
+import { jsonLine, type ListingFormat, listingOutputOption, nodeOption } from "../output/listing.js";
+import { noteUnparsedLines, printNotes } from "../output/result-notes.js";
+import { standardOutput } from "../output/standard-streams.js";
+
+interface Flags extends Omit<QueryFlags, "output"> {
+  readonly output?: ListingFormat;
+}
+
+/** The JSON output has all of them. */
+const MAX_SHOWN_EPISODES = 20;
+
+export function alertsTestCommand(): Command {
+  const command = new Command("test")
+    .description("replay rules over past logs, and show when each would have fired")
+    .argument("<file>", "the rules, in YAML")
+    .argument("[inputs...]", `${INPUTS_HELP} (default: each rule's sources)`)
+    .action(runTest);
+  withCustomFormats(addInputOptions(command))
+    .addOption(listingOutputOption())
+    .optionsGroup(GROUP.output)
+    .option("--quiet", "suppress notes and progress");
+  return addResourceOptions(command).addOption(nodeOption());
+}
+
+/** Throws a {@link CommandError}. */
+function readRulesFile(path: string): string {
+  try {
+    return readFileSync(path === "-" ? 0 : path, "utf8");
+  } catch (cause) {
+    throw new CommandError(
+      EXIT.input,
+      `cannot read the rules file: ${cause instanceof Error ? cause.message : cause}`,
+      cause,
+    );
+  }
+}
+
+async function runTest(path: string, inputs: readonly string[], flags: Flags): Promise<void> {
+  const { parseRules } = await import("../../analysis/rules/parse-rules.js");
+  const { backtestLogs } = await import("../../client/backtest-logs.js");
+  const { rules } = parseRules(path, readRulesFile(path), { hasInputs: inputs.length > 0 });
+  if (rules.length === 0) throw new CommandError(EXIT.usage, `${path} has no rules to test`);
+  const range = timesOf(flags);
+  const { backtests, notes, unparsed } = await backtestLogs(clientOptionsOf(inputs, flags, 0), rules, range);
+  const output = standardOutput();
+  if ((flags.output ?? (output.isTTY ? "table" : "json")) === "json") {
+    output.write(
+      jsonLine(
+        backtests.map(({ points: _, ...rest }) => rest),
+        2,
+      ),
+    );
+  } else {
+    const shown = inputs.length === 0 ? rules : rules.map((rule) => ({ ...rule, sources: [] }));
+    const sections = shown.flatMap((rule, index) =>
+      backtests[index] ? [sectionOf(rule, backtests[index], range.timeZone)] : [],
+    );
+    output.write(sections.map((lines) => `${lines.map(safeText).join("\n")}\n`).join("\n"));
+  }
+  printNotes([...notes, ...backtests.flatMap(({ name, note }) => (note === null ? [] : `${name}: ${note}`))], flags);
+  if (unparsed !== undefined) noteUnparsedLines(unparsed, flags);
+  for (const { name, unknown, error } of backtests) {
+    if (error !== null) printNotes([`${name} cannot be evaluated: ${error}`]);
+    else if (unknown !== null) printNotes([`${name} may have fired more often: ${unknown}`]);
+  }
+  if (backtests.some(({ unknown }) => unknown !== null)) process.exitCode = EXIT.incomplete;
+  if (backtests.some(({ error }) => error !== null)) process.exitCode = EXIT.usage;
+}
+
+function sectionOf(rule: AlertRule, { from, until, episodes }: Backtest, timeZone = "UTC"): readonly string[] {
+  if (from === null || until === null) return [`${rule.name} was not evaluated.`, `  ${describeRule(rule)}`];
+  const clock = (time: string): string =>
+    isoTimestamp(localTime(BigInt(Date.parse(time)) * 1000n, timeZone))
+      .replace("T", " ")
+      .slice(0, -1);
+  const count = ["not have fired", "have fired once"][episodes.length] ?? `have fired ${episodes.length} times`;
+  const lineOf = ({ firedAt, resolvedAt, peak, labels }: Episode): string => {
+    const length =
+      resolvedAt === null ? "until the end" : `for ${ruleDuration(Date.parse(resolvedAt) - Date.parse(firedAt))}`;
+    const details = Object.entries(labels).map(([name, value]) => `${name}=${value}`);
+    return `  ${clock(firedAt)}  ${[length, ...(peak === null ? [] : [`peak ${Number(peak.toFixed(3))}`]), ...details].join(", ")}`;
+  };
+  const more = episodes.length - MAX_SHOWN_EPISODES;
+  return [
+    `${rule.name} would ${count} between ${clock(from)} and ${clock(until)} ${timeZone}.`,
+    `  ${describeRule(rule)}`,
+    ...(more > 0 ? [`  (${more} earlier alerts; --output json lists all)`] : []),
+    ...episodes.slice(-MAX_SHOWN_EPISODES).map(lineOf),
+  ];
+}

@@ -1,0 +1,55 @@
+/** Replays alert rules over local files or a cluster's sources, for `logmr alerts test` and the console. */
+
+import { type Backtest, type BacktestRange, backtestRules } from "../analysis/rules/backtest.js";
+import type { AlertRule } from "../job/alert-rule.js";
+import { inMemory } from "../job/result.js";
+import { openClient } from "./open-client.js";
+import type { BufferedQuery, ClientOptions, QueryResult } from "./query-client.js";
+
+export interface LogsBacktest {
+  readonly backtests: readonly Backtest[];
+  /** What the queries reported about the inputs. */
+  readonly notes: readonly string[];
+  /** The first query that skipped lines because they did not parse. */
+  readonly unparsed: Pick<QueryResult, "leftOut" | "patterns"> | undefined;
+}
+
+/** How far back a cluster's logs are replayed by default. */
+const CLUSTER_PERIOD_MS = 7 * 86_400_000;
+
+/**
+ * If `options` has inputs, every rule reads those instead of its own sources. A cluster is replayed up to the current
+ * time, and local files up to their last record. Throws what a query throws if the logs cannot be read.
+ */
+export async function backtestLogs(
+  options: ClientOptions,
+  rules: readonly AlertRule[],
+  range: BacktestRange,
+): Promise<LogsBacktest> {
+  const tolerant = { waitMs: 0, ...options, allowIncomplete: true };
+  const notes = new Set<string>();
+  let unparsed: LogsBacktest["unparsed"];
+  const replay = async (
+    isCluster: boolean,
+    queryOf: (inputs: readonly string[]) => BufferedQuery,
+  ): Promise<LogsBacktest> => {
+    const untilMs = range.untilMs ?? (isCluster ? Date.now() : undefined);
+    const sinceMs = range.sinceMs ?? (isCluster && untilMs !== undefined ? untilMs - CLUSTER_PERIOD_MS : undefined);
+    const bound = options.inputs.length === 0 ? rules : rules.map((rule) => ({ ...rule, sources: options.inputs }));
+    const backtests = await backtestRules(bound, { sinceMs, untilMs }, async ({ inputs, ...request }) => {
+      const result = await queryOf(inputs)(request);
+      for (const note of result.notes) notes.add(note);
+      if (result.leftOut !== undefined) unparsed ??= { leftOut: result.leftOut, patterns: result.patterns };
+      return result;
+    });
+    return { backtests, notes: [...notes], unparsed };
+  };
+  if (options.inputs.length > 0) {
+    const client = await openClient(tolerant);
+    return await client.snapshot("backtest", (snapshot) => replay(client.node !== undefined, () => snapshot.query));
+  }
+  return await replay(true, (inputs) => async (request) => {
+    const client = await openClient({ ...tolerant, inputs }, request.sql);
+    return await client.query(request, async (result) => ({ ...result, table: inMemory(result.table) }));
+  });
+}

@@ -1,0 +1,59 @@
+/** Collects the evidence for each firing alert once, within a deadline, so that slow queries cannot delay a notification. */
+
+import { collectEvidence, type Evidence } from "../../../analysis/rules/alert-evidence.js";
+import { messageOf, type RunRuleQuery } from "../../../analysis/rules/rule-query.js";
+import type { AlertRule } from "../../../job/alert-rule.js";
+import type { AlertEvent } from "../../../job/alert-status.js";
+import type { Clock } from "../../../ports/clock.js";
+import type { Log } from "../../../ports/log.js";
+import { Slots } from "./slots.js";
+
+const DEADLINE_MS = 5_000;
+/** When many alerts fire at once, their queries must leave room for the evaluation of rules. */
+const MAX_COLLECTING = 2;
+const MAX_CACHED = 2_000;
+
+export class EvidenceCache {
+  readonly #clock: Clock;
+  readonly #log: Log;
+  readonly #slots = new Slots(MAX_COLLECTING);
+  /** By episode ID, oldest first. */
+  readonly #cached = new Map<string, Promise<Evidence>>();
+
+  constructor(clock: Clock, log: Log) {
+    this.#clock = clock;
+    this.#log = log;
+  }
+
+  /** Never rejects. Returns what was found before the deadline. */
+  async get(rule: AlertRule, event: AlertEvent, run: RunRuleQuery | undefined): Promise<Evidence> {
+    const { id } = event.alert;
+    if (event.state !== "firing") return {};
+    if (!this.#cached.has(id) && run !== undefined) this.#cached.set(id, this.#collect(rule, event, run));
+    const [oldest = ""] = this.#cached.keys();
+    if (this.#cached.size > MAX_CACHED) this.#cached.delete(oldest);
+    return (await this.#cached.get(id)) ?? {};
+  }
+
+  #collect(rule: AlertRule, event: AlertEvent, run: RunRuleQuery): Promise<Evidence> {
+    let evidence: Evidence = {};
+    let isLate = false;
+    const runInTime: RunRuleQuery = (request) => (isLate ? Promise.reject(new Error("timed out")) : run(request));
+    return new Promise((resolve) => {
+      const cancel = this.#clock.setTimer(DEADLINE_MS, () => {
+        isLate = true;
+        resolve(evidence);
+      });
+      void this.#slots.run(async () => {
+        try {
+          for await (const more of collectEvidence(rule, event, runInTime)) evidence = { ...evidence, ...more };
+        } catch (error) {
+          if (!isLate)
+            this.#log.warn({ rule: rule.name, reason: messageOf(error) }, "Cannot add details to a notification");
+        }
+        cancel();
+        resolve(evidence);
+      });
+    });
+  }
+}

@@ -1,0 +1,146 @@
+import { describe, expect, test } from "vitest";
+import { backtestRules } from "../../../src/analysis/rules/backtest.js";
+import { evaluateRules, observeRules, type RunRuleQuery } from "../../../src/analysis/rules/evaluate-rules.js";
+import { backtestLogs } from "../../../src/client/backtest-logs.js";
+import { incidentRecords, logOf, minute, ruleOf } from "./rule-logs.js";
+
+const { path, run, requests } = logOf(incidentRecords());
+
+const withoutNode: RunRuleQuery = async (request) => ({
+  ...(await run(request)),
+  status: { state: "INCOMPLETE", missing: ["web:**"], absentHolders: ["web-3"] },
+});
+
+const ERRORS = { search: "level:error", above: 25 };
+const BY_PATH = "SELECT path, code, count(*) AS errors, max(time) WHERE code >= 500 GROUP BY 1, 2 HAVING errors > 25";
+
+describe("evaluateRules", () => {
+  test("a window includes its start and excludes its tick", async () => {
+    const rules = [ruleOf({ above: 29, window: "1m" }), ruleOf({ above: 45, window: "90s" })];
+    expect(await evaluateRules(rules, minute(10), run)).toMatchObject([
+      { value: 30, breaches: [{ value: 30 }] },
+      { value: 45, breaches: [] },
+    ]);
+  });
+
+  test("100 rules share one query, which is the same at the next tick", async () => {
+    const rules = Array.from({ length: 100 }, (_, index) => ruleOf({ search: `"after ${3901 + index} ms"`, above: 0 }));
+    requests.length = 0;
+    const observations = await evaluateRules(rules, minute(34), run);
+    await evaluateRules(rules, minute(35), run);
+    expect(observations.map(({ value }) => value)).toEqual(rules.map((_, index) => Number(index % 3 === 0)));
+    expect(requests).toEqual([requests[0], requests[0]]);
+  });
+
+  test("a search that does not fit the logs affects only its own rule", async () => {
+    const searches = ["level:error", "cdoe:>=500", "user:ada", "code:>slow"];
+    const rules = searches.map((search) => ruleOf({ search, above: 0 }));
+    expect(await evaluateRules(rules, minute(35), run)).toMatchObject([
+      { value: 50 },
+      { value: null, unknown: expect.stringContaining('unknown column "cdoe"; did you mean "code"?') },
+      { value: 0, note: expect.stringContaining('"user" is not a field') },
+      { value: null, unknown: expect.stringContaining("slow") },
+    ]);
+  });
+
+  test("without a node's logs every rule is unknown, and only an above count still breaches", async () => {
+    const keys = [
+      ERRORS,
+      { below: 1000 },
+      { sql: BY_PATH },
+      { "new-pattern": true },
+      { ...ERRORS, above: undefined, anomaly: true, window: "1m" },
+    ];
+    const rules = keys.map(ruleOf);
+    const counts = async (query: RunRuleQuery) =>
+      (await evaluateRules(rules, minute(34), query)).map(({ breaches, unknown }) => [breaches.length, unknown]);
+    expect(await counts(run)).toEqual(rules.map(() => [1, undefined]));
+    expect(await counts(withoutNode)).toEqual([1, 0, 0, 0, 0].map((count) => [count, "no logs from web-3"]));
+  });
+
+  test("a query that fails makes its rules unknown, and is not repeated for each of them", async () => {
+    let calls = 0;
+    const refuse = (): Promise<never> => Promise.reject(new Error(`refused ${++calls}`));
+    expect(await evaluateRules([ruleOf(ERRORS), ruleOf({ below: 1 })], 0, refuse)).toMatchObject([
+      { unknown: "refused 1", breaches: [] },
+      { unknown: "refused 1", breaches: [] },
+    ]);
+  });
+
+  test.each([
+    [BY_PATH, { path: "/cart", code: "503" }, 50],
+    ["SELECT code, count(*) FROM 'web:app.log' WHERE code > 200 GROUP BY code;", { code: "503" }, 50],
+    [
+      "WITH t AS (SELECT code, count(*) AS n GROUP BY 1) SELECT code, n * 2, n FROM t WHERE n < 99",
+      { code: "503" },
+      100,
+    ],
+    ["SELECT count(*) AS n, 7 AS value -- all", {}, 7],
+    ["SELECT count(*) WHERE time >= now() - INTERVAL 20 MINUTE", {}, 600],
+  ])("the keys of %s identify its alert", async (sql, labels, value) => {
+    const [observation] = await evaluateRules([ruleOf({ sql })], minute(35), run);
+    expect(observation?.unknown).toBeUndefined();
+    expect(observation?.breaches.map((breach) => [breach.labels, breach.value])).toEqual([[labels, value]]);
+  });
+
+  test.each([
+    [{ ...ERRORS, window: "210s" }, 1],
+    [{ search: "level:error", anomaly: true, window: "1m" }, 1],
+    [{ "new-pattern": true }, 1],
+    [{ sql: BY_PATH }, 1],
+    [
+      {
+        sql: "SELECT path, count(*) AS n FROM logs GROUP BY ALL ORDER BY max(code) DESC, path LIMIT 1",
+        window: "150s",
+      },
+      1,
+    ],
+    [{ sql: "SELECT avg(code)", above: 250 }, 2],
+    [{ sql: "SELECT count(*) HAVING count(*) < 60" }, 15],
+  ])("a replay of %j observes what live evaluations do, with %d queries", async (keys, queries) => {
+    const rule = ruleOf({ every: "2m", ...keys });
+    requests.length = 0;
+    const [observe] = await observeRules([rule], () => ({ firstMs: minute(30), lastMs: minute(56) }), run);
+    expect(requests).toHaveLength(queries);
+    if (typeof observe !== "function") throw observe;
+    const ticks = [30, 32, 34, 36, 38, 54, 56].map(minute);
+    for (const tickMs of ticks) expect([observe(tickMs)]).toEqual(await evaluateRules([rule], tickMs, run));
+    expect(ticks.some((tickMs) => observe(tickMs).breaches.length > 0)).toBe(true);
+  });
+});
+
+describe("a backtest", () => {
+  const clock = (time: string | null): string | undefined => time?.slice(11, 16);
+
+  test("says when each rule would have fired", async () => {
+    const rules = [
+      { ...ERRORS, for: "1m" },
+      { below: 1, window: "2m" },
+      { sql: BY_PATH },
+      { "new-pattern": true },
+      { search: "level:error", anomaly: true, window: "1m" },
+      { below: 20, search: "-level:error", window: "45m" },
+    ].map(ruleOf);
+    const { backtests } = await backtestLogs({ inputs: [path], threads: 1 }, rules, {});
+    expect(
+      backtests.map(({ episodes }) => episodes.map((one) => [clock(one.firedAt), clock(one.resolvedAt), one.peak])),
+    ).toEqual([
+      [["12:34", "12:38", 50]],
+      [["12:52", "12:56", 0]],
+      [["12:33", "12:38", 50]],
+      [["12:31", "12:36", null]],
+      [[expect.stringMatching(/12:3[12]/), "12:37", 10]],
+      [],
+    ]);
+    expect(backtests[0]?.points).toHaveLength(60);
+  });
+
+  test("reports missing logs, a rule that fails, and a period without records", async () => {
+    const rules = [ERRORS, { sql: "SELECT nothing, count(*) GROUP BY 1" }].map(ruleOf);
+    expect(await backtestRules(rules, {}, withoutNode)).toMatchObject([
+      { unknown: "no logs from web-3", episodes: [{ peak: 50 }] },
+      { error: expect.stringContaining('unknown column "nothing"') },
+    ]);
+    expect(await backtestRules(rules.slice(0, 1), { sinceMs: minute(90) }, run)).toMatchObject([{ from: null }]);
+  });
+});
