@@ -14,6 +14,7 @@ const LAYERS = [
   ["node"],
   ["client"],
   ["report"],
+  ["console"],
   ["cli"],
 ];
 

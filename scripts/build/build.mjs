@@ -66,6 +66,7 @@ const commonJs = {
 const launchers = {
   logmr: "src/cli/launch/logmr.ts",
   answer: "src/cli/launch/answer.ts",
+  "console-worker": "src/cli/launch/console-worker.ts",
   worker: "src/cli/launch/worker.ts",
   "warm-up": "src/cli/launch/warm-up.ts",
 };
@@ -96,6 +97,14 @@ const page = {
   logLevel: "warning",
   outdir: "dist/bin",
 };
+/** The web console's page. The SQL editor is a separate chunk, which only the Query page loads. */
+const consolePage = {
+  ...page,
+  splitting: true,
+  metafile: true,
+  outdir: "dist/console",
+  entryPoints: { main: "src/console/page/main.tsx", style: "src/console/page/console.css" },
+};
 /** Each TypeScript file directly in one of these directories is a program: `scripts/GROUP/NAME.ts` becomes `dist/scripts/NAME.js`. */
 const scripts = ["bench", "build", "check", "demo", "generate", "release"].flatMap((group) =>
   readdirSync(join(root, "scripts", group))
@@ -103,7 +112,7 @@ const scripts = ["bench", "build", "check", "demo", "generate", "release"].flatM
     .map((file) => [file.slice(0, -3), `scripts/${group}/${file}`]),
 );
 
-for (const folder of ["bin", "library", "lmdb", "scripts"])
+for (const folder of ["bin", "console", "library", "lmdb", "scripts"])
   rmSync(join(root, "dist", folder), { recursive: true, force: true });
 const whole = { ...commonJs, plugins: [] };
 const built = await Promise.all([
@@ -113,6 +122,7 @@ const built = await Promise.all([
   build({ ...commonJs, outdir: "dist/library", entryPoints: { query: "src/client/library/query.ts" } }),
   build({ ...whole, outdir: "dist/bin", entryPoints: { ...RARELY_USED, nats: NATS } }),
   build({ ...whole, outdir: "dist/lmdb", entryPoints: { index: LMDB } }),
+  build(consolePage),
 ]);
 for (const [name, file] of [
   ["report-page", "main.ts"],

@@ -31,7 +31,8 @@ const FORBIDDEN_IMPORTS: Readonly<Record<string, string>> = {
   executor: "node",
   node: "client",
   client: "report",
-  report: "cli",
+  report: "console",
+  console: "cli",
 };
 
 /** One violation of each rule, by rule name. */

@@ -66,6 +66,8 @@ export interface QueryObserver {
   onProgress?: ((doneBytes: number, totalBytes: number | undefined) => void) | undefined;
   /** The cluster is waiting for missing nodes before it accepts the job. */
   onWaiting?(members: readonly AbsentMember[]): void;
+  /** The cluster has accepted a job for the query. */
+  onJob?(jobId: string): void;
   /** The wait or the scan has ended, successfully or not. */
   onIdle?(): void;
   /** A note that is not part of a query result. */

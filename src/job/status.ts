@@ -75,3 +75,10 @@ export interface NodeProgress {
 
 /** Part of the `error` of a job whose input was truncated, rewritten or deleted. A new job may succeed. */
 export const INPUT_CHANGED_ERROR = "changed while the job was reading it";
+
+/** Hides jobs that were continued by the same submitter, so that a report takes one row. */
+export function withoutContinued(jobs: readonly JobStatus[]): readonly JobStatus[] {
+  const nameOf = (id: string | null, { submitter }: JobStatus): string => `${id} ${submitter}`;
+  const continued = new Set(jobs.map((job) => nameOf(job.continues, job)));
+  return jobs.filter((job) => !continued.has(nameOf(job.id, job)));
+}

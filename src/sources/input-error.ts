@@ -9,6 +9,8 @@ export type InputErrorCode =
   | "not-a-file"
   | "no-match"
   | "changed"
+  /** The process is confined to other inputs. */
+  | "forbidden"
   /** The path is deliberately not read. The message is a note, unless nothing else can be read. */
   | "skipped"
   /** This code and those below apply to compressed files and archives. */

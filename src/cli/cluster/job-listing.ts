@@ -19,13 +19,6 @@ export const JOB_COLUMNS: readonly ListingColumn<JobStatus>[] = [
   { name: "error", type: "string", value: (job) => job.error ?? "" },
 ];
 
-/** Hides jobs that were continued by the same submitter, so that a report takes one row. */
-export function withoutContinued(jobs: readonly JobStatus[]): readonly JobStatus[] {
-  const nameOf = (id: string | null, { submitter }: JobStatus): string => `${id} ${submitter}`;
-  const continued = new Set(jobs.map((job) => nameOf(job.continues, job)));
-  return jobs.filter((job) => !continued.has(nameOf(job.id, job)));
-}
-
 /** Returns a job's duration so far, or null if the node did not report its start time. */
 export function elapsedOf({ submitted, ended }: Pick<JobStatus, "submitted" | "ended">, nowMs: number): string | null {
   if (submitted === null) return null;

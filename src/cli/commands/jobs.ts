@@ -2,7 +2,8 @@
 
 import { Command } from "commander";
 import { withNode } from "../../client/remote/connect.js";
-import { JOB_COLUMNS, withoutContinued } from "../cluster/job-listing.js";
+import { withoutContinued } from "../../job/status.js";
+import { JOB_COLUMNS } from "../cluster/job-listing.js";
 import { type ListingFormat, listingOutputOption, listingText, nodeOption } from "../output/listing.js";
 import { standardOutput } from "../output/standard-streams.js";
 

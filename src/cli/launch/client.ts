@@ -6,6 +6,8 @@ export { serveQuery } from "../../client/library/serve-query.js";
 export { runLocalQuery } from "../../client/local/local-query.js";
 export { registerPrestarted };
 
+export const serveConsole = async (): Promise<void> => (await import("../../console/worker.js")).serveRequests();
+
 export const runScanThread = (): Promise<unknown> => import("../../executor/worker.js");
 
 /** Time allowed for cleanup, such as closing files and stopping threads, after a command has finished. */

@@ -63,7 +63,18 @@ export function clientOptionsOf(
 }
 
 /** `--format` comes last, so that the help lists `--formats` directly after it. */
+export const addFormatOptions = (command: Command): Command =>
+  command
+    .option("--countries <file>", "use this .mmdb database for country() (default: $LOGMR_COUNTRIES, else built in)")
+    .option("--format <format>", "parse with this format name, nginx or Apache template, or re:REGEX (default: detect)")
+    .hook("preAction", (_program, action) => {
+      useCountriesOf(action.opts<QueryFlags>().countries ?? (process.env.LOGMR_COUNTRIES || undefined));
+    });
+
 export const addInputOptions = (command: Command, defaultZone = "UTC"): Command =>
+  addFormatOptions(addTimeOptions(command, defaultZone));
+
+const addTimeOptions = (command: Command, defaultZone: string): Command =>
   command
     .optionsGroup(GROUP.input)
     .option(
@@ -75,10 +86,7 @@ export const addInputOptions = (command: Command, defaultZone = "UTC"): Command 
       "--tz <zone>",
       `use this time zone for days, displayed times and --since: Europe/Berlin, +02:00, local or log (default: ${defaultZone})`,
     )
-    .option("--countries <file>", "use this .mmdb database for country() (default: $LOGMR_COUNTRIES, else built in)")
-    .option("--format <format>", "parse with this format name, nginx or Apache template, or re:REGEX (default: detect)")
     .hook("preAction", (_program, action) => {
-      useCountriesOf(action.opts<QueryFlags>().countries ?? (process.env.LOGMR_COUNTRIES || undefined));
       printNotes(noteOnRecentTimes(action.opts()), action.opts());
     });
 

@@ -2,10 +2,10 @@
 
 import { safeDocument } from "../../base/safe-text.js";
 import type { LazyResultTable } from "../../job/result.js";
+import { csvFormat, jsonFormat, markdownFormat, ndjsonFormat } from "../../report/text-formats.js";
 import type { OutputStream } from "./standard-streams.js";
 import { tableFormat } from "./table-format.js";
 import { terminalColumns } from "./terminal-columns.js";
-import { csvFormat, jsonFormat, markdownFormat, ndjsonFormat } from "./text-formats.js";
 
 export const OUTPUT_FORMATS = ["table", "json", "ndjson", "csv", "markdown"] as const;
 export type OutputFormat = (typeof OUTPUT_FORMATS)[number];

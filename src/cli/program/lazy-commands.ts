@@ -53,6 +53,15 @@ export const COMMANDS: readonly LazyCommand[] = [
     load: async () => (await import("../commands/report.js")).reportCommand(),
   },
   {
+    name: "ui",
+    usage: "[INPUT...]",
+    description: "open the web console for log files or a cluster, and serve its HTTP API",
+    examples: ["logmr ui /var/log", "logmr ui --node localhost:7401", "logmr ui web: --token-file console.token"],
+    readsFormats: true,
+    usesNode: true,
+    load: async () => (await import("../commands/ui.js")).uiCommand(),
+  },
+  {
     name: "detect",
     usage: "INPUT...",
     description: "show the format and columns of each log file",

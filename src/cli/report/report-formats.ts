@@ -1,20 +1,17 @@
 /** The output formats of a report, by their `--output` name and file extension. */
 
-import { readFileSync } from "node:fs";
-import { builtFile } from "../../base/package-root.js";
 import { safeText } from "../../base/safe-text.js";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
 import type { Cube } from "../../report/cube/cube.js";
-import { compressForPage, encodeCube, MAX_CHARACTERS } from "../../report/cube/encode-cube.js";
 import { formatCount } from "../../report/figures.js";
-import { renderHtml } from "../../report/html-report.js";
 import { renderJson } from "../../report/json-report.js";
 import type { LogCells } from "../../report/logs/log-cells.js";
+import { renderPage } from "../../report/render-page.js";
 import { tableOfPanel, tableOfRows } from "../../report/report-tables.js";
 import { filesText, periodText, type Report, summaryFigures, titleOf } from "../../report/report-texts.js";
 import { renderTerminal } from "../../report/terminal/terminal-report.js";
 import type { TerminalOptions } from "../../report/terminal/terminal-style.js";
-import { csvFormat, markdownFormat, markdownText } from "../output/text-formats.js";
+import { csvFormat, markdownFormat, markdownText } from "../../report/text-formats.js";
 
 interface RenderContext {
   readonly terminal: TerminalOptions;
@@ -26,7 +23,7 @@ interface RenderContext {
 
 export const REPORT_FORMATS = {
   terminal: (report: Report, { terminal }: RenderContext) => renderTerminal(report, terminal),
-  html: renderPage,
+  html: (report: Report, context: RenderContext) => renderPage(report, context),
   json: renderJson,
   csv: (report: Report) => [...csvFormat(tableOfRows(report))].join(""),
   md: renderMarkdown,
@@ -59,28 +56,6 @@ export function reportFormatOfFile(path: string): ReportFormat | undefined {
     throw new CommandError(EXIT.usage, `a report cannot be written as .${extension}; ${others}`);
   }
   return FORM_BY_EXTENSION.get(extension);
-}
-
-const MAX_PAGE_BYTES = 1_000_000;
-
-const builtText = (name: string): string => readFileSync(builtFile(`bin/${name}`), "utf8").trim();
-
-function renderPage(report: Report, { cube, cells }: RenderContext): string {
-  if (cells !== undefined) {
-    const data = compressForPage(cells);
-    // With too many distinct messages, the page has only static tables, so that it stays small enough for email and
-    // phones.
-    if (data.length <= MAX_CHARACTERS) {
-      return renderHtml(report, undefined, { cells: data, script: builtText("log-page.js") });
-    }
-  }
-  if (cube === undefined) return renderHtml(report);
-  const [script = "", style = ""] = ["report-page.js", "report-page.css"].map(builtText);
-  const freeBytes = MAX_PAGE_BYTES - Buffer.byteLength(renderHtml(report, { cube: "", script, style }));
-  // Large user-defined panels can push the page over its limit, because the cube always gets at least half of its
-  // budget.
-  const characters = Math.min(MAX_CHARACTERS, Math.max(MAX_CHARACTERS / 2, freeBytes));
-  return renderHtml(report, { cube: encodeCube(cube, characters), script, style });
 }
 
 function renderMarkdown(report: Report): string {

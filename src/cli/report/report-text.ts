@@ -7,12 +7,12 @@ import type { QueryClient } from "../../client/query-client.js";
 import { timesOf } from "../../client/time-range.js";
 import { hintsOnConditions } from "../../engine/front/sql.js";
 import { buildReport, type PanelQuery } from "../../report/build-report.js";
+import { queryArguments } from "../../report/query-arguments.js";
 import type { Report } from "../../report/report-texts.js";
 import type { QueryFlags } from "../options/query-options.js";
 import { checkNotRead } from "../output/output-file.js";
 import { noteNetworks, noteSkipped, noteUnparsedLines, noteWarnings, printNotes } from "../output/result-notes.js";
 import { standardOutput } from "../output/standard-streams.js";
-import { queryArguments } from "./query-arguments.js";
 import { REPORT_FORMATS, type ReportFormat } from "./report-formats.js";
 import { reportTerminal } from "./report-terminal.js";
 

@@ -7,6 +7,7 @@ import { DEFAULT_DEADLINE_MS, DEFAULT_MAX_RESULT_BYTES, type JobRequest, jobIdOf
 import type { ResultTable } from "../../job/result.js";
 import { INPUT_CHANGED_ERROR, isTerminal } from "../../job/status.js";
 import type { AbsentMember } from "../../node/node-service.js";
+import { checkSources, confinement } from "../../sources/confinement.js";
 import { CommandError, EXIT } from "../exit-codes.js";
 import type { ClientOptions, QueryObserver, QueryRequest } from "../query-client.js";
 import { bindInputs } from "./bind-inputs.js";
@@ -32,6 +33,10 @@ export async function jobRequestOf(
   const { format, durability, expectHolders, priority } = options;
   const { also = [], title, continues, sinceMs, untilMs, timeZone } = query;
   const bound = await bindInputs(query.sql, options.inputs);
+  if (confinement() !== undefined) {
+    const { sourcesOfQuery } = await import("../../engine/front/sql.js");
+    checkSources([bound.sql, ...also].flatMap(sourcesOfQuery).flatMap((from) => from ?? options.inputs));
+  }
   const readTable = async (sql: string): Promise<ResultTable> =>
     (await runJob(client, { inputs: [], ...definedOnly({ waitMs: options.waitMs }) }, { sql })).table;
   return {
@@ -80,6 +85,7 @@ export async function awaitResult(
   observer?: QueryObserver,
 ): Promise<ResultOfJob> {
   const onProgress = observer?.onProgress;
+  observer?.onJob?.(jobId);
   try {
     if (onProgress !== undefined) {
       const watching = client.watch(jobId, ({ state, bytesDone, bytesTotal }) => {

@@ -42,7 +42,7 @@ export async function inputsWithFiles(inputs: readonly string[]): Promise<readon
 }
 
 /** A glob may match nothing yet, but a name that does not exist is probably a mistake. */
-function checkInput(input: string): void {
+export function checkInput(input: string): void {
   try {
     const stats = statSync(input);
     if (stats.isFile() || stats.isDirectory()) return;

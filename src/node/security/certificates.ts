@@ -196,12 +196,12 @@ const newKeyPair = (): { readonly privateKey: KeyObject; readonly publicKey: Key
   generateKeyPairSync("ec", { namedCurve: ECDSA.namedCurve });
 
 const pemOf = (key: KeyObject): string => key.export({ type: "pkcs8", format: "pem" }).toString();
-const derOf = (key: KeyObject): Buffer => key.export({ type: "spki", format: "der" });
+const derOf = (key: KeyObject): Buffer<ArrayBuffer> => key.export({ type: "spki", format: "der" });
 
 const NAME_CONSTRAINTS = "2.5.29.30";
 
 /** Encodes RFC 5280 name constraints that permit only `name`. IP addresses must be excluded separately. */
-function nameConstraints(name: string): Buffer {
+function nameConstraints(name: string): Buffer<ArrayBuffer> {
   const subtree = (base: Buffer): Buffer => der(0x30, base);
   const permitted = der(0xa0, subtree(der(0x82, Buffer.from(name))));
   const addresses = [Buffer.alloc(8), Buffer.alloc(32)].map((any) => subtree(der(0x87, any)));
@@ -209,7 +209,7 @@ function nameConstraints(name: string): Buffer {
 }
 
 /** Encodes a DER value of less than 128 bytes. */
-function der(tag: number, ...parts: readonly Buffer[]): Buffer {
+function der(tag: number, ...parts: readonly Buffer[]): Buffer<ArrayBuffer> {
   const value = Buffer.concat(parts);
   return Buffer.concat([Buffer.from([tag, value.length]), value]);
 }

@@ -1,6 +1,5 @@
 /** Decompresses xz, including concatenated streams, with XZ Embedded compiled to WebAssembly. */
 
-import { ReadableStream } from "node:stream/web";
 import { XzReadableStream } from "xz-decompress";
 import { type Parts, UNEXPECTED_END, UnsupportedDataError } from "./parts.js";
 

@@ -1,11 +1,12 @@
-/** The local file system as a source. Unlike a node's directory, it is not confined, and a pattern that matches nothing is an error. */
+/** The local file system as a source. Unlike in a node's directory, a pattern that matches nothing is an error. */
 
 import { closeSync, fstatSync, openSync, readSync, type Stats, statSync } from "node:fs";
 import { devNull, tmpdir } from "node:os";
-import { join } from "node:path";
-import { splitGlob } from "../../base/glob.js";
+import { join, relative } from "node:path";
+import { compileGlob, preferExactMatch, splitGlob } from "../../base/glob.js";
 import type { Locator } from "../../ports/executor.js";
 import { openArchive } from "../archives/open-archive.js";
+import { type Confinement, confinement, forbiddenInput } from "../confinement.js";
 import { describeFile } from "../describe-file.js";
 import { readHeads, sendToHelper } from "../file-heads.js";
 import { type FileVersion, FileVersions, HEAD_BYTES, versionWith } from "../files/file-version.js";
@@ -18,6 +19,11 @@ import type { InputFile, Listing, Source } from "../source.js";
 
 /** With more files than this, the small ones are described in a batch. */
 const MANY_FILES = 100;
+
+let hasOpenedArchive = false;
+
+/** Whether the process may hold temporary files that are released only when it exits. */
+export const holdsArchives = (): boolean => hasOpenedArchive;
 
 export interface SamplingOptions {
   /** The value of `--format`. */
@@ -34,26 +40,9 @@ export class FileSource implements Source<InputFile> {
   }
 
   async list(pattern: string): Promise<Listing> {
-    const stats = statIfExists(pattern);
-    if (!(stats?.isDirectory() ?? /[*?[{]/.test(pattern))) return { files: snapshotOf([pattern]), problems: [] };
-    const { directory, below } = stats === undefined ? splitGlob(pattern) : { directory: pattern, below: "**" };
-    const walk = await walkFiles(directory, below);
-    const problems = [
-      ...walk.problems.map(({ path, problem }) => unlistable(join(directory, path), problem)),
-      ...walk.skippedLinks.map((path) => skippedLink(join(directory, path))),
-    ];
-    if (walk.paths.length + problems.length === 0) {
-      const hint = isLikeSource(pattern) ? " To query a cluster, pass --node." : "";
-      const problem = stats === undefined ? `matches no file.${hint}` : "has no files.";
-      throw new InputError("no-match", pattern, `"${pattern}" ${problem}`);
-    }
-    const prefix = join(directory, "-").slice(0, -1);
-    // With `+`, V8 would keep a concatenation object in addition to each flat string.
-    return {
-      files: snapshotOf(walk.paths.map((path) => [prefix, path].join(""))),
-      problems,
-      isCurrent: walk.isCurrent,
-    };
+    const limits = confinement();
+    if (limits === undefined || limits.files.includes(pattern)) return await listPattern(pattern);
+    return await listWithin(limits, pattern);
   }
 
   async describe(path: string, snapshot: Snapshot): Promise<readonly (InputFile | InputError)[]> {
@@ -72,7 +61,11 @@ export class FileSource implements Source<InputFile> {
       }
       // A decompressed archive stays open until the process exits.
       const archive = { path, descriptor, realPath: path, directory: tmpdir() };
-      return await describeFile(path, descriptor, { format, realPath: path, openArchive: () => openArchive(archive) });
+      const open = (): ReturnType<typeof openArchive> => {
+        hasOpenedArchive = true;
+        return openArchive(archive);
+      };
+      return await describeFile(path, descriptor, { format, realPath: path, openArchive: open });
     } finally {
       closeSync(descriptor);
     }
@@ -102,6 +95,43 @@ export class FileSource implements Source<InputFile> {
     });
     return inputs;
   }
+}
+
+async function listPattern(pattern: string): Promise<Listing> {
+  const stats = statIfExists(pattern);
+  if (!(stats?.isDirectory() ?? /[*?[{]/.test(pattern))) return { files: snapshotOf([pattern]), problems: [] };
+  const { directory, below } = stats === undefined ? splitGlob(pattern) : { directory: pattern, below: "**" };
+  const walk = await walkFiles(directory, below);
+  const problems = [
+    ...walk.problems.map(({ path, problem }) => unlistable(join(directory, path), problem)),
+    ...walk.skippedLinks.map((path) => skippedLink(join(directory, path))),
+  ];
+  if (walk.paths.length + problems.length === 0) {
+    const hint = isLikeSource(pattern) ? " To query a cluster, pass --node." : "";
+    const problem = stats === undefined ? `matches no file.${hint}` : "has no files.";
+    throw new InputError("no-match", pattern, `"${pattern}" ${problem}`);
+  }
+  const prefix = join(directory, "-").slice(0, -1);
+  // With `+`, V8 would keep a concatenation object in addition to each flat string.
+  return {
+    files: snapshotOf(walk.paths.map((path) => [prefix, path].join(""))),
+    problems,
+    isCurrent: walk.isCurrent,
+  };
+}
+
+/** Selects from the permitted files by name. The pattern never reaches the file system, so it cannot lead elsewhere. */
+async function listWithin(limits: Confinement, pattern: string): Promise<Listing> {
+  const wanted = relative(".", pattern);
+  const globs = [wanted, join(wanted, "**")].map(compileGlob);
+  const isWanted = (path: string): boolean => globs.some(({ matches }) => matches(relative(".", path)));
+  const listings = await Promise.all(limits.files.map((name) => listPattern(name).catch(() => undefined)));
+  const matches = listings.flatMap((listing) => [...(listing?.files ?? [])].filter(([path]) => isWanted(path)));
+  if (matches.length === 0) throw forbiddenInput(pattern, limits);
+  return {
+    files: new Map(preferExactMatch(wanted, matches, ([path]) => relative(".", path))),
+    problems: listings.flatMap((listing) => listing?.problems ?? []).filter(({ path }) => isWanted(path)),
+  };
 }
 
 /** A file from a batch. It stores little, because a query can have hundreds of thousands of them. */

@@ -2,6 +2,7 @@
 
 import type { ScanRange } from "../../ports/executor.js";
 import type { OpenedFile } from "../../ports/source-catalog.js";
+import { confinement } from "../confinement.js";
 import { Discovery, listAll } from "../discover.js";
 import type { InputFile, Source } from "../source.js";
 import { STDIN } from "../stdin-reader.js";
@@ -21,7 +22,7 @@ export interface InspectionOptions extends SamplingOptions {
 function sourcesFor(patterns: readonly string[], options: SamplingOptions): (name: string) => Source<InputFile> {
   const files = new FileSource(options);
   // A glob can match a file that is named `-`.
-  const stdin = patterns.includes(STDIN) ? stdinSource(options.format) : files;
+  const stdin = patterns.includes(STDIN) && confinement() === undefined ? stdinSource(options.format) : files;
   return (name) => (name === STDIN ? stdin : files);
 }
 

@@ -2,12 +2,12 @@
 
 import { afterEach, beforeEach, expect, test } from "vitest";
 import type { JobId } from "../../../src/base/ids.js";
-import { withoutContinued } from "../../../src/cli/cluster/job-listing.js";
 import type { Snapshot } from "../../../src/client/query-client.js";
 import { RemoteQueryClient } from "../../../src/client/remote/remote-client.js";
 import type { JobRequest } from "../../../src/job/request.js";
 import { NO_COUNTERS, type ResultTable } from "../../../src/job/result.js";
 import type { JobStatus } from "../../../src/job/status.js";
+import { withoutContinued } from "../../../src/job/status.js";
 import { GrpcExchange } from "../../../src/node/adapters/grpc/exchange.js";
 import { type GrpcServer, openGrpcServer } from "../../../src/node/adapters/grpc/server.js";
 import { answerWith } from "../node/answering-node.js";

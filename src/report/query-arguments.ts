@@ -1,6 +1,6 @@
-import { shellWord } from "../../base/shell-word.js";
-import type { ClientOptions, TimeRange } from "../../client/query-client.js";
-import type { Cube } from "../../report/cube/cube.js";
+import { shellWord } from "../base/shell-word.js";
+import type { ClientOptions, TimeRange } from "../client/query-client.js";
+import type { Cube } from "./cube/cube.js";
 
 /** Returns the arguments with which `logmr query` reads the rows of a report. Relative times become absolute. */
 export function queryArguments(

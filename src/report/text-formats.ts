@@ -1,8 +1,8 @@
 /** Formats results as JSON, NDJSON, CSV and Markdown. Each format yields chunks of text. */
 
-import { safeText } from "../../base/safe-text.js";
-import { csvHeader, csvLine, isNumeric, jsonLabels, jsonObject, plainText } from "../../engine/front/display.js";
-import type { LazyResultTable, Value } from "../../job/result.js";
+import { safeText } from "../base/safe-text.js";
+import { csvHeader, csvLine, isNumeric, jsonLabels, jsonObject, plainText } from "../engine/front/display.js";
+import type { LazyResultTable, Value } from "../job/result.js";
 
 function* jsonObjects({ columns, rows }: LazyResultTable): Iterable<string> {
   const labels = jsonLabels(columns);

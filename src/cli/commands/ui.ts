@@ -1,0 +1,142 @@
+/** `logmr ui`: serves the web console and its HTTP API, for local files or a cluster. */
+
+import { once } from "node:events";
+import { readFileSync } from "node:fs";
+import { createServer, type Server } from "node:http";
+import { createServer as createTlsServer } from "node:https";
+import { createSecureContext } from "node:tls";
+import { Command, InvalidArgumentError } from "commander";
+import { formatHostPort, type HostPort, isHostPort, isLoopback, parseHostPort } from "../../base/host-port.js";
+import { CommandError, EXIT } from "../../client/exit-codes.js";
+import { nodeFor } from "../../client/open-client.js";
+import { defaultNode } from "../../client/remote/default-node.js";
+import { ClusterWatch } from "../../console/cluster-watch.js";
+import { serveConsole } from "../../console/server.js";
+import { asInputError } from "../../sources/input-error.js";
+import { openBrowser } from "../console/open-browser.js";
+import { tokenOf } from "../console/token.js";
+import { GROUP } from "../options/option-groups.js";
+import { addFormatOptions, addResourceOptions, type QueryFlags } from "../options/query-options.js";
+import { nodeOption } from "../output/listing.js";
+import { printNotes } from "../output/result-notes.js";
+import { standardOutput } from "../output/standard-streams.js";
+
+interface Flags extends Pick<QueryFlags, "node" | "format" | "countries" | "threads" | "memory"> {
+  readonly listen?: HostPort;
+  readonly tokenFile?: string;
+  readonly tlsCert?: string;
+  readonly tlsKey?: string;
+  readonly url?: URL;
+  /** False with `--no-open`. */
+  readonly open: boolean;
+}
+
+const DEFAULT_ADDRESS: HostPort = { host: "127.0.0.1", port: 7403 };
+
+export function uiCommand(): Command {
+  const command = new Command("ui")
+    .argument("[inputs...]", "files, directories, globs, or cluster sources such as web: (default: all sources)")
+    .optionsGroup("Server options:")
+    .option("--listen <host:port>", "listen on this address (default: 127.0.0.1:7403, or a free port)", hostPort)
+    .option("--token-file <file>", "use the token in this file, which is created if needed (default: a random token)")
+    .option("--tls-cert <file>", "serve HTTPS with this PEM certificate chain")
+    .option("--tls-key <file>", "use this PEM private key for --tls-cert")
+    .option("--url <url>", "accept requests for this public address, such as that of a reverse proxy", publicUrl)
+    .option("--no-open", "do not open a browser")
+    .optionsGroup(GROUP.input)
+    .action(runUi);
+  return addResourceOptions(addFormatOptions(command)).addOption(nodeOption());
+}
+
+async function runUi(inputs: readonly string[], flags: Flags): Promise<void> {
+  const { listen: address = DEFAULT_ADDRESS, format, threads, memory: memoryBytes, tokenFile } = flags;
+  const { host } = address;
+  const tls = readTls(flags);
+  const token = tokenOf(tokenFile, !isLoopback(host) || flags.url !== undefined);
+  const watch = await checkInputs(inputs, flags);
+  const countries = flags.countries ?? (process.env.LOGMR_COUNTRIES || undefined);
+  const scope = () => ({ inputs, format, threads, memoryBytes, countries, cluster: watch?.view });
+  const server = tls === undefined ? createServer() : createTlsServer(tls);
+  const port = await listen(server, address, flags.listen === undefined);
+  serveConsole(server, { token, host, publicUrl: flags.url, scope });
+  void watch?.watch();
+  for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, () => process.exit(EXIT.done));
+  const reachable = formatHostPort({ host: host === "0.0.0.0" || host === "::" ? "localhost" : host, port });
+  const base = flags.url?.href ?? `${tls === undefined ? "http" : "https"}://${reachable}/`;
+  const signedIn = `${base}#token=${encodeURIComponent(token)}`;
+  // The token of a file outlives this process, so it must not end up in a service's log.
+  const url = tokenFile === undefined ? signedIn : base;
+  standardOutput().write(`${JSON.stringify({ ready: true, url, listen: formatHostPort({ host, port }) })}\n`);
+  if (tls === undefined && !isLoopback(host) && flags.url?.protocol !== "https:") {
+    printNotes(["the token and the logs are sent unencrypted; pass --tls-cert, or use an HTTPS proxy with --url"]);
+  }
+  if (standardOutput().isTTY === true) {
+    printNotes([`the console is at ${url} until you press Ctrl-C`]);
+    if (flags.open) openBrowser(signedIn);
+  }
+  await once(server, "close");
+}
+
+/** Fails early if the inputs cannot be read. Returns the watch of the cluster, or undefined for local files. */
+async function checkInputs(inputs: readonly string[], flags: Flags): Promise<ClusterWatch | undefined> {
+  if (inputs.includes("-")) {
+    throw new CommandError(EXIT.usage, "the console rereads its inputs, so it cannot read standard input; name files");
+  }
+  const node = inputs.length === 0 ? (flags.node ?? defaultNode()) : await nodeFor({ inputs, node: flags.node });
+  if (node !== undefined) {
+    const watch = new ClusterWatch(node);
+    await watch.start();
+    return watch;
+  }
+  if (inputs.length === 0) {
+    throw new CommandError(EXIT.usage, "no input; name files or directories, such as /var/log, or pass --node");
+  }
+  const { checkInput } = await import("../../client/tail/local-tail.js");
+  for (const input of inputs) checkInput(input);
+  return undefined;
+}
+
+/** Returns the port. With `mayMove`, a port that is in use is replaced by a free one. */
+async function listen(server: Server, address: HostPort, mayMove: boolean): Promise<number> {
+  try {
+    await once(server.listen(address), "listening");
+  } catch (cause) {
+    if (mayMove) return await listen(server, { ...address, port: 0 }, false);
+    const reason = cause instanceof Error && "code" in cause ? cause.code : cause;
+    const problem = `cannot listen on ${formatHostPort(address)}: ${reason}`;
+    throw new CommandError(EXIT.usage, `${problem}; choose another address with --listen`, cause);
+  }
+  const bound = server.address();
+  return typeof bound === "object" && bound !== null ? bound.port : address.port;
+}
+
+function readTls({ tlsCert, tlsKey }: Flags): { readonly cert: Buffer; readonly key: Buffer } | undefined {
+  if (tlsCert === undefined && tlsKey === undefined) return undefined;
+  if (tlsCert === undefined || tlsKey === undefined) {
+    throw new CommandError(EXIT.usage, "--tls-cert and --tls-key must be used together");
+  }
+  const read = (path: string): Buffer => {
+    try {
+      return readFileSync(path);
+    } catch (error) {
+      throw asInputError(error, path);
+    }
+  };
+  const tls = { cert: read(tlsCert), key: read(tlsKey) };
+  try {
+    createSecureContext(tls);
+  } catch (cause) {
+    throw new CommandError(EXIT.usage, `${tlsCert} and ${tlsKey} are not a PEM certificate and its key`, cause);
+  }
+  return tls;
+}
+
+function hostPort(text: string): HostPort {
+  if (isHostPort(text)) return parseHostPort(text);
+  throw new InvalidArgumentError("Expected HOST:PORT, such as 127.0.0.1:7403 or 0.0.0.0:7403.");
+}
+
+function publicUrl(text: string): URL {
+  if (/^https?:\/\/[^?#]+$/i.test(text) && URL.canParse(text)) return new URL(text.replace(/\/?$/, "/"));
+  throw new InvalidArgumentError("Expected a URL such as https://logs.example.com.");
+}

@@ -1,0 +1,43 @@
+/** Errors as the HTTP API reports them. */
+
+import { CommandError, EXIT, exitCodeOf } from "../client/exit-codes.js";
+
+export interface Failure {
+  /** The HTTP status. */
+  readonly status: number;
+  /** The cause, such as `unknown-column`, `forbidden` or `unreachable`. */
+  readonly code: string;
+  readonly message: string;
+}
+
+export class HttpError extends Error implements Failure {
+  readonly status: number;
+  readonly code: string;
+
+  constructor({ status, code, message }: Failure) {
+    super(message);
+    this.name = "HttpError";
+    this.status = status;
+    this.code = code;
+  }
+}
+
+const STATUS_BY_EXIT_CODE: Readonly<Record<number, number>> = {
+  [EXIT.usage]: 400,
+  [EXIT.input]: 422,
+  [EXIT.incomplete]: 422,
+  [EXIT.failed]: 422,
+  [EXIT.unreachable]: 503,
+};
+
+const codeOf = (error: unknown): string | undefined =>
+  error instanceof Error && "code" in error && typeof error.code === "string" ? error.code : undefined;
+
+export function failureOf(error: unknown): Failure {
+  const message = error instanceof Error ? error.message : String(error);
+  if (error instanceof HttpError) return { status: error.status, code: error.code, message };
+  const exitCode = exitCodeOf(error);
+  const exitName = Object.entries(EXIT).find(([, value]) => value === exitCode)?.[0] ?? "internal";
+  const code = codeOf(error instanceof CommandError ? error.cause : error) ?? exitName;
+  return { status: code === "forbidden" ? 403 : (STATUS_BY_EXIT_CODE[exitCode] ?? 500), code, message };
+}

@@ -1,0 +1,77 @@
+/** Calls the console's HTTP API. */
+
+import { signal } from "@preact/signals";
+import type { ErrorEvent } from "../route.js";
+
+/** A cookie would also be sent to every other port of this host, so the token is kept in local storage. */
+const TOKEN_KEY = "logmr-token";
+
+/** Null until the user has signed in, and after the server has refused the token. */
+export const token = signal(localStorage.getItem(TOKEN_KEY));
+
+export function setToken(value: string | null): void {
+  if (value === null) localStorage.removeItem(TOKEN_KEY);
+  else localStorage.setItem(TOKEN_KEY, value);
+  token.value = value;
+}
+
+class ApiError extends Error {
+  /** The server's error code, or `offline` if the server did not respond. */
+  readonly code: string;
+
+  constructor({ code, message }: Pick<ErrorEvent, "code" | "message">) {
+    super(message);
+    this.name = "ApiError";
+    this.code = code;
+  }
+}
+
+const OFFLINE = { code: "offline", message: "The connection to logmr ui was lost." };
+
+export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
+
+/** Returns a successful response. Throws an {@link ApiError}, or the signal's reason. */
+export async function request(name: string, body: object = {}, abort?: AbortSignal): Promise<Response> {
+  const sent = token.peek();
+  const response = await fetch(`api/v1/${name}`, {
+    method: "POST",
+    headers: { Authorization: `Bearer ${sent}`, "Content-Type": "application/json" },
+    body: JSON.stringify(body),
+    signal: abort ?? null,
+  }).catch(() => Promise.reject(abort?.aborted ? abort.reason : new ApiError(OFFLINE)));
+  if (response.ok) return response;
+  if (response.status === 401 && token.peek() === sent) setToken(null);
+  // An error that is not JSON comes from a proxy.
+  const { error = OFFLINE } = await response.json().catch(() => ({}));
+  throw new ApiError(error);
+}
+
+/** Yields the events of a route. Leaving the loop or aborting cancels the request. Throws like {@link request}. */
+export async function* stream<Event extends { readonly type: string }>(
+  name: string,
+  body: object,
+  abort?: AbortSignal,
+): AsyncGenerator<Event, void, undefined> {
+  const reader = (await request(name, body, abort)).body?.pipeThrough(new TextDecoderStream()).getReader();
+  if (reader === undefined) return;
+  let unfinished = "";
+  try {
+    for (;;) {
+      const { value } = await reader.read().catch(() => {
+        throw abort?.aborted ? abort.reason : new ApiError(OFFLINE);
+      });
+      if (value === undefined) return;
+      const [first, ...others] = value.split("\n");
+      const lines = [unfinished + first, ...others];
+      unfinished = lines.pop() ?? "";
+      for (const line of lines) {
+        abort?.throwIfAborted();
+        const event = JSON.parse(line);
+        if (event.type === "error") throw new ApiError(event);
+        yield event;
+      }
+    }
+  } finally {
+    reader.cancel().catch(() => undefined);
+  }
+}

@@ -1,0 +1,63 @@
+/** The verdict on the cluster, from its member list. */
+
+import { computed } from "@preact/signals";
+import type { ListedMember } from "../../../node/adapters/grpc/wire-cluster.js";
+import { listed } from "../format.js";
+import type { Tone } from "../parts.js";
+import { status } from "../status.js";
+
+export interface Health {
+  readonly tone: Tone;
+  readonly headline: string;
+  /** Which results are affected. */
+  readonly impact: string;
+  readonly members: readonly ListedMember[];
+  /** The members that are not alive. */
+  readonly absent: readonly ListedMember[];
+  /** Names of the sources that lack files. */
+  readonly lacking: readonly string[];
+}
+
+/** A restart and a suspicion usually end within seconds. */
+export const toneOf = ({ state, awaitedMs }: ListedMember): Tone =>
+  state === "alive" ? "good" : state === "suspect" || awaitedMs !== undefined ? "warn" : "bad";
+
+export const stateOf = (member: ListedMember): string =>
+  ({ good: "up", warn: member.away ? "restarting" : "not responding", bad: "down" })[toneOf(member)];
+
+export const sourceNames = (members: readonly ListedMember[]): readonly string[] =>
+  [...new Set(members.flatMap(({ sources }) => sources.map(({ name }) => name)))].sort();
+
+export const health = computed((): Health => {
+  const { cluster } = status.value;
+  const members = (cluster?.members ?? [])
+    .filter(({ state }) => state !== "left")
+    .sort((left, right) => left.name.localeCompare(right.name, "en", { numeric: true }));
+  const absent = members.filter(({ state }) => state !== "alive");
+  const available = sourceNames(members.filter(({ state }) => state === "alive"));
+  const lacking = sourceNames(absent).filter(
+    (name) =>
+      !available.includes(name) || absent.some(({ sources }) => sources.some((s) => s.name === name && !s.shared)),
+  );
+  const known = { members, absent, lacking };
+  if (cluster?.problem !== undefined) {
+    return {
+      ...known,
+      tone: "bad",
+      headline: "No node is responding.",
+      impact: "The console keeps trying all of them.",
+    };
+  }
+  const worst = absent.find((member) => toneOf(member) === "bad") ?? absent[0];
+  if (worst === undefined) {
+    const headline = members.length === 1 ? `${members[0]?.name} is up.` : `All ${members.length} nodes are up.`;
+    return { ...known, tone: "good", headline, impact: "" };
+  }
+  const names = absent.filter((member) => stateOf(member) === stateOf(worst)).map(({ name }) => name);
+  return {
+    ...known,
+    tone: toneOf(worst),
+    headline: `${listed(names)} ${names.length === 1 ? "is" : "are"} ${stateOf(worst)}.`,
+    impact: lacking.length === 0 ? "No logs are missing." : `Some logs of ${listed(lacking)} are missing.`,
+  };
+});

@@ -1,0 +1,207 @@
+/** The running and finished jobs of the cluster. */
+
+import { Fragment, type JSX } from "preact";
+import { useEffect, useState } from "preact/hooks";
+import type { JobStatus } from "../../../job/status.js";
+import type { JobResultEvent } from "../../routes/jobs.js";
+import { messageOf, request, stream } from "../api.js";
+import { bytes, clock, count, duration, listed, percent } from "../format.js";
+import { href } from "../location.js";
+import { Button, Card, CommandBox, Grid, Head, Meter, Problem, ProgressText } from "../parts.js";
+import { ResultTable } from "../query/result-table.js";
+import { type Polled, usePolled } from "../requests.js";
+import { clusterCommand } from "../status.js";
+import { toast } from "../toast.js";
+
+const POLL_MS = 1_500;
+const JOBS_PER_PAGE = 20;
+const PREVIEW_ROWS = 10;
+
+export const useJobs = (): Polled<readonly JobStatus[]> => usePolled("jobs", POLL_MS);
+
+const elapsedMsOf = ({ submitted, ended }: JobStatus): number =>
+  submitted === null ? 0 : Math.max(0, (ended === null ? Date.now() : Date.parse(ended)) - Date.parse(submitted));
+
+export function JobsPage(): JSX.Element {
+  const jobs = useJobs();
+  return (
+    <div class="page">
+      <h1>Jobs</h1>
+      <RunningJobs {...jobs} />
+      <FinishedJobs jobs={jobs.value?.filter(({ state }) => state !== "RUNNING") ?? []} />
+    </div>
+  );
+}
+
+export function RunningJobs({ value, error }: Polled<readonly JobStatus[]>): JSX.Element {
+  const running = (value ?? [])
+    .filter(({ state }) => state === "RUNNING")
+    .sort((left, right) => right.absentHolders.length - left.absentHolders.length);
+  return (
+    <Card title="Running jobs" note={running.length > 0 && count(running.length)}>
+      <Problem text={error} />
+      {value !== undefined && running.length === 0 && <p class="page-empty">No job is running.</p>}
+      {running.map((job) => (
+        <RunningJob key={job.id} job={job} />
+      ))}
+    </Card>
+  );
+}
+
+function RunningJob({ job }: { readonly job: JobStatus }): JSX.Element {
+  const [isOpen, setOpen] = useState(false);
+  const [isConfirming, setConfirming] = useState(false);
+  const { id, sql, title, bytesDone, bytesTotal, absentHolders } = job;
+  const isWaiting = absentHolders.length > 0;
+  const cancel = (): void => {
+    if (isConfirming)
+      request("jobs/cancel", { id }).then(
+        () => toast("Job canceled."),
+        (e) => toast(messageOf(e)),
+      );
+    setConfirming(!isConfirming);
+  };
+  return (
+    <div class="job">
+      <p class="mono job-sql">{title ?? sql}</p>
+      <Meter share={bytesDone / (bytesTotal || 1)} isStalled={isWaiting} />
+      <div class="job-line">
+        {isWaiting ? (
+          <span>
+            <b class="warn">Waiting for {listed(absentHolders)}.</b> {bytes(bytesDone)} of {bytes(bytesTotal)} read.
+          </span>
+        ) : (
+          <ProgressText doneBytes={bytesDone} totalBytes={bytesTotal} elapsedMs={elapsedMsOf(job)} />
+        )}
+        {isWaiting && title === null && (
+          <a class="btn" href={href("query", { sql, gaps: "1" })}>
+            Query without {listed(absentHolders)}
+          </a>
+        )}
+        <Button isExpanded={isOpen} onClick={() => setOpen(!isOpen)}>
+          Preview
+        </Button>
+        <Button kind={isConfirming ? "" : "quiet"} onClick={cancel}>
+          {isConfirming ? "Yes, cancel it" : "Cancel"}
+        </Button>
+        {isConfirming && <Button onClick={() => setConfirming(false)}>Keep running</Button>}
+      </div>
+      {isOpen && <JobDetails job={job} />}
+    </div>
+  );
+}
+
+/** Shows the first rows of a job, and refreshes them while it runs. */
+export function JobRows({ id }: { readonly id: string }): JSX.Element {
+  const [{ value, error }, setResult] = useState<Polled<JobResultEvent>>({});
+  useEffect(() => {
+    const controller = new AbortController();
+    const { signal } = controller;
+    const follow = async (): Promise<void> => {
+      for await (const event of stream<JobResultEvent>("jobs/result", { id }, signal)) {
+        setResult({ value: event });
+        if (event.status.state === "RUNNING") setTimeout(() => signal.aborted || follow().catch(fail), POLL_MS);
+      }
+    };
+    const fail = (cause: unknown): void => setResult({ error: messageOf(cause) });
+    follow().catch(fail);
+    return () => controller.abort();
+  }, [id]);
+  if (value === undefined) return <p class="page-empty">{error ?? "Loading…"}</p>;
+  const { state, coverage } = value.status;
+  return (
+    <div>
+      {state === "RUNNING" && <p class="page-empty">Preview of {percent(coverage)} of the bytes. Counts will grow.</p>}
+      <ResultTable table={{ ...value, rows: value.rows.slice(0, PREVIEW_ROWS) }} />
+    </div>
+  );
+}
+
+function JobDetails({ job }: { readonly job: JobStatus }): JSX.Element {
+  const { id, state, submitter, nodeProgress, error } = job;
+  return (
+    <div class="job-details">
+      {state === "FAILED" || state === "CANCELLED" ? <p>{error ?? "There is no result."}</p> : <JobRows id={id} />}
+      <div>
+        {nodeProgress.map(({ node, bytesDone, bytesTotal }) => (
+          <div key={node} class="job-node">
+            {node} <Meter share={bytesDone / (bytesTotal || 1)} />
+          </div>
+        ))}
+        <p class="muted">
+          Job {id}
+          {submitter !== null && `, submitted by ${submitter}`}
+        </p>
+        <pre class="code">{job.sql}</pre>
+        <CommandBox
+          command={state === "RUNNING" ? clusterCommand("status", id, "--follow") : clusterCommand("result", id)}
+        />
+      </div>
+    </div>
+  );
+}
+
+function Outcome({ job: { state, absentHolders, coverage } }: { readonly job: JobStatus }): JSX.Element {
+  if (state === "COMPLETED") return <b>Complete</b>;
+  if (state !== "INCOMPLETE") return state === "FAILED" ? <b class="bad">Failed</b> : <b>Canceled</b>;
+  const lacks = absentHolders.length > 0 ? `without ${listed(absentHolders)}` : `${percent(coverage)} of the bytes`;
+  return (
+    <>
+      <b class="warn">Incomplete</b> <span class="muted">{lacks}</span>
+    </>
+  );
+}
+
+function FinishedJobs({ jobs }: { readonly jobs: readonly JobStatus[] }): JSX.Element {
+  const [openId, setOpenId] = useState<string>();
+  const [limit, setLimit] = useState(JOBS_PER_PAGE);
+  const newest = jobs.toSorted((left, right) => (right.submitted ?? "").localeCompare(left.submitted ?? ""));
+  if (jobs.length === 0) return <Card title="Finished jobs" note="none" />;
+  return (
+    <Card title="Finished jobs" note={count(jobs.length)}>
+      <Grid label="Finished jobs">
+        <Head names={["Query", "Result", ">Size", ">Took", ">Submitted"]} />
+        <tbody>
+          {newest.map((job, index) => {
+            const isOpen = job.id === openId;
+            if (index >= limit && !isOpen) return null;
+            return (
+              <Fragment key={job.id}>
+                <tr>
+                  <td class="wide">
+                    <button
+                      type="button"
+                      class="mono job-sql"
+                      aria-expanded={isOpen}
+                      onClick={() => setOpenId(isOpen ? "" : job.id)}
+                    >
+                      {job.title ?? job.sql}
+                    </button>
+                  </td>
+                  <td>
+                    <Outcome job={job} />
+                  </td>
+                  <td class="right">{bytes(job.bytesTotal)}</td>
+                  <td class="right">{duration(elapsedMsOf(job))}</td>
+                  <td class="right">{job.submitted !== null && clock(job.submitted)}</td>
+                </tr>
+                {isOpen && (
+                  <tr>
+                    <td colSpan={5} class="grid-details">
+                      <JobDetails job={job} />
+                    </td>
+                  </tr>
+                )}
+              </Fragment>
+            );
+          })}
+        </tbody>
+      </Grid>
+      {jobs.length > limit && (
+        <p class="page-tools">
+          <Button onClick={() => setLimit(limit * 4)}>Show older jobs</Button>
+        </p>
+      )}
+    </Card>
+  );
+}

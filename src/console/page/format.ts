@@ -1,0 +1,27 @@
+/** Formats numbers, times and lists for the pages. Times are in UTC. */
+
+export { formatByteSize as bytes } from "../../base/byte-size.js";
+export { shortDuration as duration } from "../../base/duration.js";
+
+export const count = (value: number | bigint): string => value.toLocaleString("en-US");
+
+/** For example, `1 file` or `1,024 files`. */
+export const counted = (value: number, noun: string): string => `${count(value)} ${noun}${value === 1 ? "" : "s"}`;
+
+/** Rounds down, so that only a whole is 100%. */
+export const percent = (share: number): string => `${Math.floor(share * 100)}%`;
+
+/** Returns the time of day, with the date unless it is today. */
+export function clock(time: number | string): string {
+  const [day = "", rest = ""] = new Date(time).toISOString().split("T");
+  return `${new Date().toISOString().startsWith(day) ? "" : `${day} `}${rest.slice(0, 5)}`;
+}
+
+const MAX_LISTED = 4;
+
+/** For example, `a, b, and c`, or `a, b, c, and 7 more`. */
+export function listed(names: readonly string[]): string {
+  const shown = names.slice(0, MAX_LISTED - 1);
+  const items = names.length > MAX_LISTED ? [...shown, `${names.length - shown.length} more`] : names;
+  return new Intl.ListFormat("en-US").format(items);
+}

@@ -1,0 +1,177 @@
+/** Small components that several pages use. */
+
+import type { ComponentChildren, JSX } from "preact";
+import { bytes, duration, percent } from "./format.js";
+import { params, setParams } from "./location.js";
+import { status } from "./status.js";
+import { copy } from "./toast.js";
+
+export type Tone = "good" | "warn" | "bad";
+
+interface Children {
+  readonly children?: ComponentChildren;
+}
+
+/** Each tone has its own shape, so that it does not depend on color. */
+export const Dot = ({ tone }: { readonly tone: Tone }): JSX.Element => <span class={`dot ${tone}`} />;
+
+export const Verdict = (props: Children & { readonly tone: Tone; readonly headline: string }): JSX.Element => (
+  <div class="page-verdict">
+    <h1>
+      <Dot tone={props.tone} />
+      {props.headline}
+    </h1>
+    {props.children}
+  </div>
+);
+
+export const Card = (props: Children & { readonly title: string; readonly note?: string | false }): JSX.Element => (
+  <section class="card page-card">
+    <header>
+      <h2>{props.title}</h2>
+      <span class="muted">{props.note}</span>
+    </header>
+    {props.children}
+  </section>
+);
+
+/** A table that scrolls, also by keyboard, if it is wider than the screen. */
+export const Grid = ({ label, children }: Children & { readonly label: string }): JSX.Element => (
+  // biome-ignore lint/a11y/noNoninteractiveTabindex: a scrollable region must be focusable
+  // biome-ignore lint/a11y/useSemanticElements: a fieldset is for form controls
+  <div class="grid-scroll" tabIndex={0} role="group" aria-label={label}>
+    <table class="grid">{children}</table>
+  </div>
+);
+
+/** A name that starts with `>` is aligned right. */
+export const Head = ({ names }: { readonly names: readonly string[] }): JSX.Element => (
+  <thead>
+    <tr>
+      {names.map((name) => (
+        <th key={name} scope="col" class={name.startsWith(">") ? "right" : ""}>
+          {name.replace(/^>/, "")}
+        </th>
+      ))}
+    </tr>
+  </thead>
+);
+
+interface ButtonProps extends Children {
+  readonly kind?: "primary" | "quiet" | "";
+  readonly isExpanded?: boolean;
+  onClick(): void;
+}
+
+export const Button = ({ kind = "quiet", isExpanded, onClick, children }: ButtonProps): JSX.Element => (
+  <button type="button" class={`btn ${kind}`} aria-expanded={isExpanded} onClick={onClick}>
+    {children}
+  </button>
+);
+
+export const CommandBox = ({ command }: { readonly command: string }): JSX.Element => (
+  <div class="command-box">
+    <code>{command}</code>
+    <Button onClick={() => copy(command, "Command")}>Copy</Button>
+  </div>
+);
+
+/** Keeps the line breaks of a SQL error, whose caret points at the mistake. */
+export const Problem = ({ text }: { readonly text: string | undefined }): JSX.Element | null =>
+  text === undefined ? null : (
+    <pre class="page-problem" role="alert">
+      {text}
+    </pre>
+  );
+
+/** `isStalled` hatches the part that cannot be read. */
+export const Meter = ({ share, isStalled }: { readonly share: number; readonly isStalled?: boolean }): JSX.Element => (
+  <div class={isStalled ? "page-meter stalled" : "page-meter"}>
+    <div style={{ width: percent(share) }} />
+  </div>
+);
+
+interface ProgressProps {
+  readonly doneBytes: number;
+  readonly totalBytes: number;
+  readonly elapsedMs: number;
+}
+
+export function ProgressText({ doneBytes, totalBytes, elapsedMs }: ProgressProps): JSX.Element {
+  if (doneBytes === 0 || totalBytes === 0 || elapsedMs <= 0) return <span>Starting…</span>;
+  const bytesPerMs = doneBytes / elapsedMs;
+  return (
+    <span>
+      <b>{percent(doneBytes / totalBytes)}</b> of {bytes(totalBytes)}, {bytes(Math.round(bytesPerMs * 1000))}/s,{" "}
+      {duration(Math.max(0, totalBytes - doneBytes) / bytesPerMs)} left
+    </span>
+  );
+}
+
+const RANGES = {
+  "": "All time",
+  "15m": "Last 15 minutes",
+  "1h": "Last hour",
+  "24h": "Last 24 hours",
+  "7d": "Last 7 days",
+};
+
+export interface Selection {
+  readonly inputs: readonly string[];
+  readonly since: string | undefined;
+  readonly until: string | undefined;
+  readonly allowIncomplete: boolean;
+}
+
+/** Returns what {@link SelectionControls} has put in the URL. */
+export const selection = ({ value } = params): Selection => ({
+  inputs: value.getAll("in"),
+  since: value.get("since") ?? undefined,
+  until: value.get("until") ?? undefined,
+  allowIncomplete: value.has("gaps"),
+});
+
+export const selectionWords = ({ since, until, allowIncomplete }: Omit<Selection, "inputs">): readonly string[] => [
+  ...(since === undefined ? [] : ["--since", since]),
+  ...(until === undefined ? [] : ["--until", until]),
+  ...(allowIncomplete ? ["--allow-incomplete"] : []),
+];
+
+/** A link can select several inputs or a fixed range. Such a selection appears as one more option. */
+export function SelectionControls(): JSX.Element {
+  const { inputs, since = "", until, allowIncomplete } = selection();
+  const chosen = inputs.join(", ");
+  const range = until === undefined ? since : `${since || "the start"} to ${until}`;
+  const ranges = { ...RANGES, ...(Object.hasOwn(RANGES, range) ? {} : { [range]: `From ${range}` }) };
+  const setRange = (value: string): void => setParams({ since: value, until: undefined });
+  return (
+    <>
+      <select class="field" aria-label="Logs" value={chosen} onChange={(e) => setParams({ in: e.currentTarget.value })}>
+        {[...new Set(["", ...status.value.inputs, chosen])].map((input) => (
+          <option key={input} value={input}>
+            {input || "All logs"}
+          </option>
+        ))}
+      </select>
+      <select class="field" aria-label="Time range" value={range} onChange={(e) => setRange(e.currentTarget.value)}>
+        {Object.entries(ranges).map(([value, label]) => (
+          <option key={value} value={value}>
+            {label}
+          </option>
+        ))}
+      </select>
+      <label class="page-check">
+        <input
+          type="checkbox"
+          checked={allowIncomplete}
+          onChange={() => setParams({ gaps: allowIncomplete ? "" : "1" })}
+        />
+        Allow gaps
+      </label>
+    </>
+  );
+}
+
+/** Explains an error in the words of the page. */
+export const withGapsHint = (error: string | undefined): string | undefined =>
+  error?.replace(/(?:pass|use|with) --allow-incomplete/gi, 'check "Allow gaps"');

@@ -1,0 +1,40 @@
+import type { JSX } from "preact";
+import type { ResultColumn } from "../../../job/result.js";
+import type { ShownTable } from "../../routes/tables.js";
+import { count } from "../format.js";
+import { Grid } from "../parts.js";
+
+export const isNumber = ({ type }: ResultColumn): boolean => type === "i64" || type === "f64";
+
+/** Values are shown as `logmr query` prints them. */
+export const ResultTable = ({ table: { columns, rows, totalRows } }: { readonly table: ShownTable }): JSX.Element => (
+  <div class="result-table">
+    <Grid label="Result">
+      <thead>
+        <tr>
+          {columns.map((column) => (
+            <th key={column.name} scope="col" class={isNumber(column) ? "right" : ""}>
+              {column.name}
+            </th>
+          ))}
+        </tr>
+      </thead>
+      <tbody>
+        {rows.map((row) => (
+          <tr key={row}>
+            {columns.map((column, index) => (
+              <td key={column.name} class={isNumber(column) ? "right" : "text"}>
+                {row[index] ?? <span class="muted">NULL</span>}
+              </td>
+            ))}
+          </tr>
+        ))}
+      </tbody>
+    </Grid>
+    {rows.length < totalRows && (
+      <p class="page-empty">
+        These are the first {count(rows.length)} of {count(totalRows)} rows.
+      </p>
+    )}
+  </div>
+);

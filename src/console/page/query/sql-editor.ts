@@ -1,0 +1,69 @@
+/** The SQL editor. It is larger than the rest of the page, so it is loaded on demand. */
+
+import { acceptCompletion, autocompletion, type Completion, completeFromList } from "@codemirror/autocomplete";
+import { defaultKeymap, history, historyKeymap } from "@codemirror/commands";
+import { SQLDialect } from "@codemirror/lang-sql";
+import { HighlightStyle, syntaxHighlighting } from "@codemirror/language";
+import { drawSelection, EditorView, keymap } from "@codemirror/view";
+import { tags } from "@lezer/highlight";
+
+const KEYWORDS =
+  "select distinct from where group by having order asc desc limit offset as and or not in is null true false like " +
+  "ilike between case when then else end cast filter over partition with union all join left on interval timestamp";
+
+const COLORS = HighlightStyle.define([
+  { tag: [tags.keyword, tags.null, tags.bool], color: "var(--accent)" },
+  { tag: tags.string, color: "var(--good)" },
+  { tag: tags.number, color: "var(--warn)" },
+  { tag: tags.comment, color: "var(--muted)" },
+]);
+
+export interface SqlEditor {
+  text(): string;
+  replace(text: string): void;
+  /** Inserts at the cursor, and focuses the editor. */
+  insert(text: string): void;
+  destroy(): void;
+}
+
+export interface EditorSettings {
+  readonly parent: Element;
+  readonly text: string;
+  completions(): readonly Completion[];
+  onRun(): void;
+}
+
+export function createEditor({ parent, text, completions, onRun }: EditorSettings): SqlEditor {
+  const keywords = KEYWORDS.split(" ").map((word) => ({ label: word.toUpperCase(), boost: -1 }));
+  const run = (): boolean => {
+    onRun();
+    return true;
+  };
+  const view = new EditorView({
+    parent,
+    doc: text,
+    extensions: [
+      keymap.of([{ key: "Mod-Enter", run }, { key: "Tab", run: acceptCompletion }, ...defaultKeymap, ...historyKeymap]),
+      history(),
+      drawSelection(),
+      SQLDialect.define({ keywords: KEYWORDS }).language,
+      syntaxHighlighting(COLORS),
+      autocompletion({
+        icons: false,
+        override: [(context) => completeFromList([...completions(), ...keywords])(context)],
+      }),
+      EditorView.lineWrapping,
+      EditorView.contentAttributes.of({ "aria-label": "SQL" }),
+      EditorView.cspNonce.of(document.querySelector<HTMLElement>("[nonce]")?.nonce ?? ""),
+    ],
+  });
+  return {
+    text: () => view.state.doc.toString(),
+    replace: (insert) => view.dispatch({ changes: { from: 0, to: view.state.doc.length, insert } }),
+    insert(inserted) {
+      view.dispatch(view.state.replaceSelection(inserted));
+      view.focus();
+    },
+    destroy: () => view.destroy(),
+  };
+}

@@ -1,0 +1,161 @@
+/** The frame around every page: the navigation, the warning bands, and the sign-in form. */
+
+import type { JSX, TargetedSubmitEvent } from "preact";
+import { useEffect, useState } from "preact/hooks";
+import { setToken, token } from "./api.js";
+import { health } from "./cluster/health.js";
+import { href, pageName } from "./location.js";
+import { nameOf, PAGES, type Page } from "./pages.js";
+import { connection, hasStatus, status, watchStatus } from "./status.js";
+import { Toast } from "./toast.js";
+
+/** The last URL of each page, so that switching pages loses neither a search nor a query. */
+const lastVisited = new Map<string, string>();
+addEventListener("hashchange", ({ oldURL }) => {
+  const [fragment, name] = /#\/([^?]+).*/s.exec(oldURL) ?? [];
+  if (fragment !== undefined && name !== undefined) lastVisited.set(name, fragment);
+});
+
+export function Shell(): JSX.Element {
+  const [hasTried, setTried] = useState(false);
+  useEffect(() => {
+    const controller = new AbortController();
+    if (token.value !== null) watchStatus(controller.signal);
+    return () => controller.abort();
+  }, [token.value]);
+  if (token.value === null) return <SignIn isRefused={hasTried} onSubmit={() => setTried(true)} />;
+  return <Frame />;
+}
+
+function Frame(): JSX.Element {
+  const pages = PAGES.filter(({ needsCluster }) => !needsCluster || !status.value.isLocal);
+  const page = pages.find((candidate) => nameOf(candidate) === pageName.value) ?? pages[0];
+  const { tone, headline } = health.value;
+  const title = tone === "bad" ? `(!) ${headline.replace(/\.$/, "")}` : page?.title;
+  useEffect(() => {
+    document.title = `${title} - logmr`;
+  }, [title]);
+  return (
+    <div class="console">
+      <Rail pages={pages} current={page} />
+      <main>
+        <Band />
+        {hasStatus.value && page !== undefined && <page.component />}
+        <Toast />
+      </main>
+    </div>
+  );
+}
+
+const Logo = (): JSX.Element => (
+  <span class="mark">
+    <svg width="16" height="16" viewBox="0 0 16 16" aria-hidden="true">
+      <path
+        d="M2.5 14.5v-4M8 14.5v-13M13.5 14.5v-8"
+        stroke="var(--accent-fill)"
+        stroke-width="3"
+        stroke-linecap="round"
+      />
+    </svg>
+    logmr
+  </span>
+);
+
+function Rail({
+  pages,
+  current,
+}: {
+  readonly pages: readonly Page[];
+  readonly current: Page | undefined;
+}): JSX.Element {
+  const badges: Readonly<Record<string, number>> = { Overview: health.value.absent.length };
+  const { cluster, inputs } = status.value;
+  return (
+    <nav class="rail" aria-label="Pages">
+      <Logo />
+      <ul>
+        {pages.map((page) => (
+          <li key={page.title}>
+            <a
+              href={(page !== current && lastVisited.get(nameOf(page))) || href(nameOf(page))}
+              aria-current={page === current && "page"}
+            >
+              <svg width="16" height="16" viewBox="0 0 16 16" aria-hidden="true">
+                <path d={page.icon} />
+              </svg>
+              {page.title}
+              {(badges[page.title] ?? 0) > 0 && <span class="rail-badge">{badges[page.title]}</span>}
+            </a>
+          </li>
+        ))}
+      </ul>
+      {hasStatus.value && (
+        <p class="rail-foot">
+          {cluster === undefined ? "Reading" : "Connected to"} <b>{cluster?.node ?? inputs.join(", ")}</b>
+          Times are in UTC.
+        </p>
+      )}
+    </nav>
+  );
+}
+
+function Band(): JSX.Element | null {
+  const { cluster } = status.value;
+  const { tone, headline, impact } = health.value;
+  if (connection.value === "lost") {
+    return (
+      <p class="band warn" role="alert">
+        <span>
+          <b>logmr ui is not responding.</b> This page may be out of date. It reconnects when the console is back.
+        </span>
+      </p>
+    );
+  }
+  const moved = cluster?.lostNode !== undefined && `The console has moved from ${cluster.lostNode} to ${cluster.node}.`;
+  if (tone === "good" || pageName.value === "overview") return null;
+  return (
+    <p class={`band ${tone}`} role="alert">
+      <span>
+        <b>{headline}</b> {impact} {moved}
+      </span>
+      <a class="btn" href={href("overview")}>
+        What to do
+      </a>
+    </p>
+  );
+}
+
+function SignIn({ isRefused, onSubmit }: { readonly isRefused: boolean; onSubmit(): void }): JSX.Element {
+  const submit = (event: TargetedSubmitEvent<HTMLFormElement>): void => {
+    event.preventDefault();
+    onSubmit();
+    // A header cannot hold other characters, and no token has them.
+    setToken(
+      String(new FormData(event.currentTarget).get("token"))
+        .trim()
+        .replace(/[^!-~]/g, "?"),
+    );
+  };
+  return (
+    <main>
+      <form class="card sign-in" onSubmit={submit}>
+        <Logo />
+        <h1>Sign in</h1>
+        <p class="muted">
+          Open the link that <code>logmr ui</code> printed, or enter the token from its <code>--token-file</code>.
+        </p>
+        <label>
+          Token <input class="field" name="token" type="password" autocomplete="current-password" required />
+        </label>
+        {isRefused && (
+          <p class="bad" role="alert">
+            The console did not accept this token.
+          </p>
+        )}
+        <button type="submit" class="btn primary">
+          Sign in
+        </button>
+      </form>
+    </main>
+  );
+}

@@ -1,0 +1,33 @@
+/** The inputs of the console and the state of its cluster. */
+
+import { signal } from "@preact/signals";
+import { shellWord } from "../../base/shell-word.js";
+import type { ConsoleStatus } from "../routes/status.js";
+import { poll } from "./requests.js";
+
+const POLL_MS = 2_000;
+
+/** Pages are shown only after the first response has replaced this value. */
+export const status = signal<ConsoleStatus>({ inputs: [], isLocal: true, flags: [], cluster: undefined });
+export const connection = signal<"connecting" | "connected" | "lost">("connecting");
+export const hasStatus = signal(false);
+
+export function watchStatus(abort: AbortSignal): void {
+  void poll<ConsoleStatus>("status", POLL_MS, abort, ({ value, error }) => {
+    // An unchanged status must not redraw the pages.
+    if (value !== undefined && JSON.stringify(value) !== JSON.stringify(status.peek())) status.value = value;
+    hasStatus.value = value !== undefined;
+    connection.value = error === undefined ? "connected" : "lost";
+  });
+}
+
+/** Returns a `logmr` command that reads `inputs` as the console does. */
+export function commandLine(words: readonly string[], inputs: readonly string[]): string {
+  const paths = inputs.map((input) => (input.startsWith("-") ? `./${input}` : input));
+  return ["logmr", ...words, ...paths, ...status.peek().flags].map(shellWord).join(" ");
+}
+
+/** Returns a `logmr` command that reads no logs, such as `logmr cancel`. */
+export function clusterCommand(...words: readonly string[]): string {
+  return ["logmr", ...words, "--node", status.peek().cluster?.addresses[0] ?? ""].map(shellWord).join(" ");
+}

@@ -1,0 +1,101 @@
+/** A route of the HTTP API. The server, the workers and the OpenAPI description all use this one definition. */
+
+import type { ClientOptions } from "../client/query-client.js";
+import { failureOf } from "./failure.js";
+import { type BodyOf, type Parameters, parseBody, SELECTION } from "./parameters.js";
+import { optionsOf, type Scope } from "./scope.js";
+
+export const MEDIA_TYPES = {
+  json: "application/json",
+  ndjson: "application/x-ndjson",
+  csv: "text/csv",
+  html: "text/html",
+} as const;
+
+export type Output = keyof typeof MEDIA_TYPES;
+
+/** A response with status 200. Once it has started, an error closes the connection without completing the body. */
+export interface Reply {
+  start(output: Output, headers?: Readonly<Record<string, string>>): void;
+  /** Resolves when the client can take more. */
+  write(text: string): Promise<void>;
+}
+
+interface Description<Given extends Parameters> {
+  /** The path after `/api/v1/`. */
+  readonly name: string;
+  readonly summary: string;
+  /** A route without parameters also accepts GET. */
+  readonly body: Given;
+  /** The formats of the response. The first is the default. */
+  readonly outputs: readonly Output[];
+  /** Runs in the server's process instead of a worker. Such a route must neither scan logs nor need canceling. */
+  readonly isQuick?: boolean;
+}
+
+export interface Route extends Description<Parameters> {
+  /** `json` is the request's body, not yet validated. */
+  handle(json: unknown, scope: Scope, reply: Reply): Promise<void>;
+}
+
+export function route<Given extends Parameters>({
+  run,
+  ...description
+}: Description<Given> & { run(body: BodyOf<Given>, scope: Scope, reply: Reply): Promise<void> }): Route {
+  return { ...description, handle: async (json, scope, reply) => run(parseBody(description.body, json), scope, reply) };
+}
+
+/** A route that responds with one JSON value. */
+export const jsonRoute = <Given extends Parameters>({
+  run,
+  ...description
+}: Omit<Description<Given>, "outputs"> & { run(body: BodyOf<Given>, scope: Scope): Promise<unknown> }): Route =>
+  route({
+    ...description,
+    outputs: ["json"],
+    async run(body, scope, reply) {
+      const value = await run(body, scope);
+      reply.start("json");
+      await reply.write(`${JSON.stringify(value)}\n`);
+    },
+  });
+
+/** Sends an event at once, even during a scan that occupies the thread. Resolves when the client can take more. */
+export type Emit<Event> = (event: Event) => Promise<void>;
+
+export interface EventContext {
+  /** Reads the `inputs` of the request, or else all inputs of the console. */
+  readonly options: ClientOptions;
+  readonly scope: Scope;
+}
+
+/** The last event of a request that failed. */
+export interface ErrorEvent {
+  readonly type: "error";
+  readonly code: string;
+  readonly message: string;
+}
+
+/** A route that responds with one JSON event per line. A failure after validation is an {@link ErrorEvent}. */
+export const eventRoute = <Given extends Parameters, Event extends { readonly type: string }>({
+  run,
+  ...description
+}: Omit<Description<Given>, "outputs"> & {
+  run(body: BodyOf<Given>, context: EventContext, emit: Emit<Event>): Promise<void>;
+}): Route =>
+  route({
+    ...description,
+    outputs: ["ndjson"],
+    async run(body, scope, reply) {
+      const emit = (event: Event | ErrorEvent): Promise<void> => reply.write(`${JSON.stringify(event)}\n`);
+      const { inputs }: Readonly<Record<string, unknown>> = body;
+      reply.start("ndjson");
+      try {
+        const options = await optionsOf(scope, SELECTION.inputs.accepts(inputs) ? inputs : []);
+        await run(body, { options, scope }, emit);
+      } catch (error) {
+        const { code, message } = failureOf(error);
+        await emit({ type: "error", code, message });
+      }
+    },
+  });

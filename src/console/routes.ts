@@ -1,0 +1,30 @@
+/** The route table of the HTTP API. */
+
+import { openApiOf } from "./openapi.js";
+import { jsonRoute, type Route } from "./route.js";
+import { cancelRoute, jobResultRoute, jobsRoute } from "./routes/jobs.js";
+import { fieldsRoute, queryEventsRoute, queryRoute } from "./routes/query.js";
+import { reportRoute } from "./routes/report.js";
+import { searchRoute } from "./routes/search.js";
+import { sourcesRoute } from "./routes/sources.js";
+import { statusRoute } from "./routes/status.js";
+
+export const ROUTES: readonly Route[] = [
+  queryRoute,
+  queryEventsRoute,
+  searchRoute,
+  fieldsRoute,
+  reportRoute,
+  statusRoute,
+  sourcesRoute,
+  jobsRoute,
+  jobResultRoute,
+  cancelRoute,
+  jsonRoute({
+    name: "openapi.json",
+    summary: "Describe this API.",
+    body: {},
+    isQuick: true,
+    run: async () => openApiOf(ROUTES),
+  }),
+];

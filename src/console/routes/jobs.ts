@@ -1,0 +1,76 @@
+/** The routes for a cluster's jobs. A console sees only the jobs that read nothing but its own inputs. */
+
+import { CommandError, EXIT } from "../../client/exit-codes.js";
+import { withNode } from "../../client/remote/connect.js";
+import type { RoamingClient } from "../../client/remote/roaming-client.js";
+import { lookupsOfQuery, sourcesOfQuery } from "../../engine/front/sql.js";
+import { type JobStatus, withoutContinued } from "../../job/status.js";
+import { permitsSource } from "../../sources/confinement.js";
+import { HttpError } from "../failure.js";
+import { required, text } from "../parameters.js";
+import { type Emit, eventRoute, jsonRoute } from "../route.js";
+import { confinementOf, type Scope } from "../scope.js";
+import { type ShownTable, shownTable } from "./tables.js";
+
+const JOB = { id: required(text("The ID of the job.")) };
+
+/** Throws a {@link CommandError} in a console for local files. */
+function withCluster<Result>(scope: Scope, use: (client: RoamingClient) => Promise<Result>): Promise<Result> {
+  if (scope.cluster !== undefined) return withNode(scope.cluster.addresses.join(), use);
+  throw new CommandError(EXIT.usage, "this console reads local files; for a cluster, start it with --node");
+}
+
+function isVisible(scope: Scope, { sources, sql }: JobStatus): boolean {
+  if (scope.inputs.length === 0) return true;
+  try {
+    // A status does not have the globs of `FROM logs`, so the job may have read all of each source.
+    const read = sourcesOfQuery(sql).flatMap((from) => from ?? sources.map((name) => `${name}:`));
+    return [...read, ...lookupsOfQuery(sql)].every((input) => permitsSource(confinementOf(scope), input));
+  } catch {
+    // The SQL is for a newer version.
+    return false;
+  }
+}
+
+async function checkVisible(scope: Scope, client: RoamingClient, id: string): Promise<void> {
+  if (isVisible(scope, await client.status(id))) return;
+  throw new HttpError({ status: 403, code: "forbidden", message: `job ${id} may read other inputs than this console` });
+}
+
+export const jobsRoute = jsonRoute({
+  name: "jobs",
+  summary: "List the running and recent jobs, as logmr jobs does.",
+  body: {},
+  isQuick: true,
+  run: async (_body, scope): Promise<readonly JobStatus[]> =>
+    withoutContinued(await withCluster(scope, (client) => client.jobs())).filter((job) => isVisible(scope, job)),
+});
+
+export interface JobResultEvent extends ShownTable {
+  readonly type: "result";
+  readonly status: JobStatus;
+}
+
+export const jobResultRoute = eventRoute({
+  name: "jobs/result",
+  summary: "Return one result event with the first 1,000 rows of a job. For a running job, they are a preview.",
+  body: JOB,
+  run: ({ id }, { scope }, emit: Emit<JobResultEvent>) =>
+    withCluster(scope, async (client) => {
+      await checkVisible(scope, client, id);
+      const { table, status } = await client.result(id, true);
+      await emit({ type: "result", ...shownTable(table), status });
+    }),
+});
+
+export const cancelRoute = jsonRoute({
+  name: "jobs/cancel",
+  summary: "Cancel a job and return its status.",
+  body: JOB,
+  isQuick: true,
+  run: ({ id }, scope) =>
+    withCluster(scope, async (client) => {
+      await checkVisible(scope, client, id);
+      return await client.cancel(id);
+    }),
+});

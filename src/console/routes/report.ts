@@ -1,0 +1,33 @@
+import { openClient } from "../../client/open-client.js";
+import { timesOf } from "../../client/time-range.js";
+import { flag, SELECTION } from "../parameters.js";
+import { type Emit, eventRoute } from "../route.js";
+import { progressObserver, type QueryProgress } from "./query.js";
+
+/** The default of `logmr report --top`. */
+const TOP = 10;
+
+export type ReportEvent = QueryProgress | { readonly type: "report"; readonly html: string };
+
+export const reportRoute = eventRoute({
+  name: "report",
+  summary: "Stream progress events, then a report event with the page that logmr report writes.",
+  body: { ...SELECTION, allowIncomplete: flag("Report on the available files if some are missing.") },
+  async run({ allowIncomplete, ...body }, { options, scope }, emit: Emit<ReportEvent>) {
+    const { buildReport } = await import("../../report/build-report.js");
+    const { queryArguments } = await import("../../report/query-arguments.js");
+    const { renderPage } = await import("../../report/render-page.js");
+    const observer = progressObserver(emit);
+    const client = await openClient({ ...options, allowIncomplete, accessLogsOnly: true, observer });
+    const times = timesOf(body, undefined, "");
+    const flags = { node: scope.cluster?.addresses[0], countries: scope.countries, allowIncomplete };
+    const { report, ...data } = await client.snapshot("report", (snapshot) =>
+      buildReport(snapshot, {
+        ...{ kind: "page", times, top: TOP, isLive: false, panels: undefined },
+        command: queryArguments({ ...snapshot.equivalent, ...flags }, times),
+        onFirstResult: () => undefined,
+      }),
+    );
+    await emit({ type: "report", html: renderPage(report, data) });
+  },
+});

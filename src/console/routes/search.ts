@@ -1,0 +1,54 @@
+import { parseCursor } from "../../client/search/cursor.js";
+import { searchLogs } from "../../client/search/search-logs.js";
+import { MAX_CONTEXT, MAX_LIMIT } from "../../client/search/search-request.js";
+import { timesOf } from "../../client/time-range.js";
+import { type LogRecord, parseSearch } from "../../engine/front/search.js";
+import { NO_COUNTERS, type ResultColumn, type Value } from "../../job/result.js";
+import { flag, integer, required, SELECTION, text } from "../parameters.js";
+import { route } from "../route.js";
+import { optionsOf } from "../scope.js";
+import { OUTPUT, OUTPUTS, sendTable } from "./tables.js";
+
+const DEFAULT_LIMIT = 1_000;
+
+/** The keys of `logmr search --output ndjson`. */
+const COLUMNS: readonly ResultColumn[] = [
+  { name: "time", type: "timestamp" },
+  ...["level", "message", "raw", "node", "file"].map((name) => ({ name, type: "string" as const })),
+  { name: "offset", type: "i64" },
+  { name: "match", type: "bool" },
+];
+
+export const searchRoute = route({
+  name: "search",
+  summary:
+    "Stream the newest matching records, oldest first. The header Logmr-Cursor is set if there are older ones, " +
+    "and Logmr-Missing if some input was unavailable.",
+  body: {
+    text: required(text("The search, such as `timeout level:error`. An empty search matches every record.")),
+    ...SELECTION,
+    limit: integer(`The number of matches. The default is ${DEFAULT_LIMIT}.`, 1, MAX_LIMIT),
+    cursor: text("The Logmr-Cursor of an earlier response, to get the next page of older matches."),
+    before: integer("The number of context records before each match.", 0, MAX_CONTEXT),
+    after: integer("The number of context records after each match.", 0, MAX_CONTEXT),
+    seek: flag("Assume that each file is in time order, and skip its old parts. The default is true."),
+    output: OUTPUT,
+  },
+  outputs: OUTPUTS,
+  async run(body, scope, reply) {
+    const { limit = DEFAULT_LIMIT, before, after, seek: seeks } = body;
+    const cursor = body.cursor === undefined ? undefined : parseCursor(body.cursor);
+    const times = timesOf({ ...body, seek: false }, undefined, "");
+    const request = { ...times, search: parseSearch(body.text), limit, before, after, seeks, cursor };
+    // The headers depend on the whole search, so its records are held until it ends.
+    const rows: (readonly Value[])[] = [];
+    const onRecords = (records: readonly LogRecord[]): void => {
+      for (const { time, level, message, raw, node, file, offset, match } of records) {
+        rows.push([time, level, message, raw, node, file, BigInt(offset), match]);
+      }
+    };
+    const summary = await searchLogs(await optionsOf(scope, body.inputs), request, { onRecords });
+    const table = { columns: COLUMNS, rows, counters: NO_COUNTERS };
+    await sendTable(reply, body.output ?? "json", { ...summary, table }, summary.cursor);
+  },
+});

@@ -1,0 +1,67 @@
+import { unreachableNote, withNode } from "../../client/remote/connect.js";
+import { shortName } from "../../engine/front/formats.js";
+import { permitsSource } from "../../sources/confinement.js";
+import { inspectInputs } from "../../sources/local/inputs.js";
+import { failureOf } from "../failure.js";
+import { jsonRoute } from "../route.js";
+import { confinementOf, inputsOf, type Scope } from "../scope.js";
+
+export interface ListedFile {
+  /** The input that has the file: `NAME:` on a cluster, or an argument of `logmr ui`. */
+  readonly source: string;
+  /** The name by which a query reads the file. */
+  readonly input: string;
+  readonly bytes: number;
+  readonly format: string;
+  /** Names of the nodes that have the file. */
+  readonly holders: readonly string[];
+  readonly shared: boolean;
+}
+
+export interface SourceListing {
+  readonly files: readonly ListedFile[];
+  /** Why files may be missing from the list. */
+  readonly notes: readonly string[];
+}
+
+async function listLocal({ inputs, format }: Scope): Promise<SourceListing> {
+  const files: ListedFile[] = [];
+  const notes: string[] = [];
+  const onUnreadable = (error: unknown): void => void notes.push(failureOf(error).message);
+  for (const source of inputs) {
+    const found = await inspectInputs([source], { format, onUnreadable }).catch(onUnreadable);
+    for (const { path, size = 0, format: detected, isEmpty } of found ?? []) {
+      const name = isEmpty ? "" : shortName(detected);
+      files.push({ source, input: path, bytes: size, format: name, holders: [], shared: false });
+    }
+  }
+  return { files, notes };
+}
+
+async function listCluster(scope: Scope, node: string): Promise<SourceListing> {
+  const { files, unreachable, omitted, notes } = await withNode(node, (client) => client.sources(scope.format));
+  const limits = confinementOf(scope);
+  const isShown = (source: string): boolean => inputsOf(scope).some((input) => input.startsWith(`${source}:`));
+  return {
+    files: files
+      .filter(({ name, path }) => permitsSource(limits, `${name}:${path}`))
+      .map(({ name, path, bytes, format, holders, shared }) => ({
+        ...{ source: `${name}:`, input: `${name}:${path}`, bytes: Number(bytes), holders, shared },
+        format: format === "" ? "" : shortName(format),
+      })),
+    notes: [
+      ...unreachable.filter(isShown).map(unreachableNote),
+      ...(omitted > 0 ? [`${omitted} more files are not listed because the response is too large`] : []),
+      // A node's notes may name any source.
+      ...(limits.sources === "all" ? notes : []),
+    ],
+  };
+}
+
+export const sourcesRoute = jsonRoute({
+  name: "sources",
+  summary: "List the log files, with their sizes, formats and nodes.",
+  body: {},
+  run: (_body, scope) =>
+    scope.cluster === undefined ? listLocal(scope) : listCluster(scope, scope.cluster.addresses.join()),
+});

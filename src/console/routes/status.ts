@@ -1,0 +1,29 @@
+import type { ClusterView } from "../cluster-watch.js";
+import { jsonRoute } from "../route.js";
+import { inputsOf } from "../scope.js";
+
+export interface ConsoleStatus {
+  /** The paths or sources that requests can select. */
+  readonly inputs: readonly string[];
+  readonly isLocal: boolean;
+  /** The options with which a command reads the logs as the console does, such as `["--node", "10.0.0.5:7401"]`. */
+  readonly flags: readonly string[];
+  readonly cluster: ClusterView | undefined;
+}
+
+export const statusRoute = jsonRoute({
+  name: "status",
+  summary: "List the inputs of the console and the members of its cluster.",
+  body: {},
+  isQuick: true,
+  async run(_body, scope): Promise<ConsoleStatus> {
+    const { cluster, format, countries } = scope;
+    const flags = Object.entries({ "--node": cluster?.addresses[0], "--format": format, "--countries": countries });
+    return {
+      inputs: inputsOf(scope),
+      isLocal: cluster === undefined,
+      flags: flags.flatMap(([flag, value]) => (value === undefined ? [] : [flag, value])),
+      cluster,
+    };
+  },
+});

@@ -1,0 +1,41 @@
+/** What a console was started with, and the client options that follow from it for one request. */
+
+import { CommandError, EXIT } from "../client/exit-codes.js";
+import type { ClientOptions } from "../client/query-client.js";
+import { type Confinement, checkSources } from "../sources/confinement.js";
+import { FileSource } from "../sources/local/file-source.js";
+import type { ClusterView } from "./cluster-watch.js";
+
+/** It is sent to the workers as JSON. */
+export interface Scope extends Pick<ClientOptions, "format" | "threads" | "memoryBytes"> {
+  /** The arguments of `logmr ui`. Empty for a whole cluster. */
+  readonly inputs: readonly string[];
+  /** The path of the user's country database. */
+  readonly countries: string | undefined;
+  /** The cluster as last seen. Undefined for local files. */
+  readonly cluster: ClusterView | undefined;
+}
+
+export const confinementOf = ({ inputs, cluster }: Pick<Scope, "inputs" | "cluster">): Confinement =>
+  cluster === undefined ? { files: inputs, sources: [] } : { files: [], sources: inputs.length === 0 ? "all" : inputs };
+
+/** Returns the arguments, or else every source that the user may read. */
+export function inputsOf({ inputs, cluster }: Scope): readonly string[] {
+  if (inputs.length > 0 || cluster === undefined) return inputs;
+  return [...new Set(cluster.members.flatMap(({ sources }) => sources.map(({ name }) => `${name}:`)))].sort();
+}
+
+/** Returns the options for reading `selected`, or all inputs. Throws if there are none, or if one is not permitted. */
+export async function optionsOf(scope: Scope, selected: readonly string[] = []): Promise<ClientOptions> {
+  const { format, threads, memoryBytes, cluster } = scope;
+  const inputs = selected.length > 0 ? selected : inputsOf(scope);
+  if (inputs.length === 0) {
+    if (cluster?.problem !== undefined) throw new CommandError(EXIT.unreachable, cluster.problem);
+    throw new CommandError(EXIT.input, "the cluster has no sources that you may read; start a node with --logs");
+  }
+  // Queries are confined in any case, but a tail would wait for a forbidden file to appear.
+  if (cluster !== undefined) checkSources(selected);
+  else for (const name of selected) await new FileSource({}).list(name);
+  const node = cluster?.addresses.join(",");
+  return { inputs, node, format, threads, memoryBytes, waitMs: 0, cancelsOnInterrupt: true };
+}

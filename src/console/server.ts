@@ -1,0 +1,145 @@
+/**
+ * The HTTP server of `logmr ui`. It serves the page, checks each request and passes it to its route. It stores nothing,
+ * and reaches logs only as a client, with the rights of the user who started it.
+ */
+
+import { once } from "node:events";
+import type { IncomingMessage, Server, ServerResponse } from "node:http";
+import { formatByteSize } from "../base/byte-size.js";
+import { confine } from "../sources/confinement.js";
+import { type Access, checkSite, checkToken } from "./access.js";
+import { type Asset, loadAssets } from "./assets.js";
+import { failureOf, HttpError } from "./failure.js";
+import { MEDIA_TYPES, type Reply, type Route } from "./route.js";
+import { ROUTES } from "./routes.js";
+import { confinementOf, type Scope } from "./scope.js";
+import { WorkerPool } from "./worker-pool.js";
+
+const API = "/api/v1/";
+const MAX_BODY_BYTES = 2 ** 20;
+
+const HEADERS = new Map([
+  ["Cache-Control", "no-store"],
+  ["Content-Security-Policy", "default-src 'none'; frame-ancestors 'none'; sandbox"],
+  ["Cross-Origin-Resource-Policy", "same-origin"],
+  ["Referrer-Policy", "same-origin"],
+  // Tells nginx to pass each event on as it arrives.
+  ["X-Accel-Buffering", "no"],
+  ["X-Content-Type-Options", "nosniff"],
+]);
+
+export interface ConsoleSettings extends Access {
+  /** Returns the inputs and the current state of the cluster. */
+  scope(): Scope;
+}
+
+interface Services {
+  readonly settings: ConsoleSettings;
+  readonly workers: WorkerPool;
+  assetAt(path: string): Asset | undefined;
+}
+
+/** Handles the requests of `server` until this process exits. */
+export function serveConsole(server: Server, settings: ConsoleSettings): void {
+  const scope = settings.scope();
+  confine(confinementOf(scope));
+  const workers = new WorkerPool(scope.cluster === undefined ? "local" : "cluster");
+  process.once("exit", () => workers.close());
+  const services = { settings, workers, assetAt: loadAssets() };
+  server.on("request", (request, response) => {
+    response.setHeaders(HEADERS);
+    serve(request, response, services).then(
+      () => response.end(),
+      (error: unknown) => fail(response, error),
+    );
+  });
+}
+
+async function serve(request: IncomingMessage, response: ServerResponse, services: Services): Promise<void> {
+  const { settings, workers } = services;
+  const closed = new AbortController();
+  response.once("close", () => closed.abort());
+  checkSite(request.headers, settings);
+  const [path = ""] = (request.url ?? "").split("?");
+  const asset = services.assetAt(path);
+  if (asset !== undefined) {
+    checkMethod(request, response, ["GET", "HEAD"]);
+    if (asset.policy !== undefined) response.setHeader("Content-Security-Policy", asset.policy);
+    response.setHeader("Content-Type", `${asset.type}; charset=utf-8`).write(asset.content);
+    return;
+  }
+  if (path.startsWith("/api/")) checkToken(request.headers, settings);
+  const route = ROUTES.find(({ name }) => path === API + name);
+  if (route === undefined) {
+    const message = `there is no ${JSON.stringify(path)}; ${API}openapi.json lists the routes`;
+    throw new HttpError({ status: 404, code: "not-found", message });
+  }
+  checkMethod(request, response, Object.keys(route.body).length === 0 ? ["GET", "POST"] : ["POST"]);
+  const json = withAcceptedOutput(await readJson(request), request, route);
+  const reply = replyTo(response, closed.signal);
+  if (route.isQuick === true) await route.handle(json, settings.scope(), reply);
+  else await workers.run({ name: route.name, json, scope: settings.scope() }, reply, closed.signal);
+}
+
+function checkMethod({ method = "" }: IncomingMessage, response: ServerResponse, allowed: readonly string[]): void {
+  if (allowed.includes(method)) return;
+  response.setHeader("Allow", allowed.join(", "));
+  throw new HttpError({ status: 405, code: "wrong-method", message: `use ${allowed[0]} instead of ${method}` });
+}
+
+async function readJson(request: IncomingMessage): Promise<unknown> {
+  const chunks: Buffer[] = [];
+  let bytes = 0;
+  for await (const chunk of request.iterator({ destroyOnReturn: false })) {
+    bytes += chunk.length;
+    chunks.push(chunk);
+    if (bytes <= MAX_BODY_BYTES) continue;
+    request.resume();
+    const message = `the request body is larger than ${formatByteSize(MAX_BODY_BYTES)}`;
+    throw new HttpError({ status: 413, code: "too-large", message });
+  }
+  // The decoder drops a byte order mark.
+  const text = new TextDecoder().decode(Buffer.concat(chunks));
+  try {
+    return text.trim() === "" ? {} : JSON.parse(text);
+  } catch (error) {
+    const message = `the request body is not JSON: ${failureOf(error).message}`;
+    throw new HttpError({ status: 400, code: "usage", message });
+  }
+}
+
+/** The Accept header sets the default of the `output` parameter. */
+function withAcceptedOutput(json: unknown, { headers }: IncomingMessage, { outputs }: Route): unknown {
+  const output = outputs.find((name) => headers.accept?.includes(MEDIA_TYPES[name]));
+  return output === undefined || outputs.length === 1 || json?.constructor !== Object ? json : { output, ...json };
+}
+
+function replyTo(response: ServerResponse, closed: AbortSignal): Reply {
+  let drained: Promise<unknown> | undefined;
+  return {
+    start(output, headers) {
+      response.writeHead(200, { ...headers, "Content-Type": `${MEDIA_TYPES[output]}; charset=utf-8` }).flushHeaders();
+    },
+    async write(text) {
+      if (closed.aborted || response.write(text)) return;
+      drained ??= once(response, "drain", { signal: closed })
+        .catch(() => undefined)
+        .then(() => {
+          drained = undefined;
+        });
+      await drained;
+    },
+  };
+}
+
+function fail(response: ServerResponse, error: unknown): void {
+  // The client must not mistake a partial body for the whole result.
+  if (response.headersSent) {
+    response.destroy();
+    return;
+  }
+  const { status, code, message } = failureOf(error);
+  if (status === 401) response.setHeader("WWW-Authenticate", "Bearer");
+  response.writeHead(status, { "Content-Type": `${MEDIA_TYPES.json}; charset=utf-8` });
+  response.end(`${JSON.stringify({ error: { code, message } })}\n`);
+}

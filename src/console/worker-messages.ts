@@ -1,0 +1,20 @@
+/** Messages between the server and a worker process, which runs one request at a time. */
+
+import type { Failure } from "./failure.js";
+import type { Output } from "./route.js";
+import type { Scope } from "./scope.js";
+
+export interface Assignment {
+  /** The name of the route. */
+  readonly name: string;
+  readonly json: unknown;
+  readonly scope: Scope;
+}
+
+/** `written` acknowledges one `write`. */
+export type ToWorker = Assignment | "written";
+
+export type FromWorker =
+  | { readonly kind: "start"; readonly output: Output; readonly headers: Readonly<Record<string, string>> }
+  | { readonly kind: "write"; readonly text: string }
+  | { readonly kind: "end"; readonly failure: Failure | undefined; readonly isReusable: boolean };

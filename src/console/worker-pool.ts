@@ -1,0 +1,99 @@
+/**
+ * Runs each request in a child process. A local scan occupies its thread, so only a process of its own keeps it from
+ * blocking other requests and lets it be canceled. Idle workers are kept, because starting one delays the first lines.
+ */
+
+import { type ChildProcess, fork } from "node:child_process";
+import { builtFile } from "../base/package-root.js";
+import { HttpError } from "./failure.js";
+import type { Reply } from "./route.js";
+import type { Assignment, FromWorker, ToWorker } from "./worker-messages.js";
+
+/** A page sends up to three requests at once. */
+const INITIAL_WORKERS = 3;
+const MAX_IDLE_WORKERS = 4;
+const MAX_BUSY_WORKERS = 32;
+/** Time before an interrupted worker is killed. It first cancels its job, which can hang if the node is unhealthy. */
+const KILL_TIMEOUT_MS = 5_000;
+
+export class WorkerPool {
+  readonly #kind: "local" | "cluster";
+  /** The most recently used worker is last. */
+  #idle: ChildProcess[] = [];
+  readonly #busy = new Set<ChildProcess>();
+
+  constructor(kind: "local" | "cluster") {
+    this.#kind = kind;
+    this.#idle = Array.from({ length: INITIAL_WORKERS }, () => this.#start());
+  }
+
+  /** Throws an {@link HttpError} if the request fails. Aborting `signal` stops the worker and cancels its job. */
+  async run(assignment: Assignment, reply: Reply, signal: AbortSignal): Promise<void> {
+    signal.throwIfAborted();
+    if (this.#busy.size >= MAX_BUSY_WORKERS) {
+      const message = `the console is already running ${MAX_BUSY_WORKERS} requests; try again when one has finished`;
+      throw new HttpError({ status: 503, code: "busy", message });
+    }
+    const worker = this.#idle.pop() ?? this.#start();
+    if (this.#idle.length === 0) this.#idle.push(this.#start());
+    this.#busy.add(worker);
+    const cancel = (): void => stop(worker);
+    signal.addEventListener("abort", cancel);
+    const { failure, isReusable } = await exchange(worker, assignment, reply);
+    signal.removeEventListener("abort", cancel);
+    this.#busy.delete(worker);
+    if (isReusable && !signal.aborted) this.#idle.push(worker);
+    else stop(worker);
+    for (const surplus of this.#idle.splice(0, this.#idle.length - MAX_IDLE_WORKERS)) stop(surplus);
+    if (failure !== undefined) throw new HttpError(failure);
+  }
+
+  close(): void {
+    for (const worker of [...this.#idle, ...this.#busy]) stop(worker);
+  }
+
+  #start(): ChildProcess {
+    const worker = fork(builtFile("bin/console-worker.js"), [this.#kind], {
+      execArgv: [],
+      stdio: ["ignore", "ignore", "inherit", "ipc"],
+      // Only the scope decides whether a query goes to a cluster.
+      env: { ...process.env, LOGMR_NODE: "" },
+    });
+    const forget = (): void => {
+      this.#idle = this.#idle.filter((other) => other !== worker);
+    };
+    return worker.on("exit", forget).on("error", forget);
+  }
+}
+
+type End = Extract<FromWorker, { kind: "end" }>;
+
+const CRASHED: End = {
+  kind: "end",
+  failure: { status: 500, code: "internal", message: "the query process exited unexpectedly" },
+  isReusable: false,
+};
+
+function exchange(worker: ChildProcess, assignment: Assignment, reply: Reply): Promise<End> {
+  const send = (message: ToWorker): void => void worker.send?.(message, () => undefined);
+  return new Promise((resolve) => {
+    const end = (outcome: End): void => {
+      worker.off("message", onMessage).off("exit", onExit).off("error", onExit);
+      resolve(outcome);
+    };
+    const onExit = (): void => end(CRASHED);
+    const onMessage = (message: FromWorker): void => {
+      if (message.kind === "start") reply.start(message.output, message.headers);
+      else if (message.kind === "write") void reply.write(message.text).then(() => send("written"));
+      else end(message);
+    };
+    worker.on("message", onMessage).on("exit", onExit).on("error", onExit);
+    send(assignment);
+  });
+}
+
+function stop(worker: ChildProcess): void {
+  // A second SIGINT would end the worker before it has canceled its job.
+  if (worker.killed || !worker.kill("SIGINT")) return;
+  setTimeout(() => worker.kill("SIGKILL"), KILL_TIMEOUT_MS).unref();
+}

@@ -1,0 +1,48 @@
+/** A worker process of the console. It can read only the console's inputs. */
+
+import { assert } from "../base/assert.js";
+import { useCountriesOf } from "../client/local/own-countries.js";
+import { confine } from "../sources/confinement.js";
+import { holdsArchives } from "../sources/local/file-source.js";
+import { failureOf } from "./failure.js";
+import type { Reply } from "./route.js";
+import { ROUTES } from "./routes.js";
+import { confinementOf } from "./scope.js";
+import type { Assignment, FromWorker, ToWorker } from "./worker-messages.js";
+
+/** WebAssembly memory never shrinks, so a worker that has grown beyond this is replaced. */
+const MAX_IDLE_BYTES = 300 * 2 ** 20;
+
+const send = (message: FromWorker): void => void process.send?.(message, undefined, undefined, () => undefined);
+
+/** Serves requests until the server exits or interrupts this process. */
+export async function serveRequests(): Promise<void> {
+  // SIGINT lets a running query cancel its job.
+  process.once("disconnect", () => process.kill(process.pid, "SIGINT"));
+  const unacknowledged: (() => void)[] = [];
+  const reply: Reply = {
+    start: (output, headers = {}) => send({ kind: "start", output, headers }),
+    write(text) {
+      send({ kind: "write", text });
+      return new Promise((resolve) => unacknowledged.push(resolve));
+    },
+  };
+  process.on("message", async (message: ToWorker) => {
+    if (message === "written") return unacknowledged.shift()?.();
+    const failure = await run(message, reply).then(() => undefined, failureOf);
+    // After an internal error, the state of the process is unknown.
+    const isReusable = failure?.status !== 500 && !holdsArchives() && process.memoryUsage.rss() < MAX_IDLE_BYTES;
+    send({ kind: "end", failure, isReusable });
+  });
+  // The client is loaded while the worker is still idle.
+  if (process.argv.includes("local")) await import("../client/local/local-client.js");
+  else await import("../client/remote/remote-client.js");
+}
+
+async function run({ name, json, scope }: Assignment, reply: Reply): Promise<void> {
+  confine(confinementOf(scope));
+  useCountriesOf(scope.countries);
+  const route = ROUTES.find((candidate) => candidate.name === name);
+  assert(route !== undefined, `unknown route ${name}`);
+  await route.handle(json, scope, reply);
+}
