@@ -2,7 +2,6 @@
 
 import { existsSync, statSync } from "node:fs";
 import type { Command } from "commander";
-import { splitGlob } from "../../base/glob.js";
 import { safeJson, safeText } from "../../base/safe-text.js";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
 import type { TailGap } from "../../client/library/types.js";
@@ -15,10 +14,9 @@ import { clientOptionsOf, INPUTS_HELP } from "../options/query-options.js";
 import { wholeNumber } from "../options/value-parsers.js";
 import { nodeOption } from "../output/listing.js";
 import { writeNonblocking } from "../output/nonblocking-write.js";
-import { printNotes } from "../output/result-notes.js";
 import { standardError, standardOutput } from "../output/standard-streams.js";
 import { type PrinterOptions, printerFor, type RecordPrinter } from "../search/record-printer.js";
-import { addSearchOptions, SearchCommand, type SearchFlags } from "../search/search-arguments.js";
+import { addSearchOptions, SearchCommand, type SearchFlags, splitOptionalText } from "../search/search-arguments.js";
 
 interface Flags extends SearchFlags {
   readonly all?: boolean;
@@ -27,8 +25,6 @@ interface Flags extends SearchFlags {
   readonly context?: number;
 }
 
-/** Matches a file name that was probably mistyped. */
-const LIKE_LOG_PATH = /^\S+[.](?:log|jsonl?|txt|gz)$|^(?:[.]|\/var)\/\S+$/;
 const DEFAULT_ROWS = 24;
 /** The rows of a terminal that the command, the heading and the date take. */
 const RESERVED_ROWS = 4;
@@ -55,12 +51,8 @@ export function tailCommand(): Command {
 
 async function runTail(first: string | undefined, others: readonly string[], flags: Flags): Promise<void> {
   if (flags.until !== undefined) throw new CommandError(EXIT.usage, "a tail has no end; use logmr search with --until");
-  const args = first === undefined ? [] : [first, ...others];
-  const hasText = flags.e === undefined && first !== undefined && !(await namesInput(first, flags));
-  const search = parseSearch(flags.e ?? (hasText ? first.trimStart() : ""));
-  const inputs = args.slice(Number(hasText));
-  if (hasText && LIKE_LOG_PATH.test(first))
-    printNotes([`no file is named "${first}", so it is the search text`], flags);
+  const { text = "", inputs } = await splitOptionalText(first === undefined ? [] : [first, ...others], flags);
+  const search = parseSearch(text);
   const { context = 0, beforeContext: before = context, afterContext: after = context } = flags;
   const { isTTY, rows } = standardOutput();
   const screenful = Math.max(1, Math.floor(((rows || DEFAULT_ROWS) - RESERVED_ROWS) / (before + after + 1)));
@@ -89,24 +81,6 @@ async function runTail(first: string | undefined, others: readonly string[], fla
 }
 
 const isFile = (path: string): boolean => existsSync(path) && statSync(path).isFile();
-
-/** Whether an argument names an existing input. `level:error` has the form of a source, so the cluster is asked. */
-async function namesInput(name: string, { node }: Flags): Promise<boolean> {
-  if (name === "-" || existsSync(name)) return true;
-  const { directory, below } = splitGlob(name);
-  if (/[*?[{]/.test(name) && existsSync(directory || ".")) {
-    const { walkFiles } = await import("../../sources/files/walk-files.js");
-    // A glob in a named directory counts even if it matches nothing yet, unless it is a /regex/.
-    if (directory.length > 1 && !name.endsWith("/")) return true;
-    if (!name.endsWith("/") && (await walkFiles(directory, below)).paths.length > 0) return true;
-  }
-  const [, source, glob] = /^([\w.-]+:)(\S*)$/.exec(name) ?? [];
-  if (source === undefined || glob === "") return source !== undefined;
-  const { allSources } = await import("../../client/remote/all-sources.js");
-  // If the cluster is needed and unavailable, the tail itself reports that.
-  const { inputs = [] } = await allSources(node).catch(() => ({ inputs: [] }));
-  return inputs.some((input) => input === source);
-}
 
 class TailOutput implements TailEvents {
   readonly #printer: RecordPrinter;

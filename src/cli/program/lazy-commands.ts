@@ -40,6 +40,15 @@ export const COMMANDS: readonly LazyCommand[] = [
     load: async () => (await import("../commands/tail.js")).tailCommand(),
   },
   {
+    name: "why",
+    usage: "[TEXT] [INPUT...]",
+    description: "find when errors or other matches began to rise, and what they have in common",
+    examples: ["logmr why /var/log/app", "logmr why 'status:>=500' web: --since 6h", "logmr why --slow access.log"],
+    readsFormats: true,
+    usesNode: true,
+    load: async () => (await import("../commands/why.js")).whyCommand(),
+  },
+  {
     name: "report",
     usage: "[INPUT...]",
     description: "summarize logs: their health, what changed, traffic and errors",

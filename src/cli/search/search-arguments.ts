@@ -1,5 +1,9 @@
-/** The arguments and options that `search` and `tail` share. */
+/** The arguments and options that the commands with a search text share. */
 
+import { existsSync } from "node:fs";
+import { splitGlob } from "../../base/glob.js";
+import { printNotes } from "../output/result-notes.js";
+import { shellWord } from "../shell-word.js";
 import { Command, Option, type ParseOptionsResult } from "commander";
 import { MAX_LIMIT } from "../../client/search/search-request.js";
 import { GROUP } from "../options/option-groups.js";
@@ -57,4 +61,42 @@ export function splitSearchArguments(
   { e }: Pick<SearchFlags, "e">,
 ): { readonly text: string | undefined; readonly inputs: readonly string[] } {
   return e === undefined ? { text: args[0]?.trimStart(), inputs: args.slice(1) } : { text: e, inputs: args };
+}
+
+/** Matches a file name that was probably mistyped. */
+const LIKE_LOG_PATH = /^\S+[.](?:log|jsonl?|txt|gz)$|^(?:[.]|\/var)\/\S+$/;
+
+/** Like {@link splitSearchArguments}, but a first argument that names an existing input is an input. */
+export async function splitOptionalText(
+  args: readonly string[],
+  flags: Pick<SearchFlags, "e" | "node" | "quiet">,
+): Promise<ReturnType<typeof splitSearchArguments>> {
+  const [first] = args;
+  if (flags.e !== undefined || first === undefined || (await namesInput(first, flags.node))) return { text: flags.e, inputs: args };
+  if (LIKE_LOG_PATH.test(first)) printNotes([`no file is named "${first}", so it is the search text`], flags);
+  return splitSearchArguments(args, flags);
+}
+
+/** Whether an argument names an existing input. `level:error` has the form of a source, so the cluster is asked. */
+async function namesInput(name: string, node: string | undefined): Promise<boolean> {
+  if (name === "-" || existsSync(name)) return true;
+  const { directory, below } = splitGlob(name);
+  if (/[*?[{]/.test(name) && existsSync(directory || ".")) {
+    const { walkFiles } = await import("../../sources/files/walk-files.js");
+    // A glob in a named directory counts even if it matches nothing yet, unless it is a /regex/.
+    if (directory.length > 1 && !name.endsWith("/")) return true;
+    if (!name.endsWith("/") && (await walkFiles(directory, below)).paths.length > 0) return true;
+  }
+  const [, source, glob] = /^([\w.-]+:)(\S*)$/.exec(name) ?? [];
+  if (source === undefined || glob === "") return source !== undefined;
+  const { allSources } = await import("../../client/remote/all-sources.js");
+  // If the cluster is needed and unavailable, the command itself reports that.
+  const { inputs = [] } = await allSources(node).catch(() => ({ inputs: [] }));
+  return inputs.some((input) => input === source);
+}
+
+/** Returns the shell words with which a suggested command reads the same logs. */
+export function inputWords(inputs: readonly string[], { node, format }: Pick<SearchFlags, "node" | "format">): readonly string[] {
+  const flags = Object.entries({ node, format }).flatMap(([name, value]) => (value === undefined ? [] : [`--${name}`, value]));
+  return [...inputs, ...flags].map(shellWord);
 }

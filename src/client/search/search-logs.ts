@@ -46,9 +46,18 @@ export async function searchLogs(
 ): Promise<SearchSummary> {
   // Mistakes in the search are reported before any input is opened.
   searchPredicate(request.search);
+  return await withSearchSnapshot(options, "search", (snapshot) => searchSnapshot(snapshot, request, events));
+}
+
+/** Freezes the inputs that are available, without waiting for missing nodes. */
+export async function withSearchSnapshot<Output>(
+  options: ClientOptions,
+  title: string,
+  use: (snapshot: Snapshot) => Promise<Output>,
+): Promise<Output> {
   const client = await openSearchClient(options);
   try {
-    return await client.snapshot("search", (snapshot) => searchSnapshot(snapshot, request, events));
+    return await client.snapshot(title, use);
   } catch (error) {
     // A cluster refuses a job if no node with its files is left. For a search, that is an incomplete result too.
     const cause = error instanceof CommandError ? error.cause : undefined;

@@ -1,0 +1,109 @@
+/** The expressions whose values are compared: columns, the machine, and what the text of the matches contains. */
+
+import { fieldTerm, phraseTerm, sqlName, sqlString } from "../../engine/front/search.js";
+import type { ResultColumn } from "../../job/result.js";
+import { dimensionsOf, isDimension } from "./fields.js";
+
+export interface LogFile {
+  readonly node: string | null;
+  readonly path: string;
+}
+
+export interface Dimension {
+  readonly field: string;
+  /** Text, or NULL if the record lacks the field. */
+  readonly sql: string;
+  /** Returns the search text for a value. */
+  search(value: string): string;
+}
+
+/** The suffixes of a file's date, type, rotation and compression. */
+const SUFFIXES = /(?:[-_.]\d{4}-?\d\d-?\d\d.*|(?:\.\d+)?\.(?:log|jsonl?|ndjson|txt|out)\b.*|(?:\.\d+)?(?:\.(?:gz|zst|xz|bz2))?)$/;
+const FILE_STEM = `regexp_replace(parse_filename(_file), ${sqlString(SUFFIXES.source)}, '')`;
+const FILE: Dimension = { field: "file", sql: FILE_STEM, search: (stem) => `_file:/${escapeRegex(stem)}[^\\/]*$/` };
+/** Files with these names hold kinds of logs rather than machines. */
+const KINDS_OF_LOG = ["access", "app", "application", "auth", "debug", "error", "kern", "messages", "server", "syslog"];
+
+export const PATTERN: Dimension = {
+  field: "pattern",
+  sql: "_pattern",
+  search: (pattern) => fieldTerm("_pattern", pattern),
+};
+
+const escapeRegex = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|/]/g, "\\$&");
+
+export interface Machine extends Dimension {
+  /** Whether each machine has one file. */
+  readonly isFile: boolean;
+  /** Returns the machine of a local path, if the path identifies one. */
+  nameOf(path: string): string | undefined;
+}
+
+/** The machine of a record: its node, else the first directory in which the paths differ, else its file. */
+export function machineOf(files: readonly LogFile[]): Machine | undefined {
+  if (files.some(({ node }) => node !== null)) {
+    return { field: "node", sql: "_node", search: (node) => fieldTerm("_node", node), isFile: false, nameOf: () => undefined };
+  }
+  const directories = files.map(({ path }) => path.split("/").slice(0, -1));
+  const deepest = directories.reduce((found, other) => (other.length > found.length ? other : found), []);
+  const depth = deepest.findIndex((name, index) => directories.some((other) => other[index] !== name));
+  if (depth >= 0) {
+    const search = (name: string): string => `_file:/(^|[\\/:])${escapeRegex(name)}\\//`;
+    const nameOf = (path: string): string | undefined => path.split("/")[depth];
+    return { field: "node", sql: `split_part(_file, '/', ${depth + 1})`, search, isFile: false, nameOf };
+  }
+  const nameOf = (path: string): string => path.slice(path.lastIndexOf("/") + 1).replace(SUFFIXES, "");
+  const names = new Set(files.map(({ path }) => nameOf(path)));
+  return names.size < 2 || KINDS_OF_LOG.some((kind) => names.has(kind)) ? undefined : { ...FILE, field: "node", isFile: true, nameOf };
+}
+
+/** Bounds the width of the sample. */
+const MAX_COLUMNS = 200;
+
+export function columnDimensions(columns: readonly ResultColumn[], files: readonly LogFile[]): readonly Dimension[] {
+  const machine = machineOf(files);
+  const names = dimensionsOf(columns).slice(0, MAX_COLUMNS);
+  const own = names.flatMap((name): readonly Dimension[] => {
+    const isText = columns.some((column) => column.name === name && column.type === "string");
+    const sql = isText ? sqlName(name) : `CAST(${sqlName(name)} AS VARCHAR)`;
+    const plain = { field: name, sql, search: (value: string) => fieldTerm(name, value) };
+    if (name === "url" && names.includes("path")) return [];
+    if (/(?:^|[._])(?:path|url|uri)$/i.test(name)) {
+      const search = (route: string): string => `${fieldTerm(name, "x").slice(0, -1)}/${escapeRegex(route).replaceAll(":id", "[^\\/]+")}/`;
+      return [plain, { field: name, sql: `url_route(${sql})`, search }];
+    }
+    return name === "remote_addr" ? [plain, { field: name, sql: `ip_prefix(${sql})`, search: networkSearch }] : [plain];
+  });
+  return [...(machine === undefined ? [] : [machine]), ...own, ...(machine?.isFile === true ? [] : [FILE])];
+}
+
+const networkSearch = (network: string): string => `remote_addr:/^${escapeRegex(network.replace(/(?:0|:)\/\d+$/, ""))}/`;
+
+/** A dimension that was found in the text of a record, with the value that it has there. */
+export type TextValue = readonly [dimension: Dimension, value: string];
+
+/** Matches `key=value` in text, and `"key":"value"` in JSON. */
+const PAIRS = [
+  { find: /(?:^|[\s,;([])([A-Za-z][\w.-]*)="?([^\s",;)\]]+)/g, before: String.raw`(?:^|[\s,;(\[])`, after: String.raw`="?([^\s",;)\]]+)` },
+  { find: /"([A-Za-z][\w.-]*)": ?"([^"\\]+)"/g, before: '"', after: String.raw`": ?"([^"\\]+)"` },
+];
+/** A name with a digit, such as `db-3`, or an IPv4 address. Patterns mask these. */
+const VARIABLE_WORD = /\b(?:[A-Za-z][\w.-]*\d[\w-]*|\d+\.\d+\.\d+\.\d+)\b/g;
+
+/** Returns the keys and variable words of a record that are not columns, such as a key that only errors have. */
+export function textValuesOf(raw: string, message: string, columns: ReadonlySet<string>): readonly TextValue[] {
+  const [line = ""] = raw.split("\n", 1);
+  const pairs = PAIRS.flatMap(({ find, before, after }) =>
+    [...line.matchAll(find)].flatMap(([, key = "", value = ""]): TextValue[] => {
+      if (columns.has(key) || !isDimension(key)) return [];
+      const sql = `nullif(regexp_extract(_raw, ${sqlString(before + escapeRegex(key) + after)}, 1), '')`;
+      return [[{ field: key, sql, search: (text) => `${phraseTerm(key)} ${phraseTerm(text)}` }, value]];
+    }),
+  );
+  const words = new Set(message === raw && columns.has("url") ? [] : message.split("\n", 1)[0]?.match(VARIABLE_WORD));
+  const wordValues = [...words].map((word): TextValue => {
+    const sql = `CASE WHEN _message ~ ${sqlString(`\\b${escapeRegex(word)}\\b`)} THEN ${sqlString(word)} ELSE '' END`;
+    return [{ field: "text", sql, search: phraseTerm }, word];
+  });
+  return [...pairs, ...wordValues];
+}

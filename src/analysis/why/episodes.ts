@@ -1,0 +1,193 @@
+/**
+ * Finds the periods in which a count is far above its past, with a temporal scan statistic (Kulldorff, 1997): every
+ * period is tested against the time before it. The strongest is masked, and the scan is repeated.
+ */
+
+import { binomialEvidence, dispersionOf, fraction, rangeSums, sum } from "./statistics.js";
+
+export interface Histogram {
+  /** The start of the first bucket, in milliseconds since 1970 UTC. */
+  readonly startMs: number;
+  readonly stepMs: number;
+  readonly matches: readonly number[];
+  /** The other records in each bucket. If given, matches that rise in proportion to them are not a rise. */
+  readonly traffic?: readonly number[] | undefined;
+}
+
+export interface Episode {
+  /** Bucket indexes. `until` is exclusive. */
+  readonly from: number;
+  readonly until: number;
+  readonly matches: number;
+  /** The matches per bucket in the baseline. */
+  readonly usual: number;
+  /** The evidence, corrected for overdispersion. */
+  readonly score: number;
+  /** Whether the buckets after the episode are too few to show that it has ended. */
+  readonly isOngoing: boolean;
+}
+
+/** The lengths of the baseline in buckets. The short one follows a daily cycle, and the long one suits rare matches. */
+const BASELINES = [60, 360] as const;
+const BASELINE_PER_BUCKET = 3;
+const MIN_BASELINE = 5;
+/** A rate up to this many times the baseline's is normal. Without traffic, the daily cycle needs more room. */
+const TOLERANCE = { withTraffic: 1.5, withoutTraffic: 2.5 };
+/** The evidence that is needed, in addition to the logarithm of the number of buckets. */
+const MIN_EVIDENCE = 4;
+const MIN_MATCHES = 6;
+/** Fewer matches in a single bucket are more likely one event than an incident. */
+const MIN_BURST_MATCHES = 20;
+const MAX_EPISODES = 12;
+/** An edge is not moved across a stretch with this much evidence that the rate is back to normal. */
+const CALM_EVIDENCE = 10;
+/** A ramp must fit this much better than a step. */
+const RAMP_EVIDENCE = 4;
+const RAMP_STARTS = 60;
+
+/** Returns the episodes, oldest first. */
+export function findEpisodes(histogram: Histogram): readonly Episode[] {
+  const dispersion = dispersionOf(histogram.matches);
+  const episodes: Episode[] = [];
+  while (episodes.length < MAX_EPISODES) {
+    const episode = new Scan(histogram, episodes, dispersion).strongest();
+    if (episode === undefined) break;
+    episodes.push(episode);
+  }
+  return episodes.sort((left, right) => left.from - right.from);
+}
+
+interface Period {
+  readonly from: number;
+  readonly until: number;
+}
+
+/** Matches per unit of exposure. */
+interface Rates {
+  readonly low: number;
+  readonly high: number;
+}
+
+class Scan {
+  readonly #length: number;
+  readonly #dispersion: number;
+  readonly #hasTraffic: boolean;
+  /** Sums over the buckets that are not masked. */
+  readonly #buckets: ReturnType<typeof rangeSums>;
+  readonly #matches: ReturnType<typeof rangeSums>;
+  readonly #traffic: ReturnType<typeof rangeSums>;
+
+  constructor({ matches, traffic = [] }: Histogram, masked: readonly Period[], dispersion: number) {
+    const open = matches.map(() => 1);
+    for (const { from, until } of masked) open.fill(0, from, until);
+    this.#length = matches.length;
+    this.#dispersion = dispersion;
+    this.#hasTraffic = 4 * sum(traffic) >= sum(matches);
+    this.#buckets = rangeSums(open);
+    this.#matches = rangeSums(open.map((isOpen, index) => isOpen * (matches[index] ?? 0)));
+    this.#traffic = rangeSums(open.map((isOpen, index) => isOpen * (traffic[index] ?? 0)));
+  }
+
+  strongest(): Episode | undefined {
+    let best: (Period & { readonly start: number }) | undefined;
+    let score = MIN_EVIDENCE + Math.log(this.#length);
+    for (let length = 1; length < this.#length; length = Math.ceil(length * 1.3)) {
+      for (let until = this.#length; until >= length + MIN_BASELINE; until -= Math.ceil(length / 6)) {
+        const from = until - length;
+        if (!this.#isCandidate(from, until)) continue;
+        for (const baseline of BASELINES) {
+          const start = from - Math.max(baseline, BASELINE_PER_BUCKET * length);
+          const evidence = this.#evidence(start, from, until);
+          if (evidence > score) [best, score] = [{ start, from, until }, evidence];
+        }
+      }
+    }
+    return best && { ...this.#fit(best.start, best), score };
+  }
+
+  #isCandidate(from: number, until: number): boolean {
+    const matches = this.#matches(from, until);
+    const [first, last] = [this.#matches(from, from + 1), this.#matches(until - 1, until)];
+    if (matches < MIN_MATCHES || this.#buckets(from, until) < until - from) return false;
+    return matches >= MIN_BURST_MATCHES || (first > 0 && first < matches && last < matches);
+  }
+
+  /** Tests how the matches from `start` on are divided. The rate must have risen both per bucket and per record. */
+  #evidence(start: number, from: number, until: number): number {
+    const [matches, before] = [this.#matches(from, until), this.#buckets(start, from)];
+    if (before < MIN_BASELINE) return 0;
+    const byTime = (until - from) / before;
+    const byTraffic = this.#hasTraffic ? this.#traffic(from, until) / (this.#traffic(start, from) + 1) : 0;
+    const odds = Math.max(byTime, byTraffic) * TOLERANCE[this.#hasTraffic ? "withTraffic" : "withoutTraffic"];
+    return binomialEvidence(matches, this.#matches(start, until), odds / (1 + odds)) / this.#dispersion;
+  }
+
+  #exposure(from: number, until: number): number {
+    return this.#hasTraffic ? this.#traffic(from, until) + this.#matches(from, until) : this.#buckets(from, until);
+  }
+
+  #rates(start: number, { from, until }: Period): Rates {
+    const low = (this.#matches(start, from) + 0.5) / (this.#exposure(start, from) + 0.5);
+    return { low, high: Math.max(1.1 * low, fraction(this.#matches(from, until), this.#exposure(from, until))) };
+  }
+
+  /** The Poisson evidence that some buckets have the high rate rather than the low one. */
+  #gain(from: number, until: number, { low, high }: Rates): number {
+    const gain = this.#matches(from, until) * Math.log(high / low) - (high - low) * this.#exposure(from, until);
+    return gain / this.#dispersion;
+  }
+
+  /** Moves the edges of a period from the scan's coarse grid to their most likely buckets. */
+  #fit(start: number, coarse: Period): Omit<Episode, "score"> {
+    let period = coarse;
+    for (let round = 0; round < 2; round++) {
+      const rates = this.#rates(start, period);
+      const peak = this.#peak(period, rates);
+      period = { from: this.#edge(peak, -1, rates), until: this.#edge(peak, 1, rates) + 1 };
+    }
+    const rates = this.#rates(start, period);
+    const [from, { until }] = [this.#rampStart(period, rates), period];
+    const usual = fraction(this.#matches(start, from), this.#buckets(start, from));
+    const isLast = this.#buckets(until, this.#length) === this.#length - until;
+    const isOngoing = isLast && (until + 1 >= this.#length || this.#gain(until, this.#length, rates) > -CALM_EVIDENCE / 2);
+    return { from, until, matches: this.#matches(from, until), usual, isOngoing };
+  }
+
+  #peak({ from, until }: Period, rates: Rates): number {
+    const gainAt = (index: number): number => this.#gain(index, index + 1, rates);
+    let peak = from;
+    for (let index = from; index < until; index++) if (gainAt(index) > gainAt(peak)) peak = index;
+    return peak;
+  }
+
+  /** Walks away from the peak, and returns the bucket at which the cumulative gain is highest. */
+  #edge(peak: number, direction: -1 | 1, rates: Rates): number {
+    let [edge, best, total] = [peak, 0, 0];
+    for (let index = peak + direction; this.#buckets(index, index + 1) === 1; index += direction) {
+      total += this.#gain(index, index + 1, rates);
+      if (total > best) [edge, best] = [index, total];
+      else if (best - total > CALM_EVIDENCE && Math.abs(index - edge) > 2) break;
+    }
+    return edge;
+  }
+
+  /** A step that is fitted to a gradual rise begins too late. Returns the start of a linear ramp if that fits better. */
+  #rampStart({ from, until }: Period, { low, high }: Rates): number {
+    const reach = Math.min(from - MIN_BASELINE, until - from);
+    const stride = Math.ceil(reach / RAMP_STARTS);
+    const step = this.#gain(from, until, { low, high });
+    let [found, best] = [from, step + RAMP_EVIDENCE];
+    for (let lead = stride; lead > 0 && lead <= reach && this.#buckets(from - lead, from) === lead; lead += stride) {
+      for (const width of [1.5 * lead, 2 * lead, 3 * lead, 4 * lead]) {
+        let [gain, index] = [0, from - lead];
+        for (; index < Math.min(until, from - lead + width); index += stride) {
+          const rate = low + (high - low) * Math.min(1, (index + stride / 2 - (from - lead)) / width);
+          gain += this.#gain(index, Math.min(until, index + stride), { low, high: rate });
+        }
+        gain += this.#gain(Math.min(until, index), until, { low, high });
+        if (gain > best) [found, best] = [from - lead, gain];
+      }
+    }
+    return found;
+  }
+}

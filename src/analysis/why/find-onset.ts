@@ -1,0 +1,106 @@
+/** Decides whether a count rose, and when. This is a pure function that also runs in a browser. */
+
+import { type Episode, findEpisodes, type Histogram } from "./episodes.js";
+import { rangeSums } from "./statistics.js";
+import type { TimeWindow } from "./why-model.js";
+
+export type { Histogram } from "./episodes.js";
+
+export interface Rise extends TimeWindow {
+  /** If true, `untilMs` is the end of the histogram. */
+  readonly isOngoing: boolean;
+  readonly matches: number;
+  readonly perMinute: number;
+  /** The rate before the rise. */
+  readonly usualPerMinute: number;
+  /** The evidence for the rise, as a log-likelihood ratio. */
+  readonly score: number;
+}
+
+const MINUTE_MS = 60_000;
+const DAY_MS = 86_400_000;
+/** A daily job may run this much earlier or later. */
+const JITTER_MS = 15 * MINUTE_MS;
+/** An episode is usual if this many others have at least a quarter of its size. */
+const USUAL_EPISODES = 3;
+const COMPARABLE = 4;
+/** An episode that is over gives way to an earlier one that is this many times larger. */
+const DOMINANT = 10;
+
+/**
+ * Returns the latest unusual rise of the matches, or undefined if there is none. A rise is usual if it recurs daily, or if
+ * bursts of its size occur throughout the histogram. The first five buckets serve only as a baseline. Takes O(n) time.
+ */
+export function findOnset(histogram: Histogram): Rise | undefined {
+  const { startMs, stepMs, matches } = histogram;
+  const matchesIn = rangeSums(matches);
+  const join = (first: Episode, last: Episode): Episode => ({
+    ...{ ...first, until: last.until, isOngoing: last.isOngoing },
+    ...{ matches: matchesIn(first.from, last.until), score: first.score + last.score },
+  });
+  const episodes = joinFlapping(joinAdjacent(findEpisodes(histogram), join), join);
+  const unusual = episodes.filter(
+    (episode) => comparableTo(episode, episodes).length <= USUAL_EPISODES && !recursDaily(episode, histogram, matchesIn),
+  );
+  const chosen = unusual.findLast(
+    (episode) => episode.isOngoing || unusual.every((other) => excessOf(other) < DOMINANT * excessOf(episode)),
+  );
+  if (chosen === undefined) return undefined;
+  const { from, isOngoing, usual, score } = chosen;
+  const until = isOngoing ? matches.length : chosen.until;
+  const count = matchesIn(from, until);
+  return {
+    ...{ fromMs: startMs + from * stepMs, untilMs: startMs + until * stepMs, isOngoing, matches: count, score },
+    perMinute: (count * MINUTE_MS) / ((until - from) * stepMs),
+    usualPerMinute: (usual * MINUTE_MS) / stepMs,
+  };
+}
+
+type Join = (first: Episode, last: Episode) => Episode;
+
+const lengthOf = ({ from, until }: Episode): number => until - from;
+const excessOf = (episode: Episode): number => Math.max(1, episode.matches - episode.usual * lengthOf(episode));
+
+/** Includes the episode itself. */
+const comparableTo = (episode: Episode, all: readonly Episode[]): readonly Episode[] =>
+  all.filter((other) => other === episode || excessOf(other) * COMPARABLE >= excessOf(episode));
+
+/** Joins episodes that nearly touch, except where a long, mild one is followed by a sharp jump. */
+function joinAdjacent(episodes: readonly Episode[], join: Join): readonly Episode[] {
+  const joined: Episode[] = [];
+  for (const next of episodes) {
+    const last = joined.at(-1);
+    const isNear = last !== undefined && next.from - last.until <= 2 + Math.min(lengthOf(last), lengthOf(next)) / 2;
+    const isJump = last !== undefined && lengthOf(last) > 3 * lengthOf(next) && next.score > last.score;
+    if (isNear && !isJump) joined[joined.length - 1] = join(last, next);
+    else joined.push(next);
+  }
+  return joined;
+}
+
+/** Repeated bursts after a long calm are one incident. */
+function joinFlapping(episodes: readonly Episode[], join: Join): readonly Episode[] {
+  const last = episodes.at(-1);
+  if (last === undefined) return episodes;
+  const gaps = episodes.map(({ from }, index) => from - (episodes[index - 1]?.until ?? 0));
+  const index = gaps.findLastIndex(
+    (gap, at) => gaps.length - at >= USUAL_EPISODES && gap > 5 * Math.max(...gaps.slice(at + 1)),
+  );
+  const first = episodes[index];
+  return first === undefined ? episodes : [...episodes.slice(0, index), join(first, last)];
+}
+
+/** Whether at least half of the other days within a week, or the same day a week earlier, have a similar count then. */
+function recursDaily(episode: Episode, { stepMs, matches }: Histogram, matchesIn: ReturnType<typeof rangeSums>): boolean {
+  const [day, jitter] = [Math.round(DAY_MS / stepMs), Math.round(JITTER_MS / stepMs)];
+  const { from, until, usual } = episode;
+  if (until - from >= day) return false;
+  const recurs = (days: number): boolean => {
+    const [start, end] = [from + days * day - jitter, until + days * day + jitter];
+    return matchesIn(start, end) - usual * (end - start) >= excessOf(episode) / 2;
+  };
+  const days = [-7, -6, -5, -4, -3, -2, -1, 1, 2, 3, 4, 5, 6, 7].filter(
+    (offset) => from + offset * day >= 0 && until + offset * day <= matches.length,
+  );
+  return days.length > 0 && (2 * days.filter(recurs).length >= days.length || (days.includes(-7) && recurs(-7)));
+}

@@ -1,0 +1,46 @@
+/** The tests behind onsets and findings. Evidence is a natural log-likelihood ratio: 7 is about p = 0.0002. */
+
+export const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
+
+export const fraction = (part: number, whole: number): number => (whole === 0 ? 0 : part / whole);
+
+const term = (observed: number, expected: number): number =>
+  observed === 0 ? 0 : observed * Math.log(observed / expected);
+
+/** The evidence that `hits` of `trials` is more than the probability `chance` explains, or 0. */
+export const binomialEvidence = (hits: number, trials: number, chance: number): number =>
+  hits > trials * chance ? term(hits, trials * chance) + term(trials - hits, trials * (1 - chance)) : 0;
+
+/** A count out of a total. */
+export type Proportion = readonly [count: number, total: number];
+
+/** The evidence that the first proportion exceeds the second: half of the G statistic of their 2×2 table. */
+export function proportionEvidence([count, total]: Proportion, [otherCount, otherTotal]: Proportion): number {
+  const pooled = fraction(count + otherCount, total + otherTotal);
+  return binomialEvidence(count, total, pooled) + binomialEvidence(otherTotal - otherCount, otherTotal, 1 - pooled);
+}
+
+/** Returns a function that sums `values` from one index up to another in constant time. Indexes are clamped. */
+export function rangeSums(values: readonly number[]): (from: number, until: number) => number {
+  const sums = new Float64Array(values.length + 1);
+  for (const [index, value] of values.entries()) sums[index + 1] = (sums[index] ?? 0) + value;
+  const upTo = (index: number): number => sums[Math.max(0, Math.min(values.length, index))] ?? 0;
+  return (from, until) => upTo(until) - upTo(from);
+}
+
+const TRIMMED_FRACTION = 0.01;
+const MIN_TRIMMED = 4;
+
+/**
+ * Estimates the ratio of variance to mean, which is 1 for independent events and 2 if each is logged twice. Successive
+ * differences cancel trends, and trimming the largest removes the edges of incidents.
+ */
+export function dispersionOf(counts: readonly number[]): number {
+  const pairs = counts.slice(1).map((count, index) => {
+    const previous = counts[index] ?? 0;
+    return { square: (count - previous) ** 2, total: count + previous };
+  });
+  const used = pairs.filter(({ total }) => total > 0).sort((left, right) => left.square - right.square);
+  const kept = used.slice(0, -Math.max(MIN_TRIMMED, Math.ceil(used.length * TRIMMED_FRACTION)));
+  return Math.max(1, fraction(sum(kept.map(({ square }) => square)), sum(kept.map(({ total }) => total))));
+}

@@ -1,0 +1,61 @@
+/** Words the verdict. It states what was observed, and never claims a cause. */
+
+import { offsetOfMoment, offsetsOf, timestampParts, timeZoneNamed } from "../../engine/front/time.js";
+import type { Rise } from "./find-onset.js";
+import type { Finding, Silence } from "./why-model.js";
+
+/** Formats a time as `14:02`, or with its date if that differs from the date of the last record. */
+export type Clock = (time: number | string, withSeconds?: boolean) => string;
+
+export function clockOf(lastMs: number, timeZone: string | undefined): Clock {
+  const rules = timeZone === undefined ? undefined : timeZoneNamed(timeZone)?.rules;
+  const partsOf = (time: number | string): ReturnType<typeof timestampParts> => {
+    const micros = BigInt(new Date(time).getTime()) * 1000n;
+    return timestampParts(micros + (rules === undefined ? 0n : offsetOfMoment(offsetsOf(rules), micros)));
+  };
+  return (moment, withSeconds = false) => {
+    const { date, time } = partsOf(moment);
+    return `${date === partsOf(lastMs).date ? "" : `${date} `}${withSeconds ? time : time.slice(0, "14:02".length)}`;
+  };
+}
+
+export const countText = (count: number): string => String(count).replace(/\B(?=(?:\d{3})+$)/g, ",");
+
+const rateText = (rate: number): string =>
+  rate >= 10 ? countText(Math.round(rate)) : String(Number(rate.toPrecision(rate >= 1 ? 2 : 1)));
+
+/** Never rounds to 0% or 100%. */
+export function percentText(share: number): string {
+  if (share > 0 && share < 0.001) return "<0.1%";
+  return `${share < 0.01 ? Number((100 * share).toFixed(1)) : Math.min(share < 1 ? 99 : 100, Math.round(100 * share))}%`;
+}
+
+const capitalized = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
+
+export function riseSentence(noun: string, rise: Rise, onsetMs: number, clock: Clock): string {
+  const { isOngoing, untilMs, perMinute, usualPerMinute } = rise;
+  const when = `${usualPerMinute === 0 ? "began" : "rose"} at ${clock(onsetMs)}`;
+  const end = isOngoing ? "" : ` and were back to normal by ${clock(untilMs)}`;
+  return `${capitalized(noun)} ${when}${end}: ${rateText(perMinute)} per minute, up from ${rateText(usualPerMinute)}.`;
+}
+
+export function calmSentence(noun: string, matches: number, firstMs: number, lastMs: number, clock: Clock): string {
+  const period = `from ${clock(firstMs)} to ${clock(lastMs)}`;
+  if (matches === 0) return `There are no ${noun} ${period}.`;
+  const rate = rateText((matches * 60_000) / Math.max(60_000, lastMs - firstMs));
+  return `${capitalized(noun)} show no unusual rise ${period}: ${countText(matches)} in all, or ${rate} per minute.`;
+}
+
+const MAX_NAMED = 3;
+
+export function findingsSentence(leading: readonly Finding[], clock: Clock): string {
+  const phrases = leading.slice(0, MAX_NAMED).map(({ field, value, share, firstSeen }) => {
+    return `${field} ${value} (${percentText(share)}${firstSeen === null ? "" : `, first seen at ${clock(firstSeen)}`})`;
+  });
+  const last = phrases.pop();
+  if (last === undefined) return "No field value sets most of them apart.";
+  return `Most have ${phrases.length === 0 ? "" : `${phrases.join(", ")} and `}${last}.`;
+}
+
+export const silenceSentence = ({ field, value, since, usualShare }: Silence, clock: Clock): string =>
+  `${capitalized(field)} ${value} has logged nothing since ${clock(since)}. It wrote ${percentText(usualShare)} of the records.`;

@@ -1,0 +1,97 @@
+/** The request and the result of `logmr why`. The result is plain JSON, with times in ISO 8601 and UTC. */
+
+export interface TimeWindow {
+  /** Inclusive, in milliseconds since 1970 UTC. */
+  readonly fromMs: number;
+  /** Exclusive. */
+  readonly untilMs: number;
+}
+
+export interface WhyRequest {
+  /** A SQL condition that selects the matches. The default selects errors. With `slow`, it selects the requests. */
+  readonly condition?: string | undefined;
+  /** What the summary calls the matches, in the plural. The default is `errors` or `matches`. */
+  readonly noun?: string | undefined;
+  /** Selects the requests above the duration at which the rise is clearest. A string names the duration field. */
+  readonly slow?: boolean | string | undefined;
+  /** Limits the records that are read, including the baseline. */
+  readonly sinceMs?: number | undefined;
+  readonly untilMs?: number | undefined;
+  /** The zone of the times in the summary. The default is UTC. */
+  readonly timeZone?: string | undefined;
+  /** Compares the matches in this period, instead of finding an onset. */
+  readonly window?: TimeWindow | undefined;
+  /** By default, each value is compared with the records of the same time, unless nearly all of them have it. */
+  readonly baseline?: Baseline | undefined;
+  /** Fields that define the matches, and would be trivial findings. */
+  readonly skipFields?: readonly string[] | undefined;
+}
+
+/** `same-time` is the records in the window that do not match. `before` is the records that precede the window. */
+export type Baseline = "same-time" | "before";
+
+interface Difference {
+  /** The fraction of the matches in the window, from 0 to 1. For a field, among the records that have that field. */
+  readonly share: number;
+  readonly baselineShare: number;
+  /** The number of matches behind `share`. */
+  readonly matches: number;
+  /** The first occurrence, if it is new. */
+  readonly firstSeen: string | null;
+}
+
+export interface Finding extends Difference {
+  /** A column, a key in the text, `node`, `file`, or `text` for a word in the message. */
+  readonly field: string;
+  readonly value: string;
+  readonly baseline: Baseline;
+  /** Search text that selects the records with this value. */
+  readonly search: string;
+}
+
+/** The baseline of a pattern is the matches before the window. */
+export interface PatternFinding extends Difference {
+  readonly pattern: string;
+}
+
+/** The first record of a pattern. */
+export interface FirstRecord {
+  readonly time: string;
+  readonly level: string | null;
+  readonly message: string;
+  readonly node: string | null;
+  readonly file: string;
+}
+
+/** A machine or log that stopped logging while the others continue. */
+export interface Silence {
+  readonly field: string;
+  readonly value: string;
+  /** The time of its last record. */
+  readonly since: string;
+  /** Its fraction of all records. */
+  readonly usualShare: number;
+}
+
+export interface WhyResult {
+  /** When the matches began to rise, or a machine fell silent. Null if neither happened, or if a window was given. */
+  readonly onset: string | null;
+  /** Null unless the incident is over. */
+  readonly end: string | null;
+  /** The verdict in a few sentences. They contain text from the logs. */
+  readonly summary: readonly string[];
+  /** The SQL condition that selected the matches. */
+  readonly condition: string;
+  /** The period whose matches were compared. */
+  readonly window: { readonly from: string; readonly until: string; readonly matches: number } | null;
+  /** The most distinctive values first. */
+  readonly findings: readonly Finding[];
+  readonly patterns: readonly PatternFinding[];
+  /** The fields that were compared and have no finding. */
+  readonly notDifferent: readonly string[];
+  /** Patterns that first appeared shortly before the onset, oldest first. */
+  readonly justBefore: readonly FirstRecord[];
+  readonly silent: readonly Silence[];
+  /** The number of matches in each bucket of time. Null if no record has a timestamp. */
+  readonly timeline: { readonly start: string; readonly stepMs: number; readonly matches: readonly number[] } | null;
+}

@@ -1,0 +1,73 @@
+/** `logmr why`: shows when the matching records began to rise, and what sets them apart. */
+
+import { type Command, Option } from "commander";
+import { safeDocument } from "../../base/safe-text.js";
+import { timesOf } from "../../client/time-range.js";
+import { type WhyLogsRequest, whyLogs, windowOf } from "../../client/why-logs.js";
+import { parseSearch } from "../../engine/front/search.js";
+import { GROUP } from "../options/option-groups.js";
+import { addInputOptions, addResourceOptions, clientOptionsOf, INPUTS_HELP } from "../options/query-options.js";
+import { oneOf } from "../options/value-parsers.js";
+import { nodeOption } from "../output/listing.js";
+import { noteUnparsedLines, noteWarnings } from "../output/result-notes.js";
+import { standardOutput } from "../output/standard-streams.js";
+import { reportTerminal } from "../report/report-terminal.js";
+import { inputWords, SearchCommand, type SearchFlags, splitOptionalText } from "../search/search-arguments.js";
+import { whyText } from "../search/why-text.js";
+
+interface Flags extends Omit<SearchFlags, "output"> {
+  readonly slow?: boolean;
+  readonly duration?: string;
+  readonly from?: string;
+  readonly to?: string;
+  readonly baseline?: WhyLogsRequest["baseline"];
+  readonly output?: "text" | "json";
+}
+
+export function whyCommand(): Command {
+  const command = new SearchCommand("why")
+    .argument("[text]", "explain the records that match this search (default: errors)")
+    .argument("[inputs...]", `${INPUTS_HELP} (default: all sources)`)
+    .action(runWhy)
+    .optionsGroup("Search options:")
+    .option("-e <text>", "search for this text; all arguments are then inputs")
+    .option("--slow", "explain slow requests, above the duration at which their rise is clearest")
+    .option("--duration <field>", "read durations from this field; implies --slow (default: detect)")
+    .option("--from <time>", "compare the matches from this time on, instead of finding the onset")
+    .option("--to <time>", "compare only the matches before this time; needs --from")
+    .option(
+      "--baseline <records>",
+      "compare with the other records of the same-time, or with those before (default: choose for each value)",
+      oneOf(["same-time", "before"]),
+    )
+    .option("--no-seek", "read everything, instead of assuming that each file is in time order");
+  const output = new Option("--output <format>", "print text or json (default: text)");
+  addInputOptions(command)
+    .optionsGroup(GROUP.output)
+    .addOption(output.argParser(oneOf(["text", "json"], { table: "text" })))
+    .option("--quiet", "suppress notes and progress");
+  return addResourceOptions(command)
+    .addOption(nodeOption())
+    .addOption(new Option("--allow-incomplete", "has no effect, because this command always does").hideHelp());
+}
+
+async function runWhy(first: string | undefined, others: readonly string[], flags: Flags): Promise<void> {
+  const { text, inputs } = await splitOptionalText(first === undefined ? [] : [first, ...others], flags);
+  const request: WhyLogsRequest = {
+    ...timesOf({ ...flags, seek: false }),
+    ...{ slow: flags.duration ?? flags.slow, window: windowOf(flags), baseline: flags.baseline, seeks: flags.seek },
+    search: text === undefined ? undefined : parseSearch(text),
+  };
+  const analyzed = await whyLogs(clientOptionsOf(inputs, flags, 0), request);
+  const { value, status } = analyzed;
+  const stream = standardOutput();
+  if (flags.output === "json") {
+    const json = JSON.stringify({ ...value, missing: status.missing, missingNodes: [...new Set(status.absentHolders)] }, null, 2);
+    stream.write(`${stream.isTTY === true ? safeDocument(json, true) : json}\n`);
+  } else {
+    const { timeZone } = request;
+    stream.write(whyText(value, { ...reportTerminal(stream), timeZone, inputWords: inputWords(inputs, flags) }));
+  }
+  noteUnparsedLines(analyzed, flags);
+  noteWarnings(analyzed, flags);
+}

@@ -1,0 +1,87 @@
+/** Formats the result of `logmr why` for a terminal. */
+
+import { basename } from "node:path";
+import { type Clock, clockOf, countText, percentText } from "../../analysis/why/summary.js";
+import type { WhyResult } from "../../analysis/why/why-model.js";
+import { displayWidth, fitWidth, safeText } from "../../base/safe-text.js";
+import { asciiText, type Paint, painter, type TerminalOptions } from "../../report/terminal/terminal-style.js";
+import { bar, leftAligned, sparkline } from "../../report/terminal/terminal-text.js";
+import { shellWord } from "../shell-word.js";
+
+export interface WhyTextOptions extends TerminalOptions {
+  readonly timeZone: string | undefined;
+  /** The inputs and flags for the suggested command. */
+  readonly inputWords: readonly string[];
+}
+
+const MAX_BARS = 60;
+const BAR_WIDTH = 10;
+const MAX_FIELD_WIDTH = 20;
+const MINUTE_MS = 60_000;
+
+interface Page extends WhyTextOptions {
+  readonly paint: Paint;
+  readonly clock: Clock;
+}
+
+export function whyText(result: WhyResult, options: WhyTextOptions): string {
+  const { timeline, onset, end, summary } = result;
+  const endMs = timeline === null ? 0 : Date.parse(timeline.start) + timeline.stepMs * timeline.matches.length;
+  const page = { ...options, paint: painter(options.colors), clock: clockOf(endMs - (timeline?.stepMs ?? 0), options.timeZone) };
+  const [style, mark] = onset === null ? (["good", "●"] as const) : end === null ? (["failure", "■"] as const) : (["warning", "◆"] as const);
+  const verdict = summary.map((sentence, index) => `${index === 0 ? page.paint(style, mark) : " "} ${safeText(sentence)}`);
+  const sections = [verdict, chartLines(result, endMs, page), tableLines(result, page), firstRecordLines(result, page), nextLines(result, page)];
+  const text = sections.filter((lines) => lines.length > 0).map((lines) => lines.map((line) => `${line.trimEnd()}\n`).join("")).join("\n");
+  return options.isAscii === true ? asciiText(text) : text;
+}
+
+function chartLines({ timeline }: WhyResult, endMs: number, { width, clock, paint, timeZone = "UTC" }: Page): readonly string[] {
+  if (timeline === null || timeline.matches.every((count) => count === 0)) return [];
+  const [from, to] = [clock(timeline.start), `${clock(endMs)} ${timeZone}`];
+  const step = Math.ceil(timeline.matches.length / Math.max(10, Math.min(MAX_BARS, width - from.length - to.length - 2)));
+  // The last bar may be narrower, so bars show rates.
+  const rates = Array.from({ length: Math.ceil(timeline.matches.length / step) }, (_, index) => {
+    const counts = timeline.matches.slice(index * step, (index + 1) * step);
+    return counts.reduce((sum, count) => sum + count, 0) / counts.length;
+  });
+  return [`${from} ${paint("bar", sparkline(rates, Math.max(...rates)))} ${to}`];
+}
+
+function tableLines({ window, findings, patterns, notDifferent }: WhyResult, { width, clock, paint }: Page): readonly string[] {
+  if (window === null) return [];
+  const rows = [...findings, ...patterns.map((one) => ({ ...one, field: "pattern", value: one.pattern, baseline: "before" }))];
+  const cells = rows.map(({ field, value, share, baselineShare, baseline, firstSeen }) => {
+    const note = [baseline === "before" ? "before" : "", firstSeen === null ? "" : `new at ${clock(firstSeen)}`];
+    const shares = `${percentText(share).padStart(5)} ${paint("bar", bar(share, BAR_WIDTH).padEnd(BAR_WIDTH))} ${percentText(baselineShare).padStart(8)}`;
+    return { field: safeText(field), value: safeText(value), shares, note: note.filter(Boolean).join(", ") };
+  });
+  const widthOf = (key: "field" | "value" | "note"): number => Math.max(5, ...cells.map((cell) => displayWidth(cell[key])));
+  const header = `${"share".padEnd(BAR_WIDTH + 6)} baseline`;
+  const fieldWidth = Math.min(MAX_FIELD_WIDTH, widthOf("field"));
+  const valueWidth = Math.max(20, Math.min(widthOf("value"), width - fieldWidth - header.length - widthOf("note") - 5));
+  const columns = (field: string, value: string): string => `${leftAligned(field, fieldWidth)}  ${leftAligned(value, valueWidth)}  `;
+  const caption = `${countText(window.matches)} matches from ${clock(window.from)} to ${clock(window.until)}, compared with the other records of that time:`;
+  const table = cells.map(({ field, value, shares, note }) => `${columns(field, value)}${shares} ${paint("dim", note)}`);
+  return [
+    ...(rows.length === 0 ? [] : [caption, paint("dim", columns("field", "value") + header), ...table]),
+    ...(notDifferent.length === 0 ? [] : [safeText(`Not different: ${notDifferent.join(", ")}.`)]),
+  ];
+}
+
+function firstRecordLines({ justBefore }: WhyResult, { width, clock }: Page): readonly string[] {
+  const origins = justBefore.map(({ node, file }) => safeText(`${node ?? ""} ${basename(file)}`.trim()));
+  const originWidth = Math.max(0, ...origins.map(displayWidth));
+  const lines = justBefore.map(({ time, level, message }, index) => {
+    const line = `${clock(time, true)} ${(level ?? "").padEnd(5)} ${leftAligned(origins[index] ?? "", originWidth)}  ${safeText(message)}`;
+    return fitWidth(line, Math.max(width, 120));
+  });
+  return lines.length === 0 ? [] : ["First logged just before:", ...lines];
+}
+
+function nextLines({ onset, findings }: WhyResult, { inputWords, paint }: Page): readonly string[] {
+  if (onset === null) return [];
+  const { search = "" } = findings.find(({ field }) => field === "node") ?? findings[0] ?? {};
+  const at = (minutes: number): string => `${new Date(Date.parse(onset) + minutes * MINUTE_MS).toISOString().slice(0, 19)}Z`;
+  const command = ["logmr search", shellWord(search), ...inputWords, "--since", at(-1), "--until", at(1)].join(" ");
+  return [`${paint("dim", "Next:")} ${safeText(command)}`];
+}

@@ -1,0 +1,66 @@
+/** Runs `logmr why` for the command, the library and the console. */
+
+import { explainWhy, WhyError } from "../analysis/why/explain-why.js";
+import { HOUR_MS } from "../analysis/why/timeline.js";
+import type { WhyRequest, WhyResult } from "../analysis/why/why-model.js";
+import { fieldNamesOf, type Search } from "../engine/front/search.js";
+import { type Analysis, type AnalysisSettings, type Analyzed, analyzeLogs } from "./analyze-logs.js";
+import { CommandError, EXIT } from "./exit-codes.js";
+import type { ClientOptions, Snapshot } from "./query-client.js";
+import { parseTime, zoneNameOf } from "./time-range.js";
+import { timeZoneNamed } from "../engine/front/time.js";
+import { LOOK_BACK_MS } from "../analysis/why/compare-window.js";
+
+export type WhyLogsRequest = Omit<WhyRequest, "condition" | "skipFields"> & AnalysisSettings;
+
+/** Larger inputs are read only from a start time, which is found in the last `END_BYTES` of each file. */
+const MAX_UNBOUNDED_BYTES = 1024 ** 3;
+const END_BYTES = 64 * 1024;
+/** Two days show a daily cycle. */
+const LARGE_SPAN_MS = 48 * HOUR_MS;
+
+export const whyLogs = (options: ClientOptions, request: WhyLogsRequest): Promise<Analyzed<WhyResult>> =>
+  analyzeLogs(options, { ...request, title: "why" }, whyAnalysis(request));
+
+/** @public For `analyzeSnapshot`. Throws a {@link CommandError} if the logs lack what the request needs. */
+export function whyAnalysis(request: WhyLogsRequest): Analysis<WhyResult> {
+  const { search } = request;
+  return async (run, { condition, snapshot }) => {
+    if (snapshot.bytes > 0 && !snapshot.fields.has("_time")) {
+      throw usage("these logs have no timestamps, so no onset can be found; define them with --format 're:(?<time>…)'");
+    }
+    const sinceMs = request.sinceMs ?? (await defaultStartMs(snapshot, request));
+    try {
+      return await explainWhy(run, { ...request, condition, sinceMs, skipFields: skippedFields(search) });
+    } catch (error) {
+      throw error instanceof WhyError ? usage(error.message) : error;
+    }
+  };
+}
+
+/** Parses `--from` and `--to`. `prefix` precedes their names in errors. Throws a {@link CommandError}. */
+export function windowOf(
+  { from, to, tz }: Partial<Record<"from" | "to" | "tz", string | undefined>>,
+  prefix = "--",
+): WhyRequest["window"] {
+  if (from === undefined && to !== undefined) throw usage(`${prefix}to needs ${prefix}from, the start of the window`);
+  if (from === undefined) return undefined;
+  const [nowMs, zone] = [Date.now(), timeZoneNamed(zoneNameOf(tz, `${prefix}tz`) ?? "UTC")];
+  const fromMs = parseTime(from, nowMs, `${prefix}from`, zone);
+  const untilMs = to === undefined ? Number.POSITIVE_INFINITY : parseTime(to, nowMs, `${prefix}to`, zone, fromMs);
+  if (untilMs <= fromMs) throw usage(`${prefix}to must be later than ${prefix}from`);
+  return { fromMs, untilMs };
+}
+
+const usage = (problem: string): CommandError => new CommandError(EXIT.usage, problem);
+
+const skippedFields = (search: Search | undefined): readonly string[] => (search === undefined ? [] : fieldNamesOf(search));
+
+async function defaultStartMs(snapshot: Snapshot, { untilMs, window }: WhyRequest): Promise<number | undefined> {
+  if (window !== undefined) return window.fromMs - LOOK_BACK_MS;
+  if (snapshot.bytes <= MAX_UNBOUNDED_BYTES) return undefined;
+  // The median ignores a record with a wrong timestamp.
+  const sql = "SELECT max(middle) FROM (SELECT median(epoch_ms(_time)) AS middle FROM logs GROUP BY _node, _file) AS ends";
+  const [[endMs = null] = []] = (await snapshot.query({ sql, seek: { newestBytes: END_BYTES } })).table.rows;
+  return endMs === null ? undefined : Math.min(Math.floor(Number(endMs)), untilMs ?? Number.POSITIVE_INFINITY) - LARGE_SPAN_MS;
+}
