@@ -47,7 +47,11 @@ export async function analyzeSnapshot<Value>(
 ): Promise<Analyzed<Value>> {
   const notes = new Set<string>();
   let status: QueryResult["status"] = { state: "COMPLETED", coverage: 1, missing: [] };
-  let largest: Pick<Analyzed<Value>, "leftOut" | "bytes" | "skippedBytes"> = { leftOut: undefined, bytes: 0, skippedBytes: 0 };
+  let largest: Pick<Analyzed<Value>, "leftOut" | "bytes" | "skippedBytes"> = {
+    leftOut: undefined,
+    bytes: 0,
+    skippedBytes: 0,
+  };
   const run: RunQuery = async (request) => {
     const { sinceMs } = request;
     const result = await snapshot.query({ ...request, ...(seeks && sinceMs !== undefined && { seek: { sinceMs } }) });
@@ -59,6 +63,8 @@ export async function analyzeSnapshot<Value>(
     return result;
   };
   const analyze = (condition?: string): Promise<Value> => analysis(run, { condition, snapshot });
-  const value = await (search === undefined ? analyze() : withPredicate(search, snapshot, analyze, (note) => notes.add(note)));
+  const value = await (search === undefined
+    ? analyze()
+    : withPredicate(search, snapshot, analyze, (note) => notes.add(note)));
   return { value, status, notes: [...notes], patterns: snapshot.names, ...largest };
 }

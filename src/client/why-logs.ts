@@ -1,15 +1,15 @@
 /** Runs `logmr why` for the command, the library and the console. */
 
+import { LOOK_BACK_MS } from "../analysis/why/compare-window.js";
 import { explainWhy, WhyError } from "../analysis/why/explain-why.js";
 import { HOUR_MS } from "../analysis/why/timeline.js";
 import type { WhyRequest, WhyResult } from "../analysis/why/why-model.js";
 import { fieldNamesOf, type Search } from "../engine/front/search.js";
+import { timeZoneNamed } from "../engine/front/time.js";
 import { type Analysis, type AnalysisSettings, type Analyzed, analyzeLogs } from "./analyze-logs.js";
 import { CommandError, EXIT } from "./exit-codes.js";
 import type { ClientOptions, Snapshot } from "./query-client.js";
 import { parseTime, zoneNameOf } from "./time-range.js";
-import { timeZoneNamed } from "../engine/front/time.js";
-import { LOOK_BACK_MS } from "../analysis/why/compare-window.js";
 
 export type WhyLogsRequest = Omit<WhyRequest, "condition" | "skipFields"> & AnalysisSettings;
 
@@ -54,13 +54,17 @@ export function windowOf(
 
 const usage = (problem: string): CommandError => new CommandError(EXIT.usage, problem);
 
-const skippedFields = (search: Search | undefined): readonly string[] => (search === undefined ? [] : fieldNamesOf(search));
+const skippedFields = (search: Search | undefined): readonly string[] =>
+  search === undefined ? [] : fieldNamesOf(search);
 
 async function defaultStartMs(snapshot: Snapshot, { untilMs, window }: WhyRequest): Promise<number | undefined> {
   if (window !== undefined) return window.fromMs - LOOK_BACK_MS;
   if (snapshot.bytes <= MAX_UNBOUNDED_BYTES) return undefined;
   // The median ignores a record with a wrong timestamp.
-  const sql = "SELECT max(middle) FROM (SELECT median(epoch_ms(_time)) AS middle FROM logs GROUP BY _node, _file) AS ends";
+  const sql =
+    "SELECT max(middle) FROM (SELECT median(epoch_ms(_time)) AS middle FROM logs GROUP BY _node, _file) AS ends";
   const [[endMs = null] = []] = (await snapshot.query({ sql, seek: { newestBytes: END_BYTES } })).table.rows;
-  return endMs === null ? undefined : Math.min(Math.floor(Number(endMs)), untilMs ?? Number.POSITIVE_INFINITY) - LARGE_SPAN_MS;
+  return endMs === null
+    ? undefined
+    : Math.min(Math.floor(Number(endMs)), untilMs ?? Number.POSITIVE_INFINITY) - LARGE_SPAN_MS;
 }

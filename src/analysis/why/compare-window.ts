@@ -2,7 +2,14 @@
 
 import type { ResultColumn } from "../../job/result.js";
 import type { RunQuery } from "../run-query.js";
-import { type Buckets, type Candidates, countingSql, sampleCandidates, type ValueCounts, valueCountsOf } from "./count-values.js";
+import {
+  type Buckets,
+  type Candidates,
+  countingSql,
+  sampleCandidates,
+  type ValueCounts,
+  valueCountsOf,
+} from "./count-values.js";
 import { columnDimensions, type LogFile, machineOf, PATTERN } from "./dimensions.js";
 import { findOnset, type Rise } from "./find-onset.js";
 import { firstRecordsOf, firstRecordsSql, matchPatternsSql, risenPatterns } from "./patterns.js";
@@ -39,7 +46,11 @@ export interface WindowComparison {
 }
 
 /** Takes the timeline if the window is a rise in it. The start of the window is then refined. */
-export async function compareWindow(subject: Subject, window: TimeWindow, timeline?: Timeline): Promise<WindowComparison> {
+export async function compareWindow(
+  subject: Subject,
+  window: TimeWindow,
+  timeline?: Timeline,
+): Promise<WindowComparison> {
   const { run, condition, baseline, narrowedTo = [] } = subject;
   const { fromMs, untilMs } = window;
   const stepMs = timeline?.stepMs ?? Math.max(LOOK_BACK_MS, untilMs - fromMs);
@@ -61,7 +72,10 @@ export async function compareWindow(subject: Subject, window: TimeWindow, timeli
   const [patternRows = table, firstRows = table, ...tables] = also.map((result) => result.table);
   const counts = candidates.flatMap((one, index) => valueCountsOf(one, tables[index] ?? table, buckets));
   const comparison = { from: (fromMs - startMs) / stepMs, fromMs, firstMs, matches, baseline, narrowedTo };
-  const ranked = rankValues(counts.filter(({ dimension }) => dimension !== PATTERN), comparison);
+  const ranked = rankValues(
+    counts.filter(({ dimension }) => dimension !== PATTERN),
+    comparison,
+  );
   const leading = ranked.filter(({ isMajor, share }) => isMajor && share >= LEADING_SHARE);
   const signatures = [...leading.map((one) => one.counts), ...counts.filter(({ dimension }) => dimension === PATTERN)];
   const onsetMs = timeline === undefined ? fromMs : refineOnset(signatures, buckets, timeline, window, matches);
@@ -87,11 +101,24 @@ export function candidatesOf(subject: Subject, window: TimeWindow): Promise<read
 function findingOf({ counts, share, baselineShare, baseline, matches, isNew }: RankedValue): Finding {
   const { dimension, value, firstMs } = counts;
   const firstSeen = isNew ? isoOf(firstMs) : null;
-  return { field: dimension.field, value, share, baselineShare, matches, baseline, firstSeen, search: dimension.search(value) };
+  return {
+    field: dimension.field,
+    value,
+    share,
+    baselineShare,
+    matches,
+    baseline,
+    firstSeen,
+    search: dimension.search(value),
+  };
 }
 
 /** Returns the rise among the matches with one value. If the value has traffic of its own, the rise must exceed that. */
-export function riseOf({ matches, others }: ValueCounts, { startMs, stepMs, length }: Buckets, timeline: Timeline): Rise | undefined {
+export function riseOf(
+  { matches, others }: ValueCounts,
+  { startMs, stepMs, length }: Buckets,
+  timeline: Timeline,
+): Rise | undefined {
   const offset = (startMs - timeline.startMs) / stepMs;
   const traffic = sum(others) >= sum(matches) ? others : timeline.traffic.slice(offset, offset + length);
   return findOnset({ startMs, stepMs, matches, traffic });

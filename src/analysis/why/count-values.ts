@@ -48,9 +48,15 @@ export async function sampleCandidates(
   const inText = rows.flatMap(([raw, message]) => textValuesOf(String(raw), String(message), names));
   const minCount = Math.max(MIN_SAMPLE_COUNT, MIN_SAMPLE_SHARE * rows.length);
   const found = frequent(inColumns, minCount).slice(0, MAX_DIMENSIONS);
-  const keys = frequent(inText.filter(([{ field }]) => field !== "text"), minCount);
+  const keys = frequent(
+    inText.filter(([{ field }]) => field !== "text"),
+    minCount,
+  );
   const known = new Set([...found, ...keys].flatMap(({ values }) => values));
-  const words = frequent(inText.filter(([{ field }, word]) => field === "text" && !known.has(word)), Math.max(minCount, rows.length / 5));
+  const words = frequent(
+    inText.filter(([{ field }, word]) => field === "text" && !known.has(word)),
+    Math.max(minCount, rows.length / 5),
+  );
   const ordered = found.toSorted((a, b) => dimensions.indexOf(a.dimension) - dimensions.indexOf(b.dimension));
   return [...ordered, ...[...keys, ...words].slice(0, MAX_TEXT_DIMENSIONS)];
 }
@@ -98,7 +104,11 @@ export interface ValueCounts extends Counts {
   readonly firstMatchMs: Map<number, number>;
 }
 
-export function countingSql({ dimension, values }: Candidates, condition: string, { startMs, stepMs }: Buckets): string {
+export function countingSql(
+  { dimension, values }: Candidates,
+  condition: string,
+  { startMs, stepMs }: Buckets,
+): string {
   const { sql } = dimension;
   return `SELECT CASE WHEN ${sql} IN (${values.map(sqlString).join(", ")}) THEN ${sql} END,
     (epoch_ms(_time) - ${startMs}) // ${stepMs}, (${condition}) IS TRUE, count(*), min(_time)
@@ -106,7 +116,11 @@ export function countingSql({ dimension, values }: Candidates, condition: string
 }
 
 /** Reads the result of {@link countingSql}. */
-export function valueCountsOf({ dimension, values }: Candidates, table: ResultTable, { length }: Buckets): readonly ValueCounts[] {
+export function valueCountsOf(
+  { dimension, values }: Candidates,
+  table: ResultTable,
+  { length }: Buckets,
+): readonly ValueCounts[] {
   const empty = (): Counts => ({ matches: new Array(length).fill(0), others: new Array(length).fill(0) });
   const withField = empty();
   const all = values.map((value): ValueCounts => {

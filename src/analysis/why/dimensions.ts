@@ -18,7 +18,8 @@ export interface Dimension {
 }
 
 /** The suffixes of a file's date, type, rotation and compression. */
-const SUFFIXES = /(?:[-_.]\d{4}-?\d\d-?\d\d.*|(?:\.\d+)?\.(?:log|jsonl?|ndjson|txt|out)\b.*|(?:\.\d+)?(?:\.(?:gz|zst|xz|bz2))?)$/;
+const SUFFIXES =
+  /(?:[-_.]\d{4}-?\d\d-?\d\d.*|(?:\.\d+)?\.(?:log|jsonl?|ndjson|txt|out)\b.*|(?:\.\d+)?(?:\.(?:gz|zst|xz|bz2))?)$/;
 const FILE_STEM = `regexp_replace(parse_filename(_file), ${sqlString(SUFFIXES.source)}, '')`;
 const FILE: Dimension = { field: "file", sql: FILE_STEM, search: (stem) => `_file:/${escapeRegex(stem)}[^\\/]*$/` };
 /** Files with these names hold kinds of logs rather than machines. */
@@ -42,7 +43,13 @@ export interface Machine extends Dimension {
 /** The machine of a record: its node, else the first directory in which the paths differ, else its file. */
 export function machineOf(files: readonly LogFile[]): Machine | undefined {
   if (files.some(({ node }) => node !== null)) {
-    return { field: "node", sql: "_node", search: (node) => fieldTerm("_node", node), isFile: false, nameOf: () => undefined };
+    return {
+      field: "node",
+      sql: "_node",
+      search: (node) => fieldTerm("_node", node),
+      isFile: false,
+      nameOf: () => undefined,
+    };
   }
   const directories = files.map(({ path }) => path.split("/").slice(0, -1));
   const deepest = directories.reduce((found, other) => (other.length > found.length ? other : found), []);
@@ -54,7 +61,9 @@ export function machineOf(files: readonly LogFile[]): Machine | undefined {
   }
   const nameOf = (path: string): string => path.slice(path.lastIndexOf("/") + 1).replace(SUFFIXES, "");
   const names = new Set(files.map(({ path }) => nameOf(path)));
-  return names.size < 2 || KINDS_OF_LOG.some((kind) => names.has(kind)) ? undefined : { ...FILE, field: "node", isFile: true, nameOf };
+  return names.size < 2 || KINDS_OF_LOG.some((kind) => names.has(kind))
+    ? undefined
+    : { ...FILE, field: "node", isFile: true, nameOf };
 }
 
 /** Bounds the width of the sample. */
@@ -69,7 +78,8 @@ export function columnDimensions(columns: readonly ResultColumn[], files: readon
     const plain = { field: name, sql, search: (value: string) => fieldTerm(name, value) };
     if (name === "url" && names.includes("path")) return [];
     if (/(?:^|[._])(?:path|url|uri)$/i.test(name)) {
-      const search = (route: string): string => `${fieldTerm(name, "x").slice(0, -1)}/${escapeRegex(route).replaceAll(":id", "[^\\/]+")}/`;
+      const search = (route: string): string =>
+        `${fieldTerm(name, "x").slice(0, -1)}/${escapeRegex(route).replaceAll(":id", "[^\\/]+")}/`;
       return [plain, { field: name, sql: `url_route(${sql})`, search }];
     }
     return name === "remote_addr" ? [plain, { field: name, sql: `ip_prefix(${sql})`, search: networkSearch }] : [plain];
@@ -77,14 +87,19 @@ export function columnDimensions(columns: readonly ResultColumn[], files: readon
   return [...(machine === undefined ? [] : [machine]), ...own, ...(machine?.isFile === true ? [] : [FILE])];
 }
 
-const networkSearch = (network: string): string => `remote_addr:/^${escapeRegex(network.replace(/(?:0|:)\/\d+$/, ""))}/`;
+const networkSearch = (network: string): string =>
+  `remote_addr:/^${escapeRegex(network.replace(/(?:0|:)\/\d+$/, ""))}/`;
 
 /** A dimension that was found in the text of a record, with the value that it has there. */
 export type TextValue = readonly [dimension: Dimension, value: string];
 
 /** Matches `key=value` in text, and `"key":"value"` in JSON. */
 const PAIRS = [
-  { find: /(?:^|[\s,;([])([A-Za-z][\w.-]*)="?([^\s",;)\]]+)/g, before: String.raw`(?:^|[\s,;(\[])`, after: String.raw`="?([^\s",;)\]]+)` },
+  {
+    find: /(?:^|[\s,;([])([A-Za-z][\w.-]*)="?([^\s",;)\]]+)/g,
+    before: String.raw`(?:^|[\s,;(\[])`,
+    after: String.raw`="?([^\s",;)\]]+)`,
+  },
   { find: /"([A-Za-z][\w.-]*)": ?"([^"\\]+)"/g, before: '"', after: String.raw`": ?"([^"\\]+)"` },
 ];
 /** A name with a digit, such as `db-3`, or an IPv4 address. Patterns mask these. */

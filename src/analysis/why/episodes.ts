@@ -149,7 +149,8 @@ class Scan {
     const [from, { until }] = [this.#rampStart(period, rates), period];
     const usual = fraction(this.#matches(start, from), this.#buckets(start, from));
     const isLast = this.#buckets(until, this.#length) === this.#length - until;
-    const isOngoing = isLast && (until + 1 >= this.#length || this.#gain(until, this.#length, rates) > -CALM_EVIDENCE / 2);
+    const isOngoing =
+      isLast && (until + 1 >= this.#length || this.#gain(until, this.#length, rates) > -CALM_EVIDENCE / 2);
     return { from, until, matches: this.#matches(from, until), usual, isOngoing };
   }
 

@@ -14,7 +14,15 @@ import { findHiddenRise } from "./hidden-rise.js";
 import { explainSilence, silentOrigins } from "./silent-origins.js";
 import { chooseDurations, findSlowRequests, sizeClassesOf } from "./slow-requests.js";
 import { sum } from "./statistics.js";
-import { type Clock, calmSentence, clockOf, countText, findingsSentence, riseSentence, silenceSentence } from "./summary.js";
+import {
+  type Clock,
+  calmSentence,
+  clockOf,
+  countText,
+  findingsSentence,
+  riseSentence,
+  silenceSentence,
+} from "./summary.js";
 import { ERRORS, HOUR_MS, isoOf, readTimeline, type Timeline, textOf } from "./timeline.js";
 import type { TimeWindow, WhyRequest, WhyResult } from "./why-model.js";
 
@@ -30,7 +38,16 @@ const HOST_FIELDS = ["hostname", "host.name", "node", "host"];
 /** The request cannot be answered for these logs. */
 export class WhyError extends Error {}
 
-const NOTHING = { onset: null, end: null, window: null, findings: [], patterns: [], notDifferent: [], justBefore: [], silent: [] };
+const NOTHING = {
+  onset: null,
+  end: null,
+  window: null,
+  findings: [],
+  patterns: [],
+  notDifferent: [],
+  justBefore: [],
+  silent: [],
+};
 
 /** Throws a {@link WhyError} if the logs have no timestamps, or no durations for `slow`. Rethrows errors of `run`. */
 export async function explainWhy(unbounded: RunQuery, request: WhyRequest = {}): Promise<WhyResult> {
@@ -89,7 +106,11 @@ interface Question {
   readonly isSlow: boolean;
 }
 
-async function askQuestion(run: RunQuery, columns: readonly ResultColumn[], request: WhyRequest): Promise<Question | undefined> {
+async function askQuestion(
+  run: RunQuery,
+  columns: readonly ResultColumn[],
+  request: WhyRequest,
+): Promise<Question | undefined> {
   const origins = originsQuery({ firstMs: 0, lastMs: 0, hasNodes: true, host: hostOf(columns) });
   const given = request.condition === undefined ? undefined : `(${request.condition})`;
   const count = async (condition: string, noun: string): Promise<Question | undefined> => {
@@ -98,17 +119,26 @@ async function askQuestion(run: RunQuery, columns: readonly ResultColumn[], requ
   };
   if (request.slow) {
     const [scope, durations] = [given ?? "true", chooseDurations(columns, request.slow)];
-    const all = await readTimeline(run, "false", origins, durations.map((one) => sizeClassesOf(one, scope)));
+    const all = await readTimeline(
+      run,
+      "false",
+      origins,
+      durations.map((one) => sizeClassesOf(one, scope)),
+    );
     if (all === undefined) return undefined;
     const slow = findSlowRequests(all, durations, request.window);
-    if (slow === undefined) throw new WhyError("no record has a duration; name its field with --duration, or search for a threshold such as took:>1000");
+    if (slow === undefined)
+      throw new WhyError(
+        "no record has a duration; name its field with --duration, or search for a threshold such as took:>1000",
+      );
     const noun = request.noun ?? `slow requests (${slow.description})`;
     const timeline = { ...all, matches: slow.matches };
     return { condition: `(${scope} AND ${slow.condition})`, noun, timeline, rise: slow.rise, isSlow: true };
   }
   if (given !== undefined) return await count(given, "matches");
   const errors = await count(ERRORS, "errors");
-  const hasLevels = errors === undefined || errors.timeline.recordsWithLevel >= MIN_LEVEL_SHARE * errors.timeline.records;
+  const hasLevels =
+    errors === undefined || errors.timeline.recordsWithLevel >= MIN_LEVEL_SHARE * errors.timeline.records;
   return hasLevels ? errors : await count(ERRORS_BY_WORDS, 'messages with a word like "error" or "failed"');
 }
 
@@ -124,7 +154,9 @@ async function explainRise(subject: Subject, question: Question, clock: Clock): 
     const narrowed = await readTimeline(subject.run, condition, "SELECT count(*) FROM logs");
     const narrowRise = narrowed && findOnset(narrowed);
     if (narrowed !== undefined && narrowRise?.isOngoing === true) {
-      const values = hidden.values.map(({ field, value }) => (field === "pattern" ? `pattern "${value}"` : `${field} ${value}`));
+      const values = hidden.values.map(({ field, value }) =>
+        field === "pattern" ? `pattern "${value}"` : `${field} ${value}`,
+      );
       const narrowedTo = hidden.values.map(({ value }) => value);
       const described = `${noun} with ${values.join(" or ")}`;
       return await describeRise({ ...subject, condition, narrowedTo }, narrowed, narrowRise, described, clock);
@@ -133,7 +165,13 @@ async function explainRise(subject: Subject, question: Question, clock: Clock): 
   return rise && (await describeRise(subject, timeline, rise, noun, clock));
 }
 
-async function describeRise(subject: Subject, timeline: Timeline, rise: Rise, noun: string, clock: Clock): Promise<Explanation> {
+async function describeRise(
+  subject: Subject,
+  timeline: Timeline,
+  rise: Rise,
+  noun: string,
+  clock: Clock,
+): Promise<Explanation> {
   const window = { fromMs: rise.fromMs, untilMs: Math.min(rise.untilMs, rise.fromMs + MAX_WINDOW_MS) };
   const comparison = await compareWindow(subject, window, timeline);
   return {
@@ -146,7 +184,13 @@ async function describeRise(subject: Subject, timeline: Timeline, rise: Rise, no
 
 function comparisonOf(comparison: WindowComparison, { fromMs, untilMs }: TimeWindow): Partial<WhyResult> {
   const { matches, findings, patterns, notDifferent, justBefore } = comparison;
-  return { window: { from: isoOf(fromMs), until: isoOf(untilMs), matches }, findings, patterns, notDifferent, justBefore };
+  return {
+    window: { from: isoOf(fromMs), until: isoOf(untilMs), matches },
+    findings,
+    patterns,
+    notDifferent,
+    justBefore,
+  };
 }
 
 function timelineOf({ startMs, stepMs, matches }: Timeline): WhyResult["timeline"] {

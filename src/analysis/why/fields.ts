@@ -14,7 +14,8 @@ const wordsOf = (name: string): string =>
 /** Fields that restate the record, its time or its outcome. */
 const DESCRIPTION =
   /\b(?:time|timestamp|ts|date|message|msg|stack|stacktrace|traceback|level|levelname|levelno|lvl|severity|status|status code|response code)$/;
-const DURATION = /\b(?:duration|latency|elapsed|took|rt|(?:request|response|upstream|query|exec\w*|process\w*|run) ?time|time taken)\b/;
+const DURATION =
+  /\b(?:duration|latency|elapsed|took|rt|(?:request|response|upstream|query|exec\w*|process\w*|run) ?time|time taken)\b/;
 const UNIT = /\b(?:(ms|msec|millis|milliseconds)|(us|micros|microseconds)|(ns|nanos|nanoseconds)|(s|secs?|seconds))$/;
 const MS_PER_UNIT = [1, 1e-3, 1e-6, 1000];
 const SIZE = /\b(?:bytes|size|length)\b/;
@@ -22,7 +23,9 @@ const SIZE = /\b(?:bytes|size|length)\b/;
 /** Whether the values of a field may describe a cause. Identifiers pass, and are later dropped because none is frequent. */
 export function isDimension(name: string): boolean {
   const words = wordsOf(name);
-  return !name.startsWith("_") && ![DESCRIPTION, DURATION, SIZE].some((kind) => kind.test(words)) && !UNIT.exec(words)?.index;
+  return (
+    !name.startsWith("_") && ![DESCRIPTION, DURATION, SIZE].some((kind) => kind.test(words)) && !UNIT.exec(words)?.index
+  );
 }
 
 /** Returns the names of the columns whose values are worth counting. */

@@ -40,7 +40,8 @@ export function findOnset(histogram: Histogram): Rise | undefined {
   });
   const episodes = joinFlapping(joinAdjacent(findEpisodes(histogram), join), join);
   const unusual = episodes.filter(
-    (episode) => comparableTo(episode, episodes).length <= USUAL_EPISODES && !recursDaily(episode, histogram, matchesIn),
+    (episode) =>
+      comparableTo(episode, episodes).length <= USUAL_EPISODES && !recursDaily(episode, histogram, matchesIn),
   );
   const chosen = unusual.findLast(
     (episode) => episode.isOngoing || unusual.every((other) => excessOf(other) < DOMINANT * excessOf(episode)),
@@ -91,7 +92,11 @@ function joinFlapping(episodes: readonly Episode[], join: Join): readonly Episod
 }
 
 /** Whether at least half of the other days within a week, or the same day a week earlier, have a similar count then. */
-function recursDaily(episode: Episode, { stepMs, matches }: Histogram, matchesIn: ReturnType<typeof rangeSums>): boolean {
+function recursDaily(
+  episode: Episode,
+  { stepMs, matches }: Histogram,
+  matchesIn: ReturnType<typeof rangeSums>,
+): boolean {
   const [day, jitter] = [Math.round(DAY_MS / stepMs), Math.round(JITTER_MS / stepMs)];
   const { from, until, usual } = episode;
   if (until - from >= day) return false;

@@ -30,7 +30,9 @@ export async function findHiddenRise(subject: Subject, timeline: Timeline): Prom
   const [sql, ...also] = candidates.map((one) => countingSql(one, subject.condition, buckets));
   if (sql === undefined) return undefined;
   const result = await subject.run({ sql, also, sinceMs: startMs, untilMs });
-  const counts = candidates.flatMap((one, index) => valueCountsOf(one, (result.also[index - 1] ?? result).table, buckets));
+  const counts = candidates.flatMap((one, index) =>
+    valueCountsOf(one, (result.also[index - 1] ?? result).table, buckets),
+  );
   const risen = counts.flatMap((one) => {
     const rise = riseOf(one, buckets, timeline);
     // Many values are tested, so each needs more evidence than the total does.

@@ -42,7 +42,8 @@ export function risenPatterns(
     const seenMs = Math.min(...group.map(([, , , first]) => msOf(first)));
     const share = fraction(matches, totals.now);
     if (share < MIN_SHARE || matches / (untilMs - fromMs) < MIN_GROWTH * fraction(before, fromMs - firstMs)) return [];
-    const firstSeen = firstMs < fromMs && seenMs > Math.max((firstMs + fromMs) / 2, fromMs - JUST_BEFORE_MS) ? isoOf(seenMs) : null;
+    const firstSeen =
+      firstMs < fromMs && seenMs > Math.max((firstMs + fromMs) / 2, fromMs - JUST_BEFORE_MS) ? isoOf(seenMs) : null;
     return { pattern, share, baselineShare: fraction(before, totals.before), matches, firstSeen };
   });
   return found.sort((left, right) => right.matches - left.matches).slice(0, MAX_PATTERNS);
@@ -56,10 +57,18 @@ export const firstRecordsSql = (condition: string, machine: string, fromMs: numb
     ORDER BY abs(epoch_ms(min(_time)) - ${fromMs}) LIMIT ${MAX_ROWS}`;
 
 /** Returns the first record of each pattern that is new on its machine. With `node`, only that machine counts. */
-export function firstRecordsOf({ rows }: ResultTable, onsetMs: number, firstMs: number, node?: string): readonly FirstRecord[] {
+export function firstRecordsOf(
+  { rows }: ResultTable,
+  onsetMs: number,
+  firstMs: number,
+  node?: string,
+): readonly FirstRecord[] {
   const earliestMs = Math.max(onsetMs - JUST_BEFORE_MS, (firstMs + onsetMs) / 2);
   const near = rows
-    .filter(([machine, , time]) => (node ?? machine) === machine && msOf(time) >= earliestMs && msOf(time) <= onsetMs + JUST_AFTER_MS)
+    .filter(
+      ([machine, , time]) =>
+        (node ?? machine) === machine && msOf(time) >= earliestMs && msOf(time) <= onsetMs + JUST_AFTER_MS,
+    )
     .sort((left, right) => msOf(left[2]) - msOf(right[2]));
   return near
     .filter((row) => near.find(([, pattern]) => pattern === row[1]) === row)

@@ -54,7 +54,8 @@ export function rankValues(all: readonly ValueCounts[], comparison: Comparison):
     const ofField = ranked.filter(({ counts }) => counts.dimension.field === dimension.field);
     // A route or a network adds nothing to the one path or address that accounts for it.
     const isRepeated = ofField.some(
-      ({ counts, matches }) => counts.value === value || (counts.dimension !== dimension && next.matches < 1.2 * matches),
+      ({ counts, matches }) =>
+        counts.value === value || (counts.dimension !== dimension && next.matches < 1.2 * matches),
     );
     if (!isRepeated && ofField.length < MAX_PER_FIELD) ranked.push(next);
   }
@@ -75,18 +76,24 @@ function compare(counts: ValueCounts, comparison: Comparison): RankedValue | und
   if (matches < MIN_MATCHES || matches < (MIN_GAP / 2) * comparison.matches) return undefined;
   const isSaturated = sameTime[1] >= MIN_OTHERS && shareOf(sameTime) >= SATURATED;
   const isRecent = counts.firstMs >= fromMs - RECENT_MS && share >= shareOf(sameTime) - MIN_GAP / 2;
-  const baseline = comparison.baseline ?? (sameTime[1] < MIN_OTHERS || (isSaturated && isRecent) ? "before" : "same-time");
+  const baseline =
+    comparison.baseline ?? (sameTime[1] < MIN_OTHERS || (isSaturated && isRecent) ? "before" : "same-time");
   const other = baseline === "before" ? before : sameTime;
   const baselineShare = shareOf(other);
-  const isNew = counts.firstMs > (firstMs + fromMs) / 2 || isRecent && counts.firstMs > firstMs + RECENT_MS;
+  const isNew = counts.firstMs > (firstMs + fromMs) / 2 || (isRecent && counts.firstMs > firstMs + RECENT_MS);
   // A field that is itself new has no baseline to test against.
   const isSignificant = other[1] === 0 ? isNew && share >= 0.5 : proportionEvidence(now, other) >= MIN_EVIDENCE;
   const hasHighOdds = share * (1 - baselineShare) >= MIN_ODDS_RATIO * baselineShare * (1 - share);
   if (!isSignificant || !hasHighOdds || share - baselineShare < MIN_GAP) return undefined;
   const isSymptom = sum(counts.others) === 0 && (sum(counts.withField.others) > 0 || other[1] === 0);
   const isHabitual =
-    matchesBefore[1] >= MIN_OTHERS && shareOf(matchesBefore) > share - MIN_GAP && !comparison.narrowedTo.includes(counts.value);
+    matchesBefore[1] >= MIN_OTHERS &&
+    shareOf(matchesBefore) > share - MIN_GAP &&
+    !comparison.narrowedTo.includes(counts.value);
   const isMajor = !isSymptom && !isHabitual;
-  const score = (share - baselineShare) * Math.sqrt(Math.min(1, (2 * withField) / comparison.matches)) * (isMajor ? 1 : MINOR_WEIGHT);
+  const score =
+    (share - baselineShare) *
+    Math.sqrt(Math.min(1, (2 * withField) / comparison.matches)) *
+    (isMajor ? 1 : MINOR_WEIGHT);
   return { counts, share, baselineShare, baseline, matches, isNew, isMajor, score };
 }

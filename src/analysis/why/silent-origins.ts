@@ -11,7 +11,11 @@ import type { Silence, WhyResult } from "./why-model.js";
 /** A machine that fell silent within this time of a rise is a finding about that rise. */
 const RELATED_MS = 10 * MINUTE_MS;
 
-export async function silentOrigins({ run, files }: Subject, timeline: Timeline, host: string | undefined): Promise<readonly Silence[]> {
+export async function silentOrigins(
+  { run, files }: Subject,
+  timeline: Timeline,
+  host: string | undefined,
+): Promise<readonly Silence[]> {
   const scope = { firstMs: timeline.startMs, lastMs: timeline.lastMs, hasNodes: true, host };
   const machine = machineOf(files);
   const nameOf = ({ field, value }: SilentOrigin): Pick<Silence, "field" | "value"> => {
@@ -26,24 +30,49 @@ export async function silentOrigins({ run, files }: Subject, timeline: Timeline,
 }
 
 /** Without a rise that continues, a silent machine is the incident, unless the request was about particular records. */
-export async function explainSilence(subject: Subject, timeline: Timeline, result: WhyResult, mayLead: boolean): Promise<WhyResult> {
+export async function explainSilence(
+  subject: Subject,
+  timeline: Timeline,
+  result: WhyResult,
+  mayLead: boolean,
+): Promise<WhyResult> {
   const machines = result.silent.filter(({ field }) => field !== "file" && field !== "directory");
   const findingsOf = (silences: readonly Silence[]): WhyResult["findings"] =>
     silences.map(({ field, value, usualShare }) => {
       const search = field === "node" ? machineOf(subject.files)?.search(value) : undefined;
       const shares = { share: 0, baselineShare: usualShare, matches: 0 };
-      return { field, value, ...shares, baseline: "before", firstSeen: null, search: search ?? fieldTerm(field, value) };
+      return {
+        field,
+        value,
+        ...shares,
+        baseline: "before",
+        firstSeen: null,
+        search: search ?? fieldTerm(field, value),
+      };
     });
   const { onset, end, summary } = result;
-  const related = machines.filter(({ since }) => onset !== null && Math.abs(Date.parse(since) - Date.parse(onset)) <= RELATED_MS);
+  const related = machines.filter(
+    ({ since }) => onset !== null && Math.abs(Date.parse(since) - Date.parse(onset)) <= RELATED_MS,
+  );
   if (related.length > 0) return { ...result, findings: [...findingsOf(related), ...result.findings] };
   const first = machines.find(({ since }) => onset === null || (end !== null && end <= since));
   if (first === undefined || !mayLead) return result;
   const [sinceMs, machine] = [Date.parse(first.since), machineOf(subject.files)];
   const startMs = Math.max(timeline.startMs, sinceMs - LOOK_BACK_MS);
-  const { table } = await subject.run({ sql: firstRecordsSql("false", machine?.sql ?? "NULL", sinceMs), sinceMs: startMs });
+  const { table } = await subject.run({
+    sql: firstRecordsSql("false", machine?.sql ?? "NULL", sinceMs),
+    sinceMs: startMs,
+  });
   return {
-    ...{ ...result, onset: first.since, end: null, window: null, findings: findingsOf(machines), patterns: [], notDifferent: [] },
+    ...{
+      ...result,
+      onset: first.since,
+      end: null,
+      window: null,
+      findings: findingsOf(machines),
+      patterns: [],
+      notDifferent: [],
+    },
     justBefore: firstRecordsOf(table, sinceMs, startMs, first.field === "node" ? first.value : undefined),
     summary: [...summary.slice(-result.silent.length), ...summary.slice(0, 1)],
   };

@@ -72,7 +72,8 @@ function thresholdOf(
   let best: { readonly size: number; readonly matches: number[]; readonly rise?: Rise } | undefined;
   for (const size of sizes) {
     const matches = atLeast(size);
-    if (best === undefined || (best.rise === undefined && sum(matches) <= (1 - SLOW_QUANTILE) * sum(all))) best = { size, matches };
+    if (best === undefined || (best.rise === undefined && sum(matches) <= (1 - SLOW_QUANTILE) * sum(all)))
+      best = { size, matches };
     const traffic = all.map((count, index) => count - (matches[index] ?? 0));
     const rise = findsRise ? findOnset({ startMs, stepMs, matches, traffic }) : undefined;
     if (rise === undefined || isWeaker(rise, best.rise)) continue;
@@ -84,9 +85,15 @@ function thresholdOf(
   }
   if (best === undefined) return undefined;
   const threshold = Number((2 ** (best.size / CLASSES_PER_DOUBLING)).toPrecision(3));
-  return { condition: `${value} >= ${threshold}`, description: `${name} ≥ ${threshold}`, matches: best.matches, rise: best.rise };
+  return {
+    condition: `${value} >= ${threshold}`,
+    description: `${name} ≥ ${threshold}`,
+    matches: best.matches,
+    rise: best.rise,
+  };
 }
 
 /** A rise that is ongoing outranks one that is over. */
 const isWeaker = (rise: Rise, other: Rise | undefined): boolean =>
-  other !== undefined && (rise.isOngoing === other.isOngoing || overlaps(rise, other) ? rise.score <= other.score : other.isOngoing);
+  other !== undefined &&
+  (rise.isOngoing === other.isOngoing || overlaps(rise, other) ? rise.score <= other.score : other.isOngoing);

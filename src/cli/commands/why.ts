@@ -62,7 +62,11 @@ async function runWhy(first: string | undefined, others: readonly string[], flag
   const { value, status } = analyzed;
   const stream = standardOutput();
   if (flags.output === "json") {
-    const json = JSON.stringify({ ...value, missing: status.missing, missingNodes: [...new Set(status.absentHolders)] }, null, 2);
+    const json = JSON.stringify(
+      { ...value, missing: status.missing, missingNodes: [...new Set(status.absentHolders)] },
+      null,
+      2,
+    );
     stream.write(`${stream.isTTY === true ? safeDocument(json, true) : json}\n`);
   } else {
     const { timeZone } = request;

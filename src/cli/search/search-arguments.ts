@@ -1,14 +1,14 @@
 /** The arguments and options that the commands with a search text share. */
 
 import { existsSync } from "node:fs";
-import { splitGlob } from "../../base/glob.js";
-import { printNotes } from "../output/result-notes.js";
-import { shellWord } from "../shell-word.js";
 import { Command, Option, type ParseOptionsResult } from "commander";
+import { splitGlob } from "../../base/glob.js";
 import { MAX_LIMIT } from "../../client/search/search-request.js";
 import { GROUP } from "../options/option-groups.js";
 import { addInputOptions, type QueryFlags } from "../options/query-options.js";
 import { oneOf, wholeNumber } from "../options/value-parsers.js";
+import { printNotes } from "../output/result-notes.js";
+import { shellWord } from "../shell-word.js";
 import { RECORD_OUTPUTS, type RecordOutput } from "./record-printer.js";
 
 export interface SearchFlags extends Omit<QueryFlags, "output"> {
@@ -72,7 +72,8 @@ export async function splitOptionalText(
   flags: Pick<SearchFlags, "e" | "node" | "quiet">,
 ): Promise<ReturnType<typeof splitSearchArguments>> {
   const [first] = args;
-  if (flags.e !== undefined || first === undefined || (await namesInput(first, flags.node))) return { text: flags.e, inputs: args };
+  if (flags.e !== undefined || first === undefined || (await namesInput(first, flags.node)))
+    return { text: flags.e, inputs: args };
   if (LIKE_LOG_PATH.test(first)) printNotes([`no file is named "${first}", so it is the search text`], flags);
   return splitSearchArguments(args, flags);
 }
@@ -96,7 +97,12 @@ async function namesInput(name: string, node: string | undefined): Promise<boole
 }
 
 /** Returns the shell words with which a suggested command reads the same logs. */
-export function inputWords(inputs: readonly string[], { node, format }: Pick<SearchFlags, "node" | "format">): readonly string[] {
-  const flags = Object.entries({ node, format }).flatMap(([name, value]) => (value === undefined ? [] : [`--${name}`, value]));
+export function inputWords(
+  inputs: readonly string[],
+  { node, format }: Pick<SearchFlags, "node" | "format">,
+): readonly string[] {
+  const flags = Object.entries({ node, format }).flatMap(([name, value]) =>
+    value === undefined ? [] : [`--${name}`, value],
+  );
   return [...inputs, ...flags].map(shellWord);
 }

@@ -27,18 +27,44 @@ interface Page extends WhyTextOptions {
 export function whyText(result: WhyResult, options: WhyTextOptions): string {
   const { timeline, onset, end, summary } = result;
   const endMs = timeline === null ? 0 : Date.parse(timeline.start) + timeline.stepMs * timeline.matches.length;
-  const page = { ...options, paint: painter(options.colors), clock: clockOf(endMs - (timeline?.stepMs ?? 0), options.timeZone) };
-  const [style, mark] = onset === null ? (["good", "●"] as const) : end === null ? (["failure", "■"] as const) : (["warning", "◆"] as const);
-  const verdict = summary.map((sentence, index) => `${index === 0 ? page.paint(style, mark) : " "} ${safeText(sentence)}`);
-  const sections = [verdict, chartLines(result, endMs, page), tableLines(result, page), firstRecordLines(result, page), nextLines(result, page)];
-  const text = sections.filter((lines) => lines.length > 0).map((lines) => lines.map((line) => `${line.trimEnd()}\n`).join("")).join("\n");
+  const page = {
+    ...options,
+    paint: painter(options.colors),
+    clock: clockOf(endMs - (timeline?.stepMs ?? 0), options.timeZone),
+  };
+  const [style, mark] =
+    onset === null
+      ? (["good", "●"] as const)
+      : end === null
+        ? (["failure", "■"] as const)
+        : (["warning", "◆"] as const);
+  const verdict = summary.map(
+    (sentence, index) => `${index === 0 ? page.paint(style, mark) : " "} ${safeText(sentence)}`,
+  );
+  const sections = [
+    verdict,
+    chartLines(result, endMs, page),
+    tableLines(result, page),
+    firstRecordLines(result, page),
+    nextLines(result, page),
+  ];
+  const text = sections
+    .filter((lines) => lines.length > 0)
+    .map((lines) => lines.map((line) => `${line.trimEnd()}\n`).join(""))
+    .join("\n");
   return options.isAscii === true ? asciiText(text) : text;
 }
 
-function chartLines({ timeline }: WhyResult, endMs: number, { width, clock, paint, timeZone = "UTC" }: Page): readonly string[] {
+function chartLines(
+  { timeline }: WhyResult,
+  endMs: number,
+  { width, clock, paint, timeZone = "UTC" }: Page,
+): readonly string[] {
   if (timeline === null || timeline.matches.every((count) => count === 0)) return [];
   const [from, to] = [clock(timeline.start), `${clock(endMs)} ${timeZone}`];
-  const step = Math.ceil(timeline.matches.length / Math.max(10, Math.min(MAX_BARS, width - from.length - to.length - 2)));
+  const step = Math.ceil(
+    timeline.matches.length / Math.max(10, Math.min(MAX_BARS, width - from.length - to.length - 2)),
+  );
   // The last bar may be narrower, so bars show rates.
   const rates = Array.from({ length: Math.ceil(timeline.matches.length / step) }, (_, index) => {
     const counts = timeline.matches.slice(index * step, (index + 1) * step);
@@ -47,21 +73,31 @@ function chartLines({ timeline }: WhyResult, endMs: number, { width, clock, pain
   return [`${from} ${paint("bar", sparkline(rates, Math.max(...rates)))} ${to}`];
 }
 
-function tableLines({ window, findings, patterns, notDifferent }: WhyResult, { width, clock, paint }: Page): readonly string[] {
+function tableLines(
+  { window, findings, patterns, notDifferent }: WhyResult,
+  { width, clock, paint }: Page,
+): readonly string[] {
   if (window === null) return [];
-  const rows = [...findings, ...patterns.map((one) => ({ ...one, field: "pattern", value: one.pattern, baseline: "before" }))];
+  const rows = [
+    ...findings,
+    ...patterns.map((one) => ({ ...one, field: "pattern", value: one.pattern, baseline: "before" })),
+  ];
   const cells = rows.map(({ field, value, share, baselineShare, baseline, firstSeen }) => {
     const note = [baseline === "before" ? "before" : "", firstSeen === null ? "" : `new at ${clock(firstSeen)}`];
     const shares = `${percentText(share).padStart(5)} ${paint("bar", bar(share, BAR_WIDTH).padEnd(BAR_WIDTH))} ${percentText(baselineShare).padStart(8)}`;
     return { field: safeText(field), value: safeText(value), shares, note: note.filter(Boolean).join(", ") };
   });
-  const widthOf = (key: "field" | "value" | "note"): number => Math.max(5, ...cells.map((cell) => displayWidth(cell[key])));
+  const widthOf = (key: "field" | "value" | "note"): number =>
+    Math.max(5, ...cells.map((cell) => displayWidth(cell[key])));
   const header = `${"share".padEnd(BAR_WIDTH + 6)} baseline`;
   const fieldWidth = Math.min(MAX_FIELD_WIDTH, widthOf("field"));
   const valueWidth = Math.max(20, Math.min(widthOf("value"), width - fieldWidth - header.length - widthOf("note") - 5));
-  const columns = (field: string, value: string): string => `${leftAligned(field, fieldWidth)}  ${leftAligned(value, valueWidth)}  `;
+  const columns = (field: string, value: string): string =>
+    `${leftAligned(field, fieldWidth)}  ${leftAligned(value, valueWidth)}  `;
   const caption = `${countText(window.matches)} matches from ${clock(window.from)} to ${clock(window.until)}, compared with the other records of that time:`;
-  const table = cells.map(({ field, value, shares, note }) => `${columns(field, value)}${shares} ${paint("dim", note)}`);
+  const table = cells.map(
+    ({ field, value, shares, note }) => `${columns(field, value)}${shares} ${paint("dim", note)}`,
+  );
   return [
     ...(rows.length === 0 ? [] : [caption, paint("dim", columns("field", "value") + header), ...table]),
     ...(notDifferent.length === 0 ? [] : [safeText(`Not different: ${notDifferent.join(", ")}.`)]),
@@ -81,7 +117,8 @@ function firstRecordLines({ justBefore }: WhyResult, { width, clock }: Page): re
 function nextLines({ onset, findings }: WhyResult, { inputWords, paint }: Page): readonly string[] {
   if (onset === null) return [];
   const { search = "" } = findings.find(({ field }) => field === "node") ?? findings[0] ?? {};
-  const at = (minutes: number): string => `${new Date(Date.parse(onset) + minutes * MINUTE_MS).toISOString().slice(0, 19)}Z`;
+  const at = (minutes: number): string =>
+    `${new Date(Date.parse(onset) + minutes * MINUTE_MS).toISOString().slice(0, 19)}Z`;
   const command = ["logmr search", shellWord(search), ...inputWords, "--since", at(-1), "--until", at(1)].join(" ");
   return [`${paint("dim", "Next:")} ${safeText(command)}`];
 }
