@@ -46,7 +46,10 @@ const flags = readFlags(HELP, {
   cluster: { type: "boolean", default: false },
   generator: { type: "string" },
 });
-const [seeds, firstSeed] = [wholeNumber("--seeds", flags.seeds, 1), wholeNumber("--first-seed", flags["first-seed"], 0)];
+const [seeds, firstSeed] = [
+  wholeNumber("--seeds", flags.seeds, 1),
+  wholeNumber("--first-seed", flags["first-seed"], 0),
+];
 const size = { hours: wholeNumber("--hours", flags.hours, 1), requestsPerMinute: wholeNumber("--rate", flags.rate, 1) };
 const formats = formatsFlag(flags.formats);
 
@@ -57,7 +60,9 @@ function generate(directory: string, scenario: Scenario, seed: number): Expected
   const endMs = DEFAULT_INCIDENT.endMs + seed * 317 * MINUTE_MS;
   if (flags.generator === undefined) return writeIncident(directory, { scenario, seed, formats, endMs, ...size });
   execFileSync(process.execPath, [flags.generator, directory, String(seed)]);
-  const { firstFailureAt, node, version, field, value } = JSON.parse(readFileSync(join(directory, "truth.json"), "utf8")).incident;
+  const { firstFailureAt, node, version, field, value } = JSON.parse(
+    readFileSync(join(directory, "truth.json"), "utf8"),
+  ).incident;
   return { onset: firstFailureAt, values: { node, version, [field]: value } };
 }
 
@@ -67,7 +72,9 @@ function mistakesIn({ onset, findings }: WhyResult, expected: Expected, scenario
   const errorMs = Date.parse(onset) - Date.parse(expected.onset);
   const isLate = Math.abs(errorMs) > (scenario === "ramp" ? MAX_RAMP_ERROR_MS : MAX_ONSET_ERROR_MS);
   const top = findings.slice(0, TOP_FINDINGS);
-  const missed = Object.entries(expected.values).filter(([name, text]) => !top.some(({ field, value }) => field === name && value === text));
+  const missed = Object.entries(expected.values).filter(
+    ([name, text]) => !top.some(({ field, value }) => field === name && value === text),
+  );
   const decoys = top.filter(({ value }) => scenario === "surge" && /Crawler|^192\.0\.2\./.test(value));
   return [
     ...(isLate ? [`onset is off by ${Math.round(errorMs / 1000)} s`] : []),
@@ -77,8 +84,14 @@ function mistakesIn({ onset, findings }: WhyResult, expected: Expected, scenario
 }
 
 /** Moves the logs of each machine to its node, and returns the arguments that read them. */
-async function serve(cluster: TailCluster, directory: string, name: string, isFirst: boolean): Promise<readonly string[]> {
-  const machines = flags.generator === undefined ? NODES : readdirSync(directory).filter((entry) => entry !== "truth.json");
+async function serve(
+  cluster: TailCluster,
+  directory: string,
+  name: string,
+  isFirst: boolean,
+): Promise<readonly string[]> {
+  const machines =
+    flags.generator === undefined ? NODES : readdirSync(directory).filter((entry) => entry !== "truth.json");
   for (const machine of machines) {
     for (const old of readdirSync(cluster.logs(machine))) rmSync(join(cluster.logs(machine), old), { recursive: true });
     renameSync(join(directory, machine), join(cluster.logs(machine), name));
@@ -91,7 +104,8 @@ async function serve(cluster: TailCluster, directory: string, name: string, isFi
 await run("check:why", async () => {
   const cluster = flags.cluster ? new TailCluster() : undefined;
   const directory = join(cluster?.directory ?? mkdtempSync(join(tmpdir(), "logmr-why-")), "incident");
-  const close = async (): Promise<void> => (cluster === undefined ? rmSync(join(directory, ".."), { recursive: true }) : cluster.close());
+  const close = async (): Promise<void> =>
+    cluster === undefined ? rmSync(join(directory, ".."), { recursive: true }) : cluster.close();
   onSignals((code) => void close().then(() => process.exit(code)));
   let cases = 0;
   try {
@@ -101,7 +115,8 @@ await run("check:why", async () => {
         rmSync(directory, { recursive: true, force: true });
         const expected = generate(directory, scenario, seed);
         rmSync(join(directory, "truth.json"), { force: true });
-        const inputs = cluster === undefined ? [directory] : await serve(cluster, directory, `case-${cases}`, cases === 0);
+        const inputs =
+          cluster === undefined ? [directory] : await serve(cluster, directory, `case-${cases}`, cases === 0);
         const questions = scenario === "healthy" ? [[], ["--slow"]] : scenario === "slow" ? [["--slow"]] : [[]];
         const mistakes: string[] = [];
         for (const question of questions) {

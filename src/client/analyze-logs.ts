@@ -1,70 +1,72 @@
-/** Runs an analysis of `src/analysis` over local files or a cluster's sources, and keeps track of what it could not read. */
+/** Runs an analysis on local files or a cluster's sources, and collects what its queries report about the input. */
 
 import type { RunQuery } from "../analysis/run-query.js";
+import { definedOnly } from "../base/defined-only.js";
 import { type Search, searchPredicate } from "../engine/front/search.js";
 import type { ClientOptions, QueryResult, Snapshot } from "./query-client.js";
 import { withPredicate } from "./search/resolve-fields.js";
-import { withSearchSnapshot } from "./search/search-logs.js";
+import { withReachableLogs } from "./search/search-logs.js";
 
-export interface AnalysisSettings {
-  /** Selects the records that the analysis is about. */
+export interface AnalysisOptions {
   readonly search?: Search | undefined;
-  /** Whether a query with a start time may skip the older parts of the files. The default is true. */
+  /** Whether the files may be assumed to be in time order, so that old parts can be skipped. The default is true. */
   readonly seeks?: boolean | undefined;
 }
 
-export interface AnalysisContext {
-  /** The search as a SQL condition, if there is one. */
-  readonly condition: string | undefined;
-  readonly snapshot: Snapshot;
-}
+/** `condition` is the SQL of the search. The analysis starts again if a name in the search turns out not to be a field. */
+type Analyze<Value> = (
+  run: RunQuery,
+  context: { readonly condition: string | undefined; readonly snapshot: Snapshot },
+) => Promise<Value>;
 
-export type Analysis<Value> = (run: RunQuery, context: AnalysisContext) => Promise<Value>;
-
-/** `status` is that of the least complete query. The other statistics are those of the query that read the most. */
+/** `status` is that of the least complete query, and the byte counts are those of the query that read the most. */
 export interface Analyzed<Value> extends Pick<QueryResult, "status" | "notes" | "leftOut" | "patterns"> {
   readonly value: Value;
   readonly bytes: number;
   readonly skippedBytes: number;
 }
 
-/** Without inputs, reads all sources. Unavailable nodes do not fail the analysis: `status` names them. */
-export async function analyzeLogs<Value>(
+/** Unavailable nodes and unreadable files do not fail the analysis: `status` names them. Throws what a query throws. */
+export function analyzeLogs<Value>(
   options: ClientOptions,
-  settings: AnalysisSettings & { readonly title: string },
-  analysis: Analysis<Value>,
+  { title, ...analysis }: AnalysisOptions & { readonly title: string },
+  analyze: Analyze<Value>,
 ): Promise<Analyzed<Value>> {
   // Mistakes in the search are reported before any input is opened.
-  if (settings.search !== undefined) searchPredicate(settings.search);
-  return await withSearchSnapshot(options, settings.title, (snapshot) => analyzeSnapshot(snapshot, settings, analysis));
+  if (analysis.search !== undefined) searchPredicate(analysis.search);
+  return withReachableLogs(options, title, (snapshot) => analyzeSnapshot(snapshot, analysis, analyze));
 }
 
-/** `analysis` starts again if a name in the search turns out not to be a field. */
+/** @public Like {@link analyzeLogs}, for inputs that are already open. */
 export async function analyzeSnapshot<Value>(
   snapshot: Snapshot,
-  { search, seeks = true }: AnalysisSettings,
-  analysis: Analysis<Value>,
+  { search, seeks = true }: AnalysisOptions,
+  analyze: Analyze<Value>,
 ): Promise<Analyzed<Value>> {
   const notes = new Set<string>();
   let status: QueryResult["status"] = { state: "COMPLETED", coverage: 1, missing: [] };
-  let largest: Pick<Analyzed<Value>, "leftOut" | "bytes" | "skippedBytes"> = {
+  let read: Omit<Analyzed<Value>, "value" | "status" | "notes"> = {
     leftOut: undefined,
+    patterns: [],
     bytes: 0,
     skippedBytes: 0,
   };
   const run: RunQuery = async (request) => {
     const { sinceMs } = request;
-    const result = await snapshot.query({ ...request, ...(seeks && sinceMs !== undefined && { seek: { sinceMs } }) });
-    const { bytes } = result.table.counters;
-    // A query for the columns alone has only a note about how they were sampled.
-    if (!request.sql.endsWith("LIMIT 0")) for (const note of result.notes) notes.add(note);
-    if (result.status.state === "INCOMPLETE" && result.status.coverage <= status.coverage) status = result.status;
-    if (bytes > largest.bytes) largest = { leftOut: result.leftOut, bytes, skippedBytes: result.stats.skippedBytes };
+    const result = await snapshot.query({
+      ...request,
+      ...definedOnly({ seek: seeks && sinceMs !== undefined ? { sinceMs } : undefined }),
+    });
+    const { leftOut, patterns, table, stats } = result;
+    for (const note of result.notes) notes.add(note);
+    if (result.status.state !== "COMPLETED" && result.status.coverage <= status.coverage) status = result.status;
+    const { bytes } = table.counters;
+    if (bytes > read.bytes || read.bytes === 0) read = { leftOut, patterns, bytes, skippedBytes: stats.skippedBytes };
     return result;
   };
-  const analyze = (condition?: string): Promise<Value> => analysis(run, { condition, snapshot });
+  const analyzeWith = (condition?: string): Promise<Value> => analyze(run, { condition, snapshot });
   const value = await (search === undefined
-    ? analyze()
-    : withPredicate(search, snapshot, analyze, (note) => notes.add(note)));
-  return { value, status, notes: [...notes], patterns: snapshot.names, ...largest };
+    ? analyzeWith()
+    : withPredicate(search, snapshot, analyzeWith, (note) => notes.add(note)));
+  return { value, status, notes: [...notes], ...read };
 }

@@ -6,12 +6,12 @@ import { HOUR_MS } from "../analysis/why/timeline.js";
 import type { WhyRequest, WhyResult } from "../analysis/why/why-model.js";
 import { fieldNamesOf, type Search } from "../engine/front/search.js";
 import { timeZoneNamed } from "../engine/front/time.js";
-import { type Analysis, type AnalysisSettings, type Analyzed, analyzeLogs } from "./analyze-logs.js";
+import { type AnalysisOptions, type Analyzed, analyzeLogs } from "./analyze-logs.js";
 import { CommandError, EXIT } from "./exit-codes.js";
 import type { ClientOptions, Snapshot } from "./query-client.js";
 import { parseTime, zoneNameOf } from "./time-range.js";
 
-export type WhyLogsRequest = Omit<WhyRequest, "condition" | "skipFields"> & AnalysisSettings;
+export type WhyLogsRequest = Omit<WhyRequest, "condition" | "skipFields"> & AnalysisOptions;
 
 /** Larger inputs are read only from a start time, which is found in the last `END_BYTES` of each file. */
 const MAX_UNBOUNDED_BYTES = 1024 ** 3;
@@ -19,11 +19,24 @@ const END_BYTES = 64 * 1024;
 /** Two days show a daily cycle. */
 const LARGE_SPAN_MS = 48 * HOUR_MS;
 
-export const whyLogs = (options: ClientOptions, request: WhyLogsRequest): Promise<Analyzed<WhyResult>> =>
-  analyzeLogs(options, { ...request, title: "why" }, whyAnalysis(request));
+export async function whyLogs(options: ClientOptions, request: WhyLogsRequest): Promise<Analyzed<WhyResult>> {
+  const analyzed = await analyzeLogs(options, { ...request, title: "why" }, whyAnalysis(request));
+  // The analysis also finds the keys that `SELECT *` omits.
+  return { ...analyzed, notes: analyzed.notes.filter((note) => !note.startsWith("SELECT *")) };
+}
+
+/** The result as `--output json` and the library show it. */
+export const whyJson = ({
+  value,
+  status,
+}: Analyzed<WhyResult>): WhyResult & Record<"missing" | "missingNodes", readonly string[]> => ({
+  ...value,
+  missing: status.missing,
+  missingNodes: [...new Set(status.absentHolders)],
+});
 
 /** @public For `analyzeSnapshot`. Throws a {@link CommandError} if the logs lack what the request needs. */
-export function whyAnalysis(request: WhyLogsRequest): Analysis<WhyResult> {
+export function whyAnalysis(request: WhyLogsRequest): Parameters<typeof analyzeLogs<WhyResult>>[2] {
   const { search } = request;
   return async (run, { condition, snapshot }) => {
     if (snapshot.bytes > 0 && !snapshot.fields.has("_time")) {

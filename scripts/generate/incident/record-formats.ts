@@ -59,15 +59,20 @@ function accessLine({ timeMs, request }: LogEvent): string | undefined {
 
 export const RECORD_FORMATS = {
   access: { file: "access.log", line: accessLine },
-  json: applicationLog((event) => JSON.stringify({ time: iso(event.timeMs), level: event.level, message: event.message, ...fieldsOf(event) })),
-  logfmt: applicationLog((event) => `time=${iso(event.timeMs)} level=${event.level} msg="${event.message}" ${pairsOf(event)}`),
+  json: applicationLog((event) =>
+    JSON.stringify({ time: iso(event.timeMs), level: event.level, message: event.message, ...fieldsOf(event) }),
+  ),
+  logfmt: applicationLog(
+    (event) => `time=${iso(event.timeMs)} level=${event.level} msg="${event.message}" ${pairsOf(event)}`,
+  ),
   text: applicationLog((event) => {
     const time = iso(event.timeMs).replace("T", " ").replace(".", ",").slice(0, -1);
     return `${time} ${event.level.toUpperCase().padEnd(5)} [main] com.example.Shop - ${event.message} ${pairsOf(event)}`;
   }),
   syslog: {
     file: "syslog",
-    line: ({ timeMs, node, program, message }) => program && `${iso(timeMs).replace("Z", "+00:00")} ${node} ${program}: ${message}`,
+    line: ({ timeMs, node, program, message }) =>
+      program && `${iso(timeMs).replace("Z", "+00:00")} ${node} ${program}: ${message}`,
   },
 } as const satisfies Record<string, RecordFormat>;
 

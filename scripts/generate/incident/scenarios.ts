@@ -56,7 +56,8 @@ const FAULTS: readonly Fault[] = [
   { status: 500, message: "cannot deserialize cart #: unknown field giftWrap" },
 ];
 
-export const pick = <Item>(random: SeededRandom, items: readonly Item[]): Item => items[random.below(items.length)] as Item;
+export const pick = <Item>(random: SeededRandom, items: readonly Item[]): Item =>
+  items[random.below(items.length)] as Item;
 
 /** `fields` are those of the attributes that the logs show. */
 export function planIncident(
@@ -67,9 +68,14 @@ export function planIncident(
 ): Plan {
   const [node, field] = [pick(random, NODES), pick(random, fields)];
   const value = { [field]: pick<string>(random, ATTRIBUTES[field]) };
-  const [youngest, oldest] = { fresh: [120, 130], ramp: [2400, 2460], spike: [1200, 5400] }[scenario as string] ?? [600, 3000];
+  const [youngest, oldest] = { fresh: [120, 130], ramp: [2400, 2460], spike: [1200, 5400] }[scenario as string] ?? [
+    600, 3000,
+  ];
   const onsetMs = Math.max((startMs + endMs) / 2, endMs - 1000 * random.between(youngest ?? 0, oldest ?? 0));
-  const other = pick(random, NODES.filter((name) => name !== node));
+  const other = pick(
+    random,
+    NODES.filter((name) => name !== node),
+  );
   const harmless = { node: other, timeMs: onsetMs - random.between(15, 60) * MINUTE_MS, version: "4.17.4" };
   const harmful = { node, timeMs: onsetMs - 1000 * random.between(20, 80), version: "4.18.0" };
   const burstMs = startMs + ((onsetMs - startMs) * random.between(15, 60)) / 100;

@@ -4,7 +4,17 @@ import { appendFileSync, mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { SeededRandom } from "../log/random.js";
 import { type FormatName, type LogEvent, RECORD_FORMATS } from "./record-formats.js";
-import { ATTRIBUTES, type Attributes, type Fault, MINUTE_MS, NODES, type Plan, pick, planIncident, type Scenario } from "./scenarios.js";
+import {
+  ATTRIBUTES,
+  type Attributes,
+  type Fault,
+  MINUTE_MS,
+  NODES,
+  type Plan,
+  pick,
+  planIncident,
+  type Scenario,
+} from "./scenarios.js";
 
 export interface IncidentOptions {
   readonly scenario: Scenario;
@@ -51,7 +61,9 @@ export function writeIncident(directory: string, given: IncidentOptions): Truth 
   const fields = hasApplication ? (["region", "plan", "path"] as const) : (["path"] as const);
   const plan = planIncident(scenario, random, { startMs, endMs }, fields);
   const shop = new Shop(plan, random);
-  const logs = NODES.flatMap((node) => formats.map((name) => ({ node, ...RECORD_FORMATS[name], path: join(directory, node, RECORD_FORMATS[name].file) })));
+  const logs = NODES.flatMap((node) =>
+    formats.map((name) => ({ node, ...RECORD_FORMATS[name], path: join(directory, node, RECORD_FORMATS[name].file) })),
+  );
   for (const { path } of logs) {
     mkdirSync(dirname(path), { recursive: true, mode: 0o755 });
     writeFileSync(path, "");
@@ -63,7 +75,9 @@ export function writeIncident(directory: string, given: IncidentOptions): Truth 
       appendFileSync(path, lines.map((text) => `${text}\n`).join(""));
     }
   }
-  const shown = Object.entries(plan.affected).filter(([field]) => hasApplication || field === "node" || field === "path");
+  const shown = Object.entries(plan.affected).filter(
+    ([field]) => hasApplication || field === "node" || field === "path",
+  );
   const onset = scenario === "healthy" ? null : new Date(plan.onsetMs).toISOString();
   return { scenario, onset, values: Object.fromEntries(shown), pattern: plan.fault.message.replace("#", "<*>") };
 }
@@ -88,7 +102,8 @@ class Shop {
       if (timeMs >= untilMs) break;
       events.push(...this.#request(Math.floor(timeMs), load, isSurge && this.#random.chance(2 / 3)));
     }
-    const isLost = ({ node, timeMs }: LogEvent): boolean => scenario === "silent" && node === affected.node && timeMs > onsetMs;
+    const isLost = ({ node, timeMs }: LogEvent): boolean =>
+      scenario === "silent" && node === affected.node && timeMs > onsetMs;
     return events.filter((event) => !isLost(event)).sort((left, right) => left.timeMs - right.timeMs);
   }
 
@@ -103,7 +118,9 @@ class Shop {
       return [
         { ...event, timeMs: timeMs - 7000, program: "deploy[812]", message: `installing shop ${version}` },
         { ...event, timeMs: timeMs - 1000, program: "systemd[1]", message: "Restarted shop.service" },
-        ...(version === this.#plan.affected.version ? [{ ...event, timeMs, level: "warn", message: warning } as const] : []),
+        ...(version === this.#plan.affected.version
+          ? [{ ...event, timeMs, level: "warn", message: warning } as const]
+          : []),
         { ...event, timeMs, message: "listening on port 3000" },
       ];
     });
@@ -123,7 +140,9 @@ class Shop {
 
   #faultOf(timeMs: number, node: string, isAffected: boolean): Fault | undefined {
     const [random, { scenario, fault, burst, onsetMs, recoveryMs }] = [this.#random, this.#plan];
-    const failing = { healthy: 0, slow: 0, silent: 0, spike: 0.5, ramp: (timeMs - onsetMs) / (recoveryMs - onsetMs) }[scenario as string];
+    const failing = { healthy: 0, slow: 0, silent: 0, spike: 0.5, ramp: (timeMs - onsetMs) / (recoveryMs - onsetMs) }[
+      scenario as string
+    ];
     // A tenant's failures have no message of their own.
     if (isAffected && random.chance(failing ?? 0.8)) return scenario === "tenant" ? BACKGROUND[0] : fault;
     const isBurst = burst?.node === node && timeMs >= burst.fromMs && timeMs < burst.untilMs;
@@ -134,12 +153,18 @@ class Shop {
     const [random, { scenario, affected, onsetMs, recoveryMs }] = [this.#random, this.#plan];
     const attributes = this.#attributes(timeMs, isCrawler);
     const { node, version, path } = attributes;
-    const hasValues = Object.entries(affected).every(([field, value]) => attributes[field as keyof Attributes] === value);
+    const hasValues = Object.entries(affected).every(
+      ([field, value]) => attributes[field as keyof Attributes] === value,
+    );
     const isAffected = hasValues && timeMs >= onsetMs && timeMs < recoveryMs;
     const fault = this.#faultOf(timeMs, node, isAffected);
     const usualMs = (20 + 40 * this.#exponential()) * (0.8 + 0.2 * load) * (random.chance(0.003) ? 25 : 1);
     const request = {
-      ...{ attributes, id: random.next().toString(16).padStart(8, "0"), url: path.replace(":id", String(random.between(100, 9999))) },
+      ...{
+        attributes,
+        id: random.next().toString(16).padStart(8, "0"),
+        url: path.replace(":id", String(random.between(100, 9999))),
+      },
       client: isCrawler ? "192.0.2.66" : `${pick(random, ["198.51.100", "203.0.113"])}.${random.between(1, 254)}`,
       status: fault?.status ?? (random.chance(0.02) ? 404 : 200),
       durationMs: Math.round(usualMs + (scenario === "slow" && isAffected ? random.between(1000, 3000) : 0)),
@@ -147,7 +172,11 @@ class Shop {
     const fill = (text: string): string => text.replace("#", String(random.between(100, 9999)));
     const event = { timeMs, node, version, level: "info" } as const;
     return [
-      { ...event, request, ...(fault ? { level: "error", message: fill(fault.message) } : { message: "request served" }) },
+      {
+        ...event,
+        request,
+        ...(fault ? { level: "error", message: fill(fault.message) } : { message: "request served" }),
+      },
       ...(random.chance(0.01) ? [{ ...event, level: "warn", message: fill("cache entry # is stale") } as const] : []),
       ...(random.chance(0.02) ? [{ ...event, program: fill("CRON[#]"), message: "(root) CMD (rotate-sessions)" }] : []),
     ];

@@ -17,9 +17,9 @@ import { sum } from "./statistics.js";
 import {
   type Clock,
   calmSentence,
+  causeSentence,
   clockOf,
   countText,
-  findingsSentence,
   riseSentence,
   silenceSentence,
 } from "./summary.js";
@@ -40,6 +40,7 @@ export class WhyError extends Error {}
 
 const NOTHING = {
   onset: null,
+  cause: null,
   end: null,
   window: null,
   findings: [],
@@ -68,8 +69,7 @@ export async function explainWhy(unbounded: RunQuery, request: WhyRequest = {}):
     const window = { fromMs, untilMs: Math.max(fromMs + 1, Math.min(untilMs, timeline.lastMs + 1)) };
     const comparison = await compareWindow(subject, window);
     const count = `${countText(comparison.matches)} ${noun} from ${clock(window.fromMs)} to ${clock(window.untilMs)}.`;
-    const summary = comparison.matches === 0 ? [count] : [count, findingsSentence(comparison.leading, clock)];
-    return { ...base, ...comparisonOf(comparison, window), summary };
+    return { ...base, ...explanationOf(count, comparison, window, clock) };
   }
   const silent = await silentOrigins(subject, timeline, hostOf(columns));
   const found = await explainRise(subject, question, clock);
@@ -175,21 +175,19 @@ async function describeRise(
   const window = { fromMs: rise.fromMs, untilMs: Math.min(rise.untilMs, rise.fromMs + MAX_WINDOW_MS) };
   const comparison = await compareWindow(subject, window, timeline);
   return {
-    ...comparisonOf(comparison, window),
+    ...explanationOf(riseSentence(noun, rise, comparison.onsetMs, clock), comparison, window, clock),
     ...{ onset: isoOf(comparison.onsetMs), end: rise.isOngoing ? null : isoOf(rise.untilMs) },
     ...{ condition: subject.condition, timeline: timelineOf(timeline) },
-    summary: [riseSentence(noun, rise, comparison.onsetMs, clock), findingsSentence(comparison.leading, clock)],
   };
 }
 
-function comparisonOf(comparison: WindowComparison, { fromMs, untilMs }: TimeWindow): Partial<WhyResult> {
-  const { matches, findings, patterns, notDifferent, justBefore } = comparison;
+function explanationOf(headline: string, comparison: WindowComparison, window: TimeWindow, clock: Clock): Explanation {
+  const { matches, findings, leading, patterns, notDifferent, justBefore } = comparison;
+  const cause = causeSentence(leading, patterns, clock);
   return {
-    window: { from: isoOf(fromMs), until: isoOf(untilMs), matches },
-    findings,
-    patterns,
-    notDifferent,
-    justBefore,
+    summary: matches === 0 ? [headline] : [headline, cause ?? "No field value sets most of them apart."],
+    window: { from: isoOf(window.fromMs), until: isoOf(window.untilMs), matches },
+    ...{ cause, findings, patterns, notDifferent, justBefore },
   };
 }
 

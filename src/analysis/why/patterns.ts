@@ -51,7 +51,8 @@ export function risenPatterns(
 
 /** Fetches more than {@link firstRecordsOf} keeps, because the onset may still move. */
 export const firstRecordsSql = (condition: string, machine: string, fromMs: number): string =>
-  `SELECT ${machine}, _pattern, min(_time), min_by(_level, _time), min_by(_message, _time), min_by(_file, _time)
+  `SELECT ${machine}, _pattern, min(_time), min_by(_level, _time), min_by(_message, _time), min_by(_file, _time),
+    min_by(_offset, _time)
     FROM logs WHERE (${condition}) IS NOT TRUE GROUP BY 1, 2
     HAVING min(_time) BETWEEN ${sqlTime(fromMs - 3 * JUST_BEFORE_MS)} AND ${sqlTime(fromMs + JUST_BEFORE_MS)}
     ORDER BY abs(epoch_ms(min(_time)) - ${fromMs}) LIMIT ${MAX_ROWS}`;
@@ -73,11 +74,12 @@ export function firstRecordsOf(
   return near
     .filter((row) => near.find(([, pattern]) => pattern === row[1]) === row)
     .slice(-MAX_FIRST_RECORDS)
-    .map(([machine, , time, level, message, file]) => ({
+    .map(([machine, , time, level, message, file, offset]) => ({
       time: isoOf(msOf(time)),
       level: textOf(level),
       message: (String(message).split("\n", 1)[0] ?? "").slice(0, MAX_MESSAGE_LENGTH),
       node: textOf(machine),
       file: String(file),
+      offset: Number(offset),
     }));
 }

@@ -68,6 +68,7 @@ export async function explainSilence(
       ...result,
       onset: first.since,
       end: null,
+      cause: null,
       window: null,
       findings: findingsOf(machines),
       patterns: [],

@@ -2,7 +2,7 @@
 
 import { offsetOfMoment, offsetsOf, timestampParts, timeZoneNamed } from "../../engine/front/time.js";
 import type { Rise } from "./find-onset.js";
-import type { Finding, Silence } from "./why-model.js";
+import type { Finding, PatternFinding, Silence } from "./why-model.js";
 
 /** Formats a time as `14:02`, or with its date if that differs from the date of the last record. */
 export type Clock = (time: number | string, withSeconds?: boolean) => string;
@@ -48,13 +48,23 @@ export function calmSentence(noun: string, matches: number, firstMs: number, las
 
 const MAX_NAMED = 3;
 
-export function findingsSentence(leading: readonly Finding[], clock: Clock): string {
+/** Names the values that most matches have, and their most frequent new pattern. */
+export function causeSentence(
+  leading: readonly Finding[],
+  patterns: readonly PatternFinding[],
+  clock: Clock,
+): string | null {
   const phrases = leading.slice(0, MAX_NAMED).map(({ field, value, share, firstSeen }) => {
     return `${field} ${value} (${percentText(share)}${firstSeen === null ? "" : `, first seen at ${clock(firstSeen)}`})`;
   });
   const last = phrases.pop();
-  if (last === undefined) return "No field value sets most of them apart.";
-  return `Most have ${phrases.length === 0 ? "" : `${phrases.join(", ")} and `}${last}.`;
+  // The pattern of a request says less than a message.
+  const fresh = patterns.find(({ pattern, firstSeen }) => firstSeen !== null && !pattern.includes("<path>"));
+  const sentences = [
+    last && `Most have ${phrases.length === 0 ? "" : `${phrases.join(", ")} and `}${last}.`,
+    fresh && `The message "${fresh.pattern}" is new.`,
+  ];
+  return sentences.filter(Boolean).join(" ") || null;
 }
 
 export const silenceSentence = ({ field, value, since, usualShare }: Silence, clock: Clock): string =>

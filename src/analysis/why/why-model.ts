@@ -61,6 +61,8 @@ export interface FirstRecord {
   readonly message: string;
   readonly node: string | null;
   readonly file: string;
+  /** In bytes. */
+  readonly offset: number;
 }
 
 /** A machine or log that stopped logging while the others continue. */
@@ -80,6 +82,8 @@ export interface WhyResult {
   readonly end: string | null;
   /** The verdict in a few sentences. They contain text from the logs. */
   readonly summary: readonly string[];
+  /** The sentence of the summary that names the leading values. Null if none stands out. */
+  readonly cause: string | null;
   /** The SQL condition that selected the matches. */
   readonly condition: string;
   /** The period whose matches were compared. */

@@ -3,7 +3,7 @@
 import { type Command, Option } from "commander";
 import { safeDocument } from "../../base/safe-text.js";
 import { timesOf } from "../../client/time-range.js";
-import { type WhyLogsRequest, whyLogs, windowOf } from "../../client/why-logs.js";
+import { type WhyLogsRequest, whyJson, whyLogs, windowOf } from "../../client/why-logs.js";
 import { parseSearch } from "../../engine/front/search.js";
 import { GROUP } from "../options/option-groups.js";
 import { addInputOptions, addResourceOptions, clientOptionsOf, INPUTS_HELP } from "../options/query-options.js";
@@ -59,18 +59,15 @@ async function runWhy(first: string | undefined, others: readonly string[], flag
     search: text === undefined ? undefined : parseSearch(text),
   };
   const analyzed = await whyLogs(clientOptionsOf(inputs, flags, 0), request);
-  const { value, status } = analyzed;
   const stream = standardOutput();
   if (flags.output === "json") {
-    const json = JSON.stringify(
-      { ...value, missing: status.missing, missingNodes: [...new Set(status.absentHolders)] },
-      null,
-      2,
-    );
+    const json = JSON.stringify(whyJson(analyzed), null, 2);
     stream.write(`${stream.isTTY === true ? safeDocument(json, true) : json}\n`);
   } else {
     const { timeZone } = request;
-    stream.write(whyText(value, { ...reportTerminal(stream), timeZone, inputWords: inputWords(inputs, flags) }));
+    stream.write(
+      whyText(analyzed.value, { ...reportTerminal(stream), timeZone, inputWords: inputWords(inputs, flags) }),
+    );
   }
   noteUnparsedLines(analyzed, flags);
   noteWarnings(analyzed, flags);

@@ -3,12 +3,12 @@
 import { existsSync } from "node:fs";
 import { Command, Option, type ParseOptionsResult } from "commander";
 import { splitGlob } from "../../base/glob.js";
+import { shellWord } from "../../base/shell-word.js";
 import { MAX_LIMIT } from "../../client/search/search-request.js";
 import { GROUP } from "../options/option-groups.js";
 import { addInputOptions, type QueryFlags } from "../options/query-options.js";
 import { oneOf, wholeNumber } from "../options/value-parsers.js";
 import { printNotes } from "../output/result-notes.js";
-import { shellWord } from "../shell-word.js";
 import { RECORD_OUTPUTS, type RecordOutput } from "./record-printer.js";
 
 export interface SearchFlags extends Omit<QueryFlags, "output"> {

@@ -4,9 +4,9 @@ import { basename } from "node:path";
 import { type Clock, clockOf, countText, percentText } from "../../analysis/why/summary.js";
 import type { WhyResult } from "../../analysis/why/why-model.js";
 import { displayWidth, fitWidth, safeText } from "../../base/safe-text.js";
+import { shellWord } from "../../base/shell-word.js";
 import { asciiText, type Paint, painter, type TerminalOptions } from "../../report/terminal/terminal-style.js";
 import { bar, leftAligned, sparkline } from "../../report/terminal/terminal-text.js";
-import { shellWord } from "../shell-word.js";
 
 export interface WhyTextOptions extends TerminalOptions {
   readonly timeZone: string | undefined;

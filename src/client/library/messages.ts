@@ -10,6 +10,8 @@ import type {
   TailGap,
   TailOptions,
   Value,
+  WhyAnswer,
+  WhyOptions,
 } from "./types.js";
 
 export type QueryMessage = {
@@ -30,8 +32,10 @@ export type TailMessage = {
   readonly options: Omit<TailOptions, "signal" | "onStart">;
 };
 
-/** The query, search or tail comes first, followed by `more` for each block of rows. */
-export type Request = QueryMessage | SearchMessage | TailMessage | "more";
+export type WhyMessage = { readonly kind: "why"; readonly options: Omit<WhyOptions, "signal"> };
+
+/** The command comes first, followed by `more` for each block of rows. */
+export type Request = QueryMessage | SearchMessage | TailMessage | WhyMessage | "more";
 
 export type Reply =
   | { readonly kind: "columns"; readonly columns: readonly Column[] }
@@ -39,6 +43,7 @@ export type Reply =
   | { readonly kind: "end"; readonly summary: Summary }
   | { readonly kind: "records"; readonly records: readonly LogRecord[] }
   | { readonly kind: "search-end"; readonly summary: SearchSummary }
+  | { readonly kind: "why-end"; readonly answer: WhyAnswer }
   | { readonly kind: "tail-start" }
   | { readonly kind: "gap"; readonly gap: TailGap }
   | { readonly kind: "failed"; readonly code: string; readonly exitCode: number; readonly message: string };

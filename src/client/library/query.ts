@@ -21,7 +21,10 @@ export type {
   TailGap,
   TailOptions,
   Value,
+  WhyAnswer,
+  WhyOptions,
 } from "./types.js";
+export { why } from "./why.js";
 
 /** Queries log files or a cluster. If the query fails, reading the result throws a {@link LogmrError}. */
 export function query(sql: string, options: QueryOptions = {}): Answer {

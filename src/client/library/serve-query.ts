@@ -14,8 +14,8 @@ import { parseCursor } from "../search/cursor.js";
 import { searchLogs } from "../search/search-logs.js";
 import { MAX_CONTEXT, MAX_LIMIT } from "../search/search-request.js";
 import { timesOf, zoneNameOf } from "../time-range.js";
-import type { QueryMessage, Reply, Request, SearchMessage, TailMessage } from "./messages.js";
-import type { SearchSummary, Summary, Value } from "./types.js";
+import type { QueryMessage, Reply, Request, SearchMessage, TailMessage, WhyMessage } from "./messages.js";
+import type { SearchSummary, Summary, Value, WhyAnswer } from "./types.js";
 
 /** A block is sent when it reaches either limit. */
 const BLOCK_ROWS = 1_000;
@@ -54,6 +54,7 @@ export async function serveQuery(): Promise<void> {
   let last: Reply;
   try {
     if (message.kind === "tail") last = await runTail(message);
+    else if (message.kind === "why") last = { kind: "why-end", answer: await runWhy(message) };
     else if (message.kind === "search") last = { kind: "search-end", summary: await runSearch(message) };
     else last = { kind: "end", summary: await runQuery(message) };
   } catch (error) {
@@ -102,6 +103,18 @@ async function runTail({ text, options }: TailMessage): Promise<never> {
   throw new Error("the tail ended unexpectedly");
 }
 
+async function runWhy({ options }: WhyMessage): Promise<WhyAnswer> {
+  const names = [...COMMON_OPTIONS, "search", "slow", "from", "to", "baseline", "seek"];
+  const { settings, times } = settingsOf(options, names);
+  const { slow, baseline, seek: seeks, from, to, tz } = options;
+  if (![undefined, "same-time", "before"].includes(baseline)) throw usage('baseline must be "same-time" or "before"');
+  const { whyJson, whyLogs, windowOf } = await import("../why-logs.js");
+  const window = windowOf({ from: asText(from), to: asText(to), tz }, "");
+  const search = options.search === undefined ? undefined : parseSearch(options.search);
+  const analyzed = await whyLogs(settings, { ...times, search, slow, window, baseline, seeks });
+  return { ...whyJson(analyzed), notes: analyzed.notes };
+}
+
 function checkCounts({ limit, before, after }: SearchMessage["options"]): void {
   checkInteger("limit", limit, 0, MAX_LIMIT);
   checkInteger("before", before, 0, MAX_CONTEXT);
@@ -122,11 +135,13 @@ function settingsOf(
   useCountriesOf(options.countries);
   const { files = [], node, allowIncomplete, since, until, tz } = options;
   const format = requestInZone(options.format, zoneNameOf(options.logTz, "logTz"));
-  const asText = (time: string | Date | undefined) => (time instanceof Date ? time.toISOString() : time);
   const times = timesOf({ since: asText(since), until: asText(until), tz }, undefined, "");
   const settings = { inputs: [files].flat(), node, format, allowIncomplete, ...sizesOf(options) };
   return { settings: { ...settings, cancelsOnInterrupt: true }, times };
 }
+
+const asText = (time: string | Date | undefined): string | undefined =>
+  time instanceof Date ? time.toISOString() : time;
 
 const usage = (problem: string): CommandError => new CommandError(EXIT.usage, problem);
 

@@ -1,5 +1,7 @@
 /** The public types of the library. */
 
+import type { WhyResult } from "../../analysis/why/why-model.js";
+
 export interface QueryOptions {
   /**
    * Files, globs and directories relative to the working directory, or cluster sources such as `web:access.log`. Not
@@ -139,3 +141,18 @@ export interface TailGap {
   readonly file: string | null;
   readonly message: string;
 }
+
+export interface WhyOptions extends Omit<SearchOptions, "limit" | "cursor" | "before" | "after"> {
+  /** Selects the records to explain, in the syntax of `logmr search`. The default is errors. */
+  readonly search?: string;
+  /** Explains slow requests. A string names the field with their duration. */
+  readonly slow?: boolean | string;
+  /** Compares the matches from this time on, instead of finding the onset. */
+  readonly from?: string | Date;
+  /** Compares only the matches before this time. Requires `from`. */
+  readonly to?: string | Date;
+  /** What the matches are compared with. By default, this is chosen for each value. */
+  readonly baseline?: "same-time" | "before";
+}
+
+export interface WhyAnswer extends WhyResult, Pick<SearchSummary, "missing" | "missingNodes" | "notes"> {}

@@ -3,7 +3,7 @@
 import { type LogRecord, searchPredicate } from "../../engine/front/search.js";
 import { CommandError, EXIT, exitCodeOf } from "../exit-codes.js";
 import { openClient } from "../open-client.js";
-import type { ClientOptions, Snapshot } from "../query-client.js";
+import type { ClientOptions, Snapshot, TimeRange } from "../query-client.js";
 import { allSelection, streamAllMatches } from "./all-matches.js";
 import { withContext } from "./context.js";
 import { cursorOf } from "./cursor.js";
@@ -46,11 +46,11 @@ export async function searchLogs(
 ): Promise<SearchSummary> {
   // Mistakes in the search are reported before any input is opened.
   searchPredicate(request.search);
-  return await withSearchSnapshot(options, "search", (snapshot) => searchSnapshot(snapshot, request, events));
+  return await withReachableLogs(options, "search", (snapshot) => searchSnapshot(snapshot, request, events));
 }
 
-/** Freezes the inputs that are available, without waiting for missing nodes. */
-export async function withSearchSnapshot<Output>(
+/** Calls `use` with a snapshot whose queries skip unavailable input. `title` labels a cluster's jobs. */
+export async function withReachableLogs<Output>(
   options: ClientOptions,
   title: string,
   use: (snapshot: Snapshot) => Promise<Output>,
@@ -87,11 +87,16 @@ async function openSearchClient(options: ClientOptions): ReturnType<typeof openC
   return await openClient({ waitMs: 0, ...options, ...all, allowIncomplete: true });
 }
 
-async function searchSnapshot(snapshot: Snapshot, given: SearchRequest, events: SearchEvents): Promise<SearchSummary> {
-  if (hasRange(given) && snapshot.bytes > 0 && !snapshot.fields.has("_time")) {
+/** Throws a {@link CommandError} if there is a time range, but no log has timestamps. */
+export function checkTimestamps(snapshot: Snapshot, range: TimeRange): void {
+  if (hasRange(range) && snapshot.bytes > 0 && !snapshot.fields.has("_time")) {
     const advice = "omit it, or define the timestamp with --format 're:(?<time>…)'";
     throw new CommandError(EXIT.usage, `a time range needs timestamps, but these logs have none; ${advice}`);
   }
+}
+
+async function searchSnapshot(snapshot: Snapshot, given: SearchRequest, events: SearchEvents): Promise<SearchSummary> {
+  checkTimestamps(snapshot, given);
   const { limit, before = 0, after = 0, cursor, sinceMs } = given;
   // Standard input is copied to a file, whose name differs in every run.
   const file = snapshot.paths.find((path) => snapshot.nameOfFile(path) === cursor?.file);

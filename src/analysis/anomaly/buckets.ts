@@ -1,0 +1,69 @@
+/** Divides the time range of a log into the buckets of a series. */
+
+import type { ResultTable, Value } from "../../job/result.js";
+import type { Spread } from "./baseline.js";
+
+/** The times of the first and last record, in milliseconds since 1970 UTC. */
+export interface LogSpan {
+  readonly firstMs: number;
+  readonly lastMs: number;
+}
+
+export interface Buckets {
+  readonly startMs: number;
+  readonly stepMs: number;
+  readonly count: number;
+  /** SQL for the start of a record's bucket. */
+  readonly sql: string;
+  /** Excludes records that are too old to learn from. Undefined if there are none. */
+  readonly condition: string | undefined;
+}
+
+const MINUTE_MS = 60_000;
+const DAY_MS = 86_400_000;
+/** Four weeks give the weekly cycle of the fifth. */
+const MAX_HISTORY_MS = 35 * DAY_MS;
+/** The bucket size for logs up to each length. All sizes divide a day. */
+const STEPS = [
+  { upToMs: 20 * MINUTE_MS, stepMs: 10_000 },
+  { upToMs: 3 * DAY_MS, stepMs: MINUTE_MS },
+  { upToMs: 15 * DAY_MS, stepMs: 5 * MINUTE_MS },
+] as const;
+
+export function bucketsOf({ firstMs, lastMs }: LogSpan): Buckets {
+  const stepMs = STEPS.find(({ upToMs }) => lastMs - firstMs <= upToMs)?.stepMs ?? 15 * MINUTE_MS;
+  const oldestMs = Math.floor((lastMs - MAX_HISTORY_MS) / DAY_MS) * DAY_MS;
+  const startMs = Math.floor(Math.max(firstMs, oldestMs) / stepMs) * stepMs;
+  return {
+    startMs,
+    stepMs,
+    count: Math.floor((lastMs - startMs) / stepMs) + 1,
+    sql: `time_bucket('${stepMs / 1000} seconds', _time)`,
+    condition: firstMs < oldestMs ? `_time >= '${new Date(oldestMs).toISOString()}'` : undefined,
+  };
+}
+
+/** Converts a timestamp in a result to milliseconds. */
+export const millisecondsOf = (time: Value | undefined): number => Math.floor(Number(time) / 1000);
+
+/** Returns a column of a result with one value per bucket, and 0 for NULL. The first column is {@link Buckets.sql}. */
+export function columnOf({ rows }: ResultTable, column: number, { startMs, stepMs, count }: Buckets): number[] {
+  const values = new Array<number>(count).fill(0);
+  for (const row of rows) {
+    const index = (millisecondsOf(row[0]) - startMs) / stepMs;
+    if (row[0] !== null && index >= 0 && index < count) values[index] = Number(row[column] ?? 0);
+  }
+  return values;
+}
+
+/** Returns a WHERE clause, or nothing. Each condition has its own lines, because it may end in a comment. */
+export function whereClause(...conditions: readonly (string | undefined)[]): string {
+  const given = conditions.flatMap((condition) => (condition === undefined ? [] : `(\n${condition}\n)`));
+  return given.length === 0 ? "" : `WHERE ${given.join(" AND ")}`;
+}
+
+/** Converts counts per bucket. */
+export function perMinute({ low, typical, high }: Spread, stepMs: number): Spread {
+  const factor = MINUTE_MS / stepMs;
+  return { low: low * factor, typical: typical * factor, high: high * factor };
+}

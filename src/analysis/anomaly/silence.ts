@@ -1,0 +1,171 @@
+/** Finds the machines and logs that stopped logging while others continued. */
+
+import { dirname } from "node:path";
+import { unrotatedPath } from "../../base/rotated-names.js";
+import { sqlString } from "../../engine/front/search.js";
+import type { ResultTable } from "../../job/result.js";
+import type { RunQuery } from "../run-query.js";
+import type { Spread } from "./baseline.js";
+import { type Buckets, bucketsOf, columnOf, type LogSpan, millisecondsOf, perMinute, whereClause } from "./buckets.js";
+import { findAnomalies } from "./detector.js";
+
+export interface SilenceScope extends LogSpan {
+  /** A SQL condition that limits the records. */
+  readonly where?: string | undefined;
+  readonly hasNodes: boolean;
+  /** SQL for the machine that wrote a record, if the log names it. */
+  readonly host?: string | undefined;
+}
+
+export interface SilentOrigin {
+  /** A `file` includes its rotated files, and is named as it was before rotation. */
+  readonly field: "node" | "host" | "directory" | "file";
+  readonly value: string;
+  /** The time of its last record. */
+  readonly lastMs: number;
+  /** Its fraction of all records. */
+  readonly share: number;
+  /** Records per minute. */
+  readonly expected: Spread;
+}
+
+/** The records of one host in one file. */
+interface Part extends LogSpan {
+  readonly file: string;
+  readonly node: string | null;
+  readonly host: string | null;
+  readonly records: number;
+}
+
+interface Origin extends LogSpan, Pick<SilentOrigin, "field" | "value"> {
+  readonly parts: readonly Part[];
+  readonly records: number;
+}
+
+const MINUTE_MS = 60_000;
+/** Buffered writers and copies of files can lag by this much. */
+const MIN_SILENCE_MS = 2 * MINUTE_MS;
+/** Buckets are widened until they usually have this many records, so that an empty one is significant. */
+const MIN_RECORDS = 20;
+/** An origin that starts within this time of another's end has replaced it, as a new pod does. */
+const HANDOVER_MS = 5 * MINUTE_MS;
+/** With more files and hosts than this, nothing is reported. */
+const MAX_PARTS = 50_000;
+const MAX_SUSPECTS = 12;
+
+/** Returns the query whose result {@link findSilence} starts from, for callers that add it to a scan of their own. */
+export function originsQuery({ where, hasNodes, host }: SilenceScope): string {
+  const keys = ["_file", hasNodes ? "_node" : "''", host === undefined ? "''" : `CAST(${host} AS text)`];
+  const columns = `${keys.join(", ")}, count(_time), min(_time), max(_time)`;
+  return `SELECT ${columns} FROM logs ${whereClause(where)} GROUP BY 1, 2, 3 LIMIT ${MAX_PARTS + 1}`;
+}
+
+/**
+ * Returns the origins that are silent at the end of the logs, machines first. Scans again only if an origin ended early.
+ * `origins` is the result of {@link originsQuery}. Rethrows errors of `run`.
+ */
+export async function findSilence(
+  run: RunQuery,
+  scope: SilenceScope,
+  origins?: ResultTable,
+): Promise<readonly SilentOrigin[]> {
+  const parts = partsOf(origins ?? (await run({ sql: originsQuery(scope) })).table);
+  const suspects = suspectsOf(parts, scope).slice(0, MAX_SUSPECTS);
+  if (suspects.length === 0) return [];
+  const buckets = bucketsOf(scope);
+  const counts = suspects.map((origin) => `count_if(${conditionOf(origin, scope)})`).join(", ");
+  const where = whereClause(scope.where, buckets.condition);
+  const { table } = await run({ sql: `SELECT ${buckets.sql}, ${counts} FROM logs ${where} GROUP BY 1` });
+  const reported = new Set<Part>();
+  return suspects.flatMap((origin, index) => {
+    if (origin.parts.every((part) => reported.has(part))) return [];
+    const expected = expectedRate(origin, columnOf(table, index + 1, buckets), buckets);
+    if (expected === undefined) return [];
+    for (const part of origin.parts) reported.add(part);
+    const { field, value, lastMs, records } = origin;
+    return { field, value, lastMs, share: records / recordsIn(parts), expected };
+  });
+}
+
+const recordsIn = (parts: readonly Part[]): number => parts.reduce((sum, { records }) => sum + records, 0);
+
+function partsOf({ rows }: ResultTable): readonly Part[] {
+  if (rows.length > MAX_PARTS) return [];
+  return rows
+    .map(([file, node, host, records, first, last]) => ({
+      file: String(file),
+      node: node ? String(node) : null,
+      host: host ? String(host) : null,
+      records: Number(records),
+      firstMs: millisecondsOf(first),
+      lastMs: millisecondsOf(last),
+    }))
+    .filter(({ records }) => records > 0);
+}
+
+/** The kinds of origin, broadest first. */
+const ORIGINS: readonly (readonly [SilentOrigin["field"], (part: Part) => string | null])[] = [
+  ["node", ({ node }) => node],
+  ["host", ({ host }) => host],
+  ["directory", ({ node, file }) => (node === null ? dirname(file) : null)],
+  ["file", ({ node, file }) => (node === null ? unrotatedPath(file) : `${unrotatedPath(file)} on ${node}`)],
+];
+
+/** Returns the origins that ended early and were not replaced. */
+function suspectsOf(parts: readonly Part[], logs: LogSpan): readonly Origin[] {
+  return ORIGINS.flatMap(([field, nameOf]) => {
+    const origins = originsOf(parts, field, nameOf);
+    const starts = origins.map(({ firstMs }) => firstMs).filter((firstMs) => firstMs > logs.firstMs + HANDOVER_MS);
+    return origins
+      .filter(({ firstMs, lastMs, records }) => {
+        const [activeMs, silentMs] = [lastMs - firstMs, logs.lastMs - lastMs];
+        // An origin that has been silent for longer than it was active is history, not an incident.
+        return silentMs >= MIN_SILENCE_MS && silentMs <= activeMs && (records * silentMs) / activeMs >= MIN_RECORDS;
+      })
+      .filter(({ lastMs }) => !starts.some((startMs) => Math.abs(startMs - lastMs) <= HANDOVER_MS))
+      .sort((one, other) => other.records - one.records || (one.value < other.value ? -1 : 1));
+  });
+}
+
+function originsOf(parts: readonly Part[], field: Origin["field"], nameOf: (part: Part) => string | null): Origin[] {
+  const groups = new Map<string, Part[]>();
+  for (const part of parts) {
+    const name = nameOf(part);
+    if (name === null) continue;
+    const group = groups.get(name) ?? [];
+    groups.set(name, group);
+    group.push(part);
+  }
+  return Array.from(groups, ([value, group]) => ({
+    field,
+    value,
+    parts: group,
+    records: recordsIn(group),
+    firstMs: group.reduce((first, part) => Math.min(first, part.firstMs), Number.POSITIVE_INFINITY),
+    lastMs: group.reduce((last, part) => Math.max(last, part.lastMs), Number.NEGATIVE_INFINITY),
+  }));
+}
+
+function conditionOf({ field, value, parts }: Origin, { host }: SilenceScope): string {
+  if (field === "node") return `_node = ${sqlString(value)}`;
+  if (field === "host") return `CAST(${host} AS text) = ${sqlString(value)}`;
+  const node = parts[0]?.node ?? null;
+  const files = `_file IN (${[...new Set(parts.map(({ file }) => sqlString(file)))].join(", ")})`;
+  return node === null ? files : `${files} AND _node = ${sqlString(node)}`;
+}
+
+/** Returns the rate that the origin's own past predicts, or undefined if its past explains the silence. */
+function expectedRate(origin: Origin, counts: readonly number[], { startMs, stepMs }: Buckets): Spread | undefined {
+  const indexOf = (timeMs: number): number => Math.max(0, Math.floor((timeMs - startMs) / stepMs));
+  const [first, silent] = [indexOf(origin.firstMs), indexOf(origin.lastMs) + 1];
+  const width = Math.ceil((MIN_RECORDS * (origin.lastMs - origin.firstMs)) / origin.records / stepMs);
+  // One of the wider buckets starts with the silence. A partial bucket at either end is left out.
+  const values: number[] = [];
+  const fromIndex = Math.floor((silent - first) / width);
+  for (let start = silent - fromIndex * width; start + width < counts.length; start += width) {
+    values.push(counts.slice(start, start + width).reduce((sum, count) => sum + count, 0));
+  }
+  const series = { startMs: 0, stepMs: width * stepMs, values, kind: "count" } as const;
+  const drop = findAnomalies(series, { fromIndex }).find(({ direction }) => direction === "down");
+  return drop && perMinute(drop.expected, series.stepMs);
+}
