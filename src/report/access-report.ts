@@ -4,6 +4,7 @@
  * executes them.
  */
 
+import type { WhyRequest, WhyResult } from "../analysis/why/why-model.js";
 import { assert } from "../base/assert.js";
 import type { ResultTable } from "../job/result.js";
 import { type AnswerRow, rowsOf } from "./answer-rows.js";
@@ -32,6 +33,10 @@ export interface ReportOptions extends QueryParameters {
   readonly areExamplesBare?: boolean;
   /** Returns the display name of a file. Defaults to its path. */
   readonly nameOfFile?: (path: string) => string;
+  /** Runs `why` for an anomaly. Without it, findings name no cause. */
+  readonly explain?: ((request: WhyRequest) => Promise<WhyResult>) | undefined;
+  /** SQL for a message log's duration field, in milliseconds. */
+  readonly duration?: string | undefined;
 }
 
 /** Collects the report without its verdict, and runs additional queries in the same scan. */

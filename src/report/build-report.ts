@@ -1,7 +1,10 @@
 /** Chooses the report that suits the logs, requests or messages, and runs its queries over a snapshot. */
 
+import type { RunQuery } from "../analysis/run-query.js";
+import { durationsOf } from "../analysis/why/fields.js";
+import type { WhyRequest, WhyResult } from "../analysis/why/why-model.js";
 import { offsetOfLog } from "../client/log-zone.js";
-import type { BufferedQuery, QueryResult, Snapshot, TimeRange } from "../client/query-client.js";
+import type { BufferedQuery, ClientOptions, QueryResult, Snapshot, TimeRange } from "../client/query-client.js";
 import { isAccessLog, mayHaveOtherRecords } from "../planner/access-logs.js";
 import type { QueryRunner, ReportOptions } from "./access-report.js";
 import { collectPage } from "./collect-page.js";
@@ -16,7 +19,7 @@ import type { Report } from "./report-texts.js";
 
 /** Above this size, visitors are estimated, because counting them exactly takes too much memory. */
 const MAX_BYTES_FOR_EXACT_VISITORS = 1024 ** 3;
-/** Above this size, a live report omits the lines around its examples, which take a full scan to find. */
+/** Above this size, a live report omits causes and the lines around its examples, which take more scans. */
 const MAX_LIVE_BYTES_FOR_CONTEXT = 8 * 1024 * 1024;
 
 export interface ReportRequest extends Pick<ReportOptions, "top" | "where" | "isAnonymous"> {
@@ -25,8 +28,10 @@ export interface ReportRequest extends Pick<ReportOptions, "top" | "where" | "is
   readonly times: TimeRange;
   readonly isLive: boolean;
   readonly panels: readonly PanelQuery[] | undefined;
-  /** The arguments for the commands that a page shows. */
-  readonly command: Pick<Cube, "arguments" | "range">;
+  /** The arguments for the commands that a page shows. `inputs` omits the flags that only `logmr query` accepts. */
+  readonly command: Pick<Cube, "arguments" | "range"> & { readonly inputs: string };
+  /** Reads the same inputs with the logs that an access report skips. The cause of an anomaly is often in those. */
+  readonly allLogs?: ClientOptions | undefined;
   /** Receives the result of the first scan, whose notes apply to the whole report. */
   onFirstResult(result: QueryResult): void;
 }
@@ -55,12 +60,24 @@ export async function buildReport(snapshot: Snapshot, request: ReportRequest): P
   const where = isMixed ? requests : request.where;
   const { timeZone, ...range } = request.times;
   const usesLogZone = timeZone === undefined && kind !== "data" && fields.has("_time");
+  const isCostly = request.isLive && bytes >= MAX_LIVE_BYTES_FOR_CONTEXT;
   const options: ReportOptions = {
     ...{ fields, top, where, isAnonymous },
     files: snapshot.names,
     nameOfFile: snapshot.nameOfFile,
     timeZone: usesLogZone ? await offsetOfLog(snapshot.peek) : timeZone,
-    areExamplesBare: request.isLive && bytes >= MAX_LIVE_BYTES_FOR_CONTEXT,
+    areExamplesBare: isCostly,
+    // A cause may be a personal name or an address.
+    explain:
+      isAnonymous || isCostly
+        ? undefined
+        : (why) =>
+            explain(
+              snapshot,
+              { ...why, sinceMs: Math.max(why.sinceMs ?? 0, range.sinceMs ?? 0) },
+              isAccess ? request.allLogs : undefined,
+            ),
+    duration: isAccess ? undefined : await durationOf(request.isLive ? snapshot.peek : snapshot.query),
     areVisitorsEstimated: bytes > MAX_BYTES_FOR_EXACT_VISITORS,
   };
   const run = runnerOf(
@@ -75,10 +92,31 @@ export async function buildReport(snapshot: Snapshot, request: ReportRequest): P
     if (kind === "page") built = await collectPage(run, options, request.command, sample);
     else built = { report: await collectReport(run, options, sample) };
   } else {
-    built = kind === "page" ? await collectLogPage(run, options) : { report: await collectLogReport(run, options) };
+    built =
+      kind === "page"
+        ? await collectLogPage(run, options, request.command)
+        : { report: await collectLogReport(run, options) };
   }
   if (request.panels === undefined) return built;
   return { ...built, report: { ...built.report, ownPanels: await runPanels(run, request.panels) } };
+}
+
+async function explain(snapshot: Snapshot, why: WhyRequest, allLogs: ClientOptions | undefined): Promise<WhyResult> {
+  const [{ analyzeLogs, analyzeSnapshot }, { explainWhy }] = await Promise.all([
+    import("../client/analyze-logs.js"),
+    import("../analysis/why/explain-why.js"),
+  ]);
+  const analysis = (run: RunQuery): Promise<WhyResult> => explainWhy(run, why);
+  const analyzed = allLogs
+    ? analyzeLogs(allLogs, { title: "report" }, analysis)
+    : analyzeSnapshot(snapshot, {}, analysis);
+  return (await analyzed).value;
+}
+
+/** Returns SQL for the numeric field that most likely holds a duration, in milliseconds. */
+async function durationOf(query: BufferedQuery): Promise<string | undefined> {
+  const { columns } = (await query({ sql: "SELECT * FROM logs LIMIT 0" })).table;
+  return durationsOf(columns.filter(({ type }) => type !== "string"))[0]?.sql;
 }
 
 function runnerOf(query: BufferedQuery, range: TimeRange, onFirst?: (result: QueryResult) => void): QueryRunner {

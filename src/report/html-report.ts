@@ -126,18 +126,20 @@ const dataAndScript = (id: string, data: string, script: string): string =>
   `<script type="text/plain" id="${id}">${data}</script>\n<script type="module">${script}</script>`;
 
 function verdict({ tone, headline, findings, missing, compared, changes }: Verdict): string {
-  const list = (items: readonly string[]): string =>
-    items.length === 0 ? "" : `<ul>\n${items.map((item) => `<li>${item}</li>\n`).join("")}</ul>\n`;
-  const found = findings.map(({ subject, text }) => `<strong>${escaped(shortName(subject))}</strong> ${escaped(text)}`);
+  const list = (items: readonly string[]): string => (items.length === 0 ? "" : `<ul>\n${items.join("\n")}\n</ul>\n`);
+  const found = findings.map(({ tone: own, subject, text, time }) => {
+    const period = time === undefined ? "" : ` data-time="${time.join(" ")}"`;
+    return `<li class="${own}"${period}><strong>${escaped(shortName(subject))}</strong> ${escaped(text)}</li>`;
+  });
   const moved = changes.map(({ what, name, before, now }) => {
     const counts = `${formatCount(before)} \u2192 ${formatCount(now)}`;
-    return `<strong>${escaped(shortName(name))}</strong> <span>${what}</span> ${counts}`;
+    return `<li><strong>${escaped(shortName(name))}</strong> <span>${what}</span> ${counts}</li>`;
   });
   const title = compared === null ? "" : ` <small>${compared}</small>`;
   return `<div class="hero ${tone}">
 <div>
 <h2 class="verdict">${headline}</h2>
-${list([...found, ...missing.map(({ text }) => escaped(text))])}</div>
+${list([...found, ...missing.map(({ text }) => `<li>${escaped(text)}</li>`)])}</div>
 <div class="moved">
 <h2>What changed${title}</h2>
 ${changes.length === 0 ? `<p>${noChangesText(compared)}</p>\n` : list(moved)}</div>

@@ -26,6 +26,11 @@ header p + p { color: var(--muted); font-weight: normal; }
 .hero ul { margin: 0; padding: 0; list-style: none; overflow-wrap: anywhere; }
 .verdict + ul { margin: 16px 0 0 23px; }
 .hero li { padding: 3px 0; }
+.verdict + ul li::before { content: "? "; color: var(--warn); }
+.verdict + ul .warn::before { content: "\\25c6  "; }
+.verdict + ul .bad::before { content: "\\25a0  "; color: var(--bad); }
+.hero button { margin-left: 8px; padding: 0; border: 0; background: none; color: inherit; font: inherit; text-decoration: underline; cursor: pointer; }
+.commands code { display: block; margin: 2px 0 8px; padding: 6px 8px; border-radius: 6px; background: var(--sunk); overflow-wrap: anywhere; user-select: all; }
 .hero p { margin: 8px 0; color: var(--muted); }
 .moved { font-size: 12.5px; }
 .moved h2 { margin: 0; padding-bottom: 6px; border-bottom: 1px solid var(--strong); font-size: 12.5px; }
@@ -45,11 +50,15 @@ dd { margin: 0; font-size: 18px; white-space: nowrap; font-weight: 560; letter-s
 #levels, #requests, .panels > :only-child { column-span: all; }
 section { margin: 0 0 16px; padding: 12px 16px; break-inside: avoid; }
 section h2 { margin: 0 0 8px; font-size: 14px; }
-figure { margin: 0 0 8px; }
-svg { display: block; width: 100%; height: 140px; border-bottom: 1px solid var(--strong); }
-rect { fill: var(--accent); }
-rect.errors { fill: var(--bad-fill); }
-figcaption { display: flex; justify-content: space-between; padding-top: 4px; color: var(--muted); font-size: 11.5px; }
+figure { position: relative; margin: 0 0 8px; color: var(--muted); font-size: 11.5px; }
+svg { display: block; width: 100%; fill: var(--accent); }
+figure path { stroke: var(--strong); vector-effect: non-scaling-stroke; }
+rect.errors, .failure .trend svg { fill: var(--bad-fill); }
+rect.warnings, .warning .trend svg { fill: var(--warn-fill); }
+.lane { position: absolute; pointer-events: none; }
+figcaption { display: flex; }
+figcaption span { min-width: 0; padding: 4px 0 0 4px; border-left: 1px solid var(--strong); }
+.trend svg { width: 96px; height: 16px; border-bottom: 1px solid var(--line); }
 table { width: 100%; border-collapse: collapse; }
 thead { color: var(--muted); font-size: 11.5px; }
 th, td { padding: 4px 8px; text-align: right; font-weight: normal; white-space: nowrap; font-variant-numeric: tabular-nums; }
@@ -81,7 +90,7 @@ mark { background: none; color: var(--text); font-weight: bold; }
 .filters [hidden] { display: none; }
 .filters ~ .panels #levels svg { cursor: crosshair; touch-action: pan-y; }
 @media (max-width: 900px) { .hero { grid-template-columns: minmax(0, 1fr); } .panels { columns: 1; } }
-@media (max-width: 640px) { main { padding: 0 12px 24px; } .graph { display: none; } .filters input { margin: 0; }
+@media (max-width: 640px) { main { padding: 0 12px 24px; } .graph, .trend { display: none; } .filters input { margin: 0; }
   th, td { padding: 4px; } #new-messages td:nth-child(4) { white-space: normal; } }
-@media print { .filters { display: none; } body { background: none; } i, b, rect { print-color-adjust: exact; } }
+@media print { .filters, .hero button { display: none; } body { background: none; } i, b, rect { print-color-adjust: exact; } }
 `;

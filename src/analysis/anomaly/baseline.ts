@@ -58,10 +58,15 @@ export class Baseline {
 
   /** Adds a value that counts as normal. */
   learn(value: number): void {
-    if (this.size > 0) this.#residuals.push(Math.abs(value - this.#recentLevel));
+    if (this.size > 0) this.learnNoise(value);
     this.#normal.push(value);
     this.#recentLevel = median(this.#normal.slice(-RECENT_BUCKETS));
-    if (this.size > NOISE_INTERVAL && this.size % NOISE_INTERVAL !== 0) return;
+  }
+
+  /** Counts a value as noise around the recent level, without moving that level. */
+  learnNoise(value: number): void {
+    const count = this.#residuals.push(Math.abs(value - this.#recentLevel));
+    if (count > NOISE_INTERVAL && count % NOISE_INTERVAL !== 0) return;
     const residuals = sorted(this.#residuals.slice(-NOISE_BUCKETS));
     // The median alone is zero for sparse series, and ignores heavy tails.
     this.#noise = Math.max(...NORMAL_QUANTILES.map(([rank, normal]) => quantile(residuals, rank) / normal));

@@ -56,6 +56,15 @@ export function columnOf({ rows }: ResultTable, column: number, { startMs, stepM
   return values;
 }
 
+/** Adds up every `width` counts, such that one of the sums starts at the index `boundary`. Omits partial sums. */
+export function widened(counts: readonly number[], width: number, boundary: number): number[] {
+  const sums: number[] = [];
+  for (let start = boundary % width; start + width <= counts.length; start += width) {
+    sums.push(counts.slice(start, start + width).reduce((sum, count) => sum + count, 0));
+  }
+  return sums;
+}
+
 /** Returns a WHERE clause, or nothing. Each condition has its own lines, because it may end in a comment. */
 export function whereClause(...conditions: readonly (string | undefined)[]): string {
   const given = conditions.flatMap((condition) => (condition === undefined ? [] : `(\n${condition}\n)`));

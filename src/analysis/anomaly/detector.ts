@@ -54,7 +54,7 @@ const SCALES = {
 } as const satisfies Record<string, Scale>;
 
 /** Fewer known buckets do not show what is normal. */
-const MIN_HISTORY = 12;
+export const MIN_HISTORY = 12;
 /** The normal range extends this many standard deviations beyond the forecasts. */
 const RANGE_SIGMAS = 2.5;
 /** A run is reported once its distances from the range add up to this many standard deviations. */
@@ -74,7 +74,7 @@ export const canJudge = ({ values }: Series, index: number): boolean =>
 /** Returns the deviations that last until the bucket `fromIndex` or later, oldest first. */
 export function findAnomalies(series: Series, { fromIndex = 0 }: { fromIndex?: number } = {}): readonly Deviation[] {
   const lastKnown = series.values.findLastIndex((value) => value !== null);
-  return runsOf(series).flatMap(({ outliers, detected }) => {
+  return replay(series).runs.flatMap(({ outliers, detected }) => {
     const [first, last] = [outliers[0], outliers.at(-1)];
     if (detected === undefined || first === undefined || last === undefined || last.index < fromIndex) return [];
     const timeOf = (index: number): number => series.startMs + index * series.stepMs;
@@ -94,6 +94,12 @@ export function findAnomalies(series: Series, { fromIndex = 0 }: { fromIndex?: n
       ongoing: last.index === lastKnown,
     };
   });
+}
+
+/** Returns the normal range of the bucket that follows the series. */
+export function nextRange(series: Series): Spread {
+  const { low, high, above } = rangeAt(series.values.length, replay(series).baseline, SCALES[series.kind]);
+  return { low, high, typical: SCALES[series.kind].inverse(above.typical) };
 }
 
 /** A bucket outside its range. */
@@ -120,7 +126,7 @@ interface Run {
 const sumOf = (outliers: readonly Outlier[], measure: (outlier: Outlier) => number): number =>
   outliers.reduce((sum, outlier) => sum + measure(outlier), 0);
 
-function runsOf({ values, stepMs, kind }: Series): readonly Run[] {
+function replay({ values, stepMs, kind }: Series): { readonly runs: readonly Run[]; readonly baseline: Baseline } {
   const scale: Scale = SCALES[kind];
   const scaled = values.map((value) => (value === null ? null : scale.forward(value)));
   const baseline = new Baseline(scaled, stepMs);
@@ -132,9 +138,10 @@ function runsOf({ values, stepMs, kind }: Series): readonly Run[] {
     const run = outlier && extendRuns(runs, outlier, calm >= CALM_BUCKETS);
     calm = outlier === undefined ? calm + 1 : 0;
     // An incident must not become its own baseline.
-    if (run?.detected === undefined || run.outliers.length > MAX_RUN_BUCKETS) baseline.learn(scale.forward(value));
+    if (run === undefined || run.outliers.length > MAX_RUN_BUCKETS) baseline.learn(scale.forward(value));
+    else if (run.detected === undefined) baseline.learnNoise(scale.forward(value));
   }
-  return runs;
+  return { runs, baseline };
 }
 
 /** Adds an outlier to the last run or to a new one, and returns that run. */
@@ -159,23 +166,29 @@ function isSignificant(run: Run, earlier: readonly Run[]): boolean {
   return run.total >= MIN_EXCESS && (exceedsBursts("total") || exceedsBursts("peak"));
 }
 
+/** `below` and `above` are the forecasts that determine the ends of the range. */
+interface Range extends Pick<Spread, "low" | "high"> {
+  readonly below: Forecast;
+  readonly above: Forecast;
+  readonly noise: number;
+}
+
+function rangeAt(index: number, baseline: Baseline, { inverse, minNoise, minRatio }: Scale): Range {
+  const forecasts = baseline.forecasts(index);
+  const noise = Math.max(baseline.noise, minNoise);
+  const below = forecasts.reduce((found, other) => (other.low < found.low ? other : found));
+  const above = forecasts.reduce((found, other) => (other.high > found.high ? other : found));
+  const low = Math.min(inverse(below.low - RANGE_SIGMAS * noise), inverse(below.typical) / minRatio);
+  const high = Math.max(inverse(above.high + RANGE_SIGMAS * noise), inverse(above.typical) * minRatio);
+  return { low, high, below, above, noise };
+}
+
 /** Returns undefined if the value is in its normal range. */
 function judge(index: number, value: number, baseline: Baseline, scale: Scale): Outlier | undefined {
-  const forecasts = baseline.forecasts(index);
-  const noise = Math.max(baseline.noise, scale.minNoise);
-  const lowest = forecasts.reduce((found: Forecast, other) => (other.low < found.low ? other : found));
-  const highest = forecasts.reduce((found: Forecast, other) => (other.high > found.high ? other : found));
-  const low = Math.min(
-    scale.inverse(lowest.low - RANGE_SIGMAS * noise),
-    scale.inverse(lowest.typical) / scale.minRatio,
-  );
-  const high = Math.max(
-    scale.inverse(highest.high + RANGE_SIGMAS * noise),
-    scale.inverse(highest.typical) * scale.minRatio,
-  );
+  const { low, high, below, above, noise } = rangeAt(index, baseline, scale);
   if (value >= low && value <= high) return undefined;
-  const [direction, bound, nearest] =
-    value > high ? (["up", high, highest] as const) : (["down", low, lowest] as const);
+  const [direction, bound, { typical, basis }] =
+    value > high ? (["up", high, above] as const) : (["down", low, below] as const);
   const excess = Math.abs(scale.forward(value) - scale.forward(bound)) / noise;
-  return { index, value, direction, excess, low, high, typical: scale.inverse(nearest.typical), basis: nearest.basis };
+  return { index, value, direction, excess, low, high, typical: scale.inverse(typical), basis };
 }

@@ -6,7 +6,16 @@ import { sqlString } from "../../engine/front/search.js";
 import type { ResultTable } from "../../job/result.js";
 import type { RunQuery } from "../run-query.js";
 import type { Spread } from "./baseline.js";
-import { type Buckets, bucketsOf, columnOf, type LogSpan, millisecondsOf, perMinute, whereClause } from "./buckets.js";
+import {
+  type Buckets,
+  bucketsOf,
+  columnOf,
+  type LogSpan,
+  millisecondsOf,
+  perMinute,
+  whereClause,
+  widened,
+} from "./buckets.js";
 import { findAnomalies } from "./detector.js";
 
 export interface SilenceScope extends LogSpan {
@@ -159,12 +168,9 @@ function expectedRate(origin: Origin, counts: readonly number[], { startMs, step
   const indexOf = (timeMs: number): number => Math.max(0, Math.floor((timeMs - startMs) / stepMs));
   const [first, silent] = [indexOf(origin.firstMs), indexOf(origin.lastMs) + 1];
   const width = Math.ceil((MIN_RECORDS * (origin.lastMs - origin.firstMs)) / origin.records / stepMs);
-  // One of the wider buckets starts with the silence. A partial bucket at either end is left out.
-  const values: number[] = [];
+  // The last bucket of the logs is incomplete.
+  const values = widened(counts.slice(first, -1), width, silent - first);
   const fromIndex = Math.floor((silent - first) / width);
-  for (let start = silent - fromIndex * width; start + width < counts.length; start += width) {
-    values.push(counts.slice(start, start + width).reduce((sum, count) => sum + count, 0));
-  }
   const series = { startMs: 0, stepMs: width * stepMs, values, kind: "count" } as const;
   const drop = findAnomalies(series, { fromIndex }).find(({ direction }) => direction === "down");
   return drop && perMinute(drop.expected, series.stepMs);

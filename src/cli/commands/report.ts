@@ -61,7 +61,7 @@ async function runReport(inputs: readonly string[], flags: ReportFlags): Promise
   }
   if (where !== undefined) checkCondition(where);
   const form = flags.output ?? (o === undefined ? undefined : reportFormatOfFile(o)) ?? "terminal";
-  const settings = { ...flags, form, panels: await readPanels(flags), quiet: flags.quiet || live };
+  const settings = { ...flags, inputs, form, panels: await readPanels(flags), quiet: flags.quiet || live };
   const client = await openClient({ ...clientOptionsOf(inputs, settings), accessLogsOnly: true });
   if (live) await (await import("../report/follow-report.js")).followReport(client, settings);
   const text = await reportText(client, settings);

@@ -1,15 +1,16 @@
 /** Builds a report and renders it in one of its output formats. */
 
+import { isDeepStrictEqual } from "node:util";
 import { nameList } from "../../base/name-list.js";
 import { EXIT } from "../../client/exit-codes.js";
 import { zoneOfLog } from "../../client/log-zone.js";
-import type { QueryClient } from "../../client/query-client.js";
+import type { QueryClient, Snapshot } from "../../client/query-client.js";
 import { timesOf } from "../../client/time-range.js";
 import { hintsOnConditions } from "../../engine/front/sql.js";
 import { buildReport, type PanelQuery } from "../../report/build-report.js";
 import { queryArguments } from "../../report/query-arguments.js";
 import type { Report } from "../../report/report-texts.js";
-import type { QueryFlags } from "../options/query-options.js";
+import { clientOptionsOf, type QueryFlags } from "../options/query-options.js";
 import { checkNotRead } from "../output/output-file.js";
 import { noteNetworks, noteSkipped, noteUnparsedLines, noteWarnings, printNotes } from "../output/result-notes.js";
 import { standardOutput } from "../output/standard-streams.js";
@@ -23,6 +24,8 @@ export interface ReportSettings extends Omit<QueryFlags, "output"> {
   readonly anonymize: boolean;
   readonly live: boolean;
   readonly check: boolean;
+  /** The inputs as the user named them. */
+  readonly inputs: readonly string[];
   readonly panels: readonly PanelQuery[] | undefined;
 }
 
@@ -38,6 +41,9 @@ export async function reportText(client: QueryClient, settings: ReportSettings):
       kind: form === "html" ? "page" : form === "json" ? "data" : "text",
       isAnonymous: settings.anonymize,
       isLive: settings.live,
+      allLogs: maySkipLogs(snapshot, settings)
+        ? { ...clientOptionsOf(settings.inputs, settings), observer: undefined }
+        : undefined,
       command: queryArguments({ ...snapshot.equivalent, node, countries, allowIncomplete }, times),
       onFirstResult(result) {
         noteWarnings(result, settings);
@@ -53,6 +59,10 @@ export async function reportText(client: QueryClient, settings: ReportSettings):
   const terminal = reportTerminal(o === undefined ? standardOutput() : undefined);
   return REPORT_FORMATS[form](report, { terminal, ...pageData });
 }
+
+/** False for standard input, which cannot be read again. */
+const maySkipLogs = ({ equivalent }: Snapshot, { inputs }: ReportSettings): boolean =>
+  !inputs.includes("-") && (equivalent.accessLogsOnly === true || !isDeepStrictEqual(equivalent.inputs, inputs));
 
 /** A common cause of an empty report: `--since 24h` counts from now, and the log ended earlier. */
 function notesOnNoMatch({ summary }: Report, settings: ReportSettings): readonly string[] {

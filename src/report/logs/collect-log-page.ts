@@ -6,7 +6,7 @@ import type { SlotGrid } from "../cube/time-slots.js";
 import type { PanelRow } from "../report-model.js";
 import { collectLogWith, type LogAnswers, type Message } from "./collect-log-report.js";
 import { levelClassOf } from "./level-classes.js";
-import { levelBars } from "./levels-panel.js";
+import { MAX_BARS } from "./levels-panel.js";
 import { type CellMember, type CellTable, type CellTableName, LEVELS, type LogCells } from "./log-cells.js";
 import { isNew } from "./log-findings.js";
 import type { LogReport } from "./log-model.js";
@@ -22,11 +22,15 @@ const MAX_LINES = 300;
 export async function collectLogPage(
   run: QueryRunner,
   options: ReportOptions,
+  command?: LogCells["command"],
 ): Promise<{ readonly report: LogReport; readonly cells: LogCells | undefined }> {
-  const answers = await collectLogWith(run, options, (fields, grid) => cellQueries(options, fields, grid));
+  const answers = await collectLogWith(run, options, MAX_BARS.page, (fields, grid) =>
+    cellQueries(options, fields, grid),
+  );
   const { report, more } = answers;
   const isWhole = [...more.values()].every(({ table }) => table.rows.length < MAX_CELLS);
-  return { report, cells: isWhole ? cellsOf(answers, options) : undefined };
+  const commands = command === undefined || options.where !== undefined ? {} : { command };
+  return { report, cells: isWhole ? { ...cellsOf(answers, options), ...commands } : undefined };
 }
 
 function cellQueries(
@@ -48,11 +52,11 @@ function cellQueries(
 const keyOf = ({ template, level }: Pick<Message, "template" | "level">): string => `${level} ${template}`;
 
 function cellsOf(answers: LogAnswers<CellTableName>, options: ReportOptions): LogCells {
-  const { report, more, grid, periods, messages } = answers;
+  const { report, more, bars, periods, messages } = answers;
   const { firstTime: _, lastTime: __, ...summary } = report.summary;
-  const { labels: times, placeOf } = grid === undefined ? { labels: [], placeOf: () => -1 } : levelBars(grid);
+  const { labels: times, start, width, placeOf } = bars ?? { labels: [], start: 0, width: 1, placeOf: () => -1 };
   const timeOf = (row: AnswerRow): number => {
-    const slot = grid === undefined ? null : row.time("slot");
+    const slot = bars === undefined ? null : row.time("slot");
     return slot === null ? -1 : placeOf(Number(slot / 1_000_000n));
   };
   // Drop empty panels, except those of messages: a selection can make any message new.
@@ -66,6 +70,8 @@ function cellsOf(answers: LogAnswers<CellTableName>, options: ReportOptions): Lo
     summary,
     top: options.top,
     times,
+    start,
+    width,
     panels: panels.map(({ id, title, kind }) => ({ id, title, kind })),
     fresh: messages.flatMap((message, index) => (isNew(message, periods) ? [index] : [])),
     tables: Object.fromEntries(tables),

@@ -8,14 +8,23 @@ import type { Panel, PanelRow } from "../report-model.js";
 import { gridOf, isWithin } from "../verdict/collect-verdict.js";
 import { missingEvidence } from "../verdict/evidence.js";
 import { type Change, changesOf } from "../verdict/findings.js";
+import { incidentQueries, spanOf, withIncidents } from "../verdict/incident.js";
 import { MIN_COMPARED_RECORDS, type Periods, periodsOf } from "../verdict/periods.js";
 import { conclude } from "../verdict/verdict.js";
 import { countLevels, type LevelClass, levelClassOf } from "./level-classes.js";
-import { levelsPanel } from "./levels-panel.js";
+import { type LevelBars, levelBars, levelsPanel, MAX_BARS } from "./levels-panel.js";
 import { contextsOf, type RecordLocation } from "./line-context.js";
 import { isNew, type LogMessage, logFindings } from "./log-findings.js";
 import type { LogReport, LogSummary } from "./log-model.js";
-import { type LogFields, levelsQuery, logFieldsOf, rangeQuery, templatesQuery, writersQuery } from "./log-queries.js";
+import {
+  incidentScope,
+  type LogFields,
+  levelsQuery,
+  logFieldsOf,
+  rangeQuery,
+  templatesQuery,
+  writersQuery,
+} from "./log-queries.js";
 import { maskNames } from "./mask-names.js";
 import { mergeTemplates } from "./merge-templates.js";
 
@@ -23,7 +32,7 @@ import { mergeTemplates } from "./merge-templates.js";
 export interface LogAnswers<Name> {
   readonly report: LogReport;
   /** Undefined for a log without timestamps. */
-  readonly grid: SlotGrid | undefined;
+  readonly bars: LevelBars | undefined;
   readonly periods: Periods | undefined;
   /** All templates, most frequent first. */
   readonly messages: readonly Message[];
@@ -33,12 +42,13 @@ export interface LogAnswers<Name> {
 
 /** Rethrows errors of the runner. */
 export const collectLogReport = async (run: QueryRunner, options: ReportOptions): Promise<LogReport> =>
-  (await collectLogWith(run, options, () => new Map<never, string>())).report;
+  (await collectLogWith(run, options, MAX_BARS.text, () => new Map<never, string>())).report;
 
 /** Collects the report, and runs additional queries in the same scan. */
 export async function collectLogWith<Name>(
   run: QueryRunner,
   options: ReportOptions,
+  maxBars: number,
   extraQueries: (fields: LogFields, grid: SlotGrid | undefined) => ReadonlyMap<Name, string>,
 ): Promise<LogAnswers<Name>> {
   const fields = logFieldsOf(options.fields);
@@ -52,13 +62,17 @@ export async function collectLogWith<Name>(
     grid === undefined || slots === undefined ? "false" : isWithin(options, grid, slots),
   ) as [string, string];
   const more = extraQueries(fields, grid);
+  const span = spanOf(times, grid, periods);
+  const scope = span && incidentScope(span, options);
+  const watched = scope === undefined ? [] : incidentQueries(scope);
   const results = await run([
+    ...watched,
     levelsQuery(options, grid),
     templatesQuery(options, now, before),
     ...[fields.host, fields.app, "_file"].flatMap((field) => (field === undefined ? [] : writersQuery(options, field))),
     ...more.values(),
   ]);
-  const [levels, templates, ...writers] = results;
+  const [levels, templates, ...writers] = results.slice(watched.length);
   const found = templates === undefined ? [] : rowsOf(templates.table);
   const kindOf = kindsOf(found, options.isAnonymous ? maskNames : (template) => template);
   const messages = messagesOf(found, kindOf);
@@ -79,7 +93,9 @@ export async function collectLogWith<Name>(
   const present = { time: row?.number("with_time") ?? 0, level: row?.number("with_level") ?? 0 };
   const missing = missingEvidence({ ...summary, present });
   const hasLevels = missing.every(({ evidence }) => evidence !== "level");
-  const findings = logFindings({ messages, periods, hasLevels, lines: summary.lines, unparsed: summary.unparsed });
+  const compared = logFindings({ messages, periods, hasLevels, lines: summary.lines, unparsed: summary.unparsed });
+  const findings = scope ? await withIncidents(compared, run, options, scope, results) : compared;
+  const bars = grid && levelBars(grid, maxBars);
   const all = { now: sumOf(messages, "now"), before: sumOf(messages, "before") };
   const writerTitles = [
     ...(fields.host === undefined ? [] : [["hosts", "Hosts"] as const]),
@@ -94,7 +110,7 @@ export async function collectLogWith<Name>(
     },
     summary,
     panels: [
-      ...(grid === undefined ? [] : [levelsPanel(counted, grid, summary.records)]),
+      ...(bars === undefined ? [] : [levelsPanel(counted, bars, summary.records)]),
       ...(await messagePanels(run, options, messages, periods, summary)),
       ...writerTitles.map(([id, title], index) => writersPanel(id, title, writers[index], summary, options)),
     ],
@@ -103,7 +119,7 @@ export async function collectLogWith<Name>(
   const named = [...more.keys()].flatMap((name, index) =>
     extraResults[index] ? [[name, extraResults[index]] as const] : [],
   );
-  return { report, grid, periods, messages, kindOf, more: new Map(named) };
+  return { report, bars, periods, messages, kindOf, more: new Map(named) };
 }
 
 const sumOf = (messages: readonly LogMessage[], figure: "now" | "before"): number =>

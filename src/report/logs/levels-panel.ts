@@ -9,28 +9,33 @@ import { countLevels } from "./level-classes.js";
 
 /** Possible row widths in seconds. Each is a multiple of the previous one. */
 const WIDTHS = [60, 300, 900, 3600, DAY / 4, DAY, 7 * DAY, 28 * DAY, 364 * DAY] as const;
-const MAX_ROWS = 40;
+/** The number of intervals that fit in a terminal, and on a page. */
+export const MAX_BARS = { text: 40, page: 180 } as const;
 /** The first Monday of 1970. */
 const FIRST_MONDAY = 4 * DAY;
 
-/** Returns the labels of the panel's intervals, and a function that maps a time in seconds to its interval. */
-export function levelBars(grid: SlotGrid): {
+export interface LevelBars {
   readonly labels: readonly string[];
+  /** The start of the first interval, as wall-clock seconds since 1970, and the length of each. */
+  readonly start: number;
+  readonly width: number;
+  /** Maps a time in seconds to its interval. */
   readonly placeOf: (seconds: number) => number;
-} {
+}
+
+export function levelBars(grid: SlotGrid, maxBars: number): LevelBars {
   const span = grid.slotCount * grid.slotSeconds;
-  const width = WIDTHS.find((seconds) => seconds >= grid.slotSeconds && span / seconds <= MAX_ROWS) ?? 364 * DAY;
+  const width = WIDTHS.find((seconds) => seconds >= grid.slotSeconds && span / seconds <= maxBars) ?? 364 * DAY;
   const first = Math.floor((grid.start - FIRST_MONDAY) / width);
   const placeOf = (seconds: number): number => Math.floor((seconds - FIRST_MONDAY) / width) - first;
   const labels = Array.from({ length: placeOf(grid.lastTime) + 1 }, (_, index) =>
     sqlTime(FIRST_MONDAY + (first + index) * width).slice(0, width < DAY ? 16 : 10),
   );
-  return { labels, placeOf };
+  return { labels, start: FIRST_MONDAY + first * width, width, placeOf };
 }
 
 /** `rows` are `slot, level, hits`, where a slot is a timestamp. */
-export function levelsPanel(rows: readonly AnswerRow[], grid: SlotGrid, records: number): Panel {
-  const { labels, placeOf } = levelBars(grid);
+export function levelsPanel(rows: readonly AnswerRow[], { labels, placeOf }: LevelBars, records: number): Panel {
   const found = countLevels(
     rows.filter((row) => row.time("slot") !== null),
     (row) => placeOf(Number(row.time("slot") ?? 0n) / 1_000_000),

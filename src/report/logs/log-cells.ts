@@ -3,6 +3,7 @@
  * panels from them for each selection. It is plain JSON, built by logmr and read in the browser.
  */
 
+import type { Trends } from "../plain-panels.js";
 import type { Example, Panel, PanelRow } from "../report-model.js";
 import type { LogSummary } from "./log-model.js";
 
@@ -37,6 +38,11 @@ export interface LogCells {
   readonly top: number;
   /** Labels of the timeline's intervals. Empty for a log without timestamps. */
   readonly times: readonly string[];
+  /** The start of the first interval, as wall-clock seconds since 1970, and the length of each. */
+  readonly start: number;
+  readonly width: number;
+  /** The arguments with which other commands read the same records. Absent if the report has a `--where` condition. */
+  readonly command?: { readonly inputs: string; readonly range?: string };
   /** The nonempty panels, without their rows. */
   readonly panels: readonly Pick<Panel, "id" | "title" | "kind">[];
   /** Indexes of the templates that first appear in the comparison period. */
@@ -67,7 +73,7 @@ export const isWholeTime = ({ from, to }: LogSelection, { times }: LogCells): bo
 export function selectedReport(
   cells: LogCells,
   selection: LogSelection,
-): { readonly summary: LogSummary; readonly panels: readonly Panel[] } {
+): { readonly summary: LogSummary; readonly panels: readonly Panel[]; readonly trends: Trends } {
   const total = countedBy(cells, "all", selection).get(0);
   const kinds = countedBy(cells, "messages", selection);
   const records = total?.hits ?? 0;
@@ -80,25 +86,40 @@ export function selectedReport(
     firstTime: null,
     lastTime: null,
   };
+  const trends = new Map<PanelRow, readonly number[]>();
   const panels = cells.panels.map(({ id, title, kind }): Panel => {
     if (id === "levels") return { id, title, kind, ...timeRows(cells, selection, records) };
-    return { id, title, kind, ...rankedRows(cells, selection, id, records) };
+    const ranked = rankedRows(cells, selection, id, records);
+    const shown = ranked.slice(0, cells.top);
+    for (const { row, member } of selection.to - selection.from > 1 ? shown : []) {
+      const counts = countedBy(cells, TABLES[id] ?? "all", selection, "time", member);
+      trends.set(
+        row,
+        selectedTimes(selection).map((time) => counts.get(time)?.hits ?? 0),
+      );
+    }
+    return { id, title, kind, rows: shown.map(({ row }) => row), distinct: ranked.length };
   });
-  return { summary, panels };
+  return { summary, panels, trends };
 }
 
-/** Sums the selected cells by member or by interval. */
+const selectedTimes = ({ from, to }: LogSelection): readonly number[] =>
+  Array.from({ length: to - from }, (_, index) => from + index);
+
+/** Sums the selected cells by member or by interval, optionally for one member only. */
 function countedBy(
   cells: LogCells,
   name: CellTableName,
   selection: LogSelection,
   key: "member" | "time" = "member",
+  only?: number,
 ): ReadonlyMap<number, Readonly<Counted>> {
   const table = cells.tables[name];
   const found = new Map<number, Counted>();
   if (table === undefined) return found;
   const isWhole = isWholeTime(selection, cells);
   for (const [cell, hits] of table.hits.entries()) {
+    if (only !== undefined && table.member[cell] !== only) continue;
     const [time = -1, level = 0] = [table.time[cell], table.level[cell]];
     const isSelected = isWhole || (time >= selection.from && time < selection.to);
     if (!isSelected || (selection.levels.size > 0 && !selection.levels.has(level))) continue;
@@ -131,26 +152,28 @@ const TABLES: Readonly<Partial<Record<Panel["id"], CellTableName>>> = {
   files: "files",
 };
 
-function rankedRows(
-  cells: LogCells,
-  selection: LogSelection,
-  id: Panel["id"],
-  records: number,
-): Pick<Panel, "rows" | "distinct"> {
+interface RankedRow {
+  readonly row: PanelRow;
+  /** An index into {@link CellTable.members}. */
+  readonly member: number;
+}
+
+function rankedRows(cells: LogCells, selection: LogSelection, id: Panel["id"], records: number): readonly RankedRow[] {
   const name = TABLES[id];
   const members = (name && cells.tables[name]?.members) ?? [];
   const isFresh = id === "new-messages" ? freshIn(cells, selection) : () => true;
-  const found = [...countedBy(cells, name ?? "all", selection)].flatMap(([position, counted]): readonly PanelRow[] => {
+  const found = [...countedBy(cells, name ?? "all", selection)].flatMap(([position, counted]): readonly RankedRow[] => {
     const member = members[position];
     if (member === undefined || !isFresh(position) || !hasText(member, selection.find)) return [];
     if (id === "error-messages" && counted.errors === 0) return [];
     const share = counted.hits / Math.max(1, records);
-    if (name !== "messages") return [{ ...member, share, ...counted }];
+    if (name !== "messages") return [{ row: { ...member, share, ...counted }, member: position }];
     const level = counted.errors > 0 ? "error" : counted.warnings > 0 ? "warning" : "other";
-    return [{ ...member, share, hits: counted.hits, level }];
+    return [{ row: { ...member, share, hits: counted.hits, level }, member: position }];
   });
-  found.sort((one, other) => other.hits - one.hits || ((one.label ?? "") < (other.label ?? "") ? -1 : 1));
-  return { rows: found.slice(0, cells.top), distinct: found.length };
+  return found.sort(
+    ({ row: one }, { row: other }) => other.hits - one.hits || ((one.label ?? "") < (other.label ?? "") ? -1 : 1),
+  );
 }
 
 const hasText = ({ label, example }: CellMember, find: string): boolean =>

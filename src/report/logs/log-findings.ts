@@ -1,7 +1,7 @@
 /** Finds what needs attention in a message log. */
 
 import { formatCount, formatShare } from "../figures.js";
-import { type Finding, sparseEnd, unparsedLines } from "../verdict/findings.js";
+import { type Finding, MAX_USUAL_ERROR_SHARE, sparseEnd, unparsedLines } from "../verdict/findings.js";
 import type { Periods } from "../verdict/periods.js";
 import type { LevelClass } from "./level-classes.js";
 
@@ -37,6 +37,8 @@ const MIN_DISTANCE = 2.6;
 const MAX_LISTED = 3;
 /** A new error with fewer occurrences is only a warning. */
 const SEVERAL = 3;
+/** The probability that some old error has all its occurrences in the last period. */
+const MAX_CHANCE = 0.01;
 
 export function logFindings(state: LogState): readonly Finding[] {
   const { messages, periods } = state;
@@ -63,12 +65,15 @@ function errorsOf({ messages, periods, hasLevels }: LogState): readonly Finding[
     return share < MUCH_ERROR_SHARE || isKeyword ? [] : [{ tone: "warn", subject: "Errors", text, panel: "levels" }];
   }
   if (now < MIN_ERRORS) return [];
-  const hasRisen = now > before * MUCH_MORE && now - before > MIN_DISTANCE * Math.sqrt(now + before + 1);
+  // Errors that only follow the traffic have not risen. In a log with little else, that cannot be known.
+  const [others, othersBefore] = [all - now, count(messages, "before") - before];
+  const expected = before * (othersBefore > before ? Math.max(1, others / othersBefore) : 1);
+  const hasRisen = now > expected * MUCH_MORE && now - expected > MIN_DISTANCE * Math.sqrt(now + expected + 1);
   if (hasRisen) {
     const text = `rose from ${formatCount(before)} to ${formatCount(now)}`;
     return [{ tone: "bad", subject: "Errors", text, panel: "levels" }];
   }
-  if (share < MUCH_ERROR_SHARE || share > ONE_LEVEL_SHARE) return [];
+  if (share < MAX_USUAL_ERROR_SHARE || share > ONE_LEVEL_SHARE) return [];
   const text = `are ${formatShare(share)} of messages, about the same as before`;
   return [{ tone: "warn", subject: "Errors", text, panel: "levels" }];
 }
@@ -86,7 +91,12 @@ function warningsOf({ messages, periods }: LogState): readonly Finding[] {
 }
 
 function newErrors({ messages, periods }: LogState): readonly Finding[] {
-  const found = messages.filter((message) => message.level === "error" && isNew(message, periods));
+  const errors = messages.filter(({ level }) => level === "error");
+  const fresh = errors.filter((message) => isNew(message, periods));
+  // Where rare errors keep turning up, a first occurrence is no news (Good, 1953).
+  const areRareUsual = errors.some((message) => message.hits < SEVERAL && !isNew(message, periods));
+  const recent = count(messages, "now") / count(messages, "hits");
+  const found = fresh.filter(({ now }) => !areRareUsual || recent ** now * errors.length < MAX_CHANCE);
   if (found.length > MAX_LISTED) {
     const text = "appeared for the first time";
     const tone = found.some(({ now }) => now >= SEVERAL) ? "bad" : "warn";

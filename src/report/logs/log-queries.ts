@@ -1,7 +1,9 @@
 /** The queries for logs other than access logs: levels, messages and their origins. */
 
+import type { ReportOptions } from "../access-report.js";
 import type { SlotGrid } from "../cube/time-slots.js";
 import { clock, type QueryParameters, select } from "../report-queries.js";
+import type { IncidentScope, VerdictSpan } from "../verdict/incident.js";
 
 /** Candidate field names in lowercase, in order of preference. */
 const FIELDS = {
@@ -36,6 +38,18 @@ const asText = (field: string): string => `CAST(${field} AS text)`;
 const LEVEL =
   `coalesce(_level, CASE WHEN _message ~ '(?i)\\b(${ERROR_WORDS})\\b' THEN 'error' ` +
   `WHEN _message ~ '(?i)\\b(${WARNING_WORDS})\\b' THEN 'warn' END)`;
+
+const LABELS = {
+  records: { subject: "The log's volume", panel: "levels" },
+  errors: { subject: "Errors", panel: "levels" },
+  latency: { subject: "The p95 duration", panel: "levels" },
+} as const;
+
+export function incidentScope(span: VerdictSpan, { where, fields, duration }: ReportOptions): IncidentScope {
+  const { host } = logFieldsOf(fields);
+  const machines = { hasNodes: fields.has("_node"), host: host === '"_node"' ? undefined : host };
+  return { ...span, ...machines, where, duration, isError: `${LEVEL} IN ('error', 'fatal')`, labels: LABELS };
+}
 
 const TIME_RANGE = ["min(_time) AS first_time", "max(_time) AS last_time"];
 

@@ -1,11 +1,9 @@
-/**
- * The interactive page of a message log, filtered by time, level and text. Without a selection, it shows the
- * prerendered panels.
- */
+/** The interactive page of a message log, filtered by time, level and text. */
 
 import { isWholeTime, LEVELS, type LogCells, type LogSelection, selectedReport } from "../logs/log-cells.js";
 import { html, type Markup } from "../markup.js";
 import { panelSection, summaryList } from "../plain-panels.js";
+import { sqlTime } from "../verdict/times.js";
 import { decoded } from "./decode.js";
 
 const TYPING_MS = 120;
@@ -15,16 +13,16 @@ const LEVEL_NAMES = ["Others", "Warnings", "Errors"] as const;
 class LogPage {
   readonly #cells: LogCells;
   readonly #main: HTMLElement;
-  /** The prerendered HTML. */
-  readonly #written: readonly [summary: string, panels: string];
   #selection: { -readonly [Key in keyof LogSelection]: LogSelection[Key] };
 
   constructor(main: HTMLElement, cells: LogCells) {
     this.#cells = cells;
     this.#main = main;
-    this.#written = [this.#part("dl").innerHTML, this.#part(".panels").innerHTML];
     this.#selection = this.#fromAddress();
     this.#part("dl").insertAdjacentHTML("beforebegin", filtersView(cells).text);
+    for (const finding of main.querySelectorAll("[data-time]")) {
+      finding.insertAdjacentHTML("beforeend", "<button>Show this time</button>");
+    }
     main.addEventListener("click", ({ target }) => this.#click(target));
     main.addEventListener("change", ({ target }) => this.#choose(target));
     let typing: ReturnType<typeof setTimeout> | undefined;
@@ -61,6 +59,11 @@ class LogPage {
   #click(target: EventTarget | null): void {
     const button = target instanceof Element ? target.closest("button") : null;
     if (button === null) return;
+    const time = button.closest<HTMLElement>("[data-time]")?.dataset["time"];
+    if (time !== undefined) {
+      this.#selectTime(time.split(" ").map(Number));
+      return;
+    }
     const { level } = button.dataset;
     if (level === undefined) {
       this.#clear();
@@ -69,6 +72,13 @@ class LogPage {
     const levels = new Set(this.#selection.levels);
     if (!levels.delete(Number(level))) levels.add(Number(level));
     this.#change({ levels });
+  }
+
+  /** Selects the bars that cover a period, given in wall-clock seconds. */
+  #selectTime([from = 0, to = 0]: readonly number[]): void {
+    const { start, width, times } = this.#cells;
+    const first = Math.min(times.length - 1, Math.max(0, Math.floor((from - start) / width)));
+    this.#change({ from: first, to: Math.min(times.length, Math.max(first + 1, Math.ceil((to - start) / width))) });
   }
 
   /** Sets the start or end of the time range, moving the other end if necessary. */
@@ -121,11 +131,12 @@ class LogPage {
   #draw(): void {
     const [cells, selection] = [this.#cells, this.#selection];
     const isWhole = isWholeTime(selection, cells) && selection.levels.size === 0 && selection.find === "";
-    const { summary, panels } = selectedReport(cells, selection);
-    const drawn = panels.filter(({ rows }) => rows.length > 0).map((panel) => panelSection(panel, summary));
+    const { summary, panels, trends } = selectedReport(cells, selection);
+    const drawn = panels.filter(({ rows }) => rows.length > 0).map((panel) => panelSection(panel, summary, trends));
     const nothing = html`<section><p>No lines match these filters.</p></section>`.text;
-    this.#part("dl").innerHTML = isWhole ? this.#written[0] : summaryList(summary);
-    this.#part(".panels").innerHTML = isWhole ? this.#written[1] : summary.records === 0 ? nothing : drawn.join("\n");
+    this.#part("dl").innerHTML = summaryList(summary);
+    this.#part(".panels").innerHTML =
+      summary.records === 0 ? nothing : drawn.join("\n") + commandsView(cells, selection).text;
     for (const button of this.#main.querySelectorAll<HTMLElement>("[data-level]")) {
       button.setAttribute("aria-pressed", String(selection.levels.has(Number(button.dataset["level"]))));
     }
@@ -157,6 +168,20 @@ class LogPage {
       find: parts.get("find") ?? "",
     };
   }
+}
+
+/** Shows the commands that continue from the selected time and levels. */
+function commandsView(cells: LogCells, selection: LogSelection): Markup {
+  const { command, start, width, summary } = cells;
+  if (command === undefined) return html``;
+  const timeOf = (bar: number): string => sqlTime(start + bar * width).replace(" ", "T");
+  const selected = ` --since ${timeOf(selection.from)} --until ${timeOf(selection.to)} --tz=${summary.timeZone ?? "UTC"}`;
+  const range = isWholeTime(selection, cells) ? (command.range ?? "") : selected;
+  const levels = selection.levels.has(1) && !selection.levels.has(2) ? "warn" : "(error OR fatal)";
+  return html`<section class="commands"><h2>Continue in a terminal</h2>
+Find what the errors have in common <code>logmr why ${command.inputs}${command.range}</code>
+List the message templates <code>logmr patterns ${command.inputs}${range}</code>
+Read the lines <code>logmr search 'level:${levels}' ${command.inputs}${range}</code></section>`;
 }
 
 function filtersView({ times }: LogCells): Markup {

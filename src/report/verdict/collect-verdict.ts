@@ -1,6 +1,6 @@
 /** Computes the verdict on an access log, with its own queries for the compared periods. */
 
-import type { QueryRunner } from "../access-report.js";
+import type { QueryAnswer, QueryRunner, ReportOptions } from "../access-report.js";
 import { type AnswerRow, rowsOf } from "../answer-rows.js";
 import { asScanned, MEMBERS, tablesFor } from "../cube/cube-queries.js";
 import { type SlotGrid, slotSecondsOf } from "../cube/time-slots.js";
@@ -18,6 +18,7 @@ import {
   type Totals,
   type Traffic,
 } from "./findings.js";
+import { type IncidentScope, incidentQueries, spanOf, withIncidents } from "./incident.js";
 import { MIN_COMPARED_RECORDS, type Periods, periodsOf, type SlotRange } from "./periods.js";
 import { sqlTime } from "./times.js";
 import { conclude, type Verdict } from "./verdict.js";
@@ -34,18 +35,21 @@ const MAX_ROUTES = 100;
 /** `summary` belongs to the same report. Rethrows errors of the runner. */
 export async function collectVerdict(
   run: QueryRunner,
-  parameters: QueryParameters,
+  parameters: ReportOptions,
   summary: ReportSummary,
 ): Promise<Verdict> {
   const source = sourceOf(parameters, summary);
   const periods = source?.periods;
-  const { traffic, moves } = source === undefined ? NOTHING : await collect(run, source);
-  const findings = findingsOf({
+  const answers = source === undefined ? [] : await run(verdictQueries(parameters, summary));
+  const { traffic, moves } = source === undefined ? NOTHING : collect(answers, source);
+  const compared = findingsOf({
     ...traffic,
     lines: summary.lines,
     unparsed: summary.unparsed,
     ...(source === undefined ? {} : { requests: summary.requests }),
   });
+  const scope = source?.incidents;
+  const findings = scope ? await withIncidents(compared, run, parameters, scope, answers.slice(-2)) : compared;
   const status = Object.values(summary.statusClasses).reduce((sum, count) => sum + count, 0);
   const missing = missingEvidence({ ...summary, records: summary.requests, present: { time: summary.timed, status } });
   const hits = { now: traffic.now.hits, before: traffic.before?.hits ?? 0 };
@@ -59,7 +63,8 @@ export async function collectVerdict(
 /** Returns the queries that {@link collectVerdict} runs. */
 export function verdictQueries(parameters: QueryParameters, summary: ReportSummary): readonly string[] {
   const source = sourceOf(parameters, summary);
-  return source === undefined ? [] : queriesOf(source).queries;
+  if (source === undefined) return [];
+  return [...queriesOf(source).queries, ...(source.incidents ? incidentQueries(source.incidents) : [])];
 }
 
 interface Collected {
@@ -104,19 +109,31 @@ interface Source {
   readonly summary: ReportSummary;
   readonly grid: SlotGrid;
   readonly periods: Periods | undefined;
+  readonly incidents: IncidentScope | undefined;
 }
+
+const LABELS = {
+  records: { subject: "Traffic", panel: "requests" },
+  errors: { subject: "Server errors", panel: "errors" },
+  latency: { subject: "The p95 response time", panel: "slowest" },
+} as const;
 
 /** Returns undefined for a log without timestamps. */
 function sourceOf(parameters: QueryParameters, summary: ReportSummary): Source | undefined {
   const grid = gridOf(summary, parameters);
-  return (
-    grid && {
-      parameters,
-      summary,
-      grid,
-      periods: summary.requests < MIN_COMPARED_RECORDS ? undefined : periodsOf(grid),
-    }
-  );
+  if (grid === undefined) return undefined;
+  const periods = summary.requests < MIN_COMPARED_RECORDS ? undefined : periodsOf(grid);
+  const { where, fields } = parameters;
+  const span = spanOf(summary, grid, periods);
+  const incidents = span && {
+    ...span,
+    where,
+    hasNodes: fields.has("_node"),
+    isError: "_level = 'error'",
+    duration: fields.has("request_time") ? "request_time * 1000" : undefined,
+    labels: LABELS,
+  };
+  return { parameters, summary, grid, periods, incidents };
 }
 
 type Changing = (typeof CHANGING)[number];
@@ -139,10 +156,10 @@ function queriesOf(source: Source): { readonly queries: readonly string[]; reado
   return { queries: [...first, ...moves.map(({ sql }) => sql)], changing: moves.map(({ changing }) => changing) };
 }
 
-async function collect(run: QueryRunner, source: Source): Promise<Collected> {
+function collect(answers: readonly QueryAnswer[], source: Source): Collected {
   const { grid, periods } = source;
-  const { queries, changing } = queriesOf(source);
-  const [totals, errors, failing, ...members] = await run(queries);
+  const { changing } = queriesOf(source);
+  const [totals, errors, failing, ...members] = answers;
   const totalsOf = (isNow: boolean): Totals | undefined => {
     const row = totals && rowsOf(totals.table).find((found) => found.isTrue("is_now") === isNow);
     if (row === undefined) return undefined;
@@ -152,8 +169,8 @@ async function collect(run: QueryRunner, source: Source): Promise<Collected> {
   };
   const moves = [...new Set(changing)].flatMap((one) => {
     const { nameOf = (cell: string) => cell } = MEMBERS[one.table];
-    const answers = members.filter((_, index) => changing[index] === one);
-    const rows = answers.flatMap(({ table }) => rowsOf(table));
+    const own = members.filter((_, index) => changing[index] === one);
+    const rows = own.flatMap(({ table }) => rowsOf(table));
     return addedUp(rows, nameOf).map((move) => ({ panel: one.panel, what: one.what, ...move }));
   });
   const routes = errors && failing ? failingRoutes(rowsOf(failing.table), rowsOf(errors.table), grid) : [];

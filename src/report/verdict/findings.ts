@@ -13,6 +13,11 @@ export interface Finding {
   readonly panel: string;
   /** The affected time range, in seconds since 1970 in the report's time zone. */
   readonly time?: readonly [from: number, to: number];
+  /** For an anomaly: its mean and its normal range, in records per minute or, for latency, in milliseconds. */
+  readonly observed?: number;
+  readonly expected?: Readonly<Record<"low" | "typical" | "high", number>>;
+  /** The field values that set the anomaly's records apart, as `logmr why` ranks them. */
+  readonly values?: readonly { field: string; value: string; share: number; baselineShare: number }[];
 }
 
 /** Request totals of a period. */
@@ -51,6 +56,8 @@ export interface Traffic {
 const MIN_SERVER_ERRORS = 10;
 const MIN_OTHER_ERRORS = 20;
 const MAX_SERVER_ERROR_SHARE = 0.01;
+/** A steady share of errors below this is background, not an incident. */
+export const MAX_USUAL_ERROR_SHARE = 0.05;
 const MAX_CLIENT_ERROR_SHARE = 0.05;
 const MAX_ROUTE_ERROR_SHARE = 0.1;
 const MAX_UNPARSED_SHARE = 0.01;
@@ -81,11 +88,12 @@ function serverErrors({ now, before }: Traffic): readonly Finding[] {
   const areFew = now.serverErrors < MIN_SERVER_ERRORS;
   if (rate < (areFew ? MAX_ROUTE_ERROR_SHARE : MAX_SERVER_ERROR_SHARE)) return [];
   const past = before === undefined ? undefined : share(before.serverErrors, before);
-  const text =
-    past !== undefined && rate > past * MUCH_MORE
-      ? `rose from ${formatShare(past)} to ${formatShare(rate)} of requests`
-      : `are ${formatShare(rate)} of requests`;
-  return [{ tone: areFew ? "warn" : "bad", subject: "Server errors", text, panel: "errors" }];
+  const hasRisen = past !== undefined && rate > past * MUCH_MORE;
+  const text = hasRisen
+    ? `rose from ${formatShare(past)} to ${formatShare(rate)} of requests`
+    : `are ${formatShare(rate)} of requests`;
+  const isUsual = past !== undefined && !hasRisen && rate < MAX_USUAL_ERROR_SHARE;
+  return [{ tone: areFew || isUsual ? "warn" : "bad", subject: "Server errors", text, panel: "errors" }];
 }
 
 function clientErrors({ now, before }: Traffic): readonly Finding[] {

@@ -57,7 +57,7 @@ describe("the verdict on an access log", () => {
     const { headline, findings, changes } = await verdictOn(BROKEN_CART);
     expect(headline).toBe("Two things need attention.");
     expect(findings.map(({ subject, text }) => `${subject} ${text}`)).toEqual([
-      "Server errors rose from 0.0% to 4.2% of requests",
+      "Server errors rose from 0.0% to 4.2% of requests, at 0.3 per minute since 21:00 (expected 0 to 0.1)",
       "/cart/:id failed on 12.5% of 480 requests since 21:00",
     ]);
     expect(changes.slice(0, 2)).toMatchObject([
@@ -89,7 +89,9 @@ describe("the verdict on an access log", () => {
     const periods = periodsOf(cube);
     if (periods === undefined) throw new Error("expected periods to compare");
     const traffic = trafficOf(sums, periods);
-    expect(findingsOf(traffic)).toEqual(report.verdict.findings);
+    // The page has no series to find anomalies in, so its first finding lacks their figures.
+    const [{ tone, subject, text, panel }, ...others] = report.verdict.findings;
+    expect(findingsOf(traffic)).toEqual([{ tone, subject, text: text.split(", at ")[0], panel }, ...others]);
     const hits = { now: traffic.now.hits, before: traffic.before?.hits ?? 0 };
     expect(changesOf(memberChanges(sums, periods), hits)).toEqual(report.verdict.changes);
   });

@@ -1,0 +1,186 @@
+/** Adds to a verdict what the anomaly detector finds in a log's own past, and what `why` finds behind it. */
+
+import type { Spread } from "../../analysis/anomaly/baseline.js";
+import type { LogSpan } from "../../analysis/anomaly/buckets.js";
+import {
+  findLogAnomalies,
+  type LogAnomaly,
+  type SeriesScope,
+  seriesOf,
+  seriesQuery,
+} from "../../analysis/anomaly/log-anomalies.js";
+import { findSilence, originsQuery, type SilenceScope, type SilentOrigin } from "../../analysis/anomaly/silence.js";
+import type { RunQuery } from "../../analysis/run-query.js";
+import type { WhyRequest, WhyResult } from "../../analysis/why/why-model.js";
+import { assert } from "../../base/assert.js";
+import type { QueryAnswer, QueryRunner, ReportOptions } from "../access-report.js";
+import type { SlotGrid } from "../cube/time-slots.js";
+import { formatCount, formatSeconds } from "../figures.js";
+import { localTime } from "../local-time.js";
+import type { ReportSummary } from "../report-model.js";
+import type { Finding } from "./findings.js";
+import type { Periods } from "./periods.js";
+import { clockText, dayText } from "./times.js";
+
+export interface VerdictSpan extends LogSpan {
+  /** Anomalies that ended before the last `periodMs` of the log are not findings. */
+  readonly periodMs: number;
+}
+
+export interface IncidentScope extends VerdictSpan, SeriesScope, SilenceScope {
+  /** How findings name each measure. They extend an existing finding with the same subject. */
+  readonly labels: Readonly<Record<LogAnomaly["measure"], Pick<Finding, "subject" | "panel">>>;
+}
+
+/** Traffic must differ from its typical level by this factor. */
+const MIN_TRAFFIC_RATIO = 2;
+/** Faster requests are never slow enough for a finding. */
+const MIN_SLOW_MS = 100;
+const MAX_SILENT_ORIGINS = 3;
+const MAX_VALUES = 5;
+/** `why` reads this much of the log before an anomaly. */
+const BASELINE_MS = 6 * 3_600_000;
+
+/** Returns the span of a log and the period of its verdict, or undefined if it is too short to have a past. */
+export function spanOf(
+  { firstTime, lastTime }: Pick<ReportSummary, "firstTime" | "lastTime">,
+  grid: SlotGrid | undefined,
+  periods: Periods | undefined,
+): VerdictSpan | undefined {
+  if (firstTime === null || lastTime === null || grid === undefined || periods === undefined) return undefined;
+  const periodMs = (periods.now[1] - periods.now[0]) * grid.slotSeconds * 1000;
+  return { firstMs: Number(firstTime / 1000n), lastMs: Number(lastTime / 1000n), periodMs };
+}
+
+/** Returns the queries whose results {@link withIncidents} needs. */
+export const incidentQueries = (scope: IncidentScope): readonly string[] => [seriesQuery(scope), originsQuery(scope)];
+
+/** Returns the findings with anomalies first. Scans again only to explain an anomaly. Rethrows errors of the runner. */
+export async function withIncidents(
+  findings: readonly Finding[],
+  run: QueryRunner,
+  options: ReportOptions,
+  scope: IncidentScope,
+  [series, origins]: readonly QueryAnswer[],
+): Promise<readonly Finding[]> {
+  assert(series !== undefined && origins !== undefined, "the runner returns a result for each query");
+  const silent = await findSilence(asRunQuery(run), scope, origins.table);
+  const anomalies = findLogAnomalies(seriesOf(series.table, scope), scope.lastMs - scope.periodMs).filter(
+    (anomaly) => isNotable(anomaly) && (anomaly.direction === "up" || silent.length === 0),
+  );
+  const clock = new ReportClock(options.timeZone, scope.lastMs);
+  const found = silent.slice(0, MAX_SILENT_ORIGINS).map((origin) => silenceFinding(origin, scope, options, clock));
+  for (const anomaly of anomalies) {
+    const known = findings.find(({ subject }) => subject === scope.labels[anomaly.measure].subject);
+    const finding = anomalyFinding(anomaly, known, scope, clock);
+    const request = whyRequestOf(anomaly, scope);
+    const why = request && (await options.explain?.({ ...request, timeZone: options.timeZone }));
+    found.push(why === undefined ? finding : withCause(finding, why));
+  }
+  // The cause of a spike may already quote a new error.
+  const isRepeated = ({ subject }: Finding): boolean =>
+    found.some((other) => other.subject === subject || other.text.includes(`"${subject}"`));
+  const others = findings.filter((finding) => !isRepeated(finding));
+  return [...found, ...others].toSorted((one, other) => Number(other.tone === "bad") - Number(one.tone === "bad"));
+}
+
+const asRunQuery =
+  (run: QueryRunner): RunQuery =>
+  async ({ sql, also = [] }) => {
+    const [first, ...others] = await run([sql, ...also]);
+    assert(first !== undefined, "the runner returns a result for each query");
+    return { table: first.table, also: others };
+  };
+
+/** Returns undefined for a drop, which has no records to explain. */
+function whyRequestOf(anomaly: LogAnomaly, { where, isError, duration }: IncidentScope): WhyRequest | undefined {
+  const { measure, direction, fromMs, untilMs, expected } = anomaly;
+  if (direction === "down") return undefined;
+  const own = { errors: isError, latency: `${duration} > ${expected.high}`, records: "true" }[measure];
+  return {
+    condition: where === undefined ? own : `(\n${where}\n) AND (${own})`,
+    window: { fromMs, untilMs },
+    sinceMs: fromMs - BASELINE_MS,
+    untilMs,
+    baseline: measure === "records" ? "before" : undefined,
+  };
+}
+
+function withCause(finding: Finding, { cause, findings }: WhyResult): Finding {
+  const values = findings
+    .slice(0, MAX_VALUES)
+    .map(({ field, value, share, baselineShare }) => ({ field, value, share, baselineShare }));
+  return cause === null ? finding : { ...finding, text: `${finding.text}. ${cause}`, values };
+}
+
+function isNotable({ measure, observed, expected: { typical } }: LogAnomaly): boolean {
+  if (measure === "latency") return observed > MIN_SLOW_MS;
+  return measure === "errors" || observed >= typical * MIN_TRAFFIC_RATIO || observed <= typical / MIN_TRAFFIC_RATIO;
+}
+
+function anomalyFinding(
+  anomaly: LogAnomaly,
+  known: Finding | undefined,
+  { labels }: IncidentScope,
+  clock: ReportClock,
+): Finding {
+  const { measure, direction, fromMs, untilMs, observed, expected, ongoing } = anomaly;
+  const isLatency = measure === "latency";
+  const format = isLatency ? (ms: number): string => formatSeconds(ms / 1000) : formatRate;
+  const when = ongoing ? `since ${clock.text(fromMs)}` : `from ${clock.text(fromMs)} to ${clock.text(untilMs)}`;
+  const figures = `${format(observed)}${isLatency ? "" : " per minute"} ${when} (${rangeText(expected, format)})`;
+  const verb = `${ongoing ? "is" : "was"} ${direction} to`;
+  return {
+    tone: known?.tone === "bad" || (measure === "errors" && ongoing) ? "bad" : "warn",
+    ...labels[measure],
+    text:
+      known === undefined ? `${measure === "errors" ? "rose to" : verb} ${figures}` : `${known.text}, at ${figures}`,
+    time: [clock.seconds(fromMs), clock.seconds(untilMs)],
+    observed,
+    expected,
+  };
+}
+
+function silenceFinding(
+  { field, value, lastMs, expected }: SilentOrigin,
+  scope: IncidentScope,
+  { nameOfFile = (path: string) => path }: ReportOptions,
+  clock: ReportClock,
+): Finding {
+  return {
+    tone: field === "file" ? "warn" : "bad",
+    subject: field === "file" || field === "directory" ? nameOfFile(value) : value,
+    text: `has logged nothing since ${clock.text(lastMs)} (${rangeText(expected, formatRate)} lines per minute)`,
+    panel: scope.labels.records.panel,
+    time: [clock.seconds(lastMs), clock.seconds(scope.lastMs)],
+    observed: 0,
+    expected,
+  };
+}
+
+const formatRate = (rate: number): string => (rate < 10 ? String(+rate.toFixed(1)) : formatCount(Math.round(rate)));
+const rangeText = ({ low, high }: Spread, format: (value: number) => string): string =>
+  `expected ${format(low)} to ${format(high)}`;
+
+/** Converts instants to the report's time zone. */
+class ReportClock {
+  readonly #timeZone: string | undefined;
+  readonly #lastMs: number;
+
+  constructor(timeZone: string | undefined, lastMs: number) {
+    this.#timeZone = timeZone;
+    this.#lastMs = lastMs;
+  }
+
+  /** Returns wall-clock seconds since 1970. */
+  seconds(timeMs: number): number {
+    return Number(localTime(BigInt(timeMs) * 1000n, this.#timeZone) / 1_000_000n);
+  }
+
+  /** Includes the day unless it is the last day of the log. */
+  text(timeMs: number): string {
+    const seconds = this.seconds(timeMs);
+    const isLastDay = dayText(seconds) === dayText(this.seconds(this.#lastMs));
+    return isLastDay ? clockText(seconds) : `${dayText(seconds)} ${clockText(seconds)}`;
+  }
+}

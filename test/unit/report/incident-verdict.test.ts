@@ -1,0 +1,76 @@
+/** The verdict of both reports on logs with a planted incident. */
+
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, describe, expect, it } from "vitest";
+import type { Scenario } from "../../../scripts/generate/incident/scenarios.js";
+import { writeIncident } from "../../../scripts/generate/incident/write-incident.js";
+import { openClient } from "../../../src/client/open-client.js";
+import { buildReport } from "../../../src/report/build-report.js";
+
+const root = mkdtempSync(join(tmpdir(), "logmr-verdict-"));
+afterAll(() => rmSync(root, { recursive: true }));
+
+function plant(scenario: Scenario) {
+  const directory = join(root, scenario);
+  return { directory, truth: writeIncident(directory, { scenario, seed: 1, hours: 3, formats: ["access", "json"] }) };
+}
+
+async function verdictOf(input: string, isAnonymous = false) {
+  const options = { inputs: [input], threads: 1 };
+  const client = await openClient({ ...options, accessLogsOnly: true });
+  const request = { kind: "data", top: 10, times: {}, isLive: false, panels: undefined, isAnonymous } as const;
+  const { report } = await client.snapshot("report", (snapshot) =>
+    buildReport(snapshot, { ...request, allLogs: options, command: { arguments: "", inputs: "" }, onFirstResult() {} }),
+  );
+  return report.verdict;
+}
+
+describe("the verdict", () => {
+  it("is ok for healthy logs with steady background errors", async () => {
+    const { directory } = plant("healthy");
+    for (const input of [directory, `${directory}/*/app.log`]) {
+      expect(await verdictOf(input)).toMatchObject({ tone: "ok", findings: [] });
+    }
+  });
+
+  it("names the machine and the value two minutes into an incident, unless it is anonymized", async () => {
+    const { directory, truth } = plant("fresh");
+    for (const input of [directory, `${directory}/*/app.log`]) {
+      const [finding] = (await verdictOf(input)).findings;
+      expect(finding.tone).toBe("bad");
+      expect(finding.observed).toBeGreaterThan(finding.expected.high);
+      expect(Math.abs(finding.time[0] * 1000 - Date.parse(truth.onset))).toBeLessThan(120_000);
+      for (const value of Object.values(truth.values)) expect(finding.text).toContain(value);
+    }
+    const [anonymous] = (await verdictOf(directory, true)).findings;
+    expect(anonymous.tone).toBe("bad");
+    expect(anonymous.text).not.toContain(truth.values.node);
+  });
+
+  it("names what the slow requests have in common", async () => {
+    const { directory, truth } = plant("slow");
+    const { findings } = await verdictOf(`${directory}/*/app.log`);
+    expect(findings).toMatchObject([{ subject: "The p95 duration", text: expect.stringContaining(truth.values.node) }]);
+  });
+
+  it("names a machine that fell silent", async () => {
+    const { directory, truth } = plant("silent");
+    expect((await verdictOf(directory)).findings).toMatchObject([
+      { tone: "bad", subject: join(directory, truth.values.node), observed: 0 },
+    ]);
+  });
+
+  it.each([
+    ["rotated", "app.log.1", "app.log"],
+    ["replaced", "app.log", "other.log"],
+  ])("does not call a log silent that was %s", async (_, first, second) => {
+    const { directory } = plant("healthy");
+    const lines = readFileSync(join(directory, "web-1/app.log"), "utf8").split(/(?<=\n)/);
+    writeFileSync(join(directory, "web-1", first), lines.splice(0, lines.length * 0.8).join(""));
+    writeFileSync(join(directory, "web-1", second), lines.join(""));
+    expect((await verdictOf(`${directory}/*/{${first},${second}}`)).findings).toEqual([]);
+    rmSync(directory, { recursive: true });
+  });
+});
