@@ -123,6 +123,17 @@ export const PROTOCOL_SETTINGS = {
   pinnedBytes: bytes(128 * 1024 * 1024, "partials of a job cached in memory while slices are cut from them"),
   retryMinMs: ms(100, "initial backoff after every candidate for a vertex has failed"),
   retryMaxMs: ms(2000, "maximum backoff; retries continue as long as the job runs"),
+  endedEvaluations: count(100, "finished jobs of alert rules that are kept, in addition to endedJobs"),
+  endedEvaluationBytes: bytes(16 * 1024 * 1024, "maximum size of their results"),
+  alertTickMs: ms(500, "interval at which a node looks for rules that are due; half the shortest rule interval"),
+  alertDelayMs: ms(2000, "a tick is evaluated this long after its time, so that buffered lines reach the logs"),
+  alertReplayTicks: count(10, "missed ticks that a rule's next owner evaluates; older ones are skipped"),
+  alertFutureMs: ms(10_000, "an evaluation this far in the future came from a wrong clock, and is replaced"),
+  alertCatchUpMs: ms(3000, "time for a node that was stopped or frozen to sync its rules before it evaluates them"),
+  alertAwaitMs: ms(10_000, "the same while other members are expected back, as after a restart of the cluster"),
+  alertSyncMs: ms(3000, "interval between comparisons of the rules and their state with one peer"),
+  alertCommitMs: ms(2000, "timeout for replicas to store a change of the rules, or a new episode before it is sent"),
+  alertStoreMs: ms(30_000, "maximum delay before an evaluation without notifications is written to disk"),
 } as const satisfies Record<string, ProtocolSetting>;
 
 export type Protocol = { readonly [name in keyof typeof PROTOCOL_SETTINGS]: number };

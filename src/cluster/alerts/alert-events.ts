@@ -1,0 +1,88 @@
+/** The inputs and effects of the alert core, and the messages between nodes. */
+
+import type { NodeId } from "../../base/ids.js";
+import type { AlertRule, Receiver } from "../../job/alert-rule.js";
+import type { AlertEvent, Observation } from "../../job/alert-status.js";
+import type { View } from "../member.js";
+import type { AppliedRule, Applier, Entry } from "./entries.js";
+
+/** The node's situation when it handles an input. */
+export interface AlertContext {
+  /** Monotonic milliseconds. */
+  readonly nowMs: number;
+  /** Unix milliseconds by the median clock of the cluster. */
+  readonly wallMs: number;
+  readonly view: View;
+  readonly isReady: boolean;
+}
+
+export type AlertMessage =
+  /** Starts a sync. A peer with a different digest replies with its index. */
+  | { readonly kind: "digest"; readonly digest: string }
+  /** The digest of each entry, by key. */
+  | { readonly kind: "index"; readonly digests: readonly (readonly [string, string])[] }
+  | {
+      readonly kind: "entries";
+      readonly entries: readonly Entry[];
+      /** Keys of entries to send back. */
+      readonly wants?: readonly string[];
+      /** Entries were left out for size, so the receiver starts another sync. */
+      readonly hasMore?: boolean;
+      /** Requests a `stored` reply with this number. */
+      readonly commit?: number;
+    }
+  | { readonly kind: "stored"; readonly commit: number };
+
+/** The outcome of replicating a change. */
+export interface Replicated {
+  /** The number of nodes that have the change on disk. */
+  readonly copies: number;
+  /** Names of the other members. */
+  readonly absent: readonly string[];
+}
+
+export type AlertInput =
+  | { readonly kind: "tick" }
+  /** The node is shutting down. */
+  | { readonly kind: "flush" }
+  | { readonly kind: "message"; readonly from: NodeId; readonly message: AlertMessage }
+  /** The outcome of the `store` effect. */
+  | { readonly kind: "stored"; readonly isDurable: boolean }
+  /** Writes entries for a client, and answers with a `replicated` effect. */
+  | { readonly kind: "change"; readonly caller: number; readonly entries: readonly Entry[] }
+  | {
+      readonly kind: "evaluated";
+      readonly group: string;
+      /** In the order of the effect's rules. */
+      readonly observations: readonly Observation[];
+      readonly sources: readonly string[];
+    }
+  | { readonly kind: "delivered"; readonly delivery: string; readonly isSent: boolean };
+
+export type AlertEffect =
+  | { readonly kind: "send"; readonly to: NodeId; readonly message: AlertMessage }
+  | { readonly kind: "store"; readonly entries: readonly Entry[] }
+  | ({ readonly kind: "replicated"; readonly caller: number } & Replicated)
+  | {
+      readonly kind: "evaluate";
+      readonly group: string;
+      readonly rules: readonly AlertRule[];
+      readonly applier: Applier | undefined;
+      readonly tickMs: number;
+    }
+  | {
+      readonly kind: "notify";
+      readonly delivery: string;
+      readonly applied: AppliedRule;
+      readonly event: AlertEvent;
+      readonly receiver: Receiver;
+    }
+  /** Stops the retries of a delivery, which another node has completed or taken over. */
+  | { readonly kind: "withdraw"; readonly delivery: string }
+  /** Repeats the events that are still in effect, for receivers that would otherwise expire them. */
+  | {
+      readonly kind: "refresh";
+      readonly rule: AlertRule;
+      readonly events: readonly AlertEvent[];
+      readonly receiver: Receiver;
+    };

@@ -1,0 +1,115 @@
+/**
+ * The replicated data of alerting. Every node has all entries. Two versions of an entry merge to the same result in any
+ * order, so replicas converge without coordination. Entries are stored and sent as JSON.
+ */
+
+import { canonicalJson } from "../../base/canonical-json.js";
+import { digestOf } from "../../base/digest.js";
+import type { AlertRule, Receiver } from "../../job/alert-rule.js";
+import type { RuleState, RuleStatus } from "../../job/alert-status.js";
+import type { Submitter } from "../../job/submitter.js";
+import { mergeNotifications, type Notification } from "./notifications.js";
+
+/** The user whose permissions a rule runs with, and what is needed to detect that the user was revoked. */
+export interface Applier extends Submitter {
+  /** The revocation count in the user's certificate. */
+  readonly count: number;
+  /** The hash of the certificate's issuer. */
+  readonly issuer: string;
+}
+
+export interface AppliedRule {
+  readonly rule: AlertRule;
+  readonly file: string;
+  /** Unix milliseconds. */
+  readonly appliedMs: number;
+  /** Absent for local access, and on nodes without credentials. */
+  readonly applier?: Applier;
+}
+
+/** The outcome of a rule's latest tick. */
+export interface Evaluation {
+  readonly status: RuleStatus;
+  /** The version of the rule's entry that was evaluated. */
+  readonly ruleVersion: number;
+  /** The values of consecutive ticks, ending with this one. Null if a tick has none. */
+  readonly recent: readonly (number | null)[];
+  /** The sources that were read. They include those that the rule's own sources link into. */
+  readonly sources: readonly string[];
+  /** The name of the evaluating node. */
+  readonly node: string;
+  readonly elapsedMs: number;
+}
+
+/** The value of each kind of entry. Null is a tombstone. The last three kinds have the name and epoch of a rule. */
+export interface EntryValues {
+  readonly receiver: Receiver | null;
+  readonly rule: AppliedRule | null;
+  readonly silence: { readonly untilMs: number };
+  readonly evaluation: Evaluation;
+  readonly notifications: readonly Notification[];
+}
+
+export type EntryKind = keyof EntryValues;
+
+export interface EntryOf<Kind extends EntryKind> {
+  readonly kind: Kind;
+  readonly name: string;
+  /**
+   * Counts how often the name was created and deleted. The higher epoch wins, so a deletion overrides every update that
+   * did not follow it, whatever the clocks say.
+   */
+  readonly epoch: number;
+  /** Orders the updates within an epoch: a time in Unix milliseconds, raised above the previous version if necessary. */
+  readonly version: number;
+  readonly value: EntryValues[Kind];
+}
+
+export type Entry = { [Kind in EntryKind]: EntryOf<Kind> }[EntryKind];
+
+export const RULE_PARTS = ["silence", "evaluation", "notifications"] as const;
+const KINDS: readonly unknown[] = ["receiver", "rule", ...RULE_PARTS] satisfies readonly EntryKind[];
+
+export const keyOf = ({ kind, name }: Pick<Entry, "kind" | "name">): string => `${kind}/${name}`;
+
+/** Rejects the kinds of later releases. Members are trusted to send well-formed values. */
+export function isEntry(value: unknown): value is Entry {
+  const { kind, name, epoch, version }: Partial<Record<keyof Entry, unknown>> = Object(value);
+  return KINDS.includes(kind) && typeof name === "string" && Number.isFinite(epoch) && Number.isFinite(version);
+}
+
+export const versionAfter = (previous: Pick<Entry, "version"> | undefined, timeMs: number): number =>
+  Math.max(timeMs, (previous?.version ?? 0) + 1);
+
+interface Summary {
+  readonly digest: string;
+  /** The length of the entry as JSON. */
+  readonly characters: number;
+}
+
+const summaries = new WeakMap<Entry, Summary>();
+
+export function summaryOf(entry: Entry): Summary {
+  const known = summaries.get(entry);
+  if (known !== undefined) return known;
+  const json = canonicalJson(entry);
+  const summary = { digest: digestOf(json).slice(0, 16), characters: json.length };
+  summaries.set(entry, summary);
+  return summary;
+}
+
+/** If both sides of a partition evaluated a tick, the side that had the logs wins. */
+const STATE_RANKS: readonly RuleState[] = ["unknown", "ok", "pending", "firing"];
+
+const rankOf = (entry: Entry): number =>
+  entry.kind === "evaluation" ? STATE_RANKS.indexOf(entry.value.status.state) : 0;
+
+/** Merges two versions of an entry. Returns `own` itself if `other` adds nothing. */
+export function mergeEntries(own: Entry, other: Entry): Entry {
+  if (own.kind === "notifications" && other.kind === "notifications" && own.epoch === other.epoch) {
+    const merged = { ...own, value: mergeNotifications(own.value, other.value) };
+    return summaryOf(merged).digest === summaryOf(own).digest ? own : merged;
+  }
+  const order = other.epoch - own.epoch || other.version - own.version || rankOf(other) - rankOf(own);
+  return order > 0 || (order === 0 && summaryOf(other).digest > summaryOf(own).digest) ? other : own;
+}
