@@ -34,7 +34,7 @@ async function metricsTable(): Promise<readonly string[]> {
     jobCounts: () => new Map(),
     backlog: () => ({ oldestSubmitMs: undefined, underReplicatedJobs: 0, queuedBytes: 0 }),
     scannedBytes: () => 0,
-  });
+  }, undefined, { states: () => [{ name: "", state: "ok", value: 0, isSilenced: false, undelivered: 0 }] });
   const text = await metrics.text();
   const rows = [...text.matchAll(/^# HELP (logmr_\w+) (.*)\n# TYPE \w+ (\w+)$/gm)].map(([, name = "", help, type]) => {
     const labels = new RegExp(`^${name}(?:_bucket)?\\{(.*)\\}`, "m").exec(text)?.[1] ?? "";

@@ -129,6 +129,7 @@ export const PROTOCOL_SETTINGS = {
   alertDelayMs: ms(2000, "a tick is evaluated this long after its time, so that buffered lines reach the logs"),
   alertReplayTicks: count(10, "missed ticks that a rule's next owner evaluates; older ones are skipped"),
   alertFutureMs: ms(10_000, "an evaluation this far in the future came from a wrong clock, and is replaced"),
+  alertSpreadMs: ms(30_000, "rules are unknown if half of the clocks differ from the other half by more than this"),
   alertCatchUpMs: ms(3000, "time for a node that was stopped or frozen to sync its rules before it evaluates them"),
   alertAwaitMs: ms(10_000, "the same while other members are expected back, as after a restart of the cluster"),
   alertSyncMs: ms(3000, "interval between comparisons of the rules and their state with one peer"),

@@ -73,6 +73,11 @@ export interface ManifestFile {
   readonly mtimeMs: number;
   /** A digest of sampled pages for each span of the file, in order. See `vertex-key.ts`. */
   readonly spanDigests: readonly Digest[];
+  /**
+   * The digests of the leaves of the spans that appending can change. Only the jobs of alert rules have them, and only for
+   * files that are growing. Those spans are divided; see `TreeShape`.
+   */
+  readonly tailDigests?: readonly Digest[];
   /** Part of every vertex key. Changes when the file is replaced, truncated or rewritten, but not when it is appended to. */
   readonly generation?: string;
   /** The source that owns the file, if `path` is a symlink into another source. Reading the file requires rights to both. */
@@ -221,6 +226,7 @@ export function treeShapeOf(manifest: Manifest): TreeShape {
       bytes: file.scanSize,
       group: holderOf(file),
       ...(file.encoding === undefined ? {} : { isWhole: true }),
+      ...(file.tailDigests === undefined ? {} : { growsFrom: file.sealedSize }),
     })),
   };
   shapes.set(manifest, shape);

@@ -5,6 +5,15 @@ export interface Submitter {
   readonly sources: Sources;
 }
 
+/**
+ * The submitter of the jobs of alert rules. It is not a valid user name, so these jobs have their own client keys, job
+ * limit and share of the threads.
+ */
+export const RULES_SUBMITTER = "alert rules";
+
+export const isEvaluation = (request: { readonly submitter?: Submitter }): boolean =>
+  request.submitter?.name === RULES_SUBMITTER;
+
 /** Names of sources. */
 export type Sources = "all" | readonly string[];
 

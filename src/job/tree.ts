@@ -37,9 +37,15 @@ export interface TreeShape {
   readonly spanLevel: SpanLevel;
   /**
    * `group` identifies the file's holders; a span never mixes groups. `isWhole` marks a file that can only be read
-   * sequentially, so its top range is a span at any span level.
+   * sequentially, so its top range is a span at any span level. `growsFrom` marks a file that is being appended to: a
+   * range that ends at or after this offset is divided down to its leaves, so that a later job scans only new leaves.
    */
-  readonly files: readonly { readonly bytes: number; readonly group: string; readonly isWhole?: boolean }[];
+  readonly files: readonly {
+    readonly bytes: number;
+    readonly group: string;
+    readonly isWhole?: boolean;
+    readonly growsFrom?: number;
+  }[];
 }
 
 /** A half-open byte range of a file. */
@@ -163,14 +169,16 @@ export function bytesOf(shape: TreeShape, vertex: Vertex): number {
  */
 export function isSpan(shape: TreeShape, vertex: Vertex): boolean {
   if (vertex.kind === "range") {
-    const isWhole = shape.files[vertex.file]?.isWhole === true;
-    return isWhole || vertex.level === 0 || shape.spanLevel.kind === "files" || vertex.level <= shape.spanLevel.level;
+    const file = shape.files[vertex.file];
+    if (file?.isWhole === true || vertex.level === 0) return true;
+    if (file?.growsFrom !== undefined && rangeOf(vertex, file.bytes).end >= file.growsFrom) return false;
+    return shape.spanLevel.kind === "files" || vertex.level <= shape.spanLevel.level;
   }
   if (shape.files.length === 0) return true;
   if (shape.spanLevel.kind === "range" || vertex.level > shape.spanLevel.level) return false;
   const { first, end } = filesOf(shape, vertex);
   const group = shape.files[first]?.group;
-  return shape.files.slice(first, end).every((file) => file.group === group);
+  return shape.files.slice(first, end).every((file) => file.group === group && file.growsFrom === undefined);
 }
 
 /** Tests whether a span can also be computed by merging its children. */

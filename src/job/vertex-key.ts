@@ -74,6 +74,16 @@ export function spanDigestsOf(
   );
 }
 
+/** A file that has not been modified for this long is unlikely to grow soon. Only efficiency depends on this guess. */
+export const IDLE_FILE_MS = 600_000;
+
+/** Returns `ManifestFile.tailDigests`, given the digests of all leaves. */
+export function tailDigestsOf(file: ManifestFile, leaves: readonly Digest[], spanLevel: SpanLevel): readonly Digest[] {
+  const spanLeaves = FAN_IN ** spanRangeLevelOf(spanLevel, file);
+  const sealedSpans = Math.floor(Math.max(0, file.sealedSize - 1) / (spanLeaves * LEAF_BYTES));
+  return leaves.slice(sealedSpans * spanLeaves);
+}
+
 const isSealed = (file: ManifestFile, range: ByteRange): boolean => range.end < file.sealedSize;
 
 /** Computes and memoizes the keys of one manifest's vertices. */
@@ -105,10 +115,11 @@ export class VertexKeys {
     return this.#manifest.files[0]?.source === "";
   }
 
-  /** Identifies a range's bytes and format, independent of the query. Returns undefined if the range may still grow. */
+  /** Identifies a range's bytes and format, independent of the query. Returns undefined if the range is growing. */
   contentKeyOf(vertex: RangeVertex): VertexKey | undefined {
     const file = this.#fileOf(vertex);
-    if (file.encoding === undefined && !isSealed(file, rangeOf(vertex, file.scanSize))) return undefined;
+    const isIdle = this.#manifest.nowMs - file.mtimeMs >= IDLE_FILE_MS;
+    if (file.encoding === undefined && !isIdle && !isSealed(file, rangeOf(vertex, file.scanSize))) return undefined;
     // Rotation renames an archive, which changes its generation. Its size, mtime and sampled pages still identify it.
     const renamable = file.encoding === undefined ? {} : { path: undefined, generation: undefined };
     const content = canonicalJson({ ...this.#contentOf(vertex), ...renamable });
@@ -145,9 +156,16 @@ export class VertexKeys {
     };
   }
 
-  /** A range below the span level uses its span's digest, which covers the same bytes and more. */
+  /**
+   * A range below the span level uses its span's digest, which covers the same bytes and more. In a growing span it has
+   * a digest of its own, which stays the same as the span grows.
+   */
   #rangeDigest(file: ManifestFile, vertex: RangeVertex): Digest | undefined {
     const spanLevel = spanRangeLevelOf(this.#manifest.spanLevel, file);
+    const { tailDigests = [], scanSize } = file;
+    const leaf = vertex.index * FAN_IN ** vertex.level - (Math.ceil(scanSize / LEAF_BYTES) - tailDigests.length);
+    if (vertex.level < spanLevel && leaf >= 0)
+      return foldDigests(tailDigests.slice(leaf, leaf + FAN_IN ** vertex.level), vertex.level)[0];
     if (vertex.level < spanLevel)
       return file.spanDigests[Math.floor(vertex.index / FAN_IN ** (spanLevel - vertex.level))];
     const width = FAN_IN ** (vertex.level - spanLevel);

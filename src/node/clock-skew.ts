@@ -20,6 +20,8 @@ const STEP_CHECK_MS = 2_000;
 const MIN_STEP_MS = 1_000;
 /** Slower replies are discarded: a sample is accurate only to half of its round-trip time. */
 const MAX_ROUND_TRIP_MS = 2_000;
+/** A disconnected peer still counts toward the cluster's time, so that a partition does not change it. */
+const RECENT_PEER_MS = 3_600_000;
 
 interface ClockMessage {
   /** The requester's monotonic time, echoed in the reply. */
@@ -33,8 +35,8 @@ interface ClockMessage {
 export class ClockSkew {
   readonly #channel: SideChannel<ClockMessage>;
   readonly #clock: Clock;
-  /** Each peer's wall clock minus this node's, in milliseconds. */
-  readonly #offsets = new Map<NodeId, number>();
+  /** Each peer's wall clock minus this node's, in milliseconds, and when that was measured. */
+  readonly #offsets = new Map<NodeId, { readonly offsetMs: number; readonly atMs: number }>();
 
   constructor(network: PeerNetwork, clock: Clock) {
     this.#clock = clock;
@@ -69,6 +71,7 @@ export class ClockSkew {
       epochMs = clock.wallMs() - nowMs;
       if (Math.abs(epochMs - previousEpochMs) >= MIN_STEP_MS) {
         for (const peer of peers) this.#channel.send(peer, { sentMs: nowMs, hasStepped: true });
+        for (const peer of this.#offsets.keys()) if (!peers.has(peer)) this.#offsets.delete(peer);
       }
       const unmeasured = [...peers].filter((peer) => !this.#offsets.has(peer));
       if (unmeasured.length === 0 && nowMs - probedAtMs < PROBE_INTERVAL_MS) return;
@@ -88,13 +91,25 @@ export class ClockSkew {
 
   /** The members whose clocks differ noticeably from the cluster's median. Positive values are ahead. */
   get skewMs(): ReadonlyMap<NodeId, number> {
-    const offsets = this.#currentOffsets().sort(([, left], [, right]) => left - right);
-    const middle = (offsets.length - 1) / 2;
-    const [lower = 0, upper = 0] = [offsets[Math.floor(middle)]?.[1], offsets[Math.ceil(middle)]?.[1]];
+    const offsets = this.#currentOffsets();
+    const [lower, upper] = middleOf(offsets.map(([, offsetMs]) => offsetMs));
     // With an even number of nodes, prefer the side that this node is on.
     const medianMs = Math.abs(lower) < Math.abs(upper) ? lower : upper;
     const skews = offsets.map(([id, offsetMs]) => [id, Math.round(offsetMs - medianMs)] as const);
     return new Map(skews.filter(([, ms]) => Math.abs(ms) >= MIN_SKEW_MS));
+  }
+
+  /**
+   * Returns the median wall time of this node and its recent peers. If there are two medians, `wallMs` is the earlier,
+   * and `spreadMs` is their difference.
+   */
+  clusterTime(): { readonly wallMs: number; readonly spreadMs: number } {
+    const nowMs = this.#clock.nowMs();
+    const recent = [...this.#offsets].filter(
+      ([peer, { atMs }]) => this.#channel.peers.has(peer) || nowMs - atMs < RECENT_PEER_MS,
+    );
+    const [lower, upper] = middleOf([0, ...recent.map(([, { offsetMs }]) => offsetMs)]);
+    return { wallMs: Math.round(this.#clock.wallMs() + lower), spreadMs: upper - lower };
   }
 
   /** Returns the note to attach to query results, if any clock is skewed. */
@@ -109,7 +124,8 @@ export class ClockSkew {
   }
 
   #currentOffsets(): (readonly [NodeId, number])[] {
-    return [[this.network.self, 0], ...[...this.#offsets].filter(([peer]) => this.#channel.peers.has(peer))];
+    const connected = [...this.#offsets].filter(([peer]) => this.#channel.peers.has(peer));
+    return [[this.network.self, 0], ...connected.map(([peer, { offsetMs }]) => [peer, offsetMs] as const)];
   }
 
   #probe(peer: NodeId): void {
@@ -118,8 +134,15 @@ export class ClockSkew {
 
   #record(peer: NodeId, roundTripMs: number, wallMs: number): void {
     if (roundTripMs < 0 || roundTripMs > MAX_ROUND_TRIP_MS) return;
-    this.#offsets.set(peer, wallMs + roundTripMs / 2 - this.#clock.wallMs());
+    this.#offsets.set(peer, { offsetMs: wallMs + roundTripMs / 2 - this.#clock.wallMs(), atMs: this.#clock.nowMs() });
   }
+}
+
+/** Returns the lower and the upper median. */
+function middleOf(values: readonly number[]): readonly [number, number] {
+  const sorted = values.toSorted((left, right) => left - right);
+  const middle = (sorted.length - 1) / 2;
+  return [sorted[Math.floor(middle)] ?? 0, sorted[Math.ceil(middle)] ?? 0];
 }
 
 /** For example, `10 min ahead`. */

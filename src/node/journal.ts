@@ -6,6 +6,7 @@
 import type { NodeId } from "../base/ids.js";
 import type { Member, MemberState, View } from "../cluster/member.js";
 import { isTerminal, type JobStatus } from "../job/status.js";
+import { RULES_SUBMITTER } from "../job/submitter.js";
 import type { Cancel } from "../ports/clock.js";
 import type { Log } from "../ports/log.js";
 import type { NodeService } from "./node-service.js";
@@ -54,9 +55,9 @@ export class Journal {
     this.#states = new Map(members.map(({ id, state }) => [id, state]));
   }
 
-  /** Logs the completion of a job whose result this node computed. */
-  ended({ id, state, sql, submitted, ended, bytesTotal, missing, error }: JobStatus): void {
-    if (!isTerminal(state)) return;
+  /** Logs the completion of a job whose result this node computed, unless it belongs to an alert rule. */
+  ended({ id, state, sql, submitted, ended, bytesTotal, missing, error, submitter }: JobStatus): void {
+    if (!isTerminal(state) || submitter === RULES_SUBMITTER) return;
     const elapsedMs = submitted === null || ended === null ? null : Date.parse(ended) - Date.parse(submitted);
     const level = state === "FAILED" || state === "INCOMPLETE" ? "warn" : "info";
     const why = error === null ? "" : `: ${error}`;

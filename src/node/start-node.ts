@@ -37,6 +37,7 @@ import { type Identity, identityCreatedMs, loadIdentity, nextIncarnation } from 
 import { type OpenedStore, openLmdbStore } from "./adapters/lmdb/store.js";
 import { meteredExchange, meteredExecutor } from "./adapters/metrics/metered-ports.js";
 import { NodeMetrics } from "./adapters/metrics/node-metrics.js";
+import { NodeAlerts } from "./alerts/node-alerts.js";
 import { ClockSkew } from "./clock-skew.js";
 import { AuditLog } from "./data-dir/audit-log.js";
 import { lockDataDir } from "./data-dir/data-dir-lock.js";
@@ -155,7 +156,9 @@ async function assemble(
   const revocations = trust && new Revocations(trust, network, processClock);
   const clocks = new ClockSkew(revocations?.network ?? network, processClock);
   closers.push(clocks.start());
-  const peerNetwork = watchDials(clocks.network, firstCall, log, onUnusable);
+  const protocol = protocolOf(config);
+  const alerts = new NodeAlerts({ clock: processClock, clocks, network: clocks.network, store, protocol, trust, log, node: () => driver });
+  const peerNetwork = watchDials(alerts.network, firstCall, log, onUnusable);
   const jobGuard = new OutOfMemoryGuard(config.dataDir, name, log);
   closers.push(() => jobGuard.close());
   const ports = {
@@ -167,7 +170,7 @@ async function assemble(
   const settings = {
     self: firstCall.isUntried ? { ...self, isUntried: true } : self,
     ...clusterSettings(config, seeds, trust, clocks),
-    ...{ scanSlots: executor.threads, isDurable: true },
+    ...{ protocol, scanSlots: executor.threads, isDurable: true },
     onDuplicateIdentity: detectDuplicates(self, store, config.dataDir, onUnusable, trust),
     onJobEnd: (id: JobId) => driver.status(id, (status) => status && journal.ended(status)),
     onRetired: (retirement: Retirement) => {
@@ -184,16 +187,17 @@ async function assemble(
     grpc.reportNotServing();
     return Promise.all([stopDiscovery(), new Promise<void>((resolve) => driver.stop(resolve))]);
   });
-  closers.push(watchSharedSources(driver, catalog, watched, processClock));
+  alerts.start();
+  closers.push(() => alerts.stop(), watchSharedSources(driver, catalog, watched, processClock));
   closers.push(startJournal(journal, driver, () => store.diskUse()));
   const stopping = new AbortController();
   const tails = { feeds: new NodeFeeds(catalog, config.dataDir), trust, stopping: stopping.signal };
   const clearCache = clearCacheHandler(driver, store, trust, log);
-  const served = { node: driver, finder, revocations, clocks, tails, clearCache };
+  const served = { node: driver, finder, revocations, clocks, tails, alerts, clearCache };
   grpc.serve(served);
   const admin = adminService(trust, self.listen, () => driver.view());
   closers.push(await openAdminServer(config.dataDir, served, admin, log, audit), () => stopping.abort());
-  metrics.serve(driver, clocks);
+  metrics.serve(driver, clocks, alerts);
   http.serve(metrics, driver);
   return {
     self,
@@ -231,7 +235,6 @@ const clusterSettings = (
   clocks: ClockSkew,
 ) => ({
   seeds,
-  protocol: protocolOf(config),
   ...(trust && { cluster: trust.cluster, epoch: epochOf(trust.file), mayHavePeers: mayHavePeers(config, trust) }),
   ...(config.backWithinMs === undefined ? {} : { backWithinMs: config.backWithinMs }),
   clusterNotes: (view: View) => [...clocks.notes(view), ...(trust && seeds.length > 0 ? noteIfAlone(view) : [])],

@@ -5,8 +5,9 @@ import type { PlanRefusal } from "../cluster/job/job-events.js";
 import { hasUnlistedKeys, isInferred, reachOf } from "../engine/front/formats.js";
 import { allFilesOf, compareFiles, type ManifestFile } from "../job/manifest.js";
 import { fileName } from "../job/missing-input.js";
+import { isEvaluation } from "../job/submitter.js";
 import { chooseSpanLevel, type SpanLevel } from "../job/tree.js";
-import { foldDigests, spanRangeLevelOf } from "../job/vertex-key.js";
+import { foldDigests, IDLE_FILE_MS, spanRangeLevelOf, tailDigestsOf } from "../job/vertex-key.js";
 import type { PlanJob } from "../ports/planner.js";
 import { noteOnSkipped, selectAccessLogs } from "./access-logs.js";
 import { fileNotes } from "./file-notes.js";
@@ -54,10 +55,13 @@ export function draftManifest(
   const spanLevel = chooseSpanLevel(sizes, threadsOf(found));
   const formats = unifyFormats({ formats: found.map(({ format }) => format), filesByFrom });
   const offsets = request.seek === undefined ? [] : seekOffsets(found.map(seekableFile), request.seek);
-  const files = found.map((file, index) => ({
-    ...manifestFile(file, spanLevel, formats[index] ?? "plain"),
-    ...definedOnly({ seekOffset: offsets[index] }),
-  }));
+  const files = found.map((source, index) => {
+    const file = manifestFile(source, spanLevel, formats[index] ?? "plain");
+    // A rule repeats its query at every tick, so it gains from caching the parts of a span that is still growing.
+    const isDivided = isEvaluation(request) && file.encoding === undefined && header.nowMs - file.mtimeMs < IDLE_FILE_MS;
+    const tailDigests = isDivided ? tailDigestsOf(file, source.description.leafDigests, spanLevel) : undefined;
+    return { ...file, ...definedOnly({ seekOffset: offsets[index], tailDigests }) };
+  });
   const lacking = missingInputOf(inputs, request);
   const draft: ManifestDraft = {
     ...header,

@@ -1,6 +1,7 @@
-/** A promise-based client for the `Jobs`, `Cluster` and `Tail` services of one node. */
+/** A promise-based client for the services of one node. */
 
 import { status as code, Metadata, type ServiceError } from "@grpc/grpc-js";
+import { AlertsClient } from "../../generated/logmr/v1/alerts.js";
 import {
   type ClearCacheResponse,
   ClusterClient,
@@ -34,6 +35,7 @@ import {
 } from "../../node/adapters/grpc/wire-jobs.js";
 import type { AbsentMember } from "../../node/node-service.js";
 import type { Credential } from "../../node/security/certificates.js";
+import { AlertCalls } from "./alerts-client.js";
 
 /** The kind of failure, derived from the gRPC status code. `unreachable` means that the node did not respond. */
 export type NodeRefusal =
@@ -123,6 +125,7 @@ export class NodeClient {
   readonly #jobs: JobsClient;
   readonly #cluster: ClusterClient;
   readonly #tail: TailClient;
+  readonly #alerts: AlertsClient;
 
   /**
    * Uses plaintext if there is no credential. Connects on the first call. Throws a RangeError for an invalid address.
@@ -133,6 +136,7 @@ export class NodeClient {
     const clientOptions = { ...CLIENT_CHANNEL_OPTIONS, ...options };
     this.#jobs = new JobsClient(this.address, credentials, clientOptions);
     this.#tail = new TailClient(this.address, credentials, clientOptions);
+    this.#alerts = new AlertsClient(this.address, credentials, clientOptions);
     this.#cluster = new ClusterClient(this.address, credentials, clientOptions);
   }
 
@@ -275,7 +279,18 @@ export class NodeClient {
     }
   }
 
+  /** Calls the `Alerts` service. */
+  async alerts<Result>(use: (alerts: AlertCalls) => Promise<Result>): Promise<Result> {
+    try {
+      return await use(new AlertCalls(this.#alerts, (start) => this.#call((done) => start(withTimeout(), done))));
+    } catch (error) {
+      if (!(error instanceof NodeClientError) || Object(error.cause).code !== code.UNIMPLEMENTED) throw error;
+      throw this.#error("unreachable", `the node at ${this.address} is starting, or runs a version without alerts`);
+    }
+  }
+
   close(): void {
+    this.#alerts.close();
     this.#tail.close();
     this.#jobs.close();
     this.#cluster.close();

@@ -8,6 +8,7 @@ import type { FollowRequest, FollowResponse } from "../../generated/logmr/v1/tai
 import type { JobRequest } from "../../job/request.js";
 import type { JobStatus } from "../../job/status.js";
 import type { ListedMember } from "../../node/adapters/grpc/wire-cluster.js";
+import type { AlertCalls } from "./alerts-client.js";
 import { findNode, noNodeRespondsError } from "./find-node.js";
 import {
   type ListedCluster,
@@ -39,6 +40,7 @@ export type NodeCalls = Pick<
   | "watch"
   | "result"
   | "tail"
+  | "alerts"
   | "close"
 >;
 
@@ -112,6 +114,10 @@ export class RoamingClient {
 
   clearCache(results: boolean): ReturnType<NodeClient["clearCache"]> {
     return this.#call((node) => node.clearCache(results));
+  }
+
+  alerts<Result>(use: (alerts: AlertCalls) => Promise<Result>): Promise<Result> {
+    return this.#call((node) => node.alerts(use));
   }
 
   sources(format?: string): Promise<ListedSources> {

@@ -5,16 +5,17 @@
  */
 
 import { digestOf } from "../../base/digest.js";
+import { shortDuration } from "../../base/duration.js";
 import type { JobId } from "../../base/ids.js";
 import type { AlertRule } from "../../job/alert-rule.js";
-import { type AlertEvent, type Observation, openEvents } from "../../job/alert-status.js";
+import { type AlertEvent, type Observation, openEvents, type RuleStatus } from "../../job/alert-status.js";
 import { rootRanks } from "../placement/successors.js";
 import type { Protocol } from "../protocol.js";
 import type { AlertContext, AlertEffect, AlertInput } from "./alert-events.js";
 import { AlertReplication } from "./alert-replication.js";
 import { AlertTable, type LiveRule } from "./alert-table.js";
-import { type Entry, type EntryOf, type EntryValues, type Evaluation, mergeEntries, versionAfter } from "./entries.js";
-import { type DeliveryOutcome, eventKeyOf, isPending, nextStep, observe } from "./notifications.js";
+import { type AppliedRule, type Entry, type EntryOf, type EntryValues, type Evaluation, mergeEntries, versionAfter } from "./entries.js";
+import { type DeliveryOutcome, eventKeyOf, isPending, nextStep, type Notification, observe, unresolved } from "./notifications.js";
 
 /** The number of values kept per rule: one hour at the default interval. */
 const MAX_RECENT = 120;
@@ -90,6 +91,9 @@ export class AlertCore {
         this.#replication.stored(nowMs, input.isDurable);
         return;
       case "change":
+        for (const { kind, name, value } of input.entries) {
+          if (kind === "rule" && value === null) this.#resolveAll(context.wallMs, name);
+        }
         this.#replication.commit(context, input.entries, (outcome) => {
           this.#effects.push({ kind: "replicated", caller: input.caller, ...outcome });
         });
@@ -112,7 +116,7 @@ export class AlertCore {
    */
   #isCaughtUp({ nowMs, view, isReady }: AlertContext): boolean {
     const { alertCatchUpMs, alertAwaitMs } = this.#protocol;
-    const waitMs = view.members.length === 1 ? 0 : view.awaited === undefined ? alertCatchUpMs : alertAwaitMs;
+    const waitMs = view.members.length === 1 ? 0 : view.awaited?.size ? alertAwaitMs : alertCatchUpMs;
     return isReady && nowMs - this.#awakeSinceMs >= waitMs;
   }
 
@@ -121,14 +125,20 @@ export class AlertCore {
     return owner === view.self;
   }
 
-  /** Returns the next tick to evaluate, or undefined if it is not due. */
-  #dueTick(wallMs: number, { name, version, value: { rule } }: LiveRule): number | undefined {
-    const { alertDelayMs, alertReplayTicks, alertFutureMs } = this.#protocol;
-    const latestMs = Math.floor((wallMs - alertDelayMs) / rule.everyMs) * rule.everyMs;
+  /** Returns a rule's latest evaluation, unless a wrong clock placed it in the future. */
+  #lastEvaluation(wallMs: number, name: string): Evaluation | undefined {
     const last = this.table.get("evaluation", name)?.value;
-    if (last?.ruleVersion !== version || last.status.tickMs > wallMs + alertFutureMs) return latestMs;
-    const nextMs = Math.max(last.status.tickMs + rule.everyMs, latestMs - alertReplayTicks * rule.everyMs);
-    return nextMs <= latestMs ? nextMs : undefined;
+    return last !== undefined && last.status.tickMs <= wallMs + this.#protocol.alertFutureMs ? last : undefined;
+  }
+
+  /** Returns the next tick to evaluate, or undefined if it is not due. */
+  #dueTick(wallMs: number, { name, version, value: { rule, appliedMs } }: LiveRule): number | undefined {
+    const { alertDelayMs, alertReplayTicks } = this.#protocol;
+    const tickAt = (ms: number): number => Math.floor((ms - alertDelayMs) / rule.everyMs) * rule.everyMs;
+    const latestMs = tickAt(wallMs);
+    const last = this.#lastEvaluation(wallMs, name);
+    const nextMs = last?.ruleVersion === version ? last.status.tickMs + rule.everyMs : Math.min(tickAt(appliedMs), latestMs);
+    return nextMs > latestMs ? undefined : Math.max(nextMs, latestMs - alertReplayTicks * rule.everyMs);
   }
 
   /** Starts the earliest due tick of each group that is not being evaluated. */
@@ -152,19 +162,21 @@ export class AlertCore {
   }
 
   #evaluated(context: AlertContext, { group, observations, sources }: AlertInput & { kind: "evaluated" }): void {
-    const { nowMs, wallMs, view } = context;
+    const { nowMs, wallMs, spreadMs, view } = context;
     const { rules = [], startedMs = nowMs } = this.#evaluating.get(group) ?? {};
     this.#evaluating.delete(group);
     const node = view.members.find(({ id }) => id === view.self)?.name ?? "";
     const run = { sources, node, elapsedMs: Math.round(nowMs - startedMs) };
+    // Without a majority of clocks that agree, the window may not be the present.
+    const unknown = `the nodes' clocks differ by ${shortDuration(spreadMs)}; synchronize them`;
+    const doubt = spreadMs > this.#protocol.alertSpreadMs && { value: null, breaches: [], unknown };
     const entries = rules.flatMap((rule, index) => {
       const observation = observations[index];
       if (observation === undefined || this.table.rule(rule.name) !== rule) return [];
       // Another node may have evaluated the tick in the meantime.
-      const last = this.table.get("evaluation", rule.name)?.value;
-      const isKnown = last?.ruleVersion === rule.version && last.status.tickMs >= observation.tickMs;
-      const isStale = isKnown && last.status.tickMs <= wallMs + this.#protocol.alertFutureMs;
-      return isStale ? [] : this.#record(wallMs, rule, observation, run);
+      const last = this.#lastEvaluation(wallMs, rule.name);
+      if (last?.ruleVersion === rule.version && last.status.tickMs >= observation.tickMs) return [];
+      return this.#record(wallMs, rule, { ...observation, ...doubt }, run);
     });
     const notifying = entries.filter(({ kind }) => kind === "notifications").map(({ name }) => name);
     if (notifying.length === 0) {
@@ -179,10 +191,11 @@ export class AlertCore {
   /** Returns the entries that an observation changes. */
   #record(
     wallMs: number,
-    { name, epoch, version: ruleVersion, value: { rule } }: LiveRule,
+    { name, epoch, version: ruleVersion, value: applied }: LiveRule,
     observation: Observation,
     run: Pick<Evaluation, "sources" | "node" | "elapsedMs">,
   ): readonly Entry[] {
+    const { rule } = applied;
     const last = this.table.get("evaluation", name);
     const known = this.table.get("notifications", name) ?? notificationsEntry(name, epoch, []);
     const { status, added } = observe(rule, last?.value.status, known.value, observation);
@@ -191,13 +204,19 @@ export class AlertCore {
     const sources = [...new Set([...(last?.value.sources ?? []), ...run.sources])].sort();
     const value = { ...run, sources, status, ruleVersion, recent };
     const evaluation: Entry = { kind: "evaluation", name, epoch, version: versionAfter(last, status.tickMs), value };
-    const events = this.table.silencedUntilMs(name, wallMs) === undefined ? openEvents(status) : [];
     const notifications = added.length === 0 ? known : mergeEntries(known, notificationsEntry(name, epoch, added));
-    if (notifications !== known) return [evaluation, notifications];
-    for (const receiver of rule.notify.flatMap((each) => this.table.get("receiver", each)?.value ?? [])) {
-      if (events.length > 0) this.#effects.push({ kind: "refresh", rule, events, receiver });
+    if (this.table.silencedUntilMs(name, wallMs) === undefined) this.#refresh(applied, status, known.value);
+    return notifications === known ? [evaluation] : [evaluation, notifications];
+  }
+
+  /** New episodes are left out, because they are not replicated yet. */
+  #refresh(applied: AppliedRule, status: RuleStatus, known: readonly Notification[]): void {
+    const keys = new Set(known.map(({ event }) => eventKeyOf(event)));
+    const events = openEvents(status).filter((event) => keys.has(eventKeyOf(event)));
+    for (const name of events.length === 0 ? [] : applied.rule.notify) {
+      const receiver = this.table.get("receiver", name)?.value;
+      if (receiver) this.#effects.push({ kind: "refresh", applied, events, receiver });
     }
-    return [evaluation];
   }
 
   /** Starts the pending deliveries of this node's rules, and withdraws all others. */
@@ -224,6 +243,21 @@ export class AlertCore {
       this.#sending.delete(delivery);
       this.#effects.push({ kind: "withdraw", delivery });
     }
+  }
+
+  /** Resolves the open episodes of a rule that is being deleted. No other node takes these deliveries over. */
+  #resolveAll(tickMs: number, name: string): void {
+    const applied = this.table.rule(name)?.value;
+    const tasks = new Map<string, AlertEffect>();
+    for (const { event: start, deliveries } of unresolved(this.table.get("notifications", name)?.value ?? [])) {
+      const event = { state: "resolved", tickMs, alert: start.alert } as const;
+      for (const sent of deliveries.filter(({ outcome }) => outcome === "sent")) {
+        const receiver = this.table.get("receiver", sent.receiver)?.value;
+        const delivery = `${eventKeyOf(event)} ${sent.receiver}`;
+        if (applied && receiver) tasks.set(delivery, { kind: "notify", delivery, applied, event, receiver });
+      }
+    }
+    this.#effects.push(...tasks.values());
   }
 
   #send(nowMs: number, delivery: string, sending: Sending): void {

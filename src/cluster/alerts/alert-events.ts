@@ -12,6 +12,8 @@ export interface AlertContext {
   readonly nowMs: number;
   /** Unix milliseconds by the median clock of the cluster. */
   readonly wallMs: number;
+  /** How far the clocks on either side of the median are apart, if the number of nodes is even. */
+  readonly spreadMs: number;
   readonly view: View;
   readonly isReady: boolean;
 }
@@ -82,7 +84,7 @@ export type AlertEffect =
   /** Repeats the events that are still in effect, for receivers that would otherwise expire them. */
   | {
       readonly kind: "refresh";
-      readonly rule: AlertRule;
+      readonly applied: AppliedRule;
       readonly events: readonly AlertEvent[];
       readonly receiver: Receiver;
     };

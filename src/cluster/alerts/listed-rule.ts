@@ -3,7 +3,7 @@
 import type { AlertRule, Labels } from "../../job/alert-rule.js";
 import type { AlertEvent, RuleState } from "../../job/alert-status.js";
 import type { AlertTable, LiveRule } from "./alert-table.js";
-import type { Delivery } from "./notifications.js";
+import { type Delivery, isPending } from "./notifications.js";
 
 export interface ListedRule {
   readonly name: string;
@@ -56,8 +56,22 @@ const OVERDUE_MS = 30_000;
 
 const iso = (ms: number): string => new Date(ms).toISOString();
 
-/** Returns the state that clients see. `stopped` is the reason why the rule may no longer run, if there is one. */
-export function shownState(
+/** What the metrics report about a rule. */
+export interface ShownState extends Pick<ListedRule, "name" | "state" | "value"> {
+  readonly isSilenced: boolean;
+  /** The number of notifications that await delivery. */
+  readonly undelivered: number;
+}
+
+export function shownState(table: AlertTable, entry: LiveRule, wallMs: number, stopped?: string): ShownState {
+  const { name } = entry;
+  const undelivered = table.get("notifications", name)?.value.filter(isPending).length ?? 0;
+  const isSilenced = table.silencedUntilMs(name, wallMs) !== undefined;
+  return { name, ...stateOf(table, entry, wallMs, stopped), isSilenced, undelivered };
+}
+
+/** `stopped` is the reason why the rule may no longer run, if there is one. */
+function stateOf(
   table: AlertTable,
   { name, version, value: { rule, appliedMs } }: LiveRule,
   wallMs: number,
@@ -76,7 +90,7 @@ export function shownState(
 export function listedRule(table: AlertTable, entry: LiveRule, wallMs: number, stopped?: string): ListedRule {
   const { name } = entry;
   const { rule, file, applier, appliedMs } = entry.value;
-  const { state, value, sinceMs, reason } = shownState(table, entry, wallMs, stopped);
+  const { state, value, sinceMs, reason } = stateOf(table, entry, wallMs, stopped);
   const last = table.get("evaluation", name)?.value;
   const tickMs = last?.status.tickMs ?? 0;
   const recent = last?.ruleVersion === entry.version ? last.recent : [];

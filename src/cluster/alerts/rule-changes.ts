@@ -23,6 +23,11 @@ export interface ChangeRefusal {
   readonly message: string;
 }
 
+/** The entries that carry out a change. */
+export interface Planned {
+  readonly entries: readonly Entry[];
+}
+
 export interface Change {
   readonly kind: "rule" | "receiver";
   readonly name: string;
@@ -88,7 +93,7 @@ export function applyRules(
   { file, ...set }: RuleSet & { readonly file: string },
   editor: Editor,
   wallMs: number,
-): { readonly entries: readonly Entry[]; readonly changes: readonly Change[] } | ChangeRefusal {
+): (Planned & { readonly changes: readonly Change[] }) | ChangeRefusal {
   const refusal = applyRefusal(table, set, editor);
   if (refusal !== undefined) return refusal;
   const receivers = set.receivers.map((value) => {
@@ -122,17 +127,17 @@ const notFound = (kind: Change["kind"], name: string): ChangeRefusal => ({
   message: `there is no ${kind} named ${JSON.stringify(name.slice(0, 100))}; see logmr alerts list`,
 });
 
-export function deleteRule(table: AlertTable, name: string, editor: Editor, wallMs: number): Entry | ChangeRefusal {
+export function deleteRule(table: AlertTable, name: string, editor: Editor, wallMs: number): Planned | ChangeRefusal {
   const entry = findRule(table, name, editor);
   if ("code" in entry) return entry;
-  return ownerRefusal(entry, editor) ?? successor(table, { kind: "rule", name, value: null }, wallMs);
+  return ownerRefusal(entry, editor) ?? { entries: [successor(table, { kind: "rule", name, value: null }, wallMs)] };
 }
 
-export function deleteReceiver(table: AlertTable, name: string, editor: Editor, wallMs: number): Entry | ChangeRefusal {
+export function deleteReceiver(table: AlertTable, name: string, editor: Editor, wallMs: number): Planned | ChangeRefusal {
   if (!editor.isAdmin) return forbidden("only an admin can delete a receiver");
   if (!table.receiverNames().includes(name)) return notFound("receiver", name);
   const users = table.rules().flatMap(({ value: { rule } }) => (rule.notify.includes(name) ? [rule.name] : []));
-  if (users.length === 0) return successor(table, { kind: "receiver", name, value: null }, wallMs);
+  if (users.length === 0) return { entries: [successor(table, { kind: "receiver", name, value: null }, wallMs)] };
   return { code: "in-use", message: `the receiver ${name} is used by ${nameList(users)}; remove it from notify first` };
 }
 
@@ -142,9 +147,10 @@ export function silenceRule(
   { name, durationMs }: { readonly name: string; readonly durationMs: number },
   editor: Editor,
   wallMs: number,
-): EntryOf<"silence"> | ChangeRefusal {
+): (Planned & { readonly untilMs: number }) | ChangeRefusal {
   const rule = findRule(table, name, editor);
   if ("code" in rule) return rule;
   const version = versionAfter(table.get("silence", name), wallMs);
-  return { kind: "silence", name, epoch: rule.epoch, version, value: { untilMs: durationMs && wallMs + durationMs } };
+  const untilMs = durationMs === 0 ? 0 : wallMs + durationMs;
+  return { entries: [{ kind: "silence", name, epoch: rule.epoch, version, value: { untilMs } }], untilMs };
 }

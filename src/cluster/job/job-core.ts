@@ -107,10 +107,12 @@ export class JobCore {
     return this.#table.listed().map((entry) => this.#table.statusOf(entry));
   }
 
-  /** Counts jobs by state. States without jobs may be absent. */
+  /** Counts the jobs of users by state. States without jobs may be absent. */
   countByState(): ReadonlyMap<JobState, number> {
     const counts = new Map<JobState, number>();
-    for (const { shown } of this.#table.all()) counts.set(shown.state, (counts.get(shown.state) ?? 0) + 1);
+    for (const { shown, isOfRule } of this.#table.all()) {
+      if (!isOfRule) counts.set(shown.state, (counts.get(shown.state) ?? 0) + 1);
+    }
     return counts;
   }
 

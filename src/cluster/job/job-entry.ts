@@ -2,6 +2,7 @@
 
 import type { Digest, JobId, NodeId } from "../../base/ids.js";
 import { isTerminal } from "../../job/status.js";
+import { isEvaluation } from "../../job/submitter.js";
 import { generationOf, type Member, type View } from "../member.js";
 import { successorsOf } from "../placement/successors.js";
 import type { Protocol } from "../protocol.js";
@@ -34,6 +35,8 @@ export interface WaitingClient {
 
 export interface JobEntry {
   readonly id: JobId;
+  /** An alert rule submitted the job. */
+  readonly isOfRule: boolean;
   /** The lattice join of all versions seen. */
   record: JobRecord;
   /** The requested durability, cached because every tick needs it and decoding the record is expensive. */
@@ -85,6 +88,7 @@ export const durabilityOf = (record: JobRecord): number => record.manifest.reque
 export function createEntry(record: JobRecord, nowMs: number): JobEntry {
   return {
     id: jobIdOfRecord(record),
+  isOfRule: isEvaluation(record.manifest.request),
     record,
     durability: durabilityOf(record),
     shown: record,

@@ -51,6 +51,8 @@ export class JobTable {
   readonly #protocol: Protocol;
   readonly #index = new JobIndex();
   readonly #ended: EndedJobs;
+  /** The jobs of alert rules are retained separately, so that they never evict the jobs of users. */
+  readonly #endedEvaluations: EndedJobs;
   readonly #doneByNode: DoneByNode;
   readonly #compact: (record: JobRecord) => JobRecord;
   readonly #wallMsAt: JobEnvironment["wallMsAt"];
@@ -74,6 +76,8 @@ export class JobTable {
     this.joined = joined;
     this.#protocol = protocol;
     this.#ended = new EndedJobs(protocol);
+    const { endedEvaluations: endedJobs, endedEvaluationBytes: endedResultBytes } = protocol;
+    this.#endedEvaluations = new EndedJobs({ ...protocol, endedJobs, endedResultBytes });
     this.#flowControl = new ReplicaFlowControl(protocol);
     this.#corrections = new Corrections(protocol);
   }
@@ -96,9 +100,9 @@ export class JobTable {
     return this.#index.awake();
   }
 
-  /** Returns the active jobs, followed by the most recently finished ones. */
+  /** Returns the active jobs of users, followed by the most recently finished ones. */
   listed(): readonly JobEntry[] {
-    const unsettled = this.all().filter((entry) => entry.endedAtMs === undefined);
+    const unsettled = this.all().filter((entry) => entry.endedAtMs === undefined && !entry.isOfRule);
     return [...unsettled, ...this.#ended.newest(Math.max(0, MAX_LISTED - unsettled.length))];
   }
 
@@ -131,7 +135,7 @@ export class JobTable {
   }
 
   hasEnded(id: JobId): boolean {
-    return this.#ended.isEvicted(id);
+    return this.#ended.isEvicted(id) || this.#endedEvaluations.isEvicted(id);
   }
 
   statusOf(entry: JobEntry): JobStatus {
@@ -185,7 +189,7 @@ export class JobTable {
     }
     const entry = createEntry(record, nowMs);
     this.#index.add(entry);
-    this.#ended.returned(id);
+    this.#retentionOf(entry).returned(id);
     if (!isRunning(entry)) entry.shown = runningRecord(record.manifest);
     else if (aliveMembers(this.view).length > 1) entry.beaconAtMs = nowMs;
     return entry;
@@ -251,12 +255,12 @@ export class JobTable {
   age(nowMs: number, entry: JobEntry): void {
     this.#index.sleepIfIdle(entry);
     if (isRunning(entry) || entry.shown !== entry.record) {
-      this.#ended.remove(entry);
+      this.#retentionOf(entry).remove(entry);
     } else if (entry.endedAtMs === undefined && this.#index.get(entry.id) === entry) {
-      this.#ended.add(entry, nowMs);
+      this.#retentionOf(entry).add(entry, nowMs);
       entry.record = this.#compact(entry.record);
       entry.shown = entry.record;
-      for (const surplus of this.#ended.surplus()) this.#evict(surplus);
+      for (const surplus of this.#retentionOf(entry).surplus()) this.#evict(surplus);
     }
   }
 
@@ -266,6 +270,11 @@ export class JobTable {
       if (entry.kept) this.#retire(entry);
       else this.drop(entry);
     }
+    for (const entry of this.#endedEvaluations.expired(nowMs)) this.#evict(entry);
+  }
+
+  #retentionOf(entry: JobEntry): EndedJobs {
+    return entry.isOfRule ? this.#endedEvaluations : this.#ended;
   }
 
   /** Restores the persisted retention state. */
@@ -326,8 +335,8 @@ export class JobTable {
     if (entry.working) this.effects.push({ kind: "rest", jobId: entry.id });
     this.#corrections.delete(entry.id);
     this.#index.delete(entry.id);
-    this.#ended.remove(entry);
-    this.#ended.evict(entry.id);
+    this.#retentionOf(entry).remove(entry);
+    this.#retentionOf(entry).evict(entry.id);
   }
 
   settle(nowMs: number, entry: JobEntry): void {

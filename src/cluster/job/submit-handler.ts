@@ -6,6 +6,7 @@
 import type { JobId, NodeId } from "../../base/ids.js";
 import type { Manifest } from "../../job/manifest.js";
 import { requestDigest } from "../../job/request.js";
+import { RULES_SUBMITTER } from "../../job/submitter.js";
 import type { Protocol } from "../protocol.js";
 import { AbsentHolders } from "./absent-holders.js";
 import { announcementOf, isRunning, type JobEntry } from "./job-entry.js";
@@ -159,7 +160,7 @@ export class SubmitHandler {
   /** Each user's jobs are planned one at a time, which gives gossip about that user's other jobs time to arrive. */
   #isUserBusy(id: JobId): boolean {
     const name = this.#submitterOf(id);
-    return name !== undefined && [...this.#inProgress].some((begun) => this.#submitterOf(begun) === name);
+    return name !== undefined && name !== RULES_SUBMITTER && [...this.#inProgress].some((begun) => this.#submitterOf(begun) === name);
   }
 
   #submitterOf(id: JobId): string | undefined {

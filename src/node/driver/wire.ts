@@ -18,7 +18,7 @@ const JOB = 2;
 /** Older nodes ignore these and later tags. */
 const REACH = 3;
 const HELLO = 4;
-// src/node/side-channel.ts uses 5 to 7.
+// src/node/side-channel.ts uses 5 to 8.
 
 export type ControlMessage =
   | { readonly core: "membership"; readonly message: MembershipMessage }

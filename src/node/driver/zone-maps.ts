@@ -2,7 +2,7 @@
  * Zone maps: the time range and counters of scanned ranges, stored under plan-independent keys. A later scan skips the
  * zones outside its time limits and adds their stored counters.
  *
- * Zone maps are as trustworthy as cached vertices: they are keyed by content digest, and a range that can still grow
+ * Zone maps are as trustworthy as cached vertices: they are keyed by content digest, and a range that is growing
  * has none.
  */
 

@@ -19,13 +19,14 @@ const EVERYONE: Row = { metrics: "all", read: "all", submit: "all", admin: "all"
 const USERS: Row = { read: "all", submit: "all", admin: "all" };
 const BY_SOURCE: Row = { read: "own-sources", submit: "own-sources", admin: "all" };
 const JOB_READERS: Row = { read: "own-sources", submit: "own-jobs", admin: "all" };
+const SUBMITTERS: Row = { submit: "own-sources", admin: "all" };
 const NODES: Row = { node: "all" };
 const LOCAL: Row = {};
 
 export const RIGHTS: Readonly<Record<string, Row>> = {
   "/healthz": EVERYONE,
   "/readyz": EVERYONE,
-  "/metrics": EVERYONE,
+  "/metrics": { ...BY_SOURCE, metrics: "own-sources", node: "all" },
   "/targets": EVERYONE,
   "/grpc.health.v1.Health/Check": EVERYONE,
   "/grpc.health.v1.Health/List": EVERYONE,
@@ -37,14 +38,19 @@ export const RIGHTS: Readonly<Record<string, Row>> = {
   "/logmr.v1.Cluster/RetireMember": LOCAL,
   "/logmr.v1.Cluster/Revoke": { admin: "all" },
   "/logmr.v1.Cluster/ClearCache": { admin: "all", node: "all" },
-  "/logmr.v1.Jobs/Submit": { submit: "own-sources", admin: "all" },
+  "/logmr.v1.Jobs/Submit": SUBMITTERS,
   "/logmr.v1.Jobs/GetStatus": JOB_READERS,
   "/logmr.v1.Jobs/WatchStatus": JOB_READERS,
   "/logmr.v1.Jobs/GetResult": JOB_READERS,
   "/logmr.v1.Jobs/List": JOB_READERS,
   "/logmr.v1.Jobs/Cancel": { submit: "own-jobs", admin: "all" },
-  "/logmr.v1.Tail/Follow": { submit: "own-sources", admin: "all" },
+  "/logmr.v1.Tail/Follow": SUBMITTERS,
   "/logmr.v1.Tail/FollowFeed": NODES,
+  "/logmr.v1.Alerts/ApplyRules": SUBMITTERS,
+  "/logmr.v1.Alerts/ListRules": BY_SOURCE,
+  "/logmr.v1.Alerts/DeleteRule": SUBMITTERS,
+  "/logmr.v1.Alerts/DeleteReceiver": { admin: "all" },
+  "/logmr.v1.Alerts/SilenceRule": SUBMITTERS,
   "/logmr.v1.Exchange/Who": NODES,
   "/logmr.v1.Exchange/Pull": NODES,
   "/logmr.v1.Exchange/PullMany": NODES,
@@ -60,6 +66,10 @@ export const RIGHTS: Readonly<Record<string, Row>> = {
 export const AUDITED: ReadonlySet<string> = new Set([
   "/logmr.v1.Admin/CreateToken",
   "/logmr.v1.Admin/Renew",
+  "/logmr.v1.Alerts/ApplyRules",
+  "/logmr.v1.Alerts/DeleteReceiver",
+  "/logmr.v1.Alerts/DeleteRule",
+  "/logmr.v1.Alerts/SilenceRule",
   "/logmr.v1.Cluster/ClearCache",
   "/logmr.v1.Cluster/ListSources",
   "/logmr.v1.Cluster/RetireMember",
@@ -90,7 +100,12 @@ export class Permit {
   /** The owner to record in the caller's jobs. Undefined for local callers and nodes. */
   get submitter(): Submitter | undefined {
     if (this.#caller.kind !== "user") return undefined;
-    return { name: this.#caller.name, sources: this.#sources };
+    return { name: this.#caller.name, sources: this.sources };
+  }
+
+  /** The revocation count in the caller's certificate. */
+  get revocationCount(): number {
+    return this.#caller.kind === "user" ? this.#caller.count : 0;
   }
 
   /** The caller's limit on unfinished jobs, or undefined if the node's limit applies. */
@@ -99,7 +114,7 @@ export class Permit {
   }
 
   allowsSource(source: string): boolean {
-    return includesSource(this.#sources, source);
+    return includesSource(this.sources, source);
   }
 
   get allowsAllJobs(): boolean {
@@ -112,7 +127,7 @@ export class Permit {
     return isOwn || (this.#scopes.has("own-sources") && sources.every((source) => this.allowsSource(source)));
   }
 
-  get #sources(): Sources {
+  get sources(): Sources {
     return this.#caller.kind !== "user" || this.#scopes.has("all") ? "all" : this.#caller.sources;
   }
 }

@@ -7,6 +7,7 @@ import { type ClusterServer, SourceFile as WireFile } from "../../../generated/l
 import { compareFiles } from "../../../job/manifest.js";
 import { fileNotes } from "../../../planner/file-notes.js";
 import { type FoundFiles, type SourceFile, type SourceFinder, sourceNames } from "../../../planner/source-files.js";
+import type { NodeAlerts } from "../../alerts/node-alerts.js";
 import type { ClockSkew } from "../../clock-skew.js";
 import type { NodeService } from "../../node-service.js";
 import { isUserName } from "../../security/certificates.js";
@@ -25,6 +26,7 @@ export interface ServedNode {
   readonly revocations?: Revocations | undefined;
   readonly clocks?: Pick<ClockSkew, "skewMs">;
   readonly tails: ServedTails;
+  readonly alerts: NodeAlerts;
   readonly clearCache: ClusterServer["clearCache"];
 }
 

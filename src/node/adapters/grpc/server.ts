@@ -3,11 +3,13 @@
 import { logVerbosity, Server, ServerCredentials, setLogVerbosity } from "@grpc/grpc-js";
 import { HealthImplementation } from "grpc-health-check";
 import { formatHostPort, parseHostPort } from "../../../base/host-port.js";
+import { AlertsService } from "../../../generated/logmr/v1/alerts.js";
 import { ClusterService } from "../../../generated/logmr/v1/cluster.js";
 import { type ExchangeServer, ExchangeService } from "../../../generated/logmr/v1/exchange.js";
 import { JobsService } from "../../../generated/logmr/v1/jobs.js";
 import { TailService } from "../../../generated/logmr/v1/tail.js";
 import type { Trust } from "../../security/trust.js";
+import { alertsService } from "./alerts-service.js";
 import type { Audit } from "./audit-calls.js";
 import { CallerCheck } from "./caller-check.js";
 import { SERVER_OPTIONS } from "./channel.js";
@@ -18,7 +20,7 @@ import { addReflection } from "./reflection.js";
 import { NodeServerCredentials } from "./secure-channel.js";
 import { tailService } from "./tail-service.js";
 
-const SERVICES = ["logmr.v1.Jobs", "logmr.v1.Cluster", "logmr.v1.Exchange", "logmr.v1.Tail"];
+const SERVICES = ["logmr.v1.Jobs", "logmr.v1.Cluster", "logmr.v1.Exchange", "logmr.v1.Tail", "logmr.v1.Alerts"];
 
 /** Time allowed for in-flight calls to finish when the issuer changes. */
 const DRAIN_MS = 500;
@@ -83,6 +85,7 @@ export function addNodeServices(server: Server, callers: CallerCheck, served: Se
   server.addService(JobsService, jobsService(served.node, callers));
   server.addService(ClusterService, clusterService(served, callers));
   server.addService(TailService, tailService(served.node, served.tails, callers));
+  server.addService(AlertsService, alertsService(served.alerts, callers));
 }
 
 /** Waits up to `graceMs` for in-flight calls, then closes. */

@@ -8,7 +8,7 @@ import type { View } from "../../../cluster/member.js";
 import { blockedText } from "../../../cluster/reachability/blocked-port.js";
 import type { NodeService } from "../../node-service.js";
 import { callersOf, type PeerCertificate } from "../../security/callers.js";
-import { permitFor } from "../../security/rights.js";
+import { type Permit, permitFor } from "../../security/rights.js";
 import { secureContextOf } from "../../security/secure-context.js";
 import type { Trust } from "../../security/trust.js";
 import type { NodeMetrics } from "../metrics/node-metrics.js";
@@ -36,8 +36,7 @@ export async function openStatusServer(listen: string, trust?: Trust): Promise<S
   const server = listener(trust, (request, response) => {
     const path = pathOf(request);
     const caller = callers.callerOf(certificateOf(request));
-    const isAllowed = !("problem" in caller) && permitFor(caller, path) !== undefined;
-    respond(request.method, path, serving, response, isAllowed);
+    respond(request.method, path, serving, response, "problem" in caller ? undefined : permitFor(caller, path));
   });
   const { host, port } = parseHostPort(listen);
   await new Promise<void>((resolve, reject) => {
@@ -80,14 +79,15 @@ function certificateOf({ socket }: IncomingMessage): PeerCertificate | undefined
   return socket instanceof TLSSocket && socket.authorized ? socket.getPeerCertificate() : undefined;
 }
 
-/** `isAllowed` says whether the caller may see more than the node's up or down state. */
+/** A caller without a permit sees only whether the node is up. */
 function respond(
   method: string | undefined,
   path: string,
   serving: Serving | undefined,
   response: ServerResponse,
-  isAllowed: boolean,
+  permit: Permit | undefined,
 ): void {
+  const isAllowed = permit !== undefined;
   const end = (code: number, text: string, type = "text/plain; charset=utf-8"): void => {
     response.writeHead(code, { "content-type": type, "x-content-type-options": "nosniff" });
     response.end(text);
@@ -105,7 +105,7 @@ function respond(
     end(200, `${JSON.stringify(scrapeTargets(serving.node.view()))}\n`, "application/json");
   } else if (path === "/metrics") {
     const { metrics } = serving;
-    metrics.text().then(
+    metrics.text(permit?.sources).then(
       (text) => end(200, text, metrics.contentType),
       (error: unknown) => end(500, `${String(error)}\n`),
     );

@@ -7,6 +7,9 @@ import { Counter, Gauge, Histogram, Registry } from "prom-client";
 import { isRetired, type MemberState, PROTOCOL_VERSION } from "../../../cluster/member.js";
 import { SEMANTICS_VERSION } from "../../../job/manifest.js";
 import { JOB_STATES } from "../../../job/status.js";
+import type { Sources } from "../../../job/submitter.js";
+import type { NodeAlerts } from "../../alerts/node-alerts.js";
+import { alertMetrics } from "./alert-metrics.js";
 import type { PullFailure } from "../../../ports/exchange.js";
 import type { ClockSkew } from "../../clock-skew.js";
 import type { NodeService } from "../../node-service.js";
@@ -53,6 +56,7 @@ export class NodeMetrics {
   readonly #disk: () => DiskFigures;
   #node: ObservedNode | undefined;
   #clocks: Pick<ClockSkew, "maxOffsetMs"> | undefined;
+  #alerts: Pick<NodeAlerts, "states"> | undefined;
   #callers: Pick<Callers, "expirations"> | undefined;
 
   readonly lines = this.#counter("logmr_scanned_lines_total", "Lines read by this node.");
@@ -110,7 +114,8 @@ export class NodeMetrics {
   }
 
   /** Starts reporting the node's gauges. */
-  serve(node: ObservedNode, clocks?: Pick<ClockSkew, "maxOffsetMs">): void {
+  serve(node: ObservedNode, clocks?: Pick<ClockSkew, "maxOffsetMs">, alerts?: Pick<NodeAlerts, "states">): void {
+    this.#alerts = alerts;
     this.#clocks = clocks;
     this.#node = node;
   }
@@ -124,9 +129,10 @@ export class NodeMetrics {
     return this.#registry.contentType;
   }
 
-  /** Returns the metrics in the Prometheus text format. */
-  text(): Promise<string> {
-    return this.#registry.metrics();
+  /** Returns the metrics in the Prometheus text format, with those of the alert rules over the permitted sources. */
+  async text(permitted: Sources = "all"): Promise<string> {
+    const rules = alertMetrics(this.#alerts?.states(permitted) ?? []);
+    return `${await this.#registry.metrics()}\n${await rules.metrics()}`;
   }
 
   #collectMembersAndJobs(): void {

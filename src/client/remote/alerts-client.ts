@@ -1,0 +1,51 @@
+/** A promise-based client for the `Alerts` service of one node. */
+
+import { Metadata, type ServiceError } from "@grpc/grpc-js";
+import type { ListedRule } from "../../cluster/alerts/listed-rule.js";
+import type {
+  AlertsClient,
+  ApplyRulesResponse,
+  DeleteRuleResponse,
+  SilenceRuleResponse,
+} from "../../generated/logmr/v1/alerts.js";
+import { readStream } from "../../node/adapters/grpc/read-stream.js";
+
+type Done<Response> = (error: ServiceError | null, response: Response) => void;
+
+/** Starts a call with the given options, and translates its error. */
+type Call = <Response>(start: (options: { readonly deadline: number }, done: Done<Response>) => void) => Promise<Response>;
+
+export class AlertCalls {
+  readonly #client: AlertsClient;
+  readonly #call: Call;
+
+  constructor(client: AlertsClient, call: Call) {
+    this.#client = client;
+    this.#call = call;
+  }
+
+  apply(file: string, yaml: string): Promise<ApplyRulesResponse> {
+    return this.#call((options, done) => this.#client.applyRules({ file, yaml }, new Metadata(), options, done));
+  }
+
+  list(): Promise<readonly ListedRule[]> {
+    const rules: ListedRule[] = [];
+    return this.#call((options, done) =>
+      readStream(
+        this.#client.listRules({}, options),
+        ({ json }) => rules.push(JSON.parse(json) as ListedRule),
+        (error) => done(error, rules),
+      ),
+    );
+  }
+
+  delete(kind: "rule" | "receiver", name: string): Promise<DeleteRuleResponse> {
+    const method = kind === "rule" ? "deleteRule" : "deleteReceiver";
+    return this.#call((options, done) => this.#client[method]({ name }, new Metadata(), options, done));
+  }
+
+  /** A duration of 0 ends the silence. */
+  silence(name: string, durationMs: number): Promise<SilenceRuleResponse> {
+    return this.#call((options, done) => this.#client.silenceRule({ name, durationMs }, new Metadata(), options, done));
+  }
+}

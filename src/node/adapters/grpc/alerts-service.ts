@@ -1,0 +1,69 @@
+/** The `logmr.v1.Alerts` service. */
+
+import { type sendUnaryData, status } from "@grpc/grpc-js";
+import type { Replicated } from "../../../cluster/alerts/alert-events.js";
+import type { AlertsServer, RuleReplication } from "../../../generated/logmr/v1/alerts.js";
+import type { AlertRefusal, NodeAlerts } from "../../alerts/node-alerts.js";
+import type { CallerCheck } from "./caller-check.js";
+import { refusal } from "./error-details.js";
+import { writeAll } from "./frames.js";
+
+const CODES = {
+  "invalid-argument": status.INVALID_ARGUMENT,
+  forbidden: status.PERMISSION_DENIED,
+  "not-found": status.NOT_FOUND,
+  "in-use": status.FAILED_PRECONDITION,
+  "not-stored": status.FAILED_PRECONDITION,
+  "too-many": status.RESOURCE_EXHAUSTED,
+  "not-joined": status.UNAVAILABLE,
+} as const satisfies Record<AlertRefusal["code"], status>;
+
+/** Status details travel in a header, whose size is limited. */
+const MAX_MESSAGE_CHARACTERS = 1000;
+
+export function alertsService(alerts: NodeAlerts, callers: CallerCheck): AlertsServer {
+  return {
+    applyRules: (call, callback) =>
+      answer(alerts.apply(call.request, callers.permit(call)), callback, (applied, replication) => ({
+        replication,
+        changes: [...applied.changes],
+        notes: [...applied.notes],
+      })),
+    listRules: (call) =>
+      writeAll(
+        call,
+        alerts.list(callers.permit(call).sources).values(),
+        (rule) => {
+          const { name, state, value, since } = rule;
+          return { name, state, value: value ?? undefined, since, json: JSON.stringify(rule) };
+        },
+        () => !call.cancelled,
+        () => call.end(),
+      ),
+    deleteRule: (call, callback) =>
+      answer(alerts.deleteRule(call.request.name, callers.permit(call)), callback, onlyReplication),
+    deleteReceiver: (call, callback) =>
+      answer(alerts.deleteReceiver(call.request.name, callers.permit(call)), callback, onlyReplication),
+    silenceRule: (call, callback) =>
+      answer(alerts.silence(call.request, callers.permit(call)), callback, ({ untilMs }, replication) => ({
+        replication,
+        until: untilMs === 0 ? undefined : new Date(untilMs).toISOString(),
+      })),
+  };
+}
+
+const onlyReplication = (_: Replicated, replication: RuleReplication) => ({ replication });
+
+function answer<Outcome extends Replicated, Response>(
+  pending: Promise<Outcome | AlertRefusal>,
+  callback: sendUnaryData<Response>,
+  toWire: (outcome: Outcome, replication: RuleReplication) => Response,
+): void {
+  pending.then((outcome) => {
+    if ("copies" in outcome) callback(null, toWire(outcome, { copies: outcome.copies, absent: [...outcome.absent] }));
+    else {
+      const reason = outcome.code.toUpperCase().replaceAll("-", "_");
+      callback(refusal(CODES[outcome.code], outcome.message.slice(0, MAX_MESSAGE_CHARACTERS), { reason }));
+    }
+  }, callback);
+}

@@ -1,0 +1,25 @@
+/** The value and state of each alert rule. There are seven series per rule, however many alerts it has. */
+
+import { Gauge, Registry } from "prom-client";
+import type { ShownState } from "../../../cluster/alerts/listed-rule.js";
+import type { RuleState } from "../../../job/alert-status.js";
+
+const STATES: readonly RuleState[] = ["ok", "pending", "firing", "unknown"];
+
+/** Returns a registry for one scrape, because each caller sees only the rules over its own sources. */
+export function alertMetrics(rules: readonly ShownState[]): Registry {
+  const registry = new Registry();
+  const gauge = (name: string, help: string, ...labels: string[]): Gauge =>
+    new Gauge({ name, help, labelNames: ["rule", ...labels], registers: [registry] });
+  const states = gauge("logmr_alert_state", "1 for the current state of an alert rule, and 0 for the others.", "state");
+  const values = gauge("logmr_alert_value", "Latest value of an alert rule: its count, or its number of alerts.");
+  const silenced = gauge("logmr_alert_silenced", "1 if an alert rule is silenced.");
+  const pending = gauge("logmr_alert_pending_notifications", "Notifications of an alert rule that await delivery.");
+  for (const { name: rule, state: current, value, isSilenced, undelivered } of rules) {
+    for (const state of STATES) states.set({ rule, state }, Number(state === current));
+    if (value !== null) values.set({ rule }, value);
+    silenced.set({ rule }, Number(isSilenced));
+    pending.set({ rule }, undelivered);
+  }
+  return registry;
+}

@@ -1,0 +1,74 @@
+/** Runs the queries of alert rules as ordinary jobs, with the permissions of the user who applied the rule. */
+
+import type { RuleRequest, RuleResult } from "../../analysis/rules/rule-query.js";
+import { canonicalJson } from "../../base/canonical-json.js";
+import { digestOf } from "../../base/digest.js";
+import type { Applier } from "../../cluster/alerts/entries.js";
+import type { JobRequest } from "../../job/request.js";
+import { inMemory } from "../../job/result.js";
+import type { JobStatus } from "../../job/status.js";
+import { RULES_SUBMITTER } from "../../job/submitter.js";
+import type { FinishedJob, NodeService, SubmitRefusal, Submitted } from "../node-service.js";
+
+/** Further jobs of a node's rules wait, so that rules cannot occupy all planning slots. */
+const MAX_CONCURRENT_JOBS = 8;
+/** The limit on unfinished jobs of all rules in the cluster: a quarter of a node's limit on active jobs. */
+const MAX_UNFINISHED_JOBS = 250;
+const MAX_RESULT_BYTES = 8 * 1024 * 1024;
+
+/** A job without progress ends after the rule's interval, within these bounds. */
+const MIN_DEADLINE_MS = 8_000;
+const MAX_DEADLINE_MS = 60_000;
+
+/** The evaluation that a query belongs to. */
+export interface Occasion {
+  readonly applier: Applier | undefined;
+  readonly tickMs: number;
+  readonly everyMs: number;
+}
+
+export interface RuleQueryResult extends RuleResult {
+  readonly status: JobStatus;
+}
+
+export class EvaluationJobs {
+  readonly #node: () => Pick<NodeService, "submit" | "result">;
+  readonly #waiting: (() => void)[] = [];
+  #running = 0;
+
+  constructor(node: () => Pick<NodeService, "submit" | "result">) {
+    this.#node = node;
+  }
+
+  /** Rejects with the reason if the job is refused or fails. Nodes that run the same query for a tick share one job. */
+  async run({ inputs, ...query }: RuleRequest, { applier, tickMs, everyMs }: Occasion): Promise<RuleQueryResult> {
+    const request: JobRequest = {
+      ...query,
+      ...(inputs.length > 0 && { inputs }),
+      allowIncomplete: true,
+      deadlineMs: Math.min(MAX_DEADLINE_MS, Math.max(MIN_DEADLINE_MS, everyMs)),
+      maxResultBytes: MAX_RESULT_BYTES,
+      submitter: { name: RULES_SUBMITTER, sources: applier?.sources ?? "all" },
+    };
+    if (this.#running < MAX_CONCURRENT_JOBS) this.#running += 1;
+    else await new Promise<void>((resolve) => this.#waiting.push(resolve));
+    try {
+      return await this.#run(`${digestOf(canonicalJson(request))} ${tickMs}`, request);
+    } finally {
+      const next = this.#waiting.shift();
+      if (next === undefined) this.#running -= 1;
+      else next();
+    }
+  }
+
+  async #run(clientKey: string, request: JobRequest): Promise<RuleQueryResult> {
+    const submitted = await new Promise<Submitted | SubmitRefusal>((resolve) => {
+      this.#node().submit(clientKey, request, resolve, { maxJobs: MAX_UNFINISHED_JOBS });
+    });
+    if ("code" in submitted) throw new Error(submitted.message);
+    const job = await new Promise<FinishedJob | undefined>((resolve) => this.#node().result(submitted.jobId, resolve));
+    if (job?.table === undefined) throw new Error(job?.status.error ?? `job ${submitted.jobId} has no result`);
+    const also = (job.table.also ?? []).map((table) => ({ table: inMemory(table), groups: table.groups ?? 0 }));
+    return { table: inMemory(job.table), also, status: job.status };
+  }
+}

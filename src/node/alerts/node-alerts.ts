@@ -1,0 +1,171 @@
+/** The alert rules of a running node, and the operations that clients perform on them. */
+
+import { parseRules } from "../../analysis/rules/parse-rules.js";
+import type { Replicated } from "../../cluster/alerts/alert-events.js";
+import type { Applier } from "../../cluster/alerts/entries.js";
+import { type ListedRule, listedRule, type ShownState, shownState } from "../../cluster/alerts/listed-rule.js";
+import {
+  applyRules,
+  type Change,
+  type ChangeRefusal,
+  deleteReceiver,
+  deleteRule,
+  type Editor,
+  isVisible,
+  type Planned,
+  silenceRule,
+  sourcesOfRule,
+} from "../../cluster/alerts/rule-changes.js";
+import type { AlertTable, LiveRule } from "../../cluster/alerts/alert-table.js";
+import type { Protocol } from "../../cluster/protocol.js";
+import type { RuleSet } from "../../job/alert-rule.js";
+import type { Sources } from "../../job/submitter.js";
+import { sourceNames } from "../../planner/source-files.js";
+import type { Log } from "../../ports/log.js";
+import type { PeerNetwork } from "../../ports/peer-network.js";
+import { Notifier } from "../adapters/notify/notifier.js";
+import type { NodeService } from "../node-service.js";
+import { issuerHash } from "../security/cluster-file.js";
+import type { Permit } from "../security/rights.js";
+import type { Trust } from "../security/trust.js";
+import { AlertDriver, type AlertPorts } from "./alert-driver.js";
+import { EvaluationJobs } from "./evaluation-jobs.js";
+import { ruleWorker } from "./rule-worker.js";
+
+const MAX_FILE_NAME_CHARACTERS = 256;
+const MAX_SILENCE_MS = 365 * 86_400_000;
+
+export type AlertRefusal =
+  | ChangeRefusal
+  | { readonly code: "invalid-argument" | "not-joined" | "not-stored"; readonly message: string };
+
+type Outcome<Details = unknown> = Promise<(Replicated & Details) | AlertRefusal>;
+
+export interface NodeAlertsOptions extends Omit<AlertPorts, "worker"> {
+  readonly protocol: Protocol;
+  readonly trust: Trust | undefined;
+  readonly log: Log;
+  /** The node is created after its network, so this is not called before {@link NodeAlerts.start}. */
+  readonly node: () => NodeService;
+}
+
+const NOT_JOINED: AlertRefusal = {
+  code: "not-joined",
+  message: "this node has not joined its cluster yet, or is shutting down; try again, or use another node",
+};
+
+export class NodeAlerts {
+  readonly #options: NodeAlertsOptions;
+  readonly #notifier: Notifier;
+  readonly #driver: AlertDriver;
+
+  constructor(options: NodeAlertsOptions) {
+    this.#options = options;
+    this.#notifier = new Notifier(options);
+    const worker = ruleWorker(new EvaluationJobs(options.node), this.#notifier, (user) => this.#revocationOf(user));
+    this.#driver = new AlertDriver({ ...options, worker }, options.protocol);
+  }
+
+  /** The network for the node's other components. */
+  get network(): PeerNetwork {
+    return this.#driver.network;
+  }
+
+  start(): void {
+    this.#driver.start(this.#options.node());
+  }
+
+  stop(): void {
+    this.#driver.stop();
+    this.#notifier.close();
+  }
+
+  /** Returns the rules that a user with these sources may see, ordered by name. */
+  list(permitted: Sources): readonly ListedRule[] {
+    return this.#describe(permitted, listedRule);
+  }
+
+  /** Like {@link list}, without definitions and history. */
+  states(permitted: Sources): readonly ShownState[] {
+    return this.#describe(permitted, shownState);
+  }
+
+  async apply(
+    request: { readonly file: string; readonly yaml: string },
+    permit: Permit,
+  ): Outcome<{ readonly changes: readonly Change[]; readonly notes: readonly string[] }> {
+    const { table } = this.#driver;
+    const file = request.file.slice(-MAX_FILE_NAME_CHARACTERS);
+    let set: RuleSet;
+    try {
+      set = parseRules(file, request.yaml, { knownReceivers: table.receiverNames() });
+    } catch (error) {
+      return { code: "invalid-argument", message: error instanceof Error ? error.message : String(error) };
+    }
+    const offered = sourceNames(this.#options.node().view());
+    const notes = set.rules.flatMap((rule) =>
+      sourcesOfRule(rule)
+        .filter((source) => !offered.includes(source))
+        .map((source) => `no member has the source "${source}", so ${rule.name} is unknown until one does`),
+    );
+    return await this.#change(permit, (editor, wallMs) => {
+      const applied = applyRules(table, { ...set, file }, editor, wallMs);
+      return "code" in applied ? applied : { ...applied, notes };
+    });
+  }
+
+  deleteRule(name: string, permit: Permit): Outcome {
+    return this.#change(permit, (editor, wallMs) => deleteRule(this.#driver.table, name, editor, wallMs));
+  }
+
+  deleteReceiver(name: string, permit: Permit): Outcome {
+    return this.#change(permit, (editor, wallMs) => deleteReceiver(this.#driver.table, name, editor, wallMs));
+  }
+
+  /** `untilMs` is 0 if the request ends the silence. */
+  async silence(
+    request: { readonly name: string; readonly durationMs: number },
+    permit: Permit,
+  ): Outcome<{ readonly untilMs: number }> {
+    if (!(request.durationMs >= 0 && request.durationMs <= MAX_SILENCE_MS)) {
+      return { code: "invalid-argument", message: "a silence can last up to one year" };
+    }
+    return await this.#change(permit, (editor, wallMs) => silenceRule(this.#driver.table, request, editor, wallMs));
+  }
+
+  #describe<Description>(permitted: Sources, describe: Describe<Description>): readonly Description[] {
+    const { table } = this.#driver;
+    const { wallMs } = this.#options.clocks.clusterTime();
+    return table
+      .rules()
+      .filter((rule) => isVisible(table, rule, permitted))
+      .sort((left, right) => (left.name < right.name ? -1 : 1))
+      .map((rule) => describe(table, rule, wallMs, this.#revocationOf(rule.value.applier)));
+  }
+
+  async #change<Plan extends Planned>(
+    { submitter, revocationCount: count, allowsAllJobs: isAdmin }: Permit,
+    plan: (editor: Editor, wallMs: number) => Plan | ChangeRefusal,
+  ): Outcome<Plan> {
+    const { node, trust, clocks } = this.#options;
+    if (!node().isReady()) return NOT_JOINED;
+    const applier = submitter && trust && { ...submitter, count, issuer: issuerHash(trust.file.issuer) };
+    const planned = plan({ applier, isAdmin }, clocks.clusterTime().wallMs);
+    if (!("entries" in planned)) return planned;
+    const replicated = await new Promise<Replicated>((resolve) => this.#driver.change(planned.entries, resolve));
+    if (replicated.copies > 0) return { ...planned, ...replicated };
+    const problem = "the change is in effect, but no node has confirmed that it is on disk";
+    return { code: "not-stored", message: `${problem}; check the nodes' free space` };
+  }
+
+  /** A new issuer revokes all users, and resets their revocation counts. */
+  #revocationOf(applier: Applier | undefined): string | undefined {
+    const { trust } = this.#options;
+    if (applier === undefined || trust === undefined) return undefined;
+    const { name, count, issuer } = applier;
+    if (issuer === issuerHash(trust.file.issuer) && count >= trust.revocationList.countOf(name)) return undefined;
+    return `stopped because ${name} was revoked; apply the rule again`;
+  }
+}
+
+type Describe<Description> = (table: AlertTable, rule: LiveRule, wallMs: number, stopped?: string) => Description;

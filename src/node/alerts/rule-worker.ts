@@ -1,0 +1,42 @@
+/** Connects the alert driver to the queries of rules and to their receivers. */
+
+import { evaluateRules, type RunRuleQuery } from "../../analysis/rules/evaluate-rules.js";
+import type { Applier } from "../../cluster/alerts/entries.js";
+import type { Notifier } from "../adapters/notify/notifier.js";
+import type { RuleWorker } from "./alert-driver.js";
+import type { EvaluationJobs, Occasion } from "./evaluation-jobs.js";
+
+/** `revocationOf` returns why a user's rules may no longer read logs, or undefined if they may. */
+export function ruleWorker(
+  jobs: EvaluationJobs,
+  notifier: Notifier,
+  revocationOf: (applier: Applier | undefined) => string | undefined,
+): RuleWorker {
+  /** Adds the sources that the queries read to `sources`. */
+  const runner =
+    (occasion: Occasion, sources = new Set<string>()): RunRuleQuery =>
+    async (query) => {
+      const revocation = revocationOf(occasion.applier);
+      if (revocation !== undefined) throw new Error(revocation);
+      const result = await jobs.run(query, occasion);
+      for (const source of result.status.sources) sources.add(source);
+      return result;
+    };
+  return {
+    evaluate: ({ rules, applier, tickMs }, done) => {
+      const sources = new Set<string>();
+      const run = runner({ applier, tickMs, everyMs: rules[0]?.everyMs ?? 0 }, sources);
+      void evaluateRules(rules, tickMs, run).then((observations) => done(observations, [...sources]));
+    },
+    notify: ({ applied: { rule, applier }, event, receiver }, done) => {
+      const withdrawn = new AbortController();
+      const run = runner({ applier, tickMs: event.tickMs, everyMs: rule.everyMs });
+      void notifier.send(rule, event, receiver, run, withdrawn.signal).then(done);
+      return () => withdrawn.abort();
+    },
+    refresh: ({ applied: { rule, applier }, events, receiver }) => {
+      const run = runner({ applier, tickMs: events[0]?.tickMs ?? 0, everyMs: rule.everyMs });
+      notifier.refresh(rule, events, receiver, run);
+    },
+  };
+}
