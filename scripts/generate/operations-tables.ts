@@ -29,12 +29,16 @@ function settingsTable(): readonly string[] {
 /** Lists logmr's own metrics with their labels. */
 async function metricsTable(): Promise<readonly string[]> {
   const metrics = new NodeMetrics("", () => ({ freeBytes: 0, totalBytes: 0, storeBytes: { records: 0, vertices: 0 } }));
-  metrics.serve({
-    view: () => ({ self: nodeId("none"), members: [] }),
-    jobCounts: () => new Map(),
-    backlog: () => ({ oldestSubmitMs: undefined, underReplicatedJobs: 0, queuedBytes: 0 }),
-    scannedBytes: () => 0,
-  }, undefined, { states: () => [{ name: "", state: "ok", value: 0, isSilenced: false, undelivered: 0 }] });
+  metrics.serve(
+    {
+      view: () => ({ self: nodeId("none"), members: [] }),
+      jobCounts: () => new Map(),
+      backlog: () => ({ oldestSubmitMs: undefined, underReplicatedJobs: 0, queuedBytes: 0 }),
+      scannedBytes: () => 0,
+    },
+    undefined,
+    { states: () => [{ name: "", state: "ok", value: 0, isSilenced: false, undelivered: 0 }] },
+  );
   const text = await metrics.text();
   const rows = [...text.matchAll(/^# HELP (logmr_\w+) (.*)\n# TYPE \w+ (\w+)$/gm)].map(([, name = "", help, type]) => {
     const labels = new RegExp(`^${name}(?:_bucket)?\\{(.*)\\}`, "m").exec(text)?.[1] ?? "";

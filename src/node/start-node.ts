@@ -37,7 +37,7 @@ import { type Identity, identityCreatedMs, loadIdentity, nextIncarnation } from 
 import { type OpenedStore, openLmdbStore } from "./adapters/lmdb/store.js";
 import { meteredExchange, meteredExecutor } from "./adapters/metrics/metered-ports.js";
 import { NodeMetrics } from "./adapters/metrics/node-metrics.js";
-import { NodeAlerts } from "./alerts/node-alerts.js";
+import { NodeAlerts, type NodeAlertsOptions } from "./alerts/node-alerts.js";
 import { ClockSkew } from "./clock-skew.js";
 import { AuditLog } from "./data-dir/audit-log.js";
 import { lockDataDir } from "./data-dir/data-dir-lock.js";
@@ -153,11 +153,10 @@ async function assemble(
   });
   const finder = new SourceFinder(catalog, watched, processClock);
   const planner = new SourcePlanner(identity.id, finder, processClock);
-  const revocations = trust && new Revocations(trust, network, processClock);
-  const clocks = new ClockSkew(revocations?.network ?? network, processClock);
-  closers.push(clocks.start());
   const protocol = protocolOf(config);
-  const alerts = new NodeAlerts({ clock: processClock, clocks, network: clocks.network, store, protocol, trust, log, node: () => driver });
+  const shared = { clock: processClock, network, store, protocol, trust, log };
+  const { revocations, clocks, alerts } = openSideChannels({ ...shared, node: (): NodeDriver => driver });
+  closers.push(clocks.start());
   const peerNetwork = watchDials(alerts.network, firstCall, log, onUnusable);
   const jobGuard = new OutOfMemoryGuard(config.dataDir, name, log);
   closers.push(() => jobGuard.close());
@@ -199,17 +198,25 @@ async function assemble(
   closers.push(await openAdminServer(config.dataDir, served, admin, log, audit), () => stopping.abort());
   metrics.serve(driver, clocks, alerts);
   http.serve(metrics, driver);
-  return {
-    self,
-    founded: isFounder ? trust : undefined,
-    reload: ({ sources, followLinks }) => {
-      if (config.ephemeral) refusePrivateSources(sources);
-      for (const source of sources) checkDirectory(source.name, source.directory);
-      catalog.offer(sources, followLinks);
-      driver.updateDescription({ sources: offersOf(sources) });
-    },
-  };
+  return { self, founded: isFounder ? trust : undefined, reload: reloader(config, catalog, driver) };
 }
+
+/** Each protocol outside the driver wraps the network of the previous one, so the driver uses that of `alerts`. */
+function openSideChannels(options: Omit<NodeAlertsOptions, "clocks">) {
+  const { trust, network, clock } = options;
+  const revocations = trust && new Revocations(trust, network, clock);
+  const clocks = new ClockSkew(revocations?.network ?? network, clock);
+  return { revocations, clocks, alerts: new NodeAlerts({ ...options, network: clocks.network, clocks }) };
+}
+
+const reloader =
+  (config: NodeConfig, catalog: DirectoryCatalog, driver: NodeDriver): RunningNode["reload"] =>
+  ({ sources, followLinks }) => {
+    if (config.ephemeral) refusePrivateSources(sources);
+    for (const source of sources) checkDirectory(source.name, source.directory);
+    catalog.offer(sources, followLinks);
+    driver.updateDescription({ sources: offersOf(sources) });
+  };
 
 /** Logs failed dials. A new node that is refused for lack of credentials exits rather than serve only its own logs. */
 const watchDials = (

@@ -58,7 +58,8 @@ export function draftManifest(
   const files = found.map((source, index) => {
     const file = manifestFile(source, spanLevel, formats[index] ?? "plain");
     // A rule repeats its query at every tick, so it gains from caching the parts of a span that is still growing.
-    const isDivided = isEvaluation(request) && file.encoding === undefined && header.nowMs - file.mtimeMs < IDLE_FILE_MS;
+    const isDivided =
+      isEvaluation(request) && file.encoding === undefined && header.nowMs - file.mtimeMs < IDLE_FILE_MS;
     const tailDigests = isDivided ? tailDigestsOf(file, source.description.leafDigests, spanLevel) : undefined;
     return { ...file, ...definedOnly({ seekOffset: offsets[index], tailDigests }) };
   });

@@ -76,7 +76,8 @@ export class AlertCluster {
           const { clock, store, peerNetwork } = ports;
           if (peerNetwork === null) return ports;
           const clocks = new ClockSkew(peerNetwork, clock);
-          if (setup.hasOlderNode && index === setup.skewsMs.length - 1) return { ...ports, peerNetwork: clocks.network };
+          if (setup.hasOlderNode && index === setup.skewsMs.length - 1)
+            return { ...ports, peerNetwork: clocks.network };
           const worker = this.#workerOf(node, clock);
           const driver = new AlertDriver({ clock, clocks, network: clocks.network, store, worker }, protocol);
           this.#drivers.set(node, driver);
@@ -114,11 +115,20 @@ export class AlertCluster {
     const isReadable = (holder: SimulatedNode | undefined): boolean =>
       holder === undefined ||
       holder === node ||
-      (holder.isReachable && this.network.isReachable(node.id, holder.id) && this.network.isReachable(holder.id, node.id));
-    const seen = this.incidentsAt(rule, tickMs).filter(({ fromMs, holder }) => fromMs < this.wallMs && isReadable(holder));
+      (holder.isReachable &&
+        this.network.isReachable(node.id, holder.id) &&
+        this.network.isReachable(holder.id, node.id));
+    const seen = this.incidentsAt(rule, tickMs).filter(
+      ({ fromMs, holder }) => fromMs < this.wallMs && isReadable(holder),
+    );
     const isComplete = !this.#setup.isPrivate || this.nodes.every(isReadable);
     const breaches = seen.length > 0 ? [{ labels: {}, value: seen.length }] : [];
-    const observation = { tickMs, value: seen.length, breaches, ...(!isComplete && { unknown: "a holder is missing" }) };
+    const observation = {
+      tickMs,
+      value: seen.length,
+      breaches,
+      ...(!isComplete && { unknown: "a holder is missing" }),
+    };
     this.observed.push({ ...observation, rule: rule.name });
     return observation;
   }

@@ -67,9 +67,18 @@ class AlertSimulation {
       Math.round(random.between(-1, 1) * (index === wrong ? random.pick([8_000, 120_000, DAY_MS]) : 500));
     this.#skewsMs = Array.from({ length: count }, (_, index) => skewOf(index));
     const isPrivate = random.chance(0.5);
-    this.#cluster = new AlertCluster(seed, { skewsMs: this.#skewsMs, hasOlderNode: this.#has("older"), isPrivate, protocol });
+    this.#cluster = new AlertCluster(seed, {
+      skewsMs: this.#skewsMs,
+      hasOlderNode: this.#has("older"),
+      isPrivate,
+      protocol,
+    });
     for (const { name } of RULES) {
-      for (let fromMs = random.between(15_000, 35_000); fromMs < FAULTS_UNTIL_MS; fromMs += random.between(45_000, 60_000)) {
+      for (
+        let fromMs = random.between(15_000, 35_000);
+        fromMs < FAULTS_UNTIL_MS;
+        fromMs += random.between(45_000, 60_000)
+      ) {
         const untilMs = fromMs + random.between(3, 5) * EVERY_MS;
         const holder = isPrivate ? random.pick(this.#cluster.nodes) : undefined;
         this.#cluster.incidents.push({ rule: name, fromMs: START_MS + fromMs, untilMs: START_MS + untilMs, holder });
@@ -127,7 +136,8 @@ class AlertSimulation {
       case "partition": {
         const isInside = nodes.map((each) => each === node || this.#random.chance(0.3));
         const isOneWay = this.#random.chance(0.2);
-        const crosses = ([from, to]: Direction): boolean => isInside[from] !== isInside[to] && (!isOneWay || !isInside[to]);
+        const crosses = ([from, to]: Direction): boolean =>
+          isInside[from] !== isInside[to] && (!isOneWay || !isInside[to]);
         return network.cut(nodes.flatMap((_, from) => nodes.map((_, to): Direction => [from, to])).filter(crosses));
       }
       case "loss":
@@ -170,7 +180,9 @@ class AlertSimulation {
       for (const rule of RULES) {
         const { state, tickMs = 0 } = alerts.table.get("evaluation", rule.name)?.value.status ?? {};
         if (state !== "ok" || tickMs > cluster.wallMs) continue;
-        const isCovered = cluster.observed.findLast((each) => each.rule === rule.name && each.tickMs === tickMs && !each.unknown);
+        const isCovered = cluster.observed.findLast(
+          (each) => each.rule === rule.name && each.tickMs === tickMs && !each.unknown,
+        );
         if (!isCovered || cluster.incidentsAt(rule, tickMs).length > 0) {
           this.#violations.add(`${rule.name} is ok at ${tickMs - START_MS} without full coverage`);
         }
@@ -186,12 +198,15 @@ class AlertSimulation {
     const endOf = (id: string): number =>
       Math.max(...received.map((event) => (event.alert.id === id && event.state === "resolved" ? event.tickMs : 0)));
     const reports = received.filter((event) => {
-      return event.rule === rule && event.state !== "resolved" && event.tickMs < lastTickMs && endOf(event.alert.id) > fromMs;
+      return (
+        event.rule === rule && event.state !== "resolved" && event.tickMs < lastTickMs && endOf(event.alert.id) > fromMs
+      );
     });
     const firing = new Set(reports.flatMap(({ state, alert }) => (state === "firing" ? [alert.id] : [])));
     const lacksLogs = observed.some(({ tickMs, unknown }) => unknown && tickMs > fromMs && tickMs < lastTickMs);
     const mayLackTime = this.#has("skew") && (this.#has("crash") || this.#has("blackout"));
-    if (firing.size === 0 && !(reports.length > 0 && (lacksLogs || mayLackTime))) this.#violations.add(`${name} was missed`);
+    if (firing.size === 0 && !(reports.length > 0 && (lacksLogs || mayLackTime)))
+      this.#violations.add(`${name} was missed`);
     const agree = !(["partition", "loss", "freeze"] as const).some((fault) => this.#has(fault)) && !mayLackTime;
     if (agree && firing.size > 1) this.#violations.add(`${name} has ${firing.size} IDs`);
     return firing.size > 0;
@@ -210,11 +225,13 @@ class AlertSimulation {
     for (const { name } of RULES) {
       const statuses = tables.map((table) => table.get("evaluation", name)?.value.status);
       const isCurrent = (tickMs = 0): boolean => Math.abs(this.#cluster.wallMs - tickMs) <= 2 * EVERY_MS;
-      if (statuses.some((status) => status?.state !== "ok" || !isCurrent(status.tickMs))) this.#violations.add(`${name} does not end ok`);
+      if (statuses.some((status) => status?.state !== "ok" || !isCurrent(status.tickMs)))
+        this.#violations.add(`${name} does not end ok`);
     }
     const resolved = new Set(received.flatMap(({ state, alert }) => (state === "resolved" ? [alert.id] : [])));
     for (const { rule, state, tickMs, alert } of received) {
-      if (rule !== DOOMED && !resolved.has(alert.id)) this.#violations.add(`${rule} stays ${state} since ${tickMs - START_MS}`);
+      if (rule !== DOOMED && !resolved.has(alert.id))
+        this.#violations.add(`${rule} stays ${state} since ${tickMs - START_MS}`);
     }
   }
 }

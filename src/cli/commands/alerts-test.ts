@@ -44,7 +44,7 @@ export function alertsTestCommand(): Command {
 }
 
 /** Throws a {@link CommandError}. */
-function readRulesFile(path: string): string {
+export function readRulesFile(path: string): string {
   try {
     return readFileSync(path === "-" ? 0 : path, "utf8");
   } catch (cause) {

@@ -1,6 +1,116 @@
-/** `logmr alerts`: manages and tests alert rules. */
+/** `logmr alerts`: manages the alert rules of a cluster. */
 
-import { Command } from "commander";
-import { alertsTestCommand } from "./alerts-test.js";
+import { Command, Option } from "commander";
+import { describeRule } from "../../analysis/rules/describe-rule.js";
+import { nameList } from "../../base/name-list.js";
+import { safeText } from "../../base/safe-text.js";
+import type { AlertCalls } from "../../client/remote/alerts-client.js";
+import type { ListedRule } from "../../cluster/alerts/listed-rule.js";
+import type { RuleReplication } from "../../generated/logmr/v1/alerts.js";
+import { parseDuration } from "../options/durations.js";
+import {
+  type ListingColumn,
+  type ListingFormat,
+  listingOutputOption,
+  listingText,
+  nodeOption,
+} from "../output/listing.js";
+import { printNotes } from "../output/result-notes.js";
+import { standardOutput } from "../output/standard-streams.js";
+import { alertsTestCommand, readRulesFile } from "./alerts-test.js";
 
-export const alertsCommand = (): Command => new Command("alerts").addCommand(alertsTestCommand());
+interface Flags {
+  readonly node?: string;
+}
+
+const DEFAULT_SILENCE_MS = 3_600_000;
+
+const timeText = (iso: string): string => `${iso.slice(0, 19).replace("T", " ")} UTC`;
+
+const COLUMNS: readonly ListingColumn<ListedRule>[] = [
+  { name: "name", type: "string", value: ({ name }) => name },
+  {
+    name: "state",
+    type: "string",
+    value: ({ state, silencedUntil }) => (silencedUntil ? `${state}, silenced` : state),
+  },
+  { name: "value", type: "f64", value: ({ value }) => value },
+  { name: "since", type: "string", value: ({ since }) => timeText(since) },
+  { name: "rule", type: "string", value: ({ rule }) => describeRule(rule) },
+];
+
+export function alertsCommand(): Command {
+  const commands = [
+    new Command("apply")
+      .description("create or replace the rules and receivers of a file")
+      .argument("<file>", "the rules, in YAML; - reads standard input")
+      .action(apply),
+    new Command("list").description("show the state of each rule").addOption(listingOutputOption()).action(list),
+    new Command("delete")
+      .description("delete a rule and its history")
+      .argument("<name>", "the name of the rule")
+      .option("--receiver", "delete the receiver with this name instead")
+      .action(remove),
+    new Command("silence")
+      .description("hold back the notifications of a rule")
+      .argument("<name>", "the name of the rule")
+      .addOption(
+        new Option("--for <duration>", "keep the silence this long")
+          .argParser(parseDuration)
+          .default(DEFAULT_SILENCE_MS, "1h"),
+      )
+      .addOption(new Option("--end", "end the silence").conflicts("for"))
+      .action(silence),
+  ];
+  const alerts = new Command("alerts");
+  for (const command of commands) alerts.addCommand(command.addOption(nodeOption()));
+  return alerts.addCommand(alertsTestCommand());
+}
+
+/** `alerts test` on local files does not need gRPC, so it is loaded here. */
+async function call<Response>({ node }: Flags, use: (alerts: AlertCalls) => Promise<Response>): Promise<Response> {
+  const { withNode } = await import("../../client/remote/connect.js");
+  return await withNode(node, (client) => client.alerts(use));
+}
+
+async function apply(path: string, flags: Flags): Promise<void> {
+  const yaml = readRulesFile(path);
+  const { changes, notes, replication } = await call(flags, (alerts) => alerts.apply(path, yaml));
+  for (const { kind, name, action } of changes) standardOutput().write(`${safeText(`${kind} ${name} ${action}`)}\n`);
+  printNotes(notes);
+  noteAbsent(replication);
+}
+
+async function list({ output, ...flags }: Flags & { readonly output?: ListingFormat }): Promise<void> {
+  const rules = await call(flags, (alerts) => alerts.list());
+  standardOutput().write(listingText(rules, COLUMNS, output, standardOutput()));
+  if ((output ?? (standardOutput().isTTY ? "table" : "json")) === "json") return;
+  if (rules.length === 0) printNotes(["there are no rules; add some with logmr alerts apply FILE"]);
+  printNotes(rules.flatMap((rule) => problemsOf(rule).map((problem) => `${rule.name}: ${problem}`)));
+}
+
+function problemsOf({ reason, note, history: [latest] }: ListedRule): readonly string[] {
+  const undelivered = (latest?.deliveries ?? []).filter(({ outcome }) => outcome === "failed");
+  const failures = undelivered.map(({ receiver }) => `its latest notification could not be delivered to ${receiver}`);
+  return [reason ?? [], note ?? [], failures].flat();
+}
+
+async function remove(name: string, flags: Flags & { readonly receiver?: boolean }): Promise<void> {
+  const kind = flags.receiver === true ? "receiver" : "rule";
+  const { replication } = await call(flags, (alerts) => alerts.delete(kind, name));
+  standardOutput().write(`${kind} ${safeText(name)} deleted\n`);
+  noteAbsent(replication);
+}
+
+async function silence(name: string, flags: Flags & { readonly for: number; readonly end?: boolean }): Promise<void> {
+  const { until, replication } = await call(flags, (alerts) => alerts.silence(name, flags.end ? 0 : flags.for));
+  const outcome = until === undefined ? "is not silenced" : `is silenced until ${timeText(until)}`;
+  standardOutput().write(`rule ${safeText(name)} ${outcome}\n`);
+  noteAbsent(replication);
+}
+
+function noteAbsent({ copies, absent }: RuleReplication = { copies: 0, absent: [] }): void {
+  if (absent.length === 0) return;
+  const stored = `the change is stored on ${copies} of ${copies + absent.length} nodes`;
+  printNotes([`${stored}; it reaches ${nameList(absent)} after a reconnection or an upgrade`]);
+}

@@ -154,7 +154,12 @@ export const COMMANDS: readonly LazyCommand[] = [
     name: "alerts",
     usage: "COMMAND",
     description: "manage and test alert rules",
-    examples: ["logmr alerts test rules.yaml access.log"],
+    examples: [
+      "logmr alerts test rules.yaml access.log",
+      "logmr alerts apply rules.yaml",
+      "logmr alerts list",
+      "logmr alerts silence server-errors --for 2h",
+    ],
     usesNode: true,
     load: async () => (await import("../commands/alerts.js")).alertsCommand(),
   },

@@ -13,7 +13,9 @@ import { readStream } from "../../node/adapters/grpc/read-stream.js";
 type Done<Response> = (error: ServiceError | null, response: Response) => void;
 
 /** Starts a call with the given options, and translates its error. */
-type Call = <Response>(start: (options: { readonly deadline: number }, done: Done<Response>) => void) => Promise<Response>;
+type Call = <Response>(
+  start: (options: { readonly deadline: number }, done: Done<Response>) => void,
+) => Promise<Response>;
 
 export class AlertCalls {
   readonly #client: AlertsClient;

@@ -14,8 +14,24 @@ import type { Protocol } from "../protocol.js";
 import type { AlertContext, AlertEffect, AlertInput } from "./alert-events.js";
 import { AlertReplication } from "./alert-replication.js";
 import { AlertTable, type LiveRule } from "./alert-table.js";
-import { type AppliedRule, type Entry, type EntryOf, type EntryValues, type Evaluation, mergeEntries, versionAfter } from "./entries.js";
-import { type DeliveryOutcome, eventKeyOf, isPending, nextStep, type Notification, observe, unresolved } from "./notifications.js";
+import {
+  type AppliedRule,
+  type Entry,
+  type EntryOf,
+  type EntryValues,
+  type Evaluation,
+  mergeEntries,
+  versionAfter,
+} from "./entries.js";
+import {
+  type DeliveryOutcome,
+  eventKeyOf,
+  isPending,
+  type Notification,
+  nextStep,
+  observe,
+  unresolved,
+} from "./notifications.js";
 
 /** The number of values kept per rule: one hour at the default interval. */
 const MAX_RECENT = 120;
@@ -137,7 +153,8 @@ export class AlertCore {
     const tickAt = (ms: number): number => Math.floor((ms - alertDelayMs) / rule.everyMs) * rule.everyMs;
     const latestMs = tickAt(wallMs);
     const last = this.#lastEvaluation(wallMs, name);
-    const nextMs = last?.ruleVersion === version ? last.status.tickMs + rule.everyMs : Math.min(tickAt(appliedMs), latestMs);
+    const nextMs =
+      last?.ruleVersion === version ? last.status.tickMs + rule.everyMs : Math.min(tickAt(appliedMs), latestMs);
     return nextMs > latestMs ? undefined : Math.max(nextMs, latestMs - alertReplayTicks * rule.everyMs);
   }
 
@@ -276,7 +293,11 @@ export class AlertCore {
   }
 }
 
-const notificationsEntry = (name: string, epoch: number, value: EntryValues["notifications"]): EntryOf<"notifications"> => ({
+const notificationsEntry = (
+  name: string,
+  epoch: number,
+  value: EntryValues["notifications"],
+): EntryOf<"notifications"> => ({
   kind: "notifications",
   name,
   epoch,

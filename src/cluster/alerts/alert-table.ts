@@ -1,6 +1,14 @@
 /** One node's copy of the alerting entries. */
 
-import { type AppliedRule, type Entry, type EntryKind, type EntryOf, keyOf, mergeEntries, RULE_PARTS } from "./entries.js";
+import {
+  type AppliedRule,
+  type Entry,
+  type EntryKind,
+  type EntryOf,
+  keyOf,
+  mergeEntries,
+  RULE_PARTS,
+} from "./entries.js";
 
 /** The entry of a rule that is not deleted. */
 export type LiveRule = EntryOf<"rule"> & { readonly value: AppliedRule };

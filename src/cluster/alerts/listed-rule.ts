@@ -2,8 +2,7 @@
 
 import type { AlertRule, Labels } from "../../job/alert-rule.js";
 import type { AlertEvent, RuleState } from "../../job/alert-status.js";
-import type { AlertTable, LiveRule } from "./alert-table.js";
-import { type Delivery, isPending } from "./notifications.js";
+import type { Delivery } from "./notifications.js";
 
 export interface ListedRule {
   readonly name: string;
@@ -40,7 +39,7 @@ interface Episode {
   readonly value: number | null;
 }
 
-interface ListedAlert extends Episode {
+export interface ListedAlert extends Episode {
   readonly state: "pending" | "firing";
   readonly since: string;
 }
@@ -49,67 +48,4 @@ interface ListedEvent extends Episode {
   readonly time: string;
   readonly state: AlertEvent["state"];
   readonly deliveries: readonly Delivery[];
-}
-
-/** A rule whose evaluation is overdue by one interval plus this time is no longer reported as ok. */
-const OVERDUE_MS = 30_000;
-
-const iso = (ms: number): string => new Date(ms).toISOString();
-
-/** What the metrics report about a rule. */
-export interface ShownState extends Pick<ListedRule, "name" | "state" | "value"> {
-  readonly isSilenced: boolean;
-  /** The number of notifications that await delivery. */
-  readonly undelivered: number;
-}
-
-export function shownState(table: AlertTable, entry: LiveRule, wallMs: number, stopped?: string): ShownState {
-  const { name } = entry;
-  const undelivered = table.get("notifications", name)?.value.filter(isPending).length ?? 0;
-  const isSilenced = table.silencedUntilMs(name, wallMs) !== undefined;
-  return { name, ...stateOf(table, entry, wallMs, stopped), isSilenced, undelivered };
-}
-
-/** `stopped` is the reason why the rule may no longer run, if there is one. */
-function stateOf(
-  table: AlertTable,
-  { name, version, value: { rule, appliedMs } }: LiveRule,
-  wallMs: number,
-  stopped: string | undefined,
-): Pick<ListedRule, "state" | "value" | "reason"> & { readonly sinceMs: number } {
-  const last = table.get("evaluation", name)?.value;
-  const unknown = (reason: string, sinceMs: number) => ({ state: "unknown" as const, value: null, reason, sinceMs });
-  if (last?.ruleVersion !== version) return unknown(stopped ?? "not evaluated yet", appliedMs);
-  const { state, value, sinceMs, tickMs, unknown: reason = null } = last.status;
-  const isOverdue = wallMs > tickMs + 2 * rule.everyMs + OVERDUE_MS;
-  const problem = stopped ?? (isOverdue ? `not evaluated since ${iso(tickMs)}` : undefined);
-  if (problem === undefined) return { state, value, reason, sinceMs };
-  return unknown(problem, state === "unknown" ? sinceMs : tickMs);
-}
-
-export function listedRule(table: AlertTable, entry: LiveRule, wallMs: number, stopped?: string): ListedRule {
-  const { name } = entry;
-  const { rule, file, applier, appliedMs } = entry.value;
-  const { state, value, sinceMs, reason } = stateOf(table, entry, wallMs, stopped);
-  const last = table.get("evaluation", name)?.value;
-  const tickMs = last?.status.tickMs ?? 0;
-  const recent = last?.ruleVersion === entry.version ? last.recent : [];
-  const untilMs = table.silencedUntilMs(name, wallMs);
-  return {
-    ...{ name, state, value, since: iso(sinceMs), reason, note: last?.status.note ?? null },
-    silencedUntil: untilMs === undefined ? null : iso(untilMs),
-    ...{ rule, file, appliedBy: applier?.name ?? null, appliedAt: iso(appliedMs) },
-    evaluatedAt: last === undefined ? null : iso(tickMs),
-    evaluatedBy: last?.node ?? null,
-    elapsedMs: last?.elapsedMs ?? null,
-    alerts: (last?.status.alerts ?? []).flatMap(({ id, labels, value, activeMs, firingMs }): ListedAlert[] => {
-      if (activeMs === undefined) return [];
-      return [{ id, labels, value, state: firingMs === undefined ? "pending" : "firing", since: iso(firingMs ?? activeMs) }];
-    }),
-    history: (table.get("notifications", name)?.value ?? []).toReversed().map(({ event, deliveries }) => {
-      const { id, labels, value } = event.alert;
-      return { time: iso(event.tickMs), state: event.state, id, labels, value, deliveries };
-    }),
-    recent: recent.map((value, index) => ({ time: iso(tickMs - (recent.length - 1 - index) * rule.everyMs), value })),
-  };
 }

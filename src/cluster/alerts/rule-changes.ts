@@ -133,7 +133,12 @@ export function deleteRule(table: AlertTable, name: string, editor: Editor, wall
   return ownerRefusal(entry, editor) ?? { entries: [successor(table, { kind: "rule", name, value: null }, wallMs)] };
 }
 
-export function deleteReceiver(table: AlertTable, name: string, editor: Editor, wallMs: number): Planned | ChangeRefusal {
+export function deleteReceiver(
+  table: AlertTable,
+  name: string,
+  editor: Editor,
+  wallMs: number,
+): Planned | ChangeRefusal {
   if (!editor.isAdmin) return forbidden("only an admin can delete a receiver");
   if (!table.receiverNames().includes(name)) return notFound("receiver", name);
   const users = table.rules().flatMap(({ value: { rule } }) => (rule.notify.includes(name) ? [rule.name] : []));

@@ -88,7 +88,7 @@ export const durabilityOf = (record: JobRecord): number => record.manifest.reque
 export function createEntry(record: JobRecord, nowMs: number): JobEntry {
   return {
     id: jobIdOfRecord(record),
-  isOfRule: isEvaluation(record.manifest.request),
+    isOfRule: isEvaluation(record.manifest.request),
     record,
     durability: durabilityOf(record),
     shown: record,

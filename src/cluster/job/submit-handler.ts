@@ -160,7 +160,11 @@ export class SubmitHandler {
   /** Each user's jobs are planned one at a time, which gives gossip about that user's other jobs time to arrive. */
   #isUserBusy(id: JobId): boolean {
     const name = this.#submitterOf(id);
-    return name !== undefined && name !== RULES_SUBMITTER && [...this.#inProgress].some((begun) => this.#submitterOf(begun) === name);
+    return (
+      name !== undefined &&
+      name !== RULES_SUBMITTER &&
+      [...this.#inProgress].some((begun) => this.#submitterOf(begun) === name)
+    );
   }
 
   #submitterOf(id: JobId): string | undefined {

@@ -2,8 +2,9 @@
 
 import { parseRules } from "../../analysis/rules/parse-rules.js";
 import type { Replicated } from "../../cluster/alerts/alert-events.js";
+import type { AlertTable, LiveRule } from "../../cluster/alerts/alert-table.js";
 import type { Applier } from "../../cluster/alerts/entries.js";
-import { type ListedRule, listedRule, type ShownState, shownState } from "../../cluster/alerts/listed-rule.js";
+import type { ListedRule } from "../../cluster/alerts/listed-rule.js";
 import {
   applyRules,
   type Change,
@@ -16,7 +17,6 @@ import {
   silenceRule,
   sourcesOfRule,
 } from "../../cluster/alerts/rule-changes.js";
-import type { AlertTable, LiveRule } from "../../cluster/alerts/alert-table.js";
 import type { Protocol } from "../../cluster/protocol.js";
 import type { RuleSet } from "../../job/alert-rule.js";
 import type { Sources } from "../../job/submitter.js";
@@ -30,6 +30,7 @@ import type { Permit } from "../security/rights.js";
 import type { Trust } from "../security/trust.js";
 import { AlertDriver, type AlertPorts } from "./alert-driver.js";
 import { EvaluationJobs } from "./evaluation-jobs.js";
+import { listedRule, type ShownState, shownState } from "./rule-listing.js";
 import { ruleWorker } from "./rule-worker.js";
 
 const MAX_FILE_NAME_CHARACTERS = 256;

@@ -1,8 +1,8 @@
 /** The value and state of each alert rule. There are seven series per rule, however many alerts it has. */
 
 import { Gauge, Registry } from "prom-client";
-import type { ShownState } from "../../../cluster/alerts/listed-rule.js";
 import type { RuleState } from "../../../job/alert-status.js";
+import type { ShownState } from "../../alerts/rule-listing.js";
 
 const STATES: readonly RuleState[] = ["ok", "pending", "firing", "unknown"];
 

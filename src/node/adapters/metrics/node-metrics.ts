@@ -8,12 +8,12 @@ import { isRetired, type MemberState, PROTOCOL_VERSION } from "../../../cluster/
 import { SEMANTICS_VERSION } from "../../../job/manifest.js";
 import { JOB_STATES } from "../../../job/status.js";
 import type { Sources } from "../../../job/submitter.js";
-import type { NodeAlerts } from "../../alerts/node-alerts.js";
-import { alertMetrics } from "./alert-metrics.js";
 import type { PullFailure } from "../../../ports/exchange.js";
+import type { NodeAlerts } from "../../alerts/node-alerts.js";
 import type { ClockSkew } from "../../clock-skew.js";
 import type { NodeService } from "../../node-service.js";
 import { type Callers, EXPIRY_WARNING_MS } from "../../security/callers.js";
+import { alertMetrics } from "./alert-metrics.js";
 import { collectProcessMetrics } from "./process-metrics.js";
 
 /** The node methods that each scrape calls. */
