@@ -50,7 +50,10 @@ test("Users and scrapers see only the rules over their sources, and no receiver'
   const [ca, cert, key] = ["ca", "cert", "key"].map((name) => readFileSync(cluster.path("pem", `${name}.pem`)));
   const options = { ca, cert, key, checkServerIdentity: () => undefined };
   const metrics = await new Promise<string>((resolve, reject) => {
-    get(`https://${cluster.running.get("two")?.http}/metrics`, options, (body) => resolve(text(body))).on("error", reject);
+    get(`https://${cluster.running.get("two")?.http}/metrics`, options, (body) => resolve(text(body))).on(
+      "error",
+      reject,
+    );
   });
   expect(metrics).toContain('logmr_alert_value{rule="web-errors"} 0');
   expect(metrics).not.toContain("app-errors");

@@ -5,6 +5,7 @@ import { service as healthService } from "grpc-health-check";
 import { describe, expect, test } from "vitest";
 import { nodeId } from "../../../../src/base/ids.js";
 import { AdminService } from "../../../../src/generated/logmr/v1/admin.js";
+import { AlertsService } from "../../../../src/generated/logmr/v1/alerts.js";
 import { ClusterService } from "../../../../src/generated/logmr/v1/cluster.js";
 import { ExchangeService } from "../../../../src/generated/logmr/v1/exchange.js";
 import { JobsService } from "../../../../src/generated/logmr/v1/jobs.js";
@@ -28,7 +29,15 @@ const CALLERS = {
   nobody: person(),
 } as const satisfies Record<string, Caller>;
 
-const SERVICES = [AdminService, ClusterService, ExchangeService, JobsService, TailService, healthService];
+const SERVICES = [
+  AdminService,
+  AlertsService,
+  ClusterService,
+  ExchangeService,
+  JobsService,
+  TailService,
+  healthService,
+];
 
 test("Every method of a node's services has a row", () => {
   const methods = SERVICES.flatMap((service) => Object.values(service).map(({ path }) => path));
