@@ -24,9 +24,12 @@ export class RuleCluster {
   readonly processes = new Processes();
   readonly running = new Map<string, NodeProcess>();
   readonly posted: Posted[] = [];
+  /** Runs before the webhook responds. */
+  onPosted: () => unknown = () => undefined;
   readonly #known = new Set<string>();
   readonly #webhook = createServer(async (request, response) => {
     this.posted.push({ ...((await json(request)) as Posted), atMs: Date.now() });
+    await this.onPosted();
     response.end();
   });
 

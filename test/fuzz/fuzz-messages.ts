@@ -10,6 +10,7 @@ import { decodeRecord, encodeRecord } from "../../src/cluster/job/record-codec.j
 import { encodeResult } from "../../src/cluster/job/result-codec.js";
 import { decodeMembers } from "../../src/cluster/membership/stored-members.js";
 import * as adminMessages from "../../src/generated/logmr/v1/admin.js";
+import * as alertMessages from "../../src/generated/logmr/v1/alerts.js";
 import * as clusterMessages from "../../src/generated/logmr/v1/cluster.js";
 import * as exchangeMessages from "../../src/generated/logmr/v1/exchange.js";
 import * as jobMessages from "../../src/generated/logmr/v1/jobs.js";
@@ -31,8 +32,8 @@ interface Codec {
 const isCodec = (value: unknown): value is Codec =>
   typeof value === "object" && value !== null && "decode" in value && "encode" in value;
 
-const CODECS = [adminMessages, clusterMessages, exchangeMessages, jobMessages, tailMessages].flatMap((module) =>
-  Object.values(module).filter(isCodec),
+const CODECS = [adminMessages, clusterMessages, exchangeMessages, jobMessages, tailMessages, alertMessages].flatMap(
+  (module) => Object.values(module).filter(isCodec),
 );
 
 const MANIFEST = toyManifest(

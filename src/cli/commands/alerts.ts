@@ -81,8 +81,9 @@ async function apply(path: string, flags: Flags): Promise<void> {
   noteAbsent(replication);
 }
 
-async function list({ output, ...flags }: Flags & { readonly output?: ListingFormat }): Promise<void> {
-  const rules = await call(flags, (alerts) => alerts.list());
+async function list({ output, node }: Flags & { readonly output?: ListingFormat }): Promise<void> {
+  const { listAlerts } = await import("../../client/remote/alerts.js");
+  const rules = await listAlerts(node);
   standardOutput().write(listingText(rules, COLUMNS, output, standardOutput()));
   if ((output ?? (standardOutput().isTTY ? "table" : "json")) === "json") return;
   if (rules.length === 0) printNotes(["there are no rules; add some with logmr alerts apply FILE"]);

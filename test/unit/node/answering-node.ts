@@ -38,5 +38,7 @@ export function answerWith(server: GrpcServer, answers: Partial<NodeService>): v
   );
   const feeds = new NodeFeeds({ scopeOf: unexpectedCall, formatFor: unexpectedCall }, "");
   const tails = { feeds, trust: undefined, stopping: new AbortController().signal };
-  server.serve({ node, finder, tails, revocations: undefined, clearCache: unexpectedCall });
+  const refuse = async (): Promise<never> => unexpectedCall();
+  const alerts = { list: () => [], apply: refuse, deleteRule: refuse, deleteReceiver: refuse, silence: refuse };
+  server.serve({ node, finder, tails, alerts, revocations: undefined, clearCache: unexpectedCall });
 }

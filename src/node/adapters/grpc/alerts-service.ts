@@ -21,7 +21,9 @@ const CODES = {
 /** Status details travel in a header, whose size is limited. */
 const MAX_MESSAGE_CHARACTERS = 1000;
 
-export function alertsService(alerts: NodeAlerts, callers: CallerCheck): AlertsServer {
+export type ServedAlerts = Pick<NodeAlerts, "apply" | "list" | "deleteRule" | "deleteReceiver" | "silence">;
+
+export function alertsService(alerts: ServedAlerts, callers: CallerCheck): AlertsServer {
   return {
     applyRules: (call, callback) =>
       answer(alerts.apply(call.request, callers.permit(call)), callback, (applied, replication) => ({

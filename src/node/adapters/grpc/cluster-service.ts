@@ -7,12 +7,12 @@ import { type ClusterServer, SourceFile as WireFile } from "../../../generated/l
 import { compareFiles } from "../../../job/manifest.js";
 import { fileNotes } from "../../../planner/file-notes.js";
 import { type FoundFiles, type SourceFile, type SourceFinder, sourceNames } from "../../../planner/source-files.js";
-import type { NodeAlerts } from "../../alerts/node-alerts.js";
 import type { ClockSkew } from "../../clock-skew.js";
 import type { NodeService } from "../../node-service.js";
 import { isUserName } from "../../security/certificates.js";
 import type { Revocations } from "../../security/revocations.js";
 import { unsecuredNodeError } from "./admin-service.js";
+import type { ServedAlerts } from "./alerts-service.js";
 import type { CallerCheck } from "./caller-check.js";
 import { refusal } from "./error-details.js";
 import { fitInMessage } from "./fit-in-message.js";
@@ -26,7 +26,7 @@ export interface ServedNode {
   readonly revocations?: Revocations | undefined;
   readonly clocks?: Pick<ClockSkew, "skewMs">;
   readonly tails: ServedTails;
-  readonly alerts: NodeAlerts;
+  readonly alerts: ServedAlerts;
   readonly clearCache: ClusterServer["clearCache"];
 }
 
