@@ -75,6 +75,7 @@ const product = {
   decoder: "src/sources/decoder.ts",
   inspector: "src/sources/catalog/inspector.ts",
   feeds: "src/tail/feed-thread.ts",
+  relay: "src/engine/code/relay-thread.ts",
   solo: "src/executor/isolation/solo.ts",
 };
 /**
@@ -121,6 +122,8 @@ const built = await Promise.all([
   build({ ...node, outdir: "dist/bin", entryPoints: { "logmr-node": "src/cli/logmr-node.ts" } }),
   build({ ...commonJs, outdir: "dist/library", entryPoints: { query: "src/client/library/query.ts" } }),
   build({ ...whole, outdir: "dist/bin", entryPoints: { ...RARELY_USED, nats: NATS } }),
+  // It is read from standard input, where it has no file name.
+  build({ ...whole, banner: {}, outdir: "dist/bin", entryPoints: { "user-code": "src/engine/code/child/main.ts" } }),
   build({ ...whole, outdir: "dist/lmdb", entryPoints: { index: LMDB } }),
   build(consolePage),
 ]);

@@ -16,6 +16,8 @@ export const RARELY_USED = {
   yaml: "yaml",
   zstd: "zstddec/stream",
   xz: "xz-decompress",
+  sucrase: "sucrase",
+  resolve: "enhanced-resolve",
   x509: "@peculiar/x509",
   "reflect-metadata": "reflect-metadata",
 };

@@ -6,7 +6,7 @@
 import type { AnalysisRequest, AnalysisResult } from "../analysis/run-query.js";
 import type { RowFormat } from "../engine/front/execution.js";
 import type { CanonicalOrigins, FieldExample } from "../engine/front/formats.js";
-import type { JobPriority, Seek } from "../job/request.js";
+import type { JobCode, JobPriority, Seek } from "../job/request.js";
 import type { LazyResultTable, ResultTable } from "../job/result.js";
 import type { JobStatus } from "../job/status.js";
 import type { AbsentMember } from "../node/node-service.js";
@@ -91,6 +91,8 @@ export interface QueryRequest extends AnalysisRequest, TimeRange {
    * from `onProgress`, or run it in a child process as the library does.
    */
   readonly signal?: AbortSignal;
+  /** User code, whose `map` receives the rows of `sql`. See `run/run-job.ts`. */
+  readonly code?: JobCode;
   /** Allows a local scan to write rows directly to a file descriptor. `isWritten` in the result says whether it did. */
   readonly writing?: { readonly format: RowFormat; readonly descriptor: number };
 }

@@ -32,6 +32,8 @@ export interface ScanAccumulator {
     open: (file: File) => ByteReader,
     events?: ScanEvents,
   ): number;
+  /** Call this after the last range. Until then, user code may hold results back. Throws a `CodeError`. */
+  endScan(): void;
   /** Adds the rows of an earlier stage, whose `columns` are the plan's fields. May also throw a `ScalarError`. */
   feed(columns: readonly RowColumn[], rows: FedRows): void;
   /** Returns a writer that streams rows out during the scan, for a plan that allows it. */

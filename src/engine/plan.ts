@@ -120,6 +120,19 @@ export interface RecordKey {
   readonly aliases?: readonly string[];
 }
 
+/** A user's map and reduce functions. */
+export interface UserCode {
+  /** A `CodeBundle` as JSON. */
+  readonly bundle: string;
+  /** Set if `console.log` goes to standard error, as it does in a local job. */
+  readonly showsLog?: true;
+}
+
+export interface CodePlan extends UserCode {
+  /** The row that `map` receives, as expressions over fields. */
+  readonly columns: readonly OutputColumn[];
+}
+
 export interface MapPlan {
   /** The WHERE condition, including `--since` and `--until`. Null keeps all rows. */
   readonly filter: Expression | null;
@@ -138,6 +151,8 @@ export interface MapPlan {
   readonly also?: readonly MapPlan[];
   /** Covers the plans in `also` too. Absent if no file is JSON or logfmt. */
   readonly recordKeys?: readonly RecordKey[];
+  /** If set, the rows go to user code, and the keys and aggregates read the pairs that it emits. */
+  readonly code?: CodePlan;
 }
 
 /** The rows that a partial of a row query keeps: the first ones in a total order. */

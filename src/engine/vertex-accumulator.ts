@@ -144,6 +144,10 @@ export class VertexAccumulator implements Accumulator {
     return this.#scanner.scanFiles(files, open, events);
   }
 
+  endScan(): void {
+    this.#groups.code?.endScan();
+  }
+
   feed(columns: readonly RowColumn[], rows: FedRows): void {
     this.#groups.feed(columns, rows);
   }

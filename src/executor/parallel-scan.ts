@@ -144,9 +144,10 @@ export class ParallelScan {
     }
   }
 
-  /** Returns the deadline for one slice, or undefined if the input or output can block indefinitely. */
+  /** Returns the deadline for one slice, or undefined if the input or output can block, or user code sets the pace. */
   #sliceMs(chunks: readonly Chunk[]): number | undefined {
-    if (chunks.some(isOneShot) || this.#context.output !== undefined) return undefined;
+    if (chunks.some(isOneShot) || this.#context.output !== undefined || this.#task.map.code !== undefined)
+      return undefined;
     const largest = chunks.reduce((limit, chunk) => {
       return Math.max(limit, bytesOf(chunk) * (isStream(chunk) ? TYPICAL_COMPRESSION_RATIO : 1));
     }, 0);

@@ -128,6 +128,7 @@ export class ChunkScanner {
       const index = this.#ledger.take(this.#thread);
       const chunk = index === undefined ? undefined : chunks[index];
       if (index === undefined || chunk === undefined || quota?.isBeyond(index) === true) {
+        this.#accumulator.endScan();
         this.#ledger.rest(this.#thread);
         return false;
       }

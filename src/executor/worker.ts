@@ -5,6 +5,7 @@ import { assert } from "../base/assert.js";
 import { formatByteSize } from "../base/byte-size.js";
 import { tooLargeMessage } from "../cluster/job/result-codec.js";
 import { Kernels, SpillError } from "../engine/front/bytes.js";
+import { closeCodeProcess } from "../engine/front/code.js";
 import { type Accumulator, runFinishTask, sealFirstRows } from "../engine/front/execution.js";
 import { coversResult, type PendingPartial } from "../engine/front/partials.js";
 import type { MapPlan } from "../engine/plan.js";
@@ -202,6 +203,8 @@ class RequestHandler {
   /** The buffer of `transferred` is moved instead of copied. */
   #reply(message: ThreadReply, transferred?: Uint8Array): void {
     const usedBytes = this.#accumulators.memoryBytes + this.#transientBytes;
+    // The pool may replace this thread as soon as it has the reply.
+    if (message.kind !== "progress" && usedBytes > this.#start.memory.bytes) closeCodeProcess();
     const buffer = transferred?.buffer;
     this.#replies.postMessage({ ...message, usedBytes }, buffer instanceof ArrayBuffer ? [buffer] : []);
   }

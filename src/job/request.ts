@@ -40,11 +40,26 @@ export interface JobRequest {
   readonly expectHolders?: number;
   /** Contents of the files that the query joins. */
   readonly lookups?: readonly LookupTable[];
+  /** User code, whose `map` receives the rows of `sql`. */
+  readonly code?: JobCode;
   /** The job's share of the scan threads relative to other jobs. Defaults to normal. */
   readonly priority?: JobPriority;
   /** Absent for the node's own user, and on nodes without credentials. */
   readonly submitter?: Submitter;
 }
+
+export interface JobCode {
+  /** The name of the job file, for display. */
+  readonly name: string;
+  /** The job file and its imports; see `CodeBundle` in the engine. */
+  readonly bundle: string;
+}
+
+/** Every node that works on a job receives its code in the manifest. */
+export const MAX_CODE_BYTES = 2 * 1024 * 1024;
+
+/** Identifies the code in job listings and in the audit log. */
+export const codeDigest = ({ bundle }: Pick<JobCode, "bundle">): Digest => digestOf(bundle);
 
 /** What a query may skip, assuming that the logs are roughly in time order. If both are set, either excludes data. */
 export interface Seek {

@@ -8,6 +8,8 @@ export type Value = bigint | number | string | boolean | null;
 export interface ResultColumn {
   readonly name: string;
   readonly type: "i64" | "f64" | "bool" | "string" | "timestamp";
+  /** Set only for printing: the strings are JSON text, which the JSON formats embed without quotes. */
+  readonly isJson?: true;
 }
 
 /** Scan statistics, reported with every result. */

@@ -13,6 +13,10 @@ export const MAX_REVISIONS = 128;
 export const FUNCTION_PREFIX = "function:";
 export const FORMAT_PREFIX = "format:";
 
+/** A node has this revision only with `--allow-code`, so no other node works on a job with user code. */
+export const USER_CODE = "feature:code";
+export const USER_CODE_REVISIONS: Revisions = { [USER_CODE]: 1 };
+
 /** What a node computes, or what a job requires. */
 export interface Semantics {
   readonly semanticsVersion: number;

@@ -82,3 +82,6 @@ export function withoutContinued(jobs: readonly JobStatus[]): readonly JobStatus
   const continued = new Set(jobs.map((job) => nameOf(job.continues, job)));
   return jobs.filter((job) => !continued.has(nameOf(job.id, job)));
 }
+
+/** Part of the `error` of a job whose user code threw, timed out or ran out of memory. It would do the same on any node. */
+export const CODE_FAILED_ERROR = "the job's code failed";

@@ -15,6 +15,7 @@ import { MEMBERS_STATE_KEY } from "../cluster/membership/stored-members.js";
 import { type Protocol, protocolWith } from "../cluster/protocol.js";
 import { openThreadPool } from "../executor/open-thread-pool.js";
 import { SEMANTICS_VERSION } from "../job/manifest.js";
+import { USER_CODE_REVISIONS } from "../job/revisions.js";
 import { SourcePlanner } from "../planner/planner.js";
 import { OWN_REVISIONS } from "../planner/revisions/own-revisions.js";
 import { watchSharedSources } from "../planner/shared-source-watch.js";
@@ -313,7 +314,7 @@ const describeSelf = async (
   sources: offersOf(config.sources),
   protocolVersion: PROTOCOL_VERSION,
   semanticsVersion: SEMANTICS_VERSION,
-  revisions: OWN_REVISIONS,
+  revisions: { ...OWN_REVISIONS, ...(config.allowCode && USER_CODE_REVISIONS) },
   version: packageVersion(),
   createdMs: identityCreatedMs(config.dataDir),
   ...(config.ephemeral && { ephemeral: true }),

@@ -1,7 +1,13 @@
 /** Compiles the next scan of a query, and resumes the query with the result of a scan that was not its last. */
 
 import { keyedSpecOf } from "../engine/front/formats.js";
-import { type CompileOptions, compileQuery, type FieldsOfFiles, QueryError } from "../engine/front/sql.js";
+import {
+  type CompileOptions,
+  compileQuery,
+  type FieldsOfFiles,
+  QueryError,
+  withUserCode,
+} from "../engine/front/sql.js";
 import { combinePlans, type QueryPlan } from "../engine/plan.js";
 import type { LazyResultTable } from "../job/result.js";
 import { fieldsOfFiles } from "../sources/format-fields.js";
@@ -20,7 +26,9 @@ export interface Stage {
 /** Throws a QueryError, or a FormatError for an unknown format. */
 export function compileStage(state: QueryState): Stage {
   try {
-    const plan = compileQueries(state);
+    const { sql, code } = state.request;
+    const rows = compileQueries(state);
+    const plan = code === undefined ? rows : withUserCode(sql, rows, code);
     return { plan: withRecordKeys(plan, state.request, distinctFormats(state, plan.from)) };
   } catch (error) {
     if (!(error instanceof QueryError) || error.column === undefined) throw error;

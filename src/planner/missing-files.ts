@@ -6,6 +6,7 @@ import type { PlanRefusal } from "../cluster/job/job-events.js";
 import type { Member } from "../cluster/member.js";
 import { type MissingFileSet, type MissingInput, SEMANTICS_VERSION } from "../job/manifest.js";
 import type { JobRequest } from "../job/request.js";
+import { USER_CODE } from "../job/revisions.js";
 import type { PlanJob } from "../ports/planner.js";
 import type { FoundFiles, SourceFile, UnreachableHolder } from "./source-files.js";
 import type { SourceGlob } from "./source-glob.js";
@@ -92,8 +93,10 @@ function missingMessage({ source, found }: FoundInput, unknown: number, allowInc
       ? `${holders[0]} ${singular}, so its "${source}" logs are unavailable`
       : `${nameList(holders)} ${plural}, so their "${source}" logs are unavailable`;
   const differences = new Set(found.unreachable.flatMap(({ disagreements = [] }) => disagreements));
-  const version =
-    differences.size === 0
+  const refusesCode = differences.has(USER_CODE);
+  const version = refusesCode
+    ? "user code"
+    : differences.size === 0
       ? `semantics version ${SEMANTICS_VERSION}`
       : `this node's revision of ${nameList([...differences].map((name) => name.replace(":", " ")))}`;
   const problems = [
@@ -103,7 +106,8 @@ function missingMessage({ source, found }: FoundInput, unknown: number, allowInc
     unknown > 0 && `expected ${found.holders + unknown} holders of "${source}", but found ${found.holders}`,
   ].filter((problem) => problem !== false);
   const remedies = [
-    incompatible.length > 0 && "run the same version of logmr on all nodes",
+    incompatible.length > 0 &&
+      (refusesCode ? "start every node with --allow-code" : "run the same version of logmr on all nodes"),
     (silent.length > 0 || unknown > 0) &&
       (silent.length === 1 && problems.length === 1 ? "start it" : "start the missing nodes"),
     unreadable.length > 0 && "make the files readable by the nodes",

@@ -15,7 +15,7 @@ import type { QueryPlan } from "../engine/plan.js";
 import type { Finding } from "../job/findings.js";
 import { allFilesOf, type Manifest, SEMANTICS_VERSION } from "../job/manifest.js";
 import type { LazyResultTable } from "../job/result.js";
-import { computes, disagreements, type Revisions } from "../job/revisions.js";
+import { computes, disagreements, type Revisions, USER_CODE } from "../job/revisions.js";
 import { forbiddenMessage, includesSource } from "../job/submitter.js";
 import type { Clock } from "../ports/clock.js";
 import type { PlanJob, Planner } from "../ports/planner.js";
@@ -125,6 +125,13 @@ export class SourcePlanner implements Planner {
 }
 
 function permittedGlobs({ request, view }: PlanJob): readonly SourceGlob[] | PlanRefusal {
+  const self = view.members.find(({ id }) => id === view.self);
+  if (request.code !== undefined && self?.revisions?.[USER_CODE] === undefined) {
+    return {
+      code: "forbidden",
+      message: `${self?.name ?? "this node"} does not run user code; start it with --allow-code`,
+    };
+  }
   const globs = sourceGlobsOf(request, sourceNames(view));
   const { submitter } = request;
   if ("code" in globs || submitter === undefined) return globs;

@@ -9,6 +9,7 @@
  */
 
 import { isInferred, unifyTypes, widenTypes } from "../engine/front/formats.js";
+import type { UserCode } from "../engine/plan.js";
 import type { Finding } from "../job/findings.js";
 import type { JobRequest } from "../job/request.js";
 import type { LazyResultTable } from "../job/result.js";
@@ -32,7 +33,7 @@ export interface FileTraits {
 }
 
 export interface QueryState {
-  readonly request: Omit<QueryParameters, "lookups">;
+  readonly request: Omit<QueryParameters, "lookups"> & { readonly code?: UserCode | undefined };
   /** The value of `now()`, in milliseconds since the Unix epoch. */
   readonly nowMs: number;
   /** The format of each file. */

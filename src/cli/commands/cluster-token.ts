@@ -43,7 +43,7 @@ export function tokenCommand(): Command {
     .addOption(option("--for <time>", "expire the token after this time", parseDuration, "30m"))
     .option("--user <name>", "create a sign-in token for this person or program")
     .addOption(
-      option("--roles <roles>", "grant the user these roles: metrics, read, submit, admin", names, "read,submit"),
+      option("--roles <roles>", "grant the user these roles: metrics, read, submit, admin, code", names, "read,submit"),
     )
     .addOption(
       new Option("--sources <names>", "restrict the user to these sources").argParser(names).default([], "all"),

@@ -6,7 +6,7 @@ import { Command } from "commander";
 import { shellWord } from "../../base/shell-word.js";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
 import { openClient } from "../../client/open-client.js";
-import type { QueryClient, QueryRequest, QueryResult, TimeRange } from "../../client/query-client.js";
+import type { ClientOptions, QueryClient, QueryRequest, QueryResult, TimeRange } from "../../client/query-client.js";
 import { timesOf } from "../../client/time-range.js";
 import { inMemory, type LazyResultTable } from "../../job/result.js";
 import { monotonicMs } from "../../runtime/clock.js";
@@ -35,7 +35,7 @@ import {
 } from "../output/result-notes.js";
 import { endWithOutput, standardError, standardOutput } from "../output/standard-streams.js";
 
-interface Flags extends QueryFlags {
+export interface Flags extends QueryFlags {
   readonly wait?: number;
   readonly stats?: boolean;
 }
@@ -56,7 +56,12 @@ export function queryCommand(): Command {
     .argument("<sql>", "a SELECT statement; without FROM, it reads the inputs")
     .argument("[inputs...]", INPUTS_HELP)
     .action(runQuery);
-  addNoteOptions(addOutputFileOption(addSqlOptions(command))).option(
+  return addRequestOptions(addSqlOptions(command));
+}
+
+/** Adds the options that {@link runRequest} reads, other than those for the input. */
+export function addRequestOptions(command: Command): Command {
+  addNoteOptions(addOutputFileOption(command)).option(
     "--stats",
     "print statistics as one line of JSON at the end of stderr",
   );
@@ -76,6 +81,19 @@ async function runQuery(first: string, others: readonly string[], flags: Flags):
   }
   const options = { ...clientOptionsOf(inputs, flags, flags.wait), countsThreads: flags.stats };
   const client = await openClient(options, sql);
+  await runRequest(client, options, { sql }, flags, startedMs);
+}
+
+/** Runs a query or a job, and prints its result with the notes. `shown` converts the result for an output format. */
+export async function runRequest(
+  client: QueryClient,
+  options: ClientOptions,
+  request: Pick<QueryRequest, "sql" | "code">,
+  flags: Flags,
+  startedMs: number,
+  shown = (table: LazyResultTable, _format: OutputFormat): LazyResultTable => table,
+): Promise<void> {
+  const [{ sql }, { inputs }] = [request, options];
   if (client.node === undefined) rejectClusterFlags(flags);
   // The query for the time zone is a job of its own, so it must not use the key of --id.
   const usesLogZone = flags.tz === "log" && !inputs.includes("-");
@@ -86,11 +104,11 @@ async function runQuery(first: string, others: readonly string[], flags: Flags):
   noteEmptyRange(times, flags);
   if (flags.explain) return await print(await client.explain({ sql, ...times }), flags);
   try {
-    await client.query({ sql, ...times, ...directOutput(flags) }, async (result) => {
+    await client.query({ ...request, ...times, ...directOutput(flags) }, async (result) => {
       if (flags.o !== undefined) checkNotRead(flags.o, result.paths);
       noteWarnings(result, flags);
       noteSkipped(result.stats.skippedBytes, flags);
-      if (!result.isWritten) await print(result.table, flags);
+      if (!result.isWritten) await print(shown(result.table, formatOf(flags)), flags);
       await noteNetworks(sql, flags);
       if (!result.isWritten) await noteEmpty(sql, result.table, flags);
       noteUnparsedLines(result, { ...flags, node: client.node });
@@ -130,10 +148,13 @@ function directOutput({ output, o }: Flags): Pick<QueryRequest, "writing"> {
   return { writing: { format, descriptor: 1 } };
 }
 
-async function print(table: LazyResultTable, { output, o }: Flags): Promise<void> {
-  if (o === undefined) return await printTable(table, output, standardOutput());
-  const format = output ?? FORMAT_BY_EXTENSION[extname(o).toLowerCase()] ?? "ndjson";
-  await writeOutputFile(o, (isTTY) => tableBlocks(table, format, { isTTY }));
+const formatOf = ({ output, o }: Flags): OutputFormat =>
+  output ??
+  (o === undefined ? defaultFormat(standardOutput()) : (FORMAT_BY_EXTENSION[extname(o).toLowerCase()] ?? "ndjson"));
+
+async function print(table: LazyResultTable, flags: Flags): Promise<void> {
+  if (flags.o === undefined) return await printTable(table, formatOf(flags), standardOutput());
+  await writeOutputFile(flags.o, (isTTY) => tableBlocks(table, formatOf(flags), { isTTY }));
 }
 
 function statsLine({ table, stats, status: { coverage } }: QueryResult, elapsedMs: number): string {

@@ -140,8 +140,8 @@ export const addSeekOption = (command: Command): Command =>
         throw new CommandError(EXIT.usage, "--seek needs --since, the time to seek to");
     });
 
-/** Adds the options of a single SQL query, for `query` and `submit`. */
-export function addSqlOptions(command: Command): Command {
+/** Adds the options for the input and the result of a query or a job. */
+export function addScanOptions(command: Command): Command {
   command
     .optionsGroup(GROUP.input)
     .option("--allow-incomplete", "return a partial result if some input is unavailable, and exit with code 4")
@@ -149,9 +149,12 @@ export function addSqlOptions(command: Command): Command {
   return addInputOptions(addSeekOption(command))
     .addOption(tableFormatOption())
     .optionsGroup(GROUP.output)
-    .addOption(maxResultOption())
-    .option("--explain", "print the plan and the files to read, without running the query");
+    .addOption(maxResultOption());
 }
+
+/** Adds the options of a single SQL query, for `query` and `submit`. */
+export const addSqlOptions = (command: Command): Command =>
+  addScanOptions(command).option("--explain", "print the plan and the files to read, without running the query");
 
 export const addJobOptions = (command: Command): Command =>
   command

@@ -71,6 +71,15 @@ export const COMMANDS: readonly LazyCommand[] = [
     load: async () => (await import("../commands/ui.js")).uiCommand(),
   },
   {
+    name: "run",
+    usage: "JOB [INPUT...]",
+    description: "run your own map and reduce functions, written in TypeScript",
+    examples: ["logmr run words.ts app.log", "logmr run folders.ts web:access.log --node localhost:7401 --output json"],
+    readsFormats: true,
+    usesNode: true,
+    load: async () => (await import("../commands/run.js")).runCommand(),
+  },
+  {
     name: "detect",
     usage: "INPUT...",
     description: "show the format and columns of each log file",

@@ -14,11 +14,12 @@ import type {
   WhyOptions,
 } from "./types.js";
 
-export type QueryMessage = {
-  readonly kind: "query";
-  readonly sql: string;
-  readonly options: Omit<QueryOptions, "signal">;
-};
+/** A query, or the path of a job file. */
+export type Statement =
+  | { readonly kind: "query"; readonly sql: string }
+  | { readonly kind: "run"; readonly path: string };
+
+export type QueryMessage = Statement & { readonly options: Omit<QueryOptions, "signal"> };
 
 export type SearchMessage = {
   readonly kind: "search";

@@ -70,8 +70,13 @@ function failure(error: unknown): Reply {
   return { kind: "failed", code, exitCode, message: error instanceof Error ? error.message : String(error) };
 }
 
-async function runQuery({ sql, options }: QueryMessage): Promise<Summary> {
-  const { settings, times } = settingsOf(options, QUERY_OPTIONS);
+async function runQuery(message: QueryMessage): Promise<Summary> {
+  const { settings, times } = settingsOf(message.options, QUERY_OPTIONS);
+  if (message.kind === "run") {
+    const { client, request } = await (await import("../run/run-job.js")).openJob(message.path, settings);
+    return await client.query({ ...request, ...times }, deliver);
+  }
+  const { sql } = message;
   const client = await openClient(settings, sql);
   return await client.query({ sql, ...times }, deliver);
 }

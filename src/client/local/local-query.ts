@@ -73,7 +73,7 @@ export async function streamLocalQuery<Output>(
   let attempt = await startAttempt(options, threads);
   let attempts = 1;
   for (;;) {
-    const pool = new LocalPool(threads, memoryBytes, hasStages(options.sql));
+    const pool = new LocalPool(threads, memoryBytes, options.code !== undefined || hasStages(options.sql));
     let pass: Pass;
     try {
       pass = await runPass(options, attempt, pool).catch((error: unknown) => classify(error, options, attempt));

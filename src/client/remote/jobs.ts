@@ -22,6 +22,8 @@ const CHANGED_INPUT_RETRIES = 2;
 const RETRY_AFTER_MS = 500;
 /** An error reason from proto/logmr/v1/jobs.proto. */
 const TOO_FEW_COPIES = "TOO_FEW_COPIES";
+/** How an older node refuses a job with user code, whose query is in a field that it ignores. */
+const NO_SQL = "request.sql is empty";
 /** The exit code that a shell reports after Ctrl-C. */
 const EXIT_AFTER_INTERRUPT = 130;
 
@@ -42,6 +44,7 @@ export async function jobRequestOf(
   return {
     ...bound,
     ...definedOnly({ format, durability, expectHolders, priority, title, continues, sinceMs, untilMs, timeZone }),
+    ...(query.code && { code: query.code }),
     ...(query.seek && { seek: query.seek }),
     ...(also.length === 0 ? {} : { also }),
     ...(options.accessLogsOnly === true ? { accessLogsOnly: true } : {}),
@@ -66,6 +69,10 @@ export async function submitJob(
     try {
       return await client.submit(clientKey, request, { ...definedOnly({ waitMs }), onWaiting });
     } catch (error) {
+      if (request.code !== undefined && error instanceof NodeClientError && error.message.includes(NO_SQL)) {
+        const problem = `the node at ${error.node} runs a version of logmr without logmr run`;
+        throw new CommandError(EXIT.usage, `${problem}; upgrade it, and start it with --allow-code`, error);
+      }
       if (!(error instanceof NodeClientError) || error.code !== "unavailable") throw error;
       if (request.durability !== undefined && error.reason === TOO_FEW_COPIES) {
         // The job keeps running. The user needs its key, which may be a generated one, to submit it again.

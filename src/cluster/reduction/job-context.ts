@@ -1,6 +1,7 @@
 /** The vertices of one job: their shape, keys and candidate nodes, all derived from the manifest. */
 
 import type { NodeId, VertexKey } from "../../base/ids.js";
+import type { PartialSize } from "../../job/hash-bucket.js";
 import { type Manifest, treeShapeOf } from "../../job/manifest.js";
 import { bytesOf, filesOf, isSpan, rootOf, spansOf, type TreeShape, type Vertex, vertexName } from "../../job/tree.js";
 import { VertexKeys } from "../../job/vertex-key.js";
@@ -21,6 +22,16 @@ export class JobContext {
     this.shape = treeShapeOf(manifest);
     this.root = rootOf(this.shape);
     this.#keys = new VertexKeys(manifest);
+  }
+
+  /**
+   * Tests whether slices of a local partial can be combined with those of the wanted one. User code may encode a key's value
+   * differently in each copy of a vertex. That is harmless, because all of a key's values are in one slice.
+   */
+  isSamePartial(local: PartialSize | undefined, wanted: Pick<PartialSize, "partialDigest">): boolean {
+    return (
+      local !== undefined && (this.manifest.request.code !== undefined || local.partialDigest === wanted.partialDigest)
+    );
   }
 
   keyOf(vertex: Vertex): VertexKey {

@@ -36,4 +36,5 @@ export const jsonObject = (
   columns: readonly ResultColumn[],
   labels: readonly string[],
   row: readonly Value[],
-): string => `${columns.map(({ type }, index) => `${labels[index]}${jsonText(row[index] ?? null, type)}`).join("")}}`;
+): string =>
+  `${columns.map(({ type, isJson }, index) => `${labels[index]}${isJson ? row[index] : jsonText(row[index] ?? null, type)}`).join("")}}`;

@@ -3,7 +3,8 @@
 import { assert } from "../../base/assert.js";
 import type { Value } from "../../job/result.js";
 import type { Accumulator } from "../accumulator.js";
-import type { RowBatches } from "../operators/row-batches.js";
+import { finalRows } from "../code/reduce-lines.js";
+import type { FedRows } from "../operators/row-feeder.js";
 import type { FinishPlan, MapPlan, QueryPlan, RowStage } from "../plan.js";
 import { type Answer, answerOf } from "./answer.js";
 import { withWindows } from "./window-rows.js";
@@ -21,8 +22,8 @@ export interface StageWorkspaces {
 
 /** The output that a stage passes to the next. */
 interface StageResult extends Answer {
-  /** The rows with their window values, if the kernels compute them. */
-  readonly batches?: RowBatches;
+  /** Replaces the table's rows: with their window values if the kernels compute them, or with the output of user code. */
+  readonly fed?: FedRows;
 }
 
 /**
@@ -30,10 +31,14 @@ interface StageResult extends Answer {
  * functions.
  */
 export const runStages = (
-  { finish, steps = [] }: QueryPlan,
+  { map, finish, steps = [] }: QueryPlan,
   first: Answer,
   workspaces: () => StageWorkspaces,
-): Answer => runRemainingStages(steps, windowed(finish, steps, first, workspaces), workspaces);
+): Answer => {
+  if (map.code === undefined) return runRemainingStages(steps, windowed(finish, steps, first, workspaces), workspaces);
+  const finalized = finalRows(map.code, first.table.rows, workspaces().memoryBytes / 4);
+  return runRemainingStages(steps, { ...first, fed: finalized }, workspaces);
+};
 
 /** Feeds the plan's initial result into the accumulator of the first stage in `steps`. */
 export function feedFirstStage(
@@ -81,7 +86,7 @@ function windowed(
   workspaces: () => StageWorkspaces,
 ): StageResult {
   const batches = answer.shown && windowsInOrder(finish, steps[0], answer.shown);
-  if (batches !== undefined) return { ...answer, batches };
+  if (batches !== undefined) return { ...answer, fed: batches };
   const { windows } = finish;
   if (windows === undefined) return answer;
   const { table } = answer;
@@ -90,11 +95,11 @@ function windowed(
 
 function feedStep(
   { columns, before = [], map }: RowStage,
-  { table, batches }: StageResult,
+  { table, fed }: StageResult,
   workspaces: () => StageWorkspaces,
 ): Accumulator {
   const accumulator = workspaces().begin(map);
-  accumulator.feed(columns, batches ?? (before.length === 0 ? table.rows : inTurn(before, table.rows)));
+  accumulator.feed(columns, fed ?? (before.length === 0 ? table.rows : inTurn(before, table.rows)));
   accumulator.addCounters(table.counters);
   return accumulator;
 }

@@ -1,5 +1,6 @@
 /** The SQL compiler. */
 
+export { withUserCode } from "../code/code-plan.js";
 export { AGGREGATE_NAMES } from "../functions/aggregate-catalog.js";
 export { SCALAR_NAMES } from "../functions/catalog.js";
 export { programName } from "../functions/scalar/program-name.js";

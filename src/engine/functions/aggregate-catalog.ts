@@ -1,6 +1,7 @@
 /** The aggregates that queries can call, with their argument types, result types and manual entries. */
 
 import type { AggregateCall, ValueType } from "../plan.js";
+import { CODE_VALUES } from "./aggregates/code-values.js";
 import type { FunctionManual } from "./scalar-function.js";
 
 export interface AggregateFunction {
@@ -211,6 +212,7 @@ export const aggregateFunction = (name: string): AggregateFunction | undefined =
 
 /** Returns the result type of an aggregate in a plan. */
 export function resultTypeOf(call: AggregateCall): ValueType {
+  if (call.function === CODE_VALUES.name) return "string";
   const known = call.function === COUNT_DISTINCT.name ? COUNT_DISTINCT : aggregateFunction(call.function);
   if (known === undefined) throw new RangeError(`the catalog has no aggregate ${call.function}`);
   return known.resultType(call.argument?.type ?? "i64");

@@ -90,6 +90,8 @@ export class ExpressionCompiler implements Compilation {
 export function fieldsOfMap(map: MapPlan): ReadonlySet<string> {
   const names = new Set<string>();
   collectFields(map.filter, names);
+  for (const { expression } of map.code?.columns ?? []) collectFields(expression, names);
+  if (map.code !== undefined) return names;
   for (const key of map.keys) collectFields(key, names);
   for (const { argument, filter, order = null } of map.aggregates) {
     collectFields(argument, names);

@@ -3,6 +3,7 @@
  * once.
  */
 
+import { CodeSteps } from "../code/code-steps.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import type { PlanGroups } from "../partial/plan-groups.js";
 import type { Expression, MapPlan } from "../plan.js";
@@ -21,7 +22,7 @@ export class SharedSteps {
   /** Copy of `live` before any filter. */
   readonly #parsed: Address;
   readonly #common: readonly Step[];
-  readonly #plans: readonly PlanSteps[];
+  readonly #plans: readonly Pick<PlanSteps, "position" | "setOrigin" | "run">[];
   readonly #sharedKeys: SharedKeys | undefined;
   /** Columns that the caller must fill with the rows' positions. */
   readonly positions: readonly Column[];
@@ -45,9 +46,10 @@ export class SharedSteps {
     this.#sharedKeys = plans.length < 2 ? undefined : new SharedKeys(compiler, plans, owners);
     this.#common = compiler.takeSteps();
     const context = { common: [...known, ...common], sharedKeys: this.#sharedKeys };
-    this.#plans = groupings.map(
-      ({ tables, schema, plan, rowLimit }) =>
-        new PlanSteps(batch, tables, schema, plan, fields, { ...context, rowLimit }),
+    this.#plans = groupings.map(({ tables, schema, plan, rowLimit, code }) =>
+      code !== undefined
+        ? new CodeSteps(batch, plan, fields, code)
+        : new PlanSteps(batch, tables, schema, plan, fields, { ...context, rowLimit }),
     );
     this.positions = this.#plans.flatMap(({ position }) => position ?? []);
   }

@@ -11,7 +11,7 @@ import type { PartialTable } from "./partial-table.js";
 import { type RegroupContext, SideRegrouper, type SideRowCounter } from "./regrouped-side.js";
 import type { RowSchema } from "./row-schema.js";
 import type { RangedTable } from "./seal-partial.js";
-import type { SideRowPruner } from "./side-row-pruner.js";
+import type { Pruner } from "./side-row-pruner.js";
 import { RunWriter, SPILL_PARTITIONS, type SpilledRun, SpilledTable } from "./spilled-table.js";
 
 /** Per-row memory overhead after reloading: hash slots, rank and sort entry. */
@@ -86,7 +86,7 @@ export class PartialSpill {
    * Prepares a spilled table for sealing, without the side-table rows that `pruner` drops. Merges all ranges once to find the size
    * of the table, because the header of a partial precedes its rows.
    */
-  rangedTable(index: number, groupSchema: RowSchema, pruner?: SideRowPruner): RangedTable {
+  rangedTable(index: number, groupSchema: RowSchema, pruner?: Pruner): RangedTable {
     const table = this.#tables[index];
     assert(table !== undefined, `the partial has a table ${index}`);
     const whole = { table, spilled: this.#spilledOf(index) };
@@ -120,7 +120,7 @@ export class PartialSpill {
   }
 
   /** Regroups the rows first, because pruning needs all side-table rows of a group in memory together. */
-  #prune(side: StoredTable, groupSchema: RowSchema, pruner: SideRowPruner): StoredTable {
+  #prune(side: StoredTable, groupSchema: RowSchema, pruner: Pruner): StoredTable {
     const context = { kernels: this.#kernels, writer: this.#writer, groups: groupSchema };
     const regrouper = new SideRegrouper(context, new SpilledTable(this.#budget.space));
     this.#regroupAll(side, regrouper);

@@ -4,6 +4,7 @@
  */
 
 import { assert } from "../../base/assert.js";
+import { CodeOperator } from "../code/code-operator.js";
 import { type RowFormat, RowWriter } from "../finish/row-writer.js";
 import type { Kernels } from "../kernels/kernels.js";
 import type { Batch } from "../operators/batch.js";
@@ -21,7 +22,7 @@ import { SideRowCounter } from "./regrouped-side.js";
 import type { RowSource } from "./row-source.js";
 import { type PartialHead, type RangedTable, sealSelected } from "./seal-partial.js";
 import { SideIndex } from "./side-index.js";
-import { rulesOfSide, SideRowPruner } from "./side-row-pruner.js";
+import { type Pruner, rulesOfSide, SideRowPruner } from "./side-row-pruner.js";
 import { SortedGroups } from "./sorted-groups.js";
 import { TableRows } from "./table-rows.js";
 
@@ -55,20 +56,24 @@ export class PlanGroups {
   /** The schema's tables, starting with the group table. */
   readonly tables: readonly PartialTable[];
   readonly rowLimit: RowLimit | undefined;
+  /** Set if the plan has user code. */
+  readonly code: CodeOperator | undefined;
   readonly #kernels: Kernels;
   readonly #batch: Batch;
   readonly #groups: PartialTable;
   readonly #sides: readonly SideIndex[];
   /** Set for each side table that can be pruned. */
-  readonly #pruners: readonly (SideRowPruner | undefined)[];
+  readonly #pruners: readonly (Pruner | undefined)[];
   readonly #budget: MemoryBudget | undefined;
   readonly #spill: PartialSpill | undefined;
   /** Whether the tables hold copies of spilled rows, reloaded to compute a result. */
   #isReloaded = false;
 
   /** Throws a `PlanError` if the kernels do not support the plan. */
-  constructor(batch: Batch, plan: MapPlan, slotSeed: bigint, budget: MemoryBudget | undefined) {
+  constructor(batch: Batch, plan: MapPlan, slotSeed: bigint, total: MemoryBudget | undefined) {
     const { kernels } = batch;
+    // The process for user code gets the other half.
+    const budget = plan.code === undefined ? total : total && { ...total, bytes: Math.floor(total.bytes / 2) };
     this.#kernels = kernels;
     this.#batch = batch;
     this.plan = plan;
@@ -85,7 +90,11 @@ export class PlanGroups {
       const use = { isCounted: false, isOnlyCounted: isOnlyCounted(this.schema, index), isUnordered };
       return new SideIndex(kernels, groups, side, use);
     });
+    const [values] = sides;
+    const settings = plan.code && { code: plan.code, memoryBytes: budget?.bytes ?? 0, slotSeed };
+    this.code = settings && values && new CodeOperator(batch, [groups, values], settings, () => this.#spillIfFull());
     this.#pruners = sides.map((side, index) => {
+      if (this.code !== undefined) return this.code;
       const rules = rulesOfSide(this.schema, index);
       return rules.length === 0 ? undefined : new SideRowPruner(kernels, groups, side, rules, batch, slotSeed);
     });
@@ -248,6 +257,10 @@ export class PlanGroups {
   keepBounded(): void {
     this.rowLimit?.keepBounded();
     for (const pruner of this.#pruners) pruner?.pruneGrown();
+    this.#spillIfFull();
+  }
+
+  #spillIfFull(): void {
     if (this.#spill === undefined) return;
     const pruning = this.#pruners.map((pruner) => pruner?.workingBytes ?? 0);
     this.#spill.keepBounded(Math.max(0, ...pruning));

@@ -29,6 +29,9 @@ export function rulesOfSide({ results }: PartialSchema, side: number): readonly 
   return known.length === rules.size && known.length <= 2 ? known.sort((left, right) => left - right) : [];
 }
 
+/** Shrinks a side table without changing the result. */
+export type Pruner = Pick<SideRowPruner, "prune" | "pruneGrown" | "workingBytes" | "reset">;
+
 export class SideRowPruner {
   readonly #kernels: Kernels;
   readonly #side: PartialTable;

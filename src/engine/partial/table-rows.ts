@@ -149,7 +149,7 @@ export class TableRows implements GroupRows {
     const known = this.#known[aggregate]?.get(row);
     if (known !== undefined) return known;
     const value = this.#computeListed(row, result);
-    this.#known[aggregate]?.set(row, value);
+    if (result.aggregate.isReadOnce !== true) this.#known[aggregate]?.set(row, value);
     return value;
   }
 

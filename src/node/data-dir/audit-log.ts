@@ -14,6 +14,8 @@ export interface AuditEntry {
   readonly call: string;
   readonly job: string | null;
   readonly sql: string | null;
+  /** The digest of the user code that was submitted. */
+  readonly code?: string;
   /** What a tail follows. */
   readonly search?: string;
   readonly inputs?: readonly string[];

@@ -15,7 +15,7 @@ import {
 import type { Extension, JsonName } from "@peculiar/x509";
 import { type NodeId, nodeId } from "../../base/ids.js";
 
-export const ROLES = ["metrics", "read", "submit", "admin"] as const;
+export const ROLES = ["metrics", "read", "submit", "admin", "code"] as const;
 export type Role = (typeof ROLES)[number];
 
 /** The PEM strings needed for a TLS connection. */

@@ -12,8 +12,8 @@ export type Caller = { readonly kind: "local" } | NodePrincipal | UserPrincipal;
 /** What a call may access: everything, the caller's permitted sources, or the caller's own jobs. */
 type Scope = "all" | "own-sources" | "own-jobs";
 
-/** A user gets the scopes of all their roles. `local` may use every listed call. */
-type Row = Readonly<Partial<Record<Role | "node", Scope>>>;
+/** A user gets the scopes of all their roles, and `code` has those of `submit`. `local` may use every listed call. */
+type Row = Readonly<Partial<Record<Exclude<Role, "code"> | "node", Scope>>>;
 
 const EVERYONE: Row = { metrics: "all", read: "all", submit: "all", admin: "all", node: "all" };
 const USERS: Row = { read: "all", submit: "all", admin: "all" };
@@ -113,6 +113,11 @@ export class Permit {
     return this.#caller.kind === "user" ? this.#caller.maxJobs : undefined;
   }
 
+  /** Whether the caller may submit user code. */
+  get allowsCode(): boolean {
+    return this.#caller.kind === "local" || (this.#caller.kind === "user" && this.#caller.roles.includes("code"));
+  }
+
   allowsSource(source: string): boolean {
     return includesSource(this.sources, source);
   }
@@ -138,6 +143,6 @@ export function permitFor(caller: Caller, call: string): Permit | undefined {
   if (row === undefined) return undefined;
   if (caller.kind === "local") return new Permit(caller, new Set(["all"]));
   const roles = caller.kind === "node" ? (["node"] as const) : caller.roles;
-  const scopes = new Set(roles.flatMap((role) => row[role] ?? []));
+  const scopes = new Set(roles.flatMap((role) => row[role === "code" ? "submit" : role] ?? []));
   return scopes.size === 0 ? undefined : new Permit(caller, scopes);
 }

@@ -37,6 +37,7 @@ export interface NodeConfig {
   readonly dataDir: string;
   readonly sources: readonly NamedDirectory[];
   readonly followLinks: readonly string[];
+  readonly allowCode: boolean;
   readonly cacheBytes: number | undefined;
   readonly zone: string;
   readonly threads: number | undefined;
@@ -143,6 +144,7 @@ export function parseNodeConfig(sources: readonly SettingSource[]): NodeConfig {
     dataDir: resolve(first("data-dir") ?? defaultDataDir()),
     sources: sourceDirectories,
     followLinks: given("follow-links").map((directory) => resolve(directory)),
+    allowCode: first("allow-code") === "true",
     cacheBytes: cache === undefined ? undefined : parseMemorySize(cache),
     zone: first("zone") ?? "",
     threads: threads === undefined ? undefined : Number(threads),

@@ -105,6 +105,7 @@ export const NODE_SETTINGS = {
     "DIR",
     "also follow symlinks that point into DIR, such as /var/log/pods (default: only into source directories)",
   ),
+  "allow-code": setting("switch", "", "run the map and reduce functions of logmr run, for users with the role code"),
   "cache-size": setting("size", "SIZE", "limit the size of the query cache in --data-dir (default: 16GiB)"),
   zone: setting("text", "ZONE", "label the node with its rack or data center, for logmr members"),
   threads: setting("count", "COUNT", "use this many scan threads (default: one per CPU)"),

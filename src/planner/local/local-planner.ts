@@ -9,7 +9,7 @@ import type { PlanRefusal } from "../../cluster/job/job-events.js";
 import type { UnparsedLine } from "../../engine/front/execution.js";
 import { directiveOf, hasUnlistedKeys, isInferred, mayWiden } from "../../engine/front/formats.js";
 import { fieldsOfMap, QueryError, showsAllColumns } from "../../engine/front/sql.js";
-import type { QueryPlan } from "../../engine/plan.js";
+import type { QueryPlan, UserCode } from "../../engine/plan.js";
 import { type Finding, malformedNotes } from "../../job/findings.js";
 import { combineScans, type Manifest, manifestDigest, SEMANTICS_VERSION } from "../../job/manifest.js";
 import type { ResultTable, ScanCounters } from "../../job/result.js";
@@ -36,7 +36,9 @@ let planCount = 0;
 /** Small tables, by the text of their FROM clause. */
 export type LookupTables = ReadonlyMap<string, ResultTable>;
 
-type LocalRequest = Pick<QueryParameters, "sql" | "sinceMs" | "untilMs" | "timeZone">;
+type LocalRequest = Pick<QueryParameters, "sql" | "sinceMs" | "untilMs" | "timeZone"> & {
+  readonly code?: UserCode | undefined;
+};
 
 interface PlannerOptions {
   /** More queries that share the scan. */
@@ -104,7 +106,7 @@ export class LocalPlanner implements Planner {
   }
 
   /** Like {@link compile}, but also says whether the scan is a key search. */
-  stageOf({ sql, sinceMs, untilMs, timeZone }: LocalRequest): Stage {
+  stageOf({ sql, sinceMs, untilMs, timeZone, code }: LocalRequest): Stage {
     if (this.#stage !== undefined) return this.#stage;
     const request = {
       ...this.#state.request,
@@ -112,6 +114,7 @@ export class LocalPlanner implements Planner {
       ...(sinceMs !== undefined && { sinceMs }),
       ...(untilMs !== undefined && { untilMs }),
       ...(timeZone !== undefined && { timeZone }),
+      ...(code !== undefined && { code: { bundle: code.bundle, showsLog: true } as const }),
     };
     this.#state = { ...this.#state, request };
     if (this.#fullySampled === undefined && showsAllColumns(sql)) this.#sampleAllColumns();

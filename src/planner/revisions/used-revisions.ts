@@ -12,6 +12,7 @@ import {
   FUNCTION_PREFIX,
   type Revisions,
   type Semantics,
+  USER_CODE_REVISIONS,
 } from "../../job/revisions.js";
 import type { FoundFiles, SourceFile, UnreachableHolder } from "../source-files.js";
 import { OWN_REVISIONS, VERSIONED_NAMES } from "./own-revisions.js";
@@ -35,7 +36,8 @@ export function requestRevisions(
     ...[...texts].flatMap(formatWords).map((name) => FORMAT_PREFIX + name),
   ]);
   const foreign = new Set(members.flatMap(({ revisions = {} }) => Object.keys(revisions)));
-  return ownRevisionsOf([...candidates].filter((name) => VERSIONED_NAMES.has(name) || foreign.has(name)));
+  const named = ownRevisionsOf([...candidates].filter((name) => VERSIONED_NAMES.has(name) || foreign.has(name)));
+  return request.code === undefined ? named : { ...named, ...USER_CODE_REVISIONS };
 }
 
 function calledNames(sql: string): readonly string[] {

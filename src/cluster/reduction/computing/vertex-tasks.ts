@@ -284,9 +284,9 @@ export class VertexTasks {
   /** Returns the keys of the listed partials, or the first vertex whose partial is missing or has changed. */
   keysOf(context: JobContext, finished: readonly FinishedVertex[]): readonly VertexKey[] | Vertex {
     const keys: VertexKey[] = [];
-    for (const { vertex, partialDigest } of finished) {
-      const key = context.keyOf(vertex);
-      if (this.#state.options.sizeOf(key)?.partialDigest !== partialDigest) return vertex;
+    for (const listed of finished) {
+      const key = context.keyOf(listed.vertex);
+      if (!context.isSamePartial(this.#state.options.sizeOf(key), listed)) return listed.vertex;
       keys.push(key);
     }
     return keys;
@@ -304,7 +304,7 @@ export class VertexTasks {
   serve({ context, vertex, key }: ServedVertex, puller: Puller, want: VertexWant, isFound: boolean): void {
     const { options, view } = this.#state;
     if (want.kind === "slice") {
-      if (options.sizeOf(key)?.partialDigest !== want.partialDigest) {
+      if (!context.isSamePartial(options.sizeOf(key), want)) {
         this.#state.emit({ kind: "refuse", puller, failure: "failed", detail: digestMismatchMessage(vertex) });
         return;
       }

@@ -7,6 +7,7 @@
 import type { NodeId, VertexKey } from "../../../base/ids.js";
 import type { FinishedVertex } from "../../../job/hash-bucket.js";
 import type { ManifestFile } from "../../../job/manifest.js";
+import { CODE_FAILED_ERROR } from "../../../job/status.js";
 import { filesOf, spansOf, type Vertex } from "../../../job/tree.js";
 import type { View } from "../../member.js";
 import type { JobContext } from "../job-context.js";
@@ -333,8 +334,11 @@ export class VertexFetch {
    * - It is above the spans, and changed input is reported by this node, or by a peer after a full round. Such a report
    *   means that every holder confirmed the change.
    * - `failFast` is set and any node fails.
+   * - The job's own code has failed on any node.
    */
   verdict(view: View, failFast: boolean): ReportedFailure | undefined {
+    const ofCode = [...this.#failures.values()].find(({ detail }) => detail.includes(CODE_FAILED_ERROR));
+    if (ofCode !== undefined && this.context.manifest.request.code !== undefined) return ofCode;
     const failures = this.candidates(view).map((node) => this.#failures.get(node));
     const first = failures.find((reported) => reported !== undefined);
     if (first === undefined) return undefined;

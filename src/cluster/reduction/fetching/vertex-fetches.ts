@@ -75,7 +75,7 @@ export class VertexFetches {
     const { options, view } = this.#state;
     const { want, taskKey, vertex, key } = fetch;
     if (want.kind === "slice" && finished === undefined) {
-      if (options.sizeOf(taskKey)?.partialDigest !== want.partialDigest) {
+      if (!fetch.context.isSamePartial(options.sizeOf(taskKey), want)) {
         this.attemptFailed(fetch, by, "failed", digestMismatchMessage(vertex));
         return;
       }

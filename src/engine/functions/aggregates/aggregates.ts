@@ -4,6 +4,7 @@ import type { ValueType } from "../../plan.js";
 import type { Aggregate } from "./aggregate.js";
 import { APPROX_COUNT_DISTINCT } from "./approximate-distinct.js";
 import { APPROX_QUANTILE } from "./approximate-quantile.js";
+import { CODE_VALUES } from "./code-values.js";
 import { COUNT } from "./count.js";
 import { COUNT_DISTINCT, MAX_TEXT, MIN_TEXT } from "./distinct.js";
 import { STDDEV, SUM_DOUBLES } from "./double-sums.js";
@@ -19,6 +20,7 @@ const LISTED: readonly ListedAggregate[] = [
   ANY_VALUE,
   APPROX_COUNT_DISTINCT,
   APPROX_QUANTILE,
+  CODE_VALUES,
   COUNT_DISTINCT,
   FIRST,
   HISTOGRAM,

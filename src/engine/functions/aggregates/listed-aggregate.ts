@@ -51,6 +51,8 @@ export interface ListedAggregate {
   readonly bestSideRow?: number;
   /** Whether the value is simply the number of rows. */
   readonly countsSideRows?: true;
+  /** Whether the value is never compared, so that caching it would only waste memory. */
+  readonly isReadOnce?: true;
   /** `type` is the argument's type, and `parameters` are the call's. */
   value(rows: SideRows, type: ValueType, parameters: readonly number[]): Value;
 }

@@ -180,7 +180,27 @@ export interface JobRequest {
     | bigint
     | undefined;
   /** Read at most this many bytes from the end of each uncompressed file, and of the newest archives together. */
-  seekNewestBytes?: bigint | undefined;
+  seekNewestBytes?:
+    | bigint
+    | undefined;
+  /**
+   * User code, as logmr run sends it. With it, sql and also must be empty, so that a node that ignores this field refuses
+   * the job. PERMISSION_DENIED if the node lacks --allow-code, or the user lacks the role code.
+   */
+  code?: JobCode | undefined;
+}
+
+/**
+ * A job with a user's map and reduce functions. Its result has the string columns key and value, in the encoding
+ * that docs/partial-format.md describes.
+ */
+export interface JobCode {
+  /** The name of the job file, for listings. */
+  name: string;
+  /** The query whose rows map receives. */
+  rows: string;
+  /** The job file and its imports, at most 2 MiB: a JSON array of CommonJS modules {name, source, imports}. */
+  bundle: string;
 }
 
 /** A small table that is sent with a job. */
@@ -417,6 +437,7 @@ function createBaseJobRequest(): JobRequest {
     inputs: [],
     seekSinceMs: undefined,
     seekNewestBytes: undefined,
+    code: undefined,
   };
 }
 
@@ -496,6 +517,9 @@ export const JobRequest: MessageFns<JobRequest> = {
         throw new globalThis.Error("value provided for field message.seekNewestBytes of type int64 too large");
       }
       writer.uint32(184).int64(message.seekNewestBytes);
+    }
+    if (message.code !== undefined) {
+      JobCode.encode(message.code, writer.uint32(242).fork()).join();
     }
     return writer;
   },
@@ -663,6 +687,82 @@ export const JobRequest: MessageFns<JobRequest> = {
             }
 
             message.seekNewestBytes = reader.int64() as bigint;
+            continue;
+          }
+          case 30: {
+            if (tag !== 242) {
+              break;
+            }
+
+            message.code = JobCode.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseJobCode(): JobCode {
+  return { name: "", rows: "", bundle: "" };
+}
+
+export const JobCode: MessageFns<JobCode> = {
+  encode(message: JobCode, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.name !== "") {
+      writer.uint32(10).string(message.name);
+    }
+    if (message.rows !== "") {
+      writer.uint32(18).string(message.rows);
+    }
+    if (message.bundle !== "") {
+      writer.uint32(26).string(message.bundle);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): JobCode {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseJobCode();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.name = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.rows = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.bundle = reader.string();
             continue;
           }
         }

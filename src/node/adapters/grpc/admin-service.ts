@@ -79,7 +79,7 @@ function grantOf({ name, roles, sources, validMs, maxJobs }: WireGrant): UserGra
     throw new Error("a user name must start with a letter or digit, and have up to 64 letters, digits and . _ @ + -");
   const known = roles.filter(isRole);
   if (known.length === 0 || known.length < roles.length)
-    throw new Error("the valid roles are metrics, read, submit and admin");
+    throw new Error("the valid roles are metrics, read, submit, admin and code");
   const isAll = sources.length === 0 || sources.join() === "*";
   const invalid = isAll ? undefined : sources.find((source) => !isSourceName(source));
   if (invalid !== undefined)

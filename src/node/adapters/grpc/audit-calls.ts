@@ -1,6 +1,7 @@
 /** An interceptor that audits reads of logs, changes of state, and denied calls. */
 
 import { ServerInterceptingCall, type ServerInterceptor, status } from "@grpc/grpc-js";
+import { codeDigest } from "../../../job/request.js";
 import type { Log } from "../../../ports/log.js";
 import type { AuditEntry, AuditLog } from "../../data-dir/audit-log.js";
 import type { Callers } from "../../security/callers.js";
@@ -10,7 +11,11 @@ import { callName } from "./call-name.js";
 /** The only message fields that are logged. Other fields may contain secrets. */
 interface AuditedFields {
   readonly jobId?: string;
-  readonly request?: { readonly sql?: string; readonly also?: readonly string[] };
+  readonly request?: {
+    readonly sql?: string;
+    readonly also?: readonly string[];
+    readonly code?: { readonly rows: string; readonly bundle: string };
+  };
   readonly query?: { readonly search: string; readonly inputs: readonly string[] };
 }
 
@@ -35,22 +40,31 @@ export function auditing({ file, log }: Audit, callers: Callers, isLocal: boolea
     const from = isLocal ? null : call.getPeer();
     let job: string | null = null;
     let sql: string | null = null;
+    let code: string | undefined;
     let isLogged = false;
     const capture = ({ jobId, request }: AuditedFields): void => {
       job ??= jobId || null;
+      code ??= request?.code && codeDigest(request.code);
+      sql ??= request?.code?.rows ?? null;
       sql ??= request?.sql === undefined ? null : [request.sql, ...(request.also ?? [])].join("; ");
     };
     let tail: AuditedFields["query"];
     const record = (outcome: string): void => {
       const who = { name: user?.name ?? null, from };
-      const what = { call: callName(path), job, sql, ...(tail && { search: tail.search, inputs: tail.inputs }) };
+      const what = {
+        call: callName(path),
+        job,
+        sql,
+        ...(code && { code }),
+        ...(tail && { search: tail.search, inputs: tail.inputs }),
+      };
       write({ time: new Date().toISOString(), ...who, ...what, sources: user?.sources ?? null, outcome });
     };
-    const end = (code: status): void => {
-      const isRefused = code === status.PERMISSION_DENIED || code === status.UNAUTHENTICATED;
+    const end = (outcome: status): void => {
+      const isRefused = outcome === status.PERMISSION_DENIED || outcome === status.UNAUTHENTICATED;
       if (isLogged || !(isRefused || AUDITED.has(path))) return;
       isLogged = true;
-      record(status[code]);
+      record(status[outcome]);
     };
     return new ServerInterceptingCall(call, {
       start: (next) =>

@@ -10,7 +10,7 @@ import {
   type WatchStatusResponse,
   JobStatus as WireStatus,
 } from "../../../generated/logmr/v1/jobs.js";
-import type { JobRequest } from "../../../job/request.js";
+import { type JobRequest, MAX_CODE_BYTES } from "../../../job/request.js";
 import type { LazyResultTable } from "../../../job/result.js";
 import { isTerminal, type JobStatus } from "../../../job/status.js";
 import type { AbsentMember, NodeService, SubmitRefusal, Submitted } from "../../node-service.js";
@@ -79,9 +79,13 @@ export function jobsService(node: NodeService, callers: CallerCheck): JobsServer
         callback(checked);
         return;
       }
+      const { submitter, maxJobs, allowsCode } = callers.permit(call);
+      if (checked.code !== undefined && !allowsCode) {
+        callback(forbiddenCode(submitter?.name));
+        return;
+      }
       let hasSentMetadata = false;
       const disconnected = new AbortController();
-      const { submitter, maxJobs } = callers.permit(call);
       const terms = {
         ...(maxJobs === undefined ? {} : { maxJobs }),
         gone: disconnected.signal,
@@ -167,13 +171,19 @@ function waitLimitsOf(waitMs: bigint | undefined, deadline: Deadline): WaitLimit
 
 /** Validates a request and applies the defaults. */
 function checkSubmit(wire: Parameters<typeof requestFromWire>[0] | undefined, clientKey: string): JobRequest | Refusal {
-  if (wire === undefined || wire.sql.trim() === "") {
+  const sql = wire?.code?.rows ?? wire?.sql ?? "";
+  if (wire?.code !== undefined) {
+    if (wire.sql !== "" || wire.also.length > 0 || sql.trim() === "") {
+      return invalid("with request.code, the only query must be request.code.rows");
+    }
+    const codeBytes = Buffer.byteLength(wire.code.bundle);
+    if (codeBytes > MAX_CODE_BYTES) return invalid(`the code has ${codeBytes} bytes; the maximum is ${MAX_CODE_BYTES}`);
+  }
+  if (wire === undefined || sql.trim() === "") {
     return invalid("request.sql is empty; expected one SELECT statement");
   }
   if (wire.also.some((sql) => sql.trim() === "")) return invalid("request.also has an empty query");
-  const [sqlBytes = 0] = [wire.sql, ...wire.also]
-    .map((sql) => Buffer.byteLength(sql))
-    .sort((one, other) => other - one);
+  const [sqlBytes = 0] = [sql, ...wire.also].map((sql) => Buffer.byteLength(sql)).sort((one, other) => other - one);
   if (sqlBytes > MAX_SQL_BYTES) {
     const details = `the query has ${sqlBytes} bytes; the maximum is ${MAX_SQL_BYTES}`;
     return refusal(status.RESOURCE_EXHAUSTED, details, { reason: "QUERY_TOO_LONG" });
@@ -208,6 +218,11 @@ const invalid = (details: string): Refusal => refusal(status.INVALID_ARGUMENT, d
 function forbiddenJob({ submitter }: Permit, { id }: JobStatus): Refusal {
   const details = `${submitter?.name ?? "this caller"} does not have permission to access job ${id}`;
   return refusal(status.PERMISSION_DENIED, details, { reason: "FORBIDDEN", metadata: { job_id: id } });
+}
+
+function forbiddenCode(name = "this caller"): Refusal {
+  const details = `${name} may not run user code; that needs the role code, which admin does not include`;
+  return refusal(status.PERMISSION_DENIED, details, { reason: "FORBIDDEN" });
 }
 
 function submitRefusal(refused: SubmitRefusal): Refusal {

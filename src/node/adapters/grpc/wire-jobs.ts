@@ -15,6 +15,7 @@ import {
   type JobStatus as WireStatus,
 } from "../../../generated/logmr/v1/jobs.js";
 import {
+  codeDigest,
   DEFAULT_DEADLINE_MS,
   DEFAULT_MAX_RESULT_BYTES,
   type JobPriority,
@@ -25,9 +26,12 @@ import {
 import { NO_COUNTERS, type ResultColumn, type ScanCounters, type Value } from "../../../job/result.js";
 import type { JobState, JobStatus, NodeProgress } from "../../../job/status.js";
 
+const MAX_SHOWN_NAME_CHARACTERS = 50;
+
 export function requestToWire(request: JobRequest): WireRequest {
   return {
-    sql: request.sql,
+    sql: request.code === undefined ? request.sql : "",
+    code: request.code && { ...request.code, rows: request.sql },
     format: request.format,
     sinceMs: request.sinceMs === undefined ? undefined : BigInt(request.sinceMs),
     untilMs: request.untilMs === undefined ? undefined : BigInt(request.untilMs),
@@ -107,7 +111,15 @@ export function requestFromWire(wire: WireRequest): JobRequest {
     ...(wire.accessLogsOnly ? { accessLogsOnly: true } : {}),
     ...(wire.inputs.length === 0 ? {} : { inputs: wire.inputs }),
     ...seekFromWire(wire),
+    ...codeFromWire(wire),
   };
+}
+
+/** The title always has the digest, so that listings show which code runs. */
+function codeFromWire({ code: wire }: WireRequest): Partial<JobRequest> {
+  if (wire === undefined) return {};
+  const code = { name: wire.name, bundle: wire.bundle };
+  return { sql: wire.rows, code, title: `run ${code.name.slice(0, MAX_SHOWN_NAME_CHARACTERS)} (${codeDigest(code)})` };
 }
 
 function seekFromWire({ seekSinceMs, seekNewestBytes }: WireRequest): Pick<JobRequest, "seek"> {

@@ -1,0 +1,23 @@
+/** `logmr run`: runs a user's map and reduce functions over local files or a cluster's sources. */
+
+import { Command } from "commander";
+import { openJob } from "../../client/run/run-job.js";
+import { monotonicMs } from "../../runtime/clock.js";
+import { addScanOptions, clientOptionsOf, INPUTS_HELP } from "../options/query-options.js";
+import { printablePairs } from "../output/job-pairs.js";
+import { addRequestOptions, type Flags, runRequest } from "./query.js";
+
+export function runCommand(): Command {
+  const command = new Command("run")
+    .argument("<job>", "a TypeScript or JavaScript file that exports defineJob({ rows, map, reduce })")
+    .argument("[inputs...]", INPUTS_HELP)
+    .action(runJobFile);
+  return addRequestOptions(addScanOptions(command));
+}
+
+async function runJobFile(path: string, inputs: readonly string[], flags: Flags): Promise<void> {
+  const startedMs = monotonicMs();
+  const given = { ...clientOptionsOf(inputs, flags, flags.wait), countsThreads: flags.stats };
+  const { client, options, request } = await openJob(path, given);
+  await runRequest(client, options, request, flags, startedMs, printablePairs);
+}

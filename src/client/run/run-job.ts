@@ -1,0 +1,59 @@
+/** Runs a job file as a query with user code, on local files or a cluster. */
+
+import { statSync } from "node:fs";
+import { basename, extname } from "node:path";
+import { CodeProcess } from "../../engine/front/code.js";
+import { availableCpus } from "../../runtime/cgroup-limits.js";
+import { defaultMemoryBytes } from "../../runtime/memory-size.js";
+import { CommandError, EXIT } from "../exit-codes.js";
+import { openClient } from "../open-client.js";
+import type { ClientOptions, QueryClient, QueryRequest } from "../query-client.js";
+import { bundleJob, JOB_EXTENSIONS } from "./bundle-job.js";
+
+/** What a local thread needs with its process for user code. */
+const THREAD_BYTES = 256 * 2 ** 20;
+
+export interface OpenedJob {
+  readonly client: QueryClient;
+  readonly options: ClientOptions;
+  /** Its result has the columns `key` and `value`, whose text `decodeValue` reads. */
+  readonly request: Pick<QueryRequest, "sql" | "code">;
+}
+
+/** Bundles a job file, and loads it in a child process to get its `rows` query. Throws a {@link CommandError}. */
+export async function openJob(path: string, options: ClientOptions): Promise<OpenedJob> {
+  if (!JOB_EXTENSIONS.includes(extname(path))) {
+    const problem = `the first argument must be a TypeScript or JavaScript job file, not "${path}"`;
+    throw new CommandError(EXIT.usage, `${problem}: logmr run job.ts access.log`);
+  }
+  if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true) {
+    throw new CommandError(EXIT.input, `cannot find the job file ${path}`);
+  }
+  const code = { name: basename(path), bundle: bundleJob(path) };
+  const sql = rowsQueryOf(code.bundle);
+  const { memoryBytes = defaultMemoryBytes(), threads = availableCpus() } = options;
+  const affordable = Math.max(1, Math.min(threads, Math.floor(memoryBytes / THREAD_BYTES)));
+  const inputs = options.inputs.length > 0 || (await namesInputs(sql)) ? {} : await allSources(options.node);
+  const settings = { ...options, ...inputs, threads: affordable };
+  return { client: await openClient(settings, sql), options: settings, request: { sql, code } };
+}
+
+function rowsQueryOf(bundle: string): string {
+  const child = CodeProcess.acquire({ bundle });
+  try {
+    return child.rowsQuery();
+  } catch (error) {
+    throw error instanceof Error ? new CommandError(EXIT.usage, error.message, error) : error;
+  } finally {
+    child.close();
+  }
+}
+
+async function namesInputs(sql: string): Promise<boolean> {
+  const { sourcesOfQuery } = await import("../../engine/front/sql.js");
+  return sourcesOfQuery(sql).some((from) => from !== null);
+}
+
+async function allSources(node: string | undefined): Promise<Pick<ClientOptions, "inputs" | "node">> {
+  return await (await import("../remote/all-sources.js")).allSources(node);
+}
