@@ -114,6 +114,7 @@ describe("a node's configuration", () => {
       backWithinMs: 90_000,
       cacheBytes: 512_000_000,
       followLinks: ["/d"],
+      allowCode: true,
       goneAfterMs: 90_000,
       newIdentity: true,
       newCluster: true,
