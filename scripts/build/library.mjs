@@ -6,7 +6,7 @@ import typescript from "typescript";
 import { root } from "./setup.mjs";
 
 /** The files in `src/client/library/` with public types. Their declarations may import only each other and the model. */
-const PUBLIC = ["query", "search", "tail", "run", "define-job", "why", "types", "logmr-error"];
+const PUBLIC = ["query", "search", "tail", "run", "define-job", "patterns", "why", "types", "logmr-error"];
 /** Relative to that directory. */
 const WHY_MODEL = "../../analysis/why/why-model";
 

@@ -5,7 +5,9 @@
  * Zincir-Heywood and Milios, KDD 2009), until only variables differ. The result depends only on the set of patterns.
  */
 
-const ANY = "<*>";
+import { type Group, groupBy } from "./group-by.js";
+
+export const ANY = "<*>";
 
 /**
  * The number of distinct words that make a position a variable. The fewer constant words the patterns share, the more likely
@@ -24,8 +26,10 @@ const ROUNDS: readonly Rank[] = [({ values }) => values.size, ({ index }) => ind
 const TOKEN = /(<\*>(?: [KMGT]?i?B\b)?|[\p{L}\p{N}_]+(?:[./@$-]+[\p{L}\p{N}_]+)*)/u;
 /** A host, file or device name. */
 const IDENTIFIER = /^[^A-Z]*[\d./-][^A-Z]*$/;
-/** A word such as `started` or `timeout` says what happened, so it is no evidence of a variable. */
-const OUTCOME = /...(?:ed|ing)$|error|exception|fail|success|timeout|^ok$/i;
+/** A word such as `started` says what happened, so it is no evidence of a variable. */
+const VERB = /...(?:ed|ing)$/i;
+/** A word such as `failed` or `IOException` is never replaced by a variable. */
+const PROBLEM = /^(?:fail|failed|failure|fatal|panic|timeout|refused|denied|crashed|killed)$|(?:error|exception)$/i;
 /** The word after one of these is a name. */
 const LABEL = /^(?:user|username|account|tenant|customer|host|node|pod|queue|topic|table)$/i;
 /** The patterns of requests differ only in their method and status, which are never variables. */
@@ -54,7 +58,9 @@ export function mergePatterns(patterns: Iterable<string>): ReadonlyMap<string, s
 }
 
 function mergeOnce(patterns: readonly string[], rank: Rank): ReadonlyMap<string, string> {
-  const members = groupBy(patterns.map(parse), ({ tokens }) => tokens.length)
+  const members = groupBy(patterns.map(parse), ({ tokens }) =>
+    tokens.map((token) => (PROBLEM.test(token) ? token : "")).join(" "),
+  )
     .flatMap((group) => partition(group, rank))
     .flatMap((group) => {
       const isConstant = valuesOf(group).map((values) => values.size === 1 && !values.has(ANY));
@@ -88,17 +94,6 @@ function parse(pattern: string): Parsed {
   return { pattern, tokens, texts, gaps };
 }
 
-type Group<Item> = readonly [Item, ...Item[]];
-
-function groupBy<Item>(items: readonly Item[], keyOf: (item: Item) => unknown): readonly Group<Item>[] {
-  const groups = new Map<unknown, [Item, ...Item[]]>();
-  for (const item of items) {
-    const key = keyOf(item);
-    if (groups.get(key)?.push(item) === undefined) groups.set(key, [item]);
-  }
-  return [...groups.values()];
-}
-
 /** Returns the distinct tokens at each position. */
 const valuesOf = (group: Group<Parsed>): readonly ReadonlySet<string>[] =>
   group[0].tokens.map((_, index) => new Set(group.map(({ tokens }) => tokens[index] ?? "")));
@@ -110,7 +105,7 @@ function partition(group: Group<Parsed>, rank: Rank): readonly Group<Parsed>[] {
   const varying = positions.filter(({ values }) => values.size > 1);
   const constants = positions.filter(({ values }) => values.size === 1 && !values.has(ANY)).length;
   const keywords = varying.filter(({ values, index }) => {
-    const nouns = [...values].filter((word) => !OUTCOME.test(word));
+    const nouns = [...values].filter((word) => !VERB.test(word));
     if (nouns.length >= minValues(constants, varying.length)) return false;
     return nouns.length < values.size || constants < varying.length || !looksVariable(group, index, nouns);
   });

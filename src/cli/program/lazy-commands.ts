@@ -40,6 +40,19 @@ export const COMMANDS: readonly LazyCommand[] = [
     load: async () => (await import("../commands/tail.js")).tailCommand(),
   },
   {
+    name: "patterns",
+    usage: "[INPUT...]",
+    description: "group messages by template, and show which are new",
+    examples: [
+      "logmr patterns /var/log/app",
+      "logmr patterns web: app: --since 1h",
+      "logmr patterns app.log -e level:error --output json",
+    ],
+    readsFormats: true,
+    usesNode: true,
+    load: async () => (await import("../commands/patterns.js")).patternsCommand(),
+  },
+  {
     name: "why",
     usage: "[TEXT] [INPUT...]",
     description: "find when errors or other matches began to rise, and what they have in common",

@@ -36,6 +36,7 @@ const LEVEL_STYLES: ReadonlyMap<string | null, { readonly mark: string; readonly
     ["error", { mark: "■", style: "failure" }],
     ["warn", { mark: "◆", style: "warning" }],
   ]);
+const BARS = "·▁▂▃▄▅▆▇█";
 const TIME_WIDTH = "14:19:26.604".length;
 const LEVEL_WIDTH = "■ error".length;
 const INDENT = " ".repeat(TIME_WIDTH + LEVEL_WIDTH + 2);
@@ -94,6 +95,19 @@ export class RecordPrinter {
     return this.options.isAscii === true ? asciiText(text) : text;
   }
 
+  /** Returns a level with its mark, in a column of fixed width. */
+  level(level: string | null): string {
+    const { mark = " ", style = "dim" } = LEVEL_STYLES.get(level) ?? {};
+    return this.paint(style, `${this.drawn(mark)} ${safeText(level ?? "")}`.padEnd(LEVEL_WIDTH));
+  }
+
+  /** Returns one bar for each count, scaled to the highest. */
+  sparkline(counts: readonly number[]): string {
+    const highest = Math.max(1, ...counts);
+    const bars = counts.map((count) => BARS.charAt(Math.ceil((count / highest) * (BARS.length - 1)))).join("");
+    return this.paint("bar", this.drawn(this.options.isAscii === true ? bars.replaceAll("·", " ") : bars));
+  }
+
   /** Returns the date and the time of day, with milliseconds, in the printer's zone. */
   clock(micros: bigint): { readonly date: string; readonly time: string } {
     const offset = this.#zone === undefined ? 0n : offsetOfMoment(offsetsOf(this.#zone), micros);
@@ -111,9 +125,7 @@ export class RecordPrinter {
     const { date = this.#date, time = "" } = record.time === null ? {} : this.clock(record.time);
     const heading = date === this.#date ? "" : `${this.paint("dim", `${date} ${timeZone}`)}\n`;
     this.#date = date;
-    const { mark = " ", style = "dim" } = LEVEL_STYLES.get(record.level) ?? {};
-    const level = this.paint(style, `${this.drawn(mark)} ${safeText(record.level ?? "")}`.padEnd(LEVEL_WIDTH));
-    const columns = [this.paint("dim", time.padEnd(TIME_WIDTH)), level];
+    const columns = [this.paint("dim", time.padEnd(TIME_WIDTH)), this.level(record.level)];
     if (showsOrigin === true) {
       this.align([record]);
       const origin = this.#origin(record);

@@ -7,7 +7,6 @@ import type { SearchSummary } from "../../client/search/search-logs.js";
 import { microsOf } from "../../client/search/search-request.js";
 import type { RecordPrinter } from "./record-printer.js";
 
-const BARS = "·▁▂▃▄▅▆▇█";
 const MAX_BARS = 60;
 const SECOND = 1_000_000n;
 const MINUTE = 60n * SECOND;
@@ -34,13 +33,15 @@ export function histogramLine(counts: readonly MatchCount[], range: TimeRange, p
     const index = Math.max(0, Math.min(bars.length - 1, Number((time - start) / step)));
     bars[index] = (bars[index] ?? 0) + count;
   }
-  const highest = Math.max(...bars);
-  const chart = bars.map((count) => BARS.charAt(Math.ceil((count / highest) * (BARS.length - 1)))).join("");
-  const drawn = printer.drawn(printer.options.isAscii === true ? chart.replaceAll("·", " ") : chart);
-  return `${labelOf(from)} ${printer.paint("bar", drawn)} ${labelOf(to)}\n`;
+  return `${labelOf(from)} ${printer.sparkline(bars)} ${labelOf(to)}\n`;
 }
 
 const number = (count: number): string => String(count).replace(/\B(?=(?:\d{3})+$)/g, ",");
+
+export const skippedNotes = (bytes: number): readonly string[] =>
+  bytes === 0
+    ? []
+    : [`Skipped ${formatByteSize(bytes)}, assuming that the logs are in time order; --no-seek reads everything.`];
 
 /** `counts` are those of all matches, if known. */
 export function summaryLines(
@@ -52,10 +53,9 @@ export function summaryLines(
   const noun = (count: number): string => `${number(count)} ${count === 1 ? "match" : "matches"}`;
   const newest = total === undefined ? noun(matches) : `${number(matches)} of ${noun(total)}`;
   const found = cursor !== null ? `Newest ${newest}` : matches === 0 ? "No matches" : noun(matches);
-  const skipped = `Skipped ${formatByteSize(skippedBytes)}, assuming that the logs are in time order; --no-seek reads everything.`;
   return [
     `${found}. Read ${formatByteSize(bytes)} in ${(elapsedMs / 1000).toFixed(1)} s.`,
-    ...(skippedBytes === 0 ? [] : [skipped]),
+    ...skippedNotes(skippedBytes),
     ...(cursor === null ? [] : [`For older matches, add --all or --cursor ${cursor}`]),
   ];
 }

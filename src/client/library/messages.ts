@@ -3,6 +3,8 @@
 import type {
   Column,
   LogRecord,
+  PatternOptions,
+  PatternResult,
   QueryOptions,
   SearchOptions,
   SearchSummary,
@@ -33,10 +35,11 @@ export type TailMessage = {
   readonly options: Omit<TailOptions, "signal" | "onStart">;
 };
 
+export type PatternsMessage = { readonly kind: "patterns"; readonly options: Omit<PatternOptions, "signal"> };
 export type WhyMessage = { readonly kind: "why"; readonly options: Omit<WhyOptions, "signal"> };
 
 /** The command comes first, followed by `more` for each block of rows. */
-export type Request = QueryMessage | SearchMessage | TailMessage | WhyMessage | "more";
+export type Request = QueryMessage | SearchMessage | TailMessage | PatternsMessage | WhyMessage | "more";
 
 export type Reply =
   | { readonly kind: "columns"; readonly columns: readonly Column[] }
@@ -45,6 +48,7 @@ export type Reply =
   | { readonly kind: "records"; readonly records: readonly LogRecord[] }
   | { readonly kind: "search-end"; readonly summary: SearchSummary }
   | { readonly kind: "why-end"; readonly answer: WhyAnswer }
+  | { readonly kind: "patterns"; readonly result: PatternResult }
   | { readonly kind: "tail-start" }
   | { readonly kind: "gap"; readonly gap: TailGap }
   | { readonly kind: "failed"; readonly code: string; readonly exitCode: number; readonly message: string };

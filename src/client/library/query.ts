@@ -5,6 +5,7 @@ import type { Answer, QueryOptions } from "./types.js";
 
 export { defineJob, type Job, type JobKey, type JobRow } from "./define-job.js";
 export { LogmrError } from "./logmr-error.js";
+export { patterns } from "./patterns.js";
 export { type JobResult, run } from "./run.js";
 export { search } from "./search.js";
 export { tail } from "./tail.js";
@@ -12,6 +13,9 @@ export type {
   Answer,
   Column,
   LogRecord,
+  Pattern,
+  PatternOptions,
+  PatternResult,
   QueryOptions,
   Row,
   SearchOptions,

@@ -8,13 +8,22 @@ import type { Value as EngineValue, ResultColumn } from "../../job/result.js";
 import { MEMORY_SIZE_HINT, parseMemorySize } from "../../runtime/memory-size.js";
 import { CommandError, EXIT, exitCodeOf } from "../exit-codes.js";
 import { useCountriesOf } from "../local/own-countries.js";
+import { logPatterns } from "../log-patterns.js";
 import { openClient } from "../open-client.js";
 import type { ClientOptions, QueryResult, TimeRange } from "../query-client.js";
 import { parseCursor } from "../search/cursor.js";
 import { searchLogs } from "../search/search-logs.js";
 import { MAX_CONTEXT, MAX_LIMIT } from "../search/search-request.js";
 import { timesOf, zoneNameOf } from "../time-range.js";
-import type { QueryMessage, Reply, Request, SearchMessage, TailMessage, WhyMessage } from "./messages.js";
+import type {
+  PatternsMessage,
+  QueryMessage,
+  Reply,
+  Request,
+  SearchMessage,
+  TailMessage,
+  WhyMessage,
+} from "./messages.js";
 import type { SearchSummary, Summary, Value, WhyAnswer } from "./types.js";
 
 /** A block is sent when it reaches either limit. */
@@ -55,6 +64,7 @@ export async function serveQuery(): Promise<void> {
   try {
     if (message.kind === "tail") last = await runTail(message);
     else if (message.kind === "why") last = { kind: "why-end", answer: await runWhy(message) };
+    else if (message.kind === "patterns") last = await runPatterns(message);
     else if (message.kind === "search") last = { kind: "search-end", summary: await runSearch(message) };
     else last = { kind: "end", summary: await runQuery(message) };
   } catch (error) {
@@ -90,6 +100,15 @@ async function runSearch({ text, options }: SearchMessage): Promise<SearchSummar
   const request = { ...times, search: parseSearch(text), limit, before, after, seeks: seek, cursor: position };
   const { status, lines: _, ...summary } = await searchLogs(settings, request, { onRecords: sendRecords });
   return { ...summary, missing: status.missing, missingNodes: [...new Set(status.absentHolders)] };
+}
+
+async function runPatterns({ options }: PatternsMessage): Promise<Reply> {
+  const { settings, times } = settingsOf(options, [...COMMON_OPTIONS, "search", "seek"]);
+  const search = options.search === undefined ? undefined : parseSearch(options.search);
+  const { value, status, notes } = await logPatterns(settings, { ...times, search, seeks: options.seek });
+  const { patterns, lines, timeline = null } = value;
+  const coverage = { missing: status.missing, missingNodes: [...new Set(status.absentHolders)], notes };
+  return { kind: "patterns", result: { patterns, lines, timeline, ...coverage } };
 }
 
 async function runTail({ text, options }: TailMessage): Promise<never> {

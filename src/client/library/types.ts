@@ -119,6 +119,41 @@ export interface SearchResult extends AsyncIterable<LogRecord> {
   readonly summary: SearchSummary | undefined;
 }
 
+export interface PatternOptions extends Omit<SearchOptions, "limit" | "cursor" | "before" | "after"> {
+  /** Reads only the records that match this search text. */
+  readonly search?: string;
+}
+
+/** The records of one message template and level. */
+export interface Pattern {
+  /** The template, with `<*>` for each variable. */
+  readonly pattern: string;
+  readonly level: string | null;
+  /** The number of records in the time range. */
+  readonly lines: number;
+  /** ISO 8601 in UTC, or null without timestamps. It can be up to 24 hours before `since`. */
+  readonly firstSeen: string | null;
+  readonly lastSeen: string | null;
+  readonly new: boolean;
+  /** The number of records in each bucket of the timeline. */
+  readonly counts: readonly number[];
+  /** The earliest record, with up to 1,000 characters of its text. Null for the remainder. */
+  readonly first: Pick<LogRecord, "node" | "file" | "offset" | "raw"> | null;
+  /** Search text that finds the records. Null for the remainder. */
+  readonly search: string | null;
+  /** Marks the last entry if there are too many patterns. It counts the records of the rarest ones. */
+  readonly remainder?: true;
+}
+
+export interface PatternResult extends Pick<SearchSummary, "missing" | "missingNodes" | "notes"> {
+  /** New patterns first, then by level and by count. */
+  readonly patterns: readonly Pattern[];
+  /** The sum of their `lines`. */
+  readonly lines: number;
+  /** The buckets of `counts`, in milliseconds since 1970 UTC. Null without timestamps. */
+  readonly timeline: { readonly startMs: number; readonly bucketMs: number; readonly buckets: number } | null;
+}
+
 export interface TailOptions extends Omit<SearchOptions, "until" | "cursor" | "limit"> {
   /** How many of the newest earlier matches to return first. The default is 0, or all of them if `since` is given. */
   readonly limit?: number;

@@ -88,7 +88,7 @@ async function openSearchClient(options: ClientOptions): ReturnType<typeof openC
 }
 
 /** Throws a {@link CommandError} if there is a time range, but no log has timestamps. */
-function checkTimestamps(snapshot: Snapshot, range: TimeRange): void {
+export function checkTimestamps(snapshot: Snapshot, range: TimeRange): void {
   if (hasRange(range) && snapshot.bytes > 0 && !snapshot.fields.has("_time")) {
     const advice = "omit it, or define the timestamp with --format 're:(?<time>…)'";
     throw new CommandError(EXIT.usage, `a time range needs timestamps, but these logs have none; ${advice}`);

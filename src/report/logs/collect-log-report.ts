@@ -1,5 +1,6 @@
 /** Runs the queries of a message log report and shapes their results. */
 
+import { mergePatterns } from "../../analysis/patterns/merge-patterns.js";
 import type { QueryAnswer, QueryRunner, ReportOptions } from "../access-report.js";
 import { type AnswerRow, rowsOf } from "../answer-rows.js";
 import type { SlotGrid } from "../cube/time-slots.js";
@@ -26,7 +27,6 @@ import {
   writersQuery,
 } from "./log-queries.js";
 import { maskNames } from "./mask-names.js";
-import { mergeTemplates } from "./merge-templates.js";
 
 /** The report and the intermediate results that the page also needs. */
 export interface LogAnswers<Name> {
@@ -143,7 +143,7 @@ type KindOf = (template: string | null, level: string | null) => Pick<Message, "
 
 /** `displayForm` converts a template to its displayed form. */
 function kindsOf(rows: readonly AnswerRow[], displayForm: (template: string) => string): KindOf {
-  const merged = mergeTemplates(rows.map((row) => displayForm(row.text("template") ?? "")));
+  const merged = mergePatterns(rows.map((row) => displayForm(row.text("template") ?? "")));
   return (template, level) => ({ template: merged.get(displayForm(template ?? "")) ?? "", level: levelClassOf(level) });
 }
 

@@ -34,10 +34,10 @@ const WARNING_WORDS = "warn|warning|timeout|timed out|retrying|deprecated";
 
 const asText = (field: string): string => `CAST(${field} AS text)`;
 
-/** SQL for the level, falling back to keywords in the message. */
+/** SQL for the level, falling back to keywords. Patterns repeat, so each is tested only once. */
 const LEVEL =
-  `coalesce(_level, CASE WHEN _message ~ '(?i)\\b(${ERROR_WORDS})\\b' THEN 'error' ` +
-  `WHEN _message ~ '(?i)\\b(${WARNING_WORDS})\\b' THEN 'warn' END)`;
+  `coalesce(_level, CASE WHEN _pattern ~ '(?i)\\b(${ERROR_WORDS})\\b' THEN 'error' ` +
+  `WHEN _pattern ~ '(?i)\\b(${WARNING_WORDS})\\b' THEN 'warn' END)`;
 
 const LABELS = {
   records: { subject: "The log's volume", panel: "levels" },
@@ -79,7 +79,7 @@ const MAX_TEMPLATES = 10_000;
  */
 export function templatesQuery(parameters: QueryParameters, now: string, before: string): string {
   const columns = [
-    "message_template(_message) AS template",
+    "_pattern AS template",
     `${LEVEL} AS level`,
     "count(*) AS hits",
     `count_if(${now}) AS now`,
@@ -104,7 +104,7 @@ export const MAX_CELLS = 200_000;
 
 /** Returns a query with rows of `slot, label, level, hits` for a field, or for message templates. */
 export function cellsQuery(parameters: QueryParameters, grid: SlotGrid | undefined, field?: string): string {
-  const label = field === undefined ? "message_template(_message)" : asText(field);
+  const label = field === undefined ? "_pattern" : asText(field);
   const columns = [`${slotOf(parameters, grid)} AS slot`, `${label} AS label`, `${LEVEL} AS level`, "count(*) AS hits"];
   return select(parameters, columns, { tail: `GROUP BY 1, 2, 3 LIMIT ${MAX_CELLS}` });
 }

@@ -26,6 +26,7 @@ test.each([
   ['can\'t drop \'users\': err="no such table" db="shop"', 'can\'t drop \'users\': err="no such table" db="<*>"'],
   ['{"user":"ada","ids":[1, 2, 3]}', '{"user":"<*>","ids":[<*>]}'],
   ["\n  two \t spaces \r\n  at frame", "two spaces"],
+  ["<id>7</id>", "<id><*></id>"],
   ["用户123登录失败", "用户<*>登录失败"],
   [`x${"é".repeat(300)}`, `x${"é".repeat(199)}`],
 ])("the pattern of %j is %j", (message, pattern) => {

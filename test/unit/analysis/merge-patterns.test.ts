@@ -30,6 +30,7 @@ test.each([
   ["two plain words", fill("the link is #", "up,down")],
   ["what happened", fill("the backup job #", "started,stopped,paused,resumed,failed")],
   ["the outcome after a key", fill("payment done result=#", "success,failure")],
+  ["the type of exception", fill("the request ended with #", "IOException,KeyError,TypeError,OSError,ValueError")],
   ["half of their words", fill("connection #", "reset,lost,idle,busy")],
   ["the method or status", [...fill("# <path> 200", "GET,PUT,POST,HEAD,<*>"), "GET <path> 503"]],
 ])("keeps patterns apart that differ in %s", (_, patterns) => {

@@ -88,7 +88,7 @@ export const MESSAGES: readonly ScalarFunction[] = [
   documented(
     [
       "message_template(text)",
-      "The first line of a message, with numbers, addresses, IDs and quoted strings replaced by `<*>`. Use it to group similar messages.",
+      "The first line of a message, with numbers, addresses, IDs and quoted strings replaced by `<*>`. The column `_pattern` is similar, and faster.",
       "message_template('Failed password for root from 192.0.2.7 port 2222 ssh2')",
       "Failed password for root from <*> port <*> ssh2",
     ],

@@ -10,8 +10,8 @@ import { stringFunction } from "./define-function.js";
 export const MAX_PATTERN_BYTES = 400;
 
 const ANY = "<*>";
-/** Matches white space, a quoted word that is not a JSON key, a word, or any other byte. */
-const TOKEN = /([\0- ]+)|(?<![A-Za-z\d])(["'])[^\0- "']{1,200}\2(?!:)|([\w.+\-/\\@%~$#]+)|./sy;
+/** Matches white space, a quoted word that is not a JSON key, a word, the start of a closing tag, or any other byte. */
+const TOKEN = /([\0- ]+)|(?<![A-Za-z\d])(["'])[^\0- "']{1,200}\2(?!:)|([\w.+\-/\\@%~$#]+)|<\/|./sy;
 const URL_REST = /[^\0- "'<>()[\]{},;]*/y;
 const PATH = /^\/.|\/.*\/|\\/;
 /** A name such as `ssh2`, unless it could be a hexadecimal number. */

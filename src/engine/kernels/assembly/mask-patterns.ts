@@ -133,6 +133,8 @@ function maskMessage(start: usize, end: usize, pattern: usize): usize {
       }
       if (byte > SPACE || load<u8>(at - 1) > SPACE) store<u8>(top++, max(byte, SPACE));
       at++;
+      // The slash of a closing tag does not start a path.
+      if (byte == 0x3c && at < end && load<u8>(at) == SLASH) store<u8>(top++, load<u8>(at++));
       continue;
     }
     let word = at;

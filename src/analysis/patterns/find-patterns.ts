@@ -1,0 +1,243 @@
+/** Finds the message templates of logs, with their counts over time, and determines which are new. See docs/patterns.md. */
+
+import { definedOnly } from "../../base/defined-only.js";
+import { isoTimestamp } from "../../engine/front/time.js";
+import type { Value } from "../../job/result.js";
+import type { RunQuery } from "../run-query.js";
+import { type CountedPatterns, countPatterns, wildcardOf } from "./count-patterns.js";
+import { type Group, groupBy } from "./group-by.js";
+import { DAY_MS, isNew, type LogHistory, readHistory } from "./log-history.js";
+import { ANY } from "./merge-patterns.js";
+import { listSearch, wildcardSearch } from "./pattern-search.js";
+
+export interface PatternRequest {
+  /** Inclusive, in milliseconds since 1970 UTC. */
+  readonly sinceMs?: number | undefined;
+  /** Exclusive. */
+  readonly untilMs?: number | undefined;
+  /** A SQL condition. Other records are ignored. */
+  readonly where?: string | undefined;
+  /** How long before `sinceMs` a pattern must have been absent to be new. The default is 24 hours. */
+  readonly lookBackMs?: number | undefined;
+  /** The length of `counts`. The default is 12. */
+  readonly buckets?: number | undefined;
+}
+
+/** The records of one template and level. */
+export interface Pattern {
+  readonly pattern: string;
+  readonly level: string | null;
+  /** The number of records in the requested period. */
+  readonly lines: number;
+  /** ISO 8601 in UTC, or null without timestamps. It can precede the requested period. */
+  readonly firstSeen: string | null;
+  readonly lastSeen: string | null;
+  readonly new: boolean;
+  /** The number of records in each bucket of the timeline. */
+  readonly counts: readonly number[];
+  /** The earliest record, with the start of its text. Null for the remainder. */
+  readonly first: {
+    readonly node: string | null;
+    readonly file: string;
+    readonly offset: number;
+    readonly raw: string;
+  } | null;
+  /** Search text that finds the records. Null for the remainder. */
+  readonly search: string | null;
+  /** Marks the last entry if there are too many patterns. It counts the records of the rarest ones. */
+  readonly remainder?: true;
+}
+
+export interface Timeline {
+  readonly startMs: number;
+  readonly bucketMs: number;
+  readonly buckets: number;
+}
+
+export interface PatternResult {
+  /** New patterns first, then by level and by count. */
+  readonly patterns: readonly Pattern[];
+  /** The sum of their `lines`. */
+  readonly lines: number;
+  /** Whether there are records before `sinceMs` to compare with. */
+  readonly hasBaseline: boolean;
+  /** Undefined if no record in the period has a timestamp. */
+  readonly timeline: Timeline | undefined;
+  /** Whether lines that do not parse have patterns too. A time range excludes them. */
+  readonly includesUnparsed: boolean;
+}
+
+const DEFAULT_BUCKETS = 12;
+const MAX_RAW_LENGTH = 1000;
+/** A search lists up to this many values of `_pattern`. */
+const MAX_LISTED = 10;
+const SEVERITIES: readonly (string | null)[] = ["fatal", "error", "warn"];
+
+/** Takes two scans, and up to four more if masking leaves too many patterns. Throws what `run` throws. */
+export async function findPatterns(run: RunQuery, request: PatternRequest = {}): Promise<PatternResult> {
+  const { sinceMs, untilMs, where, lookBackMs = DAY_MS } = request;
+  const range = definedOnly({ sinceMs: sinceMs === undefined ? undefined : sinceMs - lookBackMs, untilMs });
+  const history = await readHistory(run, range);
+  const timeline = timelineOf(history, request);
+  const includesUnparsed = history.unparsed > 0 && sinceMs === undefined && untilMs === undefined;
+  // `records()` also has the empty lines.
+  const source = includesUnparsed ? "records() WHERE _raw <> ''" : "logs WHERE true";
+  const from = `FROM ${source}${where === undefined ? "" : ` AND (\n${where}\n)`}`;
+  const query = async (sql: string): Promise<readonly (readonly Value[])[]> =>
+    (await run({ ...range, sql })).table.rows;
+  const totals = totalsSql(timeline, sinceMs);
+  const counted = await countPatterns(query, [...totals, ...OCCURRENCE_SQL], from);
+
+  const rows = counted.rows.map((row) => rowOf(row, counted));
+  const searchOf = searchesOf(rows, counted);
+  const patterns = groupBy(rows, ({ template, level }) => `${level} ${template}`)
+    .map((group) => patternOf(group, timeline, searchOf(group), (first) => isNew(history, first, sinceMs)))
+    .filter(({ lines }) => lines > 0)
+    .sort(comparePatterns);
+  if (counted.isTruncated) {
+    const [[lines, histogram] = []] = await query(`SELECT ${totals.join(", ")} ${from}`);
+    patterns.push(...remainderOf(Number(lines), countsOf([histogram], timeline), patterns));
+  }
+  const hasBaseline = sinceMs !== undefined && history.span !== undefined && history.span.firstMs < sinceMs;
+  return { patterns, lines: sum(patterns.map(({ lines }) => lines)), hasBaseline, timeline, includesUnparsed };
+}
+
+const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
+
+function timelineOf(
+  { span }: LogHistory,
+  { sinceMs, untilMs, buckets = DEFAULT_BUCKETS }: PatternRequest,
+): Timeline | undefined {
+  const startMs = Math.trunc(sinceMs ?? span?.firstMs ?? 0);
+  if (span === undefined || span.lastMs < startMs) return undefined;
+  return { startMs, bucketMs: Math.ceil(((untilMs ?? span.lastMs + 1) - startMs) / buckets), buckets };
+}
+
+/** Returns SQL for the number of records in the period, and for their histogram. */
+function totalsSql(timeline: Timeline | undefined, sinceMs: number | undefined): readonly string[] {
+  const filter =
+    sinceMs === undefined
+      ? ""
+      : ` FILTER (WHERE _time >= TIMESTAMP '${isoTimestamp(BigInt(Math.trunc(sinceMs)) * 1000n)}')`;
+  const bucket = timeline && `(epoch_us(_time) - (${timeline.startMs}000)) // ${timeline.bucketMs}000`;
+  return [`count(*)${filter}`, bucket === undefined ? "''" : `histogram(${bucket})${filter}`];
+}
+
+/** Records without a timestamp count as the latest. */
+const earliest = (column: string): string => `min_by(${column}, coalesce(_time, TIMESTAMP '9999-01-01'))`;
+const OCCURRENCE_SQL = [
+  ...["min(_time)", "max(_time)"],
+  ...["_node", "_file", "_offset"].map(earliest),
+  `left(${earliest("_raw")}, ${MAX_RAW_LENGTH})`,
+];
+
+/** The records of one value of `_pattern` and one level. Times are Unix microseconds. */
+interface Row extends Pick<Pattern, "pattern" | "level" | "lines"> {
+  readonly template: string;
+  readonly histogram: Value | undefined;
+  readonly firstTime: bigint | null;
+  readonly lastTime: bigint | null;
+  readonly first: NonNullable<Pattern["first"]>;
+}
+
+function rowOf(row: readonly Value[], { templates }: CountedPatterns): Row {
+  const [key, level, lines, histogram, firstTime, lastTime, node, file, offset, raw] = row;
+  const pattern = String(key);
+  return {
+    ...{ pattern, template: templates.get(pattern) ?? pattern, lines: Number(lines), histogram },
+    level: typeof level === "string" ? level : null,
+    firstTime: typeof firstTime === "bigint" ? firstTime : null,
+    lastTime: typeof lastTime === "bigint" ? lastTime : null,
+    first: {
+      node: typeof node === "string" ? node : null,
+      file: String(file),
+      offset: Number(offset),
+      raw: String(raw),
+    },
+  };
+}
+
+/** Adds up results of `histogram()`. On a cluster, records written after the first scan fall into the last bucket. */
+function countsOf(histograms: readonly (Value | undefined)[], timeline: Timeline | undefined): readonly number[] {
+  const counts = new Array<number>(timeline?.buckets ?? 0).fill(0);
+  for (const histogram of histograms) {
+    if (typeof histogram !== "string" || timeline === undefined) continue;
+    for (const [bucket, count] of Object.entries<number>(JSON.parse(histogram))) {
+      const index = Math.max(0, Math.min(counts.length - 1, Number(bucket)));
+      counts[index] = (counts[index] ?? 0) + count;
+    }
+  }
+  return counts;
+}
+
+const compare = <Key extends string | bigint>(left: Key, right: Key): number => (left < right ? -1 : +(left > right));
+
+function patternOf(
+  group: Group<Row>,
+  timeline: Timeline | undefined,
+  search: string,
+  isNewAt: (first: Parameters<typeof isNew>[1]) => boolean,
+): Pattern {
+  const [{ template, level }] = group;
+  const lines = sum(group.map((row) => row.lines));
+  const { first, firstTime } = group.reduce((best, row) => {
+    const byTime = compare(row.firstTime ?? 2n ** 63n, best.firstTime ?? 2n ** 63n);
+    return (byTime || compare(row.first.file, best.first.file) || row.first.offset - best.first.offset) < 0
+      ? row
+      : best;
+  });
+  const lastTime = group
+    .flatMap((row) => row.lastTime ?? [])
+    .sort(compare)
+    .at(-1);
+  const occurrence = { file: first.file, isProblem: SEVERITIES.includes(level), lines };
+  return {
+    ...{ pattern: template, level, lines },
+    firstSeen: firstTime === null ? null : isoTimestamp(firstTime),
+    lastSeen: lastTime === undefined ? null : isoTimestamp(lastTime),
+    new: firstTime !== null && isNewAt({ ...occurrence, timeMs: Number(firstTime / 1000n) }),
+    counts: countsOf(
+      group.map(({ histogram }) => histogram),
+      timeline,
+    ),
+    ...{ first, search },
+  };
+}
+
+/** Returns a function that builds the search for the rows of one template and level. */
+function searchesOf(rows: readonly Row[], { templates, folded }: CountedPatterns): (group: Group<Row>) => string {
+  const sizes = new Map(groupBy(rows, ({ template }) => template).map((all) => [all[0].template, all.length]));
+  const twins = new Set(
+    groupBy([...templates.keys()], (text) => text.toLowerCase()).flatMap((all) => (all.length > 1 ? all : [])),
+  );
+  return (group) => {
+    const [{ template, level }] = group;
+    const patterns = group.map(({ pattern }) => pattern);
+    const term =
+      patterns.length > MAX_LISTED || patterns.some((pattern) => folded.has(pattern))
+        ? wildcardSearch(wildcardOf(template, patterns, folded))
+        : listSearch(patterns, (pattern) => twins.has(pattern));
+    if (sizes.get(template) === group.length) return term;
+    return `${term} ${level === null ? "-level:*" : `level:${level}`}`;
+  };
+}
+
+const severityOf = ({ level }: Pattern): number =>
+  SEVERITIES.includes(level) ? SEVERITIES.indexOf(level) : SEVERITIES.length;
+
+const comparePatterns = (left: Pattern, right: Pattern): number =>
+  Number(right.new) - Number(left.new) ||
+  severityOf(left) - severityOf(right) ||
+  right.lines - left.lines ||
+  compare(`${left.firstSeen} ${left.pattern} ${left.level}`, `${right.firstSeen} ${right.pattern} ${right.level}`);
+
+/** `lines` and `counts` are those of all records. */
+function remainderOf(lines: number, counts: readonly number[], listed: readonly Pattern[]): readonly Pattern[] {
+  const remainder: Pattern = {
+    ...{ pattern: ANY, level: null, lines: lines - sum(listed.map((pattern) => pattern.lines)) },
+    ...{ firstSeen: null, lastSeen: null, new: false },
+    counts: counts.map((count, index) => count - sum(listed.map((pattern) => pattern.counts[index] ?? 0))),
+    ...{ first: null, search: null, remainder: true },
+  };
+  return remainder.lines > 0 ? [remainder] : [];
+}

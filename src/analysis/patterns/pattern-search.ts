@@ -1,0 +1,32 @@
+/** Selects the lines of a template, in SQL or in a search. */
+
+import { fieldTerm } from "../../engine/front/search.js";
+import { ANY } from "./merge-patterns.js";
+
+/** A template that stands for too many values of `_pattern` to list them. */
+export interface Wildcard {
+  readonly template: string;
+  /** The number of words of the longest such value. */
+  readonly maxWords: number;
+}
+
+/** Up to this many words that are missing from a template are counted in its regular expression. */
+const MAX_EXTRA_WORDS = 3;
+
+export const countWords = (pattern: string): number => pattern.split(" ").length;
+
+/** Returns a regular expression for `_pattern`. A variable matches no more words than it does in the known values. */
+export function wildcardRegex({ template, maxWords }: Wildcard): string {
+  const extra = maxWords - countWords(template);
+  const variable = extra > MAX_EXTRA_WORDS ? ".*" : extra > 0 ? `[^ ]*(?: [^ ]*){0,${extra}}` : "[^ ]*";
+  const parts = template.split(ANY).map((part) => part.replace(/[\\^$.*+?()[\]{}|/]/g, "\\$&"));
+  return `^${parts.join(variable)}$`;
+}
+
+export const wildcardSearch = (wildcard: Wildcard): string => `_pattern:/${wildcardRegex(wildcard)}/`;
+
+/** Returns search text for exactly these values. `hasTwin` tests whether another pattern differs from one only in case. */
+export function listSearch(patterns: readonly string[], hasTwin: (pattern: string) => boolean): string {
+  const terms = patterns.map((pattern) => fieldTerm("_pattern", pattern, hasTwin(pattern))).join(" OR ");
+  return patterns.length === 1 ? terms : `(${terms})`;
+}

@@ -1,0 +1,87 @@
+/** `logmr patterns`: prints the message templates of local files or a cluster's sources, new ones first. */
+
+import { Command, Option } from "commander";
+import type { PatternResult } from "../../analysis/patterns/find-patterns.js";
+import { logPatterns } from "../../client/log-patterns.js";
+import { MAX_LIMIT } from "../../client/search/search-request.js";
+import { timesOf } from "../../client/time-range.js";
+import { parseSearch } from "../../engine/front/search.js";
+import { formatCount } from "../../report/figures.js";
+import { GROUP } from "../options/option-groups.js";
+import {
+  addInputOptions,
+  addResourceOptions,
+  clientOptionsOf,
+  INPUTS_HELP,
+  maxResultOption,
+} from "../options/query-options.js";
+import { wholeNumber } from "../options/value-parsers.js";
+import { jsonLine, type ListingFormat, listingOutputOption, nodeOption } from "../output/listing.js";
+import { noteUnparsedLines, noteWarnings, printNotes } from "../output/result-notes.js";
+import { standardError, standardOutput } from "../output/standard-streams.js";
+import { patternRows, patternSummary } from "../search/pattern-table.js";
+import { printerFor } from "../search/record-printer.js";
+import type { SearchFlags } from "../search/search-arguments.js";
+import { skippedNotes } from "../search/search-summary.js";
+
+interface Flags extends Omit<SearchFlags, "output"> {
+  readonly output?: ListingFormat;
+  readonly all?: boolean;
+}
+
+const DEFAULT_ROWS = 24;
+/** The rows of a terminal that the summary and the prompt take. */
+const RESERVED_ROWS = 4;
+
+export function patternsCommand(): Command {
+  const command = new Command("patterns")
+    .argument("[inputs...]", `${INPUTS_HELP} (default: all sources)`)
+    .action(runPatterns)
+    .optionsGroup("Pattern options:")
+    .option("-e <text>", "read only the records that match this search")
+    .option(
+      "-n, --lines <count>",
+      "print only the first patterns (default: a screenful on a terminal, else all)",
+      wholeNumber(0, MAX_LIMIT),
+    )
+    .addOption(new Option("--all", "print all patterns").conflicts("lines"))
+    .option("--no-seek", "read everything, instead of assuming that each file is in time order");
+  addInputOptions(command)
+    .addOption(listingOutputOption())
+    .optionsGroup(GROUP.output)
+    .option("--quiet", "suppress notes, progress and the summary");
+  return addResourceOptions(command)
+    .addOption(nodeOption())
+    .addOption(maxResultOption().helpGroup(GROUP.cluster))
+    .addOption(new Option("--allow-incomplete", "has no effect, because this command always does").hideHelp());
+}
+
+async function runPatterns(inputs: readonly string[], flags: Flags): Promise<void> {
+  const times = timesOf({ ...flags, seek: false });
+  const search = flags.e === undefined ? undefined : parseSearch(flags.e);
+  const result = await logPatterns(clientOptionsOf(inputs, flags, 0), { ...times, search, seeks: flags.seek });
+  const { output = standardOutput().isTTY === true ? "table" : "json" } = flags;
+  if (output === "json") standardOutput().write(jsonLine(result.value.patterns.slice(0, flags.lines), 2));
+  else printTable(result.value, flags, times.timeZone);
+  printNotes(skippedNotes(result.skippedBytes), flags);
+  if (!result.value.includesUnparsed) noteUnparsedLines(result, flags);
+  noteWarnings(result, flags);
+}
+
+function printTable(result: PatternResult, { lines, all, quiet }: Flags, timeZone: string | undefined): void {
+  const printer = printerFor({}, parseSearch(""), { timeZone });
+  const [header = "", ...rows] = patternRows(result, printer);
+  const { isTTY, rows: height } = standardOutput();
+  let space =
+    isTTY !== true || all === true || lines !== undefined
+      ? Number.POSITIVE_INFINITY
+      : (height || DEFAULT_ROWS) - RESERVED_ROWS - 2;
+  const shown = rows.slice(0, lines).filter((row, index) => {
+    space -= row.split("\n").length - 1;
+    return space >= 0 || index === 0;
+  });
+  if (shown.length > 0) standardOutput().write(header + shown.join(""));
+  const more = shown.length < rows.length ? ` ${formatCount(shown.length)} shown; --all prints all.` : "";
+  if (quiet !== true)
+    standardError().write(`${shown.length > 0 ? "\n" : ""}${patternSummary(result, printer)}${more}\n`);
+}

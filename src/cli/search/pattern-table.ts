@@ -1,0 +1,78 @@
+/** Formats the result of `logmr patterns` for a terminal. */
+
+import type { Pattern, PatternResult, Timeline } from "../../analysis/patterns/find-patterns.js";
+import { safeText } from "../../base/safe-text.js";
+import { microsOf } from "../../client/search/search-request.js";
+import { formatCount } from "../../report/figures.js";
+import { wrapped } from "../../report/terminal/terminal-verdict.js";
+import type { RecordPrinter } from "./record-printer.js";
+
+const GAP = "  ";
+const MIN_PATTERN_WIDTH = 30;
+/** On a terminal, the rest of a longer pattern is cut. */
+const MAX_PATTERN_LINES = 2;
+const DAY_MS = 86_400_000;
+
+const endOf = ({ startMs, bucketMs, buckets }: Timeline): number => startMs + bucketMs * buckets;
+
+/** Returns a function that formats a time as `14:02`, or as `03-10` if it is more than a day before the end. */
+const clockOf =
+  (timeline: Timeline, printer: RecordPrinter) =>
+  (ms: number): string => {
+    const { date, time } = printer.clock(microsOf(ms));
+    return endOf(timeline) - ms > DAY_MS ? date.slice("2026-".length) : time.slice(0, "14:02".length);
+  };
+
+/** Returns the two header lines, followed by the text of each pattern. Empty columns are omitted. */
+export function patternRows({ patterns, timeline }: PatternResult, printer: RecordPrinter): readonly string[] {
+  const { paint, options } = printer;
+  const clock = timeline === undefined ? () => "" : clockOf(timeline, printer);
+  const countWidth = patterns.reduce((max, { lines }) => Math.max(max, formatCount(lines).length), "lines".length);
+  const columns: readonly { isShown: boolean; title: string; cell: (pattern: Pattern) => string }[] = [
+    {
+      isShown: true,
+      title: "lines".padStart(countWidth),
+      cell: ({ lines }) => formatCount(lines).padStart(countWidth),
+    },
+    {
+      isShown: timeline !== undefined,
+      title:
+        timeline === undefined ? "" : clock(timeline.startMs) + clock(endOf(timeline)).padStart(timeline.buckets - 5),
+      cell: ({ counts }) => printer.sparkline(counts),
+    },
+    {
+      isShown: patterns.some(({ level }) => level !== null),
+      title: "level  ",
+      cell: ({ level }) => printer.level(level),
+    },
+    {
+      isShown: patterns.some((pattern) => pattern.new),
+      title: "new  ",
+      cell: (pattern) => (pattern.new ? paint("title", clock(Date.parse(pattern.firstSeen ?? ""))) : "     "),
+    },
+  ];
+  const shown = columns.filter(({ isShown }) => isShown);
+  const header = shown.map(({ title }) => title + GAP).join("");
+  const width = Math.max(MIN_PATTERN_WIDTH, options.width - header.length);
+  const rule = [...shown.map(({ title }) => title.length), width].map((length) => "─".repeat(length)).join(GAP);
+  const rows = patterns.map((pattern) => {
+    const text =
+      pattern.remainder === true ? "(too many rare patterns to list)" : safeText(pattern.pattern) || "(empty message)";
+    const lines = options.isTTY ? wrapped(text, width, MAX_PATTERN_LINES) : [text];
+    return `${shown.map(({ cell }) => cell(pattern) + GAP).join("")}${lines.join(`\n${" ".repeat(header.length)}`)}\n`;
+  });
+  return [`${paint("title", `${header}pattern`)}\n${paint("dim", printer.drawn(rule))}\n`, ...rows];
+}
+
+/** Returns a sentence such as `9 of 26 patterns are new, the first since 14:01 UTC.` */
+export function patternSummary({ patterns, timeline }: PatternResult, printer: RecordPrinter): string {
+  const listed = patterns.filter(({ remainder }) => remainder !== true);
+  const total = `${formatCount(listed.length)} ${listed.length === 1 ? "pattern" : "patterns"}`;
+  const times = listed.flatMap((pattern) => (pattern.new ? Date.parse(pattern.firstSeen ?? "") : []));
+  if (listed.length === 0) return "No records.";
+  if (timeline === undefined) return `${total}. The records have no timestamps, so none is marked as new.`;
+  if (times.length === 0) return `${total}, none of them new.`;
+  const { date, time } = printer.clock(microsOf(Math.min(...times)));
+  const since = `since ${date} ${time.slice(0, "14:02".length)} ${printer.options.timeZone ?? "UTC"}`;
+  return `${formatCount(times.length)} of ${total} ${times.length === 1 ? "is new," : "are new, the first"} ${since}.`;
+}
