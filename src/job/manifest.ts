@@ -86,6 +86,8 @@ export interface ManifestFile {
   readonly hasUnlistedKeys?: boolean;
   /** The UTC offset that the modification time suggests for timestamps without a zone. It only causes a note. */
   readonly offsetMinutes?: number;
+  /** What is missing or guessed in the canonical columns of the sample, such as `no-level`. It only causes notes. */
+  readonly doubts?: readonly string[];
   /** Set for an encoded file whose text is empty, so that it has no format. It is still scanned, which verifies it. */
   readonly hasEmptyText?: boolean;
   /** A job that seeks skips the records that start before this offset. See {@link seekOffsetOf}. */

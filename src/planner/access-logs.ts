@@ -1,11 +1,10 @@
 /** Selects the access logs in a directory or source that also has other logs. Used by local and cluster queries alike. */
 
 import { nameList } from "../base/name-list.js";
-import { isDetected, shortName, TRAEFIK_JSON } from "../engine/front/formats.js";
+import { shortName } from "../engine/front/formats.js";
 import { fieldsOfFormats, HAS_STRUCTURED_LOG, type TextOfFormat } from "../sources/format-fields.js";
 
 const ACCESS_LOG_FIELDS = ["time", "remote_addr", "url", "status"];
-const TRAEFIK_KEYS = ["ClientHost", "DownstreamStatus", "RequestPath", "StartUTC"];
 
 export const isAccessLog = (fields: ReadonlySet<string>): boolean =>
   ACCESS_LOG_FIELDS.every((name) => fields.has(name));
@@ -16,23 +15,17 @@ export const mayHaveOtherRecords = (fields: ReadonlySet<string>): boolean =>
 
 /**
  * Splits files into access logs and others. If no file is an access log, none is skipped. Empty files are kept, because their
- * format is unknown. Unless `--format` was `requested`, Traefik's JSON is given the format with the standard field names.
+ * format is unknown.
  */
 export function selectAccessLogs<File extends TextOfFormat>(
   files: readonly File[],
-  requested: string | undefined,
 ): { readonly logs: readonly File[]; readonly skipped: readonly File[] } {
-  const selected = new Map<string, string>();
-  for (const format of new Set(files.flatMap(({ format, isEmpty }) => (isEmpty ? [] : format)))) {
-    const fields = new Set(fieldsOfFormats([format]).map(({ name }) => name));
-    const isTraefik =
-      isDetected(requested) && shortName(format) === "json" && TRAEFIK_KEYS.every((key) => fields.has(key));
-    if (isTraefik || isAccessLog(fields)) selected.set(format, isTraefik ? TRAEFIK_JSON.name : format);
-  }
+  const formats = new Set(files.flatMap(({ format, isEmpty }) => (isEmpty ? [] : format)));
+  const selected = new Set(
+    [...formats].filter((format) => isAccessLog(new Set(fieldsOfFormats([format]).map(({ name }) => name)))),
+  );
   const isKept = ({ format, isEmpty }: File): boolean => isEmpty || selected.size === 0 || selected.has(format);
-  const [logs, skipped] = [files.filter(isKept), files.filter((file) => !isKept(file))];
-  for (const log of logs) log.format = selected.get(log.format) ?? log.format;
-  return { logs, skipped };
+  return { logs: files.filter(isKept), skipped: files.filter((file) => !isKept(file)) };
 }
 
 export function noteOnSkipped(skipped: readonly Pick<TextOfFormat, "path" | "format">[]): readonly string[] {

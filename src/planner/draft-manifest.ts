@@ -41,9 +41,7 @@ export function draftManifest(
       return { ...file, from, path: `${file.source}:${path}`, format, isEmpty: scanSize === 0 || hasEmptyText };
     }),
   );
-  const { logs, skipped } = request.accessLogsOnly
-    ? selectAccessLogs(matched, request.format)
-    : { logs: matched, skipped: [] };
+  const { logs, skipped } = request.accessLogsOnly ? selectAccessLogs(matched) : { logs: matched, skipped: [] };
   const { files: found, filesByFrom } = mergeSelections(
     request.inputs === undefined
       ? inputs.map(({ from }) => ({ from, files: logs.filter((file) => file.from === from) }))
@@ -143,6 +141,7 @@ function manifestFile({ source, node, description }: SourceFile, spanLevel: Span
     ...(encoding && { encoding }),
     ...(description.hasEmptyText && { hasEmptyText: true }),
     ...(description.offsetMinutes !== undefined && { offsetMinutes: description.offsetMinutes }),
+    ...(description.doubts !== undefined && { doubts: description.doubts }),
     ...(generation !== undefined && { generation }),
     ...(linkedSource !== undefined && { linkedSource }),
     ...(hasUnlistedKeys(format, description.isFullySampled === true) && { hasUnlistedKeys: true }),

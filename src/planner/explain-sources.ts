@@ -55,7 +55,7 @@ export function explainSources(
       return { ...file, from, format, isEmpty: file.bytes === 0n };
     }),
   );
-  const logs = request.accessLogsOnly ? selectAccessLogs(all, requested).logs : all;
+  const logs = request.accessLogsOnly ? selectAccessLogs(all).logs : all;
   const selections =
     request.inputs === undefined
       ? globs.map(({ from }) => ({ from, files: logs.filter((file) => file.from === from) }))

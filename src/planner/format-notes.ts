@@ -1,8 +1,9 @@
 /** Notes on how the files of a query were read. They are the same for local and cluster queries. */
 
 import { nameList } from "../base/name-list.js";
-import { canonicalOrigins, formatByName, isDetected, shortName } from "../engine/front/formats.js";
+import { isDetected, shortName } from "../engine/front/formats.js";
 import { showsAllColumns } from "../engine/front/sql.js";
+import { canonicalNotes } from "./canonical-notes.js";
 import { hasDeclaredColumns, type QueryState } from "./query-state.js";
 
 /** Maximum number of notes of one kind. A thousand nodes may report the same thing at once. */
@@ -30,11 +31,6 @@ export function queryNotes(state: QueryState, nameOf: NotedFiles["nameOf"]): rea
   const { request, traitsOf } = state;
   const hasTimeRange = request.sinceMs !== undefined || request.untilMs !== undefined;
   const hasStar = showsAllColumns(request.sql) && !hasDeclaredColumns(request);
-  const untimed = namesWhere(
-    state,
-    nameOf,
-    (format) => hasTimeRange && canonicalOrigins(formatByName(format))._time.length === 0,
-  );
   const sampled = namesWhere(state, nameOf, (_, file) => hasStar && traitsOf(file).hasUnlistedKeys);
   const filtersByTime = hasTimeRange || TIME_FILTER.test(request.sql);
   const offsetOf = (file: number): number | undefined => traitsOf(file).offsetMinutes;
@@ -46,10 +42,7 @@ export function queryNotes(state: QueryState, nameOf: NotedFiles["nameOf"]): rea
         namesWhere(state, nameOf, (_, file) => offsetOf(file) === minutes),
       ),
     ),
-    ...listed(
-      untimed,
-      (names) => `--since and --until exclude lines without a time: no time column was detected in ${names}.`,
-    ),
+    ...canonicalNotes(state, (applies) => namesWhere(state, nameOf, applies)),
     ...listed(
       sampled,
       (names) =>

@@ -26,6 +26,7 @@ export function stateOf(manifest: ManifestDraft): QueryState {
     traitsOf: (file) => ({
       isEmpty: files[file]?.scanSize === 0 || files[file]?.hasEmptyText === true,
       offsetMinutes: files[file]?.offsetMinutes,
+      doubts: files[file]?.doubts,
       hasUnlistedKeys: files[file]?.hasUnlistedKeys === true,
     }),
     filesByFrom: inputs && new Map(inputs.filesByFrom),

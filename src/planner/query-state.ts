@@ -30,6 +30,8 @@ export interface FileTraits {
   readonly hasUnlistedKeys: boolean;
   /** See `ManifestFile.offsetMinutes`. */
   readonly offsetMinutes?: number | undefined;
+  /** See `ManifestFile.doubts`. */
+  readonly doubts?: readonly string[] | undefined;
 }
 
 export interface QueryState {

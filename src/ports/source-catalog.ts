@@ -33,6 +33,8 @@ export interface FileDescription {
   readonly hasEmptyText?: boolean;
   /** The UTC offset that the modification time suggests for timestamps without a zone, if it is not 0. */
   readonly offsetMinutes?: number;
+  /** See `ManifestFile.doubts`. */
+  readonly doubts?: readonly string[];
   /** Whether `problem` is that the requested format is invalid or does not fit the file. */
   readonly hasFormatError?: boolean;
   /** Why the file cannot be read, in which case the sizes are 0. Absent for a readable file. */

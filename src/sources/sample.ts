@@ -1,7 +1,7 @@
 /** Samples a file and determines its format. Local queries and nodes both use this, so they reach the same conclusions. */
 
 import { isUtf8 } from "node:buffer";
-import { type FormatSample, isInferred, resolveFormat, suggestedOffset } from "../engine/front/formats.js";
+import { doubtsOf, type FormatSample, isInferred, resolveFormat, suggestedOffset } from "../engine/front/formats.js";
 import { type ReadAt, readRange } from "./files/read-at.js";
 import type { SampledFormat } from "./source.js";
 
@@ -27,7 +27,7 @@ export function sampleOf(read: ReadAt, size: number, mtimeMs: number, head?: Uin
 }
 
 /** `requested` is the value of `--format`. Throws a FormatError if it is unknown or does not fit the sample. */
-export function formatOf(sample: FormatSample, requested: string | undefined): SampledFormat {
+export function formatOf(sample: FormatSample, requested: string | undefined, findsDoubts = true): SampledFormat {
   const { bytes, isWhole = false } = sample;
   const { format } = resolveFormat(requested, sample);
   // The last line of a partial sample can end within a character.
@@ -36,8 +36,10 @@ export function formatOf(sample: FormatSample, requested: string | undefined): S
     !format.includes("windows-1252:") &&
     !isUtf8(isWhole ? bytes : bytes.subarray(0, bytes.lastIndexOf(NEWLINE) + 1));
   const offsetMinutes = suggestedOffset(format, sample);
+  const doubts = findsDoubts ? doubtsOf(format, sample) : [];
   return {
     format,
+    ...(doubts.length > 0 && { doubts }),
     isEmpty: bytes.length === 0,
     isFullySampled: isWhole,
     hasInvalidUtf8,

@@ -59,6 +59,8 @@ export interface SampledFormat {
   readonly hasInvalidUtf8: boolean;
   /** The UTC offset that the modification time suggests for timestamps without a zone, if it is not 0. */
   readonly offsetMinutes?: number;
+  /** See `ManifestFile.doubts`. */
+  readonly doubts?: readonly string[];
 }
 
 /** A log that is ready to be scanned. Its properties may be getters, so copy it with {@link copyOf}. */

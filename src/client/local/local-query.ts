@@ -115,9 +115,7 @@ async function startAttempt(options: LocalQueryOptions, threads: number): Promis
     options.inputs === undefined
       ? await inspectQuery(options, { onUnreadable: missing.add, format, threads })
       : { inputs: options.inputs, sources: undefined };
-  const { logs: inputs, skipped } = options.accessLogsOnly
-    ? selectAccessLogs(found, format)
-    : { logs: found, skipped: [] };
+  const { logs: inputs, skipped } = options.accessLogsOnly ? selectAccessLogs(found) : { logs: found, skipped: [] };
   missing.check(inputs);
   const lookups = await readLookups([sql, ...also], tablesOfQuery(sql));
   return { nowMs, inputs, sources, lookups, missing, notes: noteOnSkipped(skipped) };

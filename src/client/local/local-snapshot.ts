@@ -2,7 +2,6 @@
 
 import { existsSync } from "node:fs";
 import { definedOnly } from "../../base/defined-only.js";
-import { TRAEFIK_JSON } from "../../engine/front/formats.js";
 import { inMemory } from "../../job/result.js";
 import { noteOnSkipped, selectAccessLogs } from "../../planner/access-logs.js";
 import { availableCpus } from "../../runtime/cgroup-limits.js";
@@ -43,7 +42,7 @@ async function takeSnapshot(options: ClientOptions, kept: GroupCache | undefined
   const found = await inspectInputs(files, { format, threads, onUnreadable });
   missing.check(found);
   const inputs = kept === undefined ? found : withWholeLines(found, Date.now());
-  const { logs, skipped } = options.accessLogsOnly ? selectAccessLogs(inputs, format) : { logs: inputs, skipped: [] };
+  const { logs, skipped } = options.accessLogsOnly ? selectAccessLogs(inputs) : { logs: inputs, skipped: [] };
   const notes = noteOnSkipped(skipped.map((file) => ({ ...file, path: nameOfFile(file.path) })));
   const skippedPaths = new Set(skipped.map(({ path }) => path));
   const names = files.filter((path) => !skippedPaths.has(path)).map(nameOfFile);
@@ -74,7 +73,7 @@ async function takeSnapshot(options: ClientOptions, kept: GroupCache | undefined
     equivalent: {
       // A directory or glob would include the skipped files.
       inputs: skipped.every(({ path }) => files.includes(path)) ? names : logs.map(({ path }) => nameOfFile(path)),
-      format: format ?? logs.find((log) => log.format === TRAEFIK_JSON.name)?.format,
+      format,
     },
     fields: new Set(suppliedFields(formats).filter((name) => name !== "_node")),
     bytes: logs.reduce((sum, { size = 0 }) => sum + size, 0),

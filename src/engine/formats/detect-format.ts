@@ -4,6 +4,7 @@ import { withChanges } from "./changing-format.js";
 import { type Cleanup, cleanupOf } from "./cleanup.js";
 import { detectionAmong, preferCustom } from "./detect-custom.js";
 import { detectLines } from "./detection/detect-lines.js";
+import { withOtherFormats } from "./detection/detect-others.js";
 import { withYearOfSample } from "./detection/file-times.js";
 import {
   type FormatSample,
@@ -53,7 +54,10 @@ export function detectFormat(sample: FormatSample): DetectedFormat {
   const lines = linesOf(sample, cleanup);
   const { format, parsed, reason } = detectLines(lines);
   return {
-    format: cleanedText(withYearOfSample(format, sample), neededCleanup(format, sample, cleanup)),
+    format: cleanedText(
+      withYearOfSample(withOtherFormats(format, lines), sample),
+      neededCleanup(format, sample, cleanup),
+    ),
     lines: lines.judged.length,
     parsed,
     reason,

@@ -3,7 +3,7 @@
 import { assert } from "../../base/assert.js";
 import type { ResultColumn, Value } from "../../job/result.js";
 import { COMMON_FIELDS, type FieldSpec, type Format } from "./format.js";
-import { runFieldProgram } from "./interpreter/field-program.js";
+import { readRecord, recordsOfLines } from "./interpreter/join-records.js";
 import type { FieldValue } from "./interpreter/values.js";
 
 /** A field with its first non-NULL value in the sample, or null. */
@@ -12,14 +12,15 @@ export interface FieldExample extends FieldSpec {
   readonly example: Value;
 }
 
-/** Returns the format's own fields in order, as `SELECT *` does. */
+/** Returns the format's own fields in order, as `SELECT *` does. `lines` must be views into one buffer. */
 export function fieldExamples(format: Format, lines: readonly Uint8Array[]): readonly FieldExample[] {
   const fields = format.fields.filter(({ name }) => !COMMON_FIELDS.some((common) => common.name === name));
   const names = new Set(fields.map(({ name }) => name));
   const examples = new Map<string, Value>();
-  for (const line of lines) {
+  for (const record of recordsOfLines(format, lines)) {
     if (examples.size === names.size) break;
-    for (const [name, value] of runFieldProgram(format, line, names)?.values ?? []) {
+    const row = readRecord(format, record, names);
+    for (const [name, value] of typeof row === "string" ? [] : row.values) {
       if (value !== null && names.has(name) && !examples.has(name)) examples.set(name, shownValue(value));
     }
   }

@@ -1,7 +1,7 @@
 /** Scores how well formats parse a sample. */
 
 import { segmentsOf } from "../../job/format-segments.js";
-import { spread } from "./detection/sample-lines.js";
+import { isIndented, spread } from "./detection/sample-lines.js";
 import type { Format } from "./format.js";
 import { fieldOf, formatByName } from "./formats.js";
 import { type ParsedLine, readLine } from "./interpreter/field-program.js";
@@ -45,7 +45,7 @@ function scoreOf(fit: Fit, rival: Fit): number {
   return fit.weight * (fit.hasRequests && rival.isOneProgram ? REQUEST_LEAD * rival.rank : fit.rank);
 }
 
-function rankOf({ name, description, isGeneral }: Format): number {
+export function rankOf({ name, description, isGeneral }: Format): number {
   if (name === ANY_TIMED.name) return 1 / GENERAL_LEAD;
   return isGeneral === true || name.startsWith("prefix(") || description === TEMPLATE ? 1 : GENERAL_LEAD;
 }
@@ -118,7 +118,7 @@ export function fitOf(text: string, lines: readonly Uint8Array[], minParsed: num
   // An export without records consists of its header.
   if (remarks === lines.length) [rows, known] = [remarks, 0];
   // A general multiline format must start many records, since it accepts any other line as a continuation.
-  const isSparse = format.isGeneral === true && format.begins !== undefined && rows * 4 < lines.length;
+  const isSparse = format.isGeneral === true && begins !== undefined && rows * 4 < lines.length - traceLines(lines);
   return {
     text,
     remarks,
@@ -129,6 +129,21 @@ export function fitOf(text: string, lines: readonly Uint8Array[], minParsed: num
     hasRequests: ["status", "method"].every((name) => fieldOf(format, name) !== undefined),
     isOneProgram: format === ANY_TIMED || (format.isGeneral === true && programs.size === 1),
   };
+}
+
+/** Counts the lines of stack traces: each indented line, and the line before it, where Go names the function. */
+const traceLines = (lines: readonly Uint8Array[]): number =>
+  lines.filter((line, index) => isIndented(line) || isIndented(lines[index + 1] ?? line)).length;
+
+/** Returns the lines that are likely records of a format, each judged on its own. */
+export function recordsAmong(format: Format, lines: readonly Uint8Array[]): readonly Uint8Array[] {
+  const { begins, unlikely = {} } = format;
+  const starts = begins === undefined ? lines : lines.filter((line) => hasShape(line, begins));
+  const names = new Set(Object.keys(unlikely));
+  return (mayFit([format], starts) ? starts : []).filter((line) => {
+    const row = readLine(format, line, names);
+    return typeof row !== "string" && isLikely(format, row, line);
+  });
 }
 
 const NO_NAMES: ReadonlySet<string> = new Set();

@@ -5,7 +5,9 @@ import type { GuessedType, TextContent, ValueType } from "../plan.js";
 import type { PickDerivation, Roles } from "./canonical/pick.js";
 import type { Cleanup } from "./cleanup.js";
 import type { MessageDerivation } from "./message-derivations.js";
+import { STANDARD_FIELDS } from "./standard-fields.js";
 import type { TextDerivation } from "./text-derivation.js";
+import type { TimeLayout } from "./time-layout.js";
 import type { WordOperation } from "./word-operations.js";
 
 export interface FieldSpec {
@@ -18,26 +20,7 @@ export interface FieldSpec {
   readonly isHidden?: boolean;
 }
 
-/** A timestamp layout. See `formats/interpreter/time-layouts.ts`. */
-export type TimeLayout =
-  | "clf"
-  | "clf-local"
-  | "iso"
-  /** Like `iso`, but requires a T between date and time. */
-  | "rfc3339"
-  | "ctime"
-  /** Any of `iso`, `clf`, `clf-local`, `ctime` or an epoch number, detected per value. */
-  | "any"
-  /** Has no year. `lastMonth` is the latest possible month, counted from year 0. */
-  | { readonly syslog: { readonly lastMonth: number } }
-  /**
-   * A strftime pattern with `%Y %y %m %b %d %a %H %M %S %p %T %F`. `%S` accepts a fraction, and `%i` is seconds without
-   * one. `%z` is an optional offset, and `%Z` is an offset or a name such as `CET`. Without a year, `lastMonth` works
-   * as for syslog.
-   */
-  | { readonly written: string; readonly lastMonth?: number }
-  /** An epoch number with this many units per second. Only seconds may have a fraction. */
-  | { readonly epoch: 1 | 1000 | 1_000_000 };
+export type { TimeLayout } from "./time-layout.js";
 
 /**
  * The type of a value. A double is divided by `divisor`: 1000 converts milliseconds to seconds. `wholeDivisor` applies
@@ -223,6 +206,8 @@ export type Derivation =
       readonly layout: TimeLayout;
       readonly reach: number;
       readonly field: string;
+      /** A line without a timestamp is unparsed. */
+      readonly isRequired?: boolean;
     }
   /** `_pattern` of the message. `request` names the method and the integer status, if the format has them. */
   | { readonly kind: "mask"; readonly from: string; readonly request: readonly string[]; readonly field: string }
@@ -273,6 +258,21 @@ export interface Format {
   readonly sample?: string;
   /** Lines of a more specific format may match this one too, as with syslog and JSON. */
   readonly isGeneral?: boolean;
+  /** Set if the file has records of other formats too. See mixed-formats.ts. */
+  readonly others?: OtherFormats;
+}
+
+export interface OtherFormats {
+  /** The first one that parses a record applies. */
+  readonly formats: readonly Format[];
+  /**
+   * - `rows`: they parse the records that the main format rejects, and those become rows.
+   * - `records`: the same, but only for `FROM records()`. The records remain unparsed.
+   * - `details`: they supply the canonical columns of rows that the main format has parsed.
+   */
+  readonly supply: "rows" | "records" | "details";
+  /** The columns that they supply. */
+  readonly columns: RegExp;
 }
 
 /** Fields that every format has. */
@@ -336,7 +336,7 @@ export function mayBeEmpty({ required: [first] }: Format): boolean {
 }
 
 export const isRequired = (derivation: Derivation): boolean =>
-  derivation.kind === "convert" && derivation.isRequired === true;
+  "isRequired" in derivation && derivation.isRequired === true;
 
 export function recordFieldsOf(operation: FieldOperation): readonly RecordField[] {
   if (operation.kind === "json" || operation.kind === "logfmt") return operation.fields;
@@ -376,48 +376,8 @@ export function outputsOf(derivation: Derivation): readonly string[] {
   }
 }
 
-/** The standard field names, with their types and descriptions. */
-const KNOWN_FIELDS: Readonly<Record<string, readonly [ValueType, string]>> = {
-  time: ["timestamp", "the time of the event"],
-  remote_addr: ["string", "the client's address or host name"],
-  client_addr: ["string", "the first address in X-Forwarded-For, or else in remote_addr"],
-  remote_user: ["string", "the authenticated user"],
-  method: ["string", "the request method, such as GET"],
-  url: ["string", "the request target, including the query string"],
-  path: ["string", "the request target without the query string"],
-  query: ["string", "the query string, after the first ?"],
-  protocol: ["string", "the protocol, such as HTTP/1.1"],
-  status: ["i64", "the response status code"],
-  bytes: ["i64", "bytes sent to the client"],
-  received_bytes: ["i64", "bytes received from the client"],
-  target_status_code: ["i64", "the status code from the upstream server"],
-  object_size: ["i64", "the total size of the object in bytes"],
-  referer: ["string", "the Referer header"],
-  user_agent: ["string", "the User-Agent header"],
-  host: ["string", "the requested host, or the host that wrote the line"],
-  request_time: ["f64", "the request duration in seconds"],
-  upstream_time: ["f64", "the upstream response time in seconds"],
-  cache_status: ["string", "the cache result, such as a hit or a miss"],
-  tls_protocol: ["string", "the TLS version, such as TLSv1.3"],
-  mime_type: ["string", "the content type of the response"],
-  app: ["string", "the program"],
-  pid: ["string", "its process"],
-  severity: ["string", "the syslog severity, such as err"],
-  level: ["string", "the log level, such as ERROR"],
-  thread: ["string", "the thread that wrote the line"],
-  logger: ["string", "the logger or component that wrote the line"],
-  uptime: ["f64", "seconds since boot"],
-  facility: ["string", "the syslog facility, such as daemon"],
-  message: ["string", "the text"],
-  stream: ["string", "stdout or stderr of the container"],
-  container_time: ["timestamp", "when the container wrote the line"],
-  service: ["string", "the Docker Compose service, with its container number"],
-  pod: ["string", "the Kubernetes pod"],
-  container: ["string", "the container within its pod"],
-};
-
 export function fieldNamed(name: string, type?: ValueType): FieldSpec {
-  const [knownType, description] = KNOWN_FIELDS[name] ?? ["string", ""];
+  const [knownType, description] = STANDARD_FIELDS[name] ?? ["string", ""];
   return { name, type: type ?? knownType, description };
 }
 

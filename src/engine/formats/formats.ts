@@ -30,6 +30,7 @@ import { STATEMENT_LOGS } from "./known/statement-logs.js";
 import { JOURNAL_FULL, JOURNAL_ISO, JOURNAL_UNIX, SYSLOG_5424, SYSLOG_ISO } from "./known/syslog.js";
 import { ANY_TIMED, SYSTEM_LOGS } from "./known/system-logs.js";
 import { YEARLESS_LOGS, yearlessFormat } from "./known/yearless-logs.js";
+import { mixedFormat, othersIn } from "./mixed-formats.js";
 import { isModifier, modifiedFormat } from "./modifiers.js";
 import { ltsvFormat, pairsFormat } from "./pairs.js";
 import { PATTERN_PREFIX, patternFormat } from "./pattern-format.js";
@@ -103,6 +104,8 @@ function formatOfText(text: string): Format {
   if (wrapped !== undefined && isCustom(wrapped.outer)) return customFormat(wrapped.outer, formatByName(wrapped.inner));
   if (wrapped !== undefined && isModifier(wrapped.outer))
     return modifiedFormat(wrapped.outer, formatByName(wrapped.inner));
+  if (wrapped?.outer.startsWith("or(") === true)
+    return mixedFormat(text, formatByName(wrapped.inner), othersIn(wrapped.outer).map(formatByName));
   if (wrapped?.outer.startsWith("pairs(") === true) return pairsFormat(wrapped.outer, accessLogByName(wrapped.inner));
   if (wrapped !== undefined) return wrapFormat(wrapperByName(wrapped.outer), formatByName(wrapped.inner));
   const spec = recordSpecOf(text);

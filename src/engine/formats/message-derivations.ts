@@ -1,5 +1,7 @@
 /** Derived fields of application and system logs. */
 
+import type { TimeLayout } from "./time-layout.js";
+
 export type MessageDerivation =
   /** Expands a one-character code, such as `I` to `INFO`. Other values are unchanged. */
   | {
@@ -8,13 +10,33 @@ export type MessageDerivation =
       readonly field: string;
       readonly names: Readonly<Record<string, string>>;
     }
+  /** Finds the level of a message. See {@link LevelSearch}. */
+  | { readonly kind: "level-within"; readonly from: string; readonly search?: LevelSearch; readonly field: string }
   /**
-   * Finds the first known level in the first {@link LEVEL_REACH} characters. It must be uppercase, enclosed in `[]`,
-   * `<>`, `()`, `||` or tabs, preceded by `level=` or `at=`, or the first word followed by a colon. A common level such as
-   * `error` also counts as the first word, between colons or, with `isBare`, as any word. So does one of `DIWEF`, as
-   * in `[W]` or a leading `W |`.
+   * The text after the level and the timestamp, without the punctuation that follows them. Either one is left in place if
+   * it is part of a sentence. NULL if nothing is removed or nothing remains.
    */
-  | { readonly kind: "level-within"; readonly from: string; readonly isBare?: boolean; readonly field: string };
+  | {
+      readonly kind: "after-header";
+      readonly from: string;
+      readonly search?: LevelSearch;
+      /** As for `time-within`. */
+      readonly time?: { readonly layout: TimeLayout; readonly reach: number };
+      readonly field: string;
+    };
+
+/**
+ * How to find a level in the first {@link LEVEL_REACH} bytes of a message. The default is `marked`.
+ * - `marked`: the first name that is uppercase, is enclosed in `[]`, `<>`, `()`, `||` or tabs, or follows `level=` or
+ *   `at=`. A common name also counts as the first word, as the last word in brackets, or before a colon unless it follows a
+ *   word. One of `DIWEF` counts if it is enclosed or padded, or starts the text but not a sentence. An ordinary word such as
+ *   `SYSTEM` is the last resort.
+ * - `bare`: a common name counts anywhere.
+ * - `strict`: for messages that rarely have a level. Ordinary words never count, nor does a first word such as `Error`.
+ */
+export type LevelSearch = (typeof LEVEL_SEARCHES)[number];
+/** In the order of the constants in `kernels/assembly/levels.ts`. */
+export const LEVEL_SEARCHES = ["marked", "bare", "strict"] as const;
 
 /** Must match `kernels/assembly/levels.ts`. */
 export const LEVEL_REACH = 100;

@@ -12,6 +12,9 @@ export const PLAIN: Format = {
   fields: COMMON_FIELDS,
 };
 
+/** Whether a format is `plain`, with or without a time and a level, and has no wrapper. */
+export const isPlain = ({ description }: Format): boolean => description === PLAIN.description;
+
 /** Where the lines of a plain file have a time and a level. */
 export interface PlainSpec {
   /** A named layout such as `iso`, or a strftime pattern. */
@@ -20,8 +23,10 @@ export interface PlainSpec {
   readonly reach?: number;
   /** For a pattern without a year: the latest possible month, such as `2024-11`. */
   readonly month?: string;
-  /** See `level-within` in message-derivations.ts. */
+  /** See `LevelSearch` in message-derivations.ts. */
   readonly level?: "marked" | "bare";
+  /** Lines without the time do not parse. It lets a file have several layouts; see mixed-formats.ts. */
+  readonly needsTime?: boolean;
 }
 
 export const PLAIN_PREFIX = "plain:";
@@ -48,21 +53,34 @@ function specOf(text: string): PlainSpec {
   throw new FormatError("bad-text", `"${text}" is not a valid format string; pass --format plain`);
 }
 
-/** Every line is still a row. The fields are hidden from `SELECT *`. Throws a {@link FormatError} for an invalid string. */
+/** The fields are hidden from `SELECT *`. Throws a {@link FormatError} for an invalid string. */
 export function plainFormat(text: string): Format {
-  const { time, reach = 0, month, level } = specOf(text);
+  const { time, reach = 0, month, level, needsTime } = specOf(text);
+  const isRequired = needsTime === true;
   const derivations: (Derivation & { readonly field: string })[] = [];
   if (time !== undefined) {
-    derivations.push({ kind: "time-within", from: "message", layout: layoutOf(time, month), reach, field: "time" });
+    derivations.push({
+      kind: "time-within",
+      from: "message",
+      layout: layoutOf(time, month),
+      reach,
+      field: "time",
+      isRequired,
+    });
   }
   if (level !== undefined) {
-    derivations.push({ kind: "level-within", from: "message", isBare: level === "bare", field: "level" });
+    derivations.push({
+      kind: "level-within",
+      from: "message",
+      search: level === "bare" ? level : "marked",
+      field: "level",
+    });
   }
   const names = [...derivations.map(({ field }) => field), "message"];
   return {
     ...PLAIN,
     name: text,
-    optional: [{ kind: "rest", field: "message" }],
+    [isRequired ? "required" : "optional"]: [{ kind: "rest", field: "message" }],
     derivations,
     fields: [...names.map((name) => ({ ...fieldNamed(name), isHidden: true })), ...COMMON_FIELDS],
   };

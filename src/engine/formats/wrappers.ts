@@ -18,7 +18,7 @@ import {
 import { FormatError } from "./format-error.js";
 import { innerTexts } from "./interpreter/join-texts.js";
 import { isModifier, withCleanup } from "./modifiers.js";
-import { PLAIN, PLAIN_PREFIX } from "./plain.js";
+import { isPlain } from "./plain.js";
 import { synonymsOf } from "./synonyms.js";
 
 export interface Wrapper {
@@ -44,10 +44,10 @@ const MAX_MODIFIERS = 6;
 
 /** Tests whether a prefix of a format string stands for text around each line. The others only change the inner format. */
 export const isWrapper = (outer: string): boolean =>
-  !isCustom(outer) && !isModifier(outer) && !outer.startsWith("pairs(");
+  !isCustom(outer) && !isModifier(outer) && !/^(?:pairs|or)\(/.test(outer);
 
 const WRAPPED =
-  /^(own:[a-z][a-z0-9_-]*(?:\?[^:]*)?|ansi|windows-1252|(?:tz|pairs|prefix)\([^)]*\)|journal-full|docker|cri|compose|kubectl|stern|timestamps|syslog-iso|syslog5424|syslog:\d{4}-\d\d|syslog(?!:\d)):(.*)$/is;
+  /^(own:[a-z][a-z0-9_-]*(?:\?[^:]*)?|ansi|windows-1252|(?:tz|pairs|prefix|or)\([^)]*\)|journal-full|docker|cri|compose|kubectl|stern|timestamps|syslog-iso|syslog5424|syslog:\d{4}-\d\d|syslog(?!:\d)):(.*)$/is;
 
 /** A format string, split at its outermost wrapper. */
 export interface WrappedText {
@@ -88,13 +88,14 @@ export function requireFewWrappers(text: string): void {
 /** Plain text inside a wrapper becomes `message`, since `_raw` includes the wrapper. */
 const withMessage = (plain: Format): Format => ({
   ...plain,
-  optional: [{ kind: "rest", field: "message" }],
+  optional: plain.required.length > 0 ? [] : [{ kind: "rest", field: "message" }],
   fields: [fieldNamed("message"), ...plain.fields.filter(({ name }) => name !== "message")],
 });
 
 /** Wraps a format. The inner format's field names take precedence. */
 export function wrapFormat(wrapper: Wrapper, wrapped: Format): Format {
-  const inner = wrapped.name === PLAIN.name || wrapped.name.startsWith(PLAIN_PREFIX) ? withMessage(wrapped) : wrapped;
+  const inner = isPlain(wrapped) ? withMessage(wrapped) : wrapped;
+  const { others } = inner;
   const taken = namesIn(inner);
   const isTaken = (name: string): boolean => taken.has(name) || synonymsOf(name).some((other) => taken.has(other));
   /** Shadowed fields need another name, because the kernels have one column per name. */
@@ -117,6 +118,7 @@ export function wrapFormat(wrapper: Wrapper, wrapped: Format): Format {
     fields: [...fields, ...wrapper.fields.filter(({ name }) => !isTaken(name)), ...COMMON_FIELDS],
     unlikely: { ...inner.unlikely, ...Object.fromEntries(unlikely) },
     ...(inner.zone && { zone: inner.zone }),
+    ...(others && { others: { ...others, formats: others.formats.map((other) => wrapFormat(wrapper, other)) } }),
   };
   return inner.cleanup === undefined ? format : withCleanup(format, inner.cleanup);
 }

@@ -13,6 +13,7 @@ export { type DirectiveLine, directiveOf, formatFrom } from "../formats/changing
 export { CUSTOM_NAME, customText, type FieldSource, isTimeUnit, TIME_UNITS } from "../formats/custom-formats.js";
 export { detectionText, isDetected, requestInZone } from "../formats/detect-custom.js";
 export { type FormatSample, resolveFormat, sampleLines } from "../formats/detect-format.js";
+export { type Doubt, doubtsOf } from "../formats/detection/doubts.js";
 export { suggestedOffset } from "../formats/detection/file-times.js";
 export { type FieldExample, fieldExamples } from "../formats/field-examples.js";
 export { COMMON_FIELDS, fieldNamed } from "../formats/format.js";
@@ -22,7 +23,6 @@ export { runFieldProgram } from "../formats/interpreter/field-program.js";
 export { recordsOf } from "../formats/interpreter/join-records.js";
 export { splitLines } from "../formats/interpreter/lines.js";
 export type { FieldValue } from "../formats/interpreter/values.js";
-export { TRAEFIK_JSON } from "../formats/known/proxy-logs.js";
 export { splitZone } from "../formats/modifiers.js";
 export { valueTypeOf } from "../formats/records/guessed-types.js";
 export { MAX_COLUMNS } from "../formats/records/infer-records.js";

@@ -113,7 +113,8 @@ export interface KernelExports {
   enterJoined(lines: number, records: number, texts: number, rows: number): void;
   takeJson(lines: number, rows: number, program: number): number;
   expandLetters(text: number, names: number, out: number, rows: number): void;
-  findLevels(text: number, names: number, count: number, isBare: number, out: number, rows: number): void;
+  findLevels(text: number, search: number, out: number, rows: number): void;
+  skipHeaders(text: number, search: number, layout: number, parameter: bigint, reach: number, out: number, rows: number): void;
   likeStrings(text: number, pattern: number, out: number, rows: number): void;
   splitLines(split: number, lines: number, maxLines: number, batchBytes: number): number;
   findNewlines(split: number, stop: number, lines: number, limit: number): number;
@@ -165,6 +166,9 @@ export interface KernelExports {
   isInHashBucket(partition: number, table: number, row: number, bucket: number, bucketCount: number): number;
   keepProbed(partition: number, table: number, probe: number, sources: number, count: number, bucket: number, bucketCount: number): number;
   keepRanked(partition: number, table: number, from: number, end: number, bucket: number, bucketCount: number): number;
+  keepPendingLines(lines: number, records: number, pending: number, rows: number): void;
+  takePendingRows(live: number, pending: number, parsed: number, records: number, rows: number): number;
+  copyLiveValues(column: number, live: number, out: number, rows: number): void;
   clearPicks(out: number, marks: number, rows: number): void;
   listPending(out: number, live: number, kindLists: number, count: number, selection: number, rows: number): number;
   pickValues(column: number, selection: number, count: number, out: number, marks: number): void;

@@ -19,6 +19,7 @@ import { FirstUnparsed, type UnparsedLine } from "./first-unparsed.js";
 import { keepUnparsedStep } from "./keep-unparsed.js";
 import { prefilterOf } from "./line-prefilter.js";
 import type { RecordRule, RowKind } from "./line-splitter.js";
+import { mixedFormatStep } from "./mixed-format-step.js";
 import { fieldsRead } from "./plan-steps.js";
 import { recordRule } from "./record-rule.js";
 import { SharedSteps } from "./shared-steps.js";
@@ -36,6 +37,8 @@ export class BatchProgram {
   readonly #selectsUnparsed: boolean;
   /** Set if the plan also reads the records that do not parse. */
   readonly #keepUnparsed: Step | undefined;
+  /** Fills the field columns. */
+  readonly #parse: Step;
   readonly #firstUnparsed: FirstUnparsed;
   readonly #format: string;
   readonly #steps: SharedSteps;
@@ -81,6 +84,12 @@ export class BatchProgram {
     this.#selectsUnparsed = plan.ofUnparsed === true;
     this.#ignored = batch.kernels.memory.allocate(BATCH_ROWS).address;
     this.#fields = new FieldColumns(batch, format, names, this.#ignored);
+    this.#parse =
+      mixedFormatStep(batch, format, this.#fields, {
+        names,
+        ignored: this.#ignored,
+        readsAll: plan.withUnparsed === true,
+      }) ?? ((rows, failures) => this.#fields.run(rows, failures));
     this.#firstUnparsed = new FirstUnparsed(batch, this.#ignored, this.#fields.raw);
     this.#isLimitedByPosition = inputOrderLimit(plan) !== undefined;
     const time = timeFieldOf(names);
@@ -131,14 +140,14 @@ export class BatchProgram {
   /** Fills the field columns, and captures the first unparsed line unless one is already known. */
   #tokenize(rows: number, failures: ScanFailures, origin: bigint): void {
     if (this.unparsed !== undefined || this.#keepUnparsed !== undefined) {
-      this.#fields.run(rows, failures);
+      this.#parse(rows, failures);
       this.#keepUnparsed?.(rows, failures);
       return;
     }
     const unparsedBefore = failures.unparsed;
     this.#batch.kernels.memory.bytes.fill(0, this.#ignored, this.#ignored + rows);
     this.#firstUnparsed.begin(rows, this.joiner !== undefined);
-    this.#fields.run(rows, failures);
+    this.#parse(rows, failures);
     if (this.#selectsUnparsed || failures.unparsed === unparsedBefore) return;
     const found = this.#firstUnparsed.find(rows);
     if (found === undefined) return;

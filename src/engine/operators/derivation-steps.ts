@@ -2,6 +2,7 @@
 
 import type { Derivation } from "../formats/format.js";
 import { FACILITIES, SEVERITIES } from "../formats/syslog-names.js";
+import type { Column } from "./batch.js";
 import { conversionStep } from "./conversion-step.js";
 import { asciiCodes, type FieldContext, layoutArguments } from "./field-context.js";
 import { maskStep } from "./mask-step.js";
@@ -10,16 +11,32 @@ import { pickStep } from "./pick-steps.js";
 import type { Step } from "./step.js";
 import { textDerivationStep } from "./text-derivation-steps.js";
 
-/** Compiles a required conversion. A line on which it fails is unparsed. */
-export function requireStep(context: FieldContext, derivation: Extract<Derivation, { kind: "convert" }>): Step {
+/** Compiles a required derivation. A line on which it fails is unparsed. */
+export function requireStep(
+  context: FieldContext,
+  derivation: Extract<Derivation, { kind: "convert" | "time-within" }>,
+): Step {
   const { batch } = context;
   const tokens = context.columnOf(derivation.from);
-  const out = context.newColumn(derivation.field, derivation.conversion.type);
-  const convert = conversionStep(context, { tokens, kinds: 0, isCsv: false }, derivation.conversion, out);
+  const isTime = derivation.kind === "time-within";
+  const out = context.newColumn(derivation.field, isTime ? "timestamp" : derivation.conversion.type);
+  const convert = isTime
+    ? timeWithinStep(context, derivation, out)
+    : conversionStep(context, { tokens, kinds: 0, isCsv: false }, derivation.conversion, out);
   return (rows, failures) => {
     convert(rows, 0);
     failures.unparsed += batch.kernels.call.requireConversions(batch.lines, rows, tokens.vector, out.vector);
   };
+}
+
+function timeWithinStep(
+  context: FieldContext,
+  { from, layout, reach }: Extract<Derivation, { kind: "time-within" }>,
+  out: Column,
+): (rows: number) => void {
+  const { vector } = context.columnOf(from);
+  const { code, parameter } = layoutArguments(context.batch, layout);
+  return (rows) => context.batch.kernels.call.findTimes(vector, code, parameter, reach, out.vector, rows);
 }
 
 export function derivationStep(context: FieldContext, derivation: Derivation): Step {
@@ -72,15 +89,12 @@ export function derivationStep(context: FieldContext, derivation: Derivation): S
       const out = context.newColumn(derivation.field, "f64").vector;
       return (rows) => call.addDurations(parts, columns.length, out, rows);
     }
-    case "time-within": {
-      const out = context.newColumn(derivation.field, "timestamp").vector;
-      const { code, parameter } = layoutArguments(batch, derivation.layout);
-      return (rows) => call.findTimes(from.vector, code, parameter, derivation.reach, out, rows);
-    }
     case "mask": {
       const request = derivation.request.map((name) => context.columnOf(name));
       return maskStep(batch, from, context.newColumn(derivation.field, "string"), request);
     }
+    case "time-within":
+      return timeWithinStep(context, derivation, context.newColumn(derivation.field, "timestamp"));
     case "copy":
       context.columns.set(derivation.field, from);
       return () => {};
@@ -103,6 +117,7 @@ export function derivationStep(context: FieldContext, derivation: Derivation): S
     }
     case "named":
     case "level-within":
+    case "after-header":
       return messageStep(context, derivation);
     default:
       return textDerivationStep(context, derivation);

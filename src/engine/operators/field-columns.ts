@@ -56,7 +56,12 @@ export class FieldColumns {
     const picks = format.derivations.flatMap((step) =>
       step.kind === "pick" && needed.has(step.field) ? step.sources : [],
     );
-    const picked = { operation: recordOperationOf(format), keys: new Set(picks.flatMap(keysOf)) };
+    const keys = new Set(picks.flatMap(keysOf));
+    const picked = {
+      operation: recordOperationOf(format),
+      keys,
+      isMixed: format.others?.columns.test("_time") === true,
+    };
     this.#context = new FieldContext(batch, needed, ignored, picked);
     this.offset = needed.has(RECORD_OFFSET) ? this.#context.newColumn(RECORD_OFFSET, "i64") : undefined;
     this.#context.columns.set("_file", this.#file);
@@ -86,6 +91,11 @@ export class FieldColumns {
     const missing = this.#batch.constant(type, null);
     if (column === undefined) this.#context.columns.set(resolved, missing);
     return missing;
+  }
+
+  /** Returns a field's column, or undefined if the format lacks the field. */
+  find(name: string): Column | undefined {
+    return this.#context.columns.get(this.#resolveName(name));
   }
 
   /** The columns whose values are valid only in the rows that parsed. */
@@ -181,7 +191,7 @@ export class FieldColumns {
       if (operation === innermost && this.#context.needed.has(RECORD_TEXT)) this.#addRecordText(false);
     }
     for (const derivation of this.#format.derivations) {
-      if (derivation.kind === "convert" && isRequired(derivation)) {
+      if ((derivation.kind === "convert" || derivation.kind === "time-within") && isRequired(derivation)) {
         this.#steps.push(requireStep(this.#context, derivation));
       }
     }

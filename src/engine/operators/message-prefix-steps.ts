@@ -1,12 +1,12 @@
 /** Compiles the operations for fields that precede a log message to kernel calls. */
 
 import { unreachable } from "../../base/assert.js";
-import { LEVEL_NAMES } from "../formats/level-names.js";
-import type { MessageDerivation } from "../formats/message-derivations.js";
+import { CLEAR_LEVELS, COMMON_LEVELS, LEVEL_NAMES } from "../formats/canonical/levels.js";
+import { LEVEL_SEARCHES, type MessageDerivation } from "../formats/message-derivations.js";
 import type { WordOperation } from "../formats/word-operations.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import type { Batch } from "./batch.js";
-import { asciiCodes, type FieldContext } from "./field-context.js";
+import { asciiCodes, type FieldContext, layoutArguments } from "./field-context.js";
 import type { Step } from "./step.js";
 
 /** `isOptional` is the kernels' flag: 1 for operations after the required prefix, and otherwise 0. */
@@ -45,10 +45,17 @@ export function messageStep(context: FieldContext, derivation: MessageDerivation
   const { call } = batch.kernels;
   const from = context.columnOf(derivation.from).vector;
   const out = context.newColumn(derivation.field, "string").vector;
-  if (derivation.kind === "level-within") {
-    const levels = levelSpans(batch);
-    const isBare = derivation.isBare === true ? 1 : 0;
-    return (rows) => call.findLevels(from, levels, LEVEL_NAMES.length, isBare, out, rows);
+  if (derivation.kind !== "named") {
+    const counts = [COMMON_LEVELS, CLEAR_LEVELS, LEVEL_NAMES].map(({ length }) => length);
+    const search = batch.storeWords([
+      levelSpans(batch),
+      ...counts,
+      LEVEL_SEARCHES.indexOf(derivation.search ?? "marked"),
+    ]);
+    if (derivation.kind === "level-within") return (rows) => call.findLevels(from, search, out, rows);
+    const { layout = "iso", reach = 0 } = derivation.time ?? {};
+    const { code, parameter } = layoutArguments(batch, layout);
+    return (rows) => call.skipHeaders(from, search, code, parameter, reach, out, rows);
   }
   const names = Array.from({ length: LETTERS }, (_, code) => derivation.names[String.fromCharCode(code)] ?? "");
   const spans = batch.storeSpans(names.map((name) => encoder.encode(name)));

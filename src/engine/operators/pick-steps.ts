@@ -28,7 +28,7 @@ export function pickStep(context: FieldContext, { as, sources, field }: PickDeri
   const { batch } = context;
   const { call, memory } = batch.kernels;
   const [only] = sources;
-  if (as === "time" && sources.length === 1 && only !== undefined && "field" in only) {
+  if (as === "time" && !context.picked.isMixed && sources.length === 1 && only !== undefined && "field" in only) {
     const column = context.columnOf(only.field);
     if (column.type === "timestamp") {
       context.columns.set(field, column);

@@ -81,6 +81,7 @@ export class LocalPlanner implements Planner {
       return {
         isEmpty: input?.isEmpty ?? true,
         offsetMinutes: input?.offsetMinutes,
+        doubts: input?.doubts,
         hasUnlistedKeys: hasUnlistedKeys(this.formats[file] ?? "plain", isFullySampled),
       };
     };

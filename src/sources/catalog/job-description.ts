@@ -19,7 +19,7 @@ export function descriptionOf(
   keySampleBytes: number,
 ): FileDescription {
   const { path, locator, size: scanSize = 0, mtimeMs, version, encoding, note, hasInvalidUtf8, startMs } = input;
-  const { offsetMinutes } = input;
+  const { offsetMinutes, doubts } = input;
   const isMember = input.versionPath !== undefined;
   const holeSize = isMember ? undefined : locator.within?.start;
   const sampled = keySampleBytes > 0 ? sampleKeys(input, input.format, keySampleBytes) : input;
@@ -44,6 +44,7 @@ export function descriptionOf(
       ...(encoding && input.isEmpty && { hasEmptyText: true }),
       ...(hasInvalidUtf8 && { hasInvalidUtf8 }),
       ...(offsetMinutes !== undefined && { offsetMinutes }),
+      ...(doubts !== undefined && { doubts }),
     };
   });
 }

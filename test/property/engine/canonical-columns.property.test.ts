@@ -2,6 +2,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { formatByName } from "../../../src/engine/formats/formats.js";
 import { readLine } from "../../../src/engine/formats/interpreter/field-program.js";
+import { mixedText } from "../../../src/engine/formats/mixed-formats.js";
 import { Kernels } from "../../../src/engine/kernels/kernels.js";
 import { VertexAccumulator } from "../../../src/engine/vertex-accumulator.js";
 import { aggregate, field, memoryReader, plan, tableOf, wholeRange } from "../../unit/engine/plans.js";
@@ -33,7 +34,37 @@ const line = fc
   .array(fc.tuple(fc.constantFrom(...KEYS.split(" ")), value), { maxLength: 5 })
   .map((members) => `{${members.map(([key, text]) => `"${key}":${text}`).join(",")}}`);
 
-test("the kernels compute the canonical columns like the reference implementation", () => {
+const WORDS = [
+  ...[
+    "info",
+    "ERROR",
+    "Warning",
+    "debug2",
+    "SYSTEM",
+    "LOG",
+    "W",
+    "Got",
+    "cart",
+    "level=",
+    "17",
+    "2026-03-02T10:15:30Z",
+  ],
+  ...[" ", " ", " ", "\t", ":", "[", "]", "(", ")", "|", "- ", "!", "x".repeat(45)],
+];
+const words = fc.array(fc.constantFrom(...WORDS), { minLength: 1, maxLength: 9 }).map((parts) => parts.join(""));
+const prefixed = (...prefixes: readonly string[]): fc.Arbitrary<string> =>
+  fc.tuple(fc.constantFrom(...prefixes), fc.oneof(words, words, line)).map((parts) => parts.join(""));
+const plain = (spec: object): string => `plain:${JSON.stringify({ time: "iso", reach: 30, level: "marked", ...spec })}`;
+const SYSLOG = "Mar  2 10:15:30 box app[7]: ";
+
+test.each([
+  [FORMAT, line],
+  [plain({}), words],
+  [plain({ level: "bare" }), words],
+  [mixedText([FORMAT, plain({ needsTime: true })], "plain"), prefixed("")],
+  [mixedText([FORMAT, "timed"], "syslog:2026-03"), prefixed(SYSLOG, SYSLOG, "")],
+  [`ansi:compose:${mixedText(["timed", plain({})], FORMAT)}`, prefixed("web-1  | ", "\x1b[33mdb-1  | ", "")],
+])("the kernels compute the canonical columns of %s like the reference implementation", (format, line) => {
   const names = ["_time", "_level", "_message", "_pattern"];
   const keys = [
     field("_offset", "i64"),
@@ -48,16 +79,18 @@ test("the kernels compute the canonical columns like the reference implementatio
   const property = fc.property(fc.array(line, { maxLength: 40 }), (lines) => {
     const text = Buffer.from(lines.join("\n"));
     accumulator.reset();
-    accumulator.scan(memoryReader(text), wholeRange(text, FORMAT));
+    accumulator.scan(memoryReader(text), wholeRange(text, format));
     const parsed = lines.flatMap((one) => {
-      const record = readLine(formatByName(FORMAT), Buffer.from(one), wanted);
+      const record = readLine(formatByName(format), Buffer.from(one), wanted);
       return typeof record === "string" ? [] : record;
     });
     const expected = parsed.map(({ values }) =>
       names
-        .map((name) => values.get(name))
+        .map((name) => values.get(name) ?? null)
         .map((one) => (one instanceof Uint8Array ? Buffer.from(one).toString() : one)),
     );
+    const unparsed = lines.filter((one) => readLine(formatByName(format), Buffer.from(one)) === "unparsed");
+    expect(accumulator.counters.unparsed).toBe(unparsed.length);
     const rows = tableOf(accumulator, map).toSorted(([left], [right]) => Number(left) - Number(right));
     expect(rows.map((row) => row.slice(1, 5))).toEqual(expected);
     expect(accumulator.counters.malformedFields).toBe(parsed.reduce((sum, { malformed }) => sum + malformed, 0));

@@ -40,12 +40,12 @@ const PYTHON = "2026-03-02 10:15:30,123 - shop - ERROR - no cart";
 
 describe("a log that starts in another format", () => {
   test.each([
-    ["a short access log", 120, 400, ACCESS],
-    ["a long access log", 3000, 9000, ACCESS],
-    ["a long JSON log", 3000, 9000, JSON_LINE],
-  ])("is read by its middle and end: %s", async (_name, before, count, line) => {
+    ["a short access log", 120, 400, ACCESS, 120],
+    ["a long access log", 3000, 9000, ACCESS, 3000],
+    ["a long JSON log", 3000, 9000, JSON_LINE, 0],
+  ])("is read by its middle and end: %s", async (_name, before, count, line, unparsed) => {
     const result = await query("SELECT count(*) WHERE status = 502", [...times(before, PYTHON), ...times(count, line)]);
-    expect(result).toMatchObject({ rows: [String(count)], unparsed: before });
+    expect(result).toMatchObject({ rows: [String(count)], unparsed });
   });
 });
 
@@ -56,8 +56,10 @@ describe("among multiline records", () => {
     "level=info msg=started",
     "E0302 10:15:30.123456 1 a.go:1] no pod",
     "Mar  2 10:15:30 box su: no",
-  ])("a record of another format is counted as unparsed: %s", async (line) => {
-    const result = await query("SELECT DISTINCT message", [...times(5, PYTHON), line, PYTHON]);
+  ])("a record of another format is a row of its own, or unparsed with --format: %s", async (line) => {
+    const lines = [...times(5, PYTHON), line, PYTHON];
+    expect(await rowsOf("SELECT _raw", lines)).toEqual(lines);
+    const result = await query("SELECT DISTINCT message", lines, { format: "python" });
     expect(result).toMatchObject({ rows: ["no cart"], unparsed: 1 });
   });
 

@@ -245,7 +245,7 @@ test("A time range names the files without timestamps", async () => {
   const plain = '"web:b.log" has no known format and is read as plain: each line is _raw.';
   expect(expectManifest(await plan(COUNT)).notes).toEqual([plain]);
   expect(expectManifest(await plan(COUNT, { sinceMs: 1 })).notes).toEqual([
-    "--since and --until exclude lines without a time: no time column was detected in web:b.log.",
+    "--since and --until exclude lines without a time: no time column was detected in web:b.log. If there is one, describe it with --format 're:…' or --formats FILE.",
     plain,
   ]);
 });

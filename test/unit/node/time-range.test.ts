@@ -48,7 +48,7 @@ test("names files without timestamps among others", async () => {
   const { table, notes } = await runQuery([access, timeless, ambiguous]);
   expect(table.rows).toEqual([[2n]]);
   expect(notes).toEqual([
-    `--since and --until exclude lines without a time: no time column was detected in ${timeless}, ${ambiguous}.`,
+    `--since and --until exclude lines without a time: no time column was detected in ${timeless}, ${ambiguous}. If there is one, describe it with --format 're:…' or --formats FILE.`,
     expect.stringMatching(/^3 values do not fit/),
   ]);
 });

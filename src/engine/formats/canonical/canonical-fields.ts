@@ -6,9 +6,10 @@
  */
 
 import { type Derivation, type FieldSpec, type Format, fieldNamed } from "../format.js";
+import type { MessageDerivation } from "../message-derivations.js";
 import { resolveField } from "../synonyms.js";
 import { withClientAddress } from "./client-address.js";
-import { CONTAINER_TEXT, DATE_AND_TIME, type PickDerivation, RECORD_TEXT } from "./pick.js";
+import { CONTAINER_TEXT, DATE_AND_TIME, LEVEL_IN_MESSAGE, type PickDerivation, RECORD_TEXT } from "./pick.js";
 import { type RequestFields, requestFieldsOf, requestValue } from "./request-fields.js";
 import { recordOperationOf, SampledKeys } from "./sampled-keys.js";
 import { type Sources, sourcesOf } from "./sources.js";
@@ -50,12 +51,16 @@ export function withCanonicalFields(format: Format): Format {
 
 /** Whether `_time` is exactly the format's `time`, as in most text formats. */
 export function isTimeCanonical(format: Format): boolean {
-  const { derivations, fields } = withCanonicalFields(format);
+  const { derivations, fields, others } = withCanonicalFields(format);
   const [source, other] = derivations.flatMap((step) =>
     step.kind === "pick" && step.field === RECORD_TIME ? step.sources : [],
   );
   const isTime = source !== undefined && other === undefined && "field" in source && source.field === "time";
-  return isTime && fields.some(({ name, type }) => name === "time" && type === "timestamp");
+  return (
+    isTime &&
+    others?.columns.test("_time") !== true &&
+    fields.some(({ name, type }) => name === "time" && type === "timestamp")
+  );
 }
 
 /** Adds the canonical columns of `sampled` to `format`, which is the same format with more keys. */
@@ -63,14 +68,17 @@ export function extendLike(format: Format, sampled: Format): Format {
   const sources = sourcesOf(sampled);
   const operation = recordOperationOf(sampled);
   const keys = operation && new SampledKeys(operation);
+  const header = afterHeaderOf(sampled, sources);
   const derivations: Derivation[] = [
     ...dateAndTimeOf(keys),
+    ...header,
+    ...levelInMessage(sources),
     { kind: "pick", as: "time", sources: sources.time, field: RECORD_TIME },
     { kind: "pick", as: "level", sources: sources.level, field: canonicalValue("_level") },
     {
       kind: "pick",
       as: "message",
-      sources: [...sources.message, { field: RECORD_TEXT }],
+      sources: [...header.map(({ field }) => ({ field })), ...sources.message, { field: RECORD_TEXT }],
       field: canonicalValue("_message"),
     },
   ];
@@ -116,6 +124,20 @@ function patternOf({ fields }: Format, { level: [first] }: Sources, keyed: Reque
   const request = isRequest ? names : keyed === undefined ? [] : names.map(requestValue);
   return { kind: "mask", from: canonicalValue("_message"), request, field: canonicalValue("_pattern") };
 }
+
+/** If a format finds its time or level within the message, they are not part of `_message`. */
+function afterHeaderOf({ derivations }: Format, { message: [source] }: Sources): readonly MessageDerivation[] {
+  const time = derivations.find((step) => step.kind === "time-within");
+  const level = derivations.find((step) => step.kind === "level-within");
+  if (source === undefined || !("field" in source) || (time ?? level)?.from !== source.field) return [];
+  const search = level?.search ?? "marked";
+  return [{ kind: "after-header", from: source.field, search, ...(time && { time }), field: "after header" }];
+}
+
+const levelInMessage = ({ level }: Sources): readonly MessageDerivation[] =>
+  level.some((source) => "field" in source && source.field === LEVEL_IN_MESSAGE)
+    ? [{ kind: "level-within", from: "message", search: "strict", field: LEVEL_IN_MESSAGE }]
+    : [];
 
 /** Joins a separate date and time of day with a space. */
 function dateAndTimeOf(keys: SampledKeys | undefined): readonly Derivation[] {

@@ -12,20 +12,38 @@ export type Level = (typeof LEVELS)[number];
  */
 export type LevelScale = "common" | "names" | "syslog" | "python" | "otlp" | "google" | "nextcloud" | "status";
 
+/**
+ * The names of each level, in four groups by how much evidence they are outside a level field:
+ * 1. common names, which need neither capitals nor brackets;
+ * 2. other names;
+ * 3. ordinary words that PostgreSQL, MySQL, Loguru and others write in place of a level;
+ * 4. names that count only as the value of a level field.
+ */
 const NAMES: Readonly<Record<Level, string>> = {
-  trace: "trace trc trce trac finest finer verbose vrb silly t v",
-  debug: "debug dbg dbug debu fine d",
-  // From `log` on, the words that PostgreSQL, MySQL, Loguru, winston and java.util.logging write in place of a level.
   info:
-    "info inf information informational notice noti note i " +
-    "log statement detail hint context query location system success audit http config",
-  warn: "warn warning wrn w",
-  error: "error err erro eror severe fail failure exception e",
-  fatal: "fatal ftl fata critical crit crt alert alrt emerg emergency emgc panic pani pnc dpanic f c",
+    "info notice information | inf informational noti note " +
+    "| log statement detail hint context query location system success audit config | http i",
+  warn: "warn warning | wrn | | w",
+  error: "error | err erro eror severe | fail | failure exception e",
+  debug: "debug | dbg dbug debu | fine | d",
+  trace: "trace | trc trce trac finest finer verbose vrb | | silly t v",
+  fatal: "fatal critical | ftl fata crit crt alrt emerg emergency emgc panic pani pnc dpanic | alert | f c",
 };
 
+const wordsOf = (text = ""): readonly string[] => text.match(/\w+/g) ?? [];
+const groupOf = (index: number): readonly string[] =>
+  Object.values(NAMES).flatMap((names) => wordsOf(names.split("|")[index]));
+
+export const COMMON_LEVELS = groupOf(0);
+export const CLEAR_LEVELS = [...COMMON_LEVELS, ...groupOf(1)];
+/** The names that text formats recognize, in lowercase. The two lists above are prefixes of this one. */
+export const LEVEL_NAMES = [...CLEAR_LEVELS, ...groupOf(2)];
+
+/** Matches unknown levels. Uppercase ones such as `AUDIT2` parse, but are not evidence for a format. */
+export const NO_LEVEL = new RegExp(`^(?!(?:${LEVEL_NAMES.join("|")}|debug[1-5])$)`, "i");
+
 const BY_NAME: ReadonlyMap<string, Level> = new Map(
-  LEVELS.flatMap((level) => NAMES[level].split(" ").map((name) => [name, level] as const)),
+  LEVELS.flatMap((level) => wordsOf(NAMES[level]).map((name) => [name, level] as const)),
 );
 
 /** Each entry is the first number of a range and the level of that range. Null marks numbers that are not levels. */

@@ -47,6 +47,9 @@ export const RECORD_TEXT = "record text";
 /** An intermediate value of a log that has separate keys for the date and the time of day. */
 export const DATE_AND_TIME = "date and time";
 
+/** An intermediate value of syslog formats, whose files rarely have severities. */
+export const LEVEL_IN_MESSAGE = "a level in the message";
+
 /** A hidden column of container logs: the text inside the wrappers, where lines that the runtime split are rejoined. */
 export const CONTAINER_TEXT = "container text";
 

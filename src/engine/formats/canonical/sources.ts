@@ -11,7 +11,15 @@
 
 import type { GuessedType } from "../../plan.js";
 import { type Format, namesIn, recordFieldsOf } from "../format.js";
-import { DATE_AND_TIME, type FieldSource, type KeySource, keysOf, type Role, type Source } from "./pick.js";
+import {
+  DATE_AND_TIME,
+  type FieldSource,
+  type KeySource,
+  keysOf,
+  LEVEL_IN_MESSAGE,
+  type Role,
+  type Source,
+} from "./pick.js";
 import { COMMON_KEYS, COMMON_REQUEST_KEYS, listOf, PROFILES, type Profile, SCALED_LEVELS } from "./profiles.js";
 import { normalizedName, recordOperationOf, SampledKeys } from "./sampled-keys.js";
 
@@ -41,9 +49,12 @@ const PROFILE_SOURCES = byRole((role) => PROFILES.flatMap((profile) => sourcesOf
 function statusSources(sampled: SampledKeys): readonly KeySource[] {
   const { status, method, line } = COMMON_REQUEST_KEYS;
   const methods = sampled.withSpellings(`${method} ${line}`);
-  return sampled
-    .withSpellings(status)
-    .flatMap((key) => methods.map((other) => ({ key, when: [other], scale: "status" })));
+  const known = sampled.withSpellings(status).flatMap((key) => methods.map((other) => [key, other] as const));
+  // Some loggers nest the request under a key of the application's choice.
+  const nested = [...sampled.types.keys()]
+    .map((key) => [key, key.replace(/\.status(?:_?code)?$/i, ".method")] as const)
+    .filter(([key, other]) => key !== other && sampled.types.has(other));
+  return [...known, ...nested].map(([key, other]) => ({ key, when: [other], scale: "status" }));
 }
 
 const NOT_TIMES: readonly GuessedType[] = ["bool", "truths", "string", "commas", "dates", "codes", "ids"];
@@ -84,7 +95,8 @@ function keySources(role: Role, sampled: SampledKeys, mayGuess: boolean): readon
   const isCertain = (source: KeySource): boolean =>
     isSampled(source, role, sampled) && (source.key !== "time" || sampled.types.get("time") === "timestamp");
   const guessed = mayGuess && !known.some(isCertain) ? guessedSources(role, sampled) : [];
-  return [...known, ...guessed, ...(role === "level" ? statusSources(sampled) : [])];
+  const usable = role === "message" ? known.filter(({ key }) => key !== sampled.roles.time) : known;
+  return [...usable, ...guessed, ...(role === "level" ? statusSources(sampled) : [])];
 }
 
 /** `wrapFormat` appends ` in front` to the name of a wrapper's field that an inner field shadows. */
@@ -103,6 +115,7 @@ function textFormatSources({ fields }: Format, role: Role, names: ReadonlySet<st
   const named = listOf(role === "message" ? "message msg" : COMMON_KEYS[role]).flatMap((key) =>
     usable.filter(({ name }) => normalizedName(name) === normalizedName(key)),
   );
+  if (role === "message" && names.has("statement")) return [{ field: "statement" }, { field: "message" }];
   const [field] = [...named, ...usable.filter(({ type }) => type === "timestamp")];
   return field === undefined ? [] : [{ field: field.name }];
 }
@@ -115,6 +128,7 @@ export function sourcesOf(format: Format): Sources {
   const names = new Set([...namesIn(format)].filter((name) => !keyed.has(name) && !entered.has(name)));
   const sampled = operation && new SampledKeys(operation);
   const isRequest = names.has("status") && format.fields.some(({ name }) => ["method", "url", "path"].includes(name));
+  const isSyslog = names.has("facility") && names.has("message");
   const isMapped = (role: Role): boolean =>
     format.derivations.some((step) => "field" in step && step.field === role && "from" in step && keyed.has(step.from));
   return byRole((role) => {
@@ -127,6 +141,7 @@ export function sourcesOf(format: Format): Sources {
       ...(role === "time" && sampled?.dateAndTime !== undefined ? [{ field: DATE_AND_TIME }] : []),
       ...(sampled === undefined ? [] : keySources(role, sampled, own.length + outer.length === 0)),
       ...outer.map((field) => ({ field })),
+      ...(role === "level" && own[0]?.field === "severity" && isSyslog ? [{ field: LEVEL_IN_MESSAGE }] : []),
     ];
   });
 }
@@ -151,8 +166,13 @@ function originsOf(format: Format): CanonicalOrigins {
     if (!("key" in source)) return source.field.replace(/^(.*) in front$/, "$1 of the wrapper");
     return source.implies === undefined ? source.key : `${source.implies} by default`;
   };
+  const others = format.others?.supply === "records" ? [] : (format.others?.formats ?? []);
   const { time, level, message } = byRole((role) => [
     ...new Set(sources[role].filter((source) => isSampled(source, role, sampled)).map(nameOf)),
+    ...(format.others?.columns.test(`_${role}`) &&
+    others.some((other) => canonicalOrigins(other)[`_${role}`].length > 0)
+      ? ["the record's own format"]
+      : []),
   ]);
   return { _time: time, _level: level, _message: message };
 }

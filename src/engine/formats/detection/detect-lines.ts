@@ -24,7 +24,7 @@ import { W3C_DIRECTIVE, w3cText } from "../w3c.js";
 import { countWrapped, MAX_WRAPPERS, unwrapLines, type Wrapper, wrappedText } from "../wrappers.js";
 import { inferPlain } from "./infer-plain.js";
 import { inferTemplate } from "./infer-template.js";
-import { JUDGED_LINES, type SampleLines, spread, withoutRemarks } from "./sample-lines.js";
+import { isIndented, JUDGED_LINES, type SampleLines, spread, withoutRemarks } from "./sample-lines.js";
 
 export interface Detection {
   readonly format: string;
@@ -75,6 +75,11 @@ export function detectLines(sample: SampleLines, depth = 0): Detection {
 /** The wrappers that cannot be mistaken for anything else, even if a record is too long to be joined. */
 const RUNTIME = /^(?:docker|cri):/;
 
+/** Yields the formats that can share a file with others: those that need neither a header nor a wrapper. */
+export function* lineFormats(sample: SampleLines): Iterable<string> {
+  for (const text of candidateTexts(sample, MAX_WRAPPERS)) if (!/^(?:csv|tsv|ltsv)$/.test(shortName(text))) yield text;
+}
+
 /** Lazily yields the candidate formats, most specific first. */
 function* candidateTexts(sample: SampleLines, depth: number): Iterable<string> {
   const { head, judged, referenceMs } = sample;
@@ -104,7 +109,6 @@ function* candidateTexts(sample: SampleLines, depth: number): Iterable<string> {
 }
 
 const isObject = (line: Uint8Array): boolean => line[0] === 0x7b && line.at(-1) === 0x7d;
-const isIndented = (line: Uint8Array): boolean => line[0] === 0x20 || line[0] === 0x09;
 
 /** Formats that `candidateTexts` yields at their own positions. */
 const TRIED_APART: ReadonlySet<string> = new Set(

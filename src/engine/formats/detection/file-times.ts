@@ -8,10 +8,11 @@ import { runFieldProgram } from "../interpreter/field-program.js";
 import { splitLines } from "../interpreter/lines.js";
 import { monthOf, YEARLESS_LOGS } from "../known/yearless-logs.js";
 import { latin1Of } from "../records/column-types.js";
-import { type FormatSample, partsOf } from "./sample-lines.js";
+import { type FormatSample, linesOf, partsOf } from "./sample-lines.js";
 
 const MINUTE_MS = 60_000;
 const DAY_MS = 86_400_000;
+const YEAR_MS = 365.25 * DAY_MS;
 const TIME = new Set([RECORD_TIME]);
 /** Bytes at either end of a sample in which a timestamp is looked for. */
 const EDGE_BYTES = 8 * 1024;
@@ -31,7 +32,7 @@ function edgeTimeMs(format: Format, sample: FormatSample, edge: "first" | "last"
 }
 
 const YEARLESS = new RegExp(
-  `(?<=(?:^|:)(?:${YEARLESS_LOGS.map(({ name }) => name).join("|")}):|"month":")\\d{4}-\\d\\d`,
+  `(?<=(?:^|[:"])(?:${YEARLESS_LOGS.map(({ name }) => name).join("|")}):|"month\\\\*":\\\\*")\\d{4}-\\d\\d`,
   "g",
 );
 /** If the first line seems to be this many months before the last, the lines are probably not in order. */
@@ -39,19 +40,53 @@ const MAX_SPAN_MONTHS = 10;
 
 /**
  * Corrects the latest possible month of a format without years. A copy of a file can be much newer than its lines. The
- * last line cannot be in the future, and the first line precedes it, even across a year boundary.
+ * last line cannot be in the future, and the first line precedes it, even across a year boundary. A year in a
+ * syslog message overrides both.
  */
 export function withYearOfSample(format: string, sample: FormatSample): string {
-  if (format.search(YEARLESS) < 0) return format;
-  const [firstMs, lastMs] = (["first", "last"] as const).map((edge) => edgeTimeMs(formatByName(format), sample, edge));
-  if (firstMs === undefined || lastMs === undefined) return format;
-  const monthsOf = (ms: number): number => new Date(ms).getUTCFullYear() * 12 + new Date(ms).getUTCMonth();
+  if (!isYearless(format)) return format;
+  const reference = monthsOf(sample.referenceMs + DAY_MS);
+  const inMonth = (text: string, from: number, to: number): string =>
+    text.replace(YEARLESS, (found) => (found === monthText(from) ? monthText(to) : found));
+  const latest = Math.min(reference, latestMonth(formatByName(format), sample) ?? reference);
+  const bounded = inMonth(format, reference, latest);
+  const years = Math.round((headerLeadMs(bounded, sample) ?? 0) / YEAR_MS);
+  return years <= 0 ? bounded : inMonth(bounded, latest, latest - 12 * years);
+}
+
+export const isYearless = (format: string): boolean => format.search(YEARLESS) >= 0;
+
+const monthsOf = (ms: number): number => new Date(ms).getUTCFullYear() * 12 + new Date(ms).getUTCMonth();
+const monthText = (months: number): string => monthOf(Date.UTC(Math.floor(months / 12), months % 12));
+
+function latestMonth(format: Format, sample: FormatSample): number | undefined {
+  const [firstMs, lastMs] = (["first", "last"] as const).map((edge) => edgeTimeMs(format, sample, edge));
+  if (firstMs === undefined || lastMs === undefined) return undefined;
   const last = monthsOf(lastMs) - (lastMs > sample.referenceMs + DAY_MS ? 12 : 0);
   const span = (((last - monthsOf(firstMs)) % 12) + 12) % 12;
-  const latest = last - span + 11;
-  if (span >= MAX_SPAN_MONTHS || latest >= monthsOf(sample.referenceMs + DAY_MS)) return format;
-  const month = monthOf(Date.UTC(Math.floor(latest / 12), latest % 12));
-  return format.replace(YEARLESS, (found) => (found === monthOf(sample.referenceMs) ? month : found));
+  const isRecent = monthsOf(sample.referenceMs + DAY_MS) - Math.min(last, monthsOf(firstMs)) < 24;
+  return span < MAX_SPAN_MONTHS && isRecent ? last - span + 11 : undefined;
+}
+
+/**
+ * Returns how far a syslog header is ahead of a timestamp in its own message, if both denote the same moment apart from
+ * the year and the zone. Returns undefined if no message has such a timestamp.
+ */
+export function headerLeadMs(text: string, sample: FormatSample): number | undefined {
+  const [header] = /(?<=^|:)(?:syslog|journal):\d{4}-\d\d(?=:|$)/.exec(text) ?? [];
+  if (header === undefined || header === text) return undefined;
+  const format = formatByName(text);
+  const inZone = (one: Format): Format => (format.zone === undefined ? one : { ...one, zone: format.zone });
+  const outer = inZone(formatByName(header));
+  const inner = format.others?.supply === "details" ? format.others.formats.map(inZone) : [format];
+  for (const line of linesOf(sample).judged) {
+    const timeBy = (one: Format): unknown => runFieldProgram(one, line, TIME)?.values.get(RECORD_TIME);
+    const [own, headers] = [inner.map(timeBy).find((time) => time !== undefined), timeBy(outer)];
+    if (typeof own !== "bigint" || typeof headers !== "bigint" || own === headers) continue;
+    const leadMs = Number((headers - own) / 1000n);
+    if (Math.abs(leadMs - Math.round(leadMs / YEAR_MS) * YEAR_MS) < 2 * DAY_MS) return leadMs;
+  }
+  return undefined;
 }
 
 /** Zones in use differ from UTC by a multiple of 15 minutes, but only Nepal's and a few islands' by an odd one. */

@@ -1,26 +1,13 @@
 /** Finds the time and the level in lines that have no known format. */
 
-import { deriveMessagePart } from "../interpreter/message-derivations.js";
+import { CLEAR_LEVELS, LEVEL_NAMES } from "../canonical/levels.js";
+import { deriveMessagePart, hasProse } from "../interpreter/message-derivations.js";
 import { findTime } from "../interpreter/time-layouts.js";
 import { monthOf } from "../known/yearless-logs.js";
 import { layoutOf, type PlainSpec, plainText } from "../plain.js";
 import { latin1Of } from "../records/column-types.js";
+import { hasNoYear, layoutsIn } from "./guess-layouts.js";
 import { type SampleLines, spread } from "./sample-lines.js";
-
-const DATES = [
-  ...["%a, %d %b %Y ", "%d %b %Y ", "%d-%b-%Y ", "%d/%b/%Y ", "%b %d, %Y ", "%b %d, %Y, ", "%b %d %Y ", "%Y-%b-%d "],
-  "%Y %b %d ",
-  ...["%F ", "%F, ", "%F_", "%F-", "%Y.%m.%d ", "%Y.%m.%d-", "%Y%m%d ", "%Y%m%d-", "%d.%m.%Y ", "%d.%m.%Y, "],
-  ...["%m/%d/%Y ", "%d/%m/%Y ", "%m/%d/%Y, ", "%d/%m/%Y, ", "%m-%d-%Y ", "%d-%m-%Y "],
-];
-const YEARLESS = ["%b %d %T", "%d %b %T"];
-/** If two layouts match at the same position, the earlier one wins. */
-const LAYOUTS = [
-  ...DATES.map((date) => `${date}%T %p`),
-  ...["iso", "clf", "clf-local", "ctime", "%a %b %d %T %Y", "%a %b %d %T %Z %Y", "%a, %d %b %Y %T %Z"],
-  ...DATES.map((date) => `${date}%T%z`),
-  ...["%F-%H.%M.%S", "%Y%m%dT%H%M%S%z", "%F %H:%M", ...YEARLESS],
-];
 
 /** A time must start within this many bytes. */
 const MAX_REACH = 120;
@@ -28,13 +15,11 @@ const MAX_REACH = 120;
 const REACH_SLACK = 24;
 /** Longer than any date. */
 const DATE_BYTES = 24;
-const CLOCK = /\d:\d\d|\d\.\d\d\.\d\d|\dT\d{6}/;
+export const CLOCK = /\d:\d\d|\d\.\d\d\.\d\d|\dT\d{6}/;
 /** Seconds, milliseconds or microseconds from 2001 to 2033. Anywhere else in a line, such a number may be an ID. */
 const EPOCH = /^\[?1\d{9}(?:\d{3}){0,2}(?!\w)/;
 /** Number of lines on which all layouts are tried. */
-const PROBED_LINES = 3;
-/** Levels of some formats that are also ordinary words. */
-const AMBIGUOUS_LEVEL = /^(?:log|note|config|statement|detail|hint|context|query|location|system|success|audit|fail)$/;
+const PROBED_LINES = 5;
 const DAY_MS = 86_400_000;
 
 interface Candidate {
@@ -45,47 +30,74 @@ interface Candidate {
 
 /** Returns `plain`, with the place of the time if most unindented lines have one, and with a level if there is evidence. */
 export function inferPlain({ judged, referenceMs }: SampleLines): string {
-  const lines = judged.map((line) => latin1Of(line.subarray(0, 2 * MAX_REACH))).filter((line) => !/^\s/.test(line));
-  const time = timeOf(lines, referenceMs);
+  const lines = startsOf(judged);
+  const time = timeOf(lines, referenceMs, lines.length / 2);
+  return plainText({ ...time, ...levelOf(lines, time !== undefined) });
+}
+
+/** Returns a format that parses only the lines with the most common layout, if any line has a time in its header. */
+export function inferTimed({ judged, referenceMs }: SampleLines): string | undefined {
+  const lines = startsOf(judged).filter((line) => CLOCK.test(line));
+  const time = timeOf(lines, referenceMs, 1, true);
+  return time && plainText({ ...time, level: "marked", ...levelOf(lines, true), needsTime: true });
+}
+
+const startsOf = (lines: readonly Uint8Array[]): readonly string[] =>
+  lines.map((line) => latin1Of(line.subarray(0, 2 * MAX_REACH))).filter((line) => !/^\s/.test(line));
+
+function levelOf(lines: readonly string[], hasTime: boolean): PlainSpec {
   const share = (isBare: boolean): number =>
     lines.filter((line) => hasLevel(line, isBare)).length / Math.max(1, lines.length);
   const marked = share(false);
-  if (marked < 0.5 && share(true) >= 0.8) return plainText({ ...time, level: "bare" });
-  return plainText(marked >= 0.25 || (time !== undefined && marked > 0) ? { ...time, level: "marked" } : { ...time });
+  if (marked < 0.5 && share(true) >= 0.8) return { level: "bare" };
+  return marked >= 0.1 || (hasTime && marked > 0) ? { level: "marked" } : {};
 }
 
 function hasLevel(line: string, isBare: boolean): boolean {
-  const level = deriveMessagePart({ kind: "level-within", from: "", isBare, field: "" }, line)?.toLowerCase();
-  return level !== undefined && !AMBIGUOUS_LEVEL.test(level);
+  const level = deriveMessagePart(
+    { kind: "level-within", from: "", search: isBare ? "bare" : "marked", field: "" },
+    line,
+  );
+  return level !== null && (CLEAR_LEVELS.includes(level.toLowerCase()) || !LEVEL_NAMES.includes(level.toLowerCase()));
 }
 
-function timeOf(lines: readonly string[], referenceMs: number): PlainSpec | undefined {
-  const isEnough = (count: number): boolean => count > 0 && count * 2 >= lines.length;
+/** With `isInHeader`, a timestamp that follows words of a sentence does not count. */
+function timeOf(
+  lines: readonly string[],
+  referenceMs: number,
+  minLines: number,
+  isInHeader = false,
+): PlainSpec | undefined {
+  const isEnough = (count: number): boolean => count > 0 && count >= minLines;
   if (isEnough(lines.filter((line) => EPOCH.test(line)).length)) return { time: "any", reach: 2 };
   const timed = lines.filter((line) => CLOCK.test(line));
   if (!isEnough(timed.length)) return undefined;
   const month = monthOf(referenceMs);
   const timesIn = (texts: readonly string[], layout: string): Candidate["found"] =>
     texts.flatMap((text) => {
-      const clock = text.search(CLOCK);
+      // Addresses and dates look like a clock with dots, so one with colons comes first.
+      const clock = text.search(/\d:\d\d:\d\d/.test(text) ? /\d:\d\d:\d\d/ : CLOCK);
       const from = text.lastIndexOf(" ", clock - DATE_BYTES - 1) + 1;
       const time = findTime(layoutOf(layout, month), text.slice(from), Math.min(clock + 1, MAX_REACH) - from);
-      return time === undefined ? [] : { start: from + time.start, micros: time.micros };
+      return time === undefined || (isInHeader && hasProse(text.slice(0, from + time.start)))
+        ? []
+        : { start: from + time.start, micros: time.micros };
     });
   const probes = spread(timed, PROBED_LINES);
-  const [best, ...others] = LAYOUTS.filter((layout) => timesIn(probes, layout).length > 0)
+  const [best, ...others] = layoutsIn(probes)
+    .filter((layout) => timesIn(probes, layout).length > 0)
     .map((layout): Candidate => ({ layout, found: timesIn(timed, layout) }))
     .filter(({ found }) => isEnough(found.length))
     // Without `%p`, a layout would also match afternoon times, and read them as morning times.
     .sort(
       (left, right) =>
-        Number(right.layout.endsWith("%p")) - Number(left.layout.endsWith("%p")) ||
+        Number(right.layout.includes("%p")) - Number(left.layout.includes("%p")) ||
         right.found.length - left.found.length,
     );
   const chosen = best && disambiguate(best, others, referenceMs);
   if (chosen === undefined) return undefined;
   const reach = Math.max(...chosen.found.map(({ start }) => start)) + REACH_SLACK;
-  return { time: chosen.layout, reach, ...(YEARLESS.includes(chosen.layout) && { month }) };
+  return { time: chosen.layout, reach, ...(hasNoYear(chosen.layout) && { month }) };
 }
 
 /**
@@ -93,12 +105,16 @@ function timeOf(lines: readonly string[], referenceMs: number): PlainSpec | unde
  * modification time must single out one order: a wrong date is worse than none.
  */
 function disambiguate(best: Candidate, others: readonly Candidate[], referenceMs: number): Candidate | undefined {
-  const swapped = best.layout.replace(/^%m(.)%d/, "%d$1%m");
-  const rival = others.find(({ layout, found }) => layout === swapped && found.length === best.found.length);
-  const isSame = rival?.found.every(({ micros }, index) => micros === best.found[index]?.micros) ?? true;
-  if (rival === undefined || isSame) return best;
-  const recent = [best, rival].filter(
+  const shapeOf = ({ layout }: Candidate): string => layout.replace(/%[dmy]/g, "%n");
+  const rivals = others.filter(
+    (other) =>
+      shapeOf(other) === shapeOf(best) &&
+      other.found.length === best.found.length &&
+      other.found.some(({ micros }, index) => micros !== best.found[index]?.micros),
+  );
+  if (rivals.length === 0) return best;
+  const recent = [best, ...rivals].filter(
     ({ found }) => Math.abs(Number((found.at(-1)?.micros ?? 0n) / 1000n) - referenceMs) < 2 * DAY_MS,
   );
-  return recent.length === 1 ? recent[0] : best.layout.endsWith("%p") ? best : undefined;
+  return recent.length === 1 ? recent[0] : best.layout.includes("%p") ? best : undefined;
 }

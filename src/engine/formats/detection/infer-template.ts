@@ -1,6 +1,6 @@
 /** Infers an nginx template for an access log whose fields are in an unknown order. */
 
-import { NO_LEVEL } from "../level-names.js";
+import { NO_LEVEL } from "../canonical/levels.js";
 import { latin1Of } from "../records/column-types.js";
 import { spread } from "./sample-lines.js";
 

@@ -60,6 +60,8 @@ export const sampleLines = (sample: FormatSample): readonly Uint8Array[] =>
 export const withoutRemarks = (lines: readonly Uint8Array[]): readonly Uint8Array[] =>
   lines.filter((line) => line.length > 0 && line[0] !== 0x23);
 
+export const isIndented = (line: Uint8Array): boolean => line[0] === 0x20 || line[0] === 0x09;
+
 function thirdsOf(lines: readonly Uint8Array[]): readonly Uint8Array[] {
   if (lines.length <= JUDGED_LINES) return lines;
   const middle = Math.ceil((lines.length - PART_LINES) / 2);

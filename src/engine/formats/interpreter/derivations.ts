@@ -96,9 +96,10 @@ export function derive(
     }
     case "time-within":
       values.set(derivation.field, findTime(derivation.layout, text ?? "", derivation.reach)?.micros ?? null);
-      break;
+      return { isMalformed: derivation.isRequired === true && text !== null && values.get(derivation.field) === null };
     case "named":
     case "level-within":
+    case "after-header":
       put(values, derivation.field, deriveMessagePart(derivation, text));
       break;
     default: {

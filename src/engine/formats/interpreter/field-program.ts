@@ -1,6 +1,5 @@
 /** Reference implementation of the tokenizer kernels: runs a field program over one line. */
 
-import { unreachable } from "../../../base/assert.js";
 import { compileLinePattern } from "../../regex/line-pattern.js";
 import { withCanonicalFields } from "../canonical/canonical-fields.js";
 import { RECORD_TEXT } from "../canonical/pick.js";
@@ -23,9 +22,8 @@ import { inLogZone } from "./log-zone.js";
 import { latin1OfUtf8, type ParsedRecord, parseRecord } from "./parsed-record.js";
 import { pick } from "./picks.js";
 import type { RecordToken } from "./records.js";
-import { parseTime } from "./time-layouts.js";
+import { take, token } from "./take-token.js";
 import { bytesOfLatin1, convertToken, type FieldValue } from "./values.js";
-import { takeWord } from "./words.js";
 
 export interface ParsedLine {
   /** Values by field name. Fields that were not reached or not requested are absent. */
@@ -36,13 +34,6 @@ export interface ParsedLine {
   readonly malformed: number;
 }
 
-interface Taken {
-  readonly next: number;
-  /** A string is converted to bytes only if its field is requested. */
-  readonly value: FieldValue | string;
-}
-
-const MAX_I64 = 2n ** 63n - 1n;
 const NO_NAMES: ReadonlySet<string> = new Set();
 
 /** The state of parsing one line. Strings are Latin-1, one character per byte. */
@@ -223,7 +214,24 @@ export function readLine(
   names: ReadonlySet<string> = NO_NAMES,
   joined?: Uint8Array,
 ): ParsedLine | "remark" | "unparsed" {
-  return inLogZone(format.zone, () => readCleanLine(format, cleanText(line, format.cleanup), names, joined));
+  const clean = cleanText(line, format.cleanup);
+  return readMixed(format, (one) => inLogZone(format.zone, () => readCleanLine(one, clean, names, joined)));
+}
+
+/** Reads a record with a format and, if the file is mixed, with the first of its other formats that parses it. */
+function readMixed(format: Format, read: (format: Format) => ReturnType<typeof readLine>): ReturnType<typeof readLine> {
+  const own = read(format);
+  const { others } = format;
+  if (others === undefined || others.supply !== (own === "unparsed" ? "rows" : own !== "remark" && "details"))
+    return own;
+  for (const other of others.formats) {
+    const parsed = read(other);
+    if (typeof parsed === "string") continue;
+    const supplied = [...parsed.values].filter(([name, value]) => value !== null && others.columns.test(name));
+    const row = typeof own === "string" ? { values: [], isWhole: true, malformed: 0 } : own;
+    return { ...row, values: new Map([...row.values, ...supplied]) };
+  }
+  return own;
 }
 
 function readCleanLine(
@@ -264,144 +272,4 @@ export function failedStepOf(
   for (const step of format.required) if (!run.run(step)) return { step, rest: run.rest };
   for (const step of format.derivations) if (isRequired(step) && !run.derive(step)) return { step, rest: run.rest };
   return undefined;
-}
-
-/** Applies one operation at an offset. Returns undefined if it fails. */
-function take(operation: PlainOperation, text: string, cursor: number): Taken | undefined {
-  switch (operation.kind) {
-    case "until": {
-      const found = text.indexOf(operation.delimiter, cursor);
-      if (found >= 0) return { next: found + operation.delimiter.length, value: token(text.slice(cursor, found)) };
-      if (operation.mayEnd !== true || cursor === text.length) return undefined;
-      return { next: text.length, value: token(text.slice(cursor)) };
-    }
-    case "value":
-      return takeValue(text, cursor, operation);
-    case "bare-request": {
-      const protocol = text.indexOf(" HTTP/", cursor);
-      const { delimiter } = operation;
-      const found = text.indexOf(delimiter, protocol < 0 ? cursor : protocol + " HTTP/".length);
-      if (cursor === text.length || (found < 0 && operation.mayEnd !== true)) return undefined;
-      const end = found < 0 ? text.length : found;
-      return { next: found < 0 ? end : end + delimiter.length, value: token(text.slice(cursor, end)) };
-    }
-    case "until-any": {
-      let at = cursor;
-      while (at < text.length && !operation.delimiters.includes(text[at] ?? "")) at += 1;
-      return at === cursor ? undefined : { next: at, value: token(text.slice(cursor, at)) };
-    }
-    case "list": {
-      let at = cursor;
-      while (at < text.length) {
-        if (text[at] !== " " || (at > cursor && text[at - 1] === ",")) at += 1;
-        else if (text.startsWith(" : ", at)) at += 3;
-        else break;
-      }
-      return at === cursor ? undefined : { next: at, value: token(text.slice(cursor, at)) };
-    }
-    case "between": {
-      const start = cursor + operation.open.length;
-      const found = text.startsWith(operation.open, cursor) ? text.indexOf(operation.close, start) : -1;
-      if (found < 0) return { next: cursor, value: null };
-      return { next: found + operation.close.length, value: token(text.slice(start, found)) };
-    }
-    case "rest":
-      return { next: text.length, value: token(text.slice(cursor)) };
-    case "spaces": {
-      let at = cursor;
-      while (text[at] === " ") at += 1;
-      return { next: at, value: null };
-    }
-    case "skip":
-      return { next: cursor + (text.startsWith(operation.text, cursor) ? operation.text.length : 0), value: null };
-    case "literal":
-      return text.startsWith(operation.text, cursor)
-        ? { next: cursor + operation.text.length, value: null }
-        : undefined;
-    case "clf-time":
-      return takeTime("clf", text, cursor, false);
-    case "time":
-      return takeTime(operation.layout, text, cursor, true);
-    case "integer":
-      return takeInteger(text, cursor, operation.delimiter, operation.mayEnd);
-    case "quoted":
-      return takeMatch(/"((?:[^"\\]|\\[\s\S])*)"/y, text, cursor);
-    case "structured-data":
-      return takeMatch(/(-|(?:\[(?:[^\]\\]|\\[\s\S])*\])+)/y, text, cursor);
-    case "not":
-      return text.startsWith(operation.text, cursor) ? undefined : { next: cursor, value: null };
-    case "match":
-      return takeGroup(operation.pattern, text, cursor);
-    case "header":
-      return text === operation.text ? undefined : { next: cursor, value: null };
-    case "same-directive":
-      return { next: cursor, value: null };
-    case "level":
-    case "bracketed":
-    case "host":
-    case "program":
-      return takeWord(operation, text, cursor);
-    default:
-      return unreachable(operation);
-  }
-}
-
-type PlainOperation = Exclude<
-  FieldOperation,
-  { kind: "json" | "logfmt" | "csv" | "enter" | "joined" | "access-head" | "pattern" }
->;
-
-const token = (text: string): string | null => (text === "-" ? null : text);
-
-function takeMatch(pattern: RegExp, text: string, cursor: number): Taken | undefined {
-  pattern.lastIndex = cursor;
-  const match = pattern.exec(text);
-  return match === null ? undefined : { next: pattern.lastIndex, value: token(match[1] ?? "") };
-}
-
-function takeGroup(pattern: string, text: string, cursor: number): Taken | undefined {
-  const rest = bytesOfLatin1(text.slice(cursor));
-  const [, , start, end = 0] = compileLinePattern(pattern).matcher.find(rest) ?? [];
-  if (start === undefined || rest.length === 0) return undefined;
-  return { next: cursor + end, value: token(text.slice(cursor + start, cursor + end)) };
-}
-
-function takeValue(
-  text: string,
-  cursor: number,
-  { delimiter, mayEnd }: Extract<FieldOperation, { kind: "value" }>,
-): Taken | undefined {
-  const isQuoted = text[cursor] === '"';
-  const isOver = (at: number): boolean => at === text.length || text[at] === delimiter;
-  let at = cursor + Number(isQuoted);
-  while (at < text.length && !(isQuoted ? text[at] === '"' && isOver(at + 1) : isOver(at))) {
-    at += isQuoted && (text[at] === "\\" || text.startsWith('""', at)) ? 2 : 1;
-  }
-  const after = at + Number(isQuoted);
-  if (cursor === text.length || after > text.length || (after === text.length && mayEnd !== true)) return undefined;
-  return { next: Math.min(after + 1, text.length), value: token(text.slice(cursor + Number(isQuoted), at)) };
-}
-
-function takeTime(
-  layout: Parameters<typeof parseTime>[0],
-  text: string,
-  cursor: number,
-  mayBeMissing: boolean,
-): Taken | undefined {
-  const time = parseTime(layout, text.slice(cursor));
-  if (time !== undefined) return { next: cursor + time.length, value: time.micros };
-  return mayBeMissing && text[cursor] === "-" ? { next: cursor + 1, value: null } : undefined;
-}
-
-const INTEGER = /-|\d+/y;
-
-function takeInteger(text: string, cursor: number, delimiter: string, mayEnd: boolean): Taken | undefined {
-  INTEGER.lastIndex = cursor;
-  const [digits] = INTEGER.exec(text) ?? [];
-  if (digits === undefined) return undefined;
-  const value = digits === "-" ? null : BigInt(digits);
-  if (value !== null && value > MAX_I64) return undefined;
-  const at = cursor + digits.length;
-  if (at === text.length) return mayEnd ? { next: at, value } : undefined;
-  return text[at] === delimiter ? { next: at + 1, value } : undefined;
 }

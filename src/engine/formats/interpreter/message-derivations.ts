@@ -1,31 +1,82 @@
 /** Reference implementation of the derivations for application logs. Strings are Latin-1, one character per byte. */
 
-import { COMMON_LEVELS, LEVEL_NAMES } from "../level-names.js";
-import { LEVEL_REACH, type MessageDerivation } from "../message-derivations.js";
+import { CLEAR_LEVELS, COMMON_LEVELS, LEVEL_NAMES } from "../canonical/levels.js";
+import { LEVEL_REACH, type LevelSearch, type MessageDerivation } from "../message-derivations.js";
+import { findTime } from "./time-layouts.js";
 
-const KNOWN = new Set(LEVEL_NAMES);
 const CLOSING: Readonly<Record<string, string>> = { "[": "]", "<": ">", "(": ")", "|": "|", "\t": "\t" };
 
 export function deriveMessagePart(derivation: MessageDerivation, text: string | null): string | null {
   if (text === null) return null;
-  if (derivation.kind === "level-within") return levelWithin(text, derivation.isBare === true);
+  if (derivation.kind === "after-header") return afterHeader(derivation, text);
+  if (derivation.kind === "level-within") return findLevel(text, derivation.search)?.word ?? null;
   return Object.hasOwn(derivation.names, text) ? (derivation.names[text] ?? null) : text;
 }
 
-function levelWithin(text: string, isBare: boolean): string | null {
-  for (const { 0: word, index } of text.matchAll(/[A-Za-z0-9]+/g)) {
-    const end = index + word.length;
-    if (end > LEVEL_REACH) return null;
-    if (/^[DIWEF]$/.test(word) && (index === 0 ? text.startsWith(" |", end) : text.startsWith(`[${word}]`, index - 1)))
-      return word;
-    if (!KNOWN.has(word.toLowerCase())) continue;
-    const after = text.slice(end).replace(/^ +/, "")[0];
-    const isArgument = /[A-Za-z0-9]\($/.test(text.slice(0, index));
-    const isEnclosed = !isArgument && index > 0 && after !== undefined && CLOSING[text[index - 1] ?? ""] === after;
-    if (isEnclosed || /^[A-Z0-9]+$/.test(word) || (index === 0 && text[end] === ":")) return word;
-    if (text.endsWith("level=", index) || text.endsWith(" at=", index)) return word;
-    const isLabel = text.endsWith(": ", index) && text[end] === ":";
-    if ((isBare || isLabel || index === 0) && COMMON_LEVELS.includes(word.toLowerCase())) return word;
+interface FoundLevel {
+  readonly word: string;
+  readonly start: number;
+  /** Whether the word is set off from the text around it. */
+  readonly isMarked: boolean;
+}
+
+function findLevel(text: string, search: LevelSearch = "marked"): FoundLevel | undefined {
+  let found: FoundLevel | undefined;
+  for (const { 0: word, index: start } of text.matchAll(/[A-Za-z0-9]+/g)) {
+    if (start + word.length > LEVEL_REACH) break;
+    const name = word.toLowerCase().replace(/(?<=^.{5})\d$/, "");
+    if (!LEVEL_NAMES.includes(name) && !/^[DIWEF]$/.test(word)) continue;
+    const [before, after] = [text.slice(0, start), text.slice(start + word.length)];
+    const [isUpper, hasColon] = [word === word.toUpperCase(), after.startsWith(":")];
+    const isMarked =
+      isUpper || isEnclosed(before, after) || (start === 0 && hasColon) || /(?:level| at)=$/.test(before);
+    const endsBracket = after.startsWith("]") && (search === "strict" ? /:$/ : /[: ]$/).test(before);
+    const isLabel = endsBracket || (hasColon && /(?<![A-Za-z]) $/.test(before));
+    const isFirst = start === 0 && (search !== "strict" || word.length === 4);
+    if (!isMarked && !isLabel && !isFirst && search !== "bare") continue;
+    const level = { word, start, isMarked: isMarked || isLabel };
+    const isLetter = word.length === 1;
+    if (isLetter ? isLetterMarked(before, after) : (isMarked ? CLEAR_LEVELS : COMMON_LEVELS).includes(name))
+      return level;
+    if (isLetter || !isMarked || search === "strict" || found !== undefined) continue;
+    found = level;
+    if (isUpper && hasColon) break;
   }
-  return null;
+  return found;
+}
+
+function isLetterMarked(before: string, after: string): boolean {
+  if (isEnclosed(before, after) && (before === "(" || !before.endsWith("("))) return true;
+  if (before === "") return /^(?:!| (?![a-z]+(?: |$)))/.test(after);
+  return before === "[" ? after.startsWith(" ") : before.endsWith("  ") && after.startsWith("  ");
+}
+
+function isEnclosed(before: string, after: string): boolean {
+  const opened = before.replace(/ +$/, "");
+  const close = CLOSING[opened.at(-1) ?? ""];
+  // After a name, parentheses enclose an argument.
+  return close !== undefined && after.replace(/^ +/, "").startsWith(close) && !/[A-Za-z0-9]\($/.test(opened);
+}
+
+/** Whether a text has a capitalized word or two lowercase words. */
+export const hasProse = (text: string): boolean =>
+  /(?<![^ ])[A-Z][a-z]+ /.test(text) || (text.match(/(?<![^ ])[a-z]{2,} /g)?.length ?? 0) > 1;
+
+/** The rest of an open bracket, as in `[INFO shop::cart]`, and then separators. */
+const PUNCTUATION = new RegExp(String.raw`^(?:[^[\]]{0,${LEVEL_REACH}}\])?(?:[\]>) \t:|!]|-(?= ))*`);
+
+function afterHeader(
+  { time, search }: Extract<MessageDerivation, { kind: "after-header" }>,
+  text: string,
+): string | null {
+  const stamp = time && findTime(time.layout, text, time.reach);
+  let at = stamp === undefined || hasProse(text.slice(0, stamp.start)) ? 0 : stamp.start + stamp.length;
+  const level = findLevel(text, search);
+  if (level !== undefined && level.start >= at && !hasProse(text.slice(at, level.start))) {
+    const end = level.start + level.word.length;
+    const startsSentence = level.word.length > 4 && /^ [A-Za-z]/.test(text.slice(end));
+    if (level.isMarked || !startsSentence) at = end;
+  }
+  const rest = at === 0 ? text.replace(/^(?:[ \t:|]|-(?= ))*/, "") : text.slice(at).replace(PUNCTUATION, "");
+  return rest === text || rest === "" ? null : rest;
 }

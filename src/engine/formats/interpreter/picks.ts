@@ -40,7 +40,10 @@ export function pick({ as, sources }: PickDerivation, { values, tokenOf, isCsv }
   return { value: null, isMalformed };
 }
 
-const messageOf = (text: string): string => withoutColors(text).replace(/(?<![\r\n])[\r\n]+$/, "");
+const messageOf = (text: string): string =>
+  withoutColors(text)
+    .replace(/(?<![\r\n])[\r\n]+$/, "")
+    .replace(/^[\r\n][\0- ]*/, "");
 
 function tokenOfValue(value: FieldValue): RecordToken | undefined {
   if (value === null) return undefined;

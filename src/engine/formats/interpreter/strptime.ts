@@ -54,6 +54,11 @@ const DIRECTIVES: Readonly<Record<string, (reading: Reading) => boolean>> = {
     reading.micros = BigInt((take(reading, /[.,](\d+)/y)?.[1] ?? "").slice(0, 6).padEnd(6, "0"));
     return true;
   },
+  f: (reading) => {
+    const digits = take(reading, /\d+/y)?.[0];
+    reading.micros = BigInt((digits ?? "").slice(0, 6).padEnd(6, "0"));
+    return digits !== undefined;
+  },
   i: (reading) => set(reading, "second", takeNumber(reading, /\d{2}/y)),
   p: (reading) => {
     const half = take(reading, /[ap]m/iy)?.[0].toLowerCase();

@@ -1,7 +1,7 @@
 /** Reference implementation of the kernels for message prefixes. Strings are Latin-1, one character per byte. */
 
 import { unreachable } from "../../../base/assert.js";
-import { LEVEL_NAMES } from "../level-names.js";
+import { LEVEL_NAMES } from "../canonical/levels.js";
 import type { WordOperation } from "../word-operations.js";
 
 export interface TakenWord {

@@ -1,7 +1,7 @@
 /** Helpers for defining message log formats. */
 
+import { NO_LEVEL } from "../canonical/levels.js";
 import { type Derivation, type FieldOperation, type Format, fieldsNamed, outputsOf } from "../format.js";
-import { NO_LEVEL } from "../level-names.js";
 
 export const TIME: FieldOperation = { kind: "time", layout: "iso", field: "time" };
 export const SPACES: FieldOperation = { kind: "spaces" };
@@ -76,7 +76,7 @@ export function messageLog(log: MessageLog): Format {
     optional,
     derivations,
     fields: fieldsNamed(...names, ...(hasMessage ? ["message"] : [])),
-    unlikely: { level: NO_LEVEL, severity: NO_LEVEL, ...unlikely },
+    unlikely: { ...(taken.includes("level") && { level: NO_LEVEL }), severity: NO_LEVEL, ...unlikely },
     ...(begins === undefined ? {} : { begins }),
     ...(log.isGeneral === true ? { isGeneral: true } : {}),
   };

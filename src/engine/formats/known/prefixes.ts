@@ -3,8 +3,8 @@
  * `prefix(2):json` skips two words, and `prefix(time,2):json` skips a timestamp and two words.
  */
 
+import { LEVEL_NAMES } from "../canonical/levels.js";
 import { type FieldOperation, fieldNamed } from "../format.js";
-import { LEVEL_NAMES } from "../level-names.js";
 import { latin1Of } from "../records/column-types.js";
 import { enterRest, type Wrapper } from "../wrappers.js";
 import { SPACES, skip, TIME, word } from "./message-log.js";

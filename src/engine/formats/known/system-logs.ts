@@ -146,6 +146,15 @@ const SYSTEMS: readonly Format[] = [
     required: [text("["), { kind: "time", layout: "ctime", field: "time" }, text("] ")],
   }),
   messageLog({
+    name: "logread",
+    description: "OpenWrt's logread",
+    sample: "Mon Mar  2 10:15:30 2026 daemon.err dnsmasq[4711]: failed to send packet",
+    required: [
+      ...[{ kind: "time", layout: "ctime", field: "time" } as const, text(" "), word(". ", "facility"), text(".")],
+      ...[LEVEL, text(" "), word(":[", "app"), optionalBracketed("pid"), text(":"), SPACES],
+    ],
+  }),
+  messageLog({
     name: "cbs",
     description: "Windows' servicing, CBS.log",
     sample: "2026-03-02 10:15:30, Info                  CBS    Loaded Servicing Stack v10.0.19041.1",

@@ -56,7 +56,7 @@ export function inferRoles(
   });
   const time = lacks("time")
     ? candidates.find(
-        ({ name, values }) => !NOT_A_TIME.test(name) && /^[\d.]+$/.test(values[0] ?? "") && areTimes(values),
+        ({ name, values }) => !NOT_A_TIME.test(name) && /^[\d.]+$|^audit/.test(values[0] ?? "") && areTimes(values),
       )
     : undefined;
   const level = lacks("level") ? candidates.find(({ values }) => values.every(isLevel)) : undefined;

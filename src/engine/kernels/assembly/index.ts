@@ -69,6 +69,7 @@ export { rankInOrder, selectInOrder, sortInOrder } from "./order-rows";
 export { maskPatterns } from "./mask-patterns";
 export * from "./messages";
 export * from "./partitions";
+export * from "./other-formats";
 export * from "./picks";
 export { extractGroups, matchTokens, takeMatch, takePattern } from "./tagged-dfa";
 export { listIllFormed, matchBitNfa } from "./bit-nfa";

@@ -1,7 +1,8 @@
-/** Finds log levels within messages, and expands single-letter levels. */
+/** Finds log levels and headers within messages. formats/interpreter/message-derivations.ts is the reference. */
 
 import { i64At, isNull, isWordByte, setI64, setNoToken, setNull, setToken, spanAddress, spanLength, Vector } from "./vector";
 import { isLevelName } from "./message-prefix";
+import { findTime, timeEnd, timeStart } from "./time-layouts";
 
 /** A level must appear within this many bytes of the start of a message. */
 const MAX_SEARCH_BYTES: usize = 100;
@@ -24,73 +25,181 @@ export function expandLetters(text: Vector, names: usize, out: Vector, rows: u32
   }
 }
 
-/** Keep in sync with level-names.ts. */
-const COMMON_LEVELS: u32 = 9;
+/** See `LevelSearch` in formats/message-derivations.ts. */
+@unmanaged
+class LevelSearch {
+  /** Spans of lowercase names. The common ones come first, and ordinary words last. */
+  names: u32;
+  commonCount: u32;
+  clearCount: u32;
+  count: u32;
+  mode: u32;
+}
+
+const BARE: u32 = 1;
+const STRICT: u32 = 2;
 /** `level=` as a little-endian word. */
 const LEVEL_KEY: u64 = 0x3d6c6576656c;
 /** ` at=`, as Heroku writes it. */
 const AT_KEY: u32 = 0x3d746120;
 
-/**
- * Finds the first level near the start of each string. `names` holds `count` spans of lowercase level names. See
- * `level-within` in formats/message-derivations.ts.
- */
-export function findLevels(text: Vector, names: usize, count: u32, isBare: u32, out: Vector, rows: u32): void {
+/** The end of the level that {@link findLevel} found, and whether it is set off from the text around it. */
+let levelEnd: usize = 0;
+let isLevelMarked = false;
+
+@inline
+function byteAt(at: usize, start: usize, end: usize): u32 {
+  return at >= start && at < end ? u32(load<u8>(at)) : 0;
+}
+
+@inline
+function isLetter(byte: u32): bool {
+  return (byte | 0x20) - 0x61 < 26;
+}
+
+/** Finds the level of each string. `search` is a `LevelSearch`. */
+export function findLevels(text: Vector, search: usize, out: Vector, rows: u32): void {
+  for (let row: u32 = 0; row < rows; row++) {
+    const span = isNull(text, row) != 0 ? 0 : u64(i64At(text, row));
+    const from = findLevel(spanAddress(span), spanAddress(span) + spanLength(span), changetype<LevelSearch>(search));
+    if (from != 0) setToken(out, row, from, levelEnd);
+    else setNoToken(out, row);
+  }
+}
+
+/** Returns the start of the level, or 0. */
+function findLevel(start: usize, end: usize, search: LevelSearch): usize {
+  let found: usize = 0;
+  let at = start;
+  while (at < end && at - start < MAX_SEARCH_BYTES) {
+    const from = at;
+    let isUpper = true;
+    while (at < end && isWordByte(load<u8>(at))) {
+      if (u32(load<u8>(at)) - 0x61 < 26) isUpper = false;
+      at++;
+    }
+    if (at == from) {
+      at++;
+      continue;
+    }
+    if (at - start > MAX_SEARCH_BYTES) break;
+    if (!isLetter(load<u8>(from))) continue;
+    // The marks are tested first, because that is faster than comparing names.
+    const before = byteAt(from - 1, start, end);
+    const hasColon = byteAt(at, start, end) == 0x3a;
+    const isMarked =
+      isUpper ||
+      isEnclosed(start, from, at, end) ||
+      (from == start && hasColon) ||
+      (from >= start + 6 && (load<u64>(from - 6) & 0xffffffffffff) == LEVEL_KEY) ||
+      (from >= start + 4 && load<u32>(from - 4) == AT_KEY);
+    const isLabel =
+      (hasColon && before == 0x20 && !isLetter(byteAt(from - 2, start, end))) ||
+      (byteAt(at, start, end) == 0x5d && (before == 0x3a || (before == 0x20 && search.mode != STRICT)));
+    const isFirst = from == start && (search.mode != STRICT || at - from == 4);
+    if (!isMarked && !isLabel && !isFirst && search.mode != BARE) continue;
+    // A sublevel, as in `debug2`.
+    const length = u32(at - from) - u32(at - from == 6 && u32(load<u8>(at - 1)) - 0x30 < 10);
+    const isClear =
+      length == 1
+        ? isLevelLetter(start, from, end)
+        : isLevelName(from, length, search.names, isMarked ? search.clearCount : search.commonCount);
+    const isWord = !isClear && isMarked && search.mode != STRICT && isLevelName(from, length, search.names, search.count);
+    if (!isClear && (!isWord || found != 0)) continue;
+    found = from;
+    levelEnd = at;
+    isLevelMarked = isMarked || isLabel;
+    if (isClear || (isUpper && hasColon)) break;
+  }
+  return found;
+}
+
+function isLevelLetter(start: usize, at: usize, end: usize): bool {
+  const letter = load<u8>(at);
+  if (letter != 0x44 && letter != 0x49 && letter != 0x57 && letter != 0x45 && letter != 0x46) return false;
+  if (isEnclosed(start, at, at + 1, end) && (at == start + 1 || load<u8>(at - 1) != 0x28)) return true;
+  const after = byteAt(at + 1, start, end);
+  if (after != 0x20) return at == start && after == 0x21;
+  if (at == start) return !startsWithWord(at + 2, end);
+  const before = load<u8>(at - 1);
+  return at == start + 1 ? before == 0x5b : before == 0x20 && load<u8>(at - 2) == 0x20 && byteAt(at + 2, start, end) == 0x20;
+}
+
+/** Whether the text starts with lowercase letters that a space or the end follows. */
+function startsWithWord(at: usize, end: usize): bool {
+  const start = at;
+  while (byteAt(at, start, end) - 0x61 < 26) at++;
+  return at > start && (at == end || load<u8>(at) == 0x20);
+}
+
+/** Whether a word is enclosed in brackets, vertical bars or tabs, allowing for padding. */
+function isEnclosed(start: usize, from: usize, to: usize, end: usize): bool {
+  while (byteAt(from - 1, start, end) == 0x20) from--;
+  while (byteAt(to, start, end) == 0x20) to++;
+  const open = byteAt(from - 1, start, end);
+  const close = byteAt(to, start, end);
+  if (open == 0x5b) return close == 0x5d;
+  if (open == 0x3c) return close == 0x3e;
+  // After a name, parentheses enclose an argument.
+  if (open == 0x28) return close == 0x29 && !isWordByte(byteAt(from - 2, start, end));
+  return (open == 0x7c || open == 0x09) && close == open;
+}
+
+/** See `after-header` in formats/message-derivations.ts. With a `reach` of 0, no timestamp is looked for. */
+export function skipHeaders(
+  text: Vector,
+  search: usize,
+  layout: u32,
+  parameter: i64,
+  reach: u32,
+  out: Vector,
+  rows: u32,
+): void {
   for (let row: u32 = 0; row < rows; row++) {
     const span = isNull(text, row) != 0 ? 0 : u64(i64At(text, row));
     const start = spanAddress(span);
     const end = start + spanLength(span);
     let at = start;
-    let isFound = false;
-    while (at < end && at - start < MAX_SEARCH_BYTES) {
-      const from = at;
-      let isUpper = true;
-      while (at < end && isWordByte(load<u8>(at))) {
-        if (u32(load<u8>(at)) - 0x61 < 26) isUpper = false;
-        at++;
-      }
-      if (at == from) {
-        at++;
-        continue;
-      }
-      if (at - start > MAX_SEARCH_BYTES) break;
-      const isLetter = at - from == 1 && isLevelLetter(start, from, end);
-      if (!isLetter && !isLevelName(from, u32(at - from), names, count)) continue;
-      const isMarked =
-        isUpper ||
-        isEnclosed(start, from, at, end) ||
-        (from == start && at < end && load<u8>(at) == 0x3a) ||
-        (from >= start + 6 && (load<u64>(from - 6) & 0xffffffffffff) == LEVEL_KEY) ||
-        (from >= start + 4 && load<u32>(from - 4) == AT_KEY);
-      const isLabel = from >= start + 2 && load<u16>(from - 2) == 0x203a && at < end && load<u8>(at) == 0x3a;
-      if (isMarked || ((isBare != 0 || isLabel || from == start) && isLevelName(from, u32(at - from), names, COMMON_LEVELS))) {
-        setToken(out, row, from, at);
-        isFound = true;
-        break;
-      }
-    }
-    if (!isFound) setNoToken(out, row);
+    if (findTime(start, end, layout, parameter, reach) != i64.MIN_VALUE && !hasProse(start, timeStart)) at = timeEnd;
+    const level = findLevel(start, end, changetype<LevelSearch>(search));
+    if (level >= at && level != 0 && !hasProse(at, level) && (isLevelMarked || !startsSentence(level, end))) at = levelEnd;
+    const from = afterSeparators(at == start ? at : afterBracket(at, end), end, at != start);
+    if (from > start && from < end) setToken(out, row, from, end);
+    else setNoToken(out, row);
   }
 }
 
-/** Whether a one-letter word is one of `DIWEF` in brackets, or at the start and before ` |`. */
-function isLevelLetter(start: usize, at: usize, end: usize): bool {
-  const letter = load<u8>(at);
-  if (letter != 0x44 && letter != 0x49 && letter != 0x57 && letter != 0x45 && letter != 0x46) return false;
-  if (at == start) return at + 3 <= end && load<u16>(at, 1) == 0x7c20;
-  return at + 2 <= end && load<u8>(at - 1) == 0x5b && load<u8>(at, 1) == 0x5d;
+/** Whether the text has a capitalized word or two lowercase words. Words are delimited by spaces. */
+function hasProse(start: usize, end: usize): bool {
+  let words: u32 = 0;
+  for (let at = start; at < end; at++) {
+    const from = at;
+    if (isLetter(load<u8>(at))) at++;
+    while (at > from && at < end && u32(load<u8>(at)) - 0x61 < 26) at++;
+    if (at - from > 1 && at < end && load<u8>(at) == 0x20) words += load<u8>(from) < 0x61 ? 2 : 1;
+    while (at < end && load<u8>(at) != 0x20) at++;
+  }
+  return words > 1;
 }
 
-/** Whether a word is enclosed in brackets, vertical bars or tabs, allowing trailing spaces. */
-function isEnclosed(start: usize, from: usize, to: usize, end: usize): bool {
-  if (from == start) return false;
-  const open = u32(load<u8>(from - 1));
-  while (to < end && load<u8>(to) == 0x20) to++;
-  if (to == end) return false;
-  const close = u32(load<u8>(to));
-  if (open == 0x5b) return close == 0x5d;
-  if (open == 0x3c) return close == 0x3e;
-  // After a name, parentheses enclose an argument.
-  if (open == 0x28) return close == 0x29 && (from < start + 2 || !isWordByte(load<u8>(from - 2)));
-  return (open == 0x7c || open == 0x09) && close == open;
+/** Whether a level is also a word, as in `Error reading`. The four-letter `info` and `warn` rarely are. */
+function startsSentence(level: usize, end: usize): bool {
+  return levelEnd - level > 4 && byteAt(levelEnd, level, end) == 0x20 && isLetter(byteAt(levelEnd + 1, level, end));
+}
+
+/** Skips the rest of an open bracket, as in `[INFO shop::cart]`. */
+function afterBracket(start: usize, end: usize): usize {
+  let at = start;
+  while (at < end && at - start < MAX_SEARCH_BYTES && load<u8>(at) != 0x5b && load<u8>(at) != 0x5d) at++;
+  return byteAt(at, start, end) == 0x5d ? at : start;
+}
+
+function afterSeparators(at: usize, end: usize, followsHeader: bool): usize {
+  for (; at < end; at++) {
+    const byte = load<u8>(at);
+    const isDash = byte == 0x2d && byteAt(at + 1, at, end) == 0x20;
+    const isClosing = followsHeader && (byte == 0x5d || byte == 0x3e || byte == 0x29 || byte == 0x21);
+    if (!isDash && !isClosing && byte != 0x20 && byte != 0x09 && byte != 0x3a && byte != 0x7c) break;
+  }
+  return at;
 }

@@ -34,7 +34,7 @@ export function decodeByteArrays(text: Vector, kinds: usize, target: usize, rows
   }
 }
 
-/** Removes ANSI control sequences, such as color codes, and then final line breaks. */
+/** Removes ANSI control sequences, such as color codes, then final line breaks, and an empty first line with the indentation after it. */
 export function stripColors(text: Vector, target: usize, rows: u32): void {
   const escape = i8x16.splat(ESCAPE);
   let top = target;
@@ -52,6 +52,8 @@ export function stripColors(text: Vector, target: usize, rows: u32): void {
       top = written;
     }
     while (end > start && (load<u8>(end - 1) == 0x0a || load<u8>(end - 1) == 0x0d)) end--;
+    const first = load<u8>(start);
+    if (first == 0x0a || first == 0x0d) while (start < end && load<u8>(start) <= 0x20) start++;
     setI64(text, row, i64(spanOf(start, u32(end - start))));
   }
 }

@@ -93,6 +93,10 @@ function takePart(part: u32, end: usize): bool {
       second = takeNumber(end, 2, 2);
       micros = takeFraction(end);
       return second != NO_NUMBER;
+    case 0xe6: // f
+      if (cursor >= end || u32(load<u8>(cursor)) - 0x30 > 9) return false;
+      micros = takeMicros(end);
+      return true;
     case 0xe9: // i
       second = takeNumber(end, 2, 2);
       return second != NO_NUMBER;
@@ -137,6 +141,11 @@ function takeFraction(end: usize): i64 {
   const point = load<u8>(cursor);
   if ((point != 0x2e && point != 0x2c) || u32(load<u8>(cursor, 1)) - 0x30 > 9) return 0;
   cursor++;
+  return takeMicros(end);
+}
+
+/** Consumes the digits of a fraction. */
+function takeMicros(end: usize): i64 {
   let value: i64 = 0;
   let unit: i64 = 100000;
   while (cursor < end) {

@@ -59,18 +59,28 @@ function convertFromLogZone(time: i64): i64 {
 export function findTimes(text: Vector, layout: u32, parameter: i64, reach: u32, out: Vector, rows: u32): void {
   for (let row: u32 = 0; row < rows; row++) {
     const span = isNull(text, row) != 0 ? 0 : u64(i64At(text, row));
-    const end = spanAddress(span) + spanLength(span);
-    const stop = min(end, spanAddress(span) + reach);
-    let time = NO_TIME;
-    let isInWord = false;
-    for (let at = spanAddress(span); at < stop && time == NO_TIME; at++) {
-      const wasInWord = isInWord;
-      isInWord = isWordByte(load<u8>(at));
-      if (isInWord && !wasInWord) time = parseTime(layout, at, end, parameter);
-    }
+    const time = findTime(spanAddress(span), spanAddress(span) + spanLength(span), layout, parameter, reach);
     setI64(out, row, time);
     setNull(out, row, u32(time == NO_TIME));
   }
+}
+
+/** Start address of the last timestamp that {@link findTime} found. */
+export let timeStart: usize = 0;
+
+/** Like {@link findTimes}, for one string. Returns i64.MIN_VALUE if it has no timestamp. */
+export function findTime(start: usize, end: usize, layout: u32, parameter: i64, reach: u32): i64 {
+  const stop = min(end, start + reach);
+  let isInWord = false;
+  for (let at = start; at < stop; at++) {
+    const wasInWord = isInWord;
+    isInWord = isWordByte(load<u8>(at));
+    if (!isInWord || wasInWord) continue;
+    const time = parseTime(layout, at, end, parameter);
+    timeStart = at;
+    if (time != NO_TIME) return time;
+  }
+  return NO_TIME;
 }
 
 /**

@@ -344,6 +344,8 @@ export interface FileDescription {
   seekOffset: bigint;
   /** The UTC offset that the modification time suggests for timestamps without a zone; 0 if there is no evidence. */
   offsetMinutes: number;
+  /** What is missing or guessed in the canonical columns of the sample, such as "no-level". */
+  doubts: string[];
 }
 
 function createBaseWhoRequest(): WhoRequest {
@@ -2305,6 +2307,7 @@ function createBaseFileDescription(): FileDescription {
     startMs: undefined,
     seekOffset: 0n,
     offsetMinutes: 0,
+    doubts: [],
   };
 }
 
@@ -2384,6 +2387,9 @@ export const FileDescription: MessageFns<FileDescription> = {
     }
     if (message.offsetMinutes !== 0) {
       writer.uint32(320).sint32(message.offsetMinutes);
+    }
+    for (const v of message.doubts) {
+      writer.uint32(330).string(v!);
     }
     return writer;
   },
@@ -2559,6 +2565,14 @@ export const FileDescription: MessageFns<FileDescription> = {
             }
 
             message.offsetMinutes = reader.sint32();
+            continue;
+          }
+          case 41: {
+            if (tag !== 330) {
+              break;
+            }
+
+            message.doubts.push(reader.string());
             continue;
           }
         }

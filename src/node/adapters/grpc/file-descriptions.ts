@@ -43,6 +43,7 @@ function* messagesOf(file: FileDescription): Generator<WireDescription, void> {
       startMs: file.startMs,
       seekOffset: BigInt(file.seekOffset ?? 0),
       offsetMinutes: file.offsetMinutes ?? 0,
+      doubts: [...(file.doubts ?? [])],
       hasFormatError: file.hasFormatError === true,
     };
     first += DIGESTS_PER_MESSAGE;
@@ -78,6 +79,7 @@ export class DescriptionJoiner {
       ...(message.linkedSource === "" ? {} : { linkedSource: message.linkedSource }),
       ...(message.isFullySampled && { isFullySampled: true }),
       ...(message.offsetMinutes !== 0 && { offsetMinutes: message.offsetMinutes }),
+      ...(message.doubts.length > 0 && { doubts: message.doubts }),
       ...(message.hasInvalidUtf8 && { hasInvalidUtf8: true }),
       ...(message.hasEmptyText && { hasEmptyText: true }),
       ...(message.startMs !== undefined && { startMs: message.startMs }),

@@ -9,9 +9,11 @@ const W3C_LINE = "2024-01-01 00:00:00 10.0.0.1 200";
 const PYTHON = "2026-03-02 10:15:30,123 - shop.cart - ERROR - no item";
 const JSON_LINE = '{"level":"info","status":200}';
 
+/** Omits the other formats of a mixed file. */
+const mainOf = (format: string): string => format.replace(/^or\([^)]*\):/, "");
 const detected = (lines: readonly string[]): string => {
   const { format, parsed, reason } = detectFormat({ bytes: bytesOf(`${lines.join("\n")}\n`), referenceMs: 0 });
-  return `${format}, ${parsed}: ${reason()}`;
+  return `${mainOf(format)}, ${parsed}: ${reason()}`;
 };
 const times = (count: number, line: string): readonly string[] => new Array<string>(count).fill(line);
 
@@ -123,8 +125,8 @@ test("a few non-request lines do not turn an HAProxy log into syslog", () => {
   const others = times(20, "Dec 20 12:14:14 lb haproxy[1]: 10.0.1.2:33317 http-in/1: SSL handshake failure");
   const formatOf = (requests: number): string =>
     detectFormat({ bytes: bytesOf(`${[...others, ...times(requests, HAPROXY)].join("\n")}\n`), referenceMs: 0 }).format;
-  expect(formatOf(20)).toBe("haproxy");
-  expect(formatOf(19)).toBe("syslog:1970-01");
+  expect(mainOf(formatOf(20))).toBe("haproxy");
+  expect(mainOf(formatOf(19))).toBe("syslog:1970-01");
 });
 
 test("the syslog of a whole machine stays syslog unless nearly all lines are requests", () => {

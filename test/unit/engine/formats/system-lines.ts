@@ -135,6 +135,18 @@ export const SYSTEM_SAMPLES: readonly SampleLines[] = [
     },
   },
   {
+    format: "logread",
+    lines: ["Mon Mar  2 10:15:30 2026 daemon.err dnsmasq[4711]: failed to send packet"],
+    first: {
+      time: "2026-03-02T10:15:30.000000Z",
+      facility: "daemon",
+      level: "err",
+      app: "dnsmasq",
+      pid: "4711",
+      message: "failed to send packet",
+    },
+  },
+  {
     format: "cbs",
     lines: ["2026-03-02 10:15:30, Info                  CBS    Loaded Servicing Stack v10.0.19041.1"],
     first: {

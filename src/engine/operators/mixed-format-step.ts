@@ -1,0 +1,76 @@
+/**
+ * Parses a batch of a file that mixes formats; see formats/mixed-formats.ts. The main format runs first. Each other format
+ * then parses the rows that are still pending, and its values are copied into the main format's columns.
+ */
+
+import type { Format } from "../formats/format.js";
+import type { Address } from "../kernels/kernel-exports.js";
+import { BATCH_ROWS, LINE_BYTES } from "../kernels/layout.js";
+import type { Batch } from "./batch.js";
+import { FieldColumns } from "./field-columns.js";
+import { clearUnparsedStep } from "./keep-unparsed.js";
+import { noFailures, type Step } from "./step.js";
+
+interface Scan {
+  /** The fields that the plan reads. */
+  readonly names: ReadonlySet<string>;
+  /** The marks of ignored lines, which the main format sets. */
+  readonly ignored: Address;
+  /** Whether the plan reads `records()`. */
+  readonly readsAll: boolean;
+}
+
+/** Returns a step that replaces `main.run`, or undefined if the scan needs no other format. */
+export function mixedFormatStep(
+  batch: Batch,
+  format: Format,
+  main: FieldColumns,
+  { names, ignored, readsAll }: Scan,
+): Step | undefined {
+  const { call, memory } = batch.kernels;
+  const { lines, records, live } = batch;
+  const { others, cleanup, zone, begins, joins } = format;
+  if (others === undefined || (others.supply === "records" && !readsAll)) return undefined;
+  const supplied = new Set([...names].filter((name) => others.columns.test(name)));
+  if (others.supply === "details" && supplied.size === 0) return undefined;
+  const parsers = others.formats.map((other) => {
+    const columns = new FieldColumns(batch, { ...other, ...(cleanup && { cleanup }), ...(zone && { zone }) }, supplied);
+    const copies = [...supplied].flatMap((name) => {
+      const [from, to] = [columns.find(name), main.find(name)];
+      return from !== undefined && from.type === to?.type && to.isConstant !== true ? { from, to } : [];
+    });
+    return { columns, copies };
+  });
+  const allocate = (rowBytes: number): Address => memory.allocate(BATCH_ROWS * rowBytes).address;
+  const [savedLines, savedRecords] = [allocate(LINE_BYTES), allocate(LINE_BYTES)];
+  const [pending, parsed] = [allocate(1), allocate(1)];
+  const clearUnparsed = clearUnparsedStep(batch, main.parsedColumns);
+  const lineCounts = begins === undefined && joins === undefined ? 0 : records;
+  const hasPending = (rows: number): boolean => memory.bytes.subarray(pending, pending + rows).includes(1);
+  const restore = (rows: number): void => {
+    call.copyMemory(lines, savedLines, rows * LINE_BYTES);
+    call.copyMemory(records, savedRecords, rows * LINE_BYTES);
+  };
+  return (rows, failures) => {
+    call.copyMemory(savedLines, lines, rows * LINE_BYTES);
+    call.copyMemory(savedRecords, records, rows * LINE_BYTES);
+    memory.bytes.fill(0, ignored, ignored + rows);
+    main.run(rows, failures);
+    call.copyMemory(pending, live, rows);
+    if (others.supply !== "details") call.invertLive(pending, ignored, rows);
+    if (!hasPending(rows)) return;
+    call.copyMemory(parsed, live, rows);
+    clearUnparsed(rows);
+    for (const { columns, copies } of parsers) {
+      restore(rows);
+      call.keepPendingLines(lines, records, pending, rows);
+      columns.run(rows, noFailures());
+      const taken = call.takePendingRows(live, pending, parsed, lineCounts, rows);
+      if (others.supply !== "details") failures.unparsed -= taken;
+      for (const { from, to } of copies) call.copyLiveValues(from.vector, live, to.vector, rows);
+      if (!hasPending(rows)) break;
+    }
+    restore(rows);
+    call.copyMemory(live, parsed, rows);
+  };
+}

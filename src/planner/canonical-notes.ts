@@ -1,0 +1,75 @@
+/** Notes for a query that uses a canonical column whose values are missing or guessed in some of its files. */
+
+import { nameList } from "../base/name-list.js";
+import { canonicalOrigins, type Doubt, formatByName, isDetected, shortName } from "../engine/front/formats.js";
+import { columnNamesOf, showsAllColumns } from "../engine/front/sql.js";
+import type { QueryState } from "./query-state.js";
+
+/** Returns the names of the files to which a condition applies. */
+type NamesWhere = (applies: (format: string, file: number) => boolean) => readonly string[];
+
+const DESCRIBE = "If there is one, describe it with --format 're:…' or --formats FILE.";
+
+export function canonicalNotes({ request, traitsOf, formats }: QueryState, namesWhere: NamesWhere): readonly string[] {
+  const { sql, sinceMs, untilMs } = request;
+  const hasTimeRange = sinceMs !== undefined || untilMs !== undefined;
+  // Commands such as `search` select these columns from `records()` only to show them.
+  const uses = (name: string): boolean =>
+    new RegExp(/\brecords\(/i.test(sql) ? `\\b${name}"? *(?:=|IN\\b)` : `\\b${name}\\b`, "i").test(sql);
+  const [usesTime, usesLevel] = [hasTimeRange || uses("_time"), uses("_level")];
+  const note = (
+    isUsed: boolean,
+    applies: Parameters<NamesWhere>[0],
+    text: (names: string) => string,
+  ): readonly string[] => {
+    const names = isUsed ? namesWhere(applies) : [];
+    return names.length === 0 ? [] : [text(nameList(names))];
+  };
+  const lacks = (name: "_time" | "_level", format: string): boolean =>
+    canonicalOrigins(formatByName(format))[name].length === 0;
+  const has = (doubt: Doubt, file: number): boolean => traitsOf(file).doubts?.includes(doubt) === true;
+  const effect = hasTimeRange
+    ? "--since and --until exclude lines without a time"
+    : "_time is NULL for lines without a time";
+  const isMixed = (format: string): boolean => format.includes("or(") && formatByName(format).others?.supply === "rows";
+  return [
+    ...note(
+      usesTime,
+      (format) => lacks("_time", format),
+      (names) => `${effect}: no time column was detected in ${names}. ${DESCRIBE}`,
+    ),
+    ...note(
+      usesTime,
+      (format, file) => has("no-time", file) && !lacks("_time", format),
+      (names) => `${effect}: many records in ${names} have none in a known layout. ${DESCRIBE}`,
+    ),
+    ...note(
+      usesTime,
+      (_, file) => has("year", file),
+      (names) =>
+        `The timestamps in ${names} have no year. It was guessed from the modification time; to change that, run touch -d DATE FILE.`,
+    ),
+    ...note(
+      usesTime,
+      (_, file) => has("zone", file),
+      (names) =>
+        `The syslog timestamps in ${names} differ by hours from those in the messages. Pass their zone with --log-tz.`,
+    ),
+    ...note(
+      usesLevel,
+      (format, file) => has("no-level", file) || lacks("_level", format),
+      (names) =>
+        `_level is NULL for lines without a level: many records in ${names} have none that is known. ${DESCRIBE}`,
+    ),
+    ...note(
+      isDetected(request.format) && formats.some(isMixed) && readsOwnFields(sql),
+      isMixed,
+      (names) =>
+        `Several formats are mixed in ${names}. Records of the less common ones are rows with only a time, a level and a message. ` +
+        `To skip them, pass --format ${shortName(formats.find(isMixed) ?? "")}.`,
+    ),
+  ];
+}
+
+const readsOwnFields = (sql: string): boolean =>
+  !/\brecords\(/i.test(sql) && (showsAllColumns(sql) || columnNamesOf(sql).some((name) => !name.startsWith("_")));

@@ -1,0 +1,161 @@
+/** Logs that mix formats, and the notes on canonical columns that are missing or guessed. */
+
+import { mkdtempSync, rmSync, utimesSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, describe, expect, test } from "vitest";
+import { runLocalQuery } from "../../../src/client/local/local-query.js";
+
+const directory = mkdtempSync(join(tmpdir(), "logmr-mixed-"));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
+
+const CANONICAL = "SELECT strftime(_time, '%Y-%m-%d %H:%M'), _level, _message";
+
+async function query(lines: readonly string[], sql = CANONICAL, format?: string) {
+  const path = join(directory, "test.log");
+  writeFileSync(path, `${lines.join("\n")}\n`);
+  utimesSync(path, new Date("2026-06-01"), new Date("2026-06-01"));
+  const { table, notes } = await runLocalQuery({ sql, files: [path], threads: 1, ...(format && { format }) });
+  const rows = table.rows.map((row) => row.map(String).join("|"));
+  return { rows, notes: notes.join("\n"), unparsed: table.counters.unparsed };
+}
+
+const POSTGRES = "2026-03-02 10:15:30.123 UTC [7] LOG:  ready";
+const PINO = '{"level":50,"time":1772446590125,"msg":"cart is gone"}';
+const KLOG = "W0302 10:17:30.123456       7 main.go:17] no config";
+const ACCESS = '192.0.2.7 - - [02/Mar/2026:10:18:30 +0000] "GET /a HTTP/1.1" 502 80 "-" "curl/8.5.0"';
+
+describe("a file that mixes formats", () => {
+  const MIXED = [POSTGRES, "\tsecond line", PINO, POSTGRES, KLOG, POSTGRES];
+
+  test("has a row for each record of each format", async () => {
+    const ready = "2026-03-02 10:15|info|ready";
+    expect(await query(MIXED)).toMatchObject({
+      rows: [
+        `${ready}\n\tsecond line`,
+        "2026-03-02 10:16|error|cart is gone",
+        ready,
+        "2026-03-02 10:17|warn|no config",
+        ready,
+      ],
+      unparsed: 0,
+    });
+  });
+
+  test("has the columns of its main format, and a query that reads them gets a note", async () => {
+    const { rows, notes } = await query(MIXED, "SELECT pid, level");
+    expect(rows).toEqual(["7|LOG", "null|null", "7|LOG", "null|WARNING", "7|LOG"]);
+    expect(notes).toMatch(/Several formats are mixed .* pass --format postgresql\./);
+  });
+
+  test("skips the other records with --format", async () => {
+    expect(await query(MIXED, "SELECT count(*)", "postgresql")).toMatchObject({ rows: ["3"], unparsed: 2 });
+  });
+
+  test("keeps the fields of a wrapper", async () => {
+    const lines = [
+      `db-1   | ${POSTGRES}`,
+      "api-1  | hello",
+      `db-1   | ${POSTGRES}`,
+      `api-1  | ${PINO}`,
+      `db-1   | ${POSTGRES}`,
+    ];
+    const { rows } = await query(lines, "SELECT service, _level, _message WHERE service = 'api-1'");
+    expect(rows).toEqual(["api-1|null|hello", "api-1|error|cart is gone"]);
+  });
+
+  test("is not assumed because of a banner or a damaged line", async () => {
+    const lines = ["> node server.js", PINO, PINO.slice(0, -9), PINO, PINO];
+    expect(await query(lines, "SELECT count(*)")).toMatchObject({ rows: ["3"], unparsed: 2 });
+  });
+
+  test("has only requests as rows if it is an access log, but all records in records()", async () => {
+    const lines = [KLOG, ACCESS, ACCESS];
+    expect(await query(lines, "SELECT count(*)")).toMatchObject({ rows: ["2"], unparsed: 1 });
+    expect((await query(lines, `${CANONICAL} FROM records() LIMIT 1`)).rows).toEqual([
+      "2026-03-02 10:17|warn|no config",
+    ]);
+  });
+
+  test("can have several unknown layouts", async () => {
+    const lines = ["kiosk-3 22.03.2026 10:15:30 [info] open", "[23-Mar-2026 10:16:30] WARNING: slow", "bye"];
+    expect((await query(lines)).rows).toEqual([
+      "2026-03-22 10:15|info|open",
+      "2026-03-23 10:16|warn|slow",
+      "null|null|bye",
+    ]);
+  });
+});
+
+describe("syslog", () => {
+  const SYSTEMD = "Mar  2 10:15:30 box systemd[1]: Started shop.service.";
+
+  test("takes the level, the message and the year from a record in a message", async () => {
+    const inner = 'Mar  2 10:16:30 box shop[7]: time=2023-03-02T10:16:30.5Z level=ERROR msg="cart is gone"';
+    const { rows, notes } = await query([SYSTEMD, inner, SYSTEMD]);
+    expect(rows.slice(0, 2)).toEqual([
+      "2023-03-02 10:15|null|Started shop.service.",
+      "2023-03-02 10:16|error|cart is gone",
+    ]);
+    expect(notes).not.toMatch(/year|--log-tz/);
+  });
+
+  test("says if the year is a guess, or the zone is evidently not UTC", async () => {
+    expect((await query([SYSTEMD])).notes).toMatch(/have no year/);
+    const inner = "Mar  2 10:16:30 box shop[7]: 2026-03-02T08:16:30Z ERR cart is gone";
+    expect((await query([SYSTEMD, inner, SYSTEMD])).notes).toMatch(/differ by hours .* --log-tz/);
+  });
+
+  test.each([
+    ["error: connection reset", "error"],
+    ["imap(ada): Warning: disk is full", "warn"],
+    ["debug2: channel 0 is open", "debug"],
+    ["[system] Activating service", "null"],
+    ["Error counters were reset", "null"],
+    ["finished without error: 17 files", "null"],
+  ])("the level of %j is %s", async (message, level) => {
+    expect((await query([`May 30 10:15:30 box app[7]: ${message}`], "SELECT _level")).rows).toEqual([level]);
+  });
+});
+
+test.each([
+  ["NOTICE   agent started", "info|agent started"],
+  ["[system] [ERROR] no disk", "error|no disk"],
+  ["W | etcdserver: slow", "warn|etcdserver: slow"],
+  ["[main notice] scan done", "info|scan done"],
+  ["Error reading the cart", "error|Error reading the cart"],
+  ["Got ERROR from the bank", "error|Got ERROR from the bank"],
+])("after a timestamp, %j has the level and message %j", async (text, expected) => {
+  expect((await query([`2026-03-02 10:15:30 ${text}`], "SELECT _level, _message")).rows).toEqual([expected]);
+});
+
+test.each([
+  ["15.03.2018-09:23:41.430 ERROR no cart", "2018-03-15 09:23:41.430"],
+  ["[5/30/26 9:50:04:362 EDT] 00000117 Services   E   no cart", "2026-05-30 13:50:04.362"],
+  ["<2020.05.02 13:50:32 +0200><E> no cart", "2020-05-02 11:50:32.000"],
+  ["shop Mar 2, 2026 @ 10:15:30 PM ERROR no cart", "2026-03-02 22:15:30.000"],
+  ["ERROR 05-30 10:15:30 no cart", "2026-05-30 10:15:30.000"],
+])("the layout of %j is inferred", async (line, time) => {
+  const { rows } = await query([line], "SELECT strftime(_time, '%Y-%m-%d %H:%M:%S.%g'), _level");
+  expect(rows).toEqual([`${time}|error`]);
+});
+
+test("a long stack trace continues its record", async () => {
+  const trace = new Array(6).fill(["shop.(*Cart).load", "\t/src/cart.go:17"]).flat();
+  expect((await query(["2026-03-02T10:15:30Z\terror\tno cart", ...trace], "SELECT count(*)")).rows).toEqual(["1"]);
+});
+
+test("an audit record has a time", async () => {
+  const line = "type=SYSCALL msg=audit(1772446530.579:2995): syscall=59 success=yes";
+  expect((await query([line])).rows).toEqual([`2026-03-02 10:15|null|${line}`]);
+});
+
+test.each([
+  ["SELECT _time", ["oct. 16 16:24:23 box systemd[1]: Stopped."], /_time is NULL .* no time column .* --format/],
+  ["SELECT _time", ["kiosk 22.03.2026 10:15:30 open", "kiosk closed"], /_time is NULL .* many records/],
+  ["SELECT _level", [PINO, '{"level":"loud","msg":"hello"}'], /_level is NULL .* many records/],
+  ["SELECT msg", [PINO, '{"level":"loud","msg":"hello"}'], /^$/],
+  ["SELECT _time, _level", [PINO], /^$/],
+])("%s over %j has the note %s", async (sql, lines, note) => {
+  expect((await query(lines, sql)).notes).toMatch(note);
+});
