@@ -49,6 +49,7 @@ import { FirstCall } from "./first-call.js";
 import { Journal, startJournal } from "./journal.js";
 import { openListeners } from "./open-listeners.js";
 import { OutOfMemoryGuard } from "./out-of-memory-guard.js";
+import { startQueue } from "./queue/start-queue.js";
 import { beginEpoch } from "./security/begin-epoch.js";
 import { epochOf } from "./security/cluster-file.js";
 import { type ObtainedTrust, obtainTrust } from "./security/obtain-trust.js";
@@ -199,6 +200,7 @@ async function assemble(
   closers.push(await openAdminServer(config.dataDir, served, admin, log, audit), () => stopping.abort());
   metrics.serve(driver, clocks, alerts);
   http.serve(metrics, driver);
+  if (config.queue !== undefined) closers.push(startQueue(config.queue, driver, opened, log));
   return { self, founded: isFounder ? trust : undefined, reload: reloader(config, catalog, driver) };
 }
 

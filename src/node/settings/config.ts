@@ -5,6 +5,7 @@ import { durationMs } from "../../base/duration.js";
 import { isHost, isHostPort } from "../../base/host-port.js";
 import { nearestName } from "../../engine/front/display.js";
 import { timeZoneNamed } from "../../engine/front/time.js";
+import type { Submitter } from "../../job/submitter.js";
 import type { LogFormat, LogLevel } from "../../ports/log.js";
 import { MEMORY_SIZE_HINT, parseMemorySize } from "../../runtime/memory-size.js";
 import { defaultDataDir } from "./default-data-dir.js";
@@ -20,6 +21,13 @@ export interface NamedDirectory {
   readonly excluded?: readonly string[];
   /** The zone of timestamps that have none. Absent for UTC. */
   readonly logZone?: string;
+}
+
+export interface QueueConfig {
+  readonly url: string;
+  readonly name: string;
+  readonly submitter: Submitter;
+  readonly credentialsFile: string | undefined;
 }
 
 /** The result of {@link parseNodeConfig}. A value is undefined if its default is determined later. */
@@ -45,6 +53,7 @@ export interface NodeConfig {
   readonly partBytes: number | undefined;
   readonly maxResultBytes: number | undefined;
   readonly maxJobs: number | undefined;
+  readonly queue: QueueConfig | undefined;
   readonly logLevel: LogLevel;
   readonly logFormat: LogFormat | undefined;
   readonly backWithinMs: number | undefined;
@@ -152,6 +161,7 @@ export function parseNodeConfig(sources: readonly SettingSource[]): NodeConfig {
     partBytes: part === undefined ? undefined : parsePartSize(part),
     maxResultBytes: maxResult === undefined ? undefined : parseResultCap(maxResult),
     maxJobs: maxJobs === undefined ? undefined : Number(maxJobs),
+    queue: queueOf(given),
     logLevel: (first("log-level") as LogLevel | undefined) ?? "info",
     logFormat: first("log-format") as LogFormat | undefined,
     backWithinMs: durationMs(first("back-within") ?? ""),
@@ -165,6 +175,19 @@ export function parseNodeConfig(sources: readonly SettingSource[]): NodeConfig {
     trust: first("trust"),
     insecure: first("insecure") === "true",
   });
+}
+
+function queueOf(given: (name: SettingName) => readonly string[]): QueueConfig | undefined {
+  const [[url], [name = "logmr"], [user = "queue"]] = [given("queue"), given("queue-name"), given("queue-user")];
+  // The sources are part of each request, which must be the same on every node.
+  const sources = [...new Set(given("queue-sources"))].sort();
+  if (url === undefined) return undefined;
+  if (sources.length === 0) {
+    throw new ConfigError("bad-value", "--queue requires --queue-sources, with the sources that its jobs may read");
+  }
+  if (name.includes("."))
+    throw new ConfigError("bad-value", `--queue-name is "${name}"; NATS allows no dot in a stream name`);
+  return { url, name, submitter: { name: user, sources }, credentialsFile: given("queue-credentials")[0] };
 }
 
 function refuseUnknown(source: SettingSource): void {
@@ -206,6 +229,12 @@ function problemWith(type: SettingType, text: string, choices: readonly string[]
       return /^https?:\/\/[^@]+$/.test(text) && URL.canParse(text)
         ? undefined
         : "expected a URL such as http://127.0.0.1:8500";
+    case "nats-url":
+      return /^(?:nats|tls):\/\/[^@]+$/.test(text) && URL.canParse(text)
+        ? undefined
+        : "expected a URL such as nats://127.0.0.1:4222 or tls://nats:4222; credentials go in --queue-credentials";
+    case "name":
+      return isSourceName(text) ? undefined : "expected a name of letters, digits, dots, dashes and underscores";
     case "count": {
       const isCount = /^\d{1,4}$/.test(text) && Number(text) >= 1 && Number(text) <= MAX_THREADS;
       return isCount ? undefined : `expected an integer from 1 to ${MAX_THREADS}`;

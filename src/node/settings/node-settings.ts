@@ -7,6 +7,8 @@ export type SettingType =
   | "address"
   | "host"
   | "url"
+  | "nats-url"
+  | "name"
   | "text"
   | "directory"
   | "absolute-glob"
@@ -128,6 +130,19 @@ export const NODE_SETTINGS = {
     "count",
     "COUNT",
     "limit the unfinished jobs per signed-in user; use the same value on all nodes (default: 16)",
+  ),
+  queue: setting("nats-url", "URL", "run the jobs from a NATS JetStream queue at URL, such as nats://127.0.0.1:4222"),
+  "queue-sources": repeated("name", "NAME", "let jobs from the queue read the source NAME; required with --queue"),
+  "queue-user": setting("name", "NAME", "run jobs from the queue as this user (default: queue)"),
+  "queue-name": setting(
+    "name",
+    "NAME",
+    "prefix the queue's streams and subjects with NAME, one per cluster (default: logmr)",
+  ),
+  "queue-credentials": setting(
+    "text",
+    "FILE",
+    "read NATS credentials, USER:PASSWORD or a token from FILE, which must not be world-readable",
   ),
   "log-level": choice(LOG_LEVELS, "log messages of at least this severity (default: info)"),
   "log-format": choice(

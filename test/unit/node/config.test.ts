@@ -59,6 +59,15 @@ describe("a node's configuration", () => {
     expect(() => parseNodeConfig([flags({ consul })])).toThrow("expected a URL");
   });
 
+  test.each([
+    [{ queue: "nats://127.0.0.1" }, "--queue requires --queue-sources"],
+    [{ queue: "http://127.0.0.1", "queue-sources": "web" }, "expected a URL such as nats://"],
+    [{ queue: "nats://127.0.0.1", "queue-sources": "web:*.log" }, "expected a name"],
+    [{ queue: "nats://127.0.0.1", "queue-sources": "web", "queue-name": "a.b" }, "no dot"],
+  ])("rejects the queue settings %j", (settings, message) => {
+    expect(() => parseNodeConfig([flags(settings)])).toThrow(message);
+  });
+
   test("treats an empty variable as unset", () => {
     expect(environmentSettings({ LOGMR_JOIN: "", LOGMR_ZONE: "", LOGMR_NAME: "a" }).values).toEqual({ name: "a" });
   });
@@ -70,6 +79,8 @@ describe("a node's configuration", () => {
           address: "10.0.0.1:7",
           host: "10.0.0.1",
           url: "http://127.0.0.1:8500",
+          "nats-url": "nats://127.0.0.1:4222",
+          name: "name",
           text: "text",
           directory: "/d",
           "absolute-glob": "/d/*",
@@ -107,6 +118,12 @@ describe("a node's configuration", () => {
       partBytes: 65_536,
       maxResultBytes: 1_073_741_824,
       maxJobs: 2,
+      queue: {
+        url: "nats://127.0.0.1:4222",
+        name: "name",
+        submitter: { name: "name", sources: ["name"] },
+        credentialsFile: "text",
+      },
       zone: "text",
       threads: 2,
       logLevel: "error",

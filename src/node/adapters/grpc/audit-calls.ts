@@ -24,15 +24,16 @@ export interface Audit {
   readonly log: Log;
 }
 
+export function writeAudit({ file, log }: Audit, entry: AuditEntry): void {
+  try {
+    file.write(entry);
+  } catch (error) {
+    log.error({ ...entry, reason: String(error) }, "Cannot write the audit log");
+  }
+}
+
 /** `isLocal` is true for the server on the admin socket. */
-export function auditing({ file, log }: Audit, callers: Callers, isLocal: boolean): ServerInterceptor {
-  const write = (entry: AuditEntry): void => {
-    try {
-      file.write(entry);
-    } catch (error) {
-      log.error({ ...entry, reason: String(error) }, "Cannot write the audit log");
-    }
-  };
+export function auditing(audit: Audit, callers: Callers, isLocal: boolean): ServerInterceptor {
   return ({ path }, call) => {
     const caller = callers.callerOf(call.getAuthContext().sslPeerCertificate);
     if ("kind" in caller && caller.kind === "node") return new ServerInterceptingCall(call);
@@ -58,7 +59,7 @@ export function auditing({ file, log }: Audit, callers: Callers, isLocal: boolea
         ...(code && { code }),
         ...(tail && { search: tail.search, inputs: tail.inputs }),
       };
-      write({ time: new Date().toISOString(), ...who, ...what, sources: user?.sources ?? null, outcome });
+      writeAudit(audit, { time: new Date().toISOString(), ...who, ...what, sources: user?.sources ?? null, outcome });
     };
     const end = (outcome: status): void => {
       const isRefused = outcome === status.PERMISSION_DENIED || outcome === status.UNAUTHENTICATED;

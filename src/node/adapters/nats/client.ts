@@ -1,6 +1,16 @@
 /** Wraps the official NATS client. It is a bundle of its own, which a node loads only if it uses NATS. */
 
-import { connect, headers, type NatsConnection, type NodeConnectionOptions } from "@nats-io/transport-node";
+import { setTimeout as delay } from "node:timers/promises";
+import { AckPolicy, JetStreamApiCodes, JetStreamApiError, jetstreamManager, RetentionPolicy } from "@nats-io/jetstream";
+import {
+  connect,
+  credsAuthenticator,
+  headers,
+  type NatsConnection,
+  type NodeConnectionOptions,
+  nanos,
+} from "@nats-io/transport-node";
+import type { Broker, BrokerOptions } from "../../queue/broker.js";
 
 /** `url` is `nats://` or `tls://`, optionally with `user:password@` or `token@`. */
 function connectTo(url: string, options: NodeConnectionOptions): Promise<NatsConnection> {
@@ -35,4 +45,79 @@ export async function publishOnce(
     await watching;
   }
   if (refusal !== undefined) throw refusal;
+}
+
+/** A message whose node stops reporting progress for this long is delivered to another node. */
+const ACK_WAIT_MS = 10_000;
+const PULL_MS = 10_000;
+const FLUSH_MS = 1_000;
+const RESULT_RETENTION_MS = 7 * 86_400_000;
+/** A result that is published again within this time, because its node died before the acknowledgment, is dropped. */
+const RESULT_DUPLICATE_WINDOW_MS = 3_600_000;
+/** The part of the server's maximum payload that is left for headers. */
+const HEADER_BYTES = 1024;
+
+/** `credentials` is the content of a `.creds` file, `user:password`, or a token. */
+function authenticationOf(credentials: string | undefined): NodeConnectionOptions {
+  if (credentials === undefined) return {};
+  if (credentials.includes("-----BEGIN")) return { authenticator: credsAuthenticator(Buffer.from(`${credentials}\n`)) };
+  const [, user, pass] = /^([^:]*):(.*)$/.exec(credentials) ?? [];
+  return user === undefined || pass === undefined ? { token: credentials } : { user, pass };
+}
+
+/** Connects to JetStream, and creates the streams and the consumer that do not exist. Existing ones are left unchanged. */
+export async function openBroker({ url, name, credentials }: BrokerOptions): Promise<Broker> {
+  const connection = await connectTo(url, { maxReconnectAttempts: -1, ...authenticationOf(credentials) });
+  try {
+    const manager = await jetstreamManager(connection);
+    const [jobs, results] = [`${name}-jobs`, `${name}-results`];
+    const unlessFound = (lookup: Promise<unknown>, create: () => Promise<unknown>): Promise<unknown> =>
+      lookup.catch((error: unknown) => {
+        const missing: readonly number[] = [JetStreamApiCodes.StreamNotFound, JetStreamApiCodes.ConsumerNotFound];
+        return error instanceof JetStreamApiError && missing.includes(error.code) ? create() : Promise.reject(error);
+      });
+    const { streams, consumers } = manager;
+    await unlessFound(streams.info(results), () =>
+      streams.add({
+        ...{ name: results, subjects: [`${name}.results.>`] },
+        ...{ max_age: nanos(RESULT_RETENTION_MS), duplicate_window: nanos(RESULT_DUPLICATE_WINDOW_MS) },
+      }),
+    );
+    await unlessFound(streams.info(jobs), () =>
+      streams.add({ name: jobs, subjects: [`${name}.jobs`], retention: RetentionPolicy.Workqueue }),
+    );
+    await unlessFound(consumers.info(jobs, name), () =>
+      consumers.add(jobs, { durable_name: name, ack_policy: AckPolicy.Explicit, ack_wait: nanos(ACK_WAIT_MS) }),
+    );
+    const stream = manager.jetstream();
+    const consumer = await stream.consumers.get(jobs, name);
+    return {
+      maxResultBytes: (connection.info?.max_payload ?? 2 ** 20) - HEADER_BYTES,
+      async next() {
+        const message = await consumer.next({ expires: PULL_MS });
+        // An idle pull does not always notice that the server has lost the consumer.
+        if (message === null) return void (await consumer.info());
+        const serial = `${message.seq}-${message.time.getTime()}`;
+        const id = message.headers?.get("Nats-Msg-Id") || undefined;
+        return {
+          ...{ id, serial, body: message.string(), publishedMs: message.time.getTime() },
+          deliveries: message.info.deliveryCount,
+          extend: () => connection.isClosed() || message.working(),
+          release: (delayMs) => connection.isClosed() || message.nak(delayMs),
+          async finish(token, result) {
+            await stream.publish(`${name}.results.${token}`, result, { msgID: serial });
+            await message.ackAck();
+          },
+        };
+      },
+      async close() {
+        // Sends the pending releases, unless the server is unreachable.
+        await Promise.race([connection.flush().catch(() => undefined), delay(FLUSH_MS)]);
+        await connection.close();
+      },
+    };
+  } catch (error) {
+    await connection.close();
+    throw error;
+  }
 }
