@@ -12,6 +12,9 @@ credentialsSecret: logmr
 # Additional settings for all nodes, named like the flags of logmr-node. For example: {gone-after: 10m}
 settings: {}
 
+# With settings.queue: a Secret whose key "credentials" has NATS credentials, USER:PASSWORD or a token.
+queueCredentialsSecret: ""
+
 # The DaemonSet. Each pod serves the logs of its Kubernetes node.
 nodes:
   # Maps each source name to a directory on the host.

@@ -120,6 +120,7 @@ function replay(rule: AlertRule, { firstMs, lastMs }: TickSpan, observe: Observe
     const point = points.at(-1);
     if (point !== undefined) point.value = highest(point.value, status.value);
   }
+  if (lastMs - firstMs === MAX_TICKS * rule.everyMs) note = `only the last ${MAX_TICKS} ticks were replayed`;
   if (tickMs <= lastMs) note = `the replay stopped after ${MAX_EPISODES} alerts`;
   return {
     ...{ name: rule.name, from: isoTime(firstMs), until: isoTime(tickMs - rule.everyMs) },

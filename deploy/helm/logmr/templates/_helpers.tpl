@@ -94,6 +94,9 @@ spec:
         - --join={{ include "logmr.name" $root }}-peers:7400
         - --trust=/etc/logmr/cluster.json
         - --cache-size={{ .values.cacheSize }}
+        {{- if $root.Values.queueCredentialsSecret }}
+        - --queue-credentials=/etc/logmr-queue/credentials
+        {{- end }}
         {{- range .args }}
         - {{ quote . }}
         {{- end }}
@@ -137,6 +140,9 @@ spec:
         - { name: data, mountPath: /var/lib/logmr }
         - { name: tmp, mountPath: /tmp }
         - { name: credentials, mountPath: /etc/logmr, readOnly: true }
+        {{- if $root.Values.queueCredentialsSecret }}
+        - { name: queue, mountPath: /etc/logmr-queue, readOnly: true }
+        {{- end }}
         {{- range $path, $_ := .mounts }}
         - { name: logs-{{ sha256sum $path | trunc 8 }}, mountPath: {{ quote $path }}, readOnly: true }
         {{- end }}
@@ -155,6 +161,10 @@ spec:
         items: [{ key: cluster.json, path: cluster.json }]
         # 0440: logmr refuses credentials that are world-readable.
         defaultMode: 288
+    {{- with $root.Values.queueCredentialsSecret }}
+    - name: queue
+      secret: { secretName: {{ quote . }}, defaultMode: 288 }
+    {{- end }}
     {{- range $path, $volume := .mounts }}
     - name: logs-{{ sha256sum $path | trunc 8 }}
       {{- toYaml $volume | nindent 6 }}
