@@ -1,9 +1,11 @@
 /** Collects what a notification shows about the records behind an alert. */
 
-import { sqlString } from "../../engine/front/search.js";
+import { fieldNamesOf, parseSearch, sqlString } from "../../engine/front/search.js";
 import type { AlertRule } from "../../job/alert-rule.js";
 import type { AlertEvent } from "../../job/alert-status.js";
 import type { RunQuery } from "../run-query.js";
+import { explainWhy } from "../why/explain-why.js";
+import type { Finding } from "../why/why-model.js";
 import { floorTo, type RunRuleQuery, runSearches } from "./rule-query.js";
 import { atTick, recordsOfRow, withoutSource } from "./rule-sql.js";
 
@@ -15,12 +17,14 @@ export interface Evidence {
   /** The nodes with matching records, the most affected first. */
   readonly nodes?: readonly string[];
   /** The first finding of `logmr why`. */
-  readonly finding?: Readonly<Record<"field" | "value", string> & Record<"share" | "baselineShare", number>>;
+  readonly finding?: Pick<Finding, "field" | "value" | "share" | "baselineShare">;
 }
 
 const MAX_SAMPLES = 5;
 const MAX_SAMPLE_CHARACTERS = 1000;
 const MAX_NODES = 20;
+/** The baseline for `why` is this many windows. */
+const BASELINE_WINDOWS = 6;
 
 /** Returns the period that a tick judged. */
 export function windowOf({ condition, windowMs }: AlertRule, tickMs: number): { sinceMs: number; untilMs: number } {
@@ -64,4 +68,15 @@ export async function* collectEvidence(
     lines: rows.reduce((sum, [, count]) => sum + Number(count), 0),
     nodes: rows.flatMap(([node]) => (typeof node === "string" ? node : [])).slice(0, MAX_NODES),
   };
+  if (test.kind === "threshold" && (alert.value ?? 0) < (test.below ?? 0)) return;
+  const { findings } = await explainWhy(run, {
+    condition,
+    sinceMs: window.sinceMs - BASELINE_WINDOWS * rule.windowMs,
+    untilMs: window.untilMs,
+    window: { fromMs: window.sinceMs, untilMs: window.untilMs },
+    skipFields: [...fieldNamesOf(parseSearch(search)), ...Object.keys(alert.labels)],
+  });
+  for (const { field, value, share, baselineShare } of findings.slice(0, 1)) {
+    yield { finding: { field, value, share, baselineShare } };
+  }
 }

@@ -4,8 +4,8 @@ import { isoTime } from "../../base/iso-time.js";
 import { PREFER_CANONICAL } from "../../engine/front/formats.js";
 import type { AlertRule, Labels } from "../../job/alert-rule.js";
 import { advanceRule, type RuleStatus } from "../../job/alert-status.js";
-import { observeRules, reasonOf } from "./evaluate-rules.js";
-import { floorTo, msOf, type Observer, type RunRuleQuery, type TickSpan } from "./rule-query.js";
+import { observeRules } from "./evaluate-rules.js";
+import { floorTo, msOf, type Observer, type RunRuleQuery, reasonOf, type TickSpan } from "./rule-query.js";
 
 export interface BacktestRange {
   /** The default is the first record. */
@@ -44,7 +44,7 @@ const MAX_TICKS = 200_000;
 const MAX_EPISODES = 10_000;
 const MAX_POINTS = 200;
 
-/** Returns one result per rule, in order. Rejects if the logs cannot be read, or have no timestamps. */
+/** Returns one result per rule, in order. Rejects if the logs cannot be read. */
 export async function backtestRules(
   rules: readonly AlertRule[],
   range: BacktestRange,
@@ -69,6 +69,9 @@ export async function backtestRules(
       error: null,
       note: null,
     };
+    if (extents.get(rule.sources.join()) === undefined) {
+      return { ...empty, error: "no record has a recognized timestamp; check the format with logmr detect" };
+    }
     if (observer === undefined)
       return { ...empty, note: "the logs have too few records in this period to evaluate the rule" };
     return observer instanceof Error ? { ...empty, error: reasonOf(observer) } : replay(rule, spanOf(rule), observer);
@@ -77,11 +80,7 @@ export async function backtestRules(
 
 /** Returns the times of the first and the last record. */
 async function extentOf(inputs: readonly string[], run: RunRuleQuery): Promise<TickSpan | undefined> {
-  const { table } = await run({
-    sql: `SELECT min(_time), max(_time) FROM records()${PREFER_CANONICAL}`,
-    inputs,
-    sinceMs: 0,
-  });
+  const { table } = await run({ sql: `SELECT min(_time), max(_time) FROM records()${PREFER_CANONICAL}`, inputs });
   const [[first = null, last] = []] = table.rows;
   return first === null ? undefined : { firstMs: msOf(first), lastMs: msOf(last) };
 }

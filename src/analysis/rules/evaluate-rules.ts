@@ -5,7 +5,7 @@ import type { Observation } from "../../job/alert-status.js";
 import { type CountRule, observeCounts, scanKeyOf } from "./observe-counts.js";
 import { observePatterns } from "./observe-patterns.js";
 import { observeSql } from "./observe-sql.js";
-import { labelValue, messageOf, type Observer, type RunRuleQuery, type TickSpan } from "./rule-query.js";
+import { messageOf, type Observer, type RunRuleQuery, reasonOf, type TickSpan } from "./rule-query.js";
 
 export type { RunRuleQuery } from "./rule-query.js";
 
@@ -20,9 +20,6 @@ export async function evaluateRules(
     observer instanceof Error ? { tickMs, value: null, breaches: [], unknown: reasonOf(observer) } : observer(tickMs),
   );
 }
-
-/** Omits the lines that quote the generated SQL. */
-export const reasonOf = (error: Error): string => labelValue(error.message.split("\n")[0] ?? "");
 
 /** Returns an observer or an error for each rule, in order. Rules that count matches in the same sources share a scan. */
 export async function observeRules(

@@ -6,9 +6,10 @@
 
 import { parseSearch, searchPredicate } from "../../engine/front/search.js";
 import type { AlertRule, AnomalyCondition, ThresholdCondition } from "../../job/alert-rule.js";
-import type { Observation } from "../../job/alert-status.js";
 import { canJudge, findAnomalies, type Series } from "../anomaly/detector.js";
 import {
+  type Caveats,
+  caveatsOf,
   DAY_MS,
   exceeds,
   floorTo,
@@ -19,7 +20,7 @@ import {
   type RunRuleQuery,
   runSearches,
   type TickSpan,
-  unknownOf,
+  ZONE_ADVICE,
 } from "./rule-query.js";
 
 export type CountRule = AlertRule & { readonly condition: ThresholdCondition | AnomalyCondition };
@@ -85,13 +86,17 @@ async function scan(rules: readonly CountRule[], span: TickSpan, run: RunRuleQue
     return { sql, inputs: first.sources, sinceMs, ...(span.lastMs > span.firstMs && { untilMs: span.lastMs }) };
   });
   const startsMs = result.table.rows.map(([start]) => msOf(start));
+  const caveats = caveatsOf(result);
+  const isZoneDoubtful = caveats.note?.endsWith(ZONE_ADVICE) === true;
   return rules.map((rule) => {
     const index = searches.indexOf(rule.condition.search);
     const count = rangeCounter(
       startsMs,
       result.table.rows.map((row) => Number(row[index + 1])),
     );
-    const common = { ...unknownOf(result), ...result.notes[index] };
+    // If the time zone is wrong, a window may never have any record.
+    const isBlind = isZoneDoubtful && !startsMs.some((ms) => ms >= span.firstMs - rule.windowMs && ms < span.lastMs);
+    const common = { ...(isBlind && { unknown: caveats.note ?? "" }), ...caveats, ...result.notes[index] };
     const { condition } = rule;
     if (condition.kind === "anomaly") return anomalyObserver(rule, count, startsMs[0], span, common);
     // Missing records can only raise a count.
@@ -127,7 +132,7 @@ function anomalyObserver(
   count: RangeCounter,
   oldestMs: number | undefined,
   span: TickSpan,
-  common: Pick<Observation, "unknown" | "note">,
+  common: Caveats,
 ): Observer {
   const stepMs = rule.windowMs;
   // The window in which the logs begin is incomplete.

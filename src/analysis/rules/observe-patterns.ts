@@ -6,6 +6,7 @@
 import type { AlertRule, NewPatternCondition } from "../../job/alert-rule.js";
 import { mergePatterns } from "../patterns/merge-patterns.js";
 import {
+  caveatsOf,
   DAY_MS,
   floorTo,
   labelValue,
@@ -14,7 +15,6 @@ import {
   type RunRuleQuery,
   runSearches,
   type TickSpan,
-  unknownOf,
 } from "./rule-query.js";
 
 /** Of patterns and days. */
@@ -40,7 +40,7 @@ export async function observePatterns(
   }));
   const { rows } = result.table;
   if (rows.length > MAX_GROUPS) throw new Error(`the logs have more than ${MAX_GROUPS} patterns; narrow the search`);
-  const common = { ...unknownOf(result), ...result.notes[0] };
+  const common = { ...caveatsOf(result), ...result.notes[0] };
   const all = rows.map(([pattern, time]) => ({ pattern: pattern === null ? null : `${pattern}`, timeMs: msOf(time) }));
   const templates = mergePatterns(all.flatMap(({ pattern }) => pattern ?? []));
   let known: { readonly fromMs: number; readonly sightings: readonly Sighting[] } | undefined;

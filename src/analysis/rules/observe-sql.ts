@@ -5,7 +5,16 @@ import { isNumeric, plainText } from "../../engine/front/display.js";
 import type { AlertRule, SqlCondition } from "../../job/alert-rule.js";
 import { type Breach, MAX_ALERTS_PER_RULE, type Observation } from "../../job/alert-status.js";
 import type { ResultColumn, Value } from "../../job/result.js";
-import { exceeds, gcd, labelValue, type Observer, type RunRuleQuery, type TickSpan, unknownOf } from "./rule-query.js";
+import {
+  type Caveats,
+  caveatsOf,
+  exceeds,
+  gcd,
+  labelValue,
+  type Observer,
+  type RunRuleQuery,
+  type TickSpan,
+} from "./rule-query.js";
 import { atTick, measurementTest, sourcesOfRuleSql, windowedSql, withLimit, withoutSource } from "./rule-sql.js";
 
 type Row = readonly Value[];
@@ -52,7 +61,7 @@ class SqlRule {
       const sql = withLimit(atTick(this.#sql, tickMs), MAX_ROWS + 1);
       const since = this.#condition.ignoresWindow !== true && { sinceMs: tickMs - windowMs };
       const result = await this.#run({ sql, inputs: this.#inputs, ...since, untilMs: tickMs });
-      observations.push({ tickMs, ...this.#observe(result.table.columns, result.table.rows, unknownOf(result)) });
+      observations.push({ tickMs, ...this.#observe(result.table.columns, result.table.rows, caveatsOf(result)) });
     }
     const note = strideMs > everyMs && {
       note: `this query needs one scan per tick, so it was evaluated only every ${shortDuration(strideMs)}; test a shorter period to see every tick`,
@@ -83,14 +92,14 @@ class SqlRule {
     }
     const offsetsMs = Array.from({ length: alignments }, (_, index) => (firstMs + index * everyMs) % windowMs);
     const rowsByTick = new Map<number, Row[]>();
-    let [columns, unknown]: [readonly ResultColumn[], Pick<Observation, "unknown">] = [[], {}];
+    let [columns, caveats]: [readonly ResultColumn[], Caveats] = [[], {}];
     while (offsetsMs.length > 0) {
       const batch = offsetsMs.splice(0, QUERIES_PER_SCAN);
       const [sql = "", ...also] = batch.map((offsetMs) =>
         windowed.keyedBy(`(epoch_ms(date_trunc('second', _time)) - ${offsetMs}) // ${windowMs}`),
       );
       const result = await this.#run({ sql, also, inputs, sinceMs: firstMs - windowMs, untilMs: lastMs });
-      [columns, unknown] = [result.table.columns.slice(0, -1), { ...unknown, ...unknownOf(result) }];
+      [columns, caveats] = [result.table.columns.slice(0, -1), { ...caveats, ...caveatsOf(result) }];
       for (const [index, { table }] of [result, ...result.also].entries()) {
         for (const row of table.rows) {
           const tickMs = (Number(row.at(-1)) + 1) * windowMs + (batch[index] ?? 0);
@@ -100,16 +109,12 @@ class SqlRule {
         }
       }
     }
-    return (tickMs) => ({ tickMs, ...this.#observe(columns, rowsByTick.get(tickMs) ?? [], unknown) });
+    return (tickMs) => ({ tickMs, ...this.#observe(columns, rowsByTick.get(tickMs) ?? [], caveats) });
   }
 
-  #observe(
-    columns: readonly ResultColumn[],
-    rows: readonly Row[],
-    { unknown }: Pick<Observation, "unknown">,
-  ): Omit<Observation, "tickMs"> {
+  #observe(columns: readonly ResultColumn[], rows: readonly Row[], caveats: Caveats): Omit<Observation, "tickMs"> {
     // Missing records could change any row.
-    if (unknown !== undefined) return { value: null, breaches: [], unknown };
+    if (caveats.unknown !== undefined) return { value: null, breaches: [], ...caveats };
     const indexed = columns.map((column, index) => ({ ...column, index }));
     const measured = indexed.filter(({ name }) => this.#isMeasurement(name));
     const labeled = indexed.filter((column) => !measured.includes(column));
@@ -131,6 +136,7 @@ class SqlRule {
     return {
       value: labeled.length === 0 ? (breaches[0]?.value ?? breaches.length) : breaches.length,
       breaches,
+      ...caveats,
       ...(rows.length > MAX_ROWS && { unknown: `the result has more than ${MAX_ROWS} rows; aggregate or filter them` }),
       ...(breaches.length > MAX_ALERTS_PER_RULE && {
         note: `only ${MAX_ALERTS_PER_RULE} of ${breaches.length} rows are alerts`,

@@ -16,7 +16,7 @@ export interface RuleRequest extends AnalysisRequest {
 }
 
 export interface RuleResult extends AnalysisResult {
-  readonly status: Pick<JobStatus, "state" | "missing"> & Partial<Pick<JobStatus, "absentHolders">>;
+  readonly status: Pick<JobStatus, "state" | "missing"> & Partial<Pick<JobStatus, "absentHolders" | "notes">>;
 }
 
 /** Runs a query, allowing an incomplete result. It must not seek, because a rule must see every record. */
@@ -52,19 +52,38 @@ export const labelValue = (text: string): string =>
     ? text
     : `${[...text.slice(0, MAX_LABEL_CHARACTERS)].slice(0, -10).join("")}…${digestOf(text).slice(0, 8)}`;
 
-/** Explains what an incomplete result lacks. */
-export function unknownOf({ status }: RuleResult): Pick<Observation, "unknown"> {
-  if (status.state === "COMPLETED") return {};
-  const { absentHolders = [], missing } = status;
-  return {
-    unknown: absentHolders.length > 0 ? `no logs from ${nameList(absentHolders)}` : `cannot read ${nameList(missing)}`,
-  };
+export type Caveats = Pick<Observation, "unknown" | "note">;
+
+export const ZONE_ADVICE = "; set the node setting log-tz";
+
+/** Explains what an incomplete result lacks, and repeats the planner's warnings about timestamps. */
+export function caveatsOf({ status }: RuleResult): Caveats {
+  const { state, absentHolders = [], missing, notes = [] } = status;
+  const find = (pattern: RegExp): readonly string[] => pattern.exec(notes.join("\n")) ?? [];
+  const [, zoned, offset] = find(/^The timestamps in (.+) have no time zone .* suggests (\S+)\. /m);
+  const [, undated] = find(/no time column was detected in (.+)\.$/m);
+  const note = [
+    undated === undefined ? [] : `the records of ${undated} have no timestamp, so the rule ignores them`,
+    zoned === undefined ? [] : `the timestamps of ${zoned} are read as UTC, but seem to be in ${offset}${ZONE_ADVICE}`,
+  ].flat();
+  const unknown =
+    absentHolders.length > 0 ? `no logs from ${nameList(absentHolders)}` : `cannot read ${nameList(missing)}`;
+  return { ...(state !== "COMPLETED" && { unknown }), ...(note.length > 0 && { note: note.join("; ") }) };
 }
 
 export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
-/** An error from a cluster has only its message. That of an invalid query ends by pointing at the mistake. */
-export const isQueryError = (error: unknown): boolean => /\^$/.test(messageOf(error));
+/** An error from a cluster has only its message. */
+const lacksTime = (error: unknown): boolean => messageOf(error).startsWith("a time range needs the column");
+
+/** Whether a search or query does not fit the logs. Such a message ends by pointing at the mistake. */
+export const isQueryError = (error: unknown): boolean => messageOf(error).endsWith("^") && !lacksTime(error);
+
+/** Explains a failure in one line, without quoting the generated SQL. */
+export const reasonOf = (error: unknown): string =>
+  lacksTime(error)
+    ? "the logs have no recognized timestamps; check their format with logmr detect"
+    : labelValue(messageOf(error).split("\n")[0] ?? "");
 
 /** The result of a query that was built from searches. */
 export interface SearchResult extends RuleResult {

@@ -1,7 +1,10 @@
+import { utimesSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { backtestRules } from "../../../src/analysis/rules/backtest.js";
 import { evaluateRules, observeRules, type RunRuleQuery } from "../../../src/analysis/rules/evaluate-rules.js";
 import { backtestLogs } from "../../../src/client/backtest-logs.js";
+import { runLocalQuery } from "../../../src/client/local/local-query.js";
 import { incidentRecords, logOf, minute, ruleOf } from "./rule-logs.js";
 
 const { path, run, requests } = logOf(incidentRecords());
@@ -56,6 +59,37 @@ describe("evaluateRules", () => {
       (await evaluateRules(rules, minute(34), query)).map(({ breaches, unknown }) => [breaches.length, unknown]);
     expect(await counts(run)).toEqual(rules.map(() => [1, undefined]));
     expect(await counts(withoutNode)).toEqual([1, 0, 0, 0, 0].map((count) => [count, "no logs from web-3"]));
+  });
+
+  test("logs without timestamps, or in another time zone, do not pass for healthy", async () => {
+    const evaluate = async (texts: Readonly<Record<string, string>>, modifiedMs: number) => {
+      const files = Object.entries(texts).map(([name, text]) => {
+        const file = join(dirname(path), name);
+        writeFileSync(file, text.repeat(20));
+        utimesSync(file, new Date(modifiedMs), new Date(modifiedMs));
+        return file;
+      });
+      const query: RunRuleQuery = async ({ inputs: _, ...request }) => {
+        const result = await runLocalQuery({ ...request, files, threads: 1 });
+        // A cluster reports the notes in the status.
+        return { ...result, status: { ...result.status, notes: result.notes } };
+      };
+      return (await evaluateRules([ruleOf({ search: "failed", above: 0 })], modifiedMs + 1000, query))[0];
+    };
+    const [undated, dated] = ["the job failed\n", "2026-03-10 12:00:00,000 ERROR shop: the job failed\n"];
+    expect(await evaluate({ undated }, minute(0))).toMatchObject({
+      value: null,
+      unknown: expect.stringContaining("no recognized timestamps"),
+    });
+    expect(await evaluate({ undated, dated }, minute(0))).toMatchObject({
+      value: 20,
+      note: expect.stringContaining("undated have no timestamp"),
+    });
+    for (const hours of [-2, 5]) {
+      expect(await evaluate({ dated }, minute(60 * hours))).toMatchObject({
+        unknown: expect.stringContaining("log-tz"),
+      });
+    }
   });
 
   test("a query that fails makes its rules unknown, and is not repeated for each of them", async () => {

@@ -78,6 +78,7 @@ describe("a webhook", () => {
     expect(body).toMatchObject({
       ...{ id: FIRING.alert.id, rule: "rule", state: "firing", value: 50, since: "2026-03-10T12:35:00.000Z" },
       labels: { severity: "page" },
+      finding: { share: 1 },
       command: String.raw`logmr search 'level:error -'\''x' web: --since 2026-03-10T12:30:00Z --until 2026-03-10T12:35:00Z`,
     });
     expect(body?.samples).toHaveLength(5);
