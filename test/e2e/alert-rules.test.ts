@@ -66,6 +66,8 @@ test("A user's rule stops when the user is revoked", async () => {
   expect(await apply(`rules:\n${rule("adas", "web")}`)).toMatchObject({ code: 0 });
   await cluster.untilRule("adas", ({ state, appliedBy }) => state === "ok" && appliedBy === "ada");
   await cluster.run(["cluster", "revoke", "ada"]);
+  const audit = ["one", "two"].map((name) => readFileSync(cluster.path(name, "audit.log"), "utf8")).join("");
+  expect(audit).toMatch(/"name":"ada".*"Alerts.ApplyRules".*"changed":\["adas"\]/);
   expect(await cluster.untilRule("adas", ({ recent }) => recent.at(-1)?.value === null)).toMatchObject({
     state: "unknown",
     reason: "stopped because ada was revoked; apply the rule again",

@@ -136,11 +136,12 @@ export class AlertReplication {
     if (!isDurable) this.#storeByMs = Math.min(this.#storeByMs, nowMs + this.#protocol.alertSyncMs);
   }
 
-  /** Ends the commits that are complete or overdue, and starts a write if one is due. */
+  /** Ends the commits that are complete or overdue, and starts a write if one is due. A first copy may take longer. */
   settle({ nowMs, view }: AlertContext): void {
     for (const [number, { deadlineMs, stored, isWrittenHere, done }] of this.#commits) {
       const isAwaited = ({ id }: Member): boolean => this.isReplica(id) && !stored.has(id);
-      if (nowMs < deadlineMs && (!isWrittenHere || view.members.some(isAwaited))) continue;
+      const graceMs = stored.size === 0 && !isWrittenHere ? this.#protocol.durabilityMs : 0;
+      if (nowMs < deadlineMs + graceMs && (!isWrittenHere || view.members.some(isAwaited))) continue;
       this.#commits.delete(number);
       const absent = view.members.filter(({ id, state }) => state !== "left" && !stored.has(id));
       done({ copies: stored.size, absent: absent.map(({ name }) => name) });

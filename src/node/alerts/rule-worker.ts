@@ -26,12 +26,15 @@ export function ruleWorker(
     evaluate: ({ rules, applier, tickMs }, done) => {
       const sources = new Set<string>();
       const run = runner({ applier, tickMs, everyMs: rules[0]?.everyMs ?? 0 }, sources);
-      void evaluateRules(rules, tickMs, run).then((observations) => done(observations, [...sources]));
+      // A rule is replicated, so an exception that ended this process would end the next owner too.
+      void evaluateRules(rules, tickMs, run)
+        .catch((error: unknown) => rules.map(() => ({ tickMs, value: null, breaches: [], unknown: String(error) })))
+        .then((observations) => done(observations, [...sources]));
     },
     notify: ({ applied: { rule, applier }, event, receiver }, done) => {
       const withdrawn = new AbortController();
       const run = runner({ applier, tickMs: event.tickMs, everyMs: rule.everyMs });
-      void notifier.send(rule, event, receiver, run, withdrawn.signal).then(done);
+      void notifier.send(rule, event, receiver, run, withdrawn.signal).then(done, () => done(false));
       return () => withdrawn.abort();
     },
     refresh: ({ applied: { rule, applier }, events, receiver }) => {

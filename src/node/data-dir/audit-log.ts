@@ -19,6 +19,8 @@ export interface AuditEntry {
   /** What a tail follows. */
   readonly search?: string;
   readonly inputs?: readonly string[];
+  /** The alert rules or receivers that the call changed, or tried to delete or silence. */
+  readonly changed?: readonly string[];
   /** The sources that the caller may read. */
   readonly sources: "all" | readonly string[] | null;
   /** The name of the gRPC status code, such as `OK`. A tail has an earlier entry with `STARTED`. */

@@ -7,11 +7,13 @@ import {
   childrenOf,
   LEAF_BYTES,
   type RangeVertex,
+  rangeOf,
   rootOf,
   type SpanLevel,
+  spansOf,
   type Vertex,
 } from "../../../src/job/tree.js";
-import { samplePagesOf, spanDigestsOf, VertexKeys } from "../../../src/job/vertex-key.js";
+import { samplePagesOf, spanDigestsOf, tailDigestsOf, VertexKeys } from "../../../src/job/vertex-key.js";
 
 const pagesOf = (bytes: number, seed: string): Uint8Array[] =>
   samplePagesOf(bytes).map((_, leaf) => new TextEncoder().encode(`${seed} ${leaf}`));
@@ -119,5 +121,41 @@ describe("the key of a vertex", () => {
     const touched = keysOf([fileOf(bytes, SIXTEEN, { mtimeMs: 2000 })], SIXTEEN).keys;
     expect(touched.keyOf(sixteen(1))).toBe(before.keyOf(sixteen(1)));
     expect(touched.keyOf(sixteen(2))).not.toBe(before.keyOf(sixteen(2)));
+  });
+});
+
+describe("A growing file with tail digests", () => {
+  const level: SpanLevel = { kind: "range", level: 2 };
+  /** Returns the key of each span, by its range in MiB. */
+  const spansAt = (leaves: number, seed = "a"): ReadonlyMap<string, VertexKey> => {
+    const size = leaves * LEAF_BYTES;
+    const file = fileOf(size, level, { seed });
+    const digests = pagesOf(size, seed).map((page) => digestOf(page));
+    const { keys, manifest } = keysOf([{ ...file, tailDigests: tailDigestsOf(file, digests, level) }], level);
+    const shape = treeShapeOf(manifest);
+    return new Map(
+      spansOf(shape, rootOf(shape)).map((span) => {
+        const { start, end } = rangeOf(span as RangeVertex, size);
+        return [`${start / LEAF_BYTES}-${end / LEAF_BYTES}`, keys.keyOf(span)];
+      }),
+    );
+  };
+  const scanned = (before: ReadonlyMap<string, VertexKey>, after: ReadonlyMap<string, VertexKey>): readonly string[] =>
+    [...after].flatMap(([range, key]) => (before.get(range) === key ? [] : range));
+
+  test("is divided into ever smaller spans toward its end", () => {
+    expect([...spansAt(273.5).keys()]).toEqual(["0-256", "256-272", "272-273", "273-273.5"]);
+  });
+
+  test.each([
+    [273.5, 275.25, ["273-274", "274-275", "275-275.25"]],
+    [287.5, 288.5, ["272-288", "288-288.5"]],
+    [15.5, 16, ["15-16"]],
+  ])("that grows from %d to %d MiB needs scans of %j", (before, after, ranges) => {
+    expect(scanned(spansAt(before), spansAt(after))).toEqual(ranges);
+  });
+
+  test("shares no span with a file of other contents", () => {
+    expect(scanned(spansAt(273.5), spansAt(273.5, "b"))).toHaveLength(4);
   });
 });

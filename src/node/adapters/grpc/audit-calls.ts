@@ -11,6 +11,9 @@ import { callName } from "./call-name.js";
 /** The only message fields that are logged. Other fields may contain secrets. */
 interface AuditedFields {
   readonly jobId?: string;
+  /** In a call of the `Alerts` service: the rule or receiver, or the changes that a file caused. */
+  readonly name?: string;
+  readonly changes?: readonly { readonly name: string; readonly action: string }[];
   readonly request?: {
     readonly sql?: string;
     readonly also?: readonly string[];
@@ -18,6 +21,8 @@ interface AuditedFields {
   };
   readonly query?: { readonly search: string; readonly inputs: readonly string[] };
 }
+
+const MAX_NAME_CHARACTERS = 100;
 
 export interface Audit {
   readonly file: AuditLog;
@@ -43,7 +48,12 @@ export function auditing(audit: Audit, callers: Callers, isLocal: boolean): Serv
     let sql: string | null = null;
     let code: string | undefined;
     let isLogged = false;
-    const capture = ({ jobId, request }: AuditedFields): void => {
+    const changed: string[] = [];
+    const capture = ({ jobId, request, name, changes = [] }: AuditedFields): void => {
+      if (path.startsWith("/logmr.v1.Alerts/") && AUDITED.has(path)) {
+        if (name !== undefined) changed.push(name.slice(0, MAX_NAME_CHARACTERS));
+        changed.push(...changes.flatMap((change) => (change.action === "unchanged" ? [] : change.name)));
+      }
       job ??= jobId || null;
       code ??= request?.code && codeDigest(request.code);
       sql ??= request?.code?.rows ?? null;
@@ -57,6 +67,7 @@ export function auditing(audit: Audit, callers: Callers, isLocal: boolean): Serv
         job,
         sql,
         ...(code && { code }),
+        ...(changed.length > 0 && { changed }),
         ...(tail && { search: tail.search, inputs: tail.inputs }),
       };
       writeAudit(audit, { time: new Date().toISOString(), ...who, ...what, sources: user?.sources ?? null, outcome });

@@ -3,6 +3,7 @@
  * directory for large values, caches finished vertices. Every value has a checksum.
  */
 
+import { chmodSync, statSync } from "node:fs";
 import { join } from "node:path";
 import type { JobId, VertexKey } from "../../../base/ids.js";
 import { sealValue } from "../../../base/sealed-value.js";
@@ -53,6 +54,7 @@ export async function openLmdbStore(dataDir: string, options: Partial<VertexCach
       clearDamaged(vertices, ["vertices"]),
     ]);
     const durable = openEnvironment(records, false);
+    hideFromOthers(records);
     const cached = openEnvironment(vertices, true);
     const { disk = () => diskUseAt(dataDir) } = options;
     const files = new VertexFiles(join(dataDir, VERTICES_DIRECTORY));
@@ -61,6 +63,15 @@ export async function openLmdbStore(dataDir: string, options: Partial<VertexCach
   } catch (error) {
     if (error instanceof ForeignStoreError) throw error;
     throw new UnusableDataDirError(dataDir, error);
+  }
+}
+
+/** The records file has the URLs of alert receivers, and an existing data directory may be world-readable. */
+function hideFromOthers(path: string): void {
+  try {
+    chmodSync(path, statSync(path).mode & 0o770);
+  } catch {
+    // Only the file's owner can change its mode, and some file systems have no modes.
   }
 }
 
