@@ -21,19 +21,23 @@ interface Piece {
 export class AlertChannel {
   readonly #channel: SideChannel<Piece>;
   /** The incomplete message of each peer. A message with a lost piece is dropped, and a later sync repairs the loss. */
-  readonly #incomplete = new Map<NodeId, { readonly id: unknown; readonly texts: readonly string[] }>();
+  readonly #incomplete = new Map<NodeId, { readonly id: unknown; readonly texts: Map<number, string> }>();
   #lastId = 0;
 
   constructor(network: PeerNetwork, onMessage: (from: NodeId, message: AlertMessage) => void) {
     this.#channel = new SideChannel(network, SIDE_CHANNEL_TAGS.alerts, {
       onConnected: (peer) => this.#incomplete.delete(peer),
       onMessage: (from, { id, index, count, text }) => {
+        if (typeof text !== "string" || typeof index !== "number" || index >= MAX_PIECES) return;
         const earlier = this.#incomplete.get(from);
-        const texts = earlier !== undefined && earlier.id === id ? earlier.texts : [];
-        if (typeof text !== "string" || index !== texts.length || texts.length >= MAX_PIECES) return;
-        this.#incomplete.delete(from);
-        if (texts.length + 1 !== count) this.#incomplete.set(from, { id, texts: [...texts, text] });
-        else for (const message of decode(texts.join("") + text)) onMessage(from, message);
+        const texts = earlier !== undefined && earlier.id === id ? earlier.texts : new Map<number, string>();
+        if (texts.set(index, text).size !== count) {
+          this.#incomplete.set(from, { id, texts });
+          return;
+        }
+        if (texts === earlier?.texts) this.#incomplete.delete(from);
+        const json = Array.from({ length: texts.size }, (_, at) => texts.get(at)).join("");
+        for (const message of decode(json)) onMessage(from, message);
       },
     });
   }
