@@ -18,6 +18,8 @@ export const EVERY_MS = 5_000;
 const FAULTS_FROM_MS = 15_000;
 const FAULTS_UNTIL_MS = 100_000;
 const MAX_FAULT_MS = 20_000;
+/** A run ends between these times, as soon as everything has converged. */
+const MIN_END_MS = 140_000;
 const END_MS = 190_000;
 const DAY_MS = 86_400_000;
 
@@ -96,10 +98,10 @@ class AlertSimulation {
     for (let atMs = 1000; atMs <= END_MS; atMs += 1000) {
       time.runUntil(atMs);
       this.#checkStates();
+      if (atMs >= MIN_END_MS && this.#unsettled().length === 0) break;
     }
     const fired = incidents.filter((incident) => this.#checkIncident(incident)).length;
-    this.#checkEnd();
-    return { violations: [...this.#violations], faults: this.#faults, incidents: incidents.length, fired };
+    return { violations: [...this.#violations, ...this.#unsettled()], faults: this.#faults, incidents: incidents.length, fired };
   }
 
   #has(fault: AlertFault): boolean {
@@ -212,7 +214,9 @@ class AlertSimulation {
     return firing.size > 0;
   }
 
-  #checkEnd(): void {
+  /** Returns what has not converged yet. */
+  #unsettled(): readonly string[] {
+    const problems = new Set<string>();
     const { nodes, received } = this.#cluster;
     const tables = nodes.flatMap((node) => this.#cluster.alertsOf(node)?.table ?? []);
     // Each tick replaces the evaluations, so they can be in transit.
@@ -220,18 +224,19 @@ class AlertSimulation {
       const lasting = table.all().filter(({ kind }) => kind !== "evaluation");
       return canonicalJson(Object.fromEntries(lasting.map((entry) => [keyOf(entry), entry])));
     });
-    if (new Set(contents).size !== 1) this.#violations.add("the replicas differ");
-    if (this.#isDeleted && tables.some((table) => table.rule(DOOMED))) this.#violations.add("a deleted rule came back");
+    if (new Set(contents).size !== 1) problems.add("the replicas differ");
+    if (this.#isDeleted && tables.some((table) => table.rule(DOOMED))) problems.add("a deleted rule came back");
     for (const { name } of RULES) {
       const statuses = tables.map((table) => table.get("evaluation", name)?.value.status);
       const isCurrent = (tickMs = 0): boolean => Math.abs(this.#cluster.wallMs - tickMs) <= 2 * EVERY_MS;
       if (statuses.some((status) => status?.state !== "ok" || !isCurrent(status.tickMs)))
-        this.#violations.add(`${name} does not end ok`);
+        problems.add(`${name} does not end ok`);
     }
     const resolved = new Set(received.flatMap(({ state, alert }) => (state === "resolved" ? [alert.id] : [])));
     for (const { rule, state, tickMs, alert } of received) {
       if (rule !== DOOMED && !resolved.has(alert.id))
-        this.#violations.add(`${rule} stays ${state} since ${tickMs - START_MS}`);
+        problems.add(`${rule} stays ${state} since ${tickMs - START_MS}`);
     }
+    return [...problems];
   }
 }

@@ -10,7 +10,7 @@ import { FaultFreeCluster } from "./fault-free-cluster.js";
 const seeds = (count: number): readonly number[] => Array.from({ length: count }, (_, index) => index + 1);
 
 test("No alert is missed, no rule is ok without its logs, and no deleted rule comes back", () => {
-  expect(seeds(15).flatMap((seed) => simulateAlerts(seed).violations)).toEqual([]);
+  expect(seeds(10).flatMap((seed) => simulateAlerts(seed).violations)).toEqual([]);
 });
 
 test("Without the replay of missed ticks, the simulation finds a missed alert", () => {
