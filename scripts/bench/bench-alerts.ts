@@ -109,7 +109,12 @@ async function untilEvaluated(node: string, tickMs: number): Promise<readonly Li
   for (;;) {
     await sleep(1000);
     const rules = await listAlerts(node);
-    if (rules.some(({ evaluatedAt, reason }) => reason?.startsWith("not evaluated") || Date.parse(evaluatedAt ?? "") < tickMs)) continue;
+    if (
+      rules.some(
+        ({ evaluatedAt, reason }) => reason?.startsWith("not evaluated") || Date.parse(evaluatedAt ?? "") < tickMs,
+      )
+    )
+      continue;
     const wrong = rules.find(({ state }) => state !== "ok");
     if (wrong !== undefined) throw new ScriptError(`${wrong.name} is ${wrong.state}: ${wrong.reason}`);
     return rules;

@@ -14,7 +14,11 @@ const HELP = `Usage: npm run sim:alerts -- [options]
 `;
 
 /** Runs every `stride`th seed from `first` on, below `end`. */
-function simulate({ first, end, stride }: Readonly<Record<"first" | "end" | "stride", number>>): readonly AlertOutcome[] {
+function simulate({
+  first,
+  end,
+  stride,
+}: Readonly<Record<"first" | "end" | "stride", number>>): readonly AlertOutcome[] {
   return Array.from({ length: Math.ceil((end - first) / stride) }, (_, index) => {
     const seed = first + index * stride;
     const outcome = simulateAlerts(seed);
@@ -25,7 +29,10 @@ function simulate({ first, end, stride }: Readonly<Record<"first" | "end" | "str
 }
 
 async function main(): Promise<void> {
-  const flags = readFlags(HELP, { seeds: { type: "string", default: "1000" }, first: { type: "string", default: "1" } });
+  const flags = readFlags(HELP, {
+    seeds: { type: "string", default: "1000" },
+    first: { type: "string", default: "1" },
+  });
   const first = wholeNumber("--first", flags.first, 0);
   const seeds = wholeNumber("--seeds", flags.seeds, 1);
   const stride = Math.min(seeds, availableParallelism());
@@ -39,7 +46,9 @@ async function main(): Promise<void> {
   const failed = sum(({ violations }) => violations.length > 0);
   const faults = ALERT_FAULTS.map((fault) => `${fault} ${sum((outcome) => outcome.faults.includes(fault))}`);
   console.log(`seeds with each fault: ${faults.join(", ")}`);
-  console.log(`${sum(({ incidents }) => incidents)} incidents, ${sum(({ fired }) => fired)} of them reported as firing`);
+  console.log(
+    `${sum(({ incidents }) => incidents)} incidents, ${sum(({ fired }) => fired)} of them reported as firing`,
+  );
   console.log(`${failed} of ${outcomes.length} seeds failed`);
   process.exitCode = failed === 0 ? 0 : 1;
 }

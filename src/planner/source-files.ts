@@ -7,6 +7,7 @@ import { compileGlob, preferExactMatch } from "../base/glob.js";
 import type { NodeId } from "../base/ids.js";
 import { nameList } from "../base/name-list.js";
 import type { Member, View } from "../cluster/member.js";
+import { isEvaluation } from "../job/submitter.js";
 import type { Clock } from "../ports/clock.js";
 import type { Exchange } from "../ports/exchange.js";
 import type { DescribeRequest, FileDescription, SourceCatalog } from "../ports/source-catalog.js";
@@ -135,7 +136,9 @@ export class SourceFinder {
     for (const { node, holders: offering } of listings) {
       const holders = offering.filter(computes);
       this.#describe(view, node, holders, request, (described) => {
-        const untried = described === "unreachable" ? this.#untriedHolder(source, node, offering) : undefined;
+        // Nobody reads the notes of a rule's job, so it requires every holder.
+        const maySkip = described === "unreachable" && !isEvaluation(request);
+        const untried = maySkip ? this.#untriedHolder(source, node, offering) : undefined;
         if (untried !== undefined) {
           untriedHolders += 1;
           notes.push(

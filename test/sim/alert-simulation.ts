@@ -101,7 +101,12 @@ class AlertSimulation {
       if (atMs >= MIN_END_MS && this.#unsettled().length === 0) break;
     }
     const fired = incidents.filter((incident) => this.#checkIncident(incident)).length;
-    return { violations: [...this.#violations, ...this.#unsettled()], faults: this.#faults, incidents: incidents.length, fired };
+    return {
+      violations: [...this.#violations, ...this.#unsettled()],
+      faults: this.#faults,
+      incidents: incidents.length,
+      fired,
+    };
   }
 
   #has(fault: AlertFault): boolean {
@@ -234,8 +239,7 @@ class AlertSimulation {
     }
     const resolved = new Set(received.flatMap(({ state, alert }) => (state === "resolved" ? [alert.id] : [])));
     for (const { rule, state, tickMs, alert } of received) {
-      if (rule !== DOOMED && !resolved.has(alert.id))
-        problems.add(`${rule} stays ${state} since ${tickMs - START_MS}`);
+      if (rule !== DOOMED && !resolved.has(alert.id)) problems.add(`${rule} stays ${state} since ${tickMs - START_MS}`);
     }
     return [...problems];
   }

@@ -75,10 +75,10 @@ export class AlertCore {
   }
 
   step(context: AlertContext, input: AlertInput): readonly AlertEffect[] {
-    const { nowMs, view, isReady } = context;
+    const { nowMs, isReady } = context;
     if (!isReady || nowMs - this.#steppedMs > this.#protocol.staleAfterMs) this.#awakeSinceMs = nowMs;
     this.#steppedMs = nowMs;
-    this.#replication.observe(view);
+    this.#replication.observe(context);
     this.#handle(context, input);
     this.#replication.settle(context);
     if (input.kind !== "message" && this.#isCaughtUp(context)) {

@@ -2,7 +2,7 @@
 
 import { digestOf } from "../../base/digest.js";
 import type { NodeId } from "../../base/ids.js";
-import { generationOf, type Member, type View } from "../member.js";
+import { generationOf, type Member } from "../member.js";
 import type { Protocol } from "../protocol.js";
 import type { AlertContext, AlertEffect, AlertMessage, Replicated } from "./alert-events.js";
 import type { AlertTable } from "./alert-table.js";
@@ -21,6 +21,7 @@ interface Commit {
 
 interface Peer {
   readonly generation: number;
+  readonly sinceMs: number;
   /** Nodes of earlier releases never respond, and are not given rules to evaluate. */
   hasResponded: boolean;
 }
@@ -104,14 +105,14 @@ export class AlertReplication {
   }
 
   /** Syncs with each member that has become alive. */
-  observe({ self, members }: View): void {
+  observe({ nowMs, view: { self, members } }: AlertContext): void {
     const alive = members.filter(({ id, state }) => id !== self && state === "alive");
     const ids = new Set(alive.map(({ id }) => id));
     for (const id of this.#peers.keys()) if (!ids.has(id)) this.#peers.delete(id);
     for (const { id, incarnation } of alive) {
       const generation = generationOf(incarnation);
       if (this.#peers.get(id)?.generation === generation) continue;
-      this.#peers.set(id, { generation, hasResponded: false });
+      this.#peers.set(id, { generation, sinceMs: nowMs, hasResponded: false });
       this.#sync(id);
     }
   }
@@ -139,7 +140,7 @@ export class AlertReplication {
   /** Ends the commits that are complete or overdue, and starts a write if one is due. A first copy may take longer. */
   settle({ nowMs, view }: AlertContext): void {
     for (const [number, { deadlineMs, stored, isWrittenHere, done }] of this.#commits) {
-      const isAwaited = ({ id }: Member): boolean => this.isReplica(id) && !stored.has(id);
+      const isAwaited = ({ id }: Member): boolean => this.#mayRespond(nowMs, id) && !stored.has(id);
       const graceMs = stored.size === 0 && !isWrittenHere ? this.#protocol.durabilityMs : 0;
       if (nowMs < deadlineMs + graceMs && (!isWrittenHere || view.members.some(isAwaited))) continue;
       this.#commits.delete(number);
@@ -148,6 +149,11 @@ export class AlertReplication {
     }
     const isDue = this.#afterNextWrite.length > 0 || nowMs >= this.#storeByMs;
     if (isDue && this.#afterThisWrite === undefined) this.#store();
+  }
+
+  #mayRespond(nowMs: number, id: NodeId): boolean {
+    const peer = this.#peers.get(id);
+    return peer !== undefined && (peer.hasResponded || nowMs - peer.sinceMs < this.#protocol.alertCommitMs);
   }
 
   #store(): void {

@@ -8,6 +8,7 @@ import type { JobRequest } from "../../job/request.js";
 import { inMemory } from "../../job/result.js";
 import type { JobStatus } from "../../job/status.js";
 import { RULES_SUBMITTER } from "../../job/submitter.js";
+import { Slots } from "../adapters/notify/slots.js";
 import type { FinishedJob, NodeService, SubmitRefusal, Submitted } from "../node-service.js";
 
 /** Further jobs of a node's rules wait, so that rules cannot occupy all planning slots. */
@@ -33,8 +34,7 @@ export interface RuleQueryResult extends RuleResult {
 
 export class EvaluationJobs {
   readonly #node: () => Pick<NodeService, "submit" | "result">;
-  readonly #waiting: (() => void)[] = [];
-  #running = 0;
+  readonly #slots = new Slots(MAX_CONCURRENT_JOBS);
 
   constructor(node: () => Pick<NodeService, "submit" | "result">) {
     this.#node = node;
@@ -50,15 +50,7 @@ export class EvaluationJobs {
       maxResultBytes: MAX_RESULT_BYTES,
       submitter: { name: RULES_SUBMITTER, sources: applier?.sources ?? "all" },
     };
-    if (this.#running < MAX_CONCURRENT_JOBS) this.#running += 1;
-    else await new Promise<void>((resolve) => this.#waiting.push(resolve));
-    try {
-      return await this.#run(`${digestOf(canonicalJson(request))} ${tickMs}`, request);
-    } finally {
-      const next = this.#waiting.shift();
-      if (next === undefined) this.#running -= 1;
-      else next();
-    }
+    return await this.#slots.run(() => this.#run(`${digestOf(canonicalJson(request))} ${tickMs}`, request));
   }
 
   async #run(clientKey: string, request: JobRequest): Promise<RuleQueryResult> {
