@@ -1,8 +1,12 @@
 /** Counts the matches of a search over time. */
 
 import { definedOnly } from "../../base/defined-only.js";
-import type { MatchQuery } from "./match-query.js";
-import { type Match, orTimeless, rangeCondition } from "./search-request.js";
+import { POSITION_COLUMNS, recordOf } from "../../engine/front/search.js";
+import type { Value } from "../../job/result.js";
+import { MatchQuery } from "./match-query.js";
+import { withNeighborTimes } from "./neighbor-times.js";
+import { HAS_TIMESTAMPS } from "./newest-matches.js";
+import { hasRange, type Match, orTimeless, rangeCondition } from "./search-request.js";
 
 /** The number of matches in a second, given as Unix microseconds. Null stands for those without a timestamp. */
 export type MatchCount = readonly [time: bigint | null, count: number];
@@ -22,7 +26,47 @@ export async function countMatches(query: MatchQuery): Promise<readonly MatchCou
     clauses: "GROUP BY 1",
     seek: definedOnly({ sinceMs }),
   };
-  return await query.stream(selection, async ({ table }) =>
+  const counts = await query.stream(selection, async ({ table }) =>
     Array.from(table.rows, ([time, count]): MatchCount => [typeof time === "bigint" ? time : null, Number(count)]),
   );
+  if (!hasRange(query.request)) return counts;
+  const placed = await placeTimeless(query, counts.find(([time]) => time === null)?.[1] ?? 0, []);
+  return [...counts.filter(([time]) => time !== null), ...placed.map(({ time }): MatchCount => [time, 1])];
+}
+
+/** A match without a timestamp, at the time of its neighbor. */
+export interface TimelessRow {
+  readonly time: bigint | null;
+  readonly values: readonly Value[];
+}
+
+const MAX_PLACED = 20_000;
+const POSITION_COLUMN_COUNT = POSITION_COLUMNS.split(",").length;
+
+/**
+ * Returns the matches without a timestamp that a search places within its time range, with the values of `columns`.
+ * `count` is the number of such matches at any time. If they are too many to place, the query's coverage gets a note.
+ */
+export async function placeTimeless(
+  query: MatchQuery,
+  count: number,
+  columns: readonly string[],
+): Promise<readonly TimelessRow[]> {
+  if (count === 0) return [];
+  const selection = {
+    columns: [POSITION_COLUMNS, ...columns].join(", "),
+    // Excluding the files without any timestamp costs another scan.
+    condition: `_time IS NULL${count > MAX_PLACED ? ` AND ${HAS_TIMESTAMPS}` : ""}`,
+    clauses: `LIMIT ${MAX_PLACED + 1}`,
+    seek: definedOnly({ sinceMs: query.request.sinceMs }),
+  };
+  // A query of its own leaves the coverage of `query` as it is.
+  const own = new MatchQuery(query.snapshot, query.request);
+  const rows = await own.stream(selection, async ({ table }) => [...table.rows]);
+  if (count > MAX_PLACED) query.addNote(`${count} matches have no timestamp; omit the time range to count all of them`);
+  const values = new Map(
+    rows.slice(0, MAX_PLACED).map((row) => [recordOf(row.slice(0, POSITION_COLUMN_COUNT)), row.slice(POSITION_COLUMN_COUNT)]),
+  );
+  const placed = query.inRange(await withNeighborTimes(query.snapshot, [...values.keys()]));
+  return placed.map(({ time, record }) => ({ time, values: values.get(record) ?? [] }));
 }

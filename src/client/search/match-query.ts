@@ -2,7 +2,7 @@
 
 import { definedOnly } from "../../base/defined-only.js";
 import { nameList } from "../../base/name-list.js";
-import { fieldTestsOf, type LogRecord, RAW_COLUMNS, RECORD_COLUMNS, recordOf } from "../../engine/front/search.js";
+import { fieldTestsOf, type LogRecord, RAW_COLUMNS, RECORD_COLUMNS, recordOf, type Search } from "../../engine/front/search.js";
 import type { Seek } from "../../job/request.js";
 import { READ_AS_PLAIN } from "../../planner/format-notes.js";
 import type { QueryResult, Snapshot } from "../query-client.js";
@@ -16,6 +16,8 @@ export interface MatchSelection {
   readonly clauses: string;
   readonly columns?: string;
   readonly seek: Seek;
+  /** More aggregate queries for the same scan. Each has a search of its own, made of some of the request's terms. */
+  readonly also?: readonly (Omit<MatchSelection, "seek" | "also"> & { readonly search: Search })[];
 }
 
 /** What the most recent query reported. */
@@ -41,6 +43,8 @@ export const matchSql = (
 export class MatchQuery {
   readonly snapshot: Snapshot;
   readonly request: SearchRequest;
+  /** The SQL condition of the search in the most recent query. */
+  predicate = "true";
   #coverage: SearchCoverage = {
     ...{ lines: 0, bytes: 0, skippedBytes: 0, notes: [] },
     status: { state: "COMPLETED", coverage: 1, missing: [] },
@@ -74,9 +78,11 @@ export class MatchQuery {
     const { search, seeks = true } = this.request;
     const { sinceMs, newestBytes } = selection.seek;
     const seek = seeks && (sinceMs ?? newestBytes) !== undefined ? definedOnly({ sinceMs, newestBytes }) : undefined;
-    const run = (predicate: string): Promise<Output> => {
+    const run = (predicate: string, predicateOf: (other: Search) => string): Promise<Output> => {
+      this.predicate = predicate;
       const sql = matchSql(this.request, predicate, selection);
-      return this.snapshot.stream({ sql, ...definedOnly({ seek }) }, (result) => {
+      const also = selection.also?.map((other) => matchSql(this.request, predicateOf(other.search), other));
+      return this.snapshot.stream({ sql, ...definedOnly({ seek, also }) }, (result) => {
         const { table, status, stats } = result;
         // A search for text does not depend on the format.
         const notes = result.notes.filter(
@@ -87,9 +93,12 @@ export class MatchQuery {
         return consume(result);
       });
     };
-    return await withPredicate(search, this.snapshot, run, (note) => {
-      this.#coverage = { ...this.#coverage, notes: [...this.#coverage.notes, note] };
-    });
+    return await withPredicate(search, this.snapshot, run, (note) => this.addNote(note));
+  }
+
+  /** The note lasts until the next query. */
+  addNote(note: string): void {
+    this.#coverage = { ...this.#coverage, notes: [...this.#coverage.notes, note] };
   }
 
   records(selection: MatchSelection): Promise<LogRecord[]> {

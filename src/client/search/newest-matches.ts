@@ -20,7 +20,7 @@ const MIN_SAVING = 4;
 /** How many matches without a timestamp one query has room for. With more, they get queries of their own. */
 const MAX_TIMELESS = 1000;
 
-const HAS_TIMESTAMPS = "_file IN (SELECT DISTINCT _file FROM records() WHERE _time IS NOT NULL)";
+export const HAS_TIMESTAMPS = "_file IN (SELECT DISTINCT _file FROM records() WHERE _time IS NOT NULL)";
 
 const newestFirst = (nulls: "FIRST" | "LAST", limit: number): string =>
   `ORDER BY _time DESC NULLS ${nulls}, _node DESC NULLS LAST, _file DESC, _offset DESC LIMIT ${limit}`;
@@ -79,7 +79,7 @@ async function searchSince(query: MatchQuery, request: SearchRequest, count: num
 }
 
 /** Records without a timestamp pass if the cursor has one, because their place in time is determined later. */
-function cursorCondition(cursor: RecordPosition | undefined): string {
+export function cursorCondition(cursor: RecordPosition | undefined): string {
   if (cursor === undefined) return "";
   const [node, file] = [sqlString(cursor.node ?? ""), sqlString(cursor.file)];
   const inNode = `_file < ${file} OR _file = ${file} AND _offset < ${cursor.offset}`;

@@ -12,15 +12,16 @@ import type { Snapshot } from "../query-client.js";
 export async function withPredicate<Output>(
   search: Search,
   snapshot: Pick<Snapshot, "fields">,
-  run: (predicate: string) => Promise<Output>,
+  run: (predicate: string, predicateOf: (other: Search) => string) => Promise<Output>,
   onNote: (note: string) => void = () => undefined,
 ): Promise<Output> {
   const fields = new Set(fieldNamesOf(search));
   if (snapshot.fields.has(CONTAINER_TEXT)) fields.add(CONTAINER_TEXT);
   const notes: string[] = [];
+  const predicateOf = (other: Search): string => searchPredicate(other, (name) => fields.has(name));
   for (;;) {
     try {
-      const output = await run(searchPredicate(search, (name) => fields.has(name)));
+      const output = await run(predicateOf(search), predicateOf);
       for (const note of notes) onNote(note);
       return output;
     } catch (error) {

@@ -15,6 +15,8 @@ export type QueryErrorCode =
 
 export class QueryError extends Error {
   readonly code: QueryErrorCode;
+  /** The query or search that has the mistake. */
+  readonly source: string;
   /** Offset into the query, in UTF-16 code units. */
   readonly position: number;
   /** The unknown name, for `unknown-column`. */
@@ -25,6 +27,7 @@ export class QueryError extends Error {
     super(`${problem}\n${pointAt(sql, position)}`);
     this.name = "QueryError";
     this.code = code;
+    this.source = sql;
     this.position = position;
     this.column = column;
   }
