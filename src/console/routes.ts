@@ -1,5 +1,6 @@
 /** The route table of the HTTP API. */
 
+import { EXPLORE_ROUTES } from "./explore/routes.js";
 import { openApiOf } from "./openapi.js";
 import { jsonRoute, type Route } from "./route.js";
 import { cancelRoute, jobResultRoute, jobsRoute } from "./routes/jobs.js";
@@ -20,6 +21,7 @@ export const ROUTES: readonly Route[] = [
   jobsRoute,
   jobResultRoute,
   cancelRoute,
+  ...EXPLORE_ROUTES,
   jsonRoute({
     name: "openapi.json",
     summary: "Describe this API.",

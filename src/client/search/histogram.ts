@@ -65,7 +65,9 @@ export async function placeTimeless(
   const rows = await own.stream(selection, async ({ table }) => [...table.rows]);
   if (count > MAX_PLACED) query.addNote(`${count} matches have no timestamp; omit the time range to count all of them`);
   const values = new Map(
-    rows.slice(0, MAX_PLACED).map((row) => [recordOf(row.slice(0, POSITION_COLUMN_COUNT)), row.slice(POSITION_COLUMN_COUNT)]),
+    rows
+      .slice(0, MAX_PLACED)
+      .map((row) => [recordOf(row.slice(0, POSITION_COLUMN_COUNT)), row.slice(POSITION_COLUMN_COUNT)]),
   );
   const placed = query.inRange(await withNeighborTimes(query.snapshot, [...values.keys()]));
   return placed.map(({ time, record }) => ({ time, values: values.get(record) ?? [] }));

@@ -2,7 +2,14 @@
 
 import { definedOnly } from "../../base/defined-only.js";
 import { nameList } from "../../base/name-list.js";
-import { fieldTestsOf, type LogRecord, RAW_COLUMNS, RECORD_COLUMNS, recordOf, type Search } from "../../engine/front/search.js";
+import {
+  fieldTestsOf,
+  type LogRecord,
+  RAW_COLUMNS,
+  RECORD_COLUMNS,
+  recordOf,
+  type Search,
+} from "../../engine/front/search.js";
 import type { Seek } from "../../job/request.js";
 import { READ_AS_PLAIN } from "../../planner/format-notes.js";
 import type { QueryResult, Snapshot } from "../query-client.js";

@@ -1,7 +1,6 @@
 /** The search syntax, and its translation to SQL. */
 
-/** @public */
-export { fieldFilterOf, fieldTerm, phraseTerm, withTerm, withValue } from "../search/edit-search.js";
+export { type FieldFilter, fieldFilterOf, fieldTerm, phraseTerm, withTerm, withValue } from "../search/edit-search.js";
 export {
   compareRecords,
   fileKeyOf,
@@ -15,5 +14,4 @@ export {
 } from "../search/log-record.js";
 export { type MatchRange, matchFinder } from "../search/match-ranges.js";
 export { parseSearch, type Search } from "../search/parse-search.js";
-/** @public */
 export { fieldNamesOf, fieldTestsOf, searchPredicate, sqlName, sqlString } from "../search/search-sql.js";

@@ -31,7 +31,8 @@ export function compilePattern(pattern: string): CompiledPattern {
 
 /** The maximum UTF-8 size of one UTF-16 code unit. */
 const MAX_UNIT_BYTES = 3;
-let scratch = Buffer.alloc(4096);
+/** The annotation keeps `Buffer` out of the console's page, which only compiles patterns. */
+let scratch = /* @__PURE__ */ Buffer.alloc(4096);
 
 /** Encodes a string into {@link scratch}, and returns its length in bytes. */
 function write(text: string): number {

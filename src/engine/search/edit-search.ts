@@ -42,7 +42,7 @@ export interface FieldFilter {
   readonly isExcluded: boolean;
 }
 
-/** @public Returns undefined for any other term. */
+/** Returns undefined for any other term. */
 export function fieldFilterOf(node: SearchNode): FieldFilter | undefined {
   const inner = node.kind === "not" ? node.operand : node;
   const tests = inner.kind === "or" ? inner.operands : [inner];

@@ -18,7 +18,7 @@ const LEVEL_ALIASES: ReadonlyMap<string, string> = new Map([
 const NUMBER = /^-?\d+(?:\.\d+)?$/;
 
 export const sqlString = (text: string): string => `'${text.replaceAll("'", "''")}'`;
-/** @public */
+
 export const sqlName = (name: string): string => `"${name.replaceAll('"', '""')}"`;
 
 /**

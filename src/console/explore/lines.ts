@@ -1,0 +1,67 @@
+/** Prepares records for the rows of a list, and reads them a page at a time. */
+
+import { cursorOf } from "../../client/search/cursor.js";
+import type { MatchQuery, SearchCoverage } from "../../client/search/match-query.js";
+import { newestMatches } from "../../client/search/newest-matches.js";
+import { fieldsOfRecord } from "../../client/search/record-fields.js";
+import type { Match } from "../../client/search/search-request.js";
+import { type LogRecord, matchFinder, type Search } from "../../engine/front/search.js";
+import type { Coverage, Line, LinesEvent } from "./model.js";
+
+/** A row shows less than this, even when it wraps. An open row fetches the whole record. */
+const MAX_CHARACTERS = 2000;
+const MAX_MARKS = 8;
+/** The client, method, URL and status in a line of an access log, and what follows them. */
+const REQUEST = /^(\S+) [^"]*"([A-Z]+ \S+) HTTP\/[\d.]+" (\d{3}) (.*)/;
+
+export const msOf = (micros: bigint): number => Math.floor(Number(micros) / 1000);
+
+const cut = (text: string): string => (text.length > MAX_CHARACTERS ? `${text.slice(0, MAX_CHARACTERS)}…` : text);
+const lineBreaks = (text: string): number => text.trimEnd().split("\n").length - 1;
+
+function summaryOf(record: LogRecord): Pick<Line, "message" | "details" | "folded"> {
+  const [message = ""] = record.message.split("\n", 1);
+  const fields = fieldsOfRecord(record);
+  const [, client, request, status, rest] = (fields === undefined && REQUEST.exec(message)) || [];
+  if (request !== undefined) return { message: `${request} ${status}`, details: `${client} ${rest}`, folded: 0 };
+  const short = (fields ?? []).filter(({ value }) => lineBreaks(value) === 0);
+  const inFields = (fields ?? []).reduce((sum, { value }) => sum + (lineBreaks(value) && lineBreaks(value) + 1), 0);
+  return {
+    // Without a message key, the message is the whole record.
+    message: fields !== undefined && record.message === record.raw ? "" : message,
+    details: short.map(({ name, value }) => `${name}=${value}`).join(" "),
+    folded: Math.max(lineBreaks(record.raw), lineBreaks(record.message)) + inFields,
+  };
+}
+
+/** Returns a function that converts the matches of a search, or the records around them. */
+export function lineMaker(search: Search): (match: Pick<Match, "record" | "time">) => Line {
+  const find = matchFinder(search);
+  return ({ record, time }) => {
+    const { node, file, offset, level } = record;
+    const summary = summaryOf(record);
+    const [message, details, raw] = [cut(summary.message), cut(summary.details), cut(record.raw)];
+    const found = [message, raw].flatMap((text) => find(text).map(([start, end]) => text.slice(start, end)));
+    const marks = [...new Set(found)].slice(0, MAX_MARKS);
+    const timeMs = time === null ? null : msOf(time);
+    return { node, file, offset, timeMs, level, ...summary, message, details, raw, marks };
+  };
+}
+
+export function coverageOf({ status, bytes, skippedBytes, notes }: Omit<SearchCoverage, "lines">): Coverage {
+  return { missing: status.missing, absentNodes: [...new Set(status.absentHolders)], bytes, skippedBytes, notes };
+}
+
+/** Returns the newest matches before the cursor of the request, newest first. */
+export async function pageOfLines(query: MatchQuery, limit: number): Promise<LinesEvent> {
+  // One match more than the limit shows whether there are older ones.
+  const matches = (await newestMatches(query, limit + 1)).toReversed();
+  const last = matches.length > limit ? matches[limit - 1] : undefined;
+  const lines = matches.slice(0, limit).map(lineMaker(query.request.search));
+  return {
+    type: "lines",
+    lines,
+    cursor: last === undefined ? null : cursorOf(last),
+    coverage: coverageOf(query.coverage),
+  };
+}

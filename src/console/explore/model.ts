@@ -1,0 +1,156 @@
+/** The events that the Explore routes send. Times are milliseconds since 1970 UTC. */
+
+export interface Interval {
+  /** Inclusive. */
+  readonly sinceMs: number;
+  /** Exclusive. */
+  readonly untilMs: number;
+}
+
+export interface LinePosition {
+  /** Null for a local file or a shared source. */
+  readonly node: string | null;
+  readonly file: string;
+  readonly offset: number;
+}
+
+/** A record, prepared for one row of a list. Long texts are truncated. */
+export interface Line extends LinePosition {
+  readonly timeMs: number | null;
+  readonly level: string | null;
+  /** The first line of the message. For a request, its method, URL and status. */
+  readonly message: string;
+  /** The other fields, as `name=value` if they have names. */
+  readonly details: string;
+  /** The number of further lines, such as those of a stack trace. */
+  readonly folded: number;
+  readonly raw: string;
+  /** The substrings that the search matched. */
+  readonly marks: readonly string[];
+}
+
+export interface Coverage {
+  /** The files, or the sources of absent nodes, that are not included. */
+  readonly missing: readonly string[];
+  readonly absentNodes: readonly string[];
+  readonly bytes: number;
+  readonly skippedBytes: number;
+  readonly notes: readonly string[];
+}
+
+export interface Histogram {
+  readonly startMs: number;
+  readonly stepMs: number;
+  readonly buckets: number;
+  /** Lines per bucket, by level. The key `none` has the lines without a level. */
+  readonly levels: Readonly<Record<string, readonly number[]>>;
+}
+
+export interface FacetValue {
+  readonly value: string;
+  /** The search term that selects exactly these lines. */
+  readonly term: string;
+  readonly lines: number;
+  /** Lines with the level error or fatal. */
+  readonly errors: number;
+  readonly firstMs: number | null;
+}
+
+/** The most frequent values of a column. They are counted without the search's own filters on that column. */
+export interface Facet {
+  readonly column: string;
+  readonly distinct: number;
+  readonly values: readonly FacetValue[];
+}
+
+export interface Counts {
+  readonly lines: number;
+  /** The keys are those of {@link Histogram.levels}. */
+  readonly levels: Readonly<Record<string, number>>;
+  /** Null if no match has a timestamp and there is no time range. */
+  readonly histogram: Histogram | null;
+  readonly facets: readonly Facet[];
+  /** Set while only the newest part of the range has been counted. */
+  readonly partialSinceMs?: number;
+}
+
+/** A change to a search without matches, and the number of lines that it would find. */
+export type Relaxation = { readonly lines: number } & (
+  | { readonly term: string; readonly text: string }
+  | { readonly since: string }
+);
+
+export interface StartEvent {
+  readonly type: "start";
+  /** Null for all time. */
+  readonly range: Interval | null;
+  /** Set if a relative range counts back from the newest record, because that is old or in the future. */
+  readonly logsEndMs: number | null;
+  readonly hasTimes: boolean;
+  readonly columns: readonly string[];
+  /** The local files. */
+  readonly paths: readonly string[];
+}
+
+export interface LinesEvent {
+  readonly type: "lines";
+  readonly lines: readonly Line[];
+  /** Continues with older lines. Null if there are none. */
+  readonly cursor: string | null;
+  readonly coverage: Coverage;
+}
+
+export interface CountsEvent {
+  readonly type: "counts";
+  readonly counts: Counts;
+  readonly coverage: Coverage;
+  /** The SQL of the search, without its time range. */
+  readonly condition: string;
+}
+
+/** A node, directory or file that stopped logging. */
+interface SilentOrigin {
+  readonly name: string;
+  readonly lastMs: number;
+  /** Its usual number of lines. */
+  readonly perMinute: number;
+}
+
+/** A mistake at an offset in the search text. */
+export interface MistakeEvent {
+  readonly type: "mistake";
+  readonly position: number;
+  readonly message: string;
+}
+
+export type SearchEvent =
+  | StartEvent
+  | LinesEvent
+  | MistakeEvent
+  | { readonly type: "progress"; readonly doneBytes: number; readonly totalBytes: number }
+  | CountsEvent
+  | { readonly type: "silence"; readonly origins: readonly SilentOrigin[] }
+  | { readonly type: "relaxations"; readonly relaxations: readonly Relaxation[] };
+
+export interface RecordEvent {
+  readonly type: "record";
+  readonly raw: string;
+  /** Only a field with a term can be searched for. */
+  readonly fields: readonly { readonly name: string; readonly value: string; readonly term: string | null }[];
+  /** The term that selects the lines with the same pattern. */
+  readonly patternTerm: string | null;
+  /** The ID of the record's trace or request. */
+  readonly traceId: string | null;
+}
+
+/** A break in a live tail. `skipped` is the time of lines that were too many to show. */
+export interface Notice {
+  readonly tone: "good" | "warn" | "bad";
+  readonly message: string;
+  readonly skipped?: Interval;
+}
+
+export type TailEvent =
+  | { readonly type: "following" }
+  | { readonly type: "lines"; readonly lines: readonly Line[]; readonly isLive: boolean }
+  | { readonly type: "notice"; readonly notice: Notice };

@@ -1,0 +1,116 @@
+/** The routes for one record: its fields, and the lines around it. */
+
+import { CommandError, EXIT } from "../../client/exit-codes.js";
+import type { Snapshot } from "../../client/query-client.js";
+import { withContext } from "../../client/search/context.js";
+import { MatchQuery } from "../../client/search/match-query.js";
+import { withNeighborTimes } from "../../client/search/neighbor-times.js";
+import { cursorCondition, newestMatches } from "../../client/search/newest-matches.js";
+import { fieldsOfRecord } from "../../client/search/record-fields.js";
+import { withReachableLogs } from "../../client/search/search-logs.js";
+import { fileCondition, type Match, matchOf, OLDEST_FIRST } from "../../client/search/search-request.js";
+import { plainText } from "../../engine/front/display.js";
+import { compareRecords, fieldTerm, parseSearch, RECORD_COLUMNS, recordOf } from "../../engine/front/search.js";
+import type { ResultTable, Value } from "../../job/result.js";
+import { type BodyOf, choice, integer, required, SELECTION, text } from "../parameters.js";
+import { type Emit, eventRoute } from "../route.js";
+import { isSearchable } from "./facet-columns.js";
+import { coverageOf, lineMaker, msOf } from "./lines.js";
+import type { LinesEvent, RecordEvent } from "./model.js";
+import { HOUR_MS } from "./time-grid.js";
+
+const POSITION = {
+  inputs: SELECTION.inputs,
+  node: text("The node of the record, unless its file is local or shared."),
+  file: required(text("The file of the record.")),
+  offset: required(integer("The offset of the record in its file.", 0, Number.MAX_SAFE_INTEGER)),
+};
+const RECORD_COLUMN_COUNT = RECORD_COLUMNS.split(",").length;
+const MAX_TERM_CHARACTERS = 1000;
+const TRACE_FIELDS = [/(?:^|\.)trace[._-]?id$/i, /(?:^|[._-])(?:(?:request|req|correlation)[._-]?id|rid)$/i];
+/** A W3C trace ID, an nginx request ID, or a UUID. */
+const TRACE_ID = /\b[\da-f]{8}(-?)(?:[\da-f]{4}\1){3}[\da-f]{12}\b/;
+
+/** Returns the record's columns, followed by `more`. */
+async function readRecord(
+  snapshot: Snapshot,
+  { node, file, offset }: BodyOf<typeof POSITION>,
+  more: string,
+): Promise<{ readonly row: readonly Value[]; readonly columns: ResultTable["columns"] }> {
+  const condition = `${fileCondition({ node: node ?? null, file })} AND _offset = ${offset}`;
+  const { table } = await snapshot.query({ sql: `SELECT ${RECORD_COLUMNS}${more} FROM records() WHERE ${condition}` });
+  const [row] = table.rows;
+  if (row !== undefined) return { row, columns: table.columns };
+  throw new CommandError(EXIT.input, `"${file}" was rotated or is unavailable; search again`);
+}
+
+export const recordRoute = eventRoute({
+  name: "explore/record",
+  summary: "Return a record with its fields.",
+  body: POSITION,
+  run: (position, { options }, emit: Emit<RecordEvent>) =>
+    withReachableLogs(options, "explore", async (snapshot) => {
+      const { row, columns } = await readRecord(snapshot, position, ", _pattern, *");
+      const record = recordOf(row);
+      const termOf = (name: string, value: string): string | null =>
+        value.length <= MAX_TERM_CHARACTERS ? fieldTerm(name, value) : null;
+      const own = columns.flatMap(({ name, type }, index) => {
+        const value = row[index] ?? null;
+        if (index <= RECORD_COLUMN_COUNT || value === null || type === "timestamp" || /^(?:level|severity)$/.test(name))
+          return [];
+        const shown = plainText(value, type);
+        return { name, value: shown, term: isSearchable(name) ? termOf(name, shown) : null };
+      });
+      // Keys that the format's sample lacks are not among the columns.
+      const unlisted = (fieldsOfRecord(record) ?? [])
+        .filter(({ name }) => !columns.some((column) => column.name === name))
+        .map((field) => ({ ...field, term: /^[\w.@-]+$/.test(field.name) ? termOf(field.name, field.value) : null }));
+      const origin = Object.entries({ level: record.level, node: record.node, file: record.file }).flatMap(
+        ([name, value]) => (value === null ? [] : { name, value, term: termOf(`_${name}`, value) }),
+      );
+      const fields = [...own, ...unlisted, ...origin].filter(({ value }) => value !== record.message);
+      const [traced] = TRACE_FIELDS.flatMap((known) => fields.filter(({ name }) => known.test(name)));
+      const traceId = traced?.value || (TRACE_ID.exec(record.raw)?.[0] ?? null);
+      const patternTerm = termOf("_pattern", String(row[RECORD_COLUMN_COUNT]));
+      await emit({ type: "record", raw: record.raw, fields, patternTerm, traceId });
+    }),
+});
+
+export const contextRoute = eventRoute({
+  name: "explore/context",
+  summary: "Return the lines around a record, oldest first.",
+  body: {
+    ...POSITION,
+    scope: choice("Where the lines come from. The default is the record's file.", ["file", "node", "all"]),
+    count: integer("The number of lines on each side. The default is 50.", 1, 2000),
+  },
+  run: ({ scope = "file", count = 50, ...position }, { options }, emit: Emit<LinesEvent>) =>
+    withReachableLogs(options, "explore", async (snapshot) => {
+      const record = recordOf((await readRecord(snapshot, position, "")).row);
+      const [anchor = matchOf(record)] = await withNeighborTimes(snapshot, [record]);
+      const search = parseSearch(scope === "node" && record.node !== null ? fieldTerm("_node", record.node) : "");
+      const query = new MatchQuery(snapshot, { search, before: count, after: count });
+      const matches =
+        scope === "file" || anchor.time === null
+          ? (await withContext(snapshot, query.request, [anchor])).flat().map((one) => matchOf(one))
+          : await aroundInTime(query, anchor, count);
+      const lines = matches.map(lineMaker(parseSearch("")));
+      await emit({ type: "lines", lines, cursor: null, coverage: coverageOf(query.coverage) });
+    }),
+});
+
+/** Returns up to `count` matches on each side of the anchor, and none that are more than an hour before it. */
+async function aroundInTime(query: MatchQuery, anchor: Match, count: number): Promise<readonly Match[]> {
+  const anchorMs = msOf(anchor.time ?? 0n);
+  const later = await query.records({
+    condition: `_time IS NOT NULL AND NOT ${cursorCondition(anchor)}`,
+    clauses: `ORDER BY ${OLDEST_FIRST} LIMIT ${count + 1}`,
+    seek: { sinceMs: anchorMs },
+  });
+  // Searching backward from the last of them also finds the records without a timestamp.
+  const last = later.at(-1) ?? anchor;
+  const request = { ...query.request, sinceMs: anchorMs - HOUR_MS, cursor: { ...last, offset: last.offset + 1 } };
+  const matches = await newestMatches(new MatchQuery(query.snapshot, request), 4 * count);
+  const index = matches.findIndex((match) => compareRecords(match, anchor) >= 0);
+  return matches.slice(Math.max(0, index - count), index + count + 1);
+}

@@ -1,0 +1,48 @@
+/** Turns the time range of a request into fixed times, so that every count of a view covers the same lines. */
+
+import { CommandError, EXIT } from "../../client/exit-codes.js";
+import type { Snapshot } from "../../client/query-client.js";
+import { microsOf, sqlTime } from "../../client/search/search-request.js";
+import { type TimeFlags, timesOf } from "../../client/time-range.js";
+import { msOf } from "./lines.js";
+import type { StartEvent } from "./model.js";
+import { gridOf, HOUR_MS, MINUTE_MS } from "./time-grid.js";
+
+/** A log in local time that is read as UTC is at most this far ahead. Later timestamps are mistakes. */
+const MAX_AHEAD_MS = 15 * HOUR_MS;
+const END_BYTES = 64 * 1024;
+
+type Resolved = Pick<StartEvent, "range" | "logsEndMs">;
+
+/**
+ * `since` is `all`, an age or a time. An age counts back from the current time, or from the newest record if the logs ended
+ * before the range or are ahead of the clock. Throws a {@link CommandError}.
+ */
+export async function resolveRange(snapshot: Snapshot, { since = "1h", ...flags }: TimeFlags): Promise<Resolved> {
+  if (since === "all" || (snapshot.bytes > 0 && !snapshot.fields.has("_time"))) return { range: null, logsEndMs: null };
+  // Lines of the current second are still being written, and a command that is run later would count more of them.
+  const nowMs = Math.floor(Date.now() / 1000) * 1000;
+  const { sinceMs = 0, untilMs } = timesOf({ ...flags, since, nowMs });
+  const isAge = untilMs === undefined && timesOf({ ...flags, since, nowMs: nowMs + 1 }).sinceMs === sinceMs + 1;
+  if (!isAge) {
+    if (sinceMs >= (untilMs ?? nowMs)) throw new CommandError(EXIT.usage, "the time range must start before it ends");
+    return { range: { sinceMs, untilMs: untilMs ?? nowMs }, logsEndMs: null };
+  }
+  const logsEndMs = await endOfLogs(snapshot, Math.min(sinceMs, nowMs - HOUR_MS), nowMs);
+  const endMs = logsEndMs === null ? nowMs : Math.floor(logsEndMs / 1000) * 1000 + 1000;
+  const { startMs } = gridOf({ sinceMs: endMs - (nowMs - sinceMs), untilMs: endMs });
+  return { range: { sinceMs: startMs, untilMs: endMs }, logsEndMs };
+}
+
+/** Returns the time of the newest record, or null if that is between `sinceMs` and the current time. */
+async function endOfLogs(snapshot: Snapshot, sinceMs: number, nowMs: number): Promise<number | null> {
+  const sql = `SELECT max(_time) FROM records() WHERE _time < ${sqlTime(microsOf(nowMs + MAX_AHEAD_MS))}`;
+  const newest = async (seek: { readonly newestBytes: number } | { readonly sinceMs: number }) => {
+    const [[time] = []] = (await snapshot.query({ sql, seek })).table.rows;
+    return typeof time === "bigint" ? msOf(time) : null;
+  };
+  const guess = await newest({ newestBytes: END_BYTES });
+  // The ends of the files do not include large archives.
+  const endMs = guess !== null && guess >= sinceMs ? guess : await newest({ sinceMs: guess ?? 0 });
+  return endMs !== null && (endMs < sinceMs || endMs > nowMs + MINUTE_MS) ? endMs : null;
+}

@@ -1,0 +1,12 @@
+/** The routes of the Explore page. */
+
+import type { Route } from "../route.js";
+import { backtestRoute, patternsRoute, whyRoute } from "./analysis-routes.js";
+import { contextRoute, recordRoute } from "./record-routes.js";
+import { linesRoute, searchRoute } from "./search-route.js";
+import { tailRoute } from "./tail-route.js";
+
+export const EXPLORE_ROUTES: readonly Route[] = [
+  ...[searchRoute, linesRoute, recordRoute, contextRoute, tailRoute],
+  ...[patternsRoute, whyRoute, backtestRoute],
+];

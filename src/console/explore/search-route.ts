@@ -1,0 +1,161 @@
+/** The route behind the first screen: the newest lines of a search, and then its counts, from one snapshot. */
+
+import { findSilence } from "../../analysis/anomaly/silence.js";
+import type { RunQuery } from "../../analysis/run-query.js";
+import { definedOnly } from "../../base/defined-only.js";
+import type { ClientOptions, Snapshot } from "../../client/query-client.js";
+import { parseCursor } from "../../client/search/cursor.js";
+import { fieldNotes } from "../../client/search/field-notes.js";
+import { MatchQuery } from "../../client/search/match-query.js";
+import { withReachableLogs } from "../../client/search/search-logs.js";
+import { rangeCondition } from "../../client/search/search-request.js";
+import { timesOf } from "../../client/time-range.js";
+import { parseSearch, type Search, searchPredicate } from "../../engine/front/search.js";
+import { QueryError } from "../../engine/front/sql.js";
+import { integer, SELECTION, text } from "../parameters.js";
+import { type Emit, eventRoute } from "../route.js";
+import { countLines } from "./counts.js";
+import { facetColumns } from "./facet-columns.js";
+import { coverageOf, msOf, pageOfLines } from "./lines.js";
+import type { Interval, LinesEvent, Relaxation, SearchEvent, StartEvent } from "./model.js";
+import { resolveRange } from "./resolve-range.js";
+import { DAY_MS, gridOf } from "./time-grid.js";
+
+export const SEARCH = { ...SELECTION, text: text("The search, as for logmr search. The default matches every line.") };
+const LIMIT = integer("The number of lines. The default is 200.", 0, 5000);
+const DEFAULT_LIMIT = 200;
+
+/** Above this size, the newest part of the range is counted first. */
+const LARGE_BYTES = 512 * 1024 * 1024;
+const GROWTH = 8;
+const PROGRESS_INTERVAL_MS = 250;
+const MAX_RELAXED_TERMS = 8;
+
+export const searchRoute = eventRoute({
+  name: "explore/search",
+  summary: "Stream the newest matches of a search, and then their counts by time, level and field.",
+  body: { ...SEARCH, since: text("A time, an age such as 1h (the default), or all."), limit: LIMIT },
+  async run({ text = "", limit = DEFAULT_LIMIT, since, until, tz }, { options }, emit: Emit<SearchEvent>) {
+    try {
+      const search = parseSearch(text);
+      searchPredicate(search);
+      await withReachableLogs(withProgress(options, emit), "explore", async (snapshot) => {
+        const resolved = await resolveRange(snapshot, { since, until, tz });
+        const { columns } = (await snapshot.query({ sql: "SELECT * FROM records() LIMIT 0" })).table;
+        const query = new MatchQuery(snapshot, { search, ...resolved.range });
+        const page = limit === 0 ? undefined : await pageOfLines(query, limit);
+        const names = columns.map(({ name }) => name);
+        const hasTimes = snapshot.fields.has("_time");
+        const start: StartEvent = { type: "start", ...resolved, hasTimes, columns: names, paths: snapshot.paths };
+        await emit(start);
+        if (page !== undefined) await emit(page);
+        const span = resolved.range ?? (hasTimes ? await spanOfMatches(query) : null);
+        const lines = await emitCounts(query, span, await facetColumns(snapshot, columns, search), emit);
+        if (lines === 0) await emit({ type: "relaxations", relaxations: await relax(snapshot, search, start) });
+        else if (search.terms.length === 0 && span !== null) await emit(await silenceIn(snapshot, span));
+      });
+    } catch (error) {
+      const mistake = error instanceof QueryError && error.source === text ? error : undefined;
+      if (mistake === undefined) throw error;
+      await emit({ type: "mistake", position: mistake.position, message: mistake.message.split("\n")[0] ?? "" });
+    }
+  },
+});
+
+export const linesRoute = eventRoute({
+  name: "explore/lines",
+  summary: "Return a page of the matches of a search, newest first.",
+  body: {
+    ...SEARCH,
+    limit: LIMIT,
+    cursor: text("Continues after the page that returned this cursor."),
+    near: text("A time after since, from which there are probably enough matches. Trying it first reads less."),
+  },
+  run: ({ text = "", limit, cursor, near, ...times }, { options }, emit: Emit<LinesEvent>) =>
+    withReachableLogs(options, "explore", async (snapshot) => {
+      const request = { search: parseSearch(text), cursor: cursor === undefined ? undefined : parseCursor(cursor) };
+      const pageSince = (since: string | undefined): Promise<LinesEvent> => {
+        const range = timesOf({ ...times, since }, undefined, "");
+        return pageOfLines(new MatchQuery(snapshot, { ...request, ...range }), limit || DEFAULT_LIMIT);
+      };
+      const page = near === undefined ? undefined : await pageSince(near);
+      await emit(page?.cursor ? page : await pageSince(times.since));
+    }),
+});
+
+function withProgress(options: ClientOptions, emit: Emit<SearchEvent>): ClientOptions {
+  let reportedMs = performance.now();
+  const onProgress = (doneBytes: number, totalBytes = 0): void => {
+    if (performance.now() - reportedMs < PROGRESS_INTERVAL_MS) return;
+    reportedMs = performance.now();
+    void emit({ type: "progress", doneBytes, totalBytes });
+  };
+  return { ...options, observer: { onProgress } };
+}
+
+/** Returns the number of matches. */
+async function emitCounts(
+  query: MatchQuery,
+  span: Interval | null,
+  columns: readonly string[],
+  emit: Emit<SearchEvent>,
+): Promise<number> {
+  const { snapshot, request } = query;
+  if (span !== null && snapshot.bytes > LARGE_BYTES) {
+    const { startMs, stepMs, buckets } = gridOf(span);
+    // Each round includes the previous one, which adds a seventh to the work.
+    for (let count = 2; count * 2 < buckets; count *= GROWTH) {
+      const partialSinceMs = startMs + (buckets - count) * stepMs;
+      const part = new MatchQuery(snapshot, { ...request, sinceMs: partialSinceMs, untilMs: span.untilMs });
+      const counts = { ...(await countLines(part, span, columns)), partialSinceMs };
+      await emit({ type: "counts", counts, coverage: coverageOf(part.coverage), condition: part.predicate });
+      if ((part.coverage.bytes / count) * buckets < LARGE_BYTES) break;
+    }
+  }
+  const counts = await countLines(query, span, columns);
+  const coverage = coverageOf(query.coverage);
+  const notes = [...coverage.notes, ...(await fieldNotes(snapshot, request.search))];
+  await emit({ type: "counts", counts, coverage: { ...coverage, notes }, condition: query.predicate });
+  return counts.lines;
+}
+
+async function spanOfMatches(query: MatchQuery): Promise<Interval | null> {
+  const selection = { columns: "min(_time), max(_time)", condition: "", clauses: "", seek: {} };
+  const [[first, last] = []] = await query.stream(selection, async ({ table }) => [...table.rows]);
+  return typeof first === "bigint" && typeof last === "bigint"
+    ? { sinceMs: msOf(first), untilMs: msOf(last) + 1 }
+    : null;
+}
+
+/** Finds the nodes and files that stopped logging, since their silence lowers the count of errors. */
+async function silenceIn(snapshot: Snapshot, { sinceMs, untilMs }: Interval): Promise<SearchEvent> {
+  const run: RunQuery = (request) => snapshot.query({ ...request, sinceMs, untilMs, seek: { sinceMs } });
+  const silent = await findSilence(run, { firstMs: sinceMs, lastMs: untilMs, hasNodes: snapshot.fields.has("_node") });
+  const origins = silent.map(({ value, lastMs, expected }) => ({ name: value, lastMs, perMinute: expected.typical }));
+  return { type: "silence", origins };
+}
+
+/** Counts the matches without each term, and in a longer range. Omits the changes that find nothing. */
+async function relax(snapshot: Snapshot, search: Search, { range }: StartEvent): Promise<readonly Relaxation[]> {
+  const shorter = search.terms.slice(0, MAX_RELAXED_TERMS).map((term) => {
+    return { term: term.text, text: search.terms.flatMap((other) => (other === term ? [] : other.text)).join(" ") };
+  });
+  const count = async (searches: readonly Search[], interval: Partial<Interval>): Promise<readonly number[]> => {
+    const common = { columns: "count(*)", condition: rangeCondition(interval), clauses: "" };
+    const also = searches.map((other) => ({ ...common, search: other }));
+    const selection = { ...common, also, seek: definedOnly({ sinceMs: interval.sinceMs }) };
+    const results = await new MatchQuery(snapshot, { search }).stream(selection, async (result) => result.also);
+    return results.map(({ table }) => Number(table.rows[0]?.[0]));
+  };
+  const counts = await count(
+    shorter.map(({ text }) => parseSearch(text)),
+    range ?? {},
+  );
+  const found: Relaxation[] = shorter.map((change, index) => ({ ...change, lines: counts[index] ?? 0 }));
+  if (range !== null) {
+    const since = range.untilMs - range.sinceMs < DAY_MS && snapshot.bytes > LARGE_BYTES ? "24h" : "all";
+    const [lines = 0] = await count([search], (await resolveRange(snapshot, { since })).range ?? {});
+    found.push({ since, lines });
+  }
+  return found.filter(({ lines }) => lines > 0);
+}

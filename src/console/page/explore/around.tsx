@@ -1,0 +1,89 @@
+/** The lines around a record, or those of its trace. Both ignore the search. */
+
+import type { JSX } from "preact";
+import { useEffect, useRef, useState } from "preact/hooks";
+import { nameList } from "../../../base/name-list.js";
+import { phraseTerm } from "../../../engine/front/search.js";
+import type { Line, LinePosition, LinesEvent } from "../../explore/model.js";
+import { counted } from "../format.js";
+import { setParams } from "../location.js";
+import { keyOf, LineList } from "./line-list.js";
+import type { RowStyle } from "./line-row.js";
+import { Choice, Pending, visible } from "./parts.js";
+import { numberOf, stampOf } from "./times.js";
+import { useAnswer } from "./use-stream.js";
+import { gapOf } from "./verdict.js";
+import { type ContextScope, go, rangeParams, view } from "./view.js";
+
+const FIRST_COUNT = 100;
+const MAX_COUNT = 1600;
+const MAX_TRACE_LINES = 2000;
+
+function traceSummary(lines: readonly Line[], isCut: boolean): string {
+  const nodes = [...new Set(lines.flatMap(({ node }) => node ?? []))];
+  const elapsedMs = (lines.at(-1)?.timeMs ?? 0) - (lines[0]?.timeMs ?? 0);
+  const where = nodes.length === 0 ? "" : ` on ${nameList(nodes)}`;
+  return `${isCut ? "The newest " : ""}${counted(lines.length, "line")}${where} in ${numberOf(elapsedMs)} ms.`;
+}
+
+export function Around({ anchor, style }: { readonly anchor: LinePosition; readonly style: RowStyle }): JSX.Element {
+  const { inputs, scope, trace, traceRange } = view.value;
+  const [count, setCount] = useState(FIRST_COUNT);
+  const traceSearch = { inputs, text: phraseTerm(trace ?? ""), ...(traceRange && rangeParams(traceRange)) };
+  const request = useAnswer<LinesEvent>(
+    trace === undefined ? "explore/context" : "explore/lines",
+    trace === undefined ? { inputs, ...anchor, scope, count } : { ...traceSearch, limit: MAX_TRACE_LINES },
+  );
+  const back = useRef<HTMLButtonElement>(null);
+  useEffect(() => back.current?.focus(), []);
+  const { answer } = request;
+  const lines = (trace === undefined ? answer?.lines : answer?.lines.toReversed()) ?? [];
+  const anchorIndex = lines.findIndex((line) => keyOf(line) === keyOf(anchor));
+  const anchorMs = lines[anchorIndex]?.timeMs ?? undefined;
+  const title =
+    trace === undefined
+      ? `Around ${anchorMs === undefined ? "this line" : stampOf(anchorMs).slice(11, 19)}`
+      : `Trace ${trace}`;
+  const summary = trace === undefined || !answer ? "Oldest first." : traceSummary(lines, answer.cursor !== null);
+  const scopes = {
+    file: style.nameOfFile(anchor.file),
+    ...(anchor.node === null ? { node: "All files" } : { node: `All of ${anchor.node}`, all: "All nodes" }),
+  };
+  const originMs = trace === undefined ? undefined : (lines[0]?.timeMs ?? undefined);
+  return (
+    <div class="pane around">
+      <div class="subhead">
+        <button type="button" class="btn" ref={back} onClick={() => go({})}>
+          ← Back
+        </button>
+        <p class="grow">
+          <b>{visible(title)}</b>{" "}
+          <span class="muted">{`${summary} The search does not apply here. ${answer ? gapOf(answer.coverage) : ""}`}</span>
+        </p>
+        {trace === undefined && count < MAX_COUNT && (
+          <button type="button" class="link" onClick={() => setCount(count * 4)}>
+            More lines
+          </button>
+        )}
+        {trace === undefined && (
+          <Choice<ContextScope>
+            label="Scope"
+            options={scopes}
+            value={scope}
+            onChange={(chosen) => setParams({ scope: chosen }, { replace: true })}
+          />
+        )}
+      </div>
+      {answer === undefined ? (
+        <Pending request={request} doing="Reading" />
+      ) : (
+        <LineList
+          count={lines.length}
+          itemAt={(index) => lines[index]}
+          anchorIndex={anchorIndex}
+          style={{ ...style, originMs }}
+        />
+      )}
+    </div>
+  );
+}

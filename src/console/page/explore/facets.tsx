@@ -1,0 +1,111 @@
+/** The most frequent values of each field, with their lines and errors. A click edits the search. */
+
+import type { JSX } from "preact";
+import { useState } from "preact/hooks";
+import { type FieldFilter, fieldFilterOf } from "../../../engine/front/search.js";
+import type { Facet, FacetValue } from "../../explore/model.js";
+import { counted } from "../format.js";
+import { Mark, visible } from "./parts.js";
+import { numberOf } from "./times.js";
+import type { SearchResult } from "./use-search.js";
+import { currentSearch, toggleValue } from "./view.js";
+
+const SHOWN_VALUES = 5;
+/** An error count is red at this many times the error rate of the facet's other values, unless it is tiny. */
+const HOT_FACTOR = 2;
+const MIN_HOT_ERRORS = 5;
+
+/** Returns a function that drops the source and the directories that all of the files share. */
+export function fileNamer(files: readonly string[]): (file: string) => string {
+  const [first = ""] = files;
+  const prefixes = [...first.matchAll(/[/:]/g)].map(({ index }) => first.slice(0, index + 1));
+  const prefix = prefixes.findLast((candidate) => files.every((file) => file.startsWith(candidate))) ?? "";
+  return (file) => visible(file.startsWith(prefix) ? file.slice(prefix.length) : file);
+}
+
+function FacetView({
+  facet,
+  filters,
+}: {
+  readonly facet: Facet;
+  readonly filters: readonly FieldFilter[];
+}): JSX.Element {
+  const { column, distinct, values } = facet;
+  const [showsAll, setShowsAll] = useState(false);
+  const name = visible(column.replace(/^_(?=(?:node|file|level)$)/, ""));
+  const labelOf = column === "_file" ? fileNamer(values.map(({ value }) => value)) : visible;
+  const filterOf = ({ term }: FacetValue): FieldFilter | undefined => filters.find(({ terms }) => terms.includes(term));
+  const sum = (key: "lines" | "errors"): number => values.reduce((total, value) => total + value[key], 0);
+  const [allLines, allErrors] = [sum("lines"), sum("errors")];
+  const isHot = ({ lines, errors }: FacetValue): boolean =>
+    errors >= MIN_HOT_ERRORS &&
+    lines < allLines &&
+    errors / lines >= (HOT_FACTOR * (allErrors - errors)) / (allLines - lines);
+  const shown = values.filter((value, index) => showsAll || index < SHOWN_VALUES || isHot(value) || filterOf(value));
+  const rows = shown.map((one) => {
+    const { value, term, lines, errors } = one;
+    const [isExcluded, label] = [filterOf(one)?.isExcluded, labelOf(value) || "(empty)"];
+    return (
+      <li key={value} class={isExcluded === true ? "is-excluded" : ""}>
+        <i class="share" style={{ width: `${(100 * lines) / (values[0]?.lines ?? 1)}%` }} />
+        <button
+          type="button"
+          class="value"
+          title={visible(term)}
+          aria-pressed={isExcluded === false}
+          onClick={() => toggleValue(term, isExcluded === true)}
+        >
+          {column === "_level" && <Mark tone={value} />}
+          <span class="clip">{label}</span>
+          {column !== "_level" && errors > 0 && (
+            <span class={isHot(one) ? "errors bad" : "errors"}>
+              {numberOf(errors)}
+              <span class="sr"> errors in</span>
+            </span>
+          )}
+          <span class="lines">{numberOf(lines)}</span>
+        </button>
+        <button
+          type="button"
+          class="exclude"
+          aria-label={`Exclude ${name} ${label}`}
+          aria-pressed={isExcluded === true}
+          onClick={() => toggleValue(term, true)}
+        >
+          −
+        </button>
+      </li>
+    );
+  });
+  return (
+    <details class="facet" open data-column={column}>
+      <summary>
+        <b class="clip">{name}</b> <span class="muted">{numberOf(distinct)}</span>
+      </summary>
+      <ul>{rows}</ul>
+      {shown.length < values.length && (
+        <button type="button" class="link" onClick={() => setShowsAll(true)}>
+          {values.length - shown.length} more
+        </button>
+      )}
+      {showsAll && distinct > values.length && <p class="aside">{counted(distinct - values.length, "other value")}</p>}
+    </details>
+  );
+}
+
+export function Facets({ result }: { readonly result: SearchResult }): JSX.Element {
+  const filters = currentSearch().terms.flatMap(({ node }) => fieldFilterOf(node) ?? []);
+  const facets = result.counts?.counts.facets.filter(({ values }) => values.length > 0) ?? [];
+  return (
+    <section class={`card facets${result.isCounted ? "" : " is-stale"}`} id="facets" aria-label="Fields">
+      <p class="facets-head" aria-hidden="true">
+        <span class="grow">Fields</span>
+        <span>errors</span>
+        <span class="lines">lines</span>
+      </p>
+      {facets.map((facet) => (
+        <FacetView key={facet.column} facet={facet} filters={filters} />
+      ))}
+    </section>
+  );
+}

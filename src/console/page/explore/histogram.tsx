@@ -1,0 +1,186 @@
+/** The histogram. Errors and warnings have a lane and a scale of their own, so that a few of them are visible. */
+
+import type { JSX } from "preact";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import type { Counts, Histogram, Interval } from "../../explore/model.js";
+import { DAY_MS, stepOf } from "../../explore/time-grid.js";
+import { duration } from "../format.js";
+import { visible } from "./parts.js";
+import { clockOf, dayOf, numberOf, spanOf, zoneOffsetMs } from "./times.js";
+import { extentOf, seriesOf } from "./verdict.js";
+
+export const LEVELS = ["fatal", "error", "warn", "info", "debug", "trace", "none"];
+
+/** Each lane's levels are stacked from its `bottom`, in pixels. */
+const LANES = [
+  { label: "Other lines", levels: LEVELS.slice(3), bottom: 44, height: 29 },
+  { label: "Errors, warnings", levels: LEVELS.slice(0, 3), bottom: 98, height: 38 },
+] as const;
+const [AXIS_Y, HEIGHT] = [98, 116];
+const TICK_PIXELS = 84;
+const FLAG_PIXELS = 190;
+/** A value is new if this many of its lines were to be expected before its first one. */
+const MIN_MISSED_LINES = 10;
+const MAX_FLAGS = 3;
+
+export const levelName = (level: string): string => (level === "none" ? "without level" : level);
+
+/** Returns one SVG path per level. A bucket with any line is at least a pixel high. */
+function barsOf(histogram: Histogram, lane: (typeof LANES)[number], barWidth: number, highest: number): JSX.Element[] {
+  const tops = new Array<number>(histogram.buckets).fill(lane.bottom);
+  const width = barWidth > 3 ? barWidth - 1 : barWidth;
+  return lane.levels.map((level) => {
+    const bars = (histogram.levels[level] ?? []).map((count, index) => {
+      const [top = 0, height] = [tops[index], Math.max(1, (count / highest) * lane.height)];
+      if (count === 0) return "";
+      tops[index] = top - height;
+      return `M${index * barWidth} ${top}h${width}v${-height}h${-width}z`;
+    });
+    return <path key={level} class={`bars is-${level}`} d={bars.join("")} />;
+  });
+}
+
+/** Returns the versions that appeared within the range, oldest first. */
+function newVersions({ facets, partialSinceMs }: Counts, endMs: number): readonly { value: string; ms: number }[] {
+  const values = partialSinceMs === undefined ? facets.find(({ column }) => /version$/i.test(column))?.values : [];
+  const timed = (values ?? []).flatMap(({ value, lines, firstMs }) =>
+    firstMs === null ? [] : { value, lines, ms: firstMs },
+  );
+  const startMs = Math.min(...timed.map(({ ms }) => ms));
+  return timed
+    .filter(({ lines, ms }) => (lines * (ms - startMs)) / (endMs - ms) >= MIN_MISSED_LINES)
+    .sort((left, right) => left.ms - right.ms)
+    .slice(-MAX_FLAGS);
+}
+
+function Axis({ range, width }: { readonly range: Interval; readonly width: number }): JSX.Element {
+  const durationMs = range.untilMs - range.sinceMs;
+  const [stepMs, offsetMs] = [stepOf(durationMs, Math.max(1, width / TICK_PIXELS)), zoneOffsetMs(range.sinceMs)];
+  const ticks: JSX.Element[] = [];
+  for (let ms = Math.ceil((range.sinceMs + offsetMs) / stepMs) * stepMs - offsetMs; ms < range.untilMs; ms += stepMs) {
+    const x = ((ms - range.sinceMs) / durationMs) * width;
+    if (x > width - 44) break;
+    ticks.push(
+      <path class="axis" d={`M${x} ${AXIS_Y}v5`} />,
+      <text x={x + 4} y={HEIGHT - 4}>
+        {(ms + offsetMs) % DAY_MS === 0 ? dayOf(ms) : clockOf(ms)}
+      </text>,
+    );
+  }
+  return <>{[<path key="line" class="axis" d={`M0 ${AXIS_Y + 0.5}H${width}`} />, ...ticks]}</>;
+}
+
+interface ChartProps {
+  readonly counts: Counts;
+  readonly histogram: Histogram;
+  readonly selection: Interval | undefined;
+  readonly width: number;
+}
+
+function Chart({ counts, histogram, selection, width }: ChartProps): JSX.Element {
+  const range = extentOf(histogram);
+  const xOf = (ms: number): number =>
+    Math.min(1, Math.max(0, (ms - range.sinceMs) / (range.untilMs - range.sinceMs))) * width;
+  const flags = newVersions(counts, range.untilMs);
+  return (
+    <svg width={width} height={HEIGHT} aria-hidden="true">
+      <pattern id="hatch" width="6" height="6" patternUnits="userSpaceOnUse" patternTransform="rotate(45)">
+        <path class="axis" d="M1 0v6" />
+      </pattern>
+      <rect width={xOf(counts.partialSinceMs ?? 0)} height={AXIS_Y} fill="url(#hatch)" />
+      {selection && (
+        <rect
+          class="selection"
+          x={xOf(selection.sinceMs)}
+          y={0.5}
+          width={xOf(selection.untilMs) - xOf(selection.sinceMs)}
+          height={AXIS_Y}
+        />
+      )}
+      {LANES.map((lane) => {
+        const highest = Math.max(0, ...seriesOf(histogram, lane.levels));
+        const scale = `up to ${numberOf(highest)}${width < 600 ? "" : ` in ${duration(histogram.stepMs)}`}`;
+        return (
+          <g key={lane.label}>
+            {barsOf(histogram, lane, width / histogram.buckets, highest)}
+            <text y={lane.bottom - lane.height - 4}>{`${lane.label}: ${highest === 0 ? "none" : scale}`}</text>
+          </g>
+        );
+      })}
+      {flags.map(({ value, ms }, index) => {
+        const [x, name] = [xOf(ms), visible(value).slice(0, 20)];
+        const isLast = index === flags.length - 1;
+        const isLeft = isLast && x > width - (width < 600 ? 70 : FLAG_PIXELS);
+        const fits = x > FLAG_PIXELS - 30 && (isLast || xOf(flags[index + 1]?.ms ?? 0) - x > FLAG_PIXELS * 2);
+        return (
+          <g key={value}>
+            <path class="flag" d={`M${x} ${fits ? 2 : 15}V${AXIS_Y}`}>
+              <title>version {name} first seen</title>
+            </path>
+            <text x={isLeft ? x - 5 : x + 5} y={11} text-anchor={isLeft ? "end" : "start"}>
+              {fits && (width < 600 ? name : `version ${name} first seen`)}
+            </text>
+          </g>
+        );
+      })}
+      <Axis range={range} width={width} />
+    </svg>
+  );
+}
+
+interface HistogramProps extends Omit<ChartProps, "width"> {
+  onSelect(interval: Interval): void;
+}
+
+/** Drag, or move with the arrow keys, extend with Shift, and press Enter. */
+export function HistogramView({ onSelect, ...chart }: HistogramProps): JSX.Element {
+  const { startMs, stepMs, buckets, levels } = chart.histogram;
+  const element = useRef<HTMLDivElement>(null);
+  const [width, setWidth] = useState(0);
+  /** Bucket indexes. `from` is set during a drag. */
+  const [cursor, setCursor] = useState<{ readonly at: number; readonly from?: number | undefined }>();
+  useLayoutEffect(() => {
+    const observer = new ResizeObserver(() => setWidth(element.current?.clientWidth ?? 0));
+    if (element.current !== null) observer.observe(element.current);
+    return () => observer.disconnect();
+  }, []);
+  const clamp = (index: number): number => Math.max(0, Math.min(buckets - 1, index));
+  const bucketAt = ({ clientX }: PointerEvent): number =>
+    clamp(Math.floor(((clientX - (element.current?.getBoundingClientRect().left ?? 0)) / width) * buckets));
+  const { at = buckets - 1, from = at } = cursor ?? {};
+  const [first, end] = [Math.min(at, from), Math.max(at, from) + 1];
+  const interval = { sinceMs: startMs + first * stepMs, untilMs: startMs + end * stepMs };
+  const sums = LEVELS.map(
+    (level) => [level, levels[level]?.slice(first, end).reduce((a, b) => a + b, 0) ?? 0] as const,
+  );
+  const parts = sums.flatMap(([level, sum]) => (sum === 0 ? [] : `${numberOf(sum)} ${levelName(level)}`));
+  const description = `${spanOf(interval, extentOf(chart.histogram))}: ${parts.join(", ") || "no lines"}`;
+  const finish = (isChosen: boolean): void => {
+    setCursor(undefined);
+    if (isChosen) onSelect(interval);
+  };
+  const onKeyDown = (event: KeyboardEvent): void => {
+    const step = Number(event.key === "ArrowRight") - Number(event.key === "ArrowLeft");
+    if (step !== 0) setCursor({ at: clamp(at + step), from: event.shiftKey ? from : undefined });
+    else if (event.key === "Enter") finish(true);
+  };
+  const onPointerDown = (event: PointerEvent): void => {
+    if (event.button !== 0) return;
+    element.current?.setPointerCapture(event.pointerId);
+    setCursor({ at: bucketAt(event), from: bucketAt(event) });
+  };
+  return (
+    <div
+      {...{ class: "histogram", role: "slider", "aria-label": "Lines over time", tabIndex: 0, ref: element }}
+      {...{ "aria-valuemin": 0, "aria-valuemax": buckets - 1, "aria-valuenow": at, "aria-valuetext": description }}
+      {...{ onKeyDown, onPointerDown, onPointerUp: () => finish(from !== at), onPointerLeave: () => finish(false) }}
+      {...{
+        onBlur: () => finish(false),
+        onPointerMove: (event) => setCursor({ at: bucketAt(event), from: event.buttons === 1 ? from : undefined }),
+      }}
+    >
+      {width > 0 && <Chart {...chart} width={width} selection={cursor === undefined ? chart.selection : interval} />}
+      {cursor !== undefined && <span class={`readout${at < buckets / 2 ? " is-right" : ""}`}>{description}</span>}
+    </div>
+  );
+}

@@ -1,0 +1,109 @@
+/** A list of lines of any length. Only the rows near the viewport are in the document. */
+
+import { elementScroll, observeElementOffset, observeElementRect, Virtualizer } from "@tanstack/virtual-core";
+import type { ComponentChildren, JSX } from "preact";
+import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
+import type { Line, LinePosition, Notice } from "../../explore/model.js";
+import { LineDetail, LineRow, type RowStyle } from "./line-row.js";
+import { Mark, visible } from "./parts.js";
+import { view, zoom } from "./view.js";
+
+const ROW_PIXELS = 24;
+const OVERSCAN_ROWS = 12;
+
+export const keyOf = ({ node, file, offset }: LinePosition): string => JSON.stringify([node, file, offset]);
+
+interface LineListProps {
+  readonly count: number;
+  /** Returns undefined for a line that is not loaded. */
+  itemAt(index: number): Line | Notice | undefined;
+  readonly style: RowStyle;
+  /** The row that starts out open and in the middle. */
+  readonly anchorIndex?: number;
+  /** Receives the indexes of the first and the last row in the document. */
+  onRange?(first: number, last: number): void;
+  /** Called with true when the user scrolls down or opens a row, and with false at the top with no row open. */
+  onReading?(isReading: boolean): void;
+  /** Follows the last row. */
+  readonly children?: ComponentChildren;
+}
+
+function useVirtualizer(count: number) {
+  const scroller = useRef<HTMLDivElement>(null);
+  const [, setFrame] = useState(0);
+  const options = {
+    ...{ count, overscan: OVERSCAN_ROWS, observeElementRect, observeElementOffset, scrollToFn: elementScroll },
+    getScrollElement: () => scroller.current,
+    estimateSize: () => ROW_PIXELS,
+    onChange: () => setFrame((frame) => frame + 1),
+  };
+  const [virtualizer] = useState(() => new Virtualizer<HTMLDivElement, HTMLLIElement>(options));
+  virtualizer.setOptions(options);
+  // These two methods are the lifecycle that the library defines for framework adapters.
+  useLayoutEffect(() => virtualizer._didMount(), []);
+  useLayoutEffect(() => virtualizer._willUpdate());
+  return { scroller, virtualizer };
+}
+
+function NoticeRow({ tone, message, skipped }: Notice): JSX.Element {
+  return (
+    <p class={`notice is-${tone}`}>
+      <Mark tone={tone === "bad" ? "error" : tone} /> {visible(message)}
+      {skipped && (
+        <button type="button" class="link" onClick={() => zoom(skipped)}>
+          Show them
+        </button>
+      )}
+    </p>
+  );
+}
+
+export function LineList({
+  count,
+  itemAt,
+  style,
+  anchorIndex,
+  onRange,
+  onReading,
+  children,
+}: LineListProps): JSX.Element {
+  const { scroller, virtualizer } = useVirtualizer(count);
+  const anchor = anchorIndex === undefined ? undefined : itemAt(anchorIndex);
+  const anchorKey = anchor !== undefined && "raw" in anchor ? keyOf(anchor) : undefined;
+  const [openKey, setOpenKey] = useState<string>();
+  useEffect(() => {
+    if (anchorIndex !== undefined && anchorIndex >= 0) virtualizer.scrollToIndex(anchorIndex, { align: "center" });
+  }, [anchorIndex]);
+  const rows = virtualizer.getVirtualItems();
+  const [first = 0, last = 0] = [rows[0]?.index, rows.at(-1)?.index];
+  useEffect(() => onRange?.(first, last));
+  const isReading = openKey !== undefined || (virtualizer.scrollOffset ?? 0) > 0;
+  useLayoutEffect(() => onReading?.(isReading), [isReading]);
+  const contentOf = (index: number): ComponentChildren => {
+    const item = itemAt(index);
+    if (item === undefined) return <div class="row muted">Loading…</div>;
+    if (!("raw" in item)) return <NoticeRow {...item} />;
+    const key = keyOf(item);
+    const [isOpen, tabIndex] = [key === openKey, index === (virtualizer.range?.startIndex ?? 0) ? 0 : -1];
+    return (
+      <div class={key === anchorKey ? "is-anchor" : ""}>
+        <LineRow {...{ ...style, line: item, isOpen, tabIndex }} onClick={() => setOpenKey(isOpen ? undefined : key)} />
+        {isOpen && <LineDetail line={item} />}
+      </div>
+    );
+  };
+  return (
+    <div class={`scroller${view.value.wraps ? " wraps" : ""}`} ref={scroller}>
+      <div style={{ height: `${virtualizer.getTotalSize()}px` }}>
+        <ol style={{ transform: `translateY(${rows[0]?.start ?? 0}px)` }}>
+          {rows.map(({ index }) => (
+            <li key={index} data-index={index} ref={virtualizer.measureElement}>
+              {contentOf(index)}
+            </li>
+          ))}
+        </ol>
+      </div>
+      {children}
+    </div>
+  );
+}

@@ -1,0 +1,98 @@
+/** One line of a list, and the fields and actions that it opens to. */
+
+import type { JSX } from "preact";
+import type { Line, RecordEvent } from "../../explore/model.js";
+import { HOUR_MS } from "../../explore/time-grid.js";
+import { counted } from "../format.js";
+import { status } from "../status.js";
+import { copy } from "../toast.js";
+import { FilterButtons, Level, Marked, visible } from "./parts.js";
+import { stampOf } from "./times.js";
+import { useAnswer } from "./use-stream.js";
+import { go, intervalText, narrowed, openAround, view } from "./view.js";
+
+/** What the rows of one list share. */
+export interface RowStyle {
+  nameOfFile(file: string): string;
+  readonly showsDays: boolean;
+  /** If set, each row shows the time since then. */
+  readonly originMs?: number | undefined;
+}
+
+interface RowProps extends RowStyle {
+  readonly line: Line;
+  /** Undefined if the row does not open. */
+  readonly isOpen?: boolean;
+  readonly tabIndex?: number;
+  onClick(): void;
+}
+
+export function LineRow({ line, isOpen, tabIndex, onClick, nameOfFile, showsDays, originMs }: RowProps): JSX.Element {
+  const { timeMs, level, node, file, message, details, folded, raw, marks } = line;
+  const text = view.value.isRaw ? (
+    <Marked text={raw} marks={marks} />
+  ) : (
+    <>
+      <Marked text={message} marks={marks} />{" "}
+      <span class="muted">
+        <Marked text={details} marks={marks} />
+      </span>
+    </>
+  );
+  return (
+    <button type="button" class={`row is-${level}`} aria-expanded={isOpen} tabIndex={tabIndex} onClick={onClick}>
+      {timeMs !== null && <span class="muted">{stampOf(timeMs).slice(showsDays ? 5 : 11)}</span>}
+      {timeMs !== null && originMs !== undefined && <span class="offset">+{timeMs - originMs} ms</span>}
+      <Level level={level} />
+      {node !== null && <span class="node clip">{node}</span>}
+      <span class="file muted clip">{nameOfFile(file)}</span>
+      <span class="text">{text}</span>
+      {folded > 0 && <span class="folded">+{counted(folded, "line")}</span>}
+    </button>
+  );
+}
+
+export function LineDetail({ line }: { readonly line: Line }): JSX.Element {
+  const { node, file, offset, timeMs, marks } = line;
+  const { answer, error } = useAnswer<RecordEvent>("explore/record", { inputs: view.value.inputs, node, file, offset });
+  // After a rotation, another record is at this offset.
+  const record = answer?.raw.startsWith(line.raw.replace(/…$/, "")) ? answer : undefined;
+  const { raw = line.raw, fields = [], traceId = null, patternTerm = null } = record ?? {};
+  const during = timeMs === null ? undefined : intervalText({ sinceMs: timeMs - HOUR_MS, untilMs: timeMs + HOUR_MS });
+  const isBlock = ({ value }: (typeof fields)[number]): boolean => value.includes("\n");
+  const action = (label: string, onClick: () => void, style = "btn"): JSX.Element => (
+    <button type="button" class={style} onClick={onClick}>
+      {label}
+    </button>
+  );
+  const everywhere = status.value.isLocal ? "in all files" : "on all nodes";
+  return (
+    <div class="detail">
+      <div class="actions">
+        {action("Lines around this", () => openAround(line))}
+        {traceId !== null && action(`This trace ${everywhere}`, () => openAround(line, { trace: traceId, during }))}
+        {patternTerm !== null && action("Lines like this", () => go({ q: narrowed(patternTerm), tab: undefined }))}
+        {action("Copy line", () => copy(raw, "Line"), "btn quiet")}
+      </div>
+      {error !== undefined && <p class="bad">{error}</p>}
+      <ul class="fields">
+        {fields
+          .filter((field) => !isBlock(field))
+          .map(({ name, value, term }) => (
+            <li key={name}>
+              <span class="muted clip">{visible(name)}</span>
+              <span class="grow">
+                <Marked text={value} marks={marks} />
+              </span>
+              {term !== null && <FilterButtons term={term} label={visible(`this ${name}`)} />}
+            </li>
+          ))}
+      </ul>
+      {[...fields.filter(isBlock).map(({ value }) => value), raw].map((text) => (
+        <pre class="code" key={text}>
+          <Marked text={text} marks={marks} />
+        </pre>
+      ))}
+    </div>
+  );
+}

@@ -1,0 +1,125 @@
+/** The matches of the search, newest first. Older pages load on demand, and distant ones are dropped. */
+
+import type { JSX } from "preact";
+import { useState } from "preact/hooks";
+import type { Histogram, Line, LinesEvent } from "../../explore/model.js";
+import { counted } from "../format.js";
+import { LineList } from "./line-list.js";
+import type { RowStyle } from "./line-row.js";
+import { Pending, visible } from "./parts.js";
+import { rangeLabel } from "./search-bar.js";
+import { spanOf } from "./times.js";
+import { FIRST_PAGE_LINES, type FixedSearch, type SearchResult } from "./use-search.js";
+import { useStream } from "./use-stream.js";
+import { gapOf, seriesOf } from "./verdict.js";
+import { go, isoOf, setRange } from "./view.js";
+
+const PAGE_LINES = 1000;
+/** The next page loads when the viewport is this close to it. */
+const LOOKAHEAD_LINES = 150;
+/** The first page and this many on each side of the viewport stay in memory. */
+const KEPT_PAGES = 2;
+
+/** A page that was dropped keeps its size and the cursor after it. */
+interface Page extends Pick<LinesEvent, "cursor"> {
+  readonly size: number;
+  readonly oldestMs: number | null | undefined;
+  readonly lines: readonly Line[] | undefined;
+}
+
+const pageAt = (index: number): number => Math.floor((index - FIRST_PAGE_LINES) / PAGE_LINES) + 1;
+const startOf = (page: number): number => (page === 0 ? 0 : FIRST_PAGE_LINES + (page - 1) * PAGE_LINES);
+const pageOf = ({ lines, cursor }: LinesEvent): Page => ({
+  lines,
+  cursor,
+  size: lines.length,
+  oldestMs: lines.at(-1)?.timeMs,
+});
+
+/** Returns a time from which the histogram has more than a page of lines before `untilMs`. */
+function startOfPage(histogram: Histogram, untilMs: number): string | undefined {
+  const { startMs, stepMs, levels } = histogram;
+  let lines = 0;
+  const bucket = seriesOf(histogram, Object.keys(levels))
+    .slice(0, Math.floor((untilMs - startMs) / stepMs))
+    .findLastIndex((count) => {
+      lines += count;
+      return lines > PAGE_LINES;
+    });
+  return bucket > 0 ? isoOf(startMs + bucket * stepMs) : undefined;
+}
+
+interface PagedProps {
+  readonly search: FixedSearch;
+  readonly first: LinesEvent;
+  readonly histogram: Histogram | null | undefined;
+  readonly style: RowStyle;
+}
+
+function PagedLines({ search, first, histogram, style }: PagedProps): JSX.Element {
+  const [pages, setPages] = useState<readonly Page[]>([pageOf(first)]);
+  const [wanted, setWanted] = useState<number>();
+  const [gap, setGap] = useState("");
+  const { cursor, oldestMs } = pages[(wanted ?? 0) - 1] ?? {};
+  const near = histogram && oldestMs ? startOfPage(histogram, oldestMs) : undefined;
+  const body = cursor ? { ...search, cursor, near, limit: PAGE_LINES } : undefined;
+  const request = useStream<LinesEvent>("explore/lines", body, (event) => {
+    const loaded = wanted ?? 0;
+    const kept = pages.map((page, index) =>
+      index === 0 || Math.abs(index - loaded) <= KEPT_PAGES ? page : { ...page, lines: undefined },
+    );
+    // If the page ends elsewhere than before, the logs have changed, and the later pages no longer follow it.
+    setPages([
+      ...kept.slice(0, loaded),
+      pageOf(event),
+      ...(pages[loaded]?.cursor === event.cursor ? kept.slice(loaded + 1) : []),
+    ]);
+    setGap(gapOf(event.coverage) || gap);
+    setWanted(undefined);
+  });
+  const onRange = (from: number, to: number): void => {
+    const needed = [from, to, to + LOOKAHEAD_LINES, Math.max(0, from - LOOKAHEAD_LINES)].map(pageAt);
+    const missing = needed.find((page) => pages[page]?.lines === undefined && pages[page - 1]?.cursor);
+    if (wanted === undefined) setWanted(missing);
+  };
+  const count = startOf(pages.length - 1) + (pages.at(-1)?.size ?? 0);
+  const itemAt = (index: number): Line | undefined => pages[pageAt(index)]?.lines?.[index - startOf(pageAt(index))];
+  const isComplete = pages.at(-1)?.cursor === null;
+  return (
+    <>
+      {gap !== "" && <p class="notice is-bad">In older lines, {gap}</p>}
+      {request.phase === "failed" && <Pending request={request} doing="" />}
+      <LineList {...{ count, itemAt, onRange, style }}>
+        <p class="aside">{isComplete ? `End of ${counted(count, "line")}.` : "Loading older lines…"}</p>
+      </LineList>
+    </>
+  );
+}
+
+function NoMatch({ result: { relaxations, start, lines } }: { readonly result: SearchResult }): JSX.Element {
+  const where = start?.range ? `from ${spanOf(start.range)}` : "in these logs";
+  return (
+    <div class="empty">
+      <h2>No line matches {where}.</h2>
+      <p class="muted">{(lines && gapOf(lines.coverage)) || "Every file was searched."}</p>
+      {relaxations?.relaxations.map((change) => {
+        const label = "term" in change ? `Without ${visible(change.term)}` : rangeLabel(change.since);
+        const apply = (): void => ("term" in change ? go({ q: change.text || undefined }) : setRange(change.since));
+        return (
+          <button type="button" class="btn" key={label} onClick={apply}>
+            {label} <span class="muted">{counted(change.lines, "line")}</span>
+          </button>
+        );
+      })}
+    </div>
+  );
+}
+
+export function LinesTab({ result, style }: { readonly result: SearchResult; readonly style: RowStyle }): JSX.Element {
+  const { search, lines } = result;
+  if (result.mistake !== undefined && lines === undefined) return <p class="aside">Correct the search to see lines.</p>;
+  if (search === undefined || lines === undefined) return <Pending request={result} doing="Searching" />;
+  if (lines.lines.length === 0) return <NoMatch result={result} />;
+  const histogram = result.isCounted ? result.counts?.counts.histogram : undefined;
+  return <PagedLines key={lines} first={lines} {...{ search, histogram, style }} />;
+}

@@ -1,0 +1,118 @@
+/** The message templates of the matches, new ones first. */
+
+import type { JSX } from "preact";
+import { useState } from "preact/hooks";
+import type { Pattern } from "../../../analysis/patterns/find-patterns.js";
+import { percentText } from "../../../analysis/why/summary.js";
+import type { PatternsEvent } from "../../explore/analysis-routes.js";
+import { counted } from "../format.js";
+import { Gap, Level, Pending, Template, visible } from "./parts.js";
+import { clockOf, numberOf } from "./times.js";
+import type { FixedSearch } from "./use-search.js";
+import { useAnswer } from "./use-stream.js";
+import { go, narrowed, openAround } from "./view.js";
+
+const PAGE_PATTERNS = 200;
+
+/** Bars from left to right, scaled to `highest`. `limit` draws a line at that value. */
+export function Sparkline({
+  values,
+  limit,
+}: {
+  readonly values: readonly number[];
+  readonly limit?: number;
+}): JSX.Element {
+  const highest = Math.max(1, limit ?? 0, ...values);
+  const bars = values.map((value, x) => (value > 0 ? `M${x} 1v${-Math.max(0.06, value / highest)}h.8V1z` : ""));
+  return (
+    <svg class="sparkline" viewBox={`0 0 ${values.length} 1`} preserveAspectRatio="none" aria-hidden="true">
+      <path d={bars.join("")} />
+      {limit !== undefined && <path class="flag" d={`M0 ${1 - limit / highest}H${values.length}`} />}
+    </svg>
+  );
+}
+
+function PatternRow({
+  pattern,
+  total,
+  index,
+}: {
+  readonly pattern: Pattern;
+  readonly total: number;
+  readonly index: number;
+}): JSX.Element {
+  const { level, lines, firstSeen, counts, first, search } = pattern;
+  const [isOpen, setOpen] = useState(false);
+  const terms = search === null ? undefined : `(${search})`;
+  return (
+    <li>
+      <button
+        type="button"
+        class={`row pattern is-${level}`}
+        tabIndex={index === 0 ? 0 : -1}
+        aria-expanded={isOpen}
+        onClick={() => setOpen(!isOpen)}
+      >
+        <b class="figure">{numberOf(lines)}</b>
+        <span class="figure muted">{percentText(lines / total)}</span>
+        <Sparkline values={counts} />
+        <Level level={level} />
+        <span class="text">
+          <Template pattern={pattern.pattern} />
+        </span>
+        {pattern.new && firstSeen !== null && (
+          <span class="pill">new since {clockOf(Date.parse(firstSeen)).slice(0, 5)}</span>
+        )}
+      </button>
+      {isOpen && first !== null && terms !== undefined && (
+        <div class="detail">
+          <div class="actions">
+            <button type="button" class="btn" onClick={() => go({ q: narrowed(terms), tab: undefined })}>
+              Show these lines
+            </button>
+            <button type="button" class="btn" onClick={() => go({ q: narrowed(`-${terms}`) })}>
+              Hide this pattern
+            </button>
+            <button type="button" class="btn" onClick={() => openAround(first)}>
+              Lines around the first
+            </button>
+          </div>
+          <pre class="code">{visible(first.raw)}</pre>
+        </div>
+      )}
+    </li>
+  );
+}
+
+export function PatternsTab({ search }: { readonly search: FixedSearch }): JSX.Element {
+  const request = useAnswer<PatternsEvent>("explore/patterns", search);
+  const [shown, setShown] = useState(PAGE_PATTERNS);
+  if (request.answer === undefined) return <Pending request={request} doing="Finding patterns" />;
+  const { patterns, lines, hasBaseline } = request.answer.value;
+  const fresh = patterns.filter((pattern) => pattern.new).length;
+  return (
+    <>
+      <p class="subhead">
+        <b>
+          {counted(patterns.length, "pattern")} in {counted(lines, "line")}
+        </b>
+        <span class="muted">
+          {hasBaseline ? `${numberOf(fresh)} new in this time` : "No earlier lines show which are new."}
+        </span>
+      </p>
+      <Gap coverage={request.answer.coverage} />
+      <div class="scroller">
+        <ol>
+          {patterns.slice(0, shown).map((pattern, index) => (
+            <PatternRow key={`${pattern.level} ${pattern.pattern}`} {...{ pattern, index, total: lines }} />
+          ))}
+        </ol>
+        {shown < patterns.length && (
+          <button type="button" class="link aside" onClick={() => setShown(shown + PAGE_PATTERNS)}>
+            Show more
+          </button>
+        )}
+      </div>
+    </>
+  );
+}

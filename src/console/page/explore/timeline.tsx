@@ -1,0 +1,149 @@
+/** The card with the counts by level, the histogram, and what the search has read. */
+
+import type { JSX } from "preact";
+import { nameList } from "../../../base/name-list.js";
+import type { CountsEvent, Interval } from "../../explore/model.js";
+import { bytes, counted, duration } from "../format.js";
+import { setParams } from "../location.js";
+import { status } from "../status.js";
+import { HistogramView, LEVELS, levelName } from "./histogram.js";
+import { Mark, Popover, visible } from "./parts.js";
+import { dayOf, numberOf, stampOf, zoneName } from "./times.js";
+import type { SearchResult } from "./use-search.js";
+import { extentOf, gapOf } from "./verdict.js";
+import { go, intervalText, unzoom, view, zoom } from "./view.js";
+
+/** Returns the nodes that offer any of the view's sources. */
+function nodesOfView(): readonly string[] {
+  const { inputs } = view.value;
+  const isRead = (source: string): boolean => inputs.some((one) => one.startsWith(`${source}:`));
+  const members = (status.value.cluster?.members ?? []).filter(({ sources }) =>
+    sources.some(({ name }) => isRead(name)),
+  );
+  return members.map(({ name }) => name).sort();
+}
+
+function CoverageDetails({ counts, coverage }: CountsEvent): JSX.Element {
+  const facet = counts.facets.find(({ column }) => column === "_node");
+  const matchesOf = (node: string): string => {
+    const lines = facet?.values.find(({ value }) => value === node)?.lines;
+    return lines === undefined ? "up" : counted(lines, "line");
+  };
+  return (
+    <ul>
+      {nodesOfView().map((node) => (
+        <li key={node}>
+          <Mark tone={coverage.absentNodes.includes(node) ? "error" : "good"} />
+          <b>{node}</b> {coverage.absentNodes.includes(node) ? "does not respond" : matchesOf(node)}
+        </li>
+      ))}
+      {coverage.missing.length > 0 && <li>Missing: {visible(nameList(coverage.missing))}</li>}
+      <li class="muted">Old data is skipped on the assumption that each file is in time order.</li>
+    </ul>
+  );
+}
+
+function CoverageLine({ result }: { readonly result: SearchResult }): JSX.Element {
+  const { counts, start, progress, phase, isCounted } = result;
+  if (counts === undefined || !isCounted) {
+    const read = progress === undefined ? "" : `: ${bytes(progress.doneBytes)} of ${bytes(progress.totalBytes)}`;
+    const isRunning = phase === "running";
+    return (
+      <div class="coverage">
+        {isRunning && progress && (
+          <i class="progress" style={{ width: `${(100 * progress.doneBytes) / progress.totalBytes}%` }} />
+        )}
+        <Mark tone={isRunning ? "busy" : "warn"} />
+        <b>{isRunning ? `Reading${read}` : "Not counted"}</b>
+        <button type="button" class="link" onClick={isRunning ? result.stop : result.repeat}>
+          {isRunning ? "Stop" : "Search again"}
+        </button>
+      </div>
+    );
+  }
+  const { absentNodes, skippedBytes, notes } = counts.coverage;
+  const nodes = nodesOfView();
+  const present = nodes.filter((node) => !absentNodes.includes(node)).length;
+  const who =
+    nodes.length === 0 ? counted(start?.paths.length ?? 0, "file") : `${present} of ${counted(nodes.length, "node")}`;
+  const hasGap = gapOf(counts.coverage) !== "";
+  const without = hasGap ? `, without ${nameList(absentNodes.length > 0 ? absentNodes : counts.coverage.missing)}` : "";
+  const skipped = skippedBytes > 0 ? `, ${bytes(skippedBytes)} skipped by time` : "";
+  const label = (
+    <>
+      <Mark tone={hasGap ? "error" : "good"} />
+      <span>
+        <b class={hasGap ? "bad" : ""}>{visible(who + without)}</b>
+        {`${skipped}, ${bytes(counts.coverage.bytes)} read, ${duration(counts.elapsedMs)}`}
+      </span>
+    </>
+  );
+  const end = start?.logsEndMs ?? undefined;
+  const endNote =
+    end === undefined ? [] : [`The range counts back from the newest line, at ${stampOf(end).slice(0, 19)}.`];
+  return (
+    <div class="coverage">
+      <Popover class="summary" label={label}>
+        <CoverageDetails {...counts} />
+      </Popover>
+      {[...endNote, ...new Set(notes)].map((note) => (
+        <p key={note}>
+          <Mark tone="warn" /> {visible(note)}
+        </p>
+      ))}
+    </div>
+  );
+}
+
+interface TimelineProps {
+  readonly result: SearchResult;
+  readonly selection: Interval | undefined;
+}
+
+export function Timeline({ result, selection }: TimelineProps): JSX.Element {
+  const { tab, unzoomed, isLocalTime } = view.value;
+  const counts = result.counts?.counts;
+  const histogram = counts?.histogram ?? undefined;
+  const onSelect = (chosen: Interval): void => {
+    const { sinceMs = chosen.sinceMs, untilMs = chosen.untilMs } = result.start?.range ?? {};
+    const interval = { sinceMs: Math.max(sinceMs, chosen.sinceMs), untilMs: Math.min(untilMs, chosen.untilMs) };
+    if (tab === "why") go({ select: intervalText(interval), focus: undefined });
+    else zoom(interval);
+  };
+  const days = histogram && [...new Set([histogram.startMs, extentOf(histogram).untilMs - 1].map(dayOf))];
+  return (
+    <section
+      class={`card timeline${result.counts?.key === result.key && result.isCurrent ? "" : " is-stale"}`}
+      aria-label="Counts"
+    >
+      <div class="legend">
+        <b class="total">
+          {counts && `${counted(counts.lines, "line")}${counts.partialSinceMs === undefined ? "" : " so far"}`}
+        </b>
+        {LEVELS.filter((level) => counts?.levels[level] !== undefined).map((level) => (
+          <span key={level} data-level={level}>
+            <Mark tone={level} /> {numberOf(counts?.levels[level] ?? 0)} {levelName(level)}
+          </span>
+        ))}
+        <span class="grow" />
+        {unzoomed !== undefined && (
+          <button type="button" class="link" onClick={() => unzoom()}>
+            Zoom out
+          </button>
+        )}
+        {histogram && <span class="wide-only">{tab === "why" ? "Drag to select a spike" : "Drag to zoom"}</span>}
+        <button
+          type="button"
+          title="Switch between UTC and local time"
+          onClick={() => setParams({ tz: isLocalTime ? undefined : "local" })}
+        >
+          {days && `${days.join(" to ")}, `}
+          {zoneName()}
+        </button>
+      </div>
+      {counts && histogram && <HistogramView {...{ counts, histogram, selection, onSelect }} />}
+      {counts === undefined && <div class="histogram" />}
+      <CoverageLine result={result} />
+    </section>
+  );
+}

@@ -1,0 +1,80 @@
+/** The result of the view's search. The previous result stays until the next one arrives. */
+
+import { useEffect, useRef, useState } from "preact/hooks";
+import type { CountsEvent, LinesEvent, MistakeEvent, SearchEvent, StartEvent } from "../../explore/model.js";
+import { status } from "../status.js";
+import { zoneName } from "./times.js";
+import { type Request, useStream } from "./use-stream.js";
+import { rangeParams, view } from "./view.js";
+
+export const FIRST_PAGE_LINES = 200;
+/** While the tail runs, the counts are refreshed this often, or less often if that would keep the nodes busy. */
+const REFRESH_MS = 5000;
+const IDLE_FACTOR = 10;
+
+/** A search with a fixed time range, as the other routes take it. */
+export interface FixedSearch {
+  readonly text: string;
+  readonly inputs: readonly string[];
+  readonly since?: string;
+  readonly until?: string;
+}
+
+type EventOf<Type> = Extract<SearchEvent, { readonly type: Type }>;
+
+/** The latest event of each type. */
+interface Received {
+  /** Identifies the request that `start` and `lines` belong to. */
+  readonly key?: string;
+  readonly search?: FixedSearch;
+  readonly start?: StartEvent;
+  readonly lines?: LinesEvent | undefined;
+  readonly counts?: CountsEvent & { readonly key: string; readonly elapsedMs: number };
+  readonly progress?: EventOf<"progress"> | undefined;
+  readonly relaxations?: EventOf<"relaxations"> | undefined;
+  readonly silence?: EventOf<"silence"> | undefined;
+  readonly mistake?: (MistakeEvent & { readonly text: string }) | undefined;
+}
+
+export interface SearchResult extends Received, Request {
+  /** Whether `start` and `lines` are those of the view. */
+  readonly isCurrent: boolean;
+  /** Whether `counts` are those of the view, and cover its whole range. */
+  readonly isCounted: boolean;
+}
+
+export function useSearch(): SearchResult {
+  const { text, inputs, since, until, isLive } = view.value;
+  const body = { text, inputs, since, until, tz: zoneName(), limit: isLive ? 0 : FIRST_PAGE_LINES };
+  const key = JSON.stringify(body);
+  const [received, setReceived] = useState<Received>({});
+  const startedMs = performance.now();
+  const next = (before: Received, event: SearchEvent): Received => {
+    if (event.type === "mistake") return { ...before, mistake: { ...event, text } };
+    if (event.type === "start") {
+      const search = { text, inputs, ...(event.range && rangeParams(event.range)) };
+      // A relative range has moved, so the counts no longer belong to the lines.
+      const kept = isLive && before.key === key ? before : before.counts && { counts: { ...before.counts, key: "" } };
+      return { ...kept, key, search, start: event };
+    }
+    if (event.type !== "counts") return { ...before, [event.type]: event };
+    if (isLive && before.counts?.key === key && event.counts.partialSinceMs !== undefined) return before;
+    return { ...before, counts: { ...event, key, elapsedMs: performance.now() - startedMs } };
+  };
+  const request = useStream<SearchEvent>("explore/search", body, (event) => setReceived((old) => next(old, event)));
+  const { counts } = received;
+  useEffect(() => {
+    if (!isLive || request.phase === "running") return undefined;
+    const timer = setTimeout(request.repeat, Math.max(REFRESH_MS, IDLE_FACTOR * (counts?.elapsedMs ?? 0)));
+    return () => clearTimeout(timer);
+  }, [isLive, request.phase]);
+  // The result lacks the nodes that were down, so it is repeated when one returns or fails.
+  const alive = status.value.cluster?.members.filter(({ state }) => state === "alive").length;
+  const lastAlive = useRef(alive);
+  useEffect(() => {
+    if (lastAlive.current !== alive) request.repeat();
+    lastAlive.current = alive;
+  }, [alive]);
+  const isCounted = counts?.key === key && counts.counts.partialSinceMs === undefined;
+  return { ...received, ...request, isCurrent: received.key === key, isCounted };
+}

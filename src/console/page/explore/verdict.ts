@@ -1,0 +1,152 @@
+/** Sums up the counts of a search in the page's headline. */
+
+import { findOnset, type Rise } from "../../../analysis/why/find-onset.js";
+import { percentText } from "../../../analysis/why/summary.js";
+import { nameList } from "../../../base/name-list.js";
+import type { Counts, Coverage, Histogram, Interval } from "../../explore/model.js";
+import { HOUR_MS, MINUTE_MS } from "../../explore/time-grid.js";
+import { counted } from "../format.js";
+import { numberOf, spanOf, timeIn } from "./times.js";
+import type { SearchResult } from "./use-search.js";
+import { FOCUSES } from "./view.js";
+
+export interface Verdict {
+  readonly tone: "good" | "warn" | "error" | "none" | "busy";
+  readonly title: string;
+  readonly detail: string;
+  /** Whether What's different is the next step. */
+  readonly invitesWhy?: boolean;
+}
+
+/** A rise of the errors or the warnings. */
+export interface Spike extends Rise {
+  readonly focus: "error" | "warn";
+  readonly interval: Interval;
+}
+
+const NOTABLE_ERROR_SHARE = 0.01;
+const MIN_SILENT_BUCKETS = 6;
+/** Buffered writers can lag by less than this. */
+const MIN_SILENCE_MS = 2 * MINUTE_MS;
+
+const errorsOf = ({ levels }: Counts): number => (levels.error ?? 0) + (levels.fatal ?? 0);
+
+export const extentOf = ({ startMs, stepMs, buckets }: Histogram): Interval => ({
+  sinceMs: startMs,
+  untilMs: startMs + buckets * stepMs,
+});
+
+/** Returns the lines per bucket that have one of the levels. */
+export const seriesOf = ({ buckets, levels }: Histogram, names: readonly string[]): readonly number[] =>
+  Array.from({ length: buckets }, (_, index) => names.reduce((sum, name) => sum + (levels[name]?.[index] ?? 0), 0));
+
+/** Returns the number of buckets up to the last line, or all of them unless the logs fell silent for an unusual time. */
+function activeBuckets(histogram: Histogram): number {
+  const lines = seriesOf(histogram, Object.keys(histogram.levels));
+  const active = lines.findLastIndex((count) => count > 0) + 1;
+  const silent = histogram.buckets - active;
+  const wasSteady =
+    active > 0 && lines.slice(Math.max(0, active - MIN_SILENT_BUCKETS * 3), active).every((count) => count > 0);
+  return wasSteady && silent >= MIN_SILENT_BUCKETS && silent * histogram.stepMs >= MIN_SILENCE_MS
+    ? active
+    : histogram.buckets;
+}
+
+/** Errors come first. */
+export function spikesOf({ counts, search, start, isCounted }: SearchResult): readonly Spike[] {
+  const whole = counts?.counts.histogram;
+  if (!isCounted || !whole) return [];
+  // A rise is not over just because the logs have ended.
+  const histogram = search?.text === "" ? { ...whole, buckets: activeBuckets(whole) } : whole;
+  return (["error", "warn"] as const).flatMap((focus) => {
+    const names = focus === "error" ? ["error", "fatal"] : ["warn"];
+    const others = Object.keys(histogram.levels).filter((name) => !names.includes(name));
+    const traffic = others.length > 0 && { traffic: seriesOf(histogram, others) };
+    const rise = findOnset({ ...histogram, matches: seriesOf(histogram, names), ...traffic });
+    if (rise === undefined) return [];
+    const { sinceMs = rise.fromMs, untilMs = rise.untilMs } = start?.range ?? {};
+    const interval = { sinceMs: Math.max(sinceMs, rise.fromMs), untilMs: Math.min(untilMs, rise.untilMs) };
+    return { ...rise, focus, interval };
+  });
+}
+
+/** Returns a sentence that names what a result lacks, or an empty string. */
+export function gapOf({ absentNodes, missing }: Pick<Coverage, "absentNodes" | "missing">): string {
+  const names = absentNodes.length > 0 ? absentNodes : missing;
+  return names.length === 0 ? "" : `${nameList(names)} ${names.length === 1 ? "is" : "are"} not included.`;
+}
+
+export function verdictOf(result: SearchResult, spikes: readonly Spike[]): Verdict {
+  const { counts, phase, mistake, isCounted } = result;
+  if (phase === "failed") return { tone: "error", title: "The search failed.", detail: result.error ?? "" };
+  if (mistake !== undefined && !result.isCurrent)
+    return { tone: "warn", title: "The search has a mistake.", detail: "" };
+  if (counts === undefined || !isCounted) {
+    const isPartial = result.isCurrent && counts?.key === result.key;
+    const detail = isPartial ? `${counted(counts?.counts.lines ?? 0, "line")} so far, newest first.` : "";
+    return phase === "stopped"
+      ? { tone: "warn", title: "Search stopped.", detail }
+      : { tone: "busy", title: "Searching.", detail };
+  }
+  const verdict = judge(result, counts.counts, spikes);
+  const gap = gapOf(counts.coverage);
+  if (gap === "") return verdict;
+  const calm = { tone: "warn", title: `${counted(counts.counts.lines, "line")}.` } as const;
+  return { ...verdict, ...(verdict.tone === "good" && calm), detail: `${gap} ${verdict.detail}` };
+}
+
+function judge({ search, silence }: SearchResult, counts: Counts, [spike]: readonly Spike[]): Verdict {
+  const [lines, errors] = [counts.lines, errorsOf(counts)];
+  if (lines === 0) return { tone: "none", title: "No lines match.", detail: "" };
+  const total = { tone: "none", title: `${counted(lines, "line")}.` } as const;
+  if (counts.histogram === null) return { ...total, detail: "They have no timestamps." };
+  const range = extentOf(counts.histogram);
+  const [silent] = silence?.origins ?? [];
+  const active = extentOf({ ...counts.histogram, buckets: activeBuckets(counts.histogram) });
+  const hasEnded = search?.text === "" && active.untilMs < range.untilMs;
+  const ended = hasEnded ? `No lines since ${timeIn(range, active.untilMs)}.` : "";
+  if (spike?.focus === "error") return spikeVerdict(spike, range, ended);
+  if (hasEnded) {
+    const detail = `${counted(lines, "line")} before, with ${counted(errors, "error")}.`;
+    return { tone: "warn", title: ended, detail, invitesWhy: true };
+  }
+  if (silent !== undefined) {
+    const title = `${silent.name} stopped logging at ${timeIn(range, Math.floor(silent.lastMs / 1000) * 1000)}.`;
+    return {
+      tone: "warn",
+      title,
+      detail: `It wrote ${numberOf(silent.perMinute)} lines per minute before.`,
+      invitesWhy: true,
+    };
+  }
+  if (errors >= lines * NOTABLE_ERROR_SHARE) {
+    const share = errors === lines ? "" : `${percentText(errors / lines)} of lines, `;
+    const rate = numberOf((errors * MINUTE_MS) / (range.untilMs - range.sinceMs));
+    return {
+      tone: "warn",
+      title: `${counted(errors, "error")}.`,
+      detail: `${share}${rate} per minute.`,
+      invitesWhy: true,
+    };
+  }
+  if (spike !== undefined) return spikeVerdict(spike, range);
+  if ((counts.levels.none ?? 0) * 2 > lines)
+    return { ...total, detail: "Most have no level, so errors are not counted." };
+  const detail = `${errors === 0 ? "No errors" : counted(errors, "error")} from ${spanOf(range)}.`;
+  const isWhole = search?.text === "" && range.untilMs - range.sinceMs >= HOUR_MS && silence !== undefined;
+  return isWhole ? { tone: "good", title: "Nothing looks wrong.", detail } : { ...total, detail };
+}
+
+function spikeVerdict(
+  { focus, fromMs, untilMs, isOngoing, perMinute, usualPerMinute }: Spike,
+  range: Interval,
+  remark = "",
+): Verdict {
+  const end = isOngoing ? "" : ` until ${timeIn(range, untilMs)}`;
+  return {
+    tone: focus,
+    title: `${FOCUSES[focus]} ${isOngoing ? "began" : "rose"} at ${timeIn(range, fromMs)}.`,
+    detail: `${numberOf(perMinute)} per minute${end}, up from ${numberOf(usualPerMinute)}. ${remark}`,
+    invitesWhy: true,
+  };
+}

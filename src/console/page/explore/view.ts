@@ -1,0 +1,119 @@
+/** The view of the Explore page. The URL holds all of it, so links and the Back button work. */
+
+import { computed } from "@preact/signals";
+import { parseSearch, type Search, withTerm, withValue } from "../../../engine/front/search.js";
+import type { Interval, LinePosition } from "../../explore/model.js";
+import { params, setParams } from "../location.js";
+import { status } from "../status.js";
+
+export const TABS = { lines: "Lines", patterns: "Patterns", why: "What’s different" } as const;
+export const FOCUSES = { error: "Errors", warn: "Warnings", all: "All lines" } as const;
+export const BASELINES = { before: "Time before", "same-time": "Same time" } as const;
+const SCOPES = { node: true, file: true, all: true } as const;
+
+export type Tab = keyof typeof TABS;
+export type Focus = keyof typeof FOCUSES;
+export type ContextScope = keyof typeof SCOPES;
+
+const DEFAULT_SINCE = "1h";
+
+export const isoOf = (ms: number): string => new Date(ms).toISOString().replace(".000", "");
+
+function oneOf<Key extends string>(known: Readonly<Record<Key, unknown>>, given: string | null): Key | undefined {
+  return Object.keys(known).find((key): key is Key => key === given);
+}
+
+/** Parses `SINCE/UNTIL`, the ISO 8601 form of an interval. */
+function intervalOf(text: string | null): Interval | undefined {
+  const [sinceMs = Number.NaN, untilMs = Number.NaN] = (text ?? "").split("/").map(Date.parse);
+  return sinceMs < untilMs ? { sinceMs, untilMs } : undefined;
+}
+
+export const intervalText = ({ sinceMs, untilMs }: Interval): string => `${isoOf(sinceMs)}/${isoOf(untilMs)}`;
+
+export const view = computed(() => {
+  const url = params.value;
+  const [file, offset] = [url.get("file"), Number(url.get("offset"))];
+  return {
+    // Control characters could act on the terminal into which a command is pasted.
+    text: (url.get("q") ?? "").replace(/\p{Cc}/gu, " ").trim(),
+    inputs: url.has("in") ? url.getAll("in") : status.value.inputs,
+    since: url.get("since") ?? DEFAULT_SINCE,
+    until: url.get("until") ?? undefined,
+    /** The range before the first zoom, as `SINCE` or `SINCE/UNTIL`. */
+    unzoomed: url.get("out") ?? undefined,
+    tab: oneOf(TABS, url.get("tab")) ?? "lines",
+    isLive: url.has("live"),
+    isRaw: url.has("raw"),
+    wraps: url.has("wrap"),
+    isLocalTime: url.get("tz") === "local",
+    selection: intervalOf(url.get("select")),
+    focus: oneOf(FOCUSES, url.get("focus")),
+    baseline: oneOf(BASELINES, url.get("baseline")),
+    /** The record whose context or trace is open. */
+    anchor: file === null ? undefined : { node: url.get("node"), file, offset },
+    scope: oneOf(SCOPES, url.get("scope")) ?? "node",
+    trace: url.get("trace") ?? undefined,
+    traceRange: intervalOf(url.get("during")),
+  };
+});
+
+type Changes = Readonly<Record<string, string | undefined>>;
+
+const cleared = (...names: readonly string[]): Changes => Object.fromEntries(names.map((name) => [name, undefined]));
+const NO_OVERLAY = cleared("node", "file", "offset", "scope", "trace", "during");
+const NO_SELECTION = cleared("select", "focus", "baseline");
+
+export const rangeParams = ({ sinceMs, untilMs }: Interval): Readonly<Record<"since" | "until", string>> => ({
+  since: isoOf(sinceMs),
+  until: isoOf(untilMs),
+});
+
+/** Changes the view, and closes the context or trace. */
+export const go = (changes: Changes): void => setParams({ ...NO_OVERLAY, ...changes });
+
+export const setRange = (since: string, until?: string): void =>
+  go({ ...NO_SELECTION, since, until, out: undefined, ...(until !== undefined && { live: undefined }) });
+
+export function zoom(interval: Interval, changes: Changes = {}): void {
+  const { since, until, unzoomed } = view.value;
+  const out = unzoomed ?? (until === undefined ? since : `${since}/${until}`);
+  go({ ...NO_SELECTION, ...rangeParams(interval), out, live: undefined, ...changes });
+}
+
+export function unzoom(changes: Changes = {}): void {
+  const [since, until] = view.value.unzoomed?.split("/") ?? [];
+  go({ since, until, out: undefined, ...changes });
+}
+
+/** Opening What's different after zooming into a spike turns the zoom into the selection. */
+export function openTab(tab: Tab): void {
+  const { since, until, unzoomed } = view.value;
+  if (tab === "why" && unzoomed !== undefined) unzoom({ tab, select: `${since}/${until}` });
+  else go({ tab: tab === "lines" ? undefined : tab, ...(tab !== "lines" && { live: undefined }) });
+}
+
+export function toggleLive(): void {
+  const { isLive, until } = view.value;
+  const range = until === undefined ? {} : cleared("since", "until", "out");
+  go(isLive ? { live: undefined } : { ...NO_SELECTION, ...range, live: "1", tab: undefined });
+}
+
+export const openAround = ({ node, file, offset }: LinePosition, changes: Changes = {}): void =>
+  go({ node: node ?? undefined, file, offset: String(offset), ...changes });
+
+/** Returns the search of the view, or an empty one if its text has a mistake. */
+export function currentSearch(): Search {
+  try {
+    return parseSearch(view.value.text);
+  } catch {
+    return parseSearch("");
+  }
+}
+
+/** Returns the text of the view's search with more terms. */
+export const narrowed = (...terms: readonly string[]): string =>
+  terms.reduce((text, term) => withTerm(parseSearch(text), term), currentSearch().text);
+
+export const toggleValue = (term: string, isExcluded: boolean): void =>
+  go({ q: withValue(currentSearch(), term, isExcluded) || undefined });

@@ -1,0 +1,211 @@
+/** What's different: the values and patterns that set a spike apart, and what was logged just before it. */
+
+import type { JSX } from "preact";
+import { useState } from "preact/hooks";
+import { percentText } from "../../../analysis/why/summary.js";
+import type { Baseline, Finding, PatternFinding, WhyResult } from "../../../analysis/why/why-model.js";
+import type { WhyEvent } from "../../explore/analysis-routes.js";
+import type { Interval } from "../../explore/model.js";
+import { HOUR_MS, MINUTE_MS } from "../../explore/time-grid.js";
+import { counted } from "../format.js";
+import { LEVELS } from "./histogram.js";
+import { LineRow, type RowStyle } from "./line-row.js";
+import { Choice, FilterButtons, Gap, Pending, Template, visible } from "./parts.js";
+import { clockOf, spanOf, zoneName } from "./times.js";
+import type { FixedSearch } from "./use-search.js";
+import { useAnswer } from "./use-stream.js";
+import type { Spike } from "./verdict.js";
+import { BASELINES, FOCUSES, type Focus, go, intervalText, isoOf, narrowed, openAround, view, zoom } from "./view.js";
+
+const FOCUS_TERMS = { error: ["level:>=error"], warn: ["level:warn"], all: [] } as const;
+const NOUNS = { error: "error", warn: "warning", all: "line" } as const;
+const SHOWN_DIFFERENCES = 6;
+const LOOK_BACK_MS = 6 * HOUR_MS;
+
+export interface WhyQuestion {
+  readonly focus: Focus;
+  /** Undefined if there is neither a selection nor a spike. */
+  readonly interval: Interval | undefined;
+  /** The keys are also the names of the options of `logmr why`, except for `text` and `inputs`. */
+  readonly body: Readonly<Record<"text" | "since" | "until" | "from" | "to" | "baseline" | "tz", string | undefined>> &
+    Pick<FixedSearch, "inputs">;
+}
+
+/** A selection overrides the spike that the histogram shows. */
+export function whyQuestionOf({ text, inputs, since, until }: FixedSearch, spikes: readonly Spike[]): WhyQuestion {
+  const { selection, baseline } = view.value;
+  const spike = spikes.find(
+    ({ interval }) => !selection || (interval.sinceMs < selection.untilMs && selection.sinceMs < interval.untilMs),
+  );
+  const interval = selection ?? spike?.interval;
+  const focus = view.value.focus ?? spike?.focus ?? (selection === undefined ? "error" : "all");
+  const body = {
+    ...{ inputs, until, baseline, tz: view.value.isLocalTime ? zoneName() : undefined },
+    text: text === "" && focus === "error" ? undefined : narrowed(...FOCUS_TERMS[focus]),
+    // If the histogram shows no rise, it may have begun earlier. A given interval has its own baseline.
+    since: interval === undefined && since !== undefined ? isoOf(Date.parse(since) - LOOK_BACK_MS) : undefined,
+    ...{ from: interval && isoOf(interval.sinceMs), to: interval && isoOf(interval.untilMs) },
+  };
+  return { focus, interval, body };
+}
+
+const minuteOf = (time: string): string => clockOf(Date.parse(time)).slice(0, 5);
+
+function Difference({ finding }: { readonly finding: Finding | PatternFinding }): JSX.Element {
+  const { share, baselineShare, firstSeen } = finding;
+  const isField = "field" in finding;
+  const against = isField ? BASELINES[finding.baseline] : BASELINES.before;
+  return (
+    <li class="difference">
+      <span class="muted clip">{isField ? visible(finding.field) : "pattern"}</span>
+      <span class="what">
+        <span class="mono">{isField ? visible(finding.value) : <Template pattern={finding.pattern} />}</span>
+        {firstSeen !== null && <span class="pill">new since {minuteOf(firstSeen)}</span>}
+      </span>
+      <span class="pair">
+        <i class="selected" style={{ width: `${100 * share}%` }} />
+        <b>{percentText(share)}</b>
+        <i style={{ width: `${100 * baselineShare}%` }} />
+        <span class="muted" title={`Baseline: ${against}`}>
+          <span class="sr">{against}: </span>
+          {percentText(baselineShare)}
+        </span>
+      </span>
+      {isField && <FilterButtons term={finding.search} label={visible(`${finding.field} ${finding.value}`)} />}
+    </li>
+  );
+}
+
+function Differences({ result, focus }: { readonly result: WhyResult; readonly focus: Focus }): JSX.Element | null {
+  const [showsAll, setShowsAll] = useState(false);
+  const { window, findings, patterns, notDifferent } = result;
+  if (window === null) return null;
+  const gapOf = ({ share, baselineShare }: Finding | PatternFinding): number => share - baselineShare;
+  const all = [...findings, ...patterns].sort((left, right) => gapOf(right) - gapOf(left));
+  const shown = showsAll ? all : all.slice(0, SHOWN_DIFFERENCES);
+  const span = spanOf({ sinceMs: Date.parse(window.from), untilMs: Date.parse(window.until) });
+  return (
+    <>
+      <h3>
+        <span class="grow">What sets them apart</span>
+        <small>
+          <i class="selected" /> {counted(window.matches, NOUNS[focus])}, {span}
+        </small>
+        <small>
+          <i /> baseline
+        </small>
+      </h3>
+      <ul>
+        {shown.map((finding, index) => (
+          <Difference key={index} finding={finding} />
+        ))}
+      </ul>
+      <p class="remarks">
+        {shown.length < all.length && (
+          <button type="button" class="link" onClick={() => setShowsAll(true)}>
+            {all.length - shown.length} more
+          </button>
+        )}
+        {notDifferent.length > 0 && (
+          <span>{[<b key="label">Not different: </b>, visible(notDifferent.join(", "))]}</span>
+        )}
+      </p>
+    </>
+  );
+}
+
+function JustBefore({ result, style }: { readonly result: WhyResult; readonly style: RowStyle }): JSX.Element | null {
+  if (result.justBefore.length === 0) return null;
+  return (
+    <>
+      <h3>
+        Just before <small>messages that first appeared shortly before</small>
+      </h3>
+      {result.justBefore.map((record, index) => {
+        const line = {
+          ...record,
+          timeMs: Date.parse(record.time),
+          details: "",
+          folded: 0,
+          raw: record.message,
+          marks: [],
+        };
+        return <LineRow key={index} {...style} line={line} onClick={() => openAround(record)} />;
+      })}
+    </>
+  );
+}
+
+/** The buttons that lead on: to the most severe new message before the spike, and to the lines of the spike. */
+function NextSteps({ result, focus }: { readonly result: WhyResult; readonly focus: Focus }): JSX.Element {
+  const severity = (level: string | null): number => Math.min(LEVELS.indexOf(level ?? "none"), LEVELS.indexOf("info"));
+  const [clue] = result.justBefore.toSorted((left, right) => severity(left.level) - severity(right.level));
+  const { window } = result;
+  const showLines = (from: string, until: string): void =>
+    zoom(
+      { sinceMs: Date.parse(from), untilMs: Date.parse(until) },
+      { q: narrowed(...FOCUS_TERMS[focus]), tab: undefined },
+    );
+  return (
+    <>
+      {clue !== undefined && (
+        <button type="button" class="btn primary" onClick={() => openAround(clue)}>
+          Show {clue.node ?? "the lines"} at {minuteOf(clue.time)}
+        </button>
+      )}
+      {window !== null && (
+        <button type="button" class="btn" onClick={() => showLines(window.from, window.until)}>
+          Show these {NOUNS[focus]}s
+        </button>
+      )}
+    </>
+  );
+}
+
+interface WhyProps {
+  readonly question: WhyQuestion;
+  readonly spikes: readonly Spike[];
+  readonly range: Interval | undefined;
+  readonly style: RowStyle;
+}
+
+export function WhyTab({ question: { focus, interval, body }, spikes, range, style }: WhyProps): JSX.Element {
+  const request = useAnswer<WhyEvent>("explore/why", body);
+  const result = request.answer?.value;
+  const select = (label: string, chosen: Interval, chosenFocus?: Focus): JSX.Element => (
+    <button type="button" class="link" onClick={() => go({ select: intervalText(chosen), focus: chosenFocus })}>
+      {label}
+    </button>
+  );
+  const other = spikes.find((spike) => spike.focus !== focus && spike.interval.sinceMs !== interval?.sinceMs);
+  const { baseline } = view.value;
+  return (
+    <div class={`scroller why is-${focus}`}>
+      {request.answer && <Gap coverage={request.answer.coverage} />}
+      <h2>{result === undefined ? "Comparing…" : visible(result.summary.join(" "))}</h2>
+      <div class="actions">
+        {result && <NextSteps result={result} focus={focus} />}
+        <span class="grow" />
+        <Choice<Focus> label="Selection" options={FOCUSES} value={focus} onChange={(chosen) => go({ focus: chosen })} />
+        <span class="muted">against</span>
+        <Choice<Baseline | "auto">
+          label="Baseline"
+          options={{ auto: "Best fit", ...BASELINES }}
+          value={baseline ?? "auto"}
+          onChange={(chosen) => go({ baseline: chosen === "auto" ? undefined : chosen })}
+        />
+      </div>
+      {request.phase === "failed" && <Pending request={request} doing="" />}
+      {result && <Differences result={result} focus={focus} />}
+      <p class="remarks">
+        {other &&
+          select(`Another spike: ${NOUNS[other.focus]}s, ${spanOf(other.interval)}`, other.interval, other.focus)}
+        {interval === undefined && <span>Drag over the histogram to compare any part of it.</span>}
+        {interval === undefined &&
+          range &&
+          select("Compare the last 5 minutes", { ...range, sinceMs: range.untilMs - 5 * MINUTE_MS })}
+      </p>
+      {result && <JustBefore result={result} style={style} />}
+    </div>
+  );
+}
