@@ -1,14 +1,8 @@
 /** Checks report pages with axe-core against WCAG 2.2 A and AA, and its best practices. */
 
-import axe from "axe-core";
 import { beforeAll, describe, expect, it } from "vitest";
 import { DEFAULT_LOG_OPTIONS, generateLog } from "../../scripts/generate/log/log-generator.js";
-import { describeInChromium, PHONE } from "./chromium.js";
-
-const RULES = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa", "best-practice"];
-/** Returns each violation with the elements that have it. */
-const FINDINGS = `axe.run(document, { runOnly: ${JSON.stringify(RULES)} }).then(({ violations }) =>
-  violations.map(({ id, nodes }) => id + ": " + nodes.slice(0, 5).map(({ target }) => target.join(" ")).join(", ")))`;
+import { accessibilityFindings, describeInChromium, PHONE } from "./chromium.js";
 
 const MESSAGES = Array.from({ length: 60 }, (_, minute) => {
   const level = minute > 50 ? "ERROR" : "INFO";
@@ -34,8 +28,7 @@ describeInChromium("axe-core", ({ write, open }) => {
       { width: 390, colorScheme: "light" },
     ] as const)("at $width pixels, $colorScheme", async ({ width, colorScheme }) => {
       const { page } = await open(file, { colorScheme, ...(width === 390 && PHONE) });
-      await page.evaluate(`${axe.source}; true`);
-      expect(await page.evaluate(FINDINGS)).toEqual([]);
+      expect(await accessibilityFindings(page)).toEqual([]);
       await page.close();
     });
   });

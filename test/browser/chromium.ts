@@ -1,4 +1,4 @@
-/** Opens report pages in the local Chromium through playwright-core. The browser has no network access. */
+/** Opens pages in the local Chromium through playwright-core. The browser can reach only loopback. */
 
 import { spawnSync } from "node:child_process";
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -20,7 +20,7 @@ const FLAGS = [
   "--disable-component-update",
   "--disable-sync",
   "--no-first-run",
-  "--host-resolver-rules=MAP * ~NOTFOUND",
+  "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1",
 ];
 
 /** Playwright's timeout per step. It is generous, so that tests pass on a busy machine. */
@@ -46,6 +46,8 @@ interface Reports {
   readonly write: (name: string, log: string | Buffer, ...args: readonly string[]) => string;
   /** Opens a page from a file, like an email attachment. The window is 1400 pixels wide by default. */
   readonly open: (file: string, options?: OpenOptions) => Promise<Tab>;
+  /** Opens a URL, with access to the clipboard. It does not wait for the page's script. */
+  readonly visit: (url: string, options?: BrowserContextOptions) => Promise<Tab>;
 }
 
 /** A suite whose tests share one browser. Without Chromium it is skipped, and its title says why. */
@@ -75,24 +77,41 @@ export function describeInChromium(title: string, suite: (reports: Reports) => v
         return join(directory, `${name}.html`);
       },
       open: (file, options = {}) => open(browser, file, options),
+      visit: (url, options) => visit(browser, url, { permissions: ["clipboard-read", "clipboard-write"], ...options }),
     });
   });
 }
 
-async function open(browser: Browser, file: string, { hash = "", ...options }: OpenOptions): Promise<Tab> {
+async function visit(browser: Browser, url: string, options: BrowserContextOptions): Promise<Tab> {
   const page = await browser.newPage({ viewport: { width: 1400, height: 900 }, ...options });
   page.setDefaultTimeout(STEP_TIMEOUT_MS);
-  const address = pathToFileURL(file).href;
+  const [address] = url.split("#");
   const errors: string[] = [];
   const requests: string[] = [];
   page.on("pageerror", (error) => errors.push(String(error)));
   page.on("console", (message) => message.type() === "error" && errors.push(message.text()));
   page.on("request", (request) => request.url().split("#")[0] !== address && requests.push(request.url()));
-  await page.goto(`${address}${hash}`);
-  // A page without a script is ready once it has loaded.
-  const ready = page.locator("html[data-ready=true], html:not(:has(script))");
-  if (options.javaScriptEnabled !== false) await ready.waitFor({ state: "attached" });
+  await page.goto(url);
   return { page, errors, requests };
+}
+
+async function open(browser: Browser, file: string, { hash = "", ...options }: OpenOptions): Promise<Tab> {
+  const tab = await visit(browser, `${pathToFileURL(file).href}${hash}`, options);
+  // A page without a script is ready once it has loaded.
+  const ready = tab.page.locator("html[data-ready=true], html:not(:has(script))");
+  if (options.javaScriptEnabled !== false) await ready.waitFor({ state: "attached" });
+  return tab;
+}
+
+const AXE_RULES = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa", "best-practice"];
+
+/** Returns the violations of WCAG 2.2 A and AA and of axe-core's best practices, with the elements that have them. */
+export async function accessibilityFindings(page: Page): Promise<readonly string[]> {
+  const { default: axe } = await import("axe-core");
+  if (await page.evaluate("window.axe === undefined")) await page.evaluate(`${axe.source}; true`);
+  return await page.evaluate(`axe.run(document, { runOnly: ${JSON.stringify(AXE_RULES)}, iframes: false, preload: false })
+    .then(({ violations }) => violations.map(({ id, nodes }) =>
+      id + ": " + nodes.slice(0, 5).map(({ target }) => target.join(" ")).join(", ")))`);
 }
 
 /** Returns the visible text of the first matching element. */

@@ -75,6 +75,11 @@ export class Processes {
     return { ...(JSON.parse(line) as Ready), process: child, log: () => log, ended };
   }
 
+  /** Makes `close` stop a process that was started elsewhere. */
+  adopt(child: ChildProcess): void {
+    this.#children.add(child);
+  }
+
   async close(): Promise<void> {
     const ends = [...this.#children].map((child) => {
       if (child.exitCode !== null || child.signalCode !== null) return Promise.resolve();

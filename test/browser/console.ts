@@ -1,0 +1,52 @@
+/** What the browser tests of the console share: three secured nodes with an incident, and checks of a page. */
+
+import { join } from "node:path";
+import type { Page } from "playwright-core";
+import { expect } from "vitest";
+import { NODES } from "../../scripts/generate/incident/scenarios.js";
+import { type Truth, writeIncident } from "../../scripts/generate/incident/write-incident.js";
+import { type SecuredCluster, startSecuredCluster } from "../e2e/console-process.js";
+import type { Processes } from "../e2e/node-process.js";
+import { accessibilityFindings } from "./chromium.js";
+
+/**
+ * Starts web-1 to web-3. Each offers the source `web`, with two hours of logs that end now and contain a bad deployment.
+ * `extraFlags` are by node name.
+ */
+export async function startIncidentCluster(
+  processes: Processes,
+  extraFlags: Readonly<Record<string, readonly string[]>> = {},
+): Promise<SecuredCluster & { readonly truth: Truth }> {
+  const directory = join(processes.directory, "logs");
+  const truth = writeIncident(directory, { scenario: "deploy", seed: 1, endMs: Date.now(), hours: 2 });
+  const flags = NODES.map((name) => [name, ["--logs", `web=${join(directory, name)}`, ...(extraFlags[name] ?? [])]]);
+  return { ...(await startSecuredCluster(processes, Object.fromEntries(flags))), truth };
+}
+
+/** Clicks a button that copies, and returns the text. */
+export async function copied(page: Page, button: string): Promise<string> {
+  await page.getByRole("button", { name: button, exact: true }).first().click();
+  await page.getByText(/ copied\.$/).waitFor();
+  return await page.evaluate("navigator.clipboard.readText()");
+}
+
+const LOOKS = [
+  { name: "phone", width: 390, colorScheme: "light" },
+  { name: "dark", width: 1400, colorScheme: "dark" },
+  { name: "light", width: 1400, colorScheme: "light" },
+] as const;
+
+/**
+ * Checks the current view with axe-core on a phone, in the dark theme and in the light theme, and that it fits the width.
+ * With `LOGMR_CONSOLE_SHOTS=DIRECTORY`, it also saves a screenshot of each, named after `name`.
+ */
+export async function checkLooks(page: Page, name: string): Promise<void> {
+  for (const look of LOOKS) {
+    await page.setViewportSize({ width: look.width, height: 900 });
+    await page.emulateMedia({ colorScheme: look.colorScheme });
+    const directory = process.env.LOGMR_CONSOLE_SHOTS;
+    if (directory) await page.screenshot({ path: join(directory, `${name}-${look.name}.png`) });
+    expect.soft(await accessibilityFindings(page), `${name}, ${look.name}`).toEqual([]);
+    expect.soft(await page.evaluate("document.documentElement.scrollWidth"), `${name}, ${look.name}`).toBeLessThanOrEqual(look.width);
+  }
+}
