@@ -8,6 +8,7 @@ workers:
   sharedLogs:
     archive: { persistentVolumeClaim: { claimName: log-archive } }
   autoscaling: { enabled: true }
+console: { enabled: true, url: "https://logs.example.com", tlsSecret: logs-tls }
 networkPolicy:
   enabled: true
   clients: [{ namespaceSelector: { matchLabels: { team: operations } } }]

@@ -1,71 +1,64 @@
-/**
- * Runs a query on three nodes, kills one during the job, and shows that the result still equals that of a local query.
- * Only the generated log remains afterward.
- *
- *     npm run demo -- --runs 10
- */
+/** Starts three nodes whose logs have an ongoing incident, and opens their console. Ctrl-C removes everything. */
 
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { formatByteSize } from "../../src/base/byte-size.js";
-import { packageRoot } from "../../src/base/package-root.js";
-import { byteSize, onSignals, readFlags, run, wholeNumber } from "../command-line.js";
-import { DEFAULT_LOG_OPTIONS } from "../generate/log/log-generator.js";
-import { ensureLog } from "../generate/log/write-log.js";
-import { runDemo } from "./lib/killing.js";
+import { builtFile } from "../../src/base/package-root.js";
+import { onSignals, readFlags, run, wholeNumber } from "../command-line.js";
+import { NODES } from "../generate/incident/scenarios.js";
+import { startIncident } from "../generate/incident/write-incident.js";
+import { type LocalNode, runLogmr, startNode } from "./lib/commands.js";
 import { Workspace } from "./lib/workspace.js";
 
 const HELP = `Usage: npm run demo -- [options]
 
-  --size SIZE    size of the generated log, cached in .cache/demo between runs (default 256MiB)
-  --copies N     number of hard links to the log, to make the job longer (default 12)
-  --runs N       number of runs, each with a fresh cluster (default 1)
-  --seed N       seed that picks the nodes and the time of the kill (default 1); run r uses seed + r - 1
+  --seed N    seed that picks the node and the time of the incident (default 1)
+  --no-open   do not open a browser
 `;
 
-interface Options {
-  readonly sizeBytes: number;
-  readonly copies: number;
-  readonly runs: number;
-  readonly seed: number;
-}
+const APPEND_INTERVAL_MS = 500;
 
-function parseOptions(): Options {
-  const values = readFlags(HELP, {
-    size: { type: "string", default: "256MiB" },
-    copies: { type: "string", default: "12" },
-    runs: { type: "string", default: "1" },
-    seed: { type: "string", default: "1" },
-  });
-  return {
-    sizeBytes: byteSize("--size", values.size),
-    copies: wholeNumber("--copies", values.copies, 1),
-    runs: wholeNumber("--runs", values.runs, 1),
-    seed: wholeNumber("--seed", values.seed, 0),
-  };
-}
+const RULES = `rules:
+  - name: server-errors
+    search: 'status:>=500'
+    sources: ['web:access.log']
+    every: 10s
+    window: 5m
+    above: 25
+  - name: no-traffic
+    search: ''
+    sources: ['web:access.log']
+    every: 10s
+    window: 1m
+    below: 1
+`;
 
-const print = (text: string): void => void process.stdout.write(`${text}\n`);
+const print = (text: string): void => void process.stderr.write(`${text}\n`);
 
-async function main(): Promise<void> {
-  const { sizeBytes, copies, runs, seed } = parseOptions();
-  const options = { ...DEFAULT_LOG_OPTIONS, length: { bytes: sizeBytes } };
-  print(`A generated access log of ${formatByteSize(sizeBytes)}, linked ${copies} times.\n`);
-  const directory = join(packageRoot(), ".cache/demo");
-  const log = await ensureLog(directory, options, () => undefined);
+await run("demo", async () => {
+  const flags = readFlags(HELP, { seed: { type: "string", default: "1" }, "no-open": { type: "boolean" } });
+  const seed = wholeNumber("--seed", flags.seed, 0);
   onSignals();
-  let equal = 0;
-  for (let run = 1; run <= runs; run += 1) {
-    if (runs > 1) print(`── run ${run} of ${runs}, seed ${seed + run - 1} ──`);
-    const workspace = new Workspace(directory);
-    try {
-      if (await runDemo(workspace, { seed: seed + run - 1, log, copies, print })) equal += 1;
-    } finally {
-      workspace.clear();
-    }
-    print("");
+  const workspace = new Workspace(tmpdir());
+  const logs = join(workspace.directory, "logs");
+  const incident = startIncident(logs, { scenario: "deploy", seed, endMs: Date.now(), requestsPerMinute: 300 });
+  setInterval(() => incident.appendUntil(Date.now()), APPEND_INTERVAL_MS).unref();
+  print("Starting three nodes. One of them has received a bad deployment.");
+  const nodes: LocalNode[] = [];
+  for (const name of NODES) {
+    const seedNode = nodes[0] && { join: nodes[0].listen };
+    nodes.push(await startNode(workspace, { name, logs: join(logs, name), isPrivate: true, ...seedNode }));
   }
-  print(`${equal} of ${runs} answers were equal, each with a node killed.`);
-  process.exitCode = equal === runs ? 0 : 1;
-}
-
-await run("demo", main);
+  const node = ["--node", nodes.map(({ grpc }) => grpc).join()];
+  writeFileSync(join(workspace.directory, "rules.yaml"), RULES);
+  await runLogmr(["alerts", "apply", join(workspace.directory, "rules.yaml"), ...node]);
+  print(`To see the console move to another node, stop ${nodes[0]?.name}: kill -9 ${nodes[0]?.pid}`);
+  const command = [builtFile("bin/logmr.js"), "ui", ...node, ...(flags["no-open"] ? ["--no-open"] : [])];
+  const ui = spawn(process.execPath, command, { stdio: "inherit" });
+  // SIGKILL from the workspace would keep the console from removing its temporary file.
+  process.once("exit", () => ui.kill());
+  const [code] = await once(ui, "exit");
+  process.exit(code ?? 1);
+});

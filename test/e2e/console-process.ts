@@ -10,6 +10,8 @@ export interface RunningConsole {
   /** The URL that the command prints, which signs a browser in. */
   readonly url: string;
   readonly token: string;
+  /** `HOST:PORT` of the listener. */
+  readonly listen: string;
   readonly pid: number;
   /** Sends a POST with the token to a route, such as `query`. */
   call(route: string, body?: unknown, init?: RequestInit): Promise<Response>;
@@ -27,10 +29,10 @@ export async function startConsole(processes: Processes, args: readonly string[]
     once(createInterface(child.stdout), "line"),
     ended.then(([code]) => Promise.reject(new Error(`logmr ui ended with ${code}`))),
   ]);
-  const { url } = JSON.parse(line);
+  const { url, listen } = JSON.parse(line);
   const token = new URL(url).hash.slice("#token=".length);
   return {
-    ...{ url, token, pid: child.pid ?? 0 },
+    ...{ url, listen, token, pid: child.pid ?? 0 },
     call: (route, body = {}, { headers, ...init } = {}) =>
       fetch(new URL(`api/v1/${route}`, url), {
         ...{ method: "POST", body: JSON.stringify(body), ...init },

@@ -72,6 +72,24 @@ workers:
   affinity: {}
   podAnnotations: {}
 
+# The web console and its HTTP API, as the Service RELEASE-console on port 7403. See docs/console.md.
+console:
+  enabled: false
+  # The Secret with the keys user.pem, which `logmr login` writes, and token, which people enter to sign in.
+  credentialsSecret: logmr-console
+  # The address that people open, such as that of your Ingress. Not needed for kubectl port-forward.
+  url: ""
+  # A Secret of type kubernetes.io/tls. Without it, the console serves plain HTTP.
+  tlsSecret: ""
+  replicas: 1
+  # Each running request is a process of about 80 MiB.
+  resources:
+    requests: { cpu: 50m, memory: 256Mi }
+    limits: { memory: 2Gi }
+  tolerations: []
+  nodeSelector:
+    kubernetes.io/os: linux
+
 # A priority below the default of 0 makes the kubelet evict logmr first. To use an existing class, set `name`.
 priorityClass:
   create: true
@@ -86,7 +104,7 @@ service:
 # Restricts incoming connections to the cluster's own pods and to these NetworkPolicy peers.
 networkPolicy:
   enabled: false
-  # May sign in and run queries.
+  # May sign in, run queries and open the console.
   clients: []
   # May read /metrics.
   monitoring: []

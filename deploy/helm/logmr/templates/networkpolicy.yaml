@@ -17,7 +17,7 @@ spec:
               {{- include "logmr.selector" . | nindent 14 }}
     {{- with .Values.networkPolicy.clients }}
     - from: {{ toJson . }}
-      ports: [{ port: 7400 }, { port: 7401 }]
+      ports: [{ port: 7400 }, { port: 7401 }, { port: 7403 }]
     {{- end }}
     {{- with .Values.networkPolicy.monitoring }}
     - from: {{ toJson . }}

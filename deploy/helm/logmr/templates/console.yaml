@@ -1,0 +1,90 @@
+{{- if .Values.console.enabled }}
+{{- $console := .Values.console }}
+{{- $name := printf "%s-console" (include "logmr.name" .) }}
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: {{ $name }}
+  labels:
+    {{- include "logmr.labels" . | nindent 4 }}
+spec:
+  replicas: {{ $console.replicas }}
+  selector:
+    matchLabels:
+      {{- include "logmr.selector" . | nindent 6 }}
+      app.kubernetes.io/component: console
+  template:
+    metadata:
+      labels:
+        {{- include "logmr.labels" . | nindent 8 }}
+        app.kubernetes.io/component: console
+    spec:
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      imagePullSecrets: {{ toJson .Values.image.pullSecrets }}
+      nodeSelector: {{ toJson $console.nodeSelector }}
+      tolerations: {{ toJson $console.tolerations }}
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 65532
+        runAsGroup: 65532
+        fsGroup: 65532
+        seccompProfile: { type: RuntimeDefault }
+      containers:
+        - name: console
+          {{- include "logmr.image" (dict "root" . "values" $console) | nindent 10 }}
+          command: [logmr, ui]
+          args:
+            - --listen=0.0.0.0:7403
+            - --node={{ include "logmr.name" . }}:7401
+            - --token-file=/etc/logmr-console/token
+            {{- with $console.url }}
+            - {{ printf "--url=%s" . | quote }}
+            {{- end }}
+            {{- if $console.tlsSecret }}
+            - --tls-cert=/etc/logmr-tls/tls.crt
+            - --tls-key=/etc/logmr-tls/tls.key
+            {{- end }}
+          env:
+            - { name: XDG_CONFIG_HOME, value: /etc/logmr-console }
+          ports:
+            - { name: console, containerPort: 7403 }
+          readinessProbe:
+            tcpSocket: { port: console }
+            periodSeconds: 5
+          resources: {{ toJson $console.resources }}
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: { drop: [ALL] }
+          volumeMounts:
+            - { name: credentials, mountPath: /etc/logmr-console, readOnly: true }
+            {{- if $console.tlsSecret }}
+            - { name: tls, mountPath: /etc/logmr-tls, readOnly: true }
+            {{- end }}
+      volumes:
+        # The console signs in as a user. It never gets cluster.json, which would make it a node.
+        - name: credentials
+          secret:
+            secretName: {{ quote $console.credentialsSecret }}
+            items: [{ key: user.pem, path: logmr/user.pem }, { key: token, path: token }]
+            # 0440: logmr refuses credentials that are world-readable.
+            defaultMode: 288
+        {{- with $console.tlsSecret }}
+        - name: tls
+          secret: { secretName: {{ quote . }}, defaultMode: 288 }
+        {{- end }}
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ $name }}
+  labels:
+    {{- include "logmr.labels" . | nindent 4 }}
+spec:
+  selector:
+    {{- include "logmr.selector" . | nindent 4 }}
+    app.kubernetes.io/component: console
+  ports:
+    - { name: console, port: 7403, targetPort: console }
+{{- end }}

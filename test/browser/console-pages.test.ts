@@ -1,0 +1,196 @@
+/** The pages of the console, other than Explore, on three secured nodes. */
+
+import { randomBytes } from "node:crypto";
+import { mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import type { Locator, Page } from "playwright-core";
+import { afterAll, afterEach, beforeAll, expect, it } from "vitest";
+import type { JobStatus } from "../../src/job/status.js";
+import { type RunningConsole, startConsole } from "../e2e/console-process.js";
+import { Processes } from "../e2e/node-process.js";
+import { describeInChromium, downloaded, type Tab, textOf } from "./chromium.js";
+import { checkLooks, copied, startIncidentCluster } from "./console.js";
+
+const HOSTILE = `<img src=x onerror="document.title='hacked'">'$(false)\u202e</script>`;
+const PATIENT = { timeout: 120_000 };
+
+const cellsOf = (table: Locator): Promise<string[][]> =>
+  table.locator("tbody tr").evaluateAll((rows) => rows.map((row) => [...row.children].map((cell) => cell.textContent)));
+
+describeInChromium("The console of a cluster", ({ visit }) => {
+  const processes = new Processes();
+  const at = (name: string): string => join(processes.directory, name);
+  let cluster: Awaited<ReturnType<typeof startIncidentCluster>>;
+  let user: NodeJS.ProcessEnv;
+  let ui: RunningConsole;
+  let tab: Tab;
+  let page: Page;
+
+  const go = (name: string): Promise<void> => page.getByRole("navigation").getByRole("link", { name }).click();
+  const result = (): Locator => page.getByRole("region", { name: "Result" });
+  const jobs = async (): Promise<readonly JobStatus[]> => (await (await ui.call("jobs")).json()) as readonly JobStatus[];
+  async function runQuery(sql: string): Promise<void> {
+    await go("Query");
+    await page.getByRole("textbox", { name: "SQL" }).fill(sql);
+    await page.keyboard.press("Control+Enter");
+  }
+
+  beforeAll(async () => {
+    for (const name of ["odd", "payroll"]) mkdirSync(at(name));
+    const record = { time: new Date().toISOString(), level: "error", message: HOSTILE, [HOSTILE]: HOSTILE };
+    writeFileSync(at("odd/<img src=x onerror=alert(1)>.log"), `${JSON.stringify(record)}\n`);
+    writeFileSync(at("payroll/salaries.log"), "ada earns 1\n");
+    cluster = await startIncidentCluster(processes, {
+      "web-1": ["--zone", "a"],
+      "web-2": ["--zone", "a", "--logs", `odd=${at("odd")}`],
+      "web-3": ["--zone", "b", "--logs", `payroll=${at("payroll")}`],
+    });
+    user = await cluster.signIn("ada", "--roles", "read,submit", "--sources", "web,odd");
+    ui = await startConsole(processes, ["--node", cluster.nodes["web-1"]?.grpc ?? ""], user);
+    tab = await visit(ui.url);
+    page = tab.page;
+  });
+  afterEach(() => expect(tab.errors).toEqual([]));
+  afterAll(() => processes.close());
+
+  it("takes the token out of the URL, and shows the nodes and the permitted sources", async () => {
+    await go("Overview");
+    await page.getByRole("heading", { name: "All 3 nodes are up." }).waitFor();
+    await page.locator(".holding", { hasText: "iB" }).first().waitFor();
+    expect(page.url()).not.toContain(ui.token);
+    expect((await cellsOf(page.getByRole("group", { name: "Sources by node" }))).map(([name]) => name)).toEqual(["odd", "web"]);
+    await checkLooks(page, "overview");
+  });
+
+  it("lists the files that logmr sources lists, and none of a forbidden source", async () => {
+    await go("Sources");
+    await page.getByRole("group", { name: "Files of web" }).waitFor();
+    const listed: readonly { name: string; path: string }[] = JSON.parse((await ui.run("logmr sources --output json")).stdout);
+    const shown = (await cellsOf(page.locator("main"))).map(([file]) => file);
+    expect(shown).toEqual(listed.map(({ name, path }) => `${name}:${path}`));
+    for (const route of ["status", "sources", "jobs"]) expect(await (await ui.call(route)).text()).not.toMatch(/payroll|salaries/);
+    await checkLooks(page, "sources");
+  });
+
+  it("refuses a forbidden source and a local file, also in a JOIN", async () => {
+    for (const sql of ["SELECT * FROM 'payroll:*'", `SELECT count(*) FROM 'web:app.log' JOIN '${at("payroll/salaries.log")}' USING (_raw)`]) {
+      expect((await ui.call("query", { sql })).status, sql).toBe(403);
+    }
+  });
+
+  it("runs a query by keyboard, with the rows that its command prints", async () => {
+    await page.getByRole("link", { name: "Overview" }).focus();
+    await page.keyboard.press("Tab");
+    await page.keyboard.press("Enter");
+    await page.getByRole("button", { name: /^_level/ }).waitFor();
+    await page.getByRole("textbox", { name: "SQL" }).press("Control+a");
+    await page.keyboard.insertText("-- by node\nSELECT _node, count(*) AS lines GROUP BY 1 ORDER BY 1");
+    for (const key of ["Tab", "Tab", "Tab", "ArrowDown", "ArrowDown", "Shift+Tab", "Shift+Tab", "Enter"]) await page.keyboard.press(key);
+    await result().waitFor();
+    const command = await copied(page, "Copy command");
+    expect(command).toMatch(/ --since \d{4}-/);
+    const { stdout } = await ui.run(`${command} --output csv`);
+    expect(stdout).toBe(`_node,lines\n${(await cellsOf(result())).map((cells) => `${cells.join()}\n`).join("")}`);
+    expect((await downloaded(page.getByRole("button", { name: "CSV" }))).text).toBe(stdout);
+    await checkLooks(page, "query");
+  });
+
+  it("charts a result over time, and shows an error with its place", async () => {
+    await runQuery("SELECT time_bucket('1 minute', _time) AS minute, count(*) AS lines, count_if(_level = 'error') AS errors GROUP BY 1");
+    await page.getByRole("img", { name: "errors over time" }).waitFor();
+    await checkLooks(page, "chart");
+    await runQuery("SELECT stauts");
+    expect(await textOf(page, "[role=alert]")).toMatch(/status.*\^/s);
+  });
+
+  it("shows hostile names and values as text", async () => {
+    await runQuery(`SELECT *, _file FROM 'odd:*' WHERE _message = '${HOSTILE.replaceAll("'", "''")}'`);
+    await result().getByRole("columnheader", { name: "onerror" }).waitFor();
+    expect((await cellsOf(result())).flat()).toContain(HOSTILE);
+    const { stdout } = await ui.run(await copied(page, "Copy command"));
+    expect(JSON.parse(stdout)).toMatchObject({ message: HOSTILE });
+    await go("Jobs");
+    await page.getByRole("button", { name: "onerror" }).press("Enter");
+    await page.getByRole("cell", { name: HOSTILE, exact: true }).first().waitFor();
+    expect(await page.locator("img").count()).toBe(0);
+    expect(await page.title()).toBe("Jobs - logmr");
+    await checkLooks(page, "jobs");
+  });
+
+  it("shows the report in a frame that cannot reach the token", async () => {
+    await go("Sources");
+    await page.getByRole("link", { name: "Report web:access.log" }).first().click();
+    const report = page.frameLocator("iframe").locator("html[data-ready=true]");
+    await report.getByRole("button", { name: "Light or dark" }).waitFor();
+    expect(await report.evaluate("origin")).toBe("null");
+    const { stdout } = await ui.run(`${await copied(page, "Copy command")} --output json`);
+    expect(await report.textContent()).toContain(JSON.parse(stdout).summary.requests.toLocaleString("en-US"));
+    await checkLooks(page, "report");
+  });
+
+  it("limits a console with arguments to those sources", async () => {
+    const limited = await startConsole(processes, ["web:access*"], user);
+    const statusOf = async (sql: string): Promise<number> => (await limited.call("query", { sql })).status;
+    expect(await statusOf("SELECT count(*) FROM 'web:access.log'")).toBe(200);
+    expect(await statusOf("SELECT count(*) FROM 'web:*'")).toBe(403);
+    expect(await statusOf("SELECT count(*) FROM logs JOIN 'odd:*' USING (_raw)")).toBe(403);
+    expect(await statusOf("SELECT count(*) WHERE _raw IN (SELECT _raw FROM 'odd:*')")).toBe(403);
+    for (const route of ["sources", "jobs"]) expect(await (await limited.call(route)).text()).not.toMatch(/odd:|app\.log/);
+    await limited.stop();
+  });
+
+  it("cancels a job from the Jobs page, and when its connection closes", async () => {
+    // The job scans the slow file for much longer than the test waits.
+    const sql = (name: string): string => `SELECT count(*) AS ${name} FROM 'odd:slow.log' WHERE _raw ~ 'a[ab]{300}c'`;
+    const stateOf = async (name: string): Promise<string | undefined> => (await jobs()).find((job) => job.sql === sql(name))?.state;
+    const noise = randomBytes(2 ** 20).toString("hex").replace(/[0-7]/g, "a").replace(/[^a]/g, "b").replace(/.{4096}/g, "c$&\n");
+    writeFileSync(at("odd/slow.log"), noise.repeat(32));
+    const controller = new AbortController();
+    const closed = ui.call("query", { sql: sql("closed") }, { signal: controller.signal }).catch(() => undefined);
+    await expect.poll(() => stateOf("closed"), PATIENT).toBe("RUNNING");
+    controller.abort();
+    await closed;
+    await expect.poll(() => stateOf("closed"), PATIENT).toBe("CANCELLED");
+    await go("Jobs");
+    const clicked = ui.call("query", { sql: sql("clicked") });
+    const job = page.locator(".job", { hasText: "clicked" });
+    await job.getByRole("button", { name: "Cancel" }).click();
+    await job.getByRole("button", { name: "Yes, cancel it" }).click();
+    expect((await clicked).status).toBe(422);
+    rmSync(at("odd/slow.log"));
+  });
+
+  it("asks for the token, guides a user without logs, and reports a lost connection", async () => {
+    const empty = await startConsole(processes, [], await cluster.signIn("bob", "--roles", "read,submit", "--sources", "none"));
+    const { page: other, errors } = await visit(empty.url.replace(/#.*/, "#/overview"));
+    await other.getByRole("heading", { name: "Sign in" }).waitFor();
+    await checkLooks(other, "sign-in");
+    await other.getByLabel("Token").fill(empty.token);
+    await other.keyboard.press("Enter");
+    await other.getByRole("heading", { name: /There are no logs yet/ }).waitFor();
+    await checkLooks(other, "no-logs");
+    expect(errors).toEqual([]);
+    await empty.stop();
+    await other.getByText("logmr ui is not responding.").waitFor();
+    await checkLooks(other, "lost");
+    await other.close();
+  });
+
+  it("continues through another node when its own is killed, and names what is missing", async () => {
+    await go("Overview");
+    expect(await textOf(page, ".rail-foot b")).toBe("web-1");
+    cluster.nodes["web-1"]?.process.kill("SIGKILL");
+    await page.getByRole("heading", { name: "web-1 is down." }).waitFor();
+    expect(await textOf(page, ".page-verdict")).toMatch(/moved from web-1 to web-[23]\..*web lacks .* of web-1\./s);
+    await expect.poll(() => page.title(), PATIENT).toBe("(!) web-1 is down - logmr");
+    await checkLooks(page, "node-down");
+    await runQuery("SELECT _node, count(*) FROM 'web:*' GROUP BY 1 ORDER BY 1");
+    expect(await textOf(page, ".page-problem")).toMatch(/web-1.*Allow gaps/s);
+    await page.getByRole("checkbox", { name: "Allow gaps" }).check();
+    await result().getByText(/This result lacks .* on web-1/).waitFor();
+    expect((await cellsOf(result())).map(([node]) => node)).toEqual(["web-2", "web-3"]);
+    expect(await ui.run(await copied(page, "Copy command"))).toMatchObject({ code: 4 });
+    await checkLooks(page, "incomplete");
+    expect((await ui.call("search", { text: "", limit: 1 })).headers.get("Logmr-Missing")).toMatch(/on web-1$/);
+  });
+});
