@@ -3,6 +3,7 @@
 import { EXPLORE_ROUTES } from "./explore/routes.js";
 import { openApiOf } from "./openapi.js";
 import { jsonRoute, type Route } from "./route.js";
+import { alertBacktestRoute, alertsRoute } from "./routes/alerts.js";
 import { cancelRoute, jobResultRoute, jobsRoute } from "./routes/jobs.js";
 import { fieldsRoute, queryEventsRoute, queryRoute } from "./routes/query.js";
 import { reportRoute } from "./routes/report.js";
@@ -22,6 +23,8 @@ export const ROUTES: readonly Route[] = [
   jobResultRoute,
   cancelRoute,
   ...EXPLORE_ROUTES,
+  alertsRoute,
+  alertBacktestRoute,
   jsonRoute({
     name: "openapi.json",
     summary: "Describe this API.",

@@ -25,6 +25,12 @@ export function inputsOf({ inputs, cluster }: Scope): readonly string[] {
   return [...new Set(cluster.members.flatMap(({ sources }) => sources.map(({ name }) => `${name}:`)))].sort();
 }
 
+/** Returns the addresses of the cluster. Throws a {@link CommandError} in a console for local files. */
+export function nodeOf({ cluster }: Scope): string {
+  if (cluster !== undefined) return cluster.addresses.join();
+  throw new CommandError(EXIT.usage, "this console reads local files; for a cluster, start it with --node");
+}
+
 /** Returns the options for reading `selected`, or all inputs. Throws if there are none, or if one is not permitted. */
 export async function optionsOf(scope: Scope, selected: readonly string[] = []): Promise<ClientOptions> {
   const { format, threads, memoryBytes, cluster } = scope;

@@ -14,7 +14,7 @@ const INITIAL_WORKERS = 3;
 const MAX_IDLE_WORKERS = 4;
 const MAX_BUSY_WORKERS = 32;
 /** Time before an interrupted worker is killed. It first cancels its job, which can hang if the node is unhealthy. */
-const KILL_TIMEOUT_MS = 5_000;
+const KILL_TIMEOUT_MS = 30_000;
 
 export class WorkerPool {
   readonly #kind: "local" | "cluster";

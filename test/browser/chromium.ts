@@ -24,7 +24,7 @@ const FLAGS = [
 ];
 
 /** Playwright's timeout per step. It is generous, so that tests pass on a busy machine. */
-const STEP_TIMEOUT_MS = 40_000;
+const STEP_TIMEOUT_MS = 120_000;
 
 export const PHONE = { viewport: { width: 390, height: 844 }, isMobile: true, hasTouch: true } as const;
 

@@ -1,17 +1,39 @@
 /** The pages of the console, other than Explore, on three secured nodes. */
 
 import { randomBytes } from "node:crypto";
-import { mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Locator, Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, expect, it } from "vitest";
+import type { ListedRule } from "../../src/cluster/alerts/listed-rule.js";
 import type { JobStatus } from "../../src/job/status.js";
 import { type RunningConsole, startConsole } from "../e2e/console-process.js";
-import { Processes } from "../e2e/node-process.js";
+import { Processes, runClient } from "../e2e/node-process.js";
 import { describeInChromium, downloaded, type Tab, textOf } from "./chromium.js";
 import { checkLooks, copied, startIncidentCluster } from "./console.js";
 
 const HOSTILE = `<img src=x onerror="document.title='hacked'">'$(false)\u202e</script>`;
+const RULES = JSON.stringify({
+  rules: [
+    {
+      name: "server-errors",
+      search: "status:>=500",
+      sources: ["web:access.log"],
+      every: "10s",
+      window: "2h",
+      above: 1,
+    },
+    {
+      name: "odd",
+      search: JSON.stringify(HOSTILE.slice(0, 18)),
+      sources: ["odd"],
+      every: "1h",
+      window: "1h",
+      above: 5,
+    },
+    { name: "salaries", search: "ada", sources: ["payroll"], every: "1h", window: "1h", above: 5 },
+  ],
+});
 const PATIENT = { timeout: 120_000 };
 
 const cellsOf = (table: Locator): Promise<string[][]> =>
@@ -28,7 +50,8 @@ describeInChromium("The console of a cluster", ({ visit }) => {
 
   const go = (name: string): Promise<void> => page.getByRole("navigation").getByRole("link", { name }).click();
   const result = (): Locator => page.getByRole("region", { name: "Result" });
-  const jobs = async (): Promise<readonly JobStatus[]> => (await (await ui.call("jobs")).json()) as readonly JobStatus[];
+  const jobs = async (): Promise<readonly JobStatus[]> =>
+    (await (await ui.call("jobs")).json()) as readonly JobStatus[];
   async function runQuery(sql: string): Promise<void> {
     await go("Query");
     await page.getByRole("textbox", { name: "SQL" }).fill(sql);
@@ -58,22 +81,31 @@ describeInChromium("The console of a cluster", ({ visit }) => {
     await page.getByRole("heading", { name: "All 3 nodes are up." }).waitFor();
     await page.locator(".holding", { hasText: "iB" }).first().waitFor();
     expect(page.url()).not.toContain(ui.token);
-    expect((await cellsOf(page.getByRole("group", { name: "Sources by node" }))).map(([name]) => name)).toEqual(["odd", "web"]);
+    expect((await cellsOf(page.getByRole("group", { name: "Sources by node" }))).map(([name]) => name)).toEqual([
+      "odd",
+      "web",
+    ]);
     await checkLooks(page, "overview");
   });
 
   it("lists the files that logmr sources lists, and none of a forbidden source", async () => {
     await go("Sources");
     await page.getByRole("group", { name: "Files of web" }).waitFor();
-    const listed: readonly { name: string; path: string }[] = JSON.parse((await ui.run("logmr sources --output json")).stdout);
+    const listed: readonly { name: string; path: string }[] = JSON.parse(
+      (await ui.run("logmr sources --output json")).stdout,
+    );
     const shown = (await cellsOf(page.locator("main"))).map(([file]) => file);
     expect(shown).toEqual(listed.map(({ name, path }) => `${name}:${path}`));
-    for (const route of ["status", "sources", "jobs"]) expect(await (await ui.call(route)).text()).not.toMatch(/payroll|salaries/);
+    for (const route of ["status", "sources", "jobs"])
+      expect(await (await ui.call(route)).text()).not.toMatch(/payroll|salaries/);
     await checkLooks(page, "sources");
   });
 
   it("refuses a forbidden source and a local file, also in a JOIN", async () => {
-    for (const sql of ["SELECT * FROM 'payroll:*'", `SELECT count(*) FROM 'web:app.log' JOIN '${at("payroll/salaries.log")}' USING (_raw)`]) {
+    for (const sql of [
+      "SELECT * FROM 'payroll:*'",
+      `SELECT count(*) FROM 'web:app.log' JOIN '${at("payroll/salaries.log")}' USING (_raw)`,
+    ]) {
       expect((await ui.call("query", { sql })).status, sql).toBe(403);
     }
   });
@@ -85,18 +117,21 @@ describeInChromium("The console of a cluster", ({ visit }) => {
     await page.getByRole("button", { name: /^_level/ }).waitFor();
     await page.getByRole("textbox", { name: "SQL" }).press("Control+a");
     await page.keyboard.insertText("-- by node\nSELECT _node, count(*) AS lines GROUP BY 1 ORDER BY 1");
-    for (const key of ["Tab", "Tab", "Tab", "ArrowDown", "ArrowDown", "Shift+Tab", "Shift+Tab", "Enter"]) await page.keyboard.press(key);
+    for (const key of ["Tab", "Tab", "Tab", "ArrowDown", "ArrowDown", "Shift+Tab", "Shift+Tab", "Enter"])
+      await page.keyboard.press(key);
     await result().waitFor();
     const command = await copied(page, "Copy command");
     expect(command).toMatch(/ --since \d{4}-/);
     const { stdout } = await ui.run(`${command} --output csv`);
-    expect(stdout).toBe(`_node,lines\n${(await cellsOf(result())).map((cells) => `${cells.join()}\n`).join("")}`);
+    expect(stdout).toBe(`_node,lines\r\n${(await cellsOf(result())).map((cells) => `${cells.join()}\r\n`).join("")}`);
     expect((await downloaded(page.getByRole("button", { name: "CSV" }))).text).toBe(stdout);
     await checkLooks(page, "query");
   });
 
   it("charts a result over time, and shows an error with its place", async () => {
-    await runQuery("SELECT time_bucket('1 minute', _time) AS minute, count(*) AS lines, count_if(_level = 'error') AS errors GROUP BY 1");
+    await runQuery(
+      "SELECT time_bucket('1 minute', _time) AS minute, count(*) AS lines, count_if(_level = 'error') AS errors GROUP BY 1",
+    );
     await page.getByRole("img", { name: "errors over time" }).waitFor();
     await checkLooks(page, "chart");
     await runQuery("SELECT stauts");
@@ -110,7 +145,7 @@ describeInChromium("The console of a cluster", ({ visit }) => {
     const { stdout } = await ui.run(await copied(page, "Copy command"));
     expect(JSON.parse(stdout)).toMatchObject({ message: HOSTILE });
     await go("Jobs");
-    await page.getByRole("button", { name: "onerror" }).press("Enter");
+    await page.getByRole("button", { name: "onerror" }).first().press("Enter");
     await page.getByRole("cell", { name: HOSTILE, exact: true }).first().waitFor();
     expect(await page.locator("img").count()).toBe(0);
     expect(await page.title()).toBe("Jobs - logmr");
@@ -128,40 +163,43 @@ describeInChromium("The console of a cluster", ({ visit }) => {
     await checkLooks(page, "report");
   });
 
+  it("shows the permitted alert rules, with the value that logmr alerts lists and a backtest", async () => {
+    writeFileSync(at("rules.yaml"), RULES);
+    expect(await runClient(["alerts", "apply", at("rules.yaml"), "--data-dir", at("data-web-1")])).toMatchObject({
+      code: 0,
+    });
+    await go("Alerts");
+    await page.getByRole("heading", { name: "server-errors is firing." }).waitFor();
+    const listed: readonly ListedRule[] = JSON.parse((await ui.run("logmr alerts list --output json")).stdout);
+    const shown = await cellsOf(page.getByRole("group", { name: "Alert rules" }));
+    expect(shown.map(([, rule]) => rule)).toEqual([
+      expect.stringMatching(/^server-errors/),
+      expect.stringMatching(/^odd"<img/),
+    ]);
+    expect(shown[0]?.[3]).toBe(listed.find(({ name }) => name === "server-errors")?.value?.toLocaleString("en-US"));
+    await page.getByRole("button", { name: "server-errors" }).press("Enter");
+    await page.getByText(/would have fired 1 time /).waitFor();
+    await checkLooks(page, "alerts");
+  });
+
   it("limits a console with arguments to those sources", async () => {
     const limited = await startConsole(processes, ["web:access*"], user);
     const statusOf = async (sql: string): Promise<number> => (await limited.call("query", { sql })).status;
     expect(await statusOf("SELECT count(*) FROM 'web:access.log'")).toBe(200);
     expect(await statusOf("SELECT count(*) FROM 'web:*'")).toBe(403);
     expect(await statusOf("SELECT count(*) FROM logs JOIN 'odd:*' USING (_raw)")).toBe(403);
-    expect(await statusOf("SELECT count(*) WHERE _raw IN (SELECT _raw FROM 'odd:*')")).toBe(403);
-    for (const route of ["sources", "jobs"]) expect(await (await limited.call(route)).text()).not.toMatch(/odd:|app\.log/);
+    expect(await statusOf("SELECT count(*) FROM 'web:access.log' WHERE _raw IN (SELECT _raw FROM 'odd:*')")).toBe(403);
+    for (const route of ["sources", "jobs"])
+      expect(await (await limited.call(route)).text()).not.toMatch(/odd:|app\.log/);
     await limited.stop();
   });
 
-  it("cancels a job from the Jobs page, and when its connection closes", async () => {
-    // The job scans the slow file for much longer than the test waits.
-    const sql = (name: string): string => `SELECT count(*) AS ${name} FROM 'odd:slow.log' WHERE _raw ~ 'a[ab]{300}c'`;
-    const stateOf = async (name: string): Promise<string | undefined> => (await jobs()).find((job) => job.sql === sql(name))?.state;
-    const noise = randomBytes(2 ** 20).toString("hex").replace(/[0-7]/g, "a").replace(/[^a]/g, "b").replace(/.{4096}/g, "c$&\n");
-    writeFileSync(at("odd/slow.log"), noise.repeat(32));
-    const controller = new AbortController();
-    const closed = ui.call("query", { sql: sql("closed") }, { signal: controller.signal }).catch(() => undefined);
-    await expect.poll(() => stateOf("closed"), PATIENT).toBe("RUNNING");
-    controller.abort();
-    await closed;
-    await expect.poll(() => stateOf("closed"), PATIENT).toBe("CANCELLED");
-    await go("Jobs");
-    const clicked = ui.call("query", { sql: sql("clicked") });
-    const job = page.locator(".job", { hasText: "clicked" });
-    await job.getByRole("button", { name: "Cancel" }).click();
-    await job.getByRole("button", { name: "Yes, cancel it" }).click();
-    expect((await clicked).status).toBe(422);
-    rmSync(at("odd/slow.log"));
-  });
-
   it("asks for the token, guides a user without logs, and reports a lost connection", async () => {
-    const empty = await startConsole(processes, [], await cluster.signIn("bob", "--roles", "read,submit", "--sources", "none"));
+    const empty = await startConsole(
+      processes,
+      [],
+      await cluster.signIn("bob", "--roles", "read,submit", "--sources", "none"),
+    );
     const { page: other, errors } = await visit(empty.url.replace(/#.*/, "#/overview"));
     await other.getByRole("heading", { name: "Sign in" }).waitFor();
     await checkLooks(other, "sign-in");
@@ -187,10 +225,37 @@ describeInChromium("The console of a cluster", ({ visit }) => {
     await runQuery("SELECT _node, count(*) FROM 'web:*' GROUP BY 1 ORDER BY 1");
     expect(await textOf(page, ".page-problem")).toMatch(/web-1.*Allow gaps/s);
     await page.getByRole("checkbox", { name: "Allow gaps" }).check();
-    await result().getByText(/This result lacks .* on web-1/).waitFor();
+    await result()
+      .getByText(/This result lacks .* on web-1/)
+      .waitFor();
     expect((await cellsOf(result())).map(([node]) => node)).toEqual(["web-2", "web-3"]);
     expect(await ui.run(await copied(page, "Copy command"))).toMatchObject({ code: 4 });
     await checkLooks(page, "incomplete");
     expect((await ui.call("search", { text: "", limit: 1 })).headers.get("Logmr-Missing")).toMatch(/on web-1$/);
+  });
+
+  it("cancels a job from the Jobs page, and when its connection closes", async () => {
+    // The job scans the slow file for much longer than the test waits.
+    const sql = (name: string): string => `SELECT count(*) AS ${name} FROM 'odd:slow.log' WHERE _raw ~ 'a[ab]{300}c'`;
+    const stateOf = async (name: string): Promise<string | undefined> =>
+      (await jobs()).find((job) => job.sql === sql(name))?.state;
+    const noise = randomBytes(2 ** 20)
+      .toString("hex")
+      .replace(/[0-7]/g, "a")
+      .replace(/[^a]/g, "b")
+      .replace(/.{4096}/g, "c$&\n");
+    writeFileSync(at("odd/slow.log"), noise.repeat(32));
+    const controller = new AbortController();
+    const closed = ui.call("query", { sql: sql("closed") }, { signal: controller.signal }).catch(() => undefined);
+    await expect.poll(() => stateOf("closed"), PATIENT).toBe("RUNNING");
+    controller.abort();
+    await closed;
+    await expect.poll(() => stateOf("closed"), PATIENT).toBe("CANCELLED");
+    await go("Jobs");
+    const clicked = ui.call("query", { sql: sql("clicked") });
+    const job = page.locator(".job", { hasText: "clicked" });
+    await job.getByRole("button", { name: "Cancel" }).click();
+    await job.getByRole("button", { name: "Yes, cancel it" }).click();
+    expect((await clicked).status).toBe(422);
   });
 });

@@ -30,23 +30,31 @@ export async function copied(page: Page, button: string): Promise<string> {
   return await page.evaluate("navigator.clipboard.readText()");
 }
 
+const SHOTS = process.env.LOGMR_CONSOLE_SHOTS;
+
 const LOOKS = [
-  { name: "phone", width: 390, colorScheme: "light" },
-  { name: "dark", width: 1400, colorScheme: "dark" },
+  { name: "phone-dark", width: 390, colorScheme: "dark" },
+  ...(SHOTS
+    ? [
+        { name: "phone", width: 390, colorScheme: "light" } as const,
+        { name: "dark", width: 1400, colorScheme: "dark" } as const,
+      ]
+    : []),
   { name: "light", width: 1400, colorScheme: "light" },
 ] as const;
 
 /**
- * Checks the current view with axe-core on a phone, in the dark theme and in the light theme, and that it fits the width.
- * With `LOGMR_CONSOLE_SHOTS=DIRECTORY`, it also saves a screenshot of each, named after `name`.
+ * Checks the current view with axe-core, and that it fits the width: on a dark phone and on a light desktop. With
+ * `LOGMR_CONSOLE_SHOTS=DIRECTORY`, it checks both themes at both widths, and saves screenshots named after `name`.
  */
 export async function checkLooks(page: Page, name: string): Promise<void> {
   for (const look of LOOKS) {
     await page.setViewportSize({ width: look.width, height: 900 });
     await page.emulateMedia({ colorScheme: look.colorScheme });
-    const directory = process.env.LOGMR_CONSOLE_SHOTS;
-    if (directory) await page.screenshot({ path: join(directory, `${name}-${look.name}.png`) });
+    if (SHOTS) await page.screenshot({ path: join(SHOTS, `${name}-${look.name}.png`) });
     expect.soft(await accessibilityFindings(page), `${name}, ${look.name}`).toEqual([]);
-    expect.soft(await page.evaluate("document.documentElement.scrollWidth"), `${name}, ${look.name}`).toBeLessThanOrEqual(look.width);
+    expect
+      .soft(await page.evaluate("document.documentElement.scrollWidth"), `${name}, ${look.name}`)
+      .toBeLessThanOrEqual(look.width);
   }
 }

@@ -15,8 +15,12 @@ const line = (index: number): string =>
   `10.0.0.1 - - [10/Oct/2024:13:00:${String(index % 60).padStart(2, "0")} +0000] "GET /${index} HTTP/1.1" ${index % 4 === 0 ? 500 : 200} 7\n`;
 let ui: RunningConsole;
 
-const errorOf = async (response: Response): Promise<object> => ({ status: response.status, ...((await response.json()) as { error: object }).error });
-const childrenOf = (pid: number): readonly string[] => readFileSync(`/proc/${pid}/task/${pid}/children`, "utf8").split(" ").filter(Boolean);
+const errorOf = async (response: Response): Promise<object> => ({
+  status: response.status,
+  ...((await response.json()) as { error: object }).error,
+});
+const childrenOf = (pid: number): readonly string[] =>
+  readFileSync(`/proc/${pid}/task/${pid}/children`, "utf8").split(" ").filter(Boolean);
 
 beforeAll(async () => {
   mkdirSync(at("logs"));
@@ -24,7 +28,10 @@ beforeAll(async () => {
   writeFileSync(at("logs/.hidden.csv"), "status,name\n500,hidden\n");
   writeFileSync(at("names.csv"), "status,name\n500,broken\n200,fine\n");
   writeFileSync(at("secret.csv"), "status,name\n500,secret\n200,secret\n");
-  writeFileSync(at("wide.log"), Array.from({ length: 100_000 }, (_, index) => line(index).replace("GET /", `GET /${"x".repeat(300)}`)).join(""));
+  writeFileSync(
+    at("wide.log"),
+    Array.from({ length: 100_000 }, (_, index) => line(index).replace("GET /", `GET /${"x".repeat(300)}`)).join(""),
+  );
   ui = await startConsole(processes, [at("logs"), at("names.csv"), at("wide.log"), "--threads", "1"]);
 });
 afterAll(() => processes.close());
@@ -40,12 +47,15 @@ describe("A query", () => {
 
   test("follows the Accept header and the time range", async () => {
     const body = { sql: "SELECT count(*) AS n", inputs: [at("logs")], since: "2024-10-10T13:00:30Z" };
-    expect(await (await ui.call("query", body, { headers: { Accept: "text/csv" } })).text()).toBe("n\n10\n");
+    expect(await (await ui.call("query", body, { headers: { Accept: "text/csv" } })).text()).toBe("n\r\n10\r\n");
   });
 
   test("may join and name the inputs of the console", async () => {
     const joined = `SELECT name, count(*) AS n FROM '${at("logs/acc*.log")}' JOIN '${at("names.csv")}' USING (status) GROUP BY 1 ORDER BY 1`;
-    expect(await (await ui.call("query", { sql: joined })).json()).toEqual([{ name: "broken", n: 10 }, { name: "fine", n: 30 }]);
+    expect(await (await ui.call("query", { sql: joined })).json()).toEqual([
+      { name: "broken", n: 10 },
+      { name: "fine", n: 30 },
+    ]);
   });
 
   test.each([
@@ -57,12 +67,15 @@ describe("A query", () => {
     `SELECT _raw FROM records('${at("secret.csv")}')`,
     `SELECT _raw FROM unparsed('${at("secret.csv")}')`,
     `SELECT name FROM logs JOIN '${at("secret.csv")}' USING (status)`,
-    `SELECT count(*) WHERE status IN (SELECT status FROM '${at("secret.csv")}')`,
+    `SELECT count(*) FROM '${at("names.csv")}' WHERE status IN (SELECT status FROM '${at("secret.csv")}')`,
     `SELECT name FROM '${at("names.csv")}' UNION ALL SELECT name FROM '${at("secret.csv")}'`,
     "SELECT * FROM '-'",
     "SELECT * FROM 'web:access.log'",
   ])("reads no other input: %s", async (other) => {
-    expect(await errorOf(await ui.call("query", { sql: other, allowIncomplete: true }))).toMatchObject({ status: 403, code: "forbidden" });
+    expect(await errorOf(await ui.call("query", { sql: other, allowIncomplete: true }))).toMatchObject({
+      status: 403,
+      code: "forbidden",
+    });
   });
 
   test("reads no URL, and selects no other input", async () => {
@@ -85,18 +98,33 @@ describe("A query", () => {
     [{ sql, since: "soon" }, /since/],
     [[sql], /must be a JSON object/],
   ])("with a mistake gets status 400: %j", async (body, message) => {
-    expect(await errorOf(await ui.call("query", body))).toMatchObject({ status: 400, message: expect.stringMatching(message) });
+    expect(await errorOf(await ui.call("query", body))).toMatchObject({
+      status: 400,
+      message: expect.stringMatching(message),
+    });
   });
 
-  test.skipIf(process.platform !== "linux")("that nobody reads blocks no other, and ends when its connection closes (Linux only)", async () => {
-    const controller = new AbortController();
-    const stalled = await ui.call("query", { sql: "SELECT _raw", inputs: [at("wide.log")] }, { signal: controller.signal });
-    expect(stalled.status).toBe(200);
-    expect(await (await ui.call("query", { sql: "SELECT count(*) AS n", inputs: [at("logs")] })).json()).toEqual([{ n: 40 }]);
-    const workers = childrenOf(ui.pid);
-    controller.abort();
-    await eventually(async () => ({ found: workers.find((pid) => !childrenOf(ui.pid).includes(pid)), seen: workers }));
-  });
+  test.skipIf(process.platform !== "linux")(
+    "that nobody reads blocks no other, and ends when its connection closes (Linux only)",
+    async () => {
+      const controller = new AbortController();
+      const stalled = await ui.call(
+        "query",
+        { sql: "SELECT _raw", inputs: [at("wide.log")] },
+        { signal: controller.signal },
+      );
+      expect(stalled.status).toBe(200);
+      expect(await (await ui.call("query", { sql: "SELECT count(*) AS n", inputs: [at("logs")] })).json()).toEqual([
+        { n: 40 },
+      ]);
+      const workers = childrenOf(ui.pid);
+      controller.abort();
+      await eventually(async () => ({
+        found: workers.find((pid) => !childrenOf(ui.pid).includes(pid)),
+        seen: workers,
+      }));
+    },
+  );
 });
 
 test("A search returns the records of logmr search, page by page", async () => {
@@ -110,7 +138,10 @@ test("A search returns the records of logmr search, page by page", async () => {
 
 test("The OpenAPI description has the parameters of each route", async () => {
   const { paths } = (await (await ui.call("openapi.json")).json()) as { paths: object };
-  const schema = { required: ["sql"], properties: { sql: { type: "string" }, output: { enum: ["json", "ndjson", "csv"] } } };
+  const schema = {
+    required: ["sql"],
+    properties: { sql: { type: "string" }, output: { enum: ["json", "ndjson", "csv"] } },
+  };
   expect(paths).toMatchObject({
     "/api/v1/query": { post: { requestBody: { content: { "application/json": { schema } } } } },
     "/api/v1/status": { get: {} },
@@ -118,17 +149,24 @@ test("The OpenAPI description has the parameters of each route", async () => {
 });
 
 describe("Access", () => {
-  const statusWith = (headers: Readonly<Record<string, string>>, url = ui.url, ca?: Buffer): Promise<number | undefined> =>
+  const statusWith = (
+    headers: Readonly<Record<string, string>>,
+    url = ui.url,
+    ca?: Buffer,
+  ): Promise<number | undefined> =>
     new Promise((resolve, reject) => {
       const send = ca === undefined ? httpRequest : httpsRequest;
-      send(new URL("api/v1/status", url), { headers, ca, servername: "" }, (response) => resolve(response.resume().statusCode))
+      send(new URL("api/v1/status", url), { headers, ca, servername: "" }, (response) =>
+        resolve(response.resume().statusCode),
+      )
         .on("error", reject)
         .end();
     });
 
   test("needs the token on every route", async () => {
     const { paths } = (await (await ui.call("openapi.json")).json()) as { paths: object };
-    for (const path of Object.keys(paths)) expect((await fetch(new URL(path, ui.url), { method: "POST" })).status).toBe(401);
+    for (const path of Object.keys(paths))
+      expect((await fetch(new URL(path, ui.url), { method: "POST" })).status).toBe(401);
     expect(await statusWith({ Authorization: `Bearer ${ui.token}x` })).toBe(401);
   });
 
@@ -145,7 +183,9 @@ describe("Access", () => {
 
   test("the page forbids inline scripts, frames and HTML from strings", async () => {
     const policy = (await fetch(ui.url)).headers.get("Content-Security-Policy");
-    expect(policy).toMatch(/^default-src 'none'; script-src 'self';.*frame-ancestors 'none'.*require-trusted-types-for/);
+    expect(policy).toMatch(
+      /^default-src 'none'; script-src 'self';.*frame-ancestors 'none'.*require-trusted-types-for/,
+    );
   });
 
   test.skipIf(process.platform !== "linux")("the token is in no argument or variable (Linux only)", () => {
@@ -155,18 +195,32 @@ describe("Access", () => {
   });
 
   const hasOpenSsl = spawnSync("openssl", ["version"]).status === 0;
-  test.skipIf(!hasOpenSsl)(`a shared console has TLS, a token file and a public name${hasOpenSsl ? "" : " (needs openssl)"}`, async () => {
-    const subject = ["-subj", "/CN=logs.example", "-addext", "subjectAltName=IP:127.0.0.1"];
-    const newKey = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes"];
-    spawnSync("openssl", ["req", "-x509", ...newKey, ...subject, "-keyout", at("key.pem"), "-out", at("cert.pem")]);
-    const tls = ["--tls-cert", at("cert.pem"), "--tls-key", at("key.pem")];
-    const shared = await startConsole(processes, [at("logs"), ...tls, "--token-file", at("token"), "--url", "https://logs.example"]);
-    expect(shared.url).toBe("https://logs.example/");
-    expect(statSync(at("token")).mode & 0o777).toBe(0o600);
-    const headers = { Authorization: `Bearer ${readFileSync(at("token"), "utf8").trim()}`, Host: "logs.example", Origin: "https://logs.example" };
-    expect(await statusWith(headers, `https://${shared.listen}`, readFileSync(at("cert.pem")))).toBe(200);
-    await shared.stop();
-  });
+  test.skipIf(!hasOpenSsl)(
+    `a shared console has TLS, a token file and a public name${hasOpenSsl ? "" : " (needs openssl)"}`,
+    async () => {
+      const subject = ["-subj", "/CN=logs.example", "-addext", "subjectAltName=IP:127.0.0.1"];
+      const newKey = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes"];
+      spawnSync("openssl", ["req", "-x509", ...newKey, ...subject, "-keyout", at("key.pem"), "-out", at("cert.pem")]);
+      const tls = ["--tls-cert", at("cert.pem"), "--tls-key", at("key.pem")];
+      const shared = await startConsole(processes, [
+        at("logs"),
+        ...tls,
+        "--token-file",
+        at("token"),
+        "--url",
+        "https://logs.example",
+      ]);
+      expect(shared.url).toBe("https://logs.example/");
+      expect(statSync(at("token")).mode & 0o777).toBe(0o600);
+      const headers = {
+        Authorization: `Bearer ${readFileSync(at("token"), "utf8").trim()}`,
+        Host: "logs.example",
+        Origin: "https://logs.example",
+      };
+      expect(await statusWith(headers, `https://${shared.listen}`, readFileSync(at("cert.pem")))).toBe(200);
+      await shared.stop();
+    },
+  );
 });
 
 test.each([

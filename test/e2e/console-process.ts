@@ -4,7 +4,15 @@ import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import { CLIENT_FILE, environment, eventually, type Finished, type NodeProcess, type Processes, runClient } from "./node-process.js";
+import {
+  CLIENT_FILE,
+  environment,
+  eventually,
+  type Finished,
+  type NodeProcess,
+  type Processes,
+  runClient,
+} from "./node-process.js";
 
 export interface RunningConsole {
   /** The URL that the command prints, which signs a browser in. */
@@ -20,9 +28,16 @@ export interface RunningConsole {
   stop(): Promise<void>;
 }
 
-export async function startConsole(processes: Processes, args: readonly string[], variables: NodeJS.ProcessEnv = {}): Promise<RunningConsole> {
+export async function startConsole(
+  processes: Processes,
+  args: readonly string[],
+  variables: NodeJS.ProcessEnv = {},
+): Promise<RunningConsole> {
   const env = { ...environment(), ...variables };
-  const child = spawn(process.execPath, [CLIENT_FILE, "ui", "--listen", "127.0.0.1:0", ...args], { env, stdio: ["ignore", "pipe", "inherit"] });
+  const child = spawn(process.execPath, [CLIENT_FILE, "ui", "--listen", "127.0.0.1:0", ...args], {
+    env,
+    stdio: ["ignore", "pipe", "inherit"],
+  });
   processes.adopt(child);
   const ended = once(child, "exit");
   const [line] = await Promise.race([
@@ -42,7 +57,9 @@ export async function startConsole(processes: Processes, args: readonly string[]
       new Promise((resolve) => {
         const script = `logmr() { "$NODE" "$LOGMR" "$@"; }; ${command}`;
         const options = { env: { ...env, NODE: process.execPath, LOGMR: CLIENT_FILE }, maxBuffer: 2 ** 26 };
-        const shell = execFile("sh", ["-c", script], options, (_error, stdout, stderr) => resolve({ code: shell.exitCode, stdout, stderr }));
+        const shell = execFile("sh", ["-c", script], options, (_error, stdout, stderr) =>
+          resolve({ code: shell.exitCode, stdout, stderr }),
+        );
       }),
     async stop() {
       child.kill();
@@ -69,7 +86,9 @@ export async function startSecuredCluster(
   const token = async (...flags: readonly string[]): Promise<string> =>
     (await runClient(["cluster", "token", ...dataDir(firstName), ...flags])).stdout.trim();
   const first = await start(firstName, "--new-cluster");
-  const joined = await Promise.all(others.map(async (name) => [name, await start(name, "--join", first.listen, "--token", await token())]));
+  const joined = await Promise.all(
+    others.map(async (name) => [name, await start(name, "--join", first.listen, "--token", await token())]),
+  );
   await eventually(async () => {
     const { stdout } = await runClient(["members", ...dataDir(firstName)]);
     return { found: stdout.match(/"state": ?"alive"/g)?.length === others.length + 1 || undefined, seen: stdout };
@@ -77,8 +96,14 @@ export async function startSecuredCluster(
   return {
     nodes: { [firstName]: first, ...Object.fromEntries(joined) },
     async signIn(user, ...grant) {
-      const variables = { XDG_CONFIG_HOME: join(processes.directory, user), XDG_DATA_HOME: join(processes.directory, "none") };
-      const { code, stderr } = await runClient(["login", first.listen, "--token", await token("--user", user, ...grant)], variables);
+      const variables = {
+        XDG_CONFIG_HOME: join(processes.directory, user),
+        XDG_DATA_HOME: join(processes.directory, "none"),
+      };
+      const { code, stderr } = await runClient(
+        ["login", first.listen, "--token", await token("--user", user, ...grant)],
+        variables,
+      );
       if (code !== 0) throw new Error(stderr);
       return variables;
     },

@@ -53,7 +53,17 @@ const BACKGROUND: readonly Fault[] = [
 const CRAWLER = "PriceCrawler/2.0";
 
 /** Writes `directory/web-1/app.log` and so on, replacing existing files. */
-export function writeIncident(directory: string, given: IncidentOptions): Truth {
+export const writeIncident = (directory: string, given: IncidentOptions): Truth =>
+  startIncident(directory, given).truth;
+
+export interface LiveIncident {
+  readonly truth: Truth;
+  /** Continues the logs, and an incident that lasted until their end. */
+  appendUntil(untilMs: number): void;
+}
+
+/** Like {@link writeIncident}, but the logs can be continued. */
+export function startIncident(directory: string, given: IncidentOptions): LiveIncident {
   const { scenario, seed, endMs, hours, requestsPerMinute, formats } = { ...DEFAULT_INCIDENT, ...given };
   const startMs = endMs - hours * HOUR_MS;
   const random = new SeededRandom(seed);
@@ -68,18 +78,25 @@ export function writeIncident(directory: string, given: IncidentOptions): Truth 
     mkdirSync(dirname(path), { recursive: true, mode: 0o755 });
     writeFileSync(path, "");
   }
-  for (let fromMs = startMs; fromMs < endMs; fromMs += HOUR_MS) {
-    const events = shop.events(fromMs, Math.min(endMs, fromMs + HOUR_MS), requestsPerMinute);
+  let writtenMs = startMs;
+  const append = (writer: Shop, untilMs: number): void => {
+    const events = writer.events(writtenMs, untilMs, requestsPerMinute);
+    writtenMs = untilMs;
     for (const { node, line, path } of logs) {
       const lines = events.flatMap((event) => (event.node === node && line(event)) || []);
       appendFileSync(path, lines.map((text) => `${text}\n`).join(""));
     }
-  }
+  };
+  while (writtenMs < endMs) append(shop, Math.min(endMs, writtenMs + HOUR_MS));
+  const later = new Shop(plan.recoveryMs < endMs ? plan : { ...plan, recoveryMs: Number.POSITIVE_INFINITY }, random);
   const shown = Object.entries(plan.affected).filter(
     ([field]) => hasApplication || field === "node" || field === "path",
   );
   const onset = scenario === "healthy" ? null : new Date(plan.onsetMs).toISOString();
-  return { scenario, onset, values: Object.fromEntries(shown), pattern: plan.fault.message.replace("#", "<*>") };
+  return {
+    truth: { scenario, onset, values: Object.fromEntries(shown), pattern: plan.fault.message.replace("#", "<*>") },
+    appendUntil: (untilMs) => append(later, untilMs),
+  };
 }
 
 class Shop {

@@ -124,6 +124,17 @@ export async function runJob(client: RoamingClient, options: ClientOptions, quer
   }
 }
 
+let pendingCancellations = 0;
+
+/** A process can run several jobs at once, so it exits only when all of them are canceled. */
+function exitAfter(cancellation: Promise<void>): void {
+  pendingCancellations += 1;
+  void cancellation.finally(() => {
+    pendingCancellations -= 1;
+    if (pendingCancellations === 0) process.exit(EXIT_AFTER_INTERRUPT);
+  });
+}
+
 /** A job with a key from the user is never canceled: others may be waiting for it. */
 async function runOnce(
   client: RoamingClient,
@@ -138,7 +149,7 @@ async function runOnce(
   const submission = submitJob(client, request, { ...options, clientKey });
   const cancel = async (): Promise<void> => (isPrivate ? withdraw(client, submission, jobIdOf(clientKey)) : undefined);
   // The listener runs once, so a second Ctrl-C ends the process immediately.
-  const onInterrupt = (): void => void cancel().finally(() => process.exit(EXIT_AFTER_INTERRUPT));
+  const onInterrupt = (): void => exitAfter(cancel());
   if (isPrivate && options.cancelsOnInterrupt === true) process.once("SIGINT", onInterrupt);
   let onAbort = (): void => undefined;
   const aborted = new Promise<never>((_, reject) => {

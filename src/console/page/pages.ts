@@ -1,6 +1,7 @@
 /** The pages of the console, in the order of the navigation. */
 
 import type { FunctionComponent } from "preact";
+import { AlertsPage } from "./alerts/alerts-page.js";
 import { JobsPage } from "./cluster/jobs-page.js";
 import { OverviewPage } from "./cluster/overview-page.js";
 import { SourcesPage } from "./cluster/sources-page.js";
@@ -18,6 +19,7 @@ export interface Page {
 
 export const PAGES: readonly Page[] = [
   { title: "Explore", icon: "M7 2.5a4.5 4.5 0 1 0 0 9 4.5 4.5 0 0 0 0-9ZM10.5 10.5 14 14", component: ExplorePage },
+  { title: "Alerts", icon: "M4 11V7a4 4 0 0 1 8 0v4l1 1H3ZM7 14.2h2", component: AlertsPage, needsCluster: true },
   { title: "Overview", icon: "M1.5 9h3l2-5 3 8 2-4h3", component: OverviewPage, needsCluster: true },
   { title: "Query", icon: "m2.5 4 4 4-4 4M9 12.5h5", component: QueryPage },
   { title: "Jobs", icon: "M2.5 4h11M2.5 8h7M2.5 12h9", component: JobsPage, needsCluster: true },

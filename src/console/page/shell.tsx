@@ -2,6 +2,7 @@
 
 import type { JSX, TargetedSubmitEvent } from "preact";
 import { useEffect, useState } from "preact/hooks";
+import { rules, watchRules } from "./alerts/rules.js";
 import { setToken, token } from "./api.js";
 import { health } from "./cluster/health.js";
 import { href, pageName } from "./location.js";
@@ -35,6 +36,11 @@ function Frame(): JSX.Element {
   useEffect(() => {
     document.title = `${title} - logmr`;
   }, [title]);
+  useEffect(() => {
+    const controller = new AbortController();
+    if (!status.value.isLocal) watchRules(controller.signal);
+    return () => controller.abort();
+  }, [status.value.isLocal]);
   return (
     <div class="console">
       <Rail pages={pages} current={page} />
@@ -68,7 +74,10 @@ function Rail({
   readonly pages: readonly Page[];
   readonly current: Page | undefined;
 }): JSX.Element {
-  const badges: Readonly<Record<string, number>> = { Overview: health.value.absent.length };
+  const badges: Readonly<Record<string, number>> = {
+    Alerts: rules.value.value?.filter(({ state }) => state === "firing").length ?? 0,
+    Overview: health.value.absent.length,
+  };
   const { cluster, inputs } = status.value;
   return (
     <nav class="rail" aria-label="Pages">

@@ -1,6 +1,5 @@
 /** The routes for a cluster's jobs. A console sees only the jobs that read nothing but its own inputs. */
 
-import { CommandError, EXIT } from "../../client/exit-codes.js";
 import { withNode } from "../../client/remote/connect.js";
 import type { RoamingClient } from "../../client/remote/roaming-client.js";
 import { lookupsOfQuery, sourcesOfQuery } from "../../engine/front/sql.js";
@@ -9,16 +8,10 @@ import { permitsSource } from "../../sources/confinement.js";
 import { HttpError } from "../failure.js";
 import { required, text } from "../parameters.js";
 import { type Emit, eventRoute, jsonRoute } from "../route.js";
-import { confinementOf, type Scope } from "../scope.js";
+import { confinementOf, nodeOf, type Scope } from "../scope.js";
 import { type ShownTable, shownTable } from "./tables.js";
 
 const JOB = { id: required(text("The ID of the job.")) };
-
-/** Throws a {@link CommandError} in a console for local files. */
-function withCluster<Result>(scope: Scope, use: (client: RoamingClient) => Promise<Result>): Promise<Result> {
-  if (scope.cluster !== undefined) return withNode(scope.cluster.addresses.join(), use);
-  throw new CommandError(EXIT.usage, "this console reads local files; for a cluster, start it with --node");
-}
 
 function isVisible(scope: Scope, { sources, sql }: JobStatus): boolean {
   if (scope.inputs.length === 0) return true;
@@ -43,7 +36,7 @@ export const jobsRoute = jsonRoute({
   body: {},
   isQuick: true,
   run: async (_body, scope): Promise<readonly JobStatus[]> =>
-    withoutContinued(await withCluster(scope, (client) => client.jobs())).filter((job) => isVisible(scope, job)),
+    withoutContinued(await withNode(nodeOf(scope), (client) => client.jobs())).filter((job) => isVisible(scope, job)),
 });
 
 export interface JobResultEvent extends ShownTable {
@@ -56,7 +49,7 @@ export const jobResultRoute = eventRoute({
   summary: "Return one result event with the first 1,000 rows of a job. For a running job, they are a preview.",
   body: JOB,
   run: ({ id }, { scope }, emit: Emit<JobResultEvent>) =>
-    withCluster(scope, async (client) => {
+    withNode(nodeOf(scope), async (client) => {
       await checkVisible(scope, client, id);
       const { table, status } = await client.result(id, true);
       await emit({ type: "result", ...shownTable(table), status });
@@ -69,7 +62,7 @@ export const cancelRoute = jsonRoute({
   body: JOB,
   isQuick: true,
   run: ({ id }, scope) =>
-    withCluster(scope, async (client) => {
+    withNode(nodeOf(scope), async (client) => {
       await checkVisible(scope, client, id);
       return await client.cancel(id);
     }),

@@ -38,7 +38,7 @@ export function RunningJobs({ value, error }: Polled<readonly JobStatus[]>): JSX
     .filter(({ state }) => state === "RUNNING")
     .sort((left, right) => right.absentHolders.length - left.absentHolders.length);
   return (
-    <Card title="Running jobs" note={running.length > 0 && count(running.length)}>
+    <Card title="Running jobs" note={running.length > 1 && count(running.length)}>
       <Problem text={error} />
       {value !== undefined && running.length === 0 && <p class="page-empty">No job is running.</p>}
       {running.map((job) => (

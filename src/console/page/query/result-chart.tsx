@@ -63,7 +63,7 @@ interface TimeBarsProps {
 }
 
 /** Each bar is placed at its time, so a period without rows appears as a gap. */
-function TimeBars({ points: all, label, threshold }: TimeBarsProps): JSX.Element | null {
+export function TimeBars({ points: all, label, threshold }: TimeBarsProps): JSX.Element | null {
   const points = all.filter(({ timeMs, value }) => Number.isFinite(timeMs + value));
   const times = [...new Set(points.map(({ timeMs }) => timeMs))].sort((left, right) => left - right);
   const [first, last] = [times[0], times.at(-1)];

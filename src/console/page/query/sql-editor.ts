@@ -33,6 +33,13 @@ export interface EditorSettings {
   onRun(): void;
 }
 
+/** When Chromium itself replaces selected text, it adds inline styles, which the page's policy forbids. */
+function replaceSelection({ inputType, data }: InputEvent, view: EditorView): boolean {
+  if (inputType !== "insertText" || data === null || view.state.selection.main.empty) return false;
+  view.dispatch(view.state.replaceSelection(data), { userEvent: "input.type" });
+  return true;
+}
+
 export function createEditor({ parent, text, completions, onRun }: EditorSettings): SqlEditor {
   const keywords = KEYWORDS.split(" ").map((word) => ({ label: word.toUpperCase(), boost: -1 }));
   const run = (): boolean => {
@@ -53,6 +60,7 @@ export function createEditor({ parent, text, completions, onRun }: EditorSetting
         override: [(context) => completeFromList([...completions(), ...keywords])(context)],
       }),
       EditorView.lineWrapping,
+      EditorView.domEventHandlers({ beforeinput: replaceSelection }),
       EditorView.contentAttributes.of({ "aria-label": "SQL" }),
       EditorView.cspNonce.of(document.querySelector<HTMLElement>("[nonce]")?.nonce ?? ""),
     ],

@@ -1,0 +1,136 @@
+/** An opened rule: its backtest, its current alerts, its history and its YAML. */
+
+import type { JSX } from "preact";
+import type { ListedRule } from "../../../cluster/alerts/listed-rule.js";
+import type { AlertRule, Labels } from "../../../job/alert-rule.js";
+import type { BacktestEvent } from "../../routes/alerts.js";
+import { clock, count, counted } from "../format.js";
+import { href } from "../location.js";
+import { Button, Dot } from "../parts.js";
+import { TimeBars } from "../query/result-chart.js";
+import { useEvents } from "../requests.js";
+import { clusterCommand } from "../status.js";
+import { copy } from "../toast.js";
+import { STATES } from "./rules.js";
+
+const HOUR_MS = 3_600_000;
+const MAX_SHOWN = 10;
+
+export const State = ({ state }: { readonly state: keyof typeof STATES }): JSX.Element => (
+  <b class={STATES[state].tone === "good" ? "" : STATES[state].tone}>
+    <Dot tone={STATES[state].tone} /> {STATES[state].label}
+  </b>
+);
+
+export const thresholdOf = ({ condition }: AlertRule): number | undefined =>
+  condition.kind === "threshold" ? (condition.above ?? condition.below) : undefined;
+
+/** Returns the link to the rule's lines, from an hour before the alert began. A SQL rule has none. */
+export function exploreLink(
+  { rule: { condition, sources }, state, since }: ListedRule,
+  tab?: string,
+): string | undefined {
+  if (condition.kind === "sql") return undefined;
+  const start = state === "ok" ? undefined : new Date(Date.parse(since) - HOUR_MS).toISOString();
+  return href("explore", {
+    q: condition.search,
+    in: sources.map((name) => name.replace(/:\*\*$/, ":")),
+    since: start,
+    tab,
+  });
+}
+
+const describe = (labels: Labels, value: number | null): string =>
+  [...Object.entries(labels).map((pair) => pair.join("=")), ...(value === null ? [] : [`value ${count(value)}`])].join(
+    ", ",
+  );
+
+export function RuleDetails({ listed }: { readonly listed: ListedRule }): JSX.Element {
+  const { name, rule, file, reason, note, alerts, history, appliedAt, appliedBy } = listed;
+  const link = exploreLink(listed);
+  const labeled = alerts.filter(({ labels }) => Object.keys(labels).length > 0);
+  return (
+    <div class="alert-details">
+      <div>
+        {[reason, note].map(
+          (text) =>
+            text !== null && (
+              <p key={text} class="page-note">
+                {text}
+              </p>
+            ),
+        )}
+        <Replay listed={listed} />
+        {labeled.length > 0 && <h2>{counted(labeled.length, "current alert")}</h2>}
+        {labeled.map(({ id, since, state, labels, value }) => (
+          <p key={id} class="alert-event">
+            {clock(since)} <State state={state} /> <span class="muted">{describe(labels, value)}</span>
+          </p>
+        ))}
+        <h2>History</h2>
+        {history.slice(0, MAX_SHOWN).map(({ id, time, state, labels, value, deliveries }) => (
+          <p key={`${id} ${state} ${time}`} class="alert-event">
+            {clock(time)} <State state={state} />
+            <span class="muted">
+              {[describe(labels, value), ...deliveries.map(({ receiver, outcome }) => `${receiver}: ${outcome}`)]
+                .filter(Boolean)
+                .join("; ")}
+            </span>
+          </p>
+        ))}
+        <p class="alert-event">
+          {clock(appliedAt)} <b>Applied</b>
+          <span class="muted">
+            from {file}
+            {appliedBy !== null && ` by ${appliedBy}`}
+          </span>
+        </p>
+      </div>
+      <div>
+        <h2>Rule</h2>
+        <pre class="code">{rule.yaml}</pre>
+        <p class="alert-actions">
+          {link !== undefined && (
+            <a class="btn" href={link}>
+              Show the lines
+            </a>
+          )}
+          <Button kind="" onClick={() => copy(clusterCommand("alerts", "silence", name, "--for", "1h"), "Command")}>
+            Copy silence command
+          </Button>
+        </p>
+      </div>
+    </div>
+  );
+}
+
+function Replay({ listed: { name, rule, appliedAt } }: { readonly listed: ListedRule }): JSX.Element {
+  const { events, error } = useEvents<BacktestEvent>("alerts/backtest", { name }, appliedAt);
+  const { backtest } = events;
+  if (backtest === undefined || backtest.from === null) {
+    return (
+      <p class="muted">
+        {error ?? backtest?.error ?? backtest?.note ?? "Replaying the rule over the last seven days…"}
+      </p>
+    );
+  }
+  const { episodes, unknown, from } = backtest;
+  const points = backtest.points.map(({ time, value }, index, all) => {
+    const end = all[index + 1]?.time;
+    const isBad = episodes.some(
+      ({ firedAt, resolvedAt }) => (end === undefined || firedAt < end) && (resolvedAt === null || resolvedAt > time),
+    );
+    return { timeMs: Date.parse(time), value: value ?? Number.NaN, isBad };
+  });
+  return (
+    <>
+      <p>
+        <b>
+          This rule would have fired {counted(episodes.length, "time")} since {clock(from)}.
+        </b>{" "}
+        {unknown !== null && <span class="warn">The replay is incomplete: {unknown}.</span>}
+      </p>
+      <TimeBars points={points} label="Highest value over time" threshold={thresholdOf(rule)} />
+    </>
+  );
+}

@@ -1,0 +1,44 @@
+/** The routes for a cluster's alert rules. A console sees only the rules that read nothing but its own inputs. */
+
+import type { Backtest } from "../../analysis/rules/backtest.js";
+import { listAlerts } from "../../client/remote/alerts.js";
+import type { ListedRule } from "../../cluster/alerts/listed-rule.js";
+import { permitsSource } from "../../sources/confinement.js";
+import { HttpError } from "../failure.js";
+import { required, text } from "../parameters.js";
+import { type Emit, eventRoute, jsonRoute } from "../route.js";
+import { confinementOf, nodeOf, type Scope } from "../scope.js";
+
+async function visibleRules(scope: Scope): Promise<readonly ListedRule[]> {
+  const limits = confinementOf(scope);
+  const rules = await listAlerts(nodeOf(scope));
+  return rules.filter(({ rule }) => rule.sources.every((source) => permitsSource(limits, source)));
+}
+
+export const alertsRoute = jsonRoute({
+  name: "alerts",
+  summary: "List the alert rules with their states and histories.",
+  body: {},
+  isQuick: true,
+  run: (_body, scope) => visibleRules(scope),
+});
+
+export interface BacktestEvent extends Backtest {
+  readonly type: "backtest";
+}
+
+export const alertBacktestRoute = eventRoute({
+  name: "alerts/backtest",
+  summary: "Replay a rule over the last seven days, and return one backtest event.",
+  body: { name: required(text("The name of the rule.")) },
+  async run({ name }, { options, scope }, emit: Emit<BacktestEvent>) {
+    const { backtestLogs } = await import("../../client/backtest-logs.js");
+    const listed = (await visibleRules(scope)).find((candidate) => candidate.name === name);
+    if (listed === undefined) {
+      throw new HttpError({ status: 404, code: "not-found", message: `there is no rule ${JSON.stringify(name)}` });
+    }
+    // Nodes evaluate a rule without the console's --format.
+    const { backtests } = await backtestLogs({ ...options, inputs: [], format: undefined }, [listed.rule], {});
+    for (const backtest of backtests) await emit({ type: "backtest", ...backtest });
+  },
+});
