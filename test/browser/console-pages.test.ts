@@ -189,8 +189,8 @@ describeInChromium("The console of a cluster", ({ visit }) => {
     expect(await statusOf("SELECT count(*) FROM 'web:*'")).toBe(403);
     expect(await statusOf("SELECT count(*) FROM logs JOIN 'odd:*' USING (_raw)")).toBe(403);
     expect(await statusOf("SELECT count(*) FROM 'web:access.log' WHERE _raw IN (SELECT _raw FROM 'odd:*')")).toBe(403);
-    for (const route of ["sources", "jobs"])
-      expect(await (await limited.call(route)).text()).not.toMatch(/odd:|app\.log/);
+    for (const route of ["status", "sources", "jobs"])
+      expect(await (await limited.call(route)).text()).not.toMatch(/odd|app\.log/);
     await limited.stop();
   });
 

@@ -84,6 +84,27 @@ export const Problem = ({ text }: { readonly text: string | undefined }): JSX.El
     </pre>
   );
 
+interface CaveatsProps {
+  readonly missing?: string | undefined;
+  readonly notes?: readonly string[] | undefined;
+}
+
+/** What a command would print on stderr. */
+export const Caveats = ({ missing, notes = [] }: CaveatsProps): JSX.Element => (
+  <>
+    {missing !== undefined && (
+      <p class="page-note">
+        <b class="warn">Incomplete.</b> This result lacks {missing}.
+      </p>
+    )}
+    {notes.map((note) => (
+      <p key={note} class="page-note">
+        {note}
+      </p>
+    ))}
+  </>
+);
+
 /** `isStalled` hatches the part that cannot be read. */
 export const Meter = ({ share, isStalled }: { readonly share: number; readonly isStalled?: boolean }): JSX.Element => (
   <div class={isStalled ? "page-meter stalled" : "page-meter"}>

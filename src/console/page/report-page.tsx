@@ -2,7 +2,16 @@
 
 import type { JSX, TargetedEvent } from "preact";
 import type { ReportEvent } from "../routes/report.js";
-import { Button, Problem, ProgressText, SelectionControls, selection, selectionWords, withGapsHint } from "./parts.js";
+import {
+  Button,
+  Caveats,
+  Problem,
+  ProgressText,
+  SelectionControls,
+  selection,
+  selectionWords,
+  withGapsHint,
+} from "./parts.js";
 import { useEvents } from "./requests.js";
 import { save } from "./save.js";
 import { commandLine, status } from "./status.js";
@@ -23,6 +32,7 @@ export function ReportPage(): JSX.Element {
         <Button onClick={() => copy(command(), "Command")}>Copy command</Button>
       </div>
       <Problem text={withGapsHint(error)} />
+      <Caveats {...events.caveats} />
       {isRunning && html === undefined && (
         <p class="page-empty">
           <ProgressText doneBytes={0} totalBytes={0} {...events.progress} elapsedMs={elapsedMs} />

@@ -24,7 +24,9 @@ export function watchStatus(abort: AbortSignal): void {
 /** Returns a `logmr` command that reads `inputs` as the console does. */
 export function commandLine(words: readonly string[], inputs: readonly string[]): string {
   const paths = inputs.map((input) => (input.startsWith("-") ? `./${input}` : input));
-  return ["logmr", ...words, ...paths, ...status.peek().flags].map(shellWord).join(" ");
+  const command = ["logmr", ...words, ...paths, ...status.peek().flags].map(shellWord).join(" ");
+  // A link can contain control characters, which could act on the terminal into which the command is pasted.
+  return command.replace(/(?![\n\t])\p{Cc}/gu, " ");
 }
 
 /** Returns a `logmr` command that reads no logs, such as `logmr cancel`. */

@@ -3,15 +3,19 @@ import { timesOf } from "../../client/time-range.js";
 import { flag, SELECTION } from "../parameters.js";
 import { type Emit, eventRoute } from "../route.js";
 import { progressObserver, type QueryProgress } from "./query.js";
+import { missingText } from "./tables.js";
 
 /** The default of `logmr report --top`. */
 const TOP = 10;
 
-export type ReportEvent = QueryProgress | { readonly type: "report"; readonly html: string };
+export type ReportEvent =
+  | QueryProgress
+  | { readonly type: "caveats"; readonly missing: string | undefined; readonly notes: readonly string[] }
+  | { readonly type: "report"; readonly html: string };
 
 export const reportRoute = eventRoute({
   name: "report",
-  summary: "Stream progress events, then a report event with the page that logmr report writes.",
+  summary: "Stream progress and caveats events, then a report event with the page that logmr report writes.",
   body: { ...SELECTION, allowIncomplete: flag("Report on the available files if some are missing.") },
   async run({ allowIncomplete, ...body }, { options, scope }, emit: Emit<ReportEvent>) {
     const { buildReport } = await import("../../report/build-report.js");
@@ -25,7 +29,7 @@ export const reportRoute = eventRoute({
       buildReport(snapshot, {
         ...{ kind: "page", times, top: TOP, isLive: false, panels: undefined },
         command: queryArguments({ ...snapshot.equivalent, ...flags }, times),
-        onFirstResult: () => undefined,
+        onFirstResult: ({ status, notes }) => void emit({ type: "caveats", missing: missingText(status), notes }),
       }),
     );
     await emit({ type: "report", html: renderPage(report, data) });

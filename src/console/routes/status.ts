@@ -19,11 +19,15 @@ export const statusRoute = jsonRoute({
   async run(_body, scope): Promise<ConsoleStatus> {
     const { cluster, format, countries } = scope;
     const flags = Object.entries({ "--node": cluster?.addresses[0], "--format": format, "--countries": countries });
+    const inputs = inputsOf(scope);
+    const isShown = ({ name }: { readonly name: string }): boolean =>
+      inputs.some((input) => input.startsWith(`${name}:`));
+    const members = cluster?.members.map((member) => ({ ...member, sources: member.sources.filter(isShown) })) ?? [];
     return {
-      inputs: inputsOf(scope),
+      inputs,
       isLocal: cluster === undefined,
       flags: flags.flatMap(([flag, value]) => (value === undefined ? [] : [flag, value])),
-      cluster,
+      cluster: cluster && { ...cluster, members },
     };
   },
 });

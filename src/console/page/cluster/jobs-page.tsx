@@ -7,7 +7,7 @@ import type { JobResultEvent } from "../../routes/jobs.js";
 import { messageOf, request, stream } from "../api.js";
 import { bytes, clock, count, duration, listed, percent } from "../format.js";
 import { href } from "../location.js";
-import { Button, Card, CommandBox, Grid, Head, Meter, Problem, ProgressText } from "../parts.js";
+import { Button, Card, Caveats, CommandBox, Grid, Head, Meter, Problem, ProgressText } from "../parts.js";
 import { ResultTable } from "../query/result-table.js";
 import { type Polled, usePolled } from "../requests.js";
 import { clusterCommand } from "../status.js";
@@ -40,7 +40,9 @@ export function RunningJobs({ value, error }: Polled<readonly JobStatus[]>): JSX
   return (
     <Card title="Running jobs" note={running.length > 1 && count(running.length)}>
       <Problem text={error} />
-      {value !== undefined && running.length === 0 && <p class="page-empty">No job is running.</p>}
+      {value !== undefined && error === undefined && running.length === 0 && (
+        <p class="page-empty">No job is running.</p>
+      )}
       {running.map((job) => (
         <RunningJob key={job.id} job={job} />
       ))}
@@ -108,10 +110,11 @@ export function JobRows({ id }: { readonly id: string }): JSX.Element {
     return () => controller.abort();
   }, [id]);
   if (value === undefined) return <p class="page-empty">{error ?? "Loading…"}</p>;
-  const { state, coverage } = value.status;
+  const { state, coverage, missing, notes } = value.status;
   return (
     <div>
       {state === "RUNNING" && <p class="page-empty">Preview of {percent(coverage)} of the bytes. Counts will grow.</p>}
+      <Caveats missing={state === "INCOMPLETE" ? listed(missing) : undefined} notes={notes} />
       <ResultTable table={{ ...value, rows: value.rows.slice(0, PREVIEW_ROWS) }} />
     </div>
   );

@@ -5,7 +5,7 @@ import { useState } from "preact/hooks";
 import type { ListedFile, SourceListing } from "../../routes/sources.js";
 import { bytes, count, counted, listed } from "../format.js";
 import { href } from "../location.js";
-import { Button, Card, Grid, Head, Problem } from "../parts.js";
+import { Button, Card, Caveats, Grid, Head, Problem } from "../parts.js";
 import { type Polled, usePolled } from "../requests.js";
 import { status } from "../status.js";
 import { health } from "./health.js";
@@ -27,11 +27,7 @@ export function SourcesPage(): JSX.Element {
     <div class="page">
       <h1>Sources</h1>
       <Problem text={error} />
-      {value?.notes.map((note) => (
-        <p key={note} class="page-note">
-          {note}
-        </p>
-      ))}
+      <Caveats notes={value?.notes} />
       {sources.length === 0 && (
         <p class="page-empty">
           There are no logs yet. <a href={href("overview")}>Overview</a> shows how to add some.

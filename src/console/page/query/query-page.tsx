@@ -9,6 +9,7 @@ import { bytes, counted, duration } from "../format.js";
 import { href, params, setParams } from "../location.js";
 import {
   Button,
+  Caveats,
   Meter,
   Problem,
   ProgressText,
@@ -162,21 +163,13 @@ function Result({ sql, outcome, elapsedMs }: ResultProps): JSX.Element {
         <Button onClick={() => copy(link, "Link")}>Copy link</Button>
         <Button onClick={() => copy(command, "Command")}>Copy command</Button>
       </div>
-      {missing !== undefined && (
-        <p class="page-note">
-          <b class="warn">Incomplete.</b> This result lacks {missing}.
-        </p>
-      )}
+      <Caveats missing={missing} notes={notes} />
       {unparsed > 0 && (
         <p class="page-note">
           Skipped {counted(unparsed, "line")} that did not parse. To see them, query <code>FROM unparsed()</code>.
         </p>
       )}
-      {notes.map((note) => (
-        <p key={note} class="page-note">
-          {note}
-        </p>
-      ))}
+
       {view === "Chart" && canChart(outcome) ? <ResultChart table={outcome} /> : <ResultTable table={outcome} />}
     </section>
   );
