@@ -6,6 +6,8 @@ import {
   type Buckets,
   type Candidates,
   countingSql,
+  bucketsAround,
+  bucketsOf,
   sampleCandidates,
   type ValueCounts,
   valueCountsOf,
@@ -16,7 +18,7 @@ import { firstRecordsOf, firstRecordsSql, matchPatternsSql, risenPatterns } from
 import { type RankedValue, rankValues } from "./rank-values.js";
 import { overlaps } from "./slow-requests.js";
 import { sum } from "./statistics.js";
-import { HOUR_MS, isoOf, msOf, type Timeline } from "./timeline.js";
+import { HOUR_MS, isoOf, msOf, sqlTime, type Timeline } from "./timeline.js";
 import type { Finding, FirstRecord, PatternFinding, TimeWindow, WhyRequest } from "./why-model.js";
 
 export const LOOK_BACK_MS = 6 * HOUR_MS;
@@ -53,13 +55,15 @@ export async function compareWindow(
 ): Promise<WindowComparison> {
   const { run, condition, baseline, narrowedTo = [] } = subject;
   const { fromMs, untilMs } = window;
-  const stepMs = timeline?.stepMs ?? Math.max(LOOK_BACK_MS, untilMs - fromMs);
-  const startMs = timeline === undefined ? fromMs - stepMs : Math.max(timeline.startMs, fromMs - LOOK_BACK_MS);
-  const buckets = { startMs, stepMs, length: Math.ceil((untilMs - startMs) / stepMs) };
+  const buckets =
+    timeline === undefined
+      ? bucketsAround(window, Math.max(LOOK_BACK_MS, untilMs - fromMs))
+      : bucketsOf(timeline, Math.max(timeline.startMs, fromMs - LOOK_BACK_MS), untilMs);
+  const { startMs, stepMs } = buckets;
   const candidates = await candidatesOf(subject, window);
   const { table, also } = await run({
     sql: `SELECT min(_time), count(*) FILTER (WHERE ${condition}),
-      count(*) FILTER (WHERE ${condition} AND epoch_ms(_time) >= ${fromMs}) FROM logs`,
+      count(*) FILTER (WHERE ${condition} AND _time >= ${sqlTime(fromMs)}) FROM logs`,
     also: [
       matchPatternsSql(condition, window),
       firstRecordsSql(condition, machineOf(subject.files)?.sql ?? "NULL", fromMs),

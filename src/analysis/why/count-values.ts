@@ -7,7 +7,7 @@ import { sqlString } from "../../engine/front/search.js";
 import type { ResultColumn, ResultTable } from "../../job/result.js";
 import type { RunQuery } from "../run-query.js";
 import { type Dimension, type TextValue, textValuesOf } from "./dimensions.js";
-import { msOf, textOf } from "./timeline.js";
+import { bucketSql, msOf, sqlTime, type Timeline, textOf } from "./timeline.js";
 import type { TimeWindow } from "./why-model.js";
 
 /** A value that 5% of the matches have is a candidate with a probability above 99.9%. */
@@ -83,10 +83,24 @@ function frequent(occurrences: readonly TextValue[], minCount: number): readonly
 
 /** The buckets in which values are counted. */
 export interface Buckets {
+  /** SQL for the start of a record's bucket. */
+  readonly sql: string;
   readonly startMs: number;
   readonly stepMs: number;
   readonly length: number;
 }
+
+/** Returns the buckets of a timeline from `startMs` up to `untilMs`. */
+export const bucketsOf = ({ stepMs }: Timeline, startMs: number, untilMs: number): Buckets => ({
+  ...{ sql: bucketSql(stepMs), startMs, stepMs },
+  length: (untilMs - startMs) / stepMs,
+});
+
+/** Returns two buckets: the window, and the `stepMs` before it. */
+export const bucketsAround = ({ fromMs }: TimeWindow, stepMs: number): Buckets => ({
+  sql: `CASE WHEN _time < ${sqlTime(fromMs)} THEN ${sqlTime(fromMs - stepMs)} ELSE ${sqlTime(fromMs)} END`,
+  ...{ startMs: fromMs - stepMs, stepMs, length: 2 },
+});
 
 /** Counts by bucket. */
 export interface Counts {
@@ -104,14 +118,10 @@ export interface ValueCounts extends Counts {
   readonly firstMatchMs: Map<number, number>;
 }
 
-export function countingSql(
-  { dimension, values }: Candidates,
-  condition: string,
-  { startMs, stepMs }: Buckets,
-): string {
+export function countingSql({ dimension, values }: Candidates, condition: string, buckets: Buckets): string {
   const { sql } = dimension;
   return `SELECT CASE WHEN ${sql} IN (${values.map(sqlString).join(", ")}) THEN ${sql} END,
-    (epoch_ms(_time) - ${startMs}) // ${stepMs}, (${condition}) IS TRUE, count(*), min(_time)
+    ${buckets.sql}, (${condition}) IS TRUE, count(*), min(_time)
     FROM logs WHERE ${sql} IS NOT NULL GROUP BY 1, 2, 3`;
 }
 
@@ -119,7 +129,7 @@ export function countingSql(
 export function valueCountsOf(
   { dimension, values }: Candidates,
   table: ResultTable,
-  { length }: Buckets,
+  { startMs, stepMs, length }: Buckets,
 ): readonly ValueCounts[] {
   const empty = (): Counts => ({ matches: new Array(length).fill(0), others: new Array(length).fill(0) });
   const withField = empty();
@@ -127,7 +137,7 @@ export function valueCountsOf(
     return { ...empty(), dimension, value, withField, firstMs: Number.POSITIVE_INFINITY, firstMatchMs: new Map() };
   });
   for (const [value, bucket, isMatch, count, first] of table.rows) {
-    const [index, kind] = [Number(bucket), isMatch === true ? "matches" : "others"] as const;
+    const [index, kind] = [(msOf(bucket) - startMs) / stepMs, isMatch === true ? "matches" : "others"] as const;
     withField[kind][index] = (withField[kind][index] ?? 0) + Number(count);
     const counts = all.find((one) => one.value === value);
     if (counts === undefined) continue;

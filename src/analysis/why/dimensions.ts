@@ -20,8 +20,8 @@ export interface Dimension {
 /** The suffixes of a file's date, type, rotation and compression. */
 const SUFFIXES =
   /(?:[-_.]\d{4}-?\d\d-?\d\d.*|(?:\.\d+)?\.(?:log|jsonl?|ndjson|txt|out)\b.*|(?:\.\d+)?(?:\.(?:gz|zst|xz|bz2))?)$/;
-const FILE_STEM = `regexp_replace(parse_filename(_file), ${sqlString(SUFFIXES.source)}, '')`;
-const FILE: Dimension = { field: "file", sql: FILE_STEM, search: (stem) => `_file:/${escapeRegex(stem)}[^\\/]*$/` };
+/** Up to this many files are listed in SQL, which is much faster than a regular expression for each record. */
+const MAX_LISTED_FILES = 64;
 /** Files with these names hold kinds of logs rather than machines. */
 const KINDS_OF_LOG = ["access", "app", "application", "auth", "debug", "error", "kern", "messages", "server", "syslog"];
 
@@ -32,6 +32,21 @@ export const PATTERN: Dimension = {
 };
 
 const escapeRegex = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|/]/g, "\\$&");
+
+const stemOf = (path: string): string => path.replace(/^.*[/:]/, "").replace(SUFFIXES, "");
+
+function fileDimension(files: readonly LogFile[]): Dimension {
+  const paths = [...new Set(files.map(({ path }) => path))];
+  const branches = [...new Set(paths.map(stemOf))].map((stem) => {
+    const listed = paths.filter((path) => stemOf(path) === stem).map(sqlString);
+    return `WHEN _file IN (${listed.join(", ")}) THEN ${sqlString(stem)}`;
+  });
+  const sql =
+    paths.length > MAX_LISTED_FILES
+      ? `regexp_replace(regexp_extract(_file, '[^/:]*$'), ${sqlString(SUFFIXES.source)}, '')`
+      : `CASE ${branches.join(" ")} END`;
+  return { field: "file", sql, search: (stem) => `_file:/${escapeRegex(stem)}([-_.][^\\/]*)?$/` };
+}
 
 export interface Machine extends Dimension {
   /** Whether each machine has one file. */
@@ -55,15 +70,15 @@ export function machineOf(files: readonly LogFile[]): Machine | undefined {
   const deepest = directories.reduce((found, other) => (other.length > found.length ? other : found), []);
   const depth = deepest.findIndex((name, index) => directories.some((other) => other[index] !== name));
   if (depth >= 0) {
-    const search = (name: string): string => `_file:/(^|[\\/:])${escapeRegex(name)}\\//`;
+    const search = (name: string): string =>
+      /^[\w.-]+$/.test(name) ? `_file:${depth === 0 ? "" : "*/"}${name}/*` : `_file:/${escapeRegex(`${name}/`)}/`;
     const nameOf = (path: string): string | undefined => path.split("/")[depth];
     return { field: "node", sql: `split_part(_file, '/', ${depth + 1})`, search, isFile: false, nameOf };
   }
-  const nameOf = (path: string): string => path.slice(path.lastIndexOf("/") + 1).replace(SUFFIXES, "");
-  const names = new Set(files.map(({ path }) => nameOf(path)));
+  const names = new Set(files.map(({ path }) => stemOf(path)));
   return names.size < 2 || KINDS_OF_LOG.some((kind) => names.has(kind))
     ? undefined
-    : { ...FILE, field: "node", isFile: true, nameOf };
+    : { ...fileDimension(files), field: "node", isFile: true, nameOf: stemOf };
 }
 
 /** Bounds the width of the sample. */
@@ -84,7 +99,7 @@ export function columnDimensions(columns: readonly ResultColumn[], files: readon
     }
     return name === "remote_addr" ? [plain, { field: name, sql: `ip_prefix(${sql})`, search: networkSearch }] : [plain];
   });
-  return [...(machine === undefined ? [] : [machine]), ...own, ...(machine?.isFile === true ? [] : [FILE])];
+  return [...(machine === undefined ? [] : [machine]), ...own, ...(machine?.isFile === true ? [] : [fileDimension(files)])];
 }
 
 const networkSearch = (network: string): string =>

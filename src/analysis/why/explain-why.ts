@@ -77,7 +77,9 @@ export async function explainWhy(unbounded: RunQuery, request: WhyRequest = {}):
   const silences = silent.map((silence) => silenceSentence(silence, clock));
   const result = { ...base, ...found, silent, summary: [...(found?.summary ?? [calm]), ...silences] };
   const isDefault = request.condition === undefined && !request.slow;
-  return await explainSilence(subject, timeline, result, isDefault);
+  const final = await explainSilence(subject, timeline, result, isDefault);
+  const undated = `Ignored ${countText(timeline.undated)} ${noun} without a timestamp.`;
+  return timeline.undated === 0 ? final : { ...final, summary: [...final.summary, undated] };
 }
 
 /** Keeps every query within the time range of the request. */

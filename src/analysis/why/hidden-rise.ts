@@ -2,7 +2,7 @@
 
 import { sqlString } from "../../engine/front/search.js";
 import { candidatesOf, LOOK_BACK_MS, riseOf, type Subject } from "./compare-window.js";
-import { countingSql, valueCountsOf } from "./count-values.js";
+import { bucketsOf, countingSql, valueCountsOf } from "./count-values.js";
 import { sum } from "./statistics.js";
 import { HOUR_MS, type Timeline } from "./timeline.js";
 
@@ -25,7 +25,7 @@ export async function findHiddenRise(subject: Subject, timeline: Timeline): Prom
   const untilMs = timeline.startMs + timeline.matches.length * stepMs;
   if (sum(timeline.matches.slice(-RECENT_MS / stepMs)) < MIN_MATCHES) return undefined;
   const startMs = Math.max(timeline.startMs, untilMs - LOOK_BACK_MS);
-  const buckets = { startMs, stepMs, length: (untilMs - startMs) / stepMs };
+  const buckets = bucketsOf(timeline, startMs, untilMs);
   const candidates = await candidatesOf(subject, { fromMs: untilMs - RECENT_MS, untilMs });
   const [sql, ...also] = candidates.map((one) => countingSql(one, subject.condition, buckets));
   if (sql === undefined) return undefined;

@@ -3,7 +3,7 @@
 import type { ResultTable } from "../../job/result.js";
 import { mergePatterns } from "../patterns/merge-patterns.js";
 import { fraction, sum } from "./statistics.js";
-import { isoOf, MINUTE_MS, msOf, textOf } from "./timeline.js";
+import { isoOf, MINUTE_MS, msOf, sqlTime, textOf } from "./timeline.js";
 import type { FirstRecord, PatternFinding, TimeWindow } from "./why-model.js";
 
 const MAX_ROWS = 2000;
@@ -17,7 +17,6 @@ const JUST_AFTER_MS = 30_000;
 const MAX_FIRST_RECORDS = 8;
 const MAX_MESSAGE_LENGTH = 500;
 
-const sqlTime = (ms: number): string => `TIMESTAMP '${isoOf(ms)}'`;
 
 export const matchPatternsSql = (condition: string, { fromMs }: TimeWindow): string =>
   `SELECT _pattern, count(*) FILTER (WHERE _time >= ${sqlTime(fromMs)}), count(*), min(_time)

@@ -17,6 +17,8 @@ const SATURATED = 0.9;
 const RECENT_MS = 15 * MINUTE_MS;
 /** The weight of a value that only restates the failure, or that the matches have always had. */
 const MINOR_WEIGHT = 0.35;
+/** Of values that select the same records, the machine and a new value say the most. */
+const PREFERRED_WEIGHT = 1.1;
 const MAX_PER_FIELD = 3;
 const MAX_FINDINGS = 12;
 
@@ -91,9 +93,10 @@ function compare(counts: ValueCounts, comparison: Comparison): RankedValue | und
     shareOf(matchesBefore) > share - MIN_GAP &&
     !comparison.narrowedTo.includes(counts.value);
   const isMajor = !isSymptom && !isHabitual;
+  const weight = !isMajor ? MINOR_WEIGHT : isNew || counts.dimension.field === "node" ? PREFERRED_WEIGHT : 1;
   const score =
     (share - baselineShare) *
     Math.sqrt(Math.min(1, (2 * withField) / comparison.matches)) *
-    (isMajor ? 1 : MINOR_WEIGHT);
+    weight;
   return { counts, share, baselineShare, baseline, matches, isNew, isMajor, score };
 }

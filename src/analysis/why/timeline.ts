@@ -26,6 +26,8 @@ export interface Timeline extends Histogram {
   readonly extras: readonly (readonly Value[])[];
   /** The time of the last record. */
   readonly lastMs: number;
+  /** The number of matches that have no timestamp. */
+  readonly undated: number;
   readonly records: number;
   readonly recordsWithLevel: number;
   /** The result of the additional query. */
@@ -43,11 +45,11 @@ export async function readTimeline(
   const filters = [condition, `(${condition} OR ${TROUBLE}) IS NOT TRUE`, "_level IS NOT NULL"];
   const aggregates = [...filters.map((filter) => `count(*) FILTER (WHERE ${filter})`), ...extras].join(", ");
   const { table, also } = await run({
-    sql: `SELECT time_bucket('${stepMs / 1000} seconds', _time), count(*), max(_time), ${aggregates} FROM logs
-      WHERE _time IS NOT NULL GROUP BY 1 ORDER BY 1 DESC LIMIT ${MAX_SPAN_MS / MINUTE_MS}`,
+    sql: `SELECT ${bucketSql(stepMs)}, count(*), max(_time), ${aggregates} FROM logs
+      GROUP BY 1 ORDER BY 1 DESC NULLS FIRST LIMIT ${MAX_SPAN_MS / MINUTE_MS}`,
     also: [originsSql],
   });
-  const rows = withoutStrays(table.rows);
+  const rows = withoutStrays(table.rows.filter(([time]) => time !== null));
   const [newest, oldest] = [rows[0], rows.at(-1)];
   if (newest === undefined || oldest === undefined) return undefined;
   const startMs = msOf(oldest[0]);
@@ -62,10 +64,13 @@ export async function readTimeline(
     ...{ startMs, stepMs, matches: counts(3), traffic: counts(4) },
     ...{ lastMs: msOf(newest[2]), records: sum(counts(1)), recordsWithLevel: sum(counts(5)) },
     extras: buckets.map((row) => row.slice(6)),
+    undated: Number(table.rows.find(([time]) => time === null)?.[3] ?? 0),
     origins: also[0]?.table,
   };
 }
 
+export const bucketSql = (stepMs: number): string => `time_bucket('${stepMs / 1000} seconds', _time)`;
+export const sqlTime = (ms: number): string => `TIMESTAMP '${isoOf(ms)}'`;
 export const msOf = (micros: Value | undefined): number => Math.floor(Number(micros) / 1000);
 export const textOf = (value: Value | undefined): string | null => (value == null ? null : String(value));
 export const isoOf = (ms: number): string => new Date(ms).toISOString();
