@@ -4,7 +4,7 @@ import { LOOK_BACK_MS } from "../analysis/why/compare-window.js";
 import { explainWhy, WhyError } from "../analysis/why/explain-why.js";
 import { HOUR_MS } from "../analysis/why/timeline.js";
 import type { WhyRequest, WhyResult } from "../analysis/why/why-model.js";
-import { fieldNamesOf, type Search } from "../engine/front/search.js";
+import { fieldTestsOf, type Search } from "../engine/front/search.js";
 import { timeZoneNamed } from "../engine/front/time.js";
 import { type AnalysisOptions, type Analyzed, analyzeLogs } from "./analyze-logs.js";
 import { CommandError, EXIT } from "./exit-codes.js";
@@ -67,8 +67,11 @@ export function windowOf(
 
 const usage = (problem: string): CommandError => new CommandError(EXIT.usage, problem);
 
+/** A wildcard or a regular expression still leaves values to compare. */
 const skippedFields = (search: Search | undefined): readonly string[] =>
-  search === undefined ? [] : fieldNamesOf(search);
+  (search === undefined ? [] : fieldTestsOf(search.root))
+    .filter(({ value }) => value.kind !== "regex" && !value.text.includes("*"))
+    .map(({ name }) => name);
 
 async function defaultStartMs(snapshot: Snapshot, { untilMs, window }: WhyRequest): Promise<number | undefined> {
   if (window !== undefined) return window.fromMs - LOOK_BACK_MS;

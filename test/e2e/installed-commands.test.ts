@@ -103,6 +103,11 @@ const SCENARIOS: Readonly<Record<string, () => Promise<void>>> = {
     expect(await firstOfTail(join(logs, "access.log"))).toBe(LINE);
     expect(await firstOfTail("web:access.log", ...LOCAL_NODE)).toBe(LINE);
   },
+  why: async () => {
+    const expected = "There are no errors from 2024-10-09 13:00 to 13:00.";
+    expect(await logmr("why", logs)).toContain(expected);
+    expect(await onNode("why", "web:")).toContain(expected);
+  },
   detect: async () => expect(await logmr("detect", join(logs, "access.log"))).toContain("common"),
   formats: async () => {
     writeFileSync(

@@ -4,10 +4,10 @@ import type { ResultColumn } from "../../job/result.js";
 import type { RunQuery } from "../run-query.js";
 import {
   type Buckets,
-  type Candidates,
-  countingSql,
   bucketsAround,
   bucketsOf,
+  type Candidates,
+  countingSql,
   sampleCandidates,
   type ValueCounts,
   valueCountsOf,

@@ -90,7 +90,12 @@ export function columnDimensions(columns: readonly ResultColumn[], files: readon
   const own = names.flatMap((name): readonly Dimension[] => {
     const isText = columns.some((column) => column.name === name && column.type === "string");
     const sql = isText ? sqlName(name) : `CAST(${sqlName(name)} AS VARCHAR)`;
-    const plain = { field: name, sql, search: (value: string) => fieldTerm(name, value) };
+    // In a search, `node:` means the cluster's node.
+    const plain = {
+      field: name,
+      sql,
+      search: name === "node" ? phraseTerm : (value: string) => fieldTerm(name, value),
+    };
     if (name === "url" && names.includes("path")) return [];
     if (/(?:^|[._])(?:path|url|uri)$/i.test(name)) {
       const search = (route: string): string =>
@@ -99,7 +104,11 @@ export function columnDimensions(columns: readonly ResultColumn[], files: readon
     }
     return name === "remote_addr" ? [plain, { field: name, sql: `ip_prefix(${sql})`, search: networkSearch }] : [plain];
   });
-  return [...(machine === undefined ? [] : [machine]), ...own, ...(machine?.isFile === true ? [] : [fileDimension(files)])];
+  return [
+    ...(machine === undefined ? [] : [machine]),
+    ...own,
+    ...(machine?.isFile === true ? [] : [fileDimension(files)]),
+  ];
 }
 
 const networkSearch = (network: string): string =>
@@ -125,7 +134,7 @@ export function textValuesOf(raw: string, message: string, columns: ReadonlySet<
   const [line = ""] = raw.split("\n", 1);
   const pairs = PAIRS.flatMap(({ find, before, after }) =>
     [...line.matchAll(find)].flatMap(([, key = "", value = ""]): TextValue[] => {
-      if (columns.has(key) || !isDimension(key)) return [];
+      if (columns.has(key) || !isDimension(key, !Number.isNaN(Number(value)))) return [];
       const sql = `nullif(regexp_extract(_raw, ${sqlString(before + escapeRegex(key) + after)}, 1), '')`;
       return [[{ field: key, sql, search: (text) => `${phraseTerm(key)} ${phraseTerm(text)}` }, value]];
     }),

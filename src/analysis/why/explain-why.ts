@@ -16,7 +16,8 @@ import { chooseDurations, findSlowRequests, sizeClassesOf } from "./slow-request
 import { sum } from "./statistics.js";
 import {
   type Clock,
-  calmSentence,
+  calmSentences,
+  capitalized,
   causeSentence,
   clockOf,
   countText,
@@ -73,12 +74,16 @@ export async function explainWhy(unbounded: RunQuery, request: WhyRequest = {}):
   }
   const silent = await silentOrigins(subject, timeline, hostOf(columns));
   const found = await explainRise(subject, question, clock);
-  const calm = calmSentence(noun, sum(timeline.matches), timeline.startMs, timeline.lastMs, clock);
   const silences = silent.map((silence) => silenceSentence(silence, clock));
-  const result = { ...base, ...found, silent, summary: [...(found?.summary ?? [calm]), ...silences] };
+  const result = {
+    ...base,
+    ...found,
+    silent,
+    summary: [...(found?.summary ?? calmSentences(noun, timeline, clock)), ...silences],
+  };
   const isDefault = request.condition === undefined && !request.slow;
   const final = await explainSilence(subject, timeline, result, isDefault);
-  const undated = `Ignored ${countText(timeline.undated)} ${noun} without a timestamp.`;
+  const undated = `${capitalized(noun)} without a timestamp were ignored: ${countText(timeline.undated)}.`;
   return timeline.undated === 0 ? final : { ...final, summary: [...final.summary, undated] };
 }
 

@@ -11,26 +11,29 @@ const wordsOf = (name: string): string =>
     .replace(/[^\p{L}\d]+/gu, " ")
     .trim();
 
-/** Fields that restate the record, its time or its outcome. */
-const DESCRIPTION =
-  /\b(?:time|timestamp|ts|date|message|msg|stack|stacktrace|traceback|level|levelname|levelno|lvl|severity|status|status code|response code)$/;
+/** Fields that restate the record or its time. */
+const DESCRIPTION = /\b(?:time|timestamp|ts|message|msg|stack|stacktrace|traceback)$|^date$/;
+/** Fields that restate the outcome, unlike `cache_status` or `isolation_level`. */
+const OUTCOME =
+  /^(?:(?:http|response|res|upstream|downstream|origin|edge|log|sc|elb|target|request) )*(?:status|status code|response code|level(?: ?(?:name|no|value))?|lvl|severity(?: text| number)?)$/;
 const DURATION =
-  /\b(?:duration|latency|elapsed|took|rt|(?:request|response|upstream|query|exec\w*|process\w*|run) ?time|time taken)\b/;
-const UNIT = /\b(?:(ms|msec|millis|milliseconds)|(us|micros|microseconds)|(ns|nanos|nanoseconds)|(s|secs?|seconds))$/;
+  /\b(?:duration|latency|elapsed|took|rt|(?:request|response|upstream|query|exec\w*|process\w*) ?time|time taken)\b/;
+const UNIT = / (?:(ms|msec|millis|milliseconds)|(us|micros|microseconds)|(ns|nanos|nanoseconds)|(s|secs?|seconds))$/;
 const MS_PER_UNIT = [1, 1e-3, 1e-6, 1000];
-const SIZE = /\b(?:bytes|size|length)\b/;
+const SIZE = /\bbytes\b|^(?:size|length)$|\b(?:content|body|request|response) (?:size|length)$/;
 
 /** Whether the values of a field may describe a cause. Identifiers pass, and are later dropped because none is frequent. */
-export function isDimension(name: string): boolean {
+export function isDimension(name: string, isNumeric: boolean): boolean {
   const words = wordsOf(name);
-  return (
-    !name.startsWith("_") && ![DESCRIPTION, DURATION, SIZE].some((kind) => kind.test(words)) && !UNIT.exec(words)?.index
-  );
+  const excluded = [DESCRIPTION, OUTCOME, DURATION, SIZE, ...(isNumeric ? [UNIT] : [])];
+  return !name.startsWith("_") && !excluded.some((kind) => kind.test(words));
 }
 
 /** Returns the names of the columns whose values are worth counting. */
 export const dimensionsOf = (columns: readonly ResultColumn[]): readonly string[] =>
-  columns.filter(({ name, type }) => type !== "timestamp" && isDimension(name)).map(({ name }) => name);
+  columns
+    .filter(({ name, type }) => type !== "timestamp" && isDimension(name, type !== "string"))
+    .map(({ name }) => name);
 
 export interface Duration {
   readonly name: string;
@@ -51,6 +54,8 @@ export function durationsOf(columns: readonly ResultColumn[]): readonly Duration
   const measured = columns.filter(({ type }) => type !== "timestamp" && type !== "bool");
   const hasRequestTime = measured.some(({ name }) => name === "request_time");
   const named = measured.filter(({ name }) => DURATION.test(wordsOf(name)) && !(hasRequestTime && name === "rt"));
-  const withUnit = measured.filter(({ name }) => UNIT.exec(wordsOf(name))?.index && !/time|ts|epoch/i.test(name));
+  const withUnit = measured.filter(
+    ({ name, type }) => type !== "string" && UNIT.test(wordsOf(name)) && !/time|\bts|epoch|ttl/i.test(name),
+  );
   return (named.length > 0 ? named : withUnit).map(durationOf);
 }

@@ -17,7 +17,6 @@ const JUST_AFTER_MS = 30_000;
 const MAX_FIRST_RECORDS = 8;
 const MAX_MESSAGE_LENGTH = 500;
 
-
 export const matchPatternsSql = (condition: string, { fromMs }: TimeWindow): string =>
   `SELECT _pattern, count(*) FILTER (WHERE _time >= ${sqlTime(fromMs)}), count(*), min(_time)
     FROM logs WHERE ${condition} GROUP BY 1 ORDER BY 2 DESC, 3 DESC LIMIT ${MAX_ROWS}`;

@@ -94,9 +94,6 @@ function compare(counts: ValueCounts, comparison: Comparison): RankedValue | und
     !comparison.narrowedTo.includes(counts.value);
   const isMajor = !isSymptom && !isHabitual;
   const weight = !isMajor ? MINOR_WEIGHT : isNew || counts.dimension.field === "node" ? PREFERRED_WEIGHT : 1;
-  const score =
-    (share - baselineShare) *
-    Math.sqrt(Math.min(1, (2 * withField) / comparison.matches)) *
-    weight;
+  const score = (share - baselineShare) * Math.sqrt(Math.min(1, (2 * withField) / comparison.matches)) * weight;
   return { counts, share, baselineShare, baseline, matches, isNew, isMajor, score };
 }

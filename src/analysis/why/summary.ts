@@ -1,7 +1,9 @@
 /** Words the verdict. It states what was observed, and never claims a cause. */
 
 import { offsetOfMoment, offsetsOf, timestampParts, timeZoneNamed } from "../../engine/front/time.js";
-import type { Rise } from "./find-onset.js";
+import { findOnset, type Rise } from "./find-onset.js";
+import { sum } from "./statistics.js";
+import { MINUTE_MS, type Timeline } from "./timeline.js";
 import type { Finding, PatternFinding, Silence } from "./why-model.js";
 
 /** Formats a time as `14:02`, or with its date if that differs from the date of the last record. */
@@ -30,7 +32,7 @@ export function percentText(share: number): string {
   return `${share < 0.01 ? Number((100 * share).toFixed(1)) : Math.min(share < 1 ? 99 : 100, Math.round(100 * share))}%`;
 }
 
-const capitalized = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
+export const capitalized = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
 
 export function riseSentence(noun: string, rise: Rise, onsetMs: number, clock: Clock): string {
   const { isOngoing, untilMs, perMinute, usualPerMinute } = rise;
@@ -39,11 +41,18 @@ export function riseSentence(noun: string, rise: Rise, onsetMs: number, clock: C
   return `${capitalized(noun)} ${when}${end}: ${rateText(perMinute)} per minute, up from ${rateText(usualPerMinute)}.`;
 }
 
-export function calmSentence(noun: string, matches: number, firstMs: number, lastMs: number, clock: Clock): string {
-  const period = `from ${clock(firstMs)} to ${clock(lastMs)}`;
-  if (matches === 0) return `There are no ${noun} ${period}.`;
-  const rate = rateText((matches * 60_000) / Math.max(60_000, lastMs - firstMs));
-  return `${capitalized(noun)} show no unusual rise ${period}: ${countText(matches)} in all, or ${rate} per minute.`;
+export function calmSentences(noun: string, timeline: Timeline, clock: Clock): readonly string[] {
+  const { startMs, lastMs } = timeline;
+  const [period, matches] = [`from ${clock(startMs)} to ${clock(lastMs)}`, sum(timeline.matches)];
+  if (matches === 0) return [`There are no ${noun} ${period}.`];
+  const rate = rateText((matches * MINUTE_MS) / Math.max(MINUTE_MS, lastMs - startMs));
+  const withTraffic = findOnset({ ...timeline, traffic: undefined });
+  return [
+    `${capitalized(noun)} show no unusual rise ${period}: ${countText(matches)} in all, or ${rate} per minute.`,
+    ...(withTraffic?.isOngoing
+      ? [`They have been more frequent since ${clock(withTraffic.fromMs)}, but so have the other records.`]
+      : []),
+  ];
 }
 
 const MAX_NAMED = 3;

@@ -8,7 +8,7 @@ import { sum } from "./statistics.js";
 export const MINUTE_MS = 60_000;
 export const HOUR_MS = 60 * MINUTE_MS;
 /** Older records are ignored. */
-const MAX_SPAN_MS = 28 * 24 * HOUR_MS;
+export const MAX_SPAN_MS = 28 * 24 * HOUR_MS;
 /** A log with fewer minutes is counted again in shorter buckets. */
 const MIN_BUCKETS = 20;
 const SHORT_STEPS_MS = [1000, 5000, 10_000];

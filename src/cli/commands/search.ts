@@ -74,7 +74,7 @@ async function runSearch(first: string | undefined, others: readonly string[], f
   // A progress bar would draw over the pager.
   const shown = isPaged ? { ...options, observer: undefined } : options;
   const summary = await searchLogs(shown, request, output).finally(() => pager?.close());
-  output.finish(summary, monotonicMs() - startedMs);
+  await output.finish(summary, inputs, monotonicMs() - startedMs);
 }
 
 function requestOf(text: string, flags: Flags): SearchRequest {
@@ -141,14 +141,16 @@ class SearchOutput implements SearchEvents {
     else await new Promise<void>((resolve) => standardOutput().write(text, () => resolve()));
   }
 
-  finish(summary: SearchSummary, elapsedMs: number): void {
+  async finish(summary: SearchSummary, inputs: readonly string[], elapsedMs: number): Promise<void> {
     const { quiet, stats } = this.#flags;
     const errors = standardError();
     if (quiet !== true) {
       const isText = this.#printer.options.output === "text";
       const histogram = histogramLine(this.#counts ?? [], this.#request, this.#printer);
       const lines = summaryLines(summary, this.#counts, elapsedMs).map((line) => `${isText ? "" : "logmr: "}${line}\n`);
-      errors.write([isText && !this.#isFirst ? "\n" : "", histogram, ...lines].join(""));
+      const footer = histogram === "" ? undefined : await import("../search/rise-footer.js");
+      const rise = footer?.riseFooter(this.#counts ?? [], this.#request, inputs, this.#flags) ?? "";
+      errors.write([isText && !this.#isFirst ? "\n" : "", histogram, ...lines, rise].join(""));
     }
     noteWarnings(summary, this.#flags);
     if (stats !== true) return;

@@ -2,6 +2,7 @@
 
 import { type Command, Option } from "commander";
 import { safeDocument } from "../../base/safe-text.js";
+import { shellWord } from "../../base/shell-word.js";
 import { timesOf } from "../../client/time-range.js";
 import { type WhyLogsRequest, whyJson, whyLogs, windowOf } from "../../client/why-logs.js";
 import { parseSearch } from "../../engine/front/search.js";
@@ -36,8 +37,8 @@ export function whyCommand(): Command {
     .option("--from <time>", "compare the matches from this time on, instead of finding the onset")
     .option("--to <time>", "compare only the matches before this time; needs --from")
     .option(
-      "--baseline <records>",
-      "compare with the other records of the same-time, or with those before (default: choose for each value)",
+      "--baseline <period>",
+      "choose the records to compare with: same-time or before (default: chosen for each value)",
       oneOf(["same-time", "before"]),
     )
     .option("--no-seek", "read everything, instead of assuming that each file is in time order");

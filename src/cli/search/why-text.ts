@@ -12,8 +12,11 @@ export interface WhyTextOptions extends TerminalOptions {
   readonly timeZone: string | undefined;
   /** The inputs and flags for the suggested command. */
   readonly inputWords: readonly string[];
+  /** The arguments that select the matches. */
+  readonly matchWords: readonly string[];
 }
 
+const MARKS = { failure: "■", warning: "◆", good: "●", dim: "●" };
 const MAX_BARS = 60;
 const BAR_WIDTH = 10;
 const MAX_FIELD_WIDTH = 20;
@@ -32,14 +35,9 @@ export function whyText(result: WhyResult, options: WhyTextOptions): string {
     paint: painter(options.colors),
     clock: clockOf(endMs - (timeline?.stepMs ?? 0), options.timeZone),
   };
-  const [style, mark] =
-    onset === null
-      ? (["good", "●"] as const)
-      : end === null
-        ? (["failure", "■"] as const)
-        : (["warning", "◆"] as const);
+  const tone = onset !== null ? (end === null ? "failure" : "warning") : result.window === null ? "good" : "dim";
   const verdict = summary.map(
-    (sentence, index) => `${index === 0 ? page.paint(style, mark) : " "} ${safeText(sentence)}`,
+    (sentence, index) => `${index === 0 ? page.paint(tone, MARKS[tone]) : " "} ${safeText(sentence)}`,
   );
   const sections = [
     verdict,
@@ -83,9 +81,9 @@ function tableLines(
     ...patterns.map((one) => ({ ...one, field: "pattern", value: one.pattern, baseline: "before" })),
   ];
   const cells = rows.map(({ field, value, share, baselineShare, baseline, firstSeen }) => {
-    const note = [baseline === "before" ? "before" : "", firstSeen === null ? "" : `new at ${clock(firstSeen)}`];
+    const note = [baseline === "before" ? "earlier" : "", firstSeen === null ? "" : `new at ${clock(firstSeen)}`];
     const shares = `${percentText(share).padStart(5)} ${paint("bar", bar(share, BAR_WIDTH).padEnd(BAR_WIDTH))} ${percentText(baselineShare).padStart(8)}`;
-    return { field: safeText(field), value: safeText(value), shares, note: note.filter(Boolean).join(", ") };
+    return { field: safeText(field), value: safeText(value), shares, note: note.filter(Boolean).join("; ") };
   });
   const widthOf = (key: "field" | "value" | "note"): number =>
     Math.max(5, ...cells.map((cell) => displayWidth(cell[key])));
@@ -94,7 +92,7 @@ function tableLines(
   const valueWidth = Math.max(20, Math.min(widthOf("value"), width - fieldWidth - header.length - widthOf("note") - 5));
   const columns = (field: string, value: string): string =>
     `${leftAligned(field, fieldWidth)}  ${leftAligned(value, valueWidth)}  `;
-  const caption = `${countText(window.matches)} matches from ${clock(window.from)} to ${clock(window.until)}, compared with the other records of that time:`;
+  const caption = `${countText(window.matches)} matches from ${clock(window.from)} to ${clock(window.until)}:`;
   const table = cells.map(
     ({ field, value, shares, note }) => `${columns(field, value)}${shares} ${paint("dim", note)}`,
   );
@@ -114,8 +112,13 @@ function firstRecordLines({ justBefore }: WhyResult, { width, clock }: Page): re
   return lines.length === 0 ? [] : ["First logged just before:", ...lines];
 }
 
-function nextLines({ onset, findings }: WhyResult, { inputWords, paint }: Page): readonly string[] {
-  if (onset === null) return [];
+function nextLines({ onset, findings, window, timeline }: WhyResult, page: Page): readonly string[] {
+  const { inputWords, matchWords, paint } = page;
+  if (onset === null) {
+    if (window !== null || timeline === null || timeline.matches.every((count) => count === 0)) return [];
+    const command = ["logmr why", ...matchWords, ...inputWords, "--from", timeline.start.replace(".000", "")].join(" ");
+    return [`${paint("dim", "To compare them anyway:")} ${safeText(command)}`];
+  }
   const { search = "" } = findings.find(({ field }) => field === "node") ?? findings[0] ?? {};
   const at = (minutes: number): string =>
     `${new Date(Date.parse(onset) + minutes * MINUTE_MS).toISOString().slice(0, 19)}Z`;

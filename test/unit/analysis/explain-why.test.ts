@@ -1,0 +1,191 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { afterAll, expect, test } from "vitest";
+import { type IncidentOptions, writeIncident } from "../../../scripts/generate/incident/write-incident.js";
+import { dimensionsOf, durationsOf } from "../../../src/analysis/why/fields.js";
+import type { WhyResult } from "../../../src/analysis/why/why-model.js";
+import { searchLogs } from "../../../src/client/search/search-logs.js";
+import { type WhyLogsRequest, whyLogs } from "../../../src/client/why-logs.js";
+import { parseSearch } from "../../../src/engine/front/search.js";
+
+const root = mkdtempSync(join(tmpdir(), "logmr-why-"));
+afterAll(() => rmSync(root, { recursive: true }));
+const newDirectory = (): string => mkdtempSync(join(root, "case-"));
+
+const why = async (directory: string, request: WhyLogsRequest = {}): Promise<WhyResult> =>
+  (await whyLogs({ inputs: [directory], threads: 1 }, request)).value;
+
+const pairsOf = ({ findings }: WhyResult): readonly string[] => findings.map(({ field, value }) => `${field}=${value}`);
+
+test.each<[string, Omit<IncidentOptions, "seed">, WhyLogsRequest?]>([
+  ["a bad deploy in mixed formats", { scenario: "deploy" }],
+  ["a spike that is over, in plain text", { scenario: "spike", formats: ["text"] }],
+  ["a failing route during a crawl, in access logs", { scenario: "surge", formats: ["access"] }],
+  ["slow requests without a threshold", { scenario: "slow", formats: ["logfmt"] }, { slow: true }],
+  [
+    "slow requests with a threshold",
+    { scenario: "slow", formats: ["json"] },
+    { search: parseSearch("duration_ms:>1000") },
+  ],
+  ["one tenant among thousands", { scenario: "tenant", formats: ["json"] }],
+  ["a silent node", { scenario: "silent", formats: ["access"] }],
+])("The onset and exactly the planted values are found for %s", async (_, options, request) => {
+  const directory = newDirectory();
+  const truth = writeIncident(directory, { seed: 1, hours: 2, requestsPerMinute: 50, ...options });
+  const result = await why(directory, request);
+  expect(Math.abs(Date.parse(result.onset ?? "") - Date.parse(truth.onset ?? ""))).toBeLessThan(120_000);
+  expect(pairsOf(result).toSorted()).toEqual(
+    Object.entries(truth.values)
+      .map((pair) => pair.join("="))
+      .sort(),
+  );
+  expect(result.end === null).toBe(options.scenario !== "spike");
+});
+
+test("Healthy logs have no onset and no findings", async () => {
+  const directory = newDirectory();
+  writeIncident(directory, { scenario: "healthy", seed: 1, hours: 30, requestsPerMinute: 6, formats: ["json"] });
+  for (const request of [{}, { slow: true }])
+    expect(await why(directory, request)).toMatchObject({ onset: null, findings: [] });
+});
+
+const START_MS = Date.UTC(2026, 2, 2, 10);
+/** With one record per second, the 50th minute. */
+const ONSET = 3000;
+const timeOf = (second: number): string => new Date(START_MS + second * 1000).toISOString();
+
+/** Writes an hour of records. `line` returns the file and the text of the record of each second. */
+function writeLog(line: (second: number) => readonly [file: string, text: string]): string {
+  const directory = newDirectory();
+  const files = new Map<string, string>();
+  for (let second = 0; second < 3600; second++) {
+    const [file, text] = line(second);
+    files.set(file, `${files.get(file) ?? ""}${text}\n`);
+  }
+  for (const [file, text] of files) {
+    mkdirSync(dirname(join(directory, file)), { recursive: true });
+    writeFileSync(join(directory, file), text);
+  }
+  return directory;
+}
+
+const json = (second: number, hasFailed: boolean, fields: object = {}): string =>
+  JSON.stringify({
+    time: timeOf(second),
+    level: hasFailed ? "error" : "info",
+    msg: hasFailed ? "broke" : "done",
+    ...fields,
+  });
+
+test("The shares are exact, and the search of a finding selects its records, whatever the value contains", async () => {
+  const value = `it's "50%" (a*b)`;
+  const directory = writeLog((second) => {
+    const fields = { "my key": second % 4 === 0 ? value : `user ${second}` };
+    return [`web-${second % 3}.log`, json(second, second >= ONSET && second % 12 === 0, fields)];
+  });
+  const { onset, findings } = await why(directory);
+  expect(onset).toBe(timeOf(ONSET));
+  expect(findings).toMatchObject([
+    { field: "my key", value, share: 1, baselineShare: 100 / 550, matches: 50, baseline: "same-time" },
+    { field: "node", value: "web-0", share: 1, baselineShare: 150 / 550 },
+  ]);
+  const count = async (text: string): Promise<number> =>
+    (
+      await searchLogs(
+        { inputs: [directory], threads: 1 },
+        { search: parseSearch(text) },
+        { onRecords: () => undefined },
+      )
+    ).matches;
+  expect([await count(findings[0]?.search ?? ""), await count(findings[1]?.search ?? "")]).toEqual([900, 1200]);
+});
+
+test.each([
+  ["just before the onset is a finding", ONSET - 60, ["version=v2"]],
+  ["long before the onset is not", ONSET - 1800, []],
+])("A version that reached all machines %s", async (_, deployed, expected) => {
+  const line = (second: number): string =>
+    json(second, second >= ONSET && second % 5 === 0, { version: second < deployed ? "v1" : "v2" });
+  expect(pairsOf(await why(writeLog((second) => ["app.log", line(second)])))).toEqual(expected);
+});
+
+test("A value whose errors the total hides is found", async () => {
+  const directory = writeLog((second) => {
+    const isTenant = second % 20 === 1;
+    return [
+      "app.log",
+      json(second, second % 4 === 0 || (isTenant && second >= ONSET - 600), {
+        tenant: isTenant ? "acme" : `t${second}`,
+      }),
+    ];
+  });
+  const result = await why(directory);
+  expect(result.summary[0]).toBe("Errors with tenant acme began at 10:40: 3 per minute, up from 0.");
+  expect(pairsOf(result)).toEqual(["tenant=acme"]);
+});
+
+test("In a log without levels, errors are recognized by their words, and names in the message are compared", async () => {
+  const directory = writeLog((second) => {
+    const outcome = second >= ONSET && second % 4 === 2 ? "failed" : "done";
+    const message = second === ONSET - 20 ? "config reloaded" : `write to db-${second % 4} ${outcome}`;
+    return ["syslog", `${timeOf(second)} web store[7]: ${message}`];
+  });
+  const result = await why(directory);
+  expect(result.onset).toBe(timeOf(ONSET + 2));
+  expect(pairsOf(result)).toEqual(["text=db-2"]);
+  expect(result.justBefore).toMatchObject([{ time: timeOf(ONSET - 20), message: "config reloaded" }]);
+});
+
+test("A given window is compared with the chosen baseline, and has no onset", async () => {
+  const directory = writeLog((second) => [
+    "app.log",
+    json(second, second % 9 === 0, { client: second >= ONSET && second % 2 === 0 ? "bot" : "web" }),
+  ]);
+  const window = { fromMs: START_MS + ONSET * 1000, untilMs: Number.POSITIVE_INFINITY };
+  expect(await why(directory, { window })).toMatchObject({
+    onset: null,
+    window: { matches: 66 },
+    findings: [],
+    notDifferent: ["client"],
+  });
+  expect(pairsOf(await why(directory, { window, baseline: "before" }))).toEqual(["client=bot"]);
+});
+
+test("Records with a wrong or missing timestamp do not hide the incident", async () => {
+  const times: Readonly<Record<number, string | undefined>> = {
+    10: "2036-01-01T00:00:00Z",
+    20: "2001-01-01T00:00:00Z",
+    30: undefined,
+  };
+  const directory = writeLog((second) => [
+    "app.log",
+    json(second, second === 30 || second >= ONSET, second in times ? { time: times[second] } : {}),
+  ]);
+  const { onset, end, summary } = await why(directory);
+  expect([onset, end, summary.at(-1)]).toEqual([timeOf(ONSET), null, "Errors without a timestamp were ignored: 1."]);
+});
+
+test("Logs without timestamps or durations are refused with advice", async () => {
+  await expect(why(writeLog(() => ["notes", "hello"]))).rejects.toThrow("these logs have no timestamps");
+  await expect(
+    why(
+      writeLog((second) => ["app.log", json(second, false)]),
+      { slow: true },
+    ),
+  ).rejects.toThrow("--duration");
+});
+
+test("Columns are classified by their names and types", () => {
+  const texts = ["cache_status", "k8s.ns", "runtime", "log.level", "err.stack"].map(
+    (name) => ({ name, type: "string" }) as const,
+  );
+  const numbers = ["batch_size", "res.statusCode", "body_bytes_sent", "db_ms", "responseTime", "latency_us"].map(
+    (name) => ({ name, type: "i64" }) as const,
+  );
+  expect(dimensionsOf([...texts, ...numbers])).toEqual(["cache_status", "k8s.ns", "runtime", "batch_size"]);
+  expect(durationsOf([...texts, ...numbers]).map(({ sql }) => sql)).toEqual([
+    '"responseTime" * 1',
+    '"latency_us" * 0.001',
+  ]);
+});
