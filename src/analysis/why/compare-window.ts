@@ -1,7 +1,8 @@
-/** Compares the matches in a window with the other records, in two scans that read only the hours around it. */
+/** Compares the matches in a window with the other records, in scans that read only the hours around it. */
 
 import type { ResultColumn } from "../../job/result.js";
 import type { RunQuery } from "../run-query.js";
+import { withoutBystanders } from "./bystanders.js";
 import {
   type Buckets,
   bucketsAround,
@@ -76,10 +77,11 @@ export async function compareWindow(
   const [patternRows = table, firstRows = table, ...tables] = also.map((result) => result.table);
   const counts = candidates.flatMap((one, index) => valueCountsOf(one, tables[index] ?? table, buckets));
   const comparison = { from: (fromMs - startMs) / stepMs, fromMs, firstMs, matches, baseline, narrowedTo };
-  const ranked = rankValues(
+  const enriched = rankValues(
     counts.filter(({ dimension }) => dimension !== PATTERN),
     comparison,
   );
+  const ranked = await withoutBystanders(run, condition, window, enriched);
   const leading = ranked.filter(({ isMajor, share }) => isMajor && share >= LEADING_SHARE);
   const signatures = [...leading.map((one) => one.counts), ...counts.filter(({ dimension }) => dimension === PATTERN)];
   const onsetMs = timeline === undefined ? fromMs : refineOnset(signatures, buckets, timeline, window, matches);
@@ -87,7 +89,7 @@ export async function compareWindow(
   const compared = counts.filter(({ dimension, withField, ...own }) => {
     return dimension !== PATTERN && dimension.field !== "text" && sum(own.others) < sum(withField.others);
   });
-  const different = new Set(ranked.map((one) => one.counts.dimension.field));
+  const different = new Set(enriched.map((one) => one.counts.dimension.field));
   return {
     ...{ onsetMs, matches, findings: ranked.map(findingOf), leading: leading.map(findingOf) },
     patterns: risenPatterns(patternRows, window, firstMs, { now: matches, before: Number(allMatches) - matches }),

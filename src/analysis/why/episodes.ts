@@ -31,8 +31,9 @@ export interface Episode {
 const BASELINES = [60, 360] as const;
 const BASELINE_PER_BUCKET = 3;
 const MIN_BASELINE = 5;
-/** A rate up to this many times the baseline's is normal. Without traffic, the daily cycle needs more room. */
-const TOLERANCE = { withTraffic: 1.5, withoutTraffic: 2.5 };
+/** A rate up to this many times the baseline's is normal. Without traffic, a daily cycle needs more, especially over hours. */
+const TOLERANCE = { withTraffic: 1.5, short: 2.5, long: 6 };
+const MAX_SHORT_BUCKETS = 120;
 /** The evidence that is needed, in addition to the logarithm of the number of buckets. */
 const MIN_EVIDENCE = 4;
 const MIN_MATCHES = 6;
@@ -118,7 +119,8 @@ class Scan {
     if (before < MIN_BASELINE) return 0;
     const byTime = (until - from) / before;
     const byTraffic = this.#hasTraffic ? this.#traffic(from, until) / (this.#traffic(start, from) + 1) : 0;
-    const odds = Math.max(byTime, byTraffic) * TOLERANCE[this.#hasTraffic ? "withTraffic" : "withoutTraffic"];
+    const kind = this.#hasTraffic ? "withTraffic" : until - from <= MAX_SHORT_BUCKETS ? "short" : "long";
+    const odds = Math.max(byTime, byTraffic) * TOLERANCE[kind];
     return binomialEvidence(matches, this.#matches(start, until), odds / (1 + odds)) / this.#dispersion;
   }
 

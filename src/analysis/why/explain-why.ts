@@ -1,6 +1,7 @@
 /**
  * `logmr why`: finds when the matching records began to rise, and what sets them apart. One scan counts them over time.
- * Two more read the hours around the onset: one samples the matches, and one counts the sampled values in all records.
+ * The others read only the hours around the onset. They sample the matches, count the sampled values in all records,
+ * and count how the distinctive values occur together.
  */
 
 import { definedOnly } from "../../base/defined-only.js";

@@ -100,12 +100,14 @@ function recursDaily(
   const [day, jitter] = [Math.round(DAY_MS / stepMs), Math.round(JITTER_MS / stepMs)];
   const { from, until, usual } = episode;
   if (until - from >= day) return false;
+  const inRange = (index: number): number => Math.max(0, Math.min(matches.length, index));
+  /** The fraction of the episode's time of day that the histogram covers on another day. */
+  const coverage = (days: number): number =>
+    (inRange(until + days * day) - inRange(from + days * day)) / (until - from);
   const recurs = (days: number): boolean => {
-    const [start, end] = [from + days * day - jitter, until + days * day + jitter];
-    return matchesIn(start, end) - usual * (end - start) >= excessOf(episode) / 2;
+    const [start, end] = [inRange(from + days * day - jitter), inRange(until + days * day + jitter)];
+    return matchesIn(start, end) - usual * (end - start) >= (coverage(days) * excessOf(episode)) / 2;
   };
-  const days = [-7, -6, -5, -4, -3, -2, -1, 1, 2, 3, 4, 5, 6, 7].filter(
-    (offset) => from + offset * day >= 0 && until + offset * day <= matches.length,
-  );
+  const days = [-7, -6, -5, -4, -3, -2, -1, 1, 2, 3, 4, 5, 6, 7].filter((offset) => coverage(offset) >= 0.5);
   return days.length > 0 && (2 * days.filter(recurs).length >= days.length || (days.includes(-7) && recurs(-7)));
 }

@@ -8,10 +8,10 @@ import type { Baseline } from "./why-model.js";
 const MIN_EVIDENCE = 7;
 const MIN_MATCHES = 4;
 /** The smallest difference between the share and the baseline's share. */
-const MIN_GAP = 0.1;
+export const MIN_GAP = 0.1;
 const MIN_ODDS_RATIO = 2.5;
 /** With fewer other records, or if this share of them has the value, the same time shows no contrast. */
-const MIN_OTHERS = 10;
+export const MIN_OTHERS = 10;
 const SATURATED = 0.9;
 /** A value that nearly all records have counts only if it appeared at most this long before the window. */
 const RECENT_MS = 15 * MINUTE_MS;
@@ -64,7 +64,14 @@ export function rankValues(all: readonly ValueCounts[], comparison: Comparison):
   return ranked.slice(0, MAX_FINDINGS);
 }
 
-const shareOf = ([count, total]: Proportion): number => fraction(count, total);
+export const shareOf = ([count, total]: Proportion): number => fraction(count, total);
+
+/** Whether the first proportion exceeds the second significantly, and by enough to matter. */
+export function isEnriched(proportion: Proportion, baseline: Proportion): boolean {
+  const [share, other] = [shareOf(proportion), shareOf(baseline)];
+  const hasHighOdds = share * (1 - other) >= MIN_ODDS_RATIO * other * (1 - share);
+  return hasHighOdds && share - other >= MIN_GAP && proportionEvidence(proportion, baseline) >= MIN_EVIDENCE;
+}
 
 function compare(counts: ValueCounts, comparison: Comparison): RankedValue | undefined {
   const { from, fromMs, firstMs } = comparison;
@@ -84,9 +91,7 @@ function compare(counts: ValueCounts, comparison: Comparison): RankedValue | und
   const baselineShare = shareOf(other);
   const isNew = counts.firstMs > (firstMs + fromMs) / 2 || (isRecent && counts.firstMs > firstMs + RECENT_MS);
   // A field that is itself new has no baseline to test against.
-  const isSignificant = other[1] === 0 ? isNew && share >= 0.5 : proportionEvidence(now, other) >= MIN_EVIDENCE;
-  const hasHighOdds = share * (1 - baselineShare) >= MIN_ODDS_RATIO * baselineShare * (1 - share);
-  if (!isSignificant || !hasHighOdds || share - baselineShare < MIN_GAP) return undefined;
+  if (other[1] === 0 ? !isNew || share < 0.5 : !isEnriched(now, other)) return undefined;
   const isSymptom = sum(counts.others) === 0 && (sum(counts.withField.others) > 0 || other[1] === 0);
   const isHabitual =
     matchesBefore[1] >= MIN_OTHERS &&

@@ -66,9 +66,10 @@ async function runWhy(first: string | undefined, others: readonly string[], flag
     stream.write(`${stream.isTTY === true ? safeDocument(json, true) : json}\n`);
   } else {
     const { timeZone } = request;
-    stream.write(
-      whyText(analyzed.value, { ...reportTerminal(stream), timeZone, inputWords: inputWords(inputs, flags) }),
-    );
+    const slow = flags.duration === undefined ? (flags.slow ? ["--slow"] : []) : ["--duration", flags.duration];
+    const matchWords = [...(text === undefined ? [] : ["-e", text]), ...slow].map(shellWord);
+    const words = { matchWords, inputWords: inputWords(inputs, flags) };
+    stream.write(whyText(analyzed.value, { ...reportTerminal(stream), timeZone, ...words }));
   }
   noteUnparsedLines(analyzed, flags);
   noteWarnings(analyzed, flags);
