@@ -19,6 +19,8 @@ const RECENT_MS = 15 * MINUTE_MS;
 const MINOR_WEIGHT = 0.35;
 /** Of values that select the same records, the machine and a new value say the most. */
 const PREFERRED_WEIGHT = 1.1;
+/** A value that only failures have usually describes the failure, unless it names a release. */
+const RELEASE = /version|release|build|commit|revision|image/i;
 const MAX_PER_FIELD = 3;
 const MAX_FINDINGS = 12;
 
@@ -92,7 +94,10 @@ function compare(counts: ValueCounts, comparison: Comparison): RankedValue | und
   const isNew = counts.firstMs > (firstMs + fromMs) / 2 || (isRecent && counts.firstMs > firstMs + RECENT_MS);
   // A field that is itself new has no baseline to test against.
   if (other[1] === 0 ? !isNew || share < 0.5 : !isEnriched(now, other)) return undefined;
-  const isSymptom = sum(counts.others) === 0 && (sum(counts.withField.others) > 0 || other[1] === 0);
+  const isSymptom =
+    !RELEASE.test(counts.dimension.field) &&
+    sum(counts.others) === 0 &&
+    (sum(counts.withField.others) > 0 || other[1] === 0);
   const isHabitual =
     matchesBefore[1] >= MIN_OTHERS &&
     shareOf(matchesBefore) > share - MIN_GAP &&
