@@ -87,7 +87,6 @@ export interface StartEvent {
   /** Set if a relative range counts back from the newest record, because that is old or in the future. */
   readonly logsEndMs: number | null;
   readonly hasTimes: boolean;
-  readonly columns: readonly string[];
   /** The local files. */
   readonly paths: readonly string[];
 }
@@ -128,6 +127,7 @@ export type SearchEvent =
   | LinesEvent
   | MistakeEvent
   | { readonly type: "progress"; readonly doneBytes: number; readonly totalBytes: number }
+  | { readonly type: "columns"; readonly names: readonly string[] }
   | CountsEvent
   | { readonly type: "silence"; readonly origins: readonly SilentOrigin[] }
   | { readonly type: "relaxations"; readonly relaxations: readonly Relaxation[] };

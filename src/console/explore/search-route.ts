@@ -41,14 +41,14 @@ export const searchRoute = eventRoute({
       searchPredicate(search);
       await withReachableLogs(withProgress(options, emit), "explore", async (snapshot) => {
         const resolved = await resolveRange(snapshot, { since, until, tz });
-        const { columns } = (await snapshot.query({ sql: "SELECT * FROM records() LIMIT 0" })).table;
         const query = new MatchQuery(snapshot, { search, ...resolved.range });
         const page = limit === 0 ? undefined : await pageOfLines(query, limit);
-        const names = columns.map(({ name }) => name);
         const hasTimes = snapshot.fields.has("_time");
-        const start: StartEvent = { type: "start", ...resolved, hasTimes, columns: names, paths: snapshot.paths };
+        const start: StartEvent = { type: "start", ...resolved, hasTimes, paths: snapshot.paths };
         await emit(start);
         if (page !== undefined) await emit(page);
+        const { columns } = (await snapshot.query({ sql: "SELECT * FROM records() LIMIT 0" })).table;
+        await emit({ type: "columns", names: columns.map(({ name }) => name) });
         const span = resolved.range ?? (hasTimes ? await spanOfMatches(query) : null);
         const lines = await emitCounts(query, span, await facetColumns(snapshot, columns, search), emit);
         if (lines === 0) await emit({ type: "relaxations", relaxations: await relax(snapshot, search, start) });

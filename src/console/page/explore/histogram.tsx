@@ -109,16 +109,14 @@ function Chart({ counts, histogram, selection, width }: ChartProps): JSX.Element
       })}
       {flags.map(({ value, ms }, index) => {
         const [x, name] = [xOf(ms), visible(value).slice(0, 20)];
-        const isLast = index === flags.length - 1;
-        const isLeft = isLast && x > width - (width < 600 ? 70 : FLAG_PIXELS);
-        const fits = x > FLAG_PIXELS - 30 && (isLast || xOf(flags[index + 1]?.ms ?? 0) - x > FLAG_PIXELS * 2);
+        const isLeft = x > Math.min(2 * FLAG_PIXELS, width - 70);
+        // A label must overlap neither that of the lane nor the next one.
+        if (index < flags.length - 1 && xOf(flags[index + 1]?.ms ?? 0) - x < 2 * FLAG_PIXELS) return null;
         return (
-          <g key={value}>
-            <path class="flag" d={`M${x} ${fits ? 2 : 15}V${AXIS_Y}`}>
-              <title>version {name} first seen</title>
-            </path>
-            <text x={isLeft ? x - 5 : x + 5} y={11} text-anchor={isLeft ? "end" : "start"}>
-              {fits && (width < 600 ? name : `version ${name} first seen`)}
+          <g key={value} class="version">
+            <path class="flag" d={`M${x} 2V${AXIS_Y}`} />
+            <text x={isLeft ? x - 5 : x + 5} y={x < FLAG_PIXELS ? 26 : 11} text-anchor={isLeft ? "end" : "start"}>
+              {width < 600 ? name : `version ${name} first seen`}
             </text>
           </g>
         );

@@ -3,22 +3,20 @@
 import { elementScroll, observeElementOffset, observeElementRect, Virtualizer } from "@tanstack/virtual-core";
 import type { ComponentChildren, JSX } from "preact";
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
-import type { Line, LinePosition, Notice } from "../../explore/model.js";
-import { LineDetail, LineRow, type RowStyle } from "./line-row.js";
+import type { Line, Notice } from "../../explore/model.js";
+import { keyOf, LineDetail, LineRow, type RowStyle } from "./line-row.js";
 import { Mark, visible } from "./parts.js";
 import { view, zoom } from "./view.js";
 
 const ROW_PIXELS = 24;
 const OVERSCAN_ROWS = 12;
 
-export const keyOf = ({ node, file, offset }: LinePosition): string => JSON.stringify([node, file, offset]);
-
 interface LineListProps {
   readonly count: number;
   /** Returns undefined for a line that is not loaded. */
   itemAt(index: number): Line | Notice | undefined;
   readonly style: RowStyle;
-  /** The row that starts out open and in the middle. */
+  /** The row that is highlighted, and starts out in the middle. */
   readonly anchorIndex?: number;
   /** Receives the indexes of the first and the last row in the document. */
   onRange?(first: number, last: number): void;

@@ -1,7 +1,8 @@
 /** One line of a list, and the fields and actions that it opens to. */
 
+import { signal } from "@preact/signals";
 import type { JSX } from "preact";
-import type { Line, RecordEvent } from "../../explore/model.js";
+import type { Line, LinePosition, RecordEvent } from "../../explore/model.js";
 import { HOUR_MS } from "../../explore/time-grid.js";
 import { counted } from "../format.js";
 import { status } from "../status.js";
@@ -10,6 +11,11 @@ import { FilterButtons, Level, Marked, visible } from "./parts.js";
 import { stampOf } from "./times.js";
 import { useAnswer } from "./use-stream.js";
 import { go, intervalText, narrowed, openAround, view } from "./view.js";
+
+export const keyOf = ({ node, file, offset }: LinePosition): string => JSON.stringify([node, file, offset]);
+
+/** The keys of the lines that What's different found to be the first of their pattern. They stand out in their context. */
+export const newLines = signal<ReadonlySet<string>>(new Set());
 
 /** What the rows of one list share. */
 export interface RowStyle {
@@ -46,6 +52,7 @@ export function LineRow({ line, isOpen, tabIndex, onClick, nameOfFile, showsDays
       <Level level={level} />
       {node !== null && <span class="node clip">{node}</span>}
       <span class="file muted clip">{nameOfFile(file)}</span>
+      {newLines.value.has(keyOf(line)) && <span class="pill">new</span>}
       <span class="text">{text}</span>
       {folded > 0 && <span class="folded">+{counted(folded, "line")}</span>}
     </button>

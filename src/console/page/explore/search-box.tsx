@@ -44,11 +44,11 @@ function fixesOf(text: string, { position }: Mistake): readonly (readonly [label
 }
 
 /** Completes the name of a field, or one of the values that the facets have counted. */
-function suggestionsFor(typed: string, { start, counts }: SearchResult): readonly Suggestion[] {
+function suggestionsFor(typed: string, { columns, counts }: SearchResult): readonly Suggestion[] {
   const facets = counts?.counts.facets ?? [];
   const [name = "", value] = typed.toLowerCase().replaceAll('"', "").split(/:(.*)/);
   const prefixOf = (column: string): string => fieldTerm(column, "").slice(0, -'""'.length);
-  const names = [...new Set([...facets.map(({ column }) => column), ...(start?.columns ?? [])].map(prefixOf))];
+  const names = [...new Set([...facets.map(({ column }) => column), ...(columns?.names ?? [])].map(prefixOf))];
   const fields = names.filter((term) => term.toLowerCase().startsWith(name)).map((term) => ({ term, hint: "field" }));
   const values = facets
     .filter(({ column }) => (value === undefined ? name.length > 1 : prefixOf(column).toLowerCase() === `${name}:`))

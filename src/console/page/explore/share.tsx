@@ -2,12 +2,13 @@
 
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
+import { phraseTerm } from "../../../engine/front/search.js";
 import { href, params } from "../location.js";
 import { commandLine } from "../status.js";
 import { copy } from "../toast.js";
 import { AlertDialog } from "./alert-dialog.js";
 import type { FixedSearch, SearchResult } from "./use-search.js";
-import { view } from "./view.js";
+import { rangeParams, view } from "./view.js";
 import type { WhyQuestion } from "./why-tab.js";
 
 const optionsOf = (values: Readonly<Record<string, string | undefined>>): readonly string[] =>
@@ -15,8 +16,14 @@ const optionsOf = (values: Readonly<Record<string, string | undefined>>): readon
 
 /** Returns the command that prints what the open tab shows. */
 function commandOf({ text, inputs, since, until }: FixedSearch, question: WhyQuestion | undefined): string {
-  const { tab, isLive } = view.value;
+  const { tab, isLive, trace, traceRange } = view.value;
   // With -e, the text can be neither an option nor the name of a file.
+  if (trace !== undefined) {
+    return commandLine(
+      ["search", "-e", phraseTerm(trace), ...optionsOf(traceRange ? rangeParams(traceRange) : {})],
+      inputs,
+    );
+  }
   if (isLive) return commandLine(["tail", "-e", text], inputs);
   if (question === undefined) {
     const words = tab === "patterns" ? ["patterns", ...(text === "" ? [] : ["-e", text])] : ["search", "-e", text];

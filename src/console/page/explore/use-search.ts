@@ -30,6 +30,7 @@ interface Received {
   readonly start?: StartEvent;
   readonly lines?: LinesEvent | undefined;
   readonly counts?: CountsEvent & { readonly key: string; readonly elapsedMs: number };
+  readonly columns?: EventOf<"columns"> | undefined;
   readonly progress?: EventOf<"progress"> | undefined;
   readonly relaxations?: EventOf<"relaxations"> | undefined;
   readonly silence?: EventOf<"silence"> | undefined;

@@ -53,7 +53,7 @@ export const view = computed(() => {
     /** The record whose context or trace is open. */
     anchor: file === null ? undefined : { node: url.get("node"), file, offset },
     scope: oneOf(SCOPES, url.get("scope")) ?? "node",
-    trace: url.get("trace") ?? undefined,
+    trace: url.get("trace")?.split(/\p{Cc}/u)[0],
     traceRange: intervalOf(url.get("during")),
   };
 });

@@ -1,7 +1,7 @@
 /** What's different: the values and patterns that set a spike apart, and what was logged just before it. */
 
 import type { JSX } from "preact";
-import { useState } from "preact/hooks";
+import { useEffect, useState } from "preact/hooks";
 import { percentText } from "../../../analysis/why/summary.js";
 import type { Baseline, Finding, PatternFinding, WhyResult } from "../../../analysis/why/why-model.js";
 import type { WhyEvent } from "../../explore/analysis-routes.js";
@@ -9,8 +9,8 @@ import type { Interval } from "../../explore/model.js";
 import { HOUR_MS, MINUTE_MS } from "../../explore/time-grid.js";
 import { counted } from "../format.js";
 import { LEVELS } from "./histogram.js";
-import { LineRow, type RowStyle } from "./line-row.js";
-import { Choice, FilterButtons, Gap, Pending, Template, visible } from "./parts.js";
+import { keyOf, LineRow, newLines, type RowStyle } from "./line-row.js";
+import { Choice, FilterButtons, Gap, Marked, Pending, Template, visible } from "./parts.js";
 import { clockOf, spanOf, zoneName } from "./times.js";
 import type { FixedSearch } from "./use-search.js";
 import { useAnswer } from "./use-stream.js";
@@ -172,6 +172,9 @@ interface WhyProps {
 export function WhyTab({ question: { focus, interval, body }, spikes, range, style }: WhyProps): JSX.Element {
   const request = useAnswer<WhyEvent>("explore/why", body);
   const result = request.answer?.value;
+  useEffect(() => {
+    newLines.value = new Set(result?.justBefore.map(keyOf));
+  }, [result]);
   const select = (label: string, chosen: Interval, chosenFocus?: Focus): JSX.Element => (
     <button type="button" class="link" onClick={() => go({ select: intervalText(chosen), focus: chosenFocus })}>
       {label}
@@ -182,7 +185,12 @@ export function WhyTab({ question: { focus, interval, body }, spikes, range, sty
   return (
     <div class={`scroller why is-${focus}`}>
       {request.answer && <Gap coverage={request.answer.coverage} />}
-      <h2>{result === undefined ? "Comparing…" : visible(result.summary.join(" "))}</h2>
+      <h2>
+        <Marked
+          text={result?.summary.join(" ") ?? "Comparing…"}
+          marks={result?.findings.map(({ field, value }) => `${field} ${value}`) ?? []}
+        />
+      </h2>
       <div class="actions">
         {result && <NextSteps result={result} focus={focus} />}
         <span class="grow" />
