@@ -13,9 +13,8 @@ const DESCRIBE = "If there is one, describe it with --format 're:…' or --forma
 export function canonicalNotes({ request, traitsOf, formats }: QueryState, namesWhere: NamesWhere): readonly string[] {
   const { sql, sinceMs, untilMs } = request;
   const hasTimeRange = sinceMs !== undefined || untilMs !== undefined;
-  // Commands such as `search` select these columns from `records()` only to show them.
-  const uses = (name: string): boolean =>
-    new RegExp(/\brecords\(/i.test(sql) ? `\\b${name}"? *(?:=|IN\\b)` : `\\b${name}\\b`, "i").test(sql);
+  // Commands such as `search` select these columns from `records()` only to show them, and have notes of their own.
+  const uses = (name: string): boolean => !readsRecords(sql) && new RegExp(`\\b${name}\\b`, "i").test(sql);
   const [usesTime, usesLevel] = [hasTimeRange || uses("_time"), uses("_level")];
   const note = (
     isUsed: boolean,
@@ -71,5 +70,7 @@ export function canonicalNotes({ request, traitsOf, formats }: QueryState, names
   ];
 }
 
+const readsRecords = (sql: string): boolean => /\brecords\(/i.test(sql);
+
 const readsOwnFields = (sql: string): boolean =>
-  !/\brecords\(/i.test(sql) && (showsAllColumns(sql) || columnNamesOf(sql).some((name) => !name.startsWith("_")));
+  !readsRecords(sql) && (showsAllColumns(sql) || columnNamesOf(sql).some((name) => !name.startsWith("_")));

@@ -89,7 +89,7 @@ test("text tells files of the same name apart by their directories", async () =>
 });
 
 test("a note counts the lines that a field test cannot match", async () => {
-  const auth = write("auth.log", ["Mar  2 10:15:01 web-1 sshd[2101]: error: no such user"]);
+  const auth = write("auth.log", ["Mar  2 10:15:01 web-1 sshd[2101]: no such user"]);
   const { stderr } = await run("level:error", app, auth);
   expect(stderr).toContain("1 of 5 lines did not parse");
   expect(stderr).toContain("1 of 5 lines have no level");

@@ -13,6 +13,7 @@ import {
   partsOf,
   type SampleLines,
   sampleLines,
+  startOf,
   withoutRemarks,
 } from "./detection/sample-lines.js";
 import { FormatError } from "./format-error.js";
@@ -55,7 +56,7 @@ export function detectFormat(sample: FormatSample): DetectedFormat {
   const { format, parsed, reason } = detectLines(lines);
   return {
     format: cleanedText(
-      withYearOfSample(withOtherFormats(format, lines), sample),
+      withYearOfSample(withOtherFormats(format, startOf(lines)), sample),
       neededCleanup(format, sample, cleanup),
     ),
     lines: lines.judged.length,

@@ -1,5 +1,6 @@
 /** The fallback for files in no known format: one row per line. */
 
+import { STATUS_IN_MESSAGE } from "./canonical/pick.js";
 import { COMMON_FIELDS, type Derivation, type Format, fieldNamed, type TimeLayout } from "./format.js";
 import { FormatError } from "./format-error.js";
 
@@ -25,15 +26,19 @@ export interface PlainSpec {
   readonly month?: string;
   /** See `LevelSearch` in message-derivations.ts. */
   readonly level?: "marked" | "bare";
+  /** Some lines have a request line and a status, which then determines `_level`. */
+  readonly hasRequests?: boolean;
   /** Lines without the time do not parse. It lets a file have several layouts; see mixed-formats.ts. */
   readonly needsTime?: boolean;
 }
+
+export const STATUS_AFTER_REQUEST = String.raw` HTTP/[\d.]+"? ([1-5]\d\d)`;
 
 export const PLAIN_PREFIX = "plain:";
 const NAMED_LAYOUTS = ["iso", "clf", "clf-local", "ctime", "any"] as const;
 
 export const plainText = (spec: PlainSpec): string =>
-  spec.time === undefined && spec.level === undefined ? PLAIN.name : `${PLAIN_PREFIX}${JSON.stringify(spec)}`;
+  Object.keys(spec).length === 0 ? PLAIN.name : `${PLAIN_PREFIX}${JSON.stringify(spec)}`;
 
 export function layoutOf(time: string, month = "0000-01"): TimeLayout {
   const [year = 0, monthOfYear = 1] = month.split("-").map(Number);
@@ -55,7 +60,7 @@ function specOf(text: string): PlainSpec {
 
 /** The fields are hidden from `SELECT *`. Throws a {@link FormatError} for an invalid string. */
 export function plainFormat(text: string): Format {
-  const { time, reach = 0, month, level, needsTime } = specOf(text);
+  const { time, reach = 0, month, level, hasRequests, needsTime } = specOf(text);
   const isRequired = needsTime === true;
   const derivations: (Derivation & { readonly field: string })[] = [];
   if (time !== undefined) {
@@ -77,6 +82,14 @@ export function plainFormat(text: string): Format {
     });
   }
   const names = [...derivations.map(({ field }) => field), "message"];
+  if (hasRequests === true) {
+    derivations.push({
+      kind: "match",
+      from: "message",
+      pattern: `.*?${STATUS_AFTER_REQUEST}`,
+      field: STATUS_IN_MESSAGE,
+    });
+  }
   return {
     ...PLAIN,
     name: text,

@@ -21,6 +21,7 @@ export const COMMON_SHAPES: readonly string[] = [
   ...["dddd?dd?dd?dd:dd", "[dddd?dd?dd?dd:d", "dd/dd/dd dd:dd:d", "dd-^%%-dddd dd:d", "[dd-^%%-dddd dd:"],
   ...["^%% ?d dd:dd:dd", "[^%% ^%% ?d dd:d", "<d>", "<dd>", "<ddd>", "dd:dd:dd.ddd [", "[dd:dd:dd ^^^]"],
   ...["^dddd dd:dd:dd", "^dddddddd dd:dd:", "^, [dddd-dd-dd?d", "^^^^? [dddd-dd-d", "[GIN] dddd"],
+  ...["dd:dd:dd.ddd ^^^", "[dd:dd:dd] ^^^^"],
   ...["time=", "ts=", "t=dddd", "level=", "INFO:%", "WARNING:%", "ERROR:%", "INFO:     ", "ERROR:    "],
 ];
 

@@ -37,7 +37,9 @@ export function mixedFormatStep(
     const columns = new FieldColumns(batch, { ...other, ...(cleanup && { cleanup }), ...(zone && { zone }) }, supplied);
     const copies = [...supplied].flatMap((name) => {
       const [from, to] = [columns.find(name), main.find(name)];
-      return from !== undefined && from.type === to?.type && to.isConstant !== true ? { from, to } : [];
+      return from !== undefined && from.type === to?.type && to.type !== "bool" && to.isConstant !== true
+        ? { from, to }
+        : [];
     });
     return { columns, copies };
   });

@@ -64,6 +64,11 @@ describe("a file that mixes formats", () => {
     expect(rows).toEqual(["api-1|null|hello", "api-1|error|cart is gone"]);
   });
 
+  test("does not append a record with only a time of day to the previous one", async () => {
+    const lines = [POSTGRES, "10:15:31.137 WARN [Grid] slow", POSTGRES];
+    expect((await query(lines, "SELECT _level")).rows).toEqual(["info", "warn", "info"]);
+  });
+
   test("is not assumed because of a banner or a damaged line", async () => {
     const lines = ["> node server.js", PINO, PINO.slice(0, -9), PINO, PINO];
     expect(await query(lines, "SELECT count(*)")).toMatchObject({ rows: ["3"], unparsed: 2 });
@@ -134,6 +139,10 @@ test.each([
   ["[5/30/26 9:50:04:362 EDT] 00000117 Services   E   no cart", "2026-05-30 13:50:04.362"],
   ["<2020.05.02 13:50:32 +0200><E> no cart", "2020-05-02 11:50:32.000"],
   ["shop Mar 2, 2026 @ 10:15:30 PM ERROR no cart", "2026-03-02 22:15:30.000"],
+  ["2026-03-02 10:15:30.123 PM error: no cart", "2026-03-02 22:15:30.123"],
+  ["[Nest] 7 - 17/03/2026, 10:15:30 p.\u00a0m.   ERROR no cart", "2026-03-17 22:15:30.000"],
+  ["[Nest] 7 - 03/02/2026, 10:15:30\u202fPM   ERROR no cart", "2026-03-02 22:15:30.000"],
+  ['[17/Mar/2026 10:15:30] "GET /cart HTTP/1.1" 502 80', "2026-03-17 10:15:30.000"],
   ["ERROR 05-30 10:15:30 no cart", "2026-05-30 10:15:30.000"],
 ])("the layout of %j is inferred", async (line, time) => {
   const { rows } = await query([line], "SELECT strftime(_time, '%Y-%m-%d %H:%M:%S.%g'), _level");
@@ -152,6 +161,7 @@ test("an audit record has a time", async () => {
 
 test.each([
   ["SELECT _time", ["oct. 16 16:24:23 box systemd[1]: Stopped."], /_time is NULL .* no time column .* --format/],
+  ["SELECT _time", ["[Nest] 7 - 03/02/2026, 10:15:30 pm LOG started"], /_time is NULL/],
   ["SELECT _time", ["kiosk 22.03.2026 10:15:30 open", "kiosk closed"], /_time is NULL .* many records/],
   ["SELECT _level", [PINO, '{"level":"loud","msg":"hello"}'], /_level is NULL .* many records/],
   ["SELECT msg", [PINO, '{"level":"loud","msg":"hello"}'], /^$/],

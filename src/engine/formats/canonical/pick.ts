@@ -50,6 +50,9 @@ export const DATE_AND_TIME = "date and time";
 /** An intermediate value of syslog formats, whose files rarely have severities. */
 export const LEVEL_IN_MESSAGE = "a level in the message";
 
+/** An intermediate value of a plain file that has requests. */
+export const STATUS_IN_MESSAGE = "a status in the message";
+
 /** A hidden column of container logs: the text inside the wrappers, where lines that the runtime split are rejoined. */
 export const CONTAINER_TEXT = "container text";
 

@@ -19,6 +19,7 @@ import {
   LEVEL_IN_MESSAGE,
   type Role,
   type Source,
+  STATUS_IN_MESSAGE,
 } from "./pick.js";
 import { COMMON_KEYS, COMMON_REQUEST_KEYS, listOf, PROFILES, type Profile, SCALED_LEVELS } from "./profiles.js";
 import { normalizedName, recordOperationOf, SampledKeys } from "./sampled-keys.js";
@@ -138,6 +139,9 @@ export function sourcesOf(format: Format): Sources {
     return [
       ...(role === "level" && isRequest ? [{ field: "status", scale: "status" } as const] : []),
       ...own,
+      ...(role === "level" && names.has(STATUS_IN_MESSAGE)
+        ? [{ field: STATUS_IN_MESSAGE, scale: "status" } as const]
+        : []),
       ...(role === "time" && sampled?.dateAndTime !== undefined ? [{ field: DATE_AND_TIME }] : []),
       ...(sampled === undefined ? [] : keySources(role, sampled, own.length + outer.length === 0)),
       ...outer.map((field) => ({ field })),

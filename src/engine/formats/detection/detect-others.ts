@@ -39,7 +39,7 @@ export function withOtherFormats(text: string, { judged, referenceMs }: SampleLi
   const isMixed =
     isInSyslog ||
     formats.some((format) => format !== "timed") ||
-    [...formats, last].some((format) => lines.some((line) => foundIn(formatByName(format), line) === 2));
+    [...formats, last].some((format) => lines.some((line) => isRecord(formatByName(format), line)));
   return isMixed ? mixedText([...formats, last], text) : text;
 }
 
@@ -77,6 +77,10 @@ function foundIn(format: Format, line: Uint8Array): number {
   const values = runFieldProgram(format, line, EVIDENCE)?.values;
   return [...EVIDENCE].filter((name) => (values?.get(name) ?? null) !== null).length;
 }
+
+/** Whether a line has a level and at least a time of day. */
+const isRecord = (format: Format, line: Uint8Array): boolean =>
+  foundIn(format, line) === 2 || (/^\[?\d\d:\d\d:/.test(latin1Of(line)) && foundIn(format, line) === 1);
 
 /** Repeatedly chooses the format that finds a time or a level in the most remaining lines. */
 function formatsOf(lines: Lines, referenceMs: number): { readonly formats: readonly string[]; readonly rest: Lines } {

@@ -4,7 +4,7 @@ import { CLEAR_LEVELS, LEVEL_NAMES } from "../canonical/levels.js";
 import { deriveMessagePart, hasProse } from "../interpreter/message-derivations.js";
 import { findTime } from "../interpreter/time-layouts.js";
 import { monthOf } from "../known/yearless-logs.js";
-import { layoutOf, type PlainSpec, plainText } from "../plain.js";
+import { layoutOf, type PlainSpec, plainText, STATUS_AFTER_REQUEST } from "../plain.js";
 import { latin1Of } from "../records/column-types.js";
 import { hasNoYear, layoutsIn } from "./guess-layouts.js";
 import { type SampleLines, spread } from "./sample-lines.js";
@@ -45,7 +45,14 @@ export function inferTimed({ judged, referenceMs }: SampleLines): string | undef
 const startsOf = (lines: readonly Uint8Array[]): readonly string[] =>
   lines.map((line) => latin1Of(line.subarray(0, 2 * MAX_REACH))).filter((line) => !/^\s/.test(line));
 
-function levelOf(lines: readonly string[], hasTime: boolean): PlainSpec {
+const HAS_STATUS = new RegExp(STATUS_AFTER_REQUEST);
+
+const levelOf = (lines: readonly string[], hasTime: boolean): PlainSpec => ({
+  ...levelNameOf(lines, hasTime),
+  ...(lines.some((line) => HAS_STATUS.test(line)) && { hasRequests: true }),
+});
+
+function levelNameOf(lines: readonly string[], hasTime: boolean): PlainSpec {
   const share = (isBare: boolean): number =>
     lines.filter((line) => hasLevel(line, isBare)).length / Math.max(1, lines.length);
   const marked = share(false);
@@ -58,7 +65,11 @@ function hasLevel(line: string, isBare: boolean): boolean {
     { kind: "level-within", from: "", search: isBare ? "bare" : "marked", field: "" },
     line,
   );
-  return level !== null && (CLEAR_LEVELS.includes(level.toLowerCase()) || !LEVEL_NAMES.includes(level.toLowerCase()));
+  // NestJS writes `LOG` for most lines.
+  return (
+    level !== null &&
+    (level === "LOG" || CLEAR_LEVELS.includes(level.toLowerCase()) || !LEVEL_NAMES.includes(level.toLowerCase()))
+  );
 }
 
 /** With `isInHeader`, a timestamp that follows words of a sentence does not count. */
@@ -94,17 +105,29 @@ function timeOf(
         Number(right.layout.includes("%p")) - Number(left.layout.includes("%p")) ||
         right.found.length - left.found.length,
     );
-  const chosen = best && disambiguate(best, others, referenceMs);
+  const chosen =
+    best &&
+    disambiguate(
+      best,
+      others,
+      referenceMs,
+      probes.some((line) => /[^A-Z][AP]M\b/.test(line)),
+    );
   if (chosen === undefined) return undefined;
   const reach = Math.max(...chosen.found.map(({ start }) => start)) + REACH_SLACK;
   return { time: chosen.layout, reach, ...(hasNoYear(chosen.layout) && { month }) };
 }
 
 /**
- * `03/02/2026` is ambiguous if no sampled day is above 12. AM or PM then implies the US order. Otherwise the file's
+ * `03/02/2026` is ambiguous if no sampled day is above 12. Uppercase AM or PM then implies the US order. Otherwise the file's
  * modification time must single out one order: a wrong date is worse than none.
  */
-function disambiguate(best: Candidate, others: readonly Candidate[], referenceMs: number): Candidate | undefined {
+function disambiguate(
+  best: Candidate,
+  others: readonly Candidate[],
+  referenceMs: number,
+  isAmerican: boolean,
+): Candidate | undefined {
   const shapeOf = ({ layout }: Candidate): string => layout.replace(/%[dmy]/g, "%n");
   const rivals = others.filter(
     (other) =>
@@ -116,5 +139,5 @@ function disambiguate(best: Candidate, others: readonly Candidate[], referenceMs
   const recent = [best, ...rivals].filter(
     ({ found }) => Math.abs(Number((found.at(-1)?.micros ?? 0n) / 1000n) - referenceMs) < 2 * DAY_MS,
   );
-  return recent.length === 1 ? recent[0] : best.layout.includes("%p") ? best : undefined;
+  return recent.length === 1 ? recent[0] : isAmerican && best.layout.includes("%p") ? best : undefined;
 }

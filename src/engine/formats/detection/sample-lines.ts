@@ -52,6 +52,12 @@ export function linesOf(sample: FormatSample, cleanup: readonly Cleanup[] = []):
   return { head, judged: inOneBuffer(judged), referenceMs: sample.referenceMs };
 }
 
+/** Judges only the start of the file. Appending then does not change the result, which would invalidate cached work. */
+export const startOf = (lines: SampleLines): SampleLines => ({
+  ...lines,
+  judged: thirdsOf(withoutRemarks(lines.head)),
+});
+
 /** Returns the complete lines at the start of a sample. */
 export const sampleLines = (sample: FormatSample): readonly Uint8Array[] =>
   splitLines(partsOf(sample)[0] ?? sample.bytes);

@@ -35,6 +35,9 @@ function takeNumber(reading: Reading, pattern: RegExp): number | undefined {
 /** One or two digits, optionally padded with a space. */
 const PADDED = / \d|\d{1,2}/y;
 
+/** `AM`, `pm` or `p. m.`. JavaScript writes non-breaking spaces around them. */
+const MERIDIEM = /[\x80-\xff]*([ap])(?:m|\.[ \x80-\xff]*m\.?)/iy;
+
 /** The parser of each directive. It returns false if the directive does not match. */
 const DIRECTIVES: Readonly<Record<string, (reading: Reading) => boolean>> = {
   Y: (reading) => set(reading, "year", takeNumber(reading, /\d{4}/y)),
@@ -61,9 +64,9 @@ const DIRECTIVES: Readonly<Record<string, (reading: Reading) => boolean>> = {
   },
   i: (reading) => set(reading, "second", takeNumber(reading, /\d{2}/y)),
   p: (reading) => {
-    const half = take(reading, /[ap]m/iy)?.[0].toLowerCase();
+    const half = take(reading, MERIDIEM)?.[1]?.toLowerCase();
     if (half === undefined || reading.hour < 1 || reading.hour > 12) return false;
-    return set(reading, "hour", (reading.hour % 12) + (half === "pm" ? 12 : 0));
+    return set(reading, "hour", (reading.hour % 12) + (half === "p" ? 12 : 0));
   },
   z: (reading) => {
     takeOffset(reading);

@@ -5,6 +5,7 @@ import { REQUEST_PARTS } from "./access-log.js";
 import {
   bracketed,
   LEVEL,
+  MERIDIEM,
   MESSAGE,
   messageLog,
   optionalBracketed,
@@ -334,6 +335,7 @@ const OTHERS: readonly Format[] = [
     begins: ["dddd/dd/dd dd:dd"],
     required: [written("%Y/%m/%d %T"), text(" ")],
     derivations: [{ kind: "level-within", from: "message", field: "level" }],
+    unlikely: { message: MERIDIEM },
     // nginx error logs start with the same timestamp.
     isGeneral: true,
   }),

@@ -52,6 +52,9 @@ export interface MessageLog {
 /** Accepts any date separator, as in `2026/03/02`. */
 const ISO_SHAPE = "dddd?dd?dd?dd:dd";
 
+/** A message that starts like this is the rest of a 12-hour timestamp. */
+export const MERIDIEM = /^[AP]M\b/i;
+
 function shapesOf([first, second]: readonly FieldOperation[]): readonly string[] | undefined {
   if (first === TIME) return [ISO_SHAPE];
   return first?.kind === "literal" && first.text === "[" && second === TIME

@@ -4,6 +4,7 @@ import type { Format } from "../format.js";
 import {
   bracketed,
   LEVEL,
+  MERIDIEM,
   MESSAGE,
   messageLog,
   optionalBracketed,
@@ -180,5 +181,6 @@ export const ANY_TIMED: Format = messageLog({
   begins: ["dddd?dd?dd?dd:dd", "[dddd?dd?dd?dd:d"],
   required: [skip("["), TIME, skip("]"), SPACES],
   derivations: [{ kind: "level-within", from: "message", field: "level" }],
+  unlikely: { message: MERIDIEM },
   isGeneral: true,
 });

@@ -158,13 +158,17 @@ function takeMicros(end: usize): i64 {
   return value;
 }
 
-/** Consumes `AM` or `PM` after an hour from 1 to 12. */
+/** Consumes `AM`, `pm` or `p. m.` after an hour from 1 to 12. JavaScript writes non-breaking spaces around them. */
 function takeMeridiem(end: usize): bool {
-  if (end - cursor < 2 || (load<u8>(cursor, 1) | 0x20) != 0x6d || hour < 1 || hour > 12) return false;
-  const half = load<u8>(cursor) | 0x20;
-  if (half != 0x61 && half != 0x70) return false;
+  while (cursor < end && load<u8>(cursor) >= 0x80) cursor++;
+  const half = cursor < end ? load<u8>(cursor++) | 0x20 : 0;
+  if ((half != 0x61 && half != 0x70) || hour < 1 || hour > 12) return false;
+  const hasDots = cursor < end && load<u8>(cursor) == 0x2e;
+  if (hasDots) cursor++;
+  while (hasDots && cursor < end && (load<u8>(cursor) == 0x20 || load<u8>(cursor) >= 0x80)) cursor++;
+  if (cursor >= end || (load<u8>(cursor++) | 0x20) != 0x6d) return false;
+  if (hasDots && cursor < end && load<u8>(cursor) == 0x2e) cursor++;
   hour = (hour == 12 ? 0 : hour) + (half == 0x70 ? 12 : 0);
-  cursor += 2;
   return true;
 }
 
