@@ -39,7 +39,9 @@ export async function* collectEvidence(
   runRule: RunRuleQuery,
 ): AsyncGenerator<Evidence> {
   const { condition: test, sources: inputs } = rule;
-  const run: RunQuery = (request) => runRule({ ...request, inputs });
+  // These queries read other fields than the rule, so its zone maps do not spare them a full scan.
+  const run: RunQuery = ({ sinceMs, ...request }) =>
+    runRule({ ...request, inputs, ...(sinceMs !== undefined && { sinceMs, seek: { sinceMs } }) });
   const window = windowOf(rule, tickMs);
   const { pattern } = alert.labels;
   const own =
@@ -54,7 +56,7 @@ export async function* collectEvidence(
   const newest = await runSearches(runRule, [search], ([predicate]) => {
     condition = `${predicate} AND ${own}`;
     const sql = `SELECT left(_raw, ${MAX_SAMPLE_CHARACTERS}) FROM records() WHERE ${condition} ORDER BY _time DESC, _offset DESC LIMIT ${MAX_SAMPLES}`;
-    return { sql, inputs, ...window };
+    return { sql, inputs, ...window, seek: { sinceMs: window.sinceMs } };
   });
   if (newest.table.rows.length === 0) return;
   yield { samples: newest.table.rows.map(([raw]) => `${raw}`).reverse() };

@@ -86,14 +86,14 @@ async function scan(rules: readonly CountRule[], span: TickSpan, run: RunRuleQue
     return { sql, inputs: first.sources, sinceMs, ...(span.lastMs > span.firstMs && { untilMs: span.lastMs }) };
   });
   const startsMs = result.table.rows.map(([start]) => msOf(start));
-  const caveats = caveatsOf(result);
-  const isZoneDoubtful = caveats.note?.endsWith(ZONE_ADVICE) === true;
   return rules.map((rule) => {
     const index = searches.indexOf(rule.condition.search);
     const count = rangeCounter(
       startsMs,
       result.table.rows.map((row) => Number(row[index + 1])),
     );
+    const caveats = caveatsOf(result, rule.condition.search);
+    const isZoneDoubtful = caveats.note?.endsWith(ZONE_ADVICE) === true;
     // If the time zone is wrong, a window may never have any record.
     const isBlind = isZoneDoubtful && !startsMs.some((ms) => ms >= span.firstMs - rule.windowMs && ms < span.lastMs);
     const common = { ...(isBlind && { unknown: caveats.note ?? "" }), ...caveats, ...result.notes[index] };

@@ -40,7 +40,7 @@ export async function observePatterns(
   }));
   const { rows } = result.table;
   if (rows.length > MAX_GROUPS) throw new Error(`the logs have more than ${MAX_GROUPS} patterns; narrow the search`);
-  const common = { ...caveatsOf(result), ...result.notes[0] };
+  const common = { ...caveatsOf(result, search), ...result.notes[0] };
   const all = rows.map(([pattern, time]) => ({ pattern: pattern === null ? null : `${pattern}`, timeMs: msOf(time) }));
   const templates = mergePatterns(all.flatMap(({ pattern }) => pattern ?? []));
   let known: { readonly fromMs: number; readonly sightings: readonly Sighting[] } | undefined;

@@ -61,7 +61,10 @@ class SqlRule {
       const sql = withLimit(atTick(this.#sql, tickMs), MAX_ROWS + 1);
       const since = this.#condition.ignoresWindow !== true && { sinceMs: tickMs - windowMs };
       const result = await this.#run({ sql, inputs: this.#inputs, ...since, untilMs: tickMs });
-      observations.push({ tickMs, ...this.#observe(result.table.columns, result.table.rows, caveatsOf(result)) });
+      observations.push({
+        tickMs,
+        ...this.#observe(result.table.columns, result.table.rows, caveatsOf(result, this.#sql)),
+      });
     }
     const note = strideMs > everyMs && {
       note: `this query needs one scan per tick, so it was evaluated only every ${shortDuration(strideMs)}; test a shorter period to see every tick`,
@@ -99,7 +102,7 @@ class SqlRule {
         windowed.keyedBy(`(epoch_ms(date_trunc('second', _time)) - ${offsetMs}) // ${windowMs}`),
       );
       const result = await this.#run({ sql, also, inputs, sinceMs: firstMs - windowMs, untilMs: lastMs });
-      [columns, caveats] = [result.table.columns.slice(0, -1), { ...caveats, ...caveatsOf(result) }];
+      [columns, caveats] = [result.table.columns.slice(0, -1), { ...caveats, ...caveatsOf(result, this.#sql) }];
       for (const [index, { table }] of [result, ...result.also].entries()) {
         for (const row of table.rows) {
           const tickMs = (Number(row.at(-1)) + 1) * windowMs + (batch[index] ?? 0);

@@ -6,6 +6,7 @@ import { PREFER_CANONICAL } from "../../engine/front/formats.js";
 import { fieldTestsOf, parseSearch, searchPredicate } from "../../engine/front/search.js";
 import type { Bounds } from "../../job/alert-rule.js";
 import type { Observation } from "../../job/alert-status.js";
+import type { Seek } from "../../job/request.js";
 import type { Value } from "../../job/result.js";
 import type { JobStatus } from "../../job/status.js";
 import type { AnalysisRequest, AnalysisResult } from "../run-query.js";
@@ -13,13 +14,15 @@ import type { AnalysisRequest, AnalysisResult } from "../run-query.js";
 export interface RuleRequest extends AnalysisRequest {
   /** What `FROM logs` reads. Empty if the SQL names its sources. */
   readonly inputs: readonly string[];
+  /** Set only for the evidence in a notification. An evaluation must see every record. */
+  readonly seek?: Seek;
 }
 
 export interface RuleResult extends AnalysisResult {
   readonly status: Pick<JobStatus, "state" | "missing"> & Partial<Pick<JobStatus, "absentHolders" | "notes">>;
 }
 
-/** Runs a query, allowing an incomplete result. It must not seek, because a rule must see every record. */
+/** Runs a query, allowing an incomplete result. */
 export type RunRuleQuery = (request: RuleRequest) => Promise<RuleResult>;
 
 /** The first and the last tick to observe. They are equal in a live evaluation. */
@@ -56,15 +59,17 @@ export type Caveats = Pick<Observation, "unknown" | "note">;
 
 export const ZONE_ADVICE = "; set the node setting log-tz";
 
-/** Explains what an incomplete result lacks, and repeats the planner's warnings about timestamps. */
-export function caveatsOf({ status }: RuleResult): Caveats {
+/** Explains what an incomplete result lacks, and repeats the planner's warnings that concern a rule's search or SQL. */
+export function caveatsOf({ status }: RuleResult, text: string): Caveats {
   const { state, absentHolders = [], missing, notes = [] } = status;
   const find = (pattern: RegExp): readonly string[] => pattern.exec(notes.join("\n")) ?? [];
   const [, zoned, offset] = find(/^The timestamps in (.+) have no time zone .* suggests (\S+)\. /m);
-  const [, undated] = find(/no time column was detected in (.+)\.$/m);
+  const [, undated] = find(/without a time: (?:no time column was detected|many records) in (.+?)(?: have none|\. )/);
+  const [, unleveled] = /level/i.test(text) ? find(/without a level: many records in (.+?) have none/) : [];
   const note = [
-    undated === undefined ? [] : `the records of ${undated} have no timestamp, so the rule ignores them`,
-    zoned === undefined ? [] : `the timestamps of ${zoned} are read as UTC, but seem to be in ${offset}${ZONE_ADVICE}`,
+    undated === undefined ? [] : `records in ${undated} have no timestamp, so the rule ignores them`,
+    unleveled === undefined ? [] : `records in ${unleveled} have no level`,
+    zoned === undefined ? [] : `the timestamps in ${zoned} are read as UTC, but seem to be in ${offset}${ZONE_ADVICE}`,
   ].flat();
   const unknown =
     absentHolders.length > 0 ? `no logs from ${nameList(absentHolders)}` : `cannot read ${nameList(missing)}`;

@@ -74,7 +74,9 @@ describe("evaluateRules", () => {
         // A cluster reports the notes in the status.
         return { ...result, status: { ...result.status, notes: result.notes } };
       };
-      return (await evaluateRules([ruleOf({ search: "failed", above: 0 })], modifiedMs + 1000, query))[0];
+      return (
+        await evaluateRules([ruleOf({ search: "failed OR level:error", above: 0 })], modifiedMs + 1000, query)
+      )[0];
     };
     const [undated, dated] = ["the job failed\n", "2026-03-10 12:00:00,000 ERROR shop: the job failed\n"];
     expect(await evaluate({ undated }, minute(0))).toMatchObject({
@@ -83,7 +85,7 @@ describe("evaluateRules", () => {
     });
     expect(await evaluate({ undated, dated }, minute(0))).toMatchObject({
       value: 20,
-      note: expect.stringContaining("undated have no timestamp"),
+      note: expect.stringMatching(/^records in \S+undated have no timestamp.*undated have no level$/),
     });
     for (const hours of [-2, 5]) {
       expect(await evaluate({ dated }, minute(60 * hours))).toMatchObject({

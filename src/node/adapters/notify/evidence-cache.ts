@@ -10,13 +10,13 @@ import { Slots } from "./slots.js";
 
 const DEADLINE_MS = 5_000;
 /** When many alerts fire at once, their queries must leave room for the evaluation of rules. */
-const MAX_COLLECTING = 2;
+const MAX_QUERIES = 4;
 const MAX_CACHED = 2_000;
 
 export class EvidenceCache {
   readonly #clock: Clock;
   readonly #log: Log;
-  readonly #slots = new Slots(MAX_COLLECTING);
+  readonly #slots = new Slots(MAX_QUERIES);
   /** By episode ID, oldest first. */
   readonly #cached = new Map<string, Promise<Evidence>>();
 
@@ -35,25 +35,24 @@ export class EvidenceCache {
     return (await this.#cached.get(id)) ?? {};
   }
 
-  #collect(rule: AlertRule, event: AlertEvent, run: RunRuleQuery): Promise<Evidence> {
+  async #collect(rule: AlertRule, event: AlertEvent, run: RunRuleQuery): Promise<Evidence> {
     let evidence: Evidence = {};
     let isLate = false;
-    const runInTime: RunRuleQuery = (request) => (isLate ? Promise.reject(new Error("timed out")) : run(request));
-    return new Promise((resolve) => {
-      const cancel = this.#clock.setTimer(DEADLINE_MS, () => {
-        isLate = true;
-        resolve(evidence);
-      });
-      void this.#slots.run(async () => {
-        try {
-          for await (const more of collectEvidence(rule, event, runInTime)) evidence = { ...evidence, ...more };
-        } catch (error) {
-          if (!isLate)
-            this.#log.warn({ rule: rule.name, reason: messageOf(error) }, "Cannot add details to a notification");
-        }
-        cancel();
-        resolve(evidence);
-      });
+    // Alerts take turns with each query, so all get their samples before any gets its finding.
+    const runInTime: RunRuleQuery = (request) =>
+      this.#slots.run(() => (isLate ? Promise.reject(new Error("timed out")) : run(request)));
+    const collect = async (): Promise<void> => {
+      for await (const more of collectEvidence(rule, event, runInTime)) evidence = { ...evidence, ...more };
+    };
+    let cancel = (): void => undefined;
+    const deadline = new Promise<void>((_, reject) => {
+      cancel = this.#clock.setTimer(DEADLINE_MS, () => reject(new Error(`timed out after ${DEADLINE_MS / 1000} s`)));
     });
+    await Promise.race([collect(), deadline]).catch((error: unknown) => {
+      this.#log.warn({ rule: rule.name, reason: messageOf(error) }, "A notification lacks some details");
+    });
+    isLate = true;
+    cancel();
+    return evidence;
   }
 }
