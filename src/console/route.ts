@@ -1,7 +1,6 @@
 /** A route of the HTTP API. The server, the workers and the OpenAPI description all use this one definition. */
 
 import type { ClientOptions } from "../client/query-client.js";
-import { failureOf } from "./failure.js";
 import { type BodyOf, type Parameters, parseBody, SELECTION } from "./parameters.js";
 import { optionsOf, type Scope } from "./scope.js";
 
@@ -14,7 +13,7 @@ export const MEDIA_TYPES = {
 
 export type Output = keyof typeof MEDIA_TYPES;
 
-/** A response with status 200. Once it has started, an error closes the connection without completing the body. */
+/** A response with status 200. Unless it has events, a later error closes the connection without completing the body. */
 export interface Reply {
   start(output: Output, headers?: Readonly<Record<string, string>>): void;
   /** Resolves when the client can take more. */
@@ -31,6 +30,8 @@ interface Description<Given extends Parameters> {
   readonly outputs: readonly Output[];
   /** Runs in the server's process instead of a worker. Such a route must neither scan logs nor need canceling. */
   readonly isQuick?: boolean;
+  /** The response consists of events, so the server can end it with an {@link ErrorEvent}. */
+  readonly hasEvents?: boolean;
 }
 
 export interface Route extends Description<Parameters> {
@@ -86,16 +87,11 @@ export const eventRoute = <Given extends Parameters, Event extends { readonly ty
   route({
     ...description,
     outputs: ["ndjson"],
+    hasEvents: true,
     async run(body, scope, reply) {
-      const emit = (event: Event | ErrorEvent): Promise<void> => reply.write(`${JSON.stringify(event)}\n`);
       const { inputs }: Readonly<Record<string, unknown>> = body;
       reply.start("ndjson");
-      try {
-        const options = await optionsOf(scope, SELECTION.inputs.accepts(inputs) ? inputs : []);
-        await run(body, { options, scope }, emit);
-      } catch (error) {
-        const { code, message } = failureOf(error);
-        await emit({ type: "error", code, message });
-      }
+      const options = await optionsOf(scope, SELECTION.inputs.accepts(inputs) ? inputs : []);
+      await run(body, { options, scope }, (event) => reply.write(`${JSON.stringify(event)}\n`));
     },
   });

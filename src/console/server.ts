@@ -10,7 +10,7 @@ import { confine } from "../sources/confinement.js";
 import { type Access, checkSite, checkToken } from "./access.js";
 import { type Asset, loadAssets } from "./assets.js";
 import { failureOf, HttpError } from "./failure.js";
-import { MEDIA_TYPES, type Reply, type Route } from "./route.js";
+import { type ErrorEvent, MEDIA_TYPES, type Reply, type Route } from "./route.js";
 import { ROUTES } from "./routes.js";
 import { confinementOf, type Scope } from "./scope.js";
 import { WorkerPool } from "./worker-pool.js";
@@ -77,8 +77,14 @@ async function serve(request: IncomingMessage, response: ServerResponse, service
   checkMethod(request, response, Object.keys(route.body).length === 0 ? ["GET", "POST"] : ["POST"]);
   const json = withAcceptedOutput(await readJson(request), request, route);
   const reply = replyTo(response, closed.signal);
-  if (route.isQuick === true) await route.handle(json, settings.scope(), reply);
-  else await workers.run({ name: route.name, json, scope: settings.scope() }, reply, closed.signal);
+  try {
+    if (route.isQuick === true) await route.handle(json, settings.scope(), reply);
+    else await workers.run({ name: route.name, json, scope: settings.scope() }, reply, closed.signal);
+  } catch (error) {
+    if (route.hasEvents !== true || !response.headersSent) throw error;
+    const { code, message } = failureOf(error);
+    await reply.write(`${JSON.stringify({ type: "error", code, message } satisfies ErrorEvent)}\n`);
+  }
 }
 
 function checkMethod({ method = "" }: IncomingMessage, response: ServerResponse, allowed: readonly string[]): void {

@@ -20,19 +20,27 @@ export async function serveRequests(): Promise<void> {
   // SIGINT lets a running query cancel its job.
   process.once("disconnect", () => process.kill(process.pid, "SIGINT"));
   const unacknowledged: (() => void)[] = [];
-  const reply: Reply = {
-    start: (output, headers = {}) => send({ kind: "start", output, headers }),
-    write(text) {
-      send({ kind: "write", text });
-      return new Promise((resolve) => unacknowledged.push(resolve));
-    },
-  };
   process.on("message", async (message: ToWorker) => {
     if (message === "written") return unacknowledged.shift()?.();
+    let hasEnded = false;
+    const reply: Reply = {
+      start: (output, headers = {}) => send({ kind: "start", output, headers }),
+      async write(text) {
+        // Work that outlives its request must not write into the next response.
+        if (hasEnded) return;
+        send({ kind: "write", text });
+        await new Promise<void>((resolve) => unacknowledged.push(resolve));
+      },
+    };
     const failure = await run(message, reply).then(() => undefined, failureOf);
-    // After an internal error, the state of the process is unknown.
-    const isReusable = failure?.status !== 500 && !holdsArchives() && process.memoryUsage.rss() < MAX_IDLE_BYTES;
-    send({ kind: "end", failure, isReusable });
+    hasEnded = true;
+    // Any failure other than a mistake in the request may have left work running.
+    const isClean = failure === undefined || failure.status === 400;
+    send({
+      kind: "end",
+      failure,
+      isReusable: isClean && !holdsArchives() && process.memoryUsage.rss() < MAX_IDLE_BYTES,
+    });
   });
   // The client is loaded while the worker is still idle.
   if (process.argv.includes("local")) await import("../client/local/local-client.js");

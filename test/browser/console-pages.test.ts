@@ -152,15 +152,28 @@ describeInChromium("The console of a cluster", ({ visit }) => {
     await checkLooks(page, "jobs");
   });
 
-  it("shows the report in a frame that cannot reach the token", async () => {
-    await go("Sources");
-    await page.getByRole("link", { name: "Report web:access.log" }).first().click();
-    const report = page.frameLocator("iframe").locator("html[data-ready=true]");
+  it("shows the report of local files in a frame that cannot reach the token", async () => {
+    const local = await startConsole(processes, [at("logs/web-1")]);
+    const { page: other, errors } = await visit(local.url);
+    await other.getByRole("link", { name: "Sources" }).click();
+    expect(await other.getByRole("navigation").getByRole("link").allTextContents()).toEqual([
+      "Explore",
+      "Query",
+      "Sources",
+      "Report",
+    ]);
+    await other.getByRole("link", { name: /^Report .*access.log/ }).click();
+    const report = other.frameLocator("iframe").locator("html[data-ready=true]");
     await report.getByRole("button", { name: "Light or dark" }).waitFor();
     expect(await report.evaluate("origin")).toBe("null");
-    const { stdout } = await ui.run(`${await copied(page, "Copy command")} --output json`);
-    expect(await report.textContent()).toContain(JSON.parse(stdout).summary.requests.toLocaleString("en-US"));
-    await checkLooks(page, "report");
+    const { stdout } = await local.run(`${await copied(other, "Copy command")} --output json`);
+    expect(await report.locator("main").first().textContent()).toContain(
+      `${JSON.parse(stdout).summary.requests.toLocaleString("en-US")} requests`,
+    );
+    await checkLooks(other, "report");
+    expect(errors).toEqual([]);
+    await other.close();
+    await local.stop();
   });
 
   it("shows the permitted alert rules, with the value that logmr alerts lists and a backtest", async () => {

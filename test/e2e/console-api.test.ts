@@ -136,6 +136,11 @@ test("A search returns the records of logmr search, page by page", async () => {
   expect(older.headers.has("Logmr-Cursor")).toBe(false);
 });
 
+test("A route with events reports a failure as its last event", async () => {
+  const response = await ui.call("query/events", { sql: `SELECT * FROM '${at("secret.csv")}'` });
+  expect(await response.json()).toMatchObject({ type: "error", code: "forbidden" });
+});
+
 test("The OpenAPI description has the parameters of each route", async () => {
   const { paths } = (await (await ui.call("openapi.json")).json()) as { paths: object };
   const schema = {
