@@ -64,7 +64,8 @@ export class ClockSkew {
     let turn = 0;
     let probedAtMs = clock.nowMs();
     let epochMs = clock.wallMs() - probedAtMs;
-    const timer = setInterval(() => {
+    const check = (): void => {
+      cancel = clock.setTimer(STEP_CHECK_MS, check);
       const { peers } = this.#channel;
       const nowMs = clock.nowMs();
       const previousEpochMs = epochMs;
@@ -80,8 +81,9 @@ export class ClockSkew {
       probedAtMs = nowMs;
       const peer = candidates[turn % candidates.length];
       if (peer !== undefined) this.#probe(peer);
-    }, STEP_CHECK_MS);
-    return () => clearInterval(timer);
+    };
+    let cancel = clock.setTimer(STEP_CHECK_MS, check);
+    return () => cancel();
   }
 
   /** The largest difference between this node's clock and that of a connected peer, in milliseconds. */

@@ -76,6 +76,7 @@ export class AlertCluster {
           const { clock, store, peerNetwork } = ports;
           if (peerNetwork === null) return ports;
           const clocks = new ClockSkew(peerNetwork, clock);
+          clocks.start();
           if (setup.hasOlderNode && index === setup.skewsMs.length - 1)
             return { ...ports, peerNetwork: clocks.network };
           const worker = this.#workerOf(node, clock);
