@@ -2,6 +2,7 @@ import { afterEach, expect, test, vi } from "vitest";
 import { nodeId } from "../../../src/base/ids.js";
 import { ClockSkew } from "../../../src/node/clock-skew.js";
 import type { PeerNetwork, PeerNetworkHandlers } from "../../../src/ports/peer-network.js";
+import { processClock } from "../../../src/runtime/clock.js";
 
 afterEach(() => vi.useRealTimers());
 
@@ -20,7 +21,7 @@ test("both nodes measure a stepped clock within two seconds, but otherwise excha
         handlers.get(to)?.onMessage(self, bytes);
       },
     };
-    const clock = { nowMs: () => Date.now(), wallMs: () => Date.now() + offsetMs(), setTimer: () => ignore };
+    const clock = { nowMs: () => Date.now(), wallMs: () => Date.now() + offsetMs(), setTimer: processClock.setTimer };
     const skew = new ClockSkew(network, clock);
     skew.network.start({
       onConnected: ignore,
