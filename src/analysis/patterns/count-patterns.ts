@@ -1,4 +1,4 @@
-/** Counts the values of `_pattern` with bounded memory, even if masking leaves millions of them. */
+/** Groups by `_pattern` with bounded memory, even if masking leaves millions of values. */
 
 import { sqlString } from "../../engine/front/search.js";
 import type { Value } from "../../job/result.js";
@@ -13,60 +13,47 @@ const MIN_FOLDED_VALUES = 100;
 const MAX_FOLDED_PER_SCAN = 16;
 const MAX_SCANS = 4;
 
-export interface CountedPatterns {
-  /** Each row has a pattern, a level, and the requested aggregates. */
-  readonly rows: readonly (readonly Value[])[];
-  /** Whether the rarest groups are missing. */
-  readonly isTruncated: boolean;
-  /** Maps the pattern of a row to its template. */
-  readonly templates: ReadonlyMap<string, string>;
-  /** The patterns of the rows that stand for many values. */
-  readonly folded: ReadonlyMap<string, Wildcard>;
-}
+/** The group keys that stand for many values of `_pattern`. */
+export type Folded = ReadonlyMap<string, Wildcard>;
 
-/** `from` is the FROM and WHERE of the query. The result depends only on the records. */
-export async function countPatterns(
-  query: (sql: string) => Promise<readonly (readonly Value[])[]>,
-  aggregates: readonly string[],
-  from: string,
-): Promise<CountedPatterns> {
+/**
+ * Returns the end of a query whose first columns are `key` and a level. The hash makes the rarest groups a fair sample, from
+ * which the templates of the others can be learned.
+ */
+export const groupByPattern = (key: string): string =>
+  `GROUP BY 1, 2 ORDER BY count(*) DESC, count_if(_level IN ('error', 'fatal')) DESC, hash(${key}), 1, 2 LIMIT ${MAX_GROUPS}`;
+
+/**
+ * Calls `scan` with SQL to use in place of `_pattern`, until its {@link groupByPattern} query returns all groups or no more can
+ * be combined. `rowsOf` returns the rows of that query. If there are still {@link MAX_GROUPS}, the rarest may be missing.
+ */
+export async function countPatterns<Result>(
+  scan: (key: string) => Promise<Result>,
+  rowsOf: (result: Result) => readonly (readonly Value[])[],
+): Promise<{ readonly result: Result; readonly folded: Folded }> {
   const folded = new Map<string, Wildcard>();
   for (let scans = 1; ; scans += 1) {
     const cases = [...folded.values()].map(
       (wildcard) => `WHEN _pattern ~ ${sqlString(wildcardRegex(wildcard))} THEN ${sqlString(wildcard.template)}`,
     );
-    const key = cases.length === 0 ? "_pattern" : `CASE ${cases.join(" ")} ELSE _pattern END`;
-    // The hash makes the rarest groups a fair sample, from which the templates of the others can be learned.
-    const order = `count(*) DESC, _level IN ('error', 'fatal') DESC, hash(${key}), 1, 2`;
-    const found = await query(
-      `SELECT ${key}, _level, ${aggregates.join(", ")} ${from} GROUP BY 1, 2 ORDER BY ${order} LIMIT ${MAX_GROUPS + 1}`,
-    );
-    const rows = found.slice(0, MAX_GROUPS);
-    const templates = mergePatterns(rows.map(([pattern]) => String(pattern)));
-    const isTruncated = found.length > MAX_GROUPS;
-    const large = isTruncated && scans < MAX_SCANS ? largestTemplates(templates, folded) : [];
-    if (large.length === 0) return { rows, isTruncated, templates, folded };
+    const result = await scan(cases.length === 0 ? "_pattern" : `CASE ${cases.join(" ")} ELSE _pattern END`);
+    const patterns = rowsOf(result).map(([pattern]) => String(pattern));
+    const large = patterns.length >= MAX_GROUPS && scans < MAX_SCANS ? largestTemplates(patterns, folded) : [];
+    if (large.length === 0) return { result, folded };
     for (const wildcard of large) folded.set(wildcard.template, wildcard);
   }
 }
 
-export function wildcardOf(template: string, patterns: readonly string[], folded: CountedPatterns["folded"]): Wildcard {
+export function wildcardOf(template: string, patterns: readonly string[], folded: Folded): Wildcard {
   const words = [template, ...patterns].map((pattern) => folded.get(pattern)?.maxWords ?? countWords(pattern));
   return { template, maxWords: Math.max(...words) };
 }
 
-const largestTemplates = (
-  templates: CountedPatterns["templates"],
-  folded: CountedPatterns["folded"],
-): readonly Wildcard[] =>
-  groupBy([...templates], ([, template]) => template)
+function largestTemplates(patterns: readonly string[], folded: Folded): readonly Wildcard[] {
+  const templates = mergePatterns(patterns);
+  return groupBy(patterns, (pattern) => templates.get(pattern))
     .filter(({ length }) => length >= MIN_FOLDED_VALUES)
     .sort((left, right) => right.length - left.length)
     .slice(0, MAX_FOLDED_PER_SCAN)
-    .map((members) =>
-      wildcardOf(
-        members[0][1],
-        members.map(([pattern]) => pattern),
-        folded,
-      ),
-    );
+    .map((members) => wildcardOf(templates.get(members[0]) ?? "", members, folded));
+}

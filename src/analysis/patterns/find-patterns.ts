@@ -4,10 +4,10 @@ import { definedOnly } from "../../base/defined-only.js";
 import { isoTimestamp } from "../../engine/front/time.js";
 import type { Value } from "../../job/result.js";
 import type { RunQuery } from "../run-query.js";
-import { type CountedPatterns, countPatterns, wildcardOf } from "./count-patterns.js";
+import { countPatterns, type Folded, groupByPattern, MAX_GROUPS, wildcardOf } from "./count-patterns.js";
 import { type Group, groupBy } from "./group-by.js";
 import { DAY_MS, isNew, type LogHistory, readHistory } from "./log-history.js";
-import { ANY } from "./merge-patterns.js";
+import { ANY, mergePatterns } from "./merge-patterns.js";
 import { listSearch, wildcardSearch } from "./pattern-search.js";
 
 export interface PatternRequest {
@@ -86,15 +86,18 @@ export async function findPatterns(run: RunQuery, request: PatternRequest = {}):
   const query = async (sql: string): Promise<readonly (readonly Value[])[]> =>
     (await run({ ...range, sql })).table.rows;
   const totals = totalsSql(timeline, sinceMs);
-  const counted = await countPatterns(query, [...totals, ...OCCURRENCE_SQL], from);
+  const columns = [...totals, ...OCCURRENCE_SQL].join(", ");
+  const scan = (key: string) => query(`SELECT ${key}, _level, ${columns} ${from} ${groupByPattern(key)}`);
+  const { result, folded } = await countPatterns(scan, (found) => found);
 
-  const rows = counted.rows.map((row) => rowOf(row, counted));
-  const searchOf = searchesOf(rows, counted);
+  const templates = mergePatterns(result.map(([pattern]) => String(pattern)));
+  const rows = result.map((row) => rowOf(row, templates));
+  const searchOf = searchesOf(rows, folded);
   const patterns = groupBy(rows, ({ template, level }) => `${level} ${template}`)
     .map((group) => patternOf(group, timeline, searchOf(group), (first) => isNew(history, first, sinceMs)))
     .filter(({ lines }) => lines > 0)
     .sort(comparePatterns);
-  if (counted.isTruncated) {
+  if (rows.length >= MAX_GROUPS) {
     const [[lines, histogram] = []] = await query(`SELECT ${totals.join(", ")} ${from}`);
     patterns.push(...remainderOf(Number(lines), countsOf([histogram], timeline), patterns));
   }
@@ -119,8 +122,10 @@ function totalsSql(timeline: Timeline | undefined, sinceMs: number | undefined):
     sinceMs === undefined
       ? ""
       : ` FILTER (WHERE _time >= TIMESTAMP '${isoTimestamp(BigInt(Math.trunc(sinceMs)) * 1000n)}')`;
-  const bucket = timeline && `(epoch_us(_time) - (${timeline.startMs}000)) // ${timeline.bucketMs}000`;
-  return [`count(*)${filter}`, bucket === undefined ? "''" : `histogram(${bucket})${filter}`];
+  if (timeline === undefined) return [`count(*)${filter}`, "''"];
+  // Integer division has no kernel, so a bucket is identified by its offset in microseconds.
+  const offset = `(epoch_us(_time) - (${timeline.startMs}000))`;
+  return [`count(*)${filter}`, `histogram(${offset} - ${offset} % ${timeline.bucketMs}000)${filter}`];
 }
 
 /** Records without a timestamp count as the latest. */
@@ -140,7 +145,7 @@ interface Row extends Pick<Pattern, "pattern" | "level" | "lines"> {
   readonly first: NonNullable<Pattern["first"]>;
 }
 
-function rowOf(row: readonly Value[], { templates }: CountedPatterns): Row {
+function rowOf(row: readonly Value[], templates: ReadonlyMap<string, string>): Row {
   const [key, level, lines, histogram, firstTime, lastTime, node, file, offset, raw] = row;
   const pattern = String(key);
   return {
@@ -162,8 +167,8 @@ function countsOf(histograms: readonly (Value | undefined)[], timeline: Timeline
   const counts = new Array<number>(timeline?.buckets ?? 0).fill(0);
   for (const histogram of histograms) {
     if (typeof histogram !== "string" || timeline === undefined) continue;
-    for (const [bucket, count] of Object.entries<number>(JSON.parse(histogram))) {
-      const index = Math.max(0, Math.min(counts.length - 1, Number(bucket)));
+    for (const [offset, count] of Object.entries<number>(JSON.parse(histogram))) {
+      const index = Math.max(0, Math.min(counts.length - 1, Math.round(Number(offset) / 1000 / timeline.bucketMs)));
       counts[index] = (counts[index] ?? 0) + count;
     }
   }
@@ -205,10 +210,12 @@ function patternOf(
 }
 
 /** Returns a function that builds the search for the rows of one template and level. */
-function searchesOf(rows: readonly Row[], { templates, folded }: CountedPatterns): (group: Group<Row>) => string {
+function searchesOf(rows: readonly Row[], folded: Folded): (group: Group<Row>) => string {
   const sizes = new Map(groupBy(rows, ({ template }) => template).map((all) => [all[0].template, all.length]));
   const twins = new Set(
-    groupBy([...templates.keys()], (text) => text.toLowerCase()).flatMap((all) => (all.length > 1 ? all : [])),
+    groupBy([...new Set(rows.map(({ pattern }) => pattern))], (text) => text.toLowerCase()).flatMap((all) =>
+      all.length > 1 ? all : [],
+    ),
   );
   return (group) => {
     const [{ template, level }] = group;

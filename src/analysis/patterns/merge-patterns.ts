@@ -1,7 +1,7 @@
 /**
  * Merges values of `_pattern` that differ only in variables that masking cannot recognize, such as user names.
  *
- * Patterns of the same length are partitioned by the position that has the fewest distinct words, as in IPLoM (Makanju,
+ * Patterns of the same length are partitioned by the word at one position after another, as in IPLoM (Makanju,
  * Zincir-Heywood and Milios, KDD 2009), until only variables differ. The result depends only on the set of patterns.
  */
 
@@ -14,7 +14,7 @@ export const ANY = "<*>";
  * they are different messages.
  */
 const minValues = (constants: number, varying: number): number =>
-  constants >= 2 * varying ? 4 : constants >= varying ? 8 : constants > 0 ? 64 : Number.POSITIVE_INFINITY;
+  constants >= 2 * varying ? 4 : constants >= varying ? 16 : constants > 0 ? 256 : Number.POSITIVE_INFINITY;
 
 /** Ranks the positions at which a group could be split. The lowest is chosen. */
 type Rank = (position: { readonly index: number; readonly values: ReadonlySet<string> }) => number;

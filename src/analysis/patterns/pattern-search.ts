@@ -18,7 +18,9 @@ export const countWords = (pattern: string): number => pattern.split(" ").length
 /** Returns a regular expression for `_pattern`. A variable matches no more words than it does in the known values. */
 export function wildcardRegex({ template, maxWords }: Wildcard): string {
   const extra = maxWords - countWords(template);
-  const variable = extra > MAX_EXTRA_WORDS ? ".*" : extra > 0 ? `[^ ]*(?: [^ ]*){0,${extra}}` : "[^ ]*";
+  const words = extra > MAX_EXTRA_WORDS ? ".*" : extra > 0 ? `[^ ]*(?: [^ ]*){0,${extra}}` : "[^ ]*";
+  // A template such as `<*>` merges only patterns without words, so it must not match the others.
+  const variable = /\p{L}/u.test(template) ? words : "(?:[^A-Za-z]|[KMGT]?i?B)*";
   const parts = template.split(ANY).map((part) => part.replace(/[\\^$.*+?()[\]{}|/]/g, "\\$&"));
   return `^${parts.join(variable)}$`;
 }

@@ -24,8 +24,8 @@ export async function collectLogPage(
   options: ReportOptions,
   command?: LogCells["command"],
 ): Promise<{ readonly report: LogReport; readonly cells: LogCells | undefined }> {
-  const answers = await collectLogWith(run, options, MAX_BARS.page, (fields, grid) =>
-    cellQueries(options, fields, grid),
+  const answers = await collectLogWith(run, options, MAX_BARS.page, (fields, grid, pattern) =>
+    cellQueries(options, fields, grid, pattern),
   );
   const { report, more } = answers;
   const isWhole = [...more.values()].every(({ table }) => table.rows.length < MAX_CELLS);
@@ -37,11 +37,12 @@ function cellQueries(
   options: ReportOptions,
   fields: LogFields,
   grid: SlotGrid | undefined,
+  pattern: string,
 ): ReadonlyMap<CellTableName, string> {
   const writers = { hosts: fields.host, apps: fields.app, files: "_file" } as const;
   return new Map<CellTableName, string>([
     ["all", levelsQuery(options, grid)],
-    ["messages", cellsQuery(options, grid)],
+    ["messages", cellsQuery(options, grid, pattern)],
     ...(["hosts", "apps", "files"] as const).flatMap((name) => {
       const field = writers[name];
       return field === undefined ? [] : [[name, cellsQuery(options, grid, field)] as const];

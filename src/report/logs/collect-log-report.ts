@@ -1,5 +1,6 @@
 /** Runs the queries of a message log report and shapes their results. */
 
+import { countPatterns } from "../../analysis/patterns/count-patterns.js";
 import { mergePatterns } from "../../analysis/patterns/merge-patterns.js";
 import type { QueryAnswer, QueryRunner, ReportOptions } from "../access-report.js";
 import { type AnswerRow, rowsOf } from "../answer-rows.js";
@@ -49,7 +50,7 @@ export async function collectLogWith<Name>(
   run: QueryRunner,
   options: ReportOptions,
   maxBars: number,
-  extraQueries: (fields: LogFields, grid: SlotGrid | undefined) => ReadonlyMap<Name, string>,
+  extraQueries: (fields: LogFields, grid: SlotGrid | undefined, pattern: string) => ReadonlyMap<Name, string>,
 ): Promise<LogAnswers<Name>> {
   const fields = logFieldsOf(options.fields);
   const { timeZone } = options;
@@ -61,17 +62,21 @@ export async function collectLogWith<Name>(
   const [now, before] = [periods?.now, periods?.before].map((slots) =>
     grid === undefined || slots === undefined ? "false" : isWithin(options, grid, slots),
   ) as [string, string];
-  const more = extraQueries(fields, grid);
+  const more = extraQueries(fields, grid, "_pattern");
   const span = spanOf(times, grid, periods);
   const scope = span && incidentScope(span, options);
   const watched = scope === undefined ? [] : incidentQueries(scope);
-  const results = await run([
-    ...watched,
-    levelsQuery(options, grid),
-    templatesQuery(options, now, before),
-    ...[fields.host, fields.app, "_file"].flatMap((field) => (field === undefined ? [] : writersQuery(options, field))),
-    ...more.values(),
-  ]);
+  const scan = (pattern: string) =>
+    run([
+      ...watched,
+      levelsQuery(options, grid),
+      templatesQuery(options, pattern, now, before),
+      ...[fields.host, fields.app, "_file"].flatMap((field) =>
+        field === undefined ? [] : writersQuery(options, field),
+      ),
+      ...extraQueries(fields, grid, pattern).values(),
+    ]);
+  const { result: results } = await countPatterns(scan, (all) => all[watched.length + 1]?.table.rows ?? []);
   const [levels, templates, ...writers] = results.slice(watched.length);
   const found = templates === undefined ? [] : rowsOf(templates.table);
   const kindOf = kindsOf(found, options.isAnonymous ? maskNames : (template) => template);

@@ -1,5 +1,6 @@
 /** The queries for logs other than access logs: levels, messages and their origins. */
 
+import { groupByPattern } from "../../analysis/patterns/count-patterns.js";
 import type { ReportOptions } from "../access-report.js";
 import type { SlotGrid } from "../cube/time-slots.js";
 import { clock, type QueryParameters, select } from "../report-queries.js";
@@ -70,16 +71,13 @@ export function levelsQuery(parameters: QueryParameters, grid: SlotGrid | undefi
 /** Returns SQL for a column's value in the latest record. Without timestamps, that is the last one in the file. */
 const latest = (column: string): string => `max_by(${column}, coalesce(epoch_us(_time), 0))`;
 
-/** Maximum number of templates. Most logs have a few hundred. */
-const MAX_TEMPLATES = 10_000;
-
 /**
- * Returns a query with one row per template and level, most frequent first. `now` and `before` are conditions for the
- * compared periods.
+ * Returns a query with one row per template and level, most frequent first. `pattern` is the SQL for a template.
+ * `now` and `before` are conditions for the compared periods.
  */
-export function templatesQuery(parameters: QueryParameters, now: string, before: string): string {
+export function templatesQuery(parameters: QueryParameters, pattern: string, now: string, before: string): string {
   const columns = [
-    "_pattern AS template",
+    `${pattern} AS template`,
     `${LEVEL} AS level`,
     "count(*) AS hits",
     `count_if(${now}) AS now`,
@@ -90,7 +88,7 @@ export function templatesQuery(parameters: QueryParameters, now: string, before:
     ...(parameters.fields.has("_node") ? [`${latest("_node")} AS node`] : []),
     ...TIME_RANGE,
   ];
-  return select(parameters, columns, { tail: `GROUP BY 1, 2 ORDER BY 3 DESC, 1 LIMIT ${MAX_TEMPLATES}` });
+  return select(parameters, columns, { tail: groupByPattern(pattern) });
 }
 
 /** Returns a query with rows of `label, level, hits` for a field. */
@@ -102,9 +100,9 @@ export const writersQuery = (parameters: QueryParameters, field: string): string
 /** Maximum cells per table. A result of this size may be truncated. */
 export const MAX_CELLS = 200_000;
 
-/** Returns a query with rows of `slot, label, level, hits` for a field, or for message templates. */
-export function cellsQuery(parameters: QueryParameters, grid: SlotGrid | undefined, field?: string): string {
-  const label = field === undefined ? "_pattern" : asText(field);
+/** Returns a query with rows of `slot, label, level, hits` for a field, or for the SQL of a template. */
+export function cellsQuery(parameters: QueryParameters, grid: SlotGrid | undefined, field: string): string {
+  const label = asText(field);
   const columns = [`${slotOf(parameters, grid)} AS slot`, `${label} AS label`, `${LEVEL} AS level`, "count(*) AS hits"];
   return select(parameters, columns, { tail: `GROUP BY 1, 2, 3 LIMIT ${MAX_CELLS}` });
 }

@@ -20,6 +20,13 @@ const rowsOf = ({ panels }: LogReport, id: string): readonly PanelRow[] =>
   panels.find((panel) => panel.id === id)?.rows ?? [];
 
 describe("the report of a message log", () => {
+  it("counts every line of a template whose variable is not masked", async () => {
+    const word = (index: number): string => `${index}`.replace(/\d/g, (digit) => "qrstuvwxyz".charAt(Number(digit)));
+    const log = Array.from({ length: 11_000 }, (_, index) => `token ${word(index)} was renewed\n`).join("");
+    const rows = rowsOf(await logReportOf(log, "plain"), "messages");
+    expect(rows).toMatchObject([{ label: "token <*> was renewed", hits: 11_000 }]);
+  });
+
   it("counts levels, and groups messages by template", async () => {
     const report = await logReportOf(LOG, "logback");
     expect(report.summary).toMatchObject({ records: 120, errors: 20, warnings: 0, messages: 2, unparsed: 0 });

@@ -17,7 +17,10 @@ const PATH = /^\/.|\/.*\/|\\/;
 /** A name such as `ssh2`, unless it could be a hexadecimal number. */
 const NUMBERED_NAME = /^(?![a-f]+\d)[a-z]{1,5}\d$/i;
 const DATE_NAME = /(?<![A-Za-z\d])(?:Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec|Mon|Tue|Wed|Thu|Fri|Sat|Sun),? $/;
-const PRECEDING_VARIABLE = /<\*>(?:[ :,]|, )?$/;
+const PRECEDING_VARIABLE = /<\*>(?:[ :,]|, |::)?$/;
+/** A group of an IPv6 or MAC address may have no digit. */
+const HEX_GROUP = /^[a-f]{1,4}$/i;
+const MAC_START = /[a-f]{2}:[\da-f]{2}:/iy;
 
 const isVariable = (word: string): boolean =>
   PATH.test(word) || /.@/.test(word) || (/\d/.test(word) && !NUMBERED_NAME.test(word));
@@ -42,8 +45,10 @@ export function maskMessage(message: string): string {
       at += URL_REST.exec(line)?.[0].length ?? 0;
       pattern = withVariable(pattern);
     } else {
+      MAC_START.lastIndex = at - word.length;
+      const isGroup = HEX_GROUP.test(word) && (/<\*>::?$/.test(pattern) || MAC_START.test(line));
       const body = word.replace(/(?<!\.)\.+$/, "");
-      pattern = isVariable(body) ? withVariable(pattern) + word.slice(body.length) : pattern + word;
+      pattern = isGroup || isVariable(body) ? withVariable(pattern) + word.slice(body.length) : pattern + word;
     }
   }
   let end = Math.min(pattern.length, MAX_PATTERN_BYTES);

@@ -77,6 +77,23 @@ function isVariable(start: usize, end: usize): bool {
   return isPath(start, end);
 }
 
+@inline
+function isHexDigit(at: usize): bool {
+  return (u32(load<u8>(at)) | 0x20) - 0x61 < 6 || u32(load<u8>(at)) - 0x30 < 10;
+}
+
+/** Tests whether a word without digits continues an IPv6 or MAC address, or starts a MAC address. */
+function isHexGroup(start: usize, after: usize, end: usize, pattern: usize, top: usize): bool {
+  if (after - start > 4) return false;
+  for (let at = start; at < after; at++) if (!isHexDigit(at)) return false;
+  if (after - start == 2 && after + 4 <= end && load<u8>(after) == COLON && load<u8>(after, 3) == COLON) {
+    if (isHexDigit(after + 1) && isHexDigit(after + 2)) return true;
+  }
+  if (top < pattern + 4 || load<u8>(top - 1) != COLON) return false;
+  const variable = top - 4 - usize(load<u8>(top - 2) == COLON);
+  return variable >= pattern && tripleAt(variable) == ANY;
+}
+
 /** Removes a month or weekday, and the space after it, from the end of the pattern. */
 @inline
 function withoutDateName(pattern: usize, top: usize): usize {
@@ -95,8 +112,8 @@ function appendVariable(pattern: usize, end: usize): usize {
   const top = withoutDateName(pattern, withoutDateName(pattern, end));
   if (top >= pattern + 3) {
     const last = u32(load<u8>(top - 1));
-    const isList = last == SPACE && load<u8>(top - 2) == COMMA;
-    const before = top - usize(last == SPACE || last == COLON || last == COMMA) - usize(isList);
+    const isPair = u32(load<u8>(top - 2)) == (last == SPACE ? COMMA : COLON) && (last == SPACE || last == COLON);
+    const before = top - usize(last == SPACE || last == COLON || last == COMMA) - usize(isPair);
     if (before >= pattern + 3 && tripleAt(before - 3) == ANY) return before;
   }
   store<u32>(top, ANY);
@@ -153,6 +170,9 @@ function maskMessage(start: usize, end: usize, pattern: usize): usize {
         top = appendVariable(pattern, top);
         word = body;
       }
+    } else if ((load<u8>(at) == COLON || load<u8>(word - 1) == COLON) && isHexGroup(word, at, end, pattern, top)) {
+      top = appendVariable(pattern, top);
+      continue;
     }
     if (at - word <= 16) v128.store(top, v128.load(word));
     else copyBytes(top, word, u32(min(at - word, MAX_PATTERN_BYTES + 1)));
