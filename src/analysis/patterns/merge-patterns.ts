@@ -57,10 +57,11 @@ export function mergePatterns(patterns: Iterable<string>): ReadonlyMap<string, s
   return templates;
 }
 
+/** Only patterns of the same length and with the same problem words are compared. */
+const shapeOf = ({ tokens }: Parsed): string => tokens.map((token) => (PROBLEM.test(token) ? token : "_")).join(" ");
+
 function mergeOnce(patterns: readonly string[], rank: Rank): ReadonlyMap<string, string> {
-  const members = groupBy(patterns.map(parse), ({ tokens }) =>
-    tokens.map((token) => (PROBLEM.test(token) ? token : "")).join(" "),
-  )
+  const members = groupBy(patterns.map(parse), shapeOf)
     .flatMap((group) => partition(group, rank))
     .flatMap((group) => {
       const isConstant = valuesOf(group).map((values) => values.size === 1 && !values.has(ANY));

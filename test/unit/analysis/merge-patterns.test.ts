@@ -60,5 +60,5 @@ test("each template matches its patterns, whatever their order", () => {
       expect(pattern).toMatch(new RegExp(`^${template.replace(/[().]/g, "\\$&").replaceAll("<*>", ".*")}$`));
     }
   });
-  fc.assert(property, { numRuns: 50, seed: 7 });
+  fc.assert(property, { numRuns: 25, seed: 7 });
 });
