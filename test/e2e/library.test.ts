@@ -43,13 +43,18 @@ async function rowsOf(sql: string, options: Parameters<typeof query>[1]): Promis
 
 test("The type declarations compile under the strictest settings", () => {
   const file = join(directory, "caller.mts");
-  const code = `import { type Column, LogmrError, query, type Row } from "logmr";
+  const code = `import { type Column, defineJob, LogmrError, query, type Row, run } from "logmr";
 const answer = query("SELECT 1", { files: ["a.log"], signal: AbortSignal.timeout(1) });
 export const columns: Promise<readonly Column[]> = answer.columns;
 export async function* rows(): AsyncGenerator<Row> { yield* answer; }
 export const codeOf = (error: unknown): number => (error instanceof LogmrError ? error.exitCode : 0);
 // @ts-expect-error No such option
 query("SELECT 1", { tables: 1 });
+defineJob({ map(row, emit) { emit(row.url.split("/")[1], row.bytes ?? 0); }, reduce: (a, b) => a + b });
+defineJob({ map: (row: { url: string }, emit) => emit([1, null], new Set([row.url])), reduce: (a: Set<string>) => a, finalize: (all) => all.size });
+// @ts-expect-error The value is not a number
+defineJob({ map: (_row, emit) => emit("a", "b"), reduce: (a: number, b: number) => a + b });
+export const pairs: AsyncIterable<{ key: string; value: number }> = run<number, string>("job.ts");
 `;
   writeFileSync(file, code);
   const compiler = join(packageRoot(), "node_modules/typescript/bin/tsc");

@@ -4,7 +4,7 @@
  */
 
 import { spawn, spawnSync } from "node:child_process";
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
 import { createInterface } from "node:readline";
@@ -49,6 +49,13 @@ async function expectToWork(folder: string, node: string): Promise<void> {
     { status: 404, n: 45 },
   ];
   expect(runQuery(sql, "access.log")).toEqual(result);
+
+  // The job is outside the project, where "logmr" does not resolve.
+  const job = join(directory, "job.ts");
+  const definition = "{ map: (row, emit) => emit(row.status as number, 1), reduce: (a, b) => a + b }";
+  writeFileSync(job, `import { defineJob } from "logmr"; export default defineJob(${definition});`);
+  const ran = spawnSync(bin("logmr"), ["run", job, "access.log"], { cwd: folder, encoding: "utf8", env });
+  expect(ran.stdout, ran.stderr).toContain('{"key":200,"value":1661}');
 
   const readme = readFileSync(join(folder, "node_modules/logmr/README.md"), "utf8");
   const programs = stepsOf("README.md", readme).filter(({ command }) => command.includes("import "));

@@ -86,12 +86,20 @@ describe.skipIf(RELEASED === undefined)("With nodes of a released version (skipp
     TIMEOUT_MS,
   );
 
-  test("its data directory opens intact, with the same identity and jobs", async () => {
+  test("it refuses user code, and its data directory opens intact, with the same identity and jobs", async () => {
     const old = await start("alone", "released");
     const job = (await runClient(["submit", COUNT, "--node", old.grpc])).stdout.trim();
     expect(JSON.parse((await runClient(["result", job, "--node", old.grpc, "--output", "json"])).stdout)).toEqual([
       { lines: 100 },
     ]);
+    const file = join(processes.directory, "job.ts");
+    writeFileSync(file, "export default { map: (row, emit) => emit(1, 1), reduce: (a, b) => a + b };");
+    const refusal = {
+      code: 2,
+      stdout: "",
+      stderr: expect.stringContaining("runs a version of logmr without logmr run"),
+    };
+    expect(await runClient(["run", file, "web:", "--node", old.grpc])).toMatchObject(refusal);
     await stop(old);
     const upgraded = await start("alone", "this", undefined, old);
     expect(upgraded.id).toBe(old.id);

@@ -9,10 +9,11 @@ from pyspark import SparkConf, SparkContext
 
 
 def folders(line):
-    # Splitting at spaces is faster than a regular expression, and enough for the generated log.
-    fields = line.split(" ", 10)
-    if int(fields[8]) < 400:
-        yield fields[6].split("/")[1], 0 if fields[9] == "-" else int(fields[9])
+    # Splitting is faster than a regular expression, and enough for the generated log.
+    _, request, rest = line.split('"', 2)
+    _, status, size, _ = rest.split(" ", 3)
+    if int(status) < 400:
+        yield request.split(" ")[1].split("/")[1], 0 if size == "-" else int(size)
 
 
 def words(line):

@@ -10,8 +10,9 @@ import type { PartialTable } from "../partial/partial-table.js";
 import type { CodePlan, MapPlan, RowColumn } from "../plan.js";
 import { PAIR_COLUMNS, PAIR_COUNTS, PAIRS_BY_KEY } from "./code-plan.js";
 import { CodeProcess } from "./code-process.js";
-import { MESSAGE_BYTES, REQUEST } from "./code-protocol.js";
-import { exchangeLines, fieldsOfLines } from "./reduce-lines.js";
+import { REQUEST } from "./code-protocol.js";
+import { LineBatches } from "./line-batches.js";
+import { exchangeLines } from "./reduce-lines.js";
 import { RepeatedKeys } from "./repeated-keys.js";
 import { RowPacker } from "./row-packer.js";
 
@@ -19,7 +20,7 @@ const MIB = 2 ** 20;
 /** A larger combiner saves little, and its lookups miss the CPU's caches. */
 const MAX_COMBINER_BYTES = 64 * MIB;
 /** Requests that the process may be behind by, so that it rarely waits for the scan. */
-const MAX_PENDING = 3;
+const MAX_PENDING = 2;
 /** Minimum growth of the side table between two passes of `reduce`. */
 const SLACK_BYTES = 8 * MIB;
 
@@ -77,11 +78,12 @@ export class CodeOperator {
     this.#scanning = undefined;
   }
 
-  readonly #addPairs = (lines: Buffer): void => this.#pairs.feed(fieldsOfLines([lines]), this.#onAdded);
+  readonly #addPairs = (lines: Buffer): void =>
+    this.#pairs.feedBatches(new LineBatches([lines], PAIR_COLUMNS.length), this.#onAdded);
 
   /** Call this between batches. Sends the queued rows, and reduces when the side table has doubled. Throws a `CodeError`. */
   pruneGrown(): void {
-    if (this.#packer.bytes >= MESSAGE_BYTES) {
+    if (this.#packer.isFull) {
       this.#scanning?.send(REQUEST.map, this.#packer.take(), this.#addPairs);
       this.#scanning?.wait(MAX_PENDING);
     }
@@ -105,7 +107,7 @@ export class CodeOperator {
     if (child !== this.#scanning) child.release();
     this.#side.groups.reset();
     this.#side.merger.mergeTrusted(split.singles);
-    this.#sideRows.feed(fieldsOfLines(reduced), () => undefined);
+    this.#sideRows.feedBatches(new LineBatches(reduced, PAIR_COLUMNS.length), () => undefined);
   }
 
   /** Call this after the tables have been emptied. Abandons an unfinished scan. */

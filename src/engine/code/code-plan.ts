@@ -69,10 +69,19 @@ export function withUserCode(sql: string, plan: QueryPlan, code: UserCode): Quer
     return expression.kind === "call" ? { ...expression, arguments: expression.arguments.map(overFields) } : expression;
   };
   const columns = plan.finish.columns.map(({ name, expression }) => ({ name, expression: overFields(expression) }));
+  // The default query repeats `_raw` for a format in which `*` includes it.
+  const distinct = columns.filter(
+    ({ name, expression }) => !(name === "_raw_1" && expression.kind === "field" && expression.name === "_raw"),
+  );
   const values: OutputColumn = { name: VALUE.name, expression: { kind: "aggregate", type: "string", index: 0 } };
   return {
     from: plan.from,
-    map: { ...scan, keys: PAIRS_BY_KEY.keys, aggregates: PAIRS_BY_KEY.aggregates, code: { ...code, columns } },
+    map: {
+      ...scan,
+      keys: PAIRS_BY_KEY.keys,
+      aggregates: PAIRS_BY_KEY.aggregates,
+      code: { ...code, columns: distinct },
+    },
     finish: { ...NO_CLAUSES, columns: [{ name: KEY.name, expression: textKey(0) }, values] },
     steps: [SORT_STAGE],
   };

@@ -28,7 +28,7 @@ export const FRAME_HEADER_BYTES = 5;
 /** The child's file descriptor for both directions. */
 export const CHANNEL = 3;
 
-/** The target size of a request or an output frame. */
+/** The target size of a frame of lines. */
 export const MESSAGE_BYTES = 256 * 1024;
 
 /** The largest `timeoutMs` of a job. It is less than the time after which a scan thread counts as hung. */

@@ -1,16 +1,11 @@
-/** Sends keys with their values to the job's `reduce`, and reads the lines that user code outputs. */
+/** Sends keys with their values to the job's `reduce`. */
 
 import type { Value } from "../../job/result.js";
+import type { RowBatches } from "../operators/row-batches.js";
 import type { UserCode } from "../plan.js";
 import { CodeProcess } from "./code-process.js";
 import { MESSAGE_BYTES, REQUEST } from "./code-protocol.js";
-
-/** Yields the fields of each line. */
-export function* fieldsOfLines(blocks: Iterable<Buffer>): Iterable<readonly string[]> {
-  for (const block of blocks) {
-    for (const line of block.toString("utf8", 0, block.length - 1).split("\n")) yield line.split("\t");
-  }
-}
+import { LineBatches } from "./line-batches.js";
 
 /** Sends `lines` as requests of one kind, and yields blocks of output. The process works while the next request is built. */
 export function* exchangeLines(child: CodeProcess, kind: number, lines: Iterable<string>): Iterable<Buffer> {
@@ -29,16 +24,15 @@ export function* exchangeLines(child: CodeProcess, kind: number, lines: Iterable
   yield* send(0);
 }
 
-/** Reduces and finalizes rows of `key, values`, and yields rows of `order, key, value`. Throws a `CodeError`. */
-export function* finalRows(
-  code: UserCode,
-  rows: Iterable<readonly Value[]>,
-  memoryBytes: number,
-): Iterable<readonly Value[]> {
+/** Reduces and finalizes rows of `key, values` into rows of `order, key, value`. Reading those throws a `CodeError`. */
+export function finalRows(code: UserCode, rows: Iterable<readonly Value[]>, memoryBytes: number): RowBatches {
   function* lines(): Iterable<string> {
-    for (const [key, values] of rows) yield `${key}\t${values}`;
+    for (const row of rows) yield `${row[0]}\t${row[1]}`;
   }
-  const child = CodeProcess.acquire(code, memoryBytes);
-  yield* fieldsOfLines(exchangeLines(child, REQUEST.finish, lines()));
-  child.release();
+  function* blocks(): Iterable<Buffer> {
+    const child = CodeProcess.acquire(code, memoryBytes);
+    yield* exchangeLines(child, REQUEST.finish, lines());
+    child.release();
+  }
+  return new LineBatches(blocks(), 3);
 }

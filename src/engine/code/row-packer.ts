@@ -5,16 +5,26 @@ import type { Batch, Column } from "../operators/batch.js";
 import { ScratchBuffer } from "../operators/scratch-buffer.js";
 import { type BatchHeader, CELL_BYTES } from "./code-protocol.js";
 
+/** A request costs a few thread switches. */
+const REQUEST_BYTES = 1024 * 1024;
+/** The scan reports progress, and notices a cancellation, only between requests. */
+const REQUEST_ROWS = 8192;
+
 export class RowPacker {
   readonly #batch: Batch;
   readonly #scratch: ScratchBuffer;
   #parts: Uint8Array<ArrayBuffer>[] = [];
-  /** The size of the rows that have not been taken. */
-  bytes = 0;
+  #bytes = 0;
+  #rows = 0;
 
   constructor(batch: Batch) {
     this.#batch = batch;
     this.#scratch = new ScratchBuffer(batch);
+  }
+
+  /** Whether there are enough rows for a request. */
+  get isFull(): boolean {
+    return this.#bytes >= REQUEST_BYTES || this.#rows >= REQUEST_ROWS;
   }
 
   /** Adds the rows in the batch's selection. `columns` starts with their positions. */
@@ -22,23 +32,25 @@ export class RowPacker {
     const json = new TextEncoder().encode(JSON.stringify(header));
     this.#push(new Uint8Array(Uint32Array.of(json.length).buffer));
     this.#push(json);
+    this.#rows += header.rows;
     for (const column of columns) this.#addColumn(column, header.rows);
   }
 
   take(): readonly Uint8Array<ArrayBuffer>[] {
-    const all = new Uint8Array(this.bytes);
+    const all = new Uint8Array(this.#bytes);
     this.#parts.reduce((at, part) => {
       all.set(part, at);
       return at + part.length;
     }, 0);
     this.#parts = [];
-    this.bytes = 0;
+    this.#bytes = 0;
+    this.#rows = 0;
     return [all];
   }
 
   #push(part: Uint8Array<ArrayBuffer>): void {
     this.#parts.push(part);
-    this.bytes += part.length;
+    this.#bytes += part.length;
   }
 
   #addColumn({ type, vector }: Column, count: number): void {

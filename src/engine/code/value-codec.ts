@@ -46,8 +46,12 @@ function checkPrimitive(value: unknown): void {
 
 const tagged = (tag: string, json: string): string => `${TAG_START}${tag}":${json}}`;
 
+/** Matches a string that JSON writes without escapes. Testing that is several times faster than calling JSON's functions. */
+const UNESCAPED = /^[ !#-[\]-~]*$/;
+
 /** Throws an {@link UnsupportedValue}. */
 export function encodeValue(value: unknown, depth = 0): string {
+  if (typeof value === "string" && UNESCAPED.test(value)) return `"${value}"`;
   if (typeof value === "number") {
     if (Object.is(value, -0)) return "-0";
     return Number.isFinite(value) ? String(value) : tagged("Number", `"${value}"`);
@@ -76,7 +80,12 @@ export function encodeValue(value: unknown, depth = 0): string {
 export const isPlainJson = (text: string): boolean => !text.includes(TAG_START);
 
 /** The inverse of {@link encodeValue}. */
-export const decodeValue = (text: string): unknown => (isPlainJson(text) ? JSON.parse(text) : revive(JSON.parse(text)));
+export function decodeValue(text: string): unknown {
+  const first = text.charAt(0);
+  if (first >= "0" && first <= "9") return Number(text);
+  if (first === '"' && !text.includes("\\")) return text.slice(1, -1);
+  return isPlainJson(text) ? JSON.parse(text) : revive(JSON.parse(text));
+}
 
 const HOLE = Symbol("hole");
 

@@ -1,20 +1,21 @@
 /** Collects what `map` emits during one scan, and reduces the values of each key as they arrive. */
 
 import { encodeValue, UnsupportedValue, ValueCopier } from "../value-codec.js";
+import { KeyTable } from "./key-table.js";
 import { canonicalKey } from "./keys.js";
 import type { LoadedJob } from "./loaded-job.js";
 import { ReduceCheck } from "./reduce-check.js";
 
-/** Approximate heap size of a key, without its text. */
-const KEY_BYTES = 100;
+/** A string key is stored as it is, and any other as its encoded text. */
+const [STRING, ENCODED] = [0, 1];
 
 export class Combiner {
   readonly #job: LoadedJob;
   readonly #check: ReduceCheck;
   readonly #copier = new ValueCopier();
-  readonly #byKey = new Map<unknown, { value: unknown }>();
-  /** For array keys, by their encoded text. */
-  readonly #byText = new Map<unknown, { value: unknown }>();
+  #keys = new KeyTable();
+  /** By the number of the key. */
+  #values: unknown[] = [];
   #notedBytes = 0;
 
   constructor(job: LoadedJob) {
@@ -29,34 +30,32 @@ export class Combiner {
     // `reduce` may modify its arguments, and `map` may emit one object several times.
     const own = typeof value === "number" ? value : this.#copier.copy(value);
     if (this.#check.wantsSamples) this.#check.sample(key, own);
-    const isArray = typeof key === "object" && key !== null;
-    const entries = isArray ? this.#byText : this.#byKey;
-    const name = isArray ? encodeValue(key) : key;
-    const entry = entries.get(name);
-    if (entry !== undefined) entry.value = this.#job.reduce(entry.value, own);
-    else {
-      entries.set(name, { value: own });
-      this.#copier.bytes += KEY_BYTES + (typeof name === "string" ? name.length : 0);
-    }
+    const number =
+      typeof key === "string" ? this.#keys.numberOf(STRING, key) : this.#keys.numberOf(ENCODED, encodeValue(key));
+    const values = this.#values;
+    if (number === values.length) values.push(own);
+    else values[number] = this.#job.reduce(values[number], own);
   };
 
-  /** Counts a request as retained if anything was stored since the last one, because a substring keeps its whole string alive. */
+  /** Counts a request as retained if values were copied since the last one, because a substring keeps its whole string alive. */
   noteInput(bytes: number): void {
     if (this.#copier.bytes > this.#notedBytes) this.#copier.bytes += bytes;
     this.#notedBytes = this.#copier.bytes;
   }
 
   isFull(maxBytes: number): boolean {
-    return this.#copier.bytes > maxBytes;
+    return this.#keys.bytes + this.#copier.bytes > maxBytes;
   }
 
   /** Checks `reduce`, yields a line of `key, value` for each key, and empties the combiner. */
   *drain(): Iterable<string> {
     this.#check.run();
-    for (const [key, { value }] of this.#byKey) yield `${encodeValue(key)}\t${encodeValue(value)}\n`;
-    for (const [text, { value }] of this.#byText) yield `${text}\t${encodeValue(value)}\n`;
-    this.#byKey.clear();
-    this.#byText.clear();
+    let number = 0;
+    for (const [tag, text] of this.#keys.keys()) {
+      yield `${tag === STRING ? encodeValue(text) : text}\t${encodeValue(this.#values[number++])}\n`;
+    }
+    this.#keys = new KeyTable();
+    this.#values = [];
     this.#copier.bytes = 0;
     this.#notedBytes = 0;
   }

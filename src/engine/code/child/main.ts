@@ -71,18 +71,17 @@ function map(request: Buffer): void {
 }
 
 function reduce(request: Buffer, isFinal: boolean): void {
-  const lines = request.toString().split("\n");
-  let [index, key] = [0, ""];
+  const fields = request.toString().replaceAll("\n", "\t\t").split("\t");
+  let [at, key] = [0, ""];
   const reduceLine = (): boolean => {
-    const line = lines[index++];
-    if (line === undefined || line === "") return false;
-    const fields = line.split("\t");
-    key = fields[0] ?? "";
+    key = fields[at++] ?? "";
+    if (key === "") return false;
     let value: unknown;
-    for (let field = 1; field < fields.length; field += 2) {
-      for (let count = Number(fields[field]); count > 0; count -= 1) {
-        const next = decodeValue(fields[field + 1] ?? "");
-        value = value === undefined ? next : job.reduce(value, next);
+    // An empty field ends the line.
+    for (let count = fields[at++]; count; count = fields[at++]) {
+      const text = fields[at++] ?? "";
+      for (let left = Number(count); left > 0; left -= 1) {
+        value = value === undefined ? decodeValue(text) : job.reduce(value, decodeValue(text));
       }
     }
     if (!isFinal) output += `${key}\t${encodeValue(value)}\n`;
