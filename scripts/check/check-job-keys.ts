@@ -21,7 +21,7 @@ const HELP = `Usage: npm run check:job-keys -- [options]
   --memory SIZE  value of --memory (default 512MiB)
 `;
 
-const SAMPLE_MS = 250;
+const SAMPLE_MS = 500;
 const LINES_PER_WRITE = 100_000;
 const JOB = 'export default { rows: "SELECT _raw", map: (row, emit) => emit(row._raw, 1), reduce: (a, b) => a + b };';
 

@@ -2,9 +2,9 @@ import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { builtFile } from "../../../src/base/package-root.js";
 
-/** The operative phrase of the MIT, Apache, BSD and ISC licenses and of the Unlicense. */
+/** The operative phrase of the MIT, Apache, BSD, ISC and Blue Oak licenses and of the Unlicense. */
 const GRANT =
-  /permission is hereby granted|grant of copyright license|licensed under the apache license|redistribution and use in source|permission to use, copy, modify|free and unencumbered software/i;
+  /permission is hereby granted|grant of copyright license|licensed under the apache license|redistribution and use in source|permission to use, copy, modify|free and unencumbered software|each contributor licenses you/i;
 
 const sections = readFileSync(builtFile("LICENSES.txt"), "utf8").split(/^={80}\n/m);
 const packages = new Map(
