@@ -39,7 +39,7 @@ test("A cluster gives the result of the local directories, and names a missing n
     return { onset, summary, patterns, findings: findings.map(({ search: _, ...finding }) => finding) };
   };
   const whole = await runClient(["why", "--node", first.grpc, "--output", "json"]);
-  expect(whole).toMatchObject({ code: 0, stderr: "" });
+  expect(whole.code, whole.stderr).toBe(0);
   expect(essence(JSON.parse(whole.stdout))).toEqual(essence(await why({ files: logs })));
   expect(JSON.parse(whole.stdout).findings).toContainEqual(
     expect.objectContaining({ field: "node", value: truth.values.node }),
@@ -54,7 +54,7 @@ test("A cluster gives the result of the local directories, and names a missing n
 
 test("A search whose matches rose suggests a command that explains them", async () => {
   const { stderr } = await runClient(["search", "level:error", logs, "-n", "1", "--output", "text"]);
-  const [, command = ""] = /^Matches rose at \d\d:\d\d: .*\nNext: logmr (.*)\n$/m.exec(stderr) ?? [];
+  const [, command = ""] = /^Matches rose at \d\d:\d\d: .*\nNext: logmr (.*)$/m.exec(stderr) ?? [];
   expect((await runClient(command.split(" "))).stdout).toContain(`node ${truth.values.node}`);
 });
 

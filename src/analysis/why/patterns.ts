@@ -17,9 +17,11 @@ const JUST_AFTER_MS = 30_000;
 const MAX_FIRST_RECORDS = 8;
 const MAX_MESSAGE_LENGTH = 500;
 
+/** A pattern is new only if no earlier record has it, whether that matches or not. */
 export const matchPatternsSql = (condition: string, { fromMs }: TimeWindow): string =>
-  `SELECT _pattern, count(*) FILTER (WHERE _time >= ${sqlTime(fromMs)}), count(*), min(_time)
-    FROM logs WHERE ${condition} GROUP BY 1 ORDER BY 2 DESC, 3 DESC LIMIT ${MAX_ROWS}`;
+  `SELECT _pattern, count(*) FILTER (WHERE ${condition} AND _time >= ${sqlTime(fromMs)}),
+    count(*) FILTER (WHERE ${condition}), min(_time) FROM logs GROUP BY 1
+    HAVING count(*) FILTER (WHERE ${condition}) > 0 ORDER BY 2 DESC, 3 DESC LIMIT ${MAX_ROWS}`;
 
 /** Returns the patterns that became more frequent. `firstMs` is the start of the baseline, and the totals count matches. */
 export function risenPatterns(

@@ -137,6 +137,14 @@ test("In a log without levels, errors are recognized by their words, and names i
   expect(result.justBefore).toMatchObject([{ time: timeOf(ONSET - 20), message: "config reloaded" }]);
 });
 
+test("A message is not new just because its records began to match", async () => {
+  const directory = writeLog((second) => ["app.log", json(second, false, { took: second < ONSET ? "9ms" : "2.5s" })]);
+  expect(await why(directory, { slow: true })).toMatchObject({
+    cause: null,
+    patterns: [{ pattern: "done", firstSeen: null }],
+  });
+});
+
 test("A given window is compared with the chosen baseline, and has no onset", async () => {
   const directory = writeLog((second) => [
     "app.log",
