@@ -1,6 +1,6 @@
 /** Alert rules on a secured cluster: permissions, failover and restarts. The tests share the cluster, in order. */
 
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { get } from "node:https";
 import { text } from "node:stream/consumers";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -66,7 +66,9 @@ test("A user's rule stops when the user is revoked", async () => {
   expect(await apply(`rules:\n${rule("adas", "web")}`)).toMatchObject({ code: 0 });
   await cluster.untilRule("adas", ({ state, appliedBy }) => state === "ok" && appliedBy === "ada");
   await cluster.run(["cluster", "revoke", "ada"]);
-  const audit = ["one", "two"].map((name) => readFileSync(cluster.path(name, "audit.log"), "utf8")).join("");
+  // Only a node that has served an audited call has the file.
+  const paths = ["one", "two"].map((name) => cluster.path(name, "audit.log")).filter((path) => existsSync(path));
+  const audit = paths.map((path) => readFileSync(path, "utf8")).join("");
   expect(audit).toMatch(/"name":"ada".*"Alerts.ApplyRules".*"changed":\["adas"\]/);
   expect(await cluster.untilRule("adas", ({ recent }) => recent.at(-1)?.value === null)).toMatchObject({
     state: "unknown",
