@@ -15,18 +15,18 @@ const FIELDS = {
   ],
 } as const;
 
-/** Quoted SQL identifiers. Undefined if the logs lack the field. */
+/** SQL expressions. Undefined if the logs lack the field. */
 export interface LogFields {
   readonly host: string | undefined;
   readonly app: string | undefined;
 }
 
 export function logFieldsOf(fields: ReadonlySet<string>): LogFields {
-  const find = (names: readonly string[]): string | undefined => {
-    const found = names.flatMap((name) => [...fields].find((field) => field.toLowerCase() === name) ?? [])[0];
-    return found === undefined ? undefined : `"${found}"`;
-  };
-  return { host: find(FIELDS.host), app: find(FIELDS.app) };
+  const find = (names: readonly string[]): readonly string[] =>
+    names.flatMap((name) => [...fields].find((field) => field.toLowerCase() === name) ?? []).map((name) => `"${name}"`);
+  // Logs of different formats name their application differently.
+  const apps = find(FIELDS.app).slice(0, 2).map(asText);
+  return { host: find(FIELDS.host)[0], app: apps.length < 2 ? apps[0] : `coalesce(${apps.join(", ")})` };
 }
 
 /** Keywords that classify messages without a level. */

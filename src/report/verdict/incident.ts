@@ -38,6 +38,8 @@ const MIN_TRAFFIC_RATIO = 2;
 const MIN_SLOW_MS = 100;
 const MAX_SILENT_ORIGINS = 3;
 const MAX_VALUES = 5;
+/** Two findings have the same cause if this many of their leading values agree. */
+const SAME_VALUES = 3;
 /** `why` reads this much of the log before an anomaly. */
 const BASELINE_MS = 6 * 3_600_000;
 
@@ -75,7 +77,7 @@ export async function withIncidents(
     const finding = anomalyFinding(anomaly, known, scope, clock);
     const request = whyRequestOf(anomaly, scope);
     const why = request && (await options.explain?.({ ...request, timeZone: options.timeZone }));
-    found.push(why === undefined ? finding : withCause(finding, why));
+    found.push(why === undefined ? finding : withCause(finding, why, found));
   }
   // The cause of a spike may already quote a new error.
   const isRepeated = ({ subject }: Finding): boolean =>
@@ -106,11 +108,20 @@ function whyRequestOf(anomaly: LogAnomaly, { where, isError, duration }: Inciden
   };
 }
 
-function withCause(finding: Finding, { cause, findings }: WhyResult): Finding {
+function withCause(finding: Finding, { cause, findings }: WhyResult, earlier: readonly Finding[]): Finding {
   const values = findings
     .slice(0, MAX_VALUES)
     .map(({ field, value, share, baselineShare }) => ({ field, value, share, baselineShare }));
-  return cause === null ? finding : { ...finding, text: `${finding.text}. ${cause}`, values };
+  const namesOf = (all: Finding["values"] = []): string =>
+    JSON.stringify(
+      all
+        .slice(0, SAME_VALUES)
+        .map(({ value }) => value)
+        .sort(),
+    );
+  const isKnown = values.length > 0 && earlier.some((other) => namesOf(other.values) === namesOf(values));
+  const text = `${finding.text}. ${isKnown ? "The same values stand out." : cause}`;
+  return cause === null ? finding : { ...finding, text, values };
 }
 
 function isNotable({ measure, observed, expected: { typical } }: LogAnomaly): boolean {
@@ -129,12 +140,11 @@ function anomalyFinding(
   const format = isLatency ? (ms: number): string => formatSeconds(ms / 1000) : formatRate;
   const when = ongoing ? `since ${clock.text(fromMs)}` : `from ${clock.text(fromMs)} to ${clock.text(untilMs)}`;
   const figures = `${format(observed)}${isLatency ? "" : " per minute"} ${when} (${rangeText(expected, format)})`;
-  const verb = `${ongoing ? "is" : "was"} ${direction} to`;
+  const verb = direction === "up" ? "rose to" : "fell to";
   return {
     tone: known?.tone === "bad" || (measure === "errors" && ongoing) ? "bad" : "warn",
     ...labels[measure],
-    text:
-      known === undefined ? `${measure === "errors" ? "rose to" : verb} ${figures}` : `${known.text}, at ${figures}`,
+    text: known === undefined ? `${verb} ${figures}` : `${known.text}, at ${figures}`,
     time: [clock.seconds(fromMs), clock.seconds(untilMs)],
     observed,
     expected,
