@@ -1,8 +1,18 @@
 /** Applies the detector to the volume, the errors and the latency of a log. */
 
 import type { ResultTable } from "../../job/result.js";
+import { withoutStrays } from "../strays.js";
 import { findOnset } from "../why/find-onset.js";
-import { type Buckets, bucketsOf, columnOf, type LogSpan, perMinute, whereClause, widened } from "./buckets.js";
+import {
+  type Buckets,
+  bucketsOf,
+  columnOf,
+  type LogSpan,
+  millisecondsOf,
+  perMinute,
+  whereClause,
+  widened,
+} from "./buckets.js";
 import { type Deviation, findAnomalies, MIN_HISTORY, nextRange } from "./detector.js";
 
 export interface SeriesScope extends LogSpan {
@@ -30,22 +40,30 @@ export interface LogAnomaly extends Omit<Deviation, "detectedMs" | "basis"> {
 const MIN_DURATIONS = 20;
 /** Traffic and latency have harmless blips, so their deviations must last this many buckets. */
 const MIN_BUCKETS = 3;
+/** More than five weeks have. */
+const MAX_BUCKETS = 10_000;
 const HOUR_MS = 3_600_000;
 
 /** Returns the query for {@link seriesOf}. */
 export function seriesQuery(scope: SeriesScope): string {
-  const { sql, condition } = bucketsOf(scope);
   const latency = scope.duration === undefined ? "" : `, count(${scope.duration}), p95(${scope.duration})`;
-  const columns = `${sql}, count(*), count_if(${scope.isError})${latency}`;
-  return `SELECT ${columns} FROM logs ${whereClause(scope.where, condition)} GROUP BY 1`;
+  const columns = `${bucketsOf(scope).sql}, count(*), min(_time), max(_time), count_if(${scope.isError})${latency}`;
+  return `SELECT ${columns} FROM logs ${whereClause(scope.where)} GROUP BY 1 ORDER BY 1 DESC LIMIT ${MAX_BUCKETS}`;
+}
+
+/** Returns the time range of a result of {@link seriesQuery}, without the records whose timestamps are far off. */
+export function trustedSpan({ rows }: ResultTable): LogSpan | undefined {
+  const kept = withoutStrays(rows.filter(([time]) => time !== null));
+  const [newest, oldest] = [kept[0], kept.at(-1)];
+  return newest && oldest && { firstMs: millisecondsOf(oldest[2]), lastMs: millisecondsOf(newest[3]) };
 }
 
 export function seriesOf(table: ResultTable, span: LogSpan): LogSeries {
   const buckets = bucketsOf(span);
   const column = (index: number): number[] => columnOf(table, index, buckets);
-  const durations = column(3);
-  const latency = column(4).map((value, index) => ((durations[index] ?? 0) < MIN_DURATIONS ? null : value));
-  return { startMs: buckets.startMs, stepMs: buckets.stepMs, records: column(1), errors: column(2), latency };
+  const durations = column(5);
+  const latency = column(6).map((value, index) => ((durations[index] ?? 0) < MIN_DURATIONS ? null : value));
+  return { startMs: buckets.startMs, stepMs: buckets.stepMs, records: column(1), errors: column(4), latency };
 }
 
 /** Returns the latest deviation of each kind that lasts until `sinceMs` or later. Fewer errors or faster requests are none. */

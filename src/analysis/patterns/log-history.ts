@@ -3,6 +3,7 @@
 import { firstWordOf } from "../../base/rotated-names.js";
 import type { Value } from "../../job/result.js";
 import type { AnalysisRequest, RunQuery } from "../run-query.js";
+import { withoutStrays } from "../strays.js";
 
 export const DAY_MS = 86_400_000;
 /** A pattern that first appears after this share of the time is new. */
@@ -20,9 +21,9 @@ interface Span {
 }
 
 export interface LogHistory {
-  /** Undefined if no record has a timestamp. */
+  /** Excludes stray timestamps. Undefined if no record has a timestamp. */
   readonly span: Span | undefined;
-  /** The part of each clock hour that has records. Measuring time by these ignores gaps and stray timestamps. */
+  /** The part of each clock hour that has records. Measuring time by these ignores gaps. */
   readonly hours: readonly Span[];
   /** The first time of each log, by {@link logNameOf}. */
   readonly startsMs: ReadonlyMap<string, number>;
@@ -35,17 +36,19 @@ const logNameOf = (file: string): string => firstWordOf(file.slice(file.lastInde
 const spanOf = ([first, last]: readonly Value[]): Span => ({ firstMs: Number(first), lastMs: Number(last) });
 
 export async function readHistory(run: RunQuery, range: Omit<AnalysisRequest, "sql">): Promise<LogHistory> {
-  const select = "SELECT epoch_ms(min(_time)), epoch_ms(max(_time))";
+  const bounds = "epoch_ms(min(_time)), epoch_ms(max(_time))";
   const from = "FROM logs WHERE _time IS NOT NULL";
   const { table, also } = await run({
     ...range,
-    sql: `${select}, _file ${from} GROUP BY _file ORDER BY 1`,
-    also: [`${select} ${from} GROUP BY date_trunc('hour', _time) ORDER BY 1 DESC LIMIT ${MAX_HOURS}`],
+    sql: `SELECT ${bounds}, _file ${from} GROUP BY _file ORDER BY 1`,
+    also: [
+      `SELECT min(_time), count(*), ${bounds} ${from} GROUP BY date_trunc('hour', _time) ORDER BY 1 DESC LIMIT ${MAX_HOURS}`,
+    ],
   });
-  const hours = also[0]?.table.rows.map(spanOf) ?? [];
+  const hours = withoutStrays(also[0]?.table.rows ?? []).map((row) => spanOf(row.slice(2)));
   const startsMs = new Map(table.rows.toReversed().map(([first, , file]) => [logNameOf(String(file)), Number(first)]));
-  const [oldest, newest] = [table.rows[0], hours[0]];
-  const span = oldest && newest && { firstMs: spanOf(oldest).firstMs, lastMs: newest.lastMs };
+  const [oldest, newest] = [hours.at(-1), hours[0]];
+  const span = oldest && newest && { firstMs: oldest.firstMs, lastMs: newest.lastMs };
   return { span, hours, startsMs, unparsed: table.counters.unparsed };
 }
 

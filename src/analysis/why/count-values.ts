@@ -28,6 +28,9 @@ export interface Candidates {
   readonly values: readonly string[];
 }
 
+/** The characters of a record in which values are looked for. The search is quadratic in the worst case. */
+const MAX_TEXT = 2000;
+
 export async function sampleCandidates(
   run: RunQuery,
   condition: string,
@@ -35,7 +38,9 @@ export async function sampleCandidates(
   dimensions: readonly Dimension[],
   columns: readonly ResultColumn[],
 ): Promise<readonly Candidates[]> {
-  const select = ["_raw", "_message", ...dimensions.map(({ sql }) => sql)].join(", ");
+  const select = [`left(_raw, ${MAX_TEXT})`, `left(_message, ${MAX_TEXT})`, ...dimensions.map(({ sql }) => sql)].join(
+    ", ",
+  );
   const sql = `SELECT ${select} FROM logs WHERE ${condition} ORDER BY ${SHUFFLED} LIMIT ${SAMPLE_SIZE}`;
   const { rows } = (await run({ sql, sinceMs: fromMs, untilMs })).table;
   const names = new Set(columns.flatMap(({ name }) => [name, name.slice(name.lastIndexOf(".") + 1)]));

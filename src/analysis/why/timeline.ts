@@ -2,6 +2,7 @@
 
 import type { ResultTable, Value } from "../../job/result.js";
 import type { RunQuery } from "../run-query.js";
+import { withoutStrays } from "../strays.js";
 import type { Histogram } from "./find-onset.js";
 import { sum } from "./statistics.js";
 
@@ -12,9 +13,6 @@ export const MAX_SPAN_MS = 28 * 24 * HOUR_MS;
 /** A log with fewer minutes is counted again in shorter buckets. */
 const MIN_BUCKETS = 20;
 const SHORT_STEPS_MS = [1000, 5000, 10_000];
-/** A few records that are this much later than all others have a wrong timestamp. */
-const MAX_TRAILING_GAP_MS = 3 * HOUR_MS;
-const STRAY_FRACTION = 0.001;
 
 export const ERRORS = "_level IN ('error', 'fatal')";
 /** Warnings and errors often rise together, so only the other records measure the traffic. */
@@ -49,7 +47,8 @@ export async function readTimeline(
       GROUP BY 1 ORDER BY 1 DESC NULLS FIRST LIMIT ${MAX_SPAN_MS / MINUTE_MS}`,
     also: [originsSql],
   });
-  const rows = withoutStrays(table.rows.filter(([time]) => time !== null));
+  const dated = withoutStrays(table.rows.filter(([time]) => time !== null));
+  const rows = dated.filter(([time]) => msOf(dated[0]?.[0]) - msOf(time) < MAX_SPAN_MS);
   const [newest, oldest] = [rows[0], rows.at(-1)];
   if (newest === undefined || oldest === undefined) return undefined;
   const startMs = msOf(oldest[0]);
@@ -74,19 +73,3 @@ export const sqlTime = (ms: number): string => `TIMESTAMP '${isoOf(ms)}'`;
 export const msOf = (micros: Value | undefined): number => Math.floor(Number(micros) / 1000);
 export const textOf = (value: Value | undefined): string | null => (value == null ? null : String(value));
 export const isoOf = (ms: number): string => new Date(ms).toISOString();
-
-/** Takes rows of a time and a count, newest first. Drops the few that are far from the rest, and those that are too old. */
-function withoutStrays(rows: readonly (readonly Value[])[]): readonly (readonly Value[])[] {
-  const maxStrays = STRAY_FRACTION * sum(rows.map(([, count]) => Number(count)));
-  const countStrays = (ordered: readonly (readonly Value[])[]): number => {
-    let [strays, records] = [0, 0];
-    for (const [index, [time, count]] of ordered.entries()) {
-      records += Number(count);
-      if (records > maxStrays) break;
-      if (Math.abs(msOf(time) - msOf(ordered[index + 1]?.[0])) > MAX_TRAILING_GAP_MS) strays = index + 1;
-    }
-    return strays;
-  };
-  const kept = rows.slice(countStrays(rows), rows.length - countStrays(rows.toReversed()));
-  return kept.filter(([time]) => msOf(kept[0]?.[0]) - msOf(time) < MAX_SPAN_MS);
-}

@@ -58,7 +58,7 @@ function cellsOf(answers: LogAnswers<CellTableName>, options: ReportOptions): Lo
   const { labels: times, start, width, placeOf } = bars ?? { labels: [], start: 0, width: 1, placeOf: () => -1 };
   const timeOf = (row: AnswerRow): number => {
     const slot = bars === undefined ? null : row.time("slot");
-    return slot === null ? -1 : placeOf(Number(slot / 1_000_000n));
+    return slot === null ? -1 : Math.max(-1, placeOf(Number(slot / 1_000_000n)));
   };
   // Drop empty panels, except those of messages: a selection can make any message new.
   const panels = report.panels.filter(({ id, rows }) => rows.length > 0 || id.endsWith("messages"));

@@ -2,6 +2,7 @@
 
 import { countPatterns } from "../../analysis/patterns/count-patterns.js";
 import { mergePatterns } from "../../analysis/patterns/merge-patterns.js";
+import { withoutStrays } from "../../analysis/strays.js";
 import type { QueryAnswer, QueryRunner, ReportOptions } from "../access-report.js";
 import { type AnswerRow, rowsOf } from "../answer-rows.js";
 import type { SlotGrid } from "../cube/time-slots.js";
@@ -19,6 +20,7 @@ import { contextsOf, type RecordLocation } from "./line-context.js";
 import { isNew, type LogMessage, logFindings } from "./log-findings.js";
 import type { LogReport, LogSummary } from "./log-model.js";
 import {
+  daysQuery,
   incidentScope,
   type LogFields,
   levelsQuery,
@@ -57,7 +59,7 @@ export async function collectLogWith<Name>(
   const [range] = await run([rangeQuery(options)]);
   const row = range && rowsOf(range.table)[0];
   const times = { firstTime: row?.integer("first_time") ?? null, lastTime: row?.integer("last_time") ?? null };
-  const grid = gridOf(times, options);
+  const grid = gridOf({ ...times, firstTime: await startOf(run, options, times) }, options);
   const periods = (row?.number("with_time") ?? 0) < MIN_COMPARED_RECORDS ? undefined : grid && periodsOf(grid);
   const [now, before] = [periods?.now, periods?.before].map((slots) =>
     grid === undefined || slots === undefined ? "false" : isWithin(options, grid, slots),
@@ -125,6 +127,21 @@ export async function collectLogWith<Name>(
     extraResults[index] ? [[name, extraResults[index]] as const] : [],
   );
   return { report, bars, periods, messages, kindOf, more: new Map(named) };
+}
+
+/** Only a log that spans more than a month is checked, because that takes a scan. */
+const SUSPICIOUS_MICROS = 31n * 86_400_000_000n;
+
+/** Skips a few records that are dated long before all others. They would make everything else look new. */
+async function startOf(
+  run: QueryRunner,
+  options: ReportOptions,
+  { firstTime, lastTime }: Pick<LogSummary, "firstTime" | "lastTime">,
+): Promise<bigint | null> {
+  if (firstTime === null || lastTime === null || lastTime - firstTime < SUSPICIOUS_MICROS) return firstTime;
+  const [days] = await run([daysQuery(options)]);
+  const [[start] = []] = withoutStrays(days?.table.rows ?? []);
+  return typeof start === "bigint" ? start : firstTime;
 }
 
 const sumOf = (messages: readonly LogMessage[], figure: "now" | "before"): number =>

@@ -58,6 +58,13 @@ const TIME_RANGE = ["min(_time) AS first_time", "max(_time) AS last_time"];
 export const rangeQuery = (parameters: QueryParameters): string =>
   select(parameters, ["count(_time) AS with_time", "count(_level) AS with_level", ...TIME_RANGE], { tail: "" });
 
+/** Returns a query with rows of `first_time, hits` for each day, oldest first. */
+export const daysQuery = (parameters: QueryParameters): string =>
+  select(parameters, ["min(_time) AS first_time", "count(*) AS hits"], {
+    where: "_time IS NOT NULL",
+    tail: "GROUP BY date_trunc('day', _time) ORDER BY 1",
+  });
+
 const slotOf = (parameters: QueryParameters, grid: SlotGrid | undefined): string =>
   grid === undefined ? "0" : `time_bucket('${grid.slotSeconds} seconds', ${clock(parameters)})`;
 

@@ -8,6 +8,7 @@ import {
   type SeriesScope,
   seriesOf,
   seriesQuery,
+  trustedSpan,
 } from "../../analysis/anomaly/log-anomalies.js";
 import { findSilence, originsQuery, type SilenceScope, type SilentOrigin } from "../../analysis/anomaly/silence.js";
 import type { RunQuery } from "../../analysis/run-query.js";
@@ -62,12 +63,16 @@ export async function withIncidents(
   findings: readonly Finding[],
   run: QueryRunner,
   options: ReportOptions,
-  scope: IncidentScope,
-  [series, origins]: readonly QueryAnswer[],
+  whole: IncidentScope,
+  [first, origins]: readonly QueryAnswer[],
 ): Promise<readonly Finding[]> {
-  assert(series !== undefined && origins !== undefined, "the runner returns a result for each query");
+  assert(first !== undefined && origins !== undefined, "the runner returns a result for each query");
+  const scope = { ...whole, ...trustedSpan(first.table) };
+  const series = seriesQuery(scope) === seriesQuery(whole) ? first : await asRunQuery(run)({ sql: seriesQuery(scope) });
+  // The verdict's period was chosen for the whole time range.
+  const periodMs = Math.min(whole.periodMs, (scope.lastMs - scope.firstMs) / (scope.lastMs === whole.lastMs ? 2 : 4));
   const silent = await findSilence(asRunQuery(run), scope, origins.table);
-  const anomalies = findLogAnomalies(seriesOf(series.table, scope), scope.lastMs - scope.periodMs).filter(
+  const anomalies = findLogAnomalies(seriesOf(series.table, scope), scope.lastMs - periodMs).filter(
     (anomaly) => isNotable(anomaly) && (anomaly.direction === "up" || silent.length === 0),
   );
   const clock = new ReportClock(options.timeZone, scope.lastMs);

@@ -1,6 +1,6 @@
 /** The verdict of both reports on logs with a planted incident. */
 
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
@@ -61,6 +61,20 @@ describe("the verdict", () => {
       { tone: "bad", subject: join(directory, truth.values.node), observed: 0 },
     ]);
   });
+
+  it.each(["1970-01-01T00:00:00Z", "2026-03-10T15:20:00Z", "2031-01-01T00:00:00Z"])(
+    "is not misled by one record dated %s",
+    async (time) => {
+      const anomaliesIn = async (scenario: Scenario) => {
+        const { directory } = plant(scenario);
+        appendFileSync(join(directory, "web-1/app.log"), `${JSON.stringify({ time, level: "info", message: "x" })}\n`);
+        const { findings } = await verdictOf(`${directory}/*/app.log`);
+        return findings.filter(({ tone, expected }) => tone === "bad" || expected !== undefined);
+      };
+      expect(await anomaliesIn("healthy")).toEqual([]);
+      expect((await anomaliesIn("fresh"))[0]).toMatchObject({ tone: "bad", subject: "Errors" });
+    },
+  );
 
   it.each([
     ["rotated", "app.log.1", "app.log"],

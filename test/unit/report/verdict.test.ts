@@ -69,8 +69,13 @@ describe("the verdict on an access log", () => {
   it("is not determined by one line with a wrong date", async () => {
     const stray = '192.0.2.1 - - [02/Mar/2036:10:00:00 +0000] "GET / HTTP/1.1" 200 5 "-" "-"\n';
     const { headline, findings } = await verdictOn(BROKEN_CART + stray);
-    expect(headline).toBe("One thing is worth a look.");
+    expect(headline).toBe("Two things need attention.");
     expect(findings[0]).toMatchObject({
+      tone: "bad",
+      subject: "Server errors",
+      text: expect.stringContaining("21:00"),
+    });
+    expect(findings[1]).toMatchObject({
       subject: "The end of the log",
       text: expect.stringMatching(/^has only 1 of /),
     });
