@@ -61,6 +61,13 @@ export function canonicalNotes({ request, traitsOf, formats }: QueryState, names
         `_level is NULL for lines without a level: many records in ${names} have none that is known. ${DESCRIBE}`,
     ),
     ...note(
+      usesTime || usesLevel || uses("_message"),
+      (_, file) => has("joined", file),
+      (names) =>
+        `Unindented lines without a timestamp in ${names} were appended to the previous record, but may be unrelated to it. ` +
+        "To read each line as a row, pass --format plain.",
+    ),
+    ...note(
       isDetected(request.format) && formats.some(isMixed) && readsOwnFields(sql),
       isMixed,
       (names) =>
@@ -68,6 +75,12 @@ export function canonicalNotes({ request, traitsOf, formats }: QueryState, names
         `To skip them, pass --format ${shortName(formats.find(isMixed) ?? "")}.`,
     ),
   ];
+}
+
+/** Whether a query reads only canonical columns, and a format has a time and a level. */
+export function isCanonicalEnough(sql: string, format: string): boolean {
+  const { _time, _level } = canonicalOrigins(formatByName(format));
+  return _time.length > 0 && _level.length > 0 && !readsRecords(sql) && !readsOwnFields(sql);
 }
 
 const readsRecords = (sql: string): boolean => /\brecords\(/i.test(sql);

@@ -3,7 +3,7 @@
 import { nameList } from "../base/name-list.js";
 import { isDetected, shortName } from "../engine/front/formats.js";
 import { showsAllColumns } from "../engine/front/sql.js";
-import { canonicalNotes } from "./canonical-notes.js";
+import { canonicalNotes, isCanonicalEnough } from "./canonical-notes.js";
 import { hasDeclaredColumns, type QueryState } from "./query-state.js";
 
 /** Maximum number of notes of one kind. A thousand nodes may report the same thing at once. */
@@ -57,7 +57,10 @@ export function formatNotes(state: QueryState, { nameOf, hasInvalidUtf8 }: Noted
   const plain = namesWhere(
     state,
     nameOf,
-    (format) => isDetected(state.request.format) && shortName(format) === "plain",
+    (format) =>
+      isDetected(state.request.format) &&
+      shortName(format) === "plain" &&
+      !isCanonicalEnough(state.request.sql, format),
   );
   const invalid = namesWhere(state, nameOf, (_, file) => hasInvalidUtf8(file));
   return [

@@ -30,6 +30,8 @@ export interface PlainSpec {
   readonly hasRequests?: boolean;
   /** Lines without the time do not parse. It lets a file have several layouts; see mixed-formats.ts. */
   readonly needsTime?: boolean;
+  /** Indented lines continue the previous record. */
+  readonly isMultiline?: boolean;
 }
 
 export const STATUS_AFTER_REQUEST = String.raw` HTTP/[\d.]+"? ([1-5]\d\d)`;
@@ -60,7 +62,7 @@ function specOf(text: string): PlainSpec {
 
 /** The fields are hidden from `SELECT *`. Throws a {@link FormatError} for an invalid string. */
 export function plainFormat(text: string): Format {
-  const { time, reach = 0, month, level, hasRequests, needsTime } = specOf(text);
+  const { time, reach = 0, month, level, hasRequests, needsTime, isMultiline } = specOf(text);
   const isRequired = needsTime === true;
   const derivations: (Derivation & { readonly field: string })[] = [];
   if (time !== undefined) {
@@ -93,6 +95,7 @@ export function plainFormat(text: string): Format {
   return {
     ...PLAIN,
     name: text,
+    ...(isMultiline === true && { begins: ["!"] }),
     [isRequired ? "required" : "optional"]: [{ kind: "rest", field: "message" }],
     derivations,
     fields: [...names.map((name) => ({ ...fieldNamed(name), isHidden: true })), ...COMMON_FIELDS],

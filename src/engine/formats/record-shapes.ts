@@ -23,6 +23,7 @@ export const COMMON_SHAPES: readonly string[] = [
   ...["^dddd dd:dd:dd", "^dddddddd dd:dd:", "^, [dddd-dd-dd?d", "^^^^? [dddd-dd-d", "[GIN] dddd"],
   ...["dd:dd:dd.ddd ^^^", "[dd:dd:dd] ^^^^"],
   ...["time=", "ts=", "t=dddd", "level=", "INFO:%", "WARNING:%", "ERROR:%", "INFO:     ", "ERROR:    "],
+  ...["START RequestI", "END RequestI", "REPORT RequestI"],
 ];
 
 /**

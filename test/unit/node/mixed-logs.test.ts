@@ -92,7 +92,60 @@ describe("a file that mixes formats", () => {
   });
 });
 
+describe("a time or a level after the start of a line", () => {
+  test.each([
+    ["a process ID", "[1] 2026/03/02 10:15:30.795736 [WRN] disk is full", "disk is full"],
+    ["pairs", "2026-03-02T10:15:30.529Z pid=85 tid=9uo WARN: disk is full", "disk is full"],
+    ["a level", "WARN[2026-03-02T10:15:30.5Z] disk is full  id=7 type=ssd", "disk is full  id=7 type=ssd"],
+    ["indentation", "    2026/03/02 10:15:30 [WARN] disk is full", "disk is full"],
+  ])("is found after %s, without a note", async (_, line, message) => {
+    const row = `2026-03-02 10:15|warn|${message}`;
+    expect(await query([line, line, line])).toMatchObject({ rows: [row, row, row], notes: "" });
+  });
+
+  test("text before pairs stays in the message", async () => {
+    const line = "CEF:0|Acme|gate|1.0|100|worm was stopped|10|src=192.0.2.1 dst=192.0.2.2 spt=1232";
+    expect((await query([line, line], "SELECT _message")).rows).toEqual([line, line]);
+  });
+});
+
+describe("lines without the header of a record", () => {
+  const GO = "2026/03/02 10:15:30 [INFO] ready";
+
+  test("get a note if they are appended, unless they are a stack trace", async () => {
+    expect((await query([GO, "linux/amd64", GO])).notes).toMatch(/appended to the previous record/);
+    expect((await query([GO, "java.io.IOException: gone", "\tat a.B.c(B.java:1)", GO])).notes).toBe("");
+  });
+
+  test("are rows if they are a leading banner or come from AWS Lambda", async () => {
+    const lines = ["Using the default profile", GO, "END RequestId: 7", GO];
+    const { rows } = await query(lines, "SELECT _message");
+    expect(rows).toEqual(["Using the default profile", "ready", "END RequestId: 7", "ready"]);
+  });
+
+  test("are rows if they have a timestamp in another layout", async () => {
+    const lines = [GO, GO, '192.0.2.7:4167 - [02/Mar/2026:10:16:11 +0000] 59 "A IN shop." NOERROR'];
+    expect((await query(lines, "SELECT strftime(_time, '%M')")).rows).toEqual(["15", "15", "16"]);
+  });
+
+  test("continue a record of a plain log if they are indented", async () => {
+    const { rows } = await query(["[debug] Processing", "  Parameters: %{}", "[info] Sent"], "SELECT _level, _message");
+    expect(rows).toEqual(["debug|Processing\n  Parameters: %{}", "info|Sent"]);
+  });
+});
+
 describe("syslog", () => {
+  test("says that the year is a guess unless the file was modified with its last line", async () => {
+    expect((await query(["May 20 10:15:30 box cron[1]: done"])).notes).toMatch(/have no year/);
+    expect((await query(["May 31 23:15:30 box cron[1]: done"])).notes).not.toMatch(/have no year/);
+    expect((await query([`Mar  2 10:17:30 box k3s[7]: ${KLOG}`])).notes).toMatch(/have no year/);
+  });
+
+  test("needs no zone if every message has one", async () => {
+    const line = 'Mar  2 10:16:30 box dockerd[7]: time="2026-03-02T10:16:30.5-07:00" level=info msg="ready"';
+    expect(await query([line, line])).toMatchObject({ notes: "" });
+  });
+
   const SYSTEMD = "Mar  2 10:15:30 box systemd[1]: Started shop.service.";
 
   test("takes the level, the message and the year from a record in a message", async () => {

@@ -1,9 +1,12 @@
 /** Chooses the format for the lines of a sample, and for the lines inside its wrappers. */
 
+import { canonicalValue, RECORD_TIME } from "../canonical/canonical-fields.js";
+import { canonicalOrigins } from "../canonical/sources.js";
 import { withChanges } from "../changing-format.js";
-import { allFits, bestFit, fitOf, GIVE_UP_LINES, parsesHalf } from "../format-fit.js";
+import { allFits, bestFit, type Fit, fitOf, GIVE_UP_LINES, parsesHalf } from "../format-fit.js";
 import { FORMATS, formatByName, PAIRED_LOGS, shortName, wrapperByName } from "../formats.js";
 import { flowText, zeekText } from "../headed-logs.js";
+import { runFieldProgram } from "../interpreter/field-program.js";
 import { ACCESS_LOGS, accessLogsOf, arePlainCombined, COMBINED, TRAEFIK } from "../known/access-log.js";
 import { CONTAINER_WRAPPERS, TIMESTAMPS } from "../known/container-logs.js";
 import { NGINX_LOGS, nginxLogsOf } from "../known/nginx-logs.js";
@@ -61,15 +64,32 @@ export function detectLines(sample: SampleLines, depth = 0): Detection {
   }
   const container = bestFit(containerTexts(sample, depth), judged);
   const isContainer = container !== undefined && (parsesHalf(container, judged) || RUNTIME.test(container.text));
-  const best = isContainer ? container : bestFit(candidateTexts(sample, depth), judged);
+  const best = isContainer ? container : bestCandidate(sample, depth);
   if (best !== undefined && (isContainer || parsesHalf(best, judged))) return explained(best.text, best.parsed);
   const nearest =
     best === undefined ? "" : `; nearest: ${shortName(best.text)} with ${best.parsed} of ${judged.length}`;
   return {
-    format: inferPlain(sample),
+    format: inferPlain(sample, depth === 0),
     parsed: judged.length,
     reason: () => `no format parses half of the sampled lines${nearest}`,
   };
+}
+
+/** Formats that lines of other logs match by accident: a number in brackets, or `key=value` anywhere in a line. */
+const LOOSE = /^(?:dmesg$|prefix\([^)]*\):logfmt)/;
+
+/** Returns the best fit, unless it is a loose format that misses a time or a level that most lines have. */
+function bestCandidate(sample: SampleLines, depth: number): Fit | undefined {
+  const best = bestFit(candidateTexts(sample, depth), sample.judged);
+  if (best === undefined || !LOOSE.test(best.text)) return best;
+  const probes = spread(sample.judged, GIVE_UP_LINES);
+  const countOf = (text: string, name: string): number =>
+    probes.filter((line) => runFieldProgram(formatByName(text), line, new Set([name]))?.values.get(name)).length;
+  const plain = inferPlain(sample);
+  const names = best.text === "dmesg" ? [RECORD_TIME] : [RECORD_TIME, canonicalValue("_level")];
+  if (!names.some((name) => (countOf(plain, name) - countOf(best.text, name)) * 2 > probes.length)) return best;
+  const others = [...candidateTexts(sample, depth)].filter((text) => !LOOSE.test(text));
+  return bestFit(others, sample.judged);
 }
 
 /** The wrappers that cannot be mistaken for anything else, even if a record is too long to be joined. */
@@ -144,7 +164,7 @@ const containerTexts = (sample: SampleLines, depth: number): readonly string[] =
   ...distinctiveText(TIMESTAMPS, sample, depth),
 ];
 
-/** A level in the prefix would be lost, so each line must then have one of its own in the inner format. */
+/** A level or a message in the prefix would be lost, so the inner format must then have one of its own. */
 function prefixedText(sample: SampleLines, depth: number): readonly string[] {
   const prefix = prefixOf(spread(sample.judged, GIVE_UP_LINES));
   if (prefix === undefined) return [];
@@ -154,8 +174,10 @@ function prefixedText(sample: SampleLines, depth: number): readonly string[] {
     const { weight, parsed } = fitOf(text, sample.judged, 0);
     return weight < parsed;
   };
+  const losesText = (text: string): boolean =>
+    prefix.hasText && LOOSE.test(text) && canonicalOrigins(formatByName(text))._message.length === 0;
   return distinctiveText(wrapperByName(prefix.name), sample, depth).filter(
-    (text) => !prefix.hasLevel || (hasLevel(text) && !joinsLines(text)),
+    (text) => !losesText(text) && (!prefix.hasLevel || (hasLevel(text) && !joinsLines(text))),
   );
 }
 

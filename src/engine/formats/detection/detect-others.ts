@@ -7,7 +7,7 @@ import { formatByName, linesInside, shortName } from "../formats.js";
 import { readLine, runFieldProgram } from "../interpreter/field-program.js";
 import { canMix, isSyslog, MAX_OTHER_FORMATS, mixedText, supplyOf } from "../mixed-formats.js";
 import { isPlain, PLAIN, plainText } from "../plain.js";
-import { beginsRecord } from "../record-shapes.js";
+import { beginsRecord, hasShape } from "../record-shapes.js";
 import { latin1Of } from "../records/column-types.js";
 import { isWrapper, wrappedText } from "../wrappers.js";
 import { lineFormats } from "./detect-lines.js";
@@ -27,7 +27,8 @@ export function withOtherFormats(text: string, { judged, referenceMs }: SampleLi
   const main = formatByName(text);
   if (!canMix(main) || /^(?:w3c|zeek|vpcflow)$/.test(shortName(text))) return text;
   const lines = otherLines(main, judged);
-  if (lines.length === 0) return text;
+  const hasBanner = main.begins !== undefined && !isSyslog(main) && isBanner(judged[0], main.begins);
+  if (lines.length === 0 && !hasBanner) return text;
   const { formats, rest } = formatsOf(lines, referenceMs);
   if (supplyOf(main) === "details") {
     const all = [...formats, ...(isPlain(main) ? otherLayouts(main, rest, referenceMs) : [])];
@@ -35,11 +36,12 @@ export function withOtherFormats(text: string, { judged, referenceMs }: SampleLi
   }
   const inferred = inferPlain(sampleOf(rest, referenceMs));
   const last = inferred === PLAIN.name ? plainText({ level: "marked" }) : inferred;
-  // A damaged line or a banner does not make a file mixed. In syslog, every line is a record of some program.
+  // A damaged line does not make a file mixed. In syslog, every line is a record of some program.
   const isMixed =
     isInSyslog ||
+    hasBanner ||
     formats.some((format) => format !== "timed") ||
-    [...formats, last].some((format) => lines.some((line) => isRecord(formatByName(format), line)));
+    [...formats, last].some((format) => lines.some((line) => isRecord(formatByName(format), line, main)));
   return isMixed ? mixedText([...formats, last], text) : text;
 }
 
@@ -78,9 +80,15 @@ function foundIn(format: Format, line: Uint8Array): number {
   return [...EVIDENCE].filter((name) => (values?.get(name) ?? null) !== null).length;
 }
 
-/** Whether a line has a level and at least a time of day. */
-const isRecord = (format: Format, line: Uint8Array): boolean =>
-  foundIn(format, line) === 2 || (/^\[?\d\d:\d\d:/.test(latin1Of(line)) && foundIn(format, line) === 1);
+/** Whether a line has a level and at least a time of day, or a timestamp and another start than the main format's lines. */
+function isRecord(format: Format, line: Uint8Array, { begins }: Format): boolean {
+  const isForeign = begins !== undefined && !hasShape(line, begins);
+  return foundIn(format, line) >= (isForeign || /^\[?\d\d:\d\d:/.test(latin1Of(line)) ? 1 : 2);
+}
+
+/** Whether a file's first line is a sentence, as opposed to a record or the rest of a truncated one. */
+const isBanner = (line: Uint8Array | undefined, begins: readonly string[]): boolean =>
+  line !== undefined && !hasShape(line, begins) && /^(?!Caused by)[A-Z][A-Za-z]+ \S+ /.test(latin1Of(line));
 
 /** Repeatedly chooses the format that finds a time or a level in the most remaining lines. */
 function formatsOf(lines: Lines, referenceMs: number): { readonly formats: readonly string[]; readonly rest: Lines } {

@@ -3,16 +3,19 @@
 import { canonicalValue, RECORD_TIME } from "../canonical/canonical-fields.js";
 import { formatByName } from "../formats.js";
 import { readRecord, recordsOfLines } from "../interpreter/join-records.js";
+import type { LogRecord } from "../interpreter/lines.js";
 import { supplyOf } from "../mixed-formats.js";
-import { headerLeadMs, isYearless } from "./file-times.js";
+import { latin1Of } from "../records/column-types.js";
+import { edgeTimeMs, headerLeadMs, isYearless } from "./file-times.js";
 import { type FormatSample, isIndented, linesOf, spread } from "./sample-lines.js";
 
 /**
  * - `no-time`, `no-level`: many records have none.
  * - `year`: the timestamps have no year, and the modification time is too far from them to be evidence of one.
  * - `zone`: syslog headers, which have no zone, differ from the timestamps in their messages.
+ * - `joined`: a record continues with lines that may be unrelated to it.
  */
-export type Doubt = "no-time" | "no-level" | "year" | "zone";
+export type Doubt = "no-time" | "no-level" | "year" | "zone" | "joined";
 
 const RECORD_LEVEL = canonicalValue("_level");
 const NAMES = new Set([RECORD_TIME, RECORD_LEVEL]);
@@ -20,7 +23,18 @@ const PROBED_RECORDS = 20;
 /** The share of records without a value that is worth a note. */
 const NOTABLE_SHARE = 0.1;
 const MINUTE_MS = 60_000;
-const MONTH_MS = 31 * 86_400_000;
+const DAY_MS = 86_400_000;
+const MONTH_MS = 31 * DAY_MS;
+
+/** Signs of a stack trace or of structured text: an indented line, an exception, a frame, or a closing bracket. */
+const CONTINUATION = /\n(?:[ \t]+\S|[\]})]|#\d+ |at |goroutine |Traceback|Caused by|[\w.$\\]*(?:Exception|Error)\b)/;
+/** A line that ends like this announces more. */
+const OPEN_END = /[:,{[(\\]\s*$/;
+
+function hasStrayLines({ first, text, inner }: LogRecord): boolean {
+  const all = latin1Of(inner?.text ?? text).trimEnd();
+  return all.includes("\n") && !CONTINUATION.test(all) && !OPEN_END.test(latin1Of(first));
+}
 
 export function doubtsOf(text: string, sample: FormatSample): readonly Doubt[] {
   const format = formatByName(text);
@@ -33,15 +47,23 @@ export function doubtsOf(text: string, sample: FormatSample): readonly Doubt[] {
   });
   const lacks = (name: string): boolean =>
     rows.filter((row) => (row.get(name) ?? null) === null).length > rows.length * NOTABLE_SHARE;
-  const last = rows.map((row) => row.get(RECORD_TIME)).findLast((time) => typeof time === "bigint");
-  const leadMs = headerLeadMs(text, sample);
-  const isOld = last !== undefined && sample.referenceMs - Number(last / 1000n) > MONTH_MS;
+  const isMultiline = (format.begins ?? format.joins?.begins) !== undefined;
   const found: Readonly<Record<Doubt, boolean>> = {
     "no-time": lacks(RECORD_TIME),
     "no-level": lacks(RECORD_LEVEL),
-    year:
-      isOld && isYearless(text) && leadMs === undefined && sample.referenceMs - Number(last / 1000n) < 13 * MONTH_MS,
-    zone: Math.abs(leadMs ?? 0) > 20 * MINUTE_MS,
+    year: isYearGuessed(text, sample),
+    // Unless the file is mixed, every record has the time of its message.
+    zone: format.others !== undefined && Math.abs(headerLeadMs(text, sample) ?? 0) > 20 * MINUTE_MS,
+    joined: isMultiline && records.some(hasStrayLines),
   };
   return (Object.keys(found) as Doubt[]).filter((doubt) => found[doubt]);
+}
+
+/** A log is modified when its last line is written. A later modification time is that of a copy. */
+function isYearGuessed(text: string, sample: FormatSample): boolean {
+  const lastMs = isYearless(text) ? edgeTimeMs(formatByName(text), sample, "last") : undefined;
+  if (lastMs === undefined) return false;
+  const ageMs = sample.referenceMs - lastMs;
+  const maxAgeMs = sample.isWhole === true || sample.end !== undefined ? 2 * DAY_MS : MONTH_MS;
+  return ageMs > maxAgeMs && ageMs < 13 * MONTH_MS && headerLeadMs(text, sample, true) === undefined;
 }

@@ -20,7 +20,7 @@ const EDGE_BYTES = 8 * 1024;
 const EDGE_LINES = 50;
 
 /** Returns the first or the last timestamp of a sample, in Unix milliseconds. */
-function edgeTimeMs(format: Format, sample: FormatSample, edge: "first" | "last"): number | undefined {
+export function edgeTimeMs(format: Format, sample: FormatSample, edge: "first" | "last"): number | undefined {
   const text = partsOf(sample).at(edge === "first" ? 0 : -1) ?? sample.bytes;
   const lines =
     edge === "first" ? splitLines(text.subarray(0, EDGE_BYTES)) : splitLines(text.subarray(-EDGE_BYTES)).toReversed();
@@ -50,7 +50,7 @@ export function withYearOfSample(format: string, sample: FormatSample): string {
     text.replace(YEARLESS, (found) => (found === monthText(from) ? monthText(to) : found));
   const latest = Math.min(reference, latestMonth(formatByName(format), sample) ?? reference);
   const bounded = inMonth(format, reference, latest);
-  const years = Math.round((headerLeadMs(bounded, sample) ?? 0) / YEAR_MS);
+  const years = Math.round((headerLeadMs(bounded, sample, true) ?? 0) / YEAR_MS);
   return years <= 0 ? bounded : inMonth(bounded, latest, latest - 12 * years);
 }
 
@@ -70,15 +70,17 @@ function latestMonth(format: Format, sample: FormatSample): number | undefined {
 
 /**
  * Returns how far a syslog header is ahead of a timestamp in its own message, if both denote the same moment apart from
- * the year and the zone. Returns undefined if no message has such a timestamp.
+ * the year and the zone. Returns undefined if no message has such a timestamp. With `needsYear`, it must have a year.
  */
-export function headerLeadMs(text: string, sample: FormatSample): number | undefined {
+export function headerLeadMs(text: string, sample: FormatSample, needsYear = false): number | undefined {
   const [header] = /(?<=^|:)(?:syslog|journal):\d{4}-\d\d(?=:|$)/.exec(text) ?? [];
   if (header === undefined || header === text) return undefined;
   const format = formatByName(text);
   const inZone = (one: Format): Format => (format.zone === undefined ? one : { ...one, zone: format.zone });
   const outer = inZone(formatByName(header));
-  const inner = format.others?.supply === "details" ? format.others.formats.map(inZone) : [format];
+  const inner = (format.others?.supply === "details" ? format.others.formats.map(inZone) : [format]).filter(
+    ({ name }) => !needsYear || !isYearless(name.replace(header, "").replace(/or\(.*?\):/, "")),
+  );
   for (const line of linesOf(sample).judged) {
     const timeBy = (one: Format): unknown => runFieldProgram(one, line, TIME)?.values.get(RECORD_TIME);
     const [own, headers] = [inner.map(timeBy).find((time) => time !== undefined), timeBy(outer)];

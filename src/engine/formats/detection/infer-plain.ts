@@ -29,10 +29,19 @@ interface Candidate {
 }
 
 /** Returns `plain`, with the place of the time if most unindented lines have one, and with a level if there is evidence. */
-export function inferPlain({ judged, referenceMs }: SampleLines): string {
+export function inferPlain({ judged, referenceMs }: SampleLines, mayJoin = false): string {
   const lines = startsOf(judged);
   const time = timeOf(lines, referenceMs, lines.length / 2);
-  return plainText({ ...time, ...levelOf(lines, time !== undefined) });
+  const isMultiline = mayJoin && hasContinuations(judged);
+  return plainText({ ...time, ...levelOf(lines, time !== undefined), ...(isMultiline && { isMultiline }) });
+}
+
+/** Whether every unindented line has a level, and the indented ones have neither a level nor a time. */
+function hasContinuations(judged: readonly Uint8Array[]): boolean {
+  const lines = judged.map(headerOf).filter((line) => line.trim() !== "");
+  const isStart = (line: string): boolean => !/^\s/.test(line);
+  const fits = (line: string): boolean => isStart(line) === hasLevel(line, false) && !INDENTED_RECORD.test(line);
+  return isStart(lines[0] ?? "") && !lines.every(isStart) && lines.every(fits);
 }
 
 /** Returns a format that parses only the lines with the most common layout, if any line has a time in its header. */
@@ -42,8 +51,16 @@ export function inferTimed({ judged, referenceMs }: SampleLines): string | undef
   return time && plainText({ ...time, level: "marked", ...levelOf(lines, true), needsTime: true });
 }
 
-const startsOf = (lines: readonly Uint8Array[]): readonly string[] =>
-  lines.map((line) => latin1Of(line.subarray(0, 2 * MAX_REACH))).filter((line) => !/^\s/.test(line));
+const headerOf = (line: Uint8Array): string => latin1Of(line.subarray(0, 2 * MAX_REACH));
+
+const INDENTED_RECORD = /^\s+\[?\d[\d/.-]+[ T]\d\d:\d\d/;
+
+/** An indented line starts a record only if it starts with a timestamp, or if all lines are indented. */
+function startsOf(lines: readonly Uint8Array[]): readonly string[] {
+  const headers = lines.map(headerOf);
+  const starts = headers.filter((line) => !/^\s/.test(line) || INDENTED_RECORD.test(line));
+  return starts.length === 0 ? headers : starts;
+}
 
 const HAS_STATUS = new RegExp(STATUS_AFTER_REQUEST);
 

@@ -36,17 +36,23 @@ const TIMESTAMP = String.raw`\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z| 
 /** JSON, logfmt, an access log line, and a message with a timestamp. */
 const RECORD = String.raw`\{ *"|\w+=\S* .*\b\w+=|\S+ \S+ \S+ \[\d\d/|\[?${TIMESTAMP}|[IWEF]\d{4} \d\d:`;
 const PREFIXED = new RegExp(String.raw`^(?:(${TIMESTAMP}) +|(?!${RECORD}))((?:\S+ +){0,6}?)(?:${RECORD})`);
+/** Two words of a sentence, or the fields of a header such as CEF's. */
+const TEXT = /(?:^| )[A-Za-z]{2,} [a-z]{2,} |\|\S.*\|/;
 const LEVEL = new RegExp(String.raw`(?:^|[ [])(?:${LEVEL_NAMES.join("|")})[\]:]? `, "i");
 
-/** Returns the most common prefix of the lines, and whether it has a level, or undefined if few lines have one. */
+/** Returns the most common prefix of the lines, and whether it has a level or text, or undefined if few lines have one. */
 export function prefixOf(
   lines: readonly Uint8Array[],
-): { readonly name: string; readonly hasLevel: boolean } | undefined {
+): { readonly name: string; readonly hasLevel: boolean; readonly hasText: boolean } | undefined {
   const found = lines.flatMap((line) => {
     const [, time, words] = PREFIXED.exec(latin1Of(line.subarray(0, 512))) ?? [];
     if (words === undefined) return [];
     const count = words.split(/ +/).length - 1;
-    return { name: `prefix(${time === undefined ? "" : "time,"}${count})`, hasLevel: LEVEL.test(words) };
+    return {
+      name: `prefix(${time === undefined ? "" : "time,"}${count})`,
+      hasLevel: LEVEL.test(words),
+      hasText: TEXT.test(words),
+    };
   });
   const countOf = (prefix: { readonly name: string }): number =>
     found.filter(({ name }) => name === prefix.name).length;
