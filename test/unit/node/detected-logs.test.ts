@@ -83,7 +83,6 @@ describe("a log of no known format", () => {
   ])("has the time and the level of %s", async (line, level) => {
     expect(await rowsOf(`SELECT ${TIME}, level`, [line, "  at Cart.java:42", line])).toEqual([
       `2026-03-22 10:15:30|${level}`,
-      "null|null",
       `2026-03-22 10:15:30|${level}`,
     ]);
     expect(await rowsOf("SELECT *", [line])).toEqual([line]);

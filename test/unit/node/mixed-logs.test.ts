@@ -103,6 +103,12 @@ describe("a time or a level after the start of a line", () => {
     expect(await query([line, line, line])).toMatchObject({ rows: [row, row, row], notes: "" });
   });
 
+  test("the jail of fail2ban stays in the message", async () => {
+    const line = "2026-03-02 10:15:30,123 fail2ban.actions   [47]: NOTICE  [sshd] Ban 192.0.2.7";
+    const { rows } = await query([line, "  again"], "SELECT jail, message, _message");
+    expect(rows).toEqual(["sshd|Ban 192.0.2.7\n  again|[sshd] Ban 192.0.2.7\n  again"]);
+  });
+
   test("text before pairs stays in the message", async () => {
     const line = "CEF:0|Acme|gate|1.0|100|worm was stopped|10|src=192.0.2.1 dst=192.0.2.2 spt=1232";
     expect((await query([line, line], "SELECT _message")).rows).toEqual([line, line]);

@@ -53,6 +53,9 @@ export const LEVEL_IN_MESSAGE = "a level in the message";
 /** An intermediate value of a plain file that has requests. */
 export const STATUS_IN_MESSAGE = "a status in the message";
 
+/** An intermediate value of a format whose `message` omits a tag that belongs in `_message`. */
+export const WHOLE_MESSAGE = "the whole message";
+
 /** A hidden column of container logs: the text inside the wrappers, where lines that the runtime split are rejoined. */
 export const CONTAINER_TEXT = "container text";
 

@@ -20,6 +20,7 @@ import {
   type Role,
   type Source,
   STATUS_IN_MESSAGE,
+  WHOLE_MESSAGE,
 } from "./pick.js";
 import { COMMON_KEYS, COMMON_REQUEST_KEYS, listOf, PROFILES, type Profile, SCALED_LEVELS } from "./profiles.js";
 import { normalizedName, recordOperationOf, SampledKeys } from "./sampled-keys.js";
@@ -116,6 +117,7 @@ function textFormatSources({ fields }: Format, role: Role, names: ReadonlySet<st
   const named = listOf(role === "message" ? "message msg" : COMMON_KEYS[role]).flatMap((key) =>
     usable.filter(({ name }) => normalizedName(name) === normalizedName(key)),
   );
+  if (role === "message" && names.has(WHOLE_MESSAGE)) return [{ field: WHOLE_MESSAGE }];
   if (role === "message" && names.has("statement")) return [{ field: "statement" }, { field: "message" }];
   const [field] = [...named, ...usable.filter(({ type }) => type === "timestamp")];
   return field === undefined ? [] : [{ field: field.name }];

@@ -82,7 +82,8 @@ const LOOSE = /^(?:dmesg$|prefix\([^)]*\):logfmt)/;
 function bestCandidate(sample: SampleLines, depth: number): Fit | undefined {
   const best = bestFit(candidateTexts(sample, depth), sample.judged);
   if (best === undefined || !LOOSE.test(best.text)) return best;
-  const probes = spread(sample.judged, GIVE_UP_LINES);
+  // Heroku's router writes only pairs, with the level under `at`.
+  const probes = spread(sample.judged, GIVE_UP_LINES).filter((line) => !latin1Of(line).includes(" at="));
   const countOf = (text: string, name: string): number =>
     probes.filter((line) => runFieldProgram(formatByName(text), line, new Set([name]))?.values.get(name)).length;
   const plain = inferPlain(sample);

@@ -1,5 +1,6 @@
 /** Logs of databases, operating systems and other services. */
 
+import { WHOLE_MESSAGE } from "../canonical/pick.js";
 import type { Format } from "../format.js";
 import {
   bracketed,
@@ -167,7 +168,12 @@ const SYSTEMS: readonly Format[] = [
     description: "Fail2ban",
     sample: "2026-03-02 10:15:30,123 fail2ban.actions        [4711]: NOTICE  [sshd] Ban 192.0.2.7",
     required: [TIME, text(" "), word(" ", "logger"), SPACES, text("["), until("]: ", "pid"), LEVEL, SPACES],
-    optional: [optionalBracketed("jail"), MESSAGE],
+    optional: [{ kind: "rest", field: WHOLE_MESSAGE }],
+    parts: [WHOLE_MESSAGE],
+    derivations: [
+      { kind: "match", from: WHOLE_MESSAGE, pattern: String.raw`\[([^\]]*)\]`, field: "jail" },
+      { kind: "match", from: WHOLE_MESSAGE, pattern: String.raw`(?:\[[^\]]*\] *)?(.*)`, field: "message" },
+    ],
   }),
 ];
 
