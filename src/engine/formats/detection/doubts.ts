@@ -27,7 +27,8 @@ const DAY_MS = 86_400_000;
 const MONTH_MS = 31 * DAY_MS;
 
 /** Signs of a stack trace or of structured text: an indented line, an exception, a frame, or a closing bracket. */
-const CONTINUATION = /\n(?:[ \t]+\S|[\]})]|#\d+ |at |goroutine |Traceback|\[stacktrace|Caused by|[\w.$\\]*(?:Exception|Error)\b)/;
+const CONTINUATION =
+  /\n(?:[ \t]+\S|[\]})]|#\d+ |at |goroutine |Traceback|\[stacktrace|Caused by|[\w.$\\]*(?:Exception|Error)\b)/;
 /** A line that ends like this announces more. */
 const OPEN_END = /[:,{[(\\]\s*$/;
 

@@ -32,15 +32,16 @@ interface Candidate {
 export function inferPlain({ judged, referenceMs }: SampleLines, mayJoin = false): string {
   const lines = startsOf(judged);
   const time = timeOf(lines, referenceMs, lines.length / 2);
-  const isMultiline = mayJoin && hasContinuations(judged);
-  return plainText({ ...time, ...levelOf(lines, time !== undefined), ...(isMultiline && { isMultiline }) });
+  const level = levelOf(lines, time !== undefined);
+  const isMultiline = mayJoin && hasContinuations(judged, level.level === "bare");
+  return plainText({ ...time, ...level, ...(isMultiline && { isMultiline }) });
 }
 
 /** Whether every unindented line has a level, and the indented ones have neither a level nor a time. */
-function hasContinuations(judged: readonly Uint8Array[]): boolean {
+function hasContinuations(judged: readonly Uint8Array[], isBare: boolean): boolean {
   const lines = judged.map(headerOf).filter((line) => line.trim() !== "");
   const isStart = (line: string): boolean => !/^\s/.test(line);
-  const fits = (line: string): boolean => isStart(line) === hasLevel(line, false) && !INDENTED_RECORD.test(line);
+  const fits = (line: string): boolean => isStart(line) === hasLevel(line, isBare) && !INDENTED_RECORD.test(line);
   return isStart(lines[0] ?? "") && !lines.every(isStart) && lines.every(fits);
 }
 

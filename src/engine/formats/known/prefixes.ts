@@ -37,7 +37,7 @@ const TIMESTAMP = String.raw`\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z| 
 const RECORD = String.raw`\{ *"|\w+=\S* .*\b\w+=|\S+ \S+ \S+ \[\d\d/|\[?${TIMESTAMP}|[IWEF]\d{4} \d\d:`;
 const PREFIXED = new RegExp(String.raw`^(?:(${TIMESTAMP}) +|(?!${RECORD}))((?:\S+ +){0,6}?)(?:${RECORD})`);
 /** Two words of a sentence, or the fields of a header such as CEF's. */
-const TEXT = /(?:^| )[A-Za-z]{2,} [a-z]{2,} |\|\S.*\|/;
+const TEXT = /(?:^| )[A-Za-z]{2,} [a-z]{2,} |(?:\|[^ |][^|]*){3}/;
 const LEVEL = new RegExp(String.raw`(?:^|[ [])(?:${LEVEL_NAMES.join("|")})[\]:]? `, "i");
 
 /** Returns the most common prefix of the lines, and whether it has a level or text, or undefined if few lines have one. */

@@ -79,7 +79,7 @@ describe("among formats that parse the lines, detection chooses", () => {
     [
       "none where each reads too few",
       [...times(40, COMBINED), ...times(61, "x")],
-      "plain, 100: no format parses half of the sampled lines; nearest: combined with 40 of 100",
+      'plain:{"hasRequests":true}, 100: no format parses half of the sampled lines; nearest: combined with 40 of 100',
     ],
   ])("%s", (_name, lines, expected) => {
     expect(detected(lines)).toEqual(typeof expected === "string" ? expected : expect.stringMatching(expected));

@@ -16,7 +16,11 @@ describe("detecting a format", () => {
       lines(PREFIX + TAIL, "x", PREFIX + TAIL),
       { format: "combined", lines: 3, parsed: 2 },
     ],
-    ["text", lines("hello", "world", PREFIX), { format: 'or(["common"]):plain', lines: 3, parsed: 3 }],
+    [
+      "text",
+      lines("hello", "world", PREFIX),
+      { format: 'or(["common"]):plain:{"hasRequests":true}', lines: 3, parsed: 3 },
+    ],
     ["nothing", lines(), { format: "plain", lines: 0, parsed: 0 }],
     ["a sample truncated mid-line", bytesOf(`${PREFIX}${TAIL}\n1.2.3`), { format: "combined", lines: 1, parsed: 1 }],
     ["one line without a newline", bytesOf(PREFIX), { format: "common", lines: 1, parsed: 1 }],
