@@ -8,6 +8,7 @@ import { parseRules } from "../../../src/analysis/rules/parse-rules.js";
 import type { RuleRequest, RunRuleQuery } from "../../../src/analysis/rules/rule-query.js";
 import { runLocalQuery } from "../../../src/client/local/local-query.js";
 import type { AlertRule } from "../../../src/job/alert-rule.js";
+import { inspectQuery, type QueryInputs } from "../../../src/planner/local/query-inputs.js";
 
 export const START_MS = Date.parse("2026-03-10T12:00:00Z");
 export const minute = (count: number): number => START_MS + count * 60_000;
@@ -27,10 +28,19 @@ export function logOf(records: readonly { readonly timeMs: number; readonly [key
   const lines = records.map(({ timeMs, ...rest }) => `${JSON.stringify({ time: new Date(timeMs), ...rest })}\n`);
   writeFileSync(path, lines.join(""));
   const requests: RuleRequest[] = [];
+  // The log never changes, so it is inspected once, and each distinct query runs once.
+  const files = [path];
+  const results = new Map<string, ReturnType<RunRuleQuery>>();
+  let inspected: Promise<QueryInputs> | undefined;
   const run: RunRuleQuery = (request) => {
     const { inputs: _, ...query } = request;
     requests.push(request);
-    return runLocalQuery({ ...query, files: [path], threads: 1 });
+    inspected ??= inspectQuery({ sql: "SELECT count(*)", files }, { threads: 1 });
+    const key = JSON.stringify(query);
+    const result =
+      results.get(key) ?? inspected.then(({ inputs }) => runLocalQuery({ ...query, files, inputs, threads: 1 }));
+    results.set(key, result);
+    return result;
   };
   return { path, run, requests };
 }
