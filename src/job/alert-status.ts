@@ -11,7 +11,7 @@ export type RuleState = "ok" | "pending" | "firing" | "unknown";
 /** The outcome of evaluating a rule at one tick. */
 export interface Observation {
   readonly tickMs: number;
-  /** The count of a search, or the number of breaches of any other rule. Null if the query failed. */
+  /** The count of a search, the value of a row without labels, or else the number of breaches. Null if the query failed. */
   readonly value: number | null;
   /** What meets the condition. With `unknown`, only what no missing record could refute. */
   readonly breaches: readonly Breach[];
@@ -60,7 +60,10 @@ export interface AlertEvent {
 /** Further breaches are dropped until an alert resolves. */
 export const MAX_ALERTS_PER_RULE = 100;
 
-type Timing = Pick<AlertRule, "name" | "everyMs" | "forMs">;
+interface Timing extends Pick<AlertRule, "name" | "everyMs" | "forMs"> {
+  /** Distinguishes a rule from a deleted one of the same name, which may have used the same tick for an ID. */
+  readonly epoch?: number;
+}
 
 const keyOf = ({ labels }: Pick<Breach, "labels">): string => JSON.stringify(Object.entries(labels).sort());
 
@@ -86,7 +89,10 @@ export function advanceRule(
     return alert;
   };
   const episode = (key: string): Pick<Alert, "id" | "startMs"> & Partial<Alert> =>
-    alerts.get(key) ?? { id: digestOf(JSON.stringify([rule.name, key, tickMs])).slice(0, 20), startMs: tickMs };
+    alerts.get(key) ?? {
+      id: digestOf(JSON.stringify([rule.name, rule.epoch, key, tickMs])).slice(0, 20),
+      startMs: tickMs,
+    };
 
   for (const [key, alert] of alerts) {
     if (isUnknown || breached.has(key)) continue;

@@ -71,6 +71,31 @@ test("Deleting a firing rule resolves its alert, and a new rule of that name has
   expect(table.get("notifications", "a")).toBeUndefined();
 });
 
+test("A rule that is deleted and applied again within one tick fires under a new ID", () => {
+  const { cluster, first, table, change, statesAt } = clusterWith([[10, 60]]);
+  let second = 10;
+  while (statesAt(second).length === 0 && second < 30) second += 0.1;
+  statesAt(second + 0.5);
+  change(deleteRule(table, "a", ADMIN, cluster.wallMs));
+  apply(cluster, first, [ruleOf("a")]);
+  statesAt(30);
+  const [before, after] = cluster.received.filter(({ state }) => state === "firing").map(({ alert }) => alert);
+  expect(after?.startMs).toBe(before?.startMs);
+  expect(after?.id).not.toBe(before?.id);
+});
+
+test("A resolution that is pruned as soon as it is delivered is not sent again", () => {
+  const { table, change, statesAt } = clusterWith([]);
+  const value = seeds(21).flatMap((tickMs) =>
+    (["firing", "resolved"] as const).map((state) => ({
+      event: { state, tickMs, alert: { id: String(tickMs), startMs: tickMs, labels: {}, value: 1 } },
+      deliveries: [{ receiver: "hook", outcome: tickMs === 1 && state === "resolved" ? "pending" : "sent" } as const],
+    })),
+  );
+  change({ entries: [{ kind: "notifications", name: "a", epoch: table.rule("a")?.epoch ?? 0, version: 0, value }] });
+  expect(statesAt(90)).toEqual(["resolved"]);
+});
+
 test("Rules are unknown if two nodes disagree about the time", () => {
   const { table, statesAt } = clusterWith([], [0, 3_600_000]);
   expect(statesAt(30)).toEqual(["unknown"]);

@@ -20,7 +20,8 @@ function testOf(condition: AlertRule["condition"]): string {
   if (condition.kind === "new-pattern") return "a new pattern";
   const bounds = boundsText(condition);
   if (condition.kind === "sql") return bounds === "" ? "any row" : `a value of ${bounds}`;
-  return { "less than 1": "no lines", "more than 0": "any line" }[bounds] ?? `${bounds.replace("less", "fewer")} lines`;
+  const count = `${bounds.replace("less", "fewer")} ${bounds.endsWith(" 1") ? "line" : "lines"}`;
+  return { "less than 1": "no lines", "more than 0": "any line" }[bounds] ?? count;
 }
 
 const boundsText = ({ above, below }: Bounds): string =>

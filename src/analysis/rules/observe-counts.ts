@@ -20,6 +20,9 @@ import {
   type RunRuleQuery,
   runSearches,
   type TickSpan,
+  testsLevel,
+  UNLEVELED,
+  withLevelNote,
   ZONE_ADVICE,
 } from "./rule-query.js";
 
@@ -80,24 +83,30 @@ async function scan(rules: readonly CountRule[], span: TickSpan, run: RunRuleQue
   const stepMs = stepOf(first);
   const sinceMs = floorTo(floorTo(span.firstMs - reachMs, stableMs), stepMs);
   const searches = [...new Set(rules.map(({ condition }) => condition.search))].sort();
+  const levels = searches.some(testsLevel) ? `, ${UNLEVELED}, count(*)` : "";
   const result = await runSearches(run, searches, (predicates) => {
     const counts = predicates.map((predicate) => `${FILTER}${predicate})`).join("");
-    const sql = `SELECT time_bucket('${stepMs / 1000} seconds', _time)${counts} FROM records() GROUP BY 1 ORDER BY 1`;
+    const sql = `SELECT time_bucket('${stepMs / 1000} seconds', _time)${counts}${levels} FROM records() GROUP BY 1 ORDER BY 1`;
     return { sql, inputs: first.sources, sinceMs, ...(span.lastMs > span.firstMs && { untilMs: span.lastMs }) };
   });
   const startsMs = result.table.rows.map(([start]) => msOf(start));
+  const counterOf = (index: number): RangeCounter =>
+    rangeCounter(
+      startsMs,
+      result.table.rows.map((row) => Number(row[index + 1] ?? 0)),
+    );
+  const [unleveled, total] = [counterOf(searches.length), counterOf(searches.length + 1)];
   return rules.map((rule) => {
     const index = searches.indexOf(rule.condition.search);
-    const count = rangeCounter(
-      startsMs,
-      result.table.rows.map((row) => Number(row[index + 1])),
-    );
+    const count = counterOf(index);
     const caveats = caveatsOf(result, rule.condition.search);
     const isZoneDoubtful = caveats.note?.endsWith(ZONE_ADVICE) === true;
     // If the time zone is wrong, a window may never have any record.
     const isBlind = isZoneDoubtful && !startsMs.some((ms) => ms >= span.firstMs - rule.windowMs && ms < span.lastMs);
-    const common = { ...(isBlind && { unknown: caveats.note ?? "" }), ...caveats, ...result.notes[index] };
+    const known = { ...(isBlind && { unknown: caveats.note ?? "" }), ...caveats, ...result.notes[index] };
     const { condition } = rule;
+    const range = [span.firstMs - rule.windowMs, span.lastMs] as const;
+    const common = testsLevel(condition.search) ? withLevelNote(known, unleveled(...range), total(...range)) : known;
     if (condition.kind === "anomaly") return anomalyObserver(rule, count, startsMs[0], span, common);
     // Missing records can only raise a count.
     const bounds = common.unknown === undefined ? condition : { ...condition, below: 0 };

@@ -15,6 +15,9 @@ import {
   type RunRuleQuery,
   runSearches,
   type TickSpan,
+  testsLevel,
+  UNLEVELED,
+  withLevelNote,
 } from "./rule-query.js";
 
 /** Of patterns and days. */
@@ -33,14 +36,16 @@ export async function observePatterns(
   run: RunRuleQuery,
 ): Promise<Observer> {
   const baselineMs = (tickMs: number): number => floorTo(tickMs - windowMs, DAY_MS) - DAY_MS;
+  const levels = testsLevel(search) ? `, ${UNLEVELED}, count(*)` : "";
   const result = await runSearches(run, [search], ([predicate]) => ({
-    sql: `SELECT CASE WHEN ${predicate} THEN _pattern END, min(_time) FROM records() GROUP BY 1, date_trunc('day', _time) ORDER BY 2, 1 LIMIT ${MAX_GROUPS + 1}`,
+    sql: `SELECT CASE WHEN ${predicate} THEN _pattern END, min(_time)${levels} FROM records() GROUP BY 1, date_trunc('day', _time) ORDER BY 2, 1 LIMIT ${MAX_GROUPS + 1}`,
     inputs: sources,
     sinceMs: baselineMs(span.firstMs),
   }));
   const { rows } = result.table;
   if (rows.length > MAX_GROUPS) throw new Error(`the logs have more than ${MAX_GROUPS} patterns; narrow the search`);
-  const common = { ...caveatsOf(result, search), ...result.notes[0] };
+  const sum = (column: number): number => rows.reduce((total, row) => total + Number(row[column] ?? 0), 0);
+  const common = withLevelNote({ ...caveatsOf(result, search), ...result.notes[0] }, sum(2), sum(3));
   const all = rows.map(([pattern, time]) => ({ pattern: pattern === null ? null : `${pattern}`, timeMs: msOf(time) }));
   const templates = mergePatterns(all.flatMap(({ pattern }) => pattern ?? []));
   let known: { readonly fromMs: number; readonly sightings: readonly Sighting[] } | undefined;

@@ -127,9 +127,12 @@ class SqlRule {
     if (isBounded && valueColumn === undefined) {
       throw new Error('"above" and "below" need a numeric aggregate, or a numeric column named value');
     }
+    const valueIn = (row: Row | undefined): number | null => {
+      const cell = valueColumn && row?.[valueColumn.index];
+      return cell !== null && Number.isFinite(Number(cell)) ? Number(cell) : null;
+    };
     const breaches = rows.flatMap((row): Breach[] => {
-      const cell = valueColumn && row[valueColumn.index];
-      const value = cell !== null && Number.isFinite(Number(cell)) ? Number(cell) : null;
+      const value = valueIn(row);
       if (isBounded && (value === null || !exceeds(value, this.#condition))) return [];
       const textOf = ({ index, type }: (typeof indexed)[number]): string => plainText(row[index] ?? null, type);
       const labels = Object.fromEntries(labeled.map((column) => [column.name, labelValue(textOf(column))]));
@@ -137,7 +140,7 @@ class SqlRule {
       return [{ labels, value, ...(detail !== "" && { detail }) }];
     });
     return {
-      value: labeled.length === 0 ? (breaches[0]?.value ?? breaches.length) : breaches.length,
+      value: labeled.length === 0 ? (breaches[0]?.value ?? valueIn(rows[0]) ?? breaches.length) : breaches.length,
       breaches,
       ...caveats,
       ...(rows.length > MAX_ROWS && { unknown: `the result has more than ${MAX_ROWS} rows; aggregate or filter them` }),

@@ -155,10 +155,14 @@ function parseRule(rule: Mapping, receivers: readonly string[] | undefined, hasI
     );
   });
   const condition = conditionOf(rule);
+  const forMs = durationOf(rule, "for") ?? 0;
+  if (condition.kind === "new-pattern" && Math.ceil(forMs / everyMs) * everyMs >= windowMs) {
+    throw rule.mistake("for", 'a pattern is new for only one window, so this rule could never fire; shorten "for"');
+  }
   const description = rule.text("description")?.slice(0, MAX_TEXT_CHARACTERS);
   return {
     ...{ name: rule.required("name"), condition, sources: sourcesOf(rule, condition, hasInputs) },
-    ...{ everyMs, windowMs, forMs: durationOf(rule, "for") ?? 0 },
+    ...{ everyMs, windowMs, forMs },
     ...{ notify: [...new Set(notify)], labels: labelsOf(rule) },
     ...(description !== undefined && { description }),
   };
@@ -228,16 +232,30 @@ function check(rule: Mapping, key: string, compile: () => unknown): void {
 }
 
 function sourcesOf(rule: Mapping, condition: RuleCondition, hasInputs: boolean): readonly string[] {
-  const named = condition.kind === "sql" ? sourcesOfRuleSql(condition.sql) : [];
-  const key = named.length === 0 ? "sources" : "sql";
-  const listed = rule.list("sources").map((node) => rule.yaml.text(node));
-  const sources = (named.length === 0 ? listed : named).map((source) => {
-    const [, name, glob] = SOURCE.exec(source) ?? [];
-    if (name !== undefined) return `${name}:${glob || "**"}`;
-    throw rule.mistake(key, `"${source}" is not a source; write its name, such as web or web:access*.log`);
-  });
+  const withGlobs = (key: string, sources: readonly string[]): readonly string[] =>
+    sources.map((source) => {
+      const [, name, glob] = SOURCE.exec(source) ?? [];
+      if (name !== undefined) return `${name}:${glob || "**"}`;
+      throw rule.mistake(key, `"${source}" is not a source; write its name, such as web or web:access*.log`);
+    });
+  const named = withGlobs("sql", condition.kind === "sql" ? sourcesOfRuleSql(condition.sql) : []);
+  const texts = rule.list("sources").map((node) => rule.yaml.text(node));
+  const listed = withGlobs("sources", texts);
+  if (named.length > 0 && listed.length > 0 && !areSameSources(listed, named)) {
+    throw rule.mistake("sources", `the SQL reads ${named.join(", ")} instead; remove "sources", or write FROM logs`);
+  }
+  const sources = named.length === 0 ? listed : named;
   if (sources.length > 0 || hasInputs) return [...new Set(sources)].sort();
-  throw rule.mistake(key, 'a rule needs "sources", such as [web]');
+  throw rule.mistake("sources", 'a rule needs "sources", such as [web]');
+}
+
+/** A listed source without a glob, such as `web:**`, matches any named files of that source. */
+function areSameSources(listed: readonly string[], named: readonly string[]): boolean {
+  const matches = (item: string, from: string): boolean => item === from || item === from.replace(/:.*/, ":**");
+  return (
+    listed.every((item) => named.some((from) => matches(item, from))) &&
+    named.every((from) => listed.some((item) => matches(item, from)))
+  );
 }
 
 function labelsOf(rule: Mapping): Labels {

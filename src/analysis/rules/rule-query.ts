@@ -76,6 +76,19 @@ export function caveatsOf({ status }: RuleResult, text: string): Caveats {
   return { ...(state !== "COMPLETED" && { unknown }), ...(note.length > 0 && { note: note.join("; ") }) };
 }
 
+export const testsLevel = (search: string): boolean =>
+  fieldTestsOf(parseSearch(search).root).some(({ name }) => /^_?level$/i.test(name));
+
+/** The planner reports missing levels only for `FROM logs`, so a search that tests the level also selects this count. */
+export const UNLEVELED = "count(*) FILTER (WHERE _level IS NULL)";
+const MAX_UNLEVELED_SHARE = 0.1;
+
+/** Adds a note if many of the records have no level. */
+export function withLevelNote(caveats: Caveats, unleveled: number, total: number): Caveats {
+  if (!(unleveled > total * MAX_UNLEVELED_SHARE)) return caveats;
+  return { ...caveats, note: [caveats.note ?? [], `${unleveled} of ${total} records have no level`].flat().join("; ") };
+}
+
 export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
 /** An error from a cluster has only its message. */

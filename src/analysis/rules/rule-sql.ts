@@ -10,6 +10,7 @@ import {
   type SyntaxItem,
   type SyntaxQuery,
   type SyntaxSource,
+  sourcesOfQuery,
   tokenize,
 } from "../../engine/front/sql.js";
 import type { Labels } from "../../job/alert-rule.js";
@@ -33,6 +34,8 @@ export function checkRuleSql(sql: string): void {
       "a rule cannot join a file; use IN or CASE instead",
     );
   }
+  // Throws if the query reads both `logs` and a named source.
+  sourcesOfQuery(sql);
   try {
     compileQuery(sql, { nowMs: 0, fields: [], areFieldsOpen: true });
   } catch (error) {

@@ -215,7 +215,7 @@ export class AlertCore {
     const { rule } = applied;
     const last = this.table.get("evaluation", name);
     const known = this.table.get("notifications", name) ?? notificationsEntry(name, epoch, []);
-    const { status, added } = observe(rule, last?.value.status, known.value, observation);
+    const { status, added } = observe({ ...rule, epoch }, last?.value.status, known.value, observation);
     const recent = recentValues(last?.value.ruleVersion === ruleVersion ? last.value : undefined, observation, rule);
     // Earlier values remain visible, so the sources that they came from remain relevant.
     const sources = [...new Set([...(last?.value.sources ?? []), ...run.sources])].sort();

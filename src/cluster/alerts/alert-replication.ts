@@ -57,7 +57,9 @@ export class AlertReplication {
   /** Merges local changes and pushes them. */
   write(nowMs: number, entries: readonly Entry[]): void {
     const changed = this.#merge(nowMs, entries);
-    if (changed.length > 0) this.#broadcast({ kind: "entries", entries: changed });
+    // The merge that completes a delivery may also prune it. Without the delta, peers would restore it as pending.
+    const pushed = [...changed, ...entries.filter(({ kind }) => kind === "notifications")];
+    if (pushed.length > 0) this.#broadcast({ kind: "entries", entries: pushed });
   }
 
   /** Like {@link write}, but calls `done` once every replica has stored the entries, or after a timeout. */

@@ -7,7 +7,7 @@ import type { Delivery } from "./notifications.js";
 export interface ListedRule {
   readonly name: string;
   readonly state: RuleState;
-  /** The count of a search, or the number of alerts of any other rule. */
+  /** The count of a search, the value of a SQL row without labels, or else the number of alerts. */
   readonly value: number | null;
   /** When the rule entered its state. */
   readonly since: string;

@@ -84,7 +84,7 @@ const pendingFor = (receivers: readonly string[]): readonly Delivery[] =>
  * status that lost the merge. They are resolved together with the alert that has their labels.
  */
 export function observe(
-  rule: AlertRule,
+  rule: AlertRule & { readonly epoch: number },
   previous: RuleStatus | undefined,
   known: readonly Notification[],
   observation: Observation,

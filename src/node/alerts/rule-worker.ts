@@ -8,8 +8,8 @@ import type { EvaluationJobs, Occasion } from "./evaluation-jobs.js";
 
 /** `revocationOf` returns why a user's rules may no longer read logs, or undefined if they may. */
 export function ruleWorker(
-  jobs: EvaluationJobs,
-  notifier: Notifier,
+  jobs: Pick<EvaluationJobs, "run">,
+  notifier: Pick<Notifier, "send" | "refresh">,
   revocationOf: (applier: Applier | undefined) => string | undefined,
 ): RuleWorker {
   /** Adds the sources that the queries read to `sources`. */
@@ -39,7 +39,9 @@ export function ruleWorker(
     },
     refresh: ({ applied: { rule, applier }, events, receiver }) => {
       const run = runner({ applier, tickMs: events[0]?.tickMs ?? 0, everyMs: rule.everyMs });
-      notifier.refresh(rule, events, receiver, run);
+      // A stopped rule never resolves its alerts, so they are left to expire.
+      const open = revocationOf(applier) === undefined ? events : events.filter(({ state }) => state !== "firing");
+      notifier.refresh(rule, open, receiver, run);
     },
   };
 }

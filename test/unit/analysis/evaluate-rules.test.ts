@@ -61,8 +61,13 @@ describe("evaluateRules", () => {
     expect(await counts(withoutNode)).toEqual([1, 0, 0, 0, 0].map((count) => [count, "no logs from web-3"]));
   });
 
-  test("logs without timestamps, or in another time zone, do not pass for healthy", async () => {
-    const evaluate = async (texts: Readonly<Record<string, string>>, modifiedMs: number) => {
+  test("logs without timestamps or levels, or in another time zone, do not pass for healthy", async () => {
+    const search = "failed OR level:error";
+    const evaluate = async (
+      texts: Readonly<Record<string, string>>,
+      modifiedMs: number,
+      keys: Readonly<Record<string, unknown>> = { search, above: 0 },
+    ) => {
       const files = Object.entries(texts).map(([name, text]) => {
         const file = join(dirname(path), name);
         writeFileSync(file, text.repeat(20));
@@ -74,9 +79,7 @@ describe("evaluateRules", () => {
         // A cluster reports the notes in the status.
         return { ...result, status: { ...result.status, notes: result.notes } };
       };
-      return (
-        await evaluateRules([ruleOf({ search: "failed OR level:error", above: 0 })], modifiedMs + 1000, query)
-      )[0];
+      return (await evaluateRules([ruleOf(keys)], modifiedMs + 1000, query))[0];
     };
     const [undated, dated] = ["the job failed\n", "2026-03-10 12:00:00,000 ERROR shop: the job failed\n"];
     expect(await evaluate({ undated }, minute(0))).toMatchObject({
@@ -85,6 +88,16 @@ describe("evaluateRules", () => {
     });
     expect(await evaluate({ undated, dated }, minute(0))).toMatchObject({
       value: 20,
+      note: expect.stringMatching(/^records in \S+undated have no timestamp, so the rule ignores them$/),
+    });
+    const unleveled = "2026-03-10 12:00:00,000 shop: the job is done\n";
+    for (const condition of [{ above: 0 }, { "new-pattern": true }]) {
+      expect(await evaluate({ unleveled, dated }, minute(0), { search, ...condition })).toMatchObject({
+        note: "20 of 40 records have no level",
+      });
+    }
+    const sql = "SELECT count(*) WHERE _level = 'error'";
+    expect(await evaluate({ undated, dated }, minute(0), { sql })).toMatchObject({
       note: expect.stringMatching(/^records in \S+undated have no timestamp.*undated have no level$/),
     });
     for (const hours of [-2, 5]) {
@@ -92,6 +105,11 @@ describe("evaluateRules", () => {
         unknown: expect.stringContaining("log-tz"),
       });
     }
+  });
+
+  test("SQL without labels reports its value while the condition does not hold", async () => {
+    const rule = ruleOf({ sql: "SELECT count(*) AS value", below: 100 });
+    expect(await evaluateRules([rule], minute(10), run)).toMatchObject([{ value: 150, breaches: [] }]);
   });
 
   test("a query that fails makes its rules unknown, and is not repeated for each of them", async () => {

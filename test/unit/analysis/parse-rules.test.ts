@@ -57,6 +57,21 @@ describe("parseRules", () => {
     ]);
   });
 
+  test("sources may repeat what the SQL names", () => {
+    const { rules } = parseRules("f", rule("sources: web", "sql: SELECT count(*) FROM 'web:a.log'"));
+    expect(rules).toMatchObject([{ sources: ["web:a.log"] }]);
+  });
+
+  test("a new pattern may be pending until the last tick of its window", () => {
+    expect(parseRules("f", rule("sources: web", "new-pattern: true", "for: 4m")).rules).toHaveLength(1);
+  });
+
+  test("a description has the singular for one line", () => {
+    expect(parseRules("f", rule(...VALID)).rules.map(describeRule)).toEqual([
+      "all lines in web: more than 1 line in 5 min",
+    ]);
+  });
+
   test("a rule may notify a receiver that the cluster already has", () => {
     const text = "rules: [{name: a, sources: web, above: 1, notify: ops}]";
     expect(parseRules("f", text, { knownReceivers: ["ops"] }).rules).toHaveLength(1);
@@ -97,6 +112,15 @@ describe("parseRules", () => {
       rule("sources: web", "sql: SELECT a FROM logs JOIN 'b.csv' USING (a)"),
       "f:5: invalid sql: a rule cannot join a file",
     ],
+    [
+      rule("sources: app", "sql: SELECT a FROM logs UNION ALL SELECT a FROM 'web:a.log'"),
+      "f:5: invalid sql: FROM logs refers to",
+    ],
+    [rule("sources: app", "sql: SELECT a FROM 'web:a.log'"), "f:4: the SQL reads web:a.log instead"],
+    [rule("sources: [app, web]", "sql: SELECT a FROM 'web:a.log'"), "f:4: the SQL reads web:a.log instead"],
+    [rule("sources: web:b.log", "sql: SELECT a FROM 'web:a.log'"), "f:4: the SQL reads web:a.log instead"],
+    [rule("sources: web", "new-pattern: true", "for: 5m"), "f:6: a pattern is new for only one window"],
+    [rule("sources: web", "new-pattern: true", "for: 270s"), "f:6: a pattern is new for only one window"],
     [rule("sources: web", "search: x", "sql: SELECT 1"), 'f:6: a rule has "search" or "sql"'],
     ["receivers:\n  - name: a", "f:2: a receiver needs exactly one"],
     ["receivers:\n  - name: a\n    webhook: ftp://host", 'f:3: "webhook" is not a valid URL'],
