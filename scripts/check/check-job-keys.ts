@@ -21,7 +21,7 @@ const HELP = `Usage: npm run check:job-keys -- [options]
   --memory SIZE  value of --memory (default 512MiB)
 `;
 
-const SAMPLE_MS = 500;
+const SAMPLE_MS = 250;
 const LINES_PER_WRITE = 100_000;
 const JOB = 'export default { rows: "SELECT _raw", map: (row, emit) => emit(row._raw, 1), reduce: (a, b) => a + b };';
 
@@ -72,6 +72,7 @@ await run("check:job-keys", async () => {
     process.stdout.write(
       `${keys} keys in ${seconds} s; peak ${formatByteSize(peakBytes)} of ${formatByteSize(memoryBytes)}\n`,
     );
+    if (peakBytes > memoryBytes) throw new ScriptError("the job exceeded --memory");
   } finally {
     rmSync(directory, { recursive: true, force: true });
   }

@@ -46,6 +46,7 @@ describe("A local job", () => {
     const { stdout, stderr } = await runClient(["run", many, log, "--memory", "64MiB", "--stats", "--output", "csv"]);
     expect(stdout).toBe("key,value\r\n7,6\r\n10007,6\r\n20007,6\r\n30007,6\r\n");
     expect(stderr).toMatch(/"groups":40000,"spilledBytes":[1-9]/);
+    expect(stderr).toContain("a job with many keys may exceed a --memory below 512.0 MiB");
   });
 
   test("imports TypeScript, JSON, CommonJS and ES packages, and the library returns its values unchanged", async () => {

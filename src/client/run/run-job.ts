@@ -10,8 +10,13 @@ import { openClient } from "../open-client.js";
 import type { ClientOptions, QueryClient, QueryRequest } from "../query-client.js";
 import { bundleJob, JOB_EXTENSIONS } from "./bundle-job.js";
 
+const MIB = 2 ** 20;
+/** The fixed cost of one process for user code and its relay thread, which the budget for groups must not include. */
+const CHILD_BYTES = 128 * MIB;
 /** What a local thread needs with its process for user code. */
-const THREAD_BYTES = 256 * 2 ** 20;
+const THREAD_BYTES = 2 * CHILD_BYTES;
+/** The smallest `--memory` that a local job with many keys stays within. */
+export const MIN_JOB_BYTES = 512 * MIB;
 
 export interface OpenedJob {
   readonly client: QueryClient;
@@ -33,8 +38,9 @@ export async function openJob(path: string, options: ClientOptions): Promise<Ope
   const sql = rowsQueryOf(code.bundle);
   const { memoryBytes = defaultMemoryBytes(), threads = availableCpus() } = options;
   const affordable = Math.max(1, Math.min(threads, Math.floor(memoryBytes / THREAD_BYTES)));
+  const groupBytes = Math.max(memoryBytes - affordable * CHILD_BYTES, Math.min(memoryBytes, CHILD_BYTES));
   const inputs = options.inputs.length > 0 || (await namesInputs(sql)) ? {} : await allSources(options.node);
-  const settings = { ...options, ...inputs, threads: affordable };
+  const settings = { ...options, ...inputs, threads: affordable, memoryBytes: groupBytes };
   return { client: await openClient(settings, sql), options: settings, request: { sql, code } };
 }
 

@@ -1,7 +1,7 @@
 /** Computes the result from an accumulator that holds a whole job, whether its groups are in memory or spilled. */
 
 import { assert } from "../../base/assert.js";
-import type { LazyResultTable } from "../../job/result.js";
+import type { LazyResultTable, Value } from "../../job/result.js";
 import type { FoundGroups } from "../accumulator.js";
 import type { GroupReader, GroupRow } from "../partial/group-rows.js";
 import type { SpilledGroups } from "../partial/plan-groups.js";
@@ -23,10 +23,24 @@ export interface Answer {
 /** The result rows are valid until the accumulator changes. Throws a SpillError. */
 export function answerOf(plan: QueryPlan, accumulator: FoundGroups): Answer {
   const spilled = accumulator.spilledGroups();
-  if (spilled !== undefined) return answerSpilled(plan, spilled, accumulator);
+  if (spilled !== undefined) {
+    return (plan.map.code === undefined ? answerSpilled : answerUnsorted)(plan, spilled, accumulator);
+  }
   const rows = accumulator.rows();
   const shown = outputGroups(plan, rows);
   return { table: resultOfGroups(plan, shown, accumulator.counters), groups: rows.count, shown };
+}
+
+/** Streams all groups, one hash range at a time. A plan with user code needs no more, because its next stage sorts them. */
+function answerUnsorted(plan: QueryPlan, { count, ranges }: SpilledGroups, { counters }: FoundGroups): Answer {
+  const length = count();
+  function* rows(): Iterator<readonly Value[]> {
+    for (const range of ranges()) yield* resultOfGroups(plan, { groups: range, rows: undefined }, counters).rows;
+  }
+  return {
+    table: { columns: outputColumns(plan), rows: { length, [Symbol.iterator]: rows }, counters },
+    groups: length,
+  };
 }
 
 /**

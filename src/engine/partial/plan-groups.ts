@@ -41,6 +41,8 @@ export interface TablePlace {
 
 /** The groups of an accumulator that exceeded its memory budget. */
 export interface SpilledGroups {
+  /** Counts the groups by reading them from disk. Invalidates the current range. */
+  count(): number;
   /** Yields the groups one hash range at a time. Each range is valid until the next. */
   ranges(): Iterable<GroupRows>;
   /** Storage for spilling the groups in sort order. */
@@ -231,6 +233,7 @@ export class PlanGroups {
     const finished = finishedSchemaOf(this.plan, this.schema);
     const { groups } = this.schema;
     return {
+      count: () => spill.rangedTable(0, groups).size.rowCount,
       *ranges() {
         for (const _range of spill.ranges(groups, finished.listed.length, counters)) yield rows();
       },
