@@ -51,7 +51,8 @@ export function queryNotes(state: QueryState, nameOf: NotedFiles["nameOf"]): rea
   ];
 }
 
-export const READ_AS_PLAIN = "has no known format and is read as plain: each line is _raw.";
+export const READ_AS_PLAIN =
+  "has no known format and is read as plain: the whole line is in _raw, and any time or level found is in _time and _level.";
 
 export function formatNotes(state: QueryState, { nameOf, hasInvalidUtf8 }: NotedFiles): readonly string[] {
   const plain = namesWhere(

@@ -23,6 +23,11 @@ export const COMMON_SHAPES: readonly string[] = [
   ...["^dddd dd:dd:dd", "^dddddddd dd:dd:", "^, [dddd-dd-dd?d", "^^^^? [dddd-dd-d", "[GIN] dddd"],
   ...["dd:dd:dd.ddd ^^^", "[dd:dd:dd] ^^^^"],
   ...["time=", "ts=", "t=dddd", "level=", "INFO:%", "WARNING:%", "ERROR:%", "INFO:     ", "ERROR:    "],
+  ...["dd?dd?dddd dd:dd", "[dd?dd?dddd dd:d", "[dd/^%%/dddd dd:", "dd ^%% dddd dd:d", "^%% ^%% ?d dd:dd"],
+  ...["dd-dd dd:dd:dd", "^dddddd dd:dd:dd", "[dd:dd:dd] [", "^^^^[dddd"],
+  // `INFO: ` and `Error: ` are absent: they continue a record of java.util.logging, or start a stack trace.
+  ...["DEBUG", "INFO", "WARN", "WARNING", "ERROR", "FATAL", "CRITICAL"].flatMap((level) => [`${level} `, `[${level}]`]),
+  ...["Warning: ", "Notice: ", "Fatal error: ", "Trace: ", "panic: ", "fatal error: ", "FATAL: ", "CRITICAL:"],
   ...["START RequestI", "END RequestI", "REPORT RequestI"],
 ];
 

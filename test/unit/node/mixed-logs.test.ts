@@ -228,3 +228,43 @@ test.each([
 ])("%s over %j has the note %s", async (sql, lines, note) => {
   expect((await query(lines, sql)).notes).toMatch(note);
 });
+
+test.each([
+  ['{"timestamp":"2026-03-02 10:15:30.424 Z","level":"warn","msg":"no cart"}', "warn|no cart"],
+  [
+    '{"type":"log","@timestamp":"2026-03-02T10:15:30Z","tags":["http","warning"],"pid":7,"message":"no cart"}',
+    "warn|no cart",
+  ],
+  ['{"T":"2026-03-02T10:15:30.123Z","L":"WARN","M":"no cart"}', "warn|no cart"],
+  ['{"date":"Mon Mar 02 2026 11:15:30 GMT+0100 (CET)","level":"warn","message":"no cart"}', "warn|no cart"],
+  ["Mon Mar 02 2026 11:15:30 GMT+0100 WARN no cart", "warn|no cart"],
+  ["2026-03-02 12:15:30 GMT+0200 WARN no cart", "warn|no cart"],
+  ["2026-03-02 10:15:30,009 DEBG no cart", "debug|no cart"],
+  ["2026-03-02 10:15:30 Help: [More Information]", "null|Help: [More Information]"],
+  ["2026-03-02 10:15:30 health(all): error: no cart", "error|health(all): error: no cart"],
+  ["2026-03-02T10:15:30.123Z [INFO]  agent: started", "info|agent: started"],
+])("%s has a time, and the level and message %j", async (line, expected) => {
+  expect((await query([line, line])).rows).toEqual(new Array(2).fill(`2026-03-02 10:15|${expected}`));
+});
+
+describe("a line that starts with a level", () => {
+  test("is a record, and its level outranks its status", async () => {
+    const request = 'INFO:     192.0.2.7:4167 - "POST /cart HTTP/1.1" 404 Not Found';
+    const lines = [request, "ERROR 05-30 10:15:30 [cart.py:17] no cart", request, request];
+    expect((await query(lines, "SELECT _level")).rows).toEqual(["info", "error", "info", "info"]);
+  });
+
+  test("does not continue a record of PHP", async () => {
+    const php = "[02-Mar-2026 10:15:30 UTC] PHP Warning:  no cart";
+    expect((await query([php, php, "Error: no user"], "SELECT _level")).rows).toEqual(["warn", "warn", "error"]);
+  });
+
+  test("keeps its own stack trace", async () => {
+    const { rows } = await query([POSTGRES, POSTGRES, "Trace: no pool", "    at run (a.js:1:2)"], "SELECT _message");
+    expect(rows).toEqual(["ready", "ready", "no pool\n    at run (a.js:1:2)"]);
+  });
+});
+
+test("appended script output gets a note, even if a line of it is indented", async () => {
+  expect((await query([POSTGRES, " done", "server started", POSTGRES])).notes).toMatch(/appended to the previous/);
+});

@@ -242,7 +242,8 @@ test("A file that its holder skips does not make a result incomplete; a query of
 test("A time range names the files without timestamps", async () => {
   const web = [file("a.log", 1, { format: "combined" }), file("b.log", 1, { format: "plain" })];
   const { plan } = clusterOf([{ name: "one", own: ["web"], files: { web } }]);
-  const plain = '"web:b.log" has no known format and is read as plain: each line is _raw.';
+  const plain =
+    '"web:b.log" has no known format and is read as plain: the whole line is in _raw, and any time or level found is in _time and _level.';
   expect(expectManifest(await plan(COUNT)).notes).toEqual([plain]);
   expect(expectManifest(await plan(COUNT, { sinceMs: 1 })).notes).toEqual([
     "--since and --until exclude lines without a time: no time column was detected in web:b.log. If there is one, describe it with --format 're:…' or --formats FILE.",

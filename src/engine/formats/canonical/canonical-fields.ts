@@ -116,10 +116,11 @@ export function extendLike(format: Format, sampled: Format): Format {
 }
 
 /** The pattern of a request consists of its method and status. */
-function patternOf({ fields }: Format, { level: [first] }: Sources, keyed: RequestFields | undefined): Derivation {
+function patternOf({ fields }: Format, { level }: Sources, keyed: RequestFields | undefined): Derivation {
   const has = (name: string, type: string): boolean =>
     fields.some((field) => field.name === name && field.type === type);
-  const isRequest = first?.scale === "status" && "field" in first && has("method", "string") && has("status", "i64");
+  const hasStatus = level.some((source) => "field" in source && source.field === "status");
+  const isRequest = hasStatus && has("method", "string") && has("status", "i64");
   const names = ["method", "status"];
   const request = isRequest ? names : keyed === undefined ? [] : names.map(requestValue);
   return { kind: "mask", from: canonicalValue("_message"), request, field: canonicalValue("_pattern") };

@@ -21,13 +21,14 @@ export type LevelScale = "common" | "names" | "syslog" | "python" | "otlp" | "go
  */
 const NAMES: Readonly<Record<Level, string>> = {
   info:
-    "info notice information | inf informational noti note " +
+    "info notice information | inf informational noti notic note " +
     "| log statement detail hint context query location system success audit config | http i",
-  warn: "warn warning | wrn | | w",
-  error: "error | err erro eror severe | fail | failure exception e",
-  debug: "debug | dbg dbug debu | fine | d",
-  trace: "trace | trc trce trac finest finer verbose vrb | | silly t v",
-  fatal: "fatal critical | ftl fata crit crt alrt emerg emergency emgc panic pani pnc dpanic | alert | f c",
+  warn: "warn warning | wrn wrng warni | | w",
+  error: "error | err erro eror errr severe | fail | failure exception e",
+  debug: "debug | dbg dbug debu debg | fine | timing d",
+  trace: "trace | trc trce trac finest finer verbose vrb | verb | silly t v",
+  fatal:
+    "fatal critical | ftl fata fatl crit criti crt alrt emer emerg emergency emgc panic pani pnc dpanic | alert | f c",
 };
 
 const wordsOf = (text = ""): readonly string[] => text.match(/\w+/g) ?? [];
@@ -137,6 +138,9 @@ export function levelOfText(text: string, scale: LevelScale): Level | null {
   const word = withoutColors(text).trim();
   if (/^\d+$/.test(word)) return SCALES[scale].findLast(([first]) => first <= Number(word))?.[1] ?? null;
   if (scale === "status") return null;
+  // In a list of tags, the first level name counts.
+  if (word.startsWith('["'))
+    return BY_NAME.get(word.split('"').find((tag) => CLEAR_LEVELS.includes(tag)) ?? "") ?? null;
   // In winston, NestJS and Redis, `verbose` ranks above debug. In Serilog and Android, which capitalize it, it is below.
   if (word === "verbose") return "debug";
   return BY_NAME.get(NAME.exec(word.toLowerCase())?.[1] ?? "") ?? null;

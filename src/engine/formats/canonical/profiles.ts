@@ -178,6 +178,8 @@ const APPLICATION_LOGS: readonly Profile[] = [
   { name: "journald", signature: "__REALTIME_TIMESTAMP", time: "__REALTIME_TIMESTAMP", level: "PRIORITY", scale: "syslog", message: "MESSAGE" },
   { name: "OTLP", signature: "timeUnixNano", time: "timeUnixNano observedTimeUnixNano", level: "severityNumber severityText", scale: "otlp", message: "body.stringValue" },
   { name: "OTLP", signature: "observedTimeUnixNano", time: "observedTimeUnixNano", level: "severityNumber severityText", scale: "otlp", message: "body.stringValue" },
+  { name: "zap in development", signature: "L M", time: "T", level: "L", message: "M" },
+  { name: "Kibana", signature: "type tags pid", level: "tags", scale: "names" },
   { name: "MongoDB", signature: "t.$date", time: "t.$date", level: "s", message: "msg" },
   { name: "Serilog", signature: "@t", time: "@t", level: "@l", defaultLevel: "info", message: "@m @mt" },
   { name: "Serilog", signature: "MessageTemplate", time: "Timestamp", level: "Level", message: "RenderedMessage MessageTemplate" },

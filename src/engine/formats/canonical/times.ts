@@ -15,6 +15,8 @@ const MICROSECOND_DIGITS = 16;
 const MIN_LENGTH = 8;
 /** The weekday of `Mon, 02 Mar 2026 10:15:30 GMT`. */
 const WEEKDAY = /^[A-Z][a-z]{2}, /;
+/** `Mon Mar 02 2026 11:15:30 GMT+0100 (Central European Standard Time)`. */
+const JAVASCRIPT = /^\w{3} \w{3} \d\d \d{4} [\d:]{8} GMT[+-]\d{4}(?: \(.*\))?$/;
 /** What Go and Java append to a time with an offset: ` CET m=+0.01`, `[Europe/Berlin]`. */
 const ZONE_SUFFIX = /(?<=[+-]\d\d:?\d\d|Z)(?: [A-Z]{3,5}(?: m=\S+)?|\[[\w/+-]+\])$/;
 
@@ -29,6 +31,7 @@ export function timeOfText(text: string): bigint | null {
     if (!/^[1-4]/.test(whole) || !EPOCH_DIGITS.includes(whole.length + Number(exponent))) return null;
     return BigInt((whole + fraction).slice(0, MICROSECOND_DIGITS).padEnd(MICROSECOND_DIGITS, "0"));
   }
+  if (JAVASCRIPT.test(text)) return parseTime({ written: "%a %b %d %Y %T GMT%z" }, text)?.micros ?? null;
   const bare = text.replace(ZONE_SUFFIX, "").replace(WEEKDAY, "");
   const time = /^[\d,.]+$/.test(bare) ? undefined : parseTime("any", bare);
   if (time?.length === bare.length) return time.micros;

@@ -82,7 +82,7 @@ function foundIn(format: Format, line: Uint8Array): number {
 
 /** Whether a line has a level and at least a time of day, or a timestamp and another start than the main format's lines. */
 function isRecord(format: Format, line: Uint8Array, { begins }: Format): boolean {
-  const isForeign = begins !== undefined && !hasShape(line, begins);
+  const isForeign = begins !== undefined && (!hasShape(line, begins) || /^[A-Z][a-z]+: /.test(latin1Of(line)));
   return foundIn(format, line) >= (isForeign || /^\[?\d\d:\d\d:/.test(latin1Of(line)) ? 1 : 2);
 }
 

@@ -22,19 +22,26 @@ const NAMES = new Set([RECORD_TIME, RECORD_LEVEL]);
 const PROBED_RECORDS = 20;
 /** The share of records without a value that is worth a note. */
 const NOTABLE_SHARE = 0.1;
+const MAX_LINES_PER_SIGN = 3;
 const MINUTE_MS = 60_000;
 const DAY_MS = 86_400_000;
 const MONTH_MS = 31 * DAY_MS;
 
 /** Signs of a stack trace or of structured text: an indented line, an exception, a frame, or a closing bracket. */
 const CONTINUATION =
-  /\n(?:[ \t]+\S|[\]})]|#\d+ |at |goroutine |Traceback|\[stacktrace|Caused by|[\w.$\\]*(?:Exception|Error)\b)/;
+  /^(?:[ \t]+\S|[\]})]|#\d+ |at |goroutine |Traceback|\[stacktrace|Caused by|[\w.$\\]+(?:Exception|Error)\b)/;
 /** A line that ends like this announces more. */
 const OPEN_END = /[:,{[(\\]\s*$/;
 
 function hasStrayLines({ first, text, inner }: LogRecord): boolean {
-  const all = latin1Of(inner?.text ?? text).trimEnd();
-  return all.includes("\n") && !CONTINUATION.test(all) && !OPEN_END.test(latin1Of(first));
+  const lines = latin1Of(inner?.text ?? text)
+    .trimEnd()
+    .split("\n")
+    .slice(1);
+  // A trace is indented by more than one space, and a few of its unindented lines are not recognizable.
+  const signs = lines.filter((line) => CONTINUATION.test(line) && !/^ (?!at )\w/.test(line)).length;
+  const others = lines.filter((line) => /^\S/.test(line) && !CONTINUATION.test(line)).length;
+  return others > signs * MAX_LINES_PER_SIGN && !OPEN_END.test(latin1Of(first));
 }
 
 export function doubtsOf(text: string, sample: FormatSample): readonly Doubt[] {

@@ -25,7 +25,7 @@ const DATES: readonly (readonly [string, ...string[]])[] = [
 ];
 
 const CLOCK = String.raw`(?<gap>[-,:@_|T\][ ]{1,3}?)(?: \d|\d\d?)(?<mark>[:.-])\d\d(?<seconds>\k<mark>\d\d(?:[.,]\d+|(?<colon>:)\d{3,9})?)?`;
-const SUFFIX = String.raw`(?<half> ?[\x80-\xff]*[AaPp](?:\.[ \x80-\xff]*)?[Mm]\b\.?)?(?: (?<zone>[A-Z]{3,5})\b)?`;
+const SUFFIX = String.raw`(?<half> ?[\x80-\xff]*[AaPp](?:\.[ \x80-\xff]*)?[Mm]\b\.?)?(?: (?<zone>[A-Z]{3,5})\b(?<offset>[+-]\d\d)?)?`;
 
 /** Layouts that the kernels parse faster, or whose date is not before the clock. */
 const NAMED = [
@@ -48,11 +48,12 @@ export function layoutsIn(lines: readonly string[]): readonly string[] {
   );
   const guessed = timestamps.flatMap((timestamp, index) =>
     lines.flatMap((line) => {
-      const { date, gap, mark, seconds, colon, half, zone = "" } = timestamp.exec(line)?.groups ?? {};
+      const { date, gap, mark, seconds, colon, half, zone = "", offset } = timestamp.exec(line)?.groups ?? {};
       const [shape = "", ...patterns] = DATES[index] ?? [];
       if (date === undefined || (seconds === undefined && mark !== ":")) return [];
       const clock = `%H${mark}%M${seconds === undefined ? "" : `${mark}%S`}${colon === undefined ? "" : ":%f"}`;
-      const suffix = `${half?.replace(/[^ ].*/, "%p") ?? ""}${Object.hasOwn(ZONE_MINUTES, zone) ? " %Z" : "%z"}`;
+      const named = offset === undefined ? " %Z" : ` ${zone}%z`;
+      const suffix = `${half?.replace(/[^ ].*/, "%p") ?? ""}${Object.hasOwn(ZONE_MINUTES, zone) ? named : "%z"}`;
       return patterns.map((pattern) => date.replace(new RegExp(shape), pattern) + gap + clock + suffix);
     }),
   );

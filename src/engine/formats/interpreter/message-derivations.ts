@@ -30,7 +30,9 @@ function findLevel(text: string, search: LevelSearch = "marked"): FoundLevel | u
     const [isUpper, hasColon] = [word === word.toUpperCase(), after.startsWith(":")];
     const isMarked =
       isUpper || isEnclosed(before, after) || (start === 0 && hasColon) || /(?:level| at)=$/.test(before);
-    const endsBracket = after.startsWith("]") && (search === "strict" ? /:$/ : /[: ]$/).test(before);
+    // `[main notice]` has a level, but `[More Information]` does not.
+    const isTag = (/^[a-z].{0,6}$/.test(word) ? / $/ : /(?<![A-Za-z]) $/).test(before);
+    const endsBracket = after.startsWith("]") && (before.endsWith(":") || (search !== "strict" && isTag));
     const isLabel = endsBracket || (hasColon && /(?<![A-Za-z]) $/.test(before));
     const isFirst = start === 0 && (search !== "strict" || word.length === 4);
     if (!isMarked && !isLabel && !isFirst && search !== "bare") continue;
@@ -75,7 +77,9 @@ function afterHeader(
   if (level !== undefined && level.start >= at && !hasProse(text.slice(at, level.start))) {
     const end = level.start + level.word.length;
     const startsSentence = level.word.length > 4 && /^ [A-Za-z]/.test(text.slice(end));
-    if (level.isMarked || !startsSentence) at = end;
+    // In `health: error: no route`, the text before the level is the subject.
+    const hasSubject = /[a-z]/.test(level.word) && /[^\]]: $/.test(text.slice(at, level.start));
+    if (!hasSubject && (level.isMarked || !startsSentence)) at = end;
   }
   const rest = at === 0 ? text.replace(/^(?:[ \t:|]|-(?= ))*/, "") : text.slice(at).replace(PUNCTUATION, "");
   return rest === text || rest === "" ? null : rest;

@@ -84,15 +84,18 @@ function parseIso(text: string): ParsedTime | undefined {
   if (micros === undefined) return undefined;
   const after = text.slice(all.length);
   if (/^[Zz]/.test(after)) return { micros, length: all.length + 1 };
+  if (/^ Z(?![A-Za-z0-9])/.test(after)) return { micros, length: all.length + 2 };
   const named = ZONE_NAME.exec(after);
   const minutesEast = ZONE_MINUTES[named?.[1] ?? ""];
-  if (named !== null && minutesEast !== undefined) {
+  // An offset may follow the name of UTC, as in `GMT+0200`.
+  const name = minutesEast === 0 && named !== null && /^[+-]/.test(after.slice(named[0].length)) ? named[0] : "";
+  if (named !== null && minutesEast !== undefined && name === "") {
     return { micros: micros - BigInt(minutesEast) * 60_000_000n, length: all.length + named[0].length };
   }
-  const [zone = "", sign, zoneHours = "0", zoneMinutes = "0"] = ZONE.exec(after) ?? [];
-  if (zone === "") return { micros: fromLogZone(micros), length: all.length };
+  const [zone = "", sign, zoneHours = "0", zoneMinutes = "0"] = ZONE.exec(after.slice(name.length)) ?? [];
+  if (name + zone === "") return { micros: fromLogZone(micros), length: all.length };
   const shift = BigInt((Number(zoneHours) * 60 + Number(zoneMinutes)) * 60) * 1_000_000n;
-  return { micros: sign === "-" ? micros + shift : micros - shift, length: all.length + zone.length };
+  return { micros: sign === "-" ? micros + shift : micros - shift, length: all.length + name.length + zone.length };
 }
 
 function parseLocalClf(text: string): ParsedTime | undefined {

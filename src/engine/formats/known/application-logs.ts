@@ -1,5 +1,6 @@
 /** The default log patterns of application frameworks. */
 
+import { WHOLE_MESSAGE } from "../canonical/pick.js";
 import type { FieldOperation, Format } from "../format.js";
 import { REQUEST_PARTS } from "./access-log.js";
 import {
@@ -265,8 +266,15 @@ const OTHERS: readonly Format[] = [
     name: "hclog",
     description: "Vault, Consul, Nomad and Terraform",
     sample: "2026-03-02T10:15:30.123Z [INFO]  expiration: revoked lease: lease_id=auth/token/17",
-    required: [TIME, text(" ["), LEVEL, text("] "), SPACES, until(": ", "logger")],
-    unlikely: { logger: /^[^a-z]|[ <]/ },
+    required: [TIME, text(" ["), LEVEL, text("] "), SPACES],
+    // The name before the colon is often the subject of the message.
+    optional: [{ kind: "rest", field: WHOLE_MESSAGE }],
+    parts: [WHOLE_MESSAGE],
+    derivations: [
+      { kind: "match", from: WHOLE_MESSAGE, pattern: "([^\\n]*?): ", field: "logger" },
+      { kind: "match", from: WHOLE_MESSAGE, pattern: "(?:[^\\n]*?: )?(.*)", field: "message" },
+    ],
+    unlikely: { [WHOLE_MESSAGE]: /^(?![a-z][^ <]*: )/ },
   }),
   messageLog({
     name: "serilog",
@@ -316,7 +324,7 @@ const OTHERS: readonly Format[] = [
     name: "php-error",
     description: "PHP's error log",
     sample: "[02-Mar-2026 10:15:30 UTC] PHP Warning:  Undefined variable $cart in /srv/shop/cart.php on line 12",
-    begins: ["[dd-^??-dddd dd:"],
+    begins: ["[dd-^??-dddd dd:", "Error: ", "Deprecated: ", "Parse error: "],
     required: [text("["), written("%d-%b-%Y %T %Z"), text("] ")],
     optional: [{ kind: "between", open: "PHP ", close: ":  ", field: "level" }, MESSAGE],
     // For example, `Fatal error`.

@@ -93,9 +93,11 @@ function findLevel(start: usize, end: usize, search: LevelSearch): usize {
       (from == start && hasColon) ||
       (from >= start + 6 && (load<u64>(from - 6) & 0xffffffffffff) == LEVEL_KEY) ||
       (from >= start + 4 && load<u32>(from - 4) == AT_KEY);
+    const followsWord = isLetter(byteAt(from - 2, start, end));
+    const isTag = before == 0x20 && (!followsWord || (load<u8>(from) >= 0x61 && at - from <= 7));
     const isLabel =
-      (hasColon && before == 0x20 && !isLetter(byteAt(from - 2, start, end))) ||
-      (byteAt(at, start, end) == 0x5d && (before == 0x3a || (before == 0x20 && search.mode != STRICT)));
+      (hasColon && before == 0x20 && !followsWord) ||
+      (byteAt(at, start, end) == 0x5d && (before == 0x3a || (isTag && search.mode != STRICT)));
     const isFirst = from == start && (search.mode != STRICT || at - from == 4);
     if (!isMarked && !isLabel && !isFirst && search.mode != BARE) continue;
     // A sublevel, as in `debug2`.
@@ -162,7 +164,8 @@ export function skipHeaders(
     let at = start;
     if (findTime(start, end, layout, parameter, reach) != i64.MIN_VALUE && !hasProse(start, timeStart)) at = timeEnd;
     const level = findLevel(start, end, changetype<LevelSearch>(search));
-    if (level >= at && level != 0 && !hasProse(at, level) && (isLevelMarked || !startsSentence(level, end))) at = levelEnd;
+    const isInHeader = level >= at && level != 0 && !hasProse(at, level) && !hasSubject(at, level);
+    if (isInHeader && (isLevelMarked || !startsSentence(level, end))) at = levelEnd;
     const from = afterSeparators(at == start ? at : afterBracket(at, end), end, at != start);
     if (from > start && from < end) setToken(out, row, from, end);
     else setNoToken(out, row);
@@ -180,6 +183,13 @@ function hasProse(start: usize, end: usize): bool {
     while (at < end && load<u8>(at) != 0x20) at++;
   }
   return words > 1;
+}
+
+/** Whether a level that is not uppercase follows a subject, as in `health: error: no route`. */
+function hasSubject(start: usize, level: usize): bool {
+  if (level < start + 3 || load<u16>(level - 2) != 0x203a || load<u8>(level - 3) == 0x5d) return false;
+  for (let at = level; at < levelEnd; at++) if (load<u8>(at) >= 0x61) return true;
+  return false;
 }
 
 /** Whether a level is also a word, as in `Error reading`. The four-letter `info` and `warn` rarely are. */

@@ -285,7 +285,7 @@ function takeZone(time: i64, end: usize): i64 {
 }
 
 /**
- * Accepts three to five capital letters ending in T or C. This quickly rejects most other words after a timestamp, such
+ * Accepts `Z`, or three to five capital letters ending in T or C. This quickly rejects most other words after a timestamp, such
  * as levels.
  */
 function takeZoneName(time: i64, start: usize, end: usize): i64 {
@@ -296,11 +296,14 @@ function takeZoneName(time: i64, start: usize, end: usize): i64 {
     at++;
   }
   const last = load<u8>(at - 1);
-  if (at - start < 3 || (last != 0x54 && last != 0x43)) return time;
+  const isZulu = name == 0x5a;
+  if (!isZulu && (at - start < 3 || (last != 0x54 && last != 0x43))) return time;
   if (at < end && isWordByte(load<u8>(at))) return time;
-  const offset = offsetOfZone(name);
+  const offset = isZulu ? 0 : offsetOfZone(name);
   if (offset == NO_TIME) return time;
   timeEnd = at;
+  // An offset may follow the name of UTC, as in `GMT+0200`.
+  if (offset == 0 && !isZulu && at < end && (load<u8>(at) == 0x2b || load<u8>(at) == 0x2d)) return takeZone(time, end);
   return time - offset * 60 * MICROS_PER_SECOND;
 }
 

@@ -185,6 +185,12 @@ export const SYSTEM_SAMPLES: readonly SampleLines[] = [
     },
   },
   {
+    format: "cockroach",
+    lines: ["W260302 10:15:30.123456 24 gossip/gossip.go:1518  [n1] no connections"],
+    first: { time: "2026-03-02T10:15:30.123456Z", level: "WARNING", thread: "24", message: "[n1] no connections" },
+  },
+  { format: "npm", lines: ["17 verbose cwd /srv/shop"], first: { level: "verbose", message: "cwd /srv/shop" } },
+  {
     format: "logcat:2026-03",
     lines: ["03-02 10:15:30.123  1702  2395 W WindowManager: No window to hide"],
     first: {
