@@ -11,7 +11,7 @@ import { CommandError, EXIT } from "./exit-codes.js";
 import type { ClientOptions, Snapshot } from "./query-client.js";
 import { parseTime, zoneNameOf } from "./time-range.js";
 
-export type WhyLogsRequest = Omit<WhyRequest, "condition" | "skipFields"> & AnalysisOptions;
+export type WhyLogsRequest = Omit<WhyRequest, "condition" | "searchText" | "skipFields"> & AnalysisOptions;
 
 /** Larger inputs are read only from a start time, which is found in the last `END_BYTES` of each file. */
 const MAX_UNBOUNDED_BYTES = 1024 ** 3;
@@ -44,7 +44,8 @@ export function whyAnalysis(request: WhyLogsRequest): Parameters<typeof analyzeL
     }
     const sinceMs = request.sinceMs ?? (await defaultStartMs(snapshot, request));
     try {
-      return await explainWhy(run, { ...request, condition, sinceMs, skipFields: skippedFields(search) });
+      const matches = { condition, searchText: search?.text, skipFields: skippedFields(search) };
+      return await explainWhy(run, { ...request, ...matches, sinceMs });
     } catch (error) {
       throw error instanceof WhyError ? usage(error.message) : error;
     }

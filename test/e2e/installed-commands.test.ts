@@ -104,7 +104,7 @@ const SCENARIOS: Readonly<Record<string, () => Promise<void>>> = {
     expect(await firstOfTail("web:access.log", ...LOCAL_NODE)).toBe(LINE);
   },
   why: async () => {
-    const expected = "There are no errors from 2024-10-09 13:00 to 13:00.";
+    const expected = "There are no errors from 2024-10-09 13:00 to 2024-10-10 13:00.";
     expect(await logmr("why", logs)).toContain(expected);
     expect(await onNode("why", "web:")).toContain(expected);
   },

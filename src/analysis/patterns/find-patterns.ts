@@ -195,7 +195,7 @@ function patternOf(
     .flatMap((row) => row.lastTime ?? [])
     .sort(compare)
     .at(-1);
-  const occurrence = { file: first.file, isProblem: SEVERITIES.includes(level), lines };
+  const occurrence = { node: first.node, file: first.file, isProblem: SEVERITIES.includes(level), lines };
   return {
     ...{ pattern: template, level, lines },
     firstSeen: firstTime === null ? null : isoTimestamp(firstTime),

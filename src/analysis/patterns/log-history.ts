@@ -30,8 +30,12 @@ export interface LogHistory {
   readonly unparsed: number;
 }
 
-/** Rotated files, and the files of one program on several machines, have the same name. */
-const logNameOf = (file: string): string => firstWordOf(file.slice(file.lastIndexOf("/") + 1));
+/** The files of one log differ only in the suffix of their rotation, or in directories that are named after dates. */
+function logNameOf(node: Value | undefined, file: string): string {
+  const nameStart = file.lastIndexOf("/") + 1;
+  const directory = file.slice(0, nameStart).replace(/20\d\d[-/]?[01]\d.*/, "");
+  return `${node}\0${directory}\0${firstWordOf(file.slice(nameStart))}`;
+}
 
 const spanOf = ([first, last]: readonly Value[]): Span => ({ firstMs: Number(first), lastMs: Number(last) });
 
@@ -40,13 +44,15 @@ export async function readHistory(run: RunQuery, range: Omit<AnalysisRequest, "s
   const from = "FROM logs WHERE _time IS NOT NULL";
   const { table, also } = await run({
     ...range,
-    sql: `SELECT ${bounds}, _file ${from} GROUP BY _file ORDER BY 1`,
+    sql: `SELECT ${bounds}, _node, _file ${from} GROUP BY _node, _file ORDER BY 1`,
     also: [
       `SELECT min(_time), count(*), ${bounds} ${from} GROUP BY date_trunc('hour', _time) ORDER BY 1 DESC LIMIT ${MAX_HOURS}`,
     ],
   });
   const hours = withoutStrays(also[0]?.table.rows ?? []).map((row) => spanOf(row.slice(2)));
-  const startsMs = new Map(table.rows.toReversed().map(([first, , file]) => [logNameOf(String(file)), Number(first)]));
+  const startsMs = new Map(
+    table.rows.toReversed().map(([first, , node, file]) => [logNameOf(node, String(file)), Number(first)]),
+  );
   const [oldest, newest] = [hours.at(-1), hours[0]];
   const span = oldest && newest && { firstMs: oldest.firstMs, lastMs: newest.lastMs };
   return { span, hours, startsMs, unparsed: table.counters.unparsed };
@@ -54,6 +60,7 @@ export async function readHistory(run: RunQuery, range: Omit<AnalysisRequest, "s
 
 export interface FirstOccurrence {
   readonly timeMs: number;
+  readonly node: string | null;
   readonly file: string;
   readonly isProblem: boolean;
   /** The number of lines of the pattern. */
@@ -68,7 +75,7 @@ export function isNew(
 ): boolean {
   if (span === undefined) return false;
   // The patterns of a log that starts later than the others are not new, but an error log is empty until something fails.
-  const startMs = (first.isProblem ? undefined : startsMs.get(logNameOf(first.file))) ?? span.firstMs;
+  const startMs = (first.isProblem ? undefined : startsMs.get(logNameOf(first.node, first.file))) ?? span.firstMs;
   if (sinceMs !== undefined && startMs < sinceMs) return first.timeMs >= sinceMs;
   const coveredMs = (fromMs: number, untilMs: number): number =>
     hours.reduce(

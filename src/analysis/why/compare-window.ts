@@ -90,9 +90,12 @@ export async function compareWindow(
     return dimension !== PATTERN && dimension.field !== "text" && sum(own.others) < sum(withField.others);
   });
   const different = new Set(enriched.map((one) => one.counts.dimension.field));
+  const totals = { now: matches, before: Number(allMatches) - matches };
+  const hasEarlier = timeline !== undefined && timeline.startMs < startMs;
+  const runEarlier = hasEarlier ? (sql: string) => run({ sql, untilMs: startMs }) : undefined;
   return {
     ...{ onsetMs, matches, findings: ranked.map(findingOf), leading: leading.map(findingOf) },
-    patterns: risenPatterns(patternRows, window, firstMs, { now: matches, before: Number(allMatches) - matches }),
+    patterns: await risenPatterns(patternRows, window, firstMs, totals, runEarlier),
     notDifferent: [...new Set(compared.map(({ dimension }) => dimension.field))].filter((name) => !different.has(name)),
     justBefore: firstRecordsOf(firstRows, onsetMs, firstMs, node),
   };

@@ -31,6 +31,28 @@ export const PATTERN: Dimension = {
   search: (pattern) => fieldTerm("_pattern", pattern),
 };
 
+/** JSON escapes the line breaks of a stack trace. */
+const NEWLINE = String.raw`(?:\r?\n|(?:\\r)?\\n)`;
+/** Text that a kind of stack trace contains, and a regular expression for its type. Of a chain, the last one counts. */
+const STACK_TRACES = [
+  ["Traceback (most", String.raw`(?s).*Traceback \(most.*?${NEWLINE}([A-Za-z_][\w.]*)(?::|"|${NEWLINE}|$)`],
+  ["Caused by: ", String.raw`(?s).*${NEWLINE}Caused by: ([\w.$]+)`],
+  ...["\tat ", "  at ", String.raw`\tat `].map((frame) => [
+    frame,
+    String.raw`(?:^|[^\w.$\\]|\\n)([\w.$]*(?:Error|Exception))(?: \[\w+\])?(?::.*?)?${NEWLINE}(?:\s|\\t)+at `,
+  ]),
+];
+
+/** The type of the exception in a stack trace of Python, Java or JavaScript. */
+const EXCEPTION: Dimension = {
+  field: "exception",
+  sql: `coalesce(${STACK_TRACES.map(
+    ([text = "", regex = ""]) =>
+      `CASE WHEN contains(_raw, ${sqlString(text)}) THEN nullif(regexp_extract(_raw, ${sqlString(regex)}, 1), '') END`,
+  ).join(", ")})`,
+  search: phraseTerm,
+};
+
 const escapeRegex = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|/]/g, "\\$&");
 
 const stemOf = (path: string): string => path.replace(/^.*[/:]/, "").replace(SUFFIXES, "");
@@ -107,6 +129,7 @@ export function columnDimensions(columns: readonly ResultColumn[], files: readon
   return [
     ...(machine === undefined ? [] : [machine]),
     ...own,
+    EXCEPTION,
     ...(machine?.isFile === true ? [] : [fileDimension(files)]),
   ];
 }

@@ -22,6 +22,8 @@ import {
   causeSentence,
   clockOf,
   countText,
+  emptySentence,
+  periodText,
   riseSentence,
   silenceSentence,
 } from "./summary.js";
@@ -57,9 +59,8 @@ export async function explainWhy(unbounded: RunQuery, request: WhyRequest = {}):
   const run = within(unbounded, request);
   const { columns } = (await unbounded({ sql: "SELECT * FROM logs LIMIT 0" })).table;
   const question = await askQuestion(run, columns, request);
-  if (question === undefined) {
-    const summary = ["There are no records with a timestamp in this time range."];
-    return { ...NOTHING, summary, condition: request.condition ?? ERRORS, timeline: null };
+  if (question === undefined || question.timeline.lastMs < (request.window?.fromMs ?? Number.NEGATIVE_INFINITY)) {
+    return { ...NOTHING, summary: [emptySentence(request)], condition: request.condition ?? ERRORS, timeline: null };
   }
   const { timeline, noun, condition } = question;
   const files = (timeline.origins?.rows ?? []).map(([path, node]) => ({ path: String(path), node: textOf(node) }));
@@ -68,9 +69,9 @@ export async function explainWhy(unbounded: RunQuery, request: WhyRequest = {}):
   const base = { ...NOTHING, condition, timeline: timelineOf(timeline) };
   if (request.window !== undefined) {
     const { fromMs, untilMs } = request.window;
-    const window = { fromMs, untilMs: Math.max(fromMs + 1, Math.min(untilMs, timeline.lastMs + 1)) };
+    const window = { fromMs, untilMs: Math.min(untilMs, timeline.lastMs + 1) };
     const comparison = await compareWindow(subject, window);
-    const count = `${countText(comparison.matches)} ${noun} from ${clock(window.fromMs)} to ${clock(window.untilMs)}.`;
+    const count = `${countText(comparison.matches)} ${noun} ${periodText(clock, window.fromMs, window.untilMs)}.`;
     return { ...base, ...explanationOf(count, comparison, window, clock) };
   }
   const silent = await silentOrigins(subject, timeline, hostOf(columns));
@@ -80,7 +81,7 @@ export async function explainWhy(unbounded: RunQuery, request: WhyRequest = {}):
     ...base,
     ...found,
     silent,
-    summary: [...(found?.summary ?? calmSentences(noun, timeline, clock)), ...silences],
+    summary: [...(found?.summary ?? calmSentences(noun, timeline, clock, request.searchText)), ...silences],
   };
   const isDefault = request.condition === undefined && !request.slow;
   const final = await explainSilence(subject, timeline, result, isDefault);
@@ -137,7 +138,7 @@ async function askQuestion(
     const slow = findSlowRequests(all, durations, request.window);
     if (slow === undefined)
       throw new WhyError(
-        "no record has a duration; name its field with --duration, or search for a threshold such as took:>1000",
+        "no record has a duration; name its field with --duration, define the field with --format, or search for a threshold such as took:>1000",
       );
     const noun = request.noun ?? `slow requests (${slow.description})`;
     const timeline = { ...all, matches: slow.matches };

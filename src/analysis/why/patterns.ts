@@ -1,13 +1,17 @@
 /** The message patterns of the matches, and the patterns that first appeared just before them. */
 
+import { sqlString } from "../../engine/front/search.js";
 import type { ResultTable } from "../../job/result.js";
 import { mergePatterns } from "../patterns/merge-patterns.js";
+import type { AnalysisResult } from "../run-query.js";
 import { fraction, sum } from "./statistics.js";
 import { isoOf, MINUTE_MS, msOf, sqlTime, textOf } from "./timeline.js";
 import type { FirstRecord, PatternFinding, TimeWindow } from "./why-model.js";
 
 const MAX_ROWS = 2000;
 const MAX_PATTERNS = 5;
+/** Bounds the length of a query. */
+const MAX_LISTED = 100;
 const MIN_SHARE = 0.05;
 /** How many times its earlier rate a pattern needs. */
 const MIN_GROWTH = 1.5;
@@ -23,13 +27,17 @@ export const matchPatternsSql = (condition: string, { fromMs }: TimeWindow): str
     count(*) FILTER (WHERE ${condition}), min(_time) FROM logs GROUP BY 1
     HAVING count(*) FILTER (WHERE ${condition}) > 0 ORDER BY 2 DESC, 3 DESC LIMIT ${MAX_ROWS}`;
 
-/** Returns the patterns that became more frequent. `firstMs` is the start of the baseline, and the totals count matches. */
-export function risenPatterns(
+/**
+ * Returns the patterns that became more frequent. `firstMs` is the start of the baseline, and the totals count matches.
+ * `runEarlier` reads the records before the baseline, if there are any.
+ */
+export async function risenPatterns(
   { rows }: ResultTable,
   { fromMs, untilMs }: TimeWindow,
   firstMs: number,
   totals: { readonly now: number; readonly before: number },
-): readonly PatternFinding[] {
+  runEarlier: ((sql: string) => Promise<AnalysisResult>) | undefined,
+): Promise<readonly PatternFinding[]> {
   const templates = mergePatterns(rows.map(([pattern]) => String(pattern)));
   const groups = new Map<string, (typeof rows)[number][]>();
   for (const row of rows) {
@@ -46,7 +54,13 @@ export function risenPatterns(
       firstMs < fromMs && seenMs > Math.max((firstMs + fromMs) / 2, fromMs - JUST_BEFORE_MS) ? isoOf(seenMs) : null;
     return { pattern, share, baselineShare: fraction(before, totals.before), matches, firstSeen };
   });
-  return found.sort((left, right) => right.matches - left.matches).slice(0, MAX_PATTERNS);
+  const risen = found.sort((left, right) => right.matches - left.matches).slice(0, MAX_PATTERNS);
+  const fresh = risen.flatMap(({ pattern, firstSeen }) => (firstSeen === null ? [] : (groups.get(pattern) ?? [])));
+  if (fresh.length === 0 || runEarlier === undefined) return risen;
+  const listed = fresh.slice(0, MAX_LISTED).map(([pattern]) => sqlString(String(pattern)));
+  const { table } = await runEarlier(`SELECT _pattern FROM logs WHERE _pattern IN (${listed.join(", ")}) GROUP BY 1`);
+  const old = new Set(table.rows.map(([pattern]) => templates.get(String(pattern)) ?? pattern));
+  return risen.map((one) => (old.has(one.pattern) ? { ...one, firstSeen: null } : one));
 }
 
 /** Fetches more than {@link firstRecordsOf} keeps, because the onset may still move. */

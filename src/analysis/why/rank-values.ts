@@ -19,8 +19,8 @@ const RECENT_MS = 15 * MINUTE_MS;
 const MINOR_WEIGHT = 0.35;
 /** Of values that select the same records, the machine and a new value say the most. */
 const PREFERRED_WEIGHT = 1.1;
-/** A value that only failures have usually describes the failure, unless it names a release. */
-const RELEASE = /version|release|build|commit|revision|image/i;
+/** A value that only failures have usually describes the failure, unless it names a release or an exception. */
+const INFORMATIVE = /version|release|build|commit|revision|image|^exception$/i;
 const MAX_PER_FIELD = 3;
 const MAX_FINDINGS = 12;
 
@@ -95,7 +95,7 @@ function compare(counts: ValueCounts, comparison: Comparison): RankedValue | und
   // A field that is itself new has no baseline to test against.
   if (other[1] === 0 ? !isNew || share < 0.5 : !isEnriched(now, other)) return undefined;
   const isSymptom =
-    !RELEASE.test(counts.dimension.field) &&
+    !INFORMATIVE.test(counts.dimension.field) &&
     sum(counts.others) === 0 &&
     (sum(counts.withField.others) > 0 || other[1] === 0);
   const isHabitual =

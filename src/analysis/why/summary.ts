@@ -4,10 +4,10 @@ import { offsetOfMoment, offsetsOf, timestampParts, timeZoneNamed } from "../../
 import { findOnset, type Rise } from "./find-onset.js";
 import { sum } from "./statistics.js";
 import { MINUTE_MS, type Timeline } from "./timeline.js";
-import type { Finding, PatternFinding, Silence } from "./why-model.js";
+import type { Finding, PatternFinding, Silence, WhyRequest } from "./why-model.js";
 
 /** Formats a time as `14:02`, or with its date if that differs from the date of the last record. */
-export type Clock = (time: number | string, withSeconds?: boolean) => string;
+export type Clock = (time: number | string, withSeconds?: boolean, withDate?: boolean) => string;
 
 export function clockOf(lastMs: number, timeZone: string | undefined): Clock {
   const rules = timeZone === undefined ? undefined : timeZoneNamed(timeZone)?.rules;
@@ -15,11 +15,19 @@ export function clockOf(lastMs: number, timeZone: string | undefined): Clock {
     const micros = BigInt(new Date(time).getTime()) * 1000n;
     return timestampParts(micros + (rules === undefined ? 0n : offsetOfMoment(offsetsOf(rules), micros)));
   };
-  return (moment, withSeconds = false) => {
+  return (moment, withSeconds = false, withDate = false) => {
     const { date, time } = partsOf(moment);
-    return `${date === partsOf(lastMs).date ? "" : `${date} `}${withSeconds ? time : time.slice(0, "14:02".length)}`;
+    return `${!withDate && date === partsOf(lastMs).date ? "" : `${date} `}${withSeconds ? time : time.slice(0, "14:02".length)}`;
   };
 }
+
+/** Formats the ends of a period. If one needs a date, both have it. */
+export function endsOf(clock: Clock, from: number | string, to: number | string): readonly [string, string] {
+  const withDate = [from, to].some((time) => clock(time) === clock(time, false, true));
+  return [clock(from, false, withDate), clock(to, false, withDate)];
+}
+
+export const periodText = (...period: Parameters<typeof endsOf>): string => `from ${endsOf(...period).join(" to ")}`;
 
 export const countText = (count: number): string => String(count).replace(/\B(?=(?:\d{3})+$)/g, ",");
 
@@ -36,15 +44,29 @@ export const capitalized = (text: string): string => text.charAt(0).toUpperCase(
 
 export function riseSentence(noun: string, rise: Rise, onsetMs: number, clock: Clock): string {
   const { isOngoing, untilMs, perMinute, usualPerMinute } = rise;
-  const when = `${usualPerMinute === 0 ? "began" : "rose"} at ${clock(onsetMs)}`;
-  const end = isOngoing ? "" : ` and were back to normal by ${clock(untilMs)}`;
+  const [from, until] = endsOf(clock, onsetMs, isOngoing ? onsetMs : untilMs);
+  const when = `${usualPerMinute === 0 ? "began" : "rose"} at ${from}`;
+  const end = isOngoing ? "" : ` and were back to normal by ${until}`;
   return `${capitalized(noun)} ${when}${end}: ${rateText(perMinute)} per minute, up from ${rateText(usualPerMinute)}.`;
 }
 
-export function calmSentences(noun: string, timeline: Timeline, clock: Clock): readonly string[] {
+/** Names the period that was requested, with its dates. */
+export function emptySentence({ window, sinceMs, untilMs, timeZone }: WhyRequest): string {
+  const bounds = [
+    ["from", window?.fromMs ?? sinceMs],
+    ["until", Number.isFinite(window?.untilMs) ? window?.untilMs : untilMs],
+  ] as const;
+  const clock = clockOf(0, timeZone);
+  const period = bounds
+    .flatMap(([word, ms]) => (ms === undefined ? [] : ` ${word} ${clock(ms, false, true)}`))
+    .join("");
+  return `There are no records with a timestamp${period && `${period} ${timeZone ?? "UTC"}`}.`;
+}
+
+export function calmSentences(noun: string, timeline: Timeline, clock: Clock, searchText?: string): readonly string[] {
   const { startMs, lastMs } = timeline;
-  const [period, matches] = [`from ${clock(startMs)} to ${clock(lastMs)}`, sum(timeline.matches)];
-  if (matches === 0) return [`There are no ${noun} ${period}.`];
+  const [period, matches] = [periodText(clock, startMs, lastMs), sum(timeline.matches)];
+  if (matches === 0) return [`There are no ${noun}${searchText ? ` for "${searchText}"` : ""} ${period}.`];
   const rate = rateText((matches * MINUTE_MS) / Math.max(MINUTE_MS, lastMs - startMs));
   const withTraffic = findOnset({ ...timeline, traffic: undefined });
   return [

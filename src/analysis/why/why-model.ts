@@ -10,6 +10,8 @@ export interface TimeWindow {
 export interface WhyRequest {
   /** A SQL condition that selects the matches. The default selects errors. With `slow`, it selects the requests. */
   readonly condition?: string | undefined;
+  /** The search text that `condition` was compiled from. The summary quotes it if nothing matches. */
+  readonly searchText?: string | undefined;
   /** What the summary calls the matches, in the plural. The default is `errors` or `matches`. */
   readonly noun?: string | undefined;
   /** Selects the requests above the duration at which the rise is clearest. A string names the duration field. */
@@ -41,7 +43,7 @@ interface Difference {
 }
 
 export interface Finding extends Difference {
-  /** A column, a key in the text, `node`, `file`, or `text` for a word in the message. */
+  /** A column, a key in the text, `node`, `file`, `exception`, or `text` for a word in the message. */
   readonly field: string;
   readonly value: string;
   readonly baseline: Baseline;
@@ -96,6 +98,6 @@ export interface WhyResult {
   /** Patterns that first appeared shortly before the onset, oldest first. */
   readonly justBefore: readonly FirstRecord[];
   readonly silent: readonly Silence[];
-  /** The number of matches in each bucket of time. Null if no record has a timestamp. */
+  /** The number of matches in each bucket of time. Null if no record in the requested period has a timestamp. */
   readonly timeline: { readonly start: string; readonly stepMs: number; readonly matches: readonly number[] } | null;
 }

@@ -68,7 +68,8 @@ async function runWhy(first: string | undefined, others: readonly string[], flag
     const { timeZone } = request;
     const slow = flags.duration === undefined ? (flags.slow ? ["--slow"] : []) : ["--duration", flags.duration];
     const matchWords = [...(text === undefined ? [] : ["-e", text]), ...slow].map(shellWord);
-    const words = { matchWords, inputWords: inputWords(inputs, flags) };
+    const undated = (["from", "since", "until"] as const).find((name) => /^\d\d?:/.test(flags[name] ?? ""));
+    const words = { matchWords, inputWords: inputWords(inputs, flags), undatedFlag: undated && `--${undated}` };
     stream.write(whyText(analyzed.value, { ...reportTerminal(stream), timeZone, ...words }));
   }
   noteUnparsedLines(analyzed, flags);

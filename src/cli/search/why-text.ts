@@ -1,7 +1,7 @@
 /** Formats the result of `logmr why` for a terminal. */
 
 import { basename } from "node:path";
-import { type Clock, clockOf, countText, percentText } from "../../analysis/why/summary.js";
+import { type Clock, clockOf, countText, endsOf, percentText, periodText } from "../../analysis/why/summary.js";
 import type { WhyResult } from "../../analysis/why/why-model.js";
 import { displayWidth, fitWidth, safeText } from "../../base/safe-text.js";
 import { shellWord } from "../../base/shell-word.js";
@@ -14,6 +14,8 @@ export interface WhyTextOptions extends TerminalOptions {
   readonly inputWords: readonly string[];
   /** The arguments that select the matches. */
   readonly matchWords: readonly string[];
+  /** A flag whose value is a time of day without a date. */
+  readonly undatedFlag: string | undefined;
 }
 
 const MARKS = { failure: "■", warning: "◆", good: "●", dim: "●" };
@@ -59,7 +61,8 @@ function chartLines(
   { width, clock, paint, timeZone = "UTC" }: Page,
 ): readonly string[] {
   if (timeline === null || timeline.matches.every((count) => count === 0)) return [];
-  const [from, to] = [clock(timeline.start), `${clock(endMs)} ${timeZone}`];
+  const [from, end] = endsOf(clock, timeline.start, endMs);
+  const to = `${end} ${timeZone}`;
   const step = Math.ceil(
     timeline.matches.length / Math.max(10, Math.min(MAX_BARS, width - from.length - to.length - 2)),
   );
@@ -92,7 +95,7 @@ function tableLines(
   const valueWidth = Math.max(20, Math.min(widthOf("value"), width - fieldWidth - header.length - widthOf("note") - 5));
   const columns = (field: string, value: string): string =>
     `${leftAligned(field, fieldWidth)}  ${leftAligned(value, valueWidth)}  `;
-  const caption = `${countText(window.matches)} matches from ${clock(window.from)} to ${clock(window.until)}:`;
+  const caption = `${countText(window.matches)} matches ${periodText(clock, window.from, window.until)}:`;
   const table = cells.map(
     ({ field, value, shares, note }) => `${columns(field, value)}${shares} ${paint("dim", note)}`,
   );
@@ -113,7 +116,11 @@ function firstRecordLines({ justBefore }: WhyResult, { width, clock }: Page): re
 }
 
 function nextLines({ onset, findings, window, timeline }: WhyResult, page: Page): readonly string[] {
-  const { inputWords, matchWords, paint } = page;
+  const { inputWords, matchWords, undatedFlag, paint } = page;
+  if (timeline === null && undatedFlag !== undefined)
+    return [
+      `A time without a date is its most recent occurrence. To give a date, write ${undatedFlag} 2024-01-31T12:00.`,
+    ];
   if (onset === null) {
     if (window !== null || timeline === null || timeline.matches.every((count) => count === 0)) return [];
     const command = ["logmr why", ...matchWords, ...inputWords, "--from", timeline.start.replace(".000", "")].join(" ");
@@ -123,5 +130,6 @@ function nextLines({ onset, findings, window, timeline }: WhyResult, page: Page)
   const at = (minutes: number): string =>
     `${new Date(Date.parse(onset) + minutes * MINUTE_MS).toISOString().slice(0, 19)}Z`;
   const command = ["logmr search", shellWord(search), ...inputWords, "--since", at(-1), "--until", at(1)].join(" ");
-  return [`${paint("dim", "Next:")} ${safeText(command)}`];
+  const label = search === "" ? "To see all records around the onset:" : "Next:";
+  return [`${paint("dim", label)} ${safeText(command)}`];
 }

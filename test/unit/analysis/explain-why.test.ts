@@ -145,6 +145,48 @@ test("A message is not new just because its records began to match", async () =>
   });
 });
 
+test("A message is not new if it occurred before the baseline, and a period of several days has both dates", async () => {
+  const directory = writeLog((second) => [
+    "app.log",
+    second < 10 ? json(second - 86_400, true) : json(second, second >= ONSET),
+  ]);
+  expect((await why(directory)).patterns).toMatchObject([{ pattern: "broke", firstSeen: null }]);
+  expect((await why(directory, { search: parseSearch("py.lgo") })).summary).toEqual([
+    'There are no matches for "py.lgo" from 2026-03-01 10:00 to 2026-03-02 10:59.',
+  ]);
+});
+
+test("A window without records is named with its dates", async () => {
+  const directory = writeLog((second) => ["app.log", json(second, false)]);
+  const window = { fromMs: Date.UTC(2026, 2, 2, 12), untilMs: Date.UTC(2026, 2, 2, 13) };
+  expect((await why(directory, { window })).summary).toEqual([
+    "There are no records with a timestamp from 2026-03-02 12:00 until 2026-03-02 13:00 UTC.",
+  ]);
+});
+
+const pythonTrace = (type: string): string =>
+  `Traceback (most recent call last):\n  File "db.py", line 9, in get\n    raise Error\n${type}: no`;
+
+test.each<[string, string, (type: string) => string]>([
+  ["Python", "db.Busy", (type) => `${pythonTrace("OSError")}\n\nDuring handling:\n\n${pythonTrace(type)}`],
+  ["Java", "java.io.IOException", (type) => `${type}: Server Error\n\tat a.B.c(B.java:4)`],
+  [
+    "Java with a cause",
+    "a.Busy",
+    (type) => `a.WebException\n\tat a.B.c(B.java:4)\nCaused by: ${type}: no\n\t... 1 more`,
+  ],
+  ["JavaScript", "TypeError", (type) => `${type} [ERR_ARG]: no\n    at get (/app/db.js:9:3)`],
+])("The type of an exception is compared in a stack trace of %s, as text and in JSON", async (_, type, trace) => {
+  for (const isJson of [false, true]) {
+    const directory = writeLog((second) => {
+      const stack = second % 60 === 1 ? trace("KeyError") : second >= ONSET && second % 4 === 0 ? trace(type) : "";
+      const text = `${timeOf(second)} ${stack ? `ERROR broke\n${stack}` : "INFO done"}`;
+      return ["app.log", isJson ? json(second, stack !== "", { stack }) : text];
+    });
+    expect((await why(directory)).cause).toContain(`Most have exception ${type} (94%`);
+  }
+});
+
 test("A given window is compared with the chosen baseline, and has no onset", async () => {
   const directory = writeLog((second) => [
     "app.log",

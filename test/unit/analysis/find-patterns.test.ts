@@ -1,6 +1,6 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { MAX_GROUPS } from "../../../src/analysis/patterns/count-patterns.js";
 import type { Pattern } from "../../../src/analysis/patterns/find-patterns.js";
@@ -12,6 +12,7 @@ const directory = mkdtempSync(join(tmpdir(), "logmr-patterns-"));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 function write(name: string, lines: readonly string[]): string {
+  mkdirSync(dirname(join(directory, name)), { recursive: true });
   writeFileSync(join(directory, name), `${lines.join("\n")}\n`);
   return join(directory, name);
 }
@@ -93,6 +94,15 @@ describe("new patterns", () => {
   test("include only the errors of a log that starts late", async () => {
     const late = write("worker.log", [line(110, "polling"), line(110, "queue is gone", "error")]);
     expect(await newIn([app, late])).toEqual(["queue is gone", ...NEW]);
+  });
+
+  test("exclude those of a machine whose log of the same name starts late", async () => {
+    expect(await newIn([app, write("web-2/app.log", [line(110, "polling")])])).toEqual(NEW);
+  });
+
+  test("include those of a log that continues in the directory of the next day", async () => {
+    const days = [write("2026-03-01/app.log", STEADY), write("2026-03-02/app.log", [line(120, "polling")])];
+    expect(await newIn(days)).toEqual(["polling"]);
   });
 });
 
