@@ -34,7 +34,7 @@ const RULES = JSON.stringify({
     { name: "salaries", search: "ada", sources: ["payroll"], every: "1h", window: "1h", above: 5 },
   ],
 });
-const PATIENT = { timeout: 120_000 };
+const LONG_POLL = { timeout: 120_000 };
 
 const cellsOf = (table: Locator): Promise<string[][]> =>
   table.locator("tbody tr").evaluateAll((rows) => rows.map((row) => [...row.children].map((cell) => cell.textContent)));
@@ -233,7 +233,7 @@ describeInChromium("The console of a cluster", ({ visit }) => {
     cluster.nodes["web-1"]?.process.kill("SIGKILL");
     await page.getByRole("heading", { name: "web-1 is down." }).waitFor();
     expect(await textOf(page, ".page-verdict")).toMatch(/moved from web-1 to web-[23]\..*web lacks .* of web-1\./s);
-    await expect.poll(() => page.title(), PATIENT).toBe("(!) web-1 is down - logmr");
+    await expect.poll(() => page.title(), LONG_POLL).toBe("(!) web-1 is down - logmr");
     await checkLooks(page, "node-down");
     await runQuery("SELECT _node, count(*) FROM 'web:*' GROUP BY 1 ORDER BY 1");
     expect(await textOf(page, ".page-problem")).toMatch(/web-1.*Allow gaps/s);
@@ -260,10 +260,10 @@ describeInChromium("The console of a cluster", ({ visit }) => {
     writeFileSync(at("odd/slow.log"), noise.repeat(32));
     const controller = new AbortController();
     const closed = ui.call("query", { sql: sql("closed") }, { signal: controller.signal }).catch(() => undefined);
-    await expect.poll(() => stateOf("closed"), PATIENT).toBe("RUNNING");
+    await expect.poll(() => stateOf("closed"), LONG_POLL).toBe("RUNNING");
     controller.abort();
     await closed;
-    await expect.poll(() => stateOf("closed"), PATIENT).toBe("CANCELLED");
+    await expect.poll(() => stateOf("closed"), LONG_POLL).toBe("CANCELLED");
     await go("Jobs");
     const clicked = ui.call("query", { sql: sql("clicked") });
     const job = page.locator(".job", { hasText: "clicked" });

@@ -1,4 +1,4 @@
-/** Collects what a notification shows about the records behind an alert. */
+/** Collects what a notification shows about the records that caused an alert. */
 
 import { fieldNamesOf, parseSearch, sqlString } from "../../engine/front/search.js";
 import type { AlertRule } from "../../job/alert-rule.js";

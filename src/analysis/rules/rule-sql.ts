@@ -149,7 +149,7 @@ export function windowedSql(sql: string): WindowedSql | undefined {
   };
 }
 
-/** Returns a condition for the records behind the row with these labels, or undefined if the query reads no logs directly. */
+/** Returns a condition for the records that make up the row with these labels, or undefined if the query reads no logs directly. */
 export function recordsOfRow(sql: string, labels: Labels): string | undefined {
   let { query } = parseStatement(sql);
   while (query.kind === "select" && query.source.kind === "query") query = query.source.query;

@@ -1,4 +1,4 @@
-/** The tests behind onsets and findings. Evidence is a natural log-likelihood ratio: 7 is about p = 0.0002. */
+/** The statistical tests for onsets and findings. Evidence is a natural log-likelihood ratio: 7 is about p = 0.0002. */
 
 export const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
 

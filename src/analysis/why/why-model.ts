@@ -36,7 +36,7 @@ interface Difference {
   /** The fraction of the matches in the window, from 0 to 1. For a field, among the records that have that field. */
   readonly share: number;
   readonly baselineShare: number;
-  /** The number of matches behind `share`. */
+  /** The number of matches that `share` is based on. */
   readonly matches: number;
   /** The first occurrence, if it is new. */
   readonly firstSeen: string | null;

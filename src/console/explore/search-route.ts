@@ -1,4 +1,4 @@
-/** The route behind the first screen: the newest lines of a search, and then its counts, from one snapshot. */
+/** The route for the first screen: the newest lines of a search, and then its counts, from one snapshot. */
 
 import { findSilence } from "../../analysis/anomaly/silence.js";
 import type { RunQuery } from "../../analysis/run-query.js";

@@ -19,7 +19,7 @@ import { RowPacker } from "./row-packer.js";
 const MIB = 2 ** 20;
 /** A larger combiner saves little, and its lookups miss the CPU's caches. */
 const MAX_COMBINER_BYTES = 64 * MIB;
-/** Requests that the process may be behind by, so that it rarely waits for the scan. */
+/** The number of requests queued for the process, so that it rarely waits for the scan. */
 const MAX_PENDING = 2;
 /** Minimum growth of the side table between two passes of `reduce`. */
 const SLACK_BYTES = 8 * MIB;

@@ -1,4 +1,4 @@
-/** Adds to a verdict what the anomaly detector finds in a log's own past, and what `why` finds behind it. */
+/** Adds to a verdict what the anomaly detector finds in a log's own past, and the cause that `why` suggests. */
 
 import type { Spread } from "../../analysis/anomaly/baseline.js";
 import type { LogSpan } from "../../analysis/anomaly/buckets.js";

@@ -93,7 +93,7 @@ describe("a webhook", () => {
     [{ sql: "SELECT upper(path) AS page, count(*) WHERE code > 0 GROUP BY 1 HAVING max(code) > 200" }, "logmr query"],
     [{ sql: "SELECT * FROM (SELECT code, count(*) AS n WHERE code > 200 GROUP BY 1) WHERE n > 1" }, "logmr query"],
     [{ "new-pattern": true }, "logmr patterns web:"],
-  ])("receives the lines behind an alert of %j", async (keys, command) => {
+  ])("receives the sample lines of an alert of %j", async (keys, command) => {
     const { notifier, receiver, received } = await setUp(accept);
     const rule = ruleOf(keys);
     await notifier.send(rule, await firing(rule), receiver, run);

@@ -100,7 +100,7 @@ export function Gap({ coverage }: { readonly coverage: Coverage }): JSX.Element 
   );
 }
 
-/** Stands in for an answer that has not arrived. */
+/** A placeholder for an answer that has not arrived. */
 export function Pending({ request, doing }: { readonly request: Request; readonly doing: string }): JSX.Element {
   if (request.phase === "running") return <p class="aside">{doing}…</p>;
   return (
