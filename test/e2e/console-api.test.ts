@@ -36,6 +36,13 @@ beforeAll(async () => {
 });
 afterAll(() => processes.close());
 
+test("The lines around a record can be those of a machine that is only a directory", async () => {
+  const position = { node: "logs", file: at("logs/access.log"), offset: 0, scope: "node", count: 2 };
+  const [event = ""] = (await (await ui.call("explore/context", position)).text()).split("\n");
+  const lines: { file: string }[] = JSON.parse(event).lines;
+  expect(lines.map(({ file }) => file)).toEqual([position.file, position.file, position.file]);
+});
+
 describe("A query", () => {
   const sql = "SELECT status, count(*) AS hits, min(time) AS first GROUP BY 1 ORDER BY 1";
 

@@ -23,6 +23,8 @@ const CYCLES = [
 const JITTER_MS = 10 * 60_000;
 /** The recent level is the median of this many normal buckets. */
 const RECENT_BUCKETS = 20;
+/** That median lags on a slope, so the median of this many is normal too. */
+const LATEST_BUCKETS = 5;
 /** The noise is estimated from this many of the latest residuals, and again after each `NOISE_INTERVAL` of them. */
 const NOISE_BUCKETS = 1000;
 const NOISE_INTERVAL = 50;
@@ -76,7 +78,13 @@ export class Baseline {
   forecasts(index: number): readonly Forecast[] {
     const level = this.#recentLevel;
     const cycles = CYCLES.flatMap((cycle) => this.#cycleForecast(index, cycle) ?? []);
-    const recent: Forecast = { basis: "recent", low: level, typical: level, high: level };
+    const latest = median(this.#normal.slice(-LATEST_BUCKETS));
+    const recent: Forecast = {
+      basis: "recent",
+      low: Math.min(level, latest),
+      typical: latest,
+      high: Math.max(level, latest),
+    };
     // Once both cycles are known, the recent level no longer excuses a slow drift.
     return cycles.length === CYCLES.length ? cycles : [recent, ...cycles];
   }

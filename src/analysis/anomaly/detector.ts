@@ -139,7 +139,10 @@ function replay({ values, stepMs, kind }: Series): { readonly runs: readonly Run
     calm = outlier === undefined ? calm + 1 : 0;
     // An incident must not become its own baseline.
     if (run === undefined || run.outliers.length > MAX_RUN_BUCKETS) baseline.learn(scale.forward(value));
-    else if (run.detected === undefined) baseline.learnNoise(scale.forward(value));
+    // A run that has ended without becoming significant was noise.
+    const ended = calm === CALM_BUCKETS ? runs.at(-1) : undefined;
+    if (ended === undefined || ended.detected !== undefined) continue;
+    for (const outlier of ended.outliers) baseline.learnNoise(scale.forward(outlier.value));
   }
   return { runs, baseline };
 }

@@ -48,7 +48,17 @@ export async function observeRules(
     );
     for (const [index, rule] of group.entries()) observers.set(rule, found[index]);
   }
-  return rules.map((rule) => observers.get(rule) ?? new Error("the rule needs a newer version of logmr"));
+  return rules.map((rule) =>
+    notingGaps(rule, observers.get(rule) ?? new Error("the rule needs a newer version of logmr")),
+  );
+}
+
+function notingGaps({ windowMs, everyMs }: AlertRule, observer: Observer | Error): Observer | Error {
+  if (observer instanceof Error || windowMs >= everyMs) return observer;
+  return (tickMs) => ({
+    note: '"window" is shorter than "every", so the records between windows are never read',
+    ...observer(tickMs),
+  });
 }
 
 const isCountRule = (rule: AlertRule): rule is CountRule => ["threshold", "anomaly"].includes(rule.condition.kind);

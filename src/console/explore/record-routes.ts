@@ -1,5 +1,6 @@
 /** The routes for one record: its fields, and the lines around it. */
 
+import { machineOf } from "../../analysis/why/dimensions.js";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
 import type { Snapshot } from "../../client/query-client.js";
 import { withContext } from "../../client/search/context.js";
@@ -34,13 +35,18 @@ const TRACE_ID = /\b[\da-f]{8}(-?)(?:[\da-f]{4}\1){3}[\da-f]{12}\b/;
 /** Returns the record's columns, followed by `more`. */
 async function readRecord(
   snapshot: Snapshot,
-  { node, file, offset }: BodyOf<typeof POSITION>,
+  { node, file, offset }: Omit<BodyOf<typeof POSITION>, "inputs">,
   more: string,
 ): Promise<{ readonly row: readonly Value[]; readonly columns: ResultTable["columns"] }> {
   const condition = `${fileCondition({ node: node ?? null, file })} AND _offset = ${offset}`;
   const { table } = await snapshot.query({ sql: `SELECT ${RECORD_COLUMNS}${more} FROM records() WHERE ${condition}` });
   const [row] = table.rows;
   if (row !== undefined) return { row, columns: table.columns };
+  // Where records have no node, `why` names a machine after a part of its files' paths.
+  if (node !== undefined && file.includes(node)) {
+    const found = await readRecord(snapshot, { node: undefined, file, offset }, more);
+    if (recordOf(found.row).node === null) return found;
+  }
   throw new CommandError(EXIT.input, `"${file}" was rotated or is unavailable; search again`);
 }
 
@@ -88,7 +94,8 @@ export const contextRoute = eventRoute({
     withReachableLogs(options, "explore", async (snapshot) => {
       const record = recordOf((await readRecord(snapshot, position, "")).row);
       const [anchor = matchOf(record)] = await withNeighborTimes(snapshot, [record]);
-      const search = parseSearch(scope === "node" && record.node !== null ? fieldTerm("_node", record.node) : "");
+      const files = [record.file, ...snapshot.paths].map((path) => ({ path, node: record.node }));
+      const search = parseSearch((scope === "node" && position.node && machineOf(files)?.search(position.node)) || "");
       const query = new MatchQuery(snapshot, { search, before: count, after: count });
       const matches =
         scope === "file" || anchor.time === null

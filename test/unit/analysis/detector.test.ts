@@ -52,6 +52,13 @@ describe("findAnomalies", () => {
     ]);
   });
 
+  it("does not mistake the start of a burst for noise", () => {
+    const values = [2, 4, 4, 8, 2, 2, 8, 6, 2, 10, 4, 6, 24, 72, 4];
+    expect(findAnomalies({ startMs: 0, stepMs: MINUTE, values, kind: "count" })).toMatchObject([
+      { fromMs: 12 * MINUTE },
+    ]);
+  });
+
   it("accepts a nightly job at its usual time, and reports it at another", () => {
     const withJobs = (extra: number) =>
       counts(1, 3 * DAY_MINUTES, 5, (minute) => (minute % DAY_MINUTES === 120 || minute === extra ? 100 : 5));
