@@ -137,7 +137,7 @@ describe("cached groups", () => {
   it("are dropped once they exceed the memory limit", async () => {
     const [log, kept] = [newLog(), new GroupCache()];
     const sql = "SELECT _raw || _raw || _raw || _raw AS k, count(*) GROUP BY 1 ORDER BY 1 LIMIT 3";
-    const options = { sql, files: [log], kept, memoryBytes: 16 * 2 ** 20 };
+    const options = { sql, files: [log], format: "combined", kept, memoryBytes: 16 * 2 ** 20 };
     const first = text.indexOf("\n", 5000) + 1;
     writeFileSync(log, text.subarray(0, first));
     await isReadWhole(options);
