@@ -55,6 +55,13 @@ export function canonicalNotes({ request, traitsOf, formats }: QueryState, names
         `The syslog timestamps in ${names} differ by hours from those in the messages. Pass their zone with --log-tz.`,
     ),
     ...note(
+      usesTime,
+      (_, file) => has("abbreviation", file),
+      (names) =>
+        `The time zone in ${names} is ambiguous. CST is read as US Central (-06:00), not China, and IST as India (+05:30). ` +
+        "For another zone, shift the times with an INTERVAL.",
+    ),
+    ...note(
       usesLevel,
       (format, file) => has("no-level", file) || lacks("_level", format),
       (names) =>

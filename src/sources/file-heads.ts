@@ -56,8 +56,6 @@ const FILE_SLOTS = 4;
 const BATCH_FILES = 16;
 /** Minimum number of files that justifies a second thread. */
 const MIN_PARALLEL_FILES = 3000;
-/** With more small files than this, checking their canonical columns would take longer than the query. */
-const MAX_DOUBTED_FILES = 100;
 /** Longer than the helper needs for the files that it has claimed, unless a disk hangs. */
 const MAX_WAIT_MS = 2000;
 
@@ -133,11 +131,7 @@ function processFiles({ paths, state, files }: HeadTask, sign: 1 | -1): readonly
     if (first >= paths.length) return [...formats.keys()];
     for (const [index, path] of paths.slice(first, first + BATCH_FILES).entries()) {
       const at = (first + index) * FILE_SLOTS;
-      const head = headOf(
-        { path, size: files[at + SIZE] ?? 0, mtimeMs: files[at + MTIME] ?? 0 },
-        buffer,
-        paths.length <= MAX_DOUBTED_FILES,
-      );
+      const head = headOf({ path, size: files[at + SIZE] ?? 0, mtimeMs: files[at + MTIME] ?? 0 }, buffer);
       if (head === undefined) continue;
       const number = formats.get(head.format) ?? formats.size + 1;
       formats.set(head.format, number);
@@ -147,7 +141,7 @@ function processFiles({ paths, state, files }: HeadTask, sign: 1 | -1): readonly
   }
 }
 
-function headOf({ path, size, mtimeMs }: ListedFile, buffer: Buffer, findsDoubts: boolean): FileHead | undefined {
+function headOf({ path, size, mtimeMs }: ListedFile, buffer: Buffer): FileHead | undefined {
   if (size === 0 || size > buffer.length) return undefined;
   let descriptor: number | undefined;
   try {
@@ -155,12 +149,13 @@ function headOf({ path, size, mtimeMs }: ListedFile, buffer: Buffer, findsDoubts
     if (readSync(descriptor, buffer, 0, size, 0) < size) return undefined;
     const text = buffer.subarray(0, size);
     if (!isPlainText(path, text)) return undefined;
-    const { format, hasInvalidUtf8, offsetMinutes, doubts } = formatOf(
+    const { format, hasInvalidUtf8, offsetMinutes } = formatOf(
       { bytes: text, isWhole: true, referenceMs: mtimeMs },
       undefined,
-      findsDoubts,
+      // With this many files, checking their canonical columns would take longer than the query.
+      false,
     );
-    return hasInvalidUtf8 || offsetMinutes !== undefined || doubts !== undefined
+    return hasInvalidUtf8 || offsetMinutes !== undefined
       ? undefined
       : { format, crc32: crc32(text.subarray(0, HEAD_BYTES)) };
   } catch {

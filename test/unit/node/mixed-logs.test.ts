@@ -140,6 +140,12 @@ describe("lines without the header of a record", () => {
   });
 });
 
+test("an ambiguous time zone gets a note", async () => {
+  const notesIn = async (zone: string) => (await query([`2026-03-02 10:15:30.024 ${zone} [7] LOG:  ready`])).notes;
+  expect(await notesIn("CST")).toMatch(/is ambiguous.*US Central/);
+  expect(await notesIn("CET")).toBe("");
+});
+
 describe("syslog", () => {
   test("says that the year is a guess unless the file was modified with its last line", async () => {
     expect((await query(["May 20 10:15:30 box cron[1]: done"])).notes).toMatch(/have no year/);

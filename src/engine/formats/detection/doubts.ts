@@ -13,9 +13,10 @@ import { type FormatSample, isIndented, linesOf, spread } from "./sample-lines.j
  * - `no-time`, `no-level`: many records have none.
  * - `year`: the timestamps have no year, and the modification time is too far from them to be evidence of one.
  * - `zone`: syslog headers, which have no zone, differ from the timestamps in their messages.
+ * - `abbreviation`: the timestamps name a zone that means different offsets in different countries.
  * - `joined`: a record continues with lines that may be unrelated to it.
  */
-export type Doubt = "no-time" | "no-level" | "year" | "zone" | "joined";
+export type Doubt = "no-time" | "no-level" | "year" | "zone" | "abbreviation" | "joined";
 
 const RECORD_LEVEL = canonicalValue("_level");
 const NAMES = new Set([RECORD_TIME, RECORD_LEVEL]);
@@ -26,6 +27,8 @@ const MAX_LINES_PER_SIGN = 3;
 const MINUTE_MS = 60_000;
 const DAY_MS = 86_400_000;
 const MONTH_MS = 31 * DAY_MS;
+
+const AMBIGUOUS_ZONE = /^.{0,60}\d:\d\d(?:[.,]\d+)? [CI]ST\b/;
 
 /** Signs of a stack trace or of structured text: an indented line, an exception, a frame, or a closing bracket. */
 const CONTINUATION =
@@ -62,6 +65,7 @@ export function doubtsOf(text: string, sample: FormatSample): readonly Doubt[] {
     year: isYearGuessed(text, sample),
     // Unless the file is mixed, every record has the time of its message.
     zone: format.others !== undefined && Math.abs(headerLeadMs(text, sample) ?? 0) > 20 * MINUTE_MS,
+    abbreviation: spread(records, PROBED_RECORDS).some(({ first }) => AMBIGUOUS_ZONE.test(latin1Of(first))),
     joined: isMultiline && records.some(hasStrayLines),
   };
   return (Object.keys(found) as Doubt[]).filter((doubt) => found[doubt]);
