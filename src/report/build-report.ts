@@ -89,7 +89,8 @@ export async function buildReport(snapshot: Snapshot, request: ReportRequest): P
   if (isAccess) {
     const sampled = snapshot.sample();
     const sample = sampled && { run: runnerOf(sampled.query, range), share: sampled.share };
-    if (kind === "page") built = await collectPage(run, options, request.command, sample);
+    const { inputs: _, ...command } = request.command;
+    if (kind === "page") built = await collectPage(run, options, command, sample);
     else built = { report: await collectReport(run, options, sample) };
   } else {
     built =

@@ -4,6 +4,7 @@
  */
 
 import { execFile } from "node:child_process";
+import { once } from "node:events";
 import { mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
@@ -86,6 +87,23 @@ async function lostNode(): Promise<string> {
   return name;
 }
 
+const JOB = `import { defineJob } from "logmr";
+export default defineJob({ map: (row: { method: string }, emit) => emit(row.method, 1), reduce: (a, b) => a + b });`;
+
+function rulesFile(): string {
+  writeFileSync(
+    join(home, "rules.yaml"),
+    "rules:\n  - { name: busy, search: GET, sources: [web], every: 1h, above: 50 }\n",
+  );
+  return "rules.yaml";
+}
+
+async function withRule(check: () => Promise<void>): Promise<void> {
+  await onNode("alerts", "apply", rulesFile());
+  await check();
+  await onNode("alerts", "delete", "busy");
+}
+
 const SCENARIOS: Readonly<Record<string, () => Promise<void>>> = {
   query: async () => {
     expect(await logmr("query", "SELECT count(*) AS lines", logs)).toBe(ANSWER);
@@ -107,6 +125,37 @@ const SCENARIOS: Readonly<Record<string, () => Promise<void>>> = {
     const expected = "There are no errors from 2024-10-09 13:00 to 2024-10-10 13:00.";
     expect(await logmr("why", logs)).toContain(expected);
     expect(await onNode("why", "web:")).toContain(expected);
+  },
+  patterns: async () => {
+    expect(await logmr("patterns", logs)).toContain("GET <path> 200");
+    expect(await onNode("patterns", "web:")).toContain("GET <path> 200");
+  },
+  run: async () => {
+    writeFileSync(join(home, "job.ts"), JOB);
+    expect(await logmr("run", "job.ts", logs)).toBe('{"key":"GET","value":300}\n');
+    await expect(onNode("run", "job.ts", "web:")).rejects.toThrow(/--allow-code/);
+  },
+  ui: async () => {
+    const running = start(["ui", logs, "--listen", "127.0.0.1:0", "--no-open"]);
+    const [ready] = await once(running.child.stdout ?? running.child, "data");
+    try {
+      expect(await (await fetch(new URL("main.js", JSON.parse(ready).url))).text()).toContain("Explore");
+    } finally {
+      running.child.kill();
+      await running.catch(() => undefined);
+    }
+  },
+  "alerts test": async () => expect(await logmr("alerts", "test", rulesFile(), logs)).toContain("busy"),
+  "alerts apply": () => withRule(async () => expect(await onNode("alerts", "list")).toContain("busy")),
+  "alerts list": async () => expect(await onNode("alerts", "list", "--output", "json")).not.toContain("busy"),
+  alerts: () => expect(onNode("alerts")).rejects.toThrow("Usage: logmr alerts"),
+  "alerts silence": () =>
+    withRule(async () => {
+      await onNode("alerts", "silence", "busy");
+      expect(await onNode("alerts", "list", "--output", "json")).toMatch(/"silencedUntil": ?"2/);
+    }),
+  "alerts delete": async () => {
+    await expect(onNode("alerts", "delete", "busy")).rejects.toThrow(/busy/);
   },
   detect: async () => expect(await logmr("detect", join(logs, "access.log"))).toContain("common"),
   formats: async () => {

@@ -34,9 +34,18 @@ export interface EditorSettings {
 }
 
 /** When Chromium itself replaces selected text, it adds inline styles, which the page's policy forbids. */
-function replaceSelection({ inputType, data }: InputEvent, view: EditorView): boolean {
-  if (inputType !== "insertText" || data === null || view.state.selection.main.empty) return false;
-  view.dispatch(view.state.replaceSelection(data), { userEvent: "input.type" });
+function replaceSelection(event: InputEvent, view: EditorView): boolean {
+  // The editor's own selection may not have caught up with the browser's.
+  const selection = getSelection();
+  const range = selection?.rangeCount ? selection.getRangeAt(0) : undefined;
+  if (event.inputType !== "insertText" || event.data === null || range === undefined || range.collapsed) return false;
+  const from = view.posAtDOM(range.startContainer, range.startOffset);
+  const changes = { from, to: view.posAtDOM(range.endContainer, range.endOffset), insert: event.data };
+  view.dispatch({
+    changes,
+    selection: { anchor: from + view.state.toText(event.data).length },
+    userEvent: "input.type",
+  });
   return true;
 }
 
