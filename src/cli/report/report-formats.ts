@@ -70,7 +70,7 @@ function renderMarkdown(report: Report): string {
   );
   const title = `# ${titleOf(report)}: \`${safeText(filesText(report)).replaceAll("`", "'")}\``;
   const found = [
-    ...verdict.findings.map(({ subject, text }) => `- ${markdownText(subject)} ${text}`),
+    ...verdict.findings.map(({ subject, text }) => `- ${markdownText(`${subject} ${text}`)}`),
     ...verdict.missing.map(({ text }) => `- ${markdownText(text)}`),
   ];
   const moved = verdict.changes.map(

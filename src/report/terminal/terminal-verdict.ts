@@ -20,7 +20,7 @@ export function verdictLines(verdict: Verdict, width: number, paint: Paint): rea
   const { tone, headline, findings, missing, compared, changes } = verdict;
   const signOf = (of: Verdict["tone"]): string => paint(SIGNS[of][1], SIGNS[of][0]);
   const items = [
-    ...findings.map(({ tone: own, subject, text }) => [own, `${safeText(subject)} ${text}`] as const),
+    ...findings.map(({ tone: own, subject, text }) => [own, safeText(`${subject} ${text}`)] as const),
     ...missing.map(({ text }) => ["unknown", text] as const),
   ];
   const found = items.flatMap(([own, text]) => {
