@@ -183,7 +183,8 @@ await run("bench:explore", async () => {
       writeFileSync(file, `${JSON.stringify({ time: new Date(), level: "info", message: "up" })}\n`);
     const cluster = await startSecuredCluster(processes, Object.fromEntries(sources));
     const { url } = await startConsole(processes, [], await cluster.signIn("bench", "--roles", "read,submit"));
-    const page = await browser.newPage({ viewport: { width: 1400, height: 900 } });
+    // The measurements evaluate strings in the page, which its policy forbids.
+    const page = await browser.newPage({ viewport: { width: 1400, height: 900 }, bypassCSP: true });
     page.setDefaultTimeout(120_000);
     await page.goto(url);
     const print = (name: string, result: string): boolean => process.stdout.write(`${name}: ${result}\n`);

@@ -14,7 +14,7 @@ export interface Run {
   readonly stderr: string;
 }
 
-const MAX_OUTPUT_BYTES = 64 * 1024 * 1024;
+const MAX_OUTPUT_BYTES = 500 * 1024 * 1024;
 
 /** Runs a command once. Throws a {@link BenchError} if it fails. */
 export function runOnce(contender: Contender): Run {
