@@ -1,5 +1,7 @@
 /** Predicts the normal range of a series from its own past: the recent level, and the same time on earlier days and weeks. */
 
+import { DAY_MS } from "../time-units.js";
+
 /** Which part of the past is closest to a value. */
 export type Basis = "recent" | "day" | "week";
 
@@ -14,7 +16,6 @@ export interface Forecast extends Spread {
   readonly basis: Basis;
 }
 
-const DAY_MS = 86_400_000;
 const CYCLES = [
   { basis: "day", lengthMs: DAY_MS, repeats: 7 },
   { basis: "week", lengthMs: 7 * DAY_MS, repeats: 4 },

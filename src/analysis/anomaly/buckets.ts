@@ -1,6 +1,7 @@
 /** Divides the time range of a log into the buckets of a series. */
 
-import type { ResultTable, Value } from "../../job/result.js";
+import type { ResultTable } from "../../job/result.js";
+import { DAY_MS, MINUTE_MS, msOf } from "../time-units.js";
 import type { Spread } from "./baseline.js";
 
 /** The times of the first and last record, in milliseconds since 1970 UTC. */
@@ -19,8 +20,6 @@ export interface Buckets {
   readonly condition: string | undefined;
 }
 
-const MINUTE_MS = 60_000;
-const DAY_MS = 86_400_000;
 /** Four weeks give the weekly cycle of the fifth. */
 const MAX_HISTORY_MS = 35 * DAY_MS;
 /** The bucket size for logs up to each length. All sizes divide a day. */
@@ -43,14 +42,11 @@ export function bucketsOf({ firstMs, lastMs }: LogSpan): Buckets {
   };
 }
 
-/** Converts a timestamp in a result to milliseconds. */
-export const millisecondsOf = (time: Value | undefined): number => Math.floor(Number(time) / 1000);
-
 /** Returns a column of a result with one value per bucket, and 0 for NULL. The first column is {@link Buckets.sql}. */
 export function columnOf({ rows }: ResultTable, column: number, { startMs, stepMs, count }: Buckets): number[] {
   const values = new Array<number>(count).fill(0);
   for (const row of rows) {
-    const index = (millisecondsOf(row[0]) - startMs) / stepMs;
+    const index = (msOf(row[0]) - startMs) / stepMs;
     if (row[0] !== null && index >= 0 && index < count) values[index] = Number(row[column] ?? 0);
   }
   return values;

@@ -2,17 +2,9 @@
 
 import type { ResultTable } from "../../job/result.js";
 import { withoutStrays } from "../strays.js";
+import { HOUR_MS, msOf } from "../time-units.js";
 import { findOnset } from "../why/find-onset.js";
-import {
-  type Buckets,
-  bucketsOf,
-  columnOf,
-  type LogSpan,
-  millisecondsOf,
-  perMinute,
-  whereClause,
-  widened,
-} from "./buckets.js";
+import { type Buckets, bucketsOf, columnOf, type LogSpan, perMinute, whereClause, widened } from "./buckets.js";
 import { type Deviation, findAnomalies, MIN_HISTORY, nextRange } from "./detector.js";
 
 export interface SeriesScope extends LogSpan {
@@ -42,7 +34,6 @@ const MIN_DURATIONS = 20;
 const MIN_BUCKETS = 3;
 /** More than five weeks have. */
 const MAX_BUCKETS = 10_000;
-const HOUR_MS = 3_600_000;
 
 /** Returns the query for {@link seriesOf}. */
 export function seriesQuery(scope: SeriesScope): string {
@@ -55,7 +46,7 @@ export function seriesQuery(scope: SeriesScope): string {
 export function trustedSpan({ rows }: ResultTable): LogSpan | undefined {
   const kept = withoutStrays(rows.filter(([time]) => time !== null));
   const [newest, oldest] = [kept[0], kept.at(-1)];
-  return newest && oldest && { firstMs: millisecondsOf(oldest[2]), lastMs: millisecondsOf(newest[3]) };
+  return newest && oldest && { firstMs: msOf(oldest[2]), lastMs: msOf(newest[3]) };
 }
 
 export function seriesOf(table: ResultTable, span: LogSpan): LogSeries {

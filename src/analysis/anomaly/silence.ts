@@ -5,17 +5,9 @@ import { unrotatedPath } from "../../base/rotated-names.js";
 import { sqlString } from "../../engine/front/search.js";
 import type { ResultTable } from "../../job/result.js";
 import type { RunQuery } from "../run-query.js";
+import { MINUTE_MS, msOf } from "../time-units.js";
 import type { Spread } from "./baseline.js";
-import {
-  type Buckets,
-  bucketsOf,
-  columnOf,
-  type LogSpan,
-  millisecondsOf,
-  perMinute,
-  whereClause,
-  widened,
-} from "./buckets.js";
+import { type Buckets, bucketsOf, columnOf, type LogSpan, perMinute, whereClause, widened } from "./buckets.js";
 import { findAnomalies } from "./detector.js";
 
 export interface SilenceScope extends LogSpan {
@@ -51,7 +43,6 @@ interface Origin extends LogSpan, Pick<SilentOrigin, "field" | "value"> {
   readonly records: number;
 }
 
-const MINUTE_MS = 60_000;
 /** Buffered writers and copies of files can lag by this much. */
 const MIN_SILENCE_MS = 2 * MINUTE_MS;
 /** Buckets are widened until they usually have this many records, so that an empty one is significant. */
@@ -106,8 +97,8 @@ function partsOf({ rows }: ResultTable): readonly Part[] {
       node: node ? String(node) : null,
       host: host ? String(host) : null,
       records: Number(records),
-      firstMs: millisecondsOf(first),
-      lastMs: millisecondsOf(last),
+      firstMs: msOf(first),
+      lastMs: msOf(last),
     }))
     .filter(({ records }) => records > 0);
 }

@@ -4,8 +4,8 @@ import { firstWordOf } from "../../base/rotated-names.js";
 import type { Value } from "../../job/result.js";
 import type { AnalysisRequest, RunQuery } from "../run-query.js";
 import { withoutStrays } from "../strays.js";
+import { DAY_MS } from "../time-units.js";
 
-export const DAY_MS = 86_400_000;
 /** A pattern that first appears after this share of the time is new. */
 const RECENT_SHARE = 0.75;
 /** So is one that appears after this share, if it is too frequent to have been absent by chance. */

@@ -4,8 +4,9 @@ import { isoTime } from "../../base/iso-time.js";
 import { PREFER_CANONICAL } from "../../engine/front/formats.js";
 import type { AlertRule, Labels } from "../../job/alert-rule.js";
 import { advanceRule, type RuleStatus } from "../../job/alert-status.js";
+import { msOf } from "../time-units.js";
 import { observeRules } from "./evaluate-rules.js";
-import { floorTo, msOf, type Observer, type RunRuleQuery, reasonOf, type TickSpan } from "./rule-query.js";
+import { floorTo, type Observer, type RunRuleQuery, reasonOf, type TickSpan } from "./rule-query.js";
 
 export interface BacktestRange {
   /** The default is the first record. */

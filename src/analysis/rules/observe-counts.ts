@@ -7,15 +7,14 @@
 import { parseSearch, searchPredicate } from "../../engine/front/search.js";
 import type { AlertRule, AnomalyCondition, ThresholdCondition } from "../../job/alert-rule.js";
 import { canJudge, findAnomalies, type Series } from "../anomaly/detector.js";
+import { DAY_MS, msOf } from "../time-units.js";
 import {
   type Caveats,
   caveatsOf,
-  DAY_MS,
   exceeds,
   floorTo,
   gcd,
   isQueryError,
-  msOf,
   type Observer,
   type RunRuleQuery,
   runSearches,

@@ -5,12 +5,11 @@
 
 import type { AlertRule, NewPatternCondition } from "../../job/alert-rule.js";
 import { mergePatterns } from "../patterns/merge-patterns.js";
+import { DAY_MS, msOf } from "../time-units.js";
 import {
   caveatsOf,
-  DAY_MS,
   floorTo,
   labelValue,
-  msOf,
   type Observer,
   type RunRuleQuery,
   runSearches,

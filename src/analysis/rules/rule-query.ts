@@ -7,7 +7,6 @@ import { fieldTestsOf, parseSearch, searchPredicate } from "../../engine/front/s
 import type { Bounds } from "../../job/alert-rule.js";
 import type { Observation } from "../../job/alert-status.js";
 import type { Seek } from "../../job/request.js";
-import type { Value } from "../../job/result.js";
 import type { JobStatus } from "../../job/status.js";
 import type { AnalysisRequest, AnalysisResult } from "../run-query.js";
 
@@ -34,14 +33,9 @@ export interface TickSpan {
 /** Returns a rule's observation at a tick of the span that was queried. */
 export type Observer = (tickMs: number) => Observation;
 
-export const DAY_MS = 86_400_000;
-
 export const floorTo = (ms: number, stepMs: number): number => Math.floor(ms / stepMs) * stepMs;
 
 export const gcd = (left: number, right: number): number => (right === 0 ? left : gcd(right, left % right));
-
-/** Converts a timestamp of a result to Unix milliseconds. */
-export const msOf = (micros: Value | undefined): number => Math.floor(Number(micros) / 1000);
 
 export const exceeds = (value: number, { above, below }: Bounds): boolean =>
   (above !== undefined && value > above) || (below !== undefined && value < below);

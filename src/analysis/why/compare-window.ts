@@ -2,6 +2,7 @@
 
 import type { ResultColumn } from "../../job/result.js";
 import type { RunQuery } from "../run-query.js";
+import { HOUR_MS, msOf } from "../time-units.js";
 import { withoutBystanders } from "./bystanders.js";
 import {
   type Buckets,
@@ -19,7 +20,7 @@ import { firstRecordsOf, firstRecordsSql, matchPatternsSql, risenPatterns } from
 import { type RankedValue, rankValues } from "./rank-values.js";
 import { overlaps } from "./slow-requests.js";
 import { sum } from "./statistics.js";
-import { HOUR_MS, isoOf, msOf, sqlTime, type Timeline } from "./timeline.js";
+import { isoOf, sqlTime, type Timeline } from "./timeline.js";
 import type { Finding, FirstRecord, PatternFinding, TimeWindow, WhyRequest } from "./why-model.js";
 
 export const LOOK_BACK_MS = 6 * HOUR_MS;

@@ -6,8 +6,9 @@
 import { sqlString } from "../../engine/front/search.js";
 import type { ResultColumn, ResultTable } from "../../job/result.js";
 import type { RunQuery } from "../run-query.js";
+import { msOf } from "../time-units.js";
 import { type Dimension, type TextValue, textValuesOf } from "./dimensions.js";
-import { bucketSql, msOf, sqlTime, type Timeline, textOf } from "./timeline.js";
+import { bucketSql, sqlTime, type Timeline, textOf } from "./timeline.js";
 import type { TimeWindow } from "./why-model.js";
 
 /** A value that 5% of the matches have is a candidate with a probability above 99.9%. */

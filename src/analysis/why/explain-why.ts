@@ -9,6 +9,7 @@ import { sqlName } from "../../engine/front/search.js";
 import type { ResultColumn } from "../../job/result.js";
 import { originsQuery } from "../anomaly/silence.js";
 import type { RunQuery } from "../run-query.js";
+import { HOUR_MS } from "../time-units.js";
 import { compareWindow, type Subject, type WindowComparison } from "./compare-window.js";
 import { findOnset, type Rise } from "./find-onset.js";
 import { findHiddenRise } from "./hidden-rise.js";
@@ -27,7 +28,7 @@ import {
   riseSentence,
   silenceSentence,
 } from "./summary.js";
-import { ERRORS, HOUR_MS, isoOf, readTimeline, type Timeline, textOf } from "./timeline.js";
+import { ERRORS, isoOf, readTimeline, type Timeline, textOf } from "./timeline.js";
 import type { TimeWindow, WhyRequest, WhyResult } from "./why-model.js";
 
 /** Of a longer rise, only the beginning is compared. */

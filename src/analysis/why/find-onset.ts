@@ -1,5 +1,6 @@
 /** Decides whether a count rose, and when. This is a pure function that also runs in a browser. */
 
+import { DAY_MS, MINUTE_MS } from "../time-units.js";
 import { type Episode, findEpisodes, type Histogram } from "./episodes.js";
 import { rangeSums } from "./statistics.js";
 import type { TimeWindow } from "./why-model.js";
@@ -17,8 +18,6 @@ export interface Rise extends TimeWindow {
   readonly score: number;
 }
 
-const MINUTE_MS = 60_000;
-const DAY_MS = 86_400_000;
 /** A daily job may run this much earlier or later. */
 const JITTER_MS = 15 * MINUTE_MS;
 /** An episode is usual if this many others have at least a quarter of its size. */

@@ -1,10 +1,11 @@
 /** Looks for a rise that the total hides, such as the errors of one tenant among the steady errors of all others. */
 
 import { sqlString } from "../../engine/front/search.js";
+import { HOUR_MS } from "../time-units.js";
 import { candidatesOf, LOOK_BACK_MS, riseOf, type Subject } from "./compare-window.js";
 import { bucketsOf, countingSql, valueCountsOf } from "./count-values.js";
 import { sum } from "./statistics.js";
-import { HOUR_MS, type Timeline } from "./timeline.js";
+import type { Timeline } from "./timeline.js";
 
 /** Values are taken from the matches of this last period. */
 const RECENT_MS = HOUR_MS;

@@ -4,8 +4,9 @@ import { sqlString } from "../../engine/front/search.js";
 import type { ResultTable } from "../../job/result.js";
 import { mergePatterns } from "../patterns/merge-patterns.js";
 import type { AnalysisResult } from "../run-query.js";
+import { MINUTE_MS, msOf } from "../time-units.js";
 import { fraction, sum } from "./statistics.js";
-import { isoOf, MINUTE_MS, msOf, sqlTime, textOf } from "./timeline.js";
+import { isoOf, sqlTime, textOf } from "./timeline.js";
 import type { FirstRecord, PatternFinding, TimeWindow } from "./why-model.js";
 
 const MAX_ROWS = 2000;

@@ -1,8 +1,8 @@
 /** Decides which values set the matches in a window apart, and orders them. `docs/why.md` states the rules. */
 
+import { MINUTE_MS } from "../time-units.js";
 import type { Counts, ValueCounts } from "./count-values.js";
 import { fraction, type Proportion, proportionEvidence, sum } from "./statistics.js";
-import { MINUTE_MS } from "./timeline.js";
 import type { Baseline } from "./why-model.js";
 
 const MIN_EVIDENCE = 7;

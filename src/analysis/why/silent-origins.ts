@@ -2,10 +2,11 @@
 
 import { fieldTerm } from "../../engine/front/search.js";
 import { findSilence, type SilentOrigin } from "../anomaly/silence.js";
+import { MINUTE_MS } from "../time-units.js";
 import { LOOK_BACK_MS, type Subject } from "./compare-window.js";
 import { machineOf } from "./dimensions.js";
 import { firstRecordsOf, firstRecordsSql } from "./patterns.js";
-import { isoOf, MINUTE_MS, type Timeline } from "./timeline.js";
+import { isoOf, type Timeline } from "./timeline.js";
 import type { Silence, WhyResult } from "./why-model.js";
 
 /** A machine that fell silent within this time of a rise is a finding about that rise. */

@@ -1,9 +1,10 @@
 /** Words the verdict. It states what was observed, and never claims a cause. */
 
 import { offsetOfMoment, offsetsOf, timestampParts, timeZoneNamed } from "../../engine/front/time.js";
+import { MINUTE_MS } from "../time-units.js";
 import { findOnset, type Rise } from "./find-onset.js";
 import { sum } from "./statistics.js";
-import { MINUTE_MS, type Timeline } from "./timeline.js";
+import type { Timeline } from "./timeline.js";
 import type { Finding, PatternFinding, Silence, WhyRequest } from "./why-model.js";
 
 /** Formats a time as `14:02`, or with its date if that differs from the date of the last record. */

@@ -3,11 +3,10 @@
 import type { ResultTable, Value } from "../../job/result.js";
 import type { RunQuery } from "../run-query.js";
 import { withoutStrays } from "../strays.js";
+import { HOUR_MS, MINUTE_MS, msOf } from "../time-units.js";
 import type { Histogram } from "./find-onset.js";
 import { sum } from "./statistics.js";
 
-export const MINUTE_MS = 60_000;
-export const HOUR_MS = 60 * MINUTE_MS;
 /** Older records are ignored. */
 export const MAX_SPAN_MS = 28 * 24 * HOUR_MS;
 /** A log with fewer minutes is counted again in shorter buckets. */
@@ -70,6 +69,5 @@ export async function readTimeline(
 
 export const bucketSql = (stepMs: number): string => `time_bucket('${stepMs / 1000} seconds', _time)`;
 export const sqlTime = (ms: number): string => `TIMESTAMP '${isoOf(ms)}'`;
-export const msOf = (micros: Value | undefined): number => Math.floor(Number(micros) / 1000);
 export const textOf = (value: Value | undefined): string | null => (value == null ? null : String(value));
 export const isoOf = (ms: number): string => new Date(ms).toISOString();

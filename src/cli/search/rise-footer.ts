@@ -1,8 +1,9 @@
 /** The last lines of a search whose matches rose: when that began, and the command that explains it. */
 
+import { MINUTE_MS } from "../../analysis/time-units.js";
 import { findOnset } from "../../analysis/why/find-onset.js";
 import { clockOf, riseSentence } from "../../analysis/why/summary.js";
-import { MAX_SPAN_MS, MINUTE_MS } from "../../analysis/why/timeline.js";
+import { MAX_SPAN_MS } from "../../analysis/why/timeline.js";
 import { safeText } from "../../base/safe-text.js";
 import { shellWord } from "../../base/shell-word.js";
 import type { MatchCount } from "../../client/search/histogram.js";
