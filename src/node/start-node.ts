@@ -25,7 +25,8 @@ import { DIALED_SELF, type PeerNetwork } from "../ports/peer-network.js";
 import type { Store } from "../ports/store.js";
 import { processClock, processRandom } from "../runtime/clock.js";
 import { openFilesWarning } from "../runtime/open-files.js";
-import { DirectoryCatalog } from "../sources/catalog/directory-catalog.js";
+import { type DeclaredSource, NodeCatalog } from "../sources/catalog/node-catalog.js";
+import { sourceTypeOf } from "../sources/catalog/source-types.js";
 import { NodeFeeds } from "../tail/node-feeds.js";
 import { openAdminServer } from "./adapters/grpc/admin-server.js";
 import { adminService } from "./adapters/grpc/admin-service.js";
@@ -130,7 +131,7 @@ async function assemble(
   closers: (() => unknown)[],
   { onRetired, onUnusable }: ExitHandlers,
 ): Promise<Pick<RunningNode, "self" | "founded" | "reload">> {
-  for (const source of config.sources) checkDirectory(source.name, source.directory);
+  for (const source of config.sources) checkSource(source);
   const opened = await openDataDir(config, log, closers);
   const { store, identity, name, trust, isFounder, audit } = opened;
   const { exchange, grpc, http, network, listen } = await openListeners(listeners, opened, () => self.grpc, closers);
@@ -139,7 +140,7 @@ async function assemble(
   const executor = openThreadPool(config, log);
   closers.push(() => executor.close());
   const self = await describeSelf(config, identity, name, addresses, executor.threads);
-  const catalog = new DirectoryCatalog(config.sources, processClock, config.dataDir, config.followLinks);
+  const catalog = new NodeCatalog(config.sources, config.followLinks, { clock: processClock, dataDir: config.dataDir });
   closers.push(() => catalog.close());
   await warmThreads(executor, config.dataDir);
   const metrics = new NodeMetrics(packageVersion(), () => store.diskUse());
@@ -213,10 +214,10 @@ function openSideChannels(options: Omit<NodeAlertsOptions, "clocks">) {
 }
 
 const reloader =
-  (config: NodeConfig, catalog: DirectoryCatalog, driver: NodeDriver): RunningNode["reload"] =>
+  (config: NodeConfig, catalog: NodeCatalog, driver: NodeDriver): RunningNode["reload"] =>
   ({ sources, followLinks }) => {
     if (config.ephemeral) refusePrivateSources(sources);
-    for (const source of sources) checkDirectory(source.name, source.directory);
+    for (const source of sources) checkSource(source);
     catalog.offer(sources, followLinks);
     driver.updateDescription({ sources: offersOf(sources) });
   };
@@ -354,8 +355,13 @@ function detectDuplicates(
 const vertexQuota = (bytes: number | undefined): { readonly vertexQuotaBytes?: number } =>
   bytes === undefined ? {} : { vertexQuotaBytes: bytes };
 
-function checkDirectory(name: string, directory: string): void {
-  const isDirectory = statSync(directory, { throwIfNoEntry: false })?.isDirectory() === true;
-  if (isDirectory) return;
-  throw new ConfigError("bad-value", `the source "${name}" is ${directory}, which is not a directory`);
+function checkSource(source: DeclaredSource): void {
+  const problem =
+    "location" in source ? sourceTypeOf(source.location)?.problemWith(source) : directoryProblem(source.directory);
+  if (problem !== undefined) throw new ConfigError("bad-value", `the source "${source.name}" ${problem}`);
 }
+
+const directoryProblem = (directory: string): string | undefined =>
+  statSync(directory, { throwIfNoEntry: false })?.isDirectory() === true
+    ? undefined
+    : `is ${directory}, which is not a directory`;

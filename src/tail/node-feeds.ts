@@ -6,7 +6,7 @@ import type { FeedBatch } from "../generated/logmr/v1/tail.js";
 import type { Sources } from "../job/submitter.js";
 import { THREAD_OPTIONS } from "../runtime/prestarted-threads.js";
 import type { SourceScope } from "../sources/catalog/confined-directory.js";
-import type { DirectoryCatalog } from "../sources/catalog/directory-catalog.js";
+import type { NodeCatalog } from "../sources/catalog/node-catalog.js";
 import type { FeedRequest } from "./feed.js";
 import type { FeedOrder, FeedReply } from "./feed-thread.js";
 
@@ -18,7 +18,7 @@ export class FeedError extends Error {
   override readonly name = "FeedError";
 }
 
-type Catalog = Pick<DirectoryCatalog, "scopeOf" | "formatFor">;
+type Catalog = Pick<NodeCatalog, "locationOf" | "scopeOf" | "formatFor">;
 
 export class NodeFeeds {
   readonly #catalog: Catalog;
@@ -36,6 +36,9 @@ export class NodeFeeds {
     const { source = "", query } = request;
     const currentScope = (): SourceScope | undefined => this.#catalog.scopeOf(source, permitted);
     const scope = currentScope();
+    if (this.#catalog.locationOf(source) !== undefined) {
+      throw new FeedError("cannot follow the source, which is not a directory; use logmr search --since");
+    }
     if (scope === undefined) throw new FeedError("does not offer the source");
     if (this.#count >= MAX_FEEDS) throw new FeedError(`is at its limit of ${MAX_FEEDS} followed sources`);
     const { port1, port2 } = new MessageChannel();

@@ -8,20 +8,12 @@ import { timeZoneNamed } from "../../engine/front/time.js";
 import type { Submitter } from "../../job/submitter.js";
 import type { LogFormat, LogLevel } from "../../ports/log.js";
 import { MEMORY_SIZE_HINT, parseMemorySize } from "../../runtime/memory-size.js";
+import type { DeclaredSource } from "../../sources/catalog/node-catalog.js";
+import { sourceTypeOf } from "../../sources/catalog/source-types.js";
 import { defaultDataDir } from "./default-data-dir.js";
 import { NODE_SETTINGS, SETTING_NAMES, type Setting, type SettingName, type SettingType } from "./node-settings.js";
 import { PART_SIZE_HINT, parsePartSize } from "./part-size.js";
 import { parseResultCap, RESULT_CAP_HINT } from "./result-cap.js";
-
-export interface NamedDirectory {
-  readonly name: string;
-  readonly directory: string;
-  readonly shared: boolean;
-  /** The `--exclude` globs, if there are any. */
-  readonly excluded?: readonly string[];
-  /** The zone of timestamps that have none. Absent for UTC. */
-  readonly logZone?: string;
-}
 
 export interface QueueConfig {
   readonly url: string;
@@ -43,7 +35,7 @@ export interface NodeConfig {
   readonly consulTokenFile: string | undefined;
   readonly name: string | undefined;
   readonly dataDir: string;
-  readonly sources: readonly NamedDirectory[];
+  readonly sources: readonly DeclaredSource[];
   readonly followLinks: readonly string[];
   readonly allowCode: boolean;
   readonly cacheBytes: number | undefined;
@@ -268,7 +260,7 @@ function problemWith(type: SettingType, text: string, choices: readonly string[]
 }
 
 /** The logs of an ephemeral node would silently disappear from results when it stops. */
-export function refusePrivateSources(sources: readonly NamedDirectory[]): void {
+export function refusePrivateSources(sources: readonly DeclaredSource[]): void {
   const own = sources.find(({ shared }) => !shared);
   if (own === undefined) return;
   const problem = `--ephemeral cannot be used with --logs, because queries would silently omit "${own.name}" once this node stops`;
@@ -279,10 +271,10 @@ function declaredSources(
   own: readonly string[],
   shared: readonly string[],
   excluded: readonly string[],
-): readonly NamedDirectory[] {
+): readonly DeclaredSource[] {
   const declared = [
-    ...own.map((text) => namedDirectory(text, false)),
-    ...shared.map((text) => namedDirectory(text, true)),
+    ...own.map((text) => declaredSource(text, false)),
+    ...shared.map((text) => declaredSource(text, true)),
   ];
   const names = declared.map(({ name }) => name);
   const duplicate = names.find((name, index) => names.indexOf(name) !== index);
@@ -296,7 +288,7 @@ function namedZone(text: string): { readonly name: string; readonly zone: string
   return { name, zone: zone === "local" ? Intl.DateTimeFormat().resolvedOptions().timeZone : zone };
 }
 
-function withLogZones(sources: readonly NamedDirectory[], settings: readonly string[]): readonly NamedDirectory[] {
+function withLogZones(sources: readonly DeclaredSource[], settings: readonly string[]): readonly DeclaredSource[] {
   const zones = settings.map(namedZone);
   const unknown = zones.find(({ name }) => !sources.some((source) => source.name === name));
   if (unknown !== undefined) {
@@ -311,7 +303,10 @@ function withLogZones(sources: readonly NamedDirectory[], settings: readonly str
   });
 }
 
-function namedDirectory(text: string, shared: boolean): NamedDirectory {
+function declaredSource(text: string, shared: boolean): DeclaredSource {
   const separator = text.indexOf("=");
-  return { name: text.slice(0, separator), directory: resolve(text.slice(separator + 1)), shared };
+  const [name, location] = [text.slice(0, separator), text.slice(separator + 1)];
+  return sourceTypeOf(location) === undefined
+    ? { name, directory: resolve(location), shared }
+    : { name, location, shared };
 }

@@ -1,9 +1,8 @@
-/** The logs that a node serves. Implements the `SourceCatalog` port over the node's configured directories. */
+/** Implements the `SourceCatalog` port over the directories that a node serves. */
 
 import { closeSync, fstatSync } from "node:fs";
 import { join } from "node:path";
 import type { SourceOffer } from "../../cluster/member.js";
-import { requestInZone } from "../../engine/front/formats.js";
 import { isEncoding, type ManifestFile } from "../../job/manifest.js";
 import { includesSource, type Sources } from "../../job/submitter.js";
 import type { Clock } from "../../ports/clock.js";
@@ -16,7 +15,7 @@ import { HeldFiles, isContentOf } from "./held-files.js";
 import type { MemberRequest } from "./inspector.js";
 import { PinnedFiles } from "./pinned-files.js";
 
-export interface DeclaredSource extends SourceOffer, Pick<SourceScope, "directory" | "excluded"> {
+export interface NamedDirectory extends SourceOffer, Pick<SourceScope, "directory" | "excluded"> {
   /** The zone of timestamps that have none, unless a query names one. */
   readonly logZone?: string;
 }
@@ -32,7 +31,7 @@ const versionOf = (source: string, { path, size, mtimeMs }: Pick<ManifestFile, "
   `${source}\0${path}\0${size}\0${mtimeMs}`;
 
 export class DirectoryCatalog implements SourceCatalog {
-  #sources: readonly DeclaredSource[] = [];
+  #sources: readonly NamedDirectory[] = [];
   readonly #clock: Pick<Clock, "nowMs" | "wallMs">;
   readonly #inspector: FileInspector;
   #linkTargets: readonly string[] = [];
@@ -47,7 +46,7 @@ export class DirectoryCatalog implements SourceCatalog {
    * directories.
    */
   constructor(
-    sources: readonly DeclaredSource[],
+    sources: readonly NamedDirectory[],
     clock: Pick<Clock, "nowMs" | "wallMs">,
     dataDir: string,
     linkTargets: readonly string[] = [],
@@ -63,7 +62,7 @@ export class DirectoryCatalog implements SourceCatalog {
   }
 
   /** Replaces the sources and the `--follow-links` directories. */
-  offer(sources: readonly DeclaredSource[], linkTargets: readonly string[]): void {
+  offer(sources: readonly NamedDirectory[], linkTargets: readonly string[]): void {
     this.#sources = sources;
     this.#linkTargets = linkTargets;
   }
@@ -83,11 +82,6 @@ export class DirectoryCatalog implements SourceCatalog {
     return own && { directory: own.directory, excluded: own.excluded ?? [], linkTargets };
   }
 
-  /** Adds the source's time zone to the requested format. */
-  formatFor(source: string, requested: string | undefined): string | undefined {
-    return requestInZone(requested, this.#sources.find(({ name }) => name === source)?.logZone);
-  }
-
   describe(
     { source, submitter, ...selection }: DescribeRequest,
     done: (files: readonly FileDescription[]) => void,
@@ -97,8 +91,7 @@ export class DirectoryCatalog implements SourceCatalog {
       done([]);
       return;
     }
-    const format = this.formatFor(source, selection.format);
-    const request = { ...scope, ...selection, ...(format !== undefined && { format }), wallMs: this.#clock.wallMs() };
+    const request = { ...scope, ...selection, wallMs: this.#clock.wallMs() };
     this.#inspector.call("describe", request, (inspected) => {
       for (const [identity, descriptor] of inspected?.pinned ?? [])
         this.#pinned.add(identity, descriptor, this.#clock.nowMs());

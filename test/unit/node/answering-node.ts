@@ -36,7 +36,7 @@ export function answerWith(server: GrpcServer, answers: Partial<NodeService>): v
     new MemoryExchanges().at("a"),
     processClock,
   );
-  const feeds = new NodeFeeds({ scopeOf: unexpectedCall, formatFor: unexpectedCall }, "");
+  const feeds = new NodeFeeds({ locationOf: unexpectedCall, scopeOf: unexpectedCall, formatFor: unexpectedCall }, "");
   const tails = { feeds, trust: undefined, stopping: new AbortController().signal };
   const refuse = async (): Promise<never> => unexpectedCall();
   const alerts = { list: () => [], apply: refuse, deleteRule: refuse, deleteReceiver: refuse, silence: refuse };

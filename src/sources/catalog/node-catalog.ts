@@ -1,0 +1,78 @@
+/** The logs that a node serves. Implements the `SourceCatalog` port by passing each request to the catalog of its source. */
+
+import { requestInZone } from "../../engine/front/formats.js";
+import type { ManifestFile } from "../../job/manifest.js";
+import type { Sources } from "../../job/submitter.js";
+import type { DescribeRequest, FileDescription, OpenOutcome, SourceCatalog } from "../../ports/source-catalog.js";
+import type { SourceScope } from "./confined-directory.js";
+import { DirectoryCatalog, type NamedDirectory } from "./directory-catalog.js";
+import { type LocatedSource, type NodeContext, type ServedSource, sourceTypeOf } from "./source-types.js";
+
+export type DeclaredSource = NamedDirectory | LocatedSource;
+
+export class NodeCatalog implements SourceCatalog {
+  readonly #context: NodeContext;
+  /** One catalog serves all directories, because links may lead from one to another. */
+  readonly #directories: DirectoryCatalog;
+  #sources: readonly DeclaredSource[] = [];
+  /** The other sources, by name. */
+  #served = new Map<string, { readonly location: string; readonly catalog: ServedSource }>();
+
+  /** `linkTargets` are the `--follow-links` directories. */
+  constructor(sources: readonly DeclaredSource[], linkTargets: readonly string[], context: NodeContext) {
+    this.#context = context;
+    this.#directories = new DirectoryCatalog([], context.clock, context.dataDir);
+    this.offer(sources, linkTargets);
+  }
+
+  /** Replaces the sources and the `--follow-links` directories. A source keeps its caches if its location is the same. */
+  offer(sources: readonly DeclaredSource[], linkTargets: readonly string[]): void {
+    const previous = this.#served;
+    this.#sources = sources;
+    this.#served = new Map();
+    this.#directories.offer(
+      sources.filter((source) => "directory" in source),
+      linkTargets,
+    );
+    for (const source of sources.filter((source) => "location" in source)) {
+      const { name, location } = source;
+      const known = previous.get(name);
+      const catalog =
+        known?.location === location ? known.catalog : sourceTypeOf(location)?.serve(source, this.#context);
+      if (catalog !== undefined) this.#served.set(name, { location, catalog });
+    }
+    for (const [name, { catalog }] of previous) if (this.#served.get(name)?.catalog !== catalog) void catalog.close();
+  }
+
+  /** Returns undefined for a directory, and for a source that this node does not serve. */
+  locationOf(source: string): string | undefined {
+    return this.#served.get(source)?.location;
+  }
+
+  /** Returns what a job may reach through a directory if it may read the `permitted` sources. */
+  scopeOf(source: string, permitted: Sources): SourceScope | undefined {
+    return this.#directories.scopeOf(source, permitted);
+  }
+
+  /** Adds the source's time zone to the requested format. */
+  formatFor(source: string, requested: string | undefined): string | undefined {
+    return requestInZone(requested, this.#sources.find(({ name }) => name === source)?.logZone);
+  }
+
+  describe(request: DescribeRequest, done: (files: readonly FileDescription[]) => void): void {
+    const format = this.formatFor(request.source, request.format);
+    this.#catalogOf(request.source).describe({ ...request, ...(format !== undefined && { format }) }, done);
+  }
+
+  open(file: ManifestFile, done: (outcome: OpenOutcome) => void): void {
+    this.#catalogOf(file.source).open(file, done);
+  }
+
+  async close(): Promise<void> {
+    await Promise.all([this.#directories.close(), ...[...this.#served.values()].map(({ catalog }) => catalog.close())]);
+  }
+
+  #catalogOf(source: string): SourceCatalog {
+    return this.#served.get(source)?.catalog ?? this.#directories;
+  }
+}

@@ -1,0 +1,39 @@
+/** The types of source that a node can serve, other than directories. A source's location starts with the scheme of its type. */
+
+import type { SourceOffer } from "../../cluster/member.js";
+import type { Clock } from "../../ports/clock.js";
+import type { SourceCatalog } from "../../ports/source-catalog.js";
+
+/** A source that is declared as `NAME=LOCATION`, where the location is not a directory. */
+export interface LocatedSource extends SourceOffer {
+  readonly location: string;
+  /** The zone of timestamps that have none, unless a query names one. */
+  readonly logZone?: string;
+}
+
+/**
+ * The catalog of one source. It receives only requests for that source, and their format includes its time zone. It must not
+ * read anything outside its location, whatever glob or path a request has.
+ */
+export interface ServedSource extends SourceCatalog {
+  close(): Promise<void>;
+}
+
+export interface NodeContext {
+  readonly clock: Pick<Clock, "nowMs" | "wallMs">;
+  readonly dataDir: string;
+}
+
+interface SourceType {
+  /** Matches the start of a location. */
+  readonly scheme: RegExp;
+  /** Returns why the source cannot be served, as the end of a sentence that starts with its name. */
+  problemWith(source: LocatedSource): string | undefined;
+  serve(source: LocatedSource, context: NodeContext): ServedSource;
+}
+
+const SOURCE_TYPES: readonly SourceType[] = [];
+
+/** Returns undefined for a directory. */
+export const sourceTypeOf = (location: string): SourceType | undefined =>
+  SOURCE_TYPES.find(({ scheme }) => scheme.test(location));
