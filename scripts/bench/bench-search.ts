@@ -74,7 +74,7 @@ function measure({ title, search, ripgrep }: Case, path: string, shortLog: strin
   const { answer } = runOnce(ours);
   if (answer !== runOnce(theirs).answer) throw new BenchError(`logmr and ripgrep print different lines for ${title}`);
   const times = runInterleaved([ours, logmr("startup", shortLog), theirs], rounds);
-  const [total = 0, startup = 0, peer = 0] = [...times.values()].map(median);
+  const [total = 0, startup = 0, peer = 0] = [...times.values()].map((runs) => median(runs.map((one) => one.seconds)));
   const figures = [total, startup, peer].map((seconds) => `${seconds.toFixed(2)} s`);
   return [title, String(answer.split("\n").length - 1), ...figures, ((total - startup) / peer).toFixed(2)];
 }

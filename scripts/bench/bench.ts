@@ -6,12 +6,12 @@
  *     npm run bench -- --size 256MiB --runs 3 --profile
  */
 
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { availableParallelism, cpus, tmpdir } from "node:os";
+import { availableParallelism, cpus } from "node:os";
 import { join } from "node:path";
 import { formatByteSize } from "../../src/base/byte-size.js";
 import { packageRoot } from "../../src/base/package-root.js";
 import { byteSize, choice, readFlags, run, wholeNumber } from "../command-line.js";
+import { APPLICATION_QUERIES } from "./local/application-queries.js";
 import { differenceOf } from "./local/compare-answers.js";
 import {
   type Contender,
@@ -22,8 +22,8 @@ import {
   mawkContender,
   ripgrepContender,
 } from "./local/contenders.js";
-import { Inputs, SAMPLE_LINES } from "./local/inputs.js";
-import { BenchError, median, runInterleaved, runOnce } from "./local/measure.js";
+import { Inputs } from "./local/inputs.js";
+import { BenchError, median, type Run, runInterleaved, runOnce } from "./local/measure.js";
 import { type Engine, installEngines, installRipgrep } from "./local/peers.js";
 import { byPhase, profileOf } from "./local/profile.js";
 import { QUERIES, type Query } from "./local/queries.js";
@@ -31,18 +31,19 @@ import { measureScaling, type Scaling, scalingSummary, scalingTable } from "./lo
 import { textTable } from "./local/text-table.js";
 import { WIDE_QUERIES } from "./local/wide-queries.js";
 
-const TABLES: readonly (readonly Query[])[] = [QUERIES, WIDE_QUERIES];
+const TABLES: readonly (readonly Query[])[] = [QUERIES, WIDE_QUERIES, APPLICATION_QUERIES];
 const ALL_QUERIES = TABLES.flat();
 
 const HELP = `Usage: npm run bench -- [options]
 
   --size SIZE   size of the generated combined log (default 1GiB), cached in .cache/bench; the JSON log is 0.56 times
-                that size, and the gzip log a quarter of it before compression
+                that size, each application log half of it, and the gzip log a quarter of it before compression
   --runs N      rounds; the median is shown (default 5)
   --threads N   threads of logmr, DuckDB and ClickHouse (default 2)
-  --table N     1: common queries; 2: functions, many keys and other formats (default both)
-  --only ID     run one query: ${ALL_QUERIES.map(({ id }) => id).join(", ")}
+  --table N     1: common queries; 2: functions, many keys and other formats; 3: application logs (default all)
+  --only IDS    run these queries, separated by commas: ${ALL_QUERIES.map(({ id }) => id).join(", ")}
   --no-engines  skip DuckDB, ClickHouse and ripgrep, which are otherwise installed into .cache
+  --baseline DIR  also run the logmr that is built in DIR
   --profile     also show a CPU profile of each query
   --json        print one JSON object instead of tables
 `;
@@ -53,6 +54,7 @@ interface Options {
   readonly threads: number;
   readonly queries: readonly Query[];
   readonly engines: boolean;
+  readonly baseline: string | undefined;
   readonly profile: boolean;
   readonly json: boolean;
 }
@@ -63,6 +65,7 @@ interface Measurement {
   /** Time of each round, by contender. */
   readonly seconds: Readonly<Record<string, readonly number[]>>;
   readonly medians: Readonly<Record<string, number>>;
+  readonly cpuMedians: Readonly<Record<string, number>>;
 }
 
 function parseOptions(): Options {
@@ -73,6 +76,7 @@ function parseOptions(): Options {
     table: { type: "string" },
     only: { type: "string" },
     "no-engines": { type: "boolean", default: false },
+    baseline: { type: "string" },
     profile: { type: "boolean", default: false },
     json: { type: "boolean", default: false },
   });
@@ -83,8 +87,9 @@ function parseOptions(): Options {
     queries:
       values.only === undefined
         ? choice("--table", values.table, TABLES, (table) => String(TABLES.indexOf(table) + 1)).flat()
-        : choice("--only", values.only, ALL_QUERIES, ({ id }) => id),
+        : values.only.split(",").flatMap((only) => choice("--only", only, ALL_QUERIES, ({ id }) => id)),
     engines: !values["no-engines"],
+    baseline: values.baseline,
     profile: values.profile,
     json: values.json,
   };
@@ -98,12 +103,26 @@ interface Peers {
   readonly ripgrep: string | undefined;
 }
 
-function contendersFor(query: Query, file: string, threads: number, { engines, ripgrep }: Peers): readonly Contender[] {
-  const engineContenders = [...engines].map(([engine, runner]) =>
-    engineContender(engine, runner, query, file, threads),
+function contendersFor(
+  query: Query,
+  file: string,
+  options: Options,
+  { engines, ripgrep }: Peers,
+): readonly Contender[] {
+  const { threads, baseline } = options;
+  const engineContenders = [...engines].flatMap(
+    ([engine, runner]) => engineContender(engine, runner, query, file, threads) ?? [],
   );
+  if (baseline !== undefined) {
+    const program = join(baseline, "dist/bin/logmr.js");
+    engineContenders.unshift({ ...logmrContender(query, file, threads, program), name: "baseline" });
+  }
   const searcher = ripgrepContender(ripgrep, query, file) ?? [];
-  const tools = [mawkContender(query, file) ?? [], searcher, lineCounter(query, file)]
+  const tools = [
+    mawkContender(query, file) ?? [],
+    searcher,
+    QUERIES.some(({ id }) => id === query.id) ? lineCounter(query, file) : [],
+  ]
     .flat()
     .filter(({ name, command }) => {
       const present = isPresent(command);
@@ -127,15 +146,29 @@ function compareAnswers(query: Query, contenders: readonly Contender[]): void {
   }
 }
 
-function measure(query: Query, file: string, { runs, threads }: Options, peers: Peers): Measurement {
-  const contenders = contendersFor(query, file, threads, peers);
+function measure(query: Query, file: string, options: Options, peers: Peers): Measurement {
+  const contenders = contendersFor(query, file, options, peers);
   compareAnswers(query, contenders);
-  const seconds = Object.fromEntries(runInterleaved(contenders, runs));
-  const medians = Object.fromEntries(Object.entries(seconds).map(([name, times]) => [name, median(times)]));
-  return { question: query.title, sql: query.sql, seconds, medians };
+  const runs = [...runInterleaved(contenders, options.runs)];
+  const byContender = <Figure>(figure: (own: readonly Run[]) => Figure): Record<string, Figure> =>
+    Object.fromEntries(runs.map(([name, own]) => [name, figure(own)]));
+  return {
+    question: query.title,
+    sql: query.sql,
+    seconds: byContender((own) => own.map((run) => run.seconds)),
+    medians: byContender((own) => median(own.map((run) => run.seconds))),
+    cpuMedians: byContender((own) => median(own.map((run) => run.cpuSeconds))),
+  };
 }
 
-function measurementTable(measurements: readonly Measurement[]): string {
+/** Replaces `{users}` with the path of the table of users. */
+function withUsers(query: Query, inputs: Inputs): Query {
+  const filled = (sql: string): string => sql.replace("{users}", () => inputs.users());
+  const { sql, clickhouse, duckdb } = query;
+  return { ...query, sql: filled(sql), clickhouse: filled(clickhouse), duckdb: duckdb && filled(duckdb) };
+}
+
+function measurementTable(heading: string, measurements: readonly Measurement[]): string {
   const names = [...new Set(measurements.flatMap(({ medians }) => Object.keys(medians)))];
   const peers = names.filter((name) => name !== "logmr");
   const rows = measurements.map(({ question, medians }) => {
@@ -143,7 +176,7 @@ function measurementTable(measurements: readonly Measurement[]): string {
     const ratios = peers.map((peer) => ratioText(medians[peer], medians.logmr));
     return [question, ...times, ...ratios];
   });
-  return textTable(["query", ...names, ...peers.map((peer) => `${peer} : logmr`)], rows);
+  return textTable([heading, ...names, ...peers.map((peer) => `${peer} : logmr`)], rows);
 }
 
 const ratioText = (peer = Number.NaN, logmr = Number.NaN): string =>
@@ -152,7 +185,7 @@ const ratioText = (peer = Number.NaN, logmr = Number.NaN): string =>
 /** Summarizes the speedup over the faster engine: the geometric mean and the minimum over all queries. */
 function engineSummary(measurements: readonly Measurement[]): string | undefined {
   const ratios = measurements.flatMap(({ medians: { logmr, duckdb, chdb } }) =>
-    logmr === undefined || duckdb === undefined || chdb === undefined ? [] : [Math.min(duckdb, chdb) / logmr],
+    logmr === undefined || chdb === undefined ? [] : [Math.min(duckdb ?? chdb, chdb) / logmr],
   );
   if (ratios.length === 0) return undefined;
   const mean = Math.exp(ratios.reduce((sum, ratio) => sum + Math.log(ratio), 0) / ratios.length);
@@ -163,15 +196,12 @@ const TOP_FUNCTIONS = 14;
 
 /** Reports fixed costs, then CPU time by phase and by function. */
 function profileText(query: Query, file: string, { threads, runs }: Options): string {
-  const directory = mkdtempSync(join(tmpdir(), "logmr-bench-"));
-  const oneLine = join(directory, "one-line.log");
-  writeFileSync(oneLine, `${SAMPLE_LINES[query.input]}\n`);
   const idle: Contender = { name: "node", command: process.execPath, args: ["-e", "0"], answerOf: () => "" };
   const logmr = logmrContender(query, file, threads);
-  const tiny = { ...logmrContender(query, oneLine, threads), name: "one line" };
-  const fixed = runInterleaved([idle, tiny, logmr], runs);
-  const milliseconds = (name: string): string => `${(median(fixed.get(name) ?? []) * 1000).toFixed(0)} ms`;
-  rmSync(directory, { recursive: true });
+  const planning = { ...idle, name: "planning", args: [...logmr.args, "--explain"] };
+  const fixed = runInterleaved([idle, planning, logmr], runs);
+  const milliseconds = (name: string): string =>
+    `${(median((fixed.get(name) ?? []).map((run) => run.seconds)) * 1000).toFixed(0)} ms`;
   const entries = profileOf(logmr);
   const total = entries.reduce((sum, entry) => sum + entry.milliseconds, 0);
   const share = (value: number): string => `${((100 * value) / total).toFixed(1)}%`;
@@ -182,7 +212,7 @@ function profileText(query: Query, file: string, { threads, runs }: Options): st
       ["wall time of a whole process", ""],
       [
         ["node, doing nothing", milliseconds("node")],
-        ["logmr, a file of one line", milliseconds("one line")],
+        ["logmr, sampling and planning", milliseconds("planning")],
         ["logmr, the whole file", milliseconds("logmr")],
       ],
     ),
@@ -212,7 +242,15 @@ async function main(): Promise<void> {
   for (const query of options.queries) {
     const file = await inputs.prepare(query.input);
     logProgress(`${query.title} …`);
-    measurements.push(measure(query, file, options, peers));
+    try {
+      measurements.push(measure(withUsers(query, inputs), file, options, peers));
+    } catch (error) {
+      if (!(error instanceof BenchError)) throw error;
+      // The other queries are still worth measuring.
+      logProgress(`FAILED, and left out of the table: ${error.message}`);
+      process.exitCode = 1;
+      continue;
+    }
     if (QUERIES.includes(query)) scalings.push(...[(await measureScaling(query, file, options)) ?? []].flat());
   }
   const bytes = inputs.sizes();
@@ -228,14 +266,17 @@ async function main(): Promise<void> {
   for (const table of TABLES) {
     const titles = new Set(table.map(({ title }) => title));
     const measured = measurements.filter(({ question }) => titles.has(question));
-    const summary = engineSummary(measured);
-    if (measured.length > 0) process.stdout.write(`${measurementTable(measured)}\n\n`);
-    if (summary !== undefined) process.stdout.write(`${summary}\n\n`);
+    if (measured.length === 0) continue;
+    const cpuTimes = measured.map((measurement) => ({ ...measurement, medians: measurement.cpuMedians }));
+    for (const [heading, times] of Object.entries({ "elapsed time": measured, "CPU time": cpuTimes })) {
+      const summary = engineSummary(times);
+      process.stdout.write(`${measurementTable(heading, times)}\n\n${summary === undefined ? "" : `${summary}\n\n`}`);
+    }
   }
   if (scalings.length > 0) process.stdout.write(`\n${scalingTable(scalings)}\n\n${scalingSummary(scalings)}\n`);
   if (!options.profile) return;
   for (const query of options.queries) {
-    process.stdout.write(`\n${profileText(query, await inputs.prepare(query.input), options)}\n`);
+    process.stdout.write(`\n${profileText(withUsers(query, inputs), await inputs.prepare(query.input), options)}\n`);
   }
 }
 

@@ -15,10 +15,11 @@ export interface Contender {
 
 const LOGMR = builtFile("bin/logmr.js");
 
-export function logmrContender(query: Query, file: string, threads: number): Contender {
+/** `program` is the `logmr.js` of another build. */
+export function logmrContender(query: Query, file: string, threads: number, program = LOGMR): Contender {
   const format = query.format === undefined ? [] : ["--format", query.format];
   const options = ["--output", "json", "--threads", String(threads), "--quiet"];
-  const args = [LOGMR, "query", query.sql, file, ...format, ...options];
+  const args = [program, "query", query.sql, file, ...format, ...options];
   return {
     name: "logmr",
     command: process.execPath,
@@ -30,14 +31,16 @@ export function logmrContender(query: Query, file: string, threads: number): Con
   };
 }
 
+/** Returns undefined if the engine cannot run the query. */
 export function engineContender(
   engine: Engine,
   runner: string,
   query: Query,
   file: string,
   threads: number,
-): Contender {
-  const sql = (engine === "duckdb" ? query.duckdb : query.clickhouse).replaceAll("{file}", file);
+): Contender | undefined {
+  const sql = (engine === "duckdb" ? query.duckdb : query.clickhouse)?.replaceAll("{file}", file);
+  if (sql === undefined) return undefined;
   return {
     name: engine,
     command: process.execPath,

@@ -1,5 +1,6 @@
 /** The benchmark's input files, which are generated once and cached. */
 
+import { execFileSync } from "node:child_process";
 import {
   closeSync,
   createReadStream,
@@ -16,27 +17,16 @@ import { formatByteSize } from "../../../src/base/byte-size.js";
 import type { LogFormat } from "../../generate/log/line-formats.js";
 import { DEFAULT_LOG_OPTIONS } from "../../generate/log/log-generator.js";
 import { ensureLog } from "../../generate/log/write-log.js";
+import { applicationLog, isApplicationLog, usersTable } from "./application-logs.js";
 import type { Input } from "./queries.js";
-import { rewritten, sampleOf } from "./rewritten-logs.js";
+import { rewritten } from "./rewritten-logs.js";
 
 /** Sizes relative to the combined log. For 1 GiB, they are 600 MB of JSON and 256 MiB to compress or convert. */
 export const JSON_SHARE = 600e6 / 2 ** 30;
 const SMALL_SHARE = 1 / 4;
+const APPLICATION_SHARE = 1 / 2;
+const XZ_SHARE = 1 / 16;
 const READ_BYTES = 4 * 1024 * 1024;
-
-const COMBINED_LINE = '192.0.2.1 - - [02/Mar/2026:00:00:00 +0000] "GET / HTTP/1.1" 200 1 "-" "-"';
-
-/** A sample line for each input, with every field that the queries use. */
-export const SAMPLE_LINES: Readonly<Record<Input, string>> = {
-  combined: COMBINED_LINE,
-  json: '{"time":"2026-03-02T00:00:00Z","level":"info","path":"/","status":200,"bytes":1,"latency_ms":1.5}',
-  gzip: COMBINED_LINE,
-  traces: "2026-03-02 00:00:00,000 [main] INFO  com.example.Shop - started",
-  csv: sampleOf("csv"),
-  logfmt: sampleOf("logfmt"),
-  w3c: sampleOf("w3c"),
-  syslog: sampleOf("syslog"),
-};
 
 export class Inputs {
   readonly #directory: string;
@@ -59,17 +49,28 @@ export class Inputs {
     return path;
   }
 
+  /** Returns the path of the table of users, generating it if necessary. */
+  users(): string {
+    return usersTable(this.#directory);
+  }
+
   /** Returns the sizes of the prepared inputs, in bytes. */
   sizes(): Readonly<Record<string, number>> {
     return Object.fromEntries([...this.#files].map(([input, path]) => [input, statSync(path).size]));
   }
 
   async #ensure(input: Input): Promise<string> {
+    const share = (fraction: number): number => Math.round(this.#combinedBytes * fraction);
+    if (isApplicationLog(input)) return applicationLog(this.#directory, input, share(APPLICATION_SHARE));
     switch (input) {
+      case "zstd":
+        return compressedBy("zstd", "zst", await this.#ensure("service"));
+      case "xz":
+        return compressedBy("xz", "xz", applicationLog(this.#directory, "service", share(XZ_SHARE)));
       case "combined":
         return this.#log("combined", this.#combinedBytes);
       case "json":
-        return this.#log("application", Math.round(this.#combinedBytes * JSON_SHARE));
+        return this.#log("application", share(JSON_SHARE));
       case "traces":
         return this.#log("traces", this.#combinedBytes);
       case "gzip":
@@ -97,6 +98,18 @@ async function compressed(path: string): Promise<string> {
   if (existsSync(target)) return target;
   const unfinished = `${target}.${process.pid}.unfinished`;
   await pipeline(createReadStream(path, { highWaterMark: READ_BYTES }), createGzip(), createWriteStream(unfinished));
+  renameSync(unfinished, target);
+  return target;
+}
+
+/** Like {@link compressed}, with an installed program at its default level, on one thread as logrotate runs it. */
+function compressedBy(program: string, extension: string, path: string): string {
+  const target = `${path}.${extension}`;
+  if (existsSync(target)) return target;
+  const unfinished = `${target}.${process.pid}.unfinished`;
+  const descriptor = openSync(unfinished, "w");
+  execFileSync(program, ["--stdout", "-T1", path], { stdio: ["ignore", descriptor, "inherit"] });
+  closeSync(descriptor);
   renameSync(unfinished, target);
   return target;
 }

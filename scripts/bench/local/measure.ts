@@ -1,6 +1,7 @@
 /** Times whole processes, from start until exit. */
 
 import { execFile, spawnSync } from "node:child_process";
+import { existsSync, readFileSync } from "node:fs";
 import { promisify } from "node:util";
 import { ScriptError } from "../../command-line.js";
 import type { Contender } from "./contenders.js";
@@ -10,14 +11,30 @@ export class BenchError extends ScriptError {}
 
 export interface Run {
   readonly seconds: number;
+  /** User and system time of all threads, in steps of 10 ms. NaN on systems other than Linux. */
+  readonly cpuSeconds: number;
   readonly answer: string;
   readonly stderr: string;
 }
 
 const MAX_OUTPUT_BYTES = 500 * 1024 * 1024;
 
+const STAT = "/proc/self/stat";
+const TICKS_PER_SECOND = 100;
+
+/** Returns the CPU time of this process's finished children: `cutime` and `cstime` in proc(5). */
+function childCpuSeconds(): number {
+  if (!existsSync(STAT)) return Number.NaN;
+  const [user, system] = readFileSync(STAT, "utf8")
+    .replace(/^.*\) /s, "")
+    .split(" ")
+    .slice(13, 15);
+  return (Number(user) + Number(system)) / TICKS_PER_SECOND;
+}
+
 /** Runs a command once. Throws a {@link BenchError} if it fails. */
 export function runOnce(contender: Contender): Run {
+  const cpuBefore = childCpuSeconds();
   const start = process.hrtime.bigint();
   const { status, stdout, stderr, error } = spawnSync(contender.command, [...contender.args], {
     encoding: "utf8",
@@ -28,7 +45,7 @@ export function runOnce(contender: Contender): Run {
   if (error !== undefined || status !== 0) {
     throw new BenchError(`${contender.name} failed (exit ${status}): ${error?.message ?? stderr.trim()}`);
   }
-  return { seconds, answer: contender.answerOf(stdout), stderr };
+  return { seconds, cpuSeconds: childCpuSeconds() - cpuBefore, answer: contender.answerOf(stdout), stderr };
 }
 
 /** Runs several copies of a command concurrently and returns their results. Throws if one fails. */
@@ -52,19 +69,13 @@ export function environment(): NodeJS.ProcessEnv {
   return { ...rest, LC_ALL: "C" };
 }
 
-/**
- * Returns each contender's times in seconds. Every round runs each contender once, so that all see the same machine
- * load.
- */
-export function runInterleaved(
-  contenders: readonly Contender[],
-  rounds: number,
-): ReadonlyMap<string, readonly number[]> {
-  const seconds = new Map<string, number[]>(contenders.map(({ name }) => [name, []]));
+/** Returns each contender's runs. Every round runs each contender once, so that all see the same machine load. */
+export function runInterleaved(contenders: readonly Contender[], rounds: number): ReadonlyMap<string, readonly Run[]> {
+  const runs = new Map<string, Run[]>(contenders.map(({ name }) => [name, []]));
   for (let round = 0; round < rounds; round += 1) {
-    for (const contender of contenders) seconds.get(contender.name)?.push(runOnce(contender).seconds);
+    for (const contender of contenders) runs.get(contender.name)?.push(runOnce(contender));
   }
-  return seconds;
+  return runs;
 }
 
 export function median(values: readonly number[]): number {

@@ -4,13 +4,15 @@
  * validate them.
  */
 
+import type { ApplicationLog } from "./application-logs.js";
 import type { Form } from "./rewritten-logs.js";
 
 /**
  * By default: 1 GiB of combined log, 600 MB of JSON lines, 1 GiB of Java log with stack traces, and 256 MiB of combined
- * log compressed with gzip or converted to another format.
+ * log compressed with gzip or converted to another format. Application logs have 512 MiB, and the service log is also
+ * compressed: all of it with zstd, and 64 MiB with xz.
  */
-export type Input = "combined" | "json" | "gzip" | "traces" | Form;
+export type Input = "combined" | "json" | "gzip" | "traces" | Form | ApplicationLog | "zstd" | "xz";
 
 export interface Query {
   readonly id: string;
@@ -20,9 +22,10 @@ export interface Query {
   readonly format?: string;
   /** The query for logmr, over `logs`. */
   readonly sql: string;
-  /** `{file}` is replaced by the path. */
+  /** `{file}` is replaced by the path. In all dialects, `{users}` is replaced by the path of the table of users. */
   readonly clickhouse: string;
-  readonly duckdb: string;
+  /** Undefined if DuckDB cannot read the input. */
+  readonly duckdb: string | undefined;
   /** Fields are separated by double quotes. */
   readonly awk?: string;
   /** A pattern for whole lines. Set only if it gives the same count. */

@@ -44,15 +44,6 @@ const WRITERS: Readonly<Record<Form, Writer>> = {
   },
 };
 
-const SAMPLE_REQUEST: Request = {
-  time: "2026-03-02T00:00:00",
-  day: "Mar  2",
-  ...{ client: "192.0.2.1", method: "GET", url: "/", status: "200", bytes: "1" },
-};
-
-/** Returns the format's header and one line. */
-export const sampleOf = (form: Form): string => WRITERS[form].head + WRITERS[form].line(SAMPLE_REQUEST).trimEnd();
-
 const LINE = /^(\S+) \S+ \S+ \[(\d\d)\/(\w{3})\/(\d{4}):([\d:]{8}) [^\]]*\] "([A-Z]+) (\S+) [^"]*" (\d{3}) (\d+) /;
 const MONTHS = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
 

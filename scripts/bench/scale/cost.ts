@@ -98,16 +98,16 @@ async function compare(query: Query, competitors: readonly Competitor[], rounds:
 
 /** Returns the contenders that run as whole processes, including startup. */
 function programs({ log, engines, logProgress }: CostInputs, group: CpuGroup): readonly Competitor[] {
-  const program = (name: string, cores: number, contenderOf: (query: Query) => Contender): Competitor => ({
+  const program = (name: string, cores: number, contenderOf: (query: Query) => Contender | undefined): Competitor => ({
     name,
     cores,
-    run: (query) => Promise.resolve(runInGroup(contenderOf(query), group)),
+    run: (query) => {
+      const contender = contenderOf(query);
+      if (contender === undefined) throw new BenchError(`${name} cannot run "${query.title}"`);
+      return Promise.resolve(runInGroup(contender, group));
+    },
   });
-  const mawk = (query: Query): Contender => {
-    const contender = mawkContender(query, log);
-    if (contender === undefined) throw new BenchError(`"${query.title}" has no awk program`);
-    return contender;
-  };
+  const mawk = (query: Query): Contender | undefined => mawkContender(query, log);
   const others = [...engines].flatMap(([engine, runner]) =>
     [1, 2].map((threads) => program(engine, threads, (query) => engineContender(engine, runner, query, log, threads))),
   );

@@ -39,9 +39,9 @@ describe("runOnce", () => {
 
 describe("runInterleaved", () => {
   it("times every contender in every round", () => {
-    const seconds = runInterleaved([printing("one", "1"), printing("two", "2")], 2);
-    expect([...seconds.keys()]).toEqual(["one", "two"]);
-    for (const times of seconds.values()) expect(times).toHaveLength(2);
+    const runs = runInterleaved([printing("one", "1"), printing("two", "2")], 2);
+    expect([...runs.keys()]).toEqual(["one", "two"]);
+    for (const times of runs.values()) expect(times).toHaveLength(2);
   });
 });
 
