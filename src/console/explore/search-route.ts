@@ -12,6 +12,7 @@ import { rangeCondition } from "../../client/search/search-request.js";
 import { timesOf } from "../../client/time-range.js";
 import { parseSearch, type Search, searchPredicate } from "../../engine/front/search.js";
 import { QueryError } from "../../engine/front/sql.js";
+import type { ResultTable } from "../../job/result.js";
 import { integer, SELECTION, text } from "../parameters.js";
 import { type Emit, eventRoute } from "../route.js";
 import { countLines } from "./counts.js";
@@ -25,7 +26,7 @@ export const SEARCH = { ...SELECTION, text: text("The search, as for logmr searc
 const LIMIT = integer("The number of lines. The default is 200.", 0, 5000);
 const DEFAULT_LIMIT = 200;
 
-/** Above this size, the newest part of the range is counted first. */
+/** If a range has more bytes than this, its newest part is counted first. */
 const LARGE_BYTES = 512 * 1024 * 1024;
 const GROWTH = 8;
 const PROGRESS_INTERVAL_MS = 250;
@@ -47,10 +48,10 @@ export const searchRoute = eventRoute({
         const start: StartEvent = { type: "start", ...resolved, hasTimes, paths: snapshot.paths };
         await emit(start);
         if (page !== undefined) await emit(page);
-        const { columns } = (await snapshot.query({ sql: "SELECT * FROM records() LIMIT 0" })).table;
+        const { columns, bytes } = await describeRange(snapshot, resolved.range);
         await emit({ type: "columns", names: columns.map(({ name }) => name) });
         const span = resolved.range ?? (hasTimes ? await spanOfMatches(query) : null);
-        const lines = await emitCounts(query, span, await facetColumns(snapshot, columns, search), emit);
+        const lines = await emitCounts(query, { span, bytes }, await facetColumns(snapshot, columns, search), emit);
         if (lines === 0) await emit({ type: "relaxations", relaxations: await relax(snapshot, search, start) });
         else if (search.terms.length === 0 && span !== null) await emit(await silenceIn(snapshot, span));
       });
@@ -93,23 +94,33 @@ function withProgress(options: ClientOptions, emit: Emit<SearchEvent>): ClientOp
   return { ...options, observer: { onProgress } };
 }
 
+/** Returns the columns of the logs, and the stored bytes that a scan of the range would read. */
+async function describeRange(
+  snapshot: Snapshot,
+  range: Interval | null,
+): Promise<{ readonly columns: ResultTable["columns"]; readonly bytes: number }> {
+  const seek = range === null || snapshot.bytes <= LARGE_BYTES ? undefined : { sinceMs: range.sinceMs };
+  const { table, stats } = await snapshot.query({ sql: "SELECT * FROM records() LIMIT 0", ...definedOnly({ seek }) });
+  return { columns: table.columns, bytes: snapshot.bytes - stats.skippedBytes };
+}
+
 /** Returns the number of matches. */
 async function emitCounts(
   query: MatchQuery,
-  span: Interval | null,
+  { span, bytes }: { readonly span: Interval | null; readonly bytes: number },
   columns: readonly string[],
   emit: Emit<SearchEvent>,
 ): Promise<number> {
   const { snapshot, request } = query;
-  if (span !== null && snapshot.bytes > LARGE_BYTES) {
+  if (span !== null && bytes > LARGE_BYTES) {
     const { startMs, stepMs, buckets } = gridOf(span);
+    const first = Math.max(2, Math.floor((buckets * LARGE_BYTES) / GROWTH / bytes));
     // Each round includes the previous one, which adds a seventh to the work.
-    for (let count = 2; count * 2 < buckets; count *= GROWTH) {
+    for (let count = first; count * 2 < buckets; count *= GROWTH) {
       const partialSinceMs = startMs + (buckets - count) * stepMs;
       const part = new MatchQuery(snapshot, { ...request, sinceMs: partialSinceMs, untilMs: span.untilMs });
       const counts = { ...(await countLines(part, span, columns)), partialSinceMs };
       await emit({ type: "counts", counts, coverage: coverageOf(part.coverage), condition: part.predicate });
-      if ((part.coverage.bytes / count) * buckets < LARGE_BYTES) break;
     }
   }
   const counts = await countLines(query, span, columns);

@@ -14,8 +14,9 @@ import { useStream } from "./use-stream.js";
 import { gapOf, seriesOf } from "./verdict.js";
 import { go, isoOf, setRange } from "./view.js";
 
-const PAGE_LINES = 1000;
-/** The next page loads when the viewport is this close to it. */
+/** A page takes several jobs on a cluster, and their cost depends little on its size. */
+const PAGE_LINES = 4000;
+/** The next page loads when the viewport is this close to it. The distance grows with scrolling, up to half a page. */
 const LOOKAHEAD_LINES = 150;
 /** The first page and this many on each side of the viewport stay in memory. */
 const KEPT_PAGES = 2;
@@ -78,7 +79,8 @@ function PagedLines({ search, first, histogram, style }: PagedProps): JSX.Elemen
     setWanted(undefined);
   });
   const onRange = (from: number, to: number): void => {
-    const needed = [from, to, to + LOOKAHEAD_LINES, Math.max(0, from - LOOKAHEAD_LINES)].map(pageAt);
+    const lookahead = Math.min(LOOKAHEAD_LINES + from, PAGE_LINES / 2);
+    const needed = [from, to, to + lookahead, Math.max(0, from - lookahead)].map(pageAt);
     const missing = needed.find((page) => pages[page]?.lines === undefined && pages[page - 1]?.cursor);
     if (wanted === undefined) setWanted(missing);
   };
