@@ -192,8 +192,8 @@ async function describeRise(
 }
 
 function explanationOf(headline: string, comparison: WindowComparison, window: TimeWindow, clock: Clock): Explanation {
-  const { matches, findings, leading, patterns, notDifferent, justBefore } = comparison;
-  const cause = causeSentence(leading, patterns, clock);
+  const { matches, findings, patterns, notDifferent, justBefore } = comparison;
+  const cause = causeSentence(comparison, clock);
   return {
     summary: matches === 0 ? [headline] : [headline, cause ?? "No field value sets most of them apart."],
     window: { from: isoOf(window.fromMs), until: isoOf(window.untilMs), matches },

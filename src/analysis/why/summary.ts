@@ -2,10 +2,11 @@
 
 import { offsetOfMoment, offsetsOf, timestampParts, timeZoneNamed } from "../../engine/front/time.js";
 import { MINUTE_MS } from "../time-units.js";
+import type { WindowComparison } from "./compare-window.js";
 import { findOnset, type Rise } from "./find-onset.js";
 import { sum } from "./statistics.js";
 import type { Timeline } from "./timeline.js";
-import type { Finding, PatternFinding, Silence, WhyRequest } from "./why-model.js";
+import type { Silence, WhyRequest } from "./why-model.js";
 
 /** Formats a time as `14:02`, or with its date if that differs from the date of the last record. */
 export type Clock = (time: number | string, withSeconds?: boolean, withDate?: boolean) => string;
@@ -78,15 +79,19 @@ export function calmSentences(noun: string, timeline: Timeline, clock: Clock, se
   ];
 }
 
-const MAX_NAMED = 3;
+const TOP_NAMED = 3;
+/** A share needs a qualification if fewer than this fraction of the matches have the field. */
+const COMMON_FIELD = 0.9;
 
-/** Names the values that most matches have, and their most frequent new pattern. */
-export function causeSentence(
-  leading: readonly Finding[],
-  patterns: readonly PatternFinding[],
-  clock: Clock,
-): string | null {
-  const phrases = leading.slice(0, MAX_NAMED).map(({ field, value, share, firstSeen }) => {
+/**
+ * Names the values that most matches have, and their most frequent new pattern. The machine, and a value that first appeared
+ * before the onset, are named whatever their rank: together they usually identify a deployment.
+ */
+export function causeSentence({ leading, patterns, matches, onsetMs }: WindowComparison, clock: Clock): string | null {
+  const change = leading.find(({ firstSeen }) => firstSeen !== null && Date.parse(firstSeen) < onsetMs);
+  const machine = leading.find(({ field }) => field === "node");
+  const named = leading.filter((finding, rank) => rank < TOP_NAMED || finding === change || finding === machine);
+  const phrases = named.map(({ field, value, share, firstSeen }) => {
     return `${field} ${value} (${percentText(share)}${firstSeen === null ? "" : `, first seen at ${clock(firstSeen)}`})`;
   });
   const last = phrases.pop();
@@ -94,6 +99,8 @@ export function causeSentence(
   const fresh = patterns.find(({ pattern, firstSeen }) => firstSeen !== null && !pattern.includes("<path>"));
   const sentences = [
     last && `Most have ${phrases.length === 0 ? "" : `${phrases.join(", ")} and `}${last}.`,
+    named.some((one) => one.matches < COMMON_FIELD * one.share * matches) &&
+      "Each share is among the records that have the field.",
     fresh && `The message "${fresh.pattern}" is new.`,
   ];
   return sentences.filter(Boolean).join(" ") || null;
