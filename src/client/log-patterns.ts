@@ -1,22 +1,28 @@
 /** Finds the message templates of local files or a cluster's sources, for `logmr patterns` and the library. */
 
 import { findPatterns, type PatternResult } from "../analysis/patterns/find-patterns.js";
+import { DAY_MS } from "../analysis/time-units.js";
+import { extentOf } from "../job/extent.js";
 import { type AnalysisOptions, type Analyzed, analyzeLogs } from "./analyze-logs.js";
 import type { ClientOptions, TimeRange } from "./query-client.js";
 import { checkTimestamps } from "./search/search-logs.js";
 
-/** Throws what a query throws. */
+/** The day before the time range decides which patterns are new. Throws what a query throws. */
 export const logPatterns = (
   options: ClientOptions,
   request: AnalysisOptions & TimeRange,
 ): Promise<Analyzed<PatternResult>> =>
-  analyzeLogs(options, { ...request, title: "patterns" }, async (run, { condition, snapshot }) => {
-    checkTimestamps(snapshot, request);
-    const result = await findPatterns(run, { sinceMs: request.sinceMs, untilMs: request.untilMs, where: condition });
-    // Standard input is read from a temporary file.
-    const patterns = result.patterns.map(({ first, ...pattern }) => ({
-      ...pattern,
-      first: first && { ...first, file: snapshot.nameOfFile(first.file) },
-    }));
-    return { ...result, patterns };
-  });
+  analyzeLogs(
+    { ...options, extent: extentOf(request, DAY_MS) },
+    { ...request, title: "patterns" },
+    async (run, { condition, snapshot }) => {
+      checkTimestamps(snapshot, request);
+      const result = await findPatterns(run, { sinceMs: request.sinceMs, untilMs: request.untilMs, where: condition });
+      // Standard input is read from a temporary file.
+      const patterns = result.patterns.map(({ first, ...pattern }) => ({
+        ...pattern,
+        first: first && { ...first, file: snapshot.nameOfFile(first.file) },
+      }));
+      return { ...result, patterns };
+    },
+  );

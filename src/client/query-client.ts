@@ -6,6 +6,7 @@
 import type { AnalysisRequest, AnalysisResult } from "../analysis/run-query.js";
 import type { RowFormat } from "../engine/front/execution.js";
 import type { CanonicalOrigins, FieldExample } from "../engine/front/formats.js";
+import type { Extent } from "../job/extent.js";
 import type { JobCode, JobPriority, Seek } from "../job/request.js";
 import type { LazyResultTable, ResultTable } from "../job/result.js";
 import type { JobStatus } from "../job/status.js";
@@ -41,6 +42,8 @@ export interface ClientOptions {
   readonly allowIncomplete?: boolean | undefined;
   readonly maxResultBytes?: number | undefined;
   readonly observer?: QueryObserver | undefined;
+  /** The times that the queries of a snapshot need. A single query needs only its own time range. */
+  readonly extent?: Extent | undefined;
 
   // Local queries only.
   readonly threads?: number | undefined;

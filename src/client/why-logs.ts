@@ -6,6 +6,7 @@ import { explainWhy, WhyError } from "../analysis/why/explain-why.js";
 import type { WhyRequest, WhyResult } from "../analysis/why/why-model.js";
 import { fieldTestsOf, type Search } from "../engine/front/search.js";
 import { timeZoneNamed } from "../engine/front/time.js";
+import { extentOf } from "../job/extent.js";
 import { type AnalysisOptions, type Analyzed, analyzeLogs } from "./analyze-logs.js";
 import { CommandError, EXIT } from "./exit-codes.js";
 import type { ClientOptions, Snapshot } from "./query-client.js";
@@ -20,7 +21,9 @@ const END_BYTES = 64 * 1024;
 const LARGE_SPAN_MS = 48 * HOUR_MS;
 
 export async function whyLogs(options: ClientOptions, request: WhyLogsRequest): Promise<Analyzed<WhyResult>> {
-  const analyzed = await analyzeLogs(options, { ...request, title: "why" }, whyAnalysis(request));
+  const { window, untilMs, sinceMs = window && window.fromMs - LOOK_BACK_MS } = request;
+  const extent = extentOf({ sinceMs, untilMs });
+  const analyzed = await analyzeLogs({ ...options, extent }, { ...request, title: "why" }, whyAnalysis(request));
   // The analysis also finds the keys that `SELECT *` omits.
   return { ...analyzed, notes: analyzed.notes.filter((note) => !note.startsWith("SELECT *")) };
 }

@@ -6,6 +6,7 @@
 import { canonicalJson } from "../base/canonical-json.js";
 import { digestOf } from "../base/digest.js";
 import type { Digest, JobId, NodeId } from "../base/ids.js";
+import type { Extent } from "./extent.js";
 import type { JobRequest, Seek } from "./request.js";
 import { addCounters, maxCounters, type ScanCounters } from "./result.js";
 import type { Revisions } from "./revisions.js";
@@ -153,6 +154,8 @@ export interface Manifest {
   readonly inputs?: ManifestInputs;
   /** What the `seekOffset` of the files was computed for. A job that continues another inherits it. */
   readonly seek?: Seek;
+  /** The files may lack the records outside this range. A job that continues another inherits it. */
+  readonly extent?: Extent;
   /** Set if the column types of any file were inferred from a sample. */
   readonly hasInferredTypes?: boolean;
   /** Requested input that was unavailable. Absent if nothing is missing. */

@@ -3,6 +3,7 @@
 import { canonicalJson } from "../base/canonical-json.js";
 import { digestOf } from "../base/digest.js";
 import type { Digest, JobId } from "../base/ids.js";
+import { type Extent, extentOf } from "./extent.js";
 import type { Submitter } from "./submitter.js";
 
 export interface JobRequest {
@@ -27,6 +28,8 @@ export interface JobRequest {
   readonly timeZone?: string;
   /** Skips the old parts of the files. It does not filter the rows of the rest. */
   readonly seek?: Seek;
+  /** The times that this job and those that continue it need. See {@link listedExtentOf}. */
+  readonly extent?: Extent;
   readonly allowIncomplete: boolean;
   /** How long the job may run without its coverage increasing. */
   readonly deadlineMs: number;
@@ -68,6 +71,13 @@ export interface Seek {
   /** Reads at most this much from the end of each plain file, and of the newest archives together. */
   readonly newestBytes?: number;
 }
+
+/**
+ * Returns the extent for which the sources list a job's files. By default it is the job's time range, except in a series of
+ * jobs, where the next one may need more.
+ */
+export const listedExtentOf = (request: JobRequest): Extent | undefined =>
+  request.extent ?? (request.continues === undefined ? extentOf(request) : undefined);
 
 /** A small table that is sent with a job. */
 export interface LookupTable {

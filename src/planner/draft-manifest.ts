@@ -5,6 +5,7 @@ import type { PlanRefusal } from "../cluster/job/job-events.js";
 import { hasUnlistedKeys, isInferred, reachOf } from "../engine/front/formats.js";
 import { allFilesOf, compareFiles, type ManifestFile } from "../job/manifest.js";
 import { fileName } from "../job/missing-input.js";
+import { listedExtentOf } from "../job/request.js";
 import { isEvaluation } from "../job/submitter.js";
 import { chooseSpanLevel, type SpanLevel } from "../job/tree.js";
 import { foldDigests, IDLE_FILE_MS, spanRangeLevelOf, tailDigestsOf } from "../job/vertex-key.js";
@@ -68,7 +69,7 @@ export function draftManifest(
     files,
     ...(filesByFrom && { inputs: { files, filesByFrom: [...filesByFrom], current: "" } }),
     ...(lacking && { lacking }),
-    ...(request.seek && { seek: request.seek }),
+    ...definedOnly({ seek: request.seek, extent: listedExtentOf(request) }),
     ...([...new Set(formats)].some(isInferred) && { hasInferredTypes: true }),
   };
   const notes = new Set([

@@ -12,8 +12,10 @@ import type { PlanRefusal } from "../cluster/job/job-events.js";
 import { encodeWithin } from "../cluster/job/result-codec.js";
 import { showsAllColumns } from "../engine/front/sql.js";
 import type { QueryPlan } from "../engine/plan.js";
+import { covers } from "../job/extent.js";
 import type { Finding } from "../job/findings.js";
 import { allFilesOf, type Manifest, SEMANTICS_VERSION } from "../job/manifest.js";
+import { listedExtentOf } from "../job/request.js";
 import type { LazyResultTable } from "../job/result.js";
 import { computes, disagreements, type Revisions, USER_CODE } from "../job/revisions.js";
 import { forbiddenMessage, includesSource } from "../job/submitter.js";
@@ -101,6 +103,7 @@ export class SourcePlanner implements Planner {
   /** Calls `done` once, with the inputs in the order of `globs`. */
   #findInputs({ view, request }: PlanJob, globs: readonly SourceGlob[], done: (inputs: FoundInput[]) => void): void {
     const { submitter, format, seek } = request;
+    const extent = listedExtentOf(request);
     const samplesKeys = showsAllColumns(request.sql) && !hasDeclaredColumns(request);
     const inputs: FoundInput[] = [];
     let pending = globs.length;
@@ -112,6 +115,7 @@ export class SourcePlanner implements Planner {
         ...(format !== undefined && { format }),
         ...(samplesKeys && { samplesKeys }),
         ...(seek?.sinceMs !== undefined && { seekMs: seek.sinceMs }),
+        ...(extent && { extent }),
         ...(submitter && { submitter }),
       };
       const collect = (found: FoundInput["found"]): void => {
@@ -176,6 +180,7 @@ function planContinuation(job: PlanJob, header: Header, earlier: Manifest, submi
 function canContinue({ request }: PlanJob, earlier: Manifest): boolean {
   const { request: before, lacking, seek } = earlier;
   if (request.seek !== undefined && canonicalJson(request.seek) !== canonicalJson(seek ?? null)) return false;
+  if (!covers(earlier.extent, request.extent ?? request)) return false;
   const hasSameInputs = JSON.stringify(fromTextsOf(request)) === JSON.stringify(fromTextsOf(before));
   const hasSameFilter = request.accessLogsOnly === before.accessLogsOnly;
   const hasEnoughHolders = (request.expectHolders ?? 0) <= (before.expectHolders ?? 0);

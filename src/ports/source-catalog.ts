@@ -1,6 +1,7 @@
 /** The logs that a node may read. No job can read anything outside the node's configured directories. */
 
 import type { Digest } from "../base/ids.js";
+import type { Extent } from "../job/extent.js";
 import type { Encoding, ManifestFile } from "../job/manifest.js";
 import type { Submitter } from "../job/submitter.js";
 import type { Locator } from "./executor.js";
@@ -72,6 +73,8 @@ export interface DescribeRequest {
   readonly detail: "versions" | "names";
   /** A time to seek to in each file, in Unix milliseconds. */
   readonly seekMs?: number;
+  /** The source may omit the records outside this range. */
+  readonly extent?: Extent;
   /** The value of `--format`, which the holder resolves for each file. */
   readonly format?: string;
   /** Whether to sample more of each JSON or logfmt file, for `SELECT *`. */

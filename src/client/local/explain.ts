@@ -4,6 +4,7 @@ import { formatByteSize } from "../../base/byte-size.js";
 import { nodeId } from "../../base/ids.js";
 import { tablesOfQuery } from "../../engine/front/sql.js";
 import { scanShape } from "../../executor/local-pool.js";
+import { extentOf } from "../../job/extent.js";
 import type { ResultTable } from "../../job/result.js";
 import { selectAccessLogs } from "../../planner/access-logs.js";
 import { counted, type ExplainedStep, explanation } from "../../planner/explanation.js";
@@ -17,7 +18,10 @@ import { readLookups } from "./local-query.js";
 
 /** Returns a table of steps. Reads only the start of each file, to detect its format. */
 export async function explainLocalQuery(options: LocalQueryOptions): Promise<ResultTable> {
-  const { inputs: found, sources: ofEach } = await inspectQuery(options, { format: options.format });
+  const { inputs: found, sources: ofEach } = await inspectQuery(options, {
+    format: options.format,
+    extent: extentOf(options),
+  });
   const inputs = options.accessLogsOnly ? selectAccessLogs(found).logs : found;
   const lookups = await readLookups([options.sql], tablesOfQuery(options.sql));
   const planner = new LocalPlanner(nodeId("embedded"), processClock.wallMs(), inputs, options.format, {

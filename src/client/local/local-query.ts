@@ -4,6 +4,7 @@ import { areRowsWritable } from "../../engine/front/execution.js";
 import { CUSTOM_COUNTRIES, hasStages, tablesOfQuery } from "../../engine/front/sql.js";
 import { LocalPool } from "../../executor/local-pool.js";
 import { newOutputState, type RowOutputOrder, writtenRows } from "../../executor/row-output.js";
+import { extentOf } from "../../job/extent.js";
 import { inMemory, type LazyResultTable, type ResultTable } from "../../job/result.js";
 import { noteOnSkipped, selectAccessLogs } from "../../planner/access-logs.js";
 import { LocalPlanner, type LookupTables } from "../../planner/local/local-planner.js";
@@ -113,7 +114,7 @@ async function startAttempt(options: LocalQueryOptions, threads: number): Promis
   const { missing = new MissingInputs(options.allowIncomplete ?? false) } = options;
   const { inputs: found, sources }: QueryInputs =
     options.inputs === undefined
-      ? await inspectQuery(options, { onUnreadable: missing.add, format, threads })
+      ? await inspectQuery(options, { onUnreadable: missing.add, format, threads, extent: extentOf(options) })
       : { inputs: options.inputs, sources: undefined };
   const { logs: inputs, skipped } = options.accessLogsOnly ? selectAccessLogs(found) : { logs: found, skipped: [] };
   missing.check(inputs);

@@ -30,7 +30,7 @@ export async function withLocalSnapshot<Output>(
 }
 
 async function takeSnapshot(options: ClientOptions, kept: GroupCache | undefined, spooled: string): Promise<Snapshot> {
-  const { format, memoryBytes, observer, threads = availableCpus() } = options;
+  const { format, memoryBytes, observer, extent, threads = availableCpus() } = options;
   const files = options.inputs.map((name) => (name === STDIN ? spooled : name));
   const nameOfFile = (path: string): string => (path === spooled ? STDIN : path);
   const missing = new MissingInputs(options.allowIncomplete ?? false);
@@ -39,7 +39,7 @@ async function takeSnapshot(options: ClientOptions, kept: GroupCache | undefined
     if (files.includes(path) && !existsSync(path)) throw asInputError(error, path);
     missing.add(error, path);
   };
-  const found = await inspectInputs(files, { format, threads, onUnreadable });
+  const found = await inspectInputs(files, { format, threads, extent, onUnreadable });
   missing.check(found);
   const inputs = kept === undefined ? found : withWholeLines(found, Date.now());
   const { logs, skipped } = options.accessLogsOnly ? selectAccessLogs(inputs) : { logs: inputs, skipped: [] };

@@ -32,7 +32,7 @@ export async function jobRequestOf(
   options: ClientOptions,
   query: JobQuery,
 ): Promise<JobRequest> {
-  const { format, durability, expectHolders, priority } = options;
+  const { format, durability, expectHolders, priority, extent } = options;
   const { also = [], title, continues, sinceMs, untilMs, timeZone } = query;
   const bound = await bindInputs(query.sql, options.inputs);
   if (confinement() !== undefined) {
@@ -44,6 +44,7 @@ export async function jobRequestOf(
   return {
     ...bound,
     ...definedOnly({ format, durability, expectHolders, priority, title, continues, sinceMs, untilMs, timeZone }),
+    ...(extent && { extent }),
     ...(query.code && { code: query.code }),
     ...(query.seek && { seek: query.seek }),
     ...(also.length === 0 ? {} : { also }),

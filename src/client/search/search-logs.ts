@@ -1,6 +1,7 @@
 /** Runs a search as a series of SQL queries, over local files or a cluster's sources. */
 
 import { type LogRecord, searchPredicate } from "../../engine/front/search.js";
+import { type Extent, extentOf } from "../../job/extent.js";
 import { CommandError, EXIT, exitCodeOf } from "../exit-codes.js";
 import { openClient } from "../open-client.js";
 import type { ClientOptions, Snapshot, TimeRange } from "../query-client.js";
@@ -32,6 +33,8 @@ export interface SearchSummary extends SearchCoverage {
 
 /** Context is assembled in memory. */
 const MAX_CONTEXT_MATCHES = 200_000;
+/** How far outside the time range a source that omits records still has context. */
+const CONTEXT_MARGIN_MS = 3_600_000;
 /** Without a start time, larger inputs are not scanned just to count their matches. */
 const MAX_COUNTED_BYTES = 256 * 1024 * 1024;
 
@@ -46,7 +49,13 @@ export async function searchLogs(
 ): Promise<SearchSummary> {
   // Mistakes in the search are reported before any input is opened.
   searchPredicate(request.search);
-  return await withReachableLogs(options, "search", (snapshot) => searchSnapshot(snapshot, request, events));
+  const search = (snapshot: Snapshot): Promise<SearchSummary> => searchSnapshot(snapshot, request, events);
+  return await withReachableLogs({ ...options, extent: searchExtent(request) }, "search", search);
+}
+
+/** Context may be outside the time range. */
+function searchExtent({ before = 0, after = 0, ...range }: SearchRequest): Extent | undefined {
+  return extentOf(range, before > 0 ? CONTEXT_MARGIN_MS : 0, after > 0 ? CONTEXT_MARGIN_MS : 0);
 }
 
 /** Calls `use` with a snapshot whose queries skip unavailable input. `title` labels a cluster's jobs. */
@@ -70,7 +79,7 @@ export async function withReachableLogs<Output>(
 export async function explainSearch(options: ClientOptions, request: SearchRequest): Promise<string> {
   const { search, limit } = request;
   const selection = limit === undefined ? allSelection(request) : newestSelection(request, limit);
-  const client = await openSearchClient(options);
+  const client = await openSearchClient({ ...options, extent: searchExtent(request) });
   return await client.snapshot("search", (snapshot) => {
     const explain = async (predicate: string): Promise<string> => {
       await snapshot.query({ sql: `SELECT _offset FROM records() WHERE ${predicate} LIMIT 0` });

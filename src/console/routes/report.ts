@@ -1,5 +1,6 @@
 import { openClient } from "../../client/open-client.js";
 import { timesOf } from "../../client/time-range.js";
+import { extentOf } from "../../job/extent.js";
 import { flag, SELECTION } from "../parameters.js";
 import { type Emit, eventRoute } from "../route.js";
 import { progressObserver, type QueryProgress } from "./query.js";
@@ -22,8 +23,9 @@ export const reportRoute = eventRoute({
     const { queryArguments } = await import("../../report/query-arguments.js");
     const { renderPage } = await import("../../report/render-page.js");
     const observer = progressObserver(emit);
-    const client = await openClient({ ...options, allowIncomplete, accessLogsOnly: true, observer });
     const times = timesOf(body, undefined, "");
+    const extent = extentOf(times);
+    const client = await openClient({ ...options, allowIncomplete, accessLogsOnly: true, observer, extent });
     const flags = { node: scope.cluster?.addresses[0], countries: scope.countries, allowIncomplete };
     const { report, ...data } = await client.snapshot("report", (snapshot) =>
       buildReport(snapshot, {

@@ -1,5 +1,6 @@
 /** Resolves the inputs of a local query: paths, globs, directories, and `-` for standard input. */
 
+import type { Extent } from "../../job/extent.js";
 import type { ScanRange } from "../../ports/executor.js";
 import type { OpenedFile } from "../../ports/source-catalog.js";
 import { confinement } from "../confinement.js";
@@ -16,6 +17,8 @@ export interface InspectionOptions extends SamplingOptions {
   readonly onUnreadable?: (error: unknown, path: string) => void;
   /** See `DiscoveryRequest`. */
   readonly keepsDuplicates?: boolean;
+  /** A source may omit the records outside this range. */
+  readonly extent?: Extent | undefined;
 }
 
 /** Returns the function that selects the type of source for a pattern or path. */

@@ -34,6 +34,8 @@ describe("a plan over a shared source", () => {
     ["another format", COUNT, { format: "combined" }, {}],
     ["all files, when some were missing", COUNT, {}, { lacking: { holders: 2, parts: [] } }],
     ["files from more nodes than were expected", COUNT, { expectHolders: 1 }, {}],
+    ["older records than were listed", COUNT, { sinceMs: 4 }, { extent: { sinceMs: 5 } }],
+    ["all records, when only a time range was listed", COUNT, {}, { extent: { untilMs: 5 } }],
     ["files listed by nodes of another version", COUNT, {}, { semanticsVersion: SEMANTICS_VERSION - 1 }],
   ])("is rebuilt for a job that continues another and wants %s", async (_, sql, request, change) => {
     const { plan, asked } = clusterOf([{ name: "one", shared: ["web"], files }]);
@@ -41,6 +43,16 @@ describe("a plan over a shared source", () => {
     asked.length = 0;
     expect(expectManifest(await plan(sql, request, { earlier })).nowMs).toBe(NOW_MS);
     expect(asked).toHaveLength(1);
+  });
+
+  test("is listed for its time range, unless it has an extent or continues another", async () => {
+    const { plan } = clusterOf([{ name: "one", shared: ["web"], files }]);
+    expect(expectManifest(await plan(COUNT, { sinceMs: 5 })).extent).toEqual({ sinceMs: 5 });
+    const earlier = expectManifest(await plan(COUNT, { sinceMs: 5, extent: { sinceMs: 3 } }));
+    expect(earlier.extent).toEqual({ sinceMs: 3 });
+    expect(expectManifest(await plan(COUNT, { sinceMs: 4 }, { earlier })).extent).toEqual({ sinceMs: 3 });
+    const wider = await plan(COUNT, { sinceMs: 2, continues: earlier.jobId }, { earlier });
+    expect(expectManifest(wider).extent).toBeUndefined();
   });
 
   test("has several queries that read the same files", async () => {

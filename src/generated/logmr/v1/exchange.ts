@@ -289,7 +289,12 @@ export interface DescribeRequest {
   /** Sample more of each JSON or logfmt file, to find keys that its first lines lack. */
   samplesKeys: boolean;
   /** A time to seek to in each file, as Unix milliseconds. */
-  seekMs?: bigint | undefined;
+  seekMs?:
+    | bigint
+    | undefined;
+  /** The source may omit the records outside this range of Unix milliseconds. */
+  extentSinceMs?: bigint | undefined;
+  extentUntilMs?: bigint | undefined;
 }
 
 /** Describe fails with PERMISSION_DENIED if the submitter may not read the source. */
@@ -2057,6 +2062,8 @@ function createBaseDescribeRequest(): DescribeRequest {
     format: "",
     samplesKeys: false,
     seekMs: undefined,
+    extentSinceMs: undefined,
+    extentUntilMs: undefined,
   };
 }
 
@@ -2085,6 +2092,18 @@ export const DescribeRequest: MessageFns<DescribeRequest> = {
         throw new globalThis.Error("value provided for field message.seekMs of type int64 too large");
       }
       writer.uint32(80).int64(message.seekMs);
+    }
+    if (message.extentSinceMs !== undefined) {
+      if (BigInt.asIntN(64, message.extentSinceMs) !== message.extentSinceMs) {
+        throw new globalThis.Error("value provided for field message.extentSinceMs of type int64 too large");
+      }
+      writer.uint32(112).int64(message.extentSinceMs);
+    }
+    if (message.extentUntilMs !== undefined) {
+      if (BigInt.asIntN(64, message.extentUntilMs) !== message.extentUntilMs) {
+        throw new globalThis.Error("value provided for field message.extentUntilMs of type int64 too large");
+      }
+      writer.uint32(120).int64(message.extentUntilMs);
     }
     return writer;
   },
@@ -2156,6 +2175,22 @@ export const DescribeRequest: MessageFns<DescribeRequest> = {
             }
 
             message.seekMs = reader.int64() as bigint;
+            continue;
+          }
+          case 14: {
+            if (tag !== 112) {
+              break;
+            }
+
+            message.extentSinceMs = reader.int64() as bigint;
+            continue;
+          }
+          case 15: {
+            if (tag !== 120) {
+              break;
+            }
+
+            message.extentUntilMs = reader.int64() as bigint;
             continue;
           }
         }

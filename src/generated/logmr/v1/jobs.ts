@@ -184,6 +184,14 @@ export interface JobRequest {
     | bigint
     | undefined;
   /**
+   * Sources such as the journal may omit the records outside this range of Unix milliseconds, also for the jobs that continue
+   * this one. The default is since_ms and until_ms, unless the job continues another.
+   */
+  extentSinceMs?: bigint | undefined;
+  extentUntilMs?:
+    | bigint
+    | undefined;
+  /**
    * User code, as logmr run sends it. With it, sql and also must be empty, so that a node that ignores this field refuses
    * the job. PERMISSION_DENIED if the node lacks --allow-code, or the user lacks the role code.
    */
@@ -437,6 +445,8 @@ function createBaseJobRequest(): JobRequest {
     inputs: [],
     seekSinceMs: undefined,
     seekNewestBytes: undefined,
+    extentSinceMs: undefined,
+    extentUntilMs: undefined,
     code: undefined,
   };
 }
@@ -517,6 +527,18 @@ export const JobRequest: MessageFns<JobRequest> = {
         throw new globalThis.Error("value provided for field message.seekNewestBytes of type int64 too large");
       }
       writer.uint32(184).int64(message.seekNewestBytes);
+    }
+    if (message.extentSinceMs !== undefined) {
+      if (BigInt.asIntN(64, message.extentSinceMs) !== message.extentSinceMs) {
+        throw new globalThis.Error("value provided for field message.extentSinceMs of type int64 too large");
+      }
+      writer.uint32(272).int64(message.extentSinceMs);
+    }
+    if (message.extentUntilMs !== undefined) {
+      if (BigInt.asIntN(64, message.extentUntilMs) !== message.extentUntilMs) {
+        throw new globalThis.Error("value provided for field message.extentUntilMs of type int64 too large");
+      }
+      writer.uint32(280).int64(message.extentUntilMs);
     }
     if (message.code !== undefined) {
       JobCode.encode(message.code, writer.uint32(242).fork()).join();
@@ -687,6 +709,22 @@ export const JobRequest: MessageFns<JobRequest> = {
             }
 
             message.seekNewestBytes = reader.int64() as bigint;
+            continue;
+          }
+          case 34: {
+            if (tag !== 272) {
+              break;
+            }
+
+            message.extentSinceMs = reader.int64() as bigint;
+            continue;
+          }
+          case 35: {
+            if (tag !== 280) {
+              break;
+            }
+
+            message.extentUntilMs = reader.int64() as bigint;
             continue;
           }
           case 30: {

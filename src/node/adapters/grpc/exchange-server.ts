@@ -10,6 +10,7 @@ import { allMessagesOf } from "./file-descriptions.js";
 import { FrameJoiner, framesOf, MAX_RECORD_BYTES, writeAll } from "./frames.js";
 import { PROCESS_START } from "./process-start.js";
 import { servePull, servePulls } from "./serve-pulls.js";
+import { extentFromWire } from "./wire-extent.js";
 import { submitterFromWire } from "./wire-submitter.js";
 
 /** Timeout for receiving a record. A slower upload would hold memory after its sender has given up. */
@@ -96,6 +97,7 @@ export function exchangeServer(handlers: () => ExchangeHandlers | undefined): Ex
         ...(format !== "" && { format }),
         ...(samplesKeys && { samplesKeys }),
         ...(seekMs !== undefined && { seekMs: Number(seekMs) }),
+        ...extentFromWire(call.request),
       };
       const submitter = submitterFromWire(call.request.submitter);
       const request = { source, glob, detail: namesOnly ? "names" : "versions", ...sampling, ...submitter } as const;

@@ -20,6 +20,7 @@ import { startPull } from "./pull-client.js";
 import { readStream } from "./read-stream.js";
 import { channelSecurity } from "./secure-channel.js";
 import { SharedPulls } from "./shared-pulls.js";
+import { extentToWire } from "./wire-extent.js";
 import { submitterToWire } from "./wire-submitter.js";
 
 /** A backstop. Callers try another node long before this timeout. */
@@ -97,7 +98,7 @@ export class GrpcExchange implements Exchange {
 
   describe(
     from: Member,
-    { source, glob, detail, format = "", samplesKeys = false, seekMs, submitter }: DescribeRequest,
+    { source, glob, detail, format = "", samplesKeys = false, seekMs, extent, submitter }: DescribeRequest,
     done: (files: readonly FileDescription[] | "unreachable") => void,
   ): void {
     const joiner = new DescriptionJoiner();
@@ -107,6 +108,7 @@ export class GrpcExchange implements Exchange {
       format,
       samplesKeys,
       seekMs: seekMs === undefined ? undefined : BigInt(seekMs),
+      ...extentToWire(extent),
       namesOnly: detail === "names",
       submitter: submitterToWire(submitter),
     };

@@ -25,6 +25,7 @@ import {
 } from "../../../job/request.js";
 import { NO_COUNTERS, type ResultColumn, type ScanCounters, type Value } from "../../../job/result.js";
 import type { JobState, JobStatus, NodeProgress } from "../../../job/status.js";
+import { extentFromWire, extentToWire } from "./wire-extent.js";
 
 const MAX_SHOWN_NAME_CHARACTERS = 50;
 
@@ -50,6 +51,7 @@ export function requestToWire(request: JobRequest): WireRequest {
     inputs: [...(request.inputs ?? [])],
     seekSinceMs: request.seek?.sinceMs === undefined ? undefined : BigInt(request.seek.sinceMs),
     seekNewestBytes: request.seek?.newestBytes === undefined ? undefined : BigInt(request.seek.newestBytes),
+    ...extentToWire(request.extent),
   };
 }
 
@@ -111,6 +113,7 @@ export function requestFromWire(wire: WireRequest): JobRequest {
     ...(wire.accessLogsOnly ? { accessLogsOnly: true } : {}),
     ...(wire.inputs.length === 0 ? {} : { inputs: wire.inputs }),
     ...seekFromWire(wire),
+    ...extentFromWire(wire),
     ...codeFromWire(wire),
   };
 }
