@@ -16,6 +16,7 @@ export const RARELY_USED = {
   yaml: "yaml",
   zstd: "zstddec/stream",
   xz: "xz-decompress",
+  age: "age-encryption",
   sucrase: "sucrase",
   resolve: "enhanced-resolve",
   x509: "@peculiar/x509",

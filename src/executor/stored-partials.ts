@@ -1,9 +1,9 @@
-/** Reads and writes partial files on worker threads. The files have the same format as the store's sealed values. */
+/** Reads and writes partial files on worker threads. `runtime/sealed-file.ts` describes their format. */
 
-import { closeSync, openSync, readFileSync, readSync, rmSync, writeSync } from "node:fs";
+import { closeSync, openSync, rmSync } from "node:fs";
 import { crc32 } from "node:zlib";
 import type { VertexKey } from "../base/ids.js";
-import { CHECKSUM_BYTES, openValue } from "../base/sealed-value.js";
+import { CHECKSUM_BYTES } from "../base/sealed-value.js";
 import type { Accumulator, MergeAccumulator } from "../engine/front/execution.js";
 import {
   ALL_GROUPS,
@@ -29,6 +29,15 @@ import {
   type StoredPartial,
   type WrittenPartial,
 } from "../ports/stored-partial.js";
+import {
+  type ContentReader,
+  contentReader,
+  DecryptionError,
+  FileAppender,
+  fileKey,
+  writeAt,
+} from "../runtime/private-file.js";
+import { readSealedFile } from "../runtime/sealed-file.js";
 
 /** Smaller partials are sent in a message instead. */
 const MIN_WRITTEN_BYTES = 256 * 1024;
@@ -48,16 +57,15 @@ export function writePartial(
   try {
     const file = openSync(path, "wx", OWNER_ONLY);
     try {
-      let end = CHECKSUM_BYTES;
-      const { sum, size, marks } = pending.appendTo((part) => {
-        writeAll(file, part, end);
-        end += part.length;
-      });
+      const encryptionKey = fileKey(key);
+      const appender = new FileAppender(file, encryptionKey);
       const checksum = Buffer.alloc(CHECKSUM_BYTES);
+      appender.append(checksum);
+      const { sum, size, marks } = pending.appendTo((part) => appender.append(part));
       checksum.writeUInt32LE(crc32(key, sum));
-      writeAll(file, checksum, 0);
+      if (encryptionKey === undefined) writeAt(file, checksum, 0);
       const reported = candidates === undefined ? size : { ...size, candidates };
-      return { key, path, bytes: end - CHECKSUM_BYTES, scanned: counters, size: reported, marks };
+      return { key, path, bytes: appender.length - CHECKSUM_BYTES, scanned: counters, size: reported, marks };
     } finally {
       closeSync(file);
     }
@@ -70,21 +78,15 @@ export function writePartial(
 
 const isSystemError = (error: unknown): boolean => error instanceof Error && "errno" in error;
 
-function writeAll(file: number, bytes: Uint8Array, position: number): void {
-  for (let done = 0; done < bytes.length; ) {
-    done += writeSync(file, bytes, done, bytes.length - done, position + done);
-  }
-}
-
 /** Wraps a partial that a thread has sealed in a handle. */
 export function handleOf(partial: Uint8Array | WrittenPartial): PartialHandle {
   if (partial instanceof Uint8Array) return { encoded: () => partial };
   return { encoded: () => readPartial(partial), written: partial };
 }
 
-/** Throws a system error or a {@link PartialsLostError}. */
+/** Throws a {@link PartialsLostError}. */
 function readPartial({ key, path }: StoredPartial): Uint8Array {
-  const partial = openValue(key, readFileSync(path));
+  const partial = readSealedFile(key, path);
   if (partial === undefined) throw new PartialsLostError([key]);
   return partial;
 }
@@ -94,7 +96,7 @@ export function peekAt<Result>(partial: PartialSource, read: (bytes: PartialByte
   if (partial instanceof Uint8Array) return read(partial);
   const file = openSync(partial.path, "r");
   try {
-    return read(new SummedFile(file, { bytes: partial.bytes }, false));
+    return read(new SummedFile(file, { key: partial.key, bytes: partial.bytes }, false));
   } finally {
     closeSync(file);
   }
@@ -179,7 +181,7 @@ function absorbStored(
  */
 class SummedFile implements RowSource {
   readonly length: number;
-  readonly #file: number;
+  readonly #readAt: ContentReader;
   readonly #marks: readonly RowMarks[] | undefined;
   readonly #isSummed: boolean;
   #sum = 0;
@@ -188,11 +190,12 @@ class SummedFile implements RowSource {
   #reached = { table: 0, mark: 0 };
   #isRight = true;
 
-  /** `isSummed` is ignored if there are marks, because the bytes read are then always verified. */
-  constructor(file: number, { bytes, marks }: Pick<StoredPartial, "bytes" | "marks">, isSummed: boolean) {
-    this.#isSummed = isSummed || marks !== undefined;
+  /** `isSummed` is ignored if there are marks or the file is encrypted, because the bytes read are then always verified. */
+  constructor(file: number, { key, bytes, marks }: Omit<StoredPartial, "path">, isSummed: boolean) {
+    const encryptionKey = fileKey(key);
+    this.#isSummed = encryptionKey === undefined && (isSummed || marks !== undefined);
     this.#marks = marks;
-    this.#file = file;
+    this.#readAt = contentReader(file, encryptionKey);
     this.length = bytes;
   }
 
@@ -235,10 +238,17 @@ class SummedFile implements RowSource {
   }
 
   #read(target: Uint8Array, position: number): void {
-    for (let done = 0; done < target.length; ) {
-      const count = readSync(this.#file, target, done, target.length - done, position + done);
-      if (count === 0) throw new PartialError("malformed", `A partial's file is truncated at byte ${position + done}`);
-      done += count;
+    try {
+      for (let done = 0; done < target.length; ) {
+        const count = this.#readAt(target.subarray(done), position + done);
+        if (count === 0)
+          throw new PartialError("malformed", `A partial's file is truncated at byte ${position + done}`);
+        done += count;
+      }
+    } catch (error) {
+      throw error instanceof DecryptionError
+        ? new PartialError("malformed", `In a partial's file, ${error.message}`)
+        : error;
     }
   }
 }

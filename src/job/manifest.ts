@@ -28,6 +28,7 @@ const ENCODING_STEPS = [
   "bzip2",
   "xz",
   "zstd",
+  "age",
   "utf-16le",
   "utf-16be",
   "cr",

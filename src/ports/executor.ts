@@ -13,6 +13,8 @@ import type { PartialDraft, PartialSource, WrittenPartial } from "./stored-parti
 export interface ByteWindow {
   readonly start: number;
   readonly end: number;
+  /** Set if the file is an encrypted temporary file. The range then refers to its content: read it with `contentReader`. */
+  readonly key?: string | undefined;
 }
 
 /** Where the bytes of a file are. Plain data, so that it can be sent to other threads. Only `src/sources` interprets it. */

@@ -4,19 +4,22 @@
  */
 
 import { randomUUID } from "node:crypto";
-import { closeSync, ftruncateSync, openSync, readdirSync, readSync, rmSync, unlinkSync, writeSync } from "node:fs";
+import { closeSync, ftruncateSync, openSync, readdirSync, rmSync, unlinkSync } from "node:fs";
 import { join } from "node:path";
 import { formatByteSize } from "../base/byte-size.js";
 import { SpillError, type SpillHandle, type SpillSpace } from "../engine/front/bytes.js";
+import { contentReader, FileAppender, fileKey, TEMPORARY_PREFIX } from "./private-file.js";
 
 const PREFIX = "logmr-spill-";
+/** All spill files have this name for encryption, because threads exchange only descriptors. */
+const KEY_NAME = "spill";
 const OWNER_ONLY = 0o600;
 
 export class SpillFile implements SpillSpace {
   readonly #directory: string;
   readonly #remedy: string;
   #descriptor: number | undefined;
-  #length = 0;
+  #appender: FileAppender | undefined;
 
   /** The file is created on first use. `remedy` explains in error messages how to choose another directory. */
   constructor(directory: string, remedy: string) {
@@ -30,28 +33,26 @@ export class SpillFile implements SpillSpace {
 
   /** Number of bytes written. */
   get length(): number {
-    return this.#length;
+    return this.#appender?.length ?? 0;
   }
 
   append(bytes: Uint8Array): number {
-    const position = this.#length;
+    const position = this.length;
     try {
-      const descriptor = this.#open();
-      for (let written = 0; written < bytes.length; ) {
-        written += writeSync(descriptor, bytes, written, bytes.length - written, position + written);
-      }
+      this.#appender ??= new FileAppender(this.#open(), fileKey(KEY_NAME));
+      this.#appender.append(bytes);
     } catch (error) {
       this.close();
       throw this.#failure(error, position);
     }
-    this.#length += bytes.length;
     return position;
   }
 
   read(handle: SpillHandle, target: Uint8Array, position: number): void {
     try {
+      const readAt = contentReader(handle, fileKey(KEY_NAME));
       for (let read = 0; read < target.length; ) {
-        const count = readSync(handle, target, read, target.length - read, position + read);
+        const count = readAt(target.subarray(read), position + read);
         if (count === 0) throw new Error(`it is truncated at byte ${position + read}`);
         read += count;
       }
@@ -61,14 +62,14 @@ export class SpillFile implements SpillSpace {
   }
 
   clear(): void {
-    if (this.#descriptor !== undefined && this.#length > 0) ftruncateSync(this.#descriptor, 0);
-    this.#length = 0;
+    if (this.#descriptor !== undefined && this.#appender !== undefined) ftruncateSync(this.#descriptor, 0);
+    this.#appender = undefined;
   }
 
   close(): void {
     if (this.#descriptor !== undefined) closeSync(this.#descriptor);
     this.#descriptor = undefined;
-    this.#length = 0;
+    this.#appender = undefined;
   }
 
   #open(): number {
@@ -95,6 +96,6 @@ export class SpillFile implements SpillSpace {
 /** Removes files left by a process that was killed between creating and unlinking them. */
 export function removeStaleSpills(directory: string): void {
   for (const name of readdirSync(directory)) {
-    if (name.startsWith(PREFIX)) rmSync(join(directory, name), { force: true });
+    if (name.startsWith(PREFIX) || name.startsWith(TEMPORARY_PREFIX)) rmSync(join(directory, name), { force: true });
   }
 }

@@ -3,11 +3,12 @@
  * started before the first file is known.
  */
 
-import { closeSync, fstatSync, openSync, readSync } from "node:fs";
+import { closeSync, fstatSync, openSync } from "node:fs";
 import { parentPort } from "node:worker_threads";
 import { compileKernels, Inflater, Kernels } from "../engine/front/bytes.js";
 import type { Encoding } from "../job/manifest.js";
 import type { ByteWindow } from "../ports/executor.js";
+import { contentReader } from "../runtime/private-file.js";
 import { BLOCKS, RingWriter, type SharedRing } from "./block-ring.js";
 import { decodedText } from "./decoding/decoded-text.js";
 import { DecodingError, serializeError } from "./decoding/decoding-error.js";
@@ -61,9 +62,10 @@ function inflate(descriptor: number, { ring, within = WHOLE }: DecoderStart, wri
       writer.take(block, check);
     },
   };
+  const readAt = contentReader(descriptor, within.key);
   let position = within.start;
   const read = (target: Uint8Array): number => {
-    const count = readSync(descriptor, target, 0, Math.min(target.length, within.end - position), position);
+    const count = readAt(target.subarray(0, within.end - position), position);
     position += count;
     return count;
   };

@@ -27,8 +27,8 @@ export interface DescribeOptions {
 
 type LogFile = OpenFile & Pick<InputFile, "mtimeMs" | "version" | "versionPath">;
 
-const headOf = ({ descriptor, start, size }: OpenFile): Uint8Array =>
-  readRange(readerAt(descriptor, start), 0, Math.min(size, SAMPLE_BYTES));
+const headOf = ({ descriptor, start, size, key }: OpenFile): Uint8Array =>
+  readRange(readerAt(descriptor, start, key), 0, Math.min(size, SAMPLE_BYTES));
 
 /**
  * Returns the file, or the members of an archive, such as `logs.tar.gz/web/access.log`. An error in the result affects one
@@ -48,20 +48,20 @@ export async function describeFile(
 }
 
 async function describeLog(file: LogFile, head: Uint8Array, options: DescribeOptions): Promise<InputFile | "archive"> {
-  const { descriptor, start, size, ...origin } = file;
+  const { descriptor, start, size, key, ...origin } = file;
   const { format, realPath, excludesPartialLine = false } = options;
   const { encoding, bytes, isWhole, isArchive } = await sampleText(file, head, format);
   if (isArchive) return "archive";
   const holeSize = encoding === undefined && head[0] === 0 && start === 0 ? endOfHole(descriptor, size) : 0;
   const locator = fileLocator(
     realPath,
-    start + holeSize === 0 ? undefined : { start: start + holeSize, end: start + size },
+    start + holeSize === 0 ? undefined : { start: start + holeSize, end: start + size, ...(key && { key }) },
   );
   if (encoding !== undefined) {
     const sampled = formatOf({ bytes, isWhole, referenceMs: file.mtimeMs }, format);
     return { ...origin, locator, size, encoding, ...sampled, ...startOf(sampled.format, bytes) };
   }
-  const read = readerAt(descriptor, start + holeSize);
+  const read = readerAt(descriptor, start + holeSize, key);
   const textSize = excludesPartialLine ? endOfLastLine(read, size - holeSize) : size - holeSize;
   const sample = sampleOf(read, textSize, file.mtimeMs, holeSize === 0 ? head : undefined);
   return { ...origin, locator, size: textSize, ...formatOf(sample, format) };
@@ -71,12 +71,12 @@ async function describeMembers(
   archive: LogFile,
   options: DescribeOptions,
 ): Promise<readonly (InputFile | InputError)[]> {
-  const { descriptor, realPath, members } = await options.openArchive();
+  const { descriptor, realPath, key, members } = await options.openArchive();
   const found: (InputFile | InputError)[] = [];
   const binaries: string[] = [];
   for (const { name, start, end, mtimeMs } of members) {
     const path = `${archive.path}/${name}`;
-    const member = { ...archive, path, versionPath: archive.path, descriptor, start, size: end - start, mtimeMs };
+    const member = { ...archive, path, versionPath: archive.path, descriptor, key, start, size: end - start, mtimeMs };
     const head = headOf(member);
     if (isBinary(head)) {
       binaries.push(name);

@@ -3,6 +3,7 @@
 import { constants, gunzipSync } from "node:zlib";
 import { isDetected, splitZone } from "../engine/front/formats.js";
 import { type Encoding, type EncodingStep, isEncoding } from "../job/manifest.js";
+import type { Key } from "../runtime/encryption.js";
 import { isTar } from "./archives/tar.js";
 import { hasCarriageReturns, replaceCarriageReturns } from "./decoding/carriage-returns.js";
 import { decodedText } from "./decoding/decoded-text.js";
@@ -20,6 +21,8 @@ export interface OpenFile {
   readonly descriptor: number;
   readonly start: number;
   readonly size: number;
+  /** The key of the temporary file that holds an archive member. */
+  readonly key?: Key | undefined;
 }
 
 /** The start of a file's text. */
@@ -49,11 +52,11 @@ export const readsJson = (format: string | undefined): boolean =>
  * {@link InputError} if the file is corrupt or of an unsupported type.
  */
 export async function sampleText(file: OpenFile, head: Uint8Array, format?: string): Promise<TextSample> {
-  const { path, descriptor, start, size } = file;
+  const { path, descriptor, start, size, key } = file;
   const steps: EncodingStep[] = [];
   let bytes = head;
   let isWhole = head.length === size;
-  const window = { start, end: start + size };
+  const window = { start, end: start + size, key };
   try {
     for (let step = stepOf(path, bytes); step !== undefined; step = stepOf(path, bytes)) {
       if (steps.length === MAX_STEPS || (step === "xz" && steps.includes(step))) throw nestedTooDeeply(path);

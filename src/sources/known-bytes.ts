@@ -21,6 +21,8 @@ const DECODED: readonly DecodedType[] = [
   { step: "zstd", magic: [0x28, 0xb5, 0x2f, 0xfd], title: "zstd-compressed", tool: "zstdcat" },
   { step: "xz", magic: [0xfd, 0x37, 0x7a, 0x58, 0x5a, 0x00], title: "xz-compressed", tool: "xzcat" },
   { step: "bzip2", magic: "BZh", title: "bzip2-compressed", tool: "bzcat" },
+  { step: "age", magic: "age-encryption.org/v1\n", title: "encrypted with age", tool: "age -d -i IDENTITY" },
+  { step: "age", magic: "-----BEGIN AGE ENCRYPTED FILE-----", title: "encrypted with age", tool: "age -d -i IDENTITY" },
   // Windows PowerShell writes UTF-16 with `>`. The byte order mark gives the endianness.
   { step: "utf-16le", magic: [0xff, 0xfe], title: "UTF-16", tool: "iconv -f UTF-16LE -t UTF-8" },
   { step: "utf-16be", magic: [0xfe, 0xff], title: "UTF-16", tool: "iconv -f UTF-16BE -t UTF-8" },

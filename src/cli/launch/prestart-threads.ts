@@ -22,6 +22,8 @@ const COMPRESSED = /\.(?:gz|tgz|zst|xz|bz2)$/;
 const MAX_STAT_CALLS = 100;
 /** Flags with which no local file is scanned. */
 const NO_LOCAL_SCAN = /^--(?:explain|node|help)$/;
+/** This flag must be parsed before threads start, because they inherit its value. */
+const IDENTITY = /^--age-identity/;
 /** Flags with which a search usually reads little. */
 const SEEKING = /^(?:-n|--lines|--since)/;
 
@@ -52,7 +54,11 @@ export function needsDecoder([command = "", ...rest]: readonly string[]): boolea
 
 function isScanning(command: string, rest: readonly string[]): boolean {
   const seeks = rest.some((argument) => (command === "search" ? SEEKING.test(argument) : argument === "--seek"));
-  return SCANNING.includes(command) && !seeks && !rest.some((argument) => NO_LOCAL_SCAN.test(argument));
+  return (
+    SCANNING.includes(command) &&
+    !seeks &&
+    !rest.some((argument) => NO_LOCAL_SCAN.test(argument) || IDENTITY.test(argument))
+  );
 }
 
 /** Returns 0 for an argument that is not a file, such as a query, a flag or a glob. */

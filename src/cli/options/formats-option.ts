@@ -1,4 +1,4 @@
-/** `--formats FILE` and `--log-tz ZONE`, for all commands that read logs. Both are passed on in the value of `--format`. */
+/** Options of all commands that read logs. `--formats` and `--log-tz` are passed on in the value of `--format`. */
 
 import { readFileSync } from "node:fs";
 import type { Command } from "commander";
@@ -18,6 +18,15 @@ export function withCustomFormats(command: Command): Command {
       "assume this time zone for timestamps without one: Europe/Berlin, +02:00 or local (default: UTC)",
     )
     .option("--formats <file>", "load user-defined formats from this YAML file (default: $LOGMR_FORMATS)")
+    .option(
+      "--age-identity <file>",
+      "decrypt age-encrypted logs with this identity file (default: $LOGMR_AGE_IDENTITY)",
+    )
+    .hook("preAction", async (_program, action) => {
+      const { ageIdentity } = action.opts<{ ageIdentity?: string }>();
+      if (ageIdentity === undefined) return;
+      (await import("../../sources/decoding/age-identity.js")).useAgeIdentityFile(ageIdentity);
+    })
     .hook("preAction", async (_program, action) => {
       const { formats, format } = action.opts<{ formats?: string; format?: string }>();
       const path = formats ?? process.env.LOGMR_FORMATS;

@@ -1,10 +1,11 @@
 /** Locates the first line of a local query that did not parse. */
 
-import { closeSync, openSync, readSync } from "node:fs";
+import { closeSync, openSync } from "node:fs";
 import type { UnparsedLine } from "../../engine/front/execution.js";
 import { formatByName, shortName, whyUnparsed } from "../../engine/front/formats.js";
 import { POSITION_FILE_BYTES } from "../../engine/plan.js";
 import type { ScanCounters } from "../../job/result.js";
+import { readerAt } from "../../sources/files/read-at.js";
 import type { InputFile } from "../../sources/local/inputs.js";
 import type { UnparsedLines } from "../query-client.js";
 
@@ -40,7 +41,7 @@ function lineAt({ locator }: InputFile, offset: number): number | undefined {
   try {
     descriptor = openSync(locator.path, "r");
     const text = Buffer.alloc(offset);
-    if (readSync(descriptor, text, 0, offset, locator.within?.start ?? 0) < offset) return undefined;
+    if (readerAt(descriptor, locator.within?.start, locator.within?.key)(text, 0) < offset) return undefined;
     let line = 1;
     for (let at = text.indexOf(NEWLINE); at >= 0; at = text.indexOf(NEWLINE, at + 1)) line += 1;
     return line;

@@ -5,11 +5,14 @@
  */
 
 import { existsSync, openSync, readFileSync, writeFileSync, writeSync } from "node:fs";
+import { dataKey, decryptValue, encryptValue, VALUE_OVERHEAD_BYTES } from "../../runtime/encryption.js";
 import type { Piece } from "./piece.js";
 
 const SLOT_BYTES = 1024;
 /** Longer file names are truncated. Only the ID is needed to identify a chunk. */
 const MAX_NAME = 400;
+/** The name under which notes are encrypted. */
+const NOTE = "attempt";
 const NOTHING = Buffer.alloc(SLOT_BYTES);
 
 /** The location of one thread's note. */
@@ -45,10 +48,8 @@ export class AttemptNotes {
 function readSlots(bytes: Buffer): readonly Piece[] {
   const pieces: Piece[] = [];
   for (let start = 0; start < bytes.length; start += SLOT_BYTES) {
-    const text = bytes
-      .subarray(start, start + SLOT_BYTES)
-      .toString("utf8")
-      .replace(/\0+$/, "");
+    const note = decryptValue(dataKey(), NOTE, bytes.subarray(start, start + SLOT_BYTES));
+    const text = note?.toString("utf8").replace(/\0+$/, "") ?? "";
     const piece = text === "" ? undefined : parsePiece(text);
     if (piece !== undefined) pieces.push(piece);
   }
@@ -78,16 +79,17 @@ export class NoteWriter {
   }
 
   begin(piece: Piece): void {
-    const note = Buffer.alloc(SLOT_BYTES);
+    const key = dataKey();
+    const note = Buffer.alloc(key === undefined ? SLOT_BYTES : SLOT_BYTES - VALUE_OVERHEAD_BYTES);
     note.write(JSON.stringify({ ...piece, file: piece.file.slice(0, MAX_NAME) }));
-    this.#write(note);
+    this.#write(encryptValue(key, NOTE, note));
   }
 
   end(): void {
     this.#write(NOTHING);
   }
 
-  #write(note: Buffer): void {
+  #write(note: Uint8Array): void {
     try {
       this.#descriptor ??= openSync(this.#path, "r+");
       writeSync(this.#descriptor, note, 0, SLOT_BYTES, this.#position);

@@ -8,6 +8,7 @@ import { closeSync } from "node:fs";
 import type { MapPlan } from "../../engine/plan.js";
 import type { Cancel } from "../../ports/clock.js";
 import type { ScanRange } from "../../ports/executor.js";
+import { dataKey } from "../../runtime/encryption.js";
 import { asInputError } from "../../sources/input-error.js";
 import { forChildProcess } from "../../sources/open-reader.js";
 import { receiveError, type ThreadMemory, type ThreadReply } from "../protocol.js";
@@ -163,7 +164,7 @@ class SoloChild {
       clearTimeout(this.#timer);
       onEnd({ cause: this.#causeOf(code, signal) });
     });
-    const request: SoloRequest = { map, memory, chunk: { ...chunk, locator } };
+    const request: SoloRequest = { map, memory, chunk: { ...chunk, locator }, dataKey: dataKey() };
     this.#child.send(request, () => undefined);
     this.#resetTimer();
   }

@@ -5,9 +5,9 @@
  * quarantine.
  */
 
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import type { Log } from "../../ports/log.js";
-import { replaceFile } from "../../runtime/replace-file.js";
+import { readPrivateText, writePrivateText } from "../../runtime/private-file.js";
 import type { Piece } from "./piece.js";
 
 /** Number of crashes in isolation after which a chunk is quarantined. */
@@ -101,7 +101,7 @@ export class SuspectRegistry {
     if (this.#file === undefined) return;
     const entries = [...this.#entries.values()];
     try {
-      replaceFile(this.#file.path, `${JSON.stringify(entries, null, 2)}\n`, 0o600);
+      writePrivateText(this.#file.path, `${JSON.stringify(entries, null, 2)}\n`);
     } catch {
       // If the disk is full, the entries are kept only in memory.
     }
@@ -111,7 +111,7 @@ export class SuspectRegistry {
     if (this.#file === undefined || !existsSync(this.#file.path)) return;
     let entries: unknown;
     try {
-      entries = JSON.parse(readFileSync(this.#file.path, "utf8"));
+      entries = JSON.parse(readPrivateText(this.#file.path));
     } catch {
       return;
     }

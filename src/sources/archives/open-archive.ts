@@ -3,24 +3,21 @@
  * decompressed to a temporary file, because it does not allow random access.
  */
 
-import { randomUUID } from "node:crypto";
-import { closeSync, fstatSync, openSync, rmSync, writeSync } from "node:fs";
-import { join } from "node:path";
-import type { Encoding } from "../../job/manifest.js";
+import { closeSync, fstatSync } from "node:fs";
+import { type Encoding, stepsOf } from "../../job/manifest.js";
+import { randomKey } from "../../runtime/encryption.js";
+import { contentBytesOf, FileAppender, openTemporaryFile, type TemporaryFile } from "../../runtime/private-file.js";
 import { decodedText } from "../decoding/decoded-text.js";
 import { DecodingError, inputErrorOf, serializeError } from "../decoding/decoding-error.js";
-import { type Parts, partsOf, UNEXPECTED_END } from "../decoding/parts.js";
+import { partsOf, UNEXPECTED_END } from "../decoding/parts.js";
 import { sampleText } from "../encodings.js";
 import { readerAt, readRange } from "../files/read-at.js";
 import { InputError } from "../input-error.js";
 import { SAMPLE_BYTES } from "../sample.js";
 import { type TarMember, tarMembers } from "./tar.js";
 
-export interface OpenArchive {
-  /** The file that holds the members: the archive itself, or a temporary file. */
-  readonly descriptor: number;
-  /** The path by which other threads open that file. */
-  readonly realPath: string;
+/** The members are in the archive itself, or in a temporary file. */
+export interface OpenArchive extends TemporaryFile {
   readonly members: readonly TarMember[];
 }
 
@@ -46,12 +43,13 @@ export async function openArchive(archive: ArchiveFile): Promise<OpenArchive> {
     head,
   );
   if (!isArchive) throw new InputError("changed", path, `"${path}" is no longer an archive. Run the query again.`);
-  const opened = encoding === undefined ? archive : await decompress(archive, encoding);
-  const { descriptor, realPath } = opened;
+  const { descriptor, realPath, key } =
+    encoding === undefined ? { ...archive, key: undefined } : await decompress(archive, encoding);
   try {
-    return { descriptor, realPath, members: tarMembers(readerAt(descriptor), fstatSync(descriptor).size) };
+    const size = contentBytesOf(fstatSync(descriptor).size, key);
+    return { descriptor, realPath, key, members: tarMembers(readerAt(descriptor, 0, key), size) };
   } catch (error) {
-    if (opened !== archive) closeSync(descriptor);
+    if (encoding !== undefined) closeSync(descriptor);
     const isTruncated = error instanceof Error && error.message === UNEXPECTED_END;
     const detail = error instanceof Error ? error.message : String(error);
     throw isTruncated
@@ -65,12 +63,13 @@ export async function openArchive(archive: ArchiveFile): Promise<OpenArchive> {
   }
 }
 
-type OpenFile = Pick<OpenArchive, "descriptor" | "realPath">;
-
-async function decompress({ path, descriptor, directory }: ArchiveFile, encoding: Encoding): Promise<OpenFile> {
-  const target = temporaryFile(directory);
+async function decompress({ path, descriptor, directory }: ArchiveFile, encoding: Encoding): Promise<TemporaryFile> {
+  // An encrypted archive never reaches the disk as plaintext, even without a data key.
+  const target = openTemporaryFile(directory, stepsOf(encoding).includes("age") ? randomKey() : undefined);
   try {
-    await copy(decodedText(encoding, partsOf(descriptor), { isBeingWritten: false }), target.descriptor);
+    const appender = new FileAppender(target.descriptor, target.key);
+    for await (const part of decodedText(encoding, partsOf(descriptor), { isBeingWritten: false }))
+      appender.append(part);
     return target;
   } catch (error) {
     closeSync(target.descriptor);
@@ -79,22 +78,4 @@ async function decompress({ path, descriptor, directory }: ArchiveFile, encoding
     const message = `"${path}" cannot be decompressed into ${directory} (${reason}). Free some space there, or extract it first.`;
     throw new InputError("unreadable", path, message, error);
   }
-}
-
-async function copy(parts: Parts, descriptor: number): Promise<void> {
-  for await (const part of parts) {
-    for (let written = 0; written < part.length; ) written += writeSync(descriptor, part, written);
-  }
-}
-
-/** On Linux the file is unlinked at once, so nothing is left behind however the process ends. */
-function temporaryFile(directory: string): OpenFile {
-  const path = join(directory, `logmr-archive-${randomUUID()}`);
-  const descriptor = openSync(path, "wx+", 0o600);
-  if (process.platform === "linux") {
-    rmSync(path);
-    return { descriptor, realPath: `/proc/self/fd/${descriptor}` };
-  }
-  process.once("exit", () => rmSync(path, { force: true }));
-  return { descriptor, realPath: path };
 }

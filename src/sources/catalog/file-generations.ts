@@ -3,12 +3,12 @@
  * its cache keys, so it must survive appends and restarts, and change on anything else (docs/decisions/0002-sampled-pages.md).
  */
 
-import { fstatSync, readFileSync, readSync, rmSync, type Stats } from "node:fs";
+import { fstatSync, readSync, rmSync, type Stats } from "node:fs";
 import { join } from "node:path";
 import { digestOf } from "../../base/digest.js";
 import { LEAF_BYTES } from "../../job/tree.js";
 import { SAMPLE_PAGE_BYTES } from "../../job/vertex-key.js";
-import { replaceFile } from "../../runtime/replace-file.js";
+import { readPrivateText, writePrivateText } from "../../runtime/private-file.js";
 
 const STATE_FILE = "generations.json";
 /** Maximum number of files tracked. The most recently modified ones are kept: they are the ones that grow. */
@@ -61,7 +61,7 @@ export class FileGenerations {
     const newest = [...this.#files].sort(([, left], [, right]) => right.mtimeMs - left.mtimeMs).slice(0, MAX_FILES);
     this.#files = new Map(newest);
     try {
-      replaceFile(this.#statePath, JSON.stringify(newest), 0o600);
+      writePrivateText(this.#statePath, JSON.stringify(newest));
     } catch {
       this.#discardSaved();
     }
@@ -79,7 +79,7 @@ export class FileGenerations {
 
 function load(path: string): Map<string, Observation> {
   try {
-    const entries = JSON.parse(readFileSync(path, "utf8")) as readonly (readonly [string, Observation])[];
+    const entries = JSON.parse(readPrivateText(path)) as readonly (readonly [string, Observation])[];
     return new Map(entries.filter(([, { generation }]) => typeof generation === "string"));
   } catch {
     return new Map();

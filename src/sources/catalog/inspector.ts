@@ -54,8 +54,8 @@ const operations = {
       const member = open.members.find(({ name }) => name === request.member);
       if (member === undefined || member.end - member.start < fileBytes) return undefined;
       const { start, end } = member;
-      const digests = digestsOf(readerAt(open.descriptor, start), fileBytes);
-      return { locator: fileLocator(open.realPath, { start, end }), digests };
+      const digests = digestsOf(readerAt(open.descriptor, start, open.key), fileBytes);
+      return { locator: fileLocator(open.realPath, { start, end, key: open.key }), digests };
     } finally {
       closeSync(file.descriptor);
     }

@@ -23,6 +23,7 @@ const STEPS: Readonly<Record<EncodingStep, (parts: Parts, options: DecodingOptio
   bzip2: bunzip2,
   xz: (parts, { memoryBytes }) => withinMemory(parts, unxz, xzWindowBytes, memoryBytes),
   zstd: (parts, { memoryBytes }) => withinMemory(parts, unzstd, zstdWindowBytes, memoryBytes),
+  age: decryptAge,
   "utf-16le": (parts) => utf8Of("utf-16le", parts),
   "utf-16be": (parts) => utf8Of("utf-16be", parts),
   cr: linesOfCarriageReturns,
@@ -63,9 +64,13 @@ export function decodedText(encoding: Encoding, bytes: Parts, options: DecodingO
   return stepsOf(encoding).reduce(decode, source());
 }
 
-// These two libraries are loaded on demand: they are large, and loading dominates the time of a short query.
+// These libraries are loaded on demand: they are large, and loading dominates the time of a short query.
 async function* unxz(parts: Parts): Parts {
   yield* (await import("./unxz.js")).unxz(parts);
+}
+
+async function* decryptAge(parts: Parts): Parts {
+  yield* (await import("./age.js")).decryptAge(parts);
 }
 
 async function* unzstd(parts: Parts): Parts {

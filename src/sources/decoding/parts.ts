@@ -1,7 +1,7 @@
 /** A stream of bytes. Each part belongs to the consumer that receives it. */
 
-import { readSync } from "node:fs";
 import type { ByteWindow } from "../../ports/executor.js";
+import { contentReader } from "../../runtime/private-file.js";
 
 export type Parts = AsyncIterable<Uint8Array>;
 
@@ -14,16 +14,20 @@ export class UnsupportedDataError extends Error {}
 /** Valid data that needs more memory than the query may use. The message completes a sentence that starts with the file name. */
 export class MemoryLimitError extends Error {}
 
+/** Encrypted data without a usable key. The message completes a sentence, and says what to do. */
+export class MissingKeyError extends Error {}
+
 const PART_BYTES = 256 * 1024;
 
 /** The bytes of an open file between two offsets, or to its end. */
 export async function* partsOf(
   descriptor: number,
-  { start = 0, end = Number.POSITIVE_INFINITY }: Partial<ByteWindow> = {},
+  { start = 0, end = Number.POSITIVE_INFINITY, key }: Partial<ByteWindow> = {},
 ): AsyncGenerator<Uint8Array> {
+  const read = contentReader(descriptor, key);
   for (let position = start; position < end; ) {
     const part = Buffer.allocUnsafe(Math.min(PART_BYTES, end - position));
-    const count = readSync(descriptor, part, 0, part.length, position);
+    const count = read(part, position);
     if (count === 0) return;
     position += count;
     yield part.subarray(0, count);

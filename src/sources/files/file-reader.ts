@@ -2,10 +2,11 @@
  * Reads a plain file with synchronous positioned reads. Each reader has its own descriptor, so threads never share one.
  */
 
-import { closeSync, openSync, readSync } from "node:fs";
+import { closeSync, openSync } from "node:fs";
 import type { ByteReader } from "../../engine/front/bytes.js";
 import type { ByteWindow, Locator } from "../../ports/executor.js";
 import { asInputError, InputError } from "../input-error.js";
+import { type ReadAt, readerAt } from "./read-at.js";
 
 const WHOLE: ByteWindow = { start: 0, end: Number.POSITIVE_INFINITY };
 
@@ -13,14 +14,15 @@ export class FileReader implements ByteReader {
   readonly #name: string;
   readonly #expectedBytes: number;
   readonly #descriptor: number;
-  readonly #within: ByteWindow;
+  readonly #read: ReadAt;
+  readonly #bytes: number;
 
   /**
    * `expectedBytes` is how far the caller will read, and `name` appears in errors. Throws an {@link InputError} if the
    * file cannot be opened. `read` throws one with the code `changed` if the file ends early.
    */
   constructor({ path, within = WHOLE }: Locator, expectedBytes: number, name = path) {
-    this.#within = within;
+    this.#bytes = within.end - within.start;
     this.#name = name;
     this.#expectedBytes = expectedBytes;
     try {
@@ -28,13 +30,13 @@ export class FileReader implements ByteReader {
     } catch (error) {
       throw asInputError(error, name);
     }
+    this.#read = readerAt(this.#descriptor, within.start, within.key);
   }
 
   read(target: Uint8Array, position: number): number {
     let count: number;
     try {
-      const at = this.#within.start + position;
-      count = readSync(this.#descriptor, target, 0, Math.max(0, Math.min(target.length, this.#within.end - at)), at);
+      count = this.#read(target.subarray(0, Math.max(0, this.#bytes - position)), position);
     } catch (error) {
       throw asInputError(error, this.#name);
     }

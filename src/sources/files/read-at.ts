@@ -1,6 +1,7 @@
 /** Positioned reads, independent of where the bytes are stored. */
 
-import { readSync } from "node:fs";
+import type { Key } from "../../runtime/encryption.js";
+import { contentReader } from "../../runtime/private-file.js";
 
 /** Reads into `target` from an offset. Returns the number of bytes read, which is 0 at the end. */
 export type ReadAt = (target: Uint8Array, position: number) => number;
@@ -8,11 +9,11 @@ export type ReadAt = (target: Uint8Array, position: number) => number;
 const BLOCK_BYTES = 64 * 1024;
 const NEWLINE = 0x0a;
 
-/** Reads an open file. Positions are relative to `start`. */
-export const readerAt =
-  (descriptor: number, start = 0): ReadAt =>
-  (target, position) =>
-    readSync(descriptor, target, 0, target.length, start + position);
+/** Reads an open file. Positions are relative to `start`. `key` is that of an encrypted temporary file. */
+export function readerAt(descriptor: number, start = 0, key?: Key): ReadAt {
+  const read = contentReader(descriptor, key);
+  return (target, position) => read(target, start + position);
+}
 
 /** Returns fewer than `length` bytes only if the file ends first. */
 export function readRange(read: ReadAt, position: number, length: number): Buffer {

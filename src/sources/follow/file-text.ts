@@ -1,13 +1,15 @@
 /** Random access to the text of an open file. */
 
 import { randomUUID } from "node:crypto";
-import { closeSync, fstatSync, openSync, readSync, type Stats, unlinkSync, writeSync } from "node:fs";
+import { closeSync, fstatSync, openSync, type Stats, unlinkSync } from "node:fs";
 import { join } from "node:path";
 import type { EncodingStep } from "../../job/manifest.js";
+import { FileAppender, TEMPORARY_PREFIX, temporaryKey } from "../../runtime/private-file.js";
 import { decodedText } from "../decoding/decoded-text.js";
 import { skipLeadingNuls } from "../decoding/leading-nuls.js";
 import { type Parts, partsOf } from "../decoding/parts.js";
 import { endOfHole } from "../files/leading-hole.js";
+import { type ReadAt, readerAt } from "../files/read-at.js";
 import { SAMPLE_BYTES } from "../sample.js";
 
 const OWNER_ONLY = 0o600;
@@ -15,24 +17,28 @@ const OWNER_ONLY = 0o600;
 /** Offsets and sizes exclude the NUL bytes that `copytruncate` can leave at the start of a file. */
 export class FileText {
   readonly #descriptor: number;
+  readonly #read: ReadAt;
+  readonly #fixedSize: number | undefined;
   readonly #start: number = 0;
 
-  /** Takes over the descriptor. */
-  constructor(descriptor: number) {
+  /** Takes over the descriptor. `spooled` is the text of a temporary file, which differs from the bytes in it. */
+  constructor(descriptor: number, spooled?: { readonly size: number; readonly read: ReadAt }) {
     this.#descriptor = descriptor;
+    this.#read = spooled?.read ?? readerAt(descriptor);
+    this.#fixedSize = spooled?.size;
     if (this.read(0, 1)[0] === 0) this.#start = endOfHole(descriptor, fstatSync(descriptor).size);
   }
 
   stat(): Stats {
     const stats = fstatSync(this.#descriptor);
-    stats.size = Math.max(0, stats.size - this.#start);
+    stats.size = this.#fixedSize ?? Math.max(0, stats.size - this.#start);
     return stats;
   }
 
   /** Returns fewer than `length` bytes at the end of the file. */
   read(offset: number, length: number): Buffer {
     const bytes = Buffer.allocUnsafe(length);
-    return bytes.subarray(0, readSync(this.#descriptor, bytes, 0, length, this.#start + offset));
+    return bytes.subarray(0, this.#read(bytes, this.#start + offset));
   }
 
   /** Streams the text of a compressed file. Throws a DecodingError if the file is corrupt or incomplete. */
@@ -46,23 +52,32 @@ export class FileText {
 }
 
 /**
- * Writes a text to an unlinked temporary file in `directory`. The file is sparse: it has the sample for format detection,
- * and everything from `fromOffset` on. Throws if the text cannot be read or the disk is full.
+ * Writes a text to an unlinked temporary file in `directory`. The file has the sample for format detection, and everything
+ * from `fromOffset` on. The rest reads as NUL bytes. Throws if the text cannot be read or the disk is full.
  */
 export async function spoolText(parts: Parts, fromOffset: number, directory: string): Promise<FileText> {
-  const path = join(directory, `logmr-tail-${randomUUID()}`);
+  const path = join(directory, `${TEMPORARY_PREFIX}${randomUUID()}`);
   const descriptor = openSync(path, "wx+", OWNER_ONLY);
   try {
     unlinkSync(path);
-    let offset = 0;
+    const key = temporaryKey();
+    const appender = new FileAppender(descriptor, key);
+    const gapEnd = Math.max(SAMPLE_BYTES, fromOffset);
+    let size = 0;
     for await (const part of parts) {
-      const isNeeded = offset < SAMPLE_BYTES || offset + part.length > fromOffset;
-      for (let at = 0; isNeeded && at < part.length; ) {
-        at += writeSync(descriptor, part, at, part.length - at, offset + at);
-      }
-      offset += part.length;
+      if (size < SAMPLE_BYTES) appender.append(part.subarray(0, SAMPLE_BYTES - size));
+      if (size + part.length > gapEnd) appender.append(part.subarray(Math.max(0, gapEnd - size)));
+      size += part.length;
     }
-    return new FileText(descriptor);
+    const stored = readerAt(descriptor, 0, key);
+    const read: ReadAt = (target, offset) => {
+      const wanted = target.subarray(0, Math.max(0, size - offset)).fill(0);
+      if (offset < SAMPLE_BYTES) stored(wanted.subarray(0, SAMPLE_BYTES - offset), offset);
+      const start = Math.max(offset, gapEnd);
+      stored(wanted.subarray(start - offset), SAMPLE_BYTES + start - gapEnd);
+      return wanted.length;
+    };
+    return new FileText(descriptor, { size, read });
   } catch (error) {
     closeSync(descriptor);
     throw error;

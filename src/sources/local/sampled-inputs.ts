@@ -80,7 +80,7 @@ function withoutOverlaps(pieces: readonly Piece[]): readonly Piece[] {
 function inputOf({ input, start, end }: Piece): InputFile {
   const { path, locator, versionPath = path } = input;
   const offset = locator.within?.start ?? 0;
-  const within = { start: offset + start, end: offset + end };
+  const within = { ...locator.within, start: offset + start, end: offset + end };
   return {
     ...copyOf(input),
     path: `${path}@${start}`,

@@ -3,24 +3,13 @@
  * value. Leftover drafts are removed at startup. `VertexCache` decides what to evict.
  */
 
-import {
-  closeSync,
-  mkdirSync,
-  openSync,
-  readdirSync,
-  readFileSync,
-  readSync,
-  renameSync,
-  rmSync,
-  statSync,
-} from "node:fs";
+import { mkdirSync, readdirSync, renameSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { crc32 } from "node:zlib";
 import type { VertexKey } from "../../../base/ids.js";
-import { CHECKSUM_BYTES, openValue } from "../../../base/sealed-value.js";
 import type { RowMarks } from "../../../engine/front/partials.js";
 import type { StoredPartial } from "../../../ports/stored-partial.js";
 import { removeFile } from "../../../runtime/replace-file.js";
+import { isSealedFile, readSealedFile, sealedFileBytes } from "../../../runtime/sealed-file.js";
 
 const DRAFT = ".draft";
 
@@ -43,7 +32,7 @@ export class VertexFiles {
     this.#directory = directory;
     mkdirSync(directory, { recursive: true });
     for (const name of readdirSync(directory)) {
-      const bytes = statSync(join(directory, name)).size - CHECKSUM_BYTES;
+      const bytes = sealedFileBytes(statSync(join(directory, name)).size);
       if (name.endsWith(DRAFT) || bytes < 0) rmSync(join(directory, name), { force: true });
       else this.#add(name as VertexKey, bytes);
     }
@@ -102,14 +91,9 @@ export class VertexFiles {
   read(key: VertexKey): Uint8Array | undefined {
     if (!this.#bytes.has(key)) return undefined;
     this.#unverified.delete(key);
-    try {
-      const partial = openValue(key, readFileSync(this.#pathOf(key)));
-      if (partial !== undefined) return partial;
-    } catch {
-      // The file is missing or the disk is failing.
-    }
-    this.remove(key);
-    return undefined;
+    const partial = readSealedFile(key, this.#pathOf(key));
+    if (partial === undefined) this.remove(key);
+    return partial;
   }
 
   /** Returns the number of bytes freed. */
@@ -137,25 +121,5 @@ export class VertexFiles {
 
   #pathOf(key: VertexKey): string {
     return join(this.#directory, key);
-  }
-}
-
-/** Verifies the checksum of a file block by block, because the file may be larger than the node's memory. */
-function isSealedFile(key: VertexKey, path: string): boolean {
-  let file: number | undefined;
-  try {
-    file = openSync(path, "r");
-    const block = Buffer.allocUnsafe(256 * 1024);
-    readSync(file, block, 0, CHECKSUM_BYTES, null);
-    const expected = block.readUInt32LE();
-    let sum = 0;
-    for (let length = readSync(file, block); length > 0; length = readSync(file, block)) {
-      sum = crc32(block.subarray(0, length), sum);
-    }
-    return crc32(key, sum) === expected;
-  } catch {
-    return false;
-  } finally {
-    if (file !== undefined) closeSync(file);
   }
 }
