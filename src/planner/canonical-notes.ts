@@ -10,6 +10,26 @@ type NamesWhere = (applies: (format: string, file: number) => boolean) => readon
 
 const DESCRIBE = "If there is one, describe it with --format 're:…' or --formats FILE.";
 
+/** The notes on timestamps that are present, but may be wrong. */
+const TIME_DOUBTS: readonly (readonly [Doubt, (names: string) => string])[] = [
+  [
+    "year",
+    (names) =>
+      `The timestamps in ${names} have no year. It was guessed from the modification time; to change that, run touch -d DATE FILE.`,
+  ],
+  [
+    "zone",
+    (names) =>
+      `The syslog timestamps in ${names} differ by hours from those in the messages. Pass their zone with --log-tz.`,
+  ],
+  [
+    "abbreviation",
+    (names) =>
+      `The time zone in ${names} is ambiguous. CST is read as US Central (-06:00), not China, and IST as India (+05:30). ` +
+      "For another zone, shift the times with an INTERVAL.",
+  ],
+];
+
 export function canonicalNotes({ request, traitsOf, formats }: QueryState, namesWhere: NamesWhere): readonly string[] {
   const { sql, sinceMs, untilMs } = request;
   const hasTimeRange = sinceMs !== undefined || untilMs !== undefined;
@@ -30,7 +50,9 @@ export function canonicalNotes({ request, traitsOf, formats }: QueryState, names
   const effect = hasTimeRange
     ? "--since and --until exclude lines without a time"
     : "_time is NULL for lines without a time";
-  const isMixed = (format: string): boolean => format.includes("or(") && formatByName(format).others?.supply === "rows";
+  const supplyOf = (format: string): string | undefined =>
+    format.includes("or(") ? formatByName(format).others?.supply : undefined;
+  const isMixed = (format: string): boolean => supplyOf(format) === "rows";
   return [
     ...note(
       usesTime,
@@ -42,25 +64,7 @@ export function canonicalNotes({ request, traitsOf, formats }: QueryState, names
       (format, file) => has("no-time", file) && !lacks("_time", format),
       (names) => `${effect}: many records in ${names} have none in a known layout. ${DESCRIBE}`,
     ),
-    ...note(
-      usesTime,
-      (_, file) => has("year", file),
-      (names) =>
-        `The timestamps in ${names} have no year. It was guessed from the modification time; to change that, run touch -d DATE FILE.`,
-    ),
-    ...note(
-      usesTime,
-      (_, file) => has("zone", file),
-      (names) =>
-        `The syslog timestamps in ${names} differ by hours from those in the messages. Pass their zone with --log-tz.`,
-    ),
-    ...note(
-      usesTime,
-      (_, file) => has("abbreviation", file),
-      (names) =>
-        `The time zone in ${names} is ambiguous. CST is read as US Central (-06:00), not China, and IST as India (+05:30). ` +
-        "For another zone, shift the times with an INTERVAL.",
-    ),
+    ...TIME_DOUBTS.flatMap(([doubt, text]) => note(usesTime, (_, file) => has(doubt, file), text)),
     ...note(
       usesLevel,
       (format, file) => has("no-level", file) || lacks("_level", format),
@@ -71,8 +75,14 @@ export function canonicalNotes({ request, traitsOf, formats }: QueryState, names
       usesTime || usesLevel || uses("_message"),
       (_, file) => has("joined", file),
       (names) =>
-        `Unindented lines without a timestamp in ${names} were appended to the previous record, but may be unrelated to it. ` +
+        `Some lines in ${names} were appended to the previous record, but may be unrelated to it. ` +
         "To read each line as a row, pass --format plain.",
+    ),
+    ...note(
+      usesLevel || uses("_message"),
+      (format) => supplyOf(format) === "records",
+      (names) =>
+        `Only requests are rows of the access log in ${names}. To include its other records, query FROM records() or run logmr search.`,
     ),
     ...note(
       isDetected(request.format) && formats.some(isMixed) && readsOwnFields(sql),

@@ -6,6 +6,7 @@
 import type { Format, OtherFormats } from "./format.js";
 import { FormatError } from "./format-error.js";
 import { isPlain } from "./plain.js";
+import { RULES } from "./record-shapes.js";
 import { messageWrapper, wrapFormat } from "./wrappers.js";
 
 export const MAX_OTHER_FORMATS = 8;
@@ -61,7 +62,8 @@ export function mixedFormat(name: string, main: Format, others: readonly Format[
   const supply = supplyOf(main);
   // The lines are joined into records once, for all formats.
   const shapes = supply === "rows" ? others.flatMap((other) => other.begins ?? []) : [];
-  const begins = main.begins && { begins: [...new Set([...main.begins, ...shapes])] };
+  const isMultiline = main.begins !== undefined || shapes.includes(RULES.text);
+  const begins = isMultiline && { begins: [...new Set([...(main.begins ?? []), ...shapes])] };
   const formats = others.map(({ begins: _, ...other }) => ({
     ...(isSyslog(main) ? wrapFormat(messageWrapper(main), other) : other),
     ...begins,

@@ -1,6 +1,7 @@
 /**
  * Labeled values as columns: `key=value` pairs after an access log line, as in `pairs(rt#,upstream):combined`, and LTSV
- * (ltsv.org), as in `ltsv:time,host,status#`. `#` marks a key whose sampled values are numbers.
+ * (ltsv.org), as in `ltsv:time,host,status#`. `#` marks a key whose sampled values are numbers. Among pairs, `#` alone is
+ * a request time without a key.
  */
 
 import {
@@ -22,6 +23,9 @@ const QUOTED = String.raw`"(?:[^"\\]|\\.)*"`;
 const VALUE = String.raw`${QUOTED}|(?:, \d|[^ ])*`;
 const PAIR = new RegExp(`${QUOTED}| (${KEY})=(${VALUE})`, "g");
 const AFTER_BYTES = /" \d{3} (?:\d+|-)( .*=.*)/;
+/** nginx writes `$request_time` with three decimals. By convention, it precedes the times of upstream servers. */
+const BARE_SECONDS = String.raw`(?: ${QUOTED})* "?(\d+\.\d\d\d)(?:[ "].*)?$`;
+const AFTER_AGENT = new RegExp(String.raw`" \d{3} (?:\d+|-) ${QUOTED} ${QUOTED}${BARE_SECONDS}`);
 const LTSV_LINE = new RegExp(`^${KEY}:[^\\t]*(?:\\t${KEY}:[^\\t]*)+\\t?$`);
 const NUMBERS = /^"?(?:-?\d+(?:\.\d+)?(?:[num]?s)?|-|)(?:(?:, | : )[\d.-]+)*[",]?$/;
 /** Limits the size of the format string. */
@@ -56,7 +60,9 @@ export function pairsText(base: string, lines: readonly Uint8Array[]): string {
   const pairs = tails.flatMap((tail) =>
     [...tail.matchAll(PAIR)].flatMap(([, key, value = ""]) => (key === undefined ? [] : [[key, value] as const])),
   );
-  return pairs.length === 0 ? base : `pairs(${keyList(pairs)}):${base}`;
+  const hasSeconds = lines.filter((line) => AFTER_AGENT.test(latin1Of(line))).length * 2 > lines.length;
+  const items = [...(pairs.length === 0 ? [] : [keyList(pairs)]), ...(hasSeconds ? ["#"] : [])];
+  return items.length === 0 ? base : `pairs(${items.join(",")}):${base}`;
 }
 
 /** Returns the format string for the LTSV lines of a sample, or undefined if it has none. */
@@ -110,7 +116,9 @@ export function pairsFormat(outer: string, base: Format): Format {
     fields.set(column.field.name, column.field);
     derivations.push(...column.derivations);
   };
-  for (const { key, field } of keysOf(outer.slice("pairs(".length, -1))) {
+  const list = outer.slice("pairs(".length, -1);
+  const keys = list.replace(/(?:^|,)#$/, "");
+  for (const { key, field } of list === "#" ? [] : keysOf(keys)) {
     const [token, value] = [`${key} token`, `${key} value`];
     derivations.push(
       { kind: "match", from: TAIL, pattern: `(?:(?:[^ "]|${QUOTED})* )*?${literal(key)}=(${VALUE})`, field: token },
@@ -120,6 +128,10 @@ export function pairsFormat(outer: string, base: Format): Format {
     add(isTyped ? standardColumn(key, value) : { field, derivations: [{ kind: "same", from: value, field: key }] });
     const standard = Object.hasOwn(PAIR_NAMES, key) ? PAIR_NAMES[key] : undefined;
     if (standard !== undefined) add(standardColumn(standard, value));
+  }
+  if (keys !== list) {
+    derivations.push({ kind: "match", from: TAIL, pattern: BARE_SECONDS, field: "bare seconds" });
+    add(standardColumn("request_time", "bare seconds"));
   }
   const hidden = base.fields.filter(
     ({ name }) => !fields.has(name) && (hasAgent || !/^(?:referer|user_agent)$/.test(name)),

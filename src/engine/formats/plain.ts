@@ -1,4 +1,4 @@
-/** The fallback for files in no known format: one row per line. */
+/** The fallback for files in no known format: one row per line, or per line and its stack trace. */
 
 import { STATUS_IN_MESSAGE } from "./canonical/pick.js";
 import { COMMON_FIELDS, type Derivation, type Format, fieldNamed, type TimeLayout } from "./format.js";
@@ -30,8 +30,8 @@ export interface PlainSpec {
   readonly hasRequests?: boolean;
   /** Lines without the time do not parse. It lets a file have several layouts; see mixed-formats.ts. */
   readonly needsTime?: boolean;
-  /** Indented lines continue the previous record. */
-  readonly isMultiline?: boolean;
+  /** See {@link Format.begins}. */
+  readonly begins?: readonly string[];
 }
 
 export const STATUS_AFTER_REQUEST = String.raw` HTTP/[\d.]+"? ([1-5]\d\d)`;
@@ -47,13 +47,16 @@ export function layoutOf(time: string, month = "0000-01"): TimeLayout {
   return NAMED_LAYOUTS.find((name) => name === time) ?? { written: time, lastMonth: year * 12 + monthOfYear - 1 };
 }
 
+const isShape = (shape: unknown): boolean => typeof shape === "string" && /^[ -~]{1,16}$/.test(shape);
+
 /** Throws a {@link FormatError} for an invalid string. */
 function specOf(text: string): PlainSpec {
   try {
     const { time = "iso", reach = 0, month = "", ...spec } = JSON.parse(text.slice(PLAIN_PREFIX.length));
     const isValid =
       /^[ -~]+$/.test(time) && typeof time === "string" && /^\d{1,3}$/.test(reach) && typeof month === "string";
-    if (isValid) return { ...spec, ...(reach > 0 && { time, reach }), ...(month !== "" && { month }) };
+    if (isValid && (spec.begins ?? []).every(isShape))
+      return { ...spec, ...(reach > 0 && { time, reach }), ...(month !== "" && { month }) };
   } catch {
     // Reported below.
   }
@@ -62,7 +65,7 @@ function specOf(text: string): PlainSpec {
 
 /** The fields are hidden from `SELECT *`. Throws a {@link FormatError} for an invalid string. */
 export function plainFormat(text: string): Format {
-  const { time, reach = 0, month, level, hasRequests, needsTime, isMultiline } = specOf(text);
+  const { time, reach = 0, month, level, hasRequests, needsTime, begins } = specOf(text);
   const isRequired = needsTime === true;
   const derivations: (Derivation & { readonly field: string })[] = [];
   if (time !== undefined) {
@@ -95,7 +98,7 @@ export function plainFormat(text: string): Format {
   return {
     ...PLAIN,
     name: text,
-    ...(isMultiline === true && { begins: ["!"] }),
+    ...(begins && { begins }),
     [isRequired ? "required" : "optional"]: [{ kind: "rest", field: "message" }],
     derivations,
     fields: [...names.map((name) => ({ ...fieldNamed(name), isHidden: true })), ...COMMON_FIELDS],

@@ -40,6 +40,37 @@ const OTHER_RECORD = [
   /^(?!\{).*\[..\/(?:Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)\/....:/s,
 ];
 
+/**
+ * Rules that a format can list among its shapes. Their order is that of the flags in kernels/assembly/join-records.ts.
+ * - `text`: an unindented line starts a record, unless it belongs to a stack trace or closes a bracket.
+ * - `exceptions`: with `text`, the first line of a stack trace starts a record too.
+ */
+export const RULES = { text: "<text>", exceptions: "<exceptions>" } as const;
+
+export const isRule = (shape: string): boolean => shape === RULES.text || shape === RULES.exceptions;
+
+/** The starts of unindented lines in stack traces and in multiline values. */
+export const TRACE_SHAPES: readonly string[] = [
+  ...["}", "]", ")", "#d", "at ", "... ", "Caused by", "goroutine d", "created by ", "[signal ", "--- End of "],
+  ...["During handling ", "The above except", "Stack trace:", "stack traceback:", "stack backtrace:", "[stacktrace]"],
+  // Tables and trees, in ASCII or with the box-drawing characters of UTF-8.
+  ...["| ", "+-", "\xe2\x94", "\xe2\x95"],
+];
+
+/** A function in a Go stack trace, or an opening bracket on a line of its own. */
+const FRAME = /^(?:[a-z][^ (]*\.[^ (]*(?:$|\((?![1-9]))|[{[]$)/;
+/** The first line of a stack trace or, in Python, also the last. */
+const EXCEPTION = /^(?:Traceback |[\w.$\\]*(?:Error|Exception)(?:$|:| [[(]))/;
+
+export const isException = (line: Uint8Array): boolean => EXCEPTION.test(startOf(line));
+
+/** Whether a line is empty, is indented, or belongs to a stack trace. */
+export const isTrace = (line: Uint8Array): boolean =>
+  (line[0] ?? 0) <= 0x20 || hasShape(line, TRACE_SHAPES) || FRAME.test(startOf(line)) || isException(line);
+
+const startOf = (line: Uint8Array): string =>
+  Buffer.from(line.buffer, line.byteOffset, Math.min(line.length, RECORD_START_BYTES)).toString("latin1");
+
 /** A line that starts more than this many bytes after the start of a record is not part of it. */
 export const RECORD_REACH_BYTES = 1024 * 1024;
 
@@ -76,17 +107,19 @@ const knownClasses = new Map<string, readonly ByteClass[]>();
 
 /** Tests whether a line starts a record, either in the format with these shapes or in another one. */
 export function beginsRecord(line: Uint8Array, shapes: readonly string[]): boolean {
-  const all = [...shapes, ...COMMON_SHAPES];
-  if (line[0] === 0 || hasShape(line, all)) return true;
+  const hasAnyShape = (text: Uint8Array): boolean => hasShape(text, shapes) || hasShape(text, COMMON_SHAPES);
+  if (line[0] === 0 || hasAnyShape(line)) return true;
   if (line[0] === 0x20 || line[0] === 0x09) return false;
   const first = line.subarray(0, RECORD_START_BYTES);
   const start = first.includes(0x1b) ? cleanText(first, ["ansi"]) : first;
-  const text = Buffer.from(start).toString("latin1");
-  return hasShape(start, all) || OTHER_RECORD.some((pattern) => pattern.test(text));
+  const text = startOf(start);
+  if (hasAnyShape(start) || OTHER_RECORD.some((pattern) => pattern.test(text))) return true;
+  return shapes.includes(RULES.text) && (isException(start) ? shapes.includes(RULES.exceptions) : !isTrace(start));
 }
 
 export function hasShape(line: Uint8Array, shapes: readonly string[]): boolean {
   return shapes.some((shape) => {
+    if (isRule(shape)) return false;
     const classes = knownClasses.get(shape) ?? classesOf(shape).slice(0, shape.length);
     knownClasses.set(shape, classes);
     if (line.length < classes.length) return false;

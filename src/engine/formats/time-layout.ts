@@ -11,7 +11,8 @@ export type TimeLayout =
   /** Has no year. `lastMonth` is the latest possible month, counted from year 0. */
   | { readonly syslog: { readonly lastMonth: number } }
   /**
-   * A strftime pattern with `%Y %y %m %b %d %a %H %M %S %p %T %F`. `%S` accepts a fraction, and `%i` is seconds without
+   * A strftime pattern with `%Y %y %m %b %d %a %H %M %S %p %T %F`. `%B` is a month name of any length and case, in one of
+   * several languages. `%S` accepts a fraction, and `%i` is seconds without
    * one. `%f` is the digits of a fraction. `%z` is an optional offset, and `%Z` is an offset or a name such as `CET`. Without a year, `lastMonth` works
    * as for syslog.
    */

@@ -1,15 +1,19 @@
 /** Stores a format's record shapes in kernel memory. */
 
-import { COMMON_SHAPES, classesOf, SHAPE_CHARACTERS } from "../formats/record-shapes.js";
+import { COMMON_SHAPES, classesOf, isRule, RULES, SHAPE_CHARACTERS, TRACE_SHAPES } from "../formats/record-shapes.js";
 import type { Kernels } from "../kernels/kernels.js";
 import { RECORD_SHAPES } from "../kernels/layout.js";
 import type { RecordRule } from "./line-splitter.js";
 
 export function recordRule({ memory }: Kernels, own: readonly string[], reachBytes: number): RecordRule {
-  const shapes = [...own, ...COMMON_SHAPES];
+  const starts = [...own.filter((shape) => !isRule(shape)), ...COMMON_SHAPES];
+  const shapes = [...starts, ...TRACE_SHAPES];
+  const rules = Object.values(RULES).reduce((flags, rule, bit) => flags | (Number(own.includes(rule)) << bit), 0);
   const { address } = memory.allocate(RECORD_SHAPES.first + shapes.length * RECORD_SHAPES.shapeBytes);
-  memory.view.setUint32(address, shapes.length, true);
+  memory.view.setUint32(address, starts.length, true);
   memory.view.setUint32(address + 4, reachBytes, true);
+  memory.view.setUint32(address + 8, TRACE_SHAPES.length, true);
+  memory.view.setUint32(address + 12, rules, true);
   for (const [index, shape] of shapes.entries()) {
     const at = address + RECORD_SHAPES.first + index * RECORD_SHAPES.shapeBytes;
     const classes = classesOf(shape);

@@ -2,6 +2,7 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { joinRecords } from "../../../src/engine/formats/interpreter/join-records.js";
 import { splitLines } from "../../../src/engine/formats/interpreter/lines.js";
+import { RULES } from "../../../src/engine/formats/record-shapes.js";
 import { Kernels } from "../../../src/engine/kernels/kernels.js";
 import { Batch } from "../../../src/engine/operators/batch.js";
 import { recordRule } from "../../../src/engine/operators/record-rule.js";
@@ -36,15 +37,24 @@ const text = fc
 
 const kernels = Kernels.instantiate();
 const batch = new Batch(kernels);
-const rule = recordRule(kernels, SHAPES, REACH_BYTES);
-const readRecords = rangeReader(kernels, batch, { records: rule }, (row, word) => [
-  word(batch.lines + row * 8),
-  word(batch.records + row * 8),
-]);
+const readerOf = (shapes: readonly string[]) =>
+  rangeReader(kernels, batch, { records: recordRule(kernels, shapes, REACH_BYTES) }, (row, word) => [
+    word(batch.lines + row * 8),
+    word(batch.records + row * 8),
+  ]);
+const readRecords = readerOf(SHAPES);
 
 describe("multiline records", () => {
   test("match the reference implementation for any split into ranges and reads", () => {
     expectSameInAnySplit(text, readRecords, (lines) => joinRecords(lines, SHAPES, REACH_BYTES), 2000);
+  });
+
+  test.each([[[RULES.text]], [[RULES.text, RULES.exceptions]]])("match it with the rules %j", (rules) => {
+    const part = fc.constantFrom(..."a . ( 1 : { [ } _ Error Exception Traceback at \x1b[0m \xe2\x94".split(" "), " ");
+    const bytes = fc
+      .array(fc.array(part, { maxLength: 4 }), { maxLength: 30 })
+      .map((lines) => new Uint8Array(Buffer.from(lines.map((parts) => parts.join("")).join("\n"), "latin1")));
+    expectSameInAnySplit(bytes, readerOf(rules), (lines) => joinRecords(lines, rules, REACH_BYTES), 300);
   });
 
   test("fill several batches, and a single one may exceed a batch", () => {

@@ -140,6 +140,76 @@ describe("lines without the header of a record", () => {
   });
 });
 
+describe("the output of another program", () => {
+  const NGINX = "2026/03/02 10:15:30 [notice] 1#1: ready";
+  const TRACE = ["CartError: no cart", "    at load (cart.js:1:2) {", "  code: 'ERR_NO_CART'", "}"];
+  const NEST = "[Nest] 7  - 03/22/2026, 10:15:30 AM   ERROR [Cart] failed";
+  const PYTHON = ["Traceback (most recent call last):", '  File "cart.py", line 1', "KeyError: 7"];
+  const rowsOf = async (lines: readonly string[]) => {
+    const { rows, unparsed } = await query(lines, "SELECT _level, _message");
+    expect(unparsed).toBe(0);
+    return rows;
+  };
+
+  test.each([
+    ["a script's name", [NGINX, "/start.sh: waiting for the disk", NGINX], "null|/start.sh: waiting for the disk"],
+    ["a level", [POSTGRES, "initdb: [Warning] no password", POSTGRES], "warn|no password"],
+    ["an exception", [PINO, ...TRACE, PINO], `null|${TRACE.join("\n")}`],
+    ["a traceback", [PINO, ...PYTHON, PINO], `null|${PYTHON.join("\n")}`],
+  ])("is one row if it starts with %s", async (_, lines, row) => {
+    expect(await rowsOf(lines)).toEqual([expect.any(String), row, expect.any(String)]);
+  });
+
+  test("is a row without a label too, if the file starts with a banner", async () => {
+    const lines = ["Starting up, please wait", POSTGRES, "done", POSTGRES, ...PYTHON];
+    const rows = ["null|Starting up, please wait", "info|ready", "null|done", `info|ready\n${PYTHON.join("\n")}`];
+    expect(await rowsOf(lines)).toEqual(rows);
+  });
+
+  test("is not assumed after a line that announces more", async () => {
+    const lines = [`${POSTGRES}:`, "cart: is empty now", POSTGRES];
+    expect(await rowsOf(lines)).toEqual(["info|ready:\ncart: is empty now", "info|ready"]);
+  });
+
+  test.each(["", "api-1  | "])("ends a record of a plain log after %j, but a stack trace does not", async (prefix) => {
+    const lines = [NEST, ...TRACE, "worker exited", NEST].map((line) => prefix + line);
+    const failed = "error|[Cart] failed";
+    expect(await rowsOf(lines)).toEqual([`${failed}\n${TRACE.join("\n")}`, "null|worker exited", failed]);
+  });
+
+  test("gets a note in an access log, but a damaged request does not", async () => {
+    const notesWith = async (line: string) => (await query([ACCESS, line, ACCESS])).notes;
+    expect(await notesWith("[GIN-debug] Listening on :8080")).toMatch(/Only requests are rows .* FROM records\(\)/);
+    expect(await notesWith(ACCESS.replace("502 80", "502 x"))).toBe("");
+  });
+
+  test("does not turn a log into CSV", async () => {
+    const line = "2026-03-02 10:15:30,833 WARN  [shop.Cart] (main) no cart";
+    expect(await rowsOf(["Building the cache, please wait.", line, line])).toContain("warn|no cart");
+  });
+});
+
+test("the details of a PostgreSQL message have no level", async () => {
+  const lines = ["ERROR:  no cart", "STATEMENT:  SELECT 1"].map((text) => POSTGRES.replace("LOG:  ready", text));
+  expect((await query(lines, "SELECT level, _level")).rows).toEqual(["ERROR|error", "STATEMENT|null"]);
+});
+
+test("a number with three decimals after the user agent is the request time", async () => {
+  const lines = [`${ACCESS} 0.027`, `${ACCESS} 1.500 1.499`];
+  expect((await query(lines, "SELECT request_time")).rows).toEqual(["0.027", "1.5"]);
+});
+
+test("timestamps without a year take it from others of the same day", async () => {
+  const { rows, notes } = await query([KLOG, KLOG, "2023/03/02 10:18:00 [notice] 1#1: ready"], "SELECT year(_time)");
+  expect(rows).toEqual(["2023", "2023", "2023"]);
+  expect(notes).not.toMatch(/no year/);
+});
+
+test.each(["févr. 02", "Feb 02", "фев 02", "2月 02", "helmi 02"])("a journal can have the date %j", async (date) => {
+  const { rows } = await query([`${date} 10:15:30 box cron[1]: done`], `${CANONICAL}, app`);
+  expect(rows).toEqual(["2026-02-02 10:15|null|done|cron"]);
+});
+
 test("an ambiguous time zone gets a note", async () => {
   const notesIn = async (zone: string) => (await query([`2026-03-02 10:15:30.024 ${zone} [7] LOG:  ready`])).notes;
   expect(await notesIn("CST")).toMatch(/is ambiguous.*US Central/);
@@ -155,6 +225,11 @@ describe("syslog", () => {
 
   test("needs no zone if every message has one", async () => {
     const line = 'Mar  2 10:16:30 box dockerd[7]: time="2026-03-02T10:16:30.5-07:00" level=info msg="ready"';
+    expect(await query([line, line])).toMatchObject({ notes: "" });
+  });
+
+  test("needs no year if every message has one", async () => {
+    const line = 'Mar  2 10:16:30 box containerd[7]: time="2026-03-02T10:16:30Z" level=info msg="ready"';
     expect(await query([line, line])).toMatchObject({ notes: "" });
   });
 
@@ -192,6 +267,10 @@ test.each([
   ["NOTICE   agent started", "info|agent started"],
   ["[system] [ERROR] no disk", "error|no disk"],
   ["W | etcdserver: slow", "warn|etcdserver: slow"],
+  ["4711 E cart: not found", "error|cart: not found"],
+  ["W/Cart: slow", "warn|Cart: slow"],
+  ["12 W used", "null|12 W used"],
+  ["ERR_NO_CART was returned", "null|ERR_NO_CART was returned"],
   ["[main notice] scan done", "info|scan done"],
   ["Error reading the cart", "error|Error reading the cart"],
   ["Got ERROR from the bank", "error|Got ERROR from the bank"],
@@ -208,6 +287,12 @@ test.each([
   ["[Nest] 7 - 17/03/2026, 10:15:30 p.\u00a0m.   ERROR no cart", "2026-03-17 22:15:30.000"],
   ["[Nest] 7 - 03/02/2026, 10:15:30\u202fPM   ERROR no cart", "2026-03-02 22:15:30.000"],
   ['[17/Mar/2026 10:15:30] "GET /cart HTTP/1.1" 502 80', "2026-03-17 10:15:30.000"],
+  ["[47:48:0302/101530.123456:ERROR:cart.cc(17)] no cart", "2026-03-02 10:15:30.123"],
+  ["  4711:20260302:101530.123 ERROR no cart", "2026-03-02 10:15:30.123"],
+  ["11:15:30 [ERROR] 2026-03-02T10:15:30.123Z no cart", "2026-03-02 10:15:30.123"],
+  ["02-Mär-2026 10:15:30.123 SEVERE no cart", "2026-03-02 10:15:30.123"],
+  ["March 2, 2026 10:15:30 ERROR no cart", "2026-03-02 10:15:30.000"],
+  ["2026-03-02T10:15:30.485Z 2026-03-02T10:15:30Z ERR no cart", "2026-03-02 10:15:30.485"],
   ["ERROR 05-30 10:15:30 no cart", "2026-05-30 10:15:30.000"],
 ])("the layout of %j is inferred", async (line, time) => {
   const { rows } = await query([line], "SELECT strftime(_time, '%Y-%m-%d %H:%M:%S.%g'), _level");
@@ -219,13 +304,18 @@ test("a long stack trace continues its record", async () => {
   expect((await query(["2026-03-02T10:15:30Z\terror\tno cart", ...trace], "SELECT count(*)")).rows).toEqual(["1"]);
 });
 
+test("a level in a multiline value is not the level of the record", async () => {
+  const lines = ["2026-03-02T10:15:30Z 7", "{", '  "state": "ERROR"', "}"];
+  expect((await query(lines, "SELECT _level, _message")).rows).toEqual([`null|7\n${lines.slice(1).join("\n")}`]);
+});
+
 test("an audit record has a time", async () => {
   const line = "type=SYSCALL msg=audit(1772446530.579:2995): syscall=59 success=yes";
   expect((await query([line])).rows).toEqual([`2026-03-02 10:15|null|${line}`]);
 });
 
 test.each([
-  ["SELECT _time", ["oct. 16 16:24:23 box systemd[1]: Stopped."], /_time is NULL .* no time column .* --format/],
+  ["SELECT _time", ["16:24:23 box systemd[1]: Stopped."], /_time is NULL .* no time column .* --format/],
   ["SELECT _time", ["[Nest] 7 - 03/02/2026, 10:15:30 pm LOG started"], /_time is NULL/],
   ["SELECT _time", ["kiosk 22.03.2026 10:15:30 open", "kiosk closed"], /_time is NULL .* many records/],
   ["SELECT _level", [PINO, '{"level":"loud","msg":"hello"}'], /_level is NULL .* many records/],

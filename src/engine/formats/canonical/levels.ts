@@ -20,9 +20,7 @@ export type LevelScale = "common" | "names" | "syslog" | "python" | "otlp" | "go
  * 4. names that count only as the value of a level field.
  */
 const NAMES: Readonly<Record<Level, string>> = {
-  info:
-    "info notice information | inf informational noti notic note " +
-    "| log statement detail hint context query location system success audit config | http i",
+  info: "info notice information | inf informational noti notic note " + "| log system success audit config | http i",
   warn: "warn warning | wrn wrng warni | | w",
   error: "error | err erro eror errr severe | fail | failure exception e",
   debug: "debug | dbg dbug debu debg | fine | timing d",
@@ -35,10 +33,13 @@ const wordsOf = (text = ""): readonly string[] => text.match(/\w+/g) ?? [];
 const groupOf = (index: number): readonly string[] =>
   Object.values(NAMES).flatMap((names) => wordsOf(names.split("|")[index]));
 
+/** PostgreSQL writes these in place of a level on the lines that follow a message of any level. */
+const DETAILS = wordsOf("statement detail hint context query location");
+
 export const COMMON_LEVELS = groupOf(0);
 export const CLEAR_LEVELS = [...COMMON_LEVELS, ...groupOf(1)];
 /** The names that text formats recognize, in lowercase. The two lists above are prefixes of this one. */
-export const LEVEL_NAMES = [...CLEAR_LEVELS, ...groupOf(2)];
+export const LEVEL_NAMES = [...CLEAR_LEVELS, ...groupOf(2), ...DETAILS];
 
 /** Matches unknown levels. Uppercase ones such as `AUDIT2` parse, but are not evidence for a format. */
 export const NO_LEVEL = new RegExp(`^(?!(?:${LEVEL_NAMES.join("|")}|debug[1-5])$)`, "i");

@@ -17,7 +17,8 @@ import { JOURNAL_FULL, JOURNAL_ISO, SYSLOG_5424, SYSLOG_ISO } from "../known/sys
 import { ANY_TIMED } from "../known/system-logs.js";
 import { syslogText, yearlessText } from "../known/yearless-logs.js";
 import { ltsvText, pairsText } from "../pairs.js";
-import { PLAIN } from "../plain.js";
+import { isPlain, PLAIN } from "../plain.js";
+import { isException, isTrace } from "../record-shapes.js";
 import { latin1Of } from "../records/column-types.js";
 import { csvDelimiters } from "../records/csv-head.js";
 import { inferCsv } from "../records/infer-csv.js";
@@ -27,6 +28,7 @@ import { W3C_DIRECTIVE, w3cText } from "../w3c.js";
 import { countWrapped, MAX_WRAPPERS, unwrapLines, type Wrapper, wrappedText } from "../wrappers.js";
 import { inferPlain } from "./infer-plain.js";
 import { inferTemplate } from "./infer-template.js";
+import { isFrame } from "./line-roles.js";
 import { isIndented, JUDGED_LINES, type SampleLines, spread, withoutRemarks } from "./sample-lines.js";
 
 export interface Detection {
@@ -65,14 +67,22 @@ export function detectLines(sample: SampleLines, depth = 0): Detection {
   const container = bestFit(containerTexts(sample, depth), judged);
   const isContainer = container !== undefined && (parsesHalf(container, judged) || RUNTIME.test(container.text));
   const best = isContainer ? container : bestCandidate(sample, depth);
-  if (best !== undefined && (isContainer || parsesHalf(best, judged))) return explained(best.text, best.parsed);
+  if (best !== undefined && (isContainer || parsesHalf(best, recordLines(best, judged))))
+    return explained(best.text, best.parsed);
   const nearest =
     best === undefined ? "" : `; nearest: ${shortName(best.text)} with ${best.parsed} of ${judged.length}`;
   return {
-    format: inferPlain(sample, depth === 0),
+    format: inferPlain(sample),
     parsed: judged.length,
     reason: () => `no format parses half of the sampled lines${nearest}`,
   };
+}
+
+/** The stack trace of a crash does not count against an application log with one line per record, such as JSON. */
+function recordLines({ text, hasRequests }: Fit, lines: readonly Uint8Array[]): readonly Uint8Array[] {
+  const { begins, joins } = formatByName(text);
+  const hasFrames = !hasRequests && (begins ?? joins) === undefined && lines.some(isFrame);
+  return hasFrames ? lines.filter((line) => isException(line) || !isTrace(line)) : lines;
 }
 
 /** Formats that lines of other logs match by accident: a number in brackets, or `key=value` anywhere in a line. */
@@ -120,6 +130,7 @@ function* candidateTexts(sample: SampleLines, depth: number): Iterable<string> {
   const isJournal = [head, judged].some((lines) => lines.some(isIndented));
   yield (isJournal ? JOURNAL_ISO : SYSLOG_ISO).name;
   yield* listOf(yearlessText(isJournal ? "journal" : "syslog", referenceMs));
+  yield* listOf(yearlessText("journal-local", referenceMs));
   yield* keyedText(inferJson, sample);
   yield* keyedText(inferLogfmt, sample);
   yield* listOf(ltsvText(head));
@@ -216,9 +227,10 @@ function wrappedTextOf(wrapper: Wrapper, sample: SampleLines, depth: number): st
   const isHalf = (count: number): boolean => count * 2 >= probes.length;
   if (!isHalf(candidates.length) || !isHalf(countWrapped(wrapper, candidates))) return undefined;
   const [head = [], inner = []] = [sample.head, judged].map((lines) => unwrapLines(wrapper, alike(lines)));
-  const { format } = detectLines({ head, judged: withoutRemarks(inner), referenceMs }, depth + 1);
+  const inside = { head, judged: withoutRemarks(inner), referenceMs };
+  const { format } = detectLines(inside, depth + 1);
   const text = `${wrapper.name}:${format}`;
-  if (formatByName(format).begins === undefined) return text;
+  if (formatByName(format).begins === undefined || isPlain(formatByName(format))) return text;
   // A stack trace is part of one record in the inner format, but the wrapper has a separate line for each frame.
-  return parsesHalf(fitOf(text, judged, 0), judged) ? text : `${wrapper.name}:${PLAIN.name}`;
+  return parsesHalf(fitOf(text, judged, 0), judged) ? text : `${wrapper.name}:${inferPlain(inside)}`;
 }

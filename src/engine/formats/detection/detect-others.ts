@@ -6,12 +6,13 @@ import { rankOf, recordsAmong } from "../format-fit.js";
 import { formatByName, linesInside, shortName } from "../formats.js";
 import { readLine, runFieldProgram } from "../interpreter/field-program.js";
 import { canMix, isSyslog, MAX_OTHER_FORMATS, mixedText, supplyOf } from "../mixed-formats.js";
-import { isPlain, PLAIN, plainText } from "../plain.js";
-import { beginsRecord, hasShape } from "../record-shapes.js";
+import { isPlain, plainText } from "../plain.js";
+import { beginsRecord, hasShape, RULES } from "../record-shapes.js";
 import { latin1Of } from "../records/column-types.js";
 import { isWrapper, wrappedText } from "../wrappers.js";
 import { lineFormats } from "./detect-lines.js";
-import { CLOCK, inferPlain, inferTimed } from "./infer-plain.js";
+import { CLOCK, inferLevel, inferTimed } from "./infer-plain.js";
+import { isLabeled, looseLines, startsWithBanner, tracesAsRecords } from "./line-roles.js";
 import { isIndented, type SampleLines, withoutRemarks } from "./sample-lines.js";
 
 type Lines = readonly Uint8Array[];
@@ -26,23 +27,48 @@ export function withOtherFormats(text: string, { judged, referenceMs }: SampleLi
   }
   const main = formatByName(text);
   if (!canMix(main) || /^(?:w3c|zeek|vpcflow)$/.test(shortName(text))) return text;
-  const lines = otherLines(main, judged);
-  const hasBanner = main.begins !== undefined && !isSyslog(main) && isBanner(judged[0], main.begins);
+  const supply = supplyOf(main);
+  const hasBanner = supply === "rows" && main.begins !== undefined && startsWithBanner(judged, main.begins);
+  const strays = supply === "rows" ? strayLines(main, judged, hasBanner || isInSyslog) : [];
+  const lines = [...new Set([...otherLines(main, judged), ...strays])];
   if (lines.length === 0 && !hasBanner) return text;
   const { formats, rest } = formatsOf(lines, referenceMs);
-  if (supplyOf(main) === "details") {
+  if (supply === "details") {
     const all = [...formats, ...(isPlain(main) ? otherLayouts(main, rest, referenceMs) : [])];
     return all.length === 0 ? text : mixedText(all, text);
   }
-  const inferred = inferPlain(sampleOf(rest, referenceMs));
-  const last = inferred === PLAIN.name ? plainText({ level: "marked" }) : inferred;
+  const begins = strays.length > 0 ? [RULES.text] : supply === "rows" ? traceShapes(main, judged) : undefined;
+  const last = plainText({ level: "marked", ...inferLevel(rest), ...(begins && { begins }) });
+  const all = [...formats, ...otherLayouts(formatByName(last), rest, referenceMs, 1), last];
   // A damaged line does not make a file mixed. In syslog, every line is a record of some program.
   const isMixed =
     isInSyslog ||
     hasBanner ||
+    lines.some(isLabeled) ||
     formats.some((format) => format !== "timed") ||
-    [...formats, last].some((format) => lines.some((line) => isRecord(formatByName(format), line, main)));
-  return isMixed ? mixedText([...formats, last], text) : text;
+    all.some((format) => lines.some((line) => isRecord(formatByName(format), line, main)));
+  return isMixed ? mixedText(all, text) : text;
+}
+
+/**
+ * Returns the lines that a multiline format would append to unrelated records, if the sample shows that another program
+ * writes to the file. Returns none if as many lines look the same but do continue a message.
+ */
+function strayLines({ begins }: Format, lines: Lines, isShared: boolean): Lines {
+  if (begins === undefined) return [];
+  const { stray, announced } = looseLines(lines, (line) => beginsRecord(line, begins));
+  return (isShared || stray.some(isLabeled)) && stray.length > announced.length ? stray : [];
+}
+
+/** For a format with one line per record, returns shapes that join the stack traces of other programs, if there are any. */
+function traceShapes(main: Format, lines: Lines): readonly string[] | undefined {
+  if (main.begins !== undefined) return undefined;
+  const shapes = tracesAsRecords(lines);
+  const isOwn = (line: Uint8Array | undefined): boolean => line !== undefined && readLine(main, line) !== "unparsed";
+  const joined = [...lines.entries()].filter(([, line]) => !beginsRecord(line, shapes));
+  // The message of a record such as a JSON object cannot show the lines that are appended to it.
+  const hidesLines = joined.some(([index, line]) => isOwn(line) || isOwn(lines[index - 1]));
+  return joined.length === 0 || hidesLines ? undefined : shapes;
 }
 
 /** Returns up to two more formats for the lines in which a plain format finds no time. */
@@ -59,13 +85,19 @@ const sampleOf = (lines: Lines, referenceMs: number): SampleLines => ({ head: li
 /** A record's timestamp is within this many bytes. */
 const HEADER_BYTES = 64;
 
+/** In an access log, a line with its timestamp or with a request and a status is a damaged record. */
+const REQUEST = /\[\d\d\/\w{3}\/\d{4}:| HTTP\/[\d.]+" \S/;
+
 /** Returns the texts that may be records of another format. */
 function otherLines(main: Format, lines: Lines): Lines {
   if (isSyslog(main)) return withoutRemarks(linesInside(main.name, lines));
   const { begins, required } = main;
   const isJson = required[0]?.kind === "json";
+  const isAccessLog = supplyOf(main) === "records";
+  const areAllIndented = lines.every(isIndented);
   return lines.filter((line) => {
-    if (isIndented(line) || (isJson && line[0] === 0x7b)) return false;
+    if ((isIndented(line) && !areAllIndented) || (isJson && line[0] === 0x7b)) return false;
+    if (isAccessLog && REQUEST.test(latin1Of(line))) return false;
     const continues = begins !== undefined && !beginsRecord(line, begins);
     if (continues && !CLOCK.test(latin1Of(line.subarray(0, HEADER_BYTES)))) return false;
     return isPlain(main) || readLine(main, line) === "unparsed";
@@ -85,10 +117,6 @@ function isRecord(format: Format, line: Uint8Array, { begins }: Format): boolean
   const isForeign = begins !== undefined && (!hasShape(line, begins) || /^[A-Z][a-z]+: /.test(latin1Of(line)));
   return foundIn(format, line) >= (isForeign || /^\[?\d\d:\d\d:/.test(latin1Of(line)) ? 1 : 2);
 }
-
-/** Whether a file's first line is a sentence, as opposed to a record or the rest of a truncated one. */
-const isBanner = (line: Uint8Array | undefined, begins: readonly string[]): boolean =>
-  line !== undefined && !hasShape(line, begins) && /^(?!Caused by)[A-Z][A-Za-z]+ \S+ /.test(latin1Of(line));
 
 /** Repeatedly chooses the format that finds a time or a level in the most remaining lines. */
 function formatsOf(lines: Lines, referenceMs: number): { readonly formats: readonly string[]; readonly rest: Lines } {

@@ -5,8 +5,11 @@ import { formatByName } from "../formats.js";
 import { readRecord, recordsOfLines } from "../interpreter/join-records.js";
 import type { LogRecord } from "../interpreter/lines.js";
 import { supplyOf } from "../mixed-formats.js";
+import { RULES } from "../record-shapes.js";
 import { latin1Of } from "../records/column-types.js";
-import { edgeTimeMs, headerLeadMs, isYearless } from "./file-times.js";
+import { edgeTimeMs, headerLeadMs, isYearless, yearLeadMs, yearlessTimesMs } from "./file-times.js";
+import { CLOCK, isIndentedRecord } from "./infer-plain.js";
+import { OPEN_END } from "./line-roles.js";
 import { type FormatSample, isIndented, linesOf, spread } from "./sample-lines.js";
 
 /**
@@ -33,10 +36,11 @@ const AMBIGUOUS_ZONE = /^.{0,60}\d:\d\d(?:[.,]\d+)? [CI]ST\b/;
 /** Signs of a stack trace or of structured text: an indented line, an exception, a frame, or a closing bracket. */
 const CONTINUATION =
   /^(?:[ \t]+\S|[\]})]|#\d+ |at |goroutine |Traceback|\[stacktrace|Caused by|[\w.$\\]+(?:Exception|Error)\b)/;
-/** A line that ends like this announces more. */
-const OPEN_END = /[:,{[(\\]\s*$/;
 
-function hasStrayLines({ first, text, inner }: LogRecord): boolean {
+const isTimedRecord = (line: string): boolean => isIndentedRecord(line) && CLOCK.test(line);
+
+/** With `hasOwnRule`, unindented lines are appended only if they belong to a stack trace. */
+function hasStrayLines({ first, text, inner }: LogRecord, hasOwnRule: boolean): boolean {
   const lines = latin1Of(inner?.text ?? text)
     .trimEnd()
     .split("\n")
@@ -44,21 +48,23 @@ function hasStrayLines({ first, text, inner }: LogRecord): boolean {
   // A trace is indented by more than one space, and a few of its unindented lines are not recognizable.
   const signs = lines.filter((line) => CONTINUATION.test(line) && !/^ (?!at )\w/.test(line)).length;
   const others = lines.filter((line) => /^\S/.test(line) && !CONTINUATION.test(line)).length;
-  return others > signs * MAX_LINES_PER_SIGN && !OPEN_END.test(latin1Of(first));
+  const isStray = (hasOwnRule ? 0 : others) > signs * MAX_LINES_PER_SIGN || lines.some(isTimedRecord);
+  return isStray && !OPEN_END.test(latin1Of(first));
 }
 
 export function doubtsOf(text: string, sample: FormatSample): readonly Doubt[] {
   const format = formatByName(text);
   // The time and the status of an access log are required.
   if (supplyOf(format) === "records" && format.required.some(({ kind }) => kind === "clf-time")) return [];
-  const records = recordsOfLines(format, linesOf(sample).judged).filter(({ first }) => !isIndented(first));
+  const all = recordsOfLines(format, linesOf(sample).judged);
+  const records = all.every(({ first }) => isIndented(first)) ? all : all.filter(({ first }) => !isIndented(first));
   const rows = spread(records, PROBED_RECORDS).flatMap((record) => {
     const row = readRecord(format, record, NAMES);
     return typeof row === "string" ? [] : row.values;
   });
   const lacks = (name: string): boolean =>
     rows.filter((row) => (row.get(name) ?? null) === null).length > rows.length * NOTABLE_SHARE;
-  const isMultiline = (format.begins ?? format.joins?.begins) !== undefined;
+  const begins = format.begins ?? format.joins?.begins;
   const found: Readonly<Record<Doubt, boolean>> = {
     "no-time": lacks(RECORD_TIME),
     "no-level": lacks(RECORD_LEVEL),
@@ -66,7 +72,7 @@ export function doubtsOf(text: string, sample: FormatSample): readonly Doubt[] {
     // Unless the file is mixed, every record has the time of its message.
     zone: format.others !== undefined && Math.abs(headerLeadMs(text, sample) ?? 0) > 20 * MINUTE_MS,
     abbreviation: spread(records, PROBED_RECORDS).some(({ first }) => AMBIGUOUS_ZONE.test(latin1Of(first))),
-    joined: isMultiline && records.some(hasStrayLines),
+    joined: begins !== undefined && records.some((record) => hasStrayLines(record, begins.includes(RULES.text))),
   };
   return (Object.keys(found) as Doubt[]).filter((doubt) => found[doubt]);
 }
@@ -77,5 +83,6 @@ function isYearGuessed(text: string, sample: FormatSample): boolean {
   if (lastMs === undefined) return false;
   const ageMs = sample.referenceMs - lastMs;
   const maxAgeMs = sample.isWhole === true || sample.end !== undefined ? 2 * DAY_MS : MONTH_MS;
-  return ageMs > maxAgeMs && ageMs < 13 * MONTH_MS && headerLeadMs(text, sample, true) === undefined;
+  if (ageMs <= maxAgeMs || ageMs >= 13 * MONTH_MS) return false;
+  return yearlessTimesMs(text, linesOf(sample).judged).length > 0 && yearLeadMs(text, sample) === undefined;
 }

@@ -6,9 +6,10 @@ import type { Format } from "../format.js";
 import { formatByName } from "../formats.js";
 import { runFieldProgram } from "../interpreter/field-program.js";
 import { splitLines } from "../interpreter/lines.js";
+import { parseTime } from "../interpreter/time-layouts.js";
 import { monthOf, YEARLESS_LOGS } from "../known/yearless-logs.js";
 import { latin1Of } from "../records/column-types.js";
-import { type FormatSample, linesOf, partsOf } from "./sample-lines.js";
+import { type FormatSample, linesOf, partsOf, spread } from "./sample-lines.js";
 
 const MINUTE_MS = 60_000;
 const DAY_MS = 86_400_000;
@@ -40,8 +41,8 @@ const MAX_SPAN_MONTHS = 10;
 
 /**
  * Corrects the latest possible month of a format without years. A copy of a file can be much newer than its lines. The
- * last line cannot be in the future, and the first line precedes it, even across a year boundary. A year in a
- * syslog message overrides both.
+ * last line cannot be in the future, and the first line precedes it, even across a year boundary. A timestamp
+ * with a year in the same file overrides both.
  */
 export function withYearOfSample(format: string, sample: FormatSample): string {
   if (!isYearless(format)) return format;
@@ -50,7 +51,7 @@ export function withYearOfSample(format: string, sample: FormatSample): string {
     text.replace(YEARLESS, (found) => (found === monthText(from) ? monthText(to) : found));
   const latest = Math.min(reference, latestMonth(formatByName(format), sample) ?? reference);
   const bounded = inMonth(format, reference, latest);
-  const years = Math.round((headerLeadMs(bounded, sample, true) ?? 0) / YEAR_MS);
+  const years = Math.round((yearLeadMs(bounded, sample) ?? 0) / YEAR_MS);
   return years <= 0 ? bounded : inMonth(bounded, latest, latest - 12 * years);
 }
 
@@ -66,6 +67,41 @@ function latestMonth(format: Format, sample: FormatSample): number | undefined {
   const span = (((last - monthsOf(firstMs)) % 12) + 12) % 12;
   const isRecent = monthsOf(sample.referenceMs + DAY_MS) - Math.min(last, monthsOf(firstMs)) < 24;
   return span < MAX_SPAN_MONTHS && isRecent ? last - span + 11 : undefined;
+}
+
+/** Returns how far the timestamps without a year are ahead of those with one, or undefined if there is no evidence. */
+export const yearLeadMs = (text: string, sample: FormatSample): number | undefined =>
+  headerLeadMs(text, sample, true) ?? neighborLeadMs(text, sample);
+
+const DATED = /^.{0,120}?(\d{4}[-/]\d\d[-/]\d\d[T ]\d\d:.*|\d\d\/\w{3}\/\d{4}:.*)/;
+const PROBED_LINES = 10;
+
+/** Returns the sampled timestamps that have no year. Only those depend on the month in the format string. */
+export function yearlessTimesMs(text: string, lines: readonly Uint8Array[]): readonly number[] {
+  const timesBy = (name: string): readonly unknown[] => {
+    const format = formatByName(name);
+    return [format, ...(format.others?.formats ?? [])].flatMap((one) =>
+      spread(lines, PROBED_LINES).map((line) => runFieldProgram(one, line, TIME)?.values.get(RECORD_TIME)),
+    );
+  };
+  const shifted = timesBy(text.replace(YEARLESS, "2000-12"));
+  return timesBy(text).flatMap((time, index) =>
+    typeof time === "bigint" && time !== shifted[index] ? Number(time / 1000n) : [],
+  );
+}
+
+/** Compares them with any timestamp of the same day near the start of a line. The latest year counts. */
+function neighborLeadMs(text: string, sample: FormatSample): number | undefined {
+  const { judged } = linesOf(sample);
+  const dated = judged.flatMap((line) => {
+    const time = parseTime("any", DATED.exec(latin1Of(line.subarray(0, 160)))?.[1] ?? "");
+    return time === undefined ? [] : Number(time.micros / 1000n);
+  });
+  if (dated.length === 0) return undefined;
+  const leads = yearlessTimesMs(text, judged)
+    .flatMap((timeMs) => dated.map((datedMs) => timeMs - datedMs))
+    .filter((leadMs) => leadMs > -DAY_MS && Math.abs(leadMs - Math.round(leadMs / YEAR_MS) * YEAR_MS) < 1.5 * DAY_MS);
+  return leads.length === 0 ? undefined : Math.min(...leads);
 }
 
 /**

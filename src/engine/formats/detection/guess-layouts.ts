@@ -3,6 +3,8 @@
 import { ZONE_MINUTES } from "../interpreter/zone-names.js";
 
 const MONTH = "(?:Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)";
+/** A word that may be a month for `%B`. */
+const NAME = String.raw`[A-Za-z\x80-\xff]{3,18}\.?`;
 
 /** The shapes of dates, and the patterns that each may stand for. `$1` and `$2` are its separators. */
 const DATES: readonly (readonly [string, ...string[]])[] = [
@@ -13,6 +15,8 @@ const DATES: readonly (readonly [string, ...string[]])[] = [
   [String.raw`\d\d?([-/. ]?)${MONTH}([-/. ]?)\d{4}`, "%d$1%b$2%Y"],
   [String.raw`\d\d?([-/])${MONTH}([-/])\d\d`, "%d$1%b$2%y"],
   [String.raw`${MONTH}([-/ ])[ \d]?\d(,? |[-/])\d{4}`, "%b$1%d$2%Y"],
+  [String.raw`\d\d?(\.? |[-/])${NAME}(,? |[-/])\d{4}`, "%d$1%B$2%Y"],
+  [String.raw`${NAME} [ \d]?\d(,?) \d{4}`, "%B %d$1 %Y"],
   [String.raw`\d\d?\.\d\d?\.\d{4}`, "%d.%m.%Y"],
   [String.raw`\d\d?([-/])\d\d?([-/])\d{4}`, "%m$1%d$2%Y", "%d$1%m$2%Y"],
   [String.raw`\d\d?([-/.])\d\d?([-/.])\d\d`, "%m$1%d$2%y", "%d$1%m$2%y", "%y$1%m$2%d"],
@@ -36,7 +40,8 @@ const NAMED = [
   "%a %b %d %T %Y",
   "%a %b %d %T %Z %Y",
   "%b %d %T %Y",
-  "%Y%m%dT%H%M%S%z",
+  ...["T", ":", "-", " "].map((gap) => `%Y%m%d${gap}%H%M%S%z`),
+  "%m%d/%H%M%S",
 ];
 
 let timestamps: readonly RegExp[] | undefined;

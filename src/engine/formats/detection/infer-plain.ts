@@ -5,9 +5,12 @@ import { deriveMessagePart, hasProse } from "../interpreter/message-derivations.
 import { findTime } from "../interpreter/time-layouts.js";
 import { monthOf } from "../known/yearless-logs.js";
 import { layoutOf, type PlainSpec, plainText, STATUS_AFTER_REQUEST } from "../plain.js";
+import { beginsRecord, isException, isTrace, RULES } from "../record-shapes.js";
 import { latin1Of } from "../records/column-types.js";
+import type { TimeLayout } from "../time-layout.js";
 import { hasNoYear, layoutsIn } from "./guess-layouts.js";
-import { type SampleLines, spread } from "./sample-lines.js";
+import { isFrame, tracesAsRecords } from "./line-roles.js";
+import { isIndented, type SampleLines, spread } from "./sample-lines.js";
 
 /** A time must start within this many bytes. */
 const MAX_REACH = 120;
@@ -15,7 +18,11 @@ const MAX_REACH = 120;
 const REACH_SLACK = 24;
 /** Longer than any date. */
 const DATE_BYTES = 24;
-export const CLOCK = /\d:\d\d|\d\.\d\d\.\d\d|\dT\d{6}/;
+/** The end of a date and a time of day without separators, as in `0302/101530` and `20260302T101530`. */
+const COMPACT_CLOCK = String.raw`\d{4}[-T:/ ]\d{6}(?!\d)`;
+export const CLOCK = new RegExp(String.raw`\d:\d\d|\d\.\d\d\.\d\d|${COMPACT_CLOCK}`);
+/** Addresses and dates look like a clock with dots, so these are tried first. */
+const FULL_CLOCKS = new RegExp(String.raw`\d:\d\d:\d\d(?!\d)|${COMPACT_CLOCK}`, "g");
 /** Seconds, milliseconds or microseconds from 2001 to 2033. Anywhere else in a line, such a number may be an ID. */
 const EPOCH = /^\[?1\d{9}(?:\d{3}){0,2}(?!\w)/;
 /** Number of lines on which all layouts are tried. */
@@ -28,21 +35,35 @@ interface Candidate {
   readonly found: readonly { readonly start: number; readonly micros: bigint }[];
 }
 
-/** Returns `plain`, with the place of the time if most unindented lines have one, and with a level if there is evidence. */
-export function inferPlain({ judged, referenceMs }: SampleLines, mayJoin = false): string {
-  const lines = startsOf(judged);
-  const time = timeOf(lines, referenceMs, lines.length / 2);
-  const level = levelOf(lines, time !== undefined);
-  const isMultiline = mayJoin && hasContinuations(judged, level.level === "bare");
-  return plainText({ ...time, ...level, ...(isMultiline && { isMultiline }) });
+/**
+ * Returns `plain`, with the place of the time if most records have one, and with a level if there is evidence. Stack
+ * traces continue a record if the sample has any, or has recognizable records.
+ */
+export function inferPlain(sample: SampleLines): string {
+  const lines = startsOf(sample.judged);
+  const time = timeOf(lines, sample.referenceMs, lines.length / 2);
+  const spec = { ...time, ...levelOf(lines, time !== undefined) };
+  const begins = beginsOf(sample, spec);
+  return plainText({ ...spec, ...(begins && { begins }) });
 }
 
-/** Whether every unindented line has a level, and the indented ones have neither a level nor a time. */
-function hasContinuations(judged: readonly Uint8Array[], isBare: boolean): boolean {
-  const lines = judged.map(headerOf).filter((line) => line.trim() !== "");
-  const isStart = (line: string): boolean => !/^\s/.test(line);
-  const fits = (line: string): boolean => isStart(line) === hasLevel(line, isBare) && !INDENTED_RECORD.test(line);
-  return isStart(lines[0] ?? "") && !lines.every(isStart) && lines.every(fits);
+export const inferLevel = (lines: readonly Uint8Array[]): PlainSpec => levelOf(startsOf(lines), false);
+
+function beginsOf({ head, judged }: SampleLines, { time, level }: PlainSpec): readonly string[] | undefined {
+  const isRecord = (text: string): boolean => CLOCK.test(text) || hasLevel(text, level === "bare");
+  const starts = startsOf(judged);
+  const hasRecords = (time ?? level) !== undefined && starts.filter(isRecord).length * 4 >= starts.length;
+  if (!hasRecords && !judged.some(isFrame)) return undefined;
+  // Without timestamps, or among lines such as `Info: …`, a line that starts with `Error: ` is a record.
+  const isAfterHeader = time !== undefined && !starts.some((text) => /^[A-Z][a-z]+:/.test(text) && CLOCK.test(text));
+  const begins = isAfterHeader ? [RULES.text] : tracesAsRecords(judged);
+  const joined = judged.filter((line) => !beginsRecord(line, begins));
+  const isNeeded = joined.length > 0 || head.some((line) => line.length === 0 || isIndented(line));
+  const hidesRecord = (line: Uint8Array): boolean =>
+    isIndented(line)
+      ? isIndentedRecord(headerOf(line))
+      : CLOCK.test(headerOf(line).slice(0, 2 * DATE_BYTES)) && !isException(line);
+  return isNeeded && joined.length < judged.length && !joined.some(hidesRecord) ? begins : undefined;
 }
 
 /** Returns a format that parses only the lines with the most common layout, if any line has a time in its header. */
@@ -54,13 +75,20 @@ export function inferTimed({ judged, referenceMs }: SampleLines): string | undef
 
 const headerOf = (line: Uint8Array): string => latin1Of(line.subarray(0, 2 * MAX_REACH));
 
-const INDENTED_RECORD = /^\s+\[?\d[\d/.-]+[ T]\d\d:\d\d/;
+const INDENTED_RECORD = new RegExp(
+  String.raw`^\s+(?:(?:\S+ )?\[?\d[\d/.-]+[ T]\d\d:\d\d|\[?\d[\d:]*${COMPACT_CLOCK}|\[?(?:INFO|WARN|DEBUG|ERROR)\b)`,
+);
 
-/** An indented line starts a record only if it starts with a timestamp, or if all lines are indented. */
+/** Some logs pad their first field, such as a level or a process ID. */
+export const isIndentedRecord = (text: string): boolean => INDENTED_RECORD.test(text) && !/^\s+\S*["=]/.test(text);
+
+/** Returns the headers of the lines that may start a record. If no line does, returns those of all lines. */
 function startsOf(lines: readonly Uint8Array[]): readonly string[] {
-  const headers = lines.map(headerOf);
-  const starts = headers.filter((line) => !/^\s/.test(line) || INDENTED_RECORD.test(line));
-  return starts.length === 0 ? headers : starts;
+  const starts = lines.filter((line) => {
+    const text = headerOf(line);
+    return isIndented(line) ? isIndentedRecord(text) : !isTrace(line) || CLOCK.test(text) || /^Error\b/.test(text);
+  });
+  return (starts.length === 0 ? lines : starts).map(headerOf);
 }
 
 const HAS_STATUS = new RegExp(STATUS_AFTER_REQUEST);
@@ -104,13 +132,8 @@ function timeOf(
   const month = monthOf(referenceMs);
   const timesIn = (texts: readonly string[], layout: string): Candidate["found"] =>
     texts.flatMap((text) => {
-      // Addresses and dates look like a clock with dots, so one with colons comes first.
-      const clock = text.search(/\d:\d\d:\d\d/.test(text) ? /\d:\d\d:\d\d/ : CLOCK);
-      const from = text.lastIndexOf(" ", clock - DATE_BYTES - 1) + 1;
-      const time = findTime(layoutOf(layout, month), text.slice(from), Math.min(clock + 1, MAX_REACH) - from);
-      return time === undefined || (isInHeader && hasProse(text.slice(0, from + time.start)))
-        ? []
-        : { start: from + time.start, micros: time.micros };
+      const time = timeAtClock(text, layoutOf(layout, month));
+      return time === undefined || (isInHeader && hasProse(text.slice(0, time.start))) ? [] : time;
     });
   const probes = spread(timed, PROBED_LINES);
   const [best, ...others] = layoutsIn(probes)
@@ -136,6 +159,15 @@ function timeOf(
   return { time: chosen.layout, reach, ...(hasNoYear(chosen.layout) && { month }) };
 }
 
+/** Finds a timestamp at the first time of day or, since that may have no date, at the second. */
+function timeAtClock(text: string, layout: TimeLayout): Candidate["found"][number] | undefined {
+  const [first = text.search(CLOCK), second] = Array.from(text.matchAll(FULL_CLOCKS), ({ index }) => index);
+  const from = text.lastIndexOf(" ", first - DATE_BYTES - 1) + 1;
+  const last = second === undefined || hasProse(text.slice(first, second)) ? first : second;
+  const time = findTime(layout, text.slice(from), Math.min(last + 1, MAX_REACH) - from);
+  return time && { start: from + time.start, micros: time.micros };
+}
+
 /**
  * `03/02/2026` is ambiguous if no sampled day is above 12. Uppercase AM or PM then implies the US order. Otherwise the file's
  * modification time must single out one order: a wrong date is worse than none.
@@ -154,8 +186,9 @@ function disambiguate(
       other.found.some(({ micros }, index) => micros !== best.found[index]?.micros),
   );
   if (rivals.length === 0) return best;
-  const recent = [best, ...rivals].filter(
-    ({ found }) => Math.abs(Number((found.at(-1)?.micros ?? 0n) / 1000n) - referenceMs) < 2 * DAY_MS,
-  );
-  return recent.length === 1 ? recent[0] : isAmerican && best.layout.includes("%p") ? best : undefined;
+  const ageMs = ({ found }: Candidate): number => referenceMs - Number((found.at(-1)?.micros ?? 0n) / 1000n);
+  const past = [best, ...rivals].filter((candidate) => ageMs(candidate) > -2 * DAY_MS);
+  const recent = past.filter((candidate) => ageMs(candidate) < 2 * DAY_MS);
+  if (recent.length === 1) return recent[0];
+  return isAmerican && best.layout.includes("%p") ? best : past.length === 1 ? past[0] : undefined;
 }

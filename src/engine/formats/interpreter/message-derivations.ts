@@ -22,23 +22,28 @@ interface FoundLevel {
 
 function findLevel(text: string, search: LevelSearch = "marked"): FoundLevel | undefined {
   let found: FoundLevel | undefined;
-  for (const { 0: word, index: start } of text.matchAll(/[A-Za-z0-9]+/g)) {
+  // The level can start the second line, but is not in a stack trace or a multiline value.
+  const [header = ""] = text.split(/\n(?![A-Za-z])/, 1);
+  for (const { 0: word, index: start } of header.matchAll(/[A-Za-z0-9]+/g)) {
     if (start + word.length > LEVEL_REACH) break;
     const name = word.toLowerCase().replace(/(?<=^.{5})\d$/, "");
     if (!LEVEL_NAMES.includes(name) && !/^[DIWEF]$/.test(word)) continue;
     const [before, after] = [text.slice(0, start), text.slice(start + word.length)];
+    // A part of an identifier, as in `ERR_TIMEOUT`.
+    if (before.endsWith("_") || after.startsWith("_")) continue;
     const [isUpper, hasColon] = [word === word.toUpperCase(), after.startsWith(":")];
     const isMarked =
       isUpper || isEnclosed(before, after) || (start === 0 && hasColon) || /(?:level| at)=$/.test(before);
     // `[main notice]` has a level, but `[More Information]` does not.
     const isTag = (/^[a-z].{0,6}$/.test(word) ? / $/ : /(?<![A-Za-z]) $/).test(before);
     const endsBracket = after.startsWith("]") && (before.endsWith(":") || (search !== "strict" && isTag));
-    const isLabel = endsBracket || (hasColon && /(?<![A-Za-z]) $/.test(before));
+    const startsBracket = before.endsWith("[") && after.startsWith("  ");
+    const isLabel = endsBracket || startsBracket || (hasColon && /(?<![A-Za-z]) $/.test(before));
     const isFirst = start === 0 && (search !== "strict" || word.length === 4);
     if (!isMarked && !isLabel && !isFirst && search !== "bare") continue;
     const level = { word, start, isMarked: isMarked || isLabel };
     const isLetter = word.length === 1;
-    if (isLetter ? isLetterMarked(before, after) : (isMarked ? CLEAR_LEVELS : COMMON_LEVELS).includes(name))
+    if (isLetter ? isLetterMarked(before, after, search) : (isMarked ? CLEAR_LEVELS : COMMON_LEVELS).includes(name))
       return level;
     if (isLetter || !isMarked || search === "strict" || found !== undefined) continue;
     found = level;
@@ -47,9 +52,11 @@ function findLevel(text: string, search: LevelSearch = "marked"): FoundLevel | u
   return found;
 }
 
-function isLetterMarked(before: string, after: string): boolean {
+function isLetterMarked(before: string, after: string, search: LevelSearch): boolean {
   if (isEnclosed(before, after) && (before === "(" || !before.endsWith("("))) return true;
-  if (before === "") return /^(?:!| (?![a-z]+(?: |$)))/.test(after);
+  const isField = /^(?: (?![a-z]+(?: |$))|\/[A-Za-z]{2})/.test(after);
+  if (before === "") return isField || after.startsWith("!");
+  if (isField && search !== "strict" && /^[^a-z]*(?<![A-Z]) $/.test(before)) return true;
   return before === "[" ? after.startsWith(" ") : before.endsWith("  ") && after.startsWith("  ");
 }
 
@@ -80,6 +87,7 @@ function afterHeader(
     // In `health: error: no route`, the text before the level is the subject.
     const hasSubject = /[a-z]/.test(level.word) && /[^\]]: $/.test(text.slice(at, level.start));
     if (!hasSubject && (level.isMarked || !startsSentence)) at = end;
+    if (at === end && level.word.length === 1 && text[end] === "/") at += 1;
   }
   const rest = at === 0 ? text.replace(/^(?:[ \t:|]|-(?= ))*/, "") : text.slice(at).replace(PUNCTUATION, "");
   return rest === text || rest === "" ? null : rest;

@@ -1,6 +1,7 @@
 /** Reference implementation of the kernel for strftime patterns such as `%d-%b-%Y %T`. */
 
 import { fromLogZone } from "./log-zone.js";
+import { monthNames } from "./month-names.js";
 import { ZONE_MINUTES } from "./zone-names.js";
 
 /** The parts parsed so far, and the offset of the next one. */
@@ -49,6 +50,11 @@ const DIRECTIVES: Readonly<Record<string, (reading: Reading) => boolean>> = {
   d: (reading) => set(reading, "day", takeNumber(reading, PADDED)),
   b: (reading) =>
     set(reading, "month", MONTHS.indexOf(take(reading, /[\s\S]{3}/y)?.[0] ?? "") + 1) && reading.month > 0,
+  B: (reading) => {
+    const word = take(reading, /\d{0,2}[A-Za-z\x80-\xff]+\.?/y)?.[0] ?? "";
+    const name = word.replace(/[A-Z]/g, (letter) => letter.toLowerCase());
+    return set(reading, "month", monthNames().find(([start]) => name.startsWith(start))?.[1]);
+  },
   a: (reading) => take(reading, /[A-Za-z]{3}/y) !== undefined,
   H: (reading) => set(reading, "hour", takeNumber(reading, PADDED)),
   M: (reading) => set(reading, "minute", takeNumber(reading, /\d{2}/y)),
@@ -135,11 +141,16 @@ const KNOWN = new Set(Object.keys(DIRECTIVES));
 /** The supported directive letters. */
 export const STRPTIME_LETTERS: readonly string[] = [...KNOWN, "F", "T"];
 
-/** Encodes a pattern for the kernel: NUL-terminated, with the high bit set on directive letters. */
+/**
+ * Encodes a pattern for the kernel: NUL-terminated, with the high bit set on directive letters. For `%B`, a list of
+ * {u8 length, u8 month, bytes} and another NUL follow.
+ */
 export function patternBytes(pattern: string): Uint8Array {
   const codes = Array.from(partsOf(pattern), ([part]) => {
     const letter = part.startsWith("%") ? part.slice(1) : "";
     return KNOWN.has(letter) ? letter.charCodeAt(0) | 0x80 : part.charCodeAt(0);
   });
-  return Uint8Array.from([...codes, 0]);
+  if (!pattern.includes("%B")) return Uint8Array.from([...codes, 0]);
+  const names = monthNames().flatMap(([start, month]) => [start.length, month, ...Buffer.from(start, "latin1")]);
+  return Uint8Array.from([...codes, 0, ...names, 0]);
 }

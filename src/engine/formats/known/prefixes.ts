@@ -36,8 +36,10 @@ const TIMESTAMP = String.raw`\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z| 
 /** JSON, logfmt, an access log line, and a message with a timestamp. */
 const RECORD = String.raw`\{ *"|\w+=\S* .*\b\w+=|\S+ \S+ \S+ \[\d\d/|\[?${TIMESTAMP}|[IWEF]\d{4} \d\d:`;
 const PREFIXED = new RegExp(String.raw`^(?:(${TIMESTAMP}) +|(?!${RECORD}))((?:\S+ +){0,6}?)(?:${RECORD})`);
-/** Two words of a sentence, or the fields of a header such as CEF's. */
-const TEXT = /(?:^| )[A-Za-z]{2,} [a-z]{2,} |(?:\|[^ |][^|]*){3}/;
+/** Two words of a sentence, or the name of an event, such as `ACCEPT`. */
+const TEXT = /(?:^| )(?:[A-Za-z]{2,} [a-z]{2,}|[A-Z][A-Za-z]+) (?!\|)/;
+/** The fields of a header such as CEF's, which include the message. */
+const HEADER = /(?:\|[^ |][^|]*){3}/;
 const LEVEL = new RegExp(String.raw`(?:^|[ [])(?:${LEVEL_NAMES.join("|")})[\]:]? `, "i");
 
 /** Returns the most common prefix of the lines, and whether it has a level or text, or undefined if few lines have one. */
@@ -46,7 +48,7 @@ export function prefixOf(
 ): { readonly name: string; readonly hasLevel: boolean; readonly hasText: boolean } | undefined {
   const found = lines.flatMap((line) => {
     const [, time, words] = PREFIXED.exec(latin1Of(line.subarray(0, 512))) ?? [];
-    if (words === undefined) return [];
+    if (words === undefined || HEADER.test(words)) return [];
     const count = words.split(/ +/).length - 1;
     return {
       name: `prefix(${time === undefined ? "" : "time,"}${count})`,

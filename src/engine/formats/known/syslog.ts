@@ -4,7 +4,7 @@ import { type FieldOperation, type Format, fieldsNamed, type TimeLayout } from "
 
 const PRIORITY: FieldOperation = { kind: "between", open: "<", close: ">", field: "priority" };
 /** Such as `-- Boot 3f1c… --` and `-- No entries --`. */
-const JOURNAL_HEADING: FieldOperation = { kind: "not", text: "-- " };
+const JOURNAL_HEADING: FieldOperation = { kind: "not", text: "--" };
 const AFTER_APP: readonly FieldOperation[] = [
   { kind: "between", open: "[", close: "]", field: "pid" },
   { kind: "skip", text: ":" },
@@ -38,9 +38,9 @@ export function oldSyslog(name: string, description: string, layout: TimeLayout)
 }
 
 /**
- * What application logs have after a timestamp instead of a host: nothing, a level, brackets, or a name with a colon.
+ * What application logs have after a timestamp instead of a host: nothing, a date, a level, brackets, or a name with a colon.
  */
-const NO_HOST = /^$|[[\](){}"=]|:$|^(?:trace|debug|info|notice|warn|warning|error|fatal|critical)$/i;
+const NO_HOST = /^$|[[\](){}"=]|:$|^\d{4}-\d\d-\d\d|^(?:trace|debug|info|notice|warn|warning|error|fatal|critical)$/i;
 
 /** A sentence after a timestamp, as from `docker logs --timestamps`: no colon ends a program name among its first words. */
 const NO_TAG = /^\S+ (?!(?:\S+ ){0,3}\S*:)/;

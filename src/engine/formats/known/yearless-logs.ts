@@ -28,6 +28,12 @@ const JOURNAL: YearlessLog = {
   format: (name, lastMonth) => withIndentedLines(oldSyslog(name, "journalctl", { syslog: { lastMonth } })),
 };
 
+const JOURNAL_LOCAL: YearlessLog = {
+  name: "journal-local",
+  description: "journalctl's default output with month names in another language; the year is that of the file",
+  format: (name, lastMonth) => withIndentedLines(oldSyslog(name, "journalctl", { written: "%B %d %T", lastMonth })),
+};
+
 const KLOG: YearlessLog = {
   name: "klog",
   description: "Kubernetes' klog and Google's glog; the year is inferred from the file",
@@ -98,7 +104,7 @@ const REDIS3: YearlessLog = {
 };
 
 /** In detection order. */
-export const YEARLESS_LOGS: readonly YearlessLog[] = [KLOG, LOGCAT, REDIS3, SYSLOG, JOURNAL];
+export const YEARLESS_LOGS: readonly YearlessLog[] = [KLOG, LOGCAT, REDIS3, SYSLOG, JOURNAL, JOURNAL_LOCAL];
 
 const DAY_MS = 86_400_000;
 

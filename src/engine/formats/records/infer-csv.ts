@@ -51,6 +51,7 @@ export function inferCsv(
     .filter((row) => row !== header)
     .map((row) => csvTokensOf(row, { header, delimiter }) ?? [])
     .filter(({ length }) => length === names.length);
+  if (!isRequested && delimiter === "," && lines.slice(1, 100).some(splitsTimestamp)) return undefined;
   const types = new ColumnTypes(names.length);
   for (const key of keys) types.add(key, { kind: "nothing", text: "" });
   for (const row of rows) for (const [index, token] of row.entries()) types.add(keys[index] ?? "", token);
@@ -73,6 +74,9 @@ export function inferCsv(
     ...(others.length === 0 ? {} : { above: others }),
   };
 }
+
+/** Whether a comma precedes the milliseconds of a timestamp. After a banner with a comma, such lines resemble rows. */
+const splitsTimestamp = (line: Uint8Array): boolean => /^[^,]*:\d\d:\d\d,\d{3}[ \]]/.test(latin1Of(line));
 
 /** Whether all periods in a column are thousands separators: `1.234` and `56.789`, but not `0.125` or `1.5`. */
 function hasThousandsPoints(values: readonly string[]): boolean {

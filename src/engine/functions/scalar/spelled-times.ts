@@ -42,7 +42,7 @@ const DATE = /^\d{1,2}([/-])\d{1,2}\1(?:\d{4}|\d\d(?= ))(?:,? \d{1,2}:\d\d(?::\d
 export const isAmbiguousDate = (text: string): boolean => DATE.test(text);
 
 /** The format specifiers of `strptime`. */
-export const STRPTIME_SPECIFIERS: readonly string[] = [...STRPTIME_LETTERS, "I", "A", "B", "-d", "-m", "-H", "-I"];
+export const STRPTIME_SPECIFIERS: readonly string[] = [...STRPTIME_LETTERS, "I", "A", "-d", "-m", "-H", "-I"];
 
 const LONG_NAMES =
   /(?<![a-z])(January|February|March|April|June|July|August|September|October|November|December|(?:Mon|Tues|Wednes|Thurs|Fri|Satur|Sun)day)(?![a-z])/g;

@@ -1,7 +1,7 @@
 /**
  * Joins multiline records, such as a message and its stack trace. A line starts a record if its first bytes match one
- * of the shapes, if it starts with a NUL byte, or if it is a JSON log record or an access log line. Color codes are
- * ignored. Any other line continues the previous record, provided that
+ * of the shapes, if it starts with a NUL byte, if it is a JSON log record or an access log line, or if one of the
+ * format's rules applies. Color codes are ignored. Any other line continues the previous record, provided that
  * the record started at most `reach` bytes earlier. Otherwise the line stands alone, as do the continuation lines after
  * it.
  *
@@ -11,18 +11,23 @@
 import { cleanText, COLORS, ESCAPE } from "./clean-text";
 import { findNewline, LineSplit, splitLines } from "./lines";
 import { monthOf } from "./timestamps";
-import { lowBytes, Vector } from "./vector";
+import { isWordByte, lowBytes, Vector } from "./vector";
 
 /**
  * Patterns for lines that start a record. Followed by `count` shapes of {v128 lowest, v128 width, u32 length}, aligned
- * to 16 bytes.
+ * to 16 bytes, and then by `traceCount` shapes of lines in stack traces.
  */
 @unmanaged
 export class RecordShapes {
   count: u32;
   reach: u32;
+  traceCount: u32;
+  /** Flags for `RULES` in record-shapes.ts. */
+  rules: u32;
 }
 
+const TEXT_BEGINS: u32 = 1;
+const EXCEPTIONS_BEGIN: u32 = 2;
 const SHAPES_AT: usize = 16;
 const SHAPE_BYTES: usize = 48;
 const NO_END: usize = 0xffffffff;
@@ -41,9 +46,43 @@ function beginsOtherwise(start: usize, end: usize, shapes: RecordShapes): bool {
   if (first == 0) return true;
   let at = start;
   while (at < end && load<u8>(at) != ESCAPE) at++;
-  if (at == end) return isOtherRecord(start, end);
+  if (at == end) return isOtherRecord(start, end) || beginsByRule(start, end, shapes);
   const cleanEnd = cleanText(start, end, COLORS, UNCOLORED);
-  return hasShape(UNCOLORED, cleanEnd, shapes) || isOtherRecord(UNCOLORED, cleanEnd);
+  return hasShape(UNCOLORED, cleanEnd, shapes) || isOtherRecord(UNCOLORED, cleanEnd) || beginsByRule(UNCOLORED, cleanEnd, shapes);
+}
+
+function beginsByRule(start: usize, end: usize, shapes: RecordShapes): bool {
+  if ((shapes.rules & TEXT_BEGINS) == 0 || start >= end || load<u8>(start) <= 0x20) return false;
+  if (isException(start, end)) return (shapes.rules & EXCEPTIONS_BEGIN) != 0;
+  const traces = changetype<usize>(shapes) + SHAPES_AT + usize(shapes.count) * SHAPE_BYTES;
+  return !matchesAny(start, end, traces, shapes.traceCount) && !isFrame(start, end);
+}
+
+/** See `EXCEPTION` in record-shapes.ts. */
+function isException(start: usize, end: usize): bool {
+  let at = start;
+  for (; at < end; at++) {
+    const byte = load<u8>(at);
+    if (!isWordByte(byte) && byte != 0x5f && byte != 0x2e && byte != 0x24 && byte != 0x5c) break;
+  }
+  const length = at - start;
+  const next = at < end ? load<u8>(at) : 0;
+  if (length == 9 && next == 0x20 && load<u64>(start) == 0x6361626563617254 && load<u8>(at - 1) == 0x6b) return true; // Traceback
+  const isNamed =
+    (length >= 5 && load<u8>(at - 5) == 0x45 && load<u32>(at - 4) == 0x726f7272) || // Error
+    (length >= 9 && load<u8>(at - 9) == 0x45 && load<u64>(at - 8) == 0x6e6f697470656378); // Exception
+  const hasBracket = next == 0x20 && at + 1 < end && (load<u8>(at + 1) == 0x5b || load<u8>(at + 1) == 0x28);
+  return isNamed && (at == end || next == 0x3a || hasBracket);
+}
+
+/** See `FRAME` in record-shapes.ts. */
+function isFrame(start: usize, end: usize): bool {
+  const first = u32(load<u8>(start));
+  if (first - 0x61 >= 26) return end - start == 1 && (first == 0x7b || first == 0x5b);
+  let hasDot = false;
+  let at = start;
+  for (; at < end && load<u8>(at) != 0x20 && load<u8>(at) != 0x28; at++) if (load<u8>(at) == 0x2e) hasDot = true;
+  return hasDot && (at == end || (load<u8>(at) == 0x28 && (at + 1 == end || u32(load<u8>(at + 1)) - 0x31 >= 9)));
 }
 
 /** See `OTHER_RECORD` in record-shapes.ts. */
@@ -74,15 +113,20 @@ function isAccessTime(at: usize, end: usize): bool {
   return at + 12 <= end && load<u8>(at, 2) == 0x2f && load<u8>(at, 6) == 0x2f && load<u8>(at, 11) == 0x3a && monthOf(at + 3) != 0;
 }
 
+@inline
+function hasShape(start: usize, end: usize, shapes: RecordShapes): bool {
+  return matchesAny(start, end, changetype<usize>(shapes) + SHAPES_AT, shapes.count);
+}
+
 /**
  * Whether each of a line's first 16 bytes is within the byte range of some shape. Also checks the length, because the
  * load may extend into the next line.
  */
 @inline
-function hasShape(start: usize, end: usize, shapes: RecordShapes): bool {
+function matchesAny(start: usize, end: usize, first: usize, count: u32): bool {
   const text = v128.load(start);
-  let shape = changetype<usize>(shapes) + SHAPES_AT;
-  for (let left = shapes.count; left > 0; left--) {
+  let shape = first;
+  for (let left = count; left > 0; left--) {
     const distance = i8x16.sub(text, v128.load(shape));
     if (i8x16.all_true(i8x16.le_u(distance, v128.load(shape, 16))) && end - start >= load<u32>(shape, 32)) return true;
     shape += SHAPE_BYTES;

@@ -79,6 +79,7 @@ function findLevel(start: usize, end: usize, search: LevelSearch): usize {
       at++;
     }
     if (at == from) {
+      if (load<u8>(at) == 0x0a && !isLetter(byteAt(at + 1, start, end))) break;
       at++;
       continue;
     }
@@ -86,6 +87,7 @@ function findLevel(start: usize, end: usize, search: LevelSearch): usize {
     if (!isLetter(load<u8>(from))) continue;
     // The marks are tested first, because that is faster than comparing names.
     const before = byteAt(from - 1, start, end);
+    if (before == 0x5f || byteAt(at, start, end) == 0x5f) continue;
     const hasColon = byteAt(at, start, end) == 0x3a;
     const isMarked =
       isUpper ||
@@ -97,6 +99,7 @@ function findLevel(start: usize, end: usize, search: LevelSearch): usize {
     const isTag = before == 0x20 && (!followsWord || (load<u8>(from) >= 0x61 && at - from <= 7));
     const isLabel =
       (hasColon && before == 0x20 && !followsWord) ||
+      (before == 0x5b && byteAt(at, start, end) == 0x20 && byteAt(at + 1, start, end) == 0x20) ||
       (byteAt(at, start, end) == 0x5d && (before == 0x3a || (isTag && search.mode != STRICT)));
     const isFirst = from == start && (search.mode != STRICT || at - from == 4);
     if (!isMarked && !isLabel && !isFirst && search.mode != BARE) continue;
@@ -104,7 +107,7 @@ function findLevel(start: usize, end: usize, search: LevelSearch): usize {
     const length = u32(at - from) - u32(at - from == 6 && u32(load<u8>(at - 1)) - 0x30 < 10);
     const isClear =
       length == 1
-        ? isLevelLetter(start, from, end)
+        ? isLevelLetter(start, from, end, search.mode)
         : isLevelName(from, length, search.names, isMarked ? search.clearCount : search.commonCount);
     const isWord = !isClear && isMarked && search.mode != STRICT && isLevelName(from, length, search.names, search.count);
     if (!isClear && (!isWord || found != 0)) continue;
@@ -116,15 +119,24 @@ function findLevel(start: usize, end: usize, search: LevelSearch): usize {
   return found;
 }
 
-function isLevelLetter(start: usize, at: usize, end: usize): bool {
+function isLevelLetter(start: usize, at: usize, end: usize, mode: u32): bool {
   const letter = load<u8>(at);
   if (letter != 0x44 && letter != 0x49 && letter != 0x57 && letter != 0x45 && letter != 0x46) return false;
   if (isEnclosed(start, at, at + 1, end) && (at == start + 1 || load<u8>(at - 1) != 0x28)) return true;
   const after = byteAt(at + 1, start, end);
-  if (after != 0x20) return at == start && after == 0x21;
-  if (at == start) return !startsWithWord(at + 2, end);
+  const hasTag = after == 0x2f && isLetter(byteAt(at + 2, start, end)) && isLetter(byteAt(at + 3, start, end));
+  const isField = hasTag || (after == 0x20 && !startsWithWord(at + 2, end));
+  if (at == start) return isField || after == 0x21;
+  if (isField && mode != STRICT && followsNumbers(start, at)) return true;
+  if (after != 0x20) return false;
   const before = load<u8>(at - 1);
   return at == start + 1 ? before == 0x5b : before == 0x20 && load<u8>(at - 2) == 0x20 && byteAt(at + 2, start, end) == 0x20;
+}
+
+/** Whether a text has no lowercase letters, and ends with a space that does not follow a word. */
+function followsNumbers(start: usize, end: usize): bool {
+  for (let at = start; at < end; at++) if (u32(load<u8>(at)) - 0x61 < 26) return false;
+  return load<u8>(end - 1) == 0x20 && !isLetter(byteAt(end - 2, start, end));
 }
 
 /** Whether the text starts with lowercase letters that a space or the end follows. */
@@ -166,6 +178,7 @@ export function skipHeaders(
     const level = findLevel(start, end, changetype<LevelSearch>(search));
     const isInHeader = level >= at && level != 0 && !hasProse(at, level) && !hasSubject(at, level);
     if (isInHeader && (isLevelMarked || !startsSentence(level, end))) at = levelEnd;
+    if (level != 0 && at == levelEnd && at == level + 1 && byteAt(at, start, end) == 0x2f) at++;
     const from = afterSeparators(at == start ? at : afterBracket(at, end), end, at != start);
     if (from > start && from < end) setToken(out, row, from, end);
     else setNoToken(out, row);

@@ -43,7 +43,7 @@ export function parseStrptime(at: usize, end: usize, parameter: i64): i64 {
   zoneMinutes = 0;
   strptimeHasZone = false;
   for (let part = usize(u32(parameter)); load<u8>(part) != 0; part++) {
-    if (!takePart(load<u8>(part), end)) return NO_TIME;
+    if (!takePart(part, end)) return NO_TIME;
   }
   if (year == NO_NUMBER) {
     const lastMonth = u32(parameter >> 32);
@@ -58,7 +58,8 @@ export function parseStrptime(at: usize, end: usize, parameter: i64): i64 {
 }
 
 /** Consumes one element of the pattern. A directive is its strftime letter with the high bit set. */
-function takePart(part: u32, end: usize): bool {
+function takePart(at: usize, end: usize): bool {
+  const part = u32(load<u8>(at));
   switch (part) {
     case 0xd9: // Y
       year = takeNumber(end, 4, 4);
@@ -78,6 +79,9 @@ function takePart(part: u32, end: usize): bool {
       if (end - cursor < 3) return false;
       month = monthOf(cursor);
       cursor += 3;
+      return month != 0;
+    case 0xc2: // B
+      month = takeMonthName(at, end);
       return month != 0;
     case 0xe1: // a
       for (let letter: usize = 0; letter < 3; letter++) if (!isLetter(cursor + letter, end)) return false;
@@ -113,6 +117,27 @@ function takePart(part: u32, end: usize): bool {
       cursor++;
       return true;
   }
+}
+
+/** Consumes a word and an optional period. Returns its month in the list after the pattern, or 0. */
+function takeMonthName(pattern: usize, end: usize): u32 {
+  const start = cursor;
+  takeNumber(end, 0, 2);
+  while (isLetter(cursor, end) || (cursor < end && load<u8>(cursor) >= 0x80)) cursor++;
+  const length = cursor - start;
+  if (cursor < end && load<u8>(cursor) == 0x2e) cursor++;
+  let name = pattern;
+  while (load<u8>(name) != 0) name++;
+  for (name++; load<u8>(name) != 0; name += 2 + usize(load<u8>(name))) {
+    let same: usize = 0;
+    while (same < length && same < usize(load<u8>(name))) {
+      const byte = load<u8>(start + same) | (isLetter(start + same, end) ? 0x20 : 0);
+      if (byte != load<u8>(name + same, 2)) break;
+      same++;
+    }
+    if (same == usize(load<u8>(name))) return load<u8>(name, 1);
+  }
+  return 0;
 }
 
 /** Consumes between `minDigits` and `maxDigits` digits. */

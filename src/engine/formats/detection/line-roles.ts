@@ -1,0 +1,67 @@
+/** Distinguishes the lines that continue a record from the output of other programs, such as an entrypoint script. */
+
+import { beginsRecord, hasShape, isException, isTrace, RULES } from "../record-shapes.js";
+import { latin1Of } from "../records/column-types.js";
+
+type Lines = readonly Uint8Array[];
+
+/** A line that ends like this announces more. */
+export const OPEN_END = /[:,{[(\\]\s*$/;
+/** java.util.logging writes the level and the message on the line after this one. */
+const HEADER_ONLY = /^\w{3} \d\d?, \d{4} [\d:]+ [AP]M /;
+/** The name of a program or a level at the start of a line: `entrypoint.sh: `, `[s6-init] `, `SLF4J: `, `WARNING: `. */
+const LABEL =
+  /^(?:[a-z/.\d][\w./-]*[a-z\d](?:\[\d+\]|:\d+)?: +\S+ \S|[A-Z]+\d\w*: |\[[A-Za-z][\w.: -]*\] +\S|\(node:\d+\) |npm [A-Za-z!]+ |(?:DEBUG|INFO|NOTICE|WARN|WARNING|ERROR|FATAL)\b)/;
+
+const textOf = (line: Uint8Array): string => latin1Of(line.subarray(0, 128));
+
+/** Whether a line names the program that wrote it or its level, or starts a stack trace. A damaged record does not. */
+export const isLabeled = (line: Uint8Array): boolean => LABEL.test(textOf(line)) || isException(line);
+
+/**
+ * Divides the lines that neither start a record nor look like a stack trace. A line is `announced` if it follows an open
+ * end or the name of an exception in the same record. The others are `stray`.
+ */
+export function looseLines(
+  lines: Lines,
+  isStart: (line: Uint8Array) => boolean,
+): { readonly announced: Lines; readonly stray: Lines } {
+  const announced: Uint8Array[] = [];
+  const stray: Uint8Array[] = [];
+  let isOpen = false;
+  for (const [index, line] of lines.entries()) {
+    if (isStart(line)) isOpen = false;
+    // The message of an exception can span lines, but ends at its first frame.
+    else if (isTrace(line)) isOpen = isException(line) || (isOpen && !isFrame(line) && !/^[\]}]/.test(textOf(line)));
+    else {
+      const previous = latin1Of(lines[index - 1] ?? line.subarray(0, 0));
+      isOpen ||= OPEN_END.test(previous);
+      (isOpen || HEADER_ONLY.test(previous) ? announced : stray).push(line);
+    }
+  }
+  return { announced, stray };
+}
+
+/** Whether a line is a frame of a stack trace in Java, JavaScript, .NET, Python or Go. */
+export const isFrame = (line: Uint8Array): boolean => /^(?:\s+(?:at |File ")|\t\S+\.go:\d)/.test(textOf(line));
+
+/** Whether the lines before a file's first record are a banner, as opposed to the rest of a truncated record. */
+export function startsWithBanner(lines: Lines, begins: readonly string[]): boolean {
+  const leading = lines.slice(
+    0,
+    Math.max(
+      0,
+      lines.findIndex((line) => hasShape(line, begins)),
+    ),
+  );
+  const [first] = leading;
+  if (first !== undefined && /^(?!Caused by)(?:[A-Z][A-Za-z]+ \S+ |> \S)/.test(textOf(first))) return true;
+  const isCut = leading.some((line) => isFrame(line) || /^[\]}]/.test(textOf(line)));
+  return leading.filter((line) => !beginsRecord(line, begins)).length > 1 && !isCut;
+}
+
+/** Returns the shapes for a log in which a stack trace is a record of its own. Python names the exception last. */
+export const tracesAsRecords = (lines: Lines): readonly string[] => [
+  RULES.text,
+  lines.some((line) => textOf(line).startsWith("Traceback ")) ? "Traceback " : RULES.exceptions,
+];
