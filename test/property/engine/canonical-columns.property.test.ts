@@ -49,7 +49,7 @@ const WORDS = [
     "17",
     "2026-03-02T10:15:30Z",
   ],
-  ...[" ", " ", " ", "\t", ":", "[", "]", "(", ")", "|", "- ", "!", "x".repeat(45)],
+  ...[" ", " ", " ", "\t", ":", "[", "]", "(", ")", "|", "- ", "!", "_", "/", "17 ", "x".repeat(45)],
 ];
 const words = fc.array(fc.constantFrom(...WORDS), { minLength: 1, maxLength: 9 }).map((parts) => parts.join(""));
 const prefixed = (...prefixes: readonly string[]): fc.Arbitrary<string> =>
