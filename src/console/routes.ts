@@ -10,6 +10,7 @@ import { reportRoute } from "./routes/report.js";
 import { searchRoute } from "./routes/search.js";
 import { sourcesRoute } from "./routes/sources.js";
 import { statusRoute } from "./routes/status.js";
+import { usageRoute } from "./routes/usage.js";
 
 export const ROUTES: readonly Route[] = [
   queryRoute,
@@ -18,6 +19,7 @@ export const ROUTES: readonly Route[] = [
   fieldsRoute,
   reportRoute,
   statusRoute,
+  usageRoute,
   sourcesRoute,
   jobsRoute,
   jobResultRoute,

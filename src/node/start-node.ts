@@ -191,11 +191,12 @@ async function assemble(
   });
   alerts.start();
   closers.push(() => alerts.stop(), watchSharedSources(driver, catalog, watched, processClock));
-  closers.push(startJournal(journal, driver, () => store.diskUse()));
+  const diskUse = (): ReturnType<typeof store.diskUse> => store.diskUse();
+  closers.push(startJournal(journal, driver, diskUse));
   const stopping = new AbortController();
   const tails = { feeds: new NodeFeeds(catalog, config.dataDir), trust, stopping: stopping.signal };
   const clearCache = clearCacheHandler(driver, store, trust, log);
-  const served = { node: driver, finder, revocations, clocks, tails, alerts, clearCache };
+  const served = { node: driver, finder, revocations, clocks, diskUse, tails, alerts, clearCache };
   grpc.serve(served);
   const admin = adminService(trust, self.listen, () => driver.view());
   closers.push(await openAdminServer(config.dataDir, served, admin, log, audit), () => stopping.abort());

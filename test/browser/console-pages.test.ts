@@ -85,6 +85,11 @@ describeInChromium("The console of a cluster", ({ visit }) => {
       "odd",
       "web",
     ]);
+    const nodes = () => cellsOf(page.getByRole("group", { name: "Nodes" }));
+    const usage = ["up for ", /^idle$|\/s$/, /^\d+%$/].map((text) => expect.stringMatching(text));
+    await expect
+      .poll(async () => (await nodes()).map((cells) => cells.slice(1, 4)), LONG_POLL)
+      .toEqual([usage, usage, usage]);
     await checkLooks(page, "overview");
   });
 

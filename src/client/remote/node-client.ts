@@ -5,6 +5,8 @@ import { AlertsClient } from "../../generated/logmr/v1/alerts.js";
 import {
   type ClearCacheResponse,
   ClusterClient,
+  type ListMembersResponse,
+  type NodeUsage,
   type RevokeResponse,
   type SourceFile,
 } from "../../generated/logmr/v1/cluster.js";
@@ -108,6 +110,7 @@ export interface ListedCluster {
   /** ID of the node that responded. */
   readonly self: string;
   readonly members: readonly ListedMember[];
+  readonly usage?: NodeUsage | undefined;
 }
 
 export interface ListedSources {
@@ -213,10 +216,10 @@ export class NodeClient {
 
   /** Returns the node's ID and its view of the members. `all` includes retired members. */
   async cluster(all = false): Promise<ListedCluster> {
-    const response = await this.#call<{ self: string; members: Parameters<typeof memberFromWire>[0][] }>((done) =>
+    const response = await this.#call<ListMembersResponse>((done) =>
       this.#cluster.listMembers({ all }, new Metadata(), withTimeout(), done),
     );
-    return { self: response.self, members: response.members.map(memberFromWire) };
+    return { ...response, members: response.members.map(memberFromWire) };
   }
 
   async members(): Promise<readonly ListedMember[]> {

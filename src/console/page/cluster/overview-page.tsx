@@ -11,6 +11,7 @@ import { status } from "../status.js";
 import { health, sourceNames, stateOf, toneOf } from "./health.js";
 import { RunningJobs, useJobs } from "./jobs-page.js";
 import { totalBytes, useSources } from "./sources-page.js";
+import { type Usage, useUsage } from "./use-usage.js";
 
 export function OverviewPage(): JSX.Element {
   const jobs = useJobs();
@@ -24,7 +25,7 @@ export function OverviewPage(): JSX.Element {
         <Changes />
       </div>
       <div class="overview-cards">
-        <Nodes files={files} />
+        <Nodes />
         <div>
           <RunningJobs {...jobs} />
           {!isNew && <Holdings files={files} />}
@@ -128,13 +129,14 @@ interface Files {
 const heldBy = (files: readonly ListedFile[], node: string): readonly ListedFile[] =>
   files.filter(({ holders }) => holders.includes(node));
 
-function Nodes({ files }: Files): JSX.Element {
+function Nodes(): JSX.Element {
   const { members, absent } = health.value;
+  const usage = useUsage();
   const zones = [...new Set(members.map(({ zone }) => zone))].sort();
   return (
     <Card title="Nodes" note={`${members.length - absent.length} of ${members.length} up`}>
       <Grid label="Nodes">
-        <Head names={["Node", "State", "Address", ">Logs", ">Threads", ">Version"]} />
+        <Head names={["Node", "State", ">Reads", ">Disk free", ">Threads", ">Version"]} />
         {zones.map((zone) => (
           <tbody key={zone}>
             {zones.join() !== "" && (
@@ -144,7 +146,10 @@ function Nodes({ files }: Files): JSX.Element {
                 </th>
               </tr>
             )}
-            {members.map((member) => member.zone === zone && <NodeRow key={member.id} member={member} files={files} />)}
+            {members.map(
+              (member) =>
+                member.zone === zone && <NodeRow key={member.id} member={member} usage={usage.get(member.id)} />,
+            )}
           </tbody>
         ))}
       </Grid>
@@ -152,22 +157,36 @@ function Nodes({ files }: Files): JSX.Element {
   );
 }
 
-function NodeRow({ member, files }: Files & { readonly member: ListedMember }): JSX.Element {
+/** Below this fraction of free disk space, the figure is highlighted. */
+const LOW_DISK = 0.1;
+
+interface NodeProps {
+  readonly member: ListedMember;
+  readonly usage: Usage | undefined;
+}
+
+function NodeRow({ member, usage }: NodeProps): JSX.Element {
   const { name, grpc, threads, version, absentMs, clockSkewMs, blocked = [] } = member;
   const tone = toneOf(member);
+  const { uptimeMs, bytesPerSecond, freeDisk }: Partial<Usage> = (tone === "good" && usage) || {};
+  const sinceMs = absentMs ?? uptimeMs;
   return (
     <tr class={`is-${tone}`}>
-      <th scope="row">
+      <th scope="row" title={grpc}>
         <Dot tone={tone} /> {name} {name === status.value.cluster?.node && <span class="page-tag">connected</span>}
       </th>
       <td>
         {tone === "good" ? "up" : <b class={tone}>{stateOf(member)}</b>}
-        {absentMs !== undefined && ` for ${duration(absentMs)}`}
+        {sinceMs !== undefined && ` for ${duration(sinceMs)}`}
         {clockSkewMs !== undefined && <span class="warn">, clock off by {duration(Math.abs(clockSkewMs))}</span>}
         {blocked.length > 0 && <span class="warn">, {listed(blocked.map(({ port }) => port))} port blocked</span>}
       </td>
-      <td class="muted">{grpc}</td>
-      <td class="right">{files !== undefined && tone === "good" && bytes(totalBytes(heldBy(files, name)))}</td>
+      <td class="right">
+        {bytesPerSecond !== undefined && (bytesPerSecond > 0 ? `${bytes(bytesPerSecond)}/s` : "idle")}
+      </td>
+      <td class={(freeDisk ?? 1) < LOW_DISK ? "right warn" : "right"}>
+        {freeDisk !== undefined && `${Math.floor(100 * freeDisk)}%`}
+      </td>
       <td class="right">{threads}</td>
       <td class="right muted">{version}</td>
     </tr>

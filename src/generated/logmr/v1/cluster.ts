@@ -165,6 +165,16 @@ export interface ListMembersResponse {
   /** Id of the responding node. */
   self: string;
   members: Member[];
+  /** The usage of the responding node. Absent for release 0.1. */
+  usage: NodeUsage | undefined;
+}
+
+export interface NodeUsage {
+  uptimeMs: number;
+  /** Bytes of logs that the node has scanned since it started. */
+  scannedBytes: number;
+  /** The fraction of the data directory's disk that is free, from 0 to 1. */
+  freeDisk?: number | undefined;
 }
 
 export interface ListSourcesRequest {
@@ -1153,7 +1163,7 @@ export const RetireMemberResponse: MessageFns<RetireMemberResponse> = {
 };
 
 function createBaseListMembersResponse(): ListMembersResponse {
-  return { self: "", members: [] };
+  return { self: "", members: [], usage: undefined };
 }
 
 export const ListMembersResponse: MessageFns<ListMembersResponse> = {
@@ -1163,6 +1173,9 @@ export const ListMembersResponse: MessageFns<ListMembersResponse> = {
     }
     for (const v of message.members) {
       Member.encode(v!, writer.uint32(18).fork()).join();
+    }
+    if (message.usage !== undefined) {
+      NodeUsage.encode(message.usage, writer.uint32(26).fork()).join();
     }
     return writer;
   },
@@ -1194,6 +1207,82 @@ export const ListMembersResponse: MessageFns<ListMembersResponse> = {
             }
 
             message.members.push(Member.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.usage = NodeUsage.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseNodeUsage(): NodeUsage {
+  return { uptimeMs: 0, scannedBytes: 0, freeDisk: undefined };
+}
+
+export const NodeUsage: MessageFns<NodeUsage> = {
+  encode(message: NodeUsage, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.uptimeMs !== 0) {
+      writer.uint32(9).double(message.uptimeMs);
+    }
+    if (message.scannedBytes !== 0) {
+      writer.uint32(17).double(message.scannedBytes);
+    }
+    if (message.freeDisk !== undefined) {
+      writer.uint32(25).double(message.freeDisk);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): NodeUsage {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseNodeUsage();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 9) {
+              break;
+            }
+
+            message.uptimeMs = reader.double();
+            continue;
+          }
+          case 2: {
+            if (tag !== 17) {
+              break;
+            }
+
+            message.scannedBytes = reader.double();
+            continue;
+          }
+          case 3: {
+            if (tag !== 25) {
+              break;
+            }
+
+            message.freeDisk = reader.double();
             continue;
           }
         }

@@ -11,6 +11,7 @@ import type { ClockSkew } from "../../clock-skew.js";
 import type { NodeService } from "../../node-service.js";
 import { isUserName } from "../../security/certificates.js";
 import type { Revocations } from "../../security/revocations.js";
+import type { DiskUse } from "../lmdb/disk.js";
 import { unsecuredNodeError } from "./admin-service.js";
 import type { ServedAlerts } from "./alerts-service.js";
 import type { CallerCheck } from "./caller-check.js";
@@ -25,13 +26,14 @@ export interface ServedNode {
   /** Absent on a node without credentials. */
   readonly revocations?: Revocations | undefined;
   readonly clocks?: Pick<ClockSkew, "skewMs">;
+  readonly diskUse?: () => DiskUse | undefined;
   readonly tails: ServedTails;
   readonly alerts: ServedAlerts;
   readonly clearCache: ClusterServer["clearCache"];
 }
 
 export function clusterService(
-  { node, finder, revocations, clocks, clearCache }: ServedNode,
+  { node, finder, revocations, clocks, diskUse, clearCache }: ServedNode,
   callers: CallerCheck,
 ): ClusterServer {
   return {
@@ -53,7 +55,10 @@ export function clusterService(
           lastSeen: (source) => finder.lastSeen(source, id),
         };
       };
-      callback(null, { self, members: listed.map((member) => memberToWire(member, notesOf(member))) });
+      const disk = diskUse?.();
+      const freeDisk = disk && disk.totalBytes > 0 ? disk.freeBytes / disk.totalBytes : undefined;
+      const usage = { uptimeMs: performance.now(), scannedBytes: node.scannedBytes(), freeDisk };
+      callback(null, { self, members: listed.map((member) => memberToWire(member, notesOf(member))), usage });
     },
     retireMember: (call, callback) => {
       const { self, members } = node.view();
