@@ -16,7 +16,7 @@ type Resolved = Pick<StartEvent, "range" | "logsEndMs">;
 
 /**
  * `since` is `all`, an age or a time. An age counts back from the current time, or from the newest record if the logs ended
- * before the range or are ahead of the clock. Throws a {@link CommandError}.
+ * before the range. If they are ahead of the clock, the range extends to the newest record. Throws a {@link CommandError}.
  */
 export async function resolveRange(snapshot: Snapshot, { since = "1h", ...flags }: TimeFlags): Promise<Resolved> {
   if (since === "all" || (snapshot.bytes > 0 && !snapshot.fields.has("_time"))) return { range: null, logsEndMs: null };
@@ -30,7 +30,7 @@ export async function resolveRange(snapshot: Snapshot, { since = "1h", ...flags 
   }
   const logsEndMs = await endOfLogs(snapshot, Math.min(sinceMs, nowMs - HOUR_MS), nowMs);
   const endMs = logsEndMs === null ? nowMs : Math.floor(logsEndMs / 1000) * 1000 + 1000;
-  const { startMs } = gridOf({ sinceMs: endMs - (nowMs - sinceMs), untilMs: endMs });
+  const { startMs } = gridOf({ sinceMs: Math.min(endMs, nowMs) - (nowMs - sinceMs), untilMs: endMs });
   return { range: { sinceMs: startMs, untilMs: endMs }, logsEndMs };
 }
 

@@ -25,3 +25,7 @@ export function listed(names: readonly string[]): string {
   const items = names.length > MAX_LISTED ? [...shown, `${names.length - shown.length} more`] : names;
   return new Intl.ListFormat("en-US").format(items);
 }
+
+/** Escapes the characters that are invisible or reorder the text around them. */
+export const visible = (text: string): string =>
+  text.replace(/(?![\t\n\u200d])[\p{Cc}\p{Cf}]/gu, (found) => `\\u{${found.codePointAt(0)?.toString(16)}}`);

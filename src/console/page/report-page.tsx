@@ -22,7 +22,8 @@ export function ReportPage(): JSX.Element {
   const { events, isRunning, elapsedMs, error } = useEvents<ReportEvent>("report", selected);
   const html = events.report?.html;
   const inputs = selected.inputs.length > 0 ? selected.inputs : status.value.inputs;
-  const command = (): string => commandLine(["report", ...selectionWords(selected)], inputs);
+  const command = (): string =>
+    commandLine(["report", ...selectionWords({ ...selected, since: events.report?.since ?? selected.since })], inputs);
   return (
     <div class="report-page">
       <div class="page-tools">

@@ -15,11 +15,13 @@ export async function poll<Value>(
   pauseMs: number,
   abort: AbortSignal,
   onResult: (result: Polled<Value>) => void,
+  timeoutMs?: number,
 ): Promise<void> {
   let value: Value | undefined;
   while (!abort.aborted) {
     try {
-      value = await (await request(name, {}, abort)).json();
+      const signal = timeoutMs === undefined ? abort : AbortSignal.any([abort, AbortSignal.timeout(timeoutMs)]);
+      value = await (await request(name, {}, signal)).json();
       onResult({ value });
     } catch (error) {
       if (!abort.aborted) onResult({ value, error: messageOf(error) });

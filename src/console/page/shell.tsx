@@ -101,7 +101,7 @@ function Rail({
       {hasStatus.value && (
         <p class="rail-foot">
           {cluster === undefined ? "Reading" : "Connected to"} <b>{cluster?.node ?? inputs.join(", ")}</b>
-          Times are in UTC.
+          {pageName.value !== "explore" && "Times are in UTC."}
         </p>
       )}
     </nav>
@@ -115,7 +115,7 @@ function Band(): JSX.Element | null {
     return (
       <p class="band warn" role="alert">
         <span>
-          <b>logmr ui is not responding.</b> This page may be out of date. It reconnects when the console is back.
+          <b>logmr ui is not responding.</b> This page may be out of date. It reconnects automatically.
         </span>
       </p>
     );

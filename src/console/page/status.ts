@@ -1,24 +1,37 @@
 /** The inputs of the console and the state of its cluster. */
 
-import { signal } from "@preact/signals";
+import { computed, signal } from "@preact/signals";
 import { shellWord } from "../../base/shell-word.js";
 import type { ConsoleStatus } from "../routes/status.js";
 import { poll } from "./requests.js";
 
 const POLL_MS = 2_000;
+/** Detects a connection that hangs, such as a half-open tunnel. */
+const TIMEOUT_MS = 15_000;
 
 /** Pages are shown only after the first response has replaced this value. */
 export const status = signal<ConsoleStatus>({ inputs: [], isLocal: true, flags: [], cluster: undefined });
 export const connection = signal<"connecting" | "connected" | "lost">("connecting");
 export const hasStatus = signal(false);
 
+/** Whether the console responds, and reaches its cluster. */
+export const isReachable = computed(
+  () => connection.value === "connected" && status.value.cluster?.problem === undefined,
+);
+
 export function watchStatus(abort: AbortSignal): void {
-  void poll<ConsoleStatus>("status", POLL_MS, abort, ({ value, error }) => {
-    // An unchanged status must not redraw the pages.
-    if (value !== undefined && JSON.stringify(value) !== JSON.stringify(status.peek())) status.value = value;
-    hasStatus.value = value !== undefined;
-    connection.value = error === undefined ? "connected" : "lost";
-  });
+  void poll<ConsoleStatus>(
+    "status",
+    POLL_MS,
+    abort,
+    ({ value, error }) => {
+      // An unchanged status must not redraw the pages.
+      if (value !== undefined && JSON.stringify(value) !== JSON.stringify(status.peek())) status.value = value;
+      hasStatus.value = value !== undefined;
+      connection.value = error === undefined ? "connected" : "lost";
+    },
+    TIMEOUT_MS,
+  );
 }
 
 /** Returns a `logmr` command that reads `inputs` as the console does. */

@@ -12,7 +12,7 @@ const TOP = 10;
 export type ReportEvent =
   | QueryProgress
   | { readonly type: "caveats"; readonly missing: string | undefined; readonly notes: readonly string[] }
-  | { readonly type: "report"; readonly html: string };
+  | { readonly type: "report"; readonly html: string; readonly since: string | undefined };
 
 export const reportRoute = eventRoute({
   name: "report",
@@ -34,6 +34,7 @@ export const reportRoute = eventRoute({
         onFirstResult: ({ status, notes }) => void emit({ type: "caveats", missing: missingText(status), notes }),
       }),
     );
-    await emit({ type: "report", html: renderPage(report, data) });
+    const since = times.sinceMs === undefined ? undefined : new Date(times.sinceMs).toISOString();
+    await emit({ type: "report", html: renderPage(report, data), since });
   },
 });

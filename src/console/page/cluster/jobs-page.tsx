@@ -76,8 +76,12 @@ function RunningJob({ job }: { readonly job: JobStatus }): JSX.Element {
           <ProgressText doneBytes={bytesDone} totalBytes={bytesTotal} elapsedMs={elapsedMsOf(job)} />
         )}
         {isWaiting && title === null && (
-          <a class="btn" href={href("query", { sql, gaps: "1" })}>
-            Query without {listed(absentHolders)}
+          <a
+            class="btn"
+            href={href("query", { sql, in: job.sources.map((name) => `${name}:`), gaps: "1" })}
+            title="Opens the SQL for all files and times of its sources"
+          >
+            New query without {listed(absentHolders)}
           </a>
         )}
         <Button isExpanded={isOpen} onClick={() => setOpen(!isOpen)}>

@@ -3,7 +3,7 @@
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import type { ListedFile, SourceListing } from "../../routes/sources.js";
-import { bytes, count, counted, listed } from "../format.js";
+import { bytes, count, counted, listed, visible } from "../format.js";
 import { href } from "../location.js";
 import { Button, Card, Caveats, Grid, Head, Problem } from "../parts.js";
 import { type Polled, usePolled } from "../requests.js";
@@ -70,7 +70,7 @@ function Source({ name, files }: { readonly name: string; readonly files: readon
           <tbody>
             {files.slice(0, limit).map((file) => (
               <tr key={`${file.input} ${file.holders}`}>
-                <td class="mono wide">{file.input}</td>
+                <td class="mono wide">{visible(file.input)}</td>
                 <td>{file.format}</td>
                 {!isLocal && <td>{listed(file.holders) || <b class="bad">missing</b>}</td>}
                 <td class="right">{bytes(file.bytes)}</td>
@@ -84,7 +84,7 @@ function Source({ name, files }: { readonly name: string; readonly files: readon
       )}
       {files.length > limit && (
         <p class="page-tools">
-          <Button onClick={() => setLimit(limit * 4)}>Show more of {count(files.length - limit)} other files</Button>
+          <Button onClick={() => setLimit(limit * 4)}>Show more ({count(files.length - limit)} remaining)</Button>
         </p>
       )}
     </Card>

@@ -1,15 +1,16 @@
-/** The lines around a record, or those of its trace. Both ignore the search. */
+/** The lines around a record, or those of its trace. Both ignore the search and the selected inputs. */
 
 import type { JSX } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { nameList } from "../../../base/name-list.js";
 import { phraseTerm } from "../../../engine/front/search.js";
 import type { Line, LinePosition, LinesEvent } from "../../explore/model.js";
-import { counted } from "../format.js";
+import { counted, visible } from "../format.js";
 import { setParams } from "../location.js";
+import { status } from "../status.js";
 import { LineList } from "./line-list.js";
 import { keyOf, type RowStyle } from "./line-row.js";
-import { Choice, Pending, visible } from "./parts.js";
+import { Choice, Pending } from "./parts.js";
 import { numberOf, stampOf } from "./times.js";
 import { useAnswer } from "./use-stream.js";
 import { gapOf } from "./verdict.js";
@@ -27,7 +28,8 @@ function traceSummary(lines: readonly Line[], isCut: boolean): string {
 }
 
 export function Around({ anchor, style }: { readonly anchor: LinePosition; readonly style: RowStyle }): JSX.Element {
-  const { inputs, scope, trace, traceRange } = view.value;
+  const { scope, trace, traceRange } = view.value;
+  const { inputs } = status.value;
   const [count, setCount] = useState(FIRST_COUNT);
   const traceSearch = { inputs, text: phraseTerm(trace ?? ""), ...(traceRange && rangeParams(traceRange)) };
   const request = useAnswer<LinesEvent>(

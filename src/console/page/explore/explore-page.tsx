@@ -2,6 +2,7 @@
 
 import type { JSX } from "preact";
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
+import { visible } from "../format.js";
 import { setParams } from "../location.js";
 import { Around } from "./around.js";
 import { Facets, fileNamer } from "./facets.js";
@@ -9,7 +10,7 @@ import { onShortcut } from "./keys.js";
 import { keyOf, type RowStyle } from "./line-row.js";
 import { LinesTab } from "./lines-tab.js";
 import { LiveTab } from "./live-tab.js";
-import { Mark, Pending, visible } from "./parts.js";
+import { Mark, Pending } from "./parts.js";
 import { PatternsTab } from "./patterns-tab.js";
 import { SearchBar } from "./search-bar.js";
 import { Share } from "./share.js";
@@ -75,9 +76,11 @@ function Panes({ result, spikes, question }: PanesProps): JSX.Element {
   useLayoutEffect(() => {
     if (anchor === undefined) opener.current?.focus({ preventScroll: true });
   }, [anchor === undefined]);
+  // The previous search's lines must not stay under the text of one that failed or was stopped.
+  const hasNoResult = !result.isCurrent && (result.phase === "failed" || result.phase === "stopped");
   const content = (): JSX.Element => {
     if (isLive && result.isCurrent && search !== undefined) return <LiveTab key={result.key} {...{ search, style }} />;
-    if (result.phase === "failed" && !result.isCurrent) return <Pending request={result} doing="" />;
+    if (hasNoResult) return <Pending request={result} doing="" />;
     if (tab === "lines" || result.mistake !== undefined) return <LinesTab result={result} style={style} />;
     if (tab === "patterns" && search !== undefined) return <PatternsTab search={search} />;
     return question ? (

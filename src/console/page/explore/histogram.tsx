@@ -3,9 +3,8 @@
 import type { JSX } from "preact";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import type { Counts, Histogram, Interval } from "../../explore/model.js";
-import { DAY_MS, stepOf } from "../../explore/time-grid.js";
-import { duration } from "../format.js";
-import { visible } from "./parts.js";
+import { DAY_MS, HOUR_MS, stepOf } from "../../explore/time-grid.js";
+import { duration, visible } from "../format.js";
 import { clockOf, dayOf, numberOf, spanOf, zoneOffsetMs } from "./times.js";
 import { extentOf, seriesOf } from "./verdict.js";
 
@@ -55,15 +54,18 @@ function newVersions({ facets, partialSinceMs }: Counts, endMs: number): readonl
 
 function Axis({ range, width }: { readonly range: Interval; readonly width: number }): JSX.Element {
   const durationMs = range.untilMs - range.sinceMs;
-  const [stepMs, offsetMs] = [stepOf(durationMs, Math.max(1, width / TICK_PIXELS)), zoneOffsetMs(range.sinceMs)];
+  const stepMs = stepOf(durationMs, Math.max(1, width / TICK_PIXELS));
+  const firstOffsetMs = zoneOffsetMs(range.sinceMs);
   const ticks: JSX.Element[] = [];
-  for (let ms = Math.ceil((range.sinceMs + offsetMs) / stepMs) * stepMs - offsetMs; ms < range.untilMs; ms += stepMs) {
+  for (let wallMs = Math.ceil((range.sinceMs + firstOffsetMs) / stepMs) * stepMs; ; wallMs += stepMs) {
+    // Longer steps stay on round local times across a daylight saving change.
+    const ms = wallMs - (stepMs > HOUR_MS ? zoneOffsetMs(wallMs - firstOffsetMs) : firstOffsetMs);
     const x = ((ms - range.sinceMs) / durationMs) * width;
     if (x > width - 44) break;
     ticks.push(
       <path class="axis" d={`M${x} ${AXIS_Y}v5`} />,
       <text x={x + 4} y={HEIGHT - 4}>
-        {(ms + offsetMs) % DAY_MS === 0 ? dayOf(ms) : clockOf(ms)}
+        {(ms + zoneOffsetMs(ms)) % DAY_MS === 0 ? dayOf(ms) : clockOf(ms)}
       </text>,
     );
   }

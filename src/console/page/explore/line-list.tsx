@@ -4,8 +4,9 @@ import { elementScroll, observeElementOffset, observeElementRect, Virtualizer } 
 import type { ComponentChildren, JSX } from "preact";
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import type { Line, Notice } from "../../explore/model.js";
+import { visible } from "../format.js";
 import { keyOf, LineDetail, LineRow, type RowStyle } from "./line-row.js";
-import { Mark, visible } from "./parts.js";
+import { Mark } from "./parts.js";
 import { view, zoom } from "./view.js";
 
 const ROW_PIXELS = 24;
@@ -20,7 +21,7 @@ interface LineListProps {
   readonly anchorIndex?: number;
   /** Receives the indexes of the first and the last row in the document. */
   onRange?(first: number, last: number): void;
-  /** Called with true when the user scrolls down or opens a row, and with false at the top with no row open. */
+  /** Called with true when the user scrolls down, focuses or opens a row, and with false when none of that applies. */
   onReading?(isReading: boolean): void;
   /** Follows the last row. */
   readonly children?: ComponentChildren;
@@ -75,7 +76,8 @@ export function LineList({
   const rows = virtualizer.getVirtualItems();
   const [first = 0, last = 0] = [rows[0]?.index, rows.at(-1)?.index];
   useEffect(() => onRange?.(first, last));
-  const isReading = openKey !== undefined || (virtualizer.scrollOffset ?? 0) > 0;
+  const [hasFocus, setHasFocus] = useState(false);
+  const isReading = openKey !== undefined || hasFocus || (virtualizer.scrollOffset ?? 0) > 0;
   useLayoutEffect(() => onReading?.(isReading), [isReading]);
   const contentOf = (index: number): ComponentChildren => {
     const item = itemAt(index);
@@ -93,7 +95,13 @@ export function LineList({
   return (
     <div class={`scroller${view.value.wraps ? " wraps" : ""}`} ref={scroller}>
       <div style={{ height: `${virtualizer.getTotalSize()}px` }}>
-        <ol style={{ transform: `translateY(${rows[0]?.start ?? 0}px)` }}>
+        <ol
+          onFocusIn={() => setHasFocus(true)}
+          onFocusOut={({ currentTarget, relatedTarget }) =>
+            setHasFocus(relatedTarget instanceof Node && currentTarget.contains(relatedTarget))
+          }
+          style={{ transform: `translateY(${rows[0]?.start ?? 0}px)` }}
+        >
           {rows.map(({ index }) => (
             <li key={index} data-index={index} ref={virtualizer.measureElement}>
               {contentOf(index)}

@@ -3,10 +3,10 @@
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import type { Histogram, Line, LinesEvent } from "../../explore/model.js";
-import { counted } from "../format.js";
+import { counted, visible } from "../format.js";
 import { LineList } from "./line-list.js";
 import type { RowStyle } from "./line-row.js";
-import { Pending, visible } from "./parts.js";
+import { Pending } from "./parts.js";
 import { rangeLabel } from "./search-bar.js";
 import { spanOf } from "./times.js";
 import { FIRST_PAGE_LINES, type FixedSearch, type SearchResult } from "./use-search.js";

@@ -9,6 +9,7 @@ import type { RowStyle } from "./line-row.js";
 import { Mark, Pending } from "./parts.js";
 import type { FixedSearch } from "./use-search.js";
 import { useStream } from "./use-stream.js";
+import { view } from "./view.js";
 
 /** Older rows are dropped, which keeps memory flat. */
 const MAX_ROWS = 2000;
@@ -50,6 +51,7 @@ export function LiveTab({ search, style }: { readonly search: FixedSearch; reado
   useEffect(() => {
     const onKeyDown = (event: KeyboardEvent): void => {
       if (event.key !== " " || !(event.target instanceof Element) || !event.target.matches("body, main, .row")) return;
+      if (view.peek().anchor !== undefined) return;
       event.preventDefault();
       resume();
     };

@@ -3,11 +3,12 @@
 import type { ComponentChildren, JSX } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 import type { Coverage } from "../../explore/model.js";
+import { visible } from "../format.js";
 import type { Request } from "./use-stream.js";
 import { gapOf } from "./verdict.js";
 import { toggleValue } from "./view.js";
 
-/** The shape and the color both tell the level or tone. */
+/** The shape and the color both indicate the level or tone. */
 export const Mark = ({ tone }: { readonly tone: string | null }): JSX.Element => <i class={`shape is-${tone}`} />;
 
 export const Level = ({ level }: { readonly level: string | null }): JSX.Element => (
@@ -16,10 +17,6 @@ export const Level = ({ level }: { readonly level: string | null }): JSX.Element
     {level}
   </span>
 );
-
-/** Escapes the characters that are invisible or reorder the text around them. */
-export const visible = (text: string): string =>
-  text.replace(/(?![\t\n\u200d])[\p{Cc}\p{Cf}]/gu, (found) => `\\u{${found.codePointAt(0)?.toString(16)}}`);
 
 /** Highlights each occurrence of the `marks`. */
 export function Marked({ text, marks }: { readonly text: string; readonly marks: readonly string[] }): JSX.Element {

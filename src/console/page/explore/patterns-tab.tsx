@@ -5,8 +5,8 @@ import { useState } from "preact/hooks";
 import type { Pattern } from "../../../analysis/patterns/find-patterns.js";
 import { percentText } from "../../../analysis/why/summary.js";
 import type { PatternsEvent } from "../../explore/analysis-routes.js";
-import { counted } from "../format.js";
-import { Gap, Level, Pending, Template, visible } from "./parts.js";
+import { counted, visible } from "../format.js";
+import { Gap, Level, Pending, Template } from "./parts.js";
 import { clockOf, numberOf } from "./times.js";
 import type { FixedSearch } from "./use-search.js";
 import { useAnswer } from "./use-stream.js";
@@ -97,7 +97,9 @@ export function PatternsTab({ search }: { readonly search: FixedSearch }): JSX.E
           {counted(patterns.length, "pattern")} in {counted(lines, "line")}
         </b>
         <span class="muted">
-          {hasBaseline ? `${numberOf(fresh)} new in this time` : "No earlier lines show which are new."}
+          {hasBaseline
+            ? `${numberOf(fresh)} new in this time range`
+            : "New patterns cannot be identified without earlier lines."}
         </span>
       </p>
       <Gap coverage={request.answer.coverage} />

@@ -1,10 +1,10 @@
 /** The row of controls: sources, search, time range and Live. */
 
 import type { JSX, TargetedEvent, TargetedSubmitEvent } from "preact";
-import { counted } from "../format.js";
+import { counted, visible } from "../format.js";
 import { setParams } from "../location.js";
 import { status } from "../status.js";
-import { Popover, visible } from "./parts.js";
+import { Popover } from "./parts.js";
 import { SearchBox } from "./search-box.js";
 import { dayOf, isLong, spanOf, stampOf } from "./times.js";
 import type { SearchResult } from "./use-search.js";

@@ -4,10 +4,11 @@ import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { phraseTerm } from "../../../engine/front/search.js";
 import { href, params } from "../location.js";
-import { commandLine } from "../status.js";
+import { commandLine, status } from "../status.js";
 import { copy } from "../toast.js";
 import { AlertDialog } from "./alert-dialog.js";
 import type { FixedSearch, SearchResult } from "./use-search.js";
+import { gapOf } from "./verdict.js";
 import { rangeParams, view } from "./view.js";
 import type { WhyQuestion } from "./why-tab.js";
 
@@ -21,7 +22,7 @@ function commandOf({ text, inputs, since, until }: FixedSearch, question: WhyQue
   if (trace !== undefined) {
     return commandLine(
       ["search", "-e", phraseTerm(trace), ...optionsOf(traceRange ? rangeParams(traceRange) : {})],
-      inputs,
+      status.value.inputs,
     );
   }
   if (isLive) return commandLine(["tail", "-e", text], inputs);
@@ -55,6 +56,7 @@ export function Share({ result, question }: ShareProps): JSX.Element {
   const [isDrafting, setDrafting] = useState(false);
   const search = result.isCurrent ? result.search : undefined;
   const condition = result.isCounted ? result.counts?.condition : undefined;
+  const gaps = result.counts && gapOf(result.counts.coverage) ? "1" : undefined;
   const button = (label: string, onClick: (search: FixedSearch) => void, isReady = true): JSX.Element => (
     <button
       type="button"
@@ -72,7 +74,7 @@ export function Share({ result, question }: ShareProps): JSX.Element {
       {button("Copy command", (fixed) => copy(commandOf(fixed, question), "Command"), isCommandReady)}
       {button(
         "Open as SQL",
-        (fixed) => location.assign(href("query", { sql: sqlOf(condition ?? "", fixed), in: fixed.inputs })),
+        (fixed) => location.assign(href("query", { sql: sqlOf(condition ?? "", fixed), in: fixed.inputs, gaps })),
         condition !== undefined,
       )}
       {button("Alert on this", () => setDrafting(true))}

@@ -3,25 +3,19 @@
 import type { JSX } from "preact";
 import { nameList } from "../../../base/name-list.js";
 import type { CountsEvent, Interval } from "../../explore/model.js";
-import { bytes, counted, duration } from "../format.js";
+import { bytes, counted, duration, visible } from "../format.js";
 import { setParams } from "../location.js";
-import { status } from "../status.js";
 import { HistogramView, LEVELS, levelName } from "./histogram.js";
-import { Mark, Popover, visible } from "./parts.js";
+import { Mark, Popover } from "./parts.js";
 import { dayOf, numberOf, stampOf, zoneName } from "./times.js";
 import type { SearchResult } from "./use-search.js";
 import { extentOf, gapOf } from "./verdict.js";
-import { go, intervalText, unzoom, view, zoom } from "./view.js";
+import { go, intervalText, membersOfView, rangeParams, unzoom, view, zoom } from "./view.js";
 
-/** Returns the nodes that offer any of the view's sources. */
-function nodesOfView(): readonly string[] {
-  const { inputs } = view.value;
-  const isRead = (source: string): boolean => inputs.some((one) => one.startsWith(`${source}:`));
-  const members = (status.value.cluster?.members ?? []).filter(({ sources }) =>
-    sources.some(({ name }) => isRead(name)),
-  );
-  return members.map(({ name }) => name).sort();
-}
+const nodesOfView = (): readonly string[] =>
+  membersOfView()
+    .map(({ name }) => name)
+    .sort();
 
 function CoverageDetails({ counts, coverage }: CountsEvent): JSX.Element {
   const facet = counts.facets.find(({ column }) => column === "_node");
@@ -41,6 +35,13 @@ function CoverageDetails({ counts, coverage }: CountsEvent): JSX.Element {
       <li class="muted">Old data is skipped on the assumption that each file is in time order.</li>
     </ul>
   );
+}
+
+function noteOnEnd(endMs: number): string {
+  const newest = `the newest line, at ${stampOf(endMs).slice(0, 19)}.`;
+  return endMs > Date.now()
+    ? `Some timestamps are in the future, so the range extends to ${newest}`
+    : `The range counts back from ${newest}`;
 }
 
 function CoverageLine({ result }: { readonly result: SearchResult }): JSX.Element {
@@ -79,8 +80,7 @@ function CoverageLine({ result }: { readonly result: SearchResult }): JSX.Elemen
     </>
   );
   const end = start?.logsEndMs ?? undefined;
-  const endNote =
-    end === undefined ? [] : [`The range counts back from the newest line, at ${stampOf(end).slice(0, 19)}.`];
+  const endNote = end === undefined ? [] : [noteOnEnd(end)];
   return (
     <div class="coverage">
       <Popover class="summary" label={label}>
@@ -110,6 +110,12 @@ export function Timeline({ result, selection }: TimelineProps): JSX.Element {
     if (tab === "why") go({ select: intervalText(interval), focus: undefined });
     else zoom(interval);
   };
+  const switchZone = (): void => {
+    const range = result.start?.range;
+    // A typed time has no offset, so it would mean another moment in the other zone.
+    const isTyped = view.value.until !== undefined || view.value.since.includes(":");
+    setParams({ tz: isLocalTime ? undefined : "local", ...(isTyped && range && rangeParams(range)) });
+  };
   const days = histogram && [...new Set([histogram.startMs, extentOf(histogram).untilMs - 1].map(dayOf))];
   return (
     <section
@@ -132,11 +138,7 @@ export function Timeline({ result, selection }: TimelineProps): JSX.Element {
           </button>
         )}
         {histogram && <span class="wide-only">{tab === "why" ? "Drag to select a spike" : "Drag to zoom"}</span>}
-        <button
-          type="button"
-          title="Switch between UTC and local time"
-          onClick={() => setParams({ tz: isLocalTime ? undefined : "local" })}
-        >
+        <button type="button" title="Switch between UTC and local time" onClick={switchZone}>
           {days && `${days.join(" to ")}, `}
           {zoneName()}
         </button>

@@ -2,10 +2,9 @@
 
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { CountsEvent, LinesEvent, MistakeEvent, SearchEvent, StartEvent } from "../../explore/model.js";
-import { status } from "../status.js";
 import { zoneName } from "./times.js";
 import { type Request, useStream } from "./use-stream.js";
-import { rangeParams, view } from "./view.js";
+import { membersOfView, rangeParams, view } from "./view.js";
 
 export const FIRST_PAGE_LINES = 200;
 /** While the tail runs, the counts are refreshed this often, or less often if that would keep the nodes busy. */
@@ -70,12 +69,14 @@ export function useSearch(): SearchResult {
     return () => clearTimeout(timer);
   }, [isLive, request.phase]);
   // The result lacks the nodes that were down, so it is repeated when one returns or fails.
-  const alive = status.value.cluster?.members.filter(({ state }) => state === "alive").length;
+  const alive = membersOfView().filter(({ state, ephemeral }) => state === "alive" && !ephemeral).length;
   const lastAlive = useRef(alive);
   useEffect(() => {
     if (lastAlive.current !== alive) request.repeat();
     lastAlive.current = alive;
   }, [alive]);
   const isCounted = counts?.key === key && counts.counts.partialSinceMs === undefined;
-  return { ...received, ...request, isCurrent: received.key === key, isCounted };
+  const isCurrent = received.key === key;
+  const isAbandoned = !isCurrent && request.phase === "stopped";
+  return { ...(isAbandoned ? {} : received), ...request, isCurrent, isCounted };
 }

@@ -2,6 +2,7 @@
 
 import { useEffect, useRef, useState } from "preact/hooks";
 import { messageOf, stream } from "../api.js";
+import { isReachable } from "../status.js";
 
 export interface Request {
   readonly phase: "running" | "done" | "stopped" | "failed";
@@ -11,7 +12,10 @@ export interface Request {
   repeat(): void;
 }
 
-/** Sends `body` whenever it changes, and cancels the previous request. Without a body, nothing is sent. */
+/**
+ * Sends `body` whenever it changes, and cancels the previous request. Without a body, nothing is sent. A failed request is
+ * repeated when a lost connection returns.
+ */
 export function useStream<Event extends { readonly type: string }>(
   route: string,
   body: object | undefined,
@@ -39,6 +43,9 @@ export function useStream<Event extends { readonly type: string }>(
     void run();
     return () => controller.abort();
   }, [route, key]);
+  useEffect(() => {
+    if (isReachable.value && end?.phase === "failed") setRound((previous) => previous + 1);
+  }, [isReachable.value]);
   return {
     phase: end?.key === key ? end.phase : "running",
     error: end?.key === key ? end.error : undefined,

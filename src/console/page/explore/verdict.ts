@@ -80,7 +80,7 @@ export function verdictOf(result: SearchResult, spikes: readonly Spike[]): Verdi
   const { counts, phase, mistake, isCounted } = result;
   if (phase === "failed") return { tone: "error", title: "The search failed.", detail: result.error ?? "" };
   if (mistake !== undefined && !result.isCurrent)
-    return { tone: "warn", title: "The search has a mistake.", detail: "" };
+    return { tone: "warn", title: "The search is not valid.", detail: "" };
   if (counts === undefined || !isCounted) {
     const isPartial = result.isCurrent && counts?.key === result.key;
     const detail = isPartial ? `${counted(counts?.counts.lines ?? 0, "line")} so far, newest first.` : "";
@@ -95,7 +95,7 @@ export function verdictOf(result: SearchResult, spikes: readonly Spike[]): Verdi
   return { ...verdict, ...(verdict.tone === "good" && calm), detail: `${gap} ${verdict.detail}` };
 }
 
-function judge({ search, silence }: SearchResult, counts: Counts, [spike]: readonly Spike[]): Verdict {
+function judge({ search, silence, start }: SearchResult, counts: Counts, [spike]: readonly Spike[]): Verdict {
   const [lines, errors] = [counts.lines, errorsOf(counts)];
   if (lines === 0) return { tone: "none", title: "No lines match.", detail: "" };
   const total = { tone: "none", title: `${counted(lines, "line")}.` } as const;
@@ -134,7 +134,9 @@ function judge({ search, silence }: SearchResult, counts: Counts, [spike]: reado
     return { ...total, detail: "Most have no level, so errors are not counted." };
   const detail = `${errors === 0 ? "No errors" : counted(errors, "error")} from ${spanOf(range)}.`;
   const isWhole = search?.text === "" && range.untilMs - range.sinceMs >= HOUR_MS && silence !== undefined;
-  return isWhole ? { tone: "good", title: "Nothing looks wrong.", detail } : { ...total, detail };
+  return isWhole && start?.logsEndMs === null
+    ? { tone: "good", title: "Nothing looks wrong.", detail }
+    : { ...total, detail };
 }
 
 function spikeVerdict(

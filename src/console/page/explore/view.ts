@@ -2,6 +2,7 @@
 
 import { computed } from "@preact/signals";
 import { parseSearch, type Search, withTerm, withValue } from "../../../engine/front/search.js";
+import type { ListedMember } from "../../../node/adapters/grpc/wire-cluster.js";
 import type { Interval, LinePosition } from "../../explore/model.js";
 import { params, setParams } from "../location.js";
 import { status } from "../status.js";
@@ -57,6 +58,13 @@ export const view = computed(() => {
     traceRange: intervalOf(url.get("during")),
   };
 });
+
+/** Returns the members that offer any of the view's sources. */
+export function membersOfView(): readonly ListedMember[] {
+  const { inputs } = view.value;
+  const isRead = (source: string): boolean => inputs.some((one) => one.startsWith(`${source}:`));
+  return status.value.cluster?.members.filter(({ sources }) => sources.some(({ name }) => isRead(name))) ?? [];
+}
 
 type Changes = Readonly<Record<string, string | undefined>>;
 

@@ -3,14 +3,15 @@
 import type { JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { percentText } from "../../../analysis/why/summary.js";
+import { ERRORS } from "../../../analysis/why/timeline.js";
 import type { Baseline, Finding, PatternFinding, WhyResult } from "../../../analysis/why/why-model.js";
 import type { WhyEvent } from "../../explore/analysis-routes.js";
 import type { Interval } from "../../explore/model.js";
 import { HOUR_MS, MINUTE_MS } from "../../explore/time-grid.js";
-import { counted } from "../format.js";
+import { counted, visible } from "../format.js";
 import { LEVELS } from "./histogram.js";
 import { keyOf, LineRow, newLines, type RowStyle } from "./line-row.js";
-import { Choice, FilterButtons, Gap, Marked, Pending, Template, visible } from "./parts.js";
+import { Choice, FilterButtons, Gap, Marked, Pending, Template } from "./parts.js";
 import { clockOf, spanOf, zoneName } from "./times.js";
 import type { FixedSearch } from "./use-search.js";
 import { useAnswer } from "./use-stream.js";
@@ -136,15 +137,15 @@ function JustBefore({ result, style }: { readonly result: WhyResult; readonly st
   );
 }
 
-/** The buttons that lead on: to the most severe new message before the spike, and to the lines of the spike. */
-function NextSteps({ result, focus }: { readonly result: WhyResult; readonly focus: Focus }): JSX.Element {
+/** The buttons for the next step: the most severe new message before the spike, and the lines of the spike. */
+function NextSteps({ result, focus }: { readonly result: WhyResult; readonly focus: Focus | undefined }): JSX.Element {
   const severity = (level: string | null): number => Math.min(LEVELS.indexOf(level ?? "none"), LEVELS.indexOf("info"));
   const [clue] = result.justBefore.toSorted((left, right) => severity(left.level) - severity(right.level));
   const { window } = result;
   const showLines = (from: string, until: string): void =>
     zoom(
       { sinceMs: Date.parse(from), untilMs: Date.parse(until) },
-      { q: narrowed(...FOCUS_TERMS[focus]), tab: undefined },
+      { q: narrowed(...FOCUS_TERMS[focus ?? "all"]), tab: undefined },
     );
   return (
     <>
@@ -153,7 +154,7 @@ function NextSteps({ result, focus }: { readonly result: WhyResult; readonly foc
           Show {clue.node ?? "the lines"} at {minuteOf(clue.time)}
         </button>
       )}
-      {window !== null && (
+      {window !== null && focus !== undefined && (
         <button type="button" class="btn" onClick={() => showLines(window.from, window.until)}>
           Show these {NOUNS[focus]}s
         </button>
@@ -182,6 +183,8 @@ export function WhyTab({ question: { focus, interval, body }, spikes, range, sty
   );
   const other = spikes.find((spike) => spike.focus !== focus && spike.interval.sinceMs !== interval?.sinceMs);
   const { baseline } = view.value;
+  // Without a search, the analysis may select errors by their words or narrow them, which no search text expresses.
+  const isSearchable = body.text !== undefined || result?.condition === ERRORS;
   return (
     <div class={`scroller why is-${focus}`}>
       {request.answer && <Gap coverage={request.answer.coverage} />}
@@ -192,7 +195,7 @@ export function WhyTab({ question: { focus, interval, body }, spikes, range, sty
         />
       </h2>
       <div class="actions">
-        {result && <NextSteps result={result} focus={focus} />}
+        {result && <NextSteps result={result} focus={isSearchable ? focus : undefined} />}
         <span class="grow" />
         <Choice<Focus> label="Selection" options={FOCUSES} value={focus} onChange={(chosen) => go({ focus: chosen })} />
         <span class="muted">against</span>
@@ -204,7 +207,7 @@ export function WhyTab({ question: { focus, interval, body }, spikes, range, sty
         />
       </div>
       {request.phase === "failed" && <Pending request={request} doing="" />}
-      {result && <Differences result={result} focus={focus} />}
+      {result && <Differences result={result} focus={isSearchable ? focus : "all"} />}
       <p class="remarks">
         {other &&
           select(`Another spike: ${NOUNS[other.focus]}s, ${spanOf(other.interval)}`, other.interval, other.focus)}

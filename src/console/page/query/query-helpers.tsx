@@ -3,6 +3,7 @@
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import type { FieldsEvent } from "../../routes/query.js";
+import { visible } from "../format.js";
 
 const HISTORY_KEY = "logmr-queries";
 const MAX_HISTORY = 30;
@@ -89,9 +90,9 @@ export function QueryHelpers({ fields, onInsert, onChoose }: Props): JSX.Element
         {items[tab].map(({ title, aside, detail, onClick }) => (
           <li key={title}>
             <button type="button" onClick={onClick}>
-              <span class={tab === "Examples" ? "" : "mono"}>{title}</span>
+              <span class={tab === "Examples" ? "" : "mono"}>{visible(title)}</span>
               <span class="muted">{aside}</span>
-              {detail && <span class="muted query-detail">{detail}</span>}
+              {detail && <span class="muted query-detail">{visible(detail)}</span>}
             </button>
           </li>
         ))}

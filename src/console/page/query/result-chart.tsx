@@ -2,7 +2,7 @@
 
 import type { JSX } from "preact";
 import type { ShownTable } from "../../routes/tables.js";
-import { clock, count } from "../format.js";
+import { clock, count, visible } from "../format.js";
 import { isNumber } from "./result-table.js";
 
 const MAX_NAMED_BARS = 30;
@@ -34,7 +34,7 @@ export function ResultChart({ table: { columns, rows, totalRows } }: { readonly 
           shown.map((row, place) => (
             <p key={row} class="chart-bar">
               <span style={{ backgroundSize: `${Math.max(0, (100 * (values[place] || 0)) / max)}% 100%` }}>
-                {row[0] ?? "NULL"}
+                {visible(row[0] ?? "NULL")}
               </span>
               {row[index] ?? "NULL"}
             </p>

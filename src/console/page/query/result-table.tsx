@@ -1,7 +1,7 @@
 import type { JSX } from "preact";
 import type { ResultColumn } from "../../../job/result.js";
 import type { ShownTable } from "../../routes/tables.js";
-import { count } from "../format.js";
+import { count, visible } from "../format.js";
 import { Grid } from "../parts.js";
 
 export const isNumber = ({ type }: ResultColumn): boolean => type === "i64" || type === "f64";
@@ -14,7 +14,7 @@ export const ResultTable = ({ table: { columns, rows, totalRows } }: { readonly 
         <tr>
           {columns.map((column) => (
             <th key={column.name} scope="col" class={isNumber(column) ? "right" : ""}>
-              {column.name}
+              {visible(column.name)}
             </th>
           ))}
         </tr>
@@ -24,7 +24,7 @@ export const ResultTable = ({ table: { columns, rows, totalRows } }: { readonly 
           <tr key={row}>
             {columns.map((column, index) => (
               <td key={column.name} class={isNumber(column) ? "right" : "text"}>
-                {row[index] ?? <span class="muted">NULL</span>}
+                {typeof row[index] === "string" ? visible(row[index]) : <span class="muted">NULL</span>}
               </td>
             ))}
           </tr>

@@ -1,0 +1,26 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { openClient } from "../../../src/client/open-client.js";
+import { resolveRange } from "../../../src/console/explore/resolve-range.js";
+
+const MINUTE_MS = 60_000;
+
+test.each([
+  ["are current", [-200, -30, -1], [-30, -1]],
+  ["have ended", [-400, -230, -200], [-230, -200]],
+  ["have a line from the future", [-200, -30, 120], [-30, 120]],
+])("The last hour of logs that %s has their latest lines", async (_, minutes, expected) => {
+  const directory = mkdtempSync(join(tmpdir(), "logmr-range-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const nowMs = Date.now();
+  const timeOf = (minute: number) => nowMs + minute * MINUTE_MS;
+  const lines = minutes.map((minute) => `${JSON.stringify({ time: new Date(timeOf(minute)), message: "up" })}\n`);
+  writeFileSync(join(directory, "app.log"), lines.join(""));
+  const client = await openClient({ inputs: [directory] });
+  const { range } = await client.snapshot("test", (snapshot) => resolveRange(snapshot, {}));
+  const isInRange = (minute: number) =>
+    range !== null && range.sinceMs <= timeOf(minute) && timeOf(minute) < range.untilMs;
+  expect(minutes.filter(isInRange)).toEqual(expected);
+});
