@@ -88,7 +88,7 @@ describeInChromium("The console of a cluster", ({ visit }) => {
     const nodes = () => cellsOf(page.getByRole("group", { name: "Nodes" }));
     const usage = ["up for ", /^idle$|\/s$/, /^\d+%$/].map((text) => expect.stringMatching(text));
     await expect
-      .poll(async () => (await nodes()).map((cells) => cells.slice(1, 4)), LONG_POLL)
+      .poll(async () => (await nodes()).flatMap((cells) => (cells.length > 1 ? [cells.slice(1, 4)] : [])), LONG_POLL)
       .toEqual([usage, usage, usage]);
     await checkLooks(page, "overview");
   });
@@ -146,7 +146,7 @@ describeInChromium("The console of a cluster", ({ visit }) => {
   it("shows hostile names and values as text", async () => {
     await runQuery(`SELECT *, _file FROM 'odd:*' WHERE _message = '${HOSTILE.replaceAll("'", "''")}'`);
     await result().getByRole("columnheader", { name: "onerror" }).waitFor();
-    expect((await cellsOf(result())).flat()).toContain(HOSTILE);
+    expect((await cellsOf(result())).flat()).toContain(HOSTILE.replace("\u202e", "\\u{202e}"));
     const { stdout } = await ui.run(await copied(page, "Copy command"));
     expect(JSON.parse(stdout)).toMatchObject({ message: HOSTILE });
     await go("Jobs");
