@@ -115,7 +115,7 @@ function judge({ search, silence, start }: SearchResult, counts: Counts, [spike]
     return {
       tone: "warn",
       title,
-      detail: `It wrote ${numberOf(silent.perMinute)} lines per minute before.`,
+      detail: `${silent.name} wrote ${numberOf(silent.perMinute)} lines per minute before.`,
       invitesWhy: true,
     };
   }
