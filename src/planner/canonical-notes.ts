@@ -23,6 +23,10 @@ const TIME_DOUBTS: readonly (readonly [Doubt, (names: string) => string])[] = [
       `The syslog timestamps in ${names} differ by hours from those in the messages. Pass their zone with --log-tz.`,
   ],
   [
+    "container-zone",
+    (names) => `The timestamps in ${names} differ by hours from the container's. Pass their zone with --log-tz.`,
+  ],
+  [
     "abbreviation",
     (names) =>
       `The time zone in ${names} is ambiguous. CST is read as US Central (-06:00), not China, and IST as India (+05:30). ` +

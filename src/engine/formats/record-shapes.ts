@@ -51,14 +51,14 @@ export const isRule = (shape: string): boolean => shape === RULES.text || shape 
 
 /** The starts of unindented lines in stack traces and in multiline values. */
 export const TRACE_SHAPES: readonly string[] = [
-  ...["}", "]", ")", "#d", "at ", "... ", "Caused by", "goroutine d", "created by ", "[signal ", "--- End of "],
+  ...["}", "]", ")", "#d", "at ", "... ", "Caused by", "goroutine d", "created by ", "[signal ", "--- End of ", "** ("],
   ...["During handling ", "The above except", "Stack trace:", "stack traceback:", "stack backtrace:", "[stacktrace]"],
   // Tables and trees, in ASCII or with the box-drawing characters of UTF-8.
   ...["| ", "+-", "\xe2\x94", "\xe2\x95"],
 ];
 
-/** A function in a Go stack trace, or an opening bracket on a line of its own. */
-const FRAME = /^(?:[a-z][^ (]*\.[^ (]*(?:$|\((?![1-9]))|[{[]$)/;
+/** A function in a Go stack trace, a frame of Ruby, or an opening bracket on a line of its own. */
+const FRAME = /^(?:[a-z][^ (]*\.[^ (]*(?:$|\((?![1-9]))|[{[]$)|\d:in /;
 /** The first line of a stack trace or, in Python, also the last. */
 const EXCEPTION = /^(?:Traceback |[\w.$\\]*(?:Error|Exception)(?:$|:| [[(]))/;
 

@@ -50,7 +50,11 @@ describe("multiline records", () => {
   });
 
   test.each([[[RULES.text]], [[RULES.text, RULES.exceptions]]])("match it with the rules %j", (rules) => {
-    const part = fc.constantFrom(..."a . ( 1 : { [ } _ Error Exception Traceback at \x1b[0m \xe2\x94".split(" "), " ");
+    const part = fc.constantFrom(
+      ..."a . ( 1 : { [ } _ Error Exception Traceback at \x1b[0m \xe2\x94".split(" "),
+      " ",
+      ":in ",
+    );
     const bytes = fc
       .array(fc.array(part, { maxLength: 4 }), { maxLength: 30 })
       .map((lines) => new Uint8Array(Buffer.from(lines.map((parts) => parts.join("")).join("\n"), "latin1")));

@@ -16,18 +16,20 @@ import { type FormatSample, isIndented, linesOf, spread } from "./sample-lines.j
  * - `no-time`, `no-level`: many records have none.
  * - `year`: the timestamps have no year, and the modification time is too far from them to be evidence of one.
  * - `zone`: syslog headers, which have no zone, differ from the timestamps in their messages.
+ * - `container-zone`: the timestamps of the records differ from their container's by the offset of a zone.
  * - `abbreviation`: the timestamps name a zone that means different offsets in different countries.
  * - `joined`: a record continues with lines that may be unrelated to it.
  */
-export type Doubt = "no-time" | "no-level" | "year" | "zone" | "abbreviation" | "joined";
+export type Doubt = "no-time" | "no-level" | "year" | "zone" | "container-zone" | "abbreviation" | "joined";
 
 const RECORD_LEVEL = canonicalValue("_level");
-const NAMES = new Set([RECORD_TIME, RECORD_LEVEL]);
+const NAMES = new Set([RECORD_TIME, RECORD_LEVEL, "container_time"]);
 const PROBED_RECORDS = 20;
 /** The share of records without a value that is worth a note. */
 const NOTABLE_SHARE = 0.1;
 const MAX_LINES_PER_SIGN = 3;
 const MINUTE_MS = 60_000;
+const MAX_OFFSET_MINUTES = 14 * 60;
 const DAY_MS = 86_400_000;
 const MONTH_MS = 31 * DAY_MS;
 
@@ -71,10 +73,18 @@ export function doubtsOf(text: string, sample: FormatSample): readonly Doubt[] {
     year: isYearGuessed(text, sample),
     // Unless the file is mixed, every record has the time of its message.
     zone: format.others !== undefined && Math.abs(headerLeadMs(text, sample) ?? 0) > 20 * MINUTE_MS,
+    "container-zone": rows.filter(isInOtherZone).length * 2 > rows.length,
     abbreviation: spread(records, PROBED_RECORDS).some(({ first }) => AMBIGUOUS_ZONE.test(latin1Of(first))),
     joined: begins !== undefined && records.some((record) => hasStrayLines(record, begins.includes(RULES.text))),
   };
   return (Object.keys(found) as Doubt[]).filter((doubt) => found[doubt]);
+}
+
+function isInOtherZone(row: ReadonlyMap<string, unknown>): boolean {
+  const [own, containers] = [row.get(RECORD_TIME), row.get("container_time")];
+  if (typeof own !== "bigint" || typeof containers !== "bigint") return false;
+  const minutes = Math.abs(Math.round(Number((own - containers) / 1000n) / MINUTE_MS));
+  return minutes > 0 && minutes <= MAX_OFFSET_MINUTES && minutes % 15 === 0;
 }
 
 /** A log is modified when its last line is written. A later modification time is that of a copy. */

@@ -77,6 +77,9 @@ function isException(start: usize, end: usize): bool {
 
 /** See `FRAME` in record-shapes.ts. */
 function isFrame(start: usize, end: usize): bool {
+  for (let at = start; at + 5 <= end; at++) {
+    if (load<u32>(at, 1) == 0x206e693a && u32(load<u8>(at)) - 0x30 < 10) return true; // `7:in `
+  }
   const first = u32(load<u8>(start));
   if (first - 0x61 >= 26) return end - start == 1 && (first == 0x7b || first == 0x5b);
   let hasDot = false;
