@@ -36,8 +36,8 @@ const TIMESTAMP = String.raw`\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z| 
 /** JSON, logfmt, an access log line, and a message with a timestamp. */
 const RECORD = String.raw`\{ *"|\w+=\S* .*\b\w+=|\S+ \S+ \S+ \[\d\d/|\[?${TIMESTAMP}|[IWEF]\d{4} \d\d:`;
 const PREFIXED = new RegExp(String.raw`^(?:(${TIMESTAMP}) +|(?!${RECORD}))((?:\S+ +){0,6}?)(?:${RECORD})`);
-/** Two words of a sentence, or the name of an event, such as `ACCEPT`. */
-const TEXT = /(?:^| )(?:[A-Za-z]{2,} [a-z]{2,}|[A-Z][A-Za-z]+) (?!\|)/;
+/** Two words of a sentence, or only the name of an event, such as `ACCEPT`. */
+const TEXT = /(?:^| )[A-Za-z]{2,} [a-z]{2,} |^[A-Z][A-Za-z]+ +$/;
 /** The fields of a header such as CEF's, which include the message. */
 const HEADER = /(?:\|[^ |][^|]*){3}/;
 const LEVEL = new RegExp(String.raw`(?:^|[ [])(?:${LEVEL_NAMES.join("|")})[\]:]? `, "i");
