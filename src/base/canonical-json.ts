@@ -4,7 +4,7 @@ export type Json = null | boolean | number | string | readonly Json[] | { readon
 
 /**
  * Serializes a value, omitting undefined properties. Throws a TypeError for a bigint, a function or a non-finite
- * number.
+ * number. An object with a `contentDigest` is represented by that alone, so that large constants are cheap to compare.
  */
 export function canonicalJson(value: unknown): string {
   if (value === null || typeof value === "boolean" || typeof value === "string") return JSON.stringify(value);
@@ -15,6 +15,7 @@ export function canonicalJson(value: unknown): string {
   if (Array.isArray(value)) return `[${value.map(canonicalJson).join(",")}]`;
   if (typeof value !== "object") throw new TypeError(`canonical JSON cannot represent a ${typeof value}`);
   const fields = value as { readonly [key: string]: unknown };
+  if ("contentDigest" in value) return `{"contentDigest":${canonicalJson(value.contentDigest)}}`;
   let text = "";
   for (const key of Object.keys(fields).sort()) {
     if (fields[key] === undefined) continue;

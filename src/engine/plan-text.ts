@@ -24,17 +24,23 @@ export interface PlanStep {
 }
 
 /** Lists a plan's steps in execution order: the map phase, the finish phase, and then any further stages. */
-export function planSteps({ map, finish, steps = [], part }: QueryPlan): readonly PlanStep[] {
+export function planSteps({ map, finish, steps = [], part, maxPartRows }: QueryPlan): readonly PlanStep[] {
   const fields = { step: "fields", detail: [...fieldsOfMap(map)].sort().join(", ") || "none" };
   const listed: PlanStep[] = [fields];
   let inner: InnerTexts = new Map();
   for (const [index, halves] of [{ map, finish }, ...steps].entries()) {
-    if (index > 0) listed.push({ step: "then", detail: "over the rows above" });
+    const isJoin = steps[index - 1]?.join !== undefined;
+    if (index > 0)
+      listed.push({ step: "then", detail: `over the rows above${isJoin ? ", in a hash join with the table" : ""}` });
     const { text, steps: own } = halvesSteps(halves, inner);
     listed.push(...own);
     inner = innerTexts(halves.finish, text);
   }
-  if (part !== undefined) listed.push({ step: "then", detail: "the outer query continues with this subquery result" });
+  if (maxPartRows !== undefined) {
+    const detail = `a JOIN looks up these rows if there are at most ${maxPartRows} with unique keys, and is a hash join otherwise`;
+    listed.push({ step: "then", detail });
+  } else if (part !== undefined)
+    listed.push({ step: "then", detail: "the outer query continues with this subquery result" });
   return listed;
 }
 
@@ -174,6 +180,8 @@ function callText(call: CallExpression, map: MapPlan, inner: InnerTexts): string
   const [first = "", second = ""] = operands;
   const operator = OPERATORS.get(call.function);
   if (operator !== undefined && operands.length === 2) return `(${first} ${operator} ${second})`;
+  if (call.function === "lookup" || call.function === "lookup_value")
+    return `${call.function}(table, ${operands.slice(1).join(", ")})`;
   // Omit the remaining arguments, which list the zone's offsets.
   if (call.function === "local_time" || call.function === "moment_of") return `(${first} AT TIME ZONE ${second})`;
   if (call.function === "zoned_text") return first;

@@ -25,6 +25,8 @@ export interface LiteralExpression {
   readonly kind: "literal";
   readonly type: ValueType;
   readonly value: string | number | boolean | null;
+  /** Set for a lookup table. See `canonicalJson`. */
+  readonly contentDigest?: Digest;
 }
 
 /**
@@ -57,6 +59,8 @@ export interface CallExpression {
   readonly type: ValueType;
   readonly function: string;
   readonly arguments: readonly Expression[];
+  /** Only for a string column of a lookup table. */
+  readonly holds?: TextContent;
 }
 
 /** The group key at `index`. Valid only in the finish phase. */
@@ -147,8 +151,13 @@ export interface MapPlan {
   readonly withUnparsed?: true;
   /** Set for a query without aggregation. Each row is its own group, because its position is one of the keys. */
   readonly rows?: RowSelection;
-  /** Additional plans that aggregate the same scan. They cannot be nested. */
+  /** Additional plans that share the scan: other queries, or the other sides of joins. They cannot be nested. */
   readonly also?: readonly MapPlan[];
+  /**
+   * Set for each side of a join: its FROM clause, and the names of the files that it reads. The planner sets `files` unless all
+   * sides read the same files.
+   */
+  readonly input?: { readonly from: string | null; readonly files?: readonly string[] };
   /** Covers the plans in `also` too. Absent if no file is JSON or logfmt. */
   readonly recordKeys?: readonly RecordKey[];
   /** If set, the rows go to user code, and the keys and aggregates read the pairs that it emits. */
@@ -237,6 +246,21 @@ export interface RowColumn {
   readonly type: ValueType;
 }
 
+/** Which unmatched rows a join keeps: none, or those of one or both sides in LEFT, RIGHT and FULL JOIN. */
+export type PreservedSides = "matches" | "left" | "right" | "both";
+
+/** A hash join. Each side ends in a row query without a limit, whose output columns are keys of its rows. */
+export interface JoinStep {
+  readonly keeps: PreservedSides;
+  /** This many output columns of each side, from the first, must be equal. */
+  readonly keyCount: number;
+  /** The rest of ON, over the columns of the stage. */
+  readonly condition: Expression;
+  readonly right: QueryPlan;
+  /** The index of the right side's scan in {@link MapPlan.also}. Absent if it reads no logs. */
+  readonly scan?: number;
+}
+
 /**
  * A query over the rows of the previous stage, used for subqueries and multi-stage queries. It runs where the result is
  * finished.
@@ -246,6 +270,8 @@ export interface RowStage {
   readonly columns: readonly RowColumn[];
   /** Rows to prepend to those of the previous stage. */
   readonly before?: readonly (readonly Value[])[];
+  /** If set, the input is the join of the previous stage's rows with those of another query. */
+  readonly join?: JoinStep;
   readonly map: MapPlan;
   readonly finish: FinishPlan;
 }
@@ -259,8 +285,33 @@ export interface QueryPlan {
   readonly also?: readonly QueryPlan[];
   /** Set if this plan computes a subquery whose result the outer query needs: the ID of that subquery. */
   readonly part?: number;
+  /** Set if that subquery is the right side of a JOIN. Its result is needed only if it has at most this many rows. */
+  readonly maxPartRows?: number;
   /** The argument of FROM, a path glob or `NAME:glob`. Null for `logs` or no FROM. */
   readonly from: string | null;
+}
+
+export const lastStageOf = (plan: QueryPlan): Pick<RowStage, "map" | "finish"> => plan.steps?.at(-1) ?? plan;
+
+export const hasJoin = ({ steps = [] }: QueryPlan): boolean => steps.some(({ join }) => join !== undefined);
+
+/** Returns the FROM clauses whose files a plan scans. */
+export const fromClausesOf = ({ from, map }: QueryPlan): readonly (string | null)[] => [
+  ...new Set([from, ...(map.also ?? []).flatMap(({ input }) => (input === undefined ? [] : [input.from]))]),
+];
+
+/** Reads a column that holds `nothing` as another type. A field stays a field, so that the scan notices if it has values. */
+export const retyped = (column: Expression, type: ValueType): Expression =>
+  column.kind === "field" ? { kind: "field", type, name: column.name } : { kind: "literal", type, value: null };
+
+/** Replaces each field in an expression. */
+export function withFields(expression: Expression, replace: (field: FieldExpression) => Expression): Expression {
+  if (expression.kind === "field") {
+    const replaced = replace(expression);
+    return replaced.type === expression.type ? replaced : retyped(replaced, expression.type);
+  }
+  if (expression.kind !== "call") return expression;
+  return { ...expression, arguments: expression.arguments.map((operand) => withFields(operand, replace)) };
 }
 
 /**
@@ -282,7 +333,8 @@ export const POSITION_FILE_BYTES = 2 ** 44;
  * Returns the LIMIT of a plan whose rows are in input order, which lets the scan stop early. Otherwise returns
  * undefined.
  */
-export function inputOrderLimit({ keys, rows }: MapPlan): number | undefined {
+export function inputOrderLimit({ keys, rows, also }: MapPlan): number | undefined {
+  if (also !== undefined) return undefined;
   const [first] = rows?.orderBy ?? [];
   if (rows === undefined || rows.limit === null || first?.expression.kind !== "key" || first.descending)
     return undefined;

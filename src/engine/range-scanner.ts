@@ -1,6 +1,7 @@
 /** Feeds the lines of file ranges to the batch programs that aggregate them. */
 
 import { assert } from "../base/assert.js";
+import { type Finding, fromClauseFinding } from "../job/findings.js";
 import { formatWithin, segmentsOf } from "../job/format-segments.js";
 import type { ScanCounters } from "../job/result.js";
 import type { ByteReader } from "./byte-reader.js";
@@ -45,7 +46,10 @@ export class RangeScanner {
   readonly #groupings: readonly PlanGroups[];
   readonly #derived: DerivedGroups;
   readonly #totals: ScanTotals;
+  /** By format, and by the plans that read the file. */
   readonly #programs = new Map<string, BatchProgram>();
+  /** For each grouping, the files that it reads, unless it reads all. */
+  readonly #files: readonly (ReadonlySet<string> | undefined)[];
 
   constructor(batch: Batch, groupings: readonly PlanGroups[], derived: DerivedGroups, totals: ScanTotals) {
     this.#batch = batch;
@@ -53,6 +57,7 @@ export class RangeScanner {
     this.#groupings = groupings;
     this.#derived = derived;
     this.#totals = totals;
+    this.#files = groupings.map(({ plan }) => plan.input?.files && new Set(plan.input.files));
   }
 
   /** Clears the recorded unparsed lines. */
@@ -90,7 +95,8 @@ export class RangeScanner {
     this.#lines.read(reader, range, { onBatch, isEnough, ...(onProgress && { onProgress }) }, program);
     const end = Math.min(range.end, range.scanSize);
     const coverageBytes = Number.isFinite(end) ? Math.max(0, end - range.start) : bytes;
-    const { unparsed, malformedFields: malformed, findings } = failures;
+    const { unparsed, malformedFields: malformed } = failures;
+    const findings = this.#attributed(failures.findings, range);
     this.#totals.addCounters({ lines, bytes, unparsed, malformedFields: malformed, findings }, coverageBytes);
     // A range with findings gets no zone map. Skipping it would make the result's types depend on the cache.
     if (program.zoneMap !== undefined && !isCutShort && findings.length === 0) {
@@ -109,7 +115,7 @@ export class RangeScanner {
     const [first] = files;
     const program = first && this.#programFor(first);
     const areEquivalent = files.every(
-      ({ format, nodeName }) => format === first?.format && nodeName === first.nodeName,
+      (file) => file.format === first?.format && file.nodeName === first.nodeName && this.#isReadAlike(file, first),
     );
     if (program instanceof BatchProgram && areEquivalent && program.canMixFiles && events.onSeen === undefined) {
       program.setOrigin("", first?.nodeName ?? null);
@@ -177,7 +183,8 @@ export class RangeScanner {
     };
     const sizes = files.map(({ scanSize }) => scanSize);
     smallFiles.read(sizes, program, { onBatch, read });
-    const { unparsed, malformedFields, findings } = failures;
+    const { unparsed, malformedFields } = failures;
+    const findings = this.#attributed(failures.findings, fileAt(0));
     this.#totals.addCounters({ lines, bytes, unparsed, malformedFields, findings }, doneBytes);
     return answered;
   }
@@ -187,18 +194,38 @@ export class RangeScanner {
     const format = formatWithin(range.format, range);
     const segments = segmentsOf(format);
     const isStream = !Number.isFinite(range.end) && directiveOf(format) !== undefined;
-    if (segments.length === 1 && !isStream) return this.#programOf(format);
+    if (segments.length === 1 && !isStream) return this.#programOf(format, range);
     const filePosition = filePositionOf(range.fileIndex ?? 0);
-    return new SegmentedProgram(this.#batch, { segments, filePosition, isStream }, (name) => this.#programOf(name));
+    return new SegmentedProgram(this.#batch, { segments, filePosition, isStream }, (name) =>
+      this.#programOf(name, range),
+    );
   }
 
-  #programOf(formatName: string): BatchProgram {
-    const known = this.#programs.get(formatName);
+  #programOf(formatName: string, range: VertexRange): BatchProgram {
+    const readers = this.#readersOf(range);
+    const name = `${readers.map((grouping) => this.#groupings.indexOf(grouping)).join()} ${formatName}`;
+    const known = this.#programs.get(name);
     if (known !== undefined) return known;
-    const format = formatWithKeys(formatName, this.#groupings[0]?.plan.recordKeys);
-    const scanned = this.#groupings.filter((grouping) => !this.#derived.has(grouping));
-    const program = new BatchProgram(this.#batch, scanned, format);
-    this.#programs.set(formatName, program);
+    const keys = new Map(readers.flatMap(({ plan }) => plan.recordKeys ?? []).map((key) => [key.name, key]));
+    const scanned = readers.filter((grouping) => !this.#derived.has(grouping));
+    const program = new BatchProgram(this.#batch, scanned, formatWithKeys(formatName, [...keys.values()]));
+    this.#programs.set(name, program);
     return program;
+  }
+
+  /** Returns the groupings that read a file. A local scan also lists the files that no plan reads, as empty ones. */
+  #readersOf({ fileName }: VertexRange): readonly PlanGroups[] {
+    const readers = this.#groupings.filter((_, index) => this.#files[index]?.has(fileName) !== false);
+    return readers.length > 0 ? readers : this.#groupings;
+  }
+
+  #isReadAlike(one: VertexRange, other: VertexRange): boolean {
+    return this.#files.every((files) => files?.has(one.fileName) === files?.has(other.fileName));
+  }
+
+  /** The sides of a join may have columns of the same name, and a finding must widen only one of them. */
+  #attributed(findings: readonly Finding[], range: VertexRange): readonly Finding[] {
+    const input = findings.length === 0 ? undefined : this.#readersOf(range)[0]?.plan.input;
+    return input?.files === undefined ? findings : findings.map((finding) => fromClauseFinding(finding, input.from));
   }
 }

@@ -8,9 +8,10 @@ import { decodeResult, encodeWithin } from "../cluster/job/result-codec.js";
 import {
   answerOf,
   type FoundGroups,
+  type QueryWorkspaces,
+  runQuery,
   runStages,
   type SealAccumulator,
-  type StageWorkspaces,
 } from "../engine/front/execution.js";
 import type { QueryPlan } from "../engine/plan.js";
 import type { LazyResultTable } from "../job/result.js";
@@ -22,14 +23,14 @@ import type { LazyResultTable } from "../job/result.js";
 export function encodeResults(
   plan: QueryPlan,
   accumulator: SealAccumulator,
-  workspaces: () => StageWorkspaces,
+  workspaces: () => QueryWorkspaces,
   maxBytes: number,
 ): Uint8Array | undefined {
+  if (plan.also === undefined) return encodeWithin(runQuery(plan, accumulator, workspaces).table, maxBytes);
   const answer = (one: QueryPlan, found: FoundGroups): LazyResultTable => {
     const { table, groups } = runStages(one, answerOf(one, found), workspaces);
-    return plan.also === undefined ? table : { ...table, groups };
+    return { ...table, groups };
   };
-  if (plan.also === undefined) return encodeWithin(answer(plan, accumulator), maxBytes);
   const also: LazyResultTable[] = [];
   const found = accumulator.foundBy([...plan.also.keys()]);
   let leftBytes = maxBytes;

@@ -12,7 +12,7 @@ import {
   type Answers,
   allResults,
   type GroupedAnswer,
-  type StageWorkspaces,
+  type QueryWorkspaces,
   type UnparsedLine,
 } from "../engine/front/execution.js";
 import type { SpilledRuns } from "../engine/front/partials.js";
@@ -261,7 +261,7 @@ export class LocalPool implements Executor {
     events.onFailed(error);
   }
 
-  readonly #openWorkspaces = (): StageWorkspaces => {
+  readonly #openWorkspaces = (): QueryWorkspaces => {
     this.#workspaces ??= new ThreadStageWorkspaces(this.#kernels, memoryOf(Math.floor(this.#memoryBytes / 2)));
     return this.#workspaces;
   };

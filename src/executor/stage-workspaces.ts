@@ -3,8 +3,8 @@
  * scans.
  */
 
-import { Kernels } from "../engine/front/bytes.js";
-import type { Accumulator, StageWorkspaces } from "../engine/front/execution.js";
+import { Kernels, type MemoryBudget } from "../engine/front/bytes.js";
+import type { Accumulator, QueryWorkspaces } from "../engine/front/execution.js";
 import type { MapPlan } from "../engine/plan.js";
 import { SpillFile } from "../runtime/spill-file.js";
 import type { ThreadMemory } from "./protocol.js";
@@ -15,12 +15,15 @@ interface Workspace {
   readonly space: SpillFile;
 }
 
-/** Two workspaces, used alternately. */
-export class ThreadStageWorkspaces implements StageWorkspaces {
+/** Two workspaces, used alternately, and one for each running join. */
+export class ThreadStageWorkspaces implements QueryWorkspaces {
   readonly #kernels: WebAssembly.Module;
   readonly #memory: ThreadMemory;
   readonly #workspaces = new Map<number, Workspace>();
   #turn = 0;
+  /** The kernels of joins that have ended. */
+  readonly #idle: Kernels[] = [];
+  #joinSpilledBytes = 0;
 
   /** `memory` is the total for both workspaces. */
   constructor(kernels: WebAssembly.Module, memory: ThreadMemory) {
@@ -39,18 +42,36 @@ export class ThreadStageWorkspaces implements StageWorkspaces {
     return workspace.accumulators.begin(map);
   }
 
+  lend<Result>(use: (kernels: Kernels, budget: MemoryBudget) => Result): Result {
+    const { bytes, directory, wayOut } = this.#memory;
+    const kernels = this.#idle.pop() ?? Kernels.instantiate(this.#kernels);
+    const space = new SpillFile(directory, wayOut);
+    try {
+      return use(kernels, { bytes, space });
+    } finally {
+      this.#joinSpilledBytes += space.length;
+      space.close();
+      this.#idle.push(kernels);
+    }
+  }
+
   /** Total bytes spilled to disk. */
   get spilledBytes(): number {
-    return [...this.#workspaces.values()].reduce((sum, workspace) => sum + workspace.space.length, 0);
+    return [...this.#workspaces.values()].reduce(
+      (sum, workspace) => sum + workspace.space.length,
+      this.#joinSpilledBytes,
+    );
   }
 
   get usedBytes(): number {
-    return [...this.#workspaces.values()].reduce((sum, workspace) => sum + workspace.accumulators.memoryBytes, 0);
+    const joinBytes = this.#idle.reduce((sum, { memory }) => sum + memory.bytes.length, 0);
+    return [...this.#workspaces.values()].reduce((sum, { accumulators }) => sum + accumulators.memoryBytes, joinBytes);
   }
 
   close(): void {
     for (const { space } of this.#workspaces.values()) space.close();
     this.#workspaces.clear();
+    this.#idle.length = 0;
   }
 
   #open(): Workspace {

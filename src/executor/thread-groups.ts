@@ -15,8 +15,8 @@ import {
   type MergeAccumulator,
   MIN_PARALLEL_GROUPS,
   planParallelFinish,
+  type QueryWorkspaces,
   runFinishTask,
-  type StageWorkspaces,
 } from "../engine/front/execution.js";
 import type { SpilledRuns } from "../engine/front/partials.js";
 import type { QueryPlan } from "../engine/plan.js";
@@ -95,7 +95,7 @@ export class ThreadGroups implements PartialHandle {
   }
 
   /** Computes the result through all stages of the plan, in parallel if that is faster. */
-  async finish(plan: QueryPlan, workspaces: () => StageWorkspaces): Promise<Answers> {
+  async finish(plan: QueryPlan, workspaces: () => QueryWorkspaces): Promise<Answers> {
     const [ownTask, ...tasks] = planParallelFinish(plan, this.#own, this.#unmerged, this.#context.memoryBytes) ?? [];
     if (ownTask === undefined) return allResults(plan, this.merged(), workspaces);
     const startedMs = monotonicMs();

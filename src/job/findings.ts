@@ -16,11 +16,27 @@ export interface Finding {
   readonly position: number;
 }
 
+/** In a scan of several FROM clauses, `field` starts with the clause and this separator. */
+const AFTER_CLAUSE = "\u0000\u0000";
+
+export const fromClauseFinding = (finding: Finding, from: string | null): Finding => ({
+  ...finding,
+  field: `${from ?? ""}${AFTER_CLAUSE}${finding.field}`,
+});
+
+const columnOf = ({ field }: Finding): string => field.split(AFTER_CLAUSE).at(-1) ?? field;
+
+/** Returns the findings in the files of one FROM clause. */
+export const findingsOf = (findings: readonly Finding[], from: string | null): readonly Finding[] =>
+  findings
+    .filter(({ field }) => !field.includes(AFTER_CLAUSE) || field.startsWith(`${from ?? ""}${AFTER_CLAUSE}`))
+    .map((finding) => ({ ...finding, field: columnOf(finding) }));
+
 /**
  * Returns the columns with values that failed to convert. A string column accepts any value, even if it has findings.
  */
 export function mismatchedColumns(findings: readonly Finding[] = [], malformedFields: number): readonly string[] {
-  return malformedFields === 0 ? [] : [...new Set(findings.map(({ field }) => field))].sort();
+  return malformedFields === 0 ? [] : [...new Set(findings.map(columnOf))].sort();
 }
 
 /** Notes values that became NULL. Formats with fixed types get no note: malformed requests are routine in access logs. */

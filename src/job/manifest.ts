@@ -133,6 +133,8 @@ export interface ManifestInputs {
   readonly filesByFrom: readonly (readonly [string, readonly number[]])[];
   /** The clause whose files are in `Manifest.files`. */
   readonly current: string;
+  /** The other clauses whose files are there, because the scan is for a join. */
+  readonly joined?: readonly string[];
 }
 
 export interface Manifest {
@@ -192,18 +194,25 @@ export const allFilesOf = ({ files, inputs }: Pick<Manifest, "files" | "inputs">
 export const seekOffsetOf = ({ request }: Pick<Manifest, "request">, { seekOffset = 0 }: ManifestFile): number =>
   request.seek === undefined ? 0 : seekOffset;
 
-/** Combines the counters of a query's scans: the maximum among the scans of one FROM clause, summed over the clauses. */
+/**
+ * Combines the counters of a query's scans: the maximum among the scans of one FROM clause, summed over the clauses. The last
+ * scan has also read the clauses in `joined`.
+ */
 export function combineScans(
   scans: readonly { readonly from?: string | undefined; readonly counters: ScanCounters }[],
+  joined: readonly (string | null)[] = [],
 ): ScanCounters {
   const byFrom = new Map<string | undefined, ScanCounters>();
-  for (const { from, counters } of scans) byFrom.set(from, maxCounters(byFrom.get(from) ?? counters, counters));
+  for (const { from, counters } of scans) {
+    if (from === undefined || !joined.includes(from))
+      byFrom.set(from, maxCounters(byFrom.get(from) ?? counters, counters));
+  }
   return [...byFrom.values()].reduce(addCounters);
 }
 
 /** Combines the counters of the job's last scan with those of its subqueries. */
 export const totalCountersOf = ({ parts = [], inputs }: Manifest, counters: ScanCounters): ScanCounters =>
-  combineScans([...parts, { from: inputs?.current, counters }]);
+  combineScans([...parts, { from: inputs?.current, counters }], inputs?.joined);
 
 /** Defines the order of `Manifest.files`. */
 export function compareFiles(

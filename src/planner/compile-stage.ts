@@ -6,10 +6,11 @@ import {
   compileQuery,
   type FieldsOfFiles,
   QueryError,
+  TOO_MANY_ROWS,
   withUserCode,
 } from "../engine/front/sql.js";
-import { combinePlans, type QueryPlan } from "../engine/plan.js";
-import type { LazyResultTable } from "../job/result.js";
+import { combinePlans, fromClausesOf, hasJoin, type MapPlan, type QueryPlan } from "../engine/plan.js";
+import { type LazyResultTable, NO_COUNTERS, type Value } from "../job/result.js";
 import { fieldsOfFiles } from "../sources/format-fields.js";
 import { formatsWithKey, planKeySearch } from "./key-search.js";
 import { withRecordKeys } from "./named-keys.js";
@@ -29,7 +30,7 @@ export function compileStage(state: QueryState): Stage {
     const { sql, code } = state.request;
     const rows = compileQueries(state);
     const plan = code === undefined ? rows : withUserCode(sql, rows, code);
-    return { plan: withRecordKeys(plan, state.request, distinctFormats(state, plan.from)) };
+    return { plan: withInputs(state, plan) };
   } catch (error) {
     if (!(error instanceof QueryError) || error.column === undefined) throw error;
     const plan = planKeySearch(state, error.column);
@@ -38,17 +39,57 @@ export function compileStage(state: QueryState): Stage {
   }
 }
 
+/** Tells each map phase of a scan which keys to look up, and in a join, which files to read. */
+function withInputs(state: QueryState, plan: QueryPlan): QueryPlan {
+  const keyed = (map: MapPlan, from: string | null): MapPlan =>
+    withRecordKeys(map, state.request, distinctFormats(state, from));
+  if (plan.map.input === undefined) return { ...plan, map: keyed(plan.map, plan.from) };
+  const isSelfJoin = fromClausesOf(plan).length === 1;
+  const sideOf = ({ also: _, ...map }: MapPlan): MapPlan => {
+    const from = map.input?.from ?? null;
+    const files = new Set([...filesOf(state, from)].map((file) => state.traitsOf(file).name));
+    return { ...keyed(map, from), input: isSelfJoin ? { from } : { from, files: [...files] } };
+  };
+  return { ...plan, map: { ...sideOf(plan.map), also: (plan.map.also ?? []).map(sideOf) } };
+}
+
 /** How a query continues: from the start with new formats, or with one more entry in `QueryState.results`. */
 export type Resumption = { readonly formats: readonly string[] } | { readonly result: LazyResultTable };
 
 /** Takes the result of a stage whose plan has a `part`. */
 export function resumeAfter(state: QueryState, { plan, searchedKey }: Stage, result: LazyResultTable): Resumption {
+  if (plan.maxPartRows !== undefined) return { result: asConstants(result, plan.maxPartRows) };
   if (searchedKey === undefined) return { result };
   const [[record] = []] = result.rows;
   if (typeof record !== "string") return { result };
   const formats = formatsWithKey(state, plan.from, searchedKey, record);
   // The next search only needs to know that there was a match, and the record can be large.
   return formats === state.formats ? { result: { ...result, rows: [[""]] } } : { formats };
+}
+
+/** Limit on the right side of a JOIN as constants, of which every thread and node holds a copy. */
+const MAX_CONSTANT_BYTES = 8 * 2 ** 20;
+const VALUE_BYTES = 8;
+
+/** Records that the right side of a JOIN is too large for a lookup. The hash join reads its lines again, and counts them then. */
+export const tooLarge = ({ columns }: LazyResultTable): LazyResultTable => ({
+  columns,
+  rows: TOO_MANY_ROWS,
+  counters: NO_COUNTERS,
+});
+
+function asConstants(result: LazyResultTable, maxRows: number): LazyResultTable {
+  if (result.rows.length > maxRows) return tooLarge(result);
+  const rows: (readonly Value[])[] = [];
+  let bytes = 0;
+  for (const row of result.rows) {
+    for (const value of row) bytes += VALUE_BYTES + (typeof value === "string" ? value.length : 0);
+    // Bytes that are not UTF-8 have been replaced, so the constant would no longer equal them.
+    const isAltered = row.some((value) => typeof value === "string" && value.includes("\ufffd"));
+    if (bytes > MAX_CONSTANT_BYTES || isAltered) return tooLarge(result);
+    rows.push(row);
+  }
+  return { columns: result.columns, counters: result.counters, rows };
 }
 
 /** Returns the columns that a query can name in the files of one FROM clause. */
@@ -90,7 +131,9 @@ function compileQueries(state: QueryState): QueryPlan {
 }
 
 /** Explains why a query cannot share a scan with the first query of its job, or returns undefined if it can. */
-function sharedScanProblem({ map, from, part }: QueryPlan, first: QueryPlan): string | undefined {
+function sharedScanProblem(plan: QueryPlan, first: QueryPlan): string | undefined {
+  const { map, from, part } = plan;
+  if (hasJoin(plan)) return "a query whose JOIN has several rows for a key must be a separate job";
   if (from !== null && from !== first.from)
     return `all queries of a job must read the same files; use FROM '${first.from ?? "…"}'`;
   if (part !== undefined) return "a query that scans the logs more than once must be a separate job";

@@ -66,6 +66,7 @@ export function explainSources(
   const formats = unifyFormats({ formats: read.map(({ format }) => format), filesByFrom });
   // The list does not say which files are compressed, so a key search may be shown where a job would not need one.
   const traitsOf: QueryState["traitsOf"] = (file) => ({
+    name: `${read[file]?.name}:${read[file]?.path}`,
     isEmpty: read[file]?.bytes === 0n,
     hasUnlistedKeys: keyedSpecOf(formats[file] ?? "plain") !== undefined,
   });

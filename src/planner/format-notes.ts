@@ -2,7 +2,8 @@
 
 import { nameList } from "../base/name-list.js";
 import { isDetected, shortName } from "../engine/front/formats.js";
-import { showsAllColumns } from "../engine/front/sql.js";
+import { showsAllColumns, tablesOfQuery } from "../engine/front/sql.js";
+import { hasTime, isLog } from "../sources/format-fields.js";
 import { canonicalNotes, isCanonicalEnough } from "./canonical-notes.js";
 import { hasDeclaredColumns, type QueryState } from "./query-state.js";
 
@@ -26,6 +27,13 @@ const namesWhere = (
   ...new Set(formats.flatMap((format, file) => (applies(format, file) && !traitsOf(file).isEmpty ? nameOf(file) : []))),
 ];
 
+/** Returns the files that are joined as tables of reference data. */
+function joinedTables({ request, filesByFrom, formats }: QueryState): ReadonlySet<number> {
+  const selections =
+    filesByFrom === undefined ? [] : tablesOfQuery(request.sql).map((from) => filesByFrom.get(from) ?? []);
+  return new Set(selections.filter((files) => !isLog(files.map((file) => formats[file] ?? "plain"))).flat());
+}
+
 /** Returns the notes that depend on the query, and so do not apply to another query over the same files. */
 export function queryNotes(state: QueryState, nameOf: NotedFiles["nameOf"]): readonly string[] {
   const { request, traitsOf } = state;
@@ -35,6 +43,7 @@ export function queryNotes(state: QueryState, nameOf: NotedFiles["nameOf"]): rea
   const filtersByTime = hasTimeRange || TIME_FILTER.test(request.sql);
   const offsetOf = (file: number): number | undefined => traitsOf(file).offsetMinutes;
   const offsets = new Set(filtersByTime ? state.formats.flatMap((_, file) => offsetOf(file) ?? []) : []);
+  const tables = joinedTables(state);
   return [
     ...[...offsets].map((minutes) =>
       zoneNote(
@@ -42,7 +51,14 @@ export function queryNotes(state: QueryState, nameOf: NotedFiles["nameOf"]): rea
         namesWhere(state, nameOf, (_, file) => offsetOf(file) === minutes),
       ),
     ),
-    ...canonicalNotes(state, (applies) => namesWhere(state, nameOf, applies)),
+    ...canonicalNotes(state, (applies) =>
+      namesWhere(state, nameOf, (format, file) => !tables.has(file) && applies(format, file)),
+    ),
+    ...listed(
+      namesWhere(state, nameOf, (format, file) => hasTimeRange && tables.has(file) && hasTime(format)),
+      (names) =>
+        `--since and --until do not apply to ${names}, which is joined as a table rather than a log. To limit its times, compare them in ON.`,
+    ),
     ...listed(
       sampled,
       (names) =>

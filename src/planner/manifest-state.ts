@@ -4,10 +4,11 @@ import { canonicalJson } from "../base/canonical-json.js";
 import { digestOf } from "../base/digest.js";
 import type { Digest } from "../base/ids.js";
 import { decodeResult } from "../cluster/job/result-codec.js";
-import { type MapPlan, mapPlanDigest } from "../engine/plan.js";
+import { fromClausesOf, type MapPlan, mapPlanDigest } from "../engine/plan.js";
 import { allFilesOf, type Manifest, type ManifestFile, seekOffsetOf } from "../job/manifest.js";
+import { fileName } from "../job/missing-input.js";
 import { compileStage } from "./compile-stage.js";
-import { filesOf, type QueryParameters, type QueryState } from "./query-state.js";
+import { type QueryParameters, type QueryState, scannedFiles } from "./query-state.js";
 import { planRevisions } from "./revisions/used-revisions.js";
 
 /** A manifest whose next scan is not planned yet. */
@@ -24,6 +25,7 @@ export function stateOf(manifest: ManifestDraft): QueryState {
     nowMs,
     formats: files.map(({ format }) => format),
     traitsOf: (file) => ({
+      name: fileName(files[file]),
       isEmpty: files[file]?.scanSize === 0 || files[file]?.hasEmptyText === true,
       offsetMinutes: files[file]?.offsetMinutes,
       doubts: files[file]?.doubts,
@@ -39,11 +41,12 @@ export function stateOf(manifest: ManifestDraft): QueryState {
 export function planNextScan(draft: ManifestDraft): Manifest {
   const state = stateOf(draft);
   const { plan } = compileStage(state);
-  const { map, from } = plan;
+  const { map } = plan;
   const revisions = { ...planRevisions(plan), ...draft.revisions };
   const all = allFilesOf(draft);
-  const files = [...filesOf(state, from)].flatMap((file) => all[file] ?? []);
-  const inputs = draft.inputs && { inputs: { ...draft.inputs, current: from ?? "" } };
+  const files = scannedFiles(state, plan).flatMap((file) => all[file] ?? []);
+  const [current = "", ...joined] = fromClausesOf(plan).map((from) => from ?? "");
+  const inputs = draft.inputs && { inputs: { ...draft.inputs, current, joined } };
   return { ...draft, ...inputs, files, revisions, planDigest: jobPlanDigest(map, files, draft) };
 }
 
@@ -58,7 +61,8 @@ export function withFormats({ parts: _, ...draft }: ManifestDraft, formats: read
  * The partials of a job that seeks are valid only for the same offsets.
  */
 function jobPlanDigest(map: MapPlan, files: readonly ManifestFile[], draft: ManifestDraft): Digest {
-  if (map.rows === undefined && draft.request.seek === undefined) return mapPlanDigest(map);
+  const hasRows = [map, ...(map.also ?? [])].some(({ rows }) => rows !== undefined);
+  if (!hasRows && draft.request.seek === undefined) return mapPlanDigest(map);
   const names = files.map((file) => [file.source, file.node, file.path, seekOffsetOf(draft, file)]);
   return digestOf(mapPlanDigest(map), canonicalJson(names));
 }

@@ -23,21 +23,24 @@ const isMissing = ({ description: { problem, note } }: SourceFile): boolean =>
   problem !== undefined && note === undefined;
 
 /** Returns how many more holders the request expects than the cluster knows. */
-const unknownHolders = (found: FoundFiles, { expectHolders = 0 }: JobRequest): number =>
-  Math.max(0, expectHolders - found.holders);
+const unknownHolders = ({ found, isJoined }: FoundInput, { expectHolders = 0 }: JobRequest): number =>
+  isJoined === true ? 0 : Math.max(0, expectHolders - found.holders);
 
 /** Returns undefined if nothing is missing. */
 export function missingInputOf(inputs: readonly FoundInput[], request: JobRequest): MissingInput | undefined {
-  const holders = inputs.reduce((sum, { found }) => sum + found.holders + unknownHolders(found, request), 0);
-  const parts = inputs.flatMap(({ source, glob, found }): readonly MissingFileSet[] => [
-    ...found.unreachable.map((holder) => unreachablePart(source, glob, holder)),
-    ...found.files.filter(isMissing).map(({ node, description: { path } }) => {
-      return { source, node, holder: null, paths: [path], bytes: null };
-    }),
-    ...Array.from({ length: unknownHolders(found, request) }, () => {
-      return { source, node: null, holder: "unknown", paths: [glob], bytes: null };
-    }),
-  ]);
+  const holders = inputs.reduce((sum, input) => sum + input.found.holders + unknownHolders(input, request), 0);
+  const parts = inputs.flatMap((input): readonly MissingFileSet[] => {
+    const { source, glob, found } = input;
+    return [
+      ...found.unreachable.map((holder) => unreachablePart(source, glob, holder)),
+      ...found.files.filter(isMissing).map(({ node, description: { path } }) => {
+        return { source, node, holder: null, paths: [path], bytes: null };
+      }),
+      ...Array.from({ length: unknownHolders(input, request) }, () => {
+        return { source, node: null, holder: "unknown", paths: [glob], bytes: null };
+      }),
+    ];
+  });
   return parts.length === 0 ? undefined : { holders, parts };
 }
 
@@ -62,7 +65,7 @@ export function missingFilesRefusal(input: FoundInput, job: PlanJob): PlanRefusa
     const message = `this node cannot reach ${nameList(holders)}, but ${relay.name} can: use --node ${relay.grpc}`;
     return { code: "reached-elsewhere", message, elsewhere: relay.grpc };
   }
-  const unknown = unknownHolders(found, request);
+  const unknown = unknownHolders(input, request);
   const message = missingMessage(input, unknown, allowIncomplete);
   const canWait = found.files.every(isReadable) && found.unreachable.every(({ why }) => why === "silent");
   // The job needs one member of each group. An empty group stands for a member that this node does not know.

@@ -13,23 +13,19 @@ import {
   withoutWrappers,
 } from "../engine/front/formats.js";
 import { columnNamesOf, FieldNames, fieldsOfMap } from "../engine/front/sql.js";
-import type { GuessedType, QueryPlan, RecordKey } from "../engine/plan.js";
+import type { GuessedType, MapPlan, RecordKey } from "../engine/plan.js";
 import { fieldsOfFormats } from "../sources/format-fields.js";
 import type { QueryParameters } from "./query-state.js";
 
 /** `formats` are the distinct formats of the files that the plan scans. */
-export function withRecordKeys(
-  plan: QueryPlan,
-  { sql, also = [] }: QueryParameters,
-  formats: readonly string[],
-): QueryPlan {
-  if (formats.every((format) => keyedSpecOf(format) === undefined)) return plan;
+export function withRecordKeys(map: MapPlan, { sql, also = [] }: QueryParameters, formats: readonly string[]): MapPlan {
+  if (formats.every((format) => keyedSpecOf(format) === undefined)) return map;
   const fields = new FieldNames(
     fieldsOfFormats(formats).filter((field) => !COMMON_FIELDS.includes(field) && !CANONICAL_FIELDS.includes(field)),
   );
   const inferred = inferredTypes(formats);
   const written = [...new Set([sql, ...also].flatMap(columnNamesOf))].sort();
-  const recordKeys = [...fieldsOfMap(plan.map)].sort().flatMap((name): readonly RecordKey[] => {
+  const recordKeys = [...fieldsOfMap(map)].sort().flatMap((name): readonly RecordKey[] => {
     const field = fields.get(name);
     if (field?.name !== name || field.type === "interval") return [];
     const guessed = inferred.get(name);
@@ -37,7 +33,7 @@ export function withRecordKeys(
     const aliases = written.filter((other) => other !== name && (fields.get(other) ?? fields.synonym(other)) === field);
     return [{ name, type, ...(aliases.length > 0 && { aliases }) }];
   });
-  return recordKeys.length === 0 ? plan : { ...plan, map: { ...plan.map, recordKeys } };
+  return recordKeys.length === 0 ? map : { ...map, recordKeys };
 }
 
 /** The formats are unified, so all of them agree on the type of a column. */

@@ -11,7 +11,7 @@ import type { NodeId } from "../base/ids.js";
 import type { PlanRefusal } from "../cluster/job/job-events.js";
 import { encodeWithin } from "../cluster/job/result-codec.js";
 import { showsAllColumns } from "../engine/front/sql.js";
-import type { QueryPlan } from "../engine/plan.js";
+import { fromClausesOf, type QueryPlan } from "../engine/plan.js";
 import { covers } from "../job/extent.js";
 import type { Finding } from "../job/findings.js";
 import { allFilesOf, type Manifest, SEMANTICS_VERSION } from "../job/manifest.js";
@@ -22,7 +22,7 @@ import { forbiddenMessage, includesSource } from "../job/submitter.js";
 import type { Clock } from "../ports/clock.js";
 import type { PlanJob, Planner } from "../ports/planner.js";
 import type { DescribeRequest } from "../ports/source-catalog.js";
-import { compileStage, resumeAfter, type Stage } from "./compile-stage.js";
+import { compileStage, resumeAfter, type Stage, tooLarge } from "./compile-stage.js";
 import { continueManifest, draftManifest } from "./draft-manifest.js";
 import { type ManifestDraft, planNextScan, stateOf, withFormats } from "./manifest-state.js";
 import type { FoundInput } from "./missing-files.js";
@@ -74,7 +74,7 @@ export class SourcePlanner implements Planner {
   }
 
   widen(manifest: Manifest, findings: readonly Finding[]): Manifest | PlanRefusal | undefined {
-    const formats = widenFormats(stateOf(manifest), this.queryPlanOf(manifest).from, findings);
+    const formats = widenFormats(stateOf(manifest), fromClausesOf(this.queryPlanOf(manifest)), findings);
     return formats && restart(withFormats(manifest, formats));
   }
 
@@ -84,13 +84,18 @@ export class SourcePlanner implements Planner {
     if (id === undefined) return undefined;
     const next = resumeAfter(stateOf(manifest), stage, answer);
     if ("formats" in next) return restart(withFormats(manifest, next.formats));
-    const encoded = encodeWithin(next.result, MAX_SUBQUERY_BYTES);
+    let { result } = next;
+    let encoded = encodeWithin(result, MAX_SUBQUERY_BYTES);
+    if (encoded === undefined && stage.plan.maxPartRows !== undefined) {
+      result = tooLarge(result);
+      encoded = encodeWithin(result, MAX_SUBQUERY_BYTES);
+    }
     if (encoded === undefined) {
       const problem = `a subquery returned more than ${MAX_SUBQUERY_BYTES / MIB} MiB, which is the limit on a cluster`;
       return { code: "invalid-argument", message: `${problem}; group or filter its rows` };
     }
     const from = manifest.inputs && { from: manifest.inputs.current };
-    const part = { id, answer: Buffer.from(encoded).toString(), counters: answer.counters, ...from };
+    const part = { id, answer: Buffer.from(encoded).toString(), counters: result.counters, ...from };
     return restart({ ...manifest, parts: [...(manifest.parts ?? []), part] });
   }
 
@@ -112,10 +117,10 @@ export class SourcePlanner implements Planner {
         source: input.source,
         glob: input.glob,
         detail: "versions",
-        ...(format !== undefined && { format }),
+        ...(format !== undefined && input.isJoined !== true && { format }),
         ...(samplesKeys && { samplesKeys }),
         ...(seek?.sinceMs !== undefined && { seekMs: seek.sinceMs }),
-        ...(extent && { extent }),
+        ...(extent && input.isJoined !== true && { extent }),
         ...(submitter && { submitter }),
       };
       const collect = (found: FoundInput["found"]): void => {

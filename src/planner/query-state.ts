@@ -9,8 +9,8 @@
  */
 
 import { isInferred, unifyTypes, widenTypes } from "../engine/front/formats.js";
-import type { UserCode } from "../engine/plan.js";
-import type { Finding } from "../job/findings.js";
+import { fromClausesOf, type QueryPlan, type UserCode } from "../engine/plan.js";
+import { type Finding, findingsOf } from "../job/findings.js";
 import type { JobRequest } from "../job/request.js";
 import type { LazyResultTable } from "../job/result.js";
 
@@ -25,6 +25,8 @@ export type FilesByFrom = ReadonlyMap<string, readonly number[]>;
 
 /** What planning needs to know about a file, apart from its format. */
 export interface FileTraits {
+  /** The value of `_file`. */
+  readonly name: string;
   readonly isEmpty: boolean;
   /** Whether a JSON or logfmt file may have keys that its format does not list. */
   readonly hasUnlistedKeys: boolean;
@@ -64,16 +66,24 @@ export const hasDeclaredColumns = ({ format }: Pick<QueryParameters, "format">):
 export const unifyFormats = (files: Files): readonly string[] =>
   fileGroups(files).reduce((formats, group) => replaceFormats(formats, group, unifyTypes), files.formats);
 
-/** Returns the formats with types wide enough for what a scan of `from` found, or undefined if no type changes. */
+/** Returns the indexes of the files that a plan scans, in order. */
+export function scannedFiles(files: Files, plan: QueryPlan): readonly number[] {
+  const scanned = new Set(fromClausesOf(plan).flatMap((from) => [...filesOf(files, from)]));
+  return [...scanned].sort((left, right) => left - right);
+}
+
+/** Returns the formats with types wide enough for what a scan of some FROM clauses found, or undefined if no type changes. */
 export function widenFormats(
   state: Files & Pick<QueryState, "request">,
-  from: string | null,
+  clauses: readonly (string | null)[],
   findings: readonly Finding[],
 ): readonly string[] | undefined {
   if (findings.length === 0 || hasDeclaredColumns(state.request)) return undefined;
-  const [scanned = 0] = filesOf(state, from);
-  const group = fileGroups(state).find((files) => files.includes(scanned)) ?? [];
-  const formats = replaceFormats(state.formats, group, (texts) => widenTypes(texts, findings) ?? texts);
+  const formats = clauses.reduce((known, from) => {
+    const [scanned = 0] = filesOf(state, from);
+    const group = fileGroups(state).find((files) => files.includes(scanned)) ?? [];
+    return replaceFormats(known, group, (texts) => widenTypes(texts, findingsOf(findings, from)) ?? texts);
+  }, state.formats);
   return formats === state.formats ? undefined : formats;
 }
 

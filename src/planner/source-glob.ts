@@ -2,7 +2,7 @@
 
 import type { PlanRefusal } from "../cluster/job/job-events.js";
 import { nearestName } from "../engine/front/display.js";
-import { sourcesOfQuery } from "../engine/front/sql.js";
+import { sourcesOfQuery, tablesOfQuery } from "../engine/front/sql.js";
 import { includesSource, type Submitter } from "../job/submitter.js";
 import type { QueryParameters } from "./query-state.js";
 
@@ -14,11 +14,16 @@ export interface SourceGlob {
   readonly from: string;
   readonly source: string;
   readonly glob: string;
+  /** Set for files that are only on the right of a JOIN. They may be a table, so options for logs do not select them. */
+  readonly isJoined?: boolean;
 }
 
 /** Returns the distinct texts of the FROM clauses, except tables sent with the request. Throws a QueryError. */
 export const fromTextsOf = ({ sql, lookups = [], inputs }: QueryParameters): readonly (string | null)[] =>
-  inputs ?? sourcesOfQuery(sql).filter((from) => !lookups.some(({ name }) => name === from));
+  inputs ??
+  [...sourcesOfQuery(sql), ...tablesOfQuery(sql).filter((from) => from.includes(":"))].filter(
+    (from) => !lookups.some(({ name }) => name === from),
+  );
 
 /**
  * Resolves each FROM clause against the `known` sources. A refusal names only the sources that the submitter may read.
@@ -49,7 +54,8 @@ export function sourceGlobsOf(
       const hint = nearest === undefined ? offered : `did you mean "${nearest}"? ${offered}`;
       return { code: "source-unknown", message: `no node offers a source "${source}"; ${hint}` };
     }
-    globs.push({ from, source, glob: from.slice(separator + 1) || "**" });
+    const isJoined = tablesOfQuery(request.sql).includes(from) && request.inputs === undefined;
+    globs.push({ from, source, glob: from.slice(separator + 1) || "**", isJoined });
   }
   return globs;
 }

@@ -7,6 +7,7 @@ import {
   FORMATS,
   formatByName,
   isInferred,
+  recordSpecOf,
   shadowsCanonical,
   withCanonicalFields,
 } from "../engine/front/formats.js";
@@ -31,8 +32,21 @@ export function fieldsOfFiles(formats: readonly string[]): FieldsOfFiles {
   const definition = literalOf("string", JSON.stringify(names));
   const listing = { name: SUPPLIED_FIELDS, type: "string", isHidden: true, definition } as const;
   const fields = [...withPodColumns(fieldsOfFormats(orAllFormats(formats)), formats), listing];
-  return { fields, areFieldsOpen: formats.length === 0, hasTime: names.includes("_time") };
+  return { fields, areFieldsOpen: formats.length === 0, hasTime: names.includes("_time"), isLog: isLog(formats) };
 }
+
+/**
+ * Tells logs from tables of reference data. A table can have a timestamp too, such as a list of deployments, so a log also
+ * needs a level or a message, and is not CSV.
+ */
+export const isLog = (formats: readonly string[]): boolean =>
+  formats.length === 0 ||
+  formats.some((format) => {
+    const { _level, _message } = canonicalOrigins(formatByName(format));
+    return recordSpecOf(format)?.kind !== "csv" && hasTime(format) && _level.length + _message.length > 0;
+  });
+
+export const hasTime = (format: string): boolean => canonicalOrigins(formatByName(format))._time.length > 0;
 
 const orAllFormats = (formats: readonly string[]): readonly string[] =>
   formats.length > 0 ? formats : FORMATS.map(({ name }) => name);

@@ -81,7 +81,7 @@ export class RecordMatcher {
     const format = withDirectives(this.#format, readerOf(chunk.bytes));
     if (format !== this.#format) this.#setFormat(format);
     let table = this.#run(chunk);
-    const widened = widenFormats(this.#stateOf(""), null, table.counters.findings ?? [])?.[0];
+    const widened = widenFormats(this.#stateOf(""), [null], table.counters.findings ?? [])?.[0];
     if (widened !== undefined) table = this.#runWidened(chunk, widened) ?? table;
     this.#setFormat(lastOf(this.#format));
     return table.rows.map((row) => {
@@ -134,7 +134,7 @@ export class RecordMatcher {
 
   #stateOf(predicate: string): QueryState {
     const { format } = this.#query;
-    const traits = { isEmpty: false, hasUnlistedKeys: hasUnlistedKeys(this.#format, false) };
+    const traits = { name: "", isEmpty: false, hasUnlistedKeys: hasUnlistedKeys(this.#format, false) };
     return {
       request: { sql: `SELECT ${RECORD_COLUMNS} FROM records() WHERE ${predicate}`, ...(format && { format }) },
       nowMs: Date.now(),

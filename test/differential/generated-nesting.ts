@@ -18,7 +18,16 @@ interface Inner {
 
 export function nestedQuery(log: GeneratedLog, random: RandomStream): GeneratedQuery {
   const grammar = new Grammar(random, atomsOf(log));
-  const form = random.pick([overSubquery, overSubquery, overWindows, overWindows, united, joined, withValues]);
+  const form = random.pick([
+    overSubquery,
+    overSubquery,
+    overWindows,
+    overWindows,
+    united,
+    joined,
+    joinedRows,
+    withValues,
+  ]);
   return form(grammar);
 }
 
@@ -196,6 +205,25 @@ function joined(grammar: Grammar): GeneratedQuery {
     return `SELECT a.k AS k1, n, b.k AS k2, m FROM (${first}) AS a ${join} (${second}) AS b ON a.k = b.k ORDER BY ${order}`;
   };
   return { ours: query(0), theirs: query(1), tolerances: [0, 0, 0, 0] };
+}
+
+/** Joins the rows of a log with each other, on one or two keys and another condition. */
+function joinedRows(grammar: Grammar): GeneratedQuery {
+  const { random } = grammar;
+  const terms = [grammar.anyAtom(), grammar.anyAtom(), grammar.anyAtom()];
+  const [left, right] = [whereOf(grammar), whereOf(grammar)];
+  const join = random.pick(["JOIN", "LEFT JOIN", "RIGHT JOIN", "FULL JOIN"]);
+  const conditions = ["a.inner1 = b.inner1", "a.inner2 < b.inner2", "a.inner1 IS NULL", "b.inner2 IS NOT NULL", "true"];
+  const [on, where] = [random.pick(conditions), random.pick(conditions)];
+  const query = (side: 0 | 1): string => {
+    const rows = `SELECT ${listed(terms, side === 0 ? "ours" : "theirs")} FROM logs`;
+    // A lookup cannot hold this character, so it makes the join scan both sides however small they are.
+    const joined = `(${rows}${left[side]}) AS a ${join} (SELECT *, '${mark}' AS mark FROM (${rows}${right[side]}) AS r) AS b`;
+    const counts = "count(*) AS n, count(a.inner2) AS l, count(b.mark) AS r, min(b.inner2) AS least";
+    return `SELECT a.inner1 AS k, ${counts} FROM ${joined} ON a.inner0 = b.inner0 AND ${on} WHERE ${where} GROUP BY 1 ORDER BY 1 NULLS LAST`;
+  };
+  const mark = random.pick(["x", "\ufffd"]);
+  return { ours: query(0), theirs: query(1), tolerances: [0, 0, 0, 0, 0] };
 }
 
 /** Subquery values in conditions and in the select list. */

@@ -230,6 +230,36 @@ const SEVERAL_INPUTS: readonly Scenario[] = [
     rows: [{ meaning: "not found", seen: 1 }],
   },
   {
+    name: "a hash join reads two logs in one scan, and widens a column of only one of them",
+    files: {
+      "a.log": request(200) + request(404) + request(404) + request(500),
+      "b.json":
+        jsonLines({ time: "2026-03-01T10:00:00Z", level: "info", bytes: 1, code: 404 }).repeat(20_000) +
+        jsonLines({ time: "2026-03-01T10:00:00Z", level: "warn", bytes: "many", code: 200 }),
+    },
+    sql: `SELECT status, count(code) AS n, sum(a.bytes) AS sent, max(b.bytes) AS most
+      FROM '@/a.log' AS a LEFT JOIN '@/b.json' AS b ON status = code GROUP BY 1`,
+    rows: [
+      { status: 200, n: 1, sent: 5, most: "many" },
+      { status: 404, n: 40_000, sent: 200_000, most: "1" },
+      { status: 500, n: 0, sent: 5, most: null },
+    ],
+  },
+  {
+    name: "--since applies to a joined log, but not to a joined table",
+    files: {
+      "a.log": request(200),
+      "b.json": jsonLines(
+        ...["09", "10"].map((hour) => ({ time: `2026-03-01T${hour}:00:00Z`, level: "info", code: 200, hour })),
+      ),
+      "deploys.json": jsonLines({ time: "2026-01-01T00:00:00Z", serves: 200, version: "v1" }),
+    },
+    sql: "SELECT hour, version FROM '@/a.log' JOIN '@/b.json' ON status = code JOIN '@/deploys.json' ON status = serves",
+    flags: ["--since", "2026-03-01T09:30:00Z"],
+    rows: [{ hour: "10", version: "v1" }],
+    stderr: /^.*--since and --until do not apply to .*deploys.json.*\n$/,
+  },
+  {
     name: "each FROM clause reads its own files",
     files: { "a.log": request(200) + request(500), "b.json": jsonLines({ status: "ok" }) },
     sql: "SELECT count(*) AS n FROM '@/a.log' WHERE status = 500 UNION ALL SELECT count(*) + 10 FROM '@/b.json' WHERE status = 'ok'",

@@ -53,26 +53,20 @@ several tables have a column "status"; write l.status or s.status
 -- Several rows for one value.
 SELECT count(*) FROM logs AS l JOIN (SELECT status AS code FROM logs) AS s ON l.status = s.code
 ----
-error not-supported
-the right side of this JOIN has several rows for 200; join a subquery that groups it
-  SELECT count(*) FROM logs AS l JOIN (SELECT status AS code FROM logs) A…
-                                 ^
+count(*)
+16
 
 -- Logs on both sides.
 SELECT count(*) FROM logs AS a JOIN logs AS b ON a.url = b.url
 ----
-error not-supported
-the right side of a JOIN must be a small table: a file, or (SELECT … GROUP BY …) AS name
-  SELECT count(*) FROM logs AS a JOIN logs AS b ON a.url = b.url
-                                               ^
+count(*)
+9
 
 -- A condition other than equality.
 SELECT count(*) FROM logs AS l JOIN (SELECT status AS code, count(*) AS n FROM logs GROUP BY 1) AS s ON l.status > s.code
 ----
-error not-supported
-ON supports only equalities such as a.host = b.name and conditions on one table, combined with AND
-  …status AS code, count(*) AS n FROM logs GROUP BY 1) AS s ON l.status > s.code
-                                                               ^
+count(*)
+13
 
 -- Rows without a match on either side.
 SELECT * FROM (SELECT status, count(*) AS hits FROM logs WHERE status < 404 GROUP BY status) AS a FULL JOIN (SELECT status, max(bytes) AS largest FROM logs WHERE status > 200 GROUP BY status) AS b USING (status) ORDER BY status
@@ -123,10 +117,8 @@ first | second
 -- Logs on the left of a RIGHT JOIN.
 SELECT count(*) FROM logs AS l RIGHT JOIN (SELECT status AS code FROM logs) AS s ON l.status = s.code
 ----
-error not-supported
-RIGHT JOIN also needs a small table on its left: FROM (SELECT status, count(*) AS hits FROM logs GROUP BY status) AS l RIGHT JOIN …
-  SELECT count(*) FROM logs AS l RIGHT JOIN (SELECT status AS code FROM l…
-                                 ^
+count(*)
+16
 
 -- USING columns, qualified and unqualified.
 SELECT a.status AS first, b.status AS second, status FROM (SELECT status, count(*) AS hits FROM logs WHERE status < 404 GROUP BY status) AS a FULL JOIN (SELECT status, max(bytes) AS largest FROM logs WHERE status > 200 GROUP BY status) AS b USING (status) ORDER BY status
@@ -155,3 +147,27 @@ status
 400
 404.5
 500.5
+
+-- Without an alias, logs is the left side.
+SELECT count(*) FROM logs JOIN logs AS b ON logs.url = b.url
+----
+count(*)
+9
+
+-- A column of both logs is ambiguous.
+SELECT status FROM logs AS a JOIN logs AS b USING (url)
+----
+error unknown-column
+several tables have a column "status"; write a.status or b.status
+  SELECT status FROM logs AS a JOIN logs AS b USI…
+         ^
+
+-- A condition on both sides is part of the match.
+SELECT a.status, count(b.status) AS higher FROM logs AS a LEFT JOIN logs AS b ON a.method = b.method AND b.status > a.status GROUP BY 1 ORDER BY 1
+----
+status | higher
+200 | 9
+302 | 0
+400 | 0
+404 | 2
+500 | 0

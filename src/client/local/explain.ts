@@ -18,12 +18,10 @@ import { readLookups } from "./local-query.js";
 
 /** Returns a table of steps. Reads only the start of each file, to detect its format. */
 export async function explainLocalQuery(options: LocalQueryOptions): Promise<ResultTable> {
-  const { inputs: found, sources: ofEach } = await inspectQuery(options, {
-    format: options.format,
-    extent: extentOf(options),
-  });
+  const inspected = await inspectQuery(options, { format: options.format, extent: extentOf(options) });
+  const { inputs: found, sources: ofEach } = inspected;
   const inputs = options.accessLogsOnly ? selectAccessLogs(found).logs : found;
-  const lookups = await readLookups([options.sql], tablesOfQuery(options.sql));
+  const lookups = await readLookups([options.sql], tablesOfQuery(options.sql), inspected);
   const planner = new LocalPlanner(nodeId("embedded"), processClock.wallMs(), inputs, options.format, {
     lookups,
     sources: ofEach,

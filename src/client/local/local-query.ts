@@ -1,5 +1,6 @@
 /** Runs a query over local files, in as many passes as it needs. */
 
+import { definedOnly } from "../../base/defined-only.js";
 import { areRowsWritable } from "../../engine/front/execution.js";
 import { CUSTOM_COUNTRIES, hasStages, tablesOfQuery } from "../../engine/front/sql.js";
 import { LocalPool } from "../../executor/local-pool.js";
@@ -96,13 +97,21 @@ export async function streamLocalQuery<Output>(
   }
 }
 
-/** Reads the small tables that queries need: the `files` that they join, and the user's country database. */
-export async function readLookups(queries: readonly string[], files: readonly string[]): Promise<LookupTables> {
+/**
+ * Reads the small tables that queries need: the `files` that they join, unless the queries scan them as `inputs`, and the user's
+ * country database.
+ */
+export async function readLookups(
+  queries: readonly string[],
+  files: readonly string[],
+  inputs?: QueryInputs,
+): Promise<LookupTables> {
   const tables = new Map<string, ResultTable>();
   const countries = ownCountries(queries);
   if (countries !== undefined) tables.set(CUSTOM_COUNTRIES, countries);
-  for (const path of files) {
-    const { table } = await runLocalQuery({ sql: `SELECT * FROM '${path.replaceAll("'", "''")}'`, files: [] });
+  for (const path of files.filter((from) => inputs?.sources?.has(from) !== true)) {
+    const sql = `SELECT * FROM '${path.replaceAll("'", "''")}'`;
+    const { table } = await runLocalQuery({ sql, files: [], ...definedOnly({ inputs: inputs?.tables?.get(path) }) });
     tables.set(path, table);
   }
   return tables;
@@ -112,13 +121,14 @@ async function startAttempt(options: LocalQueryOptions, threads: number): Promis
   const { sql, also = [], format } = options;
   const nowMs = processClock.wallMs();
   const { missing = new MissingInputs(options.allowIncomplete ?? false) } = options;
-  const { inputs: found, sources }: QueryInputs =
+  const inspected: QueryInputs =
     options.inputs === undefined
       ? await inspectQuery(options, { onUnreadable: missing.add, format, threads, extent: extentOf(options) })
       : { inputs: options.inputs, sources: undefined };
+  const { inputs: found, sources } = inspected;
   const { logs: inputs, skipped } = options.accessLogsOnly ? selectAccessLogs(found) : { logs: found, skipped: [] };
   missing.check(inputs);
-  const lookups = await readLookups([sql, ...also], tablesOfQuery(sql));
+  const lookups = await readLookups([sql, ...also], tablesOfQuery(sql), inspected);
   return { nowMs, inputs, sources, lookups, missing, notes: noteOnSkipped(skipped) };
 }
 
@@ -149,7 +159,7 @@ async function runPass(options: LocalQueryOptions, attempt: Attempt, pool: Local
   if (canReread && planner.takeOver(job.table.counters.findings ?? [])) return PLAN_CHANGED;
   if (part !== undefined) {
     if (!canReread) throw new InputError("none", STDIN, CANNOT_REREAD);
-    planner.takePart(part, inMemory(job.table), pool.firstUnparsed);
+    planner.takePart(part, job.table, pool.firstUnparsed);
     return PLAN_CHANGED;
   }
   const written = pool.output === undefined ? 0 : writtenRows(pool.output.shared);

@@ -24,6 +24,8 @@ const RETRY_AFTER_MS = 500;
 const TOO_FEW_COPIES = "TOO_FEW_COPIES";
 /** How an older node refuses a job with user code, whose query is in a field that it ignores. */
 const NO_SQL = "request.sql is empty";
+/** How an older node refuses a JOIN with a source, which it cannot scan itself. */
+const TABLE_NOT_SENT = "of this JOIN was not sent";
 /** The exit code that a shell reports after Ctrl-C. */
 const EXIT_AFTER_INTERRUPT = 130;
 
@@ -36,11 +38,17 @@ export async function jobRequestOf(
   const { also = [], title, continues, sinceMs, untilMs, timeZone } = query;
   const bound = await bindInputs(query.sql, options.inputs);
   if (confinement() !== undefined) {
-    const { sourcesOfQuery } = await import("../../engine/front/sql.js");
-    checkSources([bound.sql, ...also].flatMap(sourcesOfQuery).flatMap((from) => from ?? options.inputs));
+    const { sourcesOfQuery, tablesOfQuery } = await import("../../engine/front/sql.js");
+    const joined = tablesOfQuery(bound.sql).filter((from) => from.includes(":"));
+    checkSources(
+      [bound.sql, ...also]
+        .flatMap(sourcesOfQuery)
+        .flatMap((from) => from ?? options.inputs)
+        .concat(joined),
+    );
   }
-  const readTable = async (sql: string): Promise<ResultTable> =>
-    (await runJob(client, { inputs: [], ...definedOnly({ waitMs: options.waitMs }) }, { sql })).table;
+  // A job can scan a joined source itself, unless it has several queries, or several inputs for FROM logs.
+  const readTable = also.length > 0 || "inputs" in bound ? tableReader(client, options.waitMs) : undefined;
   return {
     ...bound,
     ...definedOnly({ format, durability, expectHolders, priority, title, continues, sinceMs, untilMs, timeZone }),
@@ -55,6 +63,11 @@ export async function jobRequestOf(
     maxResultBytes: options.maxResultBytes ?? DEFAULT_MAX_RESULT_BYTES,
   };
 }
+
+const tableReader =
+  (client: RoamingClient, waitMs: number | undefined) =>
+  async (sql: string): Promise<ResultTable> =>
+    (await runJob(client, { inputs: [], ...definedOnly({ waitMs }) }, { sql })).table;
 
 /**
  * Submits a job. If a busy disk delays the acknowledgment, the job is submitted again with the same key, which adds the
@@ -73,6 +86,10 @@ export async function submitJob(
       if (request.code !== undefined && error instanceof NodeClientError && error.message.includes(NO_SQL)) {
         const problem = `the node at ${error.node} runs a version of logmr without logmr run`;
         throw new CommandError(EXIT.usage, `${problem}; upgrade it, and start it with --allow-code`, error);
+      }
+      if (error instanceof NodeClientError && error.message.includes(TABLE_NOT_SENT) && retries === 0) {
+        request = { ...request, ...(await lookupsOf([request.sql], tableReader(client, waitMs))) };
+        continue;
       }
       if (!(error instanceof NodeClientError) || error.code !== "unavailable") throw error;
       if (request.durability !== undefined && error.reason === TOO_FEW_COPIES) {

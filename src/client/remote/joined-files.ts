@@ -12,12 +12,12 @@ const MIB = 2 ** 20;
 const MAX_LOOKUP_BYTES = 2 * MIB;
 
 /**
- * Reads the tables that the queries need. `runOnCluster` reads those that are in a source. Most queries need none, and a quick
- * check avoids loading the parser for them.
+ * Reads the tables that the queries need. `runOnCluster` reads those that are in a source; without it, the job scans them.
+ * Most queries need no table, and a quick check avoids loading the parser for them.
  */
 export async function lookupsOf(
   queries: readonly string[],
-  runOnCluster: (sql: string) => Promise<ResultTable>,
+  runOnCluster?: (sql: string) => Promise<ResultTable>,
 ): Promise<Pick<JobRequest, "lookups">> {
   if (!queries.some((sql) => /\bjoin\b|\bcountry\b/i.test(sql))) return {};
   const { readLookups } = await import("../local/local-query.js");
@@ -32,13 +32,14 @@ export async function lookupsOf(
   );
   // The job itself scans a source that a subquery reads, so that can have any size.
   for (const name of new Set(queries.flatMap(tablesOfQuery))) {
-    if (!tables.has(name)) tables.set(name, await runOnCluster(`SELECT * FROM '${name.replaceAll("'", "''")}'`));
+    if (tables.has(name) || runOnCluster === undefined) continue;
+    tables.set(name, await runOnCluster(`SELECT * FROM '${name.replaceAll("'", "''")}'`));
   }
   const lookups = [...tables].map(([name, table]) => ({ name, table: Buffer.from(encodeResult(table)).toString() }));
   const bytes = lookups.reduce((sum, { table }) => sum + Buffer.byteLength(table), 0);
   if (bytes > MAX_LOOKUP_BYTES) {
     const problem = `the files that this query joins total ${formatByteSize(bytes)}, but a cluster accepts at most ${MAX_LOOKUP_BYTES / MIB} MiB`;
-    throw new CommandError(EXIT.usage, `${problem}; remove columns or rows from them`);
+    throw new CommandError(EXIT.usage, `${problem}; remove columns or rows from them, or put them in a source`);
   }
   return lookups.length === 0 ? {} : { lookups };
 }

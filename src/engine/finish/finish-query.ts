@@ -144,6 +144,7 @@ function emptyGroup(plan: QueryPlan): GroupRows {
   const isCount = (aggregate: number): boolean => isCounting(aggregates[aggregate]?.function ?? "");
   return {
     count: 1,
+    blocks: () => [],
     forEachRow: (visit) => visit(0),
     isKeyNull: () => true,
     compareTexts: () => 0,

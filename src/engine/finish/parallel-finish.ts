@@ -16,7 +16,7 @@ import type { Accumulator, MergeAccumulator, PlanFamily } from "../accumulator.j
 import type { GroupBucket } from "../partial/group-bucket.js";
 import type { RowBlock } from "../partial/plan-groups.js";
 import type { PendingPartial } from "../partial/seal-partial.js";
-import type { QueryPlan, SortKey } from "../plan.js";
+import { hasJoin, type QueryPlan, type SortKey } from "../plan.js";
 import { answerOf } from "./answer.js";
 import { firstRows, rowsWanted } from "./finish-query.js";
 import { dependsOnRowOrder } from "./row-order.js";
@@ -61,7 +61,7 @@ export function planParallelFinish(
   helpers: readonly HelperGroups[],
   memoryBytes: number,
 ): readonly FinishTask[] | undefined {
-  if (helpers.length === 0 || accumulator.spilledRuns() !== undefined) return undefined;
+  if (helpers.length === 0 || hasJoin(plan) || accumulator.spilledRuns() !== undefined) return undefined;
   const blocks = [[...accumulator.rowBlocks()], ...helpers.map((helper) => helper.blocks)];
   const groups = helpers.reduce((sum, helper) => sum + helper.groups, accumulator.groupCount);
   if (bytesOf(blocks.flat()) * MAX_BLOCK_RATIO + groups * MAX_SLOT_BYTES > memoryBytes) return undefined;

@@ -3,6 +3,7 @@
 import { assert } from "../../base/assert.js";
 import { inMemory, type ResultTable } from "../../job/result.js";
 import type { SealAccumulator } from "../accumulator.js";
+import { type QueryWorkspaces, runQuery } from "../join/run-query.js";
 import type { QueryPlan } from "../plan.js";
 import { type Answer, answerOf } from "./answer.js";
 import { runStages, type StageWorkspaces } from "./stages.js";
@@ -42,7 +43,7 @@ export interface Answers extends Answer {
  * Like {@link resultsOfSharedPlans}, for a plan and all plans that share its scan. The main result's rows are valid until the
  * accumulator changes.
  */
-export function allResults(plan: QueryPlan, accumulator: SealAccumulator, workspaces: () => StageWorkspaces): Answers {
+export function allResults(plan: QueryPlan, accumulator: SealAccumulator, workspaces: () => QueryWorkspaces): Answers {
   const also = [...resultsOfSharedPlans(new Map(plan.also?.entries()), accumulator, workspaces).values()];
-  return { ...runStages(plan, answerOf(plan, accumulator), workspaces), also };
+  return { ...runQuery(plan, accumulator, workspaces), also };
 }

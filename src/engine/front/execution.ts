@@ -15,6 +15,7 @@ export {
 export { areRowsWritable, type RowFormat, RowWriter } from "../finish/row-writer.js";
 export { type Answers, allResults, type GroupedAnswer } from "../finish/shared-plans.js";
 export { runStages, type StageWorkspaces } from "../finish/stages.js";
+export { type QueryWorkspaces, runQuery } from "../join/run-query.js";
 export type { UnparsedLine } from "../operators/first-unparsed.js";
 export type { ScanEvents } from "../scan-events.js";
 export { VertexAccumulator } from "../vertex-accumulator.js";

@@ -12,7 +12,7 @@ import { COMPARISONS } from "./scalar/comparison.js";
 import { COUNTRIES, COUNTRY_IN } from "./scalar/countries.js";
 import { ENCODINGS } from "./scalar/encodings.js";
 import { LOGIC } from "./scalar/logic.js";
-import { LOOKUP } from "./scalar/lookup.js";
+import { LOOKUPS } from "./scalar/lookup.js";
 import { MATHEMATICS } from "./scalar/mathematics.js";
 import { MESSAGES } from "./scalar/message-template.js";
 import { PACKING } from "./scalar/packing.js";
@@ -36,7 +36,7 @@ const TIMES = [...TIME, ...TIME_PARTS, ...TIME_DIFFERENCES, ...TIME_ZONES];
 const LOGS = [...URLS, ...ADDRESSES, ...COUNTRIES, ...USER_AGENTS, ...MESSAGES];
 const ALL: readonly ScalarFunction[] = [
   ...[COMPARISONS, LOGIC, ARITHMETIC, MATHEMATICS, TEXTS, TIMES, CASTS, [QUANTITY]].flat(),
-  ...[PATTERNS, PACKING, [LOOKUP, COUNTRY_IN, PATTERN_OF], ENCODINGS, LOGS].flat(),
+  ...[PATTERNS, PACKING, LOOKUPS, [COUNTRY_IN, PATTERN_OF], ENCODINGS, LOGS].flat(),
 ];
 const BY_NAME: ReadonlyMap<string, ScalarFunction> = new Map(ALL.map((entry) => [entry.name, entry]));
 

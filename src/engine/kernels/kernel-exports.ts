@@ -166,6 +166,15 @@ export interface KernelExports {
   isInHashBucket(partition: number, table: number, row: number, bucket: number, bucketCount: number): number;
   keepProbed(partition: number, table: number, probe: number, sources: number, count: number, bucket: number, bucketCount: number): number;
   keepRanked(partition: number, table: number, from: number, end: number, bucket: number, bucketCount: number): number;
+  hashJoinKeys(keys: number, table: number, start: number, end: number): void;
+  indexJoinRows(cursor: number, table: number, start: number, end: number): void;
+  prefetchJoinRows(cursor: number, table: number, start: number, end: number): void;
+  findJoinPairs(cursor: number, keys: number, indexKeys: number, table: number, end: number, probed: number, found: number, capacity: number): number;
+  keepJoinPairs(condition: number, left: number, right: number, from: number, count: number, to: number): number;
+  listUnmatchedRows(cursor: number, table: number, end: number, out: number, capacity: number): number;
+  indexLookup(table: number): void;
+  findLookupRows(table: number, keys: number, live: number, out: number, rows: number): void;
+  readLookupValues(table: number, numbers: number, out: number, rows: number): void;
   keepPendingLines(lines: number, records: number, pending: number, rows: number): void;
   takePendingRows(live: number, pending: number, parsed: number, records: number, rows: number): number;
   copyLiveValues(column: number, live: number, out: number, rows: number): void;

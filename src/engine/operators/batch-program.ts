@@ -93,7 +93,11 @@ export class BatchProgram {
     this.#firstUnparsed = new FirstUnparsed(batch, this.#ignored, this.#fields.raw);
     this.#isLimitedByPosition = inputOrderLimit(plan) !== undefined;
     const time = timeFieldOf(names);
-    const readsTimes = names.has(time) && fieldOf(withCanonicalFields(format), time)?.type === "timestamp";
+    // A zone map is stored for the fields of the whole scan, but the side of a join reads only its own.
+    const readsTimes =
+      plan.input?.files === undefined &&
+      names.has(time) &&
+      fieldOf(withCanonicalFields(format), time)?.type === "timestamp";
     this.zoneMap =
       readsTimes && this.needle === undefined && !this.#selectsUnparsed && plan.withUnparsed !== true
         ? new ZoneMapBuilder(batch, this.#fields.column(time, "timestamp"))

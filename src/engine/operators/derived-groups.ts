@@ -156,7 +156,9 @@ class DerivationProgram {
 
 /** Whether a plan's groups can be derived from a base plan that groups by one string field. */
 function isDerivable({ plan, schema }: PlanGroups, { plan: base }: PlanGroups, field: FieldExpression): boolean {
-  const isPlain = [plan, base].every(({ rows, ofUnparsed }) => rows === undefined && ofUnparsed === undefined);
+  const isPlain = [plan, base].every(
+    ({ rows, ofUnparsed, input }) => rows === undefined && ofUnparsed === undefined && input === undefined,
+  );
   if (!isPlain || field.type !== "string" || base.keys.length !== 1 || schema.sides.length > 0) return false;
   const conditions = extraConditions(plan, base);
   if (conditions === undefined || !haveSameAggregates(plan, base)) return false;

@@ -42,6 +42,8 @@ export interface GroupReader {
 
 export interface GroupRows extends GroupReader {
   readonly count: number;
+  /** Yields all rows in the partial format, whatever the hash bucket. The views are valid until the table changes. */
+  blocks(): Iterable<Uint8Array>;
   /** Visits every group once, in unspecified order. */
   forEachRow(visit: (row: GroupRow) => void): void;
   /**

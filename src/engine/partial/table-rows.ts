@@ -60,6 +60,10 @@ export class TableRows implements GroupRows {
     return this.#groups.groups.rowCount;
   }
 
+  *blocks(): Iterable<Uint8Array> {
+    for (const { start, end } of this.#groups.groups.blocks()) yield this.#kernels.memory.bytes.subarray(start, end);
+  }
+
   forEachRow(visit: (row: GroupRow) => void): void {
     const words = this.#words;
     const fixedBytes = this.#groups.groups.rowBytes(0);

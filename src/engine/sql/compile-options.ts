@@ -1,14 +1,17 @@
 /** Everything besides its text that determines the meaning of a query. */
 
-import type { LazyResultTable } from "../../job/result.js";
+import type { LazyResultTable, Value } from "../../job/result.js";
 import { innerName } from "../plan.js";
 import type { FieldName } from "./scope.js";
 
 /** The key in `lookups` of a custom table for `country()`. Its only value is the table in base64. */
 export const CUSTOM_COUNTRIES = innerName("countries");
 
+/** Replaces the rows of a subquery that are too many to become constants. No result has a row without values. */
+export const TOO_MANY_ROWS: readonly (readonly Value[])[] = [[]];
+
 /** The options that depend on the input files. */
-export type FieldsOfFiles = Pick<CompileOptions, "fields" | "areFieldsOpen" | "hasTime">;
+export type FieldsOfFiles = Pick<CompileOptions, "fields" | "areFieldsOpen" | "hasTime" | "isLog">;
 
 export interface CompileOptions {
   /** The value of `now()`, in milliseconds since the Unix epoch. */
@@ -37,8 +40,10 @@ export interface CompileOptions {
   readonly onAlias?: (alias: FieldName) => void;
   /** Whether the format of any file has a source for `_time`. Default: true. */
   readonly hasTime?: boolean;
+  /** Whether the files are logs, as opposed to tables of reference data. It matters only on the right of a JOIN. */
+  readonly isLog?: boolean;
   /** Lookup tables sent with the query, by their FROM string. */
   readonly lookups?: ReadonlyMap<string, Pick<LazyResultTable, "columns" | "rows">>;
-  /** The subquery results computed so far, by the number in {@link QueryPlan.part}. */
+  /** The subquery results computed so far, by the number in {@link QueryPlan.part}. See also {@link TOO_MANY_ROWS}. */
   readonly parts?: ReadonlyMap<number, Pick<LazyResultTable, "rows">>;
 }

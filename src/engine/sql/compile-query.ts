@@ -9,6 +9,7 @@
 
 import type { QueryPlan } from "../plan.js";
 import type { CompileOptions } from "./compile-options.js";
+import { withJoinedScans } from "./joins/bind-join.js";
 import { parseStatement } from "./parsing/parse-query.js";
 import { QueryError } from "./query-error.js";
 import { QueryBinder } from "./selects/bind-query.js";
@@ -24,7 +25,7 @@ export function compileQuery(sql: string, options: CompileOptions): QueryPlan {
   const binder = new QueryBinder(sql, statement, options);
   const { plan, columns } = binder.bind(query);
   const interval = columns.findIndex(({ type }) => type === "interval");
-  if (interval < 0) return binder.pending ?? withTimeDisplay(plan, columns, binder.zone);
+  if (interval < 0) return withJoinedScans(sql, binder.pending ?? withTimeDisplay(plan, columns, binder.zone));
   const { start } = (query.kind === "select" ? query.items[interval]?.expression : undefined) ?? query;
   const problem = "an interval cannot be output; to get seconds, write date_diff('second', START, END)";
   throw new QueryError("not-supported", sql, start, problem);
@@ -50,11 +51,8 @@ export const columnNamesOf = (sql: string): readonly string[] => parseStatement(
 /** Returns the files on the right of a JOIN, which are read first. Throws a QueryError on a syntax error. */
 export const lookupsOfQuery = (sql: string): readonly string[] => parseStatement(sql).lookups;
 
-/** Returns the lookup tables that a local query does not scan as logs. Throws like {@link sourcesOfQuery}. */
-export function tablesOfQuery(sql: string): readonly string[] {
-  const sources = sourcesOfQuery(sql);
-  return lookupsOfQuery(sql).filter((from) => !sources.includes(from));
-}
+/** Returns the joined files that are not among {@link sourcesOfQuery}. Throws a QueryError on a syntax error. */
+export const tablesOfQuery = (sql: string): readonly string[] => parseStatement(sql).tables;
 
 /** Returns whether a query reads only unparsed lines. Throws a QueryError on a syntax error. */
 export const readsUnparsed = (sql: string): boolean => parseStatement(sql).logs.every((logs) => logs.readsUnparsed);

@@ -22,7 +22,7 @@ export interface FieldName {
   /** In a JOIN, the name of the column's table. */
   readonly table?: string;
   /**
-   * Set for a USING column, whose unqualified name is not ambiguous. It has no table if neither side has all its
+   * Set if the unqualified name is not ambiguous, as for a USING column. That has no table if neither side has all its
    * values.
    */
   readonly isShared?: boolean;

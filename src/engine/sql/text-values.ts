@@ -5,13 +5,13 @@
 
 import { parseTimestamp } from "../functions/scalar/calendar.js";
 import { isDuration, quantityOf } from "../functions/scalar/quantity.js";
-import type { Expression, TextContent, ValueType } from "../plan.js";
+import { type Expression, retyped, type TextContent, type ValueType } from "../plan.js";
 import { call } from "./canonical.js";
 import { isLiteral, literalOf } from "./literals.js";
 
 /** Returns what a text column was inferred to hold, or undefined for any other expression. */
 export const contentOf = (expression: Expression): TextContent | undefined =>
-  expression.kind === "field" ? expression.holds : undefined;
+  expression.kind === "field" || expression.kind === "call" ? expression.holds : undefined;
 
 /** Returns whether a text column converts implicitly to other types. */
 export const isFlexible = (expression: Expression): boolean => {
@@ -21,10 +21,10 @@ export const isFlexible = (expression: Expression): boolean => {
 
 /** Converts a text column to a type, or returns undefined if it does not convert implicitly. */
 export function textAs(expression: Expression, type: ValueType): Expression | undefined {
-  if (expression.kind !== "field" || !isFlexible(expression) || type === "interval") return undefined;
+  if (!isFlexible(expression) || type === "interval") return undefined;
   if (type === "string") return expression;
   // A column without values is NULL in any type.
-  if (expression.holds === "nothing") return { kind: "field", type, name: expression.name };
+  if (contentOf(expression) === "nothing") return retyped(expression, type);
   if (type === "f64") return call("quantity", "f64", expression);
   return type === "i64" ? call("cast", "i64", call("quantity", "f64", expression)) : call("cast", type, expression);
 }

@@ -9,10 +9,10 @@ import type { PlanRefusal } from "../../cluster/job/job-events.js";
 import type { UnparsedLine } from "../../engine/front/execution.js";
 import { directiveOf, hasUnlistedKeys, isInferred, mayWiden } from "../../engine/front/formats.js";
 import { fieldsOfMap, QueryError, showsAllColumns } from "../../engine/front/sql.js";
-import type { QueryPlan, UserCode } from "../../engine/plan.js";
+import { fromClausesOf, type QueryPlan, type UserCode } from "../../engine/plan.js";
 import { type Finding, malformedNotes } from "../../job/findings.js";
 import { combineScans, type Manifest, manifestDigest, SEMANTICS_VERSION } from "../../job/manifest.js";
-import type { ResultTable, ScanCounters } from "../../job/result.js";
+import { inMemory, type LazyResultTable, type ResultTable, type ScanCounters } from "../../job/result.js";
 import { wholeJobSpan } from "../../job/tree.js";
 import type { PlanJob, Planner } from "../../ports/planner.js";
 import { formatThroughout } from "../../sources/find-directives.js";
@@ -25,6 +25,7 @@ import {
   hasDeclaredColumns,
   type QueryParameters,
   type QueryState,
+  scannedFiles,
   unifyFormats,
   widenFormats,
 } from "../query-state.js";
@@ -79,6 +80,7 @@ export class LocalPlanner implements Planner {
       const input = inputs[file];
       const isFullySampled = input?.isFullySampled === true || this.#fullySampled?.has(file) === true;
       return {
+        name: input?.path ?? "",
         isEmpty: input?.isEmpty ?? true,
         offsetMinutes: input?.offsetMinutes,
         doubts: input?.doubts,
@@ -139,18 +141,19 @@ export class LocalPlanner implements Planner {
 
   /** Widens the types that the last scan found too narrow. Returns false if none changes. */
   takeOver(findings: readonly Finding[]): boolean {
-    return this.#setFormats(widenFormats(this.#state, this.#stage?.plan.from ?? null, findings) ?? this.formats);
+    const clauses = this.#stage === undefined ? [null] : fromClausesOf(this.#stage.plan);
+    return this.#setFormats(widenFormats(this.#state, clauses, findings) ?? this.formats);
   }
 
   /** Resumes the query with the result of a subquery or a key search. */
-  takePart(part: number, answer: ResultTable, firstUnparsed: UnparsedLine | undefined): void {
+  takePart(part: number, answer: LazyResultTable, firstUnparsed: UnparsedLine | undefined): void {
     const next = resumeAfter(this.#state, this.stageOf(this.#state.request), answer);
     if ("formats" in next) {
       this.#setFormats(next.formats);
       return;
     }
-    this.#state = { ...this.#state, results: new Map(this.#state.results).set(part, next.result) };
-    this.#scans = [...this.#scans, { from: this.#currentFrom, counters: answer.counters }];
+    this.#state = { ...this.#state, results: new Map(this.#state.results).set(part, inMemory(next.result)) };
+    this.#scans = [...this.#scans, { from: this.#currentFrom, counters: next.result.counters }];
     this.#firstUnparsed ??= firstUnparsed;
     this.#stage = undefined;
   }
@@ -162,7 +165,8 @@ export class LocalPlanner implements Planner {
 
   /** Combines the counters of the last scan with those of the subqueries. */
   seenBefore(counters: ScanCounters): ScanCounters {
-    return combineScans([...this.#scans, { from: this.#currentFrom, counters }]);
+    const joined = this.#stage && fromClausesOf(this.#stage.plan).slice(1);
+    return combineScans([...this.#scans, { from: this.#currentFrom, counters }], joined);
   }
 
   /** Returns the notes to print with the result. */
@@ -193,9 +197,7 @@ export class LocalPlanner implements Planner {
   }
 
   plan({ jobId, clientKey, request }: PlanJob, done: (outcome: Manifest | PlanRefusal) => void): void {
-    const { from } = this.compile(request);
-    const selected = this.#state.filesByFrom?.get(from ?? "");
-    const scanned = selected && new Set(selected);
+    const scanned = this.#state.filesByFrom && new Set(scannedFiles(this.#state, this.compile(request)));
     const files = this.#inputs.map(
       (input, index) =>
         new GivenFile(input, this.formats[index] ?? "plain", scanned?.has(index) ?? true, this.#seekOffsets[index]),
@@ -231,7 +233,7 @@ export class LocalPlanner implements Planner {
   }
 
   get #currentFrom(): string | undefined {
-    return this.#state.filesByFrom && (this.#stage?.plan.from ?? undefined);
+    return this.#state.filesByFrom && (this.#stage?.plan.from ?? "");
   }
 
   #sampleAllColumns(): void {

@@ -1,6 +1,7 @@
 /** Resolves the inputs of a local query: its arguments, or the files that its FROM clauses name. */
 
-import { sourcesOfQuery } from "../../engine/front/sql.js";
+import { sourcesOfQuery, tablesOfQuery } from "../../engine/front/sql.js";
+import { hasTime, isLog } from "../../sources/format-fields.js";
 import { InputError } from "../../sources/input-error.js";
 import { type InputFile, type InspectionOptions, inspectInputs } from "../../sources/local/inputs.js";
 import { type FilesByFrom, mergeSelections } from "../query-state.js";
@@ -9,12 +10,28 @@ interface LocalQuery {
   readonly sql: string;
   /** Arguments of the command line. */
   readonly files: readonly string[];
+  readonly also?: readonly string[] | undefined;
+  readonly sinceMs?: number | undefined;
+  readonly untilMs?: number | undefined;
 }
+
+interface Selection {
+  /** The text of a FROM clause, which is empty for `logs`. */
+  readonly from: string;
+  readonly files: readonly InputFile[];
+}
+
+/** A joined table of up to this much text is read whole, before the query. */
+const MAX_TABLE_BYTES = 8 * 2 ** 20;
+/** Approximate ratio of decompressed to compressed size. */
+const COMPRESSION_RATIO = 10;
 
 export interface QueryInputs {
   readonly inputs: readonly InputFile[];
   /** Undefined if every FROM clause selects all inputs. */
   readonly sources: FilesByFrom | undefined;
+  /** The files of the small tables that the query joins, if they have been inspected. They are not among `inputs`. */
+  readonly tables?: ReadonlyMap<string, readonly InputFile[]>;
 }
 
 /** Returns the paths and globs to read. Throws an {@link InputError} if there are none, or if both kinds are given. */
@@ -40,11 +57,32 @@ export function inputPatterns({ sql, files }: LocalQuery): readonly string[] {
 /** Lists and samples the files. Throws an {@link InputError}. */
 export async function inspectQuery(query: LocalQuery, options: InspectionOptions): Promise<QueryInputs> {
   const patterns = inputPatterns(query);
-  if (query.files.length > 0 || patterns.length === 1) {
-    return { inputs: await inspectInputs(patterns, options), sources: undefined };
+  const { joined, tables } = await inspectJoined(query, options);
+  if (joined.length === 0 && (query.files.length > 0 || patterns.length === 1)) {
+    return { inputs: await inspectInputs(patterns, options), sources: undefined, tables };
   }
-  const selections: { from: string; files: readonly InputFile[] }[] = [];
-  for (const from of patterns) selections.push({ from, files: await inspectInputs([from], options) });
-  const { files, filesByFrom } = mergeSelections(selections, ({ path }) => path);
-  return { inputs: files, sources: filesByFrom };
+  const selections: Selection[] = [];
+  if (query.files.length > 0) selections.push({ from: "", files: await inspectInputs(patterns, options) });
+  else for (const from of patterns) selections.push({ from, files: await inspectInputs([from], options) });
+  const { files, filesByFrom } = mergeSelections([...selections, ...joined], ({ path }) => path);
+  return { inputs: files, sources: filesByFrom, tables };
+}
+
+/** Divides the files on the right of a JOIN into inputs and small tables. Queries that share a scan can join only tables. */
+async function inspectJoined(query: LocalQuery, options: InspectionOptions) {
+  const { sql, also = [], sinceMs, untilMs } = query;
+  const joined: Selection[] = [];
+  const tables = new Map<string, readonly InputFile[]>();
+  for (const from of also.length === 0 ? tablesOfQuery(sql) : []) {
+    // The files may be a table, to which the time range does not apply.
+    const files = await inspectInputs([from], { ...options, format: undefined, extent: undefined });
+    const bytes = files.reduce((sum, { size = 0, encoding }) => sum + size * (encoding ? COMPRESSION_RATIO : 1), 0);
+    const formats = [...new Set(files.flatMap(({ format, isEmpty }) => (isEmpty ? [] : format)))];
+    // Only an input gets notes, and keeps bytes that are not UTF-8.
+    const needsNote =
+      ((sinceMs ?? untilMs) !== undefined && formats.some(hasTime)) || files.some((file) => file.hasInvalidUtf8);
+    if (bytes > MAX_TABLE_BYTES || isLog(formats) || needsNote) joined.push({ from, files });
+    else tables.set(from, files);
+  }
+  return { joined, tables };
 }

@@ -9,12 +9,17 @@ import { isMissing, KEY_BYTES, RowOrder, STRING_KEY, stringOf } from "./order-ro
 
 /** Whether a row's partition belongs to `bucket`. */
 export function isInHashBucket(partition: RowOrder, table: GroupTable, row: usize, bucket: u32, bucketCount: u32): bool {
+  return u32(((partitionHash(partition, table, row) >> 32) * u64(bucketCount)) >> 32) == bucket;
+}
+
+/** Returns the hash of a row's partition keys, which does not depend on where in the row they are. */
+export function partitionHash(partition: RowOrder, table: GroupTable, row: usize): u64 {
   let hash: u64 = 0;
   const end = partition.keys + usize(partition.count) * KEY_BYTES;
   for (let entry = partition.keys; entry < end; entry += KEY_BYTES) {
     hash = rotl(hash, 1) ^ hashOfKey(partition, table, row, entry);
   }
-  return u32(((hash >> 32) * u64(bucketCount)) >> 32) == bucket;
+  return hash;
 }
 
 function hashOfKey(partition: RowOrder, table: GroupTable, row: usize, entry: usize): u64 {

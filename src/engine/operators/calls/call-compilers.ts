@@ -7,6 +7,7 @@ import { COMPARISONS } from "./comparisons.js";
 import { CONVERSIONS } from "./conversions.js";
 import { COUNTRIES } from "./countries.js";
 import { LOGIC } from "./logic.js";
+import { LOOKUPS } from "./lookups.js";
 import { PATTERNS } from "./patterns.js";
 import { SUBSTRINGS } from "./substrings.js";
 import { TEXT } from "./text.js";
@@ -14,9 +15,20 @@ import { TIME } from "./time.js";
 import { URLS } from "./urls.js";
 
 const COMPILERS: ReadonlyMap<string, CallCompiler> = new Map(
-  [COMPARISONS, LOGIC, ARITHMETIC, CONVERSIONS, TEXT, SUBSTRINGS, PATTERNS, TIME, URLS, ADDRESSES, COUNTRIES].flatMap(
-    (group) => Object.entries(group),
-  ),
+  [
+    COMPARISONS,
+    LOGIC,
+    ARITHMETIC,
+    CONVERSIONS,
+    TEXT,
+    SUBSTRINGS,
+    PATTERNS,
+    TIME,
+    URLS,
+    ADDRESSES,
+    COUNTRIES,
+    LOOKUPS,
+  ].flatMap((group) => Object.entries(group)),
 );
 
 export const callCompiler = (name: string): CallCompiler | undefined => COMPILERS.get(name);

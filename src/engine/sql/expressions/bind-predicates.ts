@@ -4,7 +4,7 @@ import { canonicalJson } from "../../../base/canonical-json.js";
 import { literalValue } from "../../functions/literal-value.js";
 import { parseTimestamp } from "../../functions/scalar/calendar.js";
 import { compareValues } from "../../functions/scalar/compare-values.js";
-import { keyOfLookup, lookupText } from "../../functions/scalar/lookup.js";
+import { lookupTable } from "../../functions/scalar/lookup.js";
 import { hasCaseBeyondAscii } from "../../functions/scalar/text.js";
 import { type Expression, innerName } from "../../plan.js";
 import { call, connected, negated } from "../canonical.js";
@@ -118,7 +118,7 @@ export function bindInQuery(binder: Binder, node: SyntaxNode<"in-query">, scope:
   return withoutLongList(bindMembership(binder, node, wanted, listed));
 }
 
-/** Kernels compare a row with each value of a list. Longer lists use a memoized lookup instead. */
+/** A longer list becomes a lookup table, which is much smaller in a plan than an expression for each value. */
 const MAX_COMPARED = 64;
 
 function withoutLongList(expression: Expression): Expression {
@@ -128,9 +128,10 @@ function withoutLongList(expression: Expression): Expression {
   }
   const [subject, ...constants] = expression.arguments;
   if (expression.function !== "in" || subject === undefined || constants.length <= MAX_COMPARED) return expression;
-  const keys = constants.filter(isLiteral).map((constant) => keyOfLookup([literalValue(constant)]));
-  const table = literalOf("string", lookupText(new Map(keys.map((key) => [key, []]))));
-  const isFound = negated(call("is_null", "bool", call("lookup", "string", table, subject)));
+  const keys = new Set(constants.filter(isLiteral).map(literalValue));
+  keys.delete(null);
+  const table = lookupTable([...keys]);
+  const isFound = negated(call("is_null", "bool", call("lookup", "i64", table, subject)));
   return call("case", "bool", call("is_null", "bool", subject), literalOf("bool", null), isFound);
 }
 

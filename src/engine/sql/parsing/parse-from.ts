@@ -1,10 +1,11 @@
 /** Parses FROM: logs, unparsed lines, subqueries, CTEs and joins. */
 
+import type { PreservedSides } from "../../plan.js";
 import { suggestion } from "../nearest-name.js";
 import { takeAlias } from "./parse-alias.js";
 import { parseExpression } from "./parse-expression.js";
 import { parseSubquery, RESERVED_WORDS } from "./parse-primary.js";
-import type { PreservedSides, SyntaxLogs, SyntaxSource, SyntaxTable } from "./syntax.js";
+import type { SyntaxLogs, SyntaxSource, SyntaxTable } from "./syntax.js";
 import type { TokenCursor } from "./token-cursor.js";
 import type { Token } from "./tokens.js";
 
@@ -42,7 +43,11 @@ function parseJoin(cursor: TokenCursor, left: SyntaxSource): SyntaxSource {
   const qualifiers = [...left.qualifiers, ...right.qualifiers];
   const join = { kind: "join", left, right, keeps, qualifiers, start } as const;
   if (isCross) return { ...join, on: null, using: [] };
-  if (cursor.takeKeywords("using")) return { ...join, on: null, using: parseColumnNames(cursor) ?? [] };
+  if (cursor.takeKeywords("using")) {
+    const using = parseColumnNames(cursor) ?? [];
+    for (const name of using) cursor.queries.columnNames.add(name);
+    return { ...join, on: null, using };
+  }
   cursor.expectKeyword("on");
   return { ...join, on: parseExpression(cursor), using: [] };
 }

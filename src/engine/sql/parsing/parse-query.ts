@@ -12,8 +12,10 @@ export interface SyntaxStatement {
   readonly query: SyntaxQuery;
   /** Every reference to logs, in source order. */
   readonly logs: readonly SyntaxLogs[];
-  /** The files that are lookup tables. They are read first and sent with the query. */
+  /** The files on the right of a JOIN. If they are small tables, they are read first and sent with the query. */
   readonly lookups: readonly string[];
+  /** Those of them that the query does not also read as logs. Their format is always detected. */
+  readonly tables: readonly string[];
   /** Column names and aliases that expressions refer to, as they are spelled. */
   readonly columnNames: readonly string[];
   /** The lookup files that a subquery reads. In a local query, they may be logs of any size. */
@@ -22,7 +24,7 @@ export interface SyntaxStatement {
   readonly uses: ReadonlyMap<number, number>;
   /** Whether a `*` selects all columns of the logs. */
   readonly hasStars: boolean;
-  /** Whether the query may run in several stages: it has a subquery, a CTE, a set operation or a window function. */
+  /** Whether the query may run in several stages: it has a subquery, a CTE, a JOIN, a set operation or a window function. */
   readonly hasStages: boolean;
 }
 
@@ -42,7 +44,9 @@ export function parseStatement(sql: string): SyntaxStatement {
     const logs = [...reader.logs, ...reader.joined.filter(({ from }) => from === null || !lookups.has(from))];
     const queried = reader.queried.filter((from) => lookups.has(from));
     const columnNames = [...reader.columnNames];
-    return { query, logs, lookups: [...lookups], columnNames, queried, uses, hasStars, hasStages };
+    const scanned = [...logs.map(({ from }) => from), ...(logs.some(({ from }) => from === null) ? [] : queried)];
+    const tables = [...lookups].filter((from) => !scanned.includes(from));
+    return { query, logs, lookups: [...lookups], tables, columnNames, queried, uses, hasStars, hasStages };
   }
   if (cursor.isKeyword("select")) throw cursor.failure("not-supported", "only one statement at a time is supported");
   if (CLAUSES.some((clause) => cursor.isKeyword(clause.toLowerCase()))) {
@@ -124,6 +128,7 @@ class StatementReader implements QueryReader {
   readJoined<Result>(read: () => Result): Result {
     const before = this.#isJoined;
     this.#isJoined = true;
+    this.hasStages = true;
     const result = read();
     this.#isJoined = before;
     return result;

@@ -1,5 +1,7 @@
 /** The syntax tree of a query, before names and types are resolved. */
 
+import type { PreservedSides } from "../../plan.js";
+
 /** A half-open range of the query text. */
 export interface TextRange {
   readonly start: number;
@@ -154,13 +156,10 @@ export interface SyntaxTable {
   readonly start: number;
 }
 
-export type PreservedSides = "matches" | "left" | "right" | "both";
-
 export interface SyntaxJoin {
   readonly kind: "join";
   readonly left: SyntaxSource;
   readonly right: SyntaxLogs | SyntaxTable;
-  /** Which unmatched rows are kept: none, or those of one or both sides in LEFT, RIGHT and FULL JOIN. */
   readonly keeps: PreservedSides;
   /** Null for CROSS JOIN and USING. */
   readonly on: SyntaxExpression | null;

@@ -10,6 +10,8 @@ import { innerName } from "../../plan.js";
 import { type CompileOptions, CUSTOM_COUNTRIES } from "../compile-options.js";
 import { ExpansionBudget } from "../expansion-budget.js";
 import { isUtc } from "../expressions/bind-zone.js";
+import { bindJoin, type JoinedTable, namedColumns, startOf } from "../joins/bind-join.js";
+import { withOwnQualifiers } from "../joins/join-columns.js";
 import { literalOf, TYPE_NAMES } from "../literals.js";
 import type { SyntaxStatement } from "../parsing/parse-query.js";
 import { NO_TAIL } from "../parsing/parse-select.js";
@@ -25,14 +27,13 @@ import type {
 } from "../parsing/syntax.js";
 import { QueryError, type QueryErrorCode } from "../query-error.js";
 import type { FieldName, OuterScope, Subqueries, SubqueryValues } from "../scope.js";
-import { DuplicateKeyError, type JoinedTable, joinRelation } from "./bind-join.js";
 import { RowKeys, rowPlans } from "./bind-rows.js";
 import { bindSelect, type StatementContext } from "./bind-select.js";
 import { commonColumn } from "./common-column.js";
 import { constantOf } from "./constant-of.js";
 import { markedColumns, setOperationSelects } from "./intersect-except.js";
-import { joinedRows } from "./joined-rows.js";
 import { type BoundQuery, logsRelation, queryRelation, type Relation } from "./relation.js";
+import { shownFields } from "./select-items.js";
 
 /** Throws a QueryError for an unknown zone. */
 function zoneOf(sql: string, { timeZone }: CompileOptions): TimeZone | undefined {
@@ -46,6 +47,9 @@ function zoneOf(sql: string, { timeZone }: CompileOptions): TimeZone | undefined
     `unknown time zone "${timeZone}"; pass one such as Europe/Berlin or +02:00`,
   );
 }
+
+/** The right side of a JOIN is numbered by its position in the text, above the numbers of all subqueries. */
+const JOIN_PARTS = 2 ** 24;
 
 type Row = readonly Value[];
 
@@ -92,7 +96,7 @@ export class QueryBinder implements Subqueries {
   }
 
   #bindQuery(query: SyntaxQuery): BoundQuery {
-    if (query.kind === "select") return this.#bindSelect(query, this.#relationOf(query.source));
+    if (query.kind === "select") return this.#bindSelect(query, this.#relationOf(query.source, query.stars.length > 0));
     return this.#bindSelect(allOf(query), query.kind === "union" ? this.#unionOf(query) : this.#comparisonOf(query));
   }
 
@@ -139,42 +143,43 @@ export class QueryBinder implements Subqueries {
     };
   }
 
-  /** Resolves the right side of a JOIN: a file sent with the query, or a subquery. */
-  #joinedOf(source: SyntaxLogs | SyntaxTable): JoinedTable {
-    if (source.kind === "query") {
-      const { columns, rows } = this.#resultOf(source.query);
-      this.#checkNames(source, columns.length);
-      return {
-        columns: columns.map((column, index) => ({ ...column, name: nameAt(source, index) ?? column.name })),
-        rows,
-      };
-    }
-    const lookup = this.#lookupOf(source);
-    if (lookup !== undefined) return lookup;
-    const problem = "the right side of a JOIN must be a small table: a file, or (SELECT … GROUP BY …) AS name";
-    throw this.#failure("not-supported", source.start, problem);
+  /** `hasStar` says whether the enclosing SELECT has a `*`. */
+  #joinOf(written: SyntaxJoin, hasStar: boolean): Relation {
+    const join = withOwnQualifiers(written);
+    const { relation, ...rows } = this.#joinedOf(join.right, hasStar);
+    // An unqualified name prefers the column of a table to that of logs without an alias. Between logs, it is ambiguous.
+    const isPreferred = this.#isTable(join.right) && join.left.qualifiers.at(-1) === "logs";
+    const columns = relation.columns.map((column) => (isPreferred ? { ...column, isShared: true } : column));
+    const left = join.left.kind === "query" ? this.#subqueryOf(join.left) : this.#relationOf(join.left, hasStar);
+    return bindJoin(this.#context, join, left, { relation: { ...relation, columns }, ...rows });
   }
 
-  /** Prefers a lookup during the scan. Falls back to a hash join if both sides are small. */
-  #joinOf(join: SyntaxJoin): Relation {
-    const { left, right, keeps } = join;
-    const table = this.#joinedOf(right);
-    if (keeps === "matches" || keeps === "left") {
-      try {
-        return joinRelation(this.#context, join, this.#relationOf(left), table);
-      } catch (error) {
-        // Groups can be materialized, but raw log rows are too many.
-        const isSmall = left.kind === "query" && this.bind(left.query).view === undefined;
-        if (!(error instanceof DuplicateKeyError) || !isSmall) throw error;
-      }
-    }
-    if (left.kind !== "query") {
-      const kind = keeps === "both" ? "FULL" : "RIGHT";
-      const advice = `FROM (SELECT status, count(*) AS hits FROM logs GROUP BY status) AS l ${kind} JOIN …`;
-      throw this.#failure("not-supported", join.start, `${kind} JOIN also needs a small table on its left: ${advice}`);
-    }
-    const joined = joinedRows(this.#context, join, this.#joinedOf(left), table);
-    return joined.over(this.#tableOf(joined.part, []));
+  /** Resolves the right side of a JOIN. Until its start has been read, it appears to be empty. */
+  #joinedOf(source: SyntaxLogs | SyntaxTable, hasStar: boolean): JoinedTable {
+    const sent = source.kind === "logs" ? this.#lookupOf(source) : undefined;
+    if (sent !== undefined) return { relation: this.#tableOf(sent, []), rows: sent.rows ?? [] };
+    const whole = source.kind === "logs" ? this.#relationOf(source) : this.#subqueryOf(source);
+    const columns = this.#isTable(source) ? shownFields(whole.columns) : whole.columns;
+    const read = source.kind === "logs" ? namedColumns(columns, this.#statement.columnNames, hasStar) : columns;
+    const part = JOIN_PARTS + source.start;
+    const table = this.#options.parts?.get(part);
+    if (table === undefined) this.pending ??= { ...startOf(whole, read, (from) => this.#isLog(from)), part };
+    const rows = [...(table?.rows ?? [])];
+    if (rows[0]?.length === 0) return { relation: { ...whole, columns } };
+    // The columns that the statement does not name are never read. They remain for hints about misspelled names.
+    const stored = [...read, ...columns.filter((column) => !read.includes(column))];
+    const relation = this.#tableOf({ columns: stored.map(({ definition: _, ...column }) => column), rows }, []);
+    return { relation: { ...relation, areColumnsOpen: whole.areColumnsOpen }, rows };
+  }
+
+  #isLog(from: string | null): boolean {
+    return (this.#options.fieldsOf?.get(from) ?? this.#options).isLog !== false;
+  }
+
+  /** Whether a source is a joined table of reference data, which has only its own columns and no time range. */
+  #isTable(source: SyntaxSource): boolean {
+    if (source.kind !== "logs" || source.from === null || !this.#statement.tables.includes(source.from)) return false;
+    return this.#options.lookups?.has(source.from) === true || !this.#isLog(source.from);
   }
 
   #lookupOf({ from, start }: SyntaxLogs): SubqueryResult | undefined {
@@ -186,18 +191,25 @@ export class QueryBinder implements Subqueries {
     throw this.#failure("unknown-table", start, problem);
   }
 
-  #relationOf(source: SyntaxSource): Relation {
-    if (source.kind === "join") return this.#joinOf(source);
+  #relationOf(source: SyntaxSource, hasStar = false): Relation {
+    if (source.kind === "join") return this.#joinOf(source, hasStar);
     if (source.kind === "logs") {
       const lookup = this.#lookupOf(source);
-      return lookup === undefined ? logsRelation(this.#sql, source, this.#options) : this.#tableOf(lookup, []);
+      if (lookup !== undefined) return this.#tableOf(lookup, []);
+      const { sinceMs: _since, untilMs: _until, ...timeless } = this.#options;
+      return logsRelation(this.#sql, source, this.#isTable(source) ? timeless : this.#options);
     }
     const { query, columnNames } = source;
-    const bound = this.bind(query);
-    this.#checkNames(source, bound.columns.length);
+    const relation = this.#subqueryOf(source);
     // A CTE that is used more than once is materialized, unless it can be inlined.
-    const isShared = (this.#statement.uses.get(query.id) ?? 0) > 1 && bound.view === undefined;
-    return isShared ? this.#tableOf(this.#resultOf(query), columnNames ?? []) : queryRelation(bound, columnNames ?? []);
+    const isShared = (this.#statement.uses.get(query.id) ?? 0) > 1 && this.bind(query).view === undefined;
+    return isShared ? this.#tableOf(this.#resultOf(query), columnNames ?? []) : relation;
+  }
+
+  #subqueryOf(source: SyntaxTable): Relation {
+    const bound = this.bind(source.query);
+    this.#checkNames(source, bound.columns.length);
+    return queryRelation(bound, source.columnNames ?? []);
   }
 
   #checkNames({ columnNames, start }: SyntaxTable, columns: number): void {
@@ -287,8 +299,6 @@ export class QueryBinder implements Subqueries {
     return new QueryError(code, this.#sql, position, problem);
   }
 }
-
-const nameAt = ({ columnNames }: SyntaxTable, index: number): string | undefined => columnNames?.[index];
 
 /** Wraps a set operation in `SELECT *`, which takes over its ORDER BY and LIMIT. */
 function allOf(query: SyntaxUnion | SyntaxIntersectOrExcept): SyntaxSelect {

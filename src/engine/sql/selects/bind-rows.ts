@@ -8,7 +8,7 @@ import { isComputedInKernels } from "../../functions/catalog.js";
 import type { Expression, FinishPlan, MapPlan, PositionExpression, SortKey } from "../../plan.js";
 import { packKeys } from "./pack-keys.js";
 
-const POSITION: PositionExpression = { kind: "position", type: "i64" };
+export const POSITION: PositionExpression = { kind: "position", type: "i64" };
 
 /** Collects the keys of a row query. The first is the position. */
 export class RowKeys {

@@ -225,7 +225,7 @@ function contextOf(statement: StatementContext, select: SyntaxSelect, relation: 
   return {
     ...statement,
     fields: new FieldNames(relation.columns, relation.areColumnsOpen, relation.tables),
-    qualifiers: new Set(select.source.qualifiers.map((name) => name.toLowerCase())),
+    qualifiers: new Set(relation.tables?.keys() ?? select.source.qualifiers.map((name) => name.toLowerCase())),
     aliases,
     aggregates: [],
     windows: [],

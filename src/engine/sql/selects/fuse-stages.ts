@@ -31,7 +31,7 @@ export function fuseStages(first: RowStage, second: RowStage): RowStage | undefi
     return expression.kind === "call" ? { ...expression, arguments: expression.arguments.map(rewrite) } : expression;
   };
   try {
-    return { ...second, columns: first.columns, ...beforeOf(first), map: mapOf(first.map, second.map, rewrite) };
+    return { ...first, map: mapOf(first.map, second.map, rewrite), finish: second.finish };
   } catch (error) {
     if (error instanceof NeedsRows) return undefined;
     throw error;
@@ -39,8 +39,6 @@ export function fuseStages(first: RowStage, second: RowStage): RowStage | undefi
 }
 
 class NeedsRows extends Error {}
-
-const beforeOf = ({ before }: RowStage): Pick<RowStage, "before"> => (before === undefined ? {} : { before });
 
 /** Returns whether an aggregate depends on row order. */
 const dependsOnOrder = ({ function: name, argument }: AggregateCall): boolean => {

@@ -5,7 +5,7 @@ import { call } from "../canonical.js";
 import { literalOf } from "../literals.js";
 
 /** The number of keys for which a row has NULL flags. */
-const MAX_KEYS = 32;
+export const MAX_KEYS = 32;
 
 export interface PackedKeys {
   readonly keys: readonly Expression[];

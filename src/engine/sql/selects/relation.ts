@@ -11,8 +11,15 @@ import {
   shadowsCanonical,
 } from "../../formats/canonical/canonical-fields.js";
 import { COMMON_FIELDS } from "../../formats/format.js";
-import type { Expression, QueryPlan, RowStage } from "../../plan.js";
-import { call } from "../canonical.js";
+import {
+  type Expression,
+  type FieldExpression,
+  type MapPlan,
+  type QueryPlan,
+  type RowStage,
+  withFields,
+} from "../../plan.js";
+import { asFilter, call, connected, TRUE } from "../canonical.js";
 import type { CompileOptions } from "../compile-options.js";
 import { literalOf } from "../literals.js";
 import type { SyntaxLogs } from "../parsing/syntax.js";
@@ -31,8 +38,35 @@ export interface Relation {
   readonly filter: Expression | null;
   /** For a JOIN, the columns of each table by lowercase qualifier. */
   readonly tables?: ReadonlyMap<string, readonly FieldName[]>;
+  /** For a hash join, the sort keys that define the order of its rows. Otherwise their position does. */
+  readonly order?: readonly Expression[];
   /** Returns the plan of a query over this relation. */
   plan(halves: Halves): QueryPlan;
+}
+
+export const filtered = (relation: Relation, conditions: readonly Expression[]): Relation => ({
+  ...relation,
+  filter: asFilter(connected("and", [relation.filter ?? TRUE, ...conditions])),
+});
+
+/** Returns the expression that reads a column of a relation. */
+export const definitionOf = ({ name, type, holds, definition }: FieldName): Expression =>
+  definition ?? { kind: "field", type, name, ...(holds && { holds }) };
+
+/** Replaces each field that a map phase reads. */
+export function withMapFields(map: MapPlan, replace: (field: FieldExpression) => Expression): MapPlan {
+  const rewrite = (expression: Expression | null): Expression | null => expression && withFields(expression, replace);
+  return {
+    ...map,
+    filter: rewrite(map.filter),
+    keys: map.keys.map((key) => withFields(key, replace)),
+    aggregates: map.aggregates.map((aggregate) => ({
+      ...aggregate,
+      argument: rewrite(aggregate.argument),
+      filter: rewrite(aggregate.filter),
+      ...(aggregate.order && { order: withFields(aggregate.order, replace) }),
+    })),
+  };
 }
 
 /** A query whose names and types are resolved. */

@@ -46,7 +46,8 @@ export function expandStars(
   return items;
 }
 
-function shownFields(fields: readonly FieldName[], readsUnparsed: boolean): readonly FieldName[] {
+/** Returns the fields of logs that `*` selects. */
+export function shownFields(fields: readonly FieldName[], readsUnparsed = false): readonly FieldName[] {
   const own = fields.filter(({ name, isHidden }) => isHidden !== true && !isCommon(name));
   return own.length > 0 ? own : fields.filter(({ name }) => name === "_raw" || (name === "_file" && readsUnparsed));
 }

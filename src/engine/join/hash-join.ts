@@ -1,0 +1,194 @@
+/**
+ * A Grace hash join. Each side has half of the memory, and spills in partitions by the hash of its join keys. The smaller
+ * side is indexed, one range of partitions at a time if both have spilled. The other side is streamed past that index.
+ */
+
+import { assert } from "../../base/assert.js";
+import { formatByteSize } from "../../base/byte-size.js";
+import type { Address } from "../kernels/kernel-exports.js";
+import type { Kernels } from "../kernels/kernels.js";
+import { BATCH_ROWS, BATCH_TEXT_BYTES, VECTOR } from "../kernels/layout.js";
+import type { Region } from "../kernels/linear-memory.js";
+import { Batch, type Column } from "../operators/batch.js";
+import { ExpressionCompiler } from "../operators/expressions.js";
+import type { RowBatches } from "../operators/row-batches.js";
+import { noFailures, type Step } from "../operators/step.js";
+import { SPILL_PARTITIONS } from "../partial/spilled-table.js";
+import { type JoinStep, lastStageOf, type QueryPlan, type RowColumn } from "../plan.js";
+import { type MemoryBudget, SpillError } from "../spill-space.js";
+import { JoinInput, type PartitionRange } from "./join-input.js";
+import { type PairColumn, type PairSide, RowPairs } from "./row-pairs.js";
+
+type RowQuery = Pick<QueryPlan, "map" | "finish">;
+
+interface Side extends PairSide {
+  /** Whether its rows without a match are part of the result. */
+  readonly isPreserved: boolean;
+}
+
+/** The `JoinCursor` of assembly/hash-join.ts. */
+const CURSOR = { row: 0, candidate: 4, slots: 8, slotCount: 12, sizeBytes: 20 } as const;
+
+export class HashJoin {
+  readonly left: Side;
+  readonly right: Side;
+  readonly #batch: Batch;
+  readonly #sideBytes: number;
+  readonly #columns: readonly PairColumn[];
+  readonly #cursor: Address;
+  #slots: Region | undefined;
+  /** The rest of ON, with the columns that it reads by their indexes. */
+  readonly #condition: Column;
+  readonly #conditionSteps: readonly Step[];
+  readonly #conditionColumns = new Map<number, Column>();
+
+  /** Takes over the memory of `kernels`. `columns` are those of `left`, followed by those of the join's right side. */
+  constructor(kernels: Kernels, budget: MemoryBudget, left: RowQuery, join: JoinStep, columns: readonly RowColumn[]) {
+    kernels.memory.releaseAll();
+    const batch = new Batch(kernels);
+    this.#batch = batch;
+    this.#sideBytes = Math.floor(budget.bytes / 2);
+    const right = lastStageOf(join.right);
+    const sideOf = (query: RowQuery, name: "left" | "right"): Side => ({
+      input: new JoinInput(batch, { ...budget, bytes: this.#sideBytes }, query, join.keyCount),
+      list: batch.newList(),
+      isPreserved: join.keeps === name || join.keeps === "both",
+    });
+    this.left = sideOf(left, "left");
+    this.right = sideOf(right, "right");
+    this.#columns = [...columnsOf(this.left, left), ...columnsOf(this.right, right)];
+    this.#cursor = kernels.memory.allocate(CURSOR.sizeBytes).address;
+    const compiler = new ExpressionCompiler(batch, {
+      column: (name, type) => {
+        const index = columns.findIndex((column) => column.name === name);
+        const column = this.#conditionColumns.get(index) ?? batch.newColumn(type);
+        this.#conditionColumns.set(index, column);
+        return column;
+      },
+    });
+    this.#condition = compiler.compile(join.condition);
+    this.#conditionSteps = compiler.takeSteps();
+  }
+
+  /** Returns the joined rows, in no particular order, once both inputs are filled. Reading them may throw a SpillError. */
+  rows(): RowBatches {
+    return new RowPairs(this.#batch.kernels, this.#columns, this.#pairs());
+  }
+
+  /** Fills the lists of both sides again and again, and yields the number of pairs in them. */
+  *#pairs(): Generator<number> {
+    const keepMatches = this.#matchFilter();
+    for (const { range, indexed } of this.#ranges()) {
+      const probed = indexed === this.left ? this.right : this.left;
+      indexed.input.load(range);
+      this.#index(indexed.input);
+      for (const _run of probed.input.loadRuns(range)) {
+        for (const count of this.#equalKeys(probed, indexed)) yield keepMatches(count);
+        if (probed.isPreserved) yield* this.#unmatched(probed, indexed);
+      }
+      if (indexed.isPreserved) yield* this.#unmatched(indexed, probed);
+    }
+  }
+
+  /** Divides the partitions into ranges in which one side fits in memory, and names that side. */
+  *#ranges(): Iterable<{ readonly range: PartitionRange; readonly indexed: Side }> {
+    const { left, right } = this;
+    const [whole] = [right, left]
+      .filter(({ input }) => !input.isSpilled)
+      .sort((one, other) => one.input.rows.rowCount - other.input.rows.rowCount);
+    if (whole !== undefined) {
+      yield { range: [0, SPILL_PARTITIONS], indexed: whole };
+      return;
+    }
+    let [from, leftBytes, rightBytes] = [0, 0, 0];
+    for (let partition = 0; partition < SPILL_PARTITIONS; partition += 1) {
+      const [leftAdded, rightAdded] = [left.input.bytesOf(partition), right.input.bytesOf(partition)];
+      if (Math.min(leftAdded, rightAdded) > this.#sideBytes) throw tooSkewed(Math.min(leftAdded, rightAdded));
+      if (Math.min(leftBytes + leftAdded, rightBytes + rightAdded) > this.#sideBytes) {
+        yield { range: [from, partition], indexed: leftBytes < rightBytes ? left : right };
+        [from, leftBytes, rightBytes] = [partition, 0, 0];
+      }
+      leftBytes += leftAdded;
+      rightBytes += rightAdded;
+    }
+    yield { range: [from, SPILL_PARTITIONS], indexed: leftBytes < rightBytes ? left : right };
+  }
+
+  #index({ rows }: JoinInput): void {
+    const { call, memory } = this.#batch.kernels;
+    const slotCount = 2 * rows.rowCount + 1;
+    this.#slots = memory.enlarge(this.#slots, slotCount * 4);
+    const { address } = this.#slots;
+    memory.bytes.fill(0, address, address + slotCount * 4);
+    memory.view.setUint32(this.#cursor + CURSOR.slots, address, true);
+    memory.view.setUint32(this.#cursor + CURSOR.slotCount, slotCount, true);
+    for (const { start, end } of rows.blocks()) call.indexJoinRows(this.#cursor, rows.address, start, end);
+  }
+
+  *#equalKeys({ input, list }: Side, indexed: Side): Iterable<number> {
+    const { call } = this.#batch.kernels;
+    const [cursor, table] = [this.#cursor, input.rows.address];
+    for (const { start, end } of input.rows.blocks()) {
+      call.prefetchJoinRows(cursor, table, start, end);
+      yield* this.#listAll(start, end, () =>
+        call.findJoinPairs(cursor, input.keys, indexed.input.keys, table, end, list, indexed.list, BATCH_ROWS),
+      );
+    }
+  }
+
+  *#unmatched({ input: { rows }, list }: Side, other: Side): Iterable<number> {
+    const { call, memory } = this.#batch.kernels;
+    memory.bytes.fill(0, other.list, other.list + BATCH_ROWS * 4);
+    for (const { start, end } of rows.blocks()) {
+      yield* this.#listAll(start, end, () => call.listUnmatchedRows(this.#cursor, rows.address, end, list, BATCH_ROWS));
+    }
+  }
+
+  /** Calls `list` until it has moved the cursor from `start` to `end`, and yields its results. */
+  *#listAll(start: Address, end: Address, list: () => number): Iterable<number> {
+    const { memory } = this.#batch.kernels;
+    memory.view.setUint32(this.#cursor + CURSOR.row, start, true);
+    memory.view.setUint32(this.#cursor + CURSOR.candidate, 0, true);
+    while (memory.view.getUint32(this.#cursor + CURSOR.row, true) < end) yield list();
+  }
+
+  /** Returns a function that removes the listed pairs that fail the condition, and returns how many remain. */
+  #matchFilter(): (count: number) => number {
+    const { kernels, live } = this.#batch;
+    const { call, memory } = kernels;
+    const lists = [this.left.list, this.right.list] as const;
+    let listed = 0;
+    const pairs = new RowPairs(kernels, this.#columns, { next: () => ({ value: listed }) });
+    const indexes = [...this.#conditionColumns.keys()];
+    return (count) => {
+      listed = count;
+      let kept = 0;
+      // Long strings divide the pairs into several batches.
+      for (let from = 0; from < count; ) {
+        const { rows } = pairs.advance(indexes, BATCH_TEXT_BYTES);
+        for (const [index, { vector }] of this.#conditionColumns) {
+          const { values, nulls } = pairs.column(index, pairs.texts.byteOffset);
+          memory.bytes.set(values, memory.view.getUint32(vector + VECTOR.values, true));
+          memory.bytes.set(nulls, memory.view.getUint32(vector + VECTOR.nulls, true));
+        }
+        memory.bytes.fill(1, live, live + rows);
+        for (const step of this.#conditionSteps) step(rows, noFailures());
+        kept = call.keepJoinPairs(this.#condition.vector, ...lists, from, rows, kept);
+        from += rows;
+      }
+      return kept;
+    };
+  }
+}
+
+const columnsOf = (side: PairSide, { finish }: RowQuery): readonly PairColumn[] =>
+  finish.columns.map(({ expression }) => {
+    assert(expression.kind === "key", "the side of a join outputs its keys");
+    return { ...side, key: expression.index };
+  });
+
+const tooSkewed = (bytes: number): SpillError =>
+  new SpillError(
+    "memory",
+    `Both sides of a JOIN have ${formatByteSize(Math.ceil(bytes))} of rows for the same keys: join on a more selective key, filter the sides, or raise --memory`,
+  );

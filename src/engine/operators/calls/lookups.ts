@@ -1,0 +1,59 @@
+/** Compiles `lookup` and `lookup_value`. Their tables are stored in kernel memory, once for the programs of all formats. */
+
+import { LOOKUP_CELL_BYTES, LOOKUP_HEADER_BYTES } from "../../functions/scalar/lookup.js";
+import type { Address } from "../../kernels/kernel-exports.js";
+import { OUTPUT_TYPE } from "../../kernels/layout.js";
+import type { CallExpression, ValueType } from "../../plan.js";
+import type { Batch, Column } from "../batch.js";
+import { groupable } from "../group-lookup.js";
+import { literalText } from "../literals.js";
+import { argumentOf, type CallCompiler, type Compilation } from "./call-compiler.js";
+
+/** A low load factor, so that most lookups end at the first slot. */
+const SLOTS_PER_ROW = 4;
+
+/** Returns the `LookupTable` of assembly/lookup.ts for the call's first argument. Only the table of `lookup` has an index. */
+function storeTable(batch: Batch, call: CallExpression, types: readonly ValueType[]): Address {
+  const text = literalText(call.arguments[0], call.function);
+  const stored = batch.shared(`${call.function} ${types.join()}`, () => new Map<string, Address>());
+  const known = stored.get(text);
+  if (known !== undefined) return known;
+  const { memory } = batch.kernels;
+  const bytes = Buffer.from(text, "base64");
+  const rowCount = bytes.readUInt32LE(0);
+  const cells = batch.storeBytes(bytes) + LOOKUP_HEADER_BYTES;
+  const nulls = cells + rowCount * types.length * LOOKUP_CELL_BYTES;
+  const slotCount = call.function === "lookup" ? 2 ** Math.ceil(Math.log2(1 + rowCount * SLOTS_PER_ROW)) : 0;
+  const slots = memory.allocate(slotCount * 4).address;
+  memory.bytes.fill(0, slots, slots + slotCount * 4);
+  const codes = batch.storeWords(types.map((type) => OUTPUT_TYPE[type]));
+  const table = batch.storeWords([cells, nulls, rowCount, types.length, codes, slots, slotCount]);
+  if (slotCount > 0) batch.kernels.call.indexLookup(table);
+  stored.set(text, table);
+  return table;
+}
+
+function compileLookup(compiler: Compilation, call: CallExpression): Column {
+  const { batch } = compiler;
+  const keys = call.arguments.slice(1);
+  const types = keys.map(({ type }) => type);
+  const table = storeTable(batch, call, types);
+  const vectors = batch.storeWords(keys.map((key) => groupable(compiler, compiler.compile(key)).vector));
+  const out = batch.newColumn("i64");
+  compiler.addStep((rows) => batch.kernels.call.findLookupRows(table, vectors, batch.live, out.vector, rows));
+  return out;
+}
+
+function compileLookupValue(compiler: Compilation, call: CallExpression): Column {
+  const { batch } = compiler;
+  const table = storeTable(batch, call, [call.type]);
+  const numbers = compiler.compile(argumentOf(call, 1));
+  const out = batch.newColumn(call.type);
+  compiler.addStep((rows) => batch.kernels.call.readLookupValues(table, numbers.vector, out.vector, rows));
+  return out;
+}
+
+export const LOOKUPS: Readonly<Record<string, CallCompiler>> = {
+  lookup: compileLookup,
+  lookup_value: compileLookupValue,
+};

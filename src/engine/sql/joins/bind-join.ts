@@ -1,0 +1,103 @@
+/**
+ * Chooses how a JOIN runs. The start of the right side is read first, as a separate query. If that is all of it, its rows
+ * become constants, and a lookup joins them during the scan of the left side if their keys are unique. Any other JOIN is a hash
+ * join (docs/decisions/0124-joins.md).
+ */
+
+import type { Value } from "../../../job/result.js";
+import { synonymsOf } from "../../formats/synonyms.js";
+import type { MapPlan, QueryPlan, RowStage } from "../../plan.js";
+import { TRUE } from "../canonical.js";
+import type { SyntaxJoin } from "../parsing/syntax.js";
+import { QueryError } from "../query-error.js";
+import type { FieldName } from "../scope.js";
+import { RowKeys, rowPlans } from "../selects/bind-rows.js";
+import type { StatementContext } from "../selects/bind-select.js";
+import { definitionOf, filtered, type Relation } from "../selects/relation.js";
+import { shownFields } from "../selects/select-items.js";
+import { hashJoinRelation } from "./hash-join-relation.js";
+import { bindCondition } from "./join-condition.js";
+import { Lookup } from "./lookup-join.js";
+
+/** The right side of a JOIN. */
+export interface JoinedTable {
+  readonly relation: Relation;
+  /** All rows, if they are few. `relation` then reads these instead of the logs. */
+  readonly rows?: readonly (readonly Value[])[];
+}
+
+/** Limits on the rows of a lookup. That for log records is lower, because they can be long, and each thread collects that many. */
+const MAX_TABLE_ROWS = 2 ** 17;
+const MAX_LOG_ROWS = 2 ** 14;
+/** Each side has its own tables in every thread. */
+const MAX_JOINED_SCANS = 16;
+
+/** Throws a QueryError. */
+export function bindJoin(statement: StatementContext, join: SyntaxJoin, left: Relation, table: JoinedTable): Relation {
+  const { relation: right, rows } = table;
+  const condition = bindCondition(statement, join, left, right);
+  if (rows === undefined) return hashJoinRelation(join, { left, right }, condition);
+  const lookup = new Lookup(condition, rows);
+  const { keeps } = join;
+  if (lookup.isUnique && (keeps === "matches" || keeps === "left")) return lookup.joined(join, left, right.columns);
+  // The scan can still drop the rows that have no match.
+  const candidates = keeps === "matches" || keeps === "right" ? filtered(left, [lookup.isFound]) : left;
+  return hashJoinRelation(join, { left: candidates, right }, condition);
+}
+
+/** Returns the columns of logs that a statement may read, given the names in its text. */
+export function namedColumns(
+  columns: readonly FieldName[],
+  names: readonly string[],
+  hasStar: boolean,
+): readonly FieldName[] {
+  const wanted = new Set(names.flatMap((name) => [name, ...synonymsOf(name)]).map((name) => name.toLowerCase()));
+  const shown = new Set(hasStar ? shownFields(columns) : []);
+  return columns.filter((column) => shown.has(column) || wanted.has(column.name.toLowerCase()));
+}
+
+/** Plans the query that reads `columns` of the first rows of a right side: one more than a lookup can have. */
+export function startOf(
+  right: Relation,
+  columns: readonly FieldName[],
+  isLog: (from: string | null) => boolean,
+): QueryPlan {
+  const rowKeys = new RowKeys();
+  const values = columns.length === 0 ? [TRUE] : columns.map(definitionOf);
+  const output = values.map((value, index) => ({
+    name: columns[index]?.name ?? "row",
+    expression: rowKeys.take(value),
+  }));
+  const planOf = (maxPartRows: number): QueryPlan => {
+    const finish = { columns: output, having: null, orderBy: [], limit: maxPartRows + 1, offset: 0 };
+    return { ...right.plan(rowPlans(right.filter, rowKeys, finish)), maxPartRows };
+  };
+  const plan = planOf(MAX_TABLE_ROWS);
+  return plan.steps === undefined && isLog(plan.from) ? planOf(MAX_LOG_ROWS) : plan;
+}
+
+/** Adds the scans of the right sides of all hash joins to the scan of `plan`. Throws a QueryError. */
+export function withJoinedScans(sql: string, plan: QueryPlan): QueryPlan {
+  const also: MapPlan[] = [];
+  const scanOf = ({ map, from }: QueryPlan): MapPlan => ({ ...map, input: { from } });
+  const numbered = (query: QueryPlan): QueryPlan => {
+    const steps = query.steps?.map((step): RowStage => {
+      if (step.join === undefined) return step;
+      const { right } = step.join;
+      // Constant rows come from a stage after a scan that returns nothing.
+      const scan = right.map.rows?.limit === 0 ? {} : { scan: also.push(scanOf(right)) - 1 };
+      if (also.length > MAX_JOINED_SCANS) {
+        throw new QueryError("too-deep", sql, 0, `a query can join at most ${MAX_JOINED_SCANS + 1} large tables`);
+      }
+      return { ...step, join: { ...step.join, ...scan, right: numbered(right) } };
+    });
+    return steps === undefined ? query : { ...query, steps };
+  };
+  const whole = numbered(plan);
+  if (also.length === 0) return whole;
+  if (also.some((map) => map.ofUnparsed !== plan.map.ofUnparsed || map.withUnparsed !== plan.map.withUnparsed)) {
+    const problem = "unparsed() and records() can be joined with other logs only if the right side is small";
+    throw new QueryError("not-supported", sql, 0, `${problem}; filter or group it in a subquery`);
+  }
+  return { ...whole, map: { ...scanOf(plan), also } };
+}

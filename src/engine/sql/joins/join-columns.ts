@@ -1,0 +1,54 @@
+/** The names under which a query sees the columns of a JOIN. */
+
+import type { SyntaxJoin, SyntaxSource } from "../parsing/syntax.js";
+import { type FieldName, FieldNames } from "../scope.js";
+import type { Relation } from "../selects/relation.js";
+
+/** Returns the columns of `*`. A USING column appears once. */
+export function columnsOf(
+  join: SyntaxJoin,
+  left: Pick<Relation, "columns">,
+  added: readonly FieldName[],
+): readonly FieldName[] {
+  const shared = new Set(join.using.map((name) => name.toLowerCase()));
+  const leftColumns = left.columns.map((column) => (column.isShared === true ? column : inTable(column, join.left)));
+  return [
+    ...leftColumns.map((column) => (shared.has(column.name.toLowerCase()) ? { ...column, isShared: true } : column)),
+    ...added.filter(({ name }) => !shared.has(name.toLowerCase())).map((column) => inTable(column, join.right)),
+  ];
+}
+
+/** Tags a column with its table's last name, which is the alias if there is one. */
+function inTable(column: FieldName, { qualifiers }: SyntaxSource): FieldName {
+  const table = column.table ?? qualifiers.at(-1);
+  return table === undefined ? column : { ...column, table };
+}
+
+/** Returns the columns of each table, by lowercase qualifier. */
+export function tablesOf(
+  { left: { qualifiers }, right, using, keeps }: SyntaxJoin,
+  left: Pick<Relation, "columns" | "tables">,
+  added: readonly FieldName[],
+): NonNullable<Relation["tables"]> {
+  // In an inner join, a USING column is equal on both sides and needs no lookup.
+  const same = keeps === "matches" ? using : [];
+  const shared = new Map(same.map((name) => [name.toLowerCase(), new FieldNames(left.columns).get(name)]));
+  const columns = added.map((column) => shared.get(column.name.toLowerCase()) ?? column);
+  return new Map([
+    ...(left.tables ?? qualifiers.map((name) => [name.toLowerCase(), left.columns] as const)),
+    ...right.qualifiers.map((name) => [name.toLowerCase(), columns] as const),
+  ]);
+}
+
+/**
+ * Every reference to files has the qualifier `logs`, but in a JOIN it stays with the left side. Without an alias, the right side
+ * is then named after its number: `table2`.
+ */
+export function withOwnQualifiers(join: SyntaxJoin): SyntaxJoin {
+  const { left, right } = join;
+  if (right.kind !== "logs" || !left.qualifiers.includes("logs")) return join;
+  const own = right.qualifiers.filter((name) => name !== "logs");
+  return { ...join, right: { ...right, qualifiers: own.length > 0 ? own : [`table${tableCount(join)}`] } };
+}
+
+const tableCount = (source: SyntaxSource): number => (source.kind === "join" ? tableCount(source.left) + 1 : 1);

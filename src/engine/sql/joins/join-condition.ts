@@ -1,0 +1,86 @@
+/** Binds ON and USING, and divides them into join keys and other conditions. */
+
+import { type Expression, innerName } from "../../plan.js";
+import { flattened, isBool } from "../canonical.js";
+import { type Operand, unify } from "../coerce.js";
+import { ExpressionBinder } from "../expressions/bind-expression.js";
+import type { SyntaxExpression, SyntaxJoin } from "../parsing/syntax.js";
+import { type FieldName, FieldNames, type Scope } from "../scope.js";
+import type { StatementContext } from "../selects/bind-select.js";
+import type { Relation } from "../selects/relation.js";
+import { tablesOf } from "./join-columns.js";
+
+export type JoinSide = "left" | "right";
+
+/** Columns of the right side appear as placeholders; see {@link rightIndexOf}. */
+export interface JoinCondition {
+  /** Values that must be equal, those of USING first. Both have the same type. */
+  readonly keys: readonly Readonly<Record<JoinSide, Expression>>[];
+  readonly others: readonly Expression[];
+}
+
+const ON: Scope = { clause: "ON", aggregates: false, windows: false, aliases: "last", within: [] };
+const RIGHT_MARK = innerName("right ");
+
+/** Returns the index of the right side's column that a field stands for, or undefined for a field of the left side. */
+export const rightIndexOf = ({ name }: { readonly name: string }): number | undefined =>
+  name.startsWith(RIGHT_MARK) ? Number(name.slice(RIGHT_MARK.length)) : undefined;
+
+/** Returns the only side that an expression reads, or undefined if it reads both or neither. */
+export function sideOf(expression: Expression): JoinSide | undefined {
+  const sides = new Set<JoinSide>();
+  const visit = (part: Expression): void => {
+    if (part.kind === "field") sides.add(rightIndexOf(part) === undefined ? "left" : "right");
+    if (part.kind === "call") part.arguments.forEach(visit);
+  };
+  visit(expression);
+  return sides.size === 1 ? [...sides][0] : undefined;
+}
+
+/** Throws a QueryError. */
+export function bindCondition(
+  statement: StatementContext,
+  join: SyntaxJoin,
+  left: Relation,
+  right: Pick<Relation, "columns" | "areColumnsOpen">,
+): JoinCondition {
+  const placeholders = right.columns.map((column, index): FieldName => {
+    const { type, holds } = column;
+    return { ...column, definition: { kind: "field", type, name: RIGHT_MARK + index, ...(holds && { holds }) } };
+  });
+  const tables = tablesOf(join, left, placeholders);
+  const binderOf = (fields: FieldNames): ExpressionBinder =>
+    new ExpressionBinder({
+      ...statement,
+      fields,
+      qualifiers: new Set(tables.keys()),
+      aliases: new Map(),
+      aggregates: [],
+      windows: [],
+      windowNamed: (window) => window,
+    });
+  const areOpen = left.areColumnsOpen || right.areColumnsOpen;
+  const binder = binderOf(new FieldNames([...left.columns, ...placeholders], areOpen, tables));
+  const sides = [new FieldNames(left.columns, left.areColumnsOpen), new FieldNames(placeholders, right.areColumnsOpen)];
+  const { start } = join;
+  const equal = join.using.map((name): readonly Operand[] =>
+    sides.map((fields) => binderOf(fields).operand({ kind: "name", qualifier: null, name, start, end: start }, ON)),
+  );
+  const others: Expression[] = [];
+  for (const node of conjuncts(join.on)) {
+    const isEquality = node.kind === "binary" && node.operator === "=";
+    const operands = isEquality ? [binder.operand(node.left, ON), binder.operand(node.right, ON)] : [];
+    const order = operands.map(({ expression }) => sideOf(expression)).join();
+    if (order === "left,right") equal.push(operands);
+    else if (order === "right,left") equal.push(operands.toReversed());
+    else others.push(...flattened("and", binder.predicate(node, ON)));
+  }
+  const keys = equal.flatMap((operands) => {
+    const [leftKey, rightKey] = unify(statement.sql, operands);
+    return leftKey === undefined || rightKey === undefined ? [] : { left: leftKey, right: rightKey };
+  });
+  return { keys, others: others.filter((condition) => !isBool(condition, true)) };
+}
+
+const conjuncts = (node: SyntaxExpression | null): readonly SyntaxExpression[] =>
+  node === null ? [] : node.kind === "and" ? node.operands.flatMap(conjuncts) : [node];

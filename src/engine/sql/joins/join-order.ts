@@ -1,0 +1,42 @@
+/**
+ * A hash join emits rows in an order that depends on threads and memory. A query that can observe their order gets them in the
+ * order of the left side, and then of the right side, as it does from a lookup.
+ */
+
+import { dependsOnRowOrder } from "../../finish/row-order.js";
+import { TIME } from "../../operators/plan-steps.js";
+import type { Expression, FieldExpression, RowStage, SortKey } from "../../plan.js";
+import { RowKeys, rowPlans } from "../selects/bind-rows.js";
+import { MAX_KEYS } from "../selects/pack-keys.js";
+import { type Halves, withMapFields } from "../selects/relation.js";
+
+const ascending = (expression: Expression): SortKey => ({ expression, descending: false, nullsFirst: false });
+
+/** Returns the stages that run a query over the joined rows. `order` are the sort keys that define the order. */
+export function inJoinOrder(query: Halves, order: readonly Expression[]): readonly [Halves, ...RowStage[]] {
+  const { map, finish } = query;
+  if (!dependsOnRowOrder({ columns: [], map, finish })) return [query];
+  const isPosition = ({ expression }: Pick<SortKey, "expression">): boolean =>
+    expression.kind === "key" && map.keys[expression.index]?.kind === "position";
+  // A row query that only sorts by its position can sort by these keys instead, and keeps the benefit of its LIMIT.
+  if (map.rows !== undefined && !finish.columns.some(isPosition) && map.keys.length + order.length <= MAX_KEYS) {
+    if (!map.rows.orderBy.some(isPosition)) return [query];
+    const added = order.map(({ type }, index) => ascending({ kind: "key", type, index: map.keys.length + index }));
+    const orderBy = map.rows.orderBy.flatMap((key) => (isPosition(key) ? added : key));
+    const rows = { ...map.rows, orderBy };
+    return [{ map: { ...map, keys: [...map.keys, ...order], rows }, finish: { ...finish, orderBy } }];
+  }
+  const unfiltered = { ...map, filter: null };
+  const fields = new Map<string, FieldExpression>(map.rows === undefined ? [[TIME.name, TIME]] : []);
+  withMapFields(unfiltered, (field) => {
+    fields.set(field.name, field);
+    return field;
+  });
+  const rowKeys = new RowKeys();
+  const columns = [...fields].map(([name, field]) => ({ name, expression: rowKeys.take(field) }));
+  const orderBy = order.map((key) => ascending(rowKeys.takeWhole(key)));
+  return [
+    rowPlans(map.filter, rowKeys, { columns, having: null, orderBy, limit: null, offset: 0 }),
+    { columns: [...fields].map(([name, { type }]) => ({ name, type })), map: unfiltered, finish },
+  ];
+}

@@ -1,0 +1,131 @@
+/** Joins of two logs that are too large for a lookup, compared with a join in plain JavaScript. */
+
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, expect, test } from "vitest";
+import { runLocalQuery } from "../../../src/client/local/local-query.js";
+import type { Value } from "../../../src/job/result.js";
+import { RandomStream } from "../../sim/random-stream.js";
+
+const directory = mkdtempSync(join(tmpdir(), "logmr-joins-"));
+afterAll(() => rmSync(directory, { recursive: true }));
+
+const write = (name: string, lines: readonly string[]): string => {
+  const path = join(directory, name);
+  writeFileSync(path, `${lines.join("\n")}\n`);
+  return path;
+};
+
+interface Entry {
+  readonly n: number;
+  readonly id: string | null;
+  readonly ms: number;
+}
+
+const ROWS = 18_000;
+const LITTLE_MEMORY = 8 * 2 ** 20;
+const START_MS = Date.UTC(2026, 2, 1);
+const timeOf = (n: number): string => new Date(START_MS + n * 1000).toISOString();
+
+/** Both sides have duplicate, unmatched and NULL keys. */
+function entriesOf(name: string): readonly Entry[] {
+  const random = new RandomStream(7, name);
+  return Array.from({ length: ROWS }, (_, n) => {
+    const id = random.chance(0.05) ? null : `request-${random.integer(0, ROWS)}-${"x".repeat(80)}`;
+    return { n, id, ms: random.integer(0, 99) };
+  });
+}
+
+const [web, app] = [entriesOf("web"), entriesOf("app")];
+const webLog = write(
+  "web.json",
+  web.map((entry) => JSON.stringify({ time: timeOf(entry.n), level: "info", ...entry })),
+);
+const appLog = write(
+  "app.log",
+  app.map(({ n, id, ms }) => `time=${timeOf(n)} level=info n=${n}${id === null ? "" : ` id=${id}`} ms=${ms}`),
+);
+
+type Pair = readonly [Entry | undefined, Entry | undefined];
+
+/** Returns the pairs in the order of the left side, and then of the right side. */
+function expected(kind: string, left: readonly Entry[], right: readonly Entry[], on = (_a: Entry, _b: Entry) => true) {
+  const byId = new Map<string | null, Entry[]>();
+  for (const entry of right) if (entry.id !== null) byId.set(entry.id, [...(byId.get(entry.id) ?? []), entry]);
+  const pairs = left.flatMap((a): readonly Pair[] => {
+    const matches = (byId.get(a.id) ?? []).filter((b) => on(a, b));
+    return matches.length === 0 && /LEFT|FULL/.test(kind) ? [[a, undefined]] : matches.map((b) => [a, b]);
+  });
+  const matched = new Set(pairs.map(([, b]) => b));
+  const rest = /RIGHT|FULL/.test(kind) ? right.filter((b) => !matched.has(b)) : [];
+  return [...pairs, ...rest.map((b): Pair => [undefined, b])];
+}
+
+const textOf = (rows: readonly (readonly (Value | undefined)[])[]): string => rows.map((row) => row.join()).join("\n");
+const numbersOf = (pairs: readonly Pair[]): string => textOf(pairs.map(([a, b]) => [a?.n, b?.n]));
+
+const query = (sql: string, options: { readonly memoryBytes?: number; readonly sinceMs?: number } = {}) =>
+  runLocalQuery({ sql, files: [webLog], threads: 1, ...options });
+
+test.each(["INNER", "LEFT", "RIGHT", "FULL"])("a %s JOIN that spills has the right rows, in order", async (kind) => {
+  const sql = `SELECT a.n, b.n FROM logs a ${kind} JOIN '${appLog}' b ON a.id = b.id AND a.ms <= b.ms + 50 AND a.ms > 9 AND b.ms > 4`;
+  const { table, stats } = await query(sql, { memoryBytes: LITTLE_MEMORY });
+  expect(stats.spilledBytes).toBeGreaterThan(0);
+  expect(table.counters.lines).toBe(2 * ROWS);
+  expect(textOf(table.rows)).toBe(
+    numbersOf(expected(kind, web, app, (a, b) => a.ms <= b.ms + 50 && a.ms > 9 && b.ms > 4)),
+  );
+});
+
+test("WHERE applies after the unmatched rows are added, and --since before", async () => {
+  const sql = `SELECT a.n, b.n FROM logs a LEFT JOIN '${appLog}' b USING (id) WHERE a.ms < 50 AND b.ms IS NULL`;
+  const { table } = await query(sql, { sinceMs: START_MS + 1_000_000 });
+  const pairs = expected("LEFT", web.slice(1000), app.slice(1000));
+  expect(textOf(table.rows)).toBe(numbersOf(pairs.filter(([a, b]) => (a?.ms ?? 0) < 50 && b === undefined)));
+});
+
+test("a log is joined with itself, and then with a grouped subquery", async () => {
+  const sql = `WITH slowest AS (SELECT id, max(ms) AS most FROM '${appLog}' GROUP BY id)
+    SELECT count(*), sum(most) FROM '${webLog}' a JOIN '${webLog}' b ON a.id = b.id AND a.n < b.n JOIN slowest s ON s.id = b.id`;
+  const most = new Map(app.toSorted((one, other) => one.ms - other.ms).map(({ id, ms }) => [id, ms]));
+  const values = expected("INNER", web, web, (a, b) => a.n < b.n).flatMap(([a]) => most.get(a?.id ?? "") ?? []);
+  const { table } = await runLocalQuery({ sql, files: [], threads: 1 });
+  expect(textOf(table.rows)).toBe(textOf([[values.length, values.reduce((sum, ms) => sum + ms)]]));
+});
+
+test("windows and first() see the joined rows in order", async () => {
+  const from = `FROM logs a JOIN '${appLog}' b USING (id)`;
+  const pairs = expected("INNER", web, app);
+  const numbered = await query(`SELECT a.n, b.n ${from} QUALIFY row_number() OVER () <= 5`);
+  expect(textOf(numbered.table.rows)).toBe(numbersOf(pairs.slice(0, 5)));
+  const ends = await query(`SELECT first(b.n), last(b.n) ${from}`);
+  expect(textOf(ends.table.rows)).toBe(textOf([[pairs[0]?.[1]?.n, pairs.at(-1)?.[1]?.n]]));
+});
+
+test("sides with more columns than a row has keys are joined", async () => {
+  const columns = Array.from({ length: 40 }, (_, index) => `ms + ${index} AS c${index}`).join(", ");
+  const side = (from: string): string => `(SELECT id, ${columns} FROM ${from})`;
+  const sql = `SELECT * FROM ${side(`'${webLog}'`)} a JOIN ${side(`'${appLog}'`)} b USING (id) WHERE a.c0 = 7 LIMIT 3`;
+  const cells = (entry: Entry | undefined) => Array.from({ length: 40 }, (_, index) => (entry?.ms ?? 0) + index);
+  const pairs = expected("INNER", web, app).filter(([a]) => a?.ms === 7);
+  const { table } = await runLocalQuery({ sql, files: [], threads: 1 });
+  expect(textOf(table.rows)).toBe(textOf(pairs.slice(0, 3).map(([a, b]) => [a?.id, ...cells(a), ...cells(b)])));
+});
+
+test("a key with more rows on both sides than fit in memory is refused", async () => {
+  const sql = `SELECT max(a.id), max(b.id) FROM logs a JOIN '${appLog}' b USING (level)`;
+  await expect(query(sql, { memoryBytes: LITTLE_MEMORY })).rejects.toThrow(
+    /Both sides of a JOIN have .* for the same keys/,
+  );
+});
+
+test("a lookup finds keys of every type, in the kernels and over groups", async () => {
+  const table = write("speeds.csv", ["ms,half,even,name", "1,0.5,false,one", "2,1.0,true,", "3,9.5,false,three"]);
+  const on = "a.ms = t.ms AND a.ms / 2 = t.half AND (a.ms % 2 = 0) = t.even";
+  const count = (ms: number): number => web.filter((entry) => entry.ms === ms).length;
+  const rows = await query(`SELECT name, half, even, count(*) FROM logs a JOIN '${table}' t ON ${on} GROUP BY ALL`);
+  expect(textOf(rows.table.rows)).toBe(`one,0.5,false,${count(1)}\n,1,true,${count(2)}`);
+  const groups = await query(`SELECT name, half FROM logs a JOIN '${table}' t ON a.ms = t.ms GROUP BY a.ms`);
+  expect(textOf(groups.table.rows)).toBe("one,0.5\n,1\nthree,9.5");
+});
