@@ -14,7 +14,7 @@ export {
 } from "../finish/parallel-finish.js";
 export { areRowsWritable, type RowFormat, RowWriter } from "../finish/row-writer.js";
 export { type Answers, allResults, type GroupedAnswer } from "../finish/shared-plans.js";
-export { runStages, type StageWorkspaces } from "../finish/stages.js";
+export { runStages } from "../finish/stages.js";
 export { type QueryWorkspaces, runQuery } from "../join/run-query.js";
 export type { UnparsedLine } from "../operators/first-unparsed.js";
 export type { ScanEvents } from "../scan-events.js";

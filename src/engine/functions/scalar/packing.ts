@@ -19,7 +19,7 @@ function valueOfCell(cell: Cell, type: ValueType): Value {
 }
 
 /** Encodes values as one string, unambiguously. */
-export const packed = (values: readonly Value[]): string => JSON.stringify(values.map(cellOf));
+const packed = (values: readonly Value[]): string => JSON.stringify(values.map(cellOf));
 
 /** Caches the last parse, because consecutive columns of a row usually come from the same string. */
 let lastText = "";
