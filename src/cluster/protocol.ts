@@ -61,6 +61,7 @@ export const PROTOCOL_SETTINGS = {
   recordCopies: count(3, "ring successors that store a job's record, enough to survive two lost disks"),
   acknowledgeCopies: count(2, "durable replicas that a submission waits for without --durability"),
   acknowledgeMs: ms(1000, "after this time, a submission is acknowledged with fewer replicas"),
+  zoneReplicaMs: ms(5000, "timeout for a replica in a second zone; by then an unreachable successor is suspect"),
   durabilityMs: ms(10_000, "timeout for --durability N; the submission then fails, but the job remains"),
   replicateMs: ms(2000, "interval for resending records to successors that have not confirmed them"),
   concurrentResends: count(32, "background replicas in flight per member, so that a returning member is not flooded"),

@@ -29,6 +29,8 @@ export interface VertexRange extends LineRange {
   /** Values of `_file` and `_node`. */
   readonly fileName: string;
   readonly nodeName: string | null;
+  /** Value of `_zone`. Absent for NULL. */
+  readonly nodeZone?: string | undefined;
   /** The file's index in the manifest, which orders rows. Defaults to 0. */
   readonly fileIndex?: number;
 }
@@ -68,7 +70,7 @@ export class RangeScanner {
   /** See `VertexAccumulator.scan`. */
   scan(reader: ByteReader, range: VertexRange, events: ScanEvents): number {
     const program = this.#programFor(range);
-    program.setOrigin(range.fileName, range.nodeName);
+    program.setOrigin(range.fileName, range.nodeName, range.nodeZone);
     program.zoneMap?.begin(events.onSeen !== undefined);
     const filePosition = filePositionOf(range.fileIndex ?? 0);
     const failures = noFailures();
@@ -118,7 +120,7 @@ export class RangeScanner {
       (file) => file.format === first?.format && file.nodeName === first.nodeName && this.#isReadAlike(file, first),
     );
     if (program instanceof BatchProgram && areEquivalent && program.canMixFiles && events.onSeen === undefined) {
-      program.setOrigin("", first?.nodeName ?? null);
+      program.setOrigin("", first?.nodeName ?? null, first?.nodeZone);
       return this.#scanTogether(program, files, open, events);
     }
     let answered = 0;

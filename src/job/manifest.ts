@@ -10,7 +10,8 @@ import type { Extent } from "./extent.js";
 import type { JobRequest, Seek } from "./request.js";
 import { addCounters, maxCounters, type ScanCounters } from "./result.js";
 import type { Revisions } from "./revisions.js";
-import type { SpanLevel, TreeShape } from "./tree.js";
+import { assignSpans, type JobZone } from "./span-zones.js";
+import { type SpanLevel, type TreeShape, vertexName } from "./tree.js";
 
 /**
  * The version of the engine, which is part of every vertex key. Raise it when the same query and bytes can produce a
@@ -55,6 +56,8 @@ export interface ManifestFile {
   readonly path: string;
   /** The holder of a file in a private source. Null for a shared source. */
   readonly node: NodeId | null;
+  /** The zone of `node`, which is the value of `_zone`. Absent if it has none. */
+  readonly zone?: string;
   readonly format: string;
   /** Set if the file must be decoded. Sizes then refer to the encoded bytes, and the file is read as one range. */
   readonly encoding?: Encoding;
@@ -153,6 +156,8 @@ export interface Manifest {
   readonly spanLevel: SpanLevel;
   /** Sorted by source, node and path. */
   readonly files: readonly ManifestFile[];
+  /** The zones that hold the files. Absent if the cluster has only one zone. */
+  readonly zones?: readonly JobZone[];
   /** Absent if all FROM clauses select the same files. */
   readonly inputs?: ManifestInputs;
   /** What the `seekOffset` of the files was computed for. A job that continues another inherits it. */
@@ -235,15 +240,28 @@ const shapes = new WeakMap<Manifest, TreeShape>();
 
 /** Cached per manifest. */
 export function treeShapeOf(manifest: Manifest): TreeShape {
-  const shape = shapes.get(manifest) ?? {
-    spanLevel: manifest.spanLevel,
-    files: manifest.files.map((file) => ({
+  const shape = shapes.get(manifest) ?? buildShape(manifest);
+  shapes.set(manifest, shape);
+  return shape;
+}
+
+function buildShape({ spanLevel, files, zones }: Manifest): TreeShape {
+  const grid: TreeShape = {
+    spanLevel,
+    files: files.map((file) => ({
       bytes: file.scanSize,
       group: holderOf(file),
       ...(file.encoding === undefined ? {} : { isWhole: true }),
       ...(file.tailDigests === undefined ? {} : { growsFrom: file.sealedSize }),
     })),
   };
-  shapes.set(manifest, shape);
-  return shape;
+  if (zones === undefined) return grid;
+  let assigned: ReadonlyMap<string, number> | undefined;
+  return {
+    ...grid,
+    zoneOf: (span) => {
+      assigned ??= assignSpans(grid, files, zones);
+      return assigned.get(vertexName(span));
+    },
+  };
 }

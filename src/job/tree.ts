@@ -5,6 +5,9 @@
  * A range vertex at level j covers [index · 16^j MiB, (index + 1) · 16^j MiB) of its file. A file's top range is the
  * lowest one that covers the whole file. A files vertex at level h ≥ 1 covers files [index · 16^h, (index + 1) · 16^h)
  * of the sorted list. The children of level 1 are the files' top ranges.
+ *
+ * In a cluster with several zones, the root has one child per zone: the root restricted to that zone's spans. Such a
+ * zone vertex has the same children as the unrestricted vertex, each restricted in turn.
  */
 
 import { assert } from "../base/assert.js";
@@ -12,14 +15,19 @@ import { assert } from "../base/assert.js";
 export const LEAF_BYTES = 1024 * 1024;
 export const FAN_IN = 16;
 
-export interface RangeVertex {
+interface Restriction {
+  /** Restricts a vertex above the spans to the spans of one zone. An index into `Manifest.zones`. */
+  readonly zone?: number;
+}
+
+export interface RangeVertex extends Restriction {
   readonly kind: "range";
   readonly file: number;
   readonly level: number;
   readonly index: number;
 }
 
-export interface FilesVertex {
+export interface FilesVertex extends Restriction {
   readonly kind: "files";
   readonly level: number;
   readonly index: number;
@@ -46,6 +54,8 @@ export interface TreeShape {
     readonly isWhole?: boolean;
     readonly growsFrom?: number;
   }[];
+  /** Returns the zone of a span, as in `Restriction`. Absent if the cluster has only one zone. */
+  readonly zoneOf?: (span: Vertex) => number | undefined;
 }
 
 /** A half-open byte range of a file. */
@@ -54,14 +64,16 @@ export interface ByteRange {
   readonly end: number;
 }
 
-/** Returns the canonical name of a vertex within its job, such as `r0.1.3` (file 0, level 1, index 3) or `f1.0`. */
+/**
+ * Returns the canonical name of a vertex within its job, such as `r0.1.3` (file 0, level 1, index 3), `f1.0`, or `f1.0@2`
+ * (the same in zone 2).
+ */
 export function vertexName(vertex: Vertex): string {
-  return vertex.kind === "range"
-    ? `r${vertex.file}.${vertex.level}.${vertex.index}`
-    : `f${vertex.level}.${vertex.index}`;
+  const prefix = vertex.kind === "range" ? `r${vertex.file}.` : "f";
+  return `${prefix}${vertex.level}.${vertex.index}${vertex.zone === undefined ? "" : `@${vertex.zone}`}`;
 }
 
-const VERTEX_NAME = /^(?:r(\d{1,9})\.(\d{1,2})\.(\d{1,9})|f(\d{1,2})\.(\d{1,9}))$/;
+const VERTEX_NAME = /^(?:r(\d{1,9})\.|f)(\d{1,2})\.(\d{1,9})(?:@(\d{1,4}))?$/;
 
 /**
  * Inverse of {@link vertexName}. Returns undefined for invalid names. Use {@link hasVertex} to check that the vertex
@@ -70,12 +82,12 @@ const VERTEX_NAME = /^(?:r(\d{1,9})\.(\d{1,2})\.(\d{1,9})|f(\d{1,2})\.(\d{1,9}))
 export function parseVertexName(name: string): Vertex | undefined {
   const match = VERTEX_NAME.exec(name);
   if (match === null) return undefined;
-  const [, file, rangeLevel, rangeIndex, filesLevel, filesIndex] = match;
-  if (file !== undefined) {
-    return { kind: "range", file: Number(file), level: Number(rangeLevel), index: Number(rangeIndex) };
-  }
-  return { kind: "files", level: Number(filesLevel), index: Number(filesIndex) };
+  const [, file, level, index, zone] = match;
+  const place = { level: Number(level), index: Number(index), ...(zone !== undefined && { zone: Number(zone) }) };
+  return file === undefined ? { kind: "files", ...place } : { kind: "range", file: Number(file), ...place };
 }
+
+const unrestricted = ({ zone: _zone, ...vertex }: Vertex): Vertex => vertex;
 
 const gridBytes = (level: number): number => LEAF_BYTES * FAN_IN ** level;
 
@@ -110,7 +122,14 @@ function levelOverFiles(count: number): number {
   return level;
 }
 
+/** Tests whether a vertex is the root, or the root restricted to a zone. */
+export const isTop = (shape: TreeShape, vertex: Vertex): boolean =>
+  vertexName(unrestricted(vertex)) === vertexName(rootOf(shape));
+
 export function hasVertex(shape: TreeShape, vertex: Vertex): boolean {
+  if (vertex.zone !== undefined) {
+    return hasVertex(shape, unrestricted(vertex)) && !isSpan(shape, vertex) && spansOf(shape, vertex).length > 0;
+  }
   if (vertex.kind === "range") {
     const entry = shape.files[vertex.file];
     if (entry === undefined || vertex.level > topLevelOf(entry.bytes)) return false;
@@ -121,8 +140,25 @@ export function hasVertex(shape: TreeShape, vertex: Vertex): boolean {
   return vertex.index === 0 || vertex.index * FAN_IN ** vertex.level < shape.files.length;
 }
 
-/** Returns the children of a vertex. A leaf and an empty job have none. */
+/** Returns the vertices to merge for a vertex. A leaf and an empty job have none. */
 export function childrenOf(shape: TreeShape, vertex: Vertex): readonly Vertex[] {
+  const { zone } = vertex;
+  if (zone !== undefined) {
+    return gridChildrenOf(shape, vertex).flatMap((child) => {
+      const zones = zonesOf(shape, child);
+      return zones.includes(zone) ? [zones.length === 1 ? child : { ...child, zone }] : [];
+    });
+  }
+  const isDividedByZone = shape.zoneOf !== undefined && isTop(shape, vertex) && !isSpan(shape, vertex);
+  return isDividedByZone ? zonesOf(shape, vertex).map((zone) => ({ ...vertex, zone })) : gridChildrenOf(shape, vertex);
+}
+
+const zonesOf = (shape: TreeShape, vertex: Vertex): readonly number[] => [
+  ...new Set(spansOf(shape, vertex).flatMap((span) => shape.zoneOf?.(span) ?? [])),
+];
+
+/** Returns the children of a vertex regardless of zones. */
+export function gridChildrenOf(shape: TreeShape, vertex: Vertex): readonly Vertex[] {
   if (vertex.kind === "range") {
     if (vertex.level === 0) return [];
     const { start, end } = rangeOf(vertex, shape.files[vertex.file]?.bytes ?? 0);
@@ -144,7 +180,7 @@ export function childrenOf(shape: TreeShape, vertex: Vertex): readonly Vertex[] 
   );
 }
 
-/** Returns the files under a vertex, as a half-open range of manifest indexes. */
+/** Returns the files under a vertex, regardless of zones, as a half-open range of manifest indexes. */
 export function filesOf(shape: TreeShape, vertex: Vertex): { readonly first: number; readonly end: number } {
   if (vertex.kind === "range") return { first: vertex.file, end: vertex.file + 1 };
   const width = FAN_IN ** vertex.level;
@@ -153,6 +189,7 @@ export function filesOf(shape: TreeShape, vertex: Vertex): { readonly first: num
 
 /** Returns the number of bytes under a vertex, which is the unit of coverage. */
 export function bytesOf(shape: TreeShape, vertex: Vertex): number {
+  if (vertex.zone !== undefined) return spansOf(shape, vertex).reduce((sum, span) => sum + bytesOf(shape, span), 0);
   if (vertex.kind === "range") {
     const { start, end } = rangeOf(vertex, shape.files[vertex.file]?.bytes ?? 0);
     return end - start;
@@ -189,7 +226,8 @@ export function isDivisible(shape: TreeShape, span: Vertex): boolean {
 /** Returns every span at or below a vertex, in manifest order. */
 export function spansOf(shape: TreeShape, vertex: Vertex): readonly Vertex[] {
   if (isSpan(shape, vertex)) return [vertex];
-  return childrenOf(shape, vertex).flatMap((child) => spansOf(shape, child));
+  const spans = gridChildrenOf(shape, vertex).flatMap((child) => spansOf(shape, child));
+  return vertex.zone === undefined ? spans : spans.filter((span) => shape.zoneOf?.(span) === vertex.zone);
 }
 
 /** Visits the byte ranges of a span: one for a range vertex, and one per file for a files vertex. */

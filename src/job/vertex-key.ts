@@ -18,6 +18,7 @@ import {
   type ByteRange,
   childrenOf,
   FAN_IN,
+  gridChildrenOf,
   LEAF_BYTES,
   type RangeVertex,
   rangeOf,
@@ -103,9 +104,9 @@ export class VertexKeys {
     if (known !== undefined) return known;
     const key = this.#isLocal
       ? (digestOf(manifestDigest(this.#manifest), "\0", name) as string as VertexKey)
-      : vertex.kind === "range"
+      : vertex.kind === "range" && vertex.zone === undefined
         ? this.#rangeKey(vertex)
-        : this.#filesKey(vertex);
+        : this.#parentKey(vertex);
     this.#keys.set(name, key);
     return key;
   }
@@ -128,7 +129,8 @@ export class VertexKeys {
 
   #rangeKey(vertex: RangeVertex): VertexKey {
     const revisions = nonzeroRevisions(this.#manifest);
-    const identity = { ...this.#contentOf(vertex), plan: this.#manifest.planDigest, revisions };
+    const { zone } = this.#fileOf(vertex);
+    const identity = { ...this.#contentOf(vertex), zone, plan: this.#manifest.planDigest, revisions };
     return digestOf(canonicalJson(identity)) as string as VertexKey;
   }
 
@@ -173,9 +175,12 @@ export class VertexKeys {
     return foldDigests(below, vertex.level - spanLevel)[0];
   }
 
-  #filesKey(vertex: Vertex): VertexKey {
-    const children = childrenOf(this.#shape, vertex).map((child) => this.keyOf(child));
-    const identity = { children, plan: this.#manifest.planDigest, semantics: this.#manifest.semanticsVersion };
+  /** A zone vertex may have the same children as the root. Their keys differ, because the root waits for it. */
+  #parentKey(vertex: Vertex): VertexKey {
+    const { planDigest: plan, semanticsVersion: semantics } = this.#manifest;
+    const isZone = vertex.zone === undefined ? undefined : true;
+    const children = (isZone ? childrenOf : gridChildrenOf)(this.#shape, vertex).map((child) => this.keyOf(child));
+    const identity = { children, plan, semantics, isZone };
     return digestOf(canonicalJson(identity)) as string as VertexKey;
   }
 }

@@ -194,7 +194,7 @@ async function assemble(
   const diskUse = (): ReturnType<typeof store.diskUse> => store.diskUse();
   closers.push(startJournal(journal, driver, diskUse));
   const stopping = new AbortController();
-  const tails = { feeds: new NodeFeeds(catalog, config.dataDir), trust, stopping: stopping.signal };
+  const tails = { feeds: new NodeFeeds(catalog, config.dataDir, config.zone), trust, stopping: stopping.signal };
   const clearCache = clearCacheHandler(driver, store, trust, log);
   const served = { node: driver, finder, revocations, clocks, diskUse, tails, alerts, clearCache };
   grpc.serve(served);

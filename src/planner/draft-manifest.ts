@@ -13,6 +13,7 @@ import type { PlanJob } from "../ports/planner.js";
 import { noteOnSkipped, selectAccessLogs } from "./access-logs.js";
 import { fileNotes } from "./file-notes.js";
 import { formatNotes, queryNotes } from "./format-notes.js";
+import { jobZonesOf } from "./job-zones.js";
 import { type ManifestDraft, stateOf } from "./manifest-state.js";
 import { type FoundInput, isReadable, missingFilesRefusal, missingInputOf } from "./missing-files.js";
 import { mergeSelections, unifyFormats } from "./query-state.js";
@@ -63,10 +64,12 @@ export function draftManifest(
     return { ...file, ...definedOnly({ seekOffset: offsets[index], tailDigests }) };
   });
   const lacking = missingInputOf(inputs, request);
+  const zones = jobZonesOf(found, job.view);
   const draft: ManifestDraft = {
     ...header,
     spanLevel,
     files,
+    ...(zones && { zones }),
     ...(filesByFrom && { inputs: { files, filesByFrom: [...filesByFrom], current: "" } }),
     ...(lacking && { lacking }),
     ...definedOnly({ seek: request.seek, extent: listedExtentOf(request) }),
@@ -126,12 +129,18 @@ function threadsOf(files: readonly SourceFile[]): number {
   return alive.reduce((sum, holder) => sum + holder.threads, 0) || 1;
 }
 
-function manifestFile({ source, node, description }: SourceFile, spanLevel: SpanLevel, format: string): ManifestFile {
+function manifestFile(
+  { source, node, holders, description }: SourceFile,
+  spanLevel: SpanLevel,
+  format: string,
+): ManifestFile {
+  const zone = holders.find(({ id }) => id === node)?.zone ?? "";
   const { path, size, scanSize, sealedSize, mtimeMs, leafDigests, encoding, generation, linkedSource } = description;
   return {
     source,
     path,
     node,
+    ...(zone !== "" && { zone }),
     format,
     size,
     ...(description.holeSize !== undefined && { holeSize: description.holeSize }),

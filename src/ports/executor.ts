@@ -39,6 +39,8 @@ export interface ScanRange {
   /** Values of `_file` and `_node`. */
   readonly fileName: string;
   readonly nodeName: string | null;
+  /** Value of `_zone`. Absent for NULL. */
+  readonly nodeZone?: string | undefined;
   /** The file's index in the manifest, which orders rows. */
   readonly fileIndex: number;
 }

@@ -20,6 +20,8 @@ export interface FeedRequest extends Pick<FollowFeedRequest, "ageMs" | "cursor" 
   readonly query: TailQuery;
   /** Undefined for local files. */
   readonly source?: string;
+  /** The zone of `node`. */
+  readonly zone?: string;
 }
 
 const NEWLINE = 0x0a;
@@ -122,7 +124,7 @@ class Feed {
   #next(file: FollowedFile): readonly LogRecord[] | undefined {
     if (file.unreadBytes === 0 || file.text === undefined) return undefined;
     const { path, offset } = file.position;
-    const { query, source, node = null } = this.#request;
+    const { query, source, node = null, zone } = this.#request;
     const parsing = this.#parsings.get(file) ?? { matcher: new RecordMatcher(query), sampledBytes: 0 };
     this.#parsings.set(file, parsing);
     const isDetected = this.#attempt(file, parsing, () => detect(file, parsing)) !== undefined;
@@ -133,7 +135,13 @@ class Feed {
       const count = completeBytes(read.bytes, parsing.matcher.format, isAtEnd ? outlookOf(file) : "more");
       if (count === 0 && isAtEnd) return undefined;
       if (count === 0) continue;
-      const chunk = { bytes: read.bytes.subarray(0, count), offset, file: source ? `${source}:${path}` : path, node };
+      const chunk = {
+        bytes: read.bytes.subarray(0, count),
+        offset,
+        file: source ? `${source}:${path}` : path,
+        node,
+        zone,
+      };
       const records = isDetected ? this.#attempt(file, parsing, () => parsing.matcher.match(chunk)) : [];
       if (!isAtEnd && read.bytes[count - 1] !== NEWLINE) {
         const message = `"${path}" has a line longer than 1 MiB, which is searched and printed in pieces.`;

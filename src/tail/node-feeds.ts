@@ -23,10 +23,13 @@ type Catalog = Pick<NodeCatalog, "locationOf" | "scopeOf" | "formatFor">;
 export class NodeFeeds {
   readonly #catalog: Catalog;
   readonly #temporaryDirectory: string;
+  readonly #zone: string;
   #thread: Worker | undefined;
   #count = 0;
 
-  constructor(catalog: Catalog, temporaryDirectory: string) {
+  /** `zone` is this node's, or empty. */
+  constructor(catalog: Catalog, temporaryDirectory: string, zone = "") {
+    this.#zone = zone;
     this.#catalog = catalog;
     this.#temporaryDirectory = temporaryDirectory;
   }
@@ -52,7 +55,8 @@ export class NodeFeeds {
     });
     const close = (): void => port1.close();
     signal.addEventListener("abort", close);
-    const zoned = { ...request, query: { ...query, format: this.#catalog.formatFor(source, query.format) } };
+    const origin = request.node !== undefined && this.#zone !== "" && { zone: this.#zone };
+    const zoned = { ...request, ...origin, query: { ...query, format: this.#catalog.formatFor(source, query.format) } };
     const order: FeedOrder = { request: zoned, scope, temporaryDirectory: this.#temporaryDirectory, port: port2 };
     this.#count += 1;
     this.#thread ??= this.#startThread();

@@ -31,6 +31,8 @@ export interface Chunk {
   /** The values of `_file` and `_node`. */
   readonly file: string;
   readonly node: string | null;
+  /** The value of `_zone`. Absent for NULL. */
+  readonly zone?: string | undefined;
 }
 
 /** All matchers of a thread take turns with its kernels. */
@@ -153,11 +155,11 @@ export class RecordMatcher {
 }
 
 /** Scans a chunk as if it were a whole file, so that each of its lines is in exactly one record. */
-function scan(plan: QueryPlan, format: string, { bytes, file, node }: Chunk): ResultTable {
+function scan(plan: QueryPlan, format: string, { bytes, file, node, zone }: Chunk): ResultTable {
   accumulators ??= new ThreadAccumulator(Kernels.instantiate());
   const accumulator = accumulators.begin(plan.map);
   const range = { start: 0, end: bytes.length, scanSize: bytes.length, format, fileName: file, nodeName: node };
-  accumulator.scan(readerOf(bytes), range);
+  accumulator.scan(readerOf(bytes), { ...range, nodeZone: zone });
   return inMemory(answerOf(plan, accumulator).table);
 }
 

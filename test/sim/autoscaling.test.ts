@@ -72,9 +72,10 @@ describe.each(SEEDS)("ephemeral members (seed %i)", (seed) => {
     const workers = ["w0", "w1", "w2"].map((id) => start(id, { ephemeral: true }));
     second.leave();
     wait(5_000);
-    const finished = submitJob(workers[0] ?? second);
+    const [entry = second] = workers;
+    submitJob(entry);
     wait(20_000);
-    expect(finished()?.status).toMatchObject({ state: "COMPLETED", copies: 1 });
+    expect(entry.driver?.jobs()).toMatchObject([{ state: "COMPLETED", copies: 1 }]);
   });
 
   test.each([30_000, 200_000])("rejoin after a partition of %i ms, and after a restart", (partitionMs) => {

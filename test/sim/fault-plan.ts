@@ -6,7 +6,7 @@
 import { bitFlips, brokenDisks, fullDisks } from "./disk-faults.js";
 import { appends, rewrites, rotations, truncations } from "./input-faults.js";
 import { grayLinks, oneWayCuts, partialCuts, partitions } from "./network-faults.js";
-import { crashes, diskLosses, gone, leaves, newIssuers, pauses, slowNodes } from "./process-faults.js";
+import { crashes, diskLosses, gone, leaves, newIssuers, pauses, slowNodes, zoneOutages } from "./process-faults.js";
 import type { RandomStream } from "./random-stream.js";
 import { FAULT_KINDS, type FaultKind } from "./sim-options.js";
 import type { SimulatedCluster } from "./simulated-cluster.js";
@@ -35,6 +35,7 @@ const BEGIN: { readonly [kind in FaultKind]: Begin } = {
   rotations,
   truncations,
   rewrites,
+  zoneOutages,
 };
 
 /** Returns the names of all individual faults that the options request. */

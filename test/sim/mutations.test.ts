@@ -1,16 +1,19 @@
 import { describe, expect, it } from "vitest";
 import { ClusterSimulation } from "./cluster-simulation.js";
 import { MUTATIONS } from "./mutations.js";
+import { NO_ZONES } from "./sim-options.js";
 
 describe("The simulator finds known fatal bugs", () => {
   it.each(Object.keys(MUTATIONS))("%s", (name) => {
     const mutation = MUTATIONS[name];
     if (mutation === undefined) throw new Error(`no mutation ${name}`);
+    // `withinSeeds` was measured without zones.
+    const options = { ...NO_ZONES, ...mutation.options };
     for (let seed = 1; seed <= mutation.withinSeeds; seed += 1) {
-      const { failure } = new ClusterSimulation(seed, mutation, mutation.options).run();
+      const { failure } = new ClusterSimulation(seed, mutation, options).run();
       if (failure === undefined) continue;
       expect(failure).toMatch(mutation.found);
-      const baseline = new ClusterSimulation(seed, {}, mutation.options).run();
+      const baseline = new ClusterSimulation(seed, {}, options).run();
       expect(baseline.failure, "passes without the mutation").toBeUndefined();
       return;
     }

@@ -8,7 +8,7 @@ import { encodeResult } from "../../src/cluster/job/result-codec.js";
 import type { HashBucket } from "../../src/job/hash-bucket.js";
 import { type Manifest, manifestDigest, SEMANTICS_VERSION, treeShapeOf } from "../../src/job/manifest.js";
 import type { ResultTable } from "../../src/job/result.js";
-import { filesOf, parseVertexName, rangeOf } from "../../src/job/tree.js";
+import { filesOf, parseVertexName, rangeOf, spansOf } from "../../src/job/tree.js";
 import {
   countRange,
   decodeCounts,
@@ -93,12 +93,13 @@ export class Oracle {
     if (known !== undefined) return known;
     const { manifest, files } = planned;
     const counted = [];
-    const { first, end } = filesOf(treeShapeOf(manifest), vertex);
-    for (let at = first; at < end; at += 1) {
-      const file = files[at];
-      if (file === undefined) continue;
-      const range = vertex.kind === "range" ? rangeOf(vertex, file.sizeBytes) : { start: 0, end: file.sizeBytes };
-      counted.push(countRange({ ...file, name: nameOf(file) }, range.start, range.end, manifest.semanticsVersion));
+    const shape = treeShapeOf(manifest);
+    for (const piece of vertex.zone === undefined ? [vertex] : spansOf(shape, vertex)) {
+      const { first, end } = filesOf(shape, piece);
+      for (const file of files.slice(first, end)) {
+        const range = piece.kind === "range" ? rangeOf(piece, file.sizeBytes) : { start: 0, end: file.sizeBytes };
+        counted.push(countRange({ ...file, name: nameOf(file) }, range.start, range.end, manifest.semanticsVersion));
+      }
     }
     const bytes = encodeCounts(mergeCounts(counted, manifest.semanticsVersion));
     planned.vertices.set(name, bytes);

@@ -15,6 +15,17 @@ export const crashes: Begin = ({ nodes, trace }, random) => {
   return () => node.start();
 };
 
+/** All nodes of one zone crash at once. */
+export const zoneOutages: Begin = ({ nodes, trace }, random) => {
+  const { zone } = random.pick(nodes);
+  const down = nodes.filter((node) => node.zone === zone && node.isUp);
+  trace.event(`outage of zone ${zone}`);
+  for (const node of down) node.crash();
+  return () => {
+    for (const node of down) node.start();
+  };
+};
+
 export const pauses: Begin = ({ nodes, trace }, random) => {
   const node = random.pick(nodes);
   if (!node.isReachable) return undefined;

@@ -25,6 +25,7 @@ export const FAULT_KINDS = [
   "rotations",
   "truncations",
   "rewrites",
+  "zoneOutages",
 ] as const;
 export type FaultKind = (typeof FAULT_KINDS)[number];
 
@@ -49,6 +50,10 @@ export type Nuisance = (typeof NUISANCES)[number];
 
 export type SimOptions = { readonly [kind in FaultKind | Failpoint | Nuisance]: number } & {
   readonly nodes: number;
+  /** Nodes are dealt to this many zones. 0 leaves them without a zone. */
+  readonly zones: number;
+  /** One-way delay between zones. */
+  readonly zoneDelayMs: number;
   readonly files: number;
   readonly maxFileLeaves: number;
   readonly jobs: number;
@@ -86,8 +91,12 @@ export function optionsOf(seed: number): SimOptions {
   const otherVersions = nodes >= 2 * NODES_PER_VERSION && random.chance(0.2) ? NODES_PER_VERSION : 0;
   const changesInput = random.chance(0.3);
   const change = (kind: string): number => (changesInput ? upTo(kind, 2) : 0);
+  const zones = sometimes("zones", (drawn) => drawn.pick([2, 2, 3]));
   return {
     nodes,
+    zones,
+    zoneDelayMs: stream("zoneDelayMs").pick([0, 50, 150]),
+    zoneOutages: zones > 0 ? upTo("zoneOutages", 1) : 0,
     files: random.integer(gone > 0 ? 2 : 1, 4),
     maxFileLeaves: random.pick([1, 4, 20, 40]),
     jobs: random.integer(1, 3),
@@ -132,6 +141,8 @@ export function optionsOf(seed: number): SimOptions {
     lateTypes: sometimes("lateTypes", () => 1),
   };
 }
+
+export const NO_ZONES = { zones: 0, zoneOutages: 0 } as const;
 
 /** Options without any faults. */
 export const CALM: Partial<SimOptions> = {

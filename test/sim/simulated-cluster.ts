@@ -52,6 +52,7 @@ export class SimulatedCluster {
     this.trace = trace;
     this.tally = tally;
     this.network = new SimulatedNetwork(time, seed, options, trace, tally);
+    this.network.zoneDelayMs = options.zoneDelayMs;
     this.sources = new ToySources(this.#makeFiles());
     this.nodes = this.#makeNodes(watcher);
   }
@@ -192,7 +193,7 @@ export class SimulatedCluster {
 
   /** Per-node state: a disk, clocks and a version. */
   #machine(index: number) {
-    const { skewMs, fsyncMs, tornWrites, otherVersions } = this.options;
+    const { skewMs, fsyncMs, tornWrites, otherVersions, zones } = this.options;
     const skew = this.stream(`skew ${index}`).between(-1, 1) * skewMs;
     if (skewMs > 0) this.tally.add("skewMs");
     const isOther = index < otherVersions;
@@ -202,6 +203,7 @@ export class SimulatedCluster {
       random: this.stream(`node ${index}`),
       lateness: this.stream(`lateness ${index}`),
       skewMs: skew,
+      description: { zone: zones === 0 ? "" : `z${index % zones}` },
       disk: new SimulatedDisk(this.time, this.stream(`disk ${index}`), { fsyncMs, tornWrites, ...this.mutation.disk }),
       semantics,
       ...(this.mutation.saysAnyVersion === true && { reportedSemantics: SEMANTICS_VERSION }),

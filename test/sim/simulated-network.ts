@@ -27,6 +27,7 @@ export type Direction = readonly [from: number, to: number];
 /** What a node presents before it is admitted. */
 export interface Member {
   readonly process: SimulatedProcess;
+  readonly zone: string;
   readonly issuer: number;
   /** The nodes that may receive this issuer without a token. */
   readonly stays: readonly NodeId[];
@@ -69,6 +70,8 @@ export class SimulatedNetwork {
   options: NetworkOptions;
   /** Whether messages from an older issuer are delivered. This is an injected bug for mutation tests. */
   deliversOldIssuers = false;
+  /** One-way delay between zones, in addition to the usual delay. */
+  zoneDelayMs = 0;
   /** Control messages delivered over any route, and their bytes. */
   readonly traffic = { messages: 0, bytes: 0 };
 
@@ -151,7 +154,7 @@ export class SimulatedNetwork {
   transmit(from: NodeId, to: NodeId, deliver: () => void): void {
     const sender = this.numberOf(from);
     const receiver = this.#hostOf(to);
-    this.#transmit(receiver, () => {
+    this.#transmit(this.#hostOf(from), receiver, () => {
       if (this.#isOpen(sender, receiver.number) && this.#haveOneIssuer(sender, receiver.number)) deliver();
     });
   }
@@ -179,7 +182,7 @@ export class SimulatedNetwork {
         this.#trace.message("publish", host.number, host.number, message.length);
         const { issuer } = host.member;
         for (const to of this.#reachedByGossip(host)) {
-          this.#transmit(to, () => {
+          this.#transmit(host, to, () => {
             if (!this.#isHeard(issuer, to)) return;
             this.#count(message);
             to.handlers?.onGossip(id, message);
@@ -199,7 +202,7 @@ export class SimulatedNetwork {
     if (!from.links.has(to.number)) return;
     this.#trace.message("send", from.number, to.number, message.length);
     const { issuer } = from.member;
-    this.#transmit(to, () => {
+    this.#transmit(from, to, () => {
       if (!this.#isOpen(from.number, to.number) || !this.#isHeard(issuer, to)) return;
       this.#count(message);
       to.handlers?.onMessage(from.id, message);
@@ -207,7 +210,7 @@ export class SimulatedNetwork {
   }
 
   /** Any route will do, since relays have already been chosen. */
-  #transmit(to: Host, deliver: () => void): void {
+  #transmit(from: Host, to: Host, deliver: () => void): void {
     const { loss, duplication } = this.options;
     if (loss > 0 && this.#random.loss.chance(loss)) {
       this.#tally.add("loss");
@@ -217,14 +220,14 @@ export class SimulatedNetwork {
     if (isTwice) this.#tally.add("duplication");
     const guarded = to.process.guard(deliver);
     for (let copy = isTwice ? 0 : 1; copy < 2; copy += 1) {
-      this.#time.schedule(this.#delayMs() + to.process.lateMs(), guarded);
+      this.#time.schedule(this.#delayMs(from, to) + to.process.lateMs(), guarded);
     }
   }
 
   /** Usually a millisecond or two. The tail lets much later messages overtake some. */
-  #delayMs(): number {
+  #delayMs(from: Host, to: Host): number {
     const { slowTailMs, reordering } = this.options;
-    let delayMs = this.#random.delay.between(0.3, 2);
+    let delayMs = this.#random.delay.between(0.3, 2) + (from.member.zone === to.member.zone ? 0 : this.zoneDelayMs);
     if (slowTailMs > 0) {
       const tailMs = slowTailMs * (1 / (1 - 0.95 * this.#random.tail.next()) - 1) * 0.1;
       if (tailMs > SLOW_MS) this.#tally.add("slowTailMs");
@@ -259,7 +262,7 @@ export class SimulatedNetwork {
       from.handlers?.onConnected(to.id, address);
       to.handlers.onConnected(from.id);
     });
-    this.#time.schedule(this.#delayMs() * 3, () => {
+    this.#time.schedule(this.#delayMs(from, to) * 3, () => {
       if (this.#isOpen(from.number, to.number) && this.#isOpen(to.number, from.number)) arrived();
       else this.#time.schedule(DIAL_TIMEOUT_MS, () => failed("timed out"));
     });

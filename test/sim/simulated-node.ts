@@ -95,6 +95,10 @@ export class SimulatedNode {
     return this.process.isUp && !this.process.isFrozen;
   }
 
+  get zone(): string {
+    return this.#setup.description?.zone ?? "";
+  }
+
   get seeds(): readonly string[] {
     return this.#setup.seeds;
   }

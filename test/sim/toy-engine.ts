@@ -14,6 +14,7 @@ import type { JobRequest } from "../../src/job/request.js";
 import type { ResultTable } from "../../src/job/result.js";
 import { LEAF_BYTES, type SpanLevel } from "../../src/job/tree.js";
 import { foldDigests, spanRangeLevel } from "../../src/job/vertex-key.js";
+import { jobZonesOf } from "../../src/planner/job-zones.js";
 import type { Cancel, Clock } from "../../src/ports/clock.js";
 import type { Executor, MergeOptions, PartialHandle, ScanRange, TaskEvents } from "../../src/ports/executor.js";
 import type { Planner } from "../../src/ports/planner.js";
@@ -96,6 +97,19 @@ function manifestFile(file: PlannedFile, spanLevel: SpanLevel): ManifestFile {
   };
 }
 
+function withZones(manifest: Manifest, view: View): Manifest {
+  const holdersOf = ({ node }: ManifestFile) => view.members.filter(({ id }) => node === null || id === node);
+  const zones = jobZonesOf(
+    manifest.files.map((file) => ({ ...file, holders: holdersOf(file) })),
+    view,
+  );
+  if (zones === undefined) return manifest;
+  const files = manifest.files.map((file) =>
+    file.node === null ? file : { ...file, zone: holdersOf(file)[0]?.zone ?? "" },
+  );
+  return { ...manifest, files, zones };
+}
+
 export interface ToyOptions {
   readonly clock: Clock;
   readonly self: NodeId;
@@ -157,7 +171,7 @@ export class ToyPlanner implements Planner {
         return;
       }
       const named = { jobId, clientKey, request, planner };
-      const whole = toyManifest(present, named, spanLevel, Math.floor(clock.wallMs()), semantics);
+      const whole = withZones(toyManifest(present, named, spanLevel, Math.floor(clock.wallMs()), semantics), view);
       const read = isNarrow === true ? { ...whole, files: readAs(NARROW_FORMAT, whole) } : whole;
       const manifest = missing.length === 0 ? read : { ...read, lacking: missingInputOf(files, missing) };
       onPlanned?.(manifest, present);

@@ -45,12 +45,31 @@ export interface Machine {
   readonly share: number;
 }
 
-const requestOf = (sql: string): JobRequest => ({
+export const requestOf = (sql: string): JobRequest => ({
   sql,
   allowIncomplete: false,
   deadlineMs: DEFAULT_DEADLINE_MS,
   maxResultBytes: DEFAULT_MAX_RESULT_BYTES,
 });
+
+/** Waits until every node sees all nodes and the view is stable. */
+export async function settle(nodes: readonly LocalNode[]): Promise<void> {
+  const startMs = performance.now();
+  for (const node of nodes) {
+    const client = new NodeClient(node.grpc);
+    try {
+      while ((await client.members()).filter(({ state }) => state === "alive").length < nodes.length) {
+        if (performance.now() - startMs > SETTLE_TIMEOUT_MS) {
+          throw new BenchError(`the nodes did not find each other within ${SETTLE_TIMEOUT_MS} ms:\n${node.report()}`);
+        }
+        await pause(POLL_MS);
+      }
+    } finally {
+      client.close();
+    }
+  }
+  await pause(STABLE_MS);
+}
 
 let clusters = 0;
 
@@ -70,13 +89,13 @@ export class LimitedCluster {
   }
 
   /** Starts a node with one thread and no CPU limit yet. */
-  async start(): Promise<void> {
+  async start(changes: Partial<Parameters<typeof startNode>[1]> = {}): Promise<void> {
     const index = this.#started;
     this.#started += 1;
     const [first] = this.nodes;
     const name = `${this.#name}-${index}`;
     const { isPrivate, directoryOf } = this.#source;
-    const options = { name, logs: directoryOf(index), isPrivate, threads: 1 };
+    const options = { name, logs: directoryOf(index), isPrivate, threads: 1, ...changes };
     const node = await startNode(this.#machine.workspace, {
       ...options,
       ...(first === undefined ? {} : { join: first.listen }),
@@ -92,23 +111,8 @@ export class LimitedCluster {
     return this.#client;
   }
 
-  /** Waits until every node sees all nodes and the view is stable. */
   async settle(): Promise<void> {
-    const startMs = performance.now();
-    for (const node of this.nodes) {
-      const client = new NodeClient(node.grpc);
-      try {
-        while ((await client.members()).filter(({ state }) => state === "alive").length < this.nodes.length) {
-          if (performance.now() - startMs > SETTLE_TIMEOUT_MS) {
-            throw new BenchError(`the nodes did not find each other within ${SETTLE_TIMEOUT_MS} ms:\n${node.report()}`);
-          }
-          await pause(POLL_MS);
-        }
-      } finally {
-        client.close();
-      }
-    }
-    await pause(STABLE_MS);
+    await settle(this.nodes);
   }
 
   /** Suspends all nodes, so that they take no CPU time from the cluster being measured. */

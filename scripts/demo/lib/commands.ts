@@ -25,8 +25,8 @@ export interface LocalNode {
   readonly http: string;
   /** Returns the process's state and the last lines of its log. */
   report(): string;
-  /** Sends SIGKILL and waits for the process to exit. */
-  kill(): Promise<void>;
+  /** Sends a signal, SIGKILL by default, and waits for the process to exit. */
+  kill(signal?: NodeJS.Signals): Promise<void>;
 }
 
 /** Starts a node on free ports and waits for its ready line. */
@@ -34,18 +34,25 @@ export async function startNode(
   workspace: Workspace,
   options: {
     readonly name: string;
-    readonly logs: string;
+    /** The directory or location of the source "web", if the node offers it. */
+    readonly logs: string | undefined;
     /** Serve the logs with `--logs` instead of `--shared-logs`. */
     readonly isPrivate?: boolean;
     readonly join?: string;
     readonly threads?: number;
+    /** The loopback address to listen on. Defaults to 127.0.0.1. */
+    readonly host?: string;
+    /** Additional flags. */
+    readonly flags?: readonly string[];
   },
 ): Promise<LocalNode> {
   const directory = join(workspace.directory, options.name);
   mkdirSync(directory, { recursive: true });
-  const flags = ["--listen", "127.0.0.1:0", "--grpc", "127.0.0.1:0", "--http", "127.0.0.1:0"];
+  const address = `${options.host ?? "127.0.0.1"}:0`;
+  const flags = ["--listen", address, "--grpc", address, "--http", address, ...(options.flags ?? [])];
   flags.push("--name", options.name, "--data-dir", directory);
-  flags.push(options.isPrivate === true ? "--logs" : "--shared-logs", `web=${options.logs}`);
+  if (options.logs !== undefined)
+    flags.push(options.isPrivate === true ? "--logs" : "--shared-logs", `web=${options.logs}`);
   flags.push("--threads", `${options.threads ?? 1}`);
   if (options.join !== undefined) flags.push("--join", options.join);
   const logPath = join(workspace.directory, `${options.name}.stderr`);
@@ -72,8 +79,8 @@ export async function startNode(
         const end = child.exitCode ?? child.signalCode;
         return `${options.name} ${end === null ? "is running" : `ended (${end})`}:\n${lastLines(logPath)}`;
       },
-      kill: async () => {
-        child.kill("SIGKILL");
+      kill: async (signal = "SIGKILL") => {
+        child.kill(signal);
         await gone;
       },
     };

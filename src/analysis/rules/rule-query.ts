@@ -3,7 +3,7 @@
 import { digestOf } from "../../base/digest.js";
 import { nameList } from "../../base/name-list.js";
 import { PREFER_CANONICAL } from "../../engine/front/formats.js";
-import { fieldTestsOf, parseSearch, searchPredicate } from "../../engine/front/search.js";
+import { fieldTestsOf, parseSearch, searchPredicate, ZONE } from "../../engine/front/search.js";
 import type { Bounds } from "../../job/alert-rule.js";
 import type { Observation } from "../../job/alert-status.js";
 import type { Seek } from "../../job/request.js";
@@ -120,7 +120,7 @@ export async function runSearches(
     try {
       const result = await run({ ...request, sql: request.sql + PREFER_CANONICAL });
       const notes = tests.map((own) => {
-        const test = own.find(({ name }) => !fields.has(name));
+        const test = own.find(({ name }) => !fields.has(name) && name !== ZONE);
         return test === undefined ? {} : { note: `"${test.name}" is not a field, so the term is searched for as text` };
       });
       return { ...result, notes };

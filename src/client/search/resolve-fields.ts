@@ -1,7 +1,7 @@
 /** Determines which names in a search are fields. Only a query can tell, because a JSON key may first appear in any record. */
 
 import { CONTAINER_TEXT } from "../../engine/front/formats.js";
-import { fieldNamesOf, fieldTestsOf, type Search, searchPredicate } from "../../engine/front/search.js";
+import { fieldNamesOf, fieldTestsOf, type Search, searchPredicate, ZONE } from "../../engine/front/search.js";
 import { QueryError } from "../../engine/front/sql.js";
 import type { Snapshot } from "../query-client.js";
 
@@ -29,6 +29,7 @@ export async function withPredicate<Output>(
       const message = error instanceof Error ? error.message : "";
       const [, name = "", hint = ""] = /unknown column "([^"]+)"(; did you mean "[^"]+"\?)?/.exec(message) ?? [];
       if (!fields.delete(name)) throw typeErrorIn(search, message) ?? error;
+      if (name === ZONE && snapshot.fields.has("_node")) continue;
       notes.push(`"${name}" is not a field, so the term was searched for as text${hint}`);
     }
   }

@@ -39,6 +39,8 @@ export interface JobEntry {
   readonly isOfRule: boolean;
   /** The lattice join of all versions seen. */
   record: JobRecord;
+  /** When this version was created or received. */
+  changedAtMs: number;
   /** The requested durability, cached because every tick needs it and decoding the record is expensive. */
   durability: number;
   /** The version visible to clients and peers. A terminal record becomes visible only once it is replicated. */
@@ -90,6 +92,7 @@ export function createEntry(record: JobRecord, nowMs: number): JobEntry {
     id: jobIdOfRecord(record),
     isOfRule: isEvaluation(record.manifest.request),
     record,
+    changedAtMs: nowMs,
     durability: durabilityOf(record),
     shown: record,
     kept: false,
@@ -119,17 +122,17 @@ export function createEntry(record: JobRecord, nowMs: number): JobEntry {
 }
 
 /**
- * Counts the known durable replicas of the current version, including the local one. Confirmations from a node's
+ * Returns the nodes with a known durable replica of the current version, including this one. Confirmations from a node's
  * earlier generation do not count, because it may have lost its disk. Neither do those of ephemeral members.
  */
-export function replicaCount(entry: JobEntry, view: View): number {
+function confirmedNodes(entry: JobEntry, view: View): readonly NodeId[] {
   const version = recordVersion(entry.record);
-  let copies = 0;
-  for (const [node, copy] of entry.copies) {
-    if (copy.version === version && isCurrentGeneration(node, copy, view) && !isEphemeral(node, view)) copies += 1;
-  }
-  return copies;
+  return [...entry.copies].flatMap(([node, copy]) =>
+    copy.version === version && isCurrentGeneration(node, copy, view) && !isEphemeral(node, view) ? [node] : [],
+  );
 }
+
+export const replicaCount = (entry: JobEntry, view: View): number => confirmedNodes(entry, view).length;
 
 const isEphemeral = (node: NodeId, { members }: View): boolean =>
   members.find(({ id }) => id === node)?.ephemeral === true;
@@ -159,10 +162,21 @@ export const aliveMembers = (view: View): readonly Member[] =>
  * Returns the number of replicas required before a record is acknowledged or shown as finished: two, or fewer if fewer
  * members can store one. If all refuse, the job still runs and its status reports zero replicas.
  */
-export function requiredReplicas(entry: JobEntry, view: View, protocol: Protocol): number {
+export const requiredReplicas = (entry: JobEntry, view: View, protocol: Protocol): number =>
+  Math.min(protocol.acknowledgeCopies, ableNodes(entry, view, protocol).length);
+
+/** Returns the nodes that should store the record and have not refused it. */
+function ableNodes(entry: JobEntry, view: View, protocol: Protocol): readonly NodeId[] {
   const targets = new Set([view.self, ...successorsOf(entry.id, view, replicaTargets(entry, protocol))]);
-  const able = [...targets].filter((id) => !entry.refusals.has(id) && !isEphemeral(id, view)).length;
-  return Math.min(protocol.acknowledgeCopies, able);
+  return [...targets].filter((id) => !entry.refusals.has(id) && !isEphemeral(id, view));
+}
+
+/** Tests whether losing one zone would lose the current version, and a replica in another zone is still expected. */
+export function awaitsSecondZone(entry: JobEntry, view: View, protocol: Protocol, nowMs: number): boolean {
+  if (nowMs - entry.changedAtMs >= protocol.zoneReplicaMs) return false;
+  const spansZones = (nodes: readonly NodeId[]): boolean =>
+    new Set(view.members.filter(({ id }) => nodes.includes(id)).map(({ zone }) => zone)).size > 1;
+  return spansZones(ableNodes(entry, view, protocol)) && !spansZones(confirmedNodes(entry, view));
 }
 
 /** Returns the number of successors that should store the record. */

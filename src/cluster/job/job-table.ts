@@ -202,6 +202,7 @@ export class JobTable {
     if (entry.record === before) return;
     if (isTerminal(before.state)) this.#corrections.add(entry.id, nowMs);
     entry.durability = durabilityOf(entry.record);
+    entry.changedAtMs = nowMs;
     entry.sentAtMs.clear();
     entry.refusals.clear();
     entry.isOriginator = false;

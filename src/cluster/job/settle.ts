@@ -9,6 +9,7 @@ import type { View } from "../member.js";
 import type { Protocol } from "../protocol.js";
 import {
   announcementOf,
+  awaitsSecondZone,
   isRunning,
   type JobEntry,
   type PendingSubmit,
@@ -32,17 +33,18 @@ export function settle(
   statusOf: (entry: JobEntry) => JobStatus,
 ): JobEffect[] {
   const effects: JobEffect[] = [];
-  show(entry, view, protocol, effects);
+  show(entry, view, protocol, nowMs, effects);
   effects.push(...replicationEffects(entry, view, protocol, flowControl, nowMs));
   acknowledge(entry, view, protocol, nowMs, effects);
   informClients(entry, statusOf, effects);
   return effects;
 }
 
-/** Makes a terminal record visible once it can survive the loss of one disk, or no more members can store it. */
-function show(entry: JobEntry, view: View, protocol: Protocol, effects: JobEffect[]): void {
+/** Makes a terminal record visible once it can survive the loss of one disk or zone, or no more members can store it. */
+function show(entry: JobEntry, view: View, protocol: Protocol, nowMs: number, effects: JobEffect[]): void {
   if (entry.shown === entry.record) return;
   if (!isRunning(entry) && replicaCount(entry, view) < requiredReplicas(entry, view, protocol)) return;
+  if (!isRunning(entry) && awaitsSecondZone(entry, view, protocol, nowMs)) return;
   entry.shown = entry.record;
   if (isTerminal(entry.shown.state) && entry.isOriginator) {
     effects.push({ kind: "publish", message: announcementOf(entry, view) });
@@ -51,6 +53,7 @@ function show(entry: JobEntry, view: View, protocol: Protocol, effects: JobEffec
 
 function acknowledge(entry: JobEntry, view: View, protocol: Protocol, nowMs: number, effects: JobEffect[]): void {
   if (entry.submits.length === 0) return;
+  if (entry.durability !== 1 && awaitsSecondZone(entry, view, protocol, nowMs)) return;
   const copies = replicaCount(entry, view);
   const needed = requiredReplicas(entry, view, protocol);
   const request = requestDigest(entry.record.manifest.request);

@@ -10,8 +10,8 @@ export function memberPlacementKey(member: Member | undefined): string {
   if (member === undefined || !isPlaced(member)) return "";
   const known = memberKeys.get(member);
   if (known !== undefined) return known;
-  const { id, state, demoted = false, semanticsVersion, revisions, sources } = member;
-  const key = `${id} ${state} ${weightOf(member)} ${demoted} ${semanticsVersion} ${JSON.stringify([sources, revisions])}`;
+  const { id, state, demoted = false, semanticsVersion, revisions, sources, zone } = member;
+  const key = `${id} ${state} ${weightOf(member)} ${demoted} ${semanticsVersion} ${JSON.stringify([sources, revisions, zone])}`;
   memberKeys.set(member, key);
   return key;
 }

@@ -5,12 +5,12 @@ import { ringHash } from "../../base/ring-hash.js";
 import { type HashBucket, hashBuckets } from "../../job/hash-bucket.js";
 import { type Manifest, type ManifestFile, treeShapeOf } from "../../job/manifest.js";
 import { computes } from "../../job/revisions.js";
+import { positionOf, shareOf } from "../../job/span-zones.js";
 import {
   bytesOf,
   childrenOf,
   filesOf,
   isSpan,
-  rangeOf,
   rootOf,
   spansOf,
   type TreeShape,
@@ -42,7 +42,10 @@ export class Placement {
   /** Members that agree with the manifest's semantics. */
   readonly #compatible: ReadonlySet<NodeId>;
   readonly #eligible = new Map<string, readonly Member[]>();
-  readonly #ownersOf = new Map<readonly Member[], Owners>();
+  /** By the holders and the zone of a span. */
+  readonly #ownersOf = new Map<readonly Member[], Map<string | undefined, Owners>>();
+  /** The zone of each member. Empty unless the job is divided by zone. */
+  readonly #zones: ReadonlyMap<NodeId, string>;
   /** All spans, in manifest order. */
   readonly spans: readonly Vertex[];
   readonly #owners = new Map<string, NodeId>();
@@ -59,6 +62,7 @@ export class Placement {
     this.#unhealthy = new Set(view.members.filter(isUnhealthy).map((member) => member.id));
     const compatible = view.members.filter(computes(manifest));
     this.#compatible = new Set(compatible.map((member) => member.id));
+    this.#zones = new Map(manifest.zones === undefined ? [] : view.members.map(({ id, zone }) => [id, zone]));
     this.spans = spansOf(this.#shape, rootOf(this.#shape));
     this.#assignSpans();
   }
@@ -81,10 +85,11 @@ export class Placement {
   /**
    * Returns the members to pull a vertex from, in order, with unhealthy members last. For a span, that is its owner and
    * then the other holders in ring order. For a higher vertex, it is the owner of its first child and then all members
-   * in ring order.
+   * in ring order. Members in the vertex's zone precede those in other zones.
    */
   candidatesOf(vertex: Vertex): readonly NodeId[] {
-    const order = this.#ringOrder(vertex);
+    const zone = this.#nameOf(vertex.zone) ?? this.#zones.get(this.#view.self);
+    const order = partitioned(this.#ringOrder(vertex), (id) => this.#zones.get(id) === zone);
     if (isSpan(this.#shape, vertex)) {
       const eligible = new Set(this.#eligibleFor(vertex).map((member) => member.id));
       const owner = this.ownerOf(vertex);
@@ -96,6 +101,30 @@ export class Placement {
       );
     }
     return this.#unhealthyLast(preferring(this.#firstOwner(vertex), order));
+  }
+
+  /** Tests whether a vertex is restricted to another zone than this node's. */
+  isRemote({ zone }: Vertex): boolean {
+    return zone !== undefined && this.#nameOf(zone) !== this.#zones.get(this.#view.self);
+  }
+
+  /** Returns a member's zone if it differs from this node's. */
+  remoteZoneOf(member: NodeId): string | undefined {
+    const zone = this.#zones.get(member);
+    return zone === this.#zones.get(this.#view.self) ? undefined : zone;
+  }
+
+  /**
+   * Tests whether an idle member may take over a span of this source. A member in another zone may not, because the
+   * partial would cross zones unmerged. The exception is a zone that has no share, because it joined during the job.
+   */
+  mayAssist(member: NodeId, source: string): boolean {
+    const remote = this.remoteZoneOf(member);
+    return !this.#manifest.zones?.some((zone) => zone.name === remote && shareOf(zone, source) > 0);
+  }
+
+  #nameOf(zone: number | undefined): string | undefined {
+    return zone === undefined ? undefined : this.#manifest.zones?.[zone]?.name;
   }
 
   /**
@@ -126,9 +155,11 @@ export class Placement {
     return owners;
   }
 
+  /** A single bucket is merged in this node's zone, so that this zone's groups do not cross and return. */
   #bucketOrder({ bits, prefix }: HashBucket): readonly NodeId[] {
     const order = ringOf(this.#view).orderFrom(ringHash(`${this.#manifest.jobId}\0part\0${bits}\0${prefix}`));
-    return order.filter((id) => this.#compatible.has(id));
+    const compatible = order.filter((id) => this.#compatible.has(id));
+    return bits > 0 ? compatible : partitioned(compatible, (id) => this.remoteZoneOf(id) === undefined);
   }
 
   /** Returns the manifest indexes of files that no live member can read. */
@@ -152,17 +183,12 @@ export class Placement {
     return order.filter((id) => this.#compatible.has(id));
   }
 
-  /** Returns a vertex's position on the ring. */
   #positionOf(vertex: Vertex): number {
-    const { first } = filesOf(this.#shape, vertex);
-    const file = this.#manifest.files[first];
-    const start = vertex.kind === "range" ? rangeOf(vertex, file?.scanSize ?? 0).start : 0;
-    return ringHash(`${file?.source}\0${file?.path}\0${start}`);
+    return positionOf(this.#shape, this.#manifest.files, vertex);
   }
 
   #unhealthyLast(order: readonly NodeId[]): readonly NodeId[] {
-    if (this.#unhealthy.size === 0) return order;
-    return [...order.filter((id) => !this.#unhealthy.has(id)), ...order.filter((id) => this.#unhealthy.has(id))];
+    return partitioned(order, (id) => !this.#unhealthy.has(id));
   }
 
   #eligibleFor(span: Vertex): readonly Member[] {
@@ -170,16 +196,21 @@ export class Placement {
     return file === undefined ? this.#view.members.filter((member) => this.#isCompatible(member)) : this.#holders(file);
   }
 
-  /** Suspect and degraded members own a span only if no healthy member can read it. Cached per set of holders. */
+  /**
+   * Suspect and degraded members own a span only if no healthy member can read it. Members in other zones own it only if
+   * no such member is in the span's zone.
+   */
   #ownersFor(span: Vertex): Owners {
     const eligible = this.#eligibleFor(span);
-    const known = this.#ownersOf.get(eligible);
+    const zone = this.#nameOf(this.#shape.zoneOf?.(span));
+    const byZone = this.#ownersOf.get(eligible) ?? new Map<string | undefined, Owners>();
+    const known = byZone.get(zone);
     if (known !== undefined) return known;
-    const alive = eligible.filter((member) => !this.#unhealthy.has(member.id));
-    const members = alive.length > 0 ? alive : eligible;
+    const healthy = narrowed(eligible, (member) => !this.#unhealthy.has(member.id));
+    const members = narrowed(healthy, (member) => member.zone === zone);
     const weight = members.reduce((sum, member) => sum + weightOf(member), 0);
     const owners = { members, ids: new Set(members.map(({ id }) => id)), weight };
-    this.#ownersOf.set(eligible, owners);
+    this.#ownersOf.set(eligible, byZone.set(zone, owners));
     return owners;
   }
 
@@ -262,6 +293,16 @@ function holds(member: Member, file: ManifestFile, self: NodeId): boolean {
   if (file.node !== null) return member.id === file.node;
   return member.sources.some((offer) => offer.shared && offer.name === file.source);
 }
+
+/** Returns the members that pass the test, or all of them if none does. */
+function narrowed(members: readonly Member[], isPreferred: (member: Member) => boolean): readonly Member[] {
+  const preferred = members.filter(isPreferred);
+  return preferred.length > 0 ? preferred : members;
+}
+
+/** Moves the members that fail the test to the end. */
+const partitioned = (order: readonly NodeId[], isFirst: (id: NodeId) => boolean): readonly NodeId[] =>
+  order.every(isFirst) ? order : [...order.filter(isFirst), ...order.filter((id) => !isFirst(id))];
 
 function preferring(first: NodeId | undefined, order: readonly NodeId[]): readonly NodeId[] {
   if (first === undefined || !order.includes(first)) return order;

@@ -5,19 +5,24 @@ import { ringHash } from "../../base/ring-hash.js";
 import type { View } from "../member.js";
 import { ringOf } from "./ring.js";
 
-/** What a successor does for a job. */
-type Role = "replica" | "root";
+/** The alive members of a view. */
+interface Eligible {
+  /** The zone of each member that is not ephemeral. */
+  readonly durable: ReadonlyMap<NodeId, string>;
+  /** The number of distinct zones in `durable`. */
+  readonly zones: number;
+  readonly ephemeral: ReadonlySet<NodeId>;
+}
 
-const eligibleIn = new WeakMap<View, Readonly<Record<Role, ReadonlySet<NodeId>>>>();
+const eligibleIn = new WeakMap<View, Eligible>();
 
-function eligibleOf(view: View): Readonly<Record<Role, ReadonlySet<NodeId>>> {
+function eligibleOf(view: View): Eligible {
   const known = eligibleIn.get(view);
   if (known !== undefined) return known;
   const alive = view.members.filter((member) => member.state === "alive");
-  const eligible = {
-    root: new Set(alive.map(({ id }) => id)),
-    replica: new Set(alive.filter(({ ephemeral }) => ephemeral !== true).map(({ id }) => id)),
-  };
+  const durable = new Map(alive.filter(({ ephemeral }) => ephemeral !== true).map(({ id, zone }) => [id, zone]));
+  const ephemeral = new Set(alive.filter(({ id }) => !durable.has(id)).map(({ id }) => id));
+  const eligible = { durable, zones: new Set(durable.values()).size, ephemeral };
   eligibleIn.set(view, eligible);
   return eligible;
 }
@@ -28,35 +33,43 @@ const MAX_CACHED_JOBS = 4096;
 /** Every tick looks up the successors of every running job, and a view lasts for many ticks. */
 const successorsIn = new WeakMap<View, Map<string, readonly NodeId[]>>();
 
-/** Returns the members that store a job's record: the first `count` alive, non-ephemeral ones clockwise from its ID. */
-export const successorsOf = (id: JobId, view: View, count: number): readonly NodeId[] =>
-  cachedSuccessors(id, view, "replica", count);
-
-function cachedSuccessors(id: JobId, view: View, role: Role, count: number): readonly NodeId[] {
+function cached(view: View, name: string, find: () => readonly NodeId[]): readonly NodeId[] {
   const cache = successorsIn.get(view) ?? new Map<string, readonly NodeId[]>();
   successorsIn.set(view, cache);
-  const name = `${role} ${count} ${id}`;
   const known = cache.get(name);
   if (known !== undefined) return known;
-  const found = findSuccessors(id, view, role, count);
+  const found = find();
   if (cache.size >= MAX_CACHED_JOBS) cache.clear();
   cache.set(name, found);
   return found;
 }
 
-function findSuccessors(id: JobId, view: View, role: Role, count: number): readonly NodeId[] {
-  const eligible = eligibleOf(view)[role];
-  const successors: NodeId[] = [];
-  ringOf(view).firstFrom(ringHash(id), (member) => {
-    if (eligible.has(member)) successors.push(member);
-    return successors.length >= count;
+/**
+ * Returns the `count` members that store a job's record. Among the alive, non-ephemeral members clockwise from its ID,
+ * these are the first one of each zone, and then the others.
+ */
+export const successorsOf = (id: JobId, view: View, count: number): readonly NodeId[] =>
+  cached(view, `${count} ${id}`, () => {
+    const { durable, zones } = eligibleOf(view);
+    const firstOfZone = new Map<string, NodeId>();
+    const others: NodeId[] = [];
+    ringOf(view).firstFrom(ringHash(id), (member) => {
+      const zone = durable.get(member);
+      if (zone === undefined) return false;
+      if (firstOfZone.has(zone)) others.push(member);
+      else firstOfZone.set(zone, member);
+      return firstOfZone.size >= Math.min(zones, count) && firstOfZone.size + others.length >= count;
+    });
+    return [...firstOfZone.values(), ...others].slice(0, count);
   });
-  return successors;
-}
 
 /**
  * Returns all alive members clockwise from the job's ID. The first computes the root, and the others take over in
- * order.
+ * order. Ephemeral members come last, because a root that vanishes takes the partials that it has collected with it.
  */
 export const rootRanks = (id: JobId, view: View): readonly NodeId[] =>
-  cachedSuccessors(id, view, "root", Number.POSITIVE_INFINITY);
+  cached(view, `root ${id}`, () => {
+    const { durable, ephemeral } = eligibleOf(view);
+    const order = ringOf(view).orderFrom(ringHash(id));
+    return [...order.filter((member) => durable.has(member)), ...order.filter((member) => ephemeral.has(member))];
+  });

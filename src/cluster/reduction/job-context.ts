@@ -3,7 +3,7 @@
 import type { NodeId, VertexKey } from "../../base/ids.js";
 import type { PartialSize } from "../../job/hash-bucket.js";
 import { type Manifest, treeShapeOf } from "../../job/manifest.js";
-import { bytesOf, filesOf, isSpan, rootOf, spansOf, type TreeShape, type Vertex, vertexName } from "../../job/tree.js";
+import { bytesOf, filesOf, isSpan, isTop, rootOf, spansOf, type TreeShape, type Vertex } from "../../job/tree.js";
 import { VertexKeys } from "../../job/vertex-key.js";
 import type { View } from "../member.js";
 import { type Placement, placementOf } from "../placement/placement.js";
@@ -61,17 +61,17 @@ export class JobContext {
   }
 
   /**
-   * Returns the nodes to pull a vertex from, in order. A root above the spans and a small vertex are computed locally.
+   * Returns the nodes to pull a vertex from, in order. A root above the spans and a small vertex are computed locally,
+   * unless they belong to another zone.
    */
   candidatesOf(vertex: Vertex, view: View): readonly NodeId[] {
-    const isOwnRoot = vertexName(vertex) === vertexName(this.root) && !this.isSpan(vertex);
     const placement = this.placement(view);
-    return isOwnRoot || this.#isSmall(vertex, placement) ? [view.self] : placement.candidatesOf(vertex);
+    if (this.isSpan(vertex) || placement.isRemote(vertex)) return placement.candidatesOf(vertex);
+    return isTop(this.shape, vertex) || this.#isSmall(vertex, placement) ? [view.self] : placement.candidatesOf(vertex);
   }
 
   /** Tests whether the vertex has a few spans on several nodes, so that merging locally is cheaper than delegating. */
   #isSmall(vertex: Vertex, placement: Placement): boolean {
-    if (this.isSpan(vertex)) return false;
     const spans = spansOf(this.shape, vertex);
     return spans.length <= MAX_SMALL_VERTEX_SPANS && new Set(spans.map((span) => placement.ownerOf(span))).size > 1;
   }

@@ -308,7 +308,9 @@ export class ReductionCore {
       return;
     }
     if (want.kind === "slices") {
-      this.#tasks.serveSlices(context, puller, want);
+      const isLocal = want.finished.every(({ node }) => node === this.#state.view.self);
+      if (isLocal) this.#tasks.serveSlices(context, puller, want);
+      else this.#compute({ puller, manifest, vertex, want });
       return;
     }
     const vertexKey = context.keyOf(vertex);

@@ -114,6 +114,8 @@ export type ReductionEffect =
       readonly children: readonly VertexKey[];
       /** If set, merge only this bucket, and keep only the groups that can be in the result. */
       readonly part: HashBucket | undefined;
+      /** If set, merge only this bucket, and keep all of its groups. */
+      readonly slice?: HashBucket;
       /** Only this node needs the value, so the merge may be deferred until it is used. */
       readonly isOwn: boolean;
     }

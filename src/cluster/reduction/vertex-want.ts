@@ -10,7 +10,7 @@ export type VertexWant =
   | { readonly kind: "value"; readonly inlineBytes?: number }
   /** The groups of one bucket, cut from the partial. The request fails unless the partial has the given digest. */
   | { readonly kind: "slice"; readonly part: HashBucket; readonly partialDigest: string }
-  /** Like `slice`, for several of the vertex's pieces on one node, merged there. */
+  /** Like `slice`, for several of the vertex's pieces on one node or in one zone, merged there. */
   | { readonly kind: "slices"; readonly part: HashBucket; readonly finished: readonly FinishedVertex[] }
   /**
    * The groups of one bucket that can be in the result, merged from slices of the `finished` partials. `finish` is the
@@ -26,6 +26,11 @@ export type VertexWant =
   | { readonly kind: "first"; readonly rows: number }
   /** The groups of all buckets that can be in the result. Only looked up in the local store. */
   | { readonly kind: "answer"; readonly finish: Digest };
+
+/** A request that is merged from slices. */
+export type BucketWant = Extract<VertexWant, { kind: "part" | "slices" }>;
+
+export const isBucket = (want: VertexWant): want is BucketWant => want.kind === "part" || want.kind === "slices";
 
 export const WHOLE: VertexWant = { kind: "value" };
 

@@ -109,9 +109,9 @@ export class BatchProgram {
     this.canMixFiles = !hasRecords && !this.#fields.readsFile && !readsPositions;
   }
 
-  /** Sets the `_file` and `_node` fields for subsequent batches. */
-  setOrigin(fileName: string, nodeName: string | null): void {
-    this.#fields.setOrigin(fileName, nodeName);
+  /** Sets the `_file`, `_node` and `_zone` fields for subsequent batches. */
+  setOrigin(fileName: string, nodeName: string | null, nodeZone?: string): void {
+    this.#fields.setOrigin(fileName, nodeName, nodeZone);
     this.#steps.setOrigin(fileName, nodeName);
   }
 

@@ -4,7 +4,7 @@
  * needed.
  */
 
-import { RECORD_OFFSET, withCanonicalFields } from "../formats/canonical/canonical-fields.js";
+import { RECORD_OFFSET, RECORD_ZONE, withCanonicalFields } from "../formats/canonical/canonical-fields.js";
 import { keysOf, RECORD_TEXT } from "../formats/canonical/pick.js";
 import { recordOperationOf } from "../formats/canonical/sampled-keys.js";
 import { type Format, isRequired, mayBeEmpty, neededNames, neededOptional, outputsOf } from "../formats/format.js";
@@ -29,6 +29,7 @@ export class FieldColumns {
   readonly #steps: Step[] = [];
   readonly #file: Column;
   readonly #node: Column;
+  readonly #nodeZone: Column;
   /** Spans of the raw lines, if the plan reads `_raw` or the format parses nested values. Otherwise 0. */
   readonly raw: Address;
   readonly #zone: StoredZone | undefined;
@@ -49,10 +50,11 @@ export class FieldColumns {
     this.#format = format;
     this.#file = batch.constant("string", null);
     this.#node = batch.constant("string", null);
+    this.#nodeZone = batch.constant("string", null);
     const resolved = new Set([...names].map(this.#resolveName));
     this.readsFile = resolved.has("_file");
-    this.#readsOrigin = this.readsFile || resolved.has("_node");
     const needed = neededNames(format, resolved);
+    this.#readsOrigin = this.readsFile || resolved.has("_node") || needed.has(RECORD_ZONE);
     const picks = format.derivations.flatMap((step) =>
       step.kind === "pick" && needed.has(step.field) ? step.sources : [],
     );
@@ -66,6 +68,7 @@ export class FieldColumns {
     this.offset = needed.has(RECORD_OFFSET) ? this.#context.newColumn(RECORD_OFFSET, "i64") : undefined;
     this.#context.columns.set("_file", this.#file);
     this.#context.columns.set("_node", this.#node);
+    this.#context.columns.set(RECORD_ZONE, this.#nodeZone);
     const isNested = format.required.some(({ kind }) => kind === "enter");
     this.raw = isNested || format.cleanup !== undefined || names.has("_raw") ? this.#addRaw() : 0;
     this.#zone = format.zone && storeZone(batch, format.zone.rules);
@@ -108,14 +111,15 @@ export class FieldColumns {
     return field?.isHidden === true ? field.type : undefined;
   }
 
-  /** Sets the `_file` and `_node` fields for subsequent batches. */
-  setOrigin(fileName: string, nodeName: string | null): void {
+  /** Sets the `_file`, `_node` and `_zone` fields for subsequent batches. */
+  setOrigin(fileName: string, nodeName: string | null, nodeZone?: string): void {
     if (!this.#readsOrigin) return;
-    const origin = JSON.stringify([fileName, nodeName]);
+    const origin = JSON.stringify([fileName, nodeName, nodeZone]);
     if (origin === this.#origin) return;
     this.#origin = origin;
     this.#batch.setConstant(this.#file, encoder.encode(fileName));
     this.#batch.setConstant(this.#node, nodeName === null ? null : encoder.encode(nodeName));
+    this.#batch.setConstant(this.#nodeZone, nodeZone === undefined ? null : encoder.encode(nodeZone));
   }
 
   /** Fills the columns and `live` for the first `rows` lines of the batch. */

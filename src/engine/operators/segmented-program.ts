@@ -37,8 +37,7 @@ export class SegmentedProgram {
   /** The prefix of a directive line. Undefined if all segments are known in advance. */
   readonly #directive: Uint8Array | undefined;
   #segments: readonly FormatSegment[];
-  #fileName = "";
-  #nodeName: string | null = null;
+  #origin: Parameters<BatchProgram["setOrigin"]> = ["", null];
 
   constructor(batch: Batch, range: SegmentedRange, programOf: (format: string) => BatchProgram) {
     this.#batch = batch;
@@ -49,9 +48,8 @@ export class SegmentedProgram {
     this.#directive = directive === undefined ? undefined : new TextEncoder().encode(directive);
   }
 
-  setOrigin(fileName: string, nodeName: string | null): void {
-    this.#fileName = fileName;
-    this.#nodeName = nodeName;
+  setOrigin(...origin: Parameters<BatchProgram["setOrigin"]>): void {
+    this.#origin = origin;
   }
 
   /** See {@link BatchProgram.run}. */
@@ -72,7 +70,7 @@ export class SegmentedProgram {
       // A program overwrites the batch's line entries, so save those of the later segments.
       const rest = memory.bytes.slice(lines + count * LINE_BYTES, lines + left * LINE_BYTES);
       const program = this.#programOf(segment.format);
-      program.setOrigin(this.#fileName, this.#nodeName);
+      program.setOrigin(...this.#origin);
       const partStart = this.#lineStart(0);
       const previous = program.unparsed;
       matched += program.run(count, failures, origin);

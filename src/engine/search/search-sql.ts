@@ -9,6 +9,8 @@ const CANONICAL_COLUMNS: ReadonlyMap<string, string> = new Map([
   ["level", "_level"],
   ["node", "_node"],
 ]);
+/** Many logs have a field of this name. In the others it means `_zone`, or text where that is NULL. */
+export const ZONE = "zone";
 /** The values of `_level`, by increasing severity. */
 const LEVELS = ["trace", "debug", "info", "warn", "error", "fatal"];
 const LEVEL_ALIASES: ReadonlyMap<string, string> = new Map([
@@ -37,7 +39,9 @@ export function searchPredicate(
   const compile = (node: SearchNode): string => {
     if ("operands" in node) return node.operands.map(nested).join(` ${node.kind.toUpperCase()} `) || "true";
     if (node.kind === "field") {
-      return CANONICAL_COLUMNS.has(node.name) || isField(node.name) ? fieldTest(text, node) : textTest(node.asText);
+      if (CANONICAL_COLUMNS.has(node.name) || isField(node.name)) return fieldTest(text, node);
+      if (node.name !== ZONE) return textTest(node.asText);
+      return `(${fieldTest(text, { ...node, name: "_zone" })} OR _zone IS NULL AND ${textTest(node.asText)})`;
     }
     if (node.kind !== "not") return textTest(node);
     // A record that lacks a field passes the negated test.

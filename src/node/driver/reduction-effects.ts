@@ -160,13 +160,13 @@ export class ReductionEffects {
     this.#worker.scan(key, manifest, vertex, { ...events, onDone });
   }
 
-  #merge({ key, manifest, children, part, isOwn }: Extract<ReductionEffect, { kind: "merge" }>): void {
+  #merge({ key, manifest, children, part, slice, isOwn }: Extract<ReductionEffect, { kind: "merge" }>): void {
     const minBytes = children.reduce((sum, child) => sum + this.#worker.minResultBytes(child, manifest), 0);
     if (minBytes > manifest.request.maxResultBytes) this.#failTooLarge(manifest);
     const onLost = (lost: readonly VertexKey[]): void =>
       this.#inbox.reduction({ kind: "children-lost", key, children: lost });
     const deferred = this.#view().members.length === 1 ? "when needed" : "when needed if large";
-    const how = part ?? (isOwn && this.#config.isDurable ? deferred : "whole");
+    const how = part ?? (slice && { slice }) ?? (isOwn && this.#config.isDurable ? deferred : "whole");
     this.#worker.merge(key, manifest, children, { ...this.#workEvents(key), onLost }, how);
   }
 

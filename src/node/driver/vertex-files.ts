@@ -32,11 +32,11 @@ export class VertexFiles {
   open(manifest: Manifest, vertex: Vertex, done: (opened: readonly ScanRange[] | FileProblem) => void): void {
     const ranges: ScanRange[] = [];
     const take: Take = (opened, file, { fileIndex, start, end }, index) => {
-      const { format, scanSize, node } = file;
+      const { format, scanSize, node, zone } = file;
       const nodeName = node === null ? null : this.#localName;
       const { locator, encoding } = opened;
       const range = { locator, format, scanSize, fileName: fileName(file), nodeName, start, end, fileIndex };
-      ranges[index] = encoding === undefined ? range : { ...range, encoding };
+      ranges[index] = { ...range, ...(encoding && { encoding }), ...(zone !== undefined && { nodeZone: zone }) };
     };
     this.check(manifest, vertex, (problem) => done(problem ?? ranges), take);
   }

@@ -24,10 +24,11 @@ interface BorrowEvents<Result> extends TaskEvents<Result> {
 /**
  * - `whole`: merge the vertex now.
  * - A hash bucket: merge only that bucket, and keep only the groups that can be in the result.
+ * - `slice`: merge only that bucket, and keep all of its groups.
  * - `when needed`: defer the merge, so that a result is usually merged only once.
  * - `when needed if large`: merge and cache a small vertex, so that it need not be pulled again; defer a large one.
  */
-export type MergeKind = "whole" | HashBucket | "when needed" | "when needed if large";
+export type MergeKind = "whole" | HashBucket | { readonly slice: HashBucket } | "when needed" | "when needed if large";
 
 /** Maximum number of partials in a deferred merge: the spans of 4 GiB. */
 const MAX_UNMERGED = 256;
@@ -285,9 +286,13 @@ export class VertexWorker {
         if (run.end()) events.onLost(vertices);
       },
     };
-    run.cancel = this.#ports.executor.merge(plan.map, loan.sources, ended, {
-      ...(typeof how === "object" ? { first: plan, part: how } : this.#draftFor(key, manifest)),
-    });
+    const options =
+      typeof how === "string"
+        ? this.#draftFor(key, manifest)
+        : "slice" in how
+          ? { part: how.slice }
+          : { first: plan, part: how };
+    run.cancel = this.#ports.executor.merge(plan.map, loan.sources, ended, options);
   }
 
   /** Merges the deferred children in parallel, and then defers the vertex itself. */

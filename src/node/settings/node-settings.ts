@@ -109,7 +109,11 @@ export const NODE_SETTINGS = {
   ),
   "allow-code": setting("switch", "", "run the map and reduce functions of logmr run, for users with the role code"),
   "cache-size": setting("size", "SIZE", "limit the size of the query cache in --data-dir (default: 16GiB)"),
-  zone: setting("text", "ZONE", "label the node with its rack or data center, for logmr members"),
+  zone: setting(
+    "text",
+    "ZONE",
+    "set the node's data center; jobs are replicated across zones, and partials are merged within them",
+  ),
   threads: setting("count", "COUNT", "use this many scan threads (default: one per CPU)"),
   memory: setting(
     "size",

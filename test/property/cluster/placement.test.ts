@@ -285,4 +285,13 @@ describe("Successors", () => {
     expect(successorsOf(id, viewOf(members), 2)).toEqual(ranks.slice(0, 2));
     expect(successorsOf(id, viewOf(members), 9)).toEqual(ranks);
   });
+
+  test.each(["a", "b", "c", "d"])("are in as many zones as possible, and never ephemeral: job %s", (key) => {
+    const zones = ["east", "east", "east", "east", "west", "west", "north"];
+    const members = zones.map((zone, index) => ({ ...member(`m${index}`), zone, ephemeral: zone === "north" }));
+    const zonesOf = (ids: readonly NodeId[]) => ids.map((id) => members.find((one) => one.id === id)?.zone);
+    expect(zonesOf(successorsOf(jobIdOf(key), viewOf(members), 2)).sort()).toEqual(["east", "west"]);
+    expect(new Set(successorsOf(jobIdOf(key), viewOf(members), 9)).size).toBe(6);
+    expect(zonesOf(rootRanks(jobIdOf(key), viewOf(members))).indexOf("north")).toBe(6);
+  });
 });

@@ -70,12 +70,17 @@ describe("A bucket that is merged locally", () => {
   const partOf = (partials: number, sliceBytes: number): VertexTask => {
     const context = new JobContext(manifestOf([64]));
     const finished = Array.from({ length: partials }, (_, index) => finishedAt("b", `r0.0.${index}`, 8 * sliceBytes));
-    return new VertexTask(context, context.root, {
-      kind: "part",
-      part: { bits: 3, prefix: 5 },
-      finished,
-      finish: FINISH,
-    });
+    return new VertexTask(
+      context,
+      context.root,
+      {
+        kind: "part",
+        part: { bits: 3, prefix: 5 },
+        finished,
+        finish: FINISH,
+      },
+      viewOf("a", "a b"),
+    );
   };
 
   it.each([

@@ -1,15 +1,17 @@
 /** The local computation of one vertex or hash bucket, shared by all its waiters. */
 
-import type { JobId, NodeId, VertexKey } from "../../../base/ids.js";
-import type { FinishedVertex, HashBucket } from "../../../job/hash-bucket.js";
+import type { JobId, VertexKey } from "../../../base/ids.js";
+import type { HashBucket } from "../../../job/hash-bucket.js";
 import { childrenOf, spansOf, type Vertex } from "../../../job/tree.js";
+import type { View } from "../../member.js";
 import type { Attempt } from "../fetching/attempt.js";
 import { VertexFetch } from "../fetching/vertex-fetch.js";
 import type { JobContext } from "../job-context.js";
 import { refetched } from "../lost-values.js";
 import type { Puller, VertexProgress } from "../reduction-events.js";
-import { keyOfWant, type VertexWant, WHOLE } from "../vertex-want.js";
+import { isBucket, keyOfWant, type VertexWant, WHOLE } from "../vertex-want.js";
 import { FirstRows } from "./first-rows.js";
+import { batchesOf, openBatches, type SliceBatch } from "./slice-batches.js";
 
 /**
  * A consumer of a vertex:
@@ -36,13 +38,6 @@ export type Waiter =
 /** `queued`: a span waiting for a slot. `gathering`: fetching the children. `working`: running in the executor. */
 export type TaskState = "queued" | "gathering" | "working";
 
-/**
- * Maximum bytes of a bucket's slices in flight, which usually covers all of them. Slices send no heartbeats, so a node
- * with too much to send would appear silent and others would rescan its spans.
- */
-const OPEN_SLICE_BYTES = 16 * 1024 * 1024;
-const MIN_OPEN_SLICES = 16;
-
 export class VertexTask {
   readonly context: JobContext;
   readonly vertex: Vertex;
@@ -68,7 +63,7 @@ export class VertexTask {
   /** Guards against reentrant requests for the children. */
   isRequesting = false;
 
-  constructor(context: JobContext, vertex: Vertex, want: VertexWant, isSplit = false) {
+  constructor(context: JobContext, vertex: Vertex, want: VertexWant, view: View, isSplit = false) {
     this.context = context;
     this.vertex = vertex;
     this.want = want;
@@ -76,32 +71,33 @@ export class VertexTask {
     this.isSplit = isSplit;
     this.isSpan = want.kind === "value" && context.isSpan(vertex) && !isSplit;
     this.bytes = context.bytesOf(vertex);
-    this.children = this.#childrenFor(want);
-    this.#openChildren = want.kind === "part" ? openSlices(want) : this.children.length;
+    this.children = this.#childrenFor(want, view);
+    this.#openChildren = isBucket(want) ? openBatches(want) : this.children.length;
     this.#first = want.kind === "first" ? new FirstRows(want.rows) : undefined;
     this.state = this.isSpan ? "queued" : "gathering";
   }
 
-  #childrenFor(want: VertexWant): readonly VertexFetch[] {
+  #childrenFor(want: VertexWant, view: View): readonly VertexFetch[] {
     const { context, vertex } = this;
-    if (want.kind === "part") return slicesOfNodes(want).map((finished) => this.#fetchOfSlices(finished, want.part));
+    if (isBucket(want)) {
+      return batchesOf(want, context.placement(view)).map((batch) => this.#fetchOfSlices(batch, want.part));
+    }
     if (want.kind === "first") return spansOf(context.shape, vertex).map((span) => this.#fetchOf(span, WHOLE));
     return this.isSpan ? [] : childrenOf(context.shape, vertex).map((child) => this.#fetchOf(child, want));
   }
 
-  /** Creates a fetch for slices of partials that are all on one node. */
-  #fetchOfSlices(finished: readonly FinishedVertex[], part: HashBucket): VertexFetch {
+  #fetchOfSlices({ finished, node }: SliceBatch, part: HashBucket): VertexFetch {
     const { context, vertex, key } = this;
     const [first] = finished;
     if (finished.length > 1 || first === undefined) {
-      return new VertexFetch(context, vertex, key, { kind: "slices", part, finished }, first?.node);
+      return new VertexFetch(context, vertex, key, { kind: "slices", part, finished }, node);
     }
     return new VertexFetch(
       context,
       first.vertex,
       key,
       { kind: "slice", part, partialDigest: first.partialDigest },
-      first.node,
+      node,
     );
   }
 
@@ -111,7 +107,7 @@ export class VertexTask {
   fetchSeparately(slices: VertexFetch): void {
     const { want } = slices;
     if (want.kind !== "slices") return;
-    const separate = want.finished.map((finished) => this.#fetchOfSlices([finished], want.part));
+    const separate = want.finished.map((each) => this.#fetchOfSlices({ finished: [each], node: each.node }, want.part));
     this.children = this.children.flatMap((child) => (child === slices ? separate : [child]));
   }
 
@@ -122,7 +118,7 @@ export class VertexTask {
   /** The children that may be requested now. */
   get wantedChildren(): readonly VertexFetch[] {
     if (this.#first !== undefined) return this.#first.wanted(this.children);
-    if (this.want.kind !== "part") return this.children;
+    if (!isBucket(this.want)) return this.children;
     return this.children.filter((child) => !child.isDone).slice(0, this.#openChildren);
   }
 
@@ -166,27 +162,4 @@ export class VertexTask {
     const below = this.children.reduce((sum, child) => sum + child.activity, 0);
     return { doneBytes, queuedBytes, isWaiting, activity: isWaiting ? scannedBytes : doneBytes + below };
   }
-}
-
-/** Batches slices by node. A batch exceeds {@link OPEN_SLICE_BYTES} only if a single slice does. */
-function slicesOfNodes({ part, finished }: Extract<VertexWant, { kind: "part" }>): readonly FinishedVertex[][] {
-  const answers: FinishedVertex[][] = [];
-  const open = new Map<NodeId, { readonly slices: FinishedVertex[]; bytes: number }>();
-  for (const each of finished) {
-    const bytes = part.only !== undefined ? 0 : each.bytes / 2 ** part.bits;
-    let answer = open.get(each.node);
-    if (answer === undefined || answer.bytes + bytes > OPEN_SLICE_BYTES) {
-      answer = { slices: [], bytes: 0 };
-      answers.push(answer.slices);
-      open.set(each.node, answer);
-    }
-    answer.slices.push(each);
-    answer.bytes += bytes;
-  }
-  return answers;
-}
-
-function openSlices({ part, finished }: Extract<VertexWant, { kind: "part" }>): number {
-  const bytes = finished.reduce((sum, each) => sum + each.bytes, 0) / 2 ** part.bits;
-  return Math.max(MIN_OPEN_SLICES, Math.ceil((finished.length * OPEN_SLICE_BYTES) / Math.max(1, bytes)));
 }

@@ -7,7 +7,7 @@
 import type { VertexKey } from "../../../base/ids.js";
 import type { FinishedVertex } from "../../../job/hash-bucket.js";
 import { manifestDigest } from "../../../job/manifest.js";
-import { type Vertex, vertexName } from "../../../job/tree.js";
+import { isTop, type Vertex, vertexName } from "../../../job/tree.js";
 import type { Attempt } from "../fetching/attempt.js";
 import type { VertexFetch } from "../fetching/vertex-fetch.js";
 import type { JobContext } from "../job-context.js";
@@ -15,7 +15,7 @@ import { lostDetail, MAX_LOSSES } from "../lost-values.js";
 import type { Puller, VertexFailure, VertexProgress } from "../reduction-events.js";
 import type { ReductionState } from "../reduction-state.js";
 import { queuedBytesOf } from "../root-progress.js";
-import { isWhole, keyOfWant, type VertexWant, WHOLE } from "../vertex-want.js";
+import { isBucket, isWhole, keyOfWant, type VertexWant, WHOLE } from "../vertex-want.js";
 import { ScanScheduler } from "./scan-scheduler.js";
 import { VertexTask, type Waiter } from "./vertex-task.js";
 
@@ -92,7 +92,7 @@ export class VertexTasks {
       known.waiters.push(waiter);
       return;
     }
-    const task = new VertexTask(context, vertex, want);
+    const task = new VertexTask(context, vertex, want, this.#state.view);
     task.waiters.push(waiter);
     tasks.set(key, task);
     this.requestChildren(task);
@@ -109,7 +109,7 @@ export class VertexTasks {
       this.join(context, vertex, waiter);
       return;
     }
-    const task = new VertexTask(context, vertex, want, true);
+    const task = new VertexTask(context, vertex, want, this.#state.view, true);
     task.waiters = [...(queued?.waiters ?? []), waiter];
     tasks.set(key, task);
     this.requestChildren(task);
@@ -119,7 +119,7 @@ export class VertexTasks {
   /** Returns what to compute for a waiter. A whole vertex requires whole children. */
   #workFor(waiter: Waiter): VertexWant {
     const want = wantOf(waiter);
-    if (want.kind === "part" || want.kind === "first") return want;
+    if (isBucket(want) || want.kind === "first") return want;
     return isWhole(want) ? WHOLE : { kind: "value", inlineBytes: this.#state.options.protocol.inlineBytes };
   }
 
@@ -181,7 +181,8 @@ export class VertexTasks {
     const children = task.children.map((child) => child.key);
     const { manifest } = task.context;
     const part = task.want.kind === "part" ? task.want.part : undefined;
-    this.#state.emit({ kind: "merge", key: task.key, manifest, children, part, isOwn: this.#isOwn(task) });
+    const slice = task.want.kind === "slices" ? { slice: task.want.part } : {};
+    this.#state.emit({ kind: "merge", key: task.key, manifest, children, part, ...slice, isOwn: this.#isOwn(task) });
   }
 
   /** Tests whether only this node needs the vertex and no peer will request slices of it. */
@@ -216,8 +217,11 @@ export class VertexTasks {
     }
   }
 
-  /** Returns the pieces of a vertex, or undefined if one cannot be sliced or there are too many for a message. */
-  #finishedBelow({ context, children }: VertexTask): readonly FinishedVertex[] | undefined {
+  /**
+   * Returns the pieces of a vertex, or undefined if it must be merged: a piece cannot be sliced, there are too many for a
+   * message, or another zone requested them and they fit in one bucket.
+   */
+  #finishedBelow({ context, vertex: parent, children, waiters }: VertexTask): readonly FinishedVertex[] | undefined {
     const { options, view } = this.#state;
     const all: FinishedVertex[] = [];
     for (const { finished, vertex, key, source } of children) {
@@ -230,7 +234,10 @@ export class VertexTasks {
       all.push({ ...size, vertex, node: source ?? view.self });
       if (source === view.self) this.#state.pin(context.manifest.jobId, key, size.bytes);
     }
-    return all.length > MAX_FINISHED ? undefined : all;
+    const isForAnotherZone =
+      parent.zone !== undefined && isTop(context.shape, parent) && waiters.some(({ kind }) => kind === "puller");
+    const isSmall = all.reduce((sum, { bytes }) => sum + bytes, 0) <= options.bucketBytesOf(context.manifest);
+    return all.length > MAX_FINISHED || (isForAnotherZone && isSmall) ? undefined : all;
   }
 
   progressed(key: VertexKey, doneBytes: number): void {

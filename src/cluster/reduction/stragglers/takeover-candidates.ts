@@ -54,7 +54,9 @@ export class IdleThreads {
   /** Returns an idle holder of the span, preferably a fast one. */
   nodeFor(fetch: VertexFetch, predicate: (node: NodeId) => boolean = () => true): NodeId | undefined {
     if (!this.isAny) return undefined;
-    const isFree = (node: NodeId): boolean => this.has(node) && predicate(node);
+    const placement = fetch.context.placement(this.#state.view);
+    const source = fetch.file?.source ?? "";
+    const isFree = (node: NodeId): boolean => this.has(node) && placement.mayAssist(node, source) && predicate(node);
     const others = fetch.otherCandidates(this.#state);
     return others.find((node) => this.#fast.has(node) && isFree(node)) ?? others.find(isFree);
   }

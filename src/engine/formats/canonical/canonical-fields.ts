@@ -1,6 +1,6 @@
 /**
- * Adds the canonical columns to a format: `_time`, `_level`, `_message`, `_offset` and `_pattern`. A structured access log also
- * gets the standard access log fields. All of them are hidden from `SELECT *`, and a log's own field of the same name wins.
+ * Adds the canonical columns to a format: `_time`, `_level`, `_message`, `_offset`, `_pattern` and `_zone`. A structured access
+ * log also gets the standard access log fields. All of them are hidden from `SELECT *`, and a log's own field of the same name wins.
  *
  * `sources.ts` decides where the values come from, based on the data in `profiles.ts`.
  */
@@ -20,6 +20,7 @@ export const CANONICAL_FIELDS: readonly FieldSpec[] = [
   { name: "_message", type: "string", description: "the text without color codes, or else the record", isHidden: true },
   { name: "_offset", type: "i64", description: "the record's byte offset in the decompressed file", isHidden: true },
   { name: "_pattern", type: "string", description: "the message with its variables masked", isHidden: true },
+  { name: "_zone", type: "string", description: "the zone of the node in _node, or NULL", isHidden: true },
 ];
 
 /** Returns the intermediate value that holds a canonical column, even if the log's own key has taken its name. */
@@ -27,6 +28,7 @@ export const canonicalValue = (name: string): string => `record ${name.slice(1)}
 
 export const RECORD_TIME = canonicalValue("_time");
 export const RECORD_OFFSET = canonicalValue("_offset");
+export const RECORD_ZONE = canonicalValue("_zone");
 
 /** Whether a field is a log's own key that a command must not mistake for the canonical column of that name. */
 export const shadowsCanonical = ({ name, type, isHidden }: Omit<FieldSpec, "description">): boolean =>

@@ -7,7 +7,6 @@ import {
   CANONICAL_FIELDS,
   canonicalValue,
   PREFER_CANONICAL,
-  RECORD_OFFSET,
   shadowsCanonical,
 } from "../../formats/canonical/canonical-fields.js";
 import { COMMON_FIELDS } from "../../formats/format.js";
@@ -83,7 +82,8 @@ const RAW: Expression = { kind: "field", type: "string", name: "_raw" };
 const UNPARSED_COLUMNS = CANONICAL_FIELDS.map((field): FieldName => {
   const { name, type } = field;
   if (name === "_pattern") return { ...field, definition: call("pattern_of", type, RAW) };
-  const source = name === "_offset" ? RECORD_OFFSET : name === "_message" ? "_raw" : undefined;
+  const source =
+    name === "_offset" || name === "_zone" ? canonicalValue(name) : name === "_message" ? "_raw" : undefined;
   return { ...field, definition: source === undefined ? literalOf(type, null) : { kind: "field", type, name: source } };
 });
 

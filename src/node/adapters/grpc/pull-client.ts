@@ -11,8 +11,8 @@ import {
 } from "../../../generated/logmr/v1/exchange.js";
 import type { FinishedVertex } from "../../../job/hash-bucket.js";
 import type { Cancel } from "../../../ports/clock.js";
-import type { PullEvents, PullFailure, PullRequest } from "../../../ports/exchange.js";
-import { FrameJoiner, MAX_RECORD_BYTES } from "./frames.js";
+import type { PullEvents, PullFailure, PullProgress, PullRequest } from "../../../ports/exchange.js";
+import { FRAME_BYTES, FrameJoiner, MAX_RECORD_BYTES } from "./frames.js";
 import { pullFailureOf } from "./pull-codes.js";
 import { pullResponseFromBytes } from "./pull-messages.js";
 import { readStream } from "./read-stream.js";
@@ -49,6 +49,7 @@ export class Pull {
   readonly #joiner = new FrameJoiner(MAX_RECORD_BYTES);
   #checksum = 0;
   #isDone = false;
+  #progress: PullProgress = { doneBytes: 0, queuedBytes: 0, isWaiting: false, activity: 0 };
 
   constructor(events: PullEvents) {
     this.#events = events;
@@ -68,7 +69,7 @@ export class Pull {
     if (this.#isDone) return false;
     switch (event?.$case) {
       case "progress":
-        this.#events.onProgress({
+        this.#report({
           doneBytes: Number(event.value.doneBytes),
           queuedBytes: Number(event.value.queuedBytes),
           isWaiting: event.value.waiting,
@@ -79,6 +80,9 @@ export class Pull {
         this.#checksum = crc32(event.value.data, this.#checksum);
         if (!this.#joiner.push(event.value.data)) {
           this.#fail("failed", `the partial exceeds ${MAX_RECORD_BYTES} bytes`);
+        } else if (event.value.data.length >= FRAME_BYTES) {
+          // A long transfer must not look like silence, or more nodes would send the same partial over a slow link.
+          this.#report({ ...this.#progress, isWaiting: false, activity: this.#progress.activity + FRAME_BYTES });
         }
         return !this.#isDone;
       case "end":
@@ -101,6 +105,11 @@ export class Pull {
   end(error: ServiceError | null): void {
     if (error === null) this.#fail("unreachable", "the node ended the pull without an outcome");
     else this.#fail(UNREACHABLE.has(error.code) ? "unreachable" : "failed", error.message);
+  }
+
+  #report(progress: PullProgress): void {
+    this.#progress = progress;
+    this.#events.onProgress(progress);
   }
 
   #deliver(end: PartialEnd): void {
