@@ -73,6 +73,7 @@ const launchers = {
 const product = {
   client: "src/cli/launch/client.ts",
   decoder: "src/sources/decoder.ts",
+  fetcher: "src/sources/objects/fetch-thread.ts",
   inspector: "src/sources/catalog/inspector.ts",
   feeds: "src/tail/feed-thread.ts",
   relay: "src/engine/code/relay-thread.ts",

@@ -12,6 +12,7 @@ import { root } from "./setup.mjs";
  * it.
  */
 export const RARELY_USED = {
+  aws: "@aws-sdk/credential-provider-node",
   grpc: "@grpc/grpc-js",
   yaml: "yaml",
   zstd: "zstddec/stream",

@@ -1,6 +1,7 @@
 /** Decides whether inputs are local files or cluster sources, and loads only the client that is needed. */
 
 import { isSource } from "../sources/is-source.js";
+import { displayName } from "../sources/objects/object-url.js";
 import { CommandError, EXIT } from "./exit-codes.js";
 import type { ClientOptions, QueryClient } from "./query-client.js";
 
@@ -18,7 +19,7 @@ export async function nodeFor({ inputs, node }: ClientOptions, sql?: string): Pr
   let [file, source]: (string | undefined)[] = [];
   for (const name of names) {
     if (await isSource(name)) source ??= name;
-    else file ??= name;
+    else file ??= displayName(name);
   }
   if (file !== undefined && source !== undefined) {
     const problem = `cannot read the local input "${file}" and the cluster source "${source}" together`;

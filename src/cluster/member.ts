@@ -21,6 +21,8 @@ export interface SourceOffer {
   readonly shared: boolean;
   /** True if this node sees different files in the shared source than the holders that queries use. */
   readonly isUnlike?: boolean;
+  /** True for a bucket or URL. Its holders cannot differ and listing it costs requests, so their lists are not compared. */
+  readonly isRemote?: boolean;
 }
 
 /** A node's description of itself. A higher incarnation replaces a lower one. */

@@ -4,6 +4,7 @@ import { CommandError, EXIT } from "../client/exit-codes.js";
 import type { ClientOptions } from "../client/query-client.js";
 import { type Confinement, checkSources } from "../sources/confinement.js";
 import { FileSource } from "../sources/local/file-source.js";
+import { displayName, isUrl } from "../sources/objects/object-url.js";
 import type { ClusterView } from "./cluster-watch.js";
 
 /** It is sent to the workers as JSON. */
@@ -19,9 +20,9 @@ export interface Scope extends Pick<ClientOptions, "format" | "threads" | "memor
 export const confinementOf = ({ inputs, cluster }: Pick<Scope, "inputs" | "cluster">): Confinement =>
   cluster === undefined ? { files: inputs, sources: [] } : { files: [], sources: inputs.length === 0 ? "all" : inputs };
 
-/** Returns the arguments, or else every source that the user may read. */
+/** Returns the arguments without their secrets, or else every source that the user may read. */
 export function inputsOf({ inputs, cluster }: Scope): readonly string[] {
-  if (inputs.length > 0 || cluster === undefined) return inputs;
+  if (inputs.length > 0 || cluster === undefined) return inputs.map(displayName);
   return [...new Set(cluster.members.flatMap(({ sources }) => sources.map(({ name }) => `${name}:`)))].sort();
 }
 
@@ -41,7 +42,8 @@ export async function optionsOf(scope: Scope, selected: readonly string[] = []):
   }
   // Queries are confined in any case, but a tail would wait for a forbidden file to appear.
   if (cluster !== undefined) checkSources(selected);
-  else for (const name of selected) await new FileSource({}).list(name);
+  // A tail refuses URLs.
+  else for (const name of selected) if (!isUrl(name)) await new FileSource({}).list(name);
   const node = cluster?.addresses.join(",");
   return { inputs, node, format, threads, memoryBytes, waitMs: 0, cancelsOnInterrupt: true };
 }

@@ -3,7 +3,7 @@
 import { assert } from "../base/assert.js";
 import { useCountriesOf } from "../client/local/own-countries.js";
 import { confine } from "../sources/confinement.js";
-import { holdsArchives } from "../sources/local/file-source.js";
+import { holdsTemporaryFiles } from "../sources/local/file-source.js";
 import { failureOf } from "./failure.js";
 import type { Reply } from "./route.js";
 import { ROUTES } from "./routes.js";
@@ -39,7 +39,7 @@ export async function serveRequests(): Promise<void> {
     send({
       kind: "end",
       failure,
-      isReusable: isClean && !holdsArchives() && process.memoryUsage.rss() < MAX_IDLE_BYTES,
+      isReusable: isClean && !holdsTemporaryFiles() && process.memoryUsage.rss() < MAX_IDLE_BYTES,
     });
   });
   // The client is loaded while the worker is still idle.

@@ -60,6 +60,11 @@ export class ChunkLedger {
     return first;
   }
 
+  /** Returns the index after the last chunk that the thread will certainly take next. */
+  endOfRun(thread: number): number {
+    return this.#threads === 1 ? this.#chunks : (this.#runs.get(thread)?.end ?? 0);
+  }
+
   /** Marks the thread as idle. */
   rest(thread: number): void {
     Atomics.store(this.shared, this.#slot(thread, CURRENT), 0);

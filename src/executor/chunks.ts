@@ -95,6 +95,7 @@ const isSmallFile = (range: ScanRange): boolean =>
   range.end <= SMALL_FILE_BYTES &&
   range.locator.path === range.fileName &&
   range.locator.within === undefined &&
+  range.locator.object === undefined &&
   !isStream(range);
 
 /** Returns the ranges in a chunk, in order. */

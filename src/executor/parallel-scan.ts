@@ -6,6 +6,7 @@
 import type { ByteReader } from "../engine/front/bytes.js";
 import type { ScanRange, ScanTask } from "../ports/executor.js";
 import { monotonicMs } from "../runtime/clock.js";
+import { REQUEST_BYTES } from "../sources/objects/read-ahead.js";
 import { isOneShot, isStream } from "../sources/open-reader.js";
 import { type ChunkLedger, newLedger } from "./chunk-ledger.js";
 import { bytesOf, type Chunk } from "./chunks.js";
@@ -107,7 +108,9 @@ export class ParallelScan {
   #begin(chunks: readonly Chunk[], threads: number): Int32Array {
     // Adjacent chunks share hours and visitors, so in a report every thread would otherwise create the same groups.
     // Streams vary too much in size to be claimed in runs.
-    const takesRuns = this.#task.map.also !== undefined && !chunks.some(isStream);
+    // A thread can only download ahead what it has claimed.
+    const readsAhead = chunks.some((chunk) => chunk.locator.object !== undefined && bytesOf(chunk) <= REQUEST_BYTES);
+    const takesRuns = readsAhead || (this.#task.map.also !== undefined && !chunks.some(isStream));
     this.#ledger = newLedger(chunks.length, threads, takesRuns);
     if (this.#isCancelled) this.#ledger.cancel();
     return makeQuota(chunks.length);

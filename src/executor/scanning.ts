@@ -11,6 +11,7 @@ import {
 import type { MapPlan } from "../engine/plan.js";
 import type { RangeStats } from "../engine/plan-time.js";
 import type { ScanRange } from "../ports/executor.js";
+import { expectChunks } from "../sources/objects/read-ahead.js";
 import { isSameFile, isStream, openReader } from "../sources/open-reader.js";
 import type { ChunkLedger } from "./chunk-ledger.js";
 import { bytesOf, type Chunk, rangesOf } from "./chunks.js";
@@ -133,6 +134,7 @@ export class ChunkScanner {
         return false;
       }
       events.onBegin?.(chunk);
+      expectChunks(chunks, index, this.#ledger.endOfRun(this.#thread));
       const { onSeen } = events;
       const rows = this.#scanChunk(chunk, (doneBytes) => events.onProgress?.(chunk, doneBytes), {
         ...(onSeen === undefined ? {} : { onSeen: (stats) => onSeen(chunk, stats) }),
@@ -182,6 +184,11 @@ export class ChunkScanner {
   }
 
   close(): void {
+    expectChunks([], 0, 0);
+    this.#closeReader();
+  }
+
+  #closeReader(): void {
     this.#reader?.close();
     this.#reader = undefined;
     this.#source = undefined;
@@ -190,7 +197,7 @@ export class ChunkScanner {
   #readerOf(range: ScanRange): ByteReader {
     if (this.#reader !== undefined && this.#source !== undefined && isSameFile(this.#source, range))
       return this.#reader;
-    this.close();
+    this.#closeReader();
     this.#reader = this.#takeReader(range) ?? openReader({ ...range, memoryBytes: this.#accumulator.budgetBytes });
     this.#source = range;
     return this.#reader;

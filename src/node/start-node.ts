@@ -300,7 +300,11 @@ const protocolOf = ({ goneAfterMs, partBytes, maxResultBytes, maxJobs, memoryByt
   });
 
 const offersOf = (sources: NodeConfig["sources"]): readonly SourceOffer[] =>
-  sources.map(({ name, shared }) => ({ name, shared }));
+  sources.map((source) => ({
+    name: source.name,
+    shared: source.shared,
+    ...("location" in source && sourceTypeOf(source.location)?.isRemote === true && { isRemote: true }),
+  }));
 
 const describeSelf = async (
   config: NodeConfig,

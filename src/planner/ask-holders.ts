@@ -37,10 +37,13 @@ function mismatchNotes(holders: readonly Member[], source: string): readonly str
 /** How long to wait for the others after the first response. A holder may be frozen but not yet suspected. */
 const GRACE_MS = 2_000;
 
+/** How long a holder of a remote source may take before the next one is queried too. */
+const HEDGE_MS = 15_000;
+
 type Describe = (holder: Member, done: (files: readonly FileDescription[] | "unreachable") => void) => void;
 
 /**
- * Queries the first three holders that respond, in ring order. If they disagree, queries them once more, because the
+ * Queries the first three holders that respond, in ring order, or one for a remote source. If they disagree, queries them once more, because the
  * logs may have been rotated in between. Calls `done` once.
  */
 export function askHolders(
@@ -52,8 +55,9 @@ export function askHolders(
   done: (files: MergedFiles | "unreachable") => void,
 ): void {
   const order = queryOrder(view, holders, source);
+  const isRemote = order.every(({ sources }) => sources.some((offer) => offer.name === source && offer.isRemote));
   const ask = (then: (merged: MergedFiles | "unreachable") => void): void =>
-    askFirst(order, describe, clock, (answers) => {
+    askFirst(order, isRemote ? 1 : QUERIED_HOLDERS, describe, clock, (answers) => {
       const inOrder = order.flatMap(({ id, name }) => {
         const files = answers.get(id);
         return files === undefined ? [] : [{ id, name, files } satisfies HolderAnswer];
@@ -72,11 +76,12 @@ export function askHolders(
 type Answers = ReadonlyMap<Member["id"], readonly FileDescription[]>;
 
 /**
- * Collects the responses of the first reachable holders. Each is tried twice, because the second call reopens a broken
+ * Collects the responses of the first `count` reachable holders. Each is tried twice, because the second call reopens a broken
  * channel.
  */
 function askFirst(
   order: readonly Member[],
+  count: number,
   describe: Describe,
   clock: Pick<Clock, "nowMs" | "setTimer">,
   done: (answers: Answers) => void,
@@ -89,10 +94,12 @@ function askFirst(
   let haveAllStarted = false;
   let isOver = false;
   let stopWaiting = (): void => undefined;
+  const stopHedging = count === 1 ? clock.setTimer(HEDGE_MS, () => askNext()) : stopWaiting;
   const end = (): void => {
     if (isOver) return;
     isOver = true;
     stopWaiting();
+    stopHedging();
     done(answers);
   };
   const askNext = (): void => {
@@ -113,11 +120,11 @@ function askFirst(
           answers.set(holder.id, files);
           if (answers.size === 1) stopWaiting = clock.setTimer(Math.max(GRACE_MS, clock.nowMs() - startedMs), end);
         }
-        if (pending === 0 && haveAllStarted) end();
+        if ((pending === 0 || answers.size === count) && haveAllStarted) end();
       });
     ask(2);
   };
-  for (let count = 0; count < QUERIED_HOLDERS; count += 1) askNext();
+  for (let started = 0; started < count; started += 1) askNext();
   haveAllStarted = true;
   if (pending === 0) end();
 }

@@ -43,7 +43,7 @@ export function watchSharedSources(
     return members.find(({ id }) => id === self)?.sources ?? [];
   };
   const check = async (): Promise<void> => {
-    const shared = ownOffers().filter((offer) => offer.shared);
+    const shared = ownOffers().filter((offer) => offer.shared && offer.isRemote !== true);
     const found = await Promise.all(shared.map(({ name }) => differsFromQueried(node.view(), name, catalog, exchange)));
     if (isOver) return;
     const differing = new Set(shared.flatMap(({ name }, index) => (found[index] === true ? [name] : [])));

@@ -24,6 +24,8 @@ export interface Locator {
   readonly path: string;
   /** The part of `path` that is the file, such as a member of an archive. Absent for all of it. */
   readonly within?: ByteWindow;
+  /** Set if `path` is a URL: the version that must be read, and its size. */
+  readonly object?: { readonly version: string; readonly size: number };
 }
 
 /** A byte range of a file. The scan reads the records that start in it. */

@@ -1,14 +1,15 @@
 /**
  * Restricts what this process may read. `logmr ui` runs other people's SQL, which must not reach any other input. Local
- * files are checked in `FileSource.list`, through which every path is found, and sources wherever a job is requested.
+ * files and URLs are checked in `Source.list`, through which every path is found, and sources wherever a job is requested.
  */
 
 import { compileGlob } from "../base/glob.js";
 import { nameList } from "../base/name-list.js";
 import { InputError } from "./input-error.js";
+import { displayName } from "./objects/object-url.js";
 
 export interface Confinement {
-  /** Local files, directories and globs. */
+  /** Local files, directories, globs and URLs. */
   readonly files: readonly string[];
   /** Cluster sources, as `NAME:` or `NAME:glob`, or `all` that the user's certificate permits. */
   readonly sources: readonly string[] | "all";
@@ -25,7 +26,7 @@ export const confinement = (): Confinement | undefined => current;
 
 /** The message is the same whether or not the input exists. */
 export function forbiddenInput(name: string, { files, sources }: Confinement): InputError {
-  const permitted = sources === "all" ? "the cluster's sources" : nameList([...files, ...sources]);
+  const permitted = sources === "all" ? "the cluster's sources" : nameList([...files.map(displayName), ...sources]);
   const problem = `"${name}" is not among the inputs of this console, which reads only ${permitted}.`;
   return new InputError("forbidden", name, `${problem} To read it, pass it to logmr ui.`);
 }

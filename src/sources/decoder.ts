@@ -13,8 +13,12 @@ import { BLOCKS, RingWriter, type SharedRing } from "./block-ring.js";
 import { decodedText } from "./decoding/decoded-text.js";
 import { DecodingError, serializeError } from "./decoding/decoding-error.js";
 import { ExpansionGuard } from "./decoding/expansion-guard.js";
-import { partsOf } from "./decoding/parts.js";
+import { partsFrom } from "./decoding/parts.js";
+import type { ReadAt } from "./files/read-at.js";
 import { type BlockSink, GzipMembers } from "./gzip-members.js";
+import { FetchError } from "./objects/fetch-error.js";
+import { ObjectReader, type Piece } from "./objects/object-reader.js";
+import type { RemoteObject } from "./objects/object-url.js";
 import { isBeingWritten } from "./quiet-time.js";
 
 export interface DecoderStart {
@@ -25,6 +29,8 @@ export interface DecoderStart {
   readonly within?: ByteWindow | undefined;
   /** Limit on the window of a decompressor, in bytes. */
   readonly memoryBytes?: number | undefined;
+  /** Set if `path` is a URL. */
+  readonly remote?: { readonly object: RemoteObject; readonly known: readonly Piece[] } | undefined;
 }
 
 /** Instantiated in the shared memory of the ring, which all files of this thread use. */
@@ -38,21 +44,34 @@ const BLOCK_BYTES = 256 * 1024;
 /** Decodes one file, and reports success or failure through the ring. */
 async function decode(start: DecoderStart): Promise<void> {
   const writer = new RingWriter(start.ring);
-  let descriptor: number | undefined;
+  let input: Input | undefined;
   try {
-    descriptor = openSync(start.path, "r");
-    if (start.encoding === "gzip") inflate(descriptor, start, writer);
-    else await decodeAny(descriptor, start, writer);
+    input = openInput(start);
+    if (start.encoding === "gzip") inflate(input.read, start, writer);
+    else await decodeAny(input, start, writer);
     writer.end();
   } catch (error) {
     writer.fail(serializeError(error));
   } finally {
-    if (descriptor !== undefined) closeSync(descriptor);
+    input?.close();
   }
 }
 
+interface Input {
+  readonly read: ReadAt;
+  /** Undefined for an object. */
+  readonly descriptor?: number;
+  close(): void;
+}
+
+function openInput({ path, within, remote }: DecoderStart): Input {
+  if (remote !== undefined) return new ObjectReader(remote.object, remote.known);
+  const descriptor = openSync(path, "r");
+  return { read: contentReader(descriptor, within?.key), descriptor, close: () => closeSync(descriptor) };
+}
+
 /** The common case: the kernel inflates directly into the memory that the other thread reads. */
-function inflate(descriptor: number, { ring, within = WHOLE }: DecoderStart, writer: RingWriter): void {
+function inflate(readAt: ReadAt, { ring, within = WHOLE }: DecoderStart, writer: RingWriter): void {
   const memory = new Uint8Array(ring.memory.buffer);
   const guard = new ExpansionGuard();
   const sink: BlockSink = {
@@ -62,7 +81,6 @@ function inflate(descriptor: number, { ring, within = WHOLE }: DecoderStart, wri
       writer.take(block, check);
     },
   };
-  const readAt = contentReader(descriptor, within.key);
   let position = within.start;
   const read = (target: Uint8Array): number => {
     const count = readAt(target.subarray(0, within.end - position), position);
@@ -75,18 +93,19 @@ function inflate(descriptor: number, { ring, within = WHOLE }: DecoderStart, wri
   try {
     new GzipMembers(inflater, read, sink).run();
   } catch (error) {
-    throw new DecodingError("gzip", error);
+    throw error instanceof FetchError ? error : new DecodingError("gzip", error);
   }
 }
 
-async function decodeAny(descriptor: number, task: DecoderStart, writer: RingWriter): Promise<void> {
+async function decodeAny({ read, descriptor }: Input, task: DecoderStart, writer: RingWriter): Promise<void> {
   const { encoding, within, ring, memoryBytes } = task;
   const memory = new Uint8Array(ring.memory.buffer);
   // The blocks overwrite the kernels' data.
   kernels = undefined;
-  const options = { isBeingWritten: isBeingWritten(fstatSync(descriptor).mtimeMs, Date.now()), memoryBytes };
+  const mtimeMs = descriptor === undefined ? 0 : fstatSync(descriptor).mtimeMs;
+  const options = { isBeingWritten: isBeingWritten(mtimeMs, Date.now()), memoryBytes };
   let blocks = 0;
-  for await (const text of decodedText(encoding, partsOf(descriptor, within), options)) {
+  for await (const text of decodedText(encoding, partsFrom(read, within), options)) {
     for (let at = 0; at < text.length; at += BLOCK_BYTES) {
       const part = text.subarray(at, at + BLOCK_BYTES);
       writer.waitForSpace();

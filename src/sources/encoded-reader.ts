@@ -8,12 +8,15 @@ import { assert } from "../base/assert.js";
 import { builtFile } from "../base/package-root.js";
 import type { ByteReader } from "../engine/front/bytes.js";
 import type { Encoding } from "../job/manifest.js";
+import type { Locator } from "../ports/executor.js";
 import type { OpenedFile } from "../ports/source-catalog.js";
 import { takePrestarted } from "../runtime/prestarted-threads.js";
 import { newSharedRing, RingReader, type SharedRing } from "./block-ring.js";
 import type { DecoderStart } from "./decoder.js";
 import { inputErrorOf, serializeError } from "./decoding/decoding-error.js";
 import { readPastLeadingNuls } from "./decoding/leading-nuls.js";
+import { namingObject } from "./objects/fetch-error.js";
+import { expectedAt, objectOf } from "./objects/read-ahead.js";
 
 const DECODER_FILE = builtFile("bin/decoder.js");
 /** An idle thread exits after this time. The next file follows at once, and a node has other uses for the memory. */
@@ -61,6 +64,18 @@ function keepIdle(decoder: Decoder): void {
   idle = { ...decoder, ending: setTimeout(end, IDLE_MS).unref() };
 }
 
+/** The decoder does not download an object again that this thread has read ahead. */
+function remoteStart(locator: Locator, name: string): DecoderStart["remote"] {
+  const object = objectOf(locator);
+  if (object === undefined) return undefined;
+  try {
+    const download = expectedAt(object, 0);
+    return { object, known: download === undefined ? [] : [{ start: 0, bytes: download.bytes }] };
+  } catch (error) {
+    throw namingObject(error, name);
+  }
+}
+
 export class EncodedReader implements ByteReader {
   readonly #name: string;
   readonly #decoder: Decoder;
@@ -69,10 +84,12 @@ export class EncodedReader implements ByteReader {
   #isAtEnd = false;
 
   /** `name` appears in errors. */
-  constructor({ locator: { path, within }, encoding }: EncodedFile, name = path, memoryBytes?: number) {
+  constructor({ locator, encoding }: EncodedFile, name = locator.path, memoryBytes?: number) {
+    const { path, within } = locator;
+    const remote = remoteStart(locator, name);
     this.#decoder = takeDecoder();
     const { ring, worker } = this.#decoder;
-    const start: DecoderStart = { path, encoding, ring, within, memoryBytes };
+    const start: DecoderStart = { path, encoding, ring, within, memoryBytes, remote };
     this.#name = name;
     this.#ring = new RingReader(ring);
     worker.postMessage(start);

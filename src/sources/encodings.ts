@@ -3,27 +3,27 @@
 import { constants, gunzipSync } from "node:zlib";
 import { isDetected, splitZone } from "../engine/front/formats.js";
 import { type Encoding, type EncodingStep, isEncoding } from "../job/manifest.js";
-import type { Key } from "../runtime/encryption.js";
 import { isTar } from "./archives/tar.js";
 import { hasCarriageReturns, replaceCarriageReturns } from "./decoding/carriage-returns.js";
 import { decodedText } from "./decoding/decoded-text.js";
 import { DecodingError, inputErrorOf, serializeError } from "./decoding/decoding-error.js";
 import { jsonFormOf } from "./decoding/json-form.js";
 import { skipLeadingNuls } from "./decoding/leading-nuls.js";
-import { partsOf, readPrefix } from "./decoding/parts.js";
+import { partsFrom, readPrefix } from "./decoding/parts.js";
+import { type ReadAt, readRange } from "./files/read-at.js";
 import { InputError } from "./input-error.js";
 import { stepOf } from "./known-bytes.js";
 import { SAMPLE_BYTES } from "./sample.js";
 
-/** An open file, or an archive member at the offset `start` of one. `path` appears in errors. */
+/** An open file, an archive member or an object. `path` appears in errors. */
 export interface OpenFile {
   readonly path: string;
-  readonly descriptor: number;
-  readonly start: number;
   readonly size: number;
-  /** The key of the temporary file that holds an archive member. */
-  readonly key?: Key | undefined;
+  /** Must not be used beyond `size`. */
+  readonly read: ReadAt;
 }
+
+export const headOf = ({ read, size }: OpenFile): Uint8Array => readRange(read, 0, Math.min(size, SAMPLE_BYTES));
 
 /** The start of a file's text. */
 interface TextSample {
@@ -52,11 +52,10 @@ export const readsJson = (format: string | undefined): boolean =>
  * {@link InputError} if the file is corrupt or of an unsupported type.
  */
 export async function sampleText(file: OpenFile, head: Uint8Array, format?: string): Promise<TextSample> {
-  const { path, descriptor, start, size, key } = file;
+  const { path, size, read } = file;
   const steps: EncodingStep[] = [];
   let bytes = head;
   let isWhole = head.length === size;
-  const window = { start, end: start + size, key };
   try {
     for (let step = stepOf(path, bytes); step !== undefined; step = stepOf(path, bytes)) {
       if (steps.length === MAX_STEPS || (step === "xz" && steps.includes(step))) throw nestedTooDeeply(path);
@@ -72,7 +71,7 @@ export async function sampleText(file: OpenFile, head: Uint8Array, format?: stri
         bytes = inflated.subarray(0, SAMPLE_BYTES);
         isWhole = size <= GZIP_HEAD_BYTES && bytes.length < SAMPLE_BYTES;
       } else {
-        const text = decodedText(joined(steps), partsOf(descriptor, window), SAMPLING);
+        const text = decodedText(joined(steps), partsFrom(read, { end: size }), SAMPLING);
         ({ bytes, isWhole } = await readPrefix(skipLeadingNuls(text), SAMPLE_BYTES));
       }
     }

@@ -1,5 +1,7 @@
 /** An input that cannot be read. The message names the path and says what to do. */
 
+import { displayName, isUrl } from "./objects/object-url.js";
+
 /** `none` and `ambiguous` are usage errors. The other codes describe a file. */
 export type InputErrorCode =
   | "none"
@@ -32,7 +34,18 @@ export class InputError extends Error {
 }
 
 /** Whether a name has the form of a cluster source, such as `web:access*`. It could still be a file name. */
-export const isLikeSource = (name: string): boolean => /^[\w.-]+:/.test(name);
+export const isLikeSource = (name: string): boolean => /^[\w.-]+:/.test(name) && !isUrl(name);
+
+/** Objects do not grow. Throws an {@link InputError} if one of the inputs is a URL. */
+export function refuseToFollowUrls(inputs: readonly string[]): void {
+  const [name] = inputs.filter(isUrl).map(displayName);
+  if (name === undefined) return;
+  throw new InputError(
+    "none",
+    name,
+    `"${name}" cannot be followed, because it is not a file. Use logmr search --since.`,
+  );
+}
 
 /** Converts the error of a system call on `path` to an InputError. Other errors are returned unchanged. */
 export function asInputError(error: unknown, path: string): Error {

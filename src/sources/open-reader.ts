@@ -8,6 +8,8 @@ import type { OpenedFile } from "../ports/source-catalog.js";
 import { EncodedReader } from "./encoded-reader.js";
 import { FileReader } from "./files/file-reader.js";
 import type { ReadAt } from "./files/read-at.js";
+import { openObject } from "./objects/object-reader.js";
+import type { RemoteObject } from "./objects/object-url.js";
 import type { InputFile } from "./source.js";
 import { openStdin, STDIN } from "./stdin-reader.js";
 
@@ -28,6 +30,13 @@ const KINDS: Readonly<Record<string, LocatorKind>> = {
         : new EncodedReader({ locator, encoding }, fileName, memoryBytes),
     isOneShot: false,
   },
+  object: {
+    open: ({ locator, encoding, fileName, memoryBytes }) =>
+      encoding === undefined
+        ? openObject(locator, fileName)
+        : new EncodedReader({ locator, encoding }, fileName, memoryBytes),
+    isOneShot: false,
+  },
   stdin: { open: () => openStdin(0), isOneShot: true },
 };
 
@@ -35,6 +44,12 @@ export const STDIN_LOCATOR: Locator = { kind: "stdin", path: STDIN };
 
 export const fileLocator = (path: string, within?: ByteWindow): Locator =>
   within === undefined ? { kind: "file", path } : { kind: "file", path, within };
+
+export const objectLocator = ({ url, version, size }: RemoteObject): Locator => ({
+  kind: "object",
+  path: url,
+  object: { version, size },
+});
 
 function kindOf({ kind }: Locator): LocatorKind {
   const known = KINDS[kind];

@@ -3,6 +3,7 @@
 import { columnsInLines, keyedSpecOf, MAX_COLUMNS, splitLines, withColumns } from "../engine/front/formats.js";
 import { type ReadAt, readRange } from "./files/read-at.js";
 import { isOneShot, withReader } from "./open-reader.js";
+import { SAMPLE_BYTES } from "./sample.js";
 import type { InputFile, SampledFormat } from "./source.js";
 
 /** Total number of bytes sampled for one query, divided evenly among its files. */
@@ -20,6 +21,8 @@ type KeySample = Pick<SampledFormat, "format" | "isFullySampled">;
 export function sampleKeys(input: InputFile, format: string, maxBytes: number): KeySample {
   const { isFullySampled, size, encoding } = input;
   if (isFullySampled || isOneShot(input) || keyedSpecOf(format) === undefined) return { format, isFullySampled };
+  // Another request would find little that the first sample did not.
+  if (input.locator.object !== undefined && maxBytes <= SAMPLE_BYTES) return { format, isFullySampled };
   return withReader(input, (read) => readKeys(read, encoding === undefined ? size : undefined, format, maxBytes));
 }
 

@@ -2,6 +2,7 @@
 
 import { isUtf8 } from "node:buffer";
 import { doubtsOf, type FormatSample, isInferred, resolveFormat, suggestedOffset } from "../engine/front/formats.js";
+import type { ByteWindow } from "../ports/executor.js";
 import { type ReadAt, readRange } from "./files/read-at.js";
 import type { SampledFormat } from "./source.js";
 
@@ -15,16 +16,13 @@ const NEWLINE = 0x0a;
 export function sampleOf(read: ReadAt, size: number, mtimeMs: number, head?: Uint8Array): FormatSample {
   const bytes = head?.subarray(0, size) ?? readRange(read, 0, Math.min(size, SAMPLE_BYTES));
   const isWhole = size <= SAMPLE_BYTES;
-  return {
-    bytes,
-    isWhole,
-    ...(!isWhole && {
-      middle: readRange(read, Math.floor(size / 2), PART_BYTES),
-      end: readRange(read, size - PART_BYTES, PART_BYTES),
-    }),
-    referenceMs: mtimeMs,
-  };
+  const [middle, end] = isWhole ? [] : laterSamplesOf(size).map(({ start }) => readRange(read, start, PART_BYTES));
+  return { bytes, isWhole, ...(middle && end && { middle, end }), referenceMs: mtimeMs };
 }
+
+/** Returns the ranges that are sampled after the start of a text that is larger than {@link SAMPLE_BYTES}. */
+export const laterSamplesOf = (size: number): readonly ByteWindow[] =>
+  [Math.floor(size / 2), size - PART_BYTES].map((start) => ({ start, end: start + PART_BYTES }));
 
 /** `requested` is the value of `--format`. Throws a FormatError if it is unknown or does not fit the sample. */
 export function formatOf(sample: FormatSample, requested: string | undefined, findsDoubts = true): SampledFormat {

@@ -26,6 +26,8 @@ const MAX_EVEN_PROBES = 64;
 const RESOLUTION_BYTES = 256 * KIB;
 /** Probes are denser near the result: each is this factor farther away than the previous one. */
 const DISTANCE_GROWTH = 1.25;
+/** The probes of an object are requests, one after the other. A smaller object is downloaded in less time. */
+export const MIN_REMOTE_SEEK_BYTES = 256 * KIB * KIB;
 const NEWLINE = 0x0a;
 const CARRIAGE_RETURN = 0x0d;
 const TIME: ReadonlySet<string> = new Set([RECORD_TIME]);
@@ -66,6 +68,7 @@ type SeekableFile = Pick<InputFile, "path" | "locator" | "size" | "format" | "en
 export function seekTime(file: SeekableFile, sinceMs: number): SeekResult {
   const { size = 0, format } = file;
   if (size === 0 || file.encoding !== undefined) return {};
+  if (file.locator.object !== undefined && size < MIN_REMOTE_SEEK_BYTES) return {};
   return withReader(file, (read) => ({
     seekOffset: size <= MARGIN_BYTES ? 0 : new Probes(read, size, format).seek(sinceMs),
     ...startOf(format, readRange(read, 0, Math.min(size, START_BYTES))),

@@ -13,6 +13,8 @@ import { defaultNode } from "../../client/remote/default-node.js";
 import { ClusterWatch } from "../../console/cluster-watch.js";
 import { serveConsole } from "../../console/server.js";
 import { asInputError } from "../../sources/input-error.js";
+import { stateOfInputs } from "../../sources/local/inputs.js";
+import { isUrl } from "../../sources/objects/object-url.js";
 import { openBrowser } from "../console/open-browser.js";
 import { tokenOf } from "../console/token.js";
 import { GROUP } from "../options/option-groups.js";
@@ -92,7 +94,8 @@ async function checkInputs(inputs: readonly string[], flags: Flags): Promise<Clu
     throw new CommandError(EXIT.usage, "no input; name files or directories, such as /var/log, or pass --node");
   }
   const { checkInput } = await import("../../client/tail/local-tail.js");
-  for (const input of inputs) checkInput(input);
+  for (const input of inputs) if (!isUrl(input)) checkInput(input);
+  await stateOfInputs(inputs.filter(isUrl));
   return undefined;
 }
 

@@ -10,6 +10,7 @@ import { hintsOnConditions } from "../../engine/front/sql.js";
 import { buildReport, type PanelQuery } from "../../report/build-report.js";
 import { queryArguments } from "../../report/query-arguments.js";
 import type { Report } from "../../report/report-texts.js";
+import { displayName } from "../../sources/objects/object-url.js";
 import { clientOptionsOf, type QueryFlags } from "../options/query-options.js";
 import { checkNotRead } from "../output/output-file.js";
 import { noteNetworks, noteSkipped, noteUnparsedLines, noteWarnings, printNotes } from "../output/result-notes.js";
@@ -62,7 +63,8 @@ export async function reportText(client: QueryClient, settings: ReportSettings):
 
 /** False for standard input, which cannot be read again. */
 const maySkipLogs = ({ equivalent }: Snapshot, { inputs }: ReportSettings): boolean =>
-  !inputs.includes("-") && (equivalent.accessLogsOnly === true || !isDeepStrictEqual(equivalent.inputs, inputs));
+  !inputs.includes("-") &&
+  (equivalent.accessLogsOnly === true || !isDeepStrictEqual(equivalent.inputs, inputs.map(displayName)));
 
 /** A common cause of an empty report: `--since 24h` counts from now, and the log ended earlier. */
 function notesOnNoMatch({ summary }: Report, settings: ReportSettings): readonly string[] {

@@ -5,6 +5,7 @@ import { Command, Option, type ParseOptionsResult } from "commander";
 import { splitGlob } from "../../base/glob.js";
 import { shellWord } from "../../base/shell-word.js";
 import { MAX_LIMIT } from "../../client/search/search-request.js";
+import { displayName, isS3Url, isUrl } from "../../sources/objects/object-url.js";
 import { GROUP } from "../options/option-groups.js";
 import { addInputOptions, type QueryFlags } from "../options/query-options.js";
 import { oneOf, wholeNumber } from "../options/value-parsers.js";
@@ -72,10 +73,22 @@ export async function splitOptionalText(
   flags: Pick<SearchFlags, "e" | "node" | "quiet">,
 ): Promise<ReturnType<typeof splitSearchArguments>> {
   const [first] = args;
-  if (flags.e !== undefined || first === undefined || (await namesInput(first, flags.node)))
+  if (
+    flags.e !== undefined ||
+    first === undefined ||
+    startsWithUrlInput(args, flags.node) ||
+    (await namesInput(first, flags.node))
+  )
     return { text: flags.e, inputs: args };
   if (LIKE_LOG_PATH.test(first)) printNotes([`no file is named "${first}", so it is the search text`], flags);
   return splitSearchArguments(args, flags);
+}
+
+/** An HTTP URL is also plausible search text, and must not be requested by accident. */
+function startsWithUrlInput(args: readonly string[], node: string | undefined): boolean {
+  const [first = ""] = args;
+  if (!isUrl(first) || node !== undefined) return false;
+  return isS3Url(first) || args.every(isUrl) || LIKE_LOG_PATH.test(first.replace(/\?.*/, ""));
 }
 
 /** Whether an argument names an existing input. `level:error` has the form of a source, so the cluster is asked. */
@@ -88,6 +101,7 @@ async function namesInput(name: string, node: string | undefined): Promise<boole
     if (directory.length > 1 && !name.endsWith("/")) return true;
     if (!name.endsWith("/") && (await walkFiles(directory, below)).paths.length > 0) return true;
   }
+  if (isUrl(name)) return false;
   const [, source, glob] = /^([\w.-]+:)(\S*)$/.exec(name) ?? [];
   if (source === undefined || glob === "") return source !== undefined;
   const { allSources } = await import("../../client/remote/all-sources.js");
@@ -104,5 +118,5 @@ export function inputWords(
   const flags = Object.entries({ node, format }).flatMap(([name, value]) =>
     value === undefined ? [] : [`--${name}`, value],
   );
-  return [...inputs, ...flags].map(shellWord);
+  return [...inputs.map(displayName), ...flags].map(shellWord);
 }

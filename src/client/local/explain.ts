@@ -12,13 +12,24 @@ import { LocalPlanner } from "../../planner/local/local-planner.js";
 import { inspectQuery } from "../../planner/local/query-inputs.js";
 import { availableCpus } from "../../runtime/cgroup-limits.js";
 import { processClock } from "../../runtime/clock.js";
-import { scanSourceOf } from "../../sources/local/inputs.js";
+import { type InputFile, scanSourceOf } from "../../sources/local/inputs.js";
+import { objectOf } from "../../sources/objects/read-ahead.js";
 import type { LocalQueryOptions } from "./local-options.js";
 import { readLookups } from "./local-query.js";
 
-/** Returns a table of steps. Reads only the start of each file, to detect its format. */
+async function downloadSteps(inputs: readonly InputFile[]): Promise<readonly ExplainedStep[]> {
+  const objects = inputs.flatMap(({ locator }) => objectOf(locator) ?? []);
+  if (objects.length === 0) return [];
+  const { requests, bytes } = (await import("../../sources/objects/describe-objects.js")).downloadCost(objects);
+  return [
+    ["download", `about ${formatByteSize(bytes)} in ${counted(requests, "request")}, after the listing`],
+    ...inputs.flatMap(({ note }): readonly ExplainedStep[] => (note === undefined ? [] : [["note", note]])),
+  ];
+}
+
+/** Returns a table of steps. Reads only the start of each file, and of a few objects, to detect formats. */
 export async function explainLocalQuery(options: LocalQueryOptions): Promise<ResultTable> {
-  const inspected = await inspectQuery(options, { format: options.format, extent: extentOf(options) });
+  const inspected = await inspectQuery(options, { format: options.format, extent: extentOf(options), estimates: true });
   const { inputs: found, sources: ofEach } = inspected;
   const inputs = options.accessLogsOnly ? selectAccessLogs(found).logs : found;
   const lookups = await readLookups([options.sql], tablesOfQuery(options.sql), inspected);
@@ -41,6 +52,7 @@ export async function explainLocalQuery(options: LocalQueryOptions): Promise<Res
     [
       ...files,
       ["read", `${amount} of ${counted(inputs.length, "file")} at most`],
+      ...(await downloadSteps(inputs)),
       ["scan", `${counted(threads, "thread")}, ${counted(chunks.length, "range")}`],
     ],
     plan,

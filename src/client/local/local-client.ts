@@ -3,6 +3,7 @@
 import { definedOnly } from "../../base/defined-only.js";
 import { exceedsEncoded, tooLargeMessage } from "../../cluster/job/result-codec.js";
 import type { ResultTable } from "../../job/result.js";
+import { refuseToFollowUrls } from "../../sources/input-error.js";
 import { stateOfInputs } from "../../sources/local/inputs.js";
 import { STDIN } from "../../sources/stdin-reader.js";
 import { CommandError, EXIT } from "../exit-codes.js";
@@ -62,6 +63,7 @@ export class LocalQueryClient implements QueryClient {
     if (inputs.includes(STDIN)) {
       throw new CommandError(EXIT.usage, "--live rereads its input, so it cannot read standard input; name the files");
     }
+    refuseToFollowUrls(inputs);
     this.#followed ??= {
       logs: new (await import("./live-inputs.js")).LiveInputs(inputs),
       kept: new (await import("./group-cache.js")).GroupCache(),

@@ -17,6 +17,7 @@ import { defaultMemoryBytes } from "../../runtime/memory-size.js";
 import { refuseChanged } from "../../sources/files/file-version.js";
 import { InputError } from "../../sources/input-error.js";
 import { type InputFile, scanSourceOf } from "../../sources/local/inputs.js";
+import { displayName } from "../../sources/objects/object-url.js";
 import { openStdin, STDIN } from "../../sources/stdin-reader.js";
 import type { QueryResult } from "../query-client.js";
 import { leftOutOf } from "./left-out.js";
@@ -170,7 +171,7 @@ async function runPass(options: LocalQueryOptions, attempt: Attempt, pool: Local
     stats: written === 0 ? job.stats : { ...job.stats, groups: written },
     notes: [...missing.reasons, ...attempt.notes, ...planner.notes(counters)],
     leftOut: map.ofUnparsed ? undefined : leftOutOf(counters, pool.firstUnparsed ?? planner.firstUnparsed, inputs),
-    patterns: options.inputs === undefined ? inputPatterns(options) : options.files,
+    patterns: (options.inputs === undefined ? inputPatterns(options) : options.files).map(displayName),
     paths: inputs.map(({ path }) => path),
     isWritten: written > 0,
     formats: planner.formats,

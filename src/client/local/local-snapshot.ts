@@ -10,6 +10,7 @@ import { asInputError } from "../../sources/input-error.js";
 import { type InputFile, inspectInputs } from "../../sources/local/inputs.js";
 import { samplePieces } from "../../sources/local/sampled-inputs.js";
 import { withWholeLines } from "../../sources/local/whole-lines.js";
+import { displayName } from "../../sources/objects/object-url.js";
 import { STDIN } from "../../sources/stdin-reader.js";
 import { preferCanonical } from "../prefer-canonical.js";
 import type { BufferedQuery, ClientOptions, Snapshot } from "../query-client.js";
@@ -32,11 +33,11 @@ export async function withLocalSnapshot<Output>(
 async function takeSnapshot(options: ClientOptions, kept: GroupCache | undefined, spooled: string): Promise<Snapshot> {
   const { format, memoryBytes, observer, extent, threads = availableCpus() } = options;
   const files = options.inputs.map((name) => (name === STDIN ? spooled : name));
-  const nameOfFile = (path: string): string => (path === spooled ? STDIN : path);
+  const nameOfFile = (path: string): string => (path === spooled ? STDIN : displayName(path));
   const missing = new MissingInputs(options.allowIncomplete ?? false);
   const onUnreadable = (error: unknown, path: string): void => {
     // An argument that names nothing is a mistake, and does not just make the result incomplete.
-    if (files.includes(path) && !existsSync(path)) throw asInputError(error, path);
+    if (files.some((name) => displayName(name) === path) && !existsSync(path)) throw asInputError(error, path);
     missing.add(error, path);
   };
   const found = await inspectInputs(files, { format, threads, extent, onUnreadable });

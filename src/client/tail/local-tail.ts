@@ -4,7 +4,7 @@ import { statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import type { FollowResponse, TailQuery } from "../../generated/logmr/v1/tail.js";
 import { localPlace } from "../../sources/follow/log-place.js";
-import { asInputError, InputError } from "../../sources/input-error.js";
+import { asInputError, InputError, refuseToFollowUrls } from "../../sources/input-error.js";
 import { STDIN } from "../../sources/stdin-reader.js";
 import { followFeed } from "../../tail/feed.js";
 import { followStream } from "../../tail/stdin-feed.js";
@@ -24,6 +24,7 @@ export async function tailLocal(
     for await (const value of followStream(process.stdin, query)) await onResponse({ part: { $case: "batch", value } });
     return;
   }
+  refuseToFollowUrls(inputs);
   for (const input of inputs) checkInput(input);
   let isFirst = true;
   for await (const value of followFeed(localPlace(inputs), { query, cursor: undefined }, tmpdir())) {

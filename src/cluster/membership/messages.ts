@@ -201,4 +201,8 @@ const areRevisions = (value: unknown): boolean =>
   isObject(value) && Object.keys(value).length <= MAX_REVISIONS && Object.values(value).every(isCount);
 
 const isOffer = (value: unknown): boolean =>
-  isObject(value) && isText(value.name) && typeof value.shared === "boolean" && isOptionalFlag(value.isUnlike);
+  isObject(value) &&
+  isText(value.name) &&
+  typeof value.shared === "boolean" &&
+  isOptionalFlag(value.isUnlike) &&
+  isOptionalFlag(value.isRemote);

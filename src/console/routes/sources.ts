@@ -2,6 +2,7 @@ import { unreachableNote, withNode } from "../../client/remote/connect.js";
 import { shortName } from "../../engine/front/formats.js";
 import { permitsSource } from "../../sources/confinement.js";
 import { inspectInputs } from "../../sources/local/inputs.js";
+import { displayName } from "../../sources/objects/object-url.js";
 import { failureOf } from "../failure.js";
 import { jsonRoute } from "../route.js";
 import { confinementOf, inputsOf, type Scope } from "../scope.js";
@@ -28,8 +29,8 @@ async function listLocal({ inputs, format }: Scope): Promise<SourceListing> {
   const files: ListedFile[] = [];
   const notes: string[] = [];
   const onUnreadable = (error: unknown): void => void notes.push(failureOf(error).message);
-  for (const source of inputs) {
-    const found = await inspectInputs([source], { format, onUnreadable }).catch(onUnreadable);
+  for (const source of inputs.map(displayName)) {
+    const found = await inspectInputs([source], { format, onUnreadable, estimates: true }).catch(onUnreadable);
     for (const { path, size = 0, format: detected, isEmpty } of found ?? []) {
       const name = isEmpty ? "" : shortName(detected);
       files.push({ source, input: path, bytes: size, format: name, holders: [], shared: false });

@@ -18,7 +18,7 @@ export function neededRanges(manifest: Manifest, map: MapPlan, all: readonly Sca
     const start = Math.max(range.start, file === undefined ? 0 : seekOffsetOf(manifest, file));
     const matching = matchingRanges(map.withUnparsed === true && map.also === undefined ? map.filter : null, range);
     // A stream can only be read as a whole.
-    if (range.encoding !== undefined || range.locator.kind !== "file") {
+    if (range.encoding !== undefined || range.locator.kind === "stdin") {
       return start < range.end && matching.length > 0 ? [range] : [];
     }
     return intersect(matching, [{ start, end: range.end }]).map((part) => ({ ...range, ...part }));

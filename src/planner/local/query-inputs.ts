@@ -4,6 +4,7 @@ import { sourcesOfQuery, tablesOfQuery } from "../../engine/front/sql.js";
 import { hasTime, isLog } from "../../sources/format-fields.js";
 import { InputError } from "../../sources/input-error.js";
 import { type InputFile, type InspectionOptions, inspectInputs } from "../../sources/local/inputs.js";
+import { displayName } from "../../sources/objects/object-url.js";
 import { type FilesByFrom, mergeSelections } from "../query-state.js";
 
 interface LocalQuery {
@@ -50,7 +51,7 @@ export function inputPatterns({ sql, files }: LocalQuery): readonly string[] {
   throw new InputError(
     "ambiguous",
     from,
-    `The query reads FROM '${from}', but files are given too; use FROM logs, or omit the files.`,
+    `The query reads FROM '${displayName(from)}', but files are given too; use FROM logs, or omit the files.`,
   );
 }
 

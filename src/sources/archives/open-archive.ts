@@ -5,15 +5,17 @@
 
 import { closeSync, fstatSync } from "node:fs";
 import { type Encoding, stepsOf } from "../../job/manifest.js";
+import type { Locator } from "../../ports/executor.js";
 import { randomKey } from "../../runtime/encryption.js";
 import { contentBytesOf, FileAppender, openTemporaryFile, type TemporaryFile } from "../../runtime/private-file.js";
 import { decodedText } from "../decoding/decoded-text.js";
 import { DecodingError, inputErrorOf, serializeError } from "../decoding/decoding-error.js";
-import { partsOf, UNEXPECTED_END } from "../decoding/parts.js";
-import { sampleText } from "../encodings.js";
-import { readerAt, readRange } from "../files/read-at.js";
+import { partsFrom, UNEXPECTED_END } from "../decoding/parts.js";
+import { headOf, type OpenFile, sampleText } from "../encodings.js";
+import { readerAt } from "../files/read-at.js";
 import { InputError } from "../input-error.js";
-import { SAMPLE_BYTES } from "../sample.js";
+import { FetchError } from "../objects/fetch-error.js";
+import { fileLocator } from "../open-reader.js";
 import { type TarMember, tarMembers } from "./tar.js";
 
 /** The members are in the archive itself, or in a temporary file. */
@@ -21,35 +23,38 @@ export interface OpenArchive extends TemporaryFile {
   readonly members: readonly TarMember[];
 }
 
-interface ArchiveFile {
-  readonly path: string;
-  readonly descriptor: number;
-  /** The path by which other threads open the archive. */
-  readonly realPath: string;
-  /** The directory for the temporary file. */
-  readonly directory: string;
+export interface ArchiveFile extends OpenFile {
+  /** The file that is the archive. Absent for an object, which is always copied. */
+  readonly local?: Omit<TemporaryFile, "key">;
 }
 
+/** `realPath` is the path by which other threads open the file. */
+export const localArchive = (path: string, descriptor: number, realPath: string): ArchiveFile => ({
+  path,
+  size: fstatSync(descriptor).size,
+  read: readerAt(descriptor),
+  local: { descriptor, realPath },
+});
+
+export const memberLocator = ({ realPath, key }: OpenArchive, { start, end }: TarMember): Locator =>
+  fileLocator(realPath, { start, end, ...(key && { key }) });
+
 /**
- * Lists the members of a tar archive. If the returned descriptor differs from the given one, the caller must close it,
- * which removes the temporary file. Throws an {@link InputError} if the archive is corrupt or truncated, or the disk is
- * full.
+ * Lists the members of a tar archive. If the returned descriptor is not the archive's own, the caller must close it,
+ * which removes the temporary file from `directory`. Throws an {@link InputError} if the archive is corrupt or
+ * truncated, or the disk is full.
  */
-export async function openArchive(archive: ArchiveFile): Promise<OpenArchive> {
-  const { path } = archive;
-  const head = readRange(readerAt(archive.descriptor), 0, SAMPLE_BYTES);
-  const { encoding, isArchive } = await sampleText(
-    { ...archive, start: 0, size: fstatSync(archive.descriptor).size },
-    head,
-  );
+export async function openArchive(archive: ArchiveFile, directory: string): Promise<OpenArchive> {
+  const { path, local } = archive;
+  const { encoding, isArchive } = await sampleText(archive, headOf(archive));
   if (!isArchive) throw new InputError("changed", path, `"${path}" is no longer an archive. Run the query again.`);
   const { descriptor, realPath, key } =
-    encoding === undefined ? { ...archive, key: undefined } : await decompress(archive, encoding);
+    encoding === undefined && local ? { ...local, key: undefined } : await unpack(archive, encoding, directory);
   try {
     const size = contentBytesOf(fstatSync(descriptor).size, key);
     return { descriptor, realPath, key, members: tarMembers(readerAt(descriptor, 0, key), size) };
   } catch (error) {
-    if (encoding !== undefined) closeSync(descriptor);
+    if (descriptor !== local?.descriptor) closeSync(descriptor);
     const isTruncated = error instanceof Error && error.message === UNEXPECTED_END;
     const detail = error instanceof Error ? error.message : String(error);
     throw isTruncated
@@ -63,16 +68,22 @@ export async function openArchive(archive: ArchiveFile): Promise<OpenArchive> {
   }
 }
 
-async function decompress({ path, descriptor, directory }: ArchiveFile, encoding: Encoding): Promise<TemporaryFile> {
+async function unpack(
+  { path, size, read }: OpenFile,
+  encoding: Encoding | undefined,
+  directory: string,
+): Promise<TemporaryFile> {
   // An encrypted archive never reaches the disk as plaintext, even without a data key.
-  const target = openTemporaryFile(directory, stepsOf(encoding).includes("age") ? randomKey() : undefined);
+  const target = openTemporaryFile(directory, encoding && stepsOf(encoding).includes("age") ? randomKey() : undefined);
   try {
     const appender = new FileAppender(target.descriptor, target.key);
-    for await (const part of decodedText(encoding, partsOf(descriptor), { isBeingWritten: false }))
+    const stored = partsFrom(read, { end: size });
+    for await (const part of encoding ? decodedText(encoding, stored, { isBeingWritten: false }) : stored)
       appender.append(part);
     return target;
   } catch (error) {
     closeSync(target.descriptor);
+    if (error instanceof FetchError) throw error;
     if (error instanceof DecodingError) throw inputErrorOf(path, serializeError(error));
     const reason = error instanceof Error ? error.message : String(error);
     const message = `"${path}" cannot be decompressed into ${directory} (${reason}). Free some space there, or extract it first.`;

@@ -8,15 +8,16 @@ import { parentPort, workerData } from "node:worker_threads";
 import { assert } from "../../base/assert.js";
 import type { Digest } from "../../base/ids.js";
 import type { Locator } from "../../ports/executor.js";
+import { memberLocator } from "../archives/open-archive.js";
 import { Discovery } from "../discover.js";
 import { readerAt } from "../files/read-at.js";
 import { InputError } from "../input-error.js";
-import { fileLocator } from "../open-reader.js";
 import { ConfinedDirectory, type SourceScope } from "./confined-directory.js";
 import { DescriptionCache } from "./description-cache.js";
 import { type DirectoryRequest, describeDirectory } from "./directory-source.js";
 import { FileGenerations } from "./file-generations.js";
 import { digestsOf } from "./job-description.js";
+import { ObjectInspector, type ObjectMemberRequest, type ObjectRequest } from "./object-inspector.js";
 import { OpenArchives } from "./open-archives.js";
 
 export interface MemberRequest extends SourceScope {
@@ -35,7 +36,12 @@ const state = {
   generations: new FileGenerations(dataDir),
 };
 
+const objects = new ObjectInspector(state.archives);
+
 const operations = {
+  describeObjects: (request: ObjectRequest) => objects.describe(request),
+  objectMember: (request: ObjectMemberRequest) => objects.openMember(request),
+
   /** Describes the files that match a glob. */
   describe: (request: DirectoryRequest) => describeDirectory(request, state),
 
@@ -53,9 +59,8 @@ const operations = {
       const open = await state.archives.open(archive, directory.locate(archive), file.descriptor, wallMs);
       const member = open.members.find(({ name }) => name === request.member);
       if (member === undefined || member.end - member.start < fileBytes) return undefined;
-      const { start, end } = member;
-      const digests = digestsOf(readerAt(open.descriptor, start, open.key), fileBytes);
-      return { locator: fileLocator(open.realPath, { start, end, key: open.key }), digests };
+      const digests = digestsOf(readerAt(open.descriptor, member.start, open.key), fileBytes);
+      return { locator: memberLocator(open, member), digests };
     } finally {
       closeSync(file.descriptor);
     }

@@ -1,5 +1,6 @@
 /** Adds what a cluster job needs to know about a file: the size that appends cannot affect, and the digests for its cache keys. */
 
+import { definedOnly } from "../../base/defined-only.js";
 import { digestOf } from "../../base/digest.js";
 import type { Digest } from "../../base/ids.js";
 import { samplePagesOf } from "../../job/vertex-key.js";
@@ -18,8 +19,7 @@ export function descriptionOf(
   detail: DescribeRequest["detail"],
   keySampleBytes: number,
 ): FileDescription {
-  const { path, locator, size: scanSize = 0, mtimeMs, version, encoding, note, hasInvalidUtf8, startMs } = input;
-  const { offsetMinutes, doubts } = input;
+  const { path, locator, size: scanSize = 0, version, encoding } = input;
   const isMember = input.versionPath !== undefined;
   const holeSize = isMember ? undefined : locator.within?.start;
   const sampled = keySampleBytes > 0 ? sampleKeys(input, input.format, keySampleBytes) : input;
@@ -28,25 +28,31 @@ export function descriptionOf(
     const sealedSize = encoding === undefined ? endOfLastLine(read, scanSize) : 0;
     const lines = { key: `${version?.inode} ${locator.within?.start}`, bytes: sealedSize, read };
     return {
-      path,
+      ...sampledDescription({ ...input, isFullySampled: sampled.isFullySampled }),
       size: isMember ? scanSize : (version?.size ?? scanSize),
-      scanSize,
       sealedSize,
-      mtimeMs,
       format:
         detail === "names" || sampled.isFullySampled ? sampled.format : directives.formatOf(lines, sampled.format),
       leafDigests: detail === "names" ? [] : digestsOf(read, scanSize),
       ...(holeSize !== undefined && { holeSize }),
-      ...(encoding && { encoding }),
-      ...(startMs !== undefined && { startMs }),
-      ...(note !== undefined && { note }),
-      ...(sampled.isFullySampled && { isFullySampled: true }),
-      ...(encoding && input.isEmpty && { hasEmptyText: true }),
-      ...(hasInvalidUtf8 && { hasInvalidUtf8 }),
-      ...(offsetMinutes !== undefined && { offsetMinutes }),
-      ...(doubts !== undefined && { doubts }),
     };
   });
+}
+
+/** Returns the part of a description that needs no more reads. */
+export function sampledDescription(
+  input: InputFile,
+): Omit<FileDescription, "size" | "sealedSize" | "format" | "leafDigests"> {
+  const { path, size: scanSize = 0, mtimeMs, encoding, note, hasInvalidUtf8, startMs, offsetMinutes, doubts } = input;
+  return {
+    path,
+    scanSize,
+    mtimeMs,
+    ...definedOnly({ encoding, startMs, note, offsetMinutes, doubts }),
+    ...(input.isFullySampled && { isFullySampled: true }),
+    ...(encoding && input.isEmpty && { hasEmptyText: true }),
+    ...(hasInvalidUtf8 && { hasInvalidUtf8 }),
+  };
 }
 
 /** Returns the digests of the sampled pages in the first `fileBytes` of a file. Throws if the file is shorter. */

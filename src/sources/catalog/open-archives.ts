@@ -4,7 +4,7 @@
  */
 
 import { closeSync, fstatSync, openSync } from "node:fs";
-import { type OpenArchive, openArchive } from "../archives/open-archive.js";
+import { localArchive, type OpenArchive, openArchive } from "../archives/open-archive.js";
 import { pathOfOpen } from "./pinned-files.js";
 
 /** As long as a job holds its other files: see `held-files.ts`. */
@@ -14,7 +14,7 @@ const MAX_OPEN = 500;
 export class OpenArchives {
   readonly #directory: string;
   /** By version, because an archive can be replaced while a job reads it. */
-  readonly #archives = new Map<string, { readonly archive: Promise<OpenArchive>; usedMs: number }>();
+  readonly #archives = new Map<string, { readonly archive: Promise<OpenArchive>; readonly usedMs: number }>();
 
   /** Compressed archives are decompressed into `directory`. */
   constructor(directory: string) {
@@ -23,31 +23,28 @@ export class OpenArchives {
 
   /** `path` appears in errors, and `location` is absolute. The caller keeps `descriptor`. Throws an InputError. */
   open(path: string, location: string, descriptor: number, wallMs: number): Promise<OpenArchive> {
-    this.#closeIdle(wallMs);
     const { ino, size, mtimeMs, ctimeMs } = fstatSync(descriptor);
-    const key = [location, ino, size, mtimeMs, ctimeMs].join("\0");
-    const known = this.#archives.get(key);
-    if (known !== undefined) {
-      known.usedMs = wallMs;
-      return known.archive;
-    }
-    if (this.#archives.size >= MAX_OPEN)
-      throw new Error(`more than ${MAX_OPEN} archives are open; extract some of them`);
-    const own = openSync(pathOfOpen(descriptor, location), "r");
-    const archive = openArchive({
-      path,
-      descriptor: own,
-      realPath: pathOfOpen(own, location),
-      directory: this.#directory,
+    return this.keep([location, ino, size, mtimeMs, ctimeMs].join("\0"), wallMs, async (directory) => {
+      const own = openSync(pathOfOpen(descriptor, location), "r");
+      let open: OpenArchive | undefined;
+      try {
+        open = await openArchive(localArchive(path, own, pathOfOpen(own, location)), directory);
+        return open;
+      } finally {
+        if (open?.descriptor !== own) closeSync(own);
+      }
     });
+  }
+
+  /** Returns the archive whose version is `key`, and calls `open` unless it is already open. */
+  keep(key: string, wallMs: number, open: (directory: string) => Promise<OpenArchive>): Promise<OpenArchive> {
+    this.#closeIdle(wallMs);
+    const known = this.#archives.get(key);
+    if (known === undefined && this.#archives.size >= MAX_OPEN)
+      throw new Error(`more than ${MAX_OPEN} archives are open; extract some of them`);
+    const archive = known?.archive ?? open(this.#directory);
     this.#archives.set(key, { archive, usedMs: wallMs });
-    archive.then(
-      (open) => open.descriptor !== own && closeSync(own),
-      () => {
-        closeSync(own);
-        this.#archives.delete(key);
-      },
-    );
+    archive.catch(() => this.#archives.delete(key));
     return archive;
   }
 

@@ -3,6 +3,8 @@
 import type { SourceOffer } from "../../cluster/member.js";
 import type { Clock } from "../../ports/clock.js";
 import type { SourceCatalog } from "../../ports/source-catalog.js";
+import { URL_SCHEME } from "../objects/object-url.js";
+import { ObjectCatalog, problemWithObjects } from "./object-catalog.js";
 
 /** A source that is declared as `NAME=LOCATION`, where the location is not a directory. */
 export interface LocatedSource extends SourceOffer {
@@ -27,12 +29,21 @@ export interface NodeContext {
 interface SourceType {
   /** Matches the start of a location. */
   readonly scheme: RegExp;
+  /** See `SourceOffer`. */
+  readonly isRemote?: boolean;
   /** Returns why the source cannot be served, as the end of a sentence that starts with its name. */
   problemWith(source: LocatedSource): string | undefined;
   serve(source: LocatedSource, context: NodeContext): ServedSource;
 }
 
-const SOURCE_TYPES: readonly SourceType[] = [];
+const SOURCE_TYPES: readonly SourceType[] = [
+  {
+    scheme: URL_SCHEME,
+    isRemote: true,
+    problemWith: ({ location }) => problemWithObjects(location),
+    serve: ({ location }, { clock, dataDir }) => new ObjectCatalog(location, () => clock.wallMs(), dataDir),
+  },
+];
 
 /** Returns undefined for a directory. */
 export const sourceTypeOf = (location: string): SourceType | undefined =>

@@ -2,6 +2,7 @@
 
 import type { ByteWindow } from "../../ports/executor.js";
 import { contentReader } from "../../runtime/private-file.js";
+import type { ReadAt } from "../files/read-at.js";
 
 export type Parts = AsyncIterable<Uint8Array>;
 
@@ -20,11 +21,14 @@ export class MissingKeyError extends Error {}
 const PART_BYTES = 256 * 1024;
 
 /** The bytes of an open file between two offsets, or to its end. */
-export async function* partsOf(
-  descriptor: number,
-  { start = 0, end = Number.POSITIVE_INFINITY, key }: Partial<ByteWindow> = {},
-): AsyncGenerator<Uint8Array> {
-  const read = contentReader(descriptor, key);
+export const partsOf = (descriptor: number, window: Partial<ByteWindow> = {}): Parts =>
+  partsFrom(contentReader(descriptor, window.key), window);
+
+/** The bytes between two offsets, or to the end, wherever they are stored. */
+export async function* partsFrom(
+  read: ReadAt,
+  { start = 0, end = Number.POSITIVE_INFINITY }: Partial<ByteWindow> = {},
+): Parts {
   for (let position = start; position < end; ) {
     const part = Buffer.allocUnsafe(Math.min(PART_BYTES, end - position));
     const count = read(part, position);

@@ -3,7 +3,8 @@
  * writing at its old offset. The hole before that offset reads as NUL bytes, and may span gigabytes.
  */
 
-import { fstatSync, readSync } from "node:fs";
+import type { Stats } from "node:fs";
+import type { ReadAt } from "./read-at.js";
 
 const BLOCK_BYTES = 1024 * 1024;
 /** The unit of `Stats.blocks`. */
@@ -11,22 +12,23 @@ const DISK_BLOCK_BYTES = 512;
 /** The unit in which file systems usually allocate space. */
 const PAGE_BYTES = 4096;
 
+export const diskBytesOf = ({ blocks }: Stats): number => blocks * DISK_BLOCK_BYTES;
+
 /** Returns the offset of the first byte that is not NUL, or `size` if there is none. */
-export function endOfHole(descriptor: number, size: number): number {
+export function endOfHole(read: ReadAt, size: number, diskBytes = size): number {
   // The allocated size predicts where the text starts, which avoids reading the hole. The page before that offset is
   // checked too, because a file system that compresses allocates less than the text.
-  const diskBytes = fstatSync(descriptor).blocks * DISK_BLOCK_BYTES;
   const predicted = Math.ceil(size / PAGE_BYTES) * PAGE_BYTES - diskBytes;
-  const end = endOfZeros(descriptor, size, Math.max(0, predicted - PAGE_BYTES));
+  const end = endOfZeros(read, size, Math.max(0, predicted - PAGE_BYTES));
   const isConfirmed = predicted <= PAGE_BYTES || (end >= Math.min(predicted, size) && end < predicted + PAGE_BYTES);
-  return isConfirmed ? end : endOfZeros(descriptor, size, 0);
+  return isConfirmed ? end : endOfZeros(read, size, 0);
 }
 
-function endOfZeros(descriptor: number, size: number, start: number): number {
+function endOfZeros(read: ReadAt, size: number, start: number): number {
   const zeros = Buffer.alloc(BLOCK_BYTES);
   const block = Buffer.allocUnsafe(BLOCK_BYTES);
   for (let position = start; position < size; ) {
-    const count = readSync(descriptor, block, 0, Math.min(BLOCK_BYTES, size - position), position);
+    const count = read(block.subarray(0, size - position), position);
     if (count === 0) return size;
     if (!block.subarray(0, count).equals(zeros.subarray(0, count))) {
       return position + block.findIndex((byte) => byte !== 0);

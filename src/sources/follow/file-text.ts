@@ -8,7 +8,7 @@ import { FileAppender, TEMPORARY_PREFIX, temporaryKey } from "../../runtime/priv
 import { decodedText } from "../decoding/decoded-text.js";
 import { skipLeadingNuls } from "../decoding/leading-nuls.js";
 import { type Parts, partsOf } from "../decoding/parts.js";
-import { endOfHole } from "../files/leading-hole.js";
+import { diskBytesOf, endOfHole } from "../files/leading-hole.js";
 import { type ReadAt, readerAt } from "../files/read-at.js";
 import { SAMPLE_BYTES } from "../sample.js";
 
@@ -26,7 +26,10 @@ export class FileText {
     this.#descriptor = descriptor;
     this.#read = spooled?.read ?? readerAt(descriptor);
     this.#fixedSize = spooled?.size;
-    if (this.read(0, 1)[0] === 0) this.#start = endOfHole(descriptor, fstatSync(descriptor).size);
+    if (this.read(0, 1)[0] === 0) {
+      const stats = fstatSync(descriptor);
+      this.#start = endOfHole(readerAt(descriptor), stats.size, diskBytesOf(stats));
+    }
   }
 
   stat(): Stats {

@@ -5,7 +5,7 @@ import { devNull, tmpdir } from "node:os";
 import { join, relative } from "node:path";
 import { compileGlob, preferExactMatch, splitGlob } from "../../base/glob.js";
 import type { Locator } from "../../ports/executor.js";
-import { openArchive } from "../archives/open-archive.js";
+import { localArchive, openArchive } from "../archives/open-archive.js";
 import { type Confinement, confinement, forbiddenInput } from "../confinement.js";
 import { describeFile } from "../describe-file.js";
 import { readHeads, sendToHelper } from "../file-heads.js";
@@ -13,6 +13,7 @@ import { type FileVersion, FileVersions, HEAD_BYTES, versionWith } from "../file
 import { type Snapshot, snapshotOf } from "../files/snapshot.js";
 import { skippedLink, walkFiles } from "../files/walk-files.js";
 import { asInputError, InputError, isLikeSource } from "../input-error.js";
+import { isUrl } from "../objects/object-url.js";
 import { fileLocator } from "../open-reader.js";
 import { formatOf } from "../sample.js";
 import type { InputFile, Listing, Source } from "../source.js";
@@ -20,10 +21,14 @@ import type { InputFile, Listing, Source } from "../source.js";
 /** With more files than this, the small ones are described in a batch. */
 const MANY_FILES = 100;
 
-let hasOpenedArchive = false;
+let hasTemporaryFiles = false;
 
 /** Whether the process may hold temporary files that are released only when it exits. */
-export const holdsArchives = (): boolean => hasOpenedArchive;
+export const holdsTemporaryFiles = (): boolean => hasTemporaryFiles;
+
+export function holdTemporaryFiles(): void {
+  hasTemporaryFiles = true;
+}
 
 export interface SamplingOptions {
   /** The value of `--format`. */
@@ -60,10 +65,9 @@ export class FileSource implements Source<InputFile> {
         );
       }
       // A decompressed archive stays open until the process exits.
-      const archive = { path, descriptor, realPath: path, directory: tmpdir() };
       const open = (): ReturnType<typeof openArchive> => {
-        hasOpenedArchive = true;
-        return openArchive(archive);
+        holdTemporaryFiles();
+        return openArchive(localArchive(path, descriptor, path), tmpdir());
       };
       return await describeFile(path, descriptor, { format, realPath: path, openArchive: open });
     } finally {
@@ -125,7 +129,9 @@ async function listWithin(limits: Confinement, pattern: string): Promise<Listing
   const wanted = relative(".", pattern);
   const globs = [wanted, join(wanted, "**")].map(compileGlob);
   const isWanted = (path: string): boolean => globs.some(({ matches }) => matches(relative(".", path)));
-  const listings = await Promise.all(limits.files.map((name) => listPattern(name).catch(() => undefined)));
+  const listings = await Promise.all(
+    limits.files.filter((name) => !isUrl(name)).map((name) => listPattern(name).catch(() => undefined)),
+  );
   const matches = listings.flatMap((listing) => [...(listing?.files ?? [])].filter(([path]) => isWanted(path)));
   if (matches.length === 0) throw forbiddenInput(pattern, limits);
   return {

@@ -1,10 +1,12 @@
-/** Resolves the inputs of a local query: paths, globs, directories, and `-` for standard input. */
+/** Resolves the inputs of a local query: paths, globs, directories, URLs, and `-` for standard input. */
 
+import { existsSync } from "node:fs";
 import type { Extent } from "../../job/extent.js";
 import type { ScanRange } from "../../ports/executor.js";
 import type { OpenedFile } from "../../ports/source-catalog.js";
 import { confinement } from "../confinement.js";
 import { Discovery, listAll } from "../discover.js";
+import { isUrl } from "../objects/object-url.js";
 import type { InputFile, Source } from "../source.js";
 import { STDIN } from "../stdin-reader.js";
 import { FileSource, type SamplingOptions } from "./file-source.js";
@@ -19,14 +21,22 @@ export interface InspectionOptions extends SamplingOptions {
   readonly keepsDuplicates?: boolean;
   /** A source may omit the records outside this range. */
   readonly extent?: Extent | undefined;
+  /** See `ObjectSourceOptions`. */
+  readonly estimates?: boolean;
 }
 
 /** Returns the function that selects the type of source for a pattern or path. */
-function sourcesFor(patterns: readonly string[], options: SamplingOptions): (name: string) => Source<InputFile> {
+async function sourcesFor(
+  patterns: readonly string[],
+  options: InspectionOptions,
+): Promise<(name: string) => Source<InputFile>> {
   const files = new FileSource(options);
   // A glob can match a file that is named `-`.
   const stdin = patterns.includes(STDIN) && confinement() === undefined ? stdinSource(options.format) : files;
-  return (name) => (name === STDIN ? stdin : files);
+  // An existing file wins over a URL. A confined process must not reveal which files exist.
+  const hasUrls = patterns.some((name) => isUrl(name) && (confinement() !== undefined || !existsSync(name)));
+  const objects = hasUrls ? new (await import("./object-source.js")).ObjectSource(options) : files;
+  return (name) => (name === STDIN ? stdin : isUrl(name) ? objects : files);
 }
 
 /** Discovers and samples the inputs. Throws an InputError. */
@@ -35,7 +45,7 @@ export async function inspectInputs(
   options: InspectionOptions = {},
 ): Promise<readonly InputFile[]> {
   const { onUnreadable, keepsDuplicates } = options;
-  const request = { patterns, sourceOf: sourcesFor(patterns, options), wallMs: Date.now(), keepsDuplicates };
+  const request = { patterns, sourceOf: await sourcesFor(patterns, options), wallMs: Date.now(), keepsDuplicates };
   const { files, problems } = await new Discovery().discover(request);
   const [first] = files;
   const notes: string[] = [];
@@ -50,7 +60,7 @@ export async function inspectInputs(
 
 /** Returns a string that changes when a file is written, rotated, added or removed. Throws an InputError. */
 export async function stateOfInputs(patterns: readonly string[]): Promise<string> {
-  const { files } = await listAll({ patterns, sourceOf: sourcesFor(patterns, {}) });
+  const { files } = await listAll({ patterns, sourceOf: await sourcesFor(patterns, {}) });
   return JSON.stringify([...files].map(([path, stat]) => [path, stat?.ino, stat?.size, stat?.mtimeMs]));
 }
 

@@ -1,0 +1,63 @@
+/** Serves an S3 prefix or an HTTP URL. A manifest has the version of each object, so opening one needs no request. */
+
+import { isEncoding, type ManifestFile } from "../../job/manifest.js";
+import type { DescribeRequest, FileDescription, OpenOutcome, SourceCatalog } from "../../ports/source-catalog.js";
+import { displayName, isS3Url, problemWithUrl } from "../objects/object-url.js";
+import { objectLocator } from "../open-reader.js";
+import { unreadableFile } from "../unreadable-file.js";
+import { FileInspector } from "./file-inspector.js";
+import { ObjectLocation, parseGeneration } from "./object-location.js";
+
+/** Returns why a URL cannot be a source, as the end of a sentence that starts with the source's name. */
+export function problemWithObjects(url: string): string | undefined {
+  const problem =
+    problemWithUrl(url) ??
+    (isS3Url(url)
+      ? /[*?[{]/.test(url) && "has a wildcard; declare a prefix, and put the glob in the query"
+      : new URL(url).pathname.endsWith("/") && "is not a file; HTTP directories cannot be listed");
+  return problem === false ? undefined : `is ${displayName(url)}, which ${problem}`;
+}
+
+export class ObjectCatalog implements SourceCatalog {
+  readonly #location: ObjectLocation;
+  readonly #wallMs: () => number;
+  /** A thread of its own, so that a slow server does not delay the other sources. */
+  readonly #inspector: FileInspector;
+
+  constructor(url: string, wallMs: () => number, dataDir: string) {
+    this.#location = new ObjectLocation(url);
+    this.#wallMs = wallMs;
+    this.#inspector = new FileInspector(dataDir);
+  }
+
+  describe({ source, submitter, ...rest }: DescribeRequest, done: (files: readonly FileDescription[]) => void): void {
+    const request = { ...rest, location: this.#location.root, wallMs: this.#wallMs() };
+    this.#inspector.call("describeObjects", request, (files) =>
+      done(files ?? [unreadableFile(rest.glob, "one of these objects crashed the thread that describes them")]),
+    );
+  }
+
+  open({ path, generation, encoding, holeSize }: ManifestFile, done: (outcome: OpenOutcome) => void): void {
+    const pinned = parseGeneration(generation);
+    const url = pinned && this.#location.urlOf(path.slice(0, pinned.pathLength));
+    if (pinned === undefined || url === undefined || (encoding !== undefined && !isEncoding(encoding))) {
+      done("not-holder");
+      return;
+    }
+    const { size, version, pathLength } = pinned;
+    const object = { url, size, version };
+    if (pathLength === path.length) {
+      const within = holeSize === undefined ? undefined : { start: holeSize, end: size };
+      done({ locator: { ...objectLocator(object), ...(within && { within }) }, ...(encoding && { encoding }) });
+      return;
+    }
+    const request = { archive: object, member: path.slice(pathLength + 1), wallMs: this.#wallMs() };
+    this.#inspector.call("objectMember", request, (found = "not-holder") =>
+      done(typeof found === "string" ? found : { locator: found, ...(encoding && { encoding }) }),
+    );
+  }
+
+  close(): Promise<void> {
+    return this.#inspector.close();
+  }
+}

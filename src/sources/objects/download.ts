@@ -1,0 +1,65 @@
+/** Downloads for threads that read synchronously. Each such thread starts one `fetch-thread.ts`, and blocks until a range arrives. */
+
+import { MessageChannel, receiveMessageOnPort, Worker } from "node:worker_threads";
+import { builtFile } from "../../base/package-root.js";
+import { FetchError } from "./fetch-error.js";
+import type { FetchOrder, FetchReply, FetchThreadStart } from "./fetch-thread.js";
+import type { RemoteObject } from "./object-url.js";
+
+/** Longer than the retries of a request, and shorter than the stall timeout of a scan thread. */
+const TIMEOUT_MS = 100_000;
+
+let channel: FetchThreadStart | undefined;
+let nextId = 0;
+/** The downloads that are not canceled, by ID, with their replies once those arrive. */
+const replies = new Map<number, FetchReply | undefined>();
+
+function startThread(): FetchThreadStart {
+  const { port1, port2 } = new MessageChannel();
+  const counter = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
+  const workerData: FetchThreadStart = { port: port2, replies: counter };
+  const thread = new Worker(builtFile("bin/fetcher.js"), { workerData, transferList: [port2] });
+  thread.unref();
+  // Pending downloads time out, and the next one starts another thread.
+  thread.on("error", () => {
+    channel = undefined;
+  });
+  return { port: port1, replies: counter };
+}
+
+/** A range of an object, which is requested at once. It takes memory until it is released. */
+export class Download {
+  readonly start: number;
+  readonly end: number;
+  readonly #id = nextId++;
+  readonly #channel: FetchThreadStart;
+
+  constructor(object: RemoteObject, start: number, end: number) {
+    this.start = start;
+    this.end = end;
+    channel ??= startThread();
+    this.#channel = channel;
+    replies.set(this.#id, undefined);
+    channel.port.postMessage({ id: this.#id, range: { object, start, end } } satisfies FetchOrder);
+  }
+
+  /** Blocks until the range has arrived. Throws a {@link FetchError}. */
+  get bytes(): Uint8Array {
+    const { port, replies: counter } = this.#channel;
+    for (let reply = replies.get(this.#id); ; reply = replies.get(this.#id)) {
+      if (reply !== undefined && "bytes" in reply) return reply.bytes;
+      if (reply !== undefined) throw new FetchError(reply.fault, reply.message);
+      const seen = Atomics.load(counter, 0);
+      const received: FetchReply | undefined = receiveMessageOnPort(port)?.message;
+      if (received === undefined && Atomics.wait(counter, 0, seen, TIMEOUT_MS) === "timed-out") {
+        throw new FetchError("transient", `no download finished in ${TIMEOUT_MS / 1000} s`);
+      }
+      if (received !== undefined && replies.has(received.id)) replies.set(received.id, received);
+    }
+  }
+
+  release(): void {
+    if (replies.get(this.#id) === undefined) this.#channel.port.postMessage({ id: this.#id } satisfies FetchOrder);
+    replies.delete(this.#id);
+  }
+}

@@ -1,0 +1,152 @@
+/** Finds the objects that a URL names: one object, the objects under a prefix, or those that match a glob. */
+
+import { compileGlob, type Glob, preferExactMatch, splitGlob } from "../../base/glob.js";
+import { nameList } from "../../base/name-list.js";
+import type { Extent } from "../../job/extent.js";
+import { partitionOutside } from "./date-partitions.js";
+import { FetchError } from "./fetch-error.js";
+import { probeObject, quotedEtag } from "./fetch-object.js";
+import { readText, withRetries } from "./http-get.js";
+import { isS3Url, type ListedObject, splitS3Url } from "./object-url.js";
+import { s3Get } from "./s3-get.js";
+
+export interface ObjectListing {
+  readonly objects: readonly ListedObject[];
+  /** Says which date partitions were skipped, if any. */
+  readonly note?: string;
+}
+
+/** Each takes about a kilobyte of memory while a query is planned. */
+const MAX_OBJECTS = 1_000_000;
+/** A page has up to 1000 keys of up to 1024 bytes. */
+const MAX_PAGE_BYTES = 16 * 1024 * 1024;
+/** Sorts after every other character. */
+const LAST_CHARACTER = "\u{10ffff}";
+const WILDCARD = /[*?[{]/;
+
+/** Lists an input of a local query. Throws a {@link FetchError}. */
+export async function listUrl(url: string, extent: Extent): Promise<ObjectListing> {
+  if (!isS3Url(url)) return { objects: [await probeObject(url)] };
+  const { bucket, key } = splitS3Url(url);
+  if (WILDCARD.test(key)) {
+    const { directory, below } = splitGlob(key);
+    return await listBucket(bucket, directory, below, extent);
+  }
+  if (key === "" || key.endsWith("/")) return await listBucket(bucket, key, "**", extent);
+  // Reading one object needs no permission to list the bucket. Some servers present a prefix as an empty object.
+  const object = await probeObject(url).catch((error: unknown) => {
+    if (error instanceof FetchError && error.fault !== "transient") return error;
+    throw error;
+  });
+  if (!(object instanceof FetchError) && object.size > 0) return { objects: [object] };
+  const below = await listBucket(bucket, `${key}/`, "**", extent).catch((error: unknown) => {
+    if (object instanceof FetchError && object.fault === "missing") throw error;
+  });
+  if (below !== undefined && below.objects.length > 0) return below;
+  if (object instanceof FetchError) throw object;
+  return { objects: [object] };
+}
+
+/** Lists the keys under `directory`, which is empty or ends in a slash, whose rest matches `glob`. Throws a {@link FetchError}. */
+export async function listBucket(
+  bucket: string,
+  directory: string,
+  glob: string,
+  extent: Extent,
+): Promise<ObjectListing> {
+  const pattern = compileGlob(glob);
+  const [literal = ""] = glob.split(WILDCARD);
+  const isFlat = !/\/|\*\*/.test(glob.slice(literal.length));
+  const query = { "list-type": "2", prefix: directory + literal, ...(isFlat && { delimiter: "/" }) };
+  const hasExtent = (extent.sinceMs ?? extent.untilMs) !== undefined;
+  const objects = new Map<string, ListedObject>();
+  const skipped = new Set<string>();
+  let lastSkipped: ListedObject | undefined;
+  let next: Readonly<Record<string, string>> | undefined = {};
+  let jumpedPast = "";
+  while (next !== undefined) {
+    const { entries, token } = await fetchPage(bucket, { ...query, ...next });
+    let unneeded: string | undefined;
+    for (const [key, object] of entries) {
+      const path = key.slice(directory.length);
+      const partition = hasExtent ? partitionOutside(key, extent) : undefined;
+      unneeded = partition;
+      // A key that ends in a slash is the marker of a folder.
+      if (!key.startsWith(directory) || key.endsWith("/") || !pattern.matches(path)) continue;
+      if (partition === undefined) objects.set(key, object);
+      else {
+        skipped.add(partition);
+        lastSkipped = object;
+      }
+    }
+    if (objects.size > MAX_OBJECTS) {
+      throw new FetchError("refused", `more than ${MAX_OBJECTS} objects match. Narrow the prefix, or pass --since`);
+    }
+    // Until one object is known, even old partitions are listed: the query needs its format.
+    if (objects.size === 0 && lastSkipped === undefined) unneeded = undefined;
+    if (unneeded !== undefined) skipped.add(unneeded);
+    unneeded ??= unmatchedDirectory(directory, entries.at(-1)?.[0] ?? "", pattern);
+    if (token === undefined) next = undefined;
+    else if (unneeded !== undefined && unneeded !== jumpedPast) next = { "start-after": unneeded + LAST_CHARACTER };
+    else if (token !== next["continuation-token"]) next = { "continuation-token": token };
+    else throw new FetchError("refused", "the server repeats a page of the listing");
+    jumpedPast = unneeded ?? jumpedPast;
+  }
+  const found = preferExactMatch(glob, [...objects], ([key]) => key.slice(directory.length)).map(([, one]) => one);
+  // One object gives an empty result its columns.
+  const listing = { objects: found.length === 0 && lastSkipped !== undefined ? [lastSkipped] : found };
+  return skipped.size === 0 ? listing : { ...listing, note: noteOnPartitions([...skipped]) };
+}
+
+function noteOnPartitions(prefixes: readonly string[]): string {
+  const amount = prefixes.length === 1 ? "1 date partition" : `${prefixes.length} date partitions`;
+  return `Skipped ${amount} outside the time range: ${nameList(prefixes)}.`;
+}
+
+/** Returns the outermost directory of `key` in which the glob cannot match. */
+function unmatchedDirectory(directory: string, key: string, glob: Glob): string | undefined {
+  for (let end = key.indexOf("/", directory.length); end >= 0; end = key.indexOf("/", end + 1)) {
+    if (!glob.reachesInto(key.slice(directory.length, end))) return key.slice(0, end + 1);
+  }
+  return undefined;
+}
+
+interface Page {
+  /** By key, in the server's order. */
+  readonly entries: readonly (readonly [string, ListedObject])[];
+  /** Continues the listing. Undefined on the last page. */
+  readonly token: string | undefined;
+}
+
+/** Calls ListObjectsV2. */
+const fetchPage = (bucket: string, query: Readonly<Record<string, string>>): Promise<Page> =>
+  withRetries(async () => {
+    const xml = await readText(await s3Get({ bucket, key: "", query }), MAX_PAGE_BYTES);
+    if (!xml.includes("<ListBucketResult")) {
+      throw new FetchError("refused", "the response is not a bucket listing. Check AWS_ENDPOINT_URL");
+    }
+    if (!xml.includes("</ListBucketResult>")) throw new FetchError("transient", "the listing ended early");
+    const token = textOf(xml, "IsTruncated") === "true" ? textOf(xml, "NextContinuationToken") : undefined;
+    if (token === "") throw new FetchError("refused", "the server does not support ListObjectsV2");
+    const entries = xml.split("<Contents>").slice(1);
+    return { entries: entries.map((entry) => entryOf(bucket, entry)), token };
+  });
+
+function entryOf(bucket: string, xml: string): readonly [string, ListedObject] {
+  const [key, etag] = [textOf(xml, "Key"), textOf(xml, "ETag")];
+  const [size, mtimeMs] = [Number(textOf(xml, "Size")), Date.parse(textOf(xml, "LastModified")) || 0];
+  return [key, { url: `s3://${bucket}/${key}`, size, mtimeMs, version: etag === "" ? undefined : quotedEtag(etag) }];
+}
+
+const ENTITIES: Readonly<Record<string, string>> = { amp: "&", lt: "<", gt: ">", quot: '"', apos: "'" };
+
+/** Returns the text of the first element with this name, or "". A listing has neither attributes on these nor CDATA. */
+function textOf(xml: string, name: string): string {
+  const start = xml.indexOf(`<${name}>`);
+  if (start < 0) return "";
+  return xml
+    .slice(start + name.length + 2, xml.indexOf("</", start))
+    .replace(/&(?:#(x?[\da-f]+)|(\w+));/gi, (entity, number: string | undefined, word: string) =>
+      number === undefined ? (ENTITIES[word] ?? entity) : String.fromCodePoint(Number(`0${number}`)),
+    );
+}

@@ -1,0 +1,336 @@
+import { execFileSync } from "node:child_process";
+import { mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { gzipSync } from "node:zlib";
+import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
+import {
+  CLIENT_FILE,
+  eventually,
+  type Finished,
+  type NodeProcess,
+  Processes,
+  runClient,
+  runNode,
+} from "./node-process.js";
+import { awsEnvironment, ObjectServer, sendError } from "./object-server.js";
+
+const processes = new Processes();
+const server = new ObjectServer();
+
+/** `count` requests on one day. Their sizes are 0, 1, 2 and so on. */
+const accessLog = (count: number, day = "02"): string =>
+  Array.from(
+    { length: count },
+    (_, line) =>
+      `10.0.0.1 - - [${day}/Mar/2026:10:00:00 +0000] "GET /${(line * 2654435761) % 2 ** 32} HTTP/1.1" 200 ${line} "-" "curl"\n`,
+  ).join("");
+
+const LARGE_LINES = 110_000;
+const LARGE = accessLog(LARGE_LINES);
+const SUM = "SELECT count(*) AS n, sum(bytes) AS total";
+const sumOf = (...counts: readonly number[]): unknown => [
+  {
+    n: counts.reduce((sum, count) => sum + count),
+    total: counts.reduce((sum, count) => sum + (count * (count - 1)) / 2, 0),
+  },
+];
+
+const logmr = (...words: readonly string[]): Promise<Finished> => runClient(words, server.environment);
+
+async function rows(...words: readonly string[]): Promise<unknown> {
+  const { code, stdout, stderr } = await logmr("query", ...words, "--output", "json");
+  expect(code, stderr).toBe(0);
+  return JSON.parse(stdout);
+}
+
+function tarOf(files: Readonly<Record<string, string>>): Buffer {
+  const directory = join(processes.directory, "members");
+  mkdirSync(directory, { recursive: true });
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(directory, name), text);
+  return execFileSync("tar", ["-c", "-C", directory, ...Object.keys(files)]);
+}
+
+const MIXED = [LARGE_LINES, LARGE_LINES, 1, 2, 3, 4, 5, 6, 7];
+
+beforeAll(async () => {
+  await server.start();
+  server.put("logs/mixed/large.log", LARGE);
+  // Without compression, it takes several range requests.
+  server.put("logs/mixed/large-stored.gz", gzipSync(LARGE, { level: 0 }));
+  server.put("logs/mixed/a b+c&ü%41 (1).log", accessLog(1));
+  server.put("logs/mixed/deep/small.gz", gzipSync(accessLog(2)));
+  server.put("logs/mixed/plain.tar", tarOf({ "a.log": accessLog(3), "b.log": accessLog(4) }));
+  server.put("logs/mixed/packed.tar.gz", gzipSync(tarOf({ "c.log": accessLog(5) })));
+  server.put("logs/mixed/hole.log", `${"\0".repeat(5000)}${accessLog(6)}`);
+  server.put("logs/mixed/utf16.log", Buffer.from(`\ufeff${accessLog(7)}`, "utf16le"));
+  server.put("logs/mixed/empty.log", "");
+  server.put("logs/mixed/folder/", "");
+  server.put("logs/mixed-secret.log", accessLog(9));
+  for (const day of ["02", "10", "20"]) {
+    for (const part of [1, 2, 3])
+      server.put(`logs/AWSLogs/1/alb/2026/03/${day}/${part}.gz`, gzipSync(accessLog(5, day)));
+  }
+});
+beforeEach(() => server.reset());
+afterAll(async () => {
+  await processes.close();
+  server.close();
+});
+
+describe("A local query", () => {
+  test("reads every kind of object under a prefix, across pages, and downloads a small one once", async () => {
+    server.pageSize = 3;
+    expect(await rows(SUM, "s3://logs/mixed")).toEqual(sumOf(...MIXED));
+    expect(server.downloads.filter((name) => name.endsWith("small.gz"))).toHaveLength(1);
+  });
+
+  test("matches globs, names the object in _file, and converts CloudTrail's documents", async () => {
+    server.put("logs/trail/a.json.gz", gzipSync(JSON.stringify({ Records: [{ eventName: "a" }, { eventName: "b" }] })));
+    expect(await rows("SELECT _file, count(eventName) AS n FROM 's3://logs/tr*/*.gz' GROUP BY 1")).toEqual([
+      { _file: "s3://logs/trail/a.json.gz", n: 2 },
+    ]);
+  });
+
+  test("skips the date partitions outside its time range, and says so", async () => {
+    server.pageSize = 1;
+    const { stdout, stderr } = await logmr(
+      "query",
+      SUM,
+      "s3://logs/AWSLogs/",
+      "--since",
+      "2026-03-09",
+      "--until",
+      "2026-03-11",
+    );
+    expect([JSON.parse(stdout)]).toEqual(sumOf(5, 5, 5));
+    expect(stderr).toContain("Skipped 2 date partitions outside the time range: AWSLogs/1/alb/2026/03/02/, AWSLogs/1");
+    expect(server.downloads.map((name) => name.slice(-7)).sort()).toEqual(["10/1.gz", "10/2.gz", "10/3.gz"]);
+    expect(server.requests.length - server.downloads.length).toBeLessThan(9);
+    expect(await rows(SUM, "s3://logs/AWSLogs/", "--since", "2027-01-01")).toEqual([{ n: 0, total: null }]);
+  });
+
+  test("explains its downloads after sampling one object", async () => {
+    const steps = await rows(SUM, "s3://logs/AWSLogs/", "--explain");
+    expect(steps).toContainEqual({ step: "download", detail: expect.stringMatching(/KiB in 9 requests/) });
+    expect(server.downloads).toHaveLength(1);
+  });
+
+  test("searches with context, and refuses to follow", async () => {
+    const found = await logmr("search", "bytes:77777", "-B", "1", "s3://logs/mixed/large.log", "--output", "ndjson");
+    const raws = found.stdout.split("\n", 2).map((line) => JSON.parse(line).raw);
+    expect(raws).toEqual(LARGE.split("\n").slice(77_776, 77_778));
+    expect(await logmr("tail", "s3://logs/mixed/")).toMatchObject({
+      code: 2,
+      stderr: expect.stringContaining("cannot be followed"),
+    });
+  });
+
+  test.each([
+    ["s3://logs/absent.log", 3, "404 NoSuchKey"],
+    ["s3://logs/*.absent", 3, "matches no object"],
+    ["s3://key:hunter2/x@logs/a.log", 2, '"s3://logs/a.log" must not contain credentials'],
+  ])("refuses %s", async (input, code, message) => {
+    expect(await logmr("query", SUM, input)).toMatchObject({ code, stderr: expect.stringContaining(message) });
+  });
+});
+
+describe("A faulty server", () => {
+  const LARGE_OBJECTS = ["s3://logs/mixed/large.log", "s3://logs/mixed/large-stored.gz"];
+  const isLate = (range = ""): boolean => /^bytes=[4-9]\d{6}-/.test(range) && !/^bytes=4[6-9]/.test(range);
+
+  test("that throttles, fails and drops connections gives the right answer", async () => {
+    const seen = new Set<string>();
+    server.intercept = ({ url, headers }, response) => {
+      if (seen.has(`${url} ${headers.range}`)) return false;
+      seen.add(`${url} ${headers.range}`);
+      if (seen.size % 4 === 0) return sendError(response, 503, "SlowDown");
+      if (seen.size % 4 === 1) return sendError(response, 500, "InternalError");
+      if (seen.size % 4 === 2) response.destroy();
+      else {
+        const end = (body: Buffer | string): unknown => response.write(body.slice(0, 10), () => response.destroy());
+        Object.assign(response, { end });
+      }
+      return response.destroyed;
+    };
+    expect(await rows(SUM, "s3://logs/mixed/")).toEqual(sumOf(...MIXED));
+  });
+
+  test("that keeps failing gives an error that names the object", async () => {
+    server.intercept = ({ name }, response) =>
+      name?.endsWith("20/2.gz") === true && sendError(response, 503, "SlowDown");
+    expect(await logmr("query", SUM, "s3://logs/AWSLogs/")).toMatchObject({
+      code: 3,
+      stdout: "",
+      stderr: expect.stringMatching(/"s3:.*20\/2.gz".*503 SlowDown, in the last of 8 attempts/),
+    });
+  });
+
+  test.each([
+    ["replaced", "large.log", false],
+    ["replaced", "large-stored.gz", true],
+    ["deleted", "large.log", false],
+  ])("fails the read of an object that is %s: %s", async (change, file, ignoresIfMatch) => {
+    const name = `logs/changing/${file}`;
+    const encode = (text: string): Buffer | string => (file.endsWith(".gz") ? gzipSync(text, { level: 0 }) : text);
+    server.put(name, encode(LARGE));
+    const replacement = encode(LARGE.replace("200", "500"));
+    server.intercept = ({ headers }) => {
+      if (ignoresIfMatch) delete headers["if-match"];
+      if (isLate(headers.range) && change === "deleted") server.delete(name);
+      else if (isLate(headers.range)) server.put(name, replacement);
+      return false;
+    };
+    expect(await logmr("query", SUM, `s3://${name}`)).toMatchObject({
+      code: 3,
+      stdout: "",
+      stderr: expect.stringContaining(`Cannot read "s3://${name}": it was ${change} while it was being read`),
+    });
+  });
+
+  test("that ignores ranges gives the right answer", async () => {
+    server.intercept = ({ headers }) => !delete headers.range;
+    expect(await rows(SUM, ...LARGE_OBJECTS)).toEqual(sumOf(LARGE_LINES, LARGE_LINES));
+  });
+
+  test("gets requests for the region that it names, and new credentials after the old ones expire", async () => {
+    const credentials = join(processes.directory, "credentials");
+    const save = (key: string): void =>
+      writeFileSync(credentials, `[ops]\naws_access_key_id=${key}\naws_secret_access_key=s\n`);
+    save("old");
+    server.intercept = ({ name, headers: { authorization = "" } }, response) => {
+      if (!authorization.includes("/eu-west-1/s3/")) {
+        return sendError(response.setHeader("x-amz-bucket-region", "eu-west-1"), 301, "PermanentRedirect");
+      }
+      if (name === undefined || authorization.includes("Credential=new/")) return false;
+      if (server.downloads.length === 1) save("new");
+      return sendError(response, 400, "ExpiredToken");
+    };
+    const variables = { ...awsEnvironment(server.url), AWS_SHARED_CREDENTIALS_FILE: credentials, AWS_PROFILE: "ops" };
+    const { stdout, stderr } = await runClient(["query", "SELECT count(*) AS n", "s3://logs/AWSLogs/"], variables);
+    expect({ stdout, stderr }).toEqual({ stdout: '{"n":45}\n', stderr: "" });
+  });
+
+  test("is read without credentials if it is public, and says how to set them otherwise", async () => {
+    const query = (input: string): Promise<Finished> => runClient(["query", SUM, input], awsEnvironment(server.url));
+    server.intercept = ({ name }, response) =>
+      name !== "logs/mixed-secret.log" && sendError(response, 403, "AccessDenied");
+    expect([JSON.parse((await query("s3://logs/mixed-secret.log")).stdout)]).toEqual(sumOf(9));
+    expect(await query("s3://logs/mixed/")).toMatchObject({
+      code: 3,
+      stderr: expect.stringContaining("set AWS_PROFILE"),
+    });
+    expect(server.requests.filter(({ headers }) => headers.authorization !== undefined)).toEqual([]);
+  });
+});
+
+describe("An HTTP URL", () => {
+  test("is read through a redirect, also without a length, and with a Content-Encoding", async () => {
+    server.intercept = ({ name }, response) => {
+      if (name === "moved") response.writeHead(302, { location: "/logs/mixed/large.log" }).end();
+      if (name === "stream") response.writeHead(200, { "content-encoding": "gzip" }).end(gzipSync(accessLog(8)));
+      return response.headersSent;
+    };
+    const inputs = ["moved", "stream?a", "stream?b", "logs/mixed/empty.log"].map((path) => `${server.url}/${path}`);
+    expect(await rows(SUM, ...inputs)).toEqual(sumOf(LARGE_LINES, 8, 8));
+  });
+
+  test.each([
+    [["query", "SELECT _file"], "dirty.log", 0],
+    [["report", "--output", "html"], "dirty.log", 0],
+    [["search", "curl"], "absent.log", 3],
+    [["query", SUM, "--node", "127.0.0.1:1"], "dirty.log", 2],
+  ])("keeps its password and query out of the output of %j", async (words, file, code) => {
+    server.put("logs/dirty.log", `${accessLog(50)}garbage\n`);
+    const finished = await logmr(...words, `${server.url.replace("//", "//ada:hunter2@")}/logs/${file}?sig=hunter3`);
+    expect(finished.code).toBe(code);
+    expect(finished.stdout + finished.stderr).toContain(`${file}?redacted-`);
+    expect(finished.stdout + finished.stderr).not.toMatch(/hunter\d/);
+    for (const { url, headers } of server.requests) {
+      expect([url.search, headers.authorization]).toEqual(["?sig=hunter3", `Basic ${btoa("ada:hunter2")}`]);
+    }
+  });
+});
+
+test("The console reads only the URLs that it was started with", async () => {
+  const tokenFile = join(processes.directory, "token");
+  const token = "t".repeat(32);
+  writeFileSync(tokenFile, token, { mode: 0o600 });
+  const signed = `${server.url}/logs/AWSLogs/1/alb/2026/03/02/1.gz?sig=hunter2`;
+  const flags = ["ui", "s3://logs/mixed/deep/", signed, "--listen", "127.0.0.1:0", "--token-file", tokenFile];
+  const { listen } = await processes.command(process.execPath, [CLIENT_FILE, ...flags], server.environment);
+  const call = async (route: string, body: unknown): Promise<string> => {
+    const headers = { authorization: `Bearer ${token}`, "content-type": "application/json" };
+    const request = { method: "POST", headers, body: JSON.stringify(body) };
+    return await (await fetch(`http://${listen}/api/v1/${route}`, request)).text();
+  };
+  expect(await call("query", { sql: "SELECT 1000 + count(*)" })).toContain("1007");
+  expect(await call("query", { sql: "SELECT 1000 + count(*) FROM 's3://logs/mixed/*/*.gz'" })).toContain("1002");
+  for (const route of ["status", "sources"]) expect(await call(route, {})).toMatch(/^(?!.*hunter).*redacted/s);
+  for (const url of ["s3://logs/mixed-secret.log", `${server.url}/logs/mixed-secret.log`]) {
+    for (const sql of [`SELECT * FROM '${url}'`, `SELECT count(*) FROM logs JOIN '${url}' AS s USING (status)`]) {
+      expect(await call("query", { sql })).toMatch(/^(?!.*hunter).*is not among the inputs/s);
+    }
+  }
+  expect(server.requests.filter(({ url }) => url.href.includes("secret"))).toEqual([]);
+});
+
+describe("A cluster", () => {
+  const nodes: NodeProcess[] = [];
+  const on = (index: number): readonly string[] => ["--node", nodes[index]?.grpc ?? ""];
+
+  beforeAll(async () => {
+    const sources = ["web=s3://logs/mixed", "alb=s3://logs/AWSLogs/", `one=${server.url}/logs/mixed/large.log?sig=1`];
+    for (const name of ["a", "b"]) {
+      const seed = nodes[0] === undefined ? [] : ["--join", nodes[0].listen];
+      const flags = ["--name", name, "--threads", "1", ...sources.flatMap((source) => ["--shared-logs", source])];
+      nodes.push(await processes.node([...flags, ...seed], "127.0.0.1", server.environment));
+    }
+    for (const index of nodes.keys()) {
+      await eventually(async () => {
+        const { stdout } = await logmr("members", ...on(index), "--output", "json");
+        return stdout.match(/"alive"/g)?.length === 2 ? { found: true, seen: stdout } : { seen: stdout };
+      });
+    }
+  });
+
+  test("reads a bucket, downloads nothing for the same query again, and then only what was replaced", async () => {
+    expect(await rows(SUM, "web:", ...on(0))).toEqual(sumOf(...MIXED));
+    server.reset();
+    expect(await rows(SUM, "web:", ...on(1))).toEqual(sumOf(...MIXED));
+    expect(server.downloads).toEqual([]);
+    expect(await rows(SUM, "web:deep/*", ...on(0))).toEqual(sumOf(2));
+    server.put("logs/mixed/deep/small.gz", gzipSync(accessLog(3)));
+    expect(await rows(SUM, "web:deep/*", ...on(0))).toEqual(sumOf(3));
+  });
+
+  test("reads a URL, and skips date partitions", async () => {
+    expect(await rows(SUM, "one:", ...on(0))).toEqual(sumOf(LARGE_LINES));
+    const { stdout, stderr } = await logmr("search", "bytes:4", "alb:", "--since", "2026-03-19", ...on(1));
+    expect(stdout.match(/20\/Mar/g) ?? [], stderr).toHaveLength(3);
+    expect(stderr).toContain("Skipped 2 date partitions");
+  });
+
+  test("names an object that is deleted during a job", async () => {
+    server.put("logs/mixed/gone/a.log", LARGE);
+    server.intercept = ({ headers }) => {
+      if (/^bytes=0-\d{7}/.test(headers.range ?? "")) server.delete("logs/mixed/gone/a.log");
+      return false;
+    };
+    const { code, stderr } = await logmr("query", SUM, "web:gone/*", ...on(0));
+    expect({ code, stderr }).toEqual({ code: 5, stderr: expect.stringMatching(/gone\/a\.log.*deleted/) });
+  });
+
+  test("requests nothing outside its sources", async () => {
+    for (const input of ["web:../mixed-secret.log", "one:mixed-secret.log"]) {
+      expect((await logmr("query", SUM, input, ...on(0))).stderr).toContain("no file of");
+    }
+    const { stderr } = await logmr("query", `${SUM} FROM 's3://logs/mixed-secret.log'`, ...on(0));
+    expect(stderr).toContain('no node offers a source "s3"');
+    expect(server.downloads.filter((name) => name.includes("secret"))).toEqual([]);
+  });
+
+  test("refuses a source with a wildcard", async () => {
+    const { stderr } = await runNode(["--shared-logs", "web=s3://logs/*.gz"], server.environment);
+    expect(stderr).toContain("declare a prefix");
+  });
+});
