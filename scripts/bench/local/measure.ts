@@ -23,7 +23,7 @@ const STAT = "/proc/self/stat";
 const TICKS_PER_SECOND = 100;
 
 /** Returns the CPU time of this process's finished children: `cutime` and `cstime` in proc(5). */
-function childCpuSeconds(): number {
+export function childCpuSeconds(): number {
   if (!existsSync(STAT)) return Number.NaN;
   const [user, system] = readFileSync(STAT, "utf8")
     .replace(/^.*\) /s, "")
