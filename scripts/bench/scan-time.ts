@@ -14,10 +14,11 @@ if (sql === undefined || file === undefined || threads === undefined) {
 }
 // Start the threads before the client loads, as the launcher does.
 const prestarted = prestartThreads(["query", sql, file, "--threads", threads], builtFile("bin"));
-const { registerPrestarted, runLocalQuery } = createRequire(import.meta.url)(
+const { registerPrestarted, loadLocalQuery } = createRequire(import.meta.url)(
   builtFile("bin/client.js"),
 ) as typeof client;
 registerPrestarted(prestarted);
+const { runLocalQuery } = await loadLocalQuery();
 const { stats } = await runLocalQuery({
   sql,
   files: [file],

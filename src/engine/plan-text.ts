@@ -1,6 +1,7 @@
 /** Renders a plan for `--explain`, with expressions written in SQL. */
 
 import { unreachable } from "../base/assert.js";
+import { computedColumns, memoizedCalls, windowsInJavaScript } from "./javascript-steps.js";
 import { fieldsOfMap } from "./operators/expressions.js";
 import {
   type AggregateCall,
@@ -33,7 +34,7 @@ export function planSteps({ map, finish, steps = [], part, maxPartRows }: QueryP
     if (index > 0)
       listed.push({ step: "then", detail: `over the rows above${isJoin ? ", in a hash join with the table" : ""}` });
     const { text, steps: own } = halvesSteps(halves, inner);
-    listed.push(...own);
+    listed.push(...own, ...javascriptSteps(halves, text, index < steps.length));
     inner = innerTexts(halves.finish, text);
   }
   if (maxPartRows !== undefined) {
@@ -107,6 +108,21 @@ function halvesSteps(
       : { step: "window", detail: [...windowTexts(finish, text).values()].join(", ") },
   ];
   return { text, steps: steps.filter((step) => step !== undefined) };
+}
+
+/** Lists the work that is too slow for every row of a large log. The final result is always formatted in JavaScript. */
+function javascriptSteps({ map, finish }: Halves, text: ExpressionText, hasNextStage: boolean): readonly PlanStep[] {
+  const windows = windowTexts(finish, text);
+  const unit = map.rows === undefined ? "group" : "row";
+  const work = [
+    ["once per distinct value", memoizedCalls(map).map(text)],
+    ["for every row", map.code === undefined ? [] : ["the job's map and reduce functions"]],
+    [`for every ${unit}`, hasNextStage ? computedColumns(finish).map(text) : []],
+    [`for every ${unit}`, windowsInJavaScript(finish).map(({ name }) => windows.get(name))],
+  ] as const;
+  return work.flatMap(([when, parts]) =>
+    parts.length === 0 ? [] : { step: "JavaScript", detail: `${when}: ${[...new Set(parts)].join(", ")}` },
+  );
 }
 
 function rowStep(map: MapPlan): PlanStep {

@@ -341,4 +341,11 @@ export function inputOrderLimit({ keys, rows, also }: MapPlan): number | undefin
   return keys[first.expression.index]?.kind === "position" ? rows.limit : undefined;
 }
 
+/** Whether a plan keeps the rows with the latest times or positions, which are usually at the end of a log. */
+export function keepsNewest({ keys, rows }: MapPlan): boolean {
+  const [first] = rows?.orderBy ?? [];
+  const key = first?.expression.kind === "key" && first.descending ? keys[first.expression.index] : undefined;
+  return rows?.limit !== null && (key?.type === "timestamp" || key?.kind === "position");
+}
+
 export const mapPlanDigest = (map: MapPlan): Digest => digestOf("logmr map plan\0", canonicalJson(map));

@@ -52,6 +52,8 @@ export class RangeScanner {
   readonly #programs = new Map<string, BatchProgram>();
   /** For each grouping, the files that it reads, unless it reads all. */
   readonly #files: readonly (ReadonlySet<string> | undefined)[];
+  /** The position at which the previous range started. */
+  #position = 0n;
 
   constructor(batch: Batch, groupings: readonly PlanGroups[], derived: DerivedGroups, totals: ScanTotals) {
     this.#batch = batch;
@@ -73,6 +75,10 @@ export class RangeScanner {
     program.setOrigin(range.fileName, range.nodeName, range.nodeZone);
     program.zoneMap?.begin(events.onSeen !== undefined);
     const filePosition = filePositionOf(range.fileIndex ?? 0);
+    const position = filePosition + BigInt(range.start);
+    // A program captures only the first unparsed line that it sees, and an earlier range may have an earlier one.
+    if (position < this.#position) this.reset();
+    this.#position = position;
     const failures = noFailures();
     let lines = 0;
     let bytes = 0;

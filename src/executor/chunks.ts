@@ -51,6 +51,14 @@ export function chunksOf<Source extends ScanSource>(ranges: readonly Source[]): 
   return chunks;
 }
 
+/**
+ * Reverses the chunks of each file. A top-N query for the newest rows then finds them first, and discards all others
+ * without copying their columns.
+ */
+export function fromTheEnd(chunks: readonly Chunk[]): readonly Chunk[] {
+  return chunks.toSorted((left, right) => left.fileIndex - right.fileIndex || right.start - left.start);
+}
+
 /** Combines consecutive small files into chunks. */
 export function joinFiles(ranges: readonly ScanRange[]): readonly Chunk[] {
   const chunks: Chunk[] = [];

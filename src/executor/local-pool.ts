@@ -16,7 +16,7 @@ import {
   type UnparsedLine,
 } from "../engine/front/execution.js";
 import type { SpilledRuns } from "../engine/front/partials.js";
-import type { MapPlan, QueryPlan } from "../engine/plan.js";
+import { keepsNewest, type MapPlan, type QueryPlan } from "../engine/plan.js";
 import type { LazyResultTable } from "../job/result.js";
 import type { Cancel } from "../ports/clock.js";
 import type { Executor, PartialHandle, ScanTask, TaskEvents } from "../ports/executor.js";
@@ -26,7 +26,7 @@ import { threadMemoryBytes, threadsWithin } from "../runtime/memory-size.js";
 import { MIN_BYTES_PER_THREAD } from "../runtime/prestarted-threads.js";
 import { SpillFile } from "../runtime/spill-file.js";
 import { isOneShot, isSameFile, isStream, openReader } from "../sources/open-reader.js";
-import { chunksOf, joinFiles, type ScanSource } from "./chunks.js";
+import { chunksOf, fromTheEnd, joinFiles, type ScanSource } from "./chunks.js";
 import { canGrow, type GroupStore, GrowingGroups } from "./growing-groups.js";
 import { HelperThread } from "./helper-thread.js";
 import type { SoloRuns } from "./isolation/solo-runs.js";
@@ -157,7 +157,8 @@ export class LocalPool implements Executor {
     if (grown !== undefined) return this.#answer(events, () => new MergedPartial(grown));
     const keptRanges = this.groupStore !== undefined && canGrow(task) ? task.ranges : undefined;
     const { threads, chunks } = scanShape(task.ranges, this.threads);
-    const scan = new ParallelScan(this.#scanContext(task, threads, events), task, joinFiles(chunks));
+    const ordered = joinFiles(keepsNewest(map) ? fromTheEnd(chunks) : chunks);
+    const scan = new ParallelScan(this.#scanContext(task, threads, events), task, ordered);
     const startedMs = monotonicMs();
     scan
       .run(threads)

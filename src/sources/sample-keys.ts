@@ -12,8 +12,11 @@ export const KEY_SAMPLE_BYTES = 4 * 1024 * 1024;
 const BLOCK_BYTES = 64 * 1024;
 const NEWLINE = 0x0a;
 
-/** Matches a key followed by its value. Strings inside values can match too. */
-const KEY_PATTERNS = { json: /"([^"\\]*)"\s*:/g, logfmt: /(?:^|\s)([^\s="]+)=/g } as const;
+/** Given the known keys, each returns a pattern for another key followed by its value. Strings inside values can match too. */
+const NEW_KEY = {
+  json: (known: string) => String.raw`"(?!(?:${known})")[^"\\\n]*"[ \t]*:`,
+  logfmt: (known: string) => String.raw`(?:^|\s)(?!(?:${known})=)[^\s="]+=`,
+} as const;
 
 type KeySample = Pick<SampledFormat, "format" | "isFullySampled">;
 
@@ -32,6 +35,7 @@ function readKeys(read: ReadAt, size: number | undefined, format: string, maxByt
   const blocks = isSequential ? 1 : Math.max(2, Math.floor(maxBytes / BLOCK_BYTES));
   const length = isSequential ? (size ?? Math.floor(maxBytes)) : BLOCK_BYTES;
   let sampled = format;
+  const patterns = new Map<string, RegExp | undefined>();
   for (let block = 0; block < blocks && (keyedSpecOf(sampled)?.columns.length ?? 0) <= MAX_COLUMNS; block += 1) {
     const start = isSequential ? 0 : Math.floor((block * (size - BLOCK_BYTES)) / (blocks - 1));
     const text = readRange(read, start, length);
@@ -41,20 +45,23 @@ function readKeys(read: ReadAt, size: number | undefined, format: string, maxByt
         isFullySampled: true,
       };
     }
-    const lines = splitLines(text.subarray(start === 0 ? 0 : text.indexOf(NEWLINE) + 1, text.lastIndexOf(NEWLINE) + 1));
-    sampled = withColumns(sampled, columnsInLines(sampled, linesWithNewKeys(sampled, lines)));
+    const lines = text.subarray(start === 0 ? 0 : text.indexOf(NEWLINE) + 1, text.lastIndexOf(NEWLINE) + 1);
+    if (!patterns.has(sampled)) patterns.set(sampled, newKeyPattern(sampled));
+    const pattern = patterns.get(sampled);
+    const hasNewKey = (bytes: Uint8Array): boolean =>
+      pattern?.test(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString()) === true;
+    // Few lines have a new key, and finding them is cheaper than parsing all lines.
+    if (hasNewKey(lines)) sampled = withColumns(sampled, columnsInLines(sampled, splitLines(lines).filter(hasNewKey)));
   }
   return { format: sampled, isFullySampled: false };
 }
 
-/** Selects the lines that appear to have a key the format lacks. Few do, and this is cheaper than parsing them all. */
-function linesWithNewKeys(format: string, lines: readonly Uint8Array[]): readonly Uint8Array[] {
+/** Matches text that appears to have a key the format lacks. */
+function newKeyPattern(format: string): RegExp | undefined {
   const spec = keyedSpecOf(format);
-  if (spec === undefined) return [];
-  const known = new Set(spec.columns.flatMap(({ path }) => path));
-  return lines.filter((line) => {
-    const text = Buffer.from(line.buffer, line.byteOffset, line.length).toString();
-    for (const [, key = ""] of text.matchAll(KEY_PATTERNS[spec.kind])) if (!known.has(key)) return true;
-    return false;
-  });
+  const known = new Set(spec?.columns.flatMap(({ path }) => path));
+  return (
+    spec &&
+    new RegExp(NEW_KEY[spec.kind]([...known].map((key) => key.replace(/[^\w\u0080-\uffff]/g, "\\$&")).join("|")))
+  );
 }

@@ -2,9 +2,13 @@
 
 import { type PrestartedThreads, registerPrestarted } from "../../runtime/prestarted-threads.js";
 
-export { serveQuery } from "../../client/library/serve-query.js";
-export { runLocalQuery } from "../../client/local/local-query.js";
 export { registerPrestarted };
+
+// Everything else is imported on first use, because each scan thread loads this bundle too.
+
+export const serveQuery = async (): Promise<void> => (await import("../../client/library/serve-query.js")).serveQuery();
+
+export const loadLocalQuery = () => import("../../client/local/local-query.js");
 
 export const serveConsole = async (): Promise<void> => (await import("../../console/worker.js")).serveRequests();
 

@@ -1,15 +1,15 @@
 /**
  * Passes rows to the next stage through the kernels, along with the window functions that they support: ranking
- * functions, and values at a fixed offset. `window-rows.ts` computes all other windows, and all windows over spilled
- * rows.
+ * functions, values at a fixed offset, and simple aggregates over frames that start with the partition.
+ * `window-rows.ts` computes all other windows, and all windows over spilled rows.
  */
 
 import { fieldsOfMap } from "../operators/expressions.js";
 import { TIME } from "../operators/plan-steps.js";
 import type { RowBatches } from "../operators/row-batches.js";
-import type { GroupColumn, GroupRow, GroupRows, OrderedColumn } from "../partial/group-rows.js";
+import type { FrameColumn, GroupColumn, GroupRow, GroupRows, OrderedColumn } from "../partial/group-rows.js";
 import { clampDistance } from "../partial/rows-in-order.js";
-import type { Expression, FinishPlan, RowStage, SortKey, WindowCall, WindowStep } from "../plan.js";
+import type { Expression, FinishPlan, RowStage, SortKey, ValueType, WindowCall, WindowStep } from "../plan.js";
 
 const PLACES: ReadonlyMap<string, OrderedColumn> = new Map([
   ["row_number", { kind: "number" }],
@@ -73,10 +73,35 @@ function valueColumn(expression: Expression | undefined, distance: number): Orde
   return column && { ...column, distance };
 }
 
-function columnOf(call: WindowCall, expressions: readonly Expression[]): OrderedColumn | undefined {
-  const side = SIDES.get(call.function);
-  if (side === undefined) return PLACES.get(call.function);
+/** The aggregates that the kernels compute over a frame, with their argument types. */
+const FRAME_TYPES: Readonly<Record<FrameColumn["operator"], readonly ValueType[]>> = {
+  count: ["i64", "f64", "timestamp", "interval", "string", "bool"],
+  sum: ["i64"],
+  min: ["i64", "f64", "timestamp", "interval"],
+  max: ["i64", "f64", "timestamp", "interval"],
+};
+
+const isFrameOperator = (name: string): name is FrameColumn["operator"] => name in FRAME_TYPES;
+
+function frameColumn(
+  { function: operator, frame }: WindowCall,
+  value: Expression | undefined,
+): FrameColumn | undefined {
+  if (!isFrameOperator(operator) || value === undefined || !FRAME_TYPES[operator].includes(value.type))
+    return undefined;
+  const isWhole = frame.end.kind === "unbounded-following";
+  if (frame.start.kind !== "unbounded-preceding" || !(isWhole || frame.end.kind === "current-row")) return undefined;
+  const countsRows = operator === "count" && value.kind === "literal" && value.value !== null;
+  if (value.kind !== "key" && !countsRows) return undefined;
+  const end = isWhole ? "partition" : frame.unit === "rows" ? "row" : "peers";
+  return { kind: "frame", operator, end, key: value.kind === "key" ? value.index : undefined };
+}
+
+/** Returns undefined if the kernels cannot compute a call. `expressions` are the output columns of its stage. */
+export function columnOf(call: WindowCall, expressions: readonly Expression[]): OrderedColumn | undefined {
   const [value, distance, otherwise] = call.arguments.map((place) => expressions[place]);
+  const side = SIDES.get(call.function);
+  if (side === undefined) return PLACES.get(call.function) ?? frameColumn(call, value);
   if (otherwise !== undefined) return undefined;
   if (distance === undefined) return valueColumn(value, side);
   if (distance.kind !== "literal" || distance.value === null) return undefined;

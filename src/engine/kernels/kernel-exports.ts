@@ -161,6 +161,10 @@ export interface KernelExports {
   selectInOrder(order: number, table: number, entries: number, count: number, limit: number): void;
   sortInOrder(order: number, table: number, entries: number, count: number, scratch: number): void;
   maskPatterns(message: number, method: number, status: number, target: number, out: number, rows: number): void;
+  mapDoubles(operator: number, column: number, out: number, rows: number): void;
+  roundDoubles(column: number, factor: number, divisor: number, out: number, rows: number): void;
+  secondsToTimes(column: number, out: number, rows: number): void;
+  stringsToDoubles(text: number, hasUnits: number, live: number, out: number, rest: number, rows: number): number;
   decodeByteArrays(text: number, kinds: number, target: number, rows: number): void;
   stripColors(text: number, target: number, rows: number): void;
   isInHashBucket(partition: number, table: number, row: number, bucket: number, bucketCount: number): number;
@@ -175,6 +179,7 @@ export interface KernelExports {
   indexLookup(table: number): void;
   findLookupRows(table: number, keys: number, live: number, out: number, rows: number): void;
   readLookupValues(table: number, numbers: number, out: number, rows: number): void;
+  packColumns(columns: number, count: number, live: number, target: number, out: number, rows: number): void;
   keepPendingLines(lines: number, records: number, pending: number, rows: number): void;
   takePendingRows(live: number, pending: number, parsed: number, records: number, rows: number): number;
   copyLiveValues(column: number, live: number, out: number, rows: number): void;
@@ -220,6 +225,7 @@ export interface KernelExports {
   keyStringBytes(order: number, table: number, rows: number, count: number, keyIndex: number, bit: number): number;
   readKeys(order: number, table: number, rows: number, count: number, type: number, keyIndex: number, bit: number, values: number, nulls: number, texts: number, base: number): number;
   readAccumulators(rows: number, count: number, kind: number, offset: number, values: number, nulls: number): number;
+  aggregateFrames(frame: number, partition: number, order: number, table: number, rows: number, from: number, count: number, total: number, numbers: number, values: number, nulls: number): number;
   keepCandidates(text: number, needles: number, out: number, rows: number): void;
   prefilterLines(split: number, lines: number, maxLines: number, batchBytes: number, needles: number): number;
   prefilterRecords(split: number, lines: number, records: number, rows: number, needles: number): number;

@@ -130,8 +130,13 @@ export const LIKE_ANY_CHARACTER = 0xff;
 
 export const COMPARISON = { eq: 0, ne: 1, lt: 2, le: 3, gt: 4, ge: 5 } as const;
 /** Operators of `calculateIntegers` and `calculateDoubles`. */
-export const INTEGER_OPERATION = { add: 0, sub: 1, mul: 2, mod: 3 } as const;
-export const DOUBLE_OPERATION = { add: 0, sub: 1, mul: 2, div: 3, mod: 4 } as const;
+export const OPERATION = { add: 0, sub: 1, mul: 2, div: 3, mod: 4 } as const;
+/** `RunningFrame` in assembly/window-rows.ts. */
+export const FRAME = { value: 32, carry: 40, sizeBytes: 48, noKey: 0xffffffff } as const;
+export const FRAME_OPERATOR = { count: 0, sum: 1, min: 2, max: 3 } as const;
+export const FRAME_END = { row: 0, peers: 1, partition: 2 } as const;
+/** Operators of `mapDoubles`. */
+export const DOUBLE_FUNCTION = { abs: 0, floor: 1, ceil: 2, trunc: 3 } as const;
 /** Modes of `findStrings`. */
 export const MATCH_MODE = { starts_with: 0, ends_with: 1, contains: 2 } as const;
 
@@ -139,6 +144,8 @@ export const MATCH_MODE = { starts_with: 0, ends_with: 1, contains: 2 } as const
 export const RECORD_NONE = 0xffff_ffff;
 /** `ShapeTable` in assembly/json-steps.ts: four words, then eight shapes of 64 steps with 64 bytes each. */
 export const SHAPES = { sizeBytes: 16 + 8 * (16 + 64 * 64) } as const;
+/** `KeyCache` in assembly/key-cache.ts: a header, 1024 entries and a spare one, with 64 bytes each. */
+export const KEY_CACHE = { kinds: 0, spans: 4, sizeBytes: 1026 * 64 } as const;
 /** Layouts of `parseTime` in assembly/time-layouts.ts. */
 export const TIME_LAYOUT = {
   clf: 0,

@@ -22,6 +22,7 @@ export interface FieldSource {
 
 export class ExpressionCompiler implements Compilation {
   readonly batch: Batch;
+  readonly memoized: CallExpression[] = [];
   readonly #fields: FieldSource;
   readonly #compiled = new Map<string, Column>();
   #steps: Step[] = [];

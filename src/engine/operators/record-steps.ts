@@ -5,7 +5,7 @@ import type { RecordField, RecordOperation } from "../formats/format.js";
 import { recordFieldsOf } from "../formats/format.js";
 import { hasBlanks, pathKey } from "../formats/interpreter/records.js";
 import type { Address } from "../kernels/kernel-exports.js";
-import { BATCH_ROWS, RECORD_NONE, SHAPES } from "../kernels/layout.js";
+import { BATCH_ROWS, KEY_CACHE, RECORD_NONE, SHAPES } from "../kernels/layout.js";
 import type { Column } from "./batch.js";
 import { conversionStep } from "./conversion-step.js";
 import { asciiCodes, type FieldContext } from "./field-context.js";
@@ -101,6 +101,18 @@ function storeShapes({ batch }: FieldContext): Address {
   return table;
 }
 
+/** Allocates an empty `KeyCache` (assembly/key-cache.ts). */
+function storeKeyCache(context: FieldContext): Address {
+  const { batch } = context;
+  const { call, memory } = batch.kernels;
+  const [kinds, spans] = [context.allocateKinds(), batch.allocateSpans()];
+  const cache = memory.allocate(KEY_CACHE.sizeBytes).address;
+  call.clearMemory(cache, KEY_CACHE.sizeBytes);
+  memory.view.setUint32(cache + KEY_CACHE.kinds, kinds, true);
+  memory.view.setUint32(cache + KEY_CACHE.spans, spans, true);
+  return cache;
+}
+
 interface NeededPath {
   readonly path: readonly string[];
   readonly slot: number;
@@ -185,5 +197,14 @@ function storeProgram(
   // The slots of fields come first and start out used. The kernel overwrites the rest of the list as keys appear.
   const used = batch.storeWords(slots.map((_, index) => stored + index * SLOT_BYTES));
   const usedCount = slots.filter(({ field }) => field !== undefined).length;
-  return batch.storeWords([batch.storeWords(nodeWords), batch.storeWords(entryWords), stored, used, usedCount, shapes]);
+  const keyCache = batch.shared("key cache", () => storeKeyCache(context));
+  return batch.storeWords([
+    batch.storeWords(nodeWords),
+    batch.storeWords(entryWords),
+    stored,
+    used,
+    usedCount,
+    shapes,
+    keyCache,
+  ]);
 }

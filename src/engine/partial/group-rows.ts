@@ -4,6 +4,7 @@
  */
 
 import type { Value } from "../../job/result.js";
+import type { FRAME_END, FRAME_OPERATOR } from "../kernels/layout.js";
 import type { RowBatches } from "../operators/row-batches.js";
 import type { SortKey } from "../plan.js";
 
@@ -72,10 +73,20 @@ export interface OrderedColumns {
   readonly columns: readonly (OrderedColumn | undefined)[];
 }
 
+/** An aggregate of a key, over the rows from the start of the partition to `end`. */
+export interface FrameColumn {
+  readonly kind: "frame";
+  readonly operator: keyof typeof FRAME_OPERATOR;
+  readonly end: keyof typeof FRAME_END;
+  /** Undefined for `count(*)`. Only `count` accepts a string or a boolean, and `sum` accepts only an integer. */
+  readonly key: number | undefined;
+}
+
 /**
- * A value from the row `distance` positions later in the partition, or the row's number, rank or peer group within the
- * partition.
+ * A value from the row `distance` positions later in the partition, the row's number, rank or peer group within the
+ * partition, or a running aggregate.
  */
 export type OrderedColumn =
   | (GroupColumn & { readonly distance: number })
-  | { readonly kind: "number" | "rank" | "group" };
+  | { readonly kind: "number" | "rank" | "group" }
+  | FrameColumn;

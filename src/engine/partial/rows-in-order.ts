@@ -1,16 +1,16 @@
 /**
- * Reads sorted groups as column batches for window functions: their values, the values of neighboring groups, and their
- * positions.
+ * Reads sorted groups as column batches for window functions: their values, the values of neighboring groups, their
+ * positions, and running aggregates.
  */
 
 import type { GroupTable } from "../kernels/group-table.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import type { Kernels } from "../kernels/kernels.js";
-import { BATCH_ROWS } from "../kernels/layout.js";
+import { BATCH_ROWS, FRAME, FRAME_END, FRAME_OPERATOR, OUTPUT_TYPE } from "../kernels/layout.js";
 import type { Region } from "../kernels/linear-memory.js";
 import type { ReadColumn, RowBatches } from "../operators/row-batches.js";
 import { GroupColumns } from "./group-columns.js";
-import type { GroupRow, OrderedColumn, OrderedColumns } from "./group-rows.js";
+import type { FrameColumn, GroupRow, OrderedColumn, OrderedColumns } from "./group-rows.js";
 import { storeOrder } from "./kernel-order.js";
 import type { PartialSchema } from "./partial-schema.js";
 
@@ -34,6 +34,8 @@ export class RowsInOrder implements RowBatches {
   readonly #noNulls: Address;
   /** For each distance, the addresses of the rows at that distance from the batch's rows. */
   readonly #aside = new Map<number, Address>();
+  /** For each running aggregate, its `RunningFrame`, followed by the values and the null flags of a batch. */
+  readonly #frames = new Map<FrameColumn, Address>();
   /** Freed after the last batch. */
   readonly #regions: Region[] = [];
   #from = 0;
@@ -65,6 +67,11 @@ export class RowsInOrder implements RowBatches {
     memory.bytes.fill(0, this.#noNulls, this.#noNulls + BATCH_ROWS);
     this.#groupColumns = new GroupColumns(kernels, schema, table);
     for (const column of columns) {
+      if (column?.kind === "frame") {
+        const frame = allocate(FRAME.sizeBytes + BATCH_ROWS * 9);
+        new Uint32Array(memory.bytes.buffer, frame, FRAME.sizeBytes / 4).fill(0).set(frameWords(column, schema));
+        this.#frames.set(column, frame);
+      }
       if (column === undefined || !("distance" in column) || column.distance === 0) continue;
       if (!this.#aside.has(column.distance)) this.#aside.set(column.distance, allocate(BATCH_ROWS * 4));
     }
@@ -127,12 +134,28 @@ export class RowsInOrder implements RowBatches {
     if ("distance" in column) {
       return this.#groupColumns.read(column, this.#rowsOf(column.distance), this.#count, textsAt);
     }
+    if (column.kind === "frame") return this.#aggregate(this.#frames.get(column) ?? 0);
     const { bytes } = this.#kernels.memory;
     const values = this.#numbers + NUMBERED[column.kind] * NUMBERS_BYTES + 8;
     return {
       values: bytes.subarray(values, values + this.#count * 8),
       nulls: bytes.subarray(this.#noNulls, this.#noNulls + this.#count),
     };
+  }
+
+  /** Advances a running aggregate, so it must be called exactly once per batch. */
+  #aggregate(frame: Address): ReadColumn {
+    const { call, memory } = this.#kernels;
+    const [partition, order, table, rows] = [this.#partition, this.#order, this.#table, this.#rows];
+    const [from, count, total, numbers] = [this.#from, this.#count, this.#total, this.#numbers];
+    const values = frame + FRAME.sizeBytes;
+    const nulls = values + BATCH_ROWS * 8;
+    const done = call.aggregateFrames(frame, partition, order, table, rows, from, count, total, numbers, values, nulls);
+    const { view, bytes } = memory;
+    const column = { values: bytes.subarray(values, values + count * 8), nulls: bytes.subarray(nulls, nulls + count) };
+    if (done === count) return column;
+    const upper = view.getBigInt64(frame + FRAME.carry, true) << 64n;
+    return { ...column, tooWide: upper + view.getBigUint64(frame + FRAME.value, true) };
   }
 
   get texts(): Uint8Array {
@@ -148,6 +171,13 @@ export class RowsInOrder implements RowBatches {
     if (column === undefined) throw new RangeError(`column ${place} was declared as read`);
     return column;
   }
+}
+
+/** Returns the fields of a `RunningFrame` (assembly/window-rows.ts) that describe the aggregate. */
+function frameWords({ operator, end, key }: FrameColumn, { groups }: PartialSchema): readonly number[] {
+  const place = key === undefined ? undefined : groups.keys[key];
+  const type = OUTPUT_TYPE[place === undefined || operator === "count" ? "i64" : place.type];
+  return [FRAME_OPERATOR[operator], FRAME_END[end], type, place?.index ?? 0, key ?? FRAME.noKey];
 }
 
 /** Clamps a distance to the range that the kernels accept. No table has more rows than that. */

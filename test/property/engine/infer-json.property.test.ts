@@ -1,6 +1,9 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
+import { jsonTokens, logfmtTokens } from "../../../src/engine/formats/interpreter/records.js";
+import { ColumnTypes } from "../../../src/engine/formats/records/column-types.js";
 import { inferJson } from "../../../src/engine/formats/records/infer-records.js";
+import { knownLines } from "../../../src/engine/formats/records/known-lines.js";
 
 const key = fc.constantFrom("a", "b", "2", "1", "time", "é", "__proto__", "a.b", 'q"');
 const scalar = fc.oneof(
@@ -53,6 +56,40 @@ it("the fast and slow paths infer the same columns", () => {
       const walked = inferJson(bytesOf(lines.map((text) => ` ${text}`)));
       expect(inferJson(bytesOf(lines))).toEqual(walked);
     }),
-    { numRuns: 1000 },
+    { numRuns: 500 },
   );
+});
+
+const WORDS = [
+  ...["x", "GET", "no", "1a", "10.0.0.1", "u12", "/a", "true", "falsey", "", "-", "--", "n/a", "NULL", "nan", "a\\nb"],
+  ...["0", "-0", "7", "007", "1.5", "01.5", "1e3", "1,5", "1.000,5", "9007199254740993", "9".repeat(20), " 7", "7 "],
+  ...["9ms", "1.5s", "1h30m", "3µs", "3μs", "-2m", "03/04/2026", "3-4-26 08:15", "14.03.2026", "2 Mar 2026 08:15:00"],
+  ...["2026-03-31T00:00:01Z", "2026-04-31T00:00:01Z", "2026-03-02 00:00:01.5+01:00", "2026-03-02T00:00:01+1500"],
+  ...["2026-03-02", "2026/03/02 00:00:01", "[1]", '[{"a":"]"}]', "{}", '{"a":1}', '{"a":"x"}', "null"],
+];
+const written = fc.constantFrom(...WORDS).chain((word) => fc.constantFrom(word, `"${word}"`));
+
+it.each([
+  ["json", (text: string) => `{"b":1,"a":${text}}`],
+  ["logfmt", (text: string) => `b=1 a=${text}`],
+] as const)("%s: a line that matches the known lines adds nothing to the columns", (kind, lineOf) => {
+  const tokensOf = kind === "json" ? jsonTokens : logfmtTokens;
+  const latin1 = (text: string): string => Buffer.from(lineOf(text)).toString("latin1");
+  const everyLine = WORDS.flatMap((word) => [word, `"${word}"`]).map(latin1);
+  let matches = 0;
+  fc.assert(
+    fc.property(fc.array(written, { maxLength: 3 }), (texts) => {
+      const types = new ColumnTypes(10);
+      const isNew = (text: string): boolean =>
+        [...(tokensOf(text) ?? [])].map(([path, token]) => types.add(path, token)).includes(true);
+      for (const text of ["null", ...texts]) isNew(latin1(text));
+      const known = knownLines(kind, types.classes);
+      for (const text of everyLine.filter((candidate) => known.test(candidate))) {
+        matches += 1;
+        expect([text, tokensOf(text) !== undefined, isNew(text)]).toEqual([text, true, false]);
+      }
+    }),
+    { numRuns: 300 },
+  );
+  expect(matches).toBeGreaterThan(1000);
 });

@@ -176,4 +176,18 @@ describe("shapes of JSON lines", () => {
       { numRuns: 120 },
     );
   });
+
+  it("are not needed for lines with more keys than are cached, and with escapes at every offset", () => {
+    const map = plan({ keys: FIELDS.slice(0, 2), aggregates: [aggregate("count")] });
+    const escapes = ['\\"', "\\\\", '\\\\\\"', "\\\\\\\\", "\\u00e9", "\\q", "\\", "\\n"];
+    const lines = Array.from({ length: 200 * escapes.length }, (_, index) => {
+      const level = `${"x".repeat(index % 100)}${escapes[Math.floor(index / 200)]}${"y".repeat(Math.floor(index / 100) % 2)}`;
+      return `{"id_${index}":${index},"level":"${level}","${"k".repeat(index % 40)}":"${level}","took":${index % 7}}`;
+    });
+    const text = new Uint8Array(Buffer.from(lines.join("\n")));
+    const { table, counters } = scanned(new VertexAccumulator(kernels, map), map, text);
+    const expected = naiveTable(text, map, FORMAT);
+    expect(table).toEqual(expected.table);
+    expect(counters).toMatchObject({ lines: expected.lines, unparsed: expected.unparsed });
+  });
 });

@@ -5,8 +5,8 @@ import { VertexAccumulator } from "../../../src/engine/vertex-accumulator.js";
 import { aggregate, field, memoryReader, plan, tableOf, wholeRange } from "../../unit/engine/plans.js";
 import { naiveTable } from "./naive-map.js";
 
-// A key and its `=` are compared in one step if they fit in 16 bytes.
-const KEYS = ["level", "levels", "a", "key_of_15_bytes", "key_of_16_bytes_", "key_that_is_much_longer"];
+// A key is cached if it fits in 32 bytes with its `=`.
+const KEYS = ["level", "levels", "a", "key_of_16_bytes_", "k".repeat(31), "k".repeat(32)];
 const FORMAT = `logfmt:${JSON.stringify(KEYS.map((key) => [key, "string"]))}`;
 
 const value = fc.oneof(

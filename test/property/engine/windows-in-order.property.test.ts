@@ -28,6 +28,8 @@ const WINDOWS = [
   "lead(url, -1) OVER w",
   "lag(url, 5000000000) OVER w",
 ];
+const FRAMES = ["w", "(w ROWS UNBOUNDED PRECEDING)", "(w ROWS BETWEEN UNBOUNDED PRECEDING AND UNBOUNDED FOLLOWING)"];
+const AGGREGATES = ["count(*)", "count(remote_user)", "sum(status - 300)", "min(bytes / 3)", "max(time)"];
 const DEFINITIONS = [
   "PARTITION BY status ORDER BY bytes",
   "PARTITION BY remote_user, status ORDER BY time DESC NULLS FIRST, url",
@@ -46,6 +48,11 @@ const queries = [
     WINDOW w AS (ORDER BY hits DESC)`,
   `SELECT url, sum(bytes), lag(sum(bytes)) OVER w, lag(max(time), 2) OVER w FROM logs GROUP BY url
     WINDOW w AS (PARTITION BY min(bytes) ORDER BY count(*))`,
+  "SELECT sum(bytes) OVER (PARTITION BY status ORDER BY time) FROM logs",
+  ...FRAMES.map(
+    (frame) => `SELECT url, ${AGGREGATES.map((aggregate) => `${aggregate} OVER ${frame}`).join(", ")} FROM logs
+      WINDOW w AS (PARTITION BY method ORDER BY status)`,
+  ),
   ...DEFINITIONS.flatMap((definition) => [
     `SELECT ${VALUES}, ${WINDOWS.join(", ")} FROM logs WINDOW w AS (${definition})`,
     `SELECT before, place % 3 AS third, count(*), max(url) FROM

@@ -33,6 +33,18 @@ describe("an explanation", () => {
     ]);
   });
 
+  it.each([
+    ["SELECT bytes // 1000, round(avg(bytes / 3), 1) WHERE date_diff('second', time, now()) > 0 GROUP BY 1", []],
+    ["SELECT sum(bytes) OVER (PARTITION BY url ORDER BY time)", []],
+    ["SELECT ua_os(user_agent), count(*) GROUP BY 1", ["once per distinct value: ua_os(user_agent)"]],
+    ["SELECT count(*) WHERE url LIKE referer", ["once per distinct value: (url LIKE referer)"]],
+    ["SELECT max(root) FROM (SELECT sha1(url) AS root LIMIT 9)", ["for every row: sha1(url)"]],
+    ["SELECT first_value(url) OVER (ORDER BY time)", ["for every row: first_value(url) OVER (ORDER BY time)"]],
+  ])("lists what runs in JavaScript: %s", async (sql, expected) => {
+    const steps = (await stepsOf(sql)).filter((step) => step.startsWith("JavaScript"));
+    expect(steps).toEqual(expected.map((detail) => `JavaScript: ${detail}`));
+  });
+
   it("says whether reading stops early", async () => {
     expect(await stepsOf("SELECT url LIMIT 3")).toContain("rows: the first 3 of the input; then reading stops");
     expect(await stepsOf("SELECT url ORDER BY bytes LIMIT 3")).toContain(

@@ -11,7 +11,8 @@ export interface ParsedRecord {
   tokenOfKey(key: string): RecordToken | undefined;
 }
 
-export const latin1OfUtf8 = (text: string): string => Buffer.from(text).toString("latin1");
+export const latin1OfUtf8 = (text: string): string =>
+  /[^ -~]/.test(text) ? Buffer.from(text).toString("latin1") : text;
 
 /** Returns undefined if the Latin-1 text is not a record. */
 export function parseRecord(operation: RecordOperation, text: string): ParsedRecord | undefined {
@@ -31,12 +32,18 @@ export function parseRecord(operation: RecordOperation, text: string): ParsedRec
     const keys = paths.map((path) => pathKey(path.map(latin1OfUtf8))).filter((key) => tokens.has(key));
     return keys.length < 2 ? tokens.get(keys[0] ?? "") : [...tokens].findLast(([key]) => keys.includes(key))?.[1];
   };
+  // Picks look up dozens of keys, most of which a record does not have.
+  let names: ReadonlySet<string> | undefined;
+  const hasName = (key: string): boolean => {
+    names ??= new Set([...tokens.keys()].map((path) => (JSON.parse(path) as readonly string[]).join(".")));
+    return names.has(latin1OfUtf8(key));
+  };
   return {
     isCsv: false,
     tokenOf(field) {
       const { path, others = [] } = field as KeyedField;
       return lastToken([path, ...others]);
     },
-    tokenOfKey: (key) => lastToken(pathsOf(key)),
+    tokenOfKey: (key) => (hasName(key) ? lastToken(pathsOf(key)) : undefined),
   };
 }

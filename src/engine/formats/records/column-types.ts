@@ -13,6 +13,7 @@ export const unicodeOf = (latin1: string): string => Buffer.from(latin1, "latin1
 /** Timestamps that the kernels cannot parse stay strings, which functions convert later. See spelled-times.ts. */
 function classOfText(written: string): number {
   const text = written.trim();
+  if (!/^[\d-]/.test(text)) return TOKEN_CLASS.text;
   // CSV may have spaces after its commas.
   if (text !== written && quantityOf(text) !== null) return TOKEN_CLASS.quantity;
   if (isAmbiguousDate(text)) return TOKEN_CLASS.date;
@@ -21,7 +22,6 @@ function classOfText(written: string): number {
 
 export class ColumnTypes {
   readonly #limit: number;
-  /** The token classes seen for each key. See guessed-types.ts. */
   readonly #classes = new Map<string, number>();
 
   /** `limit` is the maximum number of columns. Further keys are ignored. */
@@ -29,34 +29,26 @@ export class ColumnTypes {
     this.#limit = limit;
   }
 
-  add(key: string, token: RecordToken): void {
+  /** The token classes seen for each key. See guessed-types.ts. */
+  get classes(): ReadonlyMap<string, number> {
+    return this.#classes;
+  }
+
+  /** Returns whether the token added a column or a class. */
+  add(key: string, token: RecordToken): boolean {
     // The members of an object become separate columns. An array is kept as text.
-    if (token.kind === "nested" && token.text.startsWith("{")) return;
-    if (!this.has(key) || this.isSettled(key)) return;
+    if (token.kind === "nested" && token.text.startsWith("{")) return false;
+    const known = this.#classes.get(key);
+    // No further value can change the type of a column with codes.
+    if (known === undefined ? this.#classes.size >= this.#limit : (known & TOKEN_CLASS.code) !== 0) return false;
     const tokenClass = classOfToken(token);
     this.note(key, tokenClass === TOKEN_CLASS.text ? classOfText(token.text) : tokenClass);
+    return this.#classes.get(key) !== known;
   }
 
-  /** Records a token class for an existing column. */
+  /** Records a token class for a column. */
   note(key: string, tokenClass: number): void {
     this.#classes.set(key, (this.#classes.get(key) ?? 0) | tokenClass);
-  }
-
-  /** Returns whether a key has a column, after creating one if the limit allows. */
-  has(key: string): boolean {
-    if (this.#classes.has(key)) return true;
-    if (this.#classes.size >= this.#limit) return false;
-    this.#classes.set(key, 0);
-    return true;
-  }
-
-  classesOf(key: string): number {
-    return this.#classes.get(key) ?? 0;
-  }
-
-  /** Whether no further value can change the key's type. */
-  isSettled(key: string): boolean {
-    return (this.classesOf(key) & TOKEN_CLASS.code) !== 0;
   }
 
   /** Columns with the same name, as in `{"a":{"b":1}}` and `{"a.b":1}`, get the same type. */

@@ -57,11 +57,11 @@ export function inferCsv(
   for (const row of rows) for (const [index, token] of row.entries()) types.add(keys[index] ?? "", token);
   // In a file that has 0,125, the value 1.234 uses a thousands separator. In comma-separated files, commas inside
   // values are thousands separators instead.
-  if (delimiter !== "," && keys.some((key) => (types.classesOf(key) & TOKEN_CLASS.comma) !== 0)) {
+  if (delimiter !== "," && keys.some((key) => ((types.classes.get(key) ?? 0) & TOKEN_CLASS.comma) !== 0)) {
     const thousands = keys.filter((_, index) => hasThousandsPoints(rows.map((row) => row[index]?.text ?? "")));
     for (const key of thousands) types.note(key, TOKEN_CLASS.comma);
   }
-  const isText = keys.every((key) => valueTypeOf(typeOfClasses(types.classesOf(key))) === "string");
+  const isText = keys.every((key) => valueTypeOf(typeOfClasses(types.classes.get(key) ?? 0)) === "string");
   if (!isRequested && rows.length === 0 && !PLAIN_NAMES.test(unicodeOf(header))) return undefined;
   if (!isRequested && isText && !isHeaderOfStrings(header, written, rows)) return undefined;
   const others = above.filter((line) => line !== "").map(unicodeOf);

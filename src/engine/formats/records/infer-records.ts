@@ -4,7 +4,7 @@ import { spread, withoutRemarks } from "../detection/sample-lines.js";
 import { jsonTokens, logfmtTokens } from "../interpreter/records.js";
 import { ColumnTypes, latin1Of } from "./column-types.js";
 import { inferRoles } from "./infer-roles.js";
-import { PlainJson } from "./plain-json.js";
+import { knownLines } from "./known-lines.js";
 import type { RecordColumn, RecordSpec } from "./record-formats.js";
 
 /** Maximum number of columns inferred from one sample. A query can still name the other keys. */
@@ -19,6 +19,11 @@ const TOKENIZERS = { json: jsonTokens, logfmt: logfmtTokens } as const;
 
 type Kind = keyof typeof TOKENIZERS;
 
+/** The pattern of known lines is built after this many parsed lines added nothing, and again after four times as many. */
+const FIRST_WASTED_LINES = 4;
+/** With more columns, compiling the pattern takes longer than parsing a sample. */
+const MAX_PATTERN_COLUMNS = 200;
+
 /** Lines are Latin-1 strings. If `isStrict`, one line that is not a record makes the result empty. */
 export function inferColumns(
   kind: Kind,
@@ -27,12 +32,19 @@ export function inferColumns(
   isStrict = false,
 ): readonly RecordColumn[] {
   const types = new ColumnTypes(maxColumns);
-  const plain = kind === "json" ? new PlainJson(types) : undefined;
+  let known: RegExp | undefined;
+  let wasted = 0;
+  let maxWasted = FIRST_WASTED_LINES;
   for (const line of lines) {
-    if (plain?.add(line) === true) continue;
+    if (known?.test(line) === true) continue;
     const tokens = TOKENIZERS[kind](line);
     if (tokens === undefined && isStrict) return [];
-    for (const [key, token] of tokens ?? []) types.add(key, token);
+    let isNew = false;
+    for (const [key, token] of tokens ?? []) if (types.add(key, token)) isNew = true;
+    if (!isNew) wasted += 1;
+    if (wasted < maxWasted || types.classes.size === 0 || types.classes.size > MAX_PATTERN_COLUMNS) continue;
+    known = knownLines(kind, types.classes);
+    maxWasted *= 4;
   }
   return types.columns();
 }

@@ -71,7 +71,7 @@ const divideWhole: ScalarFunction = {
     if (typeof left !== "bigint" || typeof right !== "bigint" || right === 0n) return null;
     return checked(left / right, `${left} // ${right}`);
   },
-  inKernels: false,
+  inKernels: true,
 };
 
 const negate: ScalarFunction = {

@@ -28,6 +28,9 @@ export const strictFunction = (
   inKernels: false,
 });
 
+/** Marks a function that operators/calls compiles to kernels. */
+export const inKernels = (definition: ScalarFunction): ScalarFunction => ({ ...definition, inKernels: true });
+
 /** Defines a strict function of one string. */
 export const stringFunction = (name: string, result: ValueType, compute: (text: string) => Value): ScalarFunction =>
   strictFunction(name, ["string"], result, (text) => compute(String(text)));

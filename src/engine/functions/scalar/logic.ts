@@ -40,7 +40,7 @@ const extreme = (name: string, isBetter: (order: number) => boolean): ScalarFunc
     }
     return best;
   },
-  inKernels: false,
+  inKernels: true,
 });
 
 const lastOf = (types: readonly ValueType[]): ValueType => types.at(-1) ?? "string";

@@ -3,21 +3,22 @@
 import type { Value } from "../../../job/result.js";
 import { ScalarError } from "../scalar-error.js";
 import type { ScalarFunction } from "../scalar-function.js";
-import { documented, strictFunction } from "./define-function.js";
+import { documented, inKernels, strictFunction } from "./define-function.js";
 
 /** The decimal exponent of the largest double. */
 const MAX_DIGITS = 308;
 const MAX_INTEGER_DIGITS = 19n;
 
+/** Returns the nearest double, which `10 ** exponent` is not always, or at most the largest finite power. */
+export const powerOfTen = (exponent: number): number => Number(`1e${Math.min(MAX_DIGITS, exponent)}`);
+
 /** Rounds half away from zero, as DuckDB does. Never returns -0. */
 function roundTo(value: number, digits: number): number {
-  const bounded = Math.max(-MAX_DIGITS, Math.min(MAX_DIGITS, digits));
-  // `10 ** n` is not always the nearest double.
-  const scale = Number(`1e${Math.abs(bounded)}`);
-  const scaled = bounded < 0 ? value / scale : value * scale;
+  const scale = powerOfTen(Math.abs(digits));
+  const scaled = digits < 0 ? value / scale : value * scale;
   if (!Number.isFinite(scaled)) return value;
   const rounded = Math.sign(scaled) * Math.round(Math.abs(scaled));
-  return (bounded < 0 ? rounded * scale : rounded / scale) + 0;
+  return (digits < 0 ? rounded * scale : rounded / scale) + 0;
 }
 
 /** Rounds half away from zero to a multiple of 10, 100 and so on. Nonnegative `digits` leave an integer unchanged. */
@@ -89,7 +90,7 @@ const absolute: ScalarFunction = {
     if (value === MIN_I64) throw new ScalarError("overflow", `abs(${value}) does not fit in a 64-bit integer`);
     return value < 0n ? -value : value;
   },
-  inKernels: false,
+  inKernels: true,
 };
 
 const logarithm = (value: number): number => (value > 0 ? Math.log10(value) : Number.NaN);
@@ -132,9 +133,9 @@ const TRIGONOMETRY: readonly ScalarFunction[] = [
 
 export const MATHEMATICS: readonly ScalarFunction[] = [
   documented(["abs(x)", "The absolute value.", "abs(-5)", "5"], absolute),
-  onNumber("floor", "Rounds down.", ["-1.5", "-2"], Math.floor),
-  onNumber("ceil", "Rounds up.", ["1.2", "2"], Math.ceil, "ceiling"),
-  onNumber("trunc", "Rounds toward zero.", ["-1.5", "-1"], Math.trunc),
+  inKernels(onNumber("floor", "Rounds down.", ["-1.5", "-2"], Math.floor)),
+  inKernels(onNumber("ceil", "Rounds up.", ["1.2", "2"], Math.ceil, "ceiling")),
+  inKernels(onNumber("trunc", "Rounds toward zero.", ["-1.5", "-1"], Math.trunc)),
   documented(
     [
       "round(x [, digits])",
@@ -142,7 +143,9 @@ export const MATHEMATICS: readonly ScalarFunction[] = [
       "round(2.345, 2)",
       "2.35",
     ],
-    strictFunction("round", ["f64", "i64"], "f64", (value, digits = 0n) => roundTo(Number(value), Number(digits)), 1),
+    inKernels(
+      strictFunction("round", ["f64", "i64"], "f64", (value, digits = 0n) => roundTo(Number(value), Number(digits)), 1),
+    ),
   ),
   {
     ...strictFunction("round_integer", ["i64", "i64"], "i64", (value, digits) =>

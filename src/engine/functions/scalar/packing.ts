@@ -10,15 +10,23 @@ import type { ScalarFunction } from "../scalar-function.js";
 
 type Cell = string | boolean | null;
 
-/** Numbers are stored as strings, so that 64-bit integers, NaN and infinity round-trip through JSON. */
-const cellOf = (value: Value): Cell => (typeof value === "bigint" || typeof value === "number" ? String(value) : value);
+const word = new DataView(new ArrayBuffer(8));
+
+/** An integer is stored as a string of digits, which keeps all 64 bits. A double is stored as the integer of its bits. */
+function cellOf(value: Value): Cell {
+  if (typeof value !== "number") return typeof value === "bigint" ? String(value) : value;
+  word.setFloat64(0, Number.isNaN(value) ? Number.NaN : value + 0);
+  return String(word.getBigInt64(0));
+}
 
 function valueOfCell(cell: Cell, type: ValueType): Value {
   if (typeof cell !== "string" || type === "string") return cell;
-  return type === "f64" ? Number(cell) : BigInt(cell);
+  if (type !== "f64") return BigInt(cell);
+  word.setBigInt64(0, BigInt(cell));
+  return word.getFloat64(0);
 }
 
-/** Encodes values as one string, unambiguously. */
+/** Encodes values as a JSON array, as assembly/pack.ts does. */
 const packed = (values: readonly Value[]): string => JSON.stringify(values.map(cellOf));
 
 /** Caches the last parse, because consecutive columns of a row usually come from the same string. */
@@ -42,7 +50,7 @@ export const PACKING: readonly ScalarFunction[] = [
     rule: { kind: "same", min: 1, max: Number.POSITIVE_INFINITY },
     resultType: () => "string",
     evaluate: packed,
-    inKernels: false,
+    inKernels: true,
   },
   {
     name: "unpack",

@@ -13,7 +13,7 @@ import {
   MICROS_PER_SECOND,
   timestampParts,
 } from "./calendar.js";
-import { documented, strictFunction } from "./define-function.js";
+import { documented, inKernels, strictFunction } from "./define-function.js";
 import { FIXED_UNITS } from "./time.js";
 import { formatTime } from "./time-format.js";
 
@@ -105,8 +105,10 @@ const between = (
       `${name}('hour', TIMESTAMP '2024-03-04 08:58:00', TIMESTAMP '2024-03-04 10:05:00')`,
       value,
     ],
-    strictFunction(name, ["string", "timestamp", "timestamp"], "i64", (unit, start, end) =>
-      compute(String(unit), BigInt(start), BigInt(end)),
+    inKernels(
+      strictFunction(name, ["string", "timestamp", "timestamp"], "i64", (unit, start, end) =>
+        compute(String(unit), BigInt(start), BigInt(end)),
+      ),
     ),
     synonym,
   );

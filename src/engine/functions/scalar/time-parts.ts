@@ -15,7 +15,7 @@ import {
   MICROS_PER_MINUTE,
   MICROS_PER_SECOND,
 } from "./calendar.js";
-import { documented, strictFunction } from "./define-function.js";
+import { documented, inKernels, strictFunction } from "./define-function.js";
 import { timeByPattern } from "./spelled-times.js";
 import { formatTime } from "./time-format.js";
 
@@ -103,13 +103,15 @@ export const TIME_PARTS: readonly ScalarFunction[] = [
   ),
   documented(
     ["epoch(time)", "Seconds since 1970.", "epoch(TIMESTAMP '1970-01-02 00:00:00')", "86400"],
-    strictFunction("epoch", ["timestamp"], "f64", (time) => Number(time) / Number(MICROS_PER_SECOND)),
+    inKernels(strictFunction("epoch", ["timestamp"], "f64", (time) => Number(time) / Number(MICROS_PER_SECOND))),
   ),
   documented(
     ["epoch_ms(time)", "Milliseconds since 1970.", "epoch_ms(TIMESTAMP '1970-01-01 00:00:01.5')", "1500"],
-    strictFunction("epoch_ms", ["timestamp"], "i64", (time) =>
-      // Rounds toward zero even before 1970, as DuckDB does.
-      typeof time === "bigint" ? time / 1000n : null,
+    inKernels(
+      strictFunction("epoch_ms", ["timestamp"], "i64", (time) =>
+        // Rounds toward zero even before 1970, as DuckDB does.
+        typeof time === "bigint" ? time / 1000n : null,
+      ),
     ),
   ),
   documented(["epoch_us(time)", "Microseconds since 1970.", "epoch_us(TIMESTAMP '1970-01-01 00:00:01.5')", "1500000"], {
@@ -123,7 +125,7 @@ export const TIME_PARTS: readonly ScalarFunction[] = [
       "to_timestamp(1.5)",
       "1970-01-01T00:00:01.5Z",
     ],
-    strictFunction("to_timestamp", ["f64"], "timestamp", (seconds) => timeOfSeconds(Number(seconds))),
+    inKernels(strictFunction("to_timestamp", ["f64"], "timestamp", (seconds) => timeOfSeconds(Number(seconds)))),
   ),
   documented(
     [

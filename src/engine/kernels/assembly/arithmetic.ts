@@ -1,6 +1,6 @@
 /**
  * Arithmetic and casts. Integer kernels return the number of live rows that overflowed, which the host reports as an
- * error. An integer remainder by zero is NULL. Doubles follow IEEE 754.
+ * error. Dividing an integer by zero yields NULL. Doubles follow IEEE 754.
  */
 
 import { boolAt, copyNulls, f64At, i64At, isNull, joinNulls, pairAt, setF64, setI64, setNull, spanAddress, spanLength, Vector } from "./vector";
@@ -10,7 +10,7 @@ const SUBTRACT: u32 = 1;
 const MULTIPLY: u32 = 2;
 const DIVIDE: u32 = 3;
 
-/** `operator`: 0 add, 1 subtract, 2 multiply, 3 remainder. */
+/** `operator`: 0 add, 1 subtract, 2 multiply, 3 divide toward zero, 4 remainder. */
 export function calculateIntegers(
   operator: u32,
   left: Vector,
@@ -39,6 +39,9 @@ export function calculateIntegers(
       else if (a != 0) overflow = u32(value / a != b);
     } else if (b == 0) {
       missing = 1;
+    } else if (operator == DIVIDE) {
+      value = b == -1 ? 0 - a : a / b;
+      overflow = u32(b == -1 && a == i64.MIN_VALUE);
     } else {
       value = b == -1 ? 0 : a % b;
     }

@@ -122,3 +122,22 @@ export function copyMemory(target: usize, source: usize, length: u32): void {
 export function clearMemory(target: usize, length: u32): void {
   for (let offset: u32 = 0; offset < length; offset += 16) v128.store(target + offset, i8x16.splat(0));
 }
+
+/** Returns a bitmask of the next 32 bytes that equal `needle`. */
+@inline
+export function bitsOf(at: usize, needle: v128): u32 {
+  return (
+    u32(i8x16.bitmask(i8x16.eq(v128.load(at), needle))) | (u32(i8x16.bitmask(i8x16.eq(v128.load(at, 16), needle))) << 16)
+  );
+}
+
+/** Like {@link bitsOf}, for two needles. */
+@inline
+export function bitsOfEither(at: usize, needle: v128, other: v128): u32 {
+  const low = v128.load(at);
+  const high = v128.load(at, 16);
+  return (
+    u32(i8x16.bitmask(v128.or(i8x16.eq(low, needle), i8x16.eq(low, other)))) |
+    (u32(i8x16.bitmask(v128.or(i8x16.eq(high, needle), i8x16.eq(high, other)))) << 16)
+  );
+}

@@ -3,7 +3,7 @@
  * value. The cursor of each matching line advances past both.
  */
 
-import { equalBytes, MASKS } from "./bytes";
+import { bitsOf, bitsOfEither, equalBytes, MASKS } from "./bytes";
 import { takeStepSlow } from "./json-runs";
 import {
   BACKSLASH,
@@ -175,24 +175,6 @@ function takeNeededStrings(step: Step, lines: usize, active: usize, count: u32, 
 
 function skipStrings(step: Step, lines: usize, active: usize, count: u32): u32 {
   return takeStrings(step, lines, active, count, false, 0, 0);
-}
-
-/** Returns a bitmask of the next 32 bytes that equal `needle`. */
-@inline
-function bitsOf(at: usize, needle: v128): u32 {
-  return (
-    u32(i8x16.bitmask(i8x16.eq(v128.load(at), needle))) | (u32(i8x16.bitmask(i8x16.eq(v128.load(at, 16), needle))) << 16)
-  );
-}
-
-@inline
-function bitsOfEither(at: usize, needle: v128, other: v128): u32 {
-  const low = v128.load(at);
-  const high = v128.load(at, 16);
-  return (
-    u32(i8x16.bitmask(v128.or(i8x16.eq(low, needle), i8x16.eq(low, other)))) |
-    (u32(i8x16.bitmask(v128.or(i8x16.eq(high, needle), i8x16.eq(high, other)))) << 16)
-  );
 }
 
 /**

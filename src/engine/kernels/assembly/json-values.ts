@@ -1,5 +1,7 @@
 /** Scans JSON values other than objects. */
 
+import { bitsOf } from "./bytes";
+import { BACKSLASHES, QUOTES } from "./json-step";
 import { BARE, ESCAPED, NESTED, NULL_VALUE, RecordProgram, setSlot, TEXT, BOOLEAN } from "./records";
 
 /** Consumes a string, array, number or keyword. Returns the address after it, or 0 if it is invalid. */
@@ -59,27 +61,28 @@ function isNumberByte(byte: u8): bool {
 /** Whether the last string scanned by {@link endOfString} contains a backslash. */
 export let hasEscape: bool = false;
 
-/** Returns the address of the closing quote, or an address at or after `end` if there is none. */
-@inline
+/**
+ * `start` follows an opening quote. Returns the address of the closing quote, or an address at or after `end` if there
+ * is none.
+ */
 export function endOfString(start: usize, end: usize): usize {
-  const quote = i8x16.splat(0x22);
-  const backslash = i8x16.splat(0x5c);
-  let at = start;
-  hasEscape = false;
-  while (at < end) {
-    const low = v128.load(at);
-    const high = v128.load(at, 16);
-    const hits =
-      u32(i8x16.bitmask(v128.or(i8x16.eq(low, quote), i8x16.eq(low, backslash)))) |
-      (u32(i8x16.bitmask(v128.or(i8x16.eq(high, quote), i8x16.eq(high, backslash)))) << 16);
-    if (hits == 0) {
-      at += 32;
-      continue;
+  const quote = v128.load(QUOTES);
+  const backslash = v128.load(BACKSLASHES);
+  let escapes: u64 = 0;
+  for (let at = start; at < end; at += 64) {
+    const backslashes = u64(bitsOf(at, backslash)) | (u64(bitsOf(at + 32, backslash)) << 32);
+    const quotes = u64(bitsOf(at, quote)) | (u64(bitsOf(at + 32, quote)) << 32);
+    // A quote after exactly one backslash is escaped. The first two bytes depend on the previous block.
+    let candidates = quotes & ~((backslashes << 1) & ~((backslashes << 2) | 2));
+    for (; candidates != 0; candidates &= candidates - 1) {
+      const close = at + usize(ctz(candidates));
+      let first = close;
+      while (load<u8>(first - 1) == 0x5c) first--;
+      if (((close - first) & 1) != 0) continue;
+      hasEscape = (escapes | (backslashes & (candidates ^ (candidates - 1)))) != 0;
+      return close;
     }
-    at += ctz(hits);
-    if (load<u8>(at) == 0x22) return at;
-    hasEscape = true;
-    at += 2;
+    escapes |= backslashes;
   }
   return end;
 }

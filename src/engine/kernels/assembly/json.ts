@@ -17,9 +17,12 @@ import {
   tryNewShape,
   tryShapes,
 } from "./json-shapes";
+import { BACKSLASHES, QUOTES } from "./json-step";
 import { ShapeTable } from "./json-steps";
 import { endOfString, hasEscape, takeValue } from "./json-values";
-import { clearRow, clearSlots, Entry, findEntry, NESTED, NONE, RecordProgram, setSlot } from "./records";
+import { CachedKey, findKey, keysOf, ownerOf, resolveKey, setValue } from "./key-cache";
+import { BARE, clearRow, clearSlots, ESCAPED, NESTED, RecordProgram, setSlot, TEXT } from "./records";
+import { quotesAt } from "./tokenizer";
 
 const FAILED: u32 = 0xffffffff;
 /** Maximum object nesting. Deeper lines are unparsed. */
@@ -27,22 +30,13 @@ const MAX_DEPTH: u32 = 64;
 /** A frame is {u32 node, u32 slot, u32 start}, one per open object. */
 const FRAME_BYTES: usize = 12;
 const frames = memory.data(768);
-
-/**
- * Log lines usually have the same keys in the same order, so the previous line's nth key is cached as {u32 node, u32
- * key, u32 length, u32 entry} and tried first. One comparison then replaces the searches for the key's end and for its
- * entry.
- */
-const MAX_SEEN: u32 = 64;
-const SEEN_BYTES: usize = 16;
-const seenKeys = memory.data(1024);
-let seenCount: u32 = 0;
+/** `0`, the distance from there to `9`, and `.`. Loaded from memory, because V8 rebuilds a v128 constant at each use. */
+const MARKS = memory.data<u8>([0x30, 9, 0x2e]);
 
 /** Parses each line as a JSON object. */
 export function takeJson(lines: usize, rows: u32, program: RecordProgram): u32 {
   const table = changetype<ShapeTable>(program.shapes);
   clearSlots(program, rows);
-  seenCount = 0;
   let left = tryShapes(table, lines, listLines(table, lines, rows), program);
   let failed: u32 = 0;
   let learned = beginLearning(table);
@@ -75,40 +69,54 @@ function parseLine(lines: usize, program: RecordProgram, row: u32): bool {
 
 function parseObject(from: usize, end: usize, program: RecordProgram, row: u32): bool {
   if (from >= end || load<u8>(from) != 0x7b) return false;
+  const keys = keysOf(program);
   let depth: u32 = 0;
   let node: u32 = 0;
   let at = skipWhitespace(from + 1, end);
-  let ordinal: u32 = 0;
   let isClosing = at < end && load<u8>(at) == 0x7d;
   while (true) {
     if (!isClosing) {
-      if (at >= end || load<u8>(at) != 0x22) return false;
-      const key = at + 1;
-      const seen = seenKeys + usize(ordinal) * SEEN_BYTES;
-      let keyEnd: usize;
-      let entry: Entry;
-      if (ordinal < seenCount && isSeen(seen, node, key, end)) {
-        keyEnd = key + load<u32>(seen, 8);
-        entry = changetype<Entry>(usize(load<u32>(seen, 12)));
-      } else {
-        keyEnd = endOfString(key, end);
-        if (keyEnd >= end) return false;
-        entry = changetype<Entry>(findEntry(program, node, key, u32(keyEnd - key)));
-        if (!hasEscape && ordinal < MAX_SEEN && ordinal <= seenCount) {
-          store<u32>(seen, node);
-          store<u32>(seen, u32(key), 4);
-          store<u32>(seen, u32(keyEnd - key), 8);
-          store<u32>(seen, u32(changetype<usize>(entry)), 12);
-          if (ordinal == seenCount) seenCount++;
-        }
+      if (load<u8>(at) != 0x22 || at >= end) return false;
+      const name = at + 1;
+      // One search usually finds the ends of both the key and the value.
+      let marks = quotesAt(name, v128.load(QUOTES), v128.load(BACKSLASHES));
+      at = name + usize(ctz(marks)) + 1;
+      let key = changetype<CachedKey>(findKey(keys, ownerOf(program, node), name, u32(at - name)));
+      if (changetype<usize>(key) == 0) {
+        at = endOfString(name, end) + 1;
+        if (at > end) return false;
+        key = changetype<CachedKey>(resolveKey(program, node, name, u32(at - 1 - name), !hasEscape));
+        marks = 0;
       }
-      ordinal++;
-      at = skipWhitespace(keyEnd + 1, end);
-      if (at >= end || load<u8>(at) != 0x3a) return false;
+      if (load<u8>(at) != 0x3a) {
+        at = skipWhitespace(at, end);
+        if (load<u8>(at) != 0x3a) return false;
+      }
       at = skipWhitespace(at + 1, end);
       if (at >= end) return false;
-      const slot = changetype<usize>(entry) == 0 ? NONE : entry.slot;
-      if (load<u8>(at) == 0x7b) {
+      const first = u32(load<u8>(at));
+      const slot = key.slot;
+      let valueEnd: usize = 0;
+      if (first == 0x22) {
+        // Skip the key's closing quote and the value's opening quote.
+        marks &= marks - 1;
+        marks &= marks - 1;
+        let close = name + usize(ctz(marks));
+        let kind = TEXT;
+        if (marks == 0 || load<u8>(close) != 0x22) {
+          close = endOfString(at + 1, end);
+          if (hasEscape) kind = ESCAPED;
+        }
+        if (close >= end) return false;
+        setValue(key, row, kind, at + 1, close);
+        valueEnd = close + 1;
+      } else if (first - 0x30 < 10) {
+        valueEnd = at + decimalLength(at);
+        const next = load<u8>(valueEnd);
+        if (valueEnd < end && (next == 0x2c || next == 0x7d)) setValue(key, row, BARE, at, valueEnd);
+        else valueEnd = 0;
+      }
+      if (first == 0x7b) {
         if (depth == MAX_DEPTH) return false;
         recordOpening(slot, at);
         const frame = frames + usize(depth) * FRAME_BYTES;
@@ -116,11 +124,11 @@ function parseObject(from: usize, end: usize, program: RecordProgram, row: u32):
         store<u32>(frame, slot, 4);
         store<u32>(frame, u32(at), 8);
         depth++;
-        node = changetype<usize>(entry) == 0 ? NONE : entry.child;
+        node = key.child;
         at = skipWhitespace(at + 1, end);
         if (at >= end || load<u8>(at) != 0x7d) continue;
       } else {
-        const valueEnd = takeValue(at, end, program, slot, row);
+        if (valueEnd == 0) valueEnd = takeValue(at, end, program, slot, row);
         if (valueEnd == 0) return false;
         recordValue(slot, at, valueEnd);
         at = valueEnd;
@@ -128,11 +136,11 @@ function parseObject(from: usize, end: usize, program: RecordProgram, row: u32):
     }
     isClosing = false;
     while (true) {
-      at = skipWhitespace(at, end);
       if (at >= end) return false;
       const byte = load<u8>(at);
       at++;
       if (byte == 0x2c) break;
+      if (byte == 0x20 || byte == 0x09) continue;
       if (byte != 0x7d) return false;
       if (depth == 0) return skipWhitespace(at, end) == end;
       depth--;
@@ -146,14 +154,12 @@ function parseObject(from: usize, end: usize, program: RecordProgram, row: u32):
   }
 }
 
-/** Whether the cached key, of up to 16 bytes, appears at `key` and is followed by a quote. */
+/** Returns the number of digits and dots at `at`, up to 16. */
 @inline
-function isSeen(seen: usize, node: u32, key: usize, end: usize): bool {
-  const length = load<u32>(seen, 8);
-  if (length > 16 || load<u32>(seen) != node || key + length >= end || load<u8>(key + length) != 0x22) return false;
-  const same = i8x16.bitmask(i8x16.eq(v128.load(key), v128.load(usize(load<u32>(seen, 4)))));
-  const mask = (1 << length) - 1;
-  return (same & mask) == mask;
+function decimalLength(at: usize): usize {
+  const bytes = v128.load(at);
+  const isDigit = i8x16.le_u(i8x16.sub(bytes, v128.load_splat<u8>(MARKS)), v128.load_splat<u8>(MARKS, 1));
+  return usize(ctz(~u32(i8x16.bitmask(v128.or(isDigit, i8x16.eq(bytes, v128.load_splat<u8>(MARKS, 2)))))));
 }
 
 @inline

@@ -63,6 +63,8 @@ export class RecordProgram {
   usedCount: u32;
   /** The `ShapeTable` for JSON (see json-shapes.ts), or 0 for other formats. */
   shapes: usize;
+  /** The `KeyCache` (see key-cache.ts). */
+  keyCache: usize;
 }
 
 @inline
@@ -91,6 +93,7 @@ export function clearSlots(program: RecordProgram, rows: u32): void {
   for (let index: u32 = 0; index < program.usedCount; index++) clearSlot(usedSlotAt(program, index), rows);
 }
 
+@inline
 export function clearRow(program: RecordProgram, row: u32): void {
   for (let index: u32 = 0; index < program.usedCount; index++) {
     const slot = usedSlotAt(program, index);

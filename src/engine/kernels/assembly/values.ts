@@ -4,6 +4,7 @@
  * number of live rows that failed. Pass 0 for `live` to skip counting.
  */
 
+import { bitsOf } from "./bytes";
 import { takeDecimals } from "./decimals";
 import { isExact, isIntegerSyntax, parsedDouble, parsedInteger, parseDouble, parseInteger } from "./numbers";
 import { parseTime, timeEnd } from "./time-layouts";
@@ -167,7 +168,7 @@ export function convertTimes(
   return failures;
 }
 
-/** Returns the total length of the tokens with escapes, which is the buffer size that {@link convertStrings} needs. */
+/** Returns the total length of the tokens with escapes, for which {@link convertStrings} needs space, plus 64 bytes. */
 export function escapedBytes(tokens: Vector, kinds: usize, rows: u32): u64 {
   let total: u64 = 0;
   for (let row: u32 = 0; row < rows; row++) {
@@ -209,54 +210,54 @@ function unescapeCsv(start: usize, end: usize, target: usize): usize {
   return out;
 }
 
-/** Unescapes a JSON string, leaving invalid escapes unchanged. Returns the address after the output. */
+/** Loaded from memory, because V8 rebuilds a v128 constant on every loop iteration. */
+const BACKSLASH = memory.data<u8>([0x5c]);
+
+/**
+ * Unescapes a JSON string, leaving invalid escapes unchanged. Returns the address after the output, and may overwrite
+ * 64 more bytes.
+ */
 function unescapeJson(start: usize, end: usize, target: usize): usize {
+  const backslash = v128.load_splat<u8>(BACKSLASH);
   let out = target;
   let at = start;
   while (at < end) {
-    const byte = load<u8>(at);
-    if (byte != 0x5c || at + 1 >= end) {
-      store<u8>(out, byte);
-      out++;
-      at++;
+    v128.store(out, v128.load(at));
+    v128.store(out, v128.load(at, 16), 16);
+    v128.store(out, v128.load(at, 32), 32);
+    v128.store(out, v128.load(at, 48), 48);
+    const plain = min(usize(ctz(u64(bitsOf(at, backslash)) | (u64(bitsOf(at + 32, backslash)) << 32))), end - at);
+    at += plain;
+    out += plain;
+    if (plain == 64 || at == end) continue;
+    const letter = at + 1 < end ? load<u8>(at, 1) : 0;
+    const unescaped = unescapedByte(letter);
+    if (unescaped != 0) {
+      store<u8>(out++, unescaped);
+      at += 2;
       continue;
     }
-    const letter = load<u8>(at, 1);
-    if (letter == 0x75) {
-      const point = codePointAt(at, end);
-      if (point != 0xffffffff) {
-        at += point > 0xffff ? 12 : 6;
-        out = storePoint(out, point >= 0xd800 && point <= 0xdfff ? 0xfffd : point);
-        continue;
-      }
-    }
-    const unescaped = unescapedByte(letter);
-    if (unescaped == 0) {
-      store<u8>(out, byte);
-      store<u8>(out, letter, 1);
-      out += 2;
-    } else {
-      store<u8>(out, u8(unescaped));
+    const point = letter == 0x75 ? codePointAt(at, end) : 0xffffffff;
+    if (point == 0xffffffff) {
+      // The backslash is already copied, and the next byte is not another one.
+      at++;
       out++;
+    } else {
+      at += point > 0xffff ? 12 : 6;
+      out = storePoint(out, point >= 0xd800 && point <= 0xdfff ? 0xfffd : point);
     }
-    at += 2;
   }
   return out;
 }
 
-function unescapedByte(letter: u8): u32 {
-  switch (u32(letter)) {
-    case 0x22:
-    case 0x2f:
-    case 0x5c:
-      return letter;
-    case 0x62: return 0x08;
-    case 0x66: return 0x0c;
-    case 0x6e: return 0x0a;
-    case 0x72: return 0x0d;
-    case 0x74: return 0x09;
-    default: return 0;
-  }
+/** The bytes that `\a` to `\t` denote, or 0. */
+const CONTROLS = memory.data<u8>([0, 0x08, 0, 0, 0, 0x0c, 0, 0, 0, 0, 0, 0, 0, 0x0a, 0, 0, 0, 0x0d, 0, 0x09]);
+
+/** Returns 0 unless a backslash and `letter` denote one byte. */
+@inline
+function unescapedByte(letter: u8): u8 {
+  if (letter == 0x22 || letter == 0x5c || letter == 0x2f) return letter;
+  return u32(letter) - 0x61 < 20 ? load<u8>(CONTROLS + letter - 0x61) : 0;
 }
 
 /** Decodes a `\u` escape or a surrogate pair. Returns 0xffffffff unless four hexadecimal digits follow. */

@@ -1,6 +1,6 @@
 /**
- * Kernels for window functions over sorted table rows: ranks within partitions, and values from preceding and following
- * rows. `rows` holds u32 row addresses in sort order.
+ * Kernels for window functions over sorted table rows: ranks within partitions, values from preceding and following
+ * rows, and running aggregates. `rows` holds u32 row addresses in sort order.
  */
 
 import { GroupTable, rowKey } from "./group-table";
@@ -166,6 +166,84 @@ export function readAccumulators(rows: usize, count: u32, kind: u32, offset: u32
     if (kind == SUM && !missing && load<i64>(row + offset, 8) >> 1 != value >> 63) return index;
     store<u8>(nulls + index, u8(missing));
     store<i64>(values + (index << 3), kind == EXTREME_DOUBLE ? value ^ ((value >> 63) & i64.MAX_VALUE) : value);
+  }
+  return count;
+}
+
+/** Must match layout.ts. */
+const FRAME_COUNT: u32 = 0;
+const FRAME_SUM: u32 = 1;
+const FRAME_MIN: u32 = 2;
+const TO_ROW: u32 = 0;
+const TO_LAST_PEER: u32 = 1;
+/** In place of a null-mask bit: the argument is a constant that is not NULL. */
+const NO_KEY: u32 = 0xffffffff;
+
+/** An aggregate over a frame that starts with its partition. The host sets the first five fields, and zeroes the rest. */
+@unmanaged
+export class RunningFrame {
+  /** 0 count, 1 sum, 2 min, 3 max. */
+  operator: u32;
+  /** Where the frame ends: 0 the current row, 1 its last peer, 2 the end of the partition. */
+  end: u32;
+  /** The argument's type, its index among the fixed-width keys, and its null-mask bit. */
+  type: u32;
+  keyIndex: u32;
+  bit: u32;
+  /** The first row that has not been added. */
+  next: u32;
+  count: i64;
+  value: i64;
+  /** The upper half of a 128-bit sum. */
+  carry: i64;
+}
+
+function addToFrame(frame: RunningFrame, table: GroupTable, row: usize): void {
+  if (frame.bit != NO_KEY && isMissing(row, frame.bit)) return;
+  frame.count++;
+  if (frame.operator == FRAME_COUNT) return;
+  const value = load<i64>(rowKey(table, row) + (frame.keyIndex << 3));
+  if (frame.operator == FRAME_SUM) {
+    frame.value += value;
+    frame.carry += (value >> 63) + i64(u64(frame.value) < u64(value));
+  } else if (frame.count == 1 || (frame.operator == FRAME_MIN ? value < frame.value : value > frame.value)) {
+    frame.value = value;
+  }
+}
+
+/**
+ * Writes a frame's value for rows [from, from + count) in batch layout. Batches must be passed in order, and `numbers`
+ * comes from {@link numberRows}. Returns the index of the first sum that exceeds 64 bits, or `count`.
+ */
+export function aggregateFrames(
+  frame: RunningFrame,
+  partition: RowOrder,
+  order: RowOrder,
+  table: GroupTable,
+  rows: usize,
+  from: u32,
+  count: u32,
+  total: u32,
+  numbers: usize,
+  values: usize,
+  nulls: usize,
+): u32 {
+  for (let index: u32 = 0; index < count; index++) {
+    if (load<i64>(numbers + (index << 3), 8) == 1) frame.count = frame.value = frame.carry = 0;
+    if (frame.next == from + index) {
+      const row = usize(load<u32>(rows + (frame.next++ << 2)));
+      addToFrame(frame, table, row);
+      for (; frame.end != TO_ROW && frame.next < total; frame.next++) {
+        const later = usize(load<u32>(rows + (frame.next << 2)));
+        if (frame.end == TO_LAST_PEER && compareInOrder(order, table, row, later) != 0) break;
+        if (compareInOrder(partition, table, row, later) != 0) break;
+        addToFrame(frame, table, later);
+      }
+    }
+    const value = frame.operator == FRAME_COUNT ? frame.count : frame.value;
+    if (frame.operator == FRAME_SUM && frame.carry != value >> 63) return index;
+    store<i64>(values + (index << 3), frame.type == DOUBLE ? value ^ ((value >> 63) & i64.MAX_VALUE) : value);
+    store<u8>(nulls + index, u8(frame.operator != FRAME_COUNT && frame.count == 0));
   }
   return count;
 }

@@ -8,10 +8,10 @@ import { copyBytes } from "./bytes";
 import { GroupTable, rowBytes, rowKey } from "./group-table";
 import { RowOrder, stringOf } from "./order-rows";
 
-const TEXT: u32 = 0;
+export const TEXT: u32 = 0;
 const TIME: u32 = 2;
-const BOOL: u32 = 3;
-const DOUBLE: u32 = 4;
+export const BOOL: u32 = 3;
+export const DOUBLE: u32 = 4;
 
 const COLUMN_BYTES: usize = 24;
 /** Maximum output size of a number, a timestamp, a NULL or a row terminator. */
@@ -112,12 +112,12 @@ function writeRow(
 }
 
 @inline
-function writeWord(top: usize, word: u32, length: usize): usize {
+export function writeWord(top: usize, word: u32, length: usize): usize {
   store<u32>(top, word);
   return top + length;
 }
 
-function writeFixed(top: usize, value: i64, type: u32, isJson: bool): usize {
+export function writeFixed(top: usize, value: i64, type: u32, isJson: bool): usize {
   if (type == BOOL) {
     if (value != 0) return writeWord(top, 0x65757274, 4);
     store<u8>(writeWord(top, 0x736c6166, 4), 0x65);
@@ -287,7 +287,7 @@ function writeCsv(top: usize, text: usize, length: u32): usize {
   return out;
 }
 
-function writeJson(top: usize, text: usize, length: u32): usize {
+export function writeJson(top: usize, text: usize, length: u32): usize {
   const end = text + length;
   let out = top;
   store<u8>(out++, QUOTE);

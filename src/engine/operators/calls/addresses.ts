@@ -4,7 +4,7 @@ import type { CallExpression } from "../../plan.js";
 import type { Column } from "../batch.js";
 import { ScratchBuffer } from "../scratch-buffer.js";
 import { argumentOf, type CallCompiler, type Compilation } from "./call-compiler.js";
-import { compileMemoized } from "./memoized.js";
+import { compileMemoized, compileWithRest } from "./memoized.js";
 
 const V4_BITS = 32;
 const DEFAULT_V4_BITS = 24;
@@ -19,25 +19,11 @@ function compileNetwork(compiler: Compilation, call: CallExpression): Column {
   const { batch } = compiler;
   const { call: kernels } = batch.kernels;
   const text = compiler.compile(argumentOf(call, 0));
-  const [out, fallback] = [batch.newColumn("string"), batch.newColumn("string")];
   const buffer = new ScratchBuffer(batch);
-  let fallbackRows = 0;
-  compiler.addStep((rows) => {
+  return compileWithRest(compiler, call, (out, rest, rows) => {
     const target = buffer.take((rows + 1) * MAX_NETWORK_BYTES);
-    fallbackRows = kernels.writeNetworks(text.vector, batch.live, bits, target, out.vector, fallback.vector, rows);
+    return kernels.writeNetworks(text.vector, batch.live, bits, target, out, rest, rows);
   });
-  const rest = compileMemoized(
-    {
-      batch,
-      compile: () => fallback,
-      addStep: (step) => compiler.addStep((rows, failures) => (fallbackRows === 0 ? undefined : step(rows, failures))),
-    },
-    call,
-  );
-  compiler.addStep((rows) => {
-    if (fallbackRows > 0) kernels.coalesceWide(out.vector, rest.vector, out.vector, rows);
-  });
-  return out;
 }
 
 export const ADDRESSES: Readonly<Record<string, CallCompiler>> = { ip_prefix: compileNetwork };

@@ -1,12 +1,12 @@
-/** Compiles `+ - * / %` and unary minus. Timestamps and intervals are integers in microseconds. */
+/** Compiles `+ - * / // %` and unary minus. Timestamps and intervals are integers in microseconds. */
 
-import { DOUBLE_OPERATION, INTEGER_OPERATION } from "../../kernels/layout.js";
+import { OPERATION } from "../../kernels/layout.js";
 import type { CallExpression } from "../../plan.js";
 import type { Column } from "../batch.js";
 import { PlanError } from "../plan-error.js";
 import { argumentOf, type CallCompiler, type Compilation } from "./call-compiler.js";
 
-const SYMBOLS = { add: "+", sub: "-", mul: "*", mod: "%" } as const;
+const SYMBOLS = { add: "+", sub: "-", mul: "*", div: "//", mod: "%" } as const;
 
 const operation =
   (name: keyof typeof SYMBOLS): CallCompiler =>
@@ -26,12 +26,11 @@ function calculate(
   const { batch } = compiler;
   const kernels = batch.kernels.call;
   const out = batch.newColumn(call.type);
+  const operator = OPERATION[name];
   if (left.type === "f64") {
-    const operator = DOUBLE_OPERATION[name];
     compiler.addStep((rows) => kernels.calculateDoubles(operator, left.vector, right.vector, out.vector, rows));
     return out;
   }
-  const operator = INTEGER_OPERATION[name];
   compiler.addStep((rows) => {
     const overflows = kernels.calculateIntegers(operator, left.vector, right.vector, batch.live, out.vector, rows);
     if (overflows > 0) {
@@ -51,7 +50,7 @@ function compileDivision(compiler: Compilation, call: CallExpression): Column {
   const right = calculate(compiler, "add", divisor, compiler.batch.constant("f64", 0), call);
   const out = compiler.batch.newColumn("f64");
   compiler.addStep((rows) =>
-    compiler.batch.kernels.call.calculateDoubles(DOUBLE_OPERATION.div, left.vector, right.vector, out.vector, rows),
+    compiler.batch.kernels.call.calculateDoubles(OPERATION.div, left.vector, right.vector, out.vector, rows),
   );
   return out;
 }
@@ -69,5 +68,6 @@ export const ARITHMETIC: Readonly<Record<string, CallCompiler>> = {
   mul: operation("mul"),
   mod: operation("mod"),
   div: compileDivision,
+  int_div: operation("div"),
   neg: compileNegation,
 };

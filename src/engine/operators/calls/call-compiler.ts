@@ -1,6 +1,6 @@
 /** Types and helpers for compiling scalar function calls to kernel calls. */
 
-import type { CallExpression, Expression } from "../../plan.js";
+import type { CallExpression, Expression, ValueType } from "../../plan.js";
 import type { Batch, Column } from "../batch.js";
 import { PlanError } from "../plan-error.js";
 import type { Step } from "../step.js";
@@ -8,6 +8,8 @@ import type { Step } from "../step.js";
 /** A program under construction, to which call compilers add steps. */
 export interface Compilation {
   readonly batch: Batch;
+  /** Collects the calls that run in JavaScript, for `--explain`. */
+  readonly memoized?: CallExpression[];
   /** Compiles another expression, and returns the column that holds its values. */
   compile(expression: Expression): Column;
   addStep(step: Step): void;
@@ -22,6 +24,16 @@ export function argumentOf(call: CallExpression, index: number): Expression {
   if (argument !== undefined) return argument;
   throw new Error(`Assertion failed: ${call.function} has an argument ${index}`);
 }
+
+/** Builds a call, for a function that is compiled in terms of others. */
+export const callOf = (name: string, type: ValueType, ...parts: readonly Expression[]): CallExpression => ({
+  kind: "call",
+  type,
+  function: name,
+  arguments: parts,
+});
+
+export const integerOf = (value: bigint): Expression => ({ kind: "literal", type: "i64", value: String(value) });
 
 export function unsupportedTypes(call: CallExpression): PlanError {
   const types = call.arguments.map((argument) => argument.type).join(", ");

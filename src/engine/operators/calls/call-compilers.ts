@@ -8,6 +8,7 @@ import { CONVERSIONS } from "./conversions.js";
 import { COUNTRIES } from "./countries.js";
 import { LOGIC } from "./logic.js";
 import { LOOKUPS } from "./lookups.js";
+import { MATHEMATICS } from "./mathematics.js";
 import { PATTERNS } from "./patterns.js";
 import { SUBSTRINGS } from "./substrings.js";
 import { TEXT } from "./text.js";
@@ -19,6 +20,7 @@ const COMPILERS: ReadonlyMap<string, CallCompiler> = new Map(
     COMPARISONS,
     LOGIC,
     ARITHMETIC,
+    MATHEMATICS,
     CONVERSIONS,
     TEXT,
     SUBSTRINGS,

@@ -1,13 +1,14 @@
-/** Compiles CAST. A value that does not convert becomes NULL and counts as a malformed field. */
+/** Compiles CAST, `quantity` and `pack`. A value that does not convert becomes NULL and counts as a malformed field. */
 
 import { hasKernel } from "../../functions/catalog.js";
-import { BATCH_ROWS } from "../../kernels/layout.js";
+import { checkStringLength } from "../../functions/scalar-error.js";
+import { BATCH_ROWS, OUTPUT_TYPE } from "../../kernels/layout.js";
 import type { CallExpression, Expression } from "../../plan.js";
 import type { Column } from "../batch.js";
 import { ScratchBuffer } from "../scratch-buffer.js";
 import { argumentOf, type CallCompiler, type Compilation, unsupportedTypes } from "./call-compiler.js";
-import { compileMemoized } from "./memoized.js";
-import { END, joinColumns, sliceColumn } from "./text-columns.js";
+import { compileMemoized, compileWithRest } from "./memoized.js";
+import { END, joinColumns, repaired, sliceColumn } from "./text-columns.js";
 import { clockOf, dayOf } from "./time.js";
 
 const isInteger = (type: string): boolean => type === "i64" || type === "timestamp" || type === "interval";
@@ -40,12 +41,47 @@ function writeTimes(compiler: Compilation, call: CallExpression, time: Expressio
   return joinColumns(compiler, date, clock);
 }
 
+/** Compiles a cast from a string to a double, or `quantity`, which also accepts durations. */
+function compileNumber(compiler: Compilation, call: CallExpression): Column {
+  const { live, kernels } = compiler.batch;
+  const text = compiler.compile(argumentOf(call, 0));
+  const hasUnits = call.function === "quantity" ? 1 : 0;
+  return compileWithRest(compiler, call, (out, rest, rows) =>
+    kernels.call.stringsToDoubles(text.vector, hasUnits, live, out, rest, rows),
+  );
+}
+
+/** A number with its quotes and its separator. */
+const MAX_CELL_BYTES = MAX_INTEGER_BYTES + 3;
+/** A control character becomes `\u0001`. */
+const MAX_ESCAPE_BYTES = 6;
+
+function compilePack(compiler: Compilation, call: CallExpression): Column {
+  const { batch } = compiler;
+  const { stringBytes, packColumns } = batch.kernels.call;
+  const columns = call.arguments
+    .map((argument) => compiler.compile(argument))
+    .map((column) => (column.type === "string" ? repaired(compiler, column) : column));
+  const texts = columns.filter(({ type }) => type === "string");
+  const stored = batch.storeWords(columns.flatMap(({ vector, type }) => [vector, OUTPUT_TYPE[type]]));
+  const out = batch.newColumn("string");
+  const buffer = new ScratchBuffer(batch);
+  compiler.addStep((rows) => {
+    const textBytes = texts.reduce((sum, { vector }) => sum + Number(stringBytes(vector, rows)), 0);
+    checkStringLength("pack", textBytes);
+    const target = buffer.take(rows * (columns.length * MAX_CELL_BYTES + 1) + MAX_ESCAPE_BYTES * textBytes);
+    packColumns(stored, columns.length, batch.live, target, out.vector, rows);
+  });
+  return out;
+}
+
 function compileCast(compiler: Compilation, call: CallExpression): Column {
   const { batch } = compiler;
   const kernels = batch.kernels.call;
   const argument = argumentOf(call, 0);
   if (call.type === "string" && argument.type === "timestamp") return writeTimes(compiler, call, argument);
   if (call.type === "string" && argument.type === "i64") return writeIntegers(compiler, compiler.compile(argument));
+  if (call.type === "f64" && argument.type === "string") return compileNumber(compiler, call);
   if (!hasKernel(call)) return compileMemoized(compiler, call);
   const from = compiler.compile(argument);
   if (from.type === call.type) return from;
@@ -73,4 +109,8 @@ function compileCast(compiler: Compilation, call: CallExpression): Column {
   return out;
 }
 
-export const CONVERSIONS: Readonly<Record<string, CallCompiler>> = { cast: compileCast };
+export const CONVERSIONS: Readonly<Record<string, CallCompiler>> = {
+  cast: compileCast,
+  quantity: compileNumber,
+  pack: compilePack,
+};

@@ -11,6 +11,7 @@ import { literalValue } from "../../functions/literal-value.js";
 import { checkStringLength } from "../../functions/scalar-error.js";
 import type { CallTypes, ScalarFunction } from "../../functions/scalar-function.js";
 import { GroupTable } from "../../kernels/group-table.js";
+import type { VectorAddress } from "../../kernels/kernel-exports.js";
 import { RESULT, RESULT_FLAG } from "../../kernels/layout.js";
 import type { LinearMemory, Region } from "../../kernels/linear-memory.js";
 import { KeyReader } from "../../partial/key-reader.js";
@@ -37,6 +38,7 @@ export function compileMemoized(compiler: Compilation, call: CallExpression, inp
     );
   }
   const { batch } = compiler;
+  compiler.memoized?.push(call);
   const varying = call.arguments.filter((argument) => argument.kind !== "literal");
   const columns = varying.map((argument, index) => inputs?.[index] ?? compiler.compile(argument));
   const table = new GroupTable(batch.kernels, RESULT.accumulatorBytes, SLOT_SEED);
@@ -51,6 +53,31 @@ export function compileMemoized(compiler: Compilation, call: CallExpression, inp
   const out = batch.newColumn(call.type);
   const results = new MemoizedResults(batch, table, schema, call, definition);
   compiler.addStep((rows, failures) => results.fill(rows, failures, lookup, out));
+  return out;
+}
+
+/**
+ * Compiles a call of one string whose kernel handles only the usual values. `usual` fills `out`, copies the other strings
+ * to `rest` and returns their count. Those are memoized.
+ */
+export function compileWithRest(
+  compiler: Compilation,
+  call: CallExpression,
+  usual: (out: VectorAddress, rest: VectorAddress, rows: number) => number,
+): Column {
+  const { batch } = compiler;
+  const [out, rest] = [batch.newColumn(call.type), batch.newColumn("string")];
+  let restRows = 0;
+  compiler.addStep((rows) => {
+    restRows = usual(out.vector, rest.vector, rows);
+  });
+  const ifNeeded: Compilation = {
+    batch,
+    compile: () => rest,
+    addStep: (step) => compiler.addStep((rows, failures) => (restRows === 0 ? undefined : step(rows, failures))),
+  };
+  const others = compileMemoized(ifNeeded, call);
+  ifNeeded.addStep((rows) => batch.kernels.call.coalesceWide(out.vector, others.vector, out.vector, rows));
   return out;
 }
 

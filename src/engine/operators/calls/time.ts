@@ -2,12 +2,19 @@
 
 import { finerUnit, timeFormatPieces } from "../../functions/scalar/time-format.js";
 import { BUCKET_ORIGIN_MICROS } from "../../functions/scalar/time-parts.js";
-import type { CallExpression, Expression, ValueType } from "../../plan.js";
+import type { CallExpression, Expression } from "../../plan.js";
 import type { Column } from "../batch.js";
 import { literalText } from "../literals.js";
 import { PlanError } from "../plan-error.js";
 import { storeZone } from "../stored-zone.js";
-import { argumentOf, type CallCompiler, type Compilation, unsupportedTypes } from "./call-compiler.js";
+import {
+  argumentOf,
+  type CallCompiler,
+  type Compilation,
+  callOf,
+  integerOf,
+  unsupportedTypes,
+} from "./call-compiler.js";
 import { compileMemoized } from "./memoized.js";
 import { joinColumns } from "./text-columns.js";
 
@@ -48,13 +55,6 @@ function compileTruncation(compiler: Compilation, call: CallExpression): Column 
   );
   return out;
 }
-
-const callOf = (name: string, type: ValueType, ...parts: readonly Expression[]): CallExpression => ({
-  kind: "call",
-  type,
-  function: name,
-  arguments: parts,
-});
 
 const truncated = (unit: string, time: Expression): CallExpression =>
   callOf("date_trunc", "timestamp", { kind: "literal", type: "string", value: unit }, time);
@@ -153,6 +153,37 @@ const shifting =
     return out;
   };
 
+const microsOf = (time: Expression): Expression => callOf("epoch_us", "i64", time);
+
+/** Counts the whole units in an integer number of microseconds. */
+const unitsIn = (micros: Expression, unitMicros: bigint): Expression =>
+  callOf("int_div", "i64", micros, integerOf(unitMicros));
+
+const compileEpoch: CallCompiler = (compiler, call) => {
+  const micros = callOf("cast", "f64", microsOf(argumentOf(call, 0)));
+  return compiler.compile(callOf("div", "f64", micros, { kind: "literal", type: "f64", value: 1e6 }));
+};
+
+/** Compiles `date_diff` and `date_sub` for units up to a day. */
+function compileDifference(compiler: Compilation, call: CallExpression): Column {
+  const [unit, start, end] = [argumentOf(call, 0), argumentOf(call, 1), argumentOf(call, 2)];
+  const name = unit.kind === "literal" ? String(unit.value) : "";
+  const unitMicros = name === "week" ? undefined : FIXED_UNITS.get(name);
+  if (unitMicros === undefined) return compileMemoized(compiler, call);
+  if (call.function === "date_sub") {
+    return compiler.compile(unitsIn(callOf("sub", "i64", microsOf(end), microsOf(start)), unitMicros));
+  }
+  const boundaries = (time: Expression): Expression => unitsIn(microsOf(truncated(name, time)), unitMicros);
+  return compiler.compile(callOf("sub", "i64", boundaries(end), boundaries(start)));
+}
+
+function compileFromSeconds(compiler: Compilation, call: CallExpression): Column {
+  const seconds = compiler.compile(argumentOf(call, 0));
+  const out = compiler.batch.newColumn("timestamp");
+  compiler.addStep((rows) => compiler.batch.kernels.call.secondsToTimes(seconds.vector, out.vector, rows));
+  return out;
+}
+
 const STATUS_CLASSES = ["1xx", "2xx", "3xx", "4xx", "5xx"];
 
 function compileStatusClass(compiler: Compilation, call: CallExpression): Column {
@@ -168,7 +199,12 @@ export const TIME: Readonly<Record<string, CallCompiler>> = {
   date: compileDate,
   date_trunc: compileTruncation,
   date_part: compilePart,
+  date_diff: compileDifference,
+  date_sub: compileDifference,
+  date_text: byDay,
   dayname: byDay,
+  epoch: compileEpoch,
+  epoch_ms: (compiler, call) => compiler.compile(unitsIn(microsOf(argumentOf(call, 0)), 1000n)),
   epoch_us: (compiler, call) => ({ ...compiler.compile(argumentOf(call, 0)), type: "i64" }),
   monthname: byDay,
   last_day: byDay,
@@ -176,5 +212,6 @@ export const TIME: Readonly<Record<string, CallCompiler>> = {
   local_time: shifting("localTimes"),
   moment_of: shifting("utcTimes"),
   time_bucket: compileBucket,
+  to_timestamp: compileFromSeconds,
   status_class: compileStatusClass,
 };

@@ -1,0 +1,45 @@
+/** Finds the parts of a plan that run in JavaScript instead of the kernels, so that `--explain` can list them. */
+
+import { columnOf } from "./finish/windows-in-order.js";
+import { Kernels } from "./kernels/kernels.js";
+import { Batch } from "./operators/batch.js";
+import { ExpressionCompiler } from "./operators/expressions.js";
+import { PlanError } from "./operators/plan-error.js";
+import type { CallExpression, Expression, FinishPlan, MapPlan, WindowCall } from "./plan.js";
+
+let kernels: Kernels | undefined;
+
+/**
+ * Returns the calls of a map phase that are evaluated once per distinct argument list. It compiles the expressions,
+ * because a function may have a kernel only for some arguments, such as a regular expression with a small automaton.
+ */
+export function memoizedCalls({ filter, keys, aggregates }: MapPlan): readonly CallExpression[] {
+  kernels ??= Kernels.instantiate();
+  kernels.memory.releaseAll();
+  const batch = new Batch(kernels);
+  const compiler = new ExpressionCompiler(batch, { column: (_, type) => batch.newColumn(type) });
+  compiler.define({ kind: "position", type: "i64" }, batch.newColumn("i64"));
+  try {
+    for (const expression of [
+      filter,
+      ...keys,
+      ...aggregates.flatMap((call) => [call.argument, call.filter, call.order]),
+    ]) {
+      if (expression) compiler.compile(expression);
+    }
+  } catch (error) {
+    // Running the query reports it.
+    if (!(error instanceof PlanError)) throw error;
+  }
+  return compiler.memoized;
+}
+
+/** Returns the window calls that the kernels cannot compute. */
+export function windowsInJavaScript({ columns, windows }: FinishPlan): readonly WindowCall[] {
+  const expressions = columns.map(({ expression }) => expression);
+  return (windows?.calls ?? []).filter((call) => columnOf(call, expressions) === undefined);
+}
+
+/** Returns the output columns that the finish phase computes. */
+export const computedColumns = ({ columns }: FinishPlan): readonly Expression[] =>
+  columns.flatMap(({ expression }) => (expression.kind === "call" ? expression : []));
