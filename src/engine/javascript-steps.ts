@@ -1,11 +1,12 @@
 /** Finds the parts of a plan that run in JavaScript instead of the kernels, so that `--explain` can list them. */
 
 import { columnOf } from "./finish/windows-in-order.js";
+import { listedAggregate } from "./functions/aggregates/aggregates.js";
 import { Kernels } from "./kernels/kernels.js";
 import { Batch } from "./operators/batch.js";
 import { ExpressionCompiler } from "./operators/expressions.js";
 import { PlanError } from "./operators/plan-error.js";
-import type { CallExpression, Expression, FinishPlan, MapPlan, WindowCall } from "./plan.js";
+import type { AggregateCall, CallExpression, Expression, FinishPlan, MapPlan, WindowCall } from "./plan.js";
 
 let kernels: Kernels | undefined;
 
@@ -40,6 +41,11 @@ export function windowsInJavaScript({ columns, windows }: FinishPlan): readonly 
   return (windows?.calls ?? []).filter((call) => columnOf(call, expressions) === undefined);
 }
 
-/** Returns the output columns that the finish phase computes. */
-export const computedColumns = ({ columns }: FinishPlan): readonly Expression[] =>
-  columns.flatMap(({ expression }) => (expression.kind === "call" ? expression : []));
+/** Returns the output columns that the finish phase computes: calls, and aggregates of variable size such as `median`. */
+export function computedColumns({ aggregates }: MapPlan, { columns }: FinishPlan): readonly Expression[] {
+  const isListed = (call: AggregateCall | undefined): boolean =>
+    call !== undefined && listedAggregate(call.function, call.argument?.type ?? "i64") !== undefined;
+  return columns
+    .map(({ expression }) => expression)
+    .filter((column) => column.kind === "call" || (column.kind === "aggregate" && isListed(aggregates[column.index])));
+}

@@ -110,14 +110,14 @@ function halvesSteps(
   return { text, steps: steps.filter((step) => step !== undefined) };
 }
 
-/** Lists the work that is too slow for every row of a large log. The final result is always formatted in JavaScript. */
+/** Lists the work of a stage that the kernels do not do. The columns of the final result are usually few, and are omitted. */
 function javascriptSteps({ map, finish }: Halves, text: ExpressionText, hasNextStage: boolean): readonly PlanStep[] {
   const windows = windowTexts(finish, text);
   const unit = map.rows === undefined ? "group" : "row";
   const work = [
     ["once per distinct value", memoizedCalls(map).map(text)],
     ["for every row", map.code === undefined ? [] : ["the job's map and reduce functions"]],
-    [`for every ${unit}`, hasNextStage ? computedColumns(finish).map(text) : []],
+    [`for every ${unit}`, hasNextStage ? computedColumns(map, finish).map(text) : []],
     [`for every ${unit}`, windowsInJavaScript(finish).map(({ name }) => windows.get(name))],
   ] as const;
   return work.flatMap(([when, parts]) =>

@@ -9,9 +9,14 @@ import { join } from "node:path";
 import { replaceFile } from "../../runtime/replace-file.js";
 import { CODE_CACHE, compileClient, loadClient } from "./code-cache.js";
 
-const ACCESS_LINE =
-  '192.0.2.7 - - [02/Mar/2026:10:00:00 +0000] "GET /cart?id=7 HTTP/1.1" 200 512 "https://shop.example/" "Mozilla/5.0"';
-const JSON_LINE = '{"time":"2026-03-02T10:00:00Z","level":"info","latency":1.5,"http":{"path":"/cart","bytes":512}}';
+/** The line that each log repeats. */
+const LOGS = {
+  "access.log":
+    '192.0.2.7 - - [02/Mar/2026:10:00:00 +0000] "GET /cart?id=7 HTTP/1.1" 200 512 "https://shop.example/" "Mozilla/5.0"',
+  "app.log": '{"time":"2026-03-02T10:00:00Z","level":"info","latency":1.5,"http":{"path":"/cart","bytes":512}}',
+  "go.log": 'time=2026-03-02T10:00:00Z level=info msg="cart 7 saved" user=u7',
+  "java.log": "2026-03-02 10:00:00,000 [main] ERROR shop.Cart - cart 7 failed\n\tat shop.Cart.save(Cart.java:7)",
+};
 
 const QUERIES = [
   ["access.log", "SELECT status, count(*) AS hits GROUP BY status ORDER BY hits DESC"],
@@ -22,6 +27,8 @@ const QUERIES = [
   ["access.log", "SELECT date_trunc('hour', time) AS hour, count(DISTINCT remote_addr), p99(bytes) GROUP BY 1"],
   ["access.log", "SELECT * WHERE _raw LIKE '%cart%' LIMIT 1"],
   ["app.log", 'SELECT level, p99(latency), sum("http.bytes") GROUP BY level'],
+  ["go.log", "SELECT max(seen) FROM (SELECT lag(time) OVER (PARTITION BY user ORDER BY time) AS seen)"],
+  ["java.log", "SELECT regexp_extract(message, '[a-z]+') AS word, count(*) WHERE level = 'ERROR' GROUP BY word"],
 ] as const;
 
 const SEARCHES = [
@@ -33,8 +40,7 @@ async function main(): Promise<void> {
   const script = compileClient();
   const directory = mkdtempSync(join(tmpdir(), "logmr-warm-up-"));
   try {
-    writeFileSync(join(directory, "access.log"), `${ACCESS_LINE}\n`.repeat(100));
-    writeFileSync(join(directory, "app.log"), `${JSON_LINE}\n`.repeat(100));
+    for (const [name, line] of Object.entries(LOGS)) writeFileSync(join(directory, name), `${line}\n`.repeat(100));
     const commands = [
       ...QUERIES.map((query) => ["query", ...query]),
       ...SEARCHES.map((search) => ["search", ...search]),

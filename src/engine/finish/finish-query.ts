@@ -43,7 +43,7 @@ export function outputGroups(plan: QueryPlan, rows: GroupRows): OutputGroups {
 }
 
 export function resultOfGroups(
-  plan: QueryPlan,
+  plan: Pick<QueryPlan, "finish">,
   { groups, rows }: OutputGroups,
   counters: ScanCounters,
 ): LazyResultTable {
@@ -60,7 +60,7 @@ function columnType({ type }: Expression): ResultColumn["type"] {
 
 /** Returns the output rows for the `length` groups that `handles` yields. */
 export function outputRows(
-  plan: QueryPlan,
+  plan: Pick<QueryPlan, "finish">,
   groups: GroupReader,
   length: number,
   handles: () => Iterable<GroupRow>,

@@ -5,10 +5,11 @@ import type { Value } from "../../job/result.js";
 import type { Accumulator } from "../accumulator.js";
 import { finalRows } from "../code/reduce-lines.js";
 import type { FedRows } from "../operators/row-feeder.js";
-import type { FinishPlan, MapPlan, QueryPlan, RowStage } from "../plan.js";
+import type { FinishPlan, MapPlan, OutputColumn, QueryPlan, RowStage } from "../plan.js";
 import { type Answer, answerOf } from "./answer.js";
+import { resultOfGroups } from "./finish-query.js";
 import { withWindows } from "./window-rows.js";
-import { windowsInOrder } from "./windows-in-order.js";
+import { columnsRead, windowsInOrder } from "./windows-in-order.js";
 
 /**
  * Provides accumulators for the stages. The two most recent are valid, because each stage reads the rows of the
@@ -85,12 +86,28 @@ function windowed(
   answer: Answer,
   workspaces: () => StageWorkspaces,
 ): StageResult {
-  const batches = answer.shown && windowsInOrder(finish, steps[0], answer.shown);
+  const [next] = steps;
+  const { shown, table } = answer;
+  const batches = shown && windowsInOrder(finish, next, shown);
   if (batches !== undefined) return { ...answer, fed: batches };
   const { windows } = finish;
-  if (windows === undefined) return answer;
-  const { table } = answer;
+  if (windows === undefined) {
+    if (shown === undefined || next === undefined) return answer;
+    return { ...answer, table: resultOfGroups({ finish: onlyRead(finish, next) }, shown, table.counters) };
+  }
   return { ...answer, table: { ...table, rows: withWindows(windows, table.rows, workspaces().memoryBytes) } };
+}
+
+/** Replaces the columns that the next stage does not read with NULL, so that they never become JavaScript values. */
+function onlyRead(finish: FinishPlan, next: RowStage): FinishPlan {
+  const isRead = columnsRead(next);
+  const columns = finish.columns.map(({ name, expression }, index): OutputColumn => {
+    return {
+      name,
+      expression: isRead[index] === true ? expression : { kind: "literal", type: expression.type, value: null },
+    };
+  });
+  return { ...finish, columns };
 }
 
 function feedStep(

@@ -30,6 +30,12 @@ export interface OutputGroups {
   readonly rows: readonly GroupRow[] | undefined;
 }
 
+/** Returns whether a stage reads each of its input columns. */
+export function columnsRead({ columns, map }: RowStage): readonly boolean[] {
+  const read = new Set([...fieldsOfMap(map), TIME.name]);
+  return columns.map(({ name }) => read.has(name));
+}
+
 /**
  * Returns the rows and their window values as batches for the next stage, or undefined if the kernels cannot compute
  * them.
@@ -41,13 +47,12 @@ export function windowsInOrder(
 ): RowBatches | undefined {
   if (next === undefined || next.before !== undefined) return undefined;
   const expressions = columns.map(({ expression }) => expression);
-  const read = new Set([...fieldsOfMap(next.map), TIME.name]);
+  const isRead = columnsRead(next);
   /**
    * Blanks out the columns that the next stage does not read. Returns undefined if a column that it reads is
    * unavailable.
    */
   const onlyRead = <Column>(known: readonly (Column | undefined)[]): readonly (Column | undefined)[] | undefined => {
-    const isRead = next.columns.map(({ name }) => read.has(name));
     if (isRead.some((isWanted, place) => isWanted && known[place] === undefined)) return undefined;
     return known.map((column, place) => (isRead[place] === true ? column : undefined));
   };

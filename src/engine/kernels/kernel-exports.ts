@@ -128,6 +128,7 @@ export interface KernelExports {
   listSideRowsByValue(table: number, from: number, end: number, valueOffset: number, entries: number): number;
   sortByOrder(entries: number, count: number, scratch: number, counters: number, digits: number): void;
   linkEntries(groups: number, side: number, entries: number, count: number, fixedCount: number, stringCount: number, isString: number, scratch: number): void;
+  orderByGroup(entries: number, count: number): void;
   listGroupHashes(side: number, from: number, end: number, fixedCount: number, stringCount: number, isString: number, scratch: number, entries: number): number;
   probeSideRowGroups(side: number, from: number, end: number, maxRows: number, fixedCount: number, stringCount: number, isString: number, scratch: number, capacity: number, probe: number, countOut: number): number;
   probeSideRows(side: number, probe: number, sources: number, from: number, end: number, maxRows: number, bucket: number, bucketCount: number, fixedCount: number, stringCount: number, isString: number, scratch: number): number;
@@ -157,6 +158,7 @@ export interface KernelExports {
   updateLastLocations(groups: number, selection: number, count: number, locations: number, offset: number): void;
   mergeFirstLocations(groups: number, sources: number, count: number, offset: number): void;
   mergeLastLocations(groups: number, sources: number, count: number, offset: number): void;
+  positionRows(first: bigint, out: number, rows: number): void;
   rankInOrder(order: number, table: number, from: number, end: number, entries: number): number;
   selectInOrder(order: number, table: number, entries: number, count: number, limit: number): void;
   sortInOrder(order: number, table: number, entries: number, count: number, scratch: number): void;

@@ -35,7 +35,6 @@ export class RowFeeder implements FieldSource {
   readonly #steps: PlanSteps;
   readonly #columns = new Map<string, Column>();
   readonly #fed: readonly FedColumn[];
-  readonly #position: FedColumn | undefined;
   /** Buffer for the strings of a batch. */
   #texts: { readonly address: Address; readonly sizeBytes: number };
   #textEnd = 0;
@@ -59,8 +58,6 @@ export class RowFeeder implements FieldSource {
     }
     this.#fed = fed;
     this.#steps = new PlanSteps(batch, tables, schema, plan, this);
-    const { position } = this.#steps;
-    this.#position = position === undefined ? undefined : this.#locate(position, -1, "position");
     this.#texts = batch.kernels.memory.allocate(BATCH_TEXT_BYTES);
   }
 
@@ -169,11 +166,8 @@ export class RowFeeder implements FieldSource {
 
   /** Assigns sequential positions, which preserve the input order. */
   #numberRows(count: number, before: bigint): void {
-    if (this.#position === undefined) return;
-    const { values, nulls } = this.#position;
-    const { bytes, view } = this.#batch.kernels.memory;
-    bytes.fill(0, nulls, nulls + count);
-    for (let row = 0; row < count; row += 1) view.setBigInt64(values + row * 8, before + BigInt(row), true);
+    const { position } = this.#steps;
+    if (position !== undefined) this.#batch.kernels.call.positionRows(before, position.vector, count);
   }
 }
 

@@ -77,11 +77,13 @@ export class SideIndex {
     for (const { start, end } of table.blocks()) {
       top = call.listSideRowsByValue(table.address, start, end, valueOffset(schema, isText), top) >>> 0;
     }
+    // The rows are still in memory order, which saves a cache miss for each.
+    const groups = this.#groups.groups.address;
+    call.linkEntries(groups, table.address, entries, this.#count, fixedKeys, stringKeys, isText, this.#key.address);
     if (isText === 0 && !this.use.isOnlyCounted && this.use.isUnordered !== true) {
       call.sortByOrder(entries, this.#count, scratch, this.#counters, VALUE_DIGITS);
     }
-    const groups = this.#groups.groups.address;
-    call.linkEntries(groups, table.address, entries, this.#count, fixedKeys, stringKeys, isText, this.#key.address);
+    call.orderByGroup(entries, this.#count);
     call.sortByOrder(entries, this.#count, scratch, this.#counters, ADDRESS_DIGITS);
     this.#words = new Uint32Array(memory.bytes.buffer, entries, this.#count * ENTRY_WORDS);
   }

@@ -1,7 +1,6 @@
 /** Chains the decoders that turn an encoded file into text. */
 
 import { type Encoding, type EncodingStep, stepsOf } from "../../job/manifest.js";
-import { bunzip2 } from "./bunzip2.js";
 import { linesOfCarriageReturns } from "./carriage-returns.js";
 import { DecodingError } from "./decoding-error.js";
 import { ExpansionGuard } from "./expansion-guard.js";
@@ -67,6 +66,10 @@ export function decodedText(encoding: Encoding, bytes: Parts, options: DecodingO
 // These libraries are loaded on demand: they are large, and loading dominates the time of a short query.
 async function* unxz(parts: Parts): Parts {
   yield* (await import("./unxz.js")).unxz(parts);
+}
+
+async function* bunzip2(parts: Parts): Parts {
+  yield* (await import("./bunzip2.js")).bunzip2(parts);
 }
 
 async function* decryptAge(parts: Parts): Parts {

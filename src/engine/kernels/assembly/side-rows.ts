@@ -44,7 +44,7 @@ export function sortByOrder(entries: usize, count: u32, scratch: usize, counters
 }
 
 /**
- * Sets each entry's `order` to the address of its group's row, or 0 if there is none. The group key has `fixedCount`
+ * Sets the upper half of each entry's `row` to the address of its group's row, or 0 if there is none. The group key has `fixedCount`
  * fixed-width columns and `stringCount` strings. The side table's extra key is its last string if `isString` is set,
  * and otherwise its last fixed-width column. `scratch` must hold the longest key.
  */
@@ -63,8 +63,14 @@ export function linkEntries(
     const entry = entries + (usize(at) << 4);
     const row = usize(load<u64>(entry, 8));
     const key = groupKeyOf(side, row, fixedCount, stringCount, isString, scratch);
-    store<u64>(entry, findRow(groups, spanAddress(key), spanLength(key), load<u32>(row, 12) & nullMask));
+    store<u32>(entry, u32(findRow(groups, spanAddress(key), spanLength(key), load<u32>(row, 12) & nullMask)), 12);
   }
+}
+
+/** Sets each entry's `order` to the address that {@link linkEntries} found. */
+export function orderByGroup(entries: usize, count: u32): void {
+  const end = entries + (usize(count) << 4);
+  for (let entry = entries; entry < end; entry += 16) store<u64>(entry, load<u32>(entry, 12));
 }
 
 /**
