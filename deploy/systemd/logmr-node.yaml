@@ -7,6 +7,8 @@ data-dir: /var/lib/logmr
 logs:
   - system=/var/log
 #  - nginx=/var/log/nginx
+# Enable the systemd journal if this machine has no syslog files. Queries can select units: FROM 'journal:ssh.service'
+#  - "journal=journal:"
 
 # Files and directories that are not part of any source. These are binary, or readable only by root.
 exclude:

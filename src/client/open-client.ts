@@ -1,6 +1,8 @@
 /** Decides whether inputs are local files or cluster sources, and loads only the client that is needed. */
 
+import { confinement } from "../sources/confinement.js";
 import { isSource } from "../sources/is-source.js";
+import { isJournalName, JOURNAL } from "../sources/journal/journal-name.js";
 import { displayName } from "../sources/objects/object-url.js";
 import { CommandError, EXIT } from "./exit-codes.js";
 import type { ClientOptions, QueryClient } from "./query-client.js";
@@ -13,12 +15,13 @@ export async function openClient(options: ClientOptions, sql?: string): Promise<
 }
 
 /** Returns the node to query, or undefined for a local query. Throws a {@link CommandError} for mixed inputs. */
-export async function nodeFor({ inputs, node }: ClientOptions, sql?: string): Promise<string | undefined> {
+export async function nodeFor(options: ClientOptions, sql?: string): Promise<string | undefined> {
+  const { inputs, node } = options;
   if (inputs.length === 0 && node !== undefined) return node;
   const names = inputs.length > 0 || sql === undefined ? inputs : await firstFrom(sql);
   let [file, source]: (string | undefined)[] = [];
   for (const name of names) {
-    if (await isSource(name)) source ??= name;
+    if (isJournalName(name) ? await hasJournalSource(options) : await isSource(name)) source ??= name;
     else file ??= displayName(name);
   }
   if (file !== undefined && source !== undefined) {
@@ -31,6 +34,21 @@ export async function nodeFor({ inputs, node }: ClientOptions, sql?: string): Pr
   }
   if (source === undefined) return file === undefined ? process.env.LOGMR_NODE || undefined : undefined;
   return node ?? (await import("./remote/default-node.js")).defaultNode();
+}
+
+/** Whether the cluster has a source named `journal`, which takes precedence over this machine's journal. */
+async function hasJournalSource({ node, observer }: ClientOptions): Promise<boolean> {
+  if ((confinement()?.files.length ?? 0) > 0) return false;
+  try {
+    const address = node ?? (await import("./remote/default-node.js")).defaultNode();
+    if (address === undefined) return false;
+    const members = await (await import("./remote/connect.js")).withNode(address, (client) => client.members());
+    return members.some(({ sources }) => sources.some(({ name }) => `${name}:` === JOURNAL));
+  } catch (error) {
+    if (node !== undefined) throw error;
+    observer?.onNote?.(`the cluster is unavailable, so ${JOURNAL} is this machine's journal`);
+    return false;
+  }
 }
 
 async function firstFrom(sql: string): Promise<readonly string[]> {

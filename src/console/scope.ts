@@ -3,7 +3,7 @@
 import { CommandError, EXIT } from "../client/exit-codes.js";
 import type { ClientOptions } from "../client/query-client.js";
 import { type Confinement, checkSources } from "../sources/confinement.js";
-import { FileSource } from "../sources/local/file-source.js";
+import { listInputs } from "../sources/local/inputs.js";
 import { displayName, isUrl } from "../sources/objects/object-url.js";
 import type { ClusterView } from "./cluster-watch.js";
 
@@ -43,7 +43,7 @@ export async function optionsOf(scope: Scope, selected: readonly string[] = []):
   // Queries are confined in any case, but a tail would wait for a forbidden file to appear.
   if (cluster !== undefined) checkSources(selected);
   // A tail refuses URLs.
-  else for (const name of selected) if (!isUrl(name)) await new FileSource({}).list(name);
+  else for (const name of selected) if (!isUrl(name)) await listInputs([name]);
   const node = cluster?.addresses.join(",");
   return { inputs, node, format, threads, memoryBytes, waitMs: 0, cancelsOnInterrupt: true };
 }

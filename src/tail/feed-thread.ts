@@ -5,12 +5,15 @@ import { assert } from "../base/assert.js";
 import type { FeedBatch } from "../generated/logmr/v1/tail.js";
 import type { SourceScope } from "../sources/catalog/confined-directory.js";
 import { sourcePlace } from "../sources/follow/log-place.js";
+import { logName, parseJournalName, selectUnits } from "../sources/journal/journal-name.js";
 import { type FeedRequest, followFeed } from "./feed.js";
+import { followJournal } from "./journal-feed.js";
 
 /** Starts a feed. Each message on `port` requests one {@link FeedReply}, and closing the port ends the feed. */
 export interface FeedOrder {
   readonly request: FeedRequest;
-  readonly scope: SourceScope;
+  /** A directory, or the location of a journal. */
+  readonly scope: SourceScope | string;
   readonly temporaryDirectory: string;
   readonly port: MessagePort;
 }
@@ -19,9 +22,21 @@ export type FeedReply = FeedBatch | { readonly problem: string };
 
 assert(parentPort !== null, "this module runs in a worker thread");
 
-parentPort.on("message", ({ request, scope, temporaryDirectory, port }: FeedOrder) => {
+async function* follow(
+  { request, scope, temporaryDirectory }: FeedOrder,
+  signal: AbortSignal,
+): AsyncGenerator<FeedBatch, void> {
+  const { query, source = "" } = request;
+  if (typeof scope !== "string")
+    return yield* followFeed(sourcePlace(scope, query.inputs), request, temporaryDirectory, signal);
+  const selection = selectUnits(parseJournalName(scope), query.inputs, source);
+  yield* followJournal(selection, logName(selection.units), request, signal);
+}
+
+parentPort.on("message", (order: FeedOrder) => {
+  const { port } = order;
   const closed = new AbortController();
-  const batches = followFeed(sourcePlace(scope, request.query.inputs), request, temporaryDirectory, closed.signal);
+  const batches = follow(order, closed.signal);
   const reply = (message: FeedReply): void => port.postMessage(message);
   port.on("message", () => {
     batches.next().then(

@@ -1,12 +1,12 @@
-/** The feeds that a node reads from its own directories. Their thread runs only while there are any. */
+/** The feeds that a node reads from its own directories and journals. Their thread runs only while there are any. */
 
 import { MessageChannel, Worker } from "node:worker_threads";
 import { builtFile } from "../base/package-root.js";
 import type { FeedBatch } from "../generated/logmr/v1/tail.js";
 import type { Sources } from "../job/submitter.js";
 import { THREAD_OPTIONS } from "../runtime/prestarted-threads.js";
-import type { SourceScope } from "../sources/catalog/confined-directory.js";
 import type { NodeCatalog } from "../sources/catalog/node-catalog.js";
+import { JOURNAL } from "../sources/journal/journal-name.js";
 import type { FeedRequest } from "./feed.js";
 import type { FeedOrder, FeedReply } from "./feed-thread.js";
 
@@ -37,10 +37,13 @@ export class NodeFeeds {
   /** Like `followFeed`, for a caller who may read the `permitted` sources. Throws a {@link FeedError}. */
   async *follow(request: FeedRequest, permitted: Sources, signal: AbortSignal): AsyncGenerator<FeedBatch, void> {
     const { source = "", query } = request;
-    const currentScope = (): SourceScope | undefined => this.#catalog.scopeOf(source, permitted);
+    const currentScope = (): FeedOrder["scope"] | undefined =>
+      this.#catalog.locationOf(source) ?? this.#catalog.scopeOf(source, permitted);
     const scope = currentScope();
-    if (this.#catalog.locationOf(source) !== undefined) {
-      throw new FeedError("cannot follow the source, which is not a directory; use logmr search --since");
+    if (typeof scope === "string" && !scope.startsWith(JOURNAL)) {
+      throw new FeedError(
+        "cannot follow the source, which is neither a directory nor a journal; use logmr search --since",
+      );
     }
     if (scope === undefined) throw new FeedError("does not offer the source");
     if (this.#count >= MAX_FEEDS) throw new FeedError(`is at its limit of ${MAX_FEEDS} followed sources`);

@@ -10,6 +10,7 @@ import { counted, RateLimit } from "../../client/tail/rate-limit.js";
 import { Tail, type TailEvents, type TailStart } from "../../client/tail/tail-logs.js";
 import { timesOf } from "../../client/time-range.js";
 import { type LogRecord, parseSearch, type Search } from "../../engine/front/search.js";
+import { isJournalName } from "../../sources/journal/journal-name.js";
 import { clientOptionsOf, INPUTS_HELP } from "../options/query-options.js";
 import { wholeNumber } from "../options/value-parsers.js";
 import { nodeOption } from "../output/listing.js";
@@ -58,7 +59,8 @@ async function runTail(first: string | undefined, others: readonly string[], fla
   const screenful = Math.max(1, Math.floor(((rows || DEFAULT_ROWS) - RESERVED_ROWS) / (before + after + 1)));
   const limit = flags.lines ?? (isTTY === true ? screenful : undefined);
   const times = timesOf({ ...flags, seek: false });
-  const showsOrigin = inputs.length !== 1 || !(inputs[0] === "-" || isFile(inputs[0] ?? ""));
+  const isLocalJournal = flags.node === undefined && inputs.every(isJournalName);
+  const showsOrigin = inputs.length !== 1 || !(inputs[0] === "-" || isFile(inputs[0] ?? "") || isLocalJournal);
   const output = new TailOutput(flags, search, {
     timeZone: times.timeZone,
     showsOrigin,

@@ -5,6 +5,7 @@ import { Command, Option, type ParseOptionsResult } from "commander";
 import { splitGlob } from "../../base/glob.js";
 import { shellWord } from "../../base/shell-word.js";
 import { MAX_LIMIT } from "../../client/search/search-request.js";
+import { isJournalName } from "../../sources/journal/journal-name.js";
 import { displayName, isS3Url, isUrl } from "../../sources/objects/object-url.js";
 import { GROUP } from "../options/option-groups.js";
 import { addInputOptions, type QueryFlags } from "../options/query-options.js";
@@ -93,7 +94,7 @@ function startsWithUrlInput(args: readonly string[], node: string | undefined): 
 
 /** Whether an argument names an existing input. `level:error` has the form of a source, so the cluster is asked. */
 async function namesInput(name: string, node: string | undefined): Promise<boolean> {
-  if (name === "-" || existsSync(name)) return true;
+  if (name === "-" || existsSync(name) || (isJournalName(name) && !/\s/.test(name))) return true;
   const { directory, below } = splitGlob(name);
   if (/[*?[{]/.test(name) && existsSync(directory || ".")) {
     const { walkFiles } = await import("../../sources/files/walk-files.js");

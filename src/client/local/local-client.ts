@@ -4,6 +4,7 @@ import { definedOnly } from "../../base/defined-only.js";
 import { exceedsEncoded, tooLargeMessage } from "../../cluster/job/result-codec.js";
 import type { ResultTable } from "../../job/result.js";
 import { refuseToFollowUrls } from "../../sources/input-error.js";
+import { isJournalName } from "../../sources/journal/journal-name.js";
 import { stateOfInputs } from "../../sources/local/inputs.js";
 import { STDIN } from "../../sources/stdin-reader.js";
 import { CommandError, EXIT } from "../exit-codes.js";
@@ -52,7 +53,8 @@ export class LocalQueryClient implements QueryClient {
 
   async snapshot<Output>(_title: string, use: (snapshot: Snapshot) => Promise<Output>): Promise<Output> {
     const { withLocalSnapshot } = await import("./local-snapshot.js");
-    const kept = this.#followed?.kept;
+    // The copy of a journal is replaced when entries are vacuumed, which the cache would not notice.
+    const kept = this.#files.some(isJournalName) ? undefined : this.#followed?.kept;
     const output = await withLocalSnapshot({ ...this.#options, inputs: this.#files }, kept, use);
     kept?.sweep();
     return output;

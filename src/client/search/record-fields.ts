@@ -11,6 +11,9 @@ export interface RecordField {
 /** Keys whose values the time and level columns already show. */
 const TIME_KEY = /^(?:@?timestamp|time|ts|@?t|datetime)$/i;
 const LEVEL_KEY = /^(?:(?:log\.?)?level(?:name)?|lvl|severity|@l)$/i;
+/** journald adds about twenty fields to every entry. Of those, the identifier, the unit and the process are shown. */
+const JOURNAL_METADATA =
+  /^(?:_(?!SYSTEMD_UNIT$|PID$)|SYSLOG_(?!IDENTIFIER$)|CODE_|(?:PRIORITY|TID|MESSAGE_ID|INVOCATION_ID)$)/;
 /** Deeper values are shown as JSON. */
 const MAX_DEPTH = 4;
 const JSON_TOKEN = /"(?:[^"\\]|\\.)*"|-?\d[\d.eE+-]*/g;
@@ -18,8 +21,11 @@ const LOGFMT_PAIR = /([^\s="]+)=("(?:[^"\\]|\\.)*"|[^\s"]*)(?:\s+|$)/gy;
 
 /** Returns undefined if the record is neither a JSON object nor logfmt. */
 export function fieldsOfRecord({ raw, time, level, message }: LogRecord): readonly RecordField[] | undefined {
-  return (jsonFields(raw) ?? logfmtFields(raw))?.filter(
+  const fields = jsonFields(raw) ?? logfmtFields(raw);
+  const isJournal = fields?.some(({ name }) => name === "__CURSOR") === true;
+  return fields?.filter(
     ({ name, value }) =>
+      !(isJournal && JOURNAL_METADATA.test(name)) &&
       !(time !== null && TIME_KEY.test(name)) &&
       !(level !== null && LEVEL_KEY.test(name)) &&
       value.trimEnd() !== message.trimEnd(),

@@ -2,6 +2,7 @@
 
 import { type LogRecord, searchPredicate } from "../../engine/front/search.js";
 import { type Extent, extentOf } from "../../job/extent.js";
+import { isJournalName } from "../../sources/journal/journal-name.js";
 import { CommandError, EXIT, exitCodeOf } from "../exit-codes.js";
 import { openClient } from "../open-client.js";
 import type { ClientOptions, Snapshot, TimeRange } from "../query-client.js";
@@ -12,6 +13,7 @@ import { fieldNotes } from "./field-notes.js";
 import { countMatches, countsOf, type MatchCount } from "./histogram.js";
 import { MatchQuery, matchSql, type SearchCoverage } from "./match-query.js";
 import { newestMatches, newestSelection } from "./newest-matches.js";
+import { withRecentStart } from "./recent-start.js";
 import { withPredicate } from "./resolve-fields.js";
 import { hasRange, type Match, type SearchRequest } from "./search-request.js";
 
@@ -49,6 +51,13 @@ export async function searchLogs(
 ): Promise<SearchSummary> {
   // Mistakes in the search are reported before any input is opened.
   searchPredicate(request.search);
+  const { readsJournal = options.inputs.some(isJournalName) } = request;
+  const hasOlder = async (recent: SearchRequest): Promise<boolean> =>
+    (await runSearch({ ...options, observer: undefined }, recent, { onRecords: () => undefined })).cursor !== null;
+  return await runSearch(options, readsJournal ? await withRecentStart(request, hasOlder) : request, events);
+}
+
+async function runSearch(options: ClientOptions, request: SearchRequest, events: SearchEvents): Promise<SearchSummary> {
   const search = (snapshot: Snapshot): Promise<SearchSummary> => searchSnapshot(snapshot, request, events);
   return await withReachableLogs({ ...options, extent: searchExtent(request) }, "search", search);
 }

@@ -19,6 +19,8 @@ export interface SearchRequest extends Omit<TimeRange, "seek"> {
   readonly after?: number | undefined;
   /** Whether the files may be assumed to be in time order, so that old parts can be skipped. The default is true. */
   readonly seeks?: boolean | undefined;
+  /** Whether the inputs include a journal, whose old entries are costly to read. By default, their names decide. */
+  readonly readsJournal?: boolean | undefined;
   /** Omits the level and message, which saves parsing. */
   readonly isRawOnly?: boolean | undefined;
 }

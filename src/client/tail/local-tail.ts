@@ -1,12 +1,16 @@
-/** Follows local files or standard input in this process, and presents them as a cluster with one feed. */
+/** Follows local files, journals or standard input in this process, and presents them as a cluster with one feed. */
 
 import { statSync } from "node:fs";
 import { tmpdir } from "node:os";
-import type { FollowResponse, TailQuery } from "../../generated/logmr/v1/tail.js";
+import type { FeedBatch, FollowResponse, TailQuery } from "../../generated/logmr/v1/tail.js";
 import { localPlace } from "../../sources/follow/log-place.js";
 import { asInputError, InputError, refuseToFollowUrls } from "../../sources/input-error.js";
+import { listJournalFiles } from "../../sources/journal/journal-files.js";
+import { isJournalName, journalName, parseJournalName } from "../../sources/journal/journal-name.js";
+import { selectJournals } from "../../sources/journal/journal-source.js";
 import { STDIN } from "../../sources/stdin-reader.js";
 import { followFeed } from "../../tail/feed.js";
+import { followJournal } from "../../tail/journal-feed.js";
 import { followStream } from "../../tail/stdin-feed.js";
 import { CommandError, EXIT } from "../exit-codes.js";
 
@@ -26,24 +30,45 @@ export async function tailLocal(
   }
   refuseToFollowUrls(inputs);
   for (const input of inputs) checkInput(input);
-  let isFirst = true;
-  for await (const value of followFeed(localPlace(inputs), { query, cursor: undefined }, tmpdir())) {
-    const refused = isFirst ? value.gaps.find(({ path }) => inputs.includes(path)) : undefined;
+  const request = { query, cursor: undefined };
+  const files = inputs.filter((input) => !isJournalName(input));
+  const feeds = [
+    ...(files.length === 0 ? [] : [followFeed(localPlace(files), request, tmpdir())]),
+    ...selectJournals(inputs.filter(isJournalName)).map((journal) =>
+      followJournal(journal, journalName(journal), request),
+    ),
+  ];
+  let sending = Promise.resolve();
+  const send = (value: FeedBatch): Promise<void> => {
+    sending = sending.then(() => onResponse({ part: { $case: "batch", value } }));
+    return sending;
+  };
+  for (const feed of feeds) {
+    const { value } = await feed.next();
+    const refused = value?.gaps.find(({ path }) => inputs.includes(path));
     if (refused !== undefined) throw new InputError("unreadable", refused.path, refused.message);
-    await onResponse({ part: { $case: "batch", value } });
-    if (isFirst) await onResponse(LIST);
-    isFirst = false;
+    if (value !== undefined) await send(value);
   }
+  await onResponse(LIST);
+  await Promise.all(
+    feeds.map(async (feed) => {
+      for await (const value of feed) await send(value);
+    }),
+  );
 }
 
 /** Omits the globs and directories that have no files. */
 export async function inputsWithFiles(inputs: readonly string[]): Promise<readonly string[]> {
   const listings = await localPlace(inputs).list();
-  return inputs.filter((_, index) => (listings[index]?.files.size ?? 0) > 0);
+  return inputs.filter((input, index) => isJournalName(input) || (listings[index]?.files.size ?? 0) > 0);
 }
 
 /** A glob may match nothing yet, but a name that does not exist is probably a mistake. */
 export function checkInput(input: string): void {
+  if (isJournalName(input)) {
+    listJournalFiles(parseJournalName(input));
+    return;
+  }
   try {
     const stats = statSync(input);
     if (stats.isFile() || stats.isDirectory()) return;

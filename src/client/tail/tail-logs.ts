@@ -5,6 +5,7 @@ import { nameList } from "../../base/name-list.js";
 import { FormatError, resolveFormat } from "../../engine/front/formats.js";
 import { fileKeyOf, type LogRecord, searchPredicate } from "../../engine/front/search.js";
 import type { FeedBatch, FilePosition, FollowResponse } from "../../generated/logmr/v1/tail.js";
+import { isJournalName, JOURNAL, parseJournalName } from "../../sources/journal/journal-name.js";
 import { STDIN } from "../../sources/stdin-reader.js";
 import { CommandError, EXIT, exitCodeOf } from "../exit-codes.js";
 import type { TailGap } from "../library/types.js";
@@ -106,8 +107,12 @@ export class Tail {
   async #deliverEarlier(positions: readonly (FilePosition & Pick<LogRecord, "node" | "file">)[]): Promise<void> {
     const ends = new Map(positions.map((one) => [fileKeyOf(one), one.isIgnored ? Infinity : Number(one.offset)]));
     const archives = [...ends].flatMap(([key, end]) => (end === Infinity ? [`${key}/`] : []));
+    const journals = positions.filter(({ log }) => log === JOURNAL);
+    const journalEnds = new Map(journals.map((one) => [this.#journalOf(one), Math.round(one.birthtimeMs * 1000)]));
     // The search sees the files a little later. Whatever has been written by then comes from the follower.
     const isEarlier = (record: LogRecord): boolean => {
+      const endMicros = journalEnds.get(this.#journalOf(record));
+      if (endMicros !== undefined) return Number(record.time) <= endMicros;
       const key = fileKeyOf(record);
       return record.offset < (ends.get(key) ?? (archives.some((archive) => key.startsWith(archive)) ? Infinity : 0));
     };
@@ -115,9 +120,10 @@ export class Tail {
     const onRecords = (records: readonly LogRecord[]) => this.#events.onRecords(records.filter(isEarlier), false);
     const inputs = await this.#inputsWithFiles(positions);
     if (inputs.length === 0) return;
+    const request = { ...this.#request, readsJournal: journals.length > 0 };
     let problem: string | undefined;
     try {
-      const { notes, status } = await searchLogs({ ...this.#options, node: this.#node, inputs }, this.#request, {
+      const { notes, status } = await searchLogs({ ...this.#options, node: this.#node, inputs }, request, {
         onRecords,
       });
       for (const note of notes) this.#options.observer?.onNote?.(note);
@@ -133,16 +139,25 @@ export class Tail {
     await this.#emit([{ gap: true, kind: "unreadable", lost: true, node: null, file: null, message }]);
   }
 
+  /** Identifies the journal that a file may be part of. A search names those files differently from a feed. */
+  #journalOf({ node, file }: Pick<LogRecord, "node" | "file">): string {
+    if (this.#node !== undefined) return `${node} ${sourceOf(file)}`;
+    return isJournalName(file) ? JOURNAL + (parseJournalName(file).path ?? "") : "";
+  }
+
   /** A search refuses an input without files, whereas a tail waits for them. */
-  async #inputsWithFiles(files: readonly Pick<LogRecord, "file">[]): Promise<readonly string[]> {
+  async #inputsWithFiles(
+    files: readonly (Pick<LogRecord, "file"> & Pick<FilePosition, "log">)[],
+  ): Promise<readonly string[]> {
     const { inputs } = this.#options;
     if (this.#node === undefined) return await (await import("./local-tail.js")).inputsWithFiles(inputs);
-    const sourceOf = (name: string): string => name.slice(0, name.indexOf(":") + 1);
     if (inputs.length === 0) return [...new Set(files.map(({ file }) => sourceOf(file)))];
     return inputs.filter((input) => {
       const source = sourceOf(input);
       const { matches } = compileGlob(input.slice(source.length) || "**");
-      return files.some(({ file }) => file.startsWith(source) && matches(file.slice(source.length)));
+      return files.some(
+        ({ file, log }) => file.startsWith(source) && (log === JOURNAL || matches(file.slice(source.length))),
+      );
     });
   }
 
@@ -178,6 +193,8 @@ export class Tail {
     return { node, file: source === "" ? path : `${source}:${path}` };
   }
 }
+
+const sourceOf = (name: string): string => name.slice(0, name.indexOf(":") + 1);
 
 /** Throws a FormatError if no file can have the format. */
 function checkFormat(format: string): void {

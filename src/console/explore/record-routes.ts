@@ -12,13 +12,15 @@ import { withReachableLogs } from "../../client/search/search-logs.js";
 import { fileCondition, type Match, matchOf, OLDEST_FIRST } from "../../client/search/search-request.js";
 import { plainText } from "../../engine/front/display.js";
 import { compareRecords, fieldTerm, parseSearch, RECORD_COLUMNS, recordOf } from "../../engine/front/search.js";
+import { type Extent, extentOf } from "../../job/extent.js";
 import type { ResultTable, Value } from "../../job/result.js";
+import { dayOfFile } from "../../sources/journal/journal-name.js";
 import { type BodyOf, choice, integer, required, SELECTION, text } from "../parameters.js";
 import { type Emit, eventRoute } from "../route.js";
 import { isSearchable } from "./facet-columns.js";
 import { coverageOf, lineMaker, msOf } from "./lines.js";
 import type { LinesEvent, RecordEvent } from "./model.js";
-import { HOUR_MS } from "./time-grid.js";
+import { DAY_MS, HOUR_MS } from "./time-grid.js";
 
 const POSITION = {
   inputs: SELECTION.inputs,
@@ -31,6 +33,12 @@ const MAX_TERM_CHARACTERS = 1000;
 const TRACE_FIELDS = [/(?:^|\.)trace[._-]?id$/i, /(?:^|[._-])(?:(?:request|req|correlation)[._-]?id|rid)$/i];
 /** A W3C trace ID, an nginx request ID, or a UUID. */
 const TRACE_ID = /\b[\da-f]{8}(-?)(?:[\da-f]{4}\1){3}[\da-f]{12}\b/;
+
+/** A day of a journal can be read without the rest. */
+function extentOfFile(file: string, marginMs: number): Extent | undefined {
+  const dayMs = dayOfFile(file);
+  return dayMs === undefined ? undefined : extentOf({ sinceMs: dayMs, untilMs: dayMs + DAY_MS }, marginMs, marginMs);
+}
 
 /** Returns the record's columns, followed by `more`. */
 async function readRecord(
@@ -55,7 +63,7 @@ export const recordRoute = eventRoute({
   summary: "Return a record with its fields.",
   body: POSITION,
   run: (position, { options }, emit: Emit<RecordEvent>) =>
-    withReachableLogs(options, "explore", async (snapshot) => {
+    withReachableLogs({ ...options, extent: extentOfFile(position.file, 0) }, "explore", async (snapshot) => {
       const { row, columns } = await readRecord(snapshot, position, ", _pattern, *");
       const record = recordOf(row);
       const termOf = (name: string, value: string): string | null =>
@@ -91,19 +99,25 @@ export const contextRoute = eventRoute({
     count: integer("The number of lines on each side. The default is 50.", 1, 2000),
   },
   run: ({ scope = "file", count = 50, ...position }, { options }, emit: Emit<LinesEvent>) =>
-    withReachableLogs(options, "explore", async (snapshot) => {
-      const record = recordOf((await readRecord(snapshot, position, "")).row);
-      const [anchor = matchOf(record)] = await withNeighborTimes(snapshot, [record]);
-      const files = [record.file, ...snapshot.paths].map((path) => ({ path, node: record.node }));
-      const search = parseSearch((scope === "node" && position.node && machineOf(files)?.search(position.node)) || "");
-      const query = new MatchQuery(snapshot, { search, before: count, after: count });
-      const matches =
-        scope === "file" || anchor.time === null
-          ? (await withContext(snapshot, query.request, [anchor])).flat().map((one) => matchOf(one))
-          : await aroundInTime(query, anchor, count);
-      const lines = matches.map(lineMaker(parseSearch("")));
-      await emit({ type: "lines", lines, cursor: null, coverage: coverageOf(query.coverage) });
-    }),
+    withReachableLogs(
+      { ...options, extent: extentOfFile(position.file, scope === "file" ? 0 : HOUR_MS) },
+      "explore",
+      async (snapshot) => {
+        const record = recordOf((await readRecord(snapshot, position, "")).row);
+        const [anchor = matchOf(record)] = await withNeighborTimes(snapshot, [record]);
+        const files = [record.file, ...snapshot.paths].map((path) => ({ path, node: record.node }));
+        const search = parseSearch(
+          (scope === "node" && position.node && machineOf(files)?.search(position.node)) || "",
+        );
+        const query = new MatchQuery(snapshot, { search, before: count, after: count });
+        const matches =
+          scope === "file" || anchor.time === null
+            ? (await withContext(snapshot, query.request, [anchor])).flat().map((one) => matchOf(one))
+            : await aroundInTime(query, anchor, count);
+        const lines = matches.map(lineMaker(parseSearch("")));
+        await emit({ type: "lines", lines, cursor: null, coverage: coverageOf(query.coverage) });
+      },
+    ),
 });
 
 /** Returns up to `count` matches on each side of the anchor, and none that are more than an hour before it. */

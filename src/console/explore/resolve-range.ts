@@ -1,9 +1,12 @@
 /** Turns the time range of a request into fixed times, so that every count of a view covers the same lines. */
 
 import { CommandError, EXIT } from "../../client/exit-codes.js";
-import type { Snapshot } from "../../client/query-client.js";
+import type { ClientOptions, Snapshot } from "../../client/query-client.js";
+import { withReachableLogs } from "../../client/search/search-logs.js";
 import { microsOf, sqlTime } from "../../client/search/search-request.js";
 import { type TimeFlags, timesOf } from "../../client/time-range.js";
+import { covers, type Extent, extentOf } from "../../job/extent.js";
+import { isJournalName } from "../../sources/journal/journal-name.js";
 import { msOf } from "./lines.js";
 import type { StartEvent } from "./model.js";
 import { gridOf, HOUR_MS, MINUTE_MS } from "./time-grid.js";
@@ -14,11 +17,34 @@ const END_BYTES = 64 * 1024;
 
 type Resolved = Pick<StartEvent, "range" | "logsEndMs">;
 
+/** Calls `use` with the resolved range, and with a snapshot that has all records in it. Throws what a query throws. */
+export async function withRange<Output>(
+  options: ClientOptions,
+  { since = "1h", ...flags }: TimeFlags,
+  use: (snapshot: Snapshot, resolved: Resolved) => Promise<Output>,
+): Promise<Output> {
+  const attempt = async (extent: Extent | undefined): Promise<Output> => {
+    const outcome = await withReachableLogs({ ...options, extent }, "explore", async (snapshot) => {
+      if (extent !== undefined && snapshot.bytes === 0 && flags.until === undefined) return { wider: undefined };
+      const resolved = await resolveRange(snapshot, { since, ...flags });
+      if (!covers(extent, resolved.range ?? {})) return { wider: extentFrom(resolved.range ?? {}) };
+      return { output: await use(snapshot, resolved) };
+    });
+    return "output" in outcome ? outcome.output : await attempt(outcome.wider);
+  };
+  // Local files are complete in any case, and would be inspected twice if they ended before the range.
+  const isComplete = options.node === undefined && !options.inputs.some(isJournalName);
+  return await attempt(isComplete || since === "all" ? undefined : extentFrom(timesOf({ ...flags, since })));
+}
+
+/** The margin covers the start of the histogram's first bucket. */
+const extentFrom = ({ sinceMs }: Extent): Extent | undefined => extentOf({ sinceMs }, HOUR_MS);
+
 /**
  * `since` is `all`, an age or a time. An age counts back from the current time, or from the newest record if the logs ended
  * before the range. If they are ahead of the clock, the range extends to the newest record. Throws a {@link CommandError}.
  */
-export async function resolveRange(snapshot: Snapshot, { since = "1h", ...flags }: TimeFlags): Promise<Resolved> {
+async function resolveRange(snapshot: Snapshot, { since, ...flags }: TimeFlags): Promise<Resolved> {
   if (since === "all" || (snapshot.bytes > 0 && !snapshot.fields.has("_time"))) return { range: null, logsEndMs: null };
   // Lines of the current second are still being written, and a command that is run later would count more of them.
   const nowMs = Math.floor(Date.now() / 1000) * 1000;

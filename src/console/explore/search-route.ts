@@ -12,6 +12,7 @@ import { rangeCondition } from "../../client/search/search-request.js";
 import { timesOf } from "../../client/time-range.js";
 import { parseSearch, type Search, searchPredicate } from "../../engine/front/search.js";
 import { QueryError } from "../../engine/front/sql.js";
+import { extentOf } from "../../job/extent.js";
 import type { ResultTable } from "../../job/result.js";
 import { integer, SELECTION, text } from "../parameters.js";
 import { type Emit, eventRoute } from "../route.js";
@@ -19,7 +20,7 @@ import { countLines } from "./counts.js";
 import { facetColumns } from "./facet-columns.js";
 import { coverageOf, msOf, pageOfLines } from "./lines.js";
 import type { Interval, LinesEvent, Relaxation, SearchEvent, StartEvent } from "./model.js";
-import { resolveRange } from "./resolve-range.js";
+import { withRange } from "./resolve-range.js";
 import { DAY_MS, gridOf } from "./time-grid.js";
 
 export const SEARCH = { ...SELECTION, text: text("The search, as for logmr search. The default matches every line.") };
@@ -40,8 +41,7 @@ export const searchRoute = eventRoute({
     try {
       const search = parseSearch(text);
       searchPredicate(search);
-      await withReachableLogs(withProgress(options, emit), "explore", async (snapshot) => {
-        const resolved = await resolveRange(snapshot, { since, until, tz });
+      await withRange(withProgress(options, emit), { since, until, tz }, async (snapshot, resolved) => {
         const query = new MatchQuery(snapshot, { search, ...resolved.range });
         const page = limit === 0 ? undefined : await pageOfLines(query, limit);
         const hasTimes = snapshot.fields.has("_time");
@@ -52,7 +52,8 @@ export const searchRoute = eventRoute({
         await emit({ type: "columns", names: columns.map(({ name }) => name) });
         const span = resolved.range ?? (hasTimes ? await spanOfMatches(query) : null);
         const lines = await emitCounts(query, { span, bytes }, await facetColumns(snapshot, columns, search), emit);
-        if (lines === 0) await emit({ type: "relaxations", relaxations: await relax(snapshot, search, start) });
+        if (lines === 0)
+          await emit({ type: "relaxations", relaxations: await relax(options, snapshot, search, start) });
         else if (search.terms.length === 0 && span !== null) await emit(await silenceIn(snapshot, span));
       });
     } catch (error) {
@@ -73,7 +74,7 @@ export const linesRoute = eventRoute({
     near: text("A time after since, from which there are probably enough matches. Trying it first reads less."),
   },
   run: ({ text = "", limit, cursor, near, ...times }, { options }, emit: Emit<LinesEvent>) =>
-    withReachableLogs(options, "explore", async (snapshot) => {
+    withReachableLogs({ ...options, extent: extentOf(timesOf(times, undefined, "")) }, "explore", async (snapshot) => {
       const request = { search: parseSearch(text), cursor: cursor === undefined ? undefined : parseCursor(cursor) };
       const pageSince = (since: string | undefined): Promise<LinesEvent> => {
         const range = timesOf({ ...times, since }, undefined, "");
@@ -147,25 +148,39 @@ async function silenceIn(snapshot: Snapshot, { sinceMs, untilMs }: Interval): Pr
 }
 
 /** Counts the matches without each term, and in a longer range. Omits the changes that find nothing. */
-async function relax(snapshot: Snapshot, search: Search, { range }: StartEvent): Promise<readonly Relaxation[]> {
+async function relax(
+  options: ClientOptions,
+  snapshot: Snapshot,
+  search: Search,
+  { range }: StartEvent,
+): Promise<readonly Relaxation[]> {
   const shorter = search.terms.slice(0, MAX_RELAXED_TERMS).map((term) => {
     return { term: term.text, text: search.terms.flatMap((other) => (other === term ? [] : other.text)).join(" ") };
   });
-  const count = async (searches: readonly Search[], interval: Partial<Interval>): Promise<readonly number[]> => {
+  const count = async (
+    logs: Snapshot,
+    searches: readonly Search[],
+    interval: Partial<Interval>,
+  ): Promise<readonly number[]> => {
     const common = { columns: "count(*)", condition: rangeCondition(interval), clauses: "" };
     const also = searches.map((other) => ({ ...common, search: other }));
     const selection = { ...common, also, seek: definedOnly({ sinceMs: interval.sinceMs }) };
-    const results = await new MatchQuery(snapshot, { search }).stream(selection, async (result) => result.also);
+    const results = await new MatchQuery(logs, { search }).stream(selection, async (result) => result.also);
     return results.map(({ table }) => Number(table.rows[0]?.[0]));
   };
   const counts = await count(
+    snapshot,
     shorter.map(({ text }) => parseSearch(text)),
     range ?? {},
   );
   const found: Relaxation[] = shorter.map((change, index) => ({ ...change, lines: counts[index] ?? 0 }));
   if (range !== null) {
-    const since = range.untilMs - range.sinceMs < DAY_MS && snapshot.bytes > LARGE_BYTES ? "24h" : "all";
-    const [lines = 0] = await count([search], (await resolveRange(snapshot, { since })).range ?? {});
+    // The snapshot has only a part of a journal.
+    const isLarge = snapshot.bytes > LARGE_BYTES || snapshot.fields.has("__CURSOR");
+    const since = range.untilMs - range.sinceMs < DAY_MS && isLarge ? "24h" : "all";
+    const [lines = 0] = await withRange(options, { since }, (longer, resolved) =>
+      count(longer, [search], resolved.range ?? {}),
+    );
     found.push({ since, lines });
   }
   return found.filter(({ lines }) => lines > 0);

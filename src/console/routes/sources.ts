@@ -1,6 +1,8 @@
 import { unreachableNote, withNode } from "../../client/remote/connect.js";
 import { shortName } from "../../engine/front/formats.js";
 import { permitsSource } from "../../sources/confinement.js";
+import { isJournalName, parseJournalName } from "../../sources/journal/journal-name.js";
+import { journalBytes } from "../../sources/journal/journal-source.js";
 import { inspectInputs } from "../../sources/local/inputs.js";
 import { displayName } from "../../sources/objects/object-url.js";
 import { failureOf } from "../failure.js";
@@ -30,6 +32,16 @@ async function listLocal({ inputs, format }: Scope): Promise<SourceListing> {
   const notes: string[] = [];
   const onUnreadable = (error: unknown): void => void notes.push(failureOf(error).message);
   for (const source of inputs.map(displayName)) {
+    if (isJournalName(source)) {
+      // The size of its text is known only after it has been copied.
+      try {
+        const bytes = journalBytes(parseJournalName(source));
+        files.push({ source, input: source, bytes, format: "json", holders: [], shared: false });
+      } catch (error) {
+        onUnreadable(error);
+      }
+      continue;
+    }
     const found = await inspectInputs([source], { format, onUnreadable, estimates: true }).catch(onUnreadable);
     for (const { path, size = 0, format: detected, isEmpty } of found ?? []) {
       const name = isEmpty ? "" : shortName(detected);

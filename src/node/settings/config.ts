@@ -202,7 +202,10 @@ function validatedValues(name: SettingName, source: SettingSource, value: unknow
       `${source.label(name)} is given ${values.length} times but accepts only one value`,
     );
   }
-  return values.map((one) => {
+  return values.map((given) => {
+    // YAML reads an unquoted `- system=journal:` as a key without a value.
+    const one =
+      type === "source" ? (/^\{"(.+=journal)":null\}$/.exec(JSON.stringify(given))?.[1]?.concat(":") ?? given) : given;
     const isPlain = typeof one === "string" || typeof one === "number" || typeof one === "boolean";
     const expected = mayRepeat ? `${placeholder}, or a list of them` : "a single value";
     const problem = isPlain ? problemWith(type, String(one), choices) : `expected ${expected}`;

@@ -86,7 +86,11 @@ export const NODE_SETTINGS = {
     "DIR",
     "store the node's identity, jobs and cache in DIR, which nodes cannot share (default: ~/.local/share/logmr)",
   ),
-  logs: repeated("source", "NAME=DIR", "serve the logs in DIR, which only this node has, as the source NAME"),
+  logs: repeated(
+    "source",
+    "NAME=DIR",
+    "serve the logs in DIR or journal:, which only this node has, as the source NAME",
+  ),
   "shared-logs": repeated(
     "source",
     "NAME=DIR",

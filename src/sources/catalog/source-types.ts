@@ -3,6 +3,7 @@
 import type { SourceOffer } from "../../cluster/member.js";
 import type { Clock } from "../../ports/clock.js";
 import type { SourceCatalog } from "../../ports/source-catalog.js";
+import { JournalCatalog, problemWithJournal } from "../journal/journal-catalog.js";
 import { URL_SCHEME } from "../objects/object-url.js";
 import { ObjectCatalog, problemWithObjects } from "./object-catalog.js";
 
@@ -42,6 +43,11 @@ const SOURCE_TYPES: readonly SourceType[] = [
     isRemote: true,
     problemWith: ({ location }) => problemWithObjects(location),
     serve: ({ location }, { clock, dataDir }) => new ObjectCatalog(location, () => clock.wallMs(), dataDir),
+  },
+  {
+    scheme: /^journal:/,
+    problemWith: problemWithJournal,
+    serve: ({ location }, { dataDir }) => new JournalCatalog(location, dataDir),
   },
 ];
 

@@ -1,4 +1,4 @@
-/** Resolves the inputs of a local query: paths, globs, directories, URLs, and `-` for standard input. */
+/** Resolves the inputs of a local query: paths, globs, directories, URLs, `journal:`, and `-` for standard input. */
 
 import { existsSync } from "node:fs";
 import type { Extent } from "../../job/extent.js";
@@ -6,8 +6,9 @@ import type { ScanRange } from "../../ports/executor.js";
 import type { OpenedFile } from "../../ports/source-catalog.js";
 import { confinement } from "../confinement.js";
 import { Discovery, listAll } from "../discover.js";
+import { isJournalName } from "../journal/journal-name.js";
 import { isUrl } from "../objects/object-url.js";
-import type { InputFile, Source } from "../source.js";
+import type { InputFile, Listing, Source } from "../source.js";
 import { STDIN } from "../stdin-reader.js";
 import { FileSource, type SamplingOptions } from "./file-source.js";
 import { stdinSource } from "./stdin-source.js";
@@ -36,7 +37,10 @@ async function sourcesFor(
   // An existing file wins over a URL. A confined process must not reveal which files exist.
   const hasUrls = patterns.some((name) => isUrl(name) && (confinement() !== undefined || !existsSync(name)));
   const objects = hasUrls ? new (await import("./object-source.js")).ObjectSource(options) : files;
-  return (name) => (name === STDIN ? stdin : isUrl(name) ? objects : files);
+  const journals = patterns.filter(isJournalName);
+  const journal =
+    journals.length === 0 ? files : (await import("../journal/journal-source.js")).journalSource(journals, options);
+  return (name) => (name === STDIN ? stdin : isJournalName(name) ? journal : isUrl(name) ? objects : files);
 }
 
 /** Discovers and samples the inputs. Throws an InputError. */
@@ -58,10 +62,18 @@ export async function inspectInputs(
   return files;
 }
 
+/** Lists the inputs without reading them. Throws an InputError. */
+export const listInputs = async (patterns: readonly string[]): Promise<Listing> =>
+  await listAll({ patterns, sourceOf: await sourcesFor(patterns, {}) });
+
 /** Returns a string that changes when a file is written, rotated, added or removed. Throws an InputError. */
 export async function stateOfInputs(patterns: readonly string[]): Promise<string> {
-  const { files } = await listAll({ patterns, sourceOf: await sourcesFor(patterns, {}) });
-  return JSON.stringify([...files].map(([path, stat]) => [path, stat?.ino, stat?.size, stat?.mtimeMs]));
+  const { files } = await listInputs(patterns);
+  const states = JSON.stringify([...files].map(([path, stat]) => [path, stat?.ino, stat?.size, stat?.mtimeMs]));
+  const journals = patterns.filter(isJournalName);
+  return journals.length === 0
+    ? states
+    : states + (await import("../journal/journal-source.js")).stateOfJournals(journals);
 }
 
 export const openedInput = ({ locator, encoding }: InputFile): OpenedFile =>

@@ -62,7 +62,10 @@ export interface FilePosition {
   path: string;
   /** The bytes before this offset have been delivered or skipped. */
   offset: bigint;
-  /** The remaining fields identify the file after rotation. */
+  /**
+   * The remaining fields identify the file after rotation. For a journal, log is "journal:", and identity and birthtime_ms are
+   * the cursor and the time of an entry.
+   */
   log: string;
   identity: string;
   birthtimeMs: number;

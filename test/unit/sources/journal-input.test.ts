@@ -1,0 +1,120 @@
+/** The parts of the `journal:` input that need no journalctl. See also test/e2e/journal.test.ts. */
+
+import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { describe, expect, onTestFinished, test } from "vitest";
+import { parseNodeConfig } from "../../../src/node/settings/config.js";
+import { ExportParser } from "../../../src/sources/journal/export-parser.js";
+import { listJournalFiles, wasOnlyAppended, wasVacuumed } from "../../../src/sources/journal/journal-files.js";
+import { journalName, parseJournalName, selectUnits } from "../../../src/sources/journal/journal-name.js";
+import { exportField } from "../../e2e/journal-writer.js";
+
+describe("A journal input", () => {
+  test.each([
+    ["journal:", undefined, []],
+    ["journal:*", undefined, []],
+    ["journal:{ssh,php*}", undefined, ["php*", "ssh"]],
+    ["journal:dev-disk-by\\x2dpath-pci-0000:00.mount", undefined, ["dev-disk-by\\x2dpath-pci-0000:00.mount"]],
+    ["journal:/mnt/a:b/old", "/mnt/a:b/old", []],
+    ["journal:./old:getty@tty1", "./old", ["getty@tty1"]],
+    ["journal:system.journal~:ssh", "system.journal~", ["ssh"]],
+  ])("%s has a path and units", (name, path, units) => {
+    expect(parseJournalName(name)).toEqual({ path, units });
+    expect(parseJournalName(journalName({ path, units }))).toEqual({ path, units });
+  });
+
+  test.each(["journal:a b", "journal:a,b", "journal:PRIORITY=3", "journal:$(id)", "journal:{a,}"])(
+    "%s is refused",
+    (name) => {
+      expect(() => parseJournalName(name)).toThrow("does not name systemd units");
+    },
+  );
+
+  test("on a node cannot reach beyond the declared path and units", () => {
+    const declared = parseJournalName("journal:{nginx,ssh}");
+    expect(selectUnits(declared, ["**"], "web").units).toEqual(["nginx", "ssh"]);
+    expect(selectUnits(declared, ["ssh"], "web").units).toEqual(["ssh"]);
+    expect(() => selectUnits(declared, ["s*"], "web")).toThrow("has only the units nginx, ssh");
+    expect(() => selectUnits(parseJournalName("journal:"), ["/etc"], "web")).toThrow("does not name systemd units");
+  });
+
+  test("needs no quotes in a node's YAML file", () => {
+    const { sources } = parseNodeConfig([{ label: String, values: { logs: [{ "system=journal": null }] } }]);
+    expect(sources).toEqual([{ name: "system", location: "journal:", shared: false }]);
+  });
+});
+
+describe("The export format", () => {
+  const entryOf = (...fields: readonly (readonly [string, string | Buffer])[]): Buffer =>
+    Buffer.concat([...fields.map(([name, value]) => exportField(name, value)), Buffer.from("\n")]);
+
+  function parse(text: Buffer, chunkBytes: number, maxEntryBytes = 1e6): readonly unknown[] {
+    const parser = new ExportParser(maxEntryBytes);
+    const lines: string[] = [];
+    for (let at = 0; at < text.length; at += chunkBytes) {
+      lines.push(...parser.push(text.subarray(at, at + chunkBytes)).map(({ line }) => line));
+    }
+    expect(parser.isComplete).toBe(true);
+    return lines.map((line) => JSON.parse(Buffer.from(line, "latin1").toString()));
+  }
+
+  test("gives the same entries wherever it is split", () => {
+    const text = Buffer.concat([
+      entryOf(["MESSAGE", 'a="ü"\\'], ["EMPTY", ""], ["TAG", "x"], ["TAG", "y"], ["TAG", "z"]),
+      entryOf(["MESSAGE", "two\n\nTAG=lines\u001b[0m\n"], ["DATA", Buffer.from([0x61, 0xff, 0])]),
+    ]);
+    for (let chunkBytes = 1; chunkBytes <= text.length; chunkBytes += 1) {
+      expect(parse(text, chunkBytes)).toEqual([
+        { MESSAGE: 'a="ü"\\', EMPTY: "", TAG: ["x", "y", "z"] },
+        { MESSAGE: "two\n\nTAG=lines\u001b[0m\n", DATA: "a\ufffd\0" },
+      ]);
+    }
+  });
+
+  test.each(["x", "\n"])("truncates a huge value of %j with a marker, and keeps the other fields", (character) => {
+    expect(parse(entryOf(["CORE", character.repeat(5000)], ["MESSAGE", "kept"]), 700, 2000)).toEqual([
+      { CORE: `${character.repeat(2000)}… [3000 more bytes]`, MESSAGE: "kept" },
+    ]);
+  });
+
+  test("is incomplete within an entry", () => {
+    const parser = new ExportParser(1e6);
+    expect([parser.push(Buffer.from("MESSAGE=a\n")), parser.isComplete]).toEqual([[], false]);
+  });
+});
+
+describe("The files of a journal", () => {
+  const filesOf = (files: Readonly<Record<string, readonly [string, number]>>) =>
+    new Map(Object.entries(files).map(([id, [path, mtimeMs]]) => [id, { path, mtimeMs, size: 1 }]));
+  const before = filesOf({ a: ["m/system@1.journal", 1e6], b: ["m/system.journal", 2e6] });
+
+  test.each<[string, boolean, Parameters<typeof filesOf>[0]]>([
+    ["a rotation", true, { b: ["m/system@2.journal", 3e6], c: ["m/system.journal", 3e6] }],
+    ["an unknown archive", false, { b: ["m/system.journal", 2e6], c: ["m/system@0.journal", 1] }],
+    ["a remote machine", false, { b: ["m/system.journal", 2e6], c: ["m/remote-web.journal", 3e6] }],
+    ["two machines", false, { b: ["m/system.journal", 3e6], c: ["n/system.journal", 3e6] }],
+  ])("after %s were only appended to: %s", (_, expected, after) => {
+    expect(wasOnlyAppended(before, filesOf(after))).toBe(expected);
+  });
+
+  test("are vacuumed only for the times that a removed file may have had", () => {
+    const after = filesOf({ b: ["m/system.journal", 2e6] });
+    expect([wasVacuumed(before, after, 1e6), wasVacuumed(before, after, 1.5e6)]).toEqual([true, false]);
+  });
+
+  test("are refused if one is unreadable, because journalctl would skip it", () => {
+    const path = mkdtempSync(join(tmpdir(), "logmr-journal-"));
+    const isRoot = process.geteuid?.() === 0;
+    onTestFinished(() => {
+      if (isRoot) process.seteuid?.(0);
+      rmSync(path, { recursive: true });
+    });
+    chmodSync(path, 0o755);
+    writeFileSync(join(path, "system.journal"), "", { mode: 0o000 });
+    if (isRoot) process.seteuid?.(65534);
+    expect(() => listJournalFiles({ path, units: [] })).toThrow(
+      /No permission to read ".*system\.journal".*systemd-journal/,
+    );
+  });
+});
