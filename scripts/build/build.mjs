@@ -117,12 +117,15 @@ const scripts = ["bench", "build", "check", "demo", "generate", "release"].flatM
 for (const folder of ["bin", "console", "library", "lmdb", "scripts"])
   rmSync(join(root, "dist", folder), { recursive: true, force: true });
 const whole = { ...commonJs, plugins: [] };
+const { zstd, ...rarelyUsed } = RARELY_USED;
 const built = await Promise.all([
   build({ ...commonJs, plugins: [...commonJs.plugins, loadRedeeming], outdir: "dist/bin", entryPoints: product }),
   build({ ...node, outdir: "dist/bin", entryPoints: { redeeming: REDEEMING } }),
   build({ ...node, outdir: "dist/bin", entryPoints: { "logmr-node": "src/cli/logmr-node.ts" } }),
   build({ ...commonJs, outdir: "dist/library", entryPoints: { query: "src/client/library/query.ts" } }),
-  build({ ...whole, outdir: "dist/bin", entryPoints: { ...RARELY_USED, nats: NATS } }),
+  build({ ...whole, outdir: "dist/bin", entryPoints: { ...rarelyUsed, nats: NATS } }),
+  // Where there is `fetch`, the zstd package loads its embedded module through it, which costs each thread 40 ms.
+  build({ ...whole, define: { ...whole.define, fetch: "undefined" }, outdir: "dist/bin", entryPoints: { zstd } }),
   // It is read from standard input, where it has no file name.
   build({ ...whole, banner: {}, outdir: "dist/bin", entryPoints: { "user-code": "src/engine/code/child/main.ts" } }),
   build({ ...whole, outdir: "dist/lmdb", entryPoints: { index: LMDB } }),

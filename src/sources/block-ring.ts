@@ -9,6 +9,8 @@ import type { BlockSink } from "./gzip-members.js";
 import { type MemberCheck, TextCheck } from "./text-check.js";
 
 export const BLOCKS = INFLATED_BLOCKS;
+/** Waking the consumer costs a system call, so it is woken for several blocks at a time, and at the end. */
+const BLOCKS_PER_SIGNAL = 4;
 /** Longer than any disk stalls a read. After this time, the other thread is presumed dead. */
 const TIMEOUT_MS = 120_000;
 
@@ -35,6 +37,7 @@ const MESSAGE_BYTES = 1024;
 /** Values of STATE, which is 0 while the ring is open. */
 const ENDED = 1;
 const FAILED = 2;
+const ABANDONED = 3;
 
 /** The blocks stay where the producer creates them: in the memory of its kernels. */
 export interface SharedRing {
@@ -79,10 +82,11 @@ class RingSide {
 }
 
 export class RingWriter extends RingSide implements BlockSink {
-  /** Waits until the next block, and the slack after it, may be overwritten. */
+  /** Waits until the next block, and the slack after it, may be overwritten. Throws if the reader has abandoned the ring. */
   waitForSpace(): void {
     while (true) {
       const seen = Atomics.load(this.control, EVENTS);
+      if (Atomics.load(this.control, STATE) === ABANDONED) throw new Error("the text is no longer needed");
       if (this.#written() - Atomics.load(this.control, TAKEN) < BLOCKS - 1) return;
       this.wait(seen);
     }
@@ -100,7 +104,7 @@ export class RingWriter extends RingSide implements BlockSink {
     set(CRC, check?.crc32 ?? 0);
     set(TEXT_BYTES, check?.bytes ?? 0);
     Atomics.store(this.control, WRITTEN, written + 1);
-    this.signal();
+    if (written % BLOCKS_PER_SIGNAL === 0) this.signal();
   }
 
   #written(): number {
@@ -125,11 +129,12 @@ export class RingWriter extends RingSide implements BlockSink {
 export class RingReader extends RingSide {
   #taken = 0;
   #offset = 0;
-  readonly #check = new TextCheck();
+  readonly #check: TextCheck | undefined;
 
-  /** Resets the ring. The producer must not be running. */
-  constructor(ring: SharedRing) {
+  /** Resets the ring. The producer must not be running. `hasChecks` says whether it will send gzip trailers. */
+  constructor(ring: SharedRing, hasChecks = true) {
     super(ring);
+    this.#check = hasChecks ? new TextCheck() : undefined;
     this.control.fill(0);
   }
 
@@ -152,6 +157,12 @@ export class RingReader extends RingSide {
     }
   }
 
+  /** Makes the producer stop at its next block. */
+  abandon(): void {
+    Atomics.store(this.control, STATE, ABANDONED);
+    this.signal();
+  }
+
   /** Copies from the current block, which may be empty. */
   #take(target: Uint8Array): number {
     const length = this.#get(LENGTH);
@@ -159,7 +170,7 @@ export class RingReader extends RingSide {
     const count = Math.min(target.length, length - this.#offset);
     const part = target.subarray(0, count);
     part.set(this.bytes.subarray(start, start + count));
-    this.#check.add(part);
+    this.#check?.add(part);
     this.#offset += count;
     if (this.#offset === length) this.#finishBlock();
     return count;
@@ -170,7 +181,7 @@ export class RingReader extends RingSide {
     if (check !== NO_CHECK) {
       try {
         const bytes = check === TRUNCATED_CHECK ? undefined : this.#get(TEXT_BYTES) >>> 0;
-        this.#check.finish({ crc32: this.#get(CRC) >>> 0, bytes });
+        this.#check?.finish({ crc32: this.#get(CRC) >>> 0, bytes });
       } catch (error) {
         throw new DecodingError("gzip", error);
       }

@@ -13,7 +13,7 @@ import { BLOCKS, RingWriter, type SharedRing } from "./block-ring.js";
 import { decodedText } from "./decoding/decoded-text.js";
 import { DecodingError, serializeError } from "./decoding/decoding-error.js";
 import { ExpansionGuard } from "./decoding/expansion-guard.js";
-import { partsFrom } from "./decoding/parts.js";
+import { type Parts, partsFrom } from "./decoding/parts.js";
 import type { ReadAt } from "./files/read-at.js";
 import { type BlockSink, GzipMembers } from "./gzip-members.js";
 import { FetchError } from "./objects/fetch-error.js";
@@ -105,7 +105,8 @@ async function decodeAny({ read, descriptor }: Input, task: DecoderStart, writer
   const mtimeMs = descriptor === undefined ? 0 : fstatSync(descriptor).mtimeMs;
   const options = { isBeingWritten: isBeingWritten(mtimeMs, Date.now()), memoryBytes };
   let blocks = 0;
-  for await (const text of decodedText(encoding, partsFrom(read, within), options)) {
+  const reread = (): Parts => partsFrom(read, within);
+  for await (const text of decodedText(encoding, reread(), { ...options, reread, reusesParts: true })) {
     for (let at = 0; at < text.length; at += BLOCK_BYTES) {
       const part = text.subarray(at, at + BLOCK_BYTES);
       writer.waitForSpace();

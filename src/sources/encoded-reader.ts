@@ -7,7 +7,7 @@ import { Worker } from "node:worker_threads";
 import { assert } from "../base/assert.js";
 import { builtFile } from "../base/package-root.js";
 import type { ByteReader } from "../engine/front/bytes.js";
-import type { Encoding } from "../job/manifest.js";
+import { type Encoding, stepsOf } from "../job/manifest.js";
 import type { Locator } from "../ports/executor.js";
 import type { OpenedFile } from "../ports/source-catalog.js";
 import { takePrestarted } from "../runtime/prestarted-threads.js";
@@ -80,6 +80,7 @@ export class EncodedReader implements ByteReader {
   readonly #name: string;
   readonly #decoder: Decoder;
   readonly #ring: RingReader;
+  readonly #mayRunProgram: boolean;
   #position = 0;
   #isAtEnd = false;
 
@@ -91,7 +92,8 @@ export class EncodedReader implements ByteReader {
     const { ring, worker } = this.#decoder;
     const start: DecoderStart = { path, encoding, ring, within, memoryBytes, remote };
     this.#name = name;
-    this.#ring = new RingReader(ring);
+    this.#mayRunProgram = stepsOf(encoding).some((step) => step === "xz" || step === "bzip2");
+    this.#ring = new RingReader(ring, encoding === "gzip");
     worker.postMessage(start);
   }
 
@@ -111,8 +113,13 @@ export class EncodedReader implements ByteReader {
   }
 
   close(): void {
+    const { worker } = this.#decoder;
     if (this.#isAtEnd) keepIdle(this.#decoder);
-    else void this.#decoder.worker.terminate();
+    else if (this.#mayRunProgram) {
+      // Only the thread can reap its child process, so it gets time to do that.
+      this.#ring.abandon();
+      setTimeout(() => void worker.terminate(), IDLE_MS).unref();
+    } else void worker.terminate();
     this.#isAtEnd = false;
   }
 }

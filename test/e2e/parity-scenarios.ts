@@ -232,13 +232,13 @@ const SEVERAL_INPUTS: readonly Scenario[] = [
   {
     name: "a hash join reads two logs in one scan, and widens a column of only one of them",
     files: {
-      "a.log": request(200) + request(404) + request(404) + request(500),
+      "a.json": jsonLines(...[200, 404, 404, 500].map((kind) => ({ kind, weight: 5 }))),
       "b.json":
-        jsonLines({ time: "2026-03-01T10:00:00Z", level: "info", bytes: 1, code: 404 }).repeat(20_000) +
-        jsonLines({ time: "2026-03-01T10:00:00Z", level: "warn", bytes: "many", code: 200 }),
+        jsonLines({ time: "2026-03-01T10:00:00Z", level: "info", weight: 1, kind: 404 }).repeat(20_000) +
+        jsonLines({ time: "2026-03-01T10:00:00Z", level: "warn", weight: "many", kind: 200 }),
     },
-    sql: `SELECT status, count(code) AS n, sum(a.bytes) AS sent, max(b.bytes) AS most
-      FROM '@/a.log' AS a LEFT JOIN '@/b.json' AS b ON status = code GROUP BY 1`,
+    sql: `SELECT kind AS status, count(b.kind) AS n, sum(a.weight) AS sent, max(b.weight) AS most
+      FROM '@/a.json' AS a LEFT JOIN '@/b.json' AS b USING (kind) GROUP BY 1`,
     rows: [
       { status: 200, n: 1, sent: 5, most: "many" },
       { status: 404, n: 40_000, sent: 200_000, most: "1" },

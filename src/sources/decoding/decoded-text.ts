@@ -6,7 +6,7 @@ import { DecodingError } from "./decoding-error.js";
 import { ExpansionGuard } from "./expansion-guard.js";
 import { gunzip } from "./gunzip.js";
 import { jsonLines } from "./json-converter.js";
-import type { Parts } from "./parts.js";
+import { type Parts, ProgramError } from "./parts.js";
 import { utf8Of } from "./utf16.js";
 import { withinMemory, xzWindowBytes, zstdWindowBytes } from "./window-limit.js";
 
@@ -15,13 +15,19 @@ export interface DecodingOptions {
   readonly isBeingWritten: boolean;
   /** Limit on the window of a decompressor, in bytes. */
   readonly memoryBytes?: number | undefined;
+  /** Reads the bytes again from their start. It allows the use of installed programs, because their failure is then harmless. */
+  readonly reread?: (() => Parts) | undefined;
+  /** Whether the consumer is done with each part before it asks for the next, which saves a copy. */
+  readonly reusesParts?: boolean;
 }
 
 const STEPS: Readonly<Record<EncodingStep, (parts: Parts, options: DecodingOptions) => Parts>> = {
   gzip: gunzip,
-  bzip2: bunzip2,
-  xz: (parts, { memoryBytes }) => withinMemory(parts, unxz, xzWindowBytes, memoryBytes),
-  zstd: (parts, { memoryBytes }) => withinMemory(parts, unzstd, zstdWindowBytes, memoryBytes),
+  bzip2: (parts, options) => preferProgram("bzip2", parts, bunzip2, options),
+  xz: (parts, options) =>
+    withinMemory(parts, (input) => preferProgram("xz", input, unxz, options), xzWindowBytes, options.memoryBytes),
+  zstd: (parts, { memoryBytes, reusesParts }) =>
+    withinMemory(parts, (input) => unzstd(input, reusesParts), zstdWindowBytes, memoryBytes),
   age: decryptAge,
   "utf-16le": (parts) => utf8Of("utf-16le", parts),
   "utf-16be": (parts) => utf8Of("utf-16be", parts),
@@ -35,7 +41,26 @@ const STEPS: Readonly<Record<EncodingStep, (parts: Parts, options: DecodingOptio
  * Throws a {@link DecodingError} for corrupt or truncated data and for decompression bombs. Errors from `bytes` pass
  * through.
  */
-export function decodedText(encoding: Encoding, bytes: Parts, options: DecodingOptions): Parts {
+export async function* decodedText(encoding: Encoding, bytes: Parts, options: DecodingOptions): Parts {
+  let doneBytes = 0;
+  try {
+    for await (const part of decodeSteps(encoding, bytes, options)) {
+      doneBytes += part.length;
+      yield part;
+    }
+  } catch (error) {
+    const { reread } = options;
+    if (reread === undefined || !(error instanceof DecodingError && error.cause instanceof ProgramError)) throw error;
+    // The bundled decoder either reports what is wrong with the file, or continues where the program stopped.
+    for await (const part of decodeSteps(encoding, reread(), { ...options, reread: undefined })) {
+      if (part.length > doneBytes) yield part.subarray(doneBytes);
+      doneBytes = Math.max(0, doneBytes - part.length);
+    }
+  }
+}
+
+function decodeSteps(encoding: Encoding, bytes: Parts, options: DecodingOptions): Parts {
+  const steps = stepsOf(encoding);
   let inputBytes = 0;
   let readFailure: unknown;
   async function* source(): Parts {
@@ -49,10 +74,11 @@ export function decodedText(encoding: Encoding, bytes: Parts, options: DecodingO
       throw error;
     }
   }
-  async function* decode(parts: Parts, step: EncodingStep): Parts {
+  async function* decode(parts: Parts, step: EncodingStep, index: number): Parts {
     const guard = new ExpansionGuard();
+    const own = index === steps.length - 1 ? options : { ...options, reusesParts: false };
     try {
-      for await (const part of STEPS[step](parts, options)) {
+      for await (const part of STEPS[step](parts, own)) {
         guard.check(part, inputBytes);
         yield part;
       }
@@ -60,7 +86,18 @@ export function decodedText(encoding: Encoding, bytes: Parts, options: DecodingO
       throw error instanceof DecodingError || error === readFailure ? error : new DecodingError(step, error);
     }
   }
-  return stepsOf(encoding).reduce(decode, source());
+  return steps.reduce(decode, source());
+}
+
+async function* preferProgram(
+  format: "xz" | "bzip2",
+  parts: Parts,
+  bundled: (parts: Parts) => Parts,
+  options: DecodingOptions,
+): Parts {
+  if (options.reread === undefined) yield* bundled(parts);
+  else
+    yield* (await import("./installed-program.js")).decompressWithProgram(format, parts, bundled, options.memoryBytes);
 }
 
 // These libraries are loaded on demand: they are large, and loading dominates the time of a short query.
@@ -76,6 +113,6 @@ async function* decryptAge(parts: Parts): Parts {
   yield* (await import("./age.js")).decryptAge(parts);
 }
 
-async function* unzstd(parts: Parts): Parts {
-  yield* (await import("./unzstd.js")).unzstd(parts);
+async function* unzstd(parts: Parts, reusesParts = false): Parts {
+  yield* (await import("./unzstd.js")).unzstd(parts, reusesParts);
 }

@@ -15,6 +15,9 @@ export class UnsupportedDataError extends Error {}
 /** Valid data that needs more memory than the query may use. The message completes a sentence that starts with the file name. */
 export class MemoryLimitError extends Error {}
 
+/** An installed decompressor failed, which says nothing about the data. */
+export class ProgramError extends Error {}
+
 /** Encrypted data without a usable key. The message completes a sentence, and says what to do. */
 export class MissingKeyError extends Error {}
 

@@ -68,7 +68,7 @@ class Decompressor {
     this.#buffers = zstd.malloc(2 * BUFFER_BYTES + INPUT_BYTES + OUTPUT_BYTES);
   }
 
-  /** Decompresses up to {@link INPUT_BYTES}. Throws if the data is corrupt. */
+  /** Decompresses up to {@link INPUT_BYTES}. Each result is valid until the next. Throws if the data is corrupt. */
   *run(part: Uint8Array): Generator<Uint8Array> {
     const outputBuffer = this.#buffers;
     const inputBuffer = outputBuffer + BUFFER_BYTES;
@@ -85,7 +85,7 @@ class Decompressor {
       // The call may have grown the memory, which detaches earlier views.
       produced = new Uint32Array(memory.buffer, outputBuffer, 3)[2] ?? 0;
       consumed = new Uint32Array(memory.buffer, inputBuffer, 3)[2] ?? 0;
-      if (produced > 0) yield new Uint8Array(memory.buffer).slice(output, output + produced);
+      if (produced > 0) yield new Uint8Array(memory.buffer, output, produced);
     }
   }
 
@@ -95,13 +95,15 @@ class Decompressor {
   }
 }
 
-/** Decompresses a zstd file. Throws if the data is corrupt or truncated. */
-export async function* unzstd(parts: Parts): AsyncGenerator<Uint8Array> {
+/** Decompresses a zstd file. With `reusesParts`, each part is valid only until the next. Throws if the data is corrupt or truncated. */
+export async function* unzstd(parts: Parts, reusesParts = false): AsyncGenerator<Uint8Array> {
   const decompressor = new Decompressor(await load());
   try {
     for await (const part of parts) {
-      for (let at = 0; at < part.length; at += INPUT_BYTES)
-        yield* decompressor.run(part.subarray(at, at + INPUT_BYTES));
+      for (let at = 0; at < part.length; at += INPUT_BYTES) {
+        for (const text of decompressor.run(part.subarray(at, at + INPUT_BYTES)))
+          yield reusesParts ? text : text.slice();
+      }
     }
     if (!decompressor.isComplete) throw new Error(UNEXPECTED_END);
   } finally {

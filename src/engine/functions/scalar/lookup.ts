@@ -19,6 +19,8 @@ import type { ScalarFunction } from "../scalar-function.js";
 
 export const LOOKUP_HEADER_BYTES = 8;
 export const LOOKUP_CELL_BYTES = 8;
+/** Beyond this many distinct strings, looking for repeated ones costs more than it saves. */
+const MAX_SHARED_STRINGS = 4096;
 /** Maximum UTF-8 size of one UTF-16 code unit. */
 const MAX_CHARACTER_BYTES = 3;
 
@@ -30,16 +32,22 @@ export function lookupTable(values: readonly Value[], columnCount = 1): LiteralE
   const bytes = Buffer.alloc(end + characters * MAX_CHARACTER_BYTES);
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
   view.setUint32(0, values.length / columnCount, true);
-  values.forEach((value, index) => {
+  /** The first cell of each string, so that a column with few distinct values stays in the CPU's caches. */
+  const known = new Map<string, number>();
+  for (let index = 0; index < values.length; index += 1) {
+    const value = values[index] ?? null;
     const cell = LOOKUP_HEADER_BYTES + index * LOOKUP_CELL_BYTES;
     if (value === null) bytes[nulls + index] = 1;
     else if (typeof value === "string") {
-      const length = bytes.write(value, end);
-      view.setUint32(cell, end - LOOKUP_HEADER_BYTES, true);
+      const same = known.size < MAX_SHARED_STRINGS ? known.get(value) : undefined;
+      const length = same === undefined ? bytes.write(value, end) : view.getUint32(same + 4, true);
+      view.setUint32(cell, same === undefined ? end - LOOKUP_HEADER_BYTES : view.getUint32(same, true), true);
       view.setUint32(cell + 4, length, true);
+      if (same !== undefined) continue;
+      if (known.size < MAX_SHARED_STRINGS) known.set(value, cell);
       end += length;
     } else view.setBigInt64(cell, typeof value === "number" ? orderedOfDouble(value) : BigInt(value), true);
-  });
+  }
   const value = bytes.toString("base64", 0, end);
   return { kind: "literal", type: "string", value, contentDigest: digestOf(bytes.subarray(0, end)) };
 }

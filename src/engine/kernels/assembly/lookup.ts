@@ -7,6 +7,8 @@ import { i64At, isNull, setBool, setI64, setNull, spanAddress, spanLength, Vecto
 const STRING: u32 = 0;
 const BOOL: u32 = 3;
 const DOUBLE: u32 = 4;
+/** A smaller table stays in the CPU's caches. */
+const MIN_PREFETCHED_ROWS: u32 = 4096;
 
 @unmanaged
 export class LookupTable {
@@ -21,6 +23,8 @@ export class LookupTable {
   /** Each slot holds a row number plus 1, or 0 if it is empty. Their count is a power of two. */
   slots: usize;
   slotCount: u32;
+  /** Receives the sum of the prefetch loads, so that the compiler does not eliminate them. */
+  touched: u32;
 }
 
 @inline
@@ -78,9 +82,29 @@ function hasKeys(table: LookupTable, candidate: u32, keys: usize, row: u32): boo
   return isEqual;
 }
 
+/** Loads each row's slot, then its first candidate, then that row's string. The loads of a pass overlap their cache misses. */
+function prefetchCandidates(table: LookupTable, slotNumbers: usize, rows: u32): void {
+  const slots = table.slots;
+  const cells = table.cells;
+  const rowBytes = usize(table.columnCount) << 3;
+  const end = slotNumbers + (usize(rows) << 3);
+  const passes = isString(table, 0) ? 3 : 2;
+  let touched: u32 = 0;
+  for (let pass = 0; pass < passes; pass++) {
+    for (let at = slotNumbers; at < end; at += 8) {
+      let word = load<u32>(slots + (usize(load<u32>(at)) << 2));
+      // An empty slot leads to the first cell.
+      if (pass > 0) word = load<u32>(cells + usize(word - u32(word != 0)) * rowBytes);
+      if (pass > 1) word = load<u8>(cells + word);
+      touched += word;
+    }
+  }
+  table.touched = touched;
+}
+
 /**
  * Writes the number of the table's row that has each live row's keys, or NULL. `keys` lists a vector of 8-byte values for
- * each column. All hashes are computed first, so that the cache misses of the second loop overlap.
+ * each column.
  */
 export function findLookupRows(table: LookupTable, keys: usize, live: usize, out: Vector, rows: u32): void {
   for (let row: u32 = 0; row < rows; row++) {
@@ -94,6 +118,7 @@ export function findLookupRows(table: LookupTable, keys: usize, live: usize, out
     setI64(out, row, slotOf(table, hash));
     setNull(out, row, missing);
   }
+  if (table.rowCount >= MIN_PREFETCHED_ROWS) prefetchCandidates(table, out.values, rows);
   for (let row: u32 = 0; row < rows; row++) {
     let slot = u32(i64At(out, row));
     let entry = isNull(out, row) != 0 ? 0 : load<u32>(table.slots + (usize(slot) << 2));

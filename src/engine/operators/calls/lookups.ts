@@ -10,7 +10,7 @@ import { literalText } from "../literals.js";
 import { argumentOf, type CallCompiler, type Compilation } from "./call-compiler.js";
 
 /** A low load factor, so that most lookups end at the first slot. */
-const SLOTS_PER_ROW = 4;
+const SLOTS_PER_ROW = 2;
 
 /** Returns the `LookupTable` of assembly/lookup.ts for the call's first argument. Only the table of `lookup` has an index. */
 function storeTable(batch: Batch, call: CallExpression, types: readonly ValueType[]): Address {
@@ -27,7 +27,7 @@ function storeTable(batch: Batch, call: CallExpression, types: readonly ValueTyp
   const slots = memory.allocate(slotCount * 4).address;
   memory.bytes.fill(0, slots, slots + slotCount * 4);
   const codes = batch.storeWords(types.map((type) => OUTPUT_TYPE[type]));
-  const table = batch.storeWords([cells, nulls, rowCount, types.length, codes, slots, slotCount]);
+  const table = batch.storeWords([cells, nulls, rowCount, types.length, codes, slots, slotCount, 0]);
   if (slotCount > 0) batch.kernels.call.indexLookup(table);
   stored.set(text, table);
   return table;
