@@ -237,7 +237,7 @@ const SEVERAL_INPUTS: readonly Scenario[] = [
         jsonLines({ time: "2026-03-01T10:00:00Z", level: "info", weight: 1, kind: 404 }).repeat(20_000) +
         jsonLines({ time: "2026-03-01T10:00:00Z", level: "warn", weight: "many", kind: 200 }),
     },
-    sql: `SELECT kind AS status, count(b.kind) AS n, sum(a.weight) AS sent, max(b.weight) AS most
+    sql: `SELECT kind AS status, count(b.kind) AS n, sum(a.weight) AS sent, first(b.weight) AS most
       FROM '@/a.json' AS a LEFT JOIN '@/b.json' AS b USING (kind) GROUP BY 1`,
     rows: [
       { status: 200, n: 1, sent: 5, most: "many" },

@@ -32,7 +32,8 @@ export class SharedSteps {
     this.#batch = batch;
     this.#parsed = batch.newList();
     const compiler = new ExpressionCompiler(batch, fields);
-    const plans = groupings.map(({ plan }) => plan);
+    // The sides of a join return rows, which gain nothing from dictionaries or shared keys.
+    const plans = groupings.flatMap(({ plan }) => (plan.rows === undefined ? plan : []));
     const defined = plans.length < 2 ? [] : defineDictionaries(compiler, plans);
     const known = defined.flatMap(({ columns }) => columns);
     const common = commonExpressions(plans, new Set(known.map(({ expression }) => expressionText(expression)))).map(
