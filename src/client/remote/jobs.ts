@@ -25,7 +25,7 @@ const TOO_FEW_COPIES = "TOO_FEW_COPIES";
 /** How an older node refuses a job with user code, whose query is in a field that it ignores. */
 const NO_SQL = "request.sql is empty";
 /** How an older node refuses a JOIN with a source, which it cannot scan itself. */
-const TABLE_NOT_SENT = "of this JOIN was not sent";
+const TABLE_NOT_SENT = "of this JOIN did not come with the query";
 /** The exit code that a shell reports after Ctrl-C. */
 const EXIT_AFTER_INTERRUPT = 130;
 

@@ -129,3 +129,10 @@ test("a lookup finds keys of every type, in the kernels and over groups", async 
   const groups = await query(`SELECT name, half FROM logs a JOIN '${table}' t ON a.ms = t.ms GROUP BY a.ms`);
   expect(textOf(groups.table.rows)).toBe("one,0.5\n,1\nthree,9.5");
 });
+
+test("a log that was just rotated has every column and no rows", async () => {
+  const empty = join(directory, "empty.log");
+  writeFileSync(empty, "");
+  const { table } = await query(`SELECT count(time), count(b.anything) FROM logs LEFT JOIN '${empty}' b USING (id)`);
+  expect(textOf(table.rows)).toBe(`${ROWS},0`);
+});

@@ -39,7 +39,9 @@ export function bindJoin(statement: StatementContext, join: SyntaxJoin, left: Re
   if (rows === undefined) return hashJoinRelation(join, { left, right }, condition);
   const lookup = new Lookup(condition, rows);
   const { keeps } = join;
-  if (lookup.isUnique && (keeps === "matches" || keeps === "left")) return lookup.joined(join, left, right.columns);
+  if (lookup.isUnique && (keeps === "matches" || keeps === "left")) {
+    return { ...lookup.joined(join, left, right.columns), areColumnsOpen: left.areColumnsOpen || right.areColumnsOpen };
+  }
   // The scan can still drop the rows that have no match.
   const candidates = keeps === "matches" || keeps === "right" ? filtered(left, [lookup.isFound]) : left;
   return hashJoinRelation(join, { left: candidates, right }, condition);

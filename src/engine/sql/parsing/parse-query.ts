@@ -72,6 +72,9 @@ function takeAll(cursor: TokenCursor): boolean {
   return isAll;
 }
 
+const readsLogs = (source: SyntaxSource): boolean =>
+  source.kind === "join" ? readsLogs(source.left) || readsLogs(source.right) : source.kind === "logs";
+
 /** A UNION of a CTE with itself doubles the rows. This many arms may come from reuse, beyond those that the query spells out. */
 const MAX_REPEATED_ARMS = 256;
 
@@ -231,7 +234,7 @@ class StatementReader implements QueryReader {
   #readTerm(cursor: TokenCursor): SyntaxQuery {
     if (cursor.isSymbol("(")) return parseSubquery(cursor);
     const select = parseSelect(cursor);
-    this.hasStars ||= select.stars.length > 0 && select.source.kind === "logs";
+    this.hasStars ||= select.stars.length > 0 && readsLogs(select.source);
     this.#selectCount += 1;
     return { ...select, id: this.#nextNumber(this.#armsOf(select.source)) };
   }

@@ -159,6 +159,9 @@ export class QueryBinder implements Subqueries {
     const sent = source.kind === "logs" ? this.#lookupOf(source) : undefined;
     if (sent !== undefined) return { relation: this.#tableOf(sent, []), rows: sent.rows ?? [] };
     const whole = source.kind === "logs" ? this.#relationOf(source) : this.#subqueryOf(source);
+    // Empty files have the columns of all formats, which would make those of the left side ambiguous.
+    if (whole.areColumnsOpen)
+      return { relation: { ...this.#tableOf({ columns: [], rows: [] }, []), areColumnsOpen: true }, rows: [] };
     const columns = this.#isTable(source) ? shownFields(whole.columns) : whole.columns;
     const read = source.kind === "logs" ? namedColumns(columns, this.#statement.columnNames, hasStar) : columns;
     const part = JOIN_PARTS + source.start;
@@ -168,8 +171,10 @@ export class QueryBinder implements Subqueries {
     if (rows[0]?.length === 0) return { relation: { ...whole, columns } };
     // The columns that the statement does not name are never read. They remain for hints about misspelled names.
     const stored = [...read, ...columns.filter((column) => !read.includes(column))];
-    const relation = this.#tableOf({ columns: stored.map(({ definition: _, ...column }) => column), rows }, []);
-    return { relation: { ...relation, areColumnsOpen: whole.areColumnsOpen }, rows };
+    return {
+      relation: this.#tableOf({ columns: stored.map(({ definition: _, ...column }) => column), rows }, []),
+      rows,
+    };
   }
 
   #isLog(from: string | null): boolean {
