@@ -145,13 +145,28 @@ const EXPRESSIONS: readonly (readonly [string, Expression])[] = [
       [`the group of ${pattern}`, call("string", "regexp_extract", URL, text(pattern), integer(1))] as const,
     ],
   ),
-  ...["b", "a*", "^/a", "(a|b)+$", "\u00fc|_", "(a)?(b)", "\\bab", "x", "A(.*)B", "ab(a)?", "a\\B(.)"].flatMap(
-    (pattern) =>
-      ["", "g"].map((options) => {
-        const replacement = pattern.includes("(") ? "<\\1|\\0\\\\>" : "<\\0>";
-        const given = [pattern, replacement, options].map(text);
-        return [`regexp_replace ${pattern} ${options}`, call("string", "regexp_replace", URL, ...given)] as const;
-      }),
+  ...[
+    "b",
+    "a*",
+    "^/a",
+    "(a|b)+$",
+    "\u00fc|_",
+    "(a)?(b)",
+    "\\bab",
+    "x",
+    "A(.*)B",
+    "ab(a)?",
+    "a\\B(.)",
+    "\\b",
+    "\\B",
+    "^.",
+    "\\b[ab]+\\b",
+  ].flatMap((pattern) =>
+    ["", "g"].map((options) => {
+      const replacement = pattern.includes("(") ? "<\\1|\\0\\\\>" : "<\\0>";
+      const given = [pattern, replacement, options].map(text);
+      return [`regexp_replace ${pattern} ${options}`, call("string", "regexp_replace", URL, ...given)] as const;
+    }),
   ),
   ["in many integers", call("bool", "in", BYTES, ...Array.from({ length: 300 }, (_, index) => integer(index)))],
   ["in many doubles", call("bool", "in", asDouble(BYTES), ...Array.from({ length: 99 }, (_, at) => double(at)))],

@@ -20,6 +20,8 @@ class Replacement {
   groupCount: u32;
   /** 1 to replace all matches, or 0 to replace only the first. */
   isGlobal: u32;
+  /** For a pattern with `^` or `\b`, a DFA that finds later matches after reading the byte before them. Otherwise 0. */
+  resumed: usize;
 }
 
 const GROUP: u32 = 0xffffffff;
@@ -55,12 +57,15 @@ export function replaceMatches(
 }
 
 /** Returns the address after the output, or 0 if there is no match. */
-function replaceIn(start: usize, end: usize, dfa: TaggedDfa, replacement: Replacement, target: usize): usize {
+function replaceIn(start: usize, end: usize, initial: TaggedDfa, replacement: Replacement, target: usize): usize {
   let top = target;
   let copied = start;
   let lastEnd: usize = 0;
   let isFound = false;
-  for (let from = start; from <= end && findMatch(from, end, dfa); ) {
+  for (let from = start; from <= end; ) {
+    const isResumed = from > start && replacement.resumed != 0;
+    const dfa = isResumed ? changetype<TaggedDfa>(replacement.resumed) : initial;
+    if (!findMatch(from - usize(isResumed), end, dfa)) break;
     const first = usize(load<u32>(dfa.registers));
     const matchEnd = usize(load<u32>(dfa.registers, 4));
     // As in RE2, an empty match cannot start where the previous match ended.

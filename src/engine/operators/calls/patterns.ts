@@ -117,12 +117,15 @@ function compileReplacement(compiler: Compilation, call: CallExpression): Column
   }
   const { node, program } = compilePattern(pattern);
   const isGlobal = options.includes("g");
-  // After each match the DFA restarts as if at the start of the text, which would break anchors and word boundaries.
+  // Anchors and word boundaries depend on the byte before the place where the search resumes after a match.
   const needsLeftContext = program.instructions.some(
     (entry) => entry.kind === "assert" && entry.assertion !== "text-end",
   );
-  const automaton = isGlobal && needsLeftContext ? undefined : buildTaggedAutomaton(unanchored(program));
-  if (automaton === undefined || (isGlobal && readsFarPastMatches(automaton))) return compileMemoized(compiler, call);
+  const automaton = buildTaggedAutomaton(unanchored(program));
+  const resumed = isGlobal && needsLeftContext ? buildTaggedAutomaton(unanchored(program, true)) : automaton;
+  if (automaton === undefined || resumed === undefined || (isGlobal && readsFarPastMatches(resumed))) {
+    return compileMemoized(compiler, call);
+  }
   const { batch } = compiler;
   const parts = partsOfReplacement(replacement);
   const groups = [...new Set([0, ...parts.filter((part) => typeof part === "number")])];
@@ -138,6 +141,7 @@ function compileReplacement(compiler: Compilation, call: CallExpression): Column
     texts.reduce((total, text) => total + (text?.length ?? 0), 0),
     texts.filter((text) => text === undefined).length,
     isGlobal ? 1 : 0,
+    resumed === automaton ? 0 : storeTaggedDfa(batch, resumed, groups, []),
   ]);
   const table = storeTaggedDfa(batch, automaton, groups, [], literalPrefixOf(node));
   const text = repaired(compiler, compiler.compile(argumentOf(call, 0)));
@@ -159,10 +163,15 @@ function compileReplacement(compiler: Compilation, call: CallExpression): Column
   return out;
 }
 
-function unanchored({ instructions, start, slots }: PatternProgram): PatternProgram {
+/** Lets a match start anywhere or, with `skipsFirstByte`, anywhere after the first byte. */
+function unanchored({ instructions, start, slots }: PatternProgram, skipsFirstByte = false): PatternProgram {
   const fork = instructions.length;
   const any = { kind: "byte", range: [0, 0xff], next: fork } as const;
-  return { instructions: [...instructions, { kind: "fork", targets: [start, fork + 1] }, any], start: fork, slots };
+  return {
+    instructions: [...instructions, { kind: "fork", targets: [start, fork + 1] }, any],
+    start: skipsFirstByte ? fork + 1 : fork,
+    slots,
+  };
 }
 
 export const PATTERNS: Readonly<Record<string, CallCompiler>> = {
