@@ -1,5 +1,6 @@
 # Values that enable every optional resource, for scripts/release/lint.sh.
 settings: { gone-after: 10m, max-jobs: 50 }
+zone: east
 nodes:
   logs: { containers: /var/log/containers }
   followLinks: [/var/log/pods]
@@ -7,6 +8,11 @@ workers:
   enabled: true
   sharedLogs:
     archive: { persistentVolumeClaim: { claimName: log-archive } }
+  buckets: { alb: "s3://example-logs/AWSLogs" }
+  s3: { region: eu-west-1, endpoint: "https://s3.example.com", credentialsSecret: log-reader }
+  serviceAccount:
+    create: true
+    annotations: { eks.amazonaws.com/role-arn: "arn:aws:iam::111122223333:role/log-reader" }
   autoscaling: { enabled: true }
 console: { enabled: true, url: "https://logs.example.com", tlsSecret: logs-tls }
 networkPolicy:

@@ -12,6 +12,9 @@ credentialsSecret: logmr
 # Additional settings for all nodes, named like the flags of logmr-node. For example: {gone-after: 10m}
 settings: {}
 
+# The zone of all pods, for a cluster that spans data centers. See docs/cluster.md.
+zone: ""
+
 # With settings.queue: a Secret whose key "credentials" has NATS credentials, USER:PASSWORD or a token.
 queueCredentialsSecret: ""
 
@@ -52,6 +55,21 @@ workers:
   # Maps each source name to a volume that has the same files in every pod. For example:
   #   archive: {persistentVolumeClaim: {claimName: log-archive}}
   sharedLogs: {}
+  # Maps each source name to a bucket. For example:
+  #   alb: s3://example-logs/AWSLogs
+  buckets: {}
+  s3:
+    region: ""
+    # The URL of an S3-compatible server. Leave it empty for Amazon S3.
+    endpoint: ""
+    # A Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. Not needed if the service account has a role.
+    credentialsSecret: ""
+  serviceAccount:
+    # Creates the service account RELEASE-worker. To use an existing one, set `name` instead.
+    create: false
+    name: ""
+    # For example: {eks.amazonaws.com/role-arn: "arn:aws:iam::111122223333:role/log-reader"}
+    annotations: {}
   supplementalGroups: []
   cacheSize: 2GiB
   resources:

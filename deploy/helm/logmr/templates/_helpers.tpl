@@ -36,6 +36,7 @@ The pod template of both workloads. The argument is a dictionary:
   args       additional flags of logmr-node
   mounts     maps each path in the container to a volume source, which is mounted read-only
   dataPath   the data directory on the host, or "" for an emptyDir
+  account    the name of the service account; optional
 */}}
 {{- define "logmr.pod" -}}
 {{- $root := .root -}}
@@ -46,6 +47,9 @@ metadata:
   annotations:
     {{- toYaml (merge (dict "kubectl.kubernetes.io/default-container" "logmr") .values.podAnnotations) | nindent 4 }}
 spec:
+  {{- with .account }}
+  serviceAccountName: {{ quote . }}
+  {{- end }}
   automountServiceAccountToken: false
   enableServiceLinks: false
   terminationGracePeriodSeconds: 20
@@ -94,6 +98,9 @@ spec:
         - --join={{ include "logmr.name" $root }}-peers:7400
         - --trust=/etc/logmr/cluster.json
         - --cache-size={{ .values.cacheSize }}
+        {{- with $root.Values.zone }}
+        - {{ printf "--zone=%s" . | quote }}
+        {{- end }}
         {{- if $root.Values.queueCredentialsSecret }}
         - --queue-credentials=/etc/logmr-queue/credentials
         {{- end }}
@@ -109,6 +116,18 @@ spec:
         - name: LOGMR_{{ $name | upper | replace "-" "_" }}
           value: {{ join "," $value | quote }}
         {{- end }}
+      {{- with .values.s3 }}
+        {{- with .region }}
+        - { name: AWS_REGION, value: {{ quote . }} }
+        {{- end }}
+        {{- with .endpoint }}
+        - { name: AWS_ENDPOINT_URL_S3, value: {{ quote . }} }
+        {{- end }}
+      {{- with .credentialsSecret }}
+      envFrom:
+        - secretRef: { name: {{ quote . }} }
+      {{- end }}
+      {{- end }}
       ports:
         - { name: peers, containerPort: 7400 }
         - { name: grpc, containerPort: 7401 }

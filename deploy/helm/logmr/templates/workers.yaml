@@ -12,6 +12,26 @@
 {{- end }}
 {{- $_ := set $mounts (printf "/logs/%s" $source) $volume }}
 {{- end }}
+{{- range $source, $url := $workers.buckets }}
+{{- if hasKey $workers.sharedLogs $source }}
+{{- fail (printf "the source %q is in both workers.buckets and workers.sharedLogs; rename one" $source) }}
+{{- end }}
+{{- $args = append $args (printf "--shared-logs=%s=%s" $source $url) }}
+{{- end }}
+{{- $account := $workers.serviceAccount }}
+{{- $accountName := $account.name | default ($account.create | ternary $name "") }}
+{{- if $account.create }}
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: {{ quote $accountName }}
+  labels:
+    {{- include "logmr.labels" . | nindent 4 }}
+  annotations: {{ toJson $account.annotations }}
+---
+{{- else if $account.annotations }}
+{{- fail "workers.serviceAccount.annotations needs workers.serviceAccount.create=true" }}
+{{- end }}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -31,7 +51,7 @@ spec:
   strategy:
     rollingUpdate: { maxUnavailable: 0, maxSurge: 1 }
   template:
-    {{- include "logmr.pod" (dict "root" . "component" "worker" "values" $workers "args" $args "mounts" $mounts "dataPath" "") | nindent 4 }}
+    {{- include "logmr.pod" (dict "root" . "component" "worker" "values" $workers "args" $args "mounts" $mounts "dataPath" "" "account" $accountName) | nindent 4 }}
 {{- if $workers.autoscaling.enabled }}
 ---
 apiVersion: autoscaling/v2
