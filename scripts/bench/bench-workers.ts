@@ -14,6 +14,7 @@ import { packageRoot } from "../../src/base/package-root.js";
 import { byteSize, onSignals, readFlags, refuse, run } from "../command-line.js";
 import { runLogmr } from "../demo/lib/commands.js";
 import { Workspace } from "../demo/lib/workspace.js";
+import { bytesReadBy } from "./cluster/warm-cluster.js";
 import { Inputs } from "./local/inputs.js";
 import { BenchError } from "./local/measure.js";
 import { CpuGroups } from "./scale/cpu-groups.js";
@@ -35,7 +36,7 @@ const SIGNALS = ["SIGKILL", "SIGTERM", "SIGKILL"] as const;
 /** Fractions of the job after which the additional workers are started and stopped. */
 const SCALE_UP_AT = 0.05;
 const SCALE_DOWN_AT = 0.7;
-const POLL_MS = 200;
+const POLL_MS = 500;
 
 const print = (line: string): void => void process.stdout.write(`${line}\n`);
 
@@ -50,15 +51,16 @@ async function untilScanned(cluster: LimitedCluster, job: string, fraction: numb
 }
 
 async function scaleUpAndDown(cluster: LimitedCluster, job: string): Promise<void> {
+  const startMs = performance.now();
+  const report = (event: string): void => print(`  ${((performance.now() - startMs) / 1000).toFixed(1)} s: ${event}`);
   await untilScanned(cluster, job, SCALE_UP_AT);
   await Promise.all(SIGNALS.map(() => cluster.start(WORKER)));
   cluster.limit();
+  report(`${SIGNALS.length} workers are ready`);
   await untilScanned(cluster, job, SCALE_DOWN_AT);
   const added = cluster.nodes.slice(-SIGNALS.length);
-  const { nodes } = await cluster.client.status(job);
-  print(
-    `the job is on ${nodes.length} nodes; the added ones used ${added.map(({ group }) => group.cpuSeconds().toFixed(1)).join(", ")} CPU s`,
-  );
+  const read = added.map((node) => formatByteSize(bytesReadBy(node)));
+  report(`${SCALE_DOWN_AT * 100}% is scanned; stopping them after they read ${read.join(", ")}`);
   await Promise.all(added.map((node, index) => node.kill(SIGNALS[index])));
 }
 
