@@ -11,7 +11,15 @@ import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { packageRoot } from "../../src/base/package-root.js";
 import { CLIENT_FILE, eventually, Processes, runClient } from "../../test/e2e/node-process.js";
-import { BUCKET, hasSeaweed, KEYS, type Seaweed, seaweedEnvironment, startSeaweed } from "../../test/e2e/seaweed.js";
+import {
+  BUCKET,
+  hasSeaweed,
+  KEYS,
+  type Seaweed,
+  seaweedEnvironment,
+  startSeaweed,
+  useEndpoint,
+} from "../../test/e2e/seaweed.js";
 import { byteSize, onSignals, readFlags, run, wholeNumber } from "../command-line.js";
 import { DEFAULT_LOG_OPTIONS, generateLog } from "../generate/log/log-generator.js";
 import { Inputs } from "./local/inputs.js";
@@ -108,13 +116,6 @@ const logmr = (...words: readonly string[]): readonly string[] => [
   "--output",
   "csv",
 ];
-
-function useEndpoint(port: number): void {
-  for (const [name, value] of Object.entries(seaweedEnvironment(port))) {
-    if (value === undefined) delete process.env[name];
-    else process.env[name] = value;
-  }
-}
 
 function checkAnswer({ answer }: Timing, expected: string, title: string): void {
   if (answer !== expected || answer === "")

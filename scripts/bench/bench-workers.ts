@@ -6,11 +6,13 @@
  *     npm run bench:workers -- --size 128MiB
  */
 
-import { mkdirSync } from "node:fs";
-import { join } from "node:path";
+import { mkdirSync, rmSync } from "node:fs";
+import { basename, join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { formatByteSize } from "../../src/base/byte-size.js";
 import { packageRoot } from "../../src/base/package-root.js";
+import { Processes } from "../../test/e2e/node-process.js";
+import { BUCKET, hasSeaweed, startSeaweed, useEndpoint } from "../../test/e2e/seaweed.js";
 import { byteSize, onSignals, readFlags, refuse, run } from "../command-line.js";
 import { runLogmr } from "../demo/lib/commands.js";
 import { Workspace } from "../demo/lib/workspace.js";
@@ -18,7 +20,7 @@ import { bytesReadBy } from "./cluster/warm-cluster.js";
 import { Inputs } from "./local/inputs.js";
 import { BenchError } from "./local/measure.js";
 import { CpuGroups } from "./scale/cpu-groups.js";
-import { ALL_FILES, cutLog, sharedSource, WARM_UP_FILES } from "./scale/input-files.js";
+import { ALL_FILES, cutLog, type InputFiles, type Source, sharedSource, WARM_UP_FILES } from "./scale/input-files.js";
 import { mapHeavy } from "./scale/jobs.js";
 import { LimitedCluster } from "./scale/limited-cluster.js";
 
@@ -26,6 +28,7 @@ const HELP = `Usage: npm run bench:workers -- [options]
 
   --size SIZE     size of the generated log (default 1GiB), cached in .cache/bench
   --share CORES   fraction of a core for each node (default 0.22)
+  --bucket        read the logs from SeaweedFS on loopback instead of a directory; needs weed on the PATH
 `;
 
 const CACHE = join(packageRoot(), ".cache/bench");
@@ -78,10 +81,21 @@ async function timeJob(cluster: LimitedCluster, expected: string, during?: typeo
   return (endMs - startMs) / 1000;
 }
 
+/** Uploads the files, and sets the variables with which the nodes find the server. */
+async function bucketSource(processes: Processes, { parts, warmUpLog }: InputFiles): Promise<Source> {
+  if (!hasSeaweed()) throw new BenchError("weed is not on the PATH: micromamba create -p DIR -c conda-forge seaweedfs");
+  const { port, put } = await startSeaweed(processes);
+  for (const file of [...parts.flat(), warmUpLog]) await put(`web/${basename(file)}`, { file });
+  useEndpoint(port);
+  print(`uploaded to s3://${BUCKET}/web`);
+  return { isPrivate: false, directoryOf: () => `s3://${BUCKET}/web` };
+}
+
 async function main(): Promise<void> {
   const values = readFlags(HELP, {
     size: { type: "string", default: "1GiB" },
     share: { type: "string", default: "0.22" },
+    bucket: { type: "boolean", default: false },
   });
   const [sizeBytes, share] = [byteSize("--size", values.size), Number(values.share)];
   if (!(share > 0 && share <= 1)) refuse(`--share ${values.share}: must be above 0 and at most 1`);
@@ -93,7 +107,13 @@ async function main(): Promise<void> {
   const log = await new Inputs(CACHE, sizeBytes).prepare("combined");
   const files = cutLog(log, await new Inputs(CACHE, WARM_UP_BYTES).prepare("combined"), workspace);
   const expected = await runLogmr(["query", mapHeavy("*").replace("'web:*'", "logs"), log]);
-  const cluster = new LimitedCluster({ workspace, groups, share }, sharedSource(files));
+  const processes = new Processes();
+  process.once("exit", () => {
+    void processes.close();
+    rmSync(processes.directory, { recursive: true, force: true, maxRetries: 5 });
+  });
+  const source = values.bucket ? await bucketSource(processes, files) : sharedSource(files);
+  const cluster = new LimitedCluster({ workspace, groups, share }, source);
   try {
     // This node stores the jobs and scans nothing.
     await cluster.start({ logs: undefined });
@@ -101,13 +121,14 @@ async function main(): Promise<void> {
     await cluster.settle();
     await cluster.run(mapHeavy(WARM_UP_FILES));
     cluster.limit();
+    print(`${formatByteSize(sizeBytes)}, ${share} cores per node`);
     const alone = await timeJob(cluster, expected);
-    print(`${formatByteSize(sizeBytes)}, ${share} cores per node\n1 worker: ${alone.toFixed(1)} s, exact`);
+    print(`1 worker: ${alone.toFixed(1)} s, exact`);
     const elastic = await timeJob(cluster, expected, scaleUpAndDown);
     print(`1 to 4 to 1 workers: ${elastic.toFixed(1)} s, exact; ${(alone / elastic).toFixed(2)} times as fast`);
     if (elastic >= alone) process.exitCode = 1;
   } finally {
-    await cluster.kill();
+    await Promise.all([cluster.kill(), processes.close()]);
   }
 }
 

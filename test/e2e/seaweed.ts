@@ -27,6 +27,14 @@ export const seaweedEnvironment = (port: number): NodeJS.ProcessEnv => ({
   AWS_SECRET_ACCESS_KEY: KEYS.secretAccessKey,
 });
 
+/** Sets those variables for this process and its children. */
+export function useEndpoint(port: number): void {
+  for (const [name, value] of Object.entries(seaweedEnvironment(port))) {
+    if (value === undefined) delete process.env[name];
+    else process.env[name] = value;
+  }
+}
+
 /** Resolves when {@link BUCKET} accepts objects. Closing `processes` stops the server. */
 export async function startSeaweed(processes: Processes): Promise<Seaweed> {
   const directory = join(processes.directory, "weed");

@@ -101,37 +101,49 @@ describe.each([2, 4])("with %i nodes per zone", (perZone) => {
   });
 });
 
-describe.each(["a", "b"])("the loss of a zone (job %s)", (key) => {
-  const request = {
-    sql: "SELECT key, count(*)",
-    allowIncomplete: false,
-    deadlineMs: DEFAULT_DEADLINE_MS,
-    maxResultBytes: DEFAULT_MAX_RESULT_BYTES,
-  };
+const REQUEST = {
+  sql: "SELECT key, count(*)",
+  allowIncomplete: false,
+  deadlineMs: DEFAULT_DEADLINE_MS,
+  maxResultBytes: DEFAULT_MAX_RESULT_BYTES,
+};
+const KEYS = ["a", "b"];
 
-  /** Returns the surviving disks' states of the job. Messages in flight do not count. */
-  function loseEast({ nodes }: ReturnType<typeof startZones>): readonly (string | undefined)[] {
-    for (const node of nodes) if (node.zone === "east") node.crash();
-    return nodes.filter(({ zone }) => zone === "west").map(({ disk }) => disk.recordOf(jobIdOf(key)) && "stored");
-  }
+type Zones = ReturnType<typeof startZones>;
 
-  test("does not lose a job that was just acknowledged", () => {
-    const zones = startZones(8, SHARED);
-    let isAcknowledged = false;
-    zones.east.driver?.submit(key, request, () => {
-      isAcknowledged = true;
-    });
-    zones.time.runUntil(20_000, () => isAcknowledged);
-    expect(loseEast(zones)).toContain("stored");
+/** Crashes the east. Returns whether a disk in the west has the job at that moment. */
+function loseEast({ nodes }: Zones, key: string): boolean {
+  for (const node of nodes) if (node.zone === "east") node.crash();
+  return nodes.some(({ zone, disk }) => zone === "west" && disk.recordOf(jobIdOf(key)) !== undefined);
+}
+
+function acknowledged(key: string, changes: Partial<Protocol> = {}): Zones {
+  const zones = startZones(8, SHARED, changes);
+  let isAcknowledged = false;
+  zones.east.driver?.submit(key, REQUEST, () => {
+    isAcknowledged = true;
+  });
+  zones.time.runUntil(20_000, () => isAcknowledged);
+  return zones;
+}
+
+describe("the loss of a zone", () => {
+  test.each(KEYS)("does not lose a job that was just acknowledged: %s", (key) => {
+    const zones = acknowledged(key);
+    expect(loseEast(zones, key)).toBe(true);
     zones.expectExact(resultAt(zones.west, key));
   });
 
-  test("does not lose a result that was just shown, even if its files are gone", () => {
+  test("would find the job only in that zone, if acknowledgments did not wait for a second one", () => {
+    expect(KEYS.map((key) => loseEast(acknowledged(key, { zoneReplicaMs: 0 }), key))).toContain(false);
+  });
+
+  test.each(KEYS)("does not lose a result that was just shown, even if its files are gone: %s", (key) => {
     const zones = startZones(8, privateFiles(8));
-    zones.east.driver?.submit(key, request, () => undefined);
+    zones.east.driver?.submit(key, REQUEST, () => undefined);
     const isShown = (): boolean => zones.nodes.some(({ driver }) => driver?.jobs()[0]?.state === "COMPLETED");
     zones.time.runUntil(60_000, isShown);
-    loseEast(zones);
+    loseEast(zones, key);
     zones.expectExact(resultAt(zones.west, key));
   });
 });
