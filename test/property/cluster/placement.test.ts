@@ -286,7 +286,7 @@ describe("Successors", () => {
     expect(successorsOf(id, viewOf(members), 9)).toEqual(ranks);
   });
 
-  test.each(["a", "b", "c", "d"])("are in as many zones as possible, and never ephemeral: job %s", (key) => {
+  it.each(["a", "b", "c", "d"])("are in as many zones as possible, and never ephemeral: job %s", (key) => {
     const zones = ["east", "east", "east", "east", "west", "west", "north"];
     const members = zones.map((zone, index) => ({ ...member(`m${index}`), zone, ephemeral: zone === "north" }));
     const zonesOf = (ids: readonly NodeId[]) => ids.map((id) => members.find((one) => one.id === id)?.zone);
