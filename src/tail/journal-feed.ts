@@ -155,12 +155,13 @@ class JournalFeed {
       this.#sample = Buffer.concat([this.#sample, bytes]);
       this.#matcher.detect({ bytes: this.#sample, isWhole: false, referenceMs: Date.now() }, { read: () => 0 });
     }
-    const { source, node = null } = this.#request;
+    const { source, node = null, zone } = this.#request;
     return this.#matcher.match({
       bytes,
       offset: this.#offset,
       file: source ? `${source}:${this.#path}` : this.#path,
       node,
+      zone,
     });
   }
 

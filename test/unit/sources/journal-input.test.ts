@@ -1,13 +1,17 @@
 /** The parts of the `journal:` input that need no journalctl. See also test/e2e/journal.test.ts. */
 
-import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { parseNodeConfig } from "../../../src/node/settings/config.js";
+import { randomKey, useDataKey } from "../../../src/runtime/encryption.js";
+import { readRange } from "../../../src/sources/files/read-at.js";
 import { ExportParser } from "../../../src/sources/journal/export-parser.js";
 import { listJournalFiles, wasOnlyAppended, wasVacuumed } from "../../../src/sources/journal/journal-files.js";
 import { journalName, parseJournalName, selectUnits } from "../../../src/sources/journal/journal-name.js";
+import { Spool } from "../../../src/sources/journal/spool.js";
+import { withReader } from "../../../src/sources/open-reader.js";
 import { exportField } from "../../e2e/journal-writer.js";
 
 describe("A journal input", () => {
@@ -117,4 +121,17 @@ describe("The files of a journal", () => {
       /No permission to read ".*system\.journal".*systemd-journal/,
     );
   });
+});
+
+test("With a data key, the copy of a journal is encrypted, and can be read while it grows", () => {
+  useDataKey(randomKey());
+  onTestFinished(() => useDataKey(undefined));
+  const spool = new Spool(tmpdir());
+  onTestFinished(() => spool.discard());
+  const line = '{"MESSAGE":"marker"}\n';
+  spool.append(line, 1);
+  const earlier = spool.describe("journal:", undefined);
+  spool.append(line.repeat(5000), 2);
+  expect(withReader(earlier, (read) => readRange(read, 0, earlier.size ?? 0)).toString()).toBe(line);
+  expect(readFileSync(spool.locator.path).includes("marker")).toBe(false);
 });
