@@ -13,7 +13,7 @@ export type MessageDerivation =
   /** Finds the level of a message. See {@link LevelSearch}. */
   | { readonly kind: "level-within"; readonly from: string; readonly search?: LevelSearch; readonly field: string }
   /**
-   * The text after the level and the timestamp, without the punctuation that follows them. Either one is left in place if
+   * The text after the level and the timestamp, without the separator that follows them. Either one is left in place if
    * it is part of a sentence or follows a subject. NULL if nothing is removed or nothing remains.
    */
   | {

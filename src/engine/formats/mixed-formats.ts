@@ -7,13 +7,13 @@ import type { Format, OtherFormats } from "./format.js";
 import { FormatError } from "./format-error.js";
 import { isPlain } from "./plain.js";
 import { RULES } from "./record-shapes.js";
+import { EXCEPT_TIME, hasKeys } from "./supplied-columns.js";
 import { messageWrapper, wrapFormat } from "./wrappers.js";
 
 export const MAX_OTHER_FORMATS = 8;
 
 /** The canonical columns under both of their names. `_offset` does not depend on the format. */
 const CANONICAL = /^(?:_|record )(?:time|level|message|pattern)$/;
-const EXCEPT_TIME = /^(?:_|record )(?:level|message|pattern)$/;
 /** Adds the fields of a message log and of its wrappers. */
 const COMMON = new RegExp(
   `${CANONICAL.source}|^(?:time|level|severity|message|container[_ ]\\w+|stream|service|pod|container|host|app|pid|facility|prefix\\d)$`,
@@ -68,7 +68,8 @@ export function mixedFormat(name: string, main: Format, others: readonly Format[
     ...(isSyslog(main) ? wrapFormat(messageWrapper(main), other) : other),
     ...begins,
   }));
-  // All lines of a syslog file keep the time of their header, so that they stay in order.
-  const details = isSyslog(main) ? EXCEPT_TIME : CANONICAL;
+  // A syslog header with a year and a zone is at least as reliable as the timestamp in its message.
+  const isHeaderComplete = isSyslog(main) && !/:\d{4}-\d\d$/.test(main.name);
+  const details = isHeaderComplete || (isSyslog(main) && !others.some(hasKeys)) ? EXCEPT_TIME : CANONICAL;
   return { ...main, name, ...begins, others: { formats, supply, columns: supply === "details" ? details : COMMON } };
 }

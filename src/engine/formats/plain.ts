@@ -1,6 +1,6 @@
 /** The fallback for files in no known format: one row per line, or per line and its stack trace. */
 
-import { STATUS_IN_MESSAGE } from "./canonical/pick.js";
+import { STATUS_IN_MESSAGE, WHOLE_MESSAGE } from "./canonical/pick.js";
 import { COMMON_FIELDS, type Derivation, type Format, fieldNamed, type TimeLayout } from "./format.js";
 import { FormatError } from "./format-error.js";
 
@@ -26,6 +26,8 @@ export interface PlainSpec {
   readonly month?: string;
   /** See `LevelSearch` in message-derivations.ts. */
   readonly level?: "marked" | "bare";
+  /** The lines have a time of day that cannot be `_time`, so their header stays in `_message`. */
+  readonly keepsHeader?: boolean;
   /** Some lines have a request line and a status, which then determines `_level`. */
   readonly hasRequests?: boolean;
   /** Lines without the time do not parse. It lets a file have several layouts; see mixed-formats.ts. */
@@ -65,7 +67,7 @@ function specOf(text: string): PlainSpec {
 
 /** The fields are hidden from `SELECT *`. Throws a {@link FormatError} for an invalid string. */
 export function plainFormat(text: string): Format {
-  const { time, reach = 0, month, level, hasRequests, needsTime, begins } = specOf(text);
+  const { time, reach = 0, month, level, keepsHeader, hasRequests, needsTime, begins } = specOf(text);
   const isRequired = needsTime === true;
   const derivations: (Derivation & { readonly field: string })[] = [];
   if (time !== undefined) {
@@ -87,6 +89,7 @@ export function plainFormat(text: string): Format {
     });
   }
   const names = [...derivations.map(({ field }) => field), "message"];
+  if (keepsHeader === true) derivations.push({ kind: "copy", from: "message", field: WHOLE_MESSAGE });
   if (hasRequests === true) {
     derivations.push({
       kind: "match",

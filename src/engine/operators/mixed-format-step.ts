@@ -4,6 +4,7 @@
  */
 
 import type { Format } from "../formats/format.js";
+import { supplies } from "../formats/supplied-columns.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import { BATCH_ROWS, LINE_BYTES } from "../kernels/layout.js";
 import type { Batch } from "./batch.js";
@@ -36,7 +37,7 @@ export function mixedFormatStep(
   const parsers = others.formats.map((other) => {
     const columns = new FieldColumns(batch, { ...other, ...(cleanup && { cleanup }), ...(zone && { zone }) }, supplied);
     const copies = [...supplied].flatMap((name) => {
-      const [from, to] = [columns.find(name), main.find(name)];
+      const [from, to] = [supplies(others, other, name) ? columns.find(name) : undefined, main.find(name)];
       return from !== undefined && from.type === to?.type && to.type !== "bool" && to.isConstant !== true
         ? { from, to }
         : [];

@@ -223,7 +223,64 @@ test("an ambiguous time zone gets a note", async () => {
   expect(await notesIn("CET")).toBe("");
 });
 
+describe("the header of a line", () => {
+  test.each([
+    ["[INF] | | /\\ | |", "| | /\\ | |"],
+    ["[INF] |__| art", "|__| art"],
+    ["[INF] ::1 connected", "::1 connected"],
+    ["[INF] >>> step 2", ">>> step 2"],
+    ["INFO: - first item", "- first item"],
+    ["INFO - - first item", "- first item"],
+    ["INFO  | ready", "ready"],
+    ["|INFO|ready", "ready"],
+  ])("ends after one separator in %j", async (text, message) => {
+    expect((await query([`[7] 2026/03/02 10:15:30.5 ${text}`], "SELECT _message")).rows).toEqual([message]);
+  });
+
+  test.each([
+    ["[10:15:30 WRN] no cart", "10:15:30 no cart"],
+    ["10:15:30.123 [main] WARN  shop.Cart - no cart", "10:15:30.123 no cart"],
+    ["10:15:30.123 [warning] no cart", "10:15:30.123 [warning] no cart"],
+  ])("keeps the time of day of %j in the message", async (line, message) => {
+    expect((await query([line, line])).rows[0]).toBe(`null|warn|${message}`);
+  });
+
+  test("is not a prompt", async () => {
+    expect((await query(["> shop start", "[INFO] ready"], "SELECT _message")).rows).toEqual(["> shop start", "ready"]);
+  });
+
+  test("can end with a PM that is joined to the message", async () => {
+    expect((await query(["3/22/2026 4:15:30 PMcart is gone"])).rows).toEqual(["2026-03-22 16:15|null|cart is gone"]);
+  });
+
+  test("is not a date in a sentence", async () => {
+    const line = "[7] 2026/03/02 10:15:30 [INF] ready";
+    const { rows } = await query(["Shop was built on 2024/01/05 08:00:00", line, line], "SELECT year(_time)");
+    expect(rows).toEqual(["null", "2026", "2026"]);
+  });
+
+  test("can be a line of its own in java.util.logging", async () => {
+    const lines = ["Mar 02, 2026 10:15:30 AM shop.Cart load", "SEVERE: cart is gone"];
+    expect(await query(lines)).toMatchObject({ rows: ["2026-03-02 10:15|error|cart is gone"], notes: "" });
+  });
+
+  test("is absent from the platform lines of AWS Lambda", async () => {
+    const line = "2026-03-02T10:15:30.123Z\t7a\tINFO\tready";
+    const lines = [line, "START RequestId: 7a Version: 3", line, line, "REPORT RequestId: 7a\tDuration: 2 ms", line];
+    const { rows, unparsed } = await query(lines, "SELECT _raw");
+    expect({ rows, unparsed }).toEqual({ rows: lines, unparsed: 0 });
+  });
+});
+
 describe("syslog", () => {
+  test.each([
+    'time="2026-03-02T10:16:30+02:00" level=info msg=ready',
+    '{"time":"2026-03-02T10:16:30+02:00","level":"info","msg":"ready"}',
+  ])("takes _time from the record %s among other messages", async (record) => {
+    const lines = [SYSTEMD, `Mar  2 10:16:30 box shop[7]: ${record}`, SYSTEMD];
+    expect((await query(lines, "SELECT hour(_time), hour(time)")).rows).toEqual(["10|10", "8|10", "10|10"]);
+  });
+
   test("says that the year is a guess unless the file was modified with its last line", async () => {
     expect((await query(["May 20 10:15:30 box cron[1]: done"])).notes).toMatch(/have no year/);
     expect((await query(["May 31 23:15:30 box cron[1]: done"])).notes).not.toMatch(/have no year/);

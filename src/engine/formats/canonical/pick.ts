@@ -53,7 +53,7 @@ export const LEVEL_IN_MESSAGE = "a level in the message";
 /** An intermediate value of a plain file that has requests. */
 export const STATUS_IN_MESSAGE = "a status in the message";
 
-/** An intermediate value of a format whose `message` omits a tag that belongs in `_message`. */
+/** An intermediate value of a format whose `message` omits a tag or a time of day that belongs in `_message`. */
 export const WHOLE_MESSAGE = "the whole message";
 
 /** A hidden column of container logs: the text inside the wrappers, where lines that the runtime split are rejoined. */

@@ -9,7 +9,7 @@ import { RULES } from "../record-shapes.js";
 import { latin1Of } from "../records/column-types.js";
 import { edgeTimeMs, headerLeadMs, isYearless, yearLeadMs, yearlessTimesMs } from "./file-times.js";
 import { CLOCK, isIndentedRecord } from "./infer-plain.js";
-import { OPEN_END } from "./line-roles.js";
+import { HEADER_ONLY, OPEN_END } from "./line-roles.js";
 import { type FormatSample, isIndented, linesOf, spread } from "./sample-lines.js";
 
 /**
@@ -46,7 +46,7 @@ function hasStrayLines({ first, text, inner }: LogRecord, hasOwnRule: boolean): 
   const lines = latin1Of(inner?.text ?? text)
     .trimEnd()
     .split("\n")
-    .slice(1);
+    .slice(HEADER_ONLY.test(latin1Of(inner?.text ?? text)) ? 2 : 1);
   // A trace is indented by more than one space, and a few of its unindented lines are not recognizable.
   const signs = lines.filter((line) => CONTINUATION.test(line) && !/^ (?!at )\w/.test(line)).length;
   const others = lines.filter((line) => /^\S/.test(line) && !CONTINUATION.test(line)).length;

@@ -31,6 +31,9 @@ const DATES: readonly (readonly [string, ...string[]])[] = [
 const CLOCK = String.raw`(?<gap>[-,:@_|T\][ ]{1,3}?)(?: \d|\d\d?)(?<mark>[:.-])\d\d(?<seconds>\k<mark>\d\d(?:[.,]\d+|(?<colon>:)\d{3,9})?)?`;
 const SUFFIX = String.raw`(?<half> ?[\x80-\xff]*[AaPp](?:\.[ \x80-\xff]*)?[Mm]\b\.?)?(?: (?<zone>[A-Z]{3,5})\b(?<offset>[+-]\d\d)?)?`;
 
+/** After a US date, AM or PM counts even if the message follows it without a space, provided that every line has one. */
+const US_TIME = /\d\/\d\d?\/\d{2,4},? \d\d?:[\d:.]+ [AP]M/;
+
 /** Layouts that the kernels parse faster, or whose date is not before the clock. */
 const NAMED = [
   "iso",
@@ -51,6 +54,7 @@ export function layoutsIn(lines: readonly string[]): readonly string[] {
   timestamps ??= DATES.map(
     ([date]) => new RegExp(String.raw`(?<![A-Za-z0-9]|\d[-/.])(?<date>${date})${CLOCK}${SUFFIX}`),
   );
+  const meridiem = lines.every((line) => US_TIME.test(line)) ? " %p" : "";
   const guessed = timestamps.flatMap((timestamp, index) =>
     lines.flatMap((line) => {
       const { date, gap, mark, seconds, colon, half, zone = "", offset } = timestamp.exec(line)?.groups ?? {};
@@ -58,7 +62,7 @@ export function layoutsIn(lines: readonly string[]): readonly string[] {
       if (date === undefined || (seconds === undefined && mark !== ":")) return [];
       const clock = `%H${mark}%M${seconds === undefined ? "" : `${mark}%S`}${colon === undefined ? "" : ":%f"}`;
       const named = offset === undefined ? " %Z" : ` ${zone}%z`;
-      const suffix = `${half?.replace(/[^ ].*/, "%p") ?? ""}${Object.hasOwn(ZONE_MINUTES, zone) ? named : "%z"}`;
+      const suffix = `${half?.replace(/[^ ].*/, "%p") ?? meridiem}${Object.hasOwn(ZONE_MINUTES, zone) ? named : "%z"}`;
       return patterns.map((pattern) => date.replace(new RegExp(shape), pattern) + gap + clock + suffix);
     }),
   );

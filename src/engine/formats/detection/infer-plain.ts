@@ -23,6 +23,8 @@ const COMPACT_CLOCK = String.raw`\d{4}[-T:/ ]\d{6}(?!\d)`;
 export const CLOCK = new RegExp(String.raw`\d:\d\d|\d\.\d\d\.\d\d|${COMPACT_CLOCK}`);
 /** Addresses and dates look like a clock with dots, so these are tried first. */
 const FULL_CLOCKS = new RegExp(String.raw`\d:\d\d:\d\d(?!\d)|${COMPACT_CLOCK}`, "g");
+/** A time of day in the first word of a line, or in the second. */
+const LEADING_CLOCK = /^(?:\S+ +)?\S*\d:\d\d/;
 /** Seconds, milliseconds or microseconds from 2001 to 2033. Anywhere else in a line, such a number may be an ID. */
 const EPOCH = /^\[?1\d{9}(?:\d{3}){0,2}(?!\w)/;
 /** Number of lines on which all layouts are tried. */
@@ -44,7 +46,9 @@ export function inferPlain(sample: SampleLines): string {
   const time = timeOf(lines, sample.referenceMs, lines.length / 2);
   const spec = { ...time, ...levelOf(lines, time !== undefined) };
   const begins = beginsOf(sample, spec);
-  return plainText({ ...spec, ...(begins && { begins }) });
+  const hasClocks = lines.filter((line) => LEADING_CLOCK.test(line)).length * 2 >= lines.length;
+  const keepsHeader = time === undefined && spec.level !== undefined && hasClocks;
+  return plainText({ ...spec, ...(keepsHeader && { keepsHeader }), ...(begins && { begins }) });
 }
 
 export const inferLevel = (lines: readonly Uint8Array[]): PlainSpec => levelOf(startsOf(lines), false);
@@ -155,8 +159,22 @@ function timeOf(
       probes.some((line) => /[^A-Z][AP]M\b/.test(line)),
     );
   if (chosen === undefined) return undefined;
-  const reach = Math.max(...chosen.found.map(({ start }) => start)) + REACH_SLACK;
+  const reach = reachOf(timed, layoutOf(chosen.layout, month), isInHeader);
   return { time: chosen.layout, reach, ...(hasNoYear(chosen.layout) && { month }) };
+}
+
+/** Returns a reach that covers the timestamps in headers, and stops before those in a sentence such as `Built on …`. */
+function reachOf(lines: readonly string[], layout: TimeLayout, isInHeader: boolean): number {
+  const [headers, sentences]: [number[], number[]] = [[], []];
+  for (const line of lines) {
+    const start = timeAtClock(line, layout)?.start;
+    if (start === undefined) continue;
+    const before = line.slice(0, start);
+    (hasProse(before) && (isInHeader || / [a-z]{2,}:? +$/.test(before)) ? sentences : headers).push(start);
+  }
+  if (!isInHeader && sentences.length >= headers.length) return Math.max(...headers, ...sentences) + REACH_SLACK;
+  const last = Math.max(...headers);
+  return Math.min(last + REACH_SLACK, ...sentences.filter((start) => start > last));
 }
 
 /** Finds a timestamp at the first time of day or, since that may have no date, at the second. */

@@ -8,10 +8,10 @@ type Lines = readonly Uint8Array[];
 /** A line that ends like this announces more. */
 export const OPEN_END = /[:,{[(\\]\s*$/;
 /** java.util.logging writes the level and the message on the line after this one. */
-const HEADER_ONLY = /^\w{3} \d\d?, \d{4} [\d:]+ [AP]M /;
-/** The name of a program or a level at the start of a line: `entrypoint.sh: `, `[s6-init] `, `SLF4J: `, `WARNING: `. */
+export const HEADER_ONLY = /^\w{3} \d\d?, \d{4} [\d:]+ [AP]M /;
+/** The name of a program or a level at the start of a line: `entrypoint.sh: `, `[s6-init] `, `SLF4J: `, `WARNING: `, or Lambda's `END RequestId: `. */
 const LABEL =
-  /^(?:[a-z/.\d][\w./-]*[a-z\d](?:\[\d+\]|:\d+)?: +\S+ \S|[A-Z]+\d\w*: |\[[A-Za-z][\w.: -]*\] +\S|\(node:\d+\) |npm [A-Za-z!]+ |(?:DEBUG|INFO|NOTICE|WARN|WARNING|ERROR|FATAL)\b)/;
+  /^(?:[a-z/.\d][\w./-]*[a-z\d](?:\[\d+\]|:\d+)?: +\S+ \S|[A-Z]+\d\w*: |\[[A-Za-z][\w.: -]*\] +\S|\(node:\d+\) |npm [A-Za-z!]+ |[A-Z_]+ (?:RequestId|Runtime Version): |(?:DEBUG|INFO|NOTICE|WARN|WARNING|ERROR|FATAL)\b)/;
 
 const textOf = (line: Uint8Array): string => latin1Of(line.subarray(0, 128));
 

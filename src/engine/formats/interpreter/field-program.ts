@@ -16,6 +16,7 @@ import {
   type PatternOperation,
   recordFieldsOf,
 } from "../format.js";
+import { supplies } from "../supplied-columns.js";
 import { readAccessHead } from "./access-head.js";
 import { derive } from "./derivations.js";
 import { inLogZone } from "./log-zone.js";
@@ -227,7 +228,7 @@ function readMixed(format: Format, read: (format: Format) => ReturnType<typeof r
   for (const other of others.formats) {
     const parsed = read(other);
     if (typeof parsed === "string") continue;
-    const supplied = [...parsed.values].filter(([name, value]) => value !== null && others.columns.test(name));
+    const supplied = [...parsed.values].filter(([name, value]) => value !== null && supplies(others, other, name));
     const row = typeof own === "string" ? { values: [], isWhole: true, malformed: 0 } : own;
     return { ...row, values: new Map([...row.values, ...supplied]) };
   }

@@ -71,8 +71,10 @@ function isEnclosed(before: string, after: string): boolean {
 export const hasProse = (text: string): boolean =>
   /(?<![^ ])[A-Z][a-z]+ /.test(text) || (text.match(/(?<![^ ])[a-z]{2,} /g)?.length ?? 0) > 1;
 
-/** The rest of an open bracket, as in `[INFO shop::cart]`, and then separators. */
-const PUNCTUATION = new RegExp(String.raw`^(?:[^[\]]{0,${LEVEL_REACH}}\])?(?:[\]>) \t:|!]|-(?= ))*`);
+/** The rest of an open bracket, as in `[INFO shop::cart]`, and the punctuation that is attached to the header. */
+const CLOSERS = new RegExp(String.raw`^(?:[^[\]]{0,${LEVEL_REACH}}\])?[\]>)!:|]*`);
+/** A single separator. Several in a row are text, such as a drawing or the address `::1`. */
+const SEPARATOR = /^[ \t]*(?:[:|>-][ \t]+(?![ \t:|>])|[:|](?=[A-Za-z[]))?/;
 
 function afterHeader(
   { time, search }: Extract<MessageDerivation, { kind: "after-header" }>,
@@ -89,6 +91,9 @@ function afterHeader(
     if (!hasSubject && (level.isMarked || !startsSentence)) at = end;
     if (at === end && level.word.length === 1 && text[end] === "/") at += 1;
   }
-  const rest = at === 0 ? text.replace(/^(?:[ \t:|]|-(?= ))*/, "") : text.slice(at).replace(PUNCTUATION, "");
+  // Without a header, `>` is a prompt.
+  if (at === 0 && /^[ \t]*>/.test(text)) return null;
+  const closers = at === 0 ? "" : (CLOSERS.exec(text.slice(at))?.[0] ?? "");
+  const rest = text.slice(at + closers.length).replace(/[:|]$/.test(closers) ? /^[ \t]*/ : SEPARATOR, "");
   return rest === text || rest === "" ? null : rest;
 }

@@ -8,6 +8,7 @@ import {
   LEVEL,
   MERIDIEM,
   MESSAGE,
+  type MessageLog,
   messageLog,
   optionalBracketed,
   SPACES,
@@ -18,6 +19,13 @@ import {
   word,
   written,
 } from "./message-log.js";
+
+/** A time of day without a date cannot be `_time`, so it stays in `_message`. */
+const WITHOUT_DATE: Partial<MessageLog> = {
+  parts: [WHOLE_MESSAGE],
+  derivations: [{ kind: "join-url", from: "clock", query: "message", separator: " ", url: WHOLE_MESSAGE }],
+  unlikely: { clock: /^(?!\d\d:\d\d:\d\d)/ },
+};
 
 /** Formats that were released with a `severity` field keep that name. */
 const SEVERITY: FieldOperation = { kind: "level", field: "severity" };
@@ -149,7 +157,7 @@ const JAVA: readonly Format[] = [
     sample: "10:15:30.123 [main] INFO  com.example.Shop - started",
     begins: ["dd:dd:dd"],
     required: [word(" ", "clock"), text(" "), bracketed("thread"), LEVEL, SPACES, until(" - ", "logger")],
-    unlikely: { clock: /^(?!\d\d:\d\d:\d\d)/ },
+    ...WITHOUT_DATE,
   }),
 ];
 
@@ -289,7 +297,7 @@ const OTHERS: readonly Format[] = [
     sample: "[10:15:30 INF] Now listening on: http://localhost:5000",
     begins: ["[dd:dd:dd "],
     required: [text("["), word(" ", "clock"), text(" "), LEVEL, text("] ")],
-    unlikely: { clock: /^(?!\d\d:\d\d:\d\d)/ },
+    ...WITHOUT_DATE,
   }),
   messageLog({
     name: "nlog",

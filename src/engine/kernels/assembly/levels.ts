@@ -179,8 +179,10 @@ export function skipHeaders(
     const isInHeader = level >= at && level != 0 && !hasProse(at, level) && !hasSubject(at, level);
     if (isInHeader && (isLevelMarked || !startsSentence(level, end))) at = levelEnd;
     if (level != 0 && at == levelEnd && at == level + 1 && byteAt(at, start, end) == 0x2f) at++;
-    const from = afterSeparators(at == start ? at : afterBracket(at, end), end, at != start);
-    if (from > start && from < end) setToken(out, row, from, end);
+    const from = at == start ? afterSeparator(at, end) : afterClosers(at, end);
+    // Without a header, `>` is a prompt.
+    const isPrompt = at == start && byteAt(afterBlanks(at, end), start, end) == 0x3e;
+    if (from > start && from < end && !isPrompt) setToken(out, row, from, end);
     else setNoToken(out, row);
   }
 }
@@ -217,12 +219,32 @@ function afterBracket(start: usize, end: usize): usize {
   return byteAt(at, start, end) == 0x5d ? at : start;
 }
 
-function afterSeparators(at: usize, end: usize, followsHeader: bool): usize {
+function isColonOrBar(byte: u32): bool {
+  return byte == 0x3a || byte == 0x7c;
+}
+
+/** Skips the punctuation that is attached to the header, and then a separator unless that punctuation ends with one. */
+function afterClosers(start: usize, end: usize): usize {
+  let at = afterBracket(start, end);
   for (; at < end; at++) {
     const byte = load<u8>(at);
-    const isDash = byte == 0x2d && byteAt(at + 1, at, end) == 0x20;
-    const isClosing = followsHeader && (byte == 0x5d || byte == 0x3e || byte == 0x29 || byte == 0x21);
-    if (!isDash && !isClosing && byte != 0x20 && byte != 0x09 && byte != 0x3a && byte != 0x7c) break;
+    if (byte != 0x5d && byte != 0x3e && byte != 0x29 && byte != 0x21 && !isColonOrBar(byte)) break;
   }
+  return isColonOrBar(byteAt(at - 1, start, end)) ? afterBlanks(at, end) : afterSeparator(at, end);
+}
+
+/** Skips blanks and a single separator. Several in a row are text, such as a drawing or the address `::1`. */
+function afterSeparator(start: usize, end: usize): usize {
+  const at = afterBlanks(start, end);
+  const byte = byteAt(at, start, end);
+  if (!isColonOrBar(byte) && byte != 0x3e && byte != 0x2d) return at;
+  const text = afterBlanks(at + 1, end);
+  const next = byteAt(text, start, end);
+  if (text > at + 1) return isColonOrBar(next) || next == 0x3e ? at : text;
+  return isColonOrBar(byte) && (isLetter(next) || next == 0x5b) ? text : at;
+}
+
+function afterBlanks(at: usize, end: usize): usize {
+  while (at < end && (load<u8>(at) == 0x20 || load<u8>(at) == 0x09)) at++;
   return at;
 }
