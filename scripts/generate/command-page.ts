@@ -27,6 +27,7 @@ The command can be omitted: \`logmr access.log\` runs \`report\`, and \`logmr "S
 | input | reads |
 |---|---|
 | \`access.log\`, \`/var/log/nginx\`, \`'logs/*.gz'\` | a local file, directory or glob |
+| \`s3://bucket/prefix/\`, \`https://host/access.log\` | [objects in S3, or a file over HTTP](s3.md) |
 | \`-\` | standard input |
 | \`web:access.log\`, \`'web:**/*.gz'\` | the matching files of the cluster source \`web\` |
 | \`web:\` | all files of that source |

@@ -34,7 +34,8 @@ export function analyzeLogs<Value>(
 ): Promise<Analyzed<Value>> {
   // Mistakes in the search are reported before any input is opened.
   if (analysis.search !== undefined) searchPredicate(analysis.search);
-  return withReachableLogs(options, title, (snapshot) => analyzeSnapshot(snapshot, analysis, analyze));
+  const extent = analysis.seeks === false ? undefined : options.extent;
+  return withReachableLogs({ ...options, extent }, title, (snapshot) => analyzeSnapshot(snapshot, analysis, analyze));
 }
 
 /** @public Like {@link analyzeLogs}, for inputs that are already open. */

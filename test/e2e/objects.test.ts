@@ -329,8 +329,10 @@ describe("A cluster", () => {
     expect(server.downloads.filter((name) => name.includes("secret"))).toEqual([]);
   });
 
-  test("refuses a source with a wildcard", async () => {
-    const { stderr } = await runNode(["--shared-logs", "web=s3://logs/*.gz"], server.environment);
-    expect(stderr).toContain("declare a prefix");
+  test.each([
+    ["--shared-logs", "web=s3://logs/*.gz", "declare a prefix"],
+    ["--logs", "web=s3://logs", "use --shared-logs"],
+  ])("refuses %s %s", async (flag, source, advice) => {
+    expect((await runNode([flag, source], server.environment)).stderr).toContain(advice);
   });
 });

@@ -37,7 +37,7 @@ const DEFAULT_ADDRESS: HostPort = { host: "127.0.0.1", port: 7403 };
 
 export function uiCommand(): Command {
   const command = new Command("ui")
-    .argument("[inputs...]", "files, directories, globs, or cluster sources such as web: (default: all sources)")
+    .argument("[inputs...]", "files, directories, globs, URLs, or cluster sources such as web: (default: all sources)")
     .optionsGroup("Server options:")
     .option("--listen <host:port>", "listen on this address (default: 127.0.0.1:7403, or a free port)", hostPort)
     .option("--token-file <file>", "use the token in this file, which is created if needed (default: a random token)")

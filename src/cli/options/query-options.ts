@@ -39,7 +39,7 @@ export interface QueryFlags extends TimeFlags {
 }
 
 export const INPUTS_HELP =
-  'files, directories, globs, "-" for standard input, or cluster sources such as web: or web:access.log';
+  'files, directories, globs, s3:// or https:// URLs, "-" for standard input, or cluster sources such as web: or web:access.log';
 
 const MAX_THREADS = 256;
 const MAX_REPLICAS = 16;

@@ -63,7 +63,8 @@ async function runSearch(options: ClientOptions, request: SearchRequest, events:
 }
 
 /** Context may be outside the time range. */
-function searchExtent({ before = 0, after = 0, ...range }: SearchRequest): Extent | undefined {
+function searchExtent({ before = 0, after = 0, seeks, ...range }: SearchRequest): Extent | undefined {
+  if (seeks === false) return undefined;
   return extentOf(range, before > 0 ? CONTEXT_MARGIN_MS : 0, after > 0 ? CONTEXT_MARGIN_MS : 0);
 }
 

@@ -94,7 +94,7 @@ export const NODE_SETTINGS = {
   "shared-logs": repeated(
     "source",
     "NAME=DIR",
-    "serve the logs in DIR, which are identical on every node that serves NAME",
+    "serve the logs in DIR, s3://BUCKET/PREFIX or an HTTP URL, which are identical on every node that serves NAME",
   ),
   exclude: repeated(
     "absolute-glob",

@@ -9,7 +9,8 @@ import { FileInspector } from "./file-inspector.js";
 import { ObjectLocation, parseGeneration } from "./object-location.js";
 
 /** Returns why a URL cannot be a source, as the end of a sentence that starts with the source's name. */
-export function problemWithObjects(url: string): string | undefined {
+export function problemWithObjects(url: string, isShared: boolean): string | undefined {
+  if (isS3Url(url) && !isShared) return "is a bucket, which each node would count again; use --shared-logs";
   const problem =
     problemWithUrl(url) ??
     (isS3Url(url)

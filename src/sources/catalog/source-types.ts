@@ -41,7 +41,7 @@ const SOURCE_TYPES: readonly SourceType[] = [
   {
     scheme: URL_SCHEME,
     isRemote: true,
-    problemWith: ({ location }) => problemWithObjects(location),
+    problemWith: ({ location, shared }) => problemWithObjects(location, shared),
     serve: ({ location }, { clock, dataDir }) => new ObjectCatalog(location, () => clock.wallMs(), dataDir),
   },
   {

@@ -19,7 +19,7 @@ export interface ObjectSourceOptions {
   /** The value of `--format`. */
   readonly format?: string | undefined;
   readonly extent?: Extent | undefined;
-  /** Samples only a few objects, and assumes that the others have the same format. The files cannot be scanned. */
+  /** Samples only a few objects, and assumes that the others have the same format. */
   readonly estimates?: boolean | undefined;
 }
 
@@ -85,13 +85,10 @@ function estimating(describe: (object: NamedObject) => Promise<Logs>): typeof de
     const example = exampleOf(object);
     const logs = samples.get(example) ?? describe(example);
     samples.set(example, logs);
-    const { path, url, version = "", mtimeMs } = object;
-    return (await logs).slice(0, 1).map((log) => {
-      if (log instanceof InputError) return log;
-      // Only a download shows the size of an object without a version.
-      const size = object.size || (log.size ?? 0);
-      return { ...log, path, size, mtimeMs, locator: objectLocator({ url, size, version }) };
-    });
+    const { path, url, size, version, mtimeMs } = object;
+    if (version === undefined) return example === object ? await logs : await describe(object);
+    const own = { path, size, mtimeMs, locator: objectLocator({ url, size, version }) };
+    return (await logs).slice(0, 1).map((log) => (log instanceof InputError ? log : { ...log, ...own }));
   };
 }
 
