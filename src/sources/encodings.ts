@@ -38,7 +38,7 @@ interface TextSample {
 /** How much of a gzip file is inflated. Deflate expands by at most a factor of 1032, so the result fits in memory. */
 const GZIP_HEAD_BYTES = 32 * 1024;
 /** The start of a gzip member after a zero byte. */
-const PADDED_MEMBER = Buffer.from([0, 0x1f, 0x8b]);
+export const PADDED_MEMBER = Buffer.from([0, 0x1f, 0x8b]);
 /** Maximum number of nested encodings. */
 const MAX_STEPS = 4;
 const SAMPLING = { isBeingWritten: true };

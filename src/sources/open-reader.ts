@@ -10,6 +10,7 @@ import { FileReader } from "./files/file-reader.js";
 import type { ReadAt } from "./files/read-at.js";
 import { openObject } from "./objects/object-reader.js";
 import type { RemoteObject } from "./objects/object-url.js";
+import { openSmallGzip } from "./small-gzip.js";
 import type { InputFile } from "./source.js";
 import { openStdin, STDIN } from "./stdin-reader.js";
 
@@ -22,21 +23,21 @@ interface LocatorKind {
   readonly isOneShot: boolean;
 }
 
+/** `openStored` opens the bytes before decoding. Its reader throws if they end before `expectedBytes`. */
+function decoded(target: ReadTarget, openStored: (expectedBytes: number) => ByteReader): ByteReader {
+  const { locator, encoding, scanSize, fileName, memoryBytes } = target;
+  if (encoding === undefined) return openStored(scanSize);
+  const small = encoding === "gzip" ? openSmallGzip(scanSize, () => openStored(0)) : undefined;
+  return small ?? new EncodedReader({ locator, encoding }, fileName, memoryBytes);
+}
+
 const KINDS: Readonly<Record<string, LocatorKind>> = {
   file: {
-    open: ({ locator, encoding, scanSize, fileName, memoryBytes }) =>
-      encoding === undefined
-        ? new FileReader(locator, scanSize, fileName)
-        : new EncodedReader({ locator, encoding }, fileName, memoryBytes),
+    open: (target) =>
+      decoded(target, (expectedBytes) => new FileReader(target.locator, expectedBytes, target.fileName)),
     isOneShot: false,
   },
-  object: {
-    open: ({ locator, encoding, fileName, memoryBytes }) =>
-      encoding === undefined
-        ? openObject(locator, fileName)
-        : new EncodedReader({ locator, encoding }, fileName, memoryBytes),
-    isOneShot: false,
-  },
+  object: { open: (target) => decoded(target, () => openObject(target.locator, target.fileName)), isOneShot: false },
   stdin: { open: () => openStdin(0), isOneShot: true },
 };
 

@@ -9,6 +9,11 @@ import type { RemoteObject } from "./object-url.js";
 /** Longer than the retries of a request, and shorter than the stall timeout of a scan thread. */
 const TIMEOUT_MS = 100_000;
 
+/** Buffers of at least this size are reused, because new memory costs a page fault for every 4 KiB. */
+const MIN_REUSED_BYTES = 1024 * 1024;
+const MAX_SPARE_BUFFERS = 2;
+
+const spareBuffers: ArrayBuffer[] = [];
 let channel: FetchThreadStart | undefined;
 let nextId = 0;
 /** The downloads that are not canceled, by ID, with their replies once those arrive. */
@@ -27,7 +32,7 @@ function startThread(): FetchThreadStart {
   return { port: port1, replies: counter };
 }
 
-/** A range of an object, which is requested at once. It takes memory until it is released. */
+/** A range of an object, which is requested at once. Its bytes are valid until it is released. */
 export class Download {
   readonly start: number;
   readonly end: number;
@@ -40,7 +45,10 @@ export class Download {
     channel ??= startThread();
     this.#channel = channel;
     replies.set(this.#id, undefined);
-    channel.port.postMessage({ id: this.#id, range: { object, start, end } } satisfies FetchOrder);
+    const spare = end - start < MIN_REUSED_BYTES ? undefined : spareBuffers.pop();
+    const buffer = spare !== undefined && spare.byteLength >= end - start ? spare : undefined;
+    const order: FetchOrder = { id: this.#id, range: { object, start, end }, buffer };
+    channel.port.postMessage(order, buffer === undefined ? [] : [buffer]);
   }
 
   /** Blocks until the range has arrived. Throws a {@link FetchError}. */
@@ -59,7 +67,11 @@ export class Download {
   }
 
   release(): void {
-    if (replies.get(this.#id) === undefined) this.#channel.port.postMessage({ id: this.#id } satisfies FetchOrder);
+    const reply = replies.get(this.#id);
+    if (reply === undefined) this.#channel.port.postMessage({ id: this.#id } satisfies FetchOrder);
+    else if ("bytes" in reply && reply.bytes.length >= MIN_REUSED_BYTES && spareBuffers.length < MAX_SPARE_BUFFERS) {
+      spareBuffers.push(reply.bytes.buffer as ArrayBuffer);
+    }
     replies.delete(this.#id);
   }
 }

@@ -35,14 +35,14 @@ export const probeObject = (url: string): Promise<ListedObject> =>
     return { url, size: size || 0, version: Number.isNaN(size) ? undefined : versionOf(response), mtimeMs };
   });
 
-/** Returns the bytes from `start` up to `end`, in a buffer of their own. Fails if the object is no longer that version. */
+/** Returns the bytes from `start` up to `end`, in `buffer` or in one of their own. Fails if the object is no longer that version. */
 export async function fetchRange(
   { url, size, version }: RemoteObject,
   start: number,
   end: number,
-  signal?: AbortSignal,
+  { signal, buffer }: { readonly signal?: AbortSignal; readonly buffer?: ArrayBuffer | undefined } = {},
 ): Promise<Buffer> {
-  const bytes = Buffer.allocUnsafeSlow(end - start);
+  const bytes = buffer === undefined ? Buffer.allocUnsafeSlow(end - start) : Buffer.from(buffer, 0, end - start);
   if (start === end) return bytes;
   const isWhole = end - start === size;
   const headers = {

@@ -15,6 +15,8 @@ export interface FetchThreadStart {
 export interface FetchOrder {
   readonly id: number;
   readonly range?: { readonly object: RemoteObject; readonly start: number; readonly end: number };
+  /** Memory for the range, which the reply returns. */
+  readonly buffer?: ArrayBuffer | undefined;
 }
 
 export type FetchReply = { readonly id: number } & (
@@ -25,12 +27,12 @@ export type FetchReply = { readonly id: number } & (
 const { port, replies }: FetchThreadStart = workerData;
 const running = new Map<number, AbortController>();
 
-port.on("message", async ({ id, range }: FetchOrder) => {
+port.on("message", async ({ id, range, buffer }: FetchOrder) => {
   if (range === undefined) return running.get(id)?.abort();
   const controller = new AbortController();
   running.set(id, controller);
   try {
-    const bytes = await fetchRange(range.object, range.start, range.end, controller.signal);
+    const bytes = await fetchRange(range.object, range.start, range.end, { signal: controller.signal, buffer });
     port.postMessage({ id, bytes } satisfies FetchReply, [bytes.buffer as ArrayBuffer]);
   } catch (error) {
     const { fault, message } = error instanceof FetchError ? error : new FetchError("refused", String(error));

@@ -1,0 +1,38 @@
+/** Decompresses a small gzip file on the calling thread. Handing it to a decoder thread takes several times as long. */
+
+import { gunzipSync } from "node:zlib";
+import type { ByteReader } from "../engine/front/bytes.js";
+import { PADDED_MEMBER } from "./encodings.js";
+import { readRange } from "./files/read-at.js";
+
+const MAX_STORED_BYTES = 32 * 1024;
+const MAX_TEXT_BYTES = 1024 * 1024;
+const TRAILER_SIZE_BYTES = 4;
+
+/**
+ * Returns undefined for anything but one small, intact member of text, and leaves the rest and their errors to the decoder.
+ * `open` opens the stored bytes, of which there should be `size`, and may throw an InputError.
+ */
+export function openSmallGzip(size: number, open: () => ByteReader): ByteReader | undefined {
+  if (size > MAX_STORED_BYTES) return undefined;
+  const stored = open();
+  let bytes: Buffer;
+  try {
+    bytes = readRange((target, position) => stored.read(target, position), 0, size + 1);
+  } finally {
+    stored.close();
+  }
+  const text = bytes.length === size ? textOf(bytes) : undefined;
+  return text && { read: (target, position) => text.copy(target, 0, position), close: () => undefined };
+}
+
+function textOf(bytes: Buffer): Buffer | undefined {
+  try {
+    const textBytes = bytes.readUInt32LE(bytes.length - TRAILER_SIZE_BYTES);
+    if (textBytes === 0 || textBytes > MAX_TEXT_BYTES || bytes.includes(PADDED_MEMBER)) return undefined;
+    const text = gunzipSync(bytes, { chunkSize: Math.max(64, textBytes + 1), maxOutputLength: textBytes });
+    return text.length === textBytes && text[0] !== 0 ? text : undefined;
+  } catch {
+    return undefined;
+  }
+}
