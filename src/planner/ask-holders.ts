@@ -21,6 +21,13 @@ function queryOrder(view: View, holders: readonly Member[], source: string): rea
   return [...alive, ...placed.filter(({ state }) => state !== "alive")];
 }
 
+/** The first holder of a remote source caches its samples. The order therefore ignores load, and prefers nodes that stay. */
+function remoteOrder(holders: readonly Member[], source: string): readonly Member[] {
+  const rankOf = ({ state, ephemeral }: Member): number => 2 * Number(state !== "alive") + Number(ephemeral === true);
+  const hashOf = ({ id }: Member): number => ringHash(`${source} ${id}`);
+  return [...holders].sort((left, right) => rankOf(left) - rankOf(right) || hashOf(left) - hashOf(right));
+}
+
 /** Returns the holders that every query uses to list a shared source. */
 export const firstHolders = (view: View, holders: readonly Member[], source: string): readonly Member[] =>
   queryOrder(view, holders, source).slice(0, QUERIED_HOLDERS);
@@ -54,8 +61,8 @@ export function askHolders(
   clock: Pick<Clock, "nowMs" | "setTimer">,
   done: (files: MergedFiles | "unreachable") => void,
 ): void {
-  const order = queryOrder(view, holders, source);
-  const isRemote = order.every(({ sources }) => sources.some((offer) => offer.name === source && offer.isRemote));
+  const isRemote = holders.every(({ sources }) => sources.some((offer) => offer.name === source && offer.isRemote));
+  const order = isRemote ? remoteOrder(holders, source) : queryOrder(view, holders, source);
   const ask = (then: (merged: MergedFiles | "unreachable") => void): void =>
     askFirst(order, isRemote ? 1 : QUERIED_HOLDERS, describe, clock, (answers) => {
       const inOrder = order.flatMap(({ id, name }) => {

@@ -85,6 +85,6 @@ export interface DescribeRequest {
 
 export interface SourceCatalog {
   describe(request: DescribeRequest, done: (files: readonly FileDescription[]) => void): void;
-  /** Calls `done` once, synchronously if nothing has to be read. */
-  open(file: ManifestFile, done: (outcome: OpenOutcome) => void): void;
+  /** Calls `done` once, synchronously if nothing has to be read. With `isCheck`, the caller does not use the locator. */
+  open(file: ManifestFile, done: (outcome: OpenOutcome) => void, isCheck?: boolean): void;
 }

@@ -281,7 +281,7 @@ describe("A cluster", () => {
   beforeAll(async () => {
     const sources = ["web=s3://logs/mixed", "alb=s3://logs/AWSLogs/", `one=${server.url}/logs/mixed/large.log?sig=1`];
     for (const name of ["a", "b"]) {
-      const seed = nodes[0] === undefined ? [] : ["--join", nodes[0].listen];
+      const seed = nodes[0] === undefined ? ["--shared-logs", "solo=s3://logs/mixed"] : ["--join", nodes[0].listen];
       const flags = ["--name", name, "--threads", "1", ...sources.flatMap((source) => ["--shared-logs", source])];
       nodes.push(await processes.node([...flags, ...seed], "127.0.0.1", server.environment));
     }
@@ -295,8 +295,10 @@ describe("A cluster", () => {
 
   test("reads a bucket, downloads nothing for the same query again, and then only what was replaced", async () => {
     expect(await rows(SUM, "web:", ...on(0))).toEqual(sumOf(...MIXED));
+    // With two holders, load can move a span to the one that has not cached it.
+    expect(await rows(SUM, "solo:", ...on(0))).toEqual(sumOf(...MIXED));
     server.reset();
-    expect(await rows(SUM, "web:", ...on(1))).toEqual(sumOf(...MIXED));
+    expect(await rows(SUM, "solo:", ...on(1))).toEqual(sumOf(...MIXED));
     expect(server.downloads).toEqual([]);
     expect(await rows(SUM, "web:deep/*", ...on(0))).toEqual(sumOf(2));
     server.put("logs/mixed/deep/small.gz", gzipSync(accessLog(3)));

@@ -6,7 +6,7 @@ import { type Manifest, type ManifestFile, treeShapeOf } from "../../job/manifes
 import { fileName } from "../../job/missing-input.js";
 import { eachScanRange, type Vertex } from "../../job/tree.js";
 import type { ScanRange } from "../../ports/executor.js";
-import type { OpenedFile, SourceCatalog } from "../../ports/source-catalog.js";
+import type { OpenedFile, OpenOutcome, SourceCatalog } from "../../ports/source-catalog.js";
 
 export interface FileProblem {
   readonly failure: VertexFailure;
@@ -61,14 +61,15 @@ export class VertexFiles {
       const index = count;
       count += 1;
       waiting += 1;
-      this.#catalog.open(file, (outcome) => {
+      const onOpened = (outcome: OpenOutcome): void => {
         if (typeof outcome === "string") {
           finish({ failure: outcome, detail: fileName(file) });
           return;
         }
         take?.(outcome, file, { fileIndex, start, end }, index);
         settle();
-      });
+      };
+      this.#catalog.open(file, onOpened, take === undefined);
     });
     settle();
   }

@@ -64,8 +64,8 @@ export class NodeCatalog implements SourceCatalog {
     this.#catalogOf(request.source).describe({ ...request, ...(format !== undefined && { format }) }, done);
   }
 
-  open(file: ManifestFile, done: (outcome: OpenOutcome) => void): void {
-    this.#catalogOf(file.source).open(file, done);
+  open(file: ManifestFile, done: (outcome: OpenOutcome) => void, isCheck = false): void {
+    this.#catalogOf(file.source).open(file, done, isCheck);
   }
 
   async close(): Promise<void> {

@@ -38,7 +38,11 @@ export class ObjectCatalog implements SourceCatalog {
     );
   }
 
-  open({ path, generation, encoding, holeSize }: ManifestFile, done: (outcome: OpenOutcome) => void): void {
+  open(
+    { path, generation, encoding, holeSize }: ManifestFile,
+    done: (outcome: OpenOutcome) => void,
+    isCheck = false,
+  ): void {
     const pinned = parseGeneration(generation);
     const url = pinned && this.#location.urlOf(path.slice(0, pinned.pathLength));
     if (pinned === undefined || url === undefined || (encoding !== undefined && !isEncoding(encoding))) {
@@ -47,7 +51,8 @@ export class ObjectCatalog implements SourceCatalog {
     }
     const { size, version, pathLength } = pinned;
     const object = { url, size, version };
-    if (pathLength === path.length) {
+    // A cached result must not cause the download of an archive.
+    if (pathLength === path.length || isCheck) {
       const within = holeSize === undefined ? undefined : { start: holeSize, end: size };
       done({ locator: { ...objectLocator(object), ...(within && { within }) }, ...(encoding && { encoding }) });
       return;
