@@ -194,7 +194,7 @@ async function main(processes: Processes): Promise<void> {
     }
   }
   const header = ["input", "latency", "logmr s", "ClickHouse s", "ratio", "logmr CPU s", "ClickHouse CPU s", "ratio"];
-  process.stdout.write(`${textTable(header, rows)}\n`);
+  if (rows.length > 0) process.stdout.write(`${textTable(header, rows)}\n`);
   if (!wanted.includes("cluster")) return;
   process.stdout.write(`${await onCluster(processes, seaweed.port, (await timed(logmr(large, small))).answer)}\n`);
 }
