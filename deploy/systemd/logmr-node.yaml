@@ -3,6 +3,10 @@
 # The node's identity, credentials, jobs and cache. The service cannot write anywhere else.
 data-dir: /var/lib/logmr
 
+# Encrypts jobs, results, the cache and temporary files. To create the key:
+#   sudo logmr encryption keygen /etc/logmr/data.key && sudo chown logmr /etc/logmr/data.key
+# encryption-key-file: /etc/logmr/data.key
+
 # Logs that exist only on this machine. Queries refer to them by name: FROM 'nginx:access*.log'
 logs:
   - system=/var/log

@@ -2,7 +2,7 @@
 
 import { basename, dirname, join } from "node:path";
 
-const COMPRESSION_SUFFIX = /[.](?:gz|bz2|xz|zst)$/;
+const COMPRESSION_SUFFIX = /(?:[.](?:gz|bz2|xz|zst))?[.]age$|[.](?:gz|bz2|xz|zst)$/;
 /** Matches the suffix of `access.log.1` and `access.log-20260302`. */
 const ROTATED_SUFFIX = /(?<=.)[._-]\d[\d._T:-]*$/;
 /**

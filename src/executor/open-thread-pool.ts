@@ -14,8 +14,8 @@ import { ThreadPool } from "./thread-pool.js";
  * These files hold each thread's current chunk, and the suspect and quarantined chunks, which the operator may read or
  * delete.
  */
-const NOTES_FILE = "attempts";
-const SUSPECTS_FILE = "quarantine.json";
+export const NOTES_FILE = "attempts";
+export const SUSPECTS_FILE = "quarantine.json";
 
 interface PoolSettings {
   /** The caller must hold the lock on this directory. */

@@ -48,6 +48,7 @@ import { deleteIdentity, refuseRetired, saveRetirement } from "./data-dir/retire
 import { NodeDriver } from "./driver/node-driver.js";
 import { FirstCall } from "./first-call.js";
 import { Journal, startJournal } from "./journal.js";
+import { loadKeys } from "./load-keys.js";
 import { openListeners } from "./open-listeners.js";
 import { OutOfMemoryGuard } from "./out-of-memory-guard.js";
 import { startQueue } from "./queue/start-queue.js";
@@ -276,13 +277,16 @@ async function openDataDir(config: NodeConfig, log: Log, closers: (() => unknown
   if (process.getuid?.() === 0) {
     log.warn({}, "The node is running as root; run it as an unprivileged user with read access to the logs");
   }
+  const { oldKey } = await loadKeys(config, log);
   const lock = await lockDataDir(dataDir);
   closers.push(() => lock.release());
   if (newIdentity) deleteIdentity(dataDir);
   refuseRetired(dataDir);
-  const { store, damaged } = await openLmdbStore(dataDir, vertexQuota(cacheBytes));
+  const { store, damaged, wasConverted } = await openLmdbStore(dataDir, { ...vertexQuota(cacheBytes), oldKey });
   closers.push(() => store.close());
   for (const file of damaged) log.error(file, "Moved a damaged store aside; starting without it");
+  const isEncrypted = config.encryptionKeyFile !== undefined;
+  if (wasConverted) log.warn({ isEncrypted }, "Changed the encryption of the data directory, and cleared the cache");
   const identity = await loadIdentity(dataDir);
   const name = resolveName(dataDir, config.name, hostname());
   const obtained = await obtainTrust(config, identity, name, log);

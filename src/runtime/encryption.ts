@@ -10,7 +10,7 @@ import { getEnvironmentData, setEnvironmentData } from "node:worker_threads";
 /** 256 bits as lowercase hex. It is plain data, so that it can be sent to other threads. */
 export type Key = string;
 
-const KEY_BYTES = 32;
+export const KEY_BYTES = 32;
 export const SALT_BYTES = 16;
 export const NONCE_BYTES = 12;
 export const TAG_BYTES = 16;

@@ -14,9 +14,17 @@ export function replaceFile(path: string, content: Uint8Array | string, mode: nu
     rmSync(temporary, { force: true });
     throw error;
   }
-  const directory = openSync(dirname(path), "r");
-  fsyncSync(directory);
-  closeSync(directory);
+  syncToDisk(dirname(path));
+}
+
+/** Flushes a file or the entries of a directory. Throws the system error. */
+export function syncToDisk(path: string): void {
+  const descriptor = openSync(path, "r");
+  try {
+    fsyncSync(descriptor);
+  } finally {
+    closeSync(descriptor);
+  }
 }
 
 /**

@@ -104,6 +104,9 @@ export function stepOf(path: string, head: Uint8Array): EncodingStep | undefined
 export const compressionOf = (head: Uint8Array): EncodingStep | undefined =>
   [...COMPRESSIONS].find((step) => step === decodedTypeOf(head)?.step);
 
+/** Needs the first 34 bytes. */
+export const isAge = (head: Uint8Array): boolean => decodedTypeOf(head)?.step === "age";
+
 /** Standard input is not decompressed. Throws an {@link InputError} if it has a known magic number. */
 export function refuseEncodedStdin(head: Uint8Array): void {
   const known = knownTypeOf(head);

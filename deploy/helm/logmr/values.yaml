@@ -18,6 +18,16 @@ zone: ""
 # With settings.queue: a Secret whose key "credentials" has NATS credentials, USER:PASSWORD or a token.
 queueCredentialsSecret: ""
 
+# Encryption at rest, and age-encrypted logs. See docs/encryption.md. To create the Secret:
+#   logmr encryption keygen data.key && kubectl create secret generic logmr-encryption --from-file data.key
+encryption:
+  secret: ""
+  # For each setting of logmr-node, the key in that Secret, or "" to leave it unset.
+  keys:
+    encryption-key-file: data.key
+    old-encryption-key-file: ""
+    age-identity: ""
+
 # The DaemonSet. Each pod serves the logs of its Kubernetes node.
 nodes:
   # Maps each source name to a directory on the host.

@@ -204,6 +204,16 @@ export const COMMANDS: readonly LazyCommand[] = [
     load: async () => (await import("../commands/cluster.js")).clusterCommand(),
   },
   {
+    name: "encryption",
+    usage: "COMMAND",
+    description: "create keys for encryption at rest, and read encrypted audit logs",
+    examples: [
+      "logmr encryption keygen data.key",
+      "logmr encryption audit-log /var/lib/logmr/audit.log --key-file data.key",
+    ],
+    load: async () => (await import("../commands/encryption.js")).encryptionCommand(),
+  },
+  {
     name: "login",
     usage: "HOST:PORT --token TOKEN",
     description: "sign in to a cluster with a token",

@@ -1,7 +1,13 @@
-/** `DIR/audit.log`: the calls made to a secured node, as one JSON object per line. The log is rotated by size. */
+/**
+ * `DIR/audit.log`: the calls made to a secured node, as one JSON object per line. The log is rotated by size. Queries can
+ * quote logs, so with a data key, each line is encrypted and written as base64.
+ */
 
-import { appendFileSync, renameSync, rmSync, statSync } from "node:fs";
+import { appendFileSync, existsSync, readFileSync, renameSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
+import { dataKey, decryptValue, encryptValue, type Key } from "../../runtime/encryption.js";
+import { replaceFile } from "../../runtime/replace-file.js";
+import type { DataKeys } from "./key-file.js";
 
 export interface AuditEntry {
   /** When the call finished, in ISO 8601 UTC. */
@@ -45,18 +51,41 @@ export class AuditLog {
 
   /** Throws if the disk is full. */
   write(entry: AuditEntry): void {
-    const line = Buffer.from(`${JSON.stringify(entry)}\n`);
+    const line = Buffer.from(`${encryptLine(JSON.stringify(entry), dataKey())}\n`);
     if (this.#bytes > 0 && this.#bytes + line.length > this.#fileBytes) this.#rotate();
     appendFileSync(this.#path, line, { mode: 0o600 });
     this.#bytes += line.length;
   }
 
   #rotate(): void {
-    const pathOf = (age: number): string => (age === 0 ? this.#path : `${this.#path}.${age}`);
+    const pathOf = (age: number): string => rotatedPath(this.#path, age);
     rmSync(pathOf(FILES - 1), { force: true });
     for (let age = FILES - 2; age >= 0; age -= 1) {
       if (statSync(pathOf(age), { throwIfNoEntry: false })) renameSync(pathOf(age), pathOf(age + 1));
     }
     this.#bytes = 0;
+  }
+}
+
+const rotatedPath = (path: string, age: number): string => (age === 0 ? path : `${path}.${age}`);
+
+const encryptLine = (line: string, key: Key | undefined): string =>
+  key === undefined ? line : Buffer.from(encryptValue(key, FILE, Buffer.from(line))).toString("base64");
+
+/** Returns a line that is not encrypted as it is, and undefined for one that `key` does not decrypt. */
+export function decryptAuditLine(line: string, key: Key | undefined): string | undefined {
+  if (line.includes("{")) return line;
+  return key && decryptValue(key, FILE, Buffer.from(line, "base64"))?.toString();
+}
+
+/** Rewrites each file atomically under the new key. Lines that another key has encrypted are kept. Throws on I/O errors. */
+export function convertAuditLogs(dataDir: string, { key, oldKey }: DataKeys): void {
+  const convert = (line: string): string => {
+    const entry = decryptAuditLine(line, oldKey);
+    return entry === undefined ? line : encryptLine(entry, key);
+  };
+  for (let age = 0; age < FILES; age += 1) {
+    const path = rotatedPath(join(dataDir, FILE), age);
+    if (existsSync(path)) replaceFile(path, readFileSync(path, "utf8").split("\n").map(convert).join("\n"), 0o600);
   }
 }

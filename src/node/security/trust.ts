@@ -75,9 +75,9 @@ export function readClusterFile(path: string): ClusterFile {
 }
 
 /** Reads a file, but throws if it is world-readable. */
-export function readSecret(path: string): string {
+export function readSecret(path: string, encoding: BufferEncoding = "utf8"): string {
   if ((statSync(path).mode & 0o004) !== 0) throw new Error("it is world-readable; restrict it with chmod 600");
-  return readFileSync(path, "utf8");
+  return readFileSync(path, encoding);
 }
 
 class NodeTrust implements Trust {

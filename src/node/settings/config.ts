@@ -35,6 +35,9 @@ export interface NodeConfig {
   readonly consulTokenFile: string | undefined;
   readonly name: string | undefined;
   readonly dataDir: string;
+  readonly encryptionKeyFile: string | undefined;
+  readonly oldEncryptionKeyFile: string | undefined;
+  readonly ageIdentity: string | undefined;
   readonly sources: readonly DeclaredSource[];
   readonly followLinks: readonly string[];
   readonly allowCode: boolean;
@@ -143,6 +146,9 @@ export function parseNodeConfig(sources: readonly SettingSource[]): NodeConfig {
     consulTokenFile: first("consul-token-file"),
     name: first("name"),
     dataDir: resolve(first("data-dir") ?? defaultDataDir()),
+    encryptionKeyFile: first("encryption-key-file"),
+    oldEncryptionKeyFile: first("old-encryption-key-file"),
+    ageIdentity: first("age-identity"),
     sources: sourceDirectories,
     followLinks: given("follow-links").map((directory) => resolve(directory)),
     allowCode: first("allow-code") === "true",

@@ -86,6 +86,17 @@ export const NODE_SETTINGS = {
     "DIR",
     "store the node's identity, jobs and cache in DIR, which nodes cannot share (default: ~/.local/share/logmr)",
   ),
+  "encryption-key-file": setting(
+    "text",
+    "FILE",
+    "encrypt the jobs, cache and temporary files in --data-dir with the key in FILE",
+  ),
+  "old-encryption-key-file": setting(
+    "text",
+    "FILE",
+    "convert --data-dir from the key in FILE to --encryption-key-file, or decrypt it if that is not set",
+  ),
+  "age-identity": setting("text", "FILE", "decrypt age-encrypted logs with this identity file"),
   logs: repeated(
     "source",
     "NAME=DIR",

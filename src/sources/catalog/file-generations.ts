@@ -10,11 +10,11 @@ import { LEAF_BYTES } from "../../job/tree.js";
 import { SAMPLE_PAGE_BYTES } from "../../job/vertex-key.js";
 import { readPrivateText, writePrivateText } from "../../runtime/private-file.js";
 
-const STATE_FILE = "generations.json";
+export const GENERATIONS_FILE = "generations.json";
 /** Maximum number of files tracked. The most recently modified ones are kept: they are the ones that grow. */
 const MAX_FILES = 10_000;
 
-/** A file as it was last seen. This is the format of the entries in {@link STATE_FILE}. */
+/** A file as it was last seen. This is the format of the entries in {@link GENERATIONS_FILE}. */
 interface Observation extends Pick<Stats, "ino" | "birthtimeMs" | "size" | "mtimeMs" | "ctimeMs"> {
   /** Digest of the last page. Inserting or deleting bytes anywhere before it changes that page. */
   readonly tail: string;
@@ -28,7 +28,7 @@ export class FileGenerations {
   #isDirty = false;
 
   constructor(dataDir: string) {
-    this.#statePath = join(dataDir, STATE_FILE);
+    this.#statePath = join(dataDir, GENERATIONS_FILE);
     this.#files = load(this.#statePath);
   }
 

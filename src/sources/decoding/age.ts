@@ -9,7 +9,7 @@ const ARMOR_END = "-----ENDAGEENCRYPTEDFILE-----";
 const DASH = 0x2d;
 
 /** Throws a {@link MissingKeyError} if the file cannot be read or has an invalid identity. */
-function decrypterFor(identityFile: string): Decrypter {
+export function decrypterFor(identityFile: string): Decrypter {
   const decrypter = new Decrypter();
   for (const { line, identity } of readAgeIdentities(identityFile)) {
     try {

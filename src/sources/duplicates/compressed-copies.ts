@@ -4,7 +4,7 @@
  */
 
 import { fstatSync, readSync, type Stats } from "node:fs";
-import { compressionOf } from "../known-bytes.js";
+import { compressionOf, isAge } from "../known-bytes.js";
 import { isBeingWritten } from "../quiet-time.js";
 import { CompressedComparison } from "./compressed-comparison.js";
 
@@ -33,7 +33,7 @@ const XZ_END = Buffer.from("YZ");
 
 /** Offset of the gzip header's MTIME field, in seconds since the epoch. It is 0 if unset. */
 const GZIP_TIME_AT = 4;
-const HEAD_BYTES = 8;
+const HEAD_BYTES = 64;
 /** A gzip file ends with the size of its content, modulo 2^32. */
 const GZIP_SIZE_BYTES = 4;
 
@@ -58,7 +58,7 @@ export class CompressedCopies {
     if (compressedNow.size === 0) return "unfinished";
     const head = Buffer.alloc(HEAD_BYTES);
     readSync(compressed, head, 0, HEAD_BYTES, 0);
-    const step = compressionOf(head);
+    const step = isAge(head) ? "age" : compressionOf(head);
     if (step === undefined) return undefined;
     const isWritten = isBeingWritten(compressedNow.mtimeMs, wallMs);
     const isFinal =

@@ -9,7 +9,7 @@ import { isBeingWritten } from "../quiet-time.js";
 import { type CompressedCopies, type CopyVerdict, hasGzipSizeOf } from "./compressed-copies.js";
 
 /** Matches `access.log.1.gz` and captures `access.log.1`. */
-export const COMPRESSED_NAME = /^(.*[^/])\.(?:gz|zst|xz|bz2)$/s;
+export const COMPRESSED_NAME = /^(.*[^/])\.(?:gz|zst|xz|bz2|age)$/s;
 
 /** Plain files are compared by this many bytes at each end. Smaller files are ignored: they are often equal by chance. */
 const COMPARED_BYTES = 4096;

@@ -7,7 +7,7 @@ import { isTar } from "../archives/tar.js";
 import { readPrefix } from "../decoding/parts.js";
 import { identityOf } from "../files/file-identity.js";
 import { InputError } from "../input-error.js";
-import { compressionOf, isBinary, stepOf } from "../known-bytes.js";
+import { compressionOf, isAge, isBinary, stepOf } from "../known-bytes.js";
 import { isBeingWritten } from "../quiet-time.js";
 import { type FileText, spoolText } from "./file-text.js";
 import { CHECKED_BYTES, type FileGap, FollowedFile } from "./followed-file.js";
@@ -113,6 +113,8 @@ export class NewFiles {
     if (kind !== "text") {
       if (kind === "transcoded" && relation === "matched")
         this.#gap("unreadable", path, "cannot be followed because it is not UTF-8 text.");
+      if (kind === "encrypted" && relation === "matched" && !this.#isOld(entry, isFirstPoll))
+        this.#gap("unreadable", path, "cannot be followed because it is encrypted. Use logmr search to read it.");
       this.#add(entry, text, { offset: 0, isIgnored: true });
     } else if (relation === "rotated" && this.#isOld(entry, isFirstPoll)) {
       this.#add(entry, text, { offset: 0, isIgnored: true }).isPrior = true;
@@ -242,7 +244,8 @@ function mayContinue({ position, wasTruncated }: FollowedFile, { path, relation 
 }
 
 /** Only the first line is checked for NUL bytes, because a crash can leave some in any log. */
-function kindOf(head: Buffer): "text" | "transcoded" | "binary" {
+function kindOf(head: Buffer): "text" | "transcoded" | "encrypted" | "binary" {
+  if (isAge(head)) return "encrypted";
   try {
     if (stepOf("", head) !== undefined) return "transcoded";
   } catch {

@@ -110,6 +110,9 @@ describe("a node's configuration", () => {
       replaceDead: true,
       name: "text",
       dataDir: "/d",
+      encryptionKeyFile: "text",
+      oldEncryptionKeyFile: "text",
+      ageIdentity: "text",
       sources: [
         { name: "logs", directory: "/logs", shared: false, excluded: ["/d/*"] },
         { name: "shared-logs", directory: "/logs", shared: true, excluded: ["/d/*"] },

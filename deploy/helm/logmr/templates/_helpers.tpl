@@ -104,6 +104,11 @@ spec:
         {{- if $root.Values.queueCredentialsSecret }}
         - --queue-credentials=/etc/logmr-queue/credentials
         {{- end }}
+        {{- range $setting, $key := $root.Values.encryption.keys }}
+        {{- if and $root.Values.encryption.secret $key }}
+        - {{ printf "--%s=/etc/logmr-encryption/%s" $setting $key | quote }}
+        {{- end }}
+        {{- end }}
         {{- range .args }}
         - {{ quote . }}
         {{- end }}
@@ -162,6 +167,9 @@ spec:
         {{- if $root.Values.queueCredentialsSecret }}
         - { name: queue, mountPath: /etc/logmr-queue, readOnly: true }
         {{- end }}
+        {{- if $root.Values.encryption.secret }}
+        - { name: encryption, mountPath: /etc/logmr-encryption, readOnly: true }
+        {{- end }}
         {{- range $path, $_ := .mounts }}
         - { name: logs-{{ sha256sum $path | trunc 8 }}, mountPath: {{ quote $path }}, readOnly: true }
         {{- end }}
@@ -182,6 +190,10 @@ spec:
         defaultMode: 288
     {{- with $root.Values.queueCredentialsSecret }}
     - name: queue
+      secret: { secretName: {{ quote . }}, defaultMode: 288 }
+    {{- end }}
+    {{- with $root.Values.encryption.secret }}
+    - name: encryption
       secret: { secretName: {{ quote . }}, defaultMode: 288 }
     {{- end }}
     {{- range $path, $volume := .mounts }}

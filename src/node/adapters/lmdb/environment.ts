@@ -6,7 +6,8 @@
 import { existsSync, renameSync } from "node:fs";
 import { type Database, open, type RootDatabase } from "lmdb";
 import { safeText } from "../../../base/safe-text.js";
-import { openValue } from "../../../base/sealed-value.js";
+import { openValue, sealValue } from "../../../base/sealed-value.js";
+import { decryptValue, encryptValue, type Key } from "../../../runtime/encryption.js";
 import { replaceFile } from "../../../runtime/replace-file.js";
 import { Preallocator } from "./preallocator.js";
 import { probeStore } from "./probe.js";
@@ -47,8 +48,7 @@ export class ForeignStoreError extends Error {
  * ForeignStoreError}, or an I/O error if the disk is full and there is no lock file yet.
  */
 export async function clearDamaged(path: string, tables: readonly string[]): Promise<Damaged | null> {
-  const lockFile = `${path}-lock`;
-  if (!existsSync(lockFile)) replaceFile(lockFile, new Uint8Array(LOCK_FILE_BYTES), 0o664);
+  createLockFile(path);
   const problem = existsSync(path) ? await probeStore(path, tables) : null;
   if (problem === null) return null;
   const { kind, reason } = problem;
@@ -56,6 +56,12 @@ export async function clearDamaged(path: string, tables: readonly string[]): Pro
   const movedTo = freeName(`${path}.damaged`);
   renameSync(path, movedTo);
   return { movedTo, reason };
+}
+
+/** Creates the lock file for the LMDB file at `path` if there is none. Throws on I/O errors. */
+export function createLockFile(path: string): void {
+  const lockFile = `${path}-lock`;
+  if (!existsSync(lockFile)) replaceFile(lockFile, new Uint8Array(LOCK_FILE_BYTES), 0o664);
 }
 
 /**
@@ -90,8 +96,13 @@ function freeName(path: string): string {
   }
 }
 
-/** Returns the value for a key, or undefined if it is missing or fails its checksum. */
-export function readSealed(table: Table, key: string): Uint8Array | undefined {
-  const value = table.getBinary(key);
-  return value === undefined ? undefined : openValue(key, value);
+/** Returns the bytes to store under `name`: encrypted if there is a key, and with a checksum otherwise. */
+export const storedValue = (name: string, content: Uint8Array, key: Key | undefined): Uint8Array =>
+  key === undefined ? sealValue(name, content) : encryptValue(key, name, content);
+
+/** Returns the content of a {@link storedValue}, or undefined if it is missing, damaged or has another key. */
+export function readSealed(table: Table, name: string, key: Key | undefined): Uint8Array | undefined {
+  const value = table.getBinary(name);
+  if (value === undefined) return undefined;
+  return key === undefined ? openValue(name, value) : decryptValue(key, name, value);
 }

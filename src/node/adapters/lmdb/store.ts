@@ -1,15 +1,18 @@
 /**
  * A node's persistent store. One LMDB file holds job records and node state, and is durable. A second file, with a
- * directory for large values, caches finished vertices. Every value has a checksum.
+ * directory for large values, caches finished vertices. Every value has a checksum or, with a data key, is encrypted.
  */
 
-import { chmodSync, statSync } from "node:fs";
+import { chmodSync, readdirSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
 import type { JobId, VertexKey } from "../../../base/ids.js";
-import { sealValue } from "../../../base/sealed-value.js";
 import type { Store } from "../../../ports/store.js";
 import type { VertexFiles as VertexFilesPort } from "../../../ports/stored-partial.js";
+import { dataKey, type Key } from "../../../runtime/encryption.js";
+import { convertFiles } from "../../data-dir/convert-files.js";
 import { UnusableDataDirError } from "../../data-dir/data-dir-lock.js";
+import type { DataKeys } from "../../data-dir/key-file.js";
+import { ConfigError } from "../../settings/config.js";
 import { type DiskUse, diskUseAt } from "./disk.js";
 import {
   clearDamaged,
@@ -19,9 +22,11 @@ import {
   ForeignStoreError,
   openEnvironment,
   readSealed,
+  storedValue,
   type Table,
 } from "./environment.js";
 import type { Preallocator } from "./preallocator.js";
+import { convertRecords, keyInUse, openRecordTables, RECORD_TABLE_NAMES, removeCopy } from "./record-tables.js";
 import { VertexCache, type VertexCacheOptions } from "./vertex-cache.js";
 import { VertexFiles } from "./vertex-files.js";
 
@@ -39,31 +44,65 @@ export interface OpenedStore {
   readonly store: LmdbStore;
   /** The damaged files that were moved aside. */
   readonly damaged: readonly Damaged[];
+  /** Whether an existing store was encrypted, decrypted or given another key. */
+  readonly wasConverted: boolean;
+}
+
+export interface StoreOptions extends Partial<VertexCacheOptions> {
+  /** The key that the store may have instead of the process's data key. */
+  readonly oldKey?: Key | undefined;
 }
 
 /**
- * Opens or creates the store. The caller must hold the data directory lock. Throws a `ForeignStoreError` or an {@link
- * UnusableDataDirError}.
+ * Opens or creates the store, and converts the data directory to the process's data key if necessary. The caller must
+ * hold the data directory lock. Throws a `ForeignStoreError`, an {@link UnusableDataDirError}, or a {@link ConfigError}
+ * for a wrong or missing key.
  */
-export async function openLmdbStore(dataDir: string, options: Partial<VertexCacheOptions> = {}): Promise<OpenedStore> {
+export async function openLmdbStore(dataDir: string, options: StoreOptions = {}): Promise<OpenedStore> {
   const records = join(dataDir, RECORDS_FILE);
   const vertices = join(dataDir, VERTICES_FILE);
   try {
     const damaged = await Promise.all([
-      clearDamaged(records, ["records", "node"]),
+      clearDamaged(records, RECORD_TABLE_NAMES),
       clearDamaged(vertices, ["vertices"]),
     ]);
-    const durable = openEnvironment(records, false);
+    const { durable, wasConverted } = await openRecords(dataDir, { key: dataKey(), oldKey: options.oldKey });
     hideFromOthers(records);
     const cached = openEnvironment(vertices, true);
     const { disk = () => diskUseAt(dataDir) } = options;
     const files = new VertexFiles(join(dataDir, VERTICES_DIRECTORY));
     const store = new LmdbStore(durable, cached, new VertexCache(cached, files, { ...options, disk }), disk);
-    return { store, damaged: damaged.filter((file) => file !== null) };
+    return { store, damaged: damaged.filter((file) => file !== null), wasConverted };
   } catch (error) {
-    if (error instanceof ForeignStoreError) throw error;
+    if (error instanceof ForeignStoreError || error instanceof ConfigError) throw error;
     throw new UnusableDataDirError(dataDir, error);
   }
+}
+
+/** A conversion replaces the records file last, so after a crash, the next start repeats it. */
+async function openRecords(dataDir: string, keys: DataKeys): Promise<{ durable: Environment; wasConverted: boolean }> {
+  const path = join(dataDir, RECORDS_FILE);
+  removeCopy(path);
+  const found = openEnvironment(path, false);
+  const isNew = found.root.getKeysCount({ limit: 1 }) === 0;
+  let durable: Environment | undefined;
+  try {
+    const change = { key: keys.key, oldKey: keyInUse(found, keys, dataDir) };
+    if (change.oldKey === change.key) durable = found;
+    else {
+      // Damaged copies cannot be converted. One that is the only copy of the records is kept.
+      const isObsolete = (name: string): boolean =>
+        [VERTICES_FILE, VERTICES_DIRECTORY].includes(name) ||
+        name.startsWith(`${VERTICES_FILE}.damaged`) ||
+        (name.startsWith(`${RECORDS_FILE}.damaged`) && !isNew);
+      for (const name of readdirSync(dataDir).filter(isObsolete)) rmSync(join(dataDir, name), { recursive: true });
+      convertFiles(dataDir, keys);
+      await convertRecords(found, path, change);
+    }
+  } finally {
+    if (durable === undefined) await closeEnvironment(found);
+  }
+  return { durable: durable ?? openEnvironment(path, false), wasConverted: durable === undefined && !isNew };
 }
 
 /** The records file has the URLs of alert receivers, and an existing data directory may be world-readable. */
@@ -78,6 +117,7 @@ function hideFromOthers(path: string): void {
 class LmdbStore implements Store {
   readonly #environments: readonly Environment[];
   readonly #preallocator: Preallocator;
+  readonly #key = dataKey();
   readonly #records: Table;
   readonly #states: Table;
   readonly #vertices: VertexCache;
@@ -88,8 +128,9 @@ class LmdbStore implements Store {
   constructor(durable: Environment, cached: Environment, vertices: VertexCache, disk: () => DiskUse) {
     this.#environments = [durable, cached];
     this.#preallocator = durable.preallocator;
-    this.#records = durable.root.openDB({ name: "records", encoding: "binary" });
-    this.#states = durable.root.openDB({ name: "node", encoding: "binary" });
+    const { records, states } = openRecordTables(durable, this.#key);
+    this.#records = records;
+    this.#states = states;
     this.#vertices = vertices;
     this.#disk = disk;
   }
@@ -97,14 +138,14 @@ class LmdbStore implements Store {
   loadRecords(): ReadonlyMap<JobId, Uint8Array> {
     const records = new Map<JobId, Uint8Array>();
     for (const key of this.#records.getKeys()) {
-      const record = readSealed(this.#records, key);
+      const record = readSealed(this.#records, key, this.#key);
       if (record !== undefined) records.set(key as JobId, record);
     }
     return records;
   }
 
   putRecord(id: JobId, record: Uint8Array, done: (durable: boolean) => void): void {
-    this.#write(record.length, () => this.#records.put(id, sealValue(id, record))).then(done);
+    this.#write(record.length, () => this.#records.put(id, storedValue(id, record, this.#key))).then(done);
   }
 
   deleteRecord(id: JobId): void {
@@ -113,12 +154,12 @@ class LmdbStore implements Store {
   }
 
   getState(name: string): Uint8Array | undefined {
-    return readSealed(this.#states, name);
+    return readSealed(this.#states, name, this.#key);
   }
 
   putState(name: string, value: Uint8Array, done?: (durable: boolean) => void): void {
     // On a full disk, the state is not persisted and the node keeps running.
-    void this.#write(value.length, () => this.#states.put(name, sealValue(name, value))).then(done);
+    void this.#write(value.length, () => this.#states.put(name, storedValue(name, value, this.#key))).then(done);
   }
 
   /** Resolves with whether the write succeeded. */

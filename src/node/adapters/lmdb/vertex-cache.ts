@@ -7,6 +7,7 @@
 import type { VertexKey } from "../../../base/ids.js";
 import { sealedBytes, sealValue } from "../../../base/sealed-value.js";
 import type { PartialDraft, StoredPartial, VertexFiles as VertexFilesPort } from "../../../ports/stored-partial.js";
+import { dataKey, encryptValue } from "../../../runtime/encryption.js";
 import { removeFile } from "../../../runtime/replace-file.js";
 import type { DiskUse } from "./disk.js";
 import { type Environment, readSealed, type Table } from "./environment.js";
@@ -46,6 +47,7 @@ export class VertexCache implements VertexFilesPort {
   readonly #preallocator: Preallocator;
   readonly #table: Table;
   readonly #files: VertexFiles;
+  readonly #dataKey = dataKey();
   /** Recently used vertices, oldest first. Their checksums have been verified. */
   readonly #used = new Set<VertexKey>();
   #sealed = Buffer.allocUnsafeSlow(0);
@@ -67,7 +69,7 @@ export class VertexCache implements VertexFilesPort {
   }
 
   get(key: VertexKey): Uint8Array | undefined {
-    const partial = this.#files.read(key) ?? readSealed(this.#table, key);
+    const partial = this.#files.read(key) ?? readSealed(this.#table, key, this.#dataKey);
     this.#touch(key, partial !== undefined);
     return partial;
   }
@@ -85,7 +87,11 @@ export class VertexCache implements VertexFilesPort {
     try {
       if (!this.#reserveDisk(partial.length) || !this.#evictFor(partial.length)) return;
       this.#preallocator.extendFor(partial.length);
-      this.#table.putSync(key, sealValue(key, partial, this.#bufferFor(sealedBytes(partial))));
+      const value =
+        this.#dataKey === undefined
+          ? sealValue(key, partial, this.#bufferFor(sealedBytes(partial)))
+          : encryptValue(this.#dataKey, key, partial);
+      this.#table.putSync(key, value);
     } catch {
       // The disk is full or failing. The vertex will be recomputed when needed.
       return;

@@ -1,0 +1,14 @@
+/** Prepares the files of a data directory, other than its store, for another key. */
+
+import { rmSync } from "node:fs";
+import { join } from "node:path";
+import { NOTES_FILE, SUSPECTS_FILE } from "../../executor/open-thread-pool.js";
+import { GENERATIONS_FILE } from "../../sources/catalog/file-generations.js";
+import { convertAuditLogs } from "./audit-log.js";
+import type { DataKeys } from "./key-file.js";
+
+/** Rewrites the audit log, and deletes the state that the node rebuilds. It can be repeated after a crash. Throws on I/O errors. */
+export function convertFiles(dataDir: string, keys: DataKeys): void {
+  for (const name of [GENERATIONS_FILE, NOTES_FILE, SUSPECTS_FILE]) rmSync(join(dataDir, name), { force: true });
+  convertAuditLogs(dataDir, keys);
+}
