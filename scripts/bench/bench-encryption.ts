@@ -63,18 +63,17 @@ function writeLogs(): void {
   execFileSync("tar", ["-cf", "logs/old.tar.gz", "-I", "gzip -1", "old.log"], { cwd: processes.directory });
 }
 
-/** Returns each query's result and CPU time. */
-async function runQueries(node: NodeProcess): Promise<readonly { result: string; seconds: number }[]> {
-  await logmr("cache", "clear", "--results", "--node", node.grpc);
+/** Returns the result of a query, and the CPU time that the node spent on it. */
+async function measure(node: NodeProcess, sql: string): Promise<{ readonly result: string; readonly seconds: number }> {
+  const before = cpuSeconds(node);
+  const result = await logmr("query", sql, "--node", node.grpc);
+  return { result, seconds: cpuSeconds(node) - before };
+}
+
+async function clearCaches(nodes: readonly NodeProcess[]): Promise<void> {
+  for (const { grpc } of nodes) await logmr("cache", "clear", "--results", "--node", grpc);
   // A node keeps an unpacked archive until the file changes.
   execFileSync("touch", ["-d", "1 hour ago", at("logs/old.tar.gz")]);
-  const outcomes = [];
-  for (const sql of Object.values(QUERIES)) {
-    const before = cpuSeconds(node);
-    const result = await logmr("query", sql, "--node", node.grpc);
-    outcomes.push({ result, seconds: cpuSeconds(node) - before });
-  }
-  return outcomes;
 }
 
 async function startAndSearch(
@@ -84,7 +83,7 @@ async function startAndSearch(
   const limits = ["--threads", "1", "--memory", "96MiB"];
   const node = await processes.node(["--data-dir", at(name), "--logs", `web=${at("logs")}`, ...limits, ...more]);
   const search = new MarkerSearch(MARKER, at(name));
-  await search.during(node.process.pid, runQueries(node));
+  for (const sql of Object.values(QUERIES)) await search.during(node.process.pid, measure(node, sql));
   console.log(`${name}: the marker is in ${[...search.withMarker].sort().join(", ") || "no file"}`);
   return { node, search };
 }
@@ -98,13 +97,15 @@ async function main(): Promise<void> {
   if (unproven.length > 0) throw new ScriptError(`the queries did not write ${unproven.join(", ")}; raise --size`);
   if (encrypted.search.withMarker.size > 0) throw new ScriptError("the encrypted data directory has the marker");
 
-  const rows = Object.keys(QUERIES).map((name) => ({ name, without: 0, withKey: 0 }));
+  const rows = Object.entries(QUERIES).map(([name, sql]) => ({ name, sql, without: 0, withKey: 0 }));
   for (let done = 0; done < runs; done += 1) {
-    const [without, withKey] = [await runQueries(plain.node), await runQueries(encrypted.node)];
-    for (const [index, row] of rows.entries()) {
-      if (without[index]?.result !== withKey[index]?.result) throw new ScriptError(`${row.name}: the results differ`);
-      row.without += (without[index]?.seconds ?? 0) / runs;
-      row.withKey += (withKey[index]?.seconds ?? 0) / runs;
+    await clearCaches([plain.node, encrypted.node]);
+    for (const row of rows) {
+      // Both nodes run at the same time, so that other load affects them equally.
+      const [without, withKey] = await Promise.all([measure(plain.node, row.sql), measure(encrypted.node, row.sql)]);
+      if (without.result !== withKey.result) throw new ScriptError(`${row.name}: the results differ`);
+      row.without += without.seconds / runs;
+      row.withKey += withKey.seconds / runs;
     }
   }
   const sum = (side: "without" | "withKey"): number => rows.reduce((total, row) => total + row[side], 0);

@@ -60,8 +60,9 @@ export function writePartial(
       const encryptionKey = fileKey(key);
       const appender = new FileAppender(file, encryptionKey);
       const checksum = Buffer.alloc(CHECKSUM_BYTES);
-      appender.append(checksum);
-      const { sum, size, marks } = pending.appendTo((part) => appender.append(part));
+      appender.write(checksum);
+      const { sum, size, marks } = pending.appendTo((part) => appender.write(part));
+      appender.flush();
       checksum.writeUInt32LE(crc32(key, sum));
       if (encryptionKey === undefined) writeAt(file, checksum, 0);
       const reported = candidates === undefined ? size : { ...size, candidates };

@@ -2,15 +2,16 @@
  * Writes and reads the files that hold log content. Without a key, a file is just its content. With a key, it is a salt
  * followed by encrypted blocks, each with its authentication tag, so that any range can be read and verified:
  *
- *     salt | 32 KiB, tag | 32 KiB, tag | … | 0 to 32 KiB - 1 bytes, tag
+ *     salt | 64 KiB, tag | 64 KiB, tag | … | less than 64 KiB, tag
  *
  * The nonce of a block is its index and its length, so blocks cannot be reordered. Only the last block is short, so
  * truncation is detected. Files are append-only, so a nonce always belongs to the same content.
  */
 
 import { randomBytes, randomUUID } from "node:crypto";
-import { fstatSync, openSync, readFileSync, readSync, rmSync, writeSync } from "node:fs";
+import { fstatSync, openSync, readFileSync, readSync, rmSync, writeSync, writevSync } from "node:fs";
 import { basename, join } from "node:path";
+import { MessageChannel, type MessagePort } from "node:worker_threads";
 import { assert } from "../base/assert.js";
 import {
   dataKey,
@@ -28,7 +29,7 @@ import {
 import { replaceFile } from "./replace-file.js";
 
 /** Smaller blocks cost more calls into OpenSSL, and larger ones waste more work on short reads. */
-const BLOCK_BYTES = 32 * 1024;
+const BLOCK_BYTES = 64 * 1024;
 const STORED_BLOCK_BYTES = BLOCK_BYTES + TAG_BYTES;
 /** How long a reader retries a block that another thread may be writing, and at which interval. */
 const MAX_APPEND_MS = 2_000;
@@ -62,23 +63,21 @@ export function fileKey(name: string): Key | undefined {
   return key && deriveKey(key, `file ${name}`).toString("hex");
 }
 
-/** Writes an empty file from start to end. The caller owns the descriptor. */
+/** Writes an empty file from start to end. The caller owns the descriptor. After a system error, the file is unusable. */
 export class FileAppender {
   readonly #descriptor: number;
-  readonly #key: Buffer | undefined;
-  /** The content of the last block, which every append writes again. */
-  #last: Uint8Array = new Uint8Array();
+  /** `last` starts with the content of the last block, which is written again whenever it has grown. */
+  readonly #encryption: { readonly key: Buffer; readonly last: Buffer } | undefined;
   #length = 0;
   #hasFailed = false;
 
-  /** Throws a system error. */
   constructor(descriptor: number, key: Key | undefined) {
     this.#descriptor = descriptor;
     if (key === undefined) return;
     const salt = randomBytes(SALT_BYTES);
-    this.#key = deriveKey(key, "blocks", salt);
+    this.#encryption = { key: deriveKey(key, "blocks", salt), last: Buffer.allocUnsafeSlow(BLOCK_BYTES) };
     writeAt(descriptor, salt, 0);
-    this.append(this.#last);
+    this.flush();
   }
 
   /** The size of the content so far. */
@@ -86,30 +85,47 @@ export class FileAppender {
     return this.#length;
   }
 
-  /** Other threads may read earlier content meanwhile. Throws a system error, after which the file is unusable. */
+  /** Appends bytes, which can then be read. Other threads may read earlier content meanwhile. */
   append(bytes: Uint8Array): void {
-    assert(!this.#hasFailed, "a failed append is not repeated, because it would reuse a nonce");
-    this.#hasFailed = true;
-    if (this.#key === undefined) writeAt(this.#descriptor, bytes, this.#length);
-    else this.#encrypt(this.#key, bytes);
-    this.#length += bytes.length;
-    this.#hasFailed = false;
+    this.write(bytes);
+    this.flush();
   }
 
-  #encrypt(key: Buffer, bytes: Uint8Array): void {
-    let end = BLOCK_BYTES - this.#last.length;
-    let content: Uint8Array = Buffer.concat([this.#last, bytes.subarray(0, end)]);
-    for (let block = Math.floor(this.#length / BLOCK_BYTES); ; block += 1) {
-      const [ciphertext, tag] = encryptBlock(key, nonceOf(block, content.length), content);
-      const stored = scratch(content.length + TAG_BYTES);
-      stored.set(ciphertext);
-      stored.set(tag, content.length);
-      writeAt(this.#descriptor, stored, offsetOf(block));
-      if (content.length < BLOCK_BYTES) break;
-      content = bytes.subarray(end, end + BLOCK_BYTES);
-      end += BLOCK_BYTES;
+  /** Appends bytes, which can be read only after {@link flush}. This is faster for many small parts. */
+  write(bytes: Uint8Array): void {
+    if (this.#encryption === undefined) {
+      writeAt(this.#descriptor, bytes, this.#length);
+      this.#length += bytes.length;
+      return;
     }
-    this.#last = Buffer.from(content);
+    const { key, last } = this.#encryption;
+    for (let done = 0; done < bytes.length; ) {
+      const used = this.#length % BLOCK_BYTES;
+      const part = bytes.subarray(done, done + BLOCK_BYTES - used);
+      const isWhole = part.length === BLOCK_BYTES;
+      if (!isWhole) copy(part, last, used);
+      if (used + part.length === BLOCK_BYTES) this.#writeBlock(key, isWhole ? part : last);
+      this.#length += part.length;
+      done += part.length;
+    }
+  }
+
+  flush(): void {
+    if (this.#encryption === undefined) return;
+    const { key, last } = this.#encryption;
+    this.#writeBlock(key, last.subarray(0, this.#length % BLOCK_BYTES));
+  }
+
+  #writeBlock(key: Buffer, content: Uint8Array): void {
+    assert(!this.#hasFailed, "nothing is written after a failure, because that could reuse a nonce");
+    const block = Math.floor(this.#length / BLOCK_BYTES);
+    const [ciphertext, tag] = encryptBlock(key, nonceOf(block, content.length), content);
+    this.#hasFailed = true;
+    const written = writevSync(this.#descriptor, [ciphertext, tag], offsetOf(block));
+    if (written < content.length + TAG_BYTES)
+      writeAt(this.#descriptor, Buffer.concat([ciphertext, tag]), offsetOf(block));
+    free(ciphertext);
+    this.#hasFailed = false;
   }
 }
 
@@ -119,6 +135,26 @@ let scratchBlock: Buffer | undefined;
 function scratch(bytes: number): Buffer {
   scratchBlock ??= Buffer.allocUnsafeSlow(STORED_BLOCK_BYTES);
   return scratchBlock.subarray(0, bytes);
+}
+
+/** Unlike `set`, `fill` copies to and from the kernels' shared memory at full speed. */
+function copy(source: Uint8Array, target: Uint8Array, offset: number): void {
+  if (source.length > 0) Buffer.from(target.buffer, target.byteOffset + offset, source.length).fill(source);
+}
+
+let closedPort: MessagePort | undefined;
+
+/**
+ * Frees a cipher's output by transferring it to a closed port. `node:crypto` allocates a buffer for every block, and
+ * leaving those to the garbage collector takes more time than encrypting them.
+ */
+function free({ buffer, length }: Buffer): void {
+  if (length < BLOCK_BYTES || !(buffer instanceof ArrayBuffer)) return;
+  if (closedPort === undefined) {
+    closedPort = new MessageChannel().port1;
+    closedPort.close();
+  }
+  closedPort.postMessage(null, [buffer]);
 }
 
 /** Writes all of `bytes`. Throws a system error. */
@@ -141,7 +177,7 @@ export function contentReader(descriptor: number, key: Key | undefined): Content
       const content = blocks.read(Math.floor((position + count) / BLOCK_BYTES));
       const start = (position + count) % BLOCK_BYTES;
       const part = content.subarray(start, start + target.length - count);
-      target.set(part, count);
+      copy(part, target, count);
       count += part.length;
       if (content.length < BLOCK_BYTES) break;
     }
@@ -161,7 +197,7 @@ class EncryptedBlocks {
     this.#fileKey = key;
   }
 
-  /** Returns the content of a block, which is empty after the end of the file. */
+  /** Returns the content of a block, which is valid until the next call. It is empty after the end of the file. */
   read(block: number): Buffer {
     if (this.#cached?.block === block) return this.#cached.content;
     let content = this.#decrypt(block);
@@ -172,7 +208,9 @@ class EncryptedBlocks {
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, RETRY_MS);
       content = this.#decrypt(block);
     }
-    if (content.length === BLOCK_BYTES) this.#cached = { block, content };
+    if (content.length < BLOCK_BYTES) return content;
+    if (this.#cached !== undefined) free(this.#cached.content);
+    this.#cached = { block, content };
     return content;
   }
 
