@@ -231,8 +231,9 @@ class EncryptedBlocks {
 /** Returns the size of the content of a file with `fileBytes`. Only reading to the end verifies it. */
 export function contentBytesOf(fileBytes: number, key: Key | undefined): number {
   if (key === undefined) return fileBytes;
-  const blocks = Math.floor((fileBytes - SALT_BYTES) / STORED_BLOCK_BYTES) + 1;
-  return Math.max(0, fileBytes - SALT_BYTES - blocks * TAG_BYTES);
+  const storedBytes = Math.max(0, fileBytes - SALT_BYTES);
+  const lastBytes = Math.max(0, (storedBytes % STORED_BLOCK_BYTES) - TAG_BYTES);
+  return Math.floor(storedBytes / STORED_BLOCK_BYTES) * BLOCK_BYTES + lastBytes;
 }
 
 /** An open file that does not outlive the process. Closing the descriptor frees its space. */

@@ -97,7 +97,7 @@ describe("An encrypted file", () => {
     const [stored, twin] = [encrypted(content, fileKey("vertex")), encrypted(content, fileKey("vertex"))];
     expect(isSealedFile("vertex", writeOld(stored))).toBe(true);
     const path = writeOld(damage(stored, twin));
-    expect([isSealedFile("vertex", path), readSealedFile("vertex", path)]).toEqual([false, undefined]);
+    expect([isSealedFile("vertex", path), readSealedFile("vertex", path)?.length]).toEqual([false, undefined]);
   });
 
   test("is refused under another name or key", () => {
