@@ -79,7 +79,8 @@ async function unpack(
     const appender = new FileAppender(target.descriptor, target.key);
     const stored = partsFrom(read, { end: size });
     for await (const part of encoding ? decodedText(encoding, stored, { isBeingWritten: false }) : stored)
-      appender.append(part);
+      appender.write(part);
+    appender.flush();
     return target;
   } catch (error) {
     closeSync(target.descriptor);

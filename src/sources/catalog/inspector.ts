@@ -9,6 +9,7 @@ import { assert } from "../../base/assert.js";
 import type { Digest } from "../../base/ids.js";
 import type { Locator } from "../../ports/executor.js";
 import { memberLocator } from "../archives/open-archive.js";
+import type { TarMember } from "../archives/tar.js";
 import { Discovery } from "../discover.js";
 import { readerAt } from "../files/read-at.js";
 import { InputError } from "../input-error.js";
@@ -38,6 +39,9 @@ const state = {
 
 const objects = new ObjectInspector(state.archives);
 
+/** Every range of a member asks for all of its digests, and an open archive does not change. */
+const memberDigests = new WeakMap<TarMember, { readonly fileBytes: number; readonly digests: readonly Digest[] }>();
+
 const operations = {
   describeObjects: (request: ObjectRequest) => objects.describe(request),
   objectMember: (request: ObjectMemberRequest) => objects.openMember(request),
@@ -59,7 +63,12 @@ const operations = {
       const open = await state.archives.open(archive, directory.locate(archive), file.descriptor, wallMs);
       const member = open.members.find(({ name }) => name === request.member);
       if (member === undefined || member.end - member.start < fileBytes) return undefined;
-      const digests = digestsOf(readerAt(open.descriptor, member.start, open.key), fileBytes);
+      const known = memberDigests.get(member);
+      const digests =
+        known?.fileBytes === fileBytes
+          ? known.digests
+          : digestsOf(readerAt(open.descriptor, member.start, open.key), fileBytes);
+      memberDigests.set(member, { fileBytes, digests });
       return { locator: memberLocator(open, member), digests };
     } finally {
       closeSync(file.descriptor);

@@ -68,10 +68,11 @@ export async function spoolText(parts: Parts, fromOffset: number, directory: str
     const gapEnd = Math.max(SAMPLE_BYTES, fromOffset);
     let size = 0;
     for await (const part of parts) {
-      if (size < SAMPLE_BYTES) appender.append(part.subarray(0, SAMPLE_BYTES - size));
-      if (size + part.length > gapEnd) appender.append(part.subarray(Math.max(0, gapEnd - size)));
+      if (size < SAMPLE_BYTES) appender.write(part.subarray(0, SAMPLE_BYTES - size));
+      if (size + part.length > gapEnd) appender.write(part.subarray(Math.max(0, gapEnd - size)));
       size += part.length;
     }
+    appender.flush();
     const stored = readerAt(descriptor, 0, key);
     const read: ReadAt = (target, offset) => {
       const wanted = target.subarray(0, Math.max(0, size - offset)).fill(0);
