@@ -233,6 +233,7 @@ describe("the header of a line", () => {
     ["INFO - - first item", "- first item"],
     ["INFO  | ready", "ready"],
     ["|INFO|ready", "ready"],
+    ["INFO expected ] in line 2", "expected ] in line 2"],
   ])("ends after one separator in %j", async (text, message) => {
     expect((await query([`[7] 2026/03/02 10:15:30.5 ${text}`], "SELECT _message")).rows).toEqual([message]);
   });

@@ -71,8 +71,10 @@ function isEnclosed(before: string, after: string): boolean {
 export const hasProse = (text: string): boolean =>
   /(?<![^ ])[A-Z][a-z]+ /.test(text) || (text.match(/(?<![^ ])[a-z]{2,} /g)?.length ?? 0) > 1;
 
-/** The rest of an open bracket, as in `[INFO shop::cart]`, and the punctuation that is attached to the header. */
-const CLOSERS = new RegExp(String.raw`^(?:[^[\]]{0,${LEVEL_REACH}}\])?[\]>)!:|]*`);
+/** The punctuation that is attached to the header. */
+const CLOSERS = /^[\]>)!:|]*/;
+/** The same after the rest of an open bracket, as in `[INFO shop::cart]`. */
+const CLOSERS_OF_BRACKET = new RegExp(String.raw`^(?:[^[\]]{0,${LEVEL_REACH}}\])?[\]>)!:|]*`);
 /** A single separator. Several in a row are text, such as a drawing or the address `::1`. */
 const SEPARATOR = /^[ \t]*(?:[:|>-][ \t]+(?![ \t:|>])|[:|](?=[A-Za-z[]))?/;
 
@@ -93,7 +95,8 @@ function afterHeader(
   }
   // Without a header, `>` is a prompt.
   if (at === 0 && /^[ \t]*>/.test(text)) return null;
-  const closers = at === 0 ? "" : (CLOSERS.exec(text.slice(at))?.[0] ?? "");
+  const isInBracket = /\[[^[\]]*$/.test(text.slice(0, at));
+  const closers = at === 0 ? "" : ((isInBracket ? CLOSERS_OF_BRACKET : CLOSERS).exec(text.slice(at))?.[0] ?? "");
   const rest = text.slice(at + closers.length).replace(/[:|]$/.test(closers) ? /^[ \t]*/ : SEPARATOR, "");
   return rest === text || rest === "" ? null : rest;
 }

@@ -179,7 +179,7 @@ export function skipHeaders(
     const isInHeader = level >= at && level != 0 && !hasProse(at, level) && !hasSubject(at, level);
     if (isInHeader && (isLevelMarked || !startsSentence(level, end))) at = levelEnd;
     if (level != 0 && at == levelEnd && at == level + 1 && byteAt(at, start, end) == 0x2f) at++;
-    const from = at == start ? afterSeparator(at, end) : afterClosers(at, end);
+    const from = at == start ? afterSeparator(at, end) : afterClosers(isInBracket(start, at) ? afterBracket(at, end) : at, end);
     // Without a header, `>` is a prompt.
     const isPrompt = at == start && byteAt(afterBlanks(at, end), start, end) == 0x3e;
     if (from > start && from < end && !isPrompt) setToken(out, row, from, end);
@@ -212,6 +212,15 @@ function startsSentence(level: usize, end: usize): bool {
   return levelEnd - level > 4 && byteAt(levelEnd, level, end) == 0x20 && isLetter(byteAt(levelEnd + 1, level, end));
 }
 
+/** Whether the last bracket before `end` is an opening one. */
+function isInBracket(start: usize, end: usize): bool {
+  for (let at = end; at > start; at--) {
+    const byte = load<u8>(at - 1);
+    if (byte == 0x5b || byte == 0x5d) return byte == 0x5b;
+  }
+  return false;
+}
+
 /** Skips the rest of an open bracket, as in `[INFO shop::cart]`. */
 function afterBracket(start: usize, end: usize): usize {
   let at = start;
@@ -225,7 +234,7 @@ function isColonOrBar(byte: u32): bool {
 
 /** Skips the punctuation that is attached to the header, and then a separator unless that punctuation ends with one. */
 function afterClosers(start: usize, end: usize): usize {
-  let at = afterBracket(start, end);
+  let at = start;
   for (; at < end; at++) {
     const byte = load<u8>(at);
     if (byte != 0x5d && byte != 0x3e && byte != 0x29 && byte != 0x21 && !isColonOrBar(byte)) break;
