@@ -3,7 +3,9 @@
  * dist/scripts/scan-time.js SQL FILE THREADS [FORMAT]`.
  */
 
+import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
+import { runInThisContext } from "node:vm";
 import { builtFile } from "../../src/base/package-root.js";
 import type * as client from "../../src/cli/launch/client.js";
 import { prestartThreads } from "../../src/cli/launch/prestart-threads.js";
@@ -14,9 +16,9 @@ if (sql === undefined || file === undefined || threads === undefined) {
 }
 // Start the threads before the client loads, as the launcher does.
 const prestarted = prestartThreads(["query", sql, file, "--threads", threads], builtFile("bin"));
-const { registerPrestarted, loadLocalQuery } = createRequire(import.meta.url)(
-  builtFile("bin/client.js"),
-) as typeof client;
+const [bundle, loaded] = [builtFile("bin/client.js"), { exports: {} }];
+runInThisContext(readFileSync(bundle, "latin1"))(createRequire(bundle), loaded, bundle, builtFile("bin"));
+const { registerPrestarted, loadLocalQuery } = loaded.exports as typeof client;
 registerPrestarted(prestarted);
 const { runLocalQuery } = await loadLocalQuery();
 const { stats } = await runLocalQuery({

@@ -62,7 +62,7 @@ const commonJs = {
   define: { "import.meta.url": "__moduleUrl" },
   banner: { js: 'const __moduleUrl=require("node:url").pathToFileURL(__filename).href;' },
 };
-/** Small entry points that load `client.js` at run time. */
+/** Small entry points that load a cached bundle at run time. */
 const launchers = {
   logmr: "src/cli/launch/logmr.ts",
   answer: "src/cli/launch/answer.ts",
@@ -70,8 +70,15 @@ const launchers = {
   worker: "src/cli/launch/worker.ts",
   "warm-up": "src/cli/launch/warm-up.ts",
 };
+/** Bundles with a code cache. Each is a function expression, which saves the launcher a copy of the text. */
+const cached = {
+  ...commonJs,
+  plugins: [...commonJs.plugins, loadRedeeming],
+  banner: { js: `(function(require,module,__filename,__dirname){${commonJs.banner.js}` },
+  footer: { js: "})" },
+  entryPoints: { client: "src/cli/launch/client.ts", scan: "src/executor/worker.ts" },
+};
 const product = {
-  client: "src/cli/launch/client.ts",
   decoder: "src/sources/decoder.ts",
   fetcher: "src/sources/objects/fetch-thread.ts",
   inspector: "src/sources/catalog/inspector.ts",
@@ -119,6 +126,7 @@ for (const folder of ["bin", "console", "library", "lmdb", "scripts"])
 const whole = { ...commonJs, plugins: [] };
 const { zstd, ...rarelyUsed } = RARELY_USED;
 const built = await Promise.all([
+  build({ ...cached, outdir: "dist/bin" }),
   build({ ...commonJs, plugins: [...commonJs.plugins, loadRedeeming], outdir: "dist/bin", entryPoints: product }),
   build({ ...node, outdir: "dist/bin", entryPoints: { redeeming: REDEEMING } }),
   build({ ...node, outdir: "dist/bin", entryPoints: { "logmr-node": "src/cli/logmr-node.ts" } }),
@@ -142,15 +150,19 @@ copyFileSync(join(root, "src/engine/countries/countries.bin"), join(root, "dist/
 writeLicenses(built.map(({ metafile }) => metafile));
 writeLibraryTypes();
 prepareLmdb();
-const client = readFileSync(join(root, "dist/bin/client.js"), "utf8");
 if (Object.keys(built[0].metafile.inputs).some((path) => path.startsWith("node_modules/libp2p/"))) {
   throw new Error("dist/bin/client.js includes libp2p, which slows down every command: see loadRedeeming");
 }
-// The launchers read the bundle as Latin-1.
-const [nonAscii] = /[^\0-\x7f]+/.exec(client) ?? [];
-if (nonAscii !== undefined) throw new Error(`dist/bin/client.js contains "${nonAscii}": write it as an escape`);
-const CLIENT_DIGEST = JSON.stringify(createHash("sha256").update(client).digest("hex").slice(0, 12));
-await build({ ...commonJs, define: { ...commonJs.define, CLIENT_DIGEST }, outdir: "dist/bin", entryPoints: launchers });
+const digest = createHash("sha256");
+for (const name of Object.keys(cached.entryPoints)) {
+  const text = readFileSync(join(root, `dist/bin/${name}.js`), "utf8");
+  // The launchers read the bundle as Latin-1.
+  const [nonAscii] = /[^\0-\x7f]+/.exec(text) ?? [];
+  if (nonAscii !== undefined) throw new Error(`dist/bin/${name}.js contains "${nonAscii}": write it as an escape`);
+  digest.update(text);
+}
+const BUNDLE_DIGEST = JSON.stringify(digest.digest("hex").slice(0, 12));
+await build({ ...commonJs, define: { ...commonJs.define, BUNDLE_DIGEST }, outdir: "dist/bin", entryPoints: launchers });
 writeFileSync(join(root, "dist/bin/package.json"), '{ "type": "commonjs" }\n');
 await build({
   ...modules,

@@ -1,7 +1,6 @@
 /** A worker thread. Handles requests synchronously, one at a time, with its own kernels and memory. */
 
-import { type MessagePort, parentPort } from "node:worker_threads";
-import { assert } from "../base/assert.js";
+import type { MessagePort } from "node:worker_threads";
 import { formatByteSize } from "../base/byte-size.js";
 import { tooLargeMessage } from "../cluster/job/result-codec.js";
 import { Kernels, SpillError } from "../engine/front/bytes.js";
@@ -11,6 +10,7 @@ import { coversResult, type PendingPartial } from "../engine/front/partials.js";
 import type { MapPlan } from "../engine/plan.js";
 import { RESULT_TOO_LARGE, WARM_UP_WORK, type ZoneStats } from "../ports/executor.js";
 import type { PartialDraft } from "../ports/stored-partial.js";
+import { monotonicMs } from "../runtime/clock.js";
 import { resultMemoryBytes } from "../runtime/memory-size.js";
 import { SpillFile } from "../runtime/spill-file.js";
 import { lowerThreadPriority } from "../runtime/thread-priority.js";
@@ -87,13 +87,13 @@ class RequestHandler {
     const seen: ZoneStats[] = [];
     const scanner = new ChunkScanner(accumulator, new ChunkLedger(ledger), 0);
     let finishedBytes = 0;
-    let reportedAtMs = performance.now();
+    let reportedAtMs = monotonicMs();
     try {
       scanner.scan(chunks, undefined, {
         onBegin: (chunk) => notes?.begin(pieceOf(work, chunk)),
         onProgress: (_chunk, doneBytes) => {
-          if (performance.now() - reportedAtMs < PROGRESS_MS) return;
-          reportedAtMs = performance.now();
+          if (monotonicMs() - reportedAtMs < PROGRESS_MS) return;
+          reportedAtMs = monotonicMs();
           this.#reply({ kind: "progress", doneBytes: finishedBytes + doneBytes });
         },
         onDone: (chunk) => {
@@ -216,19 +216,19 @@ const outputTooLarge = (what: string, maxBytes: number): SpillError =>
     `${what} is larger than ${formatByteSize(maxBytes)}, the limit set by this node's memory budget: add LIMIT, narrow the query, or raise --memory`,
   );
 
-assert(parentPort !== null, "this module runs in a worker thread");
-const port = parentPort;
-
-port.on("message", function begin(message: HeadTask | ThreadStart) {
-  if ("paths" in message) {
-    helpReadHeads(message);
-    return;
-  }
-  port.off("message", begin);
-  if (message.yields === true) lowerThreadPriority();
-  const handler = new RequestHandler(message, message.replies ?? port);
-  port.on("message", (request: ThreadRequest) => {
-    handler.handle(request);
-    if (request.kind === "finish-task") port.close();
+/** Handles the messages that arrive at `port`. The first one that is not a {@link HeadTask} configures the thread. */
+export function serveThread(port: MessagePort): void {
+  port.on("message", function begin(message: HeadTask | ThreadStart) {
+    if ("paths" in message) {
+      helpReadHeads(message);
+      return;
+    }
+    port.off("message", begin);
+    if (message.yields === true) lowerThreadPriority();
+    const handler = new RequestHandler(message, message.replies ?? port);
+    port.on("message", (request: ThreadRequest) => {
+      handler.handle(request);
+      if (request.kind === "finish-task") port.close();
+    });
   });
-});
+}

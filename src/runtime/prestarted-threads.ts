@@ -25,10 +25,15 @@ export const THREAD_OPTIONS: WorkerOptions = {
   resourceLimits: { maxOldGenerationSizeMb: MAX_HEAP_MB, maxYoungGenerationSizeMb: MAX_YOUNG_MB },
 };
 
-/** Options for a helper of one local scan. Its spill files outlive the thread and are closed by the pool. */
+/**
+ * Options for a helper of one local scan. Its spill files outlive the thread and are closed by the pool. It writes nothing
+ * to its standard streams, and forwarding them would make the main thread load `node:net`.
+ */
 export const HELPER_OPTIONS: WorkerOptions = {
   resourceLimits: { maxOldGenerationSizeMb: MAX_HEAP_MB },
   trackUnmanagedFds: false,
+  stdout: true,
+  stderr: true,
 };
 
 /** A scan thread is started with {@link HELPER_OPTIONS}, and a decoder thread with the defaults. */

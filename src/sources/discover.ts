@@ -7,6 +7,7 @@ import { closeSync } from "node:fs";
 import { resolve } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { FormatError } from "../engine/front/formats.js";
+import { monotonicMs } from "../runtime/clock.js";
 import { CompressedCopies } from "./duplicates/compressed-copies.js";
 import { findDuplicates, NO_DUPLICATES } from "./duplicates/find-duplicates.js";
 import { type Attempt, type CopiedFile, GrowingCopies, mayBeGrowing } from "./duplicates/growing-copies.js";
@@ -51,9 +52,9 @@ export class Discovery {
   /** Throws what `Source.list` throws, and a FormatError if `--format` does not fit a file. */
   async discover<File extends DescribedFile>(request: DiscoveryRequest<File>): Promise<Discovered<File>> {
     const growing = new GrowingCopies(this.#mirrors);
-    const startedMs = performance.now();
+    const startedMs = monotonicMs();
     for (let backoffMs = MIN_BACKOFF_MS; ; backoffMs = Math.min(backoffMs * 2, MAX_BACKOFF_MS)) {
-      const elapsedMs = performance.now() - startedMs;
+      const elapsedMs = monotonicMs() - startedMs;
       const attempt = { elapsedMs, isLast: elapsedMs >= TIMEOUT_MS };
       const found = await this.#attempt({ ...request, wallMs: request.wallMs + elapsedMs }, attempt, growing);
       if (found !== undefined) return found;

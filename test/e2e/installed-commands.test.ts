@@ -277,7 +277,7 @@ describe("The installed package", () => {
     renameSync(join(directory, "warm-up.js"), join(bundles, "warm-up.js"));
     await logmr("formats");
     await eventually(async () =>
-      codeCaches().length === 1 ? { found: true, seen: [] } : { seen: readdirSync(bundles) },
+      codeCaches().length === 2 ? { found: true, seen: [] } : { seen: readdirSync(bundles) },
     );
   });
 

@@ -1,5 +1,5 @@
 /** Entry point of the child process that runs a query for the library. */
 
-import { loadClient } from "./code-cache.js";
+import { loadBundle } from "./code-cache.js";
 
-void loadClient().serveQuery();
+void loadBundle("client").serveQuery();

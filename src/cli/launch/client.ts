@@ -4,7 +4,7 @@ import { type PrestartedThreads, registerPrestarted } from "../../runtime/presta
 
 export { registerPrestarted };
 
-// Everything else is imported on first use, because each scan thread loads this bundle too.
+// Everything else is imported on first use, because each program needs only a part of this bundle.
 
 export const serveQuery = async (): Promise<void> => (await import("../../client/library/serve-query.js")).serveQuery();
 
@@ -12,17 +12,11 @@ export const loadLocalQuery = () => import("../../client/local/local-query.js");
 
 export const serveConsole = async (): Promise<void> => (await import("../../console/worker.js")).serveRequests();
 
-export const runScanThread = (): Promise<unknown> => import("../../executor/worker.js");
-
-/** Time allowed for cleanup, such as closing files and stopping threads, after a command has finished. */
-const LINGER_MS = 1_000;
+export const loadWarmUpScans = () => import("./warm-up-scans.js");
 
 /** Runs the command line and sets `process.exitCode`. `prestarted` are the threads that the launcher has started. */
 export async function runCommand(prestarted?: PrestartedThreads): Promise<void> {
   if (prestarted !== undefined) registerPrestarted(prestarted);
   const { runClient } = await import("../logmr.js");
   await runClient(process.argv.slice(2));
-  // If packets are dropped, a pending connection would keep the process alive for two minutes. All output is written by
-  // now.
-  setTimeout(() => process.exit(), LINGER_MS).unref();
 }

@@ -1,5 +1,5 @@
 /**
- * Loads the client bundle with a V8 code cache (`cachedData` of `vm.Script`). Without the cache, most of a short query's
+ * Loads a bundle with a V8 code cache (`cachedData` of `vm.Script`). Without the cache, most of a short query's
  * time goes into compiling JavaScript. V8 rejects a cache created by another version or under other flags, and then
  * compiles the bundle as usual.
  *
@@ -7,32 +7,35 @@
  */
 
 import { existsSync, readFileSync } from "node:fs";
-import { createRequire } from "node:module";
 import { join } from "node:path";
 import { Script } from "node:vm";
+import type * as scan from "../../executor/worker.js";
 import type * as client from "./client.js";
 
-/** Digest of the client bundle, defined by the build. */
-declare const CLIENT_DIGEST: string;
-
-const BUNDLE = join(__dirname, "client.js");
-
-/** The name includes the digest because V8 only checks the length of the source, and an upgrade may leave an old cache. */
-export const CODE_CACHE = join(
-  __dirname,
-  `client-${CLIENT_DIGEST}-${process.version}-${process.platform}-${process.arch}.cache`,
-);
-
-/** Compiles the bundle without running it. */
-export function compileClient(): Script {
-  const source = `(function(exports,require,module,__filename,__dirname){${readFileSync(BUNDLE, "latin1")}\n})`;
-  const cache = existsSync(CODE_CACHE) ? { cachedData: readFileSync(CODE_CACHE) } : {};
-  return new Script(source, { filename: BUNDLE, ...cache });
+/** The bundles that have a code cache, and their exports. Restoring a cache takes time in proportion to its size. */
+interface Bundles {
+  readonly client: typeof client;
+  readonly scan: typeof scan;
 }
 
-/** Runs the bundle as a CommonJS module and returns its exports. */
-export function loadClient(script: Script = compileClient()): typeof client {
+/** Digest of the bundles, defined by the build. */
+declare const BUNDLE_DIGEST: string;
+
+const fileOf = (name: keyof Bundles): string => join(__dirname, `${name}.js`);
+
+/** The name includes the digest because V8 only checks the length of the source, and an upgrade may leave an old cache. */
+export const codeCacheOf = (name: keyof Bundles): string =>
+  join(__dirname, `${name}-${BUNDLE_DIGEST}-${process.version}-${process.platform}-${process.arch}.cache`);
+
+/** Compiles a bundle without running it. The build has wrapped the bundle in a function. */
+export function compileBundle(name: keyof Bundles): Script {
+  const cache = existsSync(codeCacheOf(name)) ? { cachedData: readFileSync(codeCacheOf(name)) } : {};
+  return new Script(readFileSync(fileOf(name), "latin1"), { filename: fileOf(name), ...cache });
+}
+
+/** Runs a bundle as a CommonJS module and returns its exports. It shares the launcher's directory and `require`. */
+export function loadBundle<Name extends keyof Bundles>(name: Name, script = compileBundle(name)): Bundles[Name] {
   const module = { exports: {} };
-  script.runInThisContext()(module.exports, createRequire(BUNDLE), module, BUNDLE, __dirname);
-  return module.exports as typeof client;
+  script.runInThisContext()(require, module, fileOf(name), __dirname);
+  return module.exports as Bundles[Name];
 }

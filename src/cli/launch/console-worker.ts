@@ -1,5 +1,5 @@
 /** Entry point of the child processes that run the requests of `logmr ui`. */
 
-import { loadClient } from "./code-cache.js";
+import { loadBundle } from "./code-cache.js";
 
-void loadClient().serveConsole();
+void loadBundle("client").serveConsole();

@@ -4,12 +4,15 @@
 import { spawn } from "node:child_process";
 import { accessSync, constants, existsSync } from "node:fs";
 import { join } from "node:path";
-import { CODE_CACHE, loadClient } from "./code-cache.js";
+import { codeCacheOf, loadBundle } from "./code-cache.js";
 import { prestartThreads } from "./prestart-threads.js";
 
-/** Creates the code cache in the background if the package has none for this version of Node and is writable. */
+/** Time allowed for cleanup, such as closing files and stopping threads, after a command has finished. */
+const LINGER_MS = 1_000;
+
+/** Creates the code caches in the background if the package has none for this version of Node and is writable. */
 function ensureCodeCache(): void {
-  if (existsSync(CODE_CACHE)) return;
+  if (existsSync(codeCacheOf("client")) && existsSync(codeCacheOf("scan"))) return;
   try {
     accessSync(__dirname, constants.W_OK);
   } catch {
@@ -20,5 +23,13 @@ function ensureCodeCache(): void {
     .unref();
 }
 
-const prestarted = prestartThreads(process.argv.slice(2), __dirname);
-void loadClient().runCommand(prestarted).then(ensureCodeCache);
+async function main(): Promise<void> {
+  const prestarted = prestartThreads(process.argv.slice(2), __dirname);
+  await loadBundle("client").runCommand(prestarted);
+  // If packets are dropped, a pending connection would keep the process alive for two minutes. All output is written by
+  // now.
+  setTimeout(() => process.exit(), LINGER_MS).unref();
+  ensureCodeCache();
+}
+
+void main();

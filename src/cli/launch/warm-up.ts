@@ -1,13 +1,14 @@
 /**
- * Creates the client's code cache: runs typical queries over a few lines and saves the functions that V8 compiled for them.
+ * Creates the code caches: runs typical queries over a few lines and saves the functions that V8 compiled for them.
  * The build runs this program, and so does the first command under a version of Node that has no cache yet.
  */
 
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { MessageChannel } from "node:worker_threads";
 import { replaceFile } from "../../runtime/replace-file.js";
-import { CODE_CACHE, compileClient, loadClient } from "./code-cache.js";
+import { codeCacheOf, compileBundle, loadBundle } from "./code-cache.js";
 
 /** The line that each log repeats. */
 const LOGS = {
@@ -36,24 +37,38 @@ const SEARCHES = [
   ["app.log", "/ca.t/", "-n", "1", "--output", "text", "--quiet"],
 ] as const;
 
+async function warmClient(directory: string): Promise<void> {
+  const script = compileBundle("client");
+  const commands = [...QUERIES.map((query) => ["query", ...query]), ...SEARCHES.map((search) => ["search", ...search])];
+  for (const [command = "", file = "", ...rest] of commands) {
+    process.argv.splice(2, Number.POSITIVE_INFINITY, command, ...rest, join(directory, file));
+    await loadBundle("client", script).runCommand();
+    if (process.exitCode) throw new Error(`The warm-up command failed: ${rest.join(" ")}`);
+  }
+  replaceFile(codeCacheOf("client"), script.createCachedData(), 0o644);
+}
+
+/** The inputs are too small for a scan thread, so its bundle runs in this thread and gets its requests through a channel. */
+async function warmScanThread(directory: string): Promise<void> {
+  const script = compileBundle("scan");
+  const { requestScan } = await loadBundle("client").loadWarmUpScans();
+  for (const [file, sql] of QUERIES) {
+    const { port1, port2 } = new MessageChannel();
+    loadBundle("scan", script).serveThread(port2);
+    await requestScan(port1, sql, join(directory, file)).finally(() => port1.close());
+  }
+  replaceFile(codeCacheOf("scan"), script.createCachedData(), 0o644);
+}
+
 async function main(): Promise<void> {
-  const script = compileClient();
   const directory = mkdtempSync(join(tmpdir(), "logmr-warm-up-"));
   try {
     for (const [name, line] of Object.entries(LOGS)) writeFileSync(join(directory, name), `${line}\n`.repeat(100));
-    const commands = [
-      ...QUERIES.map((query) => ["query", ...query]),
-      ...SEARCHES.map((search) => ["search", ...search]),
-    ];
-    for (const [command = "", file = "", ...rest] of commands) {
-      process.argv.splice(2, Number.POSITIVE_INFINITY, command, ...rest, join(directory, file));
-      await loadClient(script).runCommand();
-      if (process.exitCode) throw new Error(`The warm-up command failed: ${rest.join(" ")}`);
-    }
+    await warmClient(directory);
+    await warmScanThread(directory);
   } finally {
     rmSync(directory, { recursive: true });
   }
-  replaceFile(CODE_CACHE, script.createCachedData(), 0o644);
 }
 
 void main();

@@ -1,5 +1,8 @@
-/** Entry point of a scan thread. It shares the client's bundle, and therefore its code cache. */
+/** Entry point of a scan thread. */
 
-import { loadClient } from "./code-cache.js";
+import { parentPort } from "node:worker_threads";
+import { assert } from "../../base/assert.js";
+import { loadBundle } from "./code-cache.js";
 
-void loadClient().runScanThread();
+assert(parentPort !== null, "this module runs in a worker thread");
+loadBundle("scan").serveThread(parentPort);

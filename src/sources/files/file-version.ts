@@ -4,7 +4,7 @@
  */
 
 import { closeSync, fstatSync, openSync, readSync, type Stats, statSync } from "node:fs";
-import { crc32 } from "node:zlib";
+import { crc32Of } from "../../base/crc32.js";
 import { asInputError, InputError } from "../input-error.js";
 import { isBeingWritten } from "../quiet-time.js";
 
@@ -55,7 +55,7 @@ const VERSION_SLOTS = 6;
 /** `head` must hold the first {@link HEAD_BYTES} of the file, or all of a shorter file. */
 export function versionOf(file: ChangeTimes, head: Uint8Array): FileVersion {
   const first = head.subarray(0, HEAD_BYTES);
-  return versionWith(file, crc32(first), first.length);
+  return versionWith(file, crc32Of(first), first.length);
 }
 
 /** Like {@link versionOf}, for a checksum that is already known. */
