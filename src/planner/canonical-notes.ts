@@ -34,6 +34,14 @@ const TIME_DOUBTS: readonly (readonly [Doubt, (names: string) => string])[] = [
   ],
 ];
 
+/** Whether {@link canonicalNotes} may report doubts for a request. If not, the samples need not be checked for them. */
+export const mayReportDoubts = ({
+  sql,
+  sinceMs,
+  untilMs,
+}: Pick<QueryState["request"], "sql" | "sinceMs" | "untilMs">): boolean =>
+  sinceMs !== undefined || untilMs !== undefined || /\b_(?:time|level|message)\b/i.test(sql);
+
 export function canonicalNotes({ request, traitsOf, formats }: QueryState, namesWhere: NamesWhere): readonly string[] {
   const { sql, sinceMs, untilMs } = request;
   const hasTimeRange = sinceMs !== undefined || untilMs !== undefined;

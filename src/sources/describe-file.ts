@@ -18,6 +18,8 @@ import type { InputFile } from "./source.js";
 export interface DescribeOptions {
   /** The value of `--format`. */
   readonly format: string | undefined;
+  /** Whether to check the canonical columns on the sample. The default is true. See `ManifestFile.doubts`. */
+  readonly findsDoubts?: boolean;
   /** Whether to exclude an unterminated last line of plain text, because it is still being written. */
   readonly excludesPartialLine?: boolean;
   /** Called if the file is an archive. The archive must stay open while its members are read. */
@@ -65,11 +67,11 @@ export async function describeStored(
 
 async function describeLog(file: LogFile, head: Uint8Array, options: DescribeOptions): Promise<InputFile | "archive"> {
   const { read: readStored, size, diskBytes, ...origin } = file;
-  const { format, excludesPartialLine = false } = options;
+  const { format, findsDoubts, excludesPartialLine = false } = options;
   const { encoding, bytes, isWhole, isArchive } = await sampleText(file, head, format);
   if (isArchive) return "archive";
   if (encoding !== undefined) {
-    const sampled = formatOf({ bytes, isWhole, referenceMs: file.mtimeMs }, format);
+    const sampled = formatOf({ bytes, isWhole, referenceMs: file.mtimeMs }, format, findsDoubts);
     return { ...origin, size, encoding, ...sampled, ...startOf(sampled.format, bytes) };
   }
   const holeSize = head[0] === 0 && file.versionPath === undefined ? endOfHole(readStored, size, diskBytes) : 0;
@@ -78,7 +80,7 @@ async function describeLog(file: LogFile, head: Uint8Array, options: DescribeOpt
   const read: ReadAt = (target, position) => readStored(target, holeSize + position);
   const textSize = excludesPartialLine ? endOfLastLine(read, size - holeSize) : size - holeSize;
   const sample = sampleOf(read, textSize, file.mtimeMs, holeSize === 0 ? head : undefined);
-  return { ...origin, ...hole, size: textSize, ...formatOf(sample, format) };
+  return { ...origin, ...hole, size: textSize, ...formatOf(sample, format, findsDoubts) };
 }
 
 async function describeMembers(

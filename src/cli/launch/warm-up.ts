@@ -19,6 +19,9 @@ const LOGS = {
   "java.log": "2026-03-02 10:00:00,000 [main] ERROR shop.Cart - cart 7 failed\n\tat shop.Cart.save(Cart.java:7)",
 };
 
+/** Enough for a log to be sampled in several places, as most are. */
+const LINES = 1500;
+
 const QUERIES = [
   ["access.log", "SELECT status, count(*) AS hits GROUP BY status ORDER BY hits DESC"],
   [
@@ -63,7 +66,7 @@ async function warmScanThread(directory: string): Promise<void> {
 async function main(): Promise<void> {
   const directory = mkdtempSync(join(tmpdir(), "logmr-warm-up-"));
   try {
-    for (const [name, line] of Object.entries(LOGS)) writeFileSync(join(directory, name), `${line}\n`.repeat(100));
+    for (const [name, line] of Object.entries(LOGS)) writeFileSync(join(directory, name), `${line}\n`.repeat(LINES));
     await warmClient(directory);
     await warmScanThread(directory);
   } finally {

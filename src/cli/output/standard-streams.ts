@@ -3,7 +3,8 @@
  * so files and pipes are written directly. Only terminals use Node's streams.
  */
 
-import { fstatSync, writeSync } from "node:fs";
+import { fstatSync, statSync, writeSync } from "node:fs";
+import { devNull } from "node:os";
 import { EXIT } from "../../client/exit-codes.js";
 
 /** A standard stream, or a substitute in tests. */
@@ -72,11 +73,13 @@ function open(descriptor: 1 | 2, onError: OnError): OutputStream {
 }
 
 /**
- * True for any character device or closed descriptor. Node's streams then determine whether it really is a terminal.
+ * True for a closed descriptor and for any character device but the null device. Node's streams then determine whether it
+ * really is a terminal.
  */
 function isTerminal(descriptor: number): boolean {
   try {
-    return fstatSync(descriptor).isCharacterDevice();
+    const stats = fstatSync(descriptor);
+    return stats.isCharacterDevice() && stats.rdev !== statSync(devNull).rdev;
   } catch {
     return true;
   }

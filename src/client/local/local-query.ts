@@ -8,6 +8,7 @@ import { newOutputState, type RowOutputOrder, writtenRows } from "../../executor
 import { extentOf } from "../../job/extent.js";
 import { inMemory, type LazyResultTable, type ResultTable } from "../../job/result.js";
 import { noteOnSkipped, selectAccessLogs } from "../../planner/access-logs.js";
+import { mayReportDoubts } from "../../planner/canonical-notes.js";
 import { LocalPlanner, type LookupTables } from "../../planner/local/local-planner.js";
 import { inputPatterns, inspectQuery, type QueryInputs } from "../../planner/local/query-inputs.js";
 import { seekInputs } from "../../planner/seek-offsets.js";
@@ -122,9 +123,10 @@ async function startAttempt(options: LocalQueryOptions, threads: number): Promis
   const { sql, also = [], format } = options;
   const nowMs = processClock.wallMs();
   const { missing = new MissingInputs(options.allowIncomplete ?? false) } = options;
+  const sampling = { format, threads, extent: extentOf(options), findsDoubts: mayReportDoubts(options) };
   const inspected: QueryInputs =
     options.inputs === undefined
-      ? await inspectQuery(options, { onUnreadable: missing.add, format, threads, extent: extentOf(options) })
+      ? await inspectQuery(options, { onUnreadable: missing.add, ...sampling })
       : { inputs: options.inputs, sources: undefined };
   const { inputs: found, sources } = inspected;
   const { logs: inputs, skipped } = options.accessLogsOnly ? selectAccessLogs(found) : { logs: found, skipped: [] };

@@ -49,7 +49,9 @@ function hashesOf({ id, threads }: Pick<Member, "id" | "threads">): Float64Array
 /** Builds a ring. Ties between points go to the lower ID. */
 export function buildRing(members: readonly Pick<Member, "id" | "threads">[]): Ring {
   const sorted = [...members].sort((left, right) => (left.id < right.id ? -1 : 1));
-  const points = mergeAll(sorted.map((member, index) => pointsOf(hashesOf(member), index)));
+  // A lone member, as in every local query, owns the whole ring with one point.
+  const positionsOf = sorted.length === 1 ? (): Float64Array => Float64Array.of(0) : hashesOf;
+  const points = mergeAll(sorted.map((member, index) => pointsOf(positionsOf(member), index)));
   return new Points(
     points,
     sorted.map(({ id }) => id),

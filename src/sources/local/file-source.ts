@@ -35,6 +35,8 @@ export interface SamplingOptions {
   readonly format?: string | undefined;
   /** Number of threads that may read samples. The default is 1. */
   readonly threads?: number | undefined;
+  /** See `DescribeOptions`. */
+  readonly findsDoubts?: boolean;
 }
 
 export class FileSource implements Source<InputFile> {
@@ -51,7 +53,7 @@ export class FileSource implements Source<InputFile> {
   }
 
   async describe(path: string, snapshot: Snapshot): Promise<readonly (InputFile | InputError)[]> {
-    const { format } = this.#options;
+    const { format, findsDoubts = true } = this.#options;
     if (snapshot.get(path)?.isRegular !== true) return [specialFile(path, format)];
     const descriptor = openSync(path, "r");
     try {
@@ -69,7 +71,7 @@ export class FileSource implements Source<InputFile> {
         holdTemporaryFiles();
         return openArchive(localArchive(path, descriptor, path), tmpdir());
       };
-      return await describeFile(path, descriptor, { format, realPath: path, openArchive: open });
+      return await describeFile(path, descriptor, { format, findsDoubts, realPath: path, openArchive: open });
     } finally {
       closeSync(descriptor);
     }

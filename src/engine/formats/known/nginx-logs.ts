@@ -61,31 +61,54 @@ const PROXY_REQUEST =
 const PROXY_SAMPLE = '200 - GET https shop.example "/a?b" [Client 192.0.2.7] [Length 80] [Gzip -]';
 const PROXY_AGENT = '"$http_user_agent" "$http_referer"';
 
+/** Compiles a template on first use, because every thread loads this file and most queries never try these formats. */
+function lazyTemplate(template: string, traits: Pick<Format, "name" | "description" | "sample" | "unlikely">): Format {
+  let compiled: Format | undefined;
+  const program = (): Format => {
+    compiled ??= templateFormat(template);
+    return compiled;
+  };
+  return {
+    ...traits,
+    get required() {
+      return program().required;
+    },
+    get optional() {
+      return program().optional;
+    },
+    get derivations() {
+      return program().derivations;
+    },
+    get fields() {
+      return program().fields;
+    },
+  };
+}
+
 /** Logs whose layout differs from the combined format. */
 export const OTHER_NGINX_LOGS: readonly Format[] = [
-  {
-    ...templateFormat(
-      '$remote_addr - $remote_user [$time_iso8601] "$request" $status $body_bytes_sent "$http_referer" "$http_user_agent"',
-    ),
-    name: "combined-iso",
-    description: "combined with an ISO 8601 timestamp",
-    sample: CLIENT.replace("02/Mar/2026:10:15:30 +0000", "2026-03-02T10:15:30+00:00"),
-    unlikely: { remote_addr: / / },
-  },
-  {
-    ...templateFormat(
-      `[$time_local] $upstream_cache_status $upstream_status ${PROXY_REQUEST} [Sent-to $server] ${PROXY_AGENT}`,
-    ),
-    name: "nginx-proxy-manager",
-    description: "the proxy hosts of Nginx Proxy Manager",
-    sample: `[02/Mar/2026:10:15:30 +0000] - 200 ${PROXY_SAMPLE} [Sent-to 198.51.100.4] "curl/8.5.0" "-"`,
-  },
-  {
-    ...templateFormat(`[$time_local] ${PROXY_REQUEST} ${PROXY_AGENT}`),
+  lazyTemplate(
+    '$remote_addr - $remote_user [$time_iso8601] "$request" $status $body_bytes_sent "$http_referer" "$http_user_agent"',
+    {
+      name: "combined-iso",
+      description: "combined with an ISO 8601 timestamp",
+      sample: CLIENT.replace("02/Mar/2026:10:15:30 +0000", "2026-03-02T10:15:30+00:00"),
+      unlikely: { remote_addr: / / },
+    },
+  ),
+  lazyTemplate(
+    `[$time_local] $upstream_cache_status $upstream_status ${PROXY_REQUEST} [Sent-to $server] ${PROXY_AGENT}`,
+    {
+      name: "nginx-proxy-manager",
+      description: "the proxy hosts of Nginx Proxy Manager",
+      sample: `[02/Mar/2026:10:15:30 +0000] - 200 ${PROXY_SAMPLE} [Sent-to 198.51.100.4] "curl/8.5.0" "-"`,
+    },
+  ),
+  lazyTemplate(`[$time_local] ${PROXY_REQUEST} ${PROXY_AGENT}`, {
     name: "nginx-proxy-manager-standard",
     description: "the other hosts of Nginx Proxy Manager",
     sample: `[02/Mar/2026:10:15:30 +0000] ${PROXY_SAMPLE} "curl/8.5.0" "-"`,
-  },
+  }),
 ];
 
 export const NGINX_LOGS: readonly Format[] = [NGINX_MAIN, NGINX_INGRESS];
