@@ -1,10 +1,10 @@
 /**
  * Decompresses xz and bzip2 with the system's programs, which are several times as fast as the bundled decoders and can decode
- * blocks in parallel. A program never decides that a file is bad: if it fails or prints a warning, the caller starts over with
- * the bundled decoder (docs/decisions/0125-decompression.md).
+ * blocks in parallel. Only the bundled decoder reports corrupt data: if a program fails or prints a warning, the caller starts
+ * over with that decoder (docs/decisions/0125-decompression.md).
  */
 
-import { spawn } from "node:child_process";
+import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
 import { accessSync, constants } from "node:fs";
 import { delimiter, isAbsolute, join } from "node:path";
 import { pipeline } from "node:stream/promises";
@@ -74,10 +74,22 @@ export async function* decompressWithProgram(
   yield* bundled(input());
 }
 
+/** Returns a running process. A child that failed to start may have no pipes, and killing it would signal the process group. */
+function start(path: string, flags: readonly string[]): ChildProcessWithoutNullStreams {
+  let cause: unknown;
+  try {
+    // An empty environment keeps variables such as XZ_OPT from changing the result, and secrets from the program.
+    const child = spawn(path, flags, { env: {} }).on("error", () => undefined);
+    if (child.pid !== undefined) return child;
+  } catch (error) {
+    cause = error;
+  }
+  throw new ProgramError(`${path} could not be started`, { cause });
+}
+
 async function* outputOf(path: string, flags: readonly string[], input: Parts): Parts {
-  // An empty environment keeps variables such as XZ_OPT from changing the result, and secrets from the program.
-  const child = spawn(path, flags, { env: {} });
-  const exit = new Promise<number | null>((resolve) => child.on("error", () => resolve(null)).on("close", resolve));
+  const child = start(path, flags);
+  const exit = new Promise<number | null>((resolve) => child.on("close", resolve));
   let isClean = true;
   try {
     child.stderr.on("data", () => {

@@ -15,7 +15,7 @@ export class UnsupportedDataError extends Error {}
 /** Valid data that needs more memory than the query may use. The message completes a sentence that starts with the file name. */
 export class MemoryLimitError extends Error {}
 
-/** An installed decompressor failed, which says nothing about the data. */
+/** An installed decompressor failed. The data may still be valid. */
 export class ProgramError extends Error {}
 
 /** Encrypted data without a usable key. The message completes a sentence, and says what to do. */

@@ -1,11 +1,11 @@
 /** An installed decompressor changes neither the text of a file nor its errors. */
 
-import { execFileSync, spawnSync } from "node:child_process";
+import { ChildProcess, execFileSync, spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, afterEach, describe, expect, test, vi } from "vitest";
+import { afterAll, afterEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { decodedText } from "../../../src/sources/decoding/decoded-text.js";
 import { serializeError } from "../../../src/sources/decoding/decoding-error.js";
 import { type Parts, readPrefix } from "../../../src/sources/decoding/parts.js";
@@ -34,9 +34,9 @@ for (const format of ["xz", "bzip2"] as const) {
       (text) => Buffer.from(text.bytes).toString(),
       serializeError,
     );
-  const install = (script: string): void => {
+  const install = (script: string, interpreter = "/bin/sh"): void => {
     const tools = mkdtempSync(join(directory, "bin-"));
-    writeFileSync(join(tools, format), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
+    writeFileSync(join(tools, format), `#!${interpreter}\n${script}\n`, { mode: 0o755 });
     vi.stubEnv("PATH", tools);
   };
 
@@ -63,6 +63,14 @@ for (const format of ["xz", "bzip2"] as const) {
     ])("the text is complete if the program %s", async (_, script) => {
       install(script);
       expect(await outcomeOf(compressed, true)).toBe(TEXT);
+    });
+
+    test("the text is complete, and no signal is sent, if the program cannot be started", async () => {
+      const kill = vi.spyOn(ChildProcess.prototype, "kill").mockReturnValue(true);
+      onTestFinished(() => kill.mockRestore());
+      install("", join(directory, "missing-interpreter"));
+      expect(await outcomeOf(compressed, true)).toBe(TEXT);
+      expect(kill).not.toHaveBeenCalled();
     });
 
     test("the program ends when the rest of its text is not needed", async () => {
