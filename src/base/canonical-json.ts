@@ -3,8 +3,14 @@
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json | undefined };
 
 /**
+ * The key under which a large constant carries its digest. The NUL keeps it apart from the names that users choose, such as
+ * alert labels. A symbol would be lost when a plan is sent to a thread.
+ */
+export const CONTENT_DIGEST = "\0digest";
+
+/**
  * Serializes a value, omitting undefined properties. Throws a TypeError for a bigint, a function or a non-finite
- * number. An object with a `contentDigest` is represented by that alone, so that large constants are cheap to compare.
+ * number. An object with a {@link CONTENT_DIGEST} is represented by that alone, so that it is cheap to compare.
  */
 export function canonicalJson(value: unknown): string {
   if (value === null || typeof value === "boolean" || typeof value === "string") return JSON.stringify(value);
@@ -15,7 +21,7 @@ export function canonicalJson(value: unknown): string {
   if (Array.isArray(value)) return `[${value.map(canonicalJson).join(",")}]`;
   if (typeof value !== "object") throw new TypeError(`canonical JSON cannot represent a ${typeof value}`);
   const fields = value as { readonly [key: string]: unknown };
-  if ("contentDigest" in value) return `{"contentDigest":${canonicalJson(value.contentDigest)}}`;
+  if (CONTENT_DIGEST in value) return JSON.stringify({ [CONTENT_DIGEST]: value[CONTENT_DIGEST] });
   let text = "";
   for (const key of Object.keys(fields).sort()) {
     if (fields[key] === undefined) continue;

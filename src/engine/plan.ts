@@ -6,7 +6,7 @@
  */
 
 import { assert } from "../base/assert.js";
-import { canonicalJson } from "../base/canonical-json.js";
+import { CONTENT_DIGEST, canonicalJson } from "../base/canonical-json.js";
 import { digestOf } from "../base/digest.js";
 import type { Digest } from "../base/ids.js";
 import type { Value } from "../job/result.js";
@@ -26,7 +26,7 @@ export interface LiteralExpression {
   readonly type: ValueType;
   readonly value: string | number | boolean | null;
   /** Set for a lookup table. See `canonicalJson`. */
-  readonly contentDigest?: Digest;
+  readonly [CONTENT_DIGEST]?: Digest;
 }
 
 /**

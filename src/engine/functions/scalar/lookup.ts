@@ -11,6 +11,7 @@
  * The cell of a string is {u32 offset from the first cell, u32 length}. Doubles are stored like group keys.
  */
 
+import { CONTENT_DIGEST } from "../../../base/canonical-json.js";
 import { digestOf } from "../../../base/digest.js";
 import type { Value } from "../../../job/result.js";
 import { doubleOfOrdered, orderedOfDouble } from "../../kernels/layout.js";
@@ -49,7 +50,7 @@ export function lookupTable(values: readonly Value[], columnCount = 1): LiteralE
     } else view.setBigInt64(cell, typeof value === "number" ? orderedOfDouble(value) : BigInt(value), true);
   }
   const value = bytes.toString("base64", 0, end);
-  return { kind: "literal", type: "string", value, contentDigest: digestOf(bytes.subarray(0, end)) };
+  return { kind: "literal", type: "string", value, [CONTENT_DIGEST]: digestOf(bytes.subarray(0, end)) };
 }
 
 /** Returns a value by which a Map or Set finds equal keys. */
