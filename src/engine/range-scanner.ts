@@ -221,10 +221,9 @@ export class RangeScanner {
     return program;
   }
 
-  /** Returns the groupings that read a file. A local scan also lists the files that no plan reads, as empty ones. */
+  /** Returns the groupings that read a file. */
   #readersOf({ fileName }: VertexRange): readonly PlanGroups[] {
-    const readers = this.#groupings.filter((_, index) => this.#files[index]?.has(fileName) !== false);
-    return readers.length > 0 ? readers : this.#groupings;
+    return this.#groupings.filter((_, index) => this.#files[index]?.has(fileName) !== false);
   }
 
   #isReadAlike(one: VertexRange, other: VertexRange): boolean {

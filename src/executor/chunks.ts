@@ -35,12 +35,12 @@ const JOINED_BYTES = 1024 * 1024;
  */
 const CHUNK_BYTES = 4 * 1024 * 1024;
 
-/** Splits ranges into chunks, preserving their order. Streams are not split. */
+/** Splits ranges into chunks, preserving their order. Streams are not split, and empty ranges are dropped. */
 export function chunksOf<Source extends ScanSource>(ranges: readonly Source[]): readonly Source[] {
   const chunks: Source[] = [];
   for (const range of ranges) {
     const bytes = range.end - range.start;
-    if (isStream(range) || (bytes > 0 && bytes <= CHUNK_BYTES)) {
+    if (bytes > 0 && (isStream(range) || bytes <= CHUNK_BYTES)) {
       chunks.push(range);
       continue;
     }

@@ -39,7 +39,7 @@ export function compileStage(state: QueryState): Stage {
   }
 }
 
-/** Tells each map phase of a scan which keys to look up, and in a join, which files to read. */
+/** Sets the record keys of each map phase and, in a join, its files. */
 function withInputs(state: QueryState, plan: QueryPlan): QueryPlan {
   const keyed = (map: MapPlan, from: string | null): MapPlan =>
     withRecordKeys(map, state.request, distinctFormats(state, from));
@@ -133,7 +133,7 @@ function compileQueries(state: QueryState): QueryPlan {
 /** Explains why a query cannot share a scan with the first query of its job, or returns undefined if it can. */
 function sharedScanProblem(plan: QueryPlan, first: QueryPlan): string | undefined {
   const { map, from, part } = plan;
-  if (hasJoin(plan)) return "a query whose JOIN has several rows for a key must be a separate job";
+  if (hasJoin(plan)) return "a query that needs a hash join must be a separate job";
   if (from !== null && from !== first.from)
     return `all queries of a job must read the same files; use FROM '${first.from ?? "…"}'`;
   if (part !== undefined) return "a query that scans the logs more than once must be a separate job";

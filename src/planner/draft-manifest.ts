@@ -14,6 +14,7 @@ import { noteOnSkipped, selectAccessLogs } from "./access-logs.js";
 import { fileNotes } from "./file-notes.js";
 import { formatNotes, queryNotes } from "./format-notes.js";
 import { jobZonesOf } from "./job-zones.js";
+import { joinedTables } from "./joined-tables.js";
 import { type ManifestDraft, stateOf } from "./manifest-state.js";
 import { type FoundInput, isReadable, missingFilesRefusal, missingInputOf } from "./missing-files.js";
 import { mergeSelections, unifyFormats } from "./query-state.js";
@@ -55,13 +56,14 @@ export function draftManifest(
   const spanLevel = chooseSpanLevel(sizes, threadsOf(found));
   const formats = unifyFormats({ formats: found.map(({ format }) => format), filesByFrom });
   const offsets = request.seek === undefined ? [] : seekOffsets(found.map(seekableFile), request.seek);
+  const tables = joinedTables(request.sql, filesByFrom, (file) => (found[file]?.isEmpty ? undefined : formats[file]));
   const files = found.map((source, index) => {
     const file = manifestFile(source, spanLevel, formats[index] ?? "plain");
     // A rule repeats its query at every tick, so it gains from caching the parts of a span that is still growing.
     const isDivided =
       isEvaluation(request) && file.encoding === undefined && header.nowMs - file.mtimeMs < IDLE_FILE_MS;
     const tailDigests = isDivided ? tailDigestsOf(file, source.description.leafDigests, spanLevel) : undefined;
-    return { ...file, ...definedOnly({ seekOffset: offsets[index], tailDigests }) };
+    return { ...file, ...definedOnly({ seekOffset: tables.has(index) ? undefined : offsets[index], tailDigests }) };
   });
   const lacking = missingInputOf(inputs, request);
   const zones = jobZonesOf(found, job.view);

@@ -2,9 +2,10 @@
 
 import { nameList } from "../base/name-list.js";
 import { isDetected, shortName } from "../engine/front/formats.js";
-import { showsAllColumns, tablesOfQuery } from "../engine/front/sql.js";
-import { hasTime, isLog } from "../sources/format-fields.js";
+import { showsAllColumns } from "../engine/front/sql.js";
+import { hasTime } from "../sources/format-fields.js";
 import { canonicalNotes, isCanonicalEnough } from "./canonical-notes.js";
+import { joinedTables } from "./joined-tables.js";
 import { hasDeclaredColumns, type QueryState } from "./query-state.js";
 
 /** Maximum number of notes of one kind. A thousand nodes may report the same thing at once. */
@@ -27,13 +28,6 @@ const namesWhere = (
   ...new Set(formats.flatMap((format, file) => (applies(format, file) && !traitsOf(file).isEmpty ? nameOf(file) : []))),
 ];
 
-/** Returns the files that are joined as tables of reference data. */
-function joinedTables({ request, filesByFrom, formats }: QueryState): ReadonlySet<number> {
-  const selections =
-    filesByFrom === undefined ? [] : tablesOfQuery(request.sql).map((from) => filesByFrom.get(from) ?? []);
-  return new Set(selections.filter((files) => !isLog(files.map((file) => formats[file] ?? "plain"))).flat());
-}
-
 /** Returns the notes that depend on the query, and so do not apply to another query over the same files. */
 export function queryNotes(state: QueryState, nameOf: NotedFiles["nameOf"]): readonly string[] {
   const { request, traitsOf } = state;
@@ -43,7 +37,9 @@ export function queryNotes(state: QueryState, nameOf: NotedFiles["nameOf"]): rea
   const filtersByTime = hasTimeRange || TIME_FILTER.test(request.sql);
   const offsetOf = (file: number): number | undefined => traitsOf(file).offsetMinutes;
   const offsets = new Set(filtersByTime ? state.formats.flatMap((_, file) => offsetOf(file) ?? []) : []);
-  const tables = joinedTables(state);
+  const tables = joinedTables(request.sql, state.filesByFrom, (file) =>
+    traitsOf(file).isEmpty ? undefined : state.formats[file],
+  );
   return [
     ...[...offsets].map((minutes) =>
       zoneNote(

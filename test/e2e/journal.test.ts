@@ -92,6 +92,11 @@ describe.skipIf(MISSING !== "")(`The journal${MISSING}`, () => {
     expect(takeCalls()).toContain(flags.join(" "));
   });
 
+  test("is read only for its own side of a JOIN", async () => {
+    const sql = `${COUNT} FROM '${input}' AS a JOIN '${input}:nginx' AS b USING (MESSAGE)`;
+    expect(await rowsOf("query", sql)).toEqual([{ n: await countOf(`${input}:nginx`) }]);
+  });
+
   test("has levels and whole messages, also with control characters", async () => {
     const sql = `SELECT _level, _message FROM '${input}' WHERE _level = 'error' AND _time < '2025-03-01 05:00' OR MESSAGE NOT LIKE 'entry%' ORDER BY _time`;
     expect(await rowsOf("query", sql)).toEqual([

@@ -274,6 +274,13 @@ test("The console reads only the URLs that it was started with", async () => {
   expect(server.requests.filter(({ url }) => url.href.includes("secret"))).toEqual([]);
 });
 
+test("Objects and archives are read only for their own side of a JOIN", async () => {
+  const side = (name: string): string => `'s3://logs/mixed/${name}'`;
+  const sql = `SELECT count(*) AS n FROM ${side("deep/small.gz")} AS a JOIN ${side("packed.tar.gz")} AS b USING (bytes)
+    JOIN ${side("utf16.log")} AS c USING (bytes)`;
+  expect(await rows(sql)).toEqual([{ n: 2 }]);
+});
+
 describe("A cluster", () => {
   const nodes: NodeProcess[] = [];
   const on = (index: number): readonly string[] => ["--node", nodes[index]?.grpc ?? ""];

@@ -45,15 +45,15 @@ export async function explainLocalQuery(options: LocalQueryOptions): Promise<Res
     const amount = size === undefined ? "a stream" : formatByteSize(size);
     return ["file", `${path}: ${format}, ${amount}${encoding === undefined ? "" : ` of ${encoding}`}`];
   });
-  const isEndless = inputs.some((input) => input.size === undefined);
+  const endlessCount = inputs.filter((input) => input.size === undefined).length;
   const totalBytes = sources.reduce((sum, { end }) => sum + end, 0);
-  const amount = isEndless ? "the whole stream" : formatByteSize(totalBytes);
+  const amount = endlessCount > 0 ? "the whole stream" : formatByteSize(totalBytes);
   return explanation(
     [
       ...files,
       ["read", `${amount} of ${counted(inputs.length, "file")} at most`],
       ...(await downloadSteps(inputs)),
-      ["scan", `${counted(threads, "thread")}, ${counted(chunks.length, "range")}`],
+      ["scan", `${counted(threads, "thread")}, ${counted(chunks.length + endlessCount, "range")}`],
     ],
     plan,
   );

@@ -9,6 +9,7 @@ import { extentOf } from "../../job/extent.js";
 import { inMemory, type LazyResultTable, type ResultTable } from "../../job/result.js";
 import { noteOnSkipped, selectAccessLogs } from "../../planner/access-logs.js";
 import { mayReportDoubts } from "../../planner/canonical-notes.js";
+import { joinedTables } from "../../planner/joined-tables.js";
 import { LocalPlanner, type LookupTables } from "../../planner/local/local-planner.js";
 import { inputPatterns, inspectQuery, type QueryInputs } from "../../planner/local/query-inputs.js";
 import { seekInputs } from "../../planner/seek-offsets.js";
@@ -139,7 +140,7 @@ async function runPass(options: LocalQueryOptions, attempt: Attempt, pool: Local
   const { nowMs, inputs, sources, lookups, missing } = attempt;
   // Threads start before planning, so that they are ready when the scan begins.
   pool.groupStore = options.kept?.storeFor(inputs);
-  attempt.seekOffsets ??= seekInputs(inputs, options.seek);
+  attempt.seekOffsets ??= seekOffsetsOf(options, attempt);
   const { seekOffsets } = attempt;
   if (pool.groupStore === undefined) expectScan(pool, inputs, seekOffsets);
   const { also = [], format } = options;
@@ -179,6 +180,11 @@ async function runPass(options: LocalQueryOptions, attempt: Attempt, pool: Local
     formats: planner.formats,
   };
   return { kind: "done", result };
+}
+
+function seekOffsetsOf({ sql, seek }: LocalQueryOptions, { inputs, sources }: Attempt): readonly number[] {
+  const tables = joinedTables(sql, sources, (file) => (inputs[file]?.isEmpty ? undefined : inputs[file]?.format));
+  return seekInputs(inputs, seek).map((offset, file) => (tables.has(file) ? 0 : offset));
 }
 
 function expectScan(pool: LocalPool, inputs: readonly InputFile[], seekOffsets: readonly number[]): void {

@@ -1,0 +1,16 @@
+/** Finds the files that a query joins as tables of reference data. Neither the time range nor seeking applies to them. */
+
+import { tablesOfQuery } from "../engine/front/sql.js";
+import { isLog } from "../sources/format-fields.js";
+import type { FilesByFrom } from "./query-state.js";
+
+/** Returns the indexes of those files. `formatOf` returns undefined for an empty file. */
+export function joinedTables(
+  sql: string,
+  filesByFrom: FilesByFrom | undefined,
+  formatOf: (file: number) => string | undefined,
+): ReadonlySet<number> {
+  if (filesByFrom === undefined) return new Set();
+  const selections = tablesOfQuery(sql).map((from) => filesByFrom.get(from) ?? []);
+  return new Set(selections.filter((files) => !isLog(files.flatMap((file) => formatOf(file) ?? []))).flat());
+}
