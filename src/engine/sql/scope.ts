@@ -54,15 +54,16 @@ export class FieldNames {
     return this.#tables.get(qualifier.toLowerCase()) ?? this;
   }
 
-  /** Returns the tables of a JOIN that have this column, if there are several. */
+  /** Returns the tables of a JOIN that have this column, if there are several. A hidden column counts only in the first. */
   tablesWith(name: string): readonly string[] {
     if (this.get(name)?.isShared === true) return [];
     const found = [...this.#tables].flatMap(([table, fields]) => {
       const field = fields.#byLowerCase.get(name.toLowerCase());
       return field === undefined ? [] : [{ table, field }];
     });
+    const rivals = found.filter(({ field }) => field.isHidden !== true || field === found[0]?.field);
     // A table's last name is its alias.
-    const tables = new Map(found.map(({ table, field }) => [field, table]));
+    const tables = new Map(rivals.map(({ table, field }) => [field, table]));
     return tables.size < 2 ? [] : [...tables.values()];
   }
 

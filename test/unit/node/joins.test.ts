@@ -136,3 +136,27 @@ test("a log that was just rotated has every column and no rows", async () => {
   const { table } = await query(`SELECT count(time), count(b.anything) FROM logs LEFT JOIN '${empty}' b USING (id)`);
   expect(textOf(table.rows)).toBe(`${ROWS},0`);
 });
+
+const small = (name: string, key: string, ...values: readonly string[]): string =>
+  write(
+    name,
+    values.map((value, n) => JSON.stringify({ time: timeOf(n), [key]: value, msg: `${name} ${n}` })),
+  );
+const rowsOf = async (sql: string): Promise<string> =>
+  textOf((await runLocalQuery({ sql, files: [], threads: 1 })).table.rows);
+
+test("a USING column has the right side's values if the left side has only a synonym, or is empty", async () => {
+  const [left, right] = [small("synonym.json", "severity", "info"), small("levels.json", "level", "info", "warn")];
+  expect(await rowsOf(`SELECT level FROM '${left}' a FULL JOIN '${right}' b USING (level)`)).toBe("info\nwarn");
+  const [empty, orders] = [join(directory, "rotated.log"), small("orders.json", "order_no", "x", "y")];
+  writeFileSync(empty, "");
+  expect(await rowsOf(`SELECT order_no FROM '${empty}' a RIGHT JOIN '${orders}' b USING (order_no)`)).toBe("x\ny");
+});
+
+test("an unqualified name that both logs have means what it did in 0.1", async () => {
+  const [left, right] = [small("left", "id", "x"), small("right", "id", "y", "x")];
+  expect(await rowsOf(`SELECT msg, _file FROM '${left}' JOIN '${right}' b USING (id)`)).toBe(`right 1,${left}`);
+  const aliased = `FROM '${left}' a JOIN '${right}' b USING (id)`;
+  expect(await rowsOf(`SELECT _file, b._file ${aliased}`)).toBe(`${left},${right}`);
+  await expect(rowsOf(`SELECT msg ${aliased}`)).rejects.toThrow('several tables have a column "msg"');
+});

@@ -3,6 +3,7 @@
  * is bound, each side is planned with only the columns that the query reads, and with the conditions that concern it alone.
  */
 
+import { assert } from "../../../base/assert.js";
 import { expressionText } from "../../operators/expression-text.js";
 import { fieldsOfMap } from "../../operators/expressions.js";
 import { TIME } from "../../operators/plan-steps.js";
@@ -78,7 +79,7 @@ class HashJoinBinder {
     const added = carried("right", right.columns);
     const order = SIDES.flatMap((side) => (this.#sides[side].order ?? [POSITION]).map((key) => this.#carry(side, key)));
     return {
-      columns: columnsOf(join, { columns: columns.map((column) => this.#coalesced(column)) }, added),
+      columns: columnsOf(join, { columns: this.#withCoalesced(columns, added) }, added),
       tables: tablesOf(join, { columns, ...(tables && { tables }) }, added),
       areColumnsOpen: left.areColumnsOpen || right.areColumnsOpen,
       filter: null,
@@ -88,13 +89,22 @@ class HashJoinBinder {
   }
 
   /** A USING column comes from the left side, unless unmatched rows of the right side are kept. */
-  #coalesced(column: FieldName): FieldName {
-    const index = this.#join.using.findIndex((name) => name.toLowerCase() === column.name.toLowerCase());
-    const key = this.#condition.keys[index];
-    if (key === undefined || !this.#isPreserved("right")) return column;
-    const { name, form } = column;
-    const definition = call("coalesce", key.left.type, ...SIDES.map((side) => this.#carry(side, this.#own(key[side]))));
-    return { name, type: definition.type, definition, isShared: true, ...(form && { form }) };
+  #withCoalesced(left: readonly FieldName[], right: readonly FieldName[]): readonly FieldName[] {
+    if (!this.#isPreserved("right")) return left;
+    let columns = left;
+    for (const [index, written] of this.#join.using.entries()) {
+      const key = this.#condition.keys[index];
+      assert(key !== undefined, "each USING column is a join key");
+      const isNamed = ({ name }: FieldName): boolean => name.toLowerCase() === written.toLowerCase();
+      const { name = written, form } = [...columns, ...right].find(isNamed) ?? {};
+      const values = SIDES.map((side) => this.#carry(side, this.#own(key[side])));
+      const definition = call("coalesce", key.left.type, ...values);
+      const coalesced = { name, type: definition.type, definition, isShared: true, ...(form && { form }) };
+      // The left side lacks the column if it is an empty log, or has only a synonym.
+      if (columns.some(isNamed)) columns = columns.map((column) => (isNamed(column) ? coalesced : column));
+      else columns = [...columns, coalesced];
+    }
+    return columns;
   }
 
   #isPreserved(side: JoinSide): boolean {

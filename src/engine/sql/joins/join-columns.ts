@@ -14,8 +14,28 @@ export function columnsOf(
   const leftColumns = left.columns.map((column) => (column.isShared === true ? column : inTable(column, join.left)));
   return [
     ...leftColumns.map((column) => (shared.has(column.name.toLowerCase()) ? { ...column, isShared: true } : column)),
-    ...added.filter(({ name }) => !shared.has(name.toLowerCase())).map((column) => inTable(column, join.right)),
+    ...unshadowed(left, added)
+      .filter(({ name }) => !shared.has(name.toLowerCase()))
+      .map((column) => inTable(column, join.right)),
   ];
+}
+
+/** Returns the right side's columns that need no qualifier. A hidden column, such as `_file`, yields to that of the left side. */
+export function unshadowed(left: Pick<Relation, "columns">, added: readonly FieldName[]): readonly FieldName[] {
+  const taken = new FieldNames(left.columns);
+  return added.filter(({ name, isHidden }) => isHidden !== true || taken.get(name) === undefined);
+}
+
+/** An unqualified name means the column of joined files, unless an earlier table with an alias has that column too. */
+export function withPrecedence(
+  join: SyntaxJoin,
+  left: Pick<Relation, "columns" | "tables">,
+  added: readonly FieldName[],
+): readonly FieldName[] {
+  if (join.right.kind !== "logs") return added;
+  const aliases = join.left.qualifiers.filter((name) => name !== "logs");
+  const rivals = new FieldNames(aliases.flatMap((alias) => left.tables?.get(alias.toLowerCase()) ?? left.columns));
+  return added.map((column) => (rivals.get(column.name) === undefined ? { ...column, isShared: true } : column));
 }
 
 /** Tags a column with its table's last name, which is the alias if there is one. */

@@ -8,7 +8,7 @@ import type { SyntaxExpression, SyntaxJoin } from "../parsing/syntax.js";
 import { type FieldName, FieldNames, type Scope } from "../scope.js";
 import type { StatementContext } from "../selects/bind-select.js";
 import type { Relation } from "../selects/relation.js";
-import { tablesOf } from "./join-columns.js";
+import { tablesOf, unshadowed } from "./join-columns.js";
 
 export type JoinSide = "left" | "right";
 
@@ -60,7 +60,7 @@ export function bindCondition(
       windowNamed: (window) => window,
     });
   const areOpen = left.areColumnsOpen || right.areColumnsOpen;
-  const binder = binderOf(new FieldNames([...left.columns, ...placeholders], areOpen, tables));
+  const binder = binderOf(new FieldNames([...left.columns, ...unshadowed(left, placeholders)], areOpen, tables));
   const sides = [new FieldNames(left.columns, left.areColumnsOpen), new FieldNames(placeholders, right.areColumnsOpen)];
   const { start } = join;
   const equal = join.using.map((name): readonly Operand[] =>

@@ -11,7 +11,7 @@ import { type CompileOptions, CUSTOM_COUNTRIES } from "../compile-options.js";
 import { ExpansionBudget } from "../expansion-budget.js";
 import { isUtc } from "../expressions/bind-zone.js";
 import { bindJoin, type JoinedTable, namedColumns, startOf } from "../joins/bind-join.js";
-import { withOwnQualifiers } from "../joins/join-columns.js";
+import { withOwnQualifiers, withPrecedence } from "../joins/join-columns.js";
 import { literalOf, TYPE_NAMES } from "../literals.js";
 import type { SyntaxStatement } from "../parsing/parse-query.js";
 import { NO_TAIL } from "../parsing/parse-select.js";
@@ -147,10 +147,8 @@ export class QueryBinder implements Subqueries {
   #joinOf(written: SyntaxJoin, hasStar: boolean): Relation {
     const join = withOwnQualifiers(written);
     const { relation, ...rows } = this.#joinedOf(join.right, hasStar);
-    // An unqualified name prefers the column of a table to that of logs without an alias. Between logs, it is ambiguous.
-    const isPreferred = this.#isTable(join.right) && join.left.qualifiers.at(-1) === "logs";
-    const columns = relation.columns.map((column) => (isPreferred ? { ...column, isShared: true } : column));
     const left = join.left.kind === "query" ? this.#subqueryOf(join.left) : this.#relationOf(join.left, hasStar);
+    const columns = withPrecedence(join, left, relation.columns);
     return bindJoin(this.#context, join, left, { relation: { ...relation, columns }, ...rows });
   }
 
@@ -162,7 +160,10 @@ export class QueryBinder implements Subqueries {
     // Empty files have the columns of all formats, which would make those of the left side ambiguous.
     if (whole.areColumnsOpen)
       return { relation: { ...this.#tableOf({ columns: [], rows: [] }, []), areColumnsOpen: true }, rows: [] };
-    const columns = this.#isTable(source) ? shownFields(whole.columns) : whole.columns;
+    const shown = new Set(source.kind === "logs" ? shownFields(whole.columns) : whole.columns);
+    const columns = this.#isTable(source)
+      ? [...shown]
+      : whole.columns.map((column) => (shown.has(column) ? column : { ...column, isHidden: true }));
     const read = source.kind === "logs" ? namedColumns(columns, this.#statement.columnNames, hasStar) : columns;
     const part = JOIN_PARTS + source.start;
     const table = this.#options.parts?.get(part);
