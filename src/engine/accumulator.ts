@@ -34,8 +34,11 @@ export interface ScanAccumulator {
   ): number;
   /** Call this after the last range. Until then, user code may hold results back. Throws a `CodeError`. */
   endScan(): void;
-  /** Adds the rows of an earlier stage, whose `columns` are the plan's fields. May also throw a `ScalarError`. */
-  feed(columns: readonly RowColumn[], rows: FedRows): void;
+  /**
+   * Adds the rows of an earlier stage, whose `columns` are the plan's fields. Returns the number of values that failed to
+   * convert. May also throw a `ScalarError`.
+   */
+  feed(columns: readonly RowColumn[], rows: FedRows): number;
   /** Returns a writer that streams rows out during the scan, for a plan that allows it. */
   rowWriter(finish: FinishPlan, format: RowFormat): RowWriter;
   /** Records `line` if it precedes the current `firstUnparsed`. */

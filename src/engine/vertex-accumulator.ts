@@ -148,8 +148,8 @@ export class VertexAccumulator implements Accumulator {
     this.#groups.code?.endScan();
   }
 
-  feed(columns: readonly RowColumn[], rows: FedRows): void {
-    this.#groups.feed(columns, rows);
+  feed(columns: readonly RowColumn[], rows: FedRows): number {
+    return this.#groups.feed(columns, rows);
   }
 
   absorb(partial: Uint8Array, share = ALL_GROUPS): void {

@@ -80,6 +80,8 @@ export type ThreadRequest =
       readonly plan: QueryPlan;
       readonly partials: readonly PartialSource[];
       readonly maxBytes: number;
+      /** Shared memory of a `ChunkLedger` without chunks, through which a join reports progress and is canceled. */
+      readonly ledger: Int32Array;
     };
 
 /** An accumulator's rows, in a form that outlives its thread. */

@@ -27,6 +27,12 @@ class ScanCancelled extends Error {
   }
 }
 
+/** Records progress for the watchdog. Throws {@link ScanCancelled} if the ledger is canceled. */
+export function reportStep(ledger: ChunkLedger, thread: number): void {
+  ledger.step(thread);
+  if (ledger.isCancelled) throw new ScanCancelled();
+}
+
 /** Holds a thread's accumulator. Its table is in kernel memory, and is reused across tasks with the same plan. */
 export class ThreadAccumulator {
   readonly #kernels: Kernels;
@@ -170,8 +176,7 @@ export class ChunkScanner {
     if (this.#ledger.isCancelled) throw new ScanCancelled();
     const events = {
       onProgress: (doneBytes: number) => {
-        this.#ledger.step(this.#thread);
-        if (this.#ledger.isCancelled) throw new ScanCancelled();
+        reportStep(this.#ledger, this.#thread);
         onProgress(isStream(range) ? streamProgress(range, doneBytes) : doneBytes);
       },
       ...others,

@@ -17,6 +17,7 @@ interface Workspace {
 
 /** Two workspaces, used alternately, and one for each running join. */
 export class ThreadStageWorkspaces implements QueryWorkspaces {
+  readonly step: () => void;
   readonly #kernels: WebAssembly.Module;
   readonly #memory: ThreadMemory;
   readonly #workspaces = new Map<number, Workspace>();
@@ -26,7 +27,8 @@ export class ThreadStageWorkspaces implements QueryWorkspaces {
   #joinSpilledBytes = 0;
 
   /** `memory` is the total for both workspaces. */
-  constructor(kernels: WebAssembly.Module, memory: ThreadMemory) {
+  constructor(kernels: WebAssembly.Module, memory: ThreadMemory, step: () => void = () => undefined) {
+    this.step = step;
     this.#kernels = kernels;
     this.#memory = memory;
   }

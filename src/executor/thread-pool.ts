@@ -10,6 +10,7 @@ import type { LazyResultTable } from "../job/result.js";
 import type { Cancel } from "../ports/clock.js";
 import type { Executor, MergeOptions, PartialHandle, ScanTask, TaskEvents } from "../ports/executor.js";
 import type { PartialSource } from "../ports/stored-partial.js";
+import { newLedger } from "./chunk-ledger.js";
 import type { AttemptNotes } from "./isolation/attempt-notes.js";
 import { SoloRuns } from "./isolation/solo-runs.js";
 import { SuspectRegistry } from "./isolation/suspect-registry.js";
@@ -106,10 +107,16 @@ export class ThreadPool implements Executor {
     events: TaskEvents<LazyResultTable>,
     maxBytes: number,
   ): Cancel {
-    const request: ThreadRequest = { kind: "finish", plan, partials, maxBytes };
-    return this.#run(request, bytesOf(partials), events.onFailed, (reply) => {
+    const ledger = newLedger(0, 1);
+    const request: ThreadRequest = { kind: "finish", plan, partials, maxBytes, ledger: ledger.shared };
+    const onReply = (reply: ThreadReply): void => {
       if (reply.kind === "answer") events.onDone(decodeResult(reply.answer));
-    });
+    };
+    const forget = this.#run(request, bytesOf(partials), events.onFailed, onReply, () => ledger.stepsOf(0));
+    return () => {
+      ledger.cancel();
+      forget();
+    };
   }
 
   /** Terminates the threads. Running tasks never call back. */
@@ -128,11 +135,13 @@ export class ThreadPool implements Executor {
     bytes: number,
     onFailed: (error: Error) => void,
     onReply: (reply: ThreadReply) => void,
+    steps = (): number => 0,
   ): Cancel {
     let cancel: Cancel = () => undefined;
     const attempt = (onDied: (error: ThreadDied) => void): void => {
       cancel = this.#set.run({
         request,
+        steps,
         timeoutFactor: 1 + bytes / BYTES_PER_STALL_TIMEOUT,
         onReply: (reply) => {
           if (reply.kind === "failed") onFailed(receiveError(reply.error));

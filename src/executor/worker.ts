@@ -29,7 +29,7 @@ import {
   transferError,
 } from "./protocol.js";
 import { quotaOf } from "./row-quota.js";
-import { ChunkScanner, ThreadAccumulator } from "./scanning.js";
+import { ChunkScanner, reportStep, ThreadAccumulator } from "./scanning.js";
 import { ThreadStageWorkspaces } from "./stage-workspaces.js";
 import { absorbAll, absorbBucket, writePartial } from "./stored-partials.js";
 
@@ -144,11 +144,13 @@ class RequestHandler {
     }
   }
 
-  #finish({ plan, partials, maxBytes }: RequestOf<"finish">): void {
+  #finish({ plan, partials, maxBytes, ledger }: RequestOf<"finish">): void {
     const { kernels, memory } = this.#start;
     const accumulator = this.#accumulators.begin(plan.map);
     absorbAll(accumulator, partials);
-    const workspaces = new ThreadStageWorkspaces(kernels, { ...memory, bytes: memory.outputBytes ?? memory.bytes });
+    const progress = new ChunkLedger(ledger);
+    const budget = { ...memory, bytes: memory.outputBytes ?? memory.bytes };
+    const workspaces = new ThreadStageWorkspaces(kernels, budget, () => reportStep(progress, 0));
     try {
       const limitBytes = Math.min(maxBytes, resultMemoryBytes(this.#outputBytes));
       const answer = encodeResults(plan, accumulator, () => workspaces, limitBytes);
@@ -160,6 +162,7 @@ class RequestHandler {
         this.#reply({ kind: "failed", error });
       }
     } finally {
+      if (progress.isCancelled) this.#transientBytes += workspaces.usedBytes;
       workspaces.close();
     }
   }

@@ -21,6 +21,9 @@ export interface Scenario {
 const jsonLines = (...records: readonly object[]): string =>
   records.map((record) => `${JSON.stringify(record)}\n`).join("");
 
+const events = (...ids: readonly number[]): string =>
+  jsonLines(...ids.map((id) => ({ time: "2026-03-01T10:00:00Z", level: "info", id })));
+
 const PADDING = "x".repeat(1000);
 /** 150 records that outgrow the 128 KiB sample. */
 const JSON_HEAD = jsonLines({ n: 1, pad: PADDING }).repeat(150);
@@ -258,6 +261,36 @@ const SEVERAL_INPUTS: readonly Scenario[] = [
     flags: ["--since", "2026-03-01T09:30:00Z"],
     rows: [{ hour: "10", version: "v1" }],
     stderr: /^.*--since and --until do not apply to .*deploys.json.*\n$/,
+  },
+  {
+    name: "a compressed or UTF-16 file is read only for its own FROM clause",
+    files: {
+      "a.json.gz": gzipSync(events(1, 2, 3)),
+      "b.json.gz": gzipSync(events(2, 3, 4, 5)),
+      "c.json": Buffer.from(`\ufeff${events(6)}`, "utf16le"),
+    },
+    sql: `SELECT count(*) AS n FROM '@/a.json.gz' AS a JOIN '@/b.json.gz' AS b USING (id)
+      UNION ALL SELECT (SELECT count(*) FROM '@/c.json') * 10 + count(*) FROM '@/b.json.gz'`,
+    rows: [{ n: 2 }, { n: 14 }],
+  },
+  {
+    name: "--seek skips no part of a joined table",
+    files: {
+      "a.json": events(1),
+      // Its first rows are older than --since, and further from the recent ones than the margin of seeking.
+      "b.csv": `time,id,pad\n${`2026-01-01T00:00:00Z,1,${PADDING}\n`.repeat(6000)}${`2026-03-01T11:00:00Z,2,${PADDING}\n`.repeat(200)}`,
+    },
+    sql: "SELECT count(*) AS n FROM '@/a.json' JOIN '@/b.csv' USING (id)",
+    flags: ["--since", "2026-03-01T00:00:00Z", "--seek"],
+    rows: [{ n: 6000 }],
+    stderr: /--since and --until do not apply to .*b.csv/,
+  },
+  {
+    name: "a conversion that fails after a hash join is noted",
+    files: { "a.json": events(1, 2), "b.json": events(1, 1) },
+    sql: "SELECT count(CAST(a.level || b.level AS INTEGER)) AS n FROM '@/a.json' AS a JOIN '@/b.json' AS b USING (id)",
+    rows: [{ n: 0 }],
+    stderr: /2 values do not fit their type and are NULL/,
   },
   {
     name: "each FROM clause reads its own files",

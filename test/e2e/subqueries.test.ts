@@ -1,13 +1,15 @@
 /** Queries with subqueries on real nodes. The cluster finishes each subquery before the next one starts. */
 
+import { spawnSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { runLocalQuery } from "../../src/client/local/local-query.js";
+import { lookupsOf } from "../../src/client/remote/joined-files.js";
 import { NodeClient } from "../../src/client/remote/node-client.js";
 import { DEFAULT_DEADLINE_MS, DEFAULT_MAX_RESULT_BYTES } from "../../src/job/request.js";
 import { mmdbFile } from "../mmdb-file.js";
-import { eventually, type NodeProcess, Processes, runClient } from "./node-process.js";
+import { CLIENT_FILE, environment, eventually, type NodeProcess, Processes, runClient } from "./node-process.js";
 
 const processes = new Processes();
 afterAll(() => processes.close());
@@ -95,4 +97,37 @@ test("A node failure between two subqueries does not change the result", async (
     expect(table.rows).toEqual(right.rows);
   }
   for (const client of clients) client.close();
+});
+
+test("Canceling a job frees the thread that runs its hash join", async () => {
+  const logs = join(processes.directory, "endless");
+  mkdirSync(logs);
+  writeFileSync(join(logs, "a.jsonl"), textOf(200_000, 1));
+  const table = join(processes.directory, "numbers.csv");
+  writeFileSync(table, `m\n${Array.from({ length: 100_000 }, (_, m) => `${m}\n`).join("")}`);
+  const [node] = await clusterOf(1, logs);
+  const client = new NodeClient(node?.grpc ?? "");
+  const limits = { deadlineMs: DEFAULT_DEADLINE_MS, maxResultBytes: DEFAULT_MAX_RESULT_BYTES };
+  const submit = async (key: string, sql: string) =>
+    client.submit(key, { sql, allowIncomplete: false, durability: 1, ...limits, ...(await lookupsOf([sql])) });
+  // None of the 20 billion pairs matches.
+  const { jobId } = await submit("endless", `SELECT count(*) FROM 'app:*' JOIN '${table}' ON n + m < 0`);
+  await eventually(async () => {
+    const { coverage } = await client.status(jobId);
+    return coverage === 1 ? { found: true, seen: coverage } : { seen: coverage };
+  });
+  await client.cancel(jobId);
+  const next = await submit("next", "SELECT count(*) FROM 'app:*'");
+  expect((await client.result(next.jobId)).table.rows).toEqual([[200_000n]]);
+  client.close();
+});
+
+test("Standard input is read only for its own side of a JOIN", () => {
+  const line = (id: number): string => `time=2026-03-01T10:00:00Z level=info id=${id}\n`;
+  const other = join(processes.directory, "other.log");
+  writeFileSync(other, [2, 2, 3, 4].map(line).join(""));
+  const sql = `SELECT count(*) AS n FROM logs AS a JOIN '${other}' AS b USING (id)`;
+  const options = { input: [1, 2, 3].map(line).join(""), env: environment(), encoding: "utf8" } as const;
+  const { stdout, stderr } = spawnSync(process.execPath, [CLIENT_FILE, "query", sql, "-", "--output", "csv"], options);
+  expect(stdout.trim().split(/\s+/), stderr).toEqual(["n", "3"]);
 });

@@ -78,8 +78,9 @@ export class CodeOperator {
     this.#scanning = undefined;
   }
 
-  readonly #addPairs = (lines: Buffer): void =>
+  readonly #addPairs = (lines: Buffer): void => {
     this.#pairs.feedBatches(new LineBatches([lines], PAIR_COLUMNS.length), this.#onAdded);
+  };
 
   /** Call this between batches. Sends the queued rows, and reduces when the side table has doubled. Throws a `CodeError`. */
   pruneGrown(): void {

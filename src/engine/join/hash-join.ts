@@ -70,12 +70,20 @@ export class HashJoin {
     this.#conditionSteps = compiler.takeSteps();
   }
 
-  /** Returns the joined rows, in no particular order, once both inputs are filled. Reading them may throw a SpillError. */
-  rows(): RowBatches {
-    return new RowPairs(this.#batch.kernels, this.#columns, this.#pairs());
+  /**
+   * Returns the joined rows, in no particular order, once both inputs are filled. Reading them may throw a SpillError.
+   * `onStep` is called for each batch of pairs, even if none of them matches, and may throw to abort the join.
+   */
+  rows(onStep: () => void): RowBatches {
+    const pairs = this.#pairs();
+    const next = (): IteratorResult<number> => {
+      onStep();
+      return pairs.next();
+    };
+    return new RowPairs(this.#batch.kernels, this.#columns, { next });
   }
 
-  /** Fills the lists of both sides again and again, and yields the number of pairs in them. */
+  /** Fills both lists with one batch of pairs at a time, and yields its size. */
   *#pairs(): Generator<number> {
     const keepMatches = this.#matchFilter();
     for (const { range, indexed } of this.#ranges()) {

@@ -12,11 +12,14 @@ import { HashJoin } from "./hash-join.js";
 export interface QueryWorkspaces extends StageWorkspaces {
   /** Lends kernels and spill space to a join until `use` returns. Calls may be nested. */
   lend<Result>(use: (kernels: Kernels, budget: MemoryBudget) => Result): Result;
+  /** Reports that a join has made progress. Throws if the query was canceled. */
+  step(): void;
 }
 
 /** The result rows are valid until the accumulator changes. Throws a SpillError, or any error from the plan's functions. */
 export function runQuery(plan: QueryPlan, scan: SealAccumulator, workspaces: () => QueryWorkspaces): Answer {
   if (!hasJoin(plan)) return runStages(plan, answerOf(plan, scan), workspaces);
+  let { malformedFields } = scan.counters;
 
   /** Returns the groups of a query's last stage, given those of its first. */
   const lastGroups = ({ steps = [], ...first }: QueryPlan, scanned: FoundGroups): FoundGroups =>
@@ -32,12 +35,15 @@ export function runQuery(plan: QueryPlan, scan: SealAccumulator, workspaces: () 
         assert(right !== undefined, "the scan has rows for each side of a join");
         joined.right.input.fill(lastGroups(join.right, right));
         const accumulator = workspaces().begin(map);
-        accumulator.feed(columns, joined.rows());
+        malformedFields += accumulator.feed(
+          columns,
+          joined.rows(() => workspaces().step()),
+        );
         return accumulator;
       });
     }, scanned);
 
   const { map, finish } = lastStageOf(plan);
   const answer = answerOf({ map, finish, from: null }, lastGroups(plan, scan));
-  return { ...answer, table: { ...answer.table, counters: scan.counters } };
+  return { ...answer, table: { ...answer.table, counters: { ...scan.counters, malformedFields } } };
 }

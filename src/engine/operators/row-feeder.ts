@@ -70,10 +70,10 @@ export class RowFeeder implements FieldSource {
   }
 
   /**
-   * Processes all rows, calling `onBatch` after each batch. Throws a {@link ScalarError} for an integer that exceeds 64
-   * bits.
+   * Processes all rows, calling `onBatch` after each batch. Returns the number of values that failed to convert. Throws a
+   * {@link ScalarError} for an integer that exceeds 64 bits.
    */
-  feed(rows: Iterable<readonly Value[]>, onBatch: () => void): void {
+  feed(rows: Iterable<readonly Value[]>, onBatch: () => void): number {
     const { live, kernels } = this.#batch;
     const failures = noFailures();
     let count = 0;
@@ -96,17 +96,18 @@ export class RowFeeder implements FieldSource {
       count += 1;
     }
     flush();
+    return failures.malformedFields;
   }
 
   /** Like {@link feed}, for columnar input. */
-  feedBatches(batches: RowBatches, onBatch: () => void): void {
+  feedBatches(batches: RowBatches, onBatch: () => void): number {
     const { live, kernels } = this.#batch;
     const indexes = this.#fed.map(({ index }) => index);
     const failures = noFailures();
     let before = 0n;
     while (true) {
       const { rows, textBytes } = batches.advance(indexes, this.#texts.sizeBytes);
-      if (rows === 0) return;
+      if (rows === 0) return failures.malformedFields;
       this.#ensureCapacity(textBytes);
       for (const { index, values, nulls, name } of this.#fed) {
         const column = batches.column(index, this.#texts.address);

@@ -127,11 +127,10 @@ export class PlanGroups {
   }
 
   /** See `VertexAccumulator.feed`. */
-  feed(columns: readonly RowColumn[], rows: FedRows): void {
+  feed(columns: readonly RowColumn[], rows: FedRows): number {
     const feeder = new RowFeeder(this.#batch, this.tables, this.schema, this.plan, columns);
     const onBatch = (): void => this.keepBounded();
-    if ("advance" in rows) feeder.feedBatches(rows, onBatch);
-    else feeder.feed(rows, onBatch);
+    return "advance" in rows ? feeder.feedBatches(rows, onBatch) : feeder.feed(rows, onBatch);
   }
 
   /** Call this before merging rows from sealed partials. */

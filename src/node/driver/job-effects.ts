@@ -48,6 +48,8 @@ interface DriverAccess {
   readonly relayFor: (member: NodeId) => Member | undefined;
   /** Looks up a job, locally and at peers. */
   readonly findManifest: (job: JobId, done: (found: Manifest | undefined) => void) => void;
+  /** Stops computing a job's result. */
+  readonly abortFinish: (job: JobId) => void;
 }
 
 type PlanEffect = Extract<JobEffect, { kind: "plan" }>;
@@ -60,6 +62,7 @@ export class JobEffects {
   readonly #audience: () => readonly NodeId[] | undefined;
   readonly #relayFor: (member: NodeId) => Member | undefined;
   readonly #findManifest: DriverAccess["findManifest"];
+  readonly #abortFinish: DriverAccess["abortFinish"];
   readonly callers: Callers = { submits: new Map(), statuses: new Map(), ends: new Map(), confirmations: new Map() };
   #encoded = new WeakMap<JobRecord, Uint8Array>();
   /** Plans waiting for an up-to-date member list, by ID. */
@@ -67,7 +70,7 @@ export class JobEffects {
   #lastPlan = 0;
 
   constructor(ports: DriverPorts, config: DriverConfig, inbox: Inbox, driver: DriverAccess) {
-    const { view, audience, relayFor, findManifest } = driver;
+    const { view, audience, relayFor, findManifest, abortFinish } = driver;
     this.#ports = ports;
     this.#config = config;
     this.#inbox = inbox;
@@ -75,6 +78,7 @@ export class JobEffects {
     this.#audience = audience;
     this.#relayFor = relayFor;
     this.#findManifest = findManifest;
+    this.#abortFinish = abortFinish;
   }
 
   /** Applies one effect. `work`, `cover` and `rest` are forwarded to the reduction core. */
@@ -133,6 +137,7 @@ export class JobEffects {
         return;
       case "rest":
         this.#ports.jobGuard?.end(effect.jobId);
+        this.#abortFinish(effect.jobId);
         this.#inbox.reduction({ kind: "rest", jobId: effect.jobId });
         return;
     }

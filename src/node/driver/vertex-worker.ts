@@ -1,8 +1,9 @@
 /** Runs the reduction core's scans and merges on the executor, and manages their values. */
 
-import type { VertexKey } from "../../base/ids.js";
+import type { JobId, VertexKey } from "../../base/ids.js";
 import type { HashBucket, PartialSize } from "../../job/hash-bucket.js";
 import type { Manifest } from "../../job/manifest.js";
+import type { LazyResultTable } from "../../job/result.js";
 import { joinSkipped, NOTHING_SKIPPED, type SkippedRange } from "../../job/skipped.js";
 import type { Vertex } from "../../job/tree.js";
 import type { PartialHandle, ScanRange, TaskEvents } from "../../ports/executor.js";
@@ -19,6 +20,13 @@ import { ZoneMaps } from "./zone-maps.js";
 
 interface BorrowEvents<Result> extends TaskEvents<Result> {
   onLost(): void;
+}
+
+/** A result that is being computed. `release` unpins its partials. */
+interface Finishing {
+  readonly jobId: JobId;
+  cancel(): void;
+  release(): void;
 }
 
 /**
@@ -53,6 +61,7 @@ export class VertexWorker {
   /** Cached metadata of local values. Every slice request needs it, and reading the value each time would be slow. */
   readonly #sizes = new Map<VertexKey, PartialSize>();
   readonly #running = new Map<VertexKey, VertexRun>();
+  readonly #finishing = new Set<Finishing>();
   readonly #zoneMaps: ZoneMaps | undefined;
   #scannedBytes = 0;
   readonly #hasPeers: () => boolean;
@@ -137,7 +146,7 @@ export class VertexWorker {
   #borrow<Result>(
     keys: readonly VertexKey[],
     events: BorrowEvents<Result>,
-    work: (sources: PartialLoan["sources"], ended: TaskEvents<Result>) => void,
+    work: (sources: PartialLoan["sources"], ended: TaskEvents<Result>, release: () => void) => void,
   ): void {
     const loan = this.values.borrow(keys);
     if (loan.lost.length > 0) {
@@ -145,19 +154,23 @@ export class VertexWorker {
       events.onLost();
       return;
     }
-    work(loan.sources, {
-      onDone: (result) => {
-        loan.release();
-        events.onDone(result);
+    work(
+      loan.sources,
+      {
+        onDone: (result) => {
+          loan.release();
+          events.onDone(result);
+        },
+        onFailed: (error) => {
+          const lost = lostKeysOf(error);
+          if (lost !== undefined) this.values.lose(loan, lost);
+          loan.release();
+          if (lost === undefined) events.onFailed(error);
+          else events.onLost();
+        },
       },
-      onFailed: (error) => {
-        const lost = lostKeysOf(error);
-        if (lost !== undefined) this.values.lose(loan, lost);
-        loan.release();
-        if (lost === undefined) events.onFailed(error);
-        else events.onLost();
-      },
-    });
+      () => loan.release(),
+    );
   }
 
   /** Treats a stored value that passes its checksum but is not a valid partial as absent. */
@@ -334,10 +347,31 @@ export class VertexWorker {
   /** Turns the root's partial into the result. Calls `onLost` if the store has lost it. */
   finish(key: VertexKey, manifest: Manifest, events: FinishEvents): void {
     const handle = this.values.handleOf(key);
-    this.#borrow(handle === undefined ? [key] : [], events, (sources, ended) => {
+    this.#borrow(handle === undefined ? [key] : [], events, (sources, ended, release) => {
       const { maxResultBytes } = manifest.request;
-      this.#ports.executor.finish(this.plans.planOf(manifest), handle ?? sources, ended, maxResultBytes);
+      const finishing: Finishing = { jobId: manifest.jobId, cancel: () => undefined, release };
+      this.#finishing.add(finishing);
+      const watched: TaskEvents<LazyResultTable> = {
+        onDone: (table) => this.#finishing.delete(finishing) && ended.onDone(table),
+        onFailed: (error) => this.#finishing.delete(finishing) && ended.onFailed(error),
+      };
+      finishing.cancel = this.#ports.executor.finish(
+        this.plans.planOf(manifest),
+        handle ?? sources,
+        watched,
+        maxResultBytes,
+      );
     });
+  }
+
+  /** Stops computing the result of a job. With a join, that can take arbitrarily long. */
+  abortFinish(jobId: JobId): void {
+    for (const finishing of this.#finishing) {
+      if (finishing.jobId !== jobId) continue;
+      this.#finishing.delete(finishing);
+      finishing.cancel();
+      finishing.release();
+    }
   }
 
   cancel(key: VertexKey): void {
