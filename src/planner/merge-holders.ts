@@ -7,7 +7,7 @@ import type { NodeId } from "../base/ids.js";
 import { LEAF_BYTES } from "../job/tree.js";
 import { SAMPLE_PAGE_BYTES } from "../job/vertex-key.js";
 import type { FileDescription } from "../ports/source-catalog.js";
-import { COMPRESSED_NAME } from "../sources/duplicates/find-duplicates.js";
+import { originalNamesOf } from "../sources/duplicates/find-duplicates.js";
 import { unreadableFile } from "../sources/unreadable-file.js";
 
 /** One holder's file list. */
@@ -126,7 +126,7 @@ function compressionMismatch(
   path: string,
   byPath: ReadonlyMap<string, readonly Version[]>,
 ): FileDescription | undefined {
-  const plain = byPath.get(COMPRESSED_NAME.exec(path)?.[1] ?? "");
+  const plain = byPath.get(originalNamesOf(path).find((original) => byPath.has(original)) ?? "");
   const compressed = byPath.get(path) ?? [];
   if (plain === undefined || plain.some(({ name }) => compressed.some((version) => version.name === name)))
     return undefined;

@@ -3,7 +3,7 @@
 import { readSync } from "node:fs";
 import { setImmediate } from "node:timers/promises";
 import { createGunzip } from "node:zlib";
-import type { EncodingStep } from "../../job/manifest.js";
+import type { Encoding } from "../../job/manifest.js";
 import { decodedText } from "../decoding/decoded-text.js";
 import { DecodingError } from "../decoding/decoding-error.js";
 import type { Parts } from "../decoding/parts.js";
@@ -35,9 +35,10 @@ export class CompressedComparison {
   #lastPage: Uint8Array = new Uint8Array();
 
   /** A file that decompresses to more than `maxBytes` is reported as `cut-off`. */
-  constructor(step: EncodingStep, maxBytes = Number.POSITIVE_INFINITY) {
+  constructor(encoding: Encoding, maxBytes = Number.POSITIVE_INFINITY) {
     this.#maxBytes = maxBytes;
-    const text = step === "gzip" ? gunzip(this.#bytes.parts()) : decodedText(step, this.#bytes.parts(), DECODING);
+    const text =
+      encoding === "gzip" ? gunzip(this.#bytes.parts()) : decodedText(encoding, this.#bytes.parts(), DECODING);
     this.#text = text[Symbol.asyncIterator]();
   }
 

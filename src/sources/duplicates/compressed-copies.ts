@@ -4,6 +4,10 @@
  */
 
 import { fstatSync, readSync, type Stats } from "node:fs";
+import type { Encoding, EncodingStep } from "../../job/manifest.js";
+import { decodedText } from "../decoding/decoded-text.js";
+import { DecodingError } from "../decoding/decoding-error.js";
+import { partsOf, readPrefix } from "../decoding/parts.js";
 import { compressionOf, isAge } from "../known-bytes.js";
 import { isBeingWritten } from "../quiet-time.js";
 import { CompressedComparison } from "./compressed-comparison.js";
@@ -37,7 +41,15 @@ const HEAD_BYTES = 64;
 /** A gzip file ends with the size of its content, modulo 2^32. */
 const GZIP_SIZE_BYTES = 4;
 
-interface Pair {
+/** How a compressed file may have been made from a plain one. */
+interface Derivation {
+  /** The steps that lead back to the plain file. */
+  readonly encoding: Encoding;
+  /** The time in the gzip header, in Unix milliseconds, or 0 if there is none. */
+  readonly headerMs: number;
+}
+
+interface Pair extends Derivation {
   readonly comparison: CompressedComparison;
   readonly plain: Stats;
   readonly compressed: Stats;
@@ -56,8 +68,7 @@ export class CompressedCopies {
     const compressedNow = fstatSync(compressed);
     // A compressor creates its output file before it writes anything.
     if (compressedNow.size === 0) return "unfinished";
-    const head = Buffer.alloc(HEAD_BYTES);
-    readSync(compressed, head, 0, HEAD_BYTES, 0);
+    const head = headOf(compressed);
     const step = isAge(head) ? "age" : compressionOf(head);
     if (step === undefined) return undefined;
     const isWritten = isBeingWritten(compressedNow.mtimeMs, wallMs);
@@ -67,21 +78,23 @@ export class CompressedCopies {
       compressedNow.size <= SMALL_BYTES ||
       isSameSecond(compressedNow.mtimeMs, plainNow.mtimeMs);
     const isTruncatedXz = step === "xz" && !endsWith(compressed, compressedNow.size, XZ_END);
+    const cached = this.#cached(plain, plainNow, compressedNow);
+    const { encoding, headerMs } = cached ?? (await derivationOf(step, plain, compressed));
     const comparison =
-      this.#cached(plain, plainNow, compressedNow) ??
-      new CompressedComparison(step, isTruncatedXz ? MAX_UNFINISHED_XZ_BYTES : undefined);
-    const state = await comparison.run(plain, compressed, isFinal || step === "xz");
-    this.#store({ comparison, plain: plainNow, compressed: compressedNow });
+      cached?.comparison ?? new CompressedComparison(encoding, isTruncatedXz ? MAX_UNFINISHED_XZ_BYTES : undefined);
+    const state = await comparison.run(plain, compressed, isFinal || encoding.endsWith("xz"));
+    this.#store({ encoding, headerMs, comparison, plain: plainNow, compressed: compressedNow });
     if (state === "different") return state;
     if (state !== "whole") return "unfinished";
-    const headerMs = step === "gzip" ? head.readUInt32LE(GZIP_TIME_AT) * 1000 : 0;
+    // An encrypted copy of a gzip file has the same header, and therefore the same time.
+    if (encoding === "age" && headerMs !== 0) return "copy";
     const hasSameTime = [headerMs, compressedNow.mtimeMs].some((timeMs) => isSameSecond(timeMs, plainNow.mtimeMs));
     // Some tools leave MTIME unset, and copy the plain file's time only at the very end.
     return hasSameTime || (headerMs === 0 && isWritten) ? "copy" : "other-time";
   }
 
   /** Returns the cached comparison if it is still valid. */
-  #cached(plain: number, plainNow: Stats, compressedNow: Stats): CompressedComparison | undefined {
+  #cached(plain: number, plainNow: Stats, compressedNow: Stats): Pair | undefined {
     const key = keyOf(plainNow, compressedNow);
     const before = this.#pairs.get(key);
     if (before === undefined) return undefined;
@@ -91,8 +104,7 @@ export class CompressedCopies {
       comparison.state === "same"
         ? compressedNow.size >= before.compressed.size
         : isUnchanged(compressedNow, before.compressed);
-    if (isCompressedValid && (isUnchanged(plainNow, before.plain) || comparison.isStillValidFor(plain)))
-      return comparison;
+    if (isCompressedValid && (isUnchanged(plainNow, before.plain) || comparison.isStillValidFor(plain))) return before;
     this.#evict(key);
     return undefined;
   }
@@ -115,6 +127,34 @@ export class CompressedCopies {
     this.#pairs.get(key)?.comparison.end();
     this.#pairs.delete(key);
   }
+}
+
+/** An age file is also decompressed if its content is compressed and the plain file is not. */
+async function derivationOf(step: EncodingStep, plain: number, compressed: number): Promise<Derivation> {
+  const head = step === "age" ? await decryptedHeadOf(compressed) : headOf(compressed);
+  const compression = compressionOf(head);
+  const isNested = step === "age" && compression !== undefined && compressionOf(headOf(plain)) === undefined;
+  return {
+    encoding: isNested ? `age+${compression}` : step,
+    headerMs: compression === "gzip" ? head.readUInt32LE(GZIP_TIME_AT) * 1000 : 0,
+  };
+}
+
+function headOf(descriptor: number): Buffer {
+  const head = Buffer.alloc(HEAD_BYTES);
+  readSync(descriptor, head, 0, HEAD_BYTES, 0);
+  return head;
+}
+
+/** Returns zeros if the file cannot be decrypted. The comparison then fails in the same way. */
+async function decryptedHeadOf(descriptor: number): Promise<Buffer> {
+  const head = Buffer.alloc(HEAD_BYTES);
+  try {
+    head.set((await readPrefix(decodedText("age", partsOf(descriptor), { isBeingWritten: false }), HEAD_BYTES)).bytes);
+  } catch (error) {
+    if (!(error instanceof DecodingError)) throw error;
+  }
+  return head;
 }
 
 /** Whether a gzip file ends with the size of the plain file, as it does once compression is complete. */

@@ -11,6 +11,12 @@ import { type CompressedCopies, type CopyVerdict, hasGzipSizeOf } from "./compre
 /** Matches `access.log.1.gz` and captures `access.log.1`. */
 export const COMPRESSED_NAME = /^(.*[^/])\.(?:gz|zst|xz|bz2|age)$/s;
 
+/** Returns the names of which `path` may be a copy: `a.log` and `a.log.gz` for `a.log.gz.age`. */
+export function originalNamesOf(path: string): readonly string[] {
+  const inner = COMPRESSED_NAME.exec(path)?.[1];
+  return inner === undefined ? [] : [...originalNamesOf(inner), inner];
+}
+
 /** Plain files are compared by this many bytes at each end. Smaller files are ignored: they are often equal by chance. */
 const COMPARED_BYTES = 4096;
 
@@ -62,13 +68,13 @@ export async function findDuplicates(snapshot: Snapshot, options: DuplicateOptio
   }
   const aliases = new Set(skipped);
   for (const path of snapshot.keys()) {
-    const plain = aliases.has(path) ? undefined : COMPRESSED_NAME.exec(path)?.[1];
-    if (plain === undefined) continue;
-    const isPlainRead = snapshot.has(plain) && !aliases.has(plain);
-    const verdict = await compare(plain, path, isPlainRead, options);
-    if (verdict === "unfinished" || (verdict === "copy" && isPlainRead)) skipped.add(path);
-    if (verdict !== undefined && isPlainRead) addNote(plain, NOTES[verdict](plain, path));
-    else if (verdict === "unfinished") {
+    if (aliases.has(path)) continue;
+    const closest = await closestOriginal(path, (plain) => snapshot.has(plain) && !aliases.has(plain), options);
+    if (closest === undefined) continue;
+    const { plain, isPlainRead, verdict } = closest;
+    if (verdict === "unfinished" || verdict === "copy") skipped.add(path);
+    if (isPlainRead) addNote(plain, NOTES[verdict](plain, path));
+    else {
       unfinished.push(
         new InputError("skipped", path, `"${path}" is still being compressed. Try again, or query "${plain}".`),
       );
@@ -125,6 +131,29 @@ function endsOf(descriptor: number | undefined, size: number): string | undefine
   } finally {
     closeSync(descriptor);
   }
+}
+
+interface Original {
+  readonly plain: string;
+  readonly isPlainRead: boolean;
+  readonly verdict: CopyVerdict;
+}
+
+/** Returns the possible original that is most similar to the file. One that is not read matters only while it is being compressed. */
+async function closestOriginal(
+  path: string,
+  isRead: (plain: string) => boolean,
+  options: DuplicateOptions,
+): Promise<Original | undefined> {
+  let closest: Original | undefined;
+  for (const plain of originalNamesOf(path)) {
+    const isPlainRead = isRead(plain);
+    const verdict = await compare(plain, path, isPlainRead, options);
+    if (verdict === undefined || (!isPlainRead && verdict !== "unfinished")) continue;
+    if (verdict === "unfinished" || verdict === "copy") return { plain, isPlainRead, verdict };
+    if (closest?.verdict !== "other-time") closest = { plain, isPlainRead, verdict };
+  }
+  return closest;
 }
 
 /** Returns undefined if there is nothing to report, or if a file cannot be read: describing it reports that. */

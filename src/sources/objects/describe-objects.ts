@@ -3,7 +3,7 @@
 import { extname } from "node:path";
 import type { OpenArchive } from "../archives/open-archive.js";
 import { describeStored, type StoredBytes } from "../describe-file.js";
-import { COMPRESSED_NAME } from "../duplicates/find-duplicates.js";
+import { COMPRESSED_NAME, originalNamesOf } from "../duplicates/find-duplicates.js";
 import type { OpenFile } from "../encodings.js";
 import { InputError } from "../input-error.js";
 import { objectLocator } from "../open-reader.js";
@@ -135,7 +135,7 @@ export function exampleFinder<Item extends { readonly path: string; readonly siz
 /** Returns a note if an object is listed both with and without compression. Unlike files, the two are not compared. */
 export function noteOnCopies(paths: readonly string[]): string | undefined {
   const all = new Set(paths);
-  const [first, ...others] = paths.filter((path) => all.has(COMPRESSED_NAME.exec(path)?.[1] ?? ""));
+  const [first, ...others] = paths.filter((path) => originalNamesOf(path).some((original) => all.has(original)));
   if (first === undefined) return undefined;
   const more = others.length === 0 ? "" : ` The same applies to ${others.length} more.`;
   return `"${first}" may be a compressed copy of the object without that extension, and both are counted.${more}`;
