@@ -131,10 +131,10 @@ export class FileAppender {
 
 let scratchBlock: Buffer | undefined;
 
-/** Returns a buffer for one stored block, which is valid until the next call. */
-function scratch(bytes: number): Buffer {
+/** Reads at most one stored block. The result is valid until the next call. */
+function readStored(descriptor: number, position: number, bytes: number): Buffer {
   scratchBlock ??= Buffer.allocUnsafeSlow(STORED_BLOCK_BYTES);
-  return scratchBlock.subarray(0, bytes);
+  return scratchBlock.subarray(0, readSync(descriptor, scratchBlock, 0, bytes, position));
 }
 
 /** Unlike `set`, `fill` copies to and from the kernels' shared memory at full speed. */
@@ -185,6 +185,24 @@ export function contentReader(descriptor: number, key: Key | undefined): Content
   };
 }
 
+/**
+ * Returns a function like {@link contentReader} that reuses its readers, with their keys and cached blocks. Another thread may
+ * have rewritten a file or reused its descriptor, so a reader is kept only while the salt is the same.
+ */
+export function cachedReaders(key: Key | undefined): (descriptor: number) => ContentReader {
+  if (key === undefined) return (descriptor) => contentReader(descriptor, key);
+  const readers = new Map<number, { readonly salt: string; readonly read: ContentReader }>();
+  return (descriptor) => {
+    const salt = readStored(descriptor, 0, SALT_BYTES).toString("hex");
+    let reader = readers.get(descriptor);
+    if (reader?.salt !== salt) {
+      reader = { salt, read: contentReader(descriptor, key) };
+      readers.set(descriptor, reader);
+    }
+    return reader.read;
+  };
+}
+
 class EncryptedBlocks {
   readonly #descriptor: number;
   readonly #fileKey: Key;
@@ -215,16 +233,12 @@ class EncryptedBlocks {
   }
 
   #decrypt(block: number): Buffer | undefined {
-    this.#key ??= deriveKey(this.#fileKey, "blocks", this.#stored(0, SALT_BYTES));
-    const stored = this.#stored(offsetOf(block), STORED_BLOCK_BYTES);
+    this.#key ??= deriveKey(this.#fileKey, "blocks", readStored(this.#descriptor, 0, SALT_BYTES));
+    const stored = readStored(this.#descriptor, offsetOf(block), STORED_BLOCK_BYTES);
     if (stored.length >= TAG_BYTES) return decryptBlock(this.#key, nonceOf(block, stored.length - TAG_BYTES), stored);
     // The block is after the end, provided that the file ends with an intact short block.
     const last = Math.floor(contentBytesOf(fstatSync(this.#descriptor).size, this.#fileKey) / BLOCK_BYTES);
     return last < block && (this.#decrypt(last)?.length ?? BLOCK_BYTES) < BLOCK_BYTES ? Buffer.alloc(0) : undefined;
-  }
-
-  #stored(position: number, bytes: number): Buffer {
-    return scratch(readSync(this.#descriptor, scratch(bytes), 0, bytes, position));
   }
 }
 

@@ -8,7 +8,7 @@ import { closeSync, ftruncateSync, openSync, readdirSync, rmSync, unlinkSync } f
 import { join } from "node:path";
 import { formatByteSize } from "../base/byte-size.js";
 import { SpillError, type SpillHandle, type SpillSpace } from "../engine/front/bytes.js";
-import { contentReader, FileAppender, fileKey, TEMPORARY_PREFIX } from "./private-file.js";
+import { cachedReaders, FileAppender, fileKey, TEMPORARY_PREFIX } from "./private-file.js";
 
 const PREFIX = "logmr-spill-";
 /** All spill files have this name for encryption, because threads exchange only descriptors. */
@@ -18,6 +18,8 @@ const OWNER_ONLY = 0o600;
 export class SpillFile implements SpillSpace {
   readonly #directory: string;
   readonly #remedy: string;
+  readonly #key = fileKey(KEY_NAME);
+  readonly #readerOf = cachedReaders(this.#key);
   #descriptor: number | undefined;
   #appender: FileAppender | undefined;
 
@@ -39,7 +41,7 @@ export class SpillFile implements SpillSpace {
   append(bytes: Uint8Array): number {
     const position = this.length;
     try {
-      this.#appender ??= new FileAppender(this.#open(), fileKey(KEY_NAME));
+      this.#appender ??= new FileAppender(this.#open(), this.#key);
       this.#appender.append(bytes);
     } catch (error) {
       this.close();
@@ -50,7 +52,7 @@ export class SpillFile implements SpillSpace {
 
   read(handle: SpillHandle, target: Uint8Array, position: number): void {
     try {
-      const readAt = contentReader(handle, fileKey(KEY_NAME));
+      const readAt = this.#readerOf(handle);
       for (let read = 0; read < target.length; ) {
         const count = readAt(target.subarray(read), position + read);
         if (count === 0) throw new Error(`it is truncated at byte ${position + read}`);

@@ -142,6 +142,8 @@ describe.each([
     useDataKey(key);
     const [space, reader] = [new SpillFile(directory, ""), new SpillFile(directory, "")];
     space.append(TEXT.subarray(7));
+    // The reader now has the old key and the old first block.
+    reader.read(space.handle, Buffer.alloc(1), 0);
     space.clear();
     space.append(TEXT);
     const target = Buffer.alloc(100_000);
