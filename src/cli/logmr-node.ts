@@ -35,6 +35,9 @@ const RESOLVE_RETRY_MS = 1_000;
 /** A node exits within ten seconds of SIGTERM. Its on-disk state is consistent at all times. */
 const STOP_TIMEOUT_MS = 9_500;
 
+/** Startup writes `age-identity` into `process.env`, where a reload would mistake it for a setting. */
+const ORIGINAL_ENVIRONMENT = { ...process.env };
+
 /** Reads the flags, the environment and the configuration file, in that order of precedence. */
 function readConfig(arguments_: readonly string[]): NodeConfig {
   const command = nodeCommand().parse(arguments_, { from: "user" });
@@ -42,9 +45,9 @@ function readConfig(arguments_: readonly string[]): NodeConfig {
   const flags = SETTING_NAMES.map((name) => [name, given[camelCase(name)]]).filter(([, value]) => value !== undefined);
   const sources: SettingSource[] = [
     { label: (name) => `--${name}`, values: Object.fromEntries(flags) as Record<string, unknown> },
-    environmentSettings(process.env),
+    environmentSettings(ORIGINAL_ENVIRONMENT),
   ];
-  const file = given.config ?? (process.env.LOGMR_CONFIG || undefined);
+  const file = given.config ?? (ORIGINAL_ENVIRONMENT.LOGMR_CONFIG || undefined);
   if (typeof file === "string") sources.push(fileSettings(file));
   return parseNodeConfig(sources);
 }

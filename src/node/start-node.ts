@@ -282,9 +282,15 @@ async function openDataDir(config: NodeConfig, log: Log, closers: (() => unknown
   closers.push(() => lock.release());
   if (newIdentity) deleteIdentity(dataDir);
   refuseRetired(dataDir);
-  const { store, damaged, wasConverted } = await openLmdbStore(dataDir, { ...vertexQuota(cacheBytes), oldKey });
+  const { store, damaged, wasConverted, unconverted } = await openLmdbStore(dataDir, {
+    ...vertexQuota(cacheBytes),
+    oldKey,
+  });
   closers.push(() => store.close());
   for (const file of damaged) log.error(file, "Moved a damaged store aside; starting without it");
+  if (unconverted !== undefined) {
+    log.warn({ path: unconverted }, "The damaged store cannot be converted and may be unencrypted; delete it manually");
+  }
   const isEncrypted = config.encryptionKeyFile !== undefined;
   if (wasConverted) log.warn({ isEncrypted }, "Changed the encryption of the data directory, and cleared the cache");
   const identity = await loadIdentity(dataDir);

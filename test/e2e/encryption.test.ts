@@ -1,7 +1,7 @@
 /** Encryption at rest on a real node, and logs that the `age` program has encrypted. */
 
 import { spawnSync } from "node:child_process";
-import { mkdirSync, readFileSync, realpathSync, utimesSync, writeFileSync } from "node:fs";
+import { appendFileSync, mkdirSync, readFileSync, realpathSync, symlinkSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
@@ -78,6 +78,8 @@ test.runIf(process.platform === "linux")("With a key, a node's files no longer s
 
   const audit = (key: string) => runClient(["encryption", "audit-log", at("data/audit.log"), "--key-file", key]);
   expect((await audit(at("key"))).stdout.split("\n").filter((line) => line.includes(MARKER))).toHaveLength(2);
+  appendFileSync(at("data/audit.log"), '{"call":"forged"}\n');
+  expect(await audit(at("key"))).toMatchObject({ code: 3, stdout: expect.not.stringContaining("forged") });
   const wrong = write("wrong", "0".repeat(64));
   expect(await audit(wrong)).toMatchObject({
     code: 3,
@@ -124,9 +126,49 @@ describe.skipIf(spawnSync("age", ["--version"]).status !== 0)("Logs encrypted wi
   });
 
   test("are not counted twice next to their original", async () => {
+    const compressed = gzipSync(LOG);
+    const withTime = Buffer.from(compressed);
+    withTime.writeUInt32LE(1e9, 4);
     write("pair/a.log", LOG);
     write("pair/a.log.age", age(LOG));
-    expect(await query("pair")).toMatchObject({ stdout: sumOf(1), stderr: expect.stringContaining("was skipped") });
+    write("pair/a.log.gz.age", age(compressed));
+    write("pair/b.log.gz", compressed);
+    write("pair/b.log.gz.age", age(compressed));
+    // Only the gzip header shows that these two are copies.
+    write("pair/c.log", LOG);
+    utimesSync(write("pair/c.log.gz.age", age(withTime)), 1.1e9, 1.1e9);
+    write("pair/d.log.gz", withTime);
+    utimesSync(write("pair/d.log.gz.age", age(withTime)), 1.1e9, 1.1e9);
+    expect(await query("pair")).toMatchObject({ stdout: sumOf(4), stderr: expect.stringContaining("was skipped") });
+  });
+
+  test("are counted with a note if their time differs from that of their original", async () => {
+    write("later/a.log", LOG);
+    utimesSync(write("later/a.log.gz.age", age(gzipSync(LOG))), 1.1e9, 1.1e9);
+    expect(await query("later")).toMatchObject({
+      stdout: sumOf(2),
+      stderr: expect.stringContaining("both are counted"),
+    });
+  });
+
+  test("keys in a source cannot be queried, and a reload notices another identity", async () => {
+    write("mixed/a.log", "one line\n");
+    symlinkSync(write("mixed/identity.txt", newIdentity()), at("identity-link"));
+    const config = write("node.yaml", `age-identity: ${at("identity-link")}`);
+    const key = ["--encryption-key-file", write("mixed/key.txt", "1".repeat(64))];
+    const flags = ["--data-dir", at("mixed-data"), "--logs", `mixed=${at("mixed")}`, "--threads", "1"];
+    const node = await processes.node([...flags, ...key, "--config", config]);
+    const { stdout } = await runClient(["query", "SELECT _raw", "mixed:*", "--node", node.grpc]);
+    expect(stdout).toBe('{"_raw":"one line"}\n');
+
+    let log = "";
+    node.process.stderr?.on("data", (text) => {
+      log += text;
+    });
+    write("node.yaml", `age-identity: ${at("other")}`);
+    node.process.kill("SIGHUP");
+    await expect.poll(() => log, { timeout: 20_000 }).toContain("Reloaded the configuration");
+    expect(log).toContain('"needRestart":["ageIdentity"]');
   });
 
   test("fail without the right identity, and never quote the identity file", async () => {

@@ -47,7 +47,7 @@ function printAuditLogs(paths: readonly string[], { keyFile }: { readonly keyFil
   if (failures.length === 0) return;
   throw new CommandError(
     EXIT.input,
-    `cannot decrypt ${failures.join(", ")}: they are damaged, or ${keyFile} is not their key`,
+    `cannot decrypt ${failures.join(", ")}: they are damaged or not encrypted, or ${keyFile} is not their key`,
   );
 }
 

@@ -155,7 +155,7 @@ export class Placement {
     return owners;
   }
 
-  /** A single bucket is merged in this node's zone, so that this zone's groups do not cross and return. */
+  /** A single bucket is merged in this node's zone, to avoid sending this zone's groups to another zone and back. */
   #bucketOrder({ bits, prefix }: HashBucket): readonly NodeId[] {
     const order = ringOf(this.#view).orderFrom(ringHash(`${this.#manifest.jobId}\0part\0${bits}\0${prefix}`));
     const compatible = order.filter((id) => this.#compatible.has(id));

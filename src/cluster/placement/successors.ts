@@ -65,7 +65,7 @@ export const successorsOf = (id: JobId, view: View, count: number): readonly Nod
 
 /**
  * Returns all alive members clockwise from the job's ID. The first computes the root, and the others take over in
- * order. Ephemeral members come last, because a root that vanishes takes the partials that it has collected with it.
+ * order. Ephemeral members come last, because the collected partials are lost if the root node stops.
  */
 export const rootRanks = (id: JobId, view: View): readonly NodeId[] =>
   cached(view, `root ${id}`, () => {

@@ -72,16 +72,17 @@ const rotatedPath = (path: string, age: number): string => (age === 0 ? path : `
 const encryptLine = (line: string, key: Key | undefined): string =>
   key === undefined ? line : Buffer.from(encryptValue(key, FILE, Buffer.from(line))).toString("base64");
 
-/** Returns a line that is not encrypted as it is, and undefined for one that `key` does not decrypt. */
-export function decryptAuditLine(line: string, key: Key | undefined): string | undefined {
-  if (line.includes("{")) return line;
-  return key && decryptValue(key, FILE, Buffer.from(line, "base64"))?.toString();
-}
+/** Returns undefined unless `key` has encrypted the line. Anyone could have written a plaintext line. */
+export const decryptAuditLine = (line: string, key: Key): string | undefined =>
+  decryptValue(key, FILE, Buffer.from(line, "base64"))?.toString();
 
-/** Rewrites each file atomically under the new key. Lines that another key has encrypted are kept. Throws on I/O errors. */
-export function convertAuditLogs(dataDir: string, { key, oldKey }: DataKeys): void {
+/**
+ * Rewrites each file atomically under the new key. Plaintext lines are converted only if the directory had no key, because
+ * encrypting a line authenticates it. Lines that are not converted are kept as they are. Throws on I/O errors.
+ */
+export function convertAuditLogs(dataDir: string, { key, oldKey }: DataKeys, hadKey: boolean): void {
   const convert = (line: string): string => {
-    const entry = decryptAuditLine(line, oldKey);
+    const entry = !hadKey && line.includes("{") ? line : oldKey && decryptAuditLine(line, oldKey);
     return entry === undefined ? line : encryptLine(entry, key);
   };
   for (let age = 0; age < FILES; age += 1) {

@@ -8,7 +8,7 @@ import { convertAuditLogs } from "./audit-log.js";
 import type { DataKeys } from "./key-file.js";
 
 /** Rewrites the audit log, and deletes the state that the node rebuilds. It can be repeated after a crash. Throws on I/O errors. */
-export function convertFiles(dataDir: string, keys: DataKeys): void {
+export function convertFiles(dataDir: string, keys: DataKeys, hadKey: boolean): void {
   for (const name of [GENERATIONS_FILE, NOTES_FILE, SUSPECTS_FILE]) rmSync(join(dataDir, name), { force: true });
-  convertAuditLogs(dataDir, keys);
+  convertAuditLogs(dataDir, keys, hadKey);
 }

@@ -1,5 +1,6 @@
 /** Parses a node's settings. Flags override the environment, which overrides the file. The result is frozen. */
 
+import { realpathSync } from "node:fs";
 import { resolve } from "node:path";
 import { durationMs } from "../../base/duration.js";
 import { isHost, isHostPort } from "../../base/host-port.js";
@@ -81,6 +82,9 @@ export interface SettingSource {
   readonly values: Readonly<Record<string, unknown>>;
 }
 
+/** The files that these settings name are excluded from all sources. */
+const KEY_SETTINGS: readonly SettingName[] = ["encryption-key-file", "old-encryption-key-file", "age-identity"];
+
 const MAX_THREADS = 1024;
 export const isSourceName = (text: string): boolean => /^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$/.test(text);
 
@@ -129,8 +133,9 @@ export function parseNodeConfig(sources: readonly SettingSource[]): NodeConfig {
   const maxResult = first("max-result");
   const maxJobs = first("max-jobs");
   const ephemeral = first("ephemeral") === "true";
+  const keyPaths = KEY_SETTINGS.flatMap(given).flatMap(absolutePathsOf);
   const sourceDirectories = withLogZones(
-    declaredSources(given("logs"), given("shared-logs"), given("exclude")),
+    declaredSources(given("logs"), given("shared-logs"), [...given("exclude"), ...keyPaths]),
     given("log-tz"),
   );
   if (ephemeral) refusePrivateSources(sourceDirectories);
@@ -173,6 +178,16 @@ export function parseNodeConfig(sources: readonly SettingSource[]): NodeConfig {
     trust: first("trust"),
     insecure: first("insecure") === "true",
   });
+}
+
+/** Returns the absolute path, and also its target if it leads through a symlink. */
+function absolutePathsOf(path: string): readonly string[] {
+  try {
+    return [...new Set([resolve(path), realpathSync(path)])];
+  } catch {
+    // Loading the key reports the error.
+    return [resolve(path)];
+  }
 }
 
 function queueOf(given: (name: SettingName) => readonly string[]): QueueConfig | undefined {

@@ -44,11 +44,14 @@ export class ConfinedDirectory {
   readonly #linkTargets: readonly LinkTarget[];
   /** The root as it was configured, which may be a symlink. */
   readonly #declaredRoot: string;
-  readonly #excluded: readonly Glob[];
+  /** Each glob with its literal directory prefix, which rules out most paths cheaply. */
+  readonly #excluded: readonly { readonly prefix: string; readonly glob: Glob }[];
 
   constructor({ directory, linkTargets, excluded = [] }: SourceScope) {
     this.#declaredRoot = directory;
-    this.#excluded = excluded.map((glob) => compileGlob(normalize(glob).replace(/\/$/, "")));
+    this.#excluded = excluded
+      .map((glob) => normalize(glob).replace(/\/$/, ""))
+      .map((glob) => ({ prefix: splitGlob(glob).directory, glob: compileGlob(glob) }));
     this.#root = resolvedOr(directory);
     this.#linkTargets = linkTargets;
   }
@@ -156,8 +159,11 @@ export class ConfinedDirectory {
   }
 
   #isExcluded(absolute: string): boolean {
-    const ends = [...absolute.matchAll(/(?<=.)\/|$/g)].map(({ index }) => index);
-    return this.#excluded.some((glob) => ends.some((end) => glob.matches(absolute.slice(0, end))));
+    return this.#excluded.some(
+      ({ prefix, glob }) =>
+        absolute.startsWith(prefix) &&
+        [...absolute.matchAll(/(?<=.)\/|$/g)].some(({ index }) => glob.matches(absolute.slice(0, index))),
+    );
   }
 
   /**

@@ -22,14 +22,14 @@ export function decrypterFor(identityFile: string): Decrypter {
   return decrypter;
 }
 
-/** Yields only authenticated text. Throws a {@link MissingKeyError} if no identity fits. */
+/** Yields only authenticated text. Throws a {@link MissingKeyError} if no identity matches. */
 export async function* decryptAge(parts: Parts): Parts {
   const identityFile = ageIdentityFile();
   if (identityFile === undefined) {
     throw new MissingKeyError("no identity was given. Pass --age-identity FILE, or set age-identity on the node");
   }
   const decrypter = decrypterFor(identityFile);
-  // The library tries identities in order, so this one is reached only if no other fits.
+  // The library tries identities in order, so this one is reached only if no other matches.
   decrypter.addIdentity({
     unwrapFileKey(stanzas: readonly Stanza[]) {
       if (stanzas.some(({ args }) => args[0] === "scrypt")) throw new UnsupportedDataError("a passphrase");

@@ -114,8 +114,13 @@ describe("a node's configuration", () => {
       oldEncryptionKeyFile: "text",
       ageIdentity: "text",
       sources: [
-        { name: "logs", directory: "/logs", shared: false, excluded: ["/d/*"] },
-        { name: "shared-logs", directory: "/logs", shared: true, excluded: ["/d/*"] },
+        { name: "logs", directory: "/logs", shared: false, excluded: ["/d/*", ...Array(3).fill(resolve("text"))] },
+        {
+          name: "shared-logs",
+          directory: "/logs",
+          shared: true,
+          excluded: ["/d/*", ...Array(3).fill(resolve("text"))],
+        },
       ],
       memoryBytes: 512_000_000,
       partBytes: 65_536,

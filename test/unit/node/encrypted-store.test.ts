@@ -1,4 +1,5 @@
 import {
+  appendFileSync,
   chmodSync,
   copyFileSync,
   mkdirSync,
@@ -57,7 +58,8 @@ function expectKept({ store, damaged }: OpenedStore, key: Key | undefined): void
   expect(damaged).toEqual([]);
   expect([...store.loadRecords()].map(([id, record]) => [id, String(record)])).toEqual([[JOB, "secret result"]]);
   expect(String(store.getState("alerts"))).toBe("secret sample");
-  expect(decryptAuditLine(readFileSync(at("audit.log"), "utf8").trim(), key)).toBe(JSON.stringify(ENTRY));
+  const line = readFileSync(at("audit.log"), "utf8").trim();
+  expect(key === undefined ? line : decryptAuditLine(line, key)).toBe(JSON.stringify(ENTRY));
 }
 
 const filesWithSecret = (): readonly string[] => [...new MarkerSearch("secret", dataDir).search().withMarker].sort();
@@ -105,6 +107,24 @@ test("An interrupted conversion is repeated", async () => {
   await withStore(FIRST, undefined, (opened) => expectKept(opened, FIRST));
   expect(readdirSync(dataDir).filter((name) => name.includes("converting"))).toEqual([]);
   expect(filesWithSecret()).toEqual([]);
+});
+
+test("A plaintext line in an encrypted audit log is not accepted, even after key rotation", async () => {
+  await withStore(FIRST, undefined, fill);
+  appendFileSync(at("audit.log"), JSON.stringify(ENTRY));
+  await withStore(SECOND, FIRST, () => undefined);
+  const lines = readFileSync(at("audit.log"), "utf8").split("\n");
+  expect(lines.map((line) => decryptAuditLine(line, SECOND))).toEqual([JSON.stringify(ENTRY), undefined]);
+});
+
+test("A new encrypted store keeps only the damaged copy from its own start", async () => {
+  writeFileSync(at("store.lmdb.damaged-1"), "secret");
+  await withStore(FIRST, undefined, ({ unconverted }) => expect(unconverted).toBeUndefined());
+  expect(filesWithSecret()).toEqual([]);
+  writeFileSync(at("store.lmdb.damaged-1"), "secret");
+  writeFileSync(at("store.lmdb"), Buffer.alloc(20_000, "secret"));
+  await withStore(FIRST, undefined, ({ unconverted }) => expect(unconverted).toBe(at("store.lmdb.damaged-2")));
+  expect(filesWithSecret()).toEqual(["store.lmdb.damaged-2"]);
 });
 
 describe("A key file", () => {

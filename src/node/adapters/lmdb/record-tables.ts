@@ -39,16 +39,16 @@ export function openRecordTables({ root }: Environment, key: Key | undefined): R
   };
 }
 
-/** Returns the key of the file, or undefined if it is not encrypted. Throws a {@link ConfigError} if no key fits. */
+/** Returns the key of the file, or undefined if it is not encrypted. Throws a {@link ConfigError} if no key matches. */
 export function keyInUse(environment: Environment, { key, oldKey }: DataKeys, dataDir: string): Key | undefined {
   if (![...environment.root.getKeys()].includes(ENCRYPTED.states)) return undefined;
   const given = [key, oldKey].filter((one) => one !== undefined);
   // Any value is enough, so that one damaged value does not look like a wrong key.
-  const fitting = given.find((one) => {
+  const matching = given.find((one) => {
     const { states } = openRecordTables(environment, one);
     return [...states.getKeys()].some((name) => readSealed(states, name, one) !== undefined);
   });
-  if (fitting !== undefined) return fitting;
+  if (matching !== undefined) return matching;
   const problem =
     given.length === 0
       ? "is encrypted; pass its key with --encryption-key-file"
@@ -92,7 +92,7 @@ export async function convertRecords(source: Environment, path: string, { key, o
       await closeEnvironment(copy);
     }
     syncToDisk(copyPath);
-    // The other files must have been converted or removed for good before the new format takes effect.
+    // The other files must be durably converted or removed before the new format takes effect.
     syncToDisk(dirname(path));
     renameSync(copyPath, path);
     syncToDisk(dirname(path));

@@ -4,7 +4,7 @@
  */
 
 import { chmodSync, readdirSync, rmSync, statSync } from "node:fs";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import type { JobId, VertexKey } from "../../../base/ids.js";
 import type { Store } from "../../../ports/store.js";
 import type { VertexFiles as VertexFilesPort } from "../../../ports/stored-partial.js";
@@ -46,6 +46,8 @@ export interface OpenedStore {
   readonly damaged: readonly Damaged[];
   /** Whether an existing store was encrypted, decrypted or given another key. */
   readonly wasConverted: boolean;
+  /** The path of a damaged records file that was moved aside at this start, and that the data key may not protect. */
+  readonly unconverted: string | undefined;
 }
 
 export interface StoreOptions extends Partial<VertexCacheOptions> {
@@ -66,13 +68,20 @@ export async function openLmdbStore(dataDir: string, options: StoreOptions = {})
       clearDamaged(records, RECORD_TABLE_NAMES),
       clearDamaged(vertices, ["vertices"]),
     ]);
-    const { durable, wasConverted } = await openRecords(dataDir, { key: dataKey(), oldKey: options.oldKey });
+    const keys = { key: dataKey(), oldKey: options.oldKey };
+    const movedAside = damaged[0]?.movedTo;
+    const { durable, wasConverted } = await openRecords(dataDir, keys, movedAside);
     hideFromOthers(records);
     const cached = openEnvironment(vertices, true);
     const { disk = () => diskUseAt(dataDir) } = options;
     const files = new VertexFiles(join(dataDir, VERTICES_DIRECTORY));
     const store = new LmdbStore(durable, cached, new VertexCache(cached, files, { ...options, disk }), disk);
-    return { store, damaged: damaged.filter((file) => file !== null), wasConverted };
+    return {
+      store,
+      damaged: damaged.filter((file) => file !== null),
+      wasConverted,
+      unconverted: keys.key && movedAside,
+    };
   } catch (error) {
     if (error instanceof ForeignStoreError || error instanceof ConfigError) throw error;
     throw new UnusableDataDirError(dataDir, error);
@@ -80,7 +89,11 @@ export async function openLmdbStore(dataDir: string, options: StoreOptions = {})
 }
 
 /** A conversion replaces the records file last, so after a crash, the next start repeats it. */
-async function openRecords(dataDir: string, keys: DataKeys): Promise<{ durable: Environment; wasConverted: boolean }> {
+async function openRecords(
+  dataDir: string,
+  keys: DataKeys,
+  movedAside: string | undefined,
+): Promise<{ durable: Environment; wasConverted: boolean }> {
   const path = join(dataDir, RECORDS_FILE);
   removeCopy(path);
   const found = openEnvironment(path, false);
@@ -90,13 +103,13 @@ async function openRecords(dataDir: string, keys: DataKeys): Promise<{ durable: 
     const change = { key: keys.key, oldKey: keyInUse(found, keys, dataDir) };
     if (change.oldKey === change.key) durable = found;
     else {
-      // Damaged copies cannot be converted. One that is the only copy of the records is kept.
+      // Damaged copies cannot be converted. The one from this start is kept, because it is the only copy of the records.
       const isObsolete = (name: string): boolean =>
         [VERTICES_FILE, VERTICES_DIRECTORY].includes(name) ||
         name.startsWith(`${VERTICES_FILE}.damaged`) ||
-        (name.startsWith(`${RECORDS_FILE}.damaged`) && !isNew);
+        (name.startsWith(`${RECORDS_FILE}.damaged`) && name !== basename(movedAside ?? ""));
       for (const name of readdirSync(dataDir).filter(isObsolete)) rmSync(join(dataDir, name), { recursive: true });
-      convertFiles(dataDir, keys);
+      convertFiles(dataDir, keys, change.oldKey !== undefined);
       await convertRecords(found, path, change);
     }
   } finally {
