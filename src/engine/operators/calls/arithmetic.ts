@@ -16,7 +16,8 @@ const operation =
     return calculate(compiler, name, left, right, call);
   };
 
-function calculate(
+/** `call` supplies the result type, and the function that an overflow is reported in. */
+export function calculate(
   compiler: Compilation,
   name: keyof typeof SYMBOLS,
   left: Column,
@@ -34,9 +35,10 @@ function calculate(
   compiler.addStep((rows) => {
     const overflows = kernels.calculateIntegers(operator, left.vector, right.vector, batch.live, out.vector, rows);
     if (overflows > 0) {
+      const [operation, operand] = call.function === "abs" ? ["abs", "its argument"] : [SYMBOLS[name], "one side"];
       throw new PlanError(
         "overflow",
-        `The result of ${SYMBOLS[name]} does not fit in a 64-bit integer in ${overflows} rows; cast one side to DOUBLE`,
+        `The result of ${operation} does not fit in a 64-bit integer in ${overflows} rows; cast ${operand} to DOUBLE`,
       );
     }
   });

@@ -4,6 +4,7 @@ import { powerOfTen } from "../../functions/scalar/mathematics.js";
 import { DOUBLE_FUNCTION } from "../../kernels/layout.js";
 import type { CallExpression, Expression } from "../../plan.js";
 import type { Column } from "../batch.js";
+import { calculate } from "./arithmetic.js";
 import { argumentOf, type CallCompiler, type Compilation, callOf, integerOf } from "./call-compiler.js";
 import { compileMemoized } from "./memoized.js";
 
@@ -20,7 +21,8 @@ function compileAbsolute(compiler: Compilation, call: CallExpression): Column {
   if (call.type === "f64") return onDoubles("abs")(compiler, call);
   const value = argumentOf(call, 0);
   const isNegative = callOf("lt", "bool", value, integerOf(0n));
-  return compiler.compile(callOf("case", "i64", isNegative, callOf("neg", "i64", value), value));
+  const sign = compiler.compile(callOf("case", "i64", isNegative, integerOf(-1n), integerOf(1n)));
+  return calculate(compiler, "mul", compiler.compile(value), sign, call);
 }
 
 function compileRound(compiler: Compilation, call: CallExpression): Column {

@@ -129,6 +129,11 @@ describe("unsupported operations are rejected by name:", () => {
       plan({ keys: [call("i64", "add", STATUS, literal("i64", MAX))] }),
       "The result of + does not fit in a 64-bit integer in 1 rows; cast one side to DOUBLE",
     ],
+    [
+      "overflow in abs",
+      plan({ keys: [call("i64", "abs", literal("i64", String(-(2n ** 63n))))] }),
+      "The result of abs does not fit in a 64-bit integer in 1 rows; cast its argument to DOUBLE",
+    ],
   ])("%s", (_name, map, message) => {
     expect(refusal(map)).toBe(message);
   });
