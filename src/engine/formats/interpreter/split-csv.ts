@@ -49,7 +49,7 @@ export function joinCsvLines(lines: readonly Uint8Array[], delimiter: string, co
 const endOf = (line: Uint8Array | undefined): number => (line === undefined ? 0 : line.byteOffset + line.length);
 
 const hasOddQuotes = (line: Uint8Array): boolean =>
-  line.reduce((count, byte) => count + (byte === QUOTE ? 1 : 0), 0) % 2 === 1;
+  line.includes(QUOTE) && line.reduce((count, byte) => count + (byte === QUOTE ? 1 : 0), 0) % 2 === 1;
 
 /** Returns the length of the first record without its newline, or undefined if it has the wrong number of columns. */
 function recordLength(text: Uint8Array, delimiter: number, columns: number, isWhole: boolean): number | undefined {

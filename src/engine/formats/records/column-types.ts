@@ -8,7 +8,8 @@ import type { RecordColumn } from "./record-formats.js";
 
 export const latin1Of = ({ buffer, byteOffset, length }: Uint8Array): string =>
   Buffer.from(buffer, byteOffset, length).toString("latin1");
-export const unicodeOf = (latin1: string): string => Buffer.from(latin1, "latin1").toString("utf8");
+export const unicodeOf = (latin1: string): string =>
+  /[\x80-\xff]/.test(latin1) ? Buffer.from(latin1, "latin1").toString("utf8") : latin1;
 
 /** Timestamps that the kernels cannot parse stay strings, which functions convert later. See spelled-times.ts. */
 function classOfText(written: string): number {

@@ -1,6 +1,6 @@
 /** Infers the columns of CSV, and their types, from a sample. */
 
-import { csvTokensOf, type RecordToken } from "../interpreter/records.js";
+import { csvTokens, hasBlanks, type RecordToken } from "../interpreter/records.js";
 import { joinCsvLines } from "../interpreter/split-csv.js";
 import { ColumnTypes, latin1Of, unicodeOf } from "./column-types.js";
 import { csvHead } from "./csv-head.js";
@@ -45,11 +45,12 @@ export function inferCsv(
   if (!isRequested && (named.length < 2 || !named.every((name) => COLUMN_NAME.test(name)))) return undefined;
   const names = distinctNames(written.map((name, index) => (name === "" ? `column${index}` : name)));
   const keys = names.map((name) => JSON.stringify([Buffer.from(name).toString("latin1")]));
+  const skipsBlanks = hasBlanks({ header, delimiter });
   // A line is a row only if it has exactly as many values as the header.
   const rows = joinCsvLines(lines.slice(above.length + 1), delimiter, names.length)
     .map(({ text }) => latin1Of(text))
     .filter((row) => row !== header)
-    .map((row) => csvTokensOf(row, { header, delimiter }) ?? [])
+    .map((row) => csvTokens(row, delimiter, skipsBlanks) ?? [])
     .filter(({ length }) => length === names.length);
   if (!isRequested && delimiter === "," && lines.slice(1, 100).some(splitsTimestamp)) return undefined;
   const types = new ColumnTypes(names.length);
