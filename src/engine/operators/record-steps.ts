@@ -110,7 +110,20 @@ function storeKeyCache(context: FieldContext): Address {
   call.clearMemory(cache, KEY_CACHE.sizeBytes);
   memory.view.setUint32(cache + KEY_CACHE.kinds, kinds, true);
   memory.view.setUint32(cache + KEY_CACHE.spans, spans, true);
+  memory.view.setUint32(cache + KEY_CACHE.slot, RECORD_NONE, true);
+  memory.view.setUint32(cache + KEY_CACHE.child, RECORD_NONE, true);
   return cache;
+}
+
+/** Stores the table that `mayBeNeeded` in assembly/key-cache.ts reads. */
+function storeKeyFilter({ batch }: FieldContext, paths: readonly NeededPath[]): Address {
+  const filter = new Uint8Array(32 * 32);
+  for (const key of new Set(paths.flatMap(({ path }) => path))) {
+    const bytes = Buffer.from(key);
+    // The first byte of an empty key is its closing quote.
+    filter[((bytes[0] ?? 0x22) % 32) * 32 + (bytes.length % 32)] = 1;
+  }
+  return batch.storeBytes(filter);
 }
 
 interface NeededPath {
@@ -206,5 +219,6 @@ function storeProgram(
     usedCount,
     shapes,
     keyCache,
+    storeKeyFilter(context, paths),
   ]);
 }

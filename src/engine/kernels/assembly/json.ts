@@ -20,11 +20,12 @@ import {
 import { BACKSLASHES, QUOTES } from "./json-step";
 import { ShapeTable } from "./json-steps";
 import { endOfString, hasEscape, takeValue } from "./json-values";
-import { CachedKey, findKey, keysOf, ownerOf, resolveKey, setValue } from "./key-cache";
+import { CachedKey, findKey, keysOf, mayBeNeeded, ownerOf, resolveKey, setValue } from "./key-cache";
 import { BARE, clearRow, clearSlots, ESCAPED, NESTED, RecordProgram, setSlot, TEXT } from "./records";
 import { quotesAt } from "./tokenizer";
 
 const FAILED: u32 = 0xffffffff;
+const COMMA_AND_QUOTE: u16 = 0x222c;
 /** Maximum object nesting. Deeper lines are unparsed. */
 const MAX_DEPTH: u32 = 64;
 /** A frame is {u32 node, u32 slot, u32 start}, one per open object. */
@@ -81,7 +82,11 @@ function parseObject(from: usize, end: usize, program: RecordProgram, row: u32):
       // One search usually finds the ends of both the key and the value.
       let marks = quotesAt(name, v128.load(QUOTES), v128.load(BACKSLASHES));
       at = name + usize(ctz(marks)) + 1;
-      let key = changetype<CachedKey>(findKey(keys, ownerOf(program, node), name, u32(at - name)));
+      let key = changetype<CachedKey>(program.keyCache);
+      const isUnusual = u32(marks == 0) | (u32(load<u8>(at - 1)) ^ 0x22);
+      if ((isUnusual | mayBeNeeded(program, name, u32(ctz(marks)))) != 0) {
+        key = changetype<CachedKey>(findKey(keys, ownerOf(program, node), name, u32(at - name)));
+      }
       if (changetype<usize>(key) == 0) {
         at = endOfString(name, end) + 1;
         if (at > end) return false;
@@ -132,6 +137,10 @@ function parseObject(from: usize, end: usize, program: RecordProgram, row: u32):
         if (valueEnd == 0) return false;
         recordValue(slot, at, valueEnd);
         at = valueEnd;
+        if (load<u16>(at) == COMMA_AND_QUOTE) {
+          at++;
+          continue;
+        }
       }
     }
     isClosing = false;

@@ -1,7 +1,7 @@
 /**
  * A hash table of the JSON and logfmt keys seen so far, needed or not. One comparison with an entry validates a key and
- * finds where its value goes. The value of an unneeded key goes to a dummy slot, so that parsers do not branch on which
- * key they read, and their speed does not depend on the order of keys.
+ * finds where its value goes. The value of an unneeded key goes to a dummy slot, so that parsers handle all keys alike,
+ * in any order.
  *
  * The programs of all formats share one table. The host allocates it zeroed; see record-steps.ts.
  */
@@ -30,12 +30,9 @@ export class CachedKey {
 }
 const TEXT_OFFSET: usize = 32;
 
-/** Must match layout.ts. */
+/** Starts with the entry for a key that is not needed, whose arrays are the dummy slot. Must match layout.ts. */
 @unmanaged
-export class KeyCache {
-  /** The arrays of the dummy slot. */
-  kinds: usize;
-  spans: usize;
+export class KeyCache extends CachedKey {
   count: u32;
   // After KEY_BYTES come the table and one more entry, for a key that cannot be cached.
 }
@@ -43,6 +40,15 @@ export class KeyCache {
 @inline
 export function keysOf(program: RecordProgram): usize {
   return program.keyCache + KEY_BYTES;
+}
+
+/**
+ * Returns 0 if no needed key has this first byte and length, modulo 32. This is much cheaper than a lookup. Must match
+ * `storeKeyFilter` in record-steps.ts.
+ */
+@inline
+export function mayBeNeeded(program: RecordProgram, key: usize, length: u32): u32 {
+  return load<u8>(program.keyFilter + (((u32(load<u8>(key)) & 31) << 5) | (length & 31)));
 }
 
 @inline

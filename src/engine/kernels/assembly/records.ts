@@ -65,6 +65,8 @@ export class RecordProgram {
   shapes: usize;
   /** The `KeyCache` (see key-cache.ts). */
   keyCache: usize;
+  /** A byte for each combination of a key's first byte and length, which is 1 if a needed key has it. See `mayBeNeeded`. */
+  keyFilter: usize;
 }
 
 @inline
