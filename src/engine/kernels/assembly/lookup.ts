@@ -136,9 +136,11 @@ export function readLookupValues(table: LookupTable, numbers: Vector, out: Vecto
   const type = load<u32>(table.types);
   for (let row: u32 = 0; row < rows; row++) {
     const number = u64(i64At(numbers, row));
-    const isFound = isNull(numbers, row) == 0 && number < u64(table.rowCount);
-    const value = isFound ? i64(cellOf(table, u32(number), 0)) : 0;
-    setNull(out, row, isFound ? load<u8>(table.nulls + usize(number)) : 1);
+    const isFound = u32(isNull(numbers, row) == 0) & u32(number < u64(table.rowCount));
+    // Without a branch, the cache misses of several rows overlap.
+    const index = u32(number) * isFound;
+    const value = i64(cellOf(table, index, 0)) * i64(isFound);
+    setNull(out, row, (load<u8>(table.nulls + index) & isFound) | (isFound ^ 1));
     if (type == BOOL) setBool(out, row, u32(value));
     // The inverse of `orderDoubles`.
     else setI64(out, row, type == DOUBLE ? value ^ ((value >> 63) & i64.MAX_VALUE) : value);

@@ -13,6 +13,7 @@ import { recordClass } from "./token-classes";
 import {
   i64At,
   isNull,
+  pairAt,
   setBool,
   setF64,
   setI64,
@@ -171,10 +172,19 @@ export function convertTimes(
 /** Returns the total length of the tokens with escapes, for which {@link convertStrings} needs space, plus 64 bytes. */
 export function escapedBytes(tokens: Vector, kinds: usize, rows: u32): u64 {
   let total: u64 = 0;
-  for (let row: u32 = 0; row < rows; row++) {
-    if (load<u8>(kinds + row) == u8(ESCAPED)) total += spanLength(u64(i64At(tokens, row)));
+  for (let first: u32 = 0; first < rows; first += 16) {
+    for (let hits = escapedRows(kinds, first, rows); hits != 0; hits &= hits - 1) {
+      total += spanLength(u64(i64At(tokens, first + ctz(hits))));
+    }
   }
   return total;
+}
+
+/** Returns a bitmask of the tokens with escapes among the 16 rows from `first`. */
+@inline
+function escapedRows(kinds: usize, first: u32, rows: u32): u32 {
+  const hits = u32(i8x16.bitmask(i8x16.eq(v128.load(kinds + first), i8x16.splat(i8(ESCAPED)))));
+  return hits & ((1 << min(rows - first, 16)) - 1);
 }
 
 /**
@@ -183,18 +193,19 @@ export function escapedBytes(tokens: Vector, kinds: usize, rows: u32): u64 {
  */
 export function convertStrings(tokens: Vector, kinds: usize, isCsv: u32, target: usize, out: Vector, rows: u32): void {
   let top = target;
-  for (let row: u32 = 0; row < rows; row++) {
-    const kind = u32(load<u8>(kinds + row));
-    let span = u64(i64At(tokens, row));
-    if (kind == ESCAPED) {
-      const start = spanAddress(span);
-      const end = start + spanLength(span);
+  for (let row: u32 = 0; row < rows; row += 2) v128.store(out.values + (row << 3), pairAt(tokens.values, tokens.stride, row));
+  for (let first: u32 = 0; first < rows; first += 16) {
+    const sixteen = v128.load(kinds + first);
+    const isMissing = v128.or(i8x16.eq(sixteen, i8x16.splat(i8(ABSENT))), i8x16.eq(sixteen, i8x16.splat(i8(NULL_VALUE))));
+    v128.store(out.nulls + first, i8x16.neg(isMissing));
+    for (let hits = escapedRows(kinds, first, rows); hits != 0; hits &= hits - 1) {
+      const row = first + ctz(hits);
+      const start = spanAddress(u64(i64At(tokens, row)));
+      const end = start + spanLength(u64(i64At(tokens, row)));
       const written = isCsv != 0 ? unescapeCsv(start, end, top) : unescapeJson(start, end, top);
-      span = spanOf(top, u32(written - top));
+      setI64(out, row, spanOf(top, u32(written - top)));
       top = written;
     }
-    setI64(out, row, span);
-    setNull(out, row, u32(kind == ABSENT || kind == NULL_VALUE));
   }
 }
 
