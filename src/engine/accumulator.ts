@@ -57,10 +57,8 @@ export interface PlanFamily {
 export interface MergeAccumulator {
   readonly groupCount: number;
   readonly families: readonly PlanFamily[];
-  /** Whether tables can be merged by hash bucket. Not with side tables, whose rows have other hashes, nor with a shared row limit. */
-  readonly canMergeByBucket: boolean;
-  /** Whether tables can be merged by buckets of window partitions. This includes row queries without a limit. */
-  readonly hasPartitions: boolean;
+  /** Whether threads can merge the tables by bucket. Not without keys, with a row limit or with side tables that are pruned. */
+  readonly isDivisible: boolean;
   /** Merges a sealed partial. Throws a `PartialError`, before changing anything, if the partial is invalid. */
   absorb(partial: Uint8Array, share?: GroupBucket): void;
   /** Like `absorb`, for a partial in a file. The caller verifies the checksum, and discards the groups if it is wrong. */
@@ -97,8 +95,8 @@ export interface SealAccumulator extends FoundGroups {
   beginSeal(): PendingPartial;
   /** Seals only the `chosen` groups of the latest `rows`. Not for a shared scan. */
   sealRows(chosen: readonly GroupRow[]): Uint8Array;
-  /** Copies the `chosen` groups of `rows`. Not for a plan with side tables. */
-  copyRows(chosen: readonly GroupRow[]): RowBlock;
+  /** Copies the `chosen` groups of the latest `rows`, as one block per table. Not for a shared scan. */
+  copyRows(chosen: readonly GroupRow[]): readonly RowBlock[];
 }
 
 export interface Accumulator extends ScanAccumulator, MergeAccumulator, SealAccumulator {

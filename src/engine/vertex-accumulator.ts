@@ -122,12 +122,8 @@ export class VertexAccumulator implements Accumulator {
     }));
   }
 
-  get canMergeByBucket(): boolean {
-    return this.#groupings.length === 1 && this.#groups.canMergeByBucket;
-  }
-
-  get hasPartitions(): boolean {
-    return this.#groupings.length === 1 && this.#groups.hasPartitions;
+  get isDivisible(): boolean {
+    return this.#groupings.length === 1 && this.#groups.isDivisible;
   }
 
   scan(reader: ByteReader, range: VertexRange, events: ScanEvents = {}): number {
@@ -203,7 +199,7 @@ export class VertexAccumulator implements Accumulator {
     return this.#groups.rowWriter(finish, format);
   }
 
-  copyRows(chosen: readonly GroupRow[]): RowBlock {
+  copyRows(chosen: readonly GroupRow[]): readonly RowBlock[] {
     return this.#groups.copyRows(chosen);
   }
 

@@ -12,8 +12,8 @@ import {
   type FinishOutput,
   type FinishTask,
   type HelperGroups,
+  isWorthParallelFinish,
   type MergeAccumulator,
-  MIN_PARALLEL_GROUPS,
   planParallelFinish,
   type QueryWorkspaces,
   runFinishTask,
@@ -78,8 +78,8 @@ export class ThreadGroups implements PartialHandle {
     this.#own.addCounters(reply.counters, reply.coverageBytes);
     this.#own.noteUnparsed(reply.firstUnparsed);
     const { blocks, groups, spilled } = reply;
-    const isDivisible = this.#own.hasPartitions || this.#own.families.length > 0;
-    if (groups >= MIN_PARALLEL_GROUPS && spilled === undefined && isDivisible)
+    const isDivisible = this.#own.isDivisible || this.#own.families.length > 0;
+    if (isWorthParallelFinish(reply) && spilled === undefined && isDivisible)
       this.#unmerged.push({ helper, blocks, groups });
     else this.#merge(helper, reply);
   }

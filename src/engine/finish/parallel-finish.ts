@@ -14,6 +14,7 @@ import { assert } from "../../base/assert.js";
 import { NO_COUNTERS } from "../../job/result.js";
 import type { Accumulator, MergeAccumulator, PlanFamily } from "../accumulator.js";
 import type { GroupBucket } from "../partial/group-bucket.js";
+import { hasSideTables } from "../partial/partial-schema.js";
 import type { RowBlock } from "../partial/plan-groups.js";
 import type { PendingPartial } from "../partial/seal-partial.js";
 import { hasJoin, type QueryPlan, type SortKey } from "../plan.js";
@@ -24,7 +25,12 @@ import { type Answers, type ByPlanIndex, type GroupedAnswer, resultsOfSharedPlan
 import { feedFirstStage, runFedStages, runStages, type StageWorkspaces } from "./stages.js";
 
 /** A helper thread with this many groups is worth a parallel finish: one thread needs 10 ms to merge them. */
-export const MIN_PARALLEL_GROUPS = 65_536;
+const MIN_PARALLEL_GROUPS = 65_536;
+/** Fewer groups are worth it if their side tables are this large, and if there are enough of them to balance the buckets. */
+const MIN_PARALLEL_BYTES = 4 * 1024 * 1024;
+const MIN_BALANCED_GROUPS = 1024;
+/** The size of a row's header and one key. */
+const MIN_SIDE_ROW_BYTES = 24;
 /** Maximum size of a table's slots per row, including the slots it gets when it grows. */
 const MAX_SLOT_BYTES = 64;
 /** A block of rows may be half empty, because it ends when the next row does not fit. */
@@ -41,7 +47,7 @@ export type FinishTask = { readonly others: readonly RowBlock[] } & (
 
 /** `groups` is only meaningful as a sum over all tasks, which is the number of groups. */
 export type FinishOutput<Stage = Accumulator> =
-  | { readonly kind: "first"; readonly groups: number; readonly first: RowBlock }
+  | { readonly kind: "first"; readonly groups: number; readonly first: readonly RowBlock[] }
   | { readonly kind: "stage"; readonly groups: number; readonly stage: Stage }
   | { readonly kind: "queries"; readonly groups: 0; readonly answers: ByPlanIndex<GroupedAnswer> };
 
@@ -50,6 +56,10 @@ export interface HelperGroups {
   readonly blocks: readonly RowBlock[];
   readonly groups: number;
 }
+
+/** Whether a helper's groups should stay in its memory until the query is finished. */
+export const isWorthParallelFinish = ({ blocks, groups }: HelperGroups): boolean =>
+  groups >= MIN_PARALLEL_GROUPS || (groups >= MIN_BALANCED_GROUPS && bytesOf(blocks) >= MIN_PARALLEL_BYTES);
 
 /**
  * Returns one task for the calling thread and one for each helper, or undefined if one thread should finish alone. Any bucket must
@@ -64,10 +74,12 @@ export function planParallelFinish(
   if (helpers.length === 0 || hasJoin(plan) || accumulator.spilledRuns() !== undefined) return undefined;
   const blocks = [[...accumulator.rowBlocks()], ...helpers.map((helper) => helper.blocks)];
   const groups = helpers.reduce((sum, helper) => sum + helper.groups, accumulator.groupCount);
-  if (bytesOf(blocks.flat()) * MAX_BLOCK_RATIO + groups * MAX_SLOT_BYTES > memoryBytes) return undefined;
+  const sideBlocks = plan.also === undefined ? blocks.flat().filter(({ table }) => table > 0) : [];
+  const rows = groups + bytesOf(sideBlocks) / MIN_SIDE_ROW_BYTES;
+  if (bytesOf(blocks.flat()) * MAX_BLOCK_RATIO + rows * MAX_SLOT_BYTES > memoryBytes) return undefined;
   if (plan.also !== undefined) return queryTasks(plan.also, accumulator.families, blocks);
   const kind = isStageParallel(plan) ? "stage" : "first";
-  const hasFewRows = accumulator.canMergeByBucket && rowsWanted(plan) * blocks.length <= MIN_PARALLEL_GROUPS;
+  const hasFewRows = plan.map.rows === undefined && rowsWanted(plan) * blocks.length <= MIN_PARALLEL_GROUPS;
   if (kind === "first" && !hasFewRows) return undefined;
   return blocks.map((_, index) => ({
     kind,
@@ -90,7 +102,11 @@ export function runFinishTask(
   const { kind, plan, others } = task;
   const partition = kind === "stage" ? partitionOf(plan) : undefined;
   const share = partition === undefined ? task.share : { ...task.share, partition };
-  const merged = others.reduce((rows, block) => rows + accumulator.absorbRows(block, share), 0);
+  let merged = 0;
+  for (const block of others) {
+    const rows = accumulator.absorbRows(block, share);
+    if (block.table === 0) merged += rows;
+  }
   assert(accumulator.spilledRuns() === undefined, "a bucket fits in memory");
   // Each merged row is also counted by the thread that it came from.
   const groups = accumulator.groupCount - merged;
@@ -121,7 +137,8 @@ export function combineFinish(
   if (own.kind === "first") {
     accumulator.reset();
     accumulator.addCounters(counters, coverageBytes);
-    for (const output of outputs) if (output.kind === "first") accumulator.absorbRows(output.first);
+    const blocks = outputs.flatMap((output) => (output.kind === "first" ? output.first : []));
+    for (const block of blocks) accumulator.absorbRows(block);
     return runStages(plan, { table: answerOf(plan, accumulator).table, groups }, workspaces);
   }
   const also = outputs
@@ -148,7 +165,9 @@ export function isStageParallel(plan: QueryPlan): boolean {
   const [next] = plan.steps ?? [];
   if (next === undefined || next.before !== undefined || dependsOnRowOrder(next) || limit !== null || offset > 0)
     return false;
-  return windows === undefined ? plan.map.rows === undefined : partitionOf(plan) !== undefined;
+  if (windows === undefined) return plan.map.rows === undefined;
+  // Side-table rows can be divided only by the hash of their whole group key.
+  return partitionOf(plan) !== undefined && !hasSideTables(plan.map);
 }
 
 /** Returns the PARTITION BY keys of the plan's windows, or undefined if there are none or some are not group keys. */

@@ -9,7 +9,7 @@ import { ROW } from "../kernels/layout.js";
 import { rowOffsets } from "../partial/group-bucket.js";
 import type { GroupRow, GroupRows } from "../partial/group-rows.js";
 import { openPartial } from "../partial/partial-format.js";
-import { partialSchemaOf } from "../partial/partial-schema.js";
+import { hasSideTables, partialSchemaOf } from "../partial/partial-schema.js";
 import { type MapPlan, mapPlanDigest, type QueryPlan, type SortKey } from "../plan.js";
 import { numberReader } from "./evaluate.js";
 import { firstRows, rowsWanted } from "./finish-query.js";
@@ -49,7 +49,8 @@ export function topKCandidatesOf(
   map: MapPlan,
   { by, rows: wanted }: TopKOrder,
 ): TopKCandidates | undefined {
-  if (!accumulator.canMergeByBucket || accumulator.spilledRuns() !== undefined) return undefined;
+  const isPlainGrouping = accumulator.isDivisible && map.rows === undefined && !hasSideTables(map);
+  if (!isPlainGrouping || accumulator.spilledRuns() !== undefined) return undefined;
   const key: SortKey = {
     expression: { kind: "aggregate", type: "i64", index: by },
     descending: true,
@@ -59,7 +60,7 @@ export function topKCandidatesOf(
   const first = firstRows({ map, finish, from: null }, accumulator.rows());
   const count = Math.min(first.length, ROWS_RATIO * wanted);
   const [shown, others] = [first.slice(0, count), first.slice(count)];
-  const all = [shown, others].flatMap((rows) => inOrder(accumulator.copyRows(rows).rows, map, by) ?? []);
+  const all = [shown, others].flatMap((rows) => inOrder(bytesOfGroups(accumulator, rows), map, by) ?? []);
   const candidates = { by, groups: all.map(({ group }) => group), values: all.map(({ value }) => value) };
   const partial = accumulator.sealRows(shown);
   return partial.length > MAX_ROWS_BYTES ? candidates : { ...candidates, rows: { count, partial } };
@@ -102,6 +103,9 @@ const groupAt = (rows: DataView, row: number): number =>
 
 type MergedGroups = Pick<Accumulator, "rows" | "copyRows">;
 
+const bytesOfGroups = (accumulator: MergedGroups, chosen: readonly GroupRow[]): Uint8Array =>
+  accumulator.copyRows(chosen)[0]?.rows ?? new Uint8Array();
+
 /** Whether the groups merged for a hash bucket include every row of its result. */
 export function coversResult(plan: QueryPlan, accumulator: MergedGroups, { only, threshold }: HashBucket): boolean {
   if (threshold === undefined) return true;
@@ -115,7 +119,7 @@ export function coversResult(plan: QueryPlan, accumulator: MergedGroups, { only,
 function hasPrefixCollision(map: MapPlan, accumulator: MergedGroups): boolean {
   const all: GroupRow[] = [];
   accumulator.rows().forEachRow((row) => all.push(row));
-  const { rows } = accumulator.copyRows(all);
+  const rows = bytesOfGroups(accumulator, all);
   const view = new DataView(rows.buffer, rows.byteOffset, rows.length);
   const places = rowOffsets(view, partialSchemaOf(map).groups.accumulatorBytes);
   return new Set(Array.from(places, (row) => groupAt(view, row))).size < all.length;

@@ -7,7 +7,7 @@ export {
   type FinishOutput,
   type FinishTask,
   type HelperGroups,
-  MIN_PARALLEL_GROUPS,
+  isWorthParallelFinish,
   planParallelFinish,
   runFinishTask,
   sealFirstRows,

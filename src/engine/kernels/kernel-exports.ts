@@ -69,7 +69,7 @@ export interface KernelExports {
   storeWideResults(entries: number, flagsOffset: number, valueOffset: number, column: number, count: number): void;
   storeBoolResults(entries: number, flagsOffset: number, column: number, count: number): void;
   appendRows(table: number, probe: number, order: number, from: number, end: number): number;
-  dropAfterBound(table: number, order: number, column: number, live: number, rows: number): void;
+  dropAfterBound(table: number, order: number, column: number, live: number, rows: number, limit: number, entries: number): void;
   keepUpToBound(table: number, order: number, from: number, end: number): number;
   indexRows(table: number, from: number, end: number): void;
   lookupSingleGroup(table: number, groups: number, count: number): number;
@@ -125,15 +125,14 @@ export interface KernelExports {
   indexList(list: number, areStrings: number): void;
   integersIn(column: number, list: number, out: number, rows: number): void;
   stringsIn(column: number, list: number, out: number, rows: number): void;
-  listSideRowsByValue(table: number, from: number, end: number, valueOffset: number, entries: number): number;
-  sortByOrder(entries: number, count: number, scratch: number, counters: number, digits: number): void;
-  linkEntries(groups: number, side: number, entries: number, count: number, fixedCount: number, stringCount: number, isString: number, scratch: number): void;
-  orderByGroup(entries: number, count: number): void;
+  linkEntries(groups: number, side: number, from: number, end: number, entries: number, bucket: number, bucketCount: number, fixedCount: number, stringCount: number, isString: number, scratch: number): number;
+  sortLinkedEntries(entries: number, count: number, scratch: number, byValue: number): void;
   listGroupHashes(side: number, from: number, end: number, fixedCount: number, stringCount: number, isString: number, scratch: number, entries: number): number;
   probeSideRowGroups(side: number, from: number, end: number, maxRows: number, fixedCount: number, stringCount: number, isString: number, scratch: number, capacity: number, probe: number, countOut: number): number;
   probeSideRows(side: number, probe: number, sources: number, from: number, end: number, maxRows: number, bucket: number, bucketCount: number, fixedCount: number, stringCount: number, isString: number, scratch: number): number;
   listSideRows(side: number, from: number, end: number, entries: number, fixedCount: number, stringCount: number, isString: number, scratch: number): number;
   areSideRowsSorted(side: number, from: number, end: number, fixedCount: number, stringCount: number, isString: number, scratch: number): number;
+  readSideValues(entries: number, entryCount: number, kind: number, q: number, isDouble: number, rows: number, count: number, values: number, nulls: number): void;
   takeLogfmt(lines: number, rows: number, program: number): number;
   andBools(left: number, right: number, out: number, rows: number): void;
   orBools(left: number, right: number, out: number, rows: number): void;

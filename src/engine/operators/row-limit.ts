@@ -94,9 +94,9 @@ export class RowLimit {
     return expression?.kind === "key" ? expression.index : undefined;
   }
 
-  /** Clears `live` for rows whose first sort key, in `column`, comes after that of every kept row. */
+  /** Clears `live` for rows whose first sort key, in `column`, rules them out of the result. */
   dropAfterBound(column: VectorAddress, live: Address, rows: number): void {
-    this.#order?.dropAfterBound(this.#rows.groups, column, live, rows);
+    this.#order?.dropAfterBound(this.#rows.groups, column, live, rows, this.#selection.limit ?? rows);
   }
 
   /** Resets the bound for the next vertex. */

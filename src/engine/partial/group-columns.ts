@@ -1,5 +1,6 @@
-/** Uses the kernels to read group keys and accumulators as batch columns. */
+/** Uses the kernels to read group keys and aggregates as batch columns. */
 
+import { assert } from "../../base/assert.js";
 import type { Value } from "../../job/result.js";
 import type { GroupTable } from "../kernels/group-table.js";
 import type { Address } from "../kernels/kernel-exports.js";
@@ -10,10 +11,12 @@ import type { ReadColumn } from "../operators/row-batches.js";
 import type { GroupColumn } from "./group-rows.js";
 import { storeOrder } from "./kernel-order.js";
 import type { PartialSchema } from "./partial-schema.js";
+import type { SideIndex } from "./side-index.js";
 
 export class GroupColumns {
   readonly #kernels: Kernels;
   readonly #schema: PartialSchema;
+  readonly #sides: readonly SideIndex[];
   readonly #table: Address;
   readonly #keys: Address;
   readonly #values: Region;
@@ -21,7 +24,9 @@ export class GroupColumns {
   #texts: Region | undefined;
   #textBytes = 0;
 
-  constructor(kernels: Kernels, schema: PartialSchema, table: GroupTable) {
+  /** `sides` are the built indexes of the side tables, if their aggregates are read. */
+  constructor(kernels: Kernels, schema: PartialSchema, table: GroupTable, sides: readonly SideIndex[] = []) {
+    this.#sides = sides;
     this.#kernels = kernels;
     this.#schema = schema;
     this.#table = table.address;
@@ -31,10 +36,12 @@ export class GroupColumns {
   }
 
   /** Whether the kernels can read a column. */
-  static canRead({ results }: PartialSchema, { kind, index }: GroupColumn): boolean {
+  static canRead({ results }: PartialSchema, { kind, index }: GroupColumn, sides: readonly SideIndex[] = []): boolean {
     if (kind === "key") return true;
     const result = results[index];
-    if (result?.kind !== "accumulator" || result.place.argumentType === "bool") return false;
+    if (result?.kind === "listed")
+      return result.aggregate.sideValue !== undefined && sides[result.side]?.entries !== undefined;
+    if (result === undefined || result.place.argumentType === "bool") return false;
     return result.place.aggregate.rankKind(result.place.argumentType) !== undefined;
   }
 
@@ -74,7 +81,7 @@ export class GroupColumns {
   read(column: GroupColumn, rows: Address, count: number, textsAt: Address): ReadColumn {
     const { memory } = this.#kernels;
     const width = column.kind === "key" ? this.#readKey(column.index, rows, count, textsAt) : 8;
-    const tooWide = column.kind === "key" ? undefined : this.#readAccumulators(column.index, rows, count);
+    const tooWide = column.kind === "key" ? undefined : this.#readAggregate(column.index, rows, count);
     const [values, nulls] = [this.#values.address, this.#nulls.address];
     return {
       values: memory.bytes.subarray(values, values + count * width),
@@ -118,12 +125,23 @@ export class GroupColumns {
   }
 
   /** Returns the first sum that overflows 64 bits, if any. */
-  #readAccumulators(aggregate: number, rows: Address, count: number): Value | undefined {
+  #readAggregate(aggregate: number, rows: Address, count: number): Value | undefined {
     const { call, memory } = this.#kernels;
     const result = this.#schema.results[aggregate];
-    if (result?.kind !== "accumulator") throw new RangeError(`the rows have no accumulator for aggregate ${aggregate}`);
-    const { aggregate: kind, argumentType, offset } = result.place;
+    if (result === undefined) throw new RangeError(`the plan has no aggregate ${aggregate}`);
     const [values, nulls] = [this.#values.address, this.#nulls.address];
+    if (result.kind === "listed") {
+      const [entries, { sideValue }, [q = 0.5]] = [
+        this.#sides[result.side]?.entries,
+        result.aggregate,
+        result.parameters,
+      ];
+      assert(entries !== undefined && sideValue !== undefined, "the kernels can read the aggregate");
+      const isDouble = Number(result.type === "f64");
+      call.readSideValues(entries.address, entries.count, sideValue, q, isDouble, rows, count, values, nulls);
+      return undefined;
+    }
+    const { aggregate: kind, argumentType, offset } = result.place;
     const read = call.readAccumulators(rows, count, kind.rankKind(argumentType) ?? 0, offset, values, nulls);
     if (read === count) return undefined;
     return kind.value(memory.view, memory.view.getUint32(rows + read * 4, true) + offset, argumentType);

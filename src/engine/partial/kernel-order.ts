@@ -84,11 +84,24 @@ export class KernelOrder {
     this.#kernels.memory.view.setUint32(this.#address + ROW_ORDER.bound, 0, true);
   }
 
-  /** Marks as dead the batch rows that sort after the bound on the first sort key alone. `column` holds that key. */
-  dropAfterBound(table: GroupTable, column: VectorAddress, live: Address, rows: number): void {
+  /**
+   * Marks as dead the batch rows that cannot be among the first `wanted`, judging by the first sort key alone. `column`
+   * holds that key.
+   */
+  dropAfterBound(table: GroupTable, column: VectorAddress, live: Address, rows: number, wanted: number): void {
     const { call, memory } = this.#kernels;
     const hasBound = memory.view.getUint32(this.#address + ROW_ORDER.bound, true) !== 0;
-    if (hasBound) call.dropAfterBound(table.address, this.#address, column, live, rows);
+    if (!hasBound && wanted >= rows) return;
+    this.#entries = memory.enlarge(this.#entries, rows * SORT_ENTRY_BYTES);
+    call.dropAfterBound(
+      table.address,
+      this.#address,
+      column,
+      live,
+      rows,
+      Math.min(wanted, rows),
+      this.#entries.address,
+    );
   }
 
   /** The `RowOrder` of assembly/order-rows.ts. */

@@ -7,6 +7,7 @@ import { canonicalJson } from "../../base/canonical-json.js";
 import type { Aggregate } from "../functions/aggregates/aggregate.js";
 import { argumentTypesOf, fixedAggregate, listedAggregate } from "../functions/aggregates/aggregates.js";
 import type { ListedAggregate, SideTableKind } from "../functions/aggregates/listed-aggregate.js";
+import { SIDE_VALUE } from "../kernels/layout.js";
 import { PlanError } from "../operators/plan-error.js";
 import type { AggregateCall, Expression, MapPlan, ValueType } from "../plan.js";
 import { type AccumulatorPlace, type RowSchema, rowSchema } from "./row-schema.js";
@@ -75,7 +76,7 @@ export function isOnlyCounted({ results }: PartialSchema, side: number): boolean
   const users = results.flatMap((result) =>
     result.kind === "listed" && result.side === side ? [result.aggregate] : [],
   );
-  return users.every(({ countsSideRows }) => countsSideRows === true);
+  return users.every(({ sideValue }) => sideValue === SIDE_VALUE.rowCount);
 }
 
 type BoundAggregate =
@@ -120,3 +121,5 @@ function sideTable(
   const schema = rowSchema([...keyTypes, tableKind.keyType(argument.type)], accumulators);
   return { tableKind, argument, filter, order, schema };
 }
+
+export const hasSideTables = (plan: MapPlan): boolean => partialSchemaOf(plan).sides.length > 0;

@@ -115,15 +115,12 @@ export class PlanGroups {
     return this.tables.reduce((sum, { groups }) => sum + groups.heldBytes, 0);
   }
 
-  /** See `VertexAccumulator.canMergeByBucket`. */
-  get canMergeByBucket(): boolean {
-    return this.plan.keys.length > 0 && this.plan.rows === undefined && this.#sides.length === 0;
-  }
-
-  /** See `VertexAccumulator.hasPartitions`. */
-  get hasPartitions(): boolean {
+  /** See `VertexAccumulator.isDivisible`. */
+  get isDivisible(): boolean {
     const { keys, rows } = this.plan;
-    return keys.length > 0 && (rows === undefined || rows.limit === null) && this.#sides.length === 0;
+    // Pruning moves rows while other threads read them.
+    const isPruned = this.#pruners.some((pruner) => pruner !== undefined);
+    return keys.length > 0 && (rows === undefined || rows.limit === null) && !isPruned;
   }
 
   /** See `VertexAccumulator.feed`. */
@@ -168,13 +165,14 @@ export class PlanGroups {
     return new RowWriter(this.#kernels, this.#groups, finish, format);
   }
 
-  /** Copies the chosen groups, given their handles in {@link rows}. Requires {@link canMergeByBucket}. */
-  copyRows(chosen: readonly GroupRow[]): RowBlock {
-    assert(this.#sides.length === 0, "the side-table rows of the selected groups would be missing");
-    const { sealer } = this.#groups;
-    const rows = new Uint8Array(sealer.bytesOf(chosen));
-    sealer.writeSelected(chosen, rows);
-    return { table: 0, rows };
+  /** Copies the chosen groups, given their handles from the latest call to {@link rows}. Returns a block for each table. */
+  copyRows(chosen: readonly GroupRow[]): readonly RowBlock[] {
+    const selected = this.#withSideRows(chosen);
+    return this.tables.map(({ sealer }, table) => {
+      const rows = new Uint8Array(sealer.bytesOf(selected[table] ?? []));
+      sealer.writeSelected(selected[table] ?? [], rows);
+      return { table, rows };
+    });
   }
 
   /** See `VertexAccumulator.spilledRuns`. */
@@ -206,13 +204,18 @@ export class PlanGroups {
 
   /** Seals a partial of only the chosen groups, given their handles from the latest call to {@link rows}. */
   sealRows(head: PartialHead, chosen: readonly GroupRow[]): Uint8Array {
+    return sealSelected(head, this.tables, this.#withSideRows(chosen));
+  }
+
+  /** Returns the rows of the chosen groups in each table. */
+  #withSideRows(chosen: readonly GroupRow[]): readonly (readonly GroupRow[])[] {
     const sideRows = this.#sides.map((side) =>
       chosen.flatMap((group) => {
         const { start, end } = side.sideRowsOf(group);
         return Array.from({ length: end - start }, (_, index) => side.rowAt(start + index));
       }),
     );
-    return sealSelected(head, this.tables, [chosen, ...sideRows]);
+    return [chosen, ...sideRows];
   }
 
   /** See `VertexAccumulator.rows`. */

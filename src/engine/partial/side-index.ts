@@ -6,18 +6,16 @@
 
 import type { Address } from "../kernels/kernel-exports.js";
 import type { Kernels } from "../kernels/kernels.js";
-import { LOAD_SLACK_BYTES, SORT_COUNTER_BYTES, SORT_ENTRY_BYTES } from "../kernels/layout.js";
+import { LOAD_SLACK_BYTES, SORT_ENTRY_BYTES } from "../kernels/layout.js";
 import type { Region } from "../kernels/linear-memory.js";
+import type { GroupBucket } from "./group-bucket.js";
 import type { GroupRow } from "./group-rows.js";
 import type { PartialTable } from "./partial-table.js";
-import type { RowSchema } from "./row-schema.js";
 import { longestBlockBytes } from "./side-row-groups.js";
 
-/** Number of 11-bit radix digits in an i64 and in an address, rounded up to an even number. */
-const VALUE_DIGITS = 6;
-const ADDRESS_DIGITS = 4;
 const ENTRY_WORDS = SORT_ENTRY_BYTES / 4;
 const ROW_WORD = 2;
+const GROUP_WORD = 3;
 
 /** A range of the sorted list of side-table rows. */
 export interface SideRowRange {
@@ -40,12 +38,13 @@ export class SideIndex {
   readonly use: SideUse;
   readonly #kernels: Kernels;
   readonly #groups: PartialTable;
-  readonly #counters: Address;
   #entries: Region;
   #scratch: Region;
   #key: Region;
   #words: Uint32Array = new Uint32Array();
   #count = 0;
+  /** The end of the most recently returned range. */
+  #lastEnd = 0;
 
   /** The working memory is reused across vertices. */
   constructor(kernels: Kernels, groups: PartialTable, side: PartialTable, use: SideUse) {
@@ -54,44 +53,54 @@ export class SideIndex {
     this.#kernels = kernels;
     this.#groups = groups;
     const { memory } = kernels;
-    this.#counters = memory.allocate(SORT_COUNTER_BYTES).address;
     this.#entries = memory.allocate(SORT_ENTRY_BYTES);
     this.#scratch = memory.allocate(SORT_ENTRY_BYTES);
     this.#key = memory.allocate(LOAD_SLACK_BYTES);
   }
 
-  /** Indexes the side table's current rows. */
-  build(): void {
+  /** Indexes the side table's current rows whose groups are in a hash bucket. */
+  build({ index, of }: GroupBucket): void {
     const { memory, call } = this.#kernels;
     const { groups: table, schema } = this.side;
     this.#count = table.rowCount;
+    this.#lastEnd = 0;
     if (this.#isOfOneNumber) return;
     const sizeBytes = this.#count * SORT_ENTRY_BYTES;
     this.#entries = memory.enlarge(this.#entries, sizeBytes);
     this.#scratch = memory.enlarge(this.#scratch, sizeBytes);
     this.#key = memory.enlarge(this.#key, longestBlockBytes(table) + LOAD_SLACK_BYTES);
-    const [entries, scratch] = [this.#entries.address, this.#scratch.address];
+    const entries = this.#entries.address;
     const { fixedKeys, stringKeys } = this.#groups.schema;
-    const isText = schema.stringKeys > stringKeys ? 1 : 0;
+    const isText = schema.stringKeys > stringKeys;
+    const groupKeys = [fixedKeys, stringKeys, Number(isText), this.#key.address] as const;
     let top = entries;
     for (const { start, end } of table.blocks()) {
-      top = call.listSideRowsByValue(table.address, start, end, valueOffset(schema, isText), top) >>> 0;
+      top =
+        call.linkEntries(this.#groups.groups.address, table.address, start, end, top, index, of, ...groupKeys) >>> 0;
     }
-    // The rows are still in memory order, which saves a cache miss for each.
-    const groups = this.#groups.groups.address;
-    call.linkEntries(groups, table.address, entries, this.#count, fixedKeys, stringKeys, isText, this.#key.address);
-    if (isText === 0 && !this.use.isOnlyCounted && this.use.isUnordered !== true) {
-      call.sortByOrder(entries, this.#count, scratch, this.#counters, VALUE_DIGITS);
-    }
-    call.orderByGroup(entries, this.#count);
-    call.sortByOrder(entries, this.#count, scratch, this.#counters, ADDRESS_DIGITS);
+    this.#count = (top - entries) / SORT_ENTRY_BYTES;
+    const byValue = !isText && !this.use.isOnlyCounted && this.use.isUnordered !== true;
+    call.sortLinkedEntries(entries, this.#count, this.#scratch.address, Number(byValue));
     this.#words = new Uint32Array(memory.bytes.buffer, entries, this.#count * ENTRY_WORDS);
   }
 
   /** Returns the range of a group's side-table rows. */
   sideRowsOf(group: GroupRow): SideRowRange {
     if (this.#isOfOneNumber) return { start: 0, end: this.#count };
-    return { start: this.#firstFrom(group), end: this.#firstFrom(group + 1) };
+    // Groups are usually read in storage order, so a range tends to start where the previous one ended.
+    const isNext = this.#lastEnd < this.#count && this.#groupAt(this.#lastEnd) === group;
+    const start = isNext ? this.#lastEnd : this.#firstFrom(group, 0, this.#count);
+    let reach = 1;
+    while (start + reach < this.#count && this.#groupAt(start + reach) === group) reach *= 2;
+    this.#lastEnd = this.#firstFrom(group + 1, start + (reach >>> 1), Math.min(start + reach, this.#count));
+    return { start, end: this.#lastEnd };
+  }
+
+  /** The list for `readSideValues`. Undefined if there is none, or if its rows do not stand for single values. */
+  get entries(): { readonly address: Address; readonly count: number } | undefined {
+    return this.#isOfOneNumber || this.use.isCounted
+      ? undefined
+      : { address: this.#entries.address, count: this.#count };
   }
 
   /** Returns the address of the side-table row at `index`. */
@@ -104,21 +113,19 @@ export class SideIndex {
     return this.use.isOnlyCounted && this.#groups.schema.keys.length === 0;
   }
 
-  /** Returns the first entry whose group address is at least `group`. */
-  #firstFrom(group: number): number {
-    let low = 0;
-    let high = this.#count;
+  #groupAt(index: number): GroupRow {
+    return this.#words[index * ENTRY_WORDS + GROUP_WORD] ?? 0;
+  }
+
+  /** Returns the first entry in [from, end) whose group address is at least `group`, or `end`. */
+  #firstFrom(group: number, from: number, end: number): number {
+    let low = from;
+    let high = end;
     while (low < high) {
       const middle = (low + high) >>> 1;
-      if ((this.#words[middle * ENTRY_WORDS] ?? 0) < group) low = middle + 1;
+      if (this.#groupAt(middle) < group) low = middle + 1;
       else high = middle;
     }
     return low;
   }
 }
-
-/**
- * Returns the offset of a fixed-width value in the key bytes. For strings the offset is arbitrary, because they are not
- * sorted.
- */
-const valueOffset = (schema: RowSchema, isText: number): number => (isText === 0 ? (schema.fixedKeys - 1) * 8 : 0);

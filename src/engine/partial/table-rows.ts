@@ -24,6 +24,7 @@ export class TableRows implements GroupRows {
   readonly #schema: PartialSchema;
   readonly #groups: PartialTable;
   readonly #results: readonly ResultPlace[];
+  readonly #indexes: readonly SideIndex[];
   readonly #sides: readonly SideRowCursor[];
   /** Cached values of listed aggregates, by aggregate and row. */
   readonly #known: readonly Map<GroupRow, Value>[];
@@ -48,8 +49,9 @@ export class TableRows implements GroupRows {
     this.#results = schema.results;
     this.#known = schema.results.map(() => new Map());
     // Build the indexes first, because that may grow the memory and invalidate views.
-    for (const side of sides) side.build();
+    for (const side of sides) side.build(share);
     this.#partitions = PartitionBucket.of(kernels, groups.schema, groups.groups, share);
+    this.#indexes = sides;
     this.#sides = sides.map((side) => new SideRowCursor(kernels, side));
     this.#keys = new KeyReader(kernels, groups.schema);
     this.#view = kernels.memory.view;
@@ -120,9 +122,9 @@ export class TableRows implements GroupRows {
   }
 
   unordered(columns: readonly (GroupColumn | undefined)[]): RowBatches | undefined {
-    if (!columns.every((column) => column === undefined || GroupColumns.canRead(this.#schema, column)))
+    if (!columns.every((column) => column === undefined || GroupColumns.canRead(this.#schema, column, this.#indexes)))
       return undefined;
-    return new UnorderedRows(this.#kernels, this.#schema, this.#groups, columns, this.#share);
+    return new UnorderedRows(this.#kernels, this.#schema, this.#groups, this.#indexes, columns, this.#share);
   }
 
   /** Filters by hash bucket after applying the bound, because few rows are within the bound. */

@@ -8,6 +8,7 @@ import { GroupColumns } from "./group-columns.js";
 import type { GroupColumn } from "./group-rows.js";
 import type { PartialSchema } from "./partial-schema.js";
 import type { PartialTable } from "./partial-table.js";
+import type { SideIndex } from "./side-index.js";
 
 export class UnorderedRows implements RowBatches {
   readonly #groupColumns: GroupColumns;
@@ -23,10 +24,11 @@ export class UnorderedRows implements RowBatches {
     kernels: Kernels,
     schema: PartialSchema,
     table: PartialTable,
+    sides: readonly SideIndex[],
     columns: readonly (GroupColumn | undefined)[],
     share: GroupBucket,
   ) {
-    this.#groupColumns = new GroupColumns(kernels, schema, table.groups);
+    this.#groupColumns = new GroupColumns(kernels, schema, table.groups, sides);
     this.#columns = columns;
     this.#lists = table.lists(share);
   }

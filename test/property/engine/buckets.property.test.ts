@@ -33,6 +33,8 @@ test.each([
   "SELECT url, max(bytes) GROUP BY url HAVING count(*) > 1 ORDER BY url DESC LIMIT 3",
   "SELECT path, method, count(bytes), max(time) GROUP BY path, method ORDER BY 3 LIMIT 100",
   "SELECT bytes GROUP BY bytes LIMIT 0",
+  "SELECT url, median(bytes) AS size, count(DISTINCT status) GROUP BY url ORDER BY size DESC LIMIT 2",
+  "SELECT status, method, count(DISTINCT url), sum(bytes / 3) GROUP BY 1, 2 HAVING max(bytes) > 9 ORDER BY 3 LIMIT 3",
 ])("gives the same result as a single thread: %s", (sql) => {
   const plan = compileQuery(sql, { nowMs: 0, fields: FIELDS });
   const accumulators = Array.from({ length: THREADS }, () => new VertexAccumulator(Kernels.instantiate(), plan.map));
@@ -56,7 +58,8 @@ test.each([
         return runFinishTask({ kind: "first", plan, others, share: { index, of: THREADS } }, accumulator, rooms);
       });
       last.reset();
-      for (const output of firsts) if (output.kind === "first") last.absorbRows(output.first);
+      for (const block of firsts.flatMap((output) => (output.kind === "first" ? output.first : [])))
+        last.absorbRows(block);
       expect(answered(plan, last).rows).toEqual(alone.rows);
       expect(firsts.reduce((sum, { groups }) => sum + groups, 0)).toBe(alone.groups);
     }),
@@ -68,6 +71,7 @@ test.each([
   "SELECT count(*), sum(hits) FROM (SELECT url, status, count(*) AS hits GROUP BY url, status) AS found",
   "SELECT status, max(hits), count(DISTINCT url) FROM (SELECT url, status, count(*) AS hits GROUP BY 1, 2 HAVING max(bytes) > 99) AS found GROUP BY 1",
   "SELECT hits / 2.0 AS half, count(*), rank() OVER (ORDER BY count(*)) FROM (SELECT url, count(*) + 1 AS hits GROUP BY url) AS found GROUP BY 1",
+  "SELECT count(*), sum(size), max(kinds) FROM (SELECT url, quantile(bytes, 0.9) AS size, count(DISTINCT method) AS kinds GROUP BY url) AS found",
   "SELECT sum(step), count(*) FROM (SELECT bytes - lag(bytes) OVER (PARTITION BY url ORDER BY bytes) AS step FROM logs) AS steps",
   "SELECT place, max(before), count(*) FROM (SELECT lag(time) OVER w AS before, rank() OVER w AS place FROM logs WINDOW w AS (PARTITION BY status, path ORDER BY bytes)) AS rows GROUP BY 1",
 ])("feeds the groups of each bucket into the next stage: %s", (sql) => {

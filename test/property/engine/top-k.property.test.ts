@@ -110,11 +110,11 @@ test("Groups with the same hash prefix give no result, since either may be missi
   const references = {
     rows: () => accumulator.rows(),
     copyRows: (chosen: readonly number[]) => {
-      const block = accumulator.copyRows(chosen);
+      const [block = { table: 0, rows: new Uint8Array() }] = accumulator.copyRows(chosen);
       const { accumulatorBytes } = partialSchemaOf(query.map).groups;
       const [, second = 0] = rowOffsets(new DataView(block.rows.buffer), accumulatorBytes);
       block.rows.copyWithin(second, 0, 8);
-      return block;
+      return [block];
     },
   };
   expect(coversResult(query, references, part)).toBe(false);

@@ -1,14 +1,14 @@
 /** Aggregates that keep the set of values: `count(DISTINCT x)`, and `min` and `max` of strings. */
 
 import type { Value } from "../../../job/result.js";
-import { BEST_SIDE_ROW } from "../../kernels/layout.js";
+import { BEST_SIDE_ROW, SIDE_VALUE } from "../../kernels/layout.js";
 import { type ListedAggregate, type SideRows, valuesKind } from "./listed-aggregate.js";
 
 export const COUNT_DISTINCT: ListedAggregate = {
   name: "count_distinct",
   argumentTypes: ["i64", "f64", "bool", "string", "timestamp", "interval"],
   tableKind: valuesKind,
-  countsSideRows: true,
+  sideValue: SIDE_VALUE.rowCount,
   value: (rows) => BigInt(rows.count),
 };
 

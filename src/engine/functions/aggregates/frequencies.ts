@@ -4,6 +4,7 @@
  */
 
 import type { Value } from "../../../job/result.js";
+import { SIDE_VALUE } from "../../kernels/layout.js";
 import type { ValueType } from "../../plan.js";
 import { compareValues } from "../scalar/compare-values.js";
 import { COUNT } from "./count.js";
@@ -84,6 +85,7 @@ export const QUANTILE: ListedAggregate = {
   name: "quantile",
   argumentTypes: [...NUMBERS, "timestamp"],
   tableKind: COUNTS,
+  sideValue: SIDE_VALUE.quantile,
   value(rows, _type, [q = 0.5]) {
     if (rows.count === 0) return null;
     return rows.key(indexOfRank(rows, rankOfQuantile(totalCount(rows), q)));
@@ -95,6 +97,7 @@ export const MEDIAN: ListedAggregate = {
   name: "median",
   argumentTypes: NUMBERS,
   tableKind: COUNTS,
+  sideValue: SIDE_VALUE.median,
   value(rows) {
     if (rows.count === 0) return null;
     const last = totalCount(rows) - 1;

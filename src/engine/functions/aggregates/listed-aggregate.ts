@@ -49,8 +49,8 @@ export interface ListedAggregate {
   readonly tableKind: SideTableKind;
   /** The rule of `updateBestSideRows` for the one row that determines the value. Undefined if all rows matter. */
   readonly bestSideRow?: number;
-  /** Whether the value is simply the number of rows. */
-  readonly countsSideRows?: true;
+  /** How the kernel `readSideValues` computes the value, if it can: one of `SIDE_VALUE`. */
+  readonly sideValue?: number;
   /** Whether the value is never compared, so that caching it would only waste memory. */
   readonly isReadOnce?: true;
   /** `type` is the argument's type, and `parameters` are the call's. */

@@ -60,6 +60,7 @@ export * from "./like";
 export * from "./lines";
 export { indexList, integersIn, stringsIn } from "./lists";
 export * from "./side-rows";
+export * from "./side-values";
 export * from "./logfmt";
 export * from "./logic";
 export { digestStrings, hashStrings } from "./md5";

@@ -6,7 +6,7 @@
 
 import { compareBytes } from "./bytes";
 import { GroupTable, ROW_HEADER_BYTES, rowBytes, rowKey } from "./group-table";
-import { RADIX_BITS, RADIX_MASK, scatterByDigit } from "./sort-rows";
+import { RADIX_MASK, scatterByDigit } from "./sort-rows";
 
 /** Sort key kinds addressed by index: a fixed-width key column or a string key column. */
 const FIXED_KEY: u32 = 0;
@@ -219,15 +219,7 @@ export function sortInOrder(order: RowOrder, table: GroupTable, entries: usize, 
 
 /** `part` is the index of the string part that the entries are ranked by, or 0 for the first 8 bytes. */
 function sortRanked(order: RowOrder, table: GroupTable, entries: usize, count: u32, scratch: usize, part: u32): void {
-  if (count >= MIN_RADIX_ROWS) {
-    sortByDigits(entries, count, scratch);
-  } else {
-    const keyCount = order.count;
-    // With no sort keys, only ranks are compared.
-    order.count = 0;
-    sortEntries(order, table, entries, count, scratch);
-    order.count = keyCount;
-  }
+  sortByRank(entries, count, scratch);
   const end = entries + (usize(count) << 4);
   for (let from = entries; from < end; ) {
     const rank = load<u64>(from);
@@ -238,17 +230,29 @@ function sortRanked(order: RowOrder, table: GroupTable, entries: usize, count: u
   }
 }
 
-/** LSD radix sort. Skips digits that are equal in all ranks. */
-function sortByDigits(entries: usize, count: u32, scratch: usize): void {
-  const end = entries + (usize(count) << 4);
-  const first = load<u64>(entries);
+/** An order without sort keys, which compares only ranks. */
+export const ONLY_RANKS = memory.data(i32(offsetof<RowOrder>()));
+
+/** Sorts entries by their first word, without reading rows. */
+export function sortByRank(entries: usize, count: u32, scratch: usize): void {
+  if (count >= MIN_RADIX_ROWS) sortByDigits(entries, count, scratch, 0);
+  else sortEntries(changetype<RowOrder>(ONLY_RANKS), changetype<GroupTable>(0), entries, count, scratch);
+}
+
+/** Stable LSD radix sort by the bits from `firstBit` to the end of their word. Skips bits that are equal in all entries. */
+export function sortByDigits(entries: usize, count: u32, scratch: usize, firstBit: u32): void {
+  const words = entries + (usize(firstBit >> 6) << 3);
+  const end = words + (usize(count) << 4);
+  const first = load<u64>(words);
   let differing: u64 = 0;
-  for (let entry = entries; entry < end; entry += 16) differing |= load<u64>(entry) ^ first;
+  for (let word = words; word < end; word += 16) differing |= load<u64>(word) ^ first;
+  differing &= LAST_RANK << (firstBit & 63);
   let source = entries;
   let target = scratch;
-  for (let shift: u32 = 0; shift < 64; shift += RADIX_BITS) {
-    if (((differing >> shift) & RADIX_MASK) == 0) continue;
-    scatterByDigit(source, target, count, shift, COUNTERS);
+  while (differing != 0) {
+    const shift = ctz(differing);
+    differing &= ~(RADIX_MASK << shift);
+    scatterByDigit(source, target, count, (firstBit & 64) + u32(shift), COUNTERS);
     const swapped = source;
     source = target;
     target = swapped;

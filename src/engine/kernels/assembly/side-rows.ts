@@ -1,76 +1,65 @@
 /**
- * Links side-table rows to their groups. The index consists of {u64 order, u64 row} entries, sorted first by the extra
- * key and then, stably, by the address of the group row.
+ * Links side-table rows to their groups. The index consists of {u64 order, u32 row, u32 group row} entries, sorted by the
+ * address of the group row and then by the extra key.
  */
 
 import { copyBytes, equalBytes } from "./bytes";
 import { GroupTable, Probe, rowBytes, rowKey } from "./group-table";
 import { hashKey } from "./hash";
-import { compareRows, scatterByDigit } from "./sort-rows";
+import { sortByDigits, sortByRank } from "./order-rows";
+import { compareRows } from "./sort-rows";
 import { spanAddress, spanLength, spanOf } from "./vector";
 
-const RADIX_BITS: u32 = 11;
 const SIGN_BIT: u64 = 0x8000000000000000;
+/** Offset of the group row's address in an entry. */
+const ENTRY_GROUP: u32 = 12;
 
 /**
- * Appends {order, row} to `entries` for each row in [from, end), and returns the address after the last entry. `order`
- * sorts like the i64 at `valueOffset` in the key.
- */
-export function listSideRowsByValue(table: GroupTable, from: usize, end: usize, valueOffset: u32, entries: usize): usize {
-  let row = from;
-  let entry = entries;
-  while (row < end) {
-    store<u64>(entry, load<u64>(rowKey(table, row) + valueOffset) ^ SIGN_BIT);
-    store<u64>(entry, row, 8);
-    entry += 16;
-    row += rowBytes(table, load<u32>(row, 8));
-  }
-  return entry;
-}
-
-/**
- * Stable radix sort of entries by `order`, over an even number of 11-bit `digits`. See `sortEntries` for `scratch` and
- * `counters`.
- */
-export function sortByOrder(entries: usize, count: u32, scratch: usize, counters: usize, digits: u32): void {
-  let source = entries;
-  let target = scratch;
-  for (let digit: u32 = 0; digit < digits; digit++) {
-    scatterByDigit(source, target, count, digit * RADIX_BITS, counters);
-    const swapped = source;
-    source = target;
-    target = swapped;
-  }
-}
-
-/**
- * Sets the upper half of each entry's `row` to the address of its group's row, or 0 if there is none. The group key has `fixedCount`
- * fixed-width columns and `stringCount` strings. The side table's extra key is its last string if `isString` is set,
- * and otherwise its last fixed-width column. `scratch` must hold the longest key.
+ * Appends an entry for each row in [from, end) whose group is in the hash bucket, and returns the address after the last
+ * entry. Its group row is 0 if there is none.
+ *
+ * The group key has `fixedCount` fixed-width columns and `stringCount` strings. The side table's extra key is its last
+ * string if `isString` is set, and otherwise its last fixed-width column. `scratch` must hold the longest key.
  */
 export function linkEntries(
   groups: GroupTable,
   side: GroupTable,
+  from: usize,
+  end: usize,
   entries: usize,
-  count: u32,
+  bucket: u32,
+  bucketCount: u32,
   fixedCount: u32,
   stringCount: u32,
   isString: u32,
   scratch: usize,
-): void {
+): usize {
   const nullMask: u32 = (<u32>1 << (fixedCount + stringCount)) - 1;
-  for (let at: u32 = 0; at < count; at++) {
-    const entry = entries + (usize(at) << 4);
-    const row = usize(load<u64>(entry, 8));
+  let entry = entries;
+  for (let row = from; row < end; row += rowBytes(side, load<u32>(row, 8))) {
     const key = groupKeyOf(side, row, fixedCount, stringCount, isString, scratch);
-    store<u32>(entry, u32(findRow(groups, spanAddress(key), spanLength(key), load<u32>(row, 12) & nullMask)), 12);
+    const nulls = load<u32>(row, 12) & nullMask;
+    const hash = hashKey(spanAddress(key), spanLength(key), nulls);
+    if (u32(((hash >> 32) * u64(bucketCount)) >> 32) != bucket) continue;
+    store<u64>(entry, load<u64>(rowKey(side, row) + (fixedCount << 3)) ^ SIGN_BIT);
+    store<u32>(entry, u32(row), 8);
+    store<u32>(entry, u32(findRow(groups, hash, spanAddress(key), spanLength(key), nulls)), ENTRY_GROUP);
+    entry += 16;
   }
+  return entry;
 }
 
-/** Sets each entry's `order` to the address that {@link linkEntries} found. */
-export function orderByGroup(entries: usize, count: u32): void {
+/** Sorts entries by group and, if `byValue` is set, by their fixed-width extra key. `scratch` must be as large as the entries. */
+export function sortLinkedEntries(entries: usize, count: u32, scratch: usize, byValue: u32): void {
+  sortByDigits(entries, count, scratch, ENTRY_GROUP << 3);
+  if (byValue == 0) return;
   const end = entries + (usize(count) << 4);
-  for (let entry = entries; entry < end; entry += 16) store<u64>(entry, load<u32>(entry, 12));
+  for (let from = entries; from < end; ) {
+    let runEnd = from + 16;
+    while (runEnd < end && load<u32>(runEnd, ENTRY_GROUP) == load<u32>(from, ENTRY_GROUP)) runEnd += 16;
+    sortByRank(from, u32((runEnd - from) >> 4), scratch);
+    from = runEnd;
+  }
 }
 
 /**
@@ -298,8 +287,7 @@ function groupKey(
 }
 
 /** Returns the row for a key, or 0. */
-function findRow(table: GroupTable, key: usize, length: u32, nullMask: u32): usize {
-  const hash = hashKey(key, length, nullMask);
+function findRow(table: GroupTable, hash: u64, key: usize, length: u32, nullMask: u32): usize {
   const tag = u32((hash * table.seed) >> 32);
   let index = tag >> table.slotShift;
   while (true) {

@@ -69,11 +69,13 @@ export function sortEntries(table: GroupTable, entries: usize, count: u32, scrat
   }
 }
 
+/** One stable pass of a radix sort, by the digit at bit `shift` of the entries. A `shift` of 64 or more is in the second word. */
 export function scatterByDigit(source: usize, target: usize, count: u32, shift: u32, counters: usize): void {
+  const word = usize(shift >> 6) << 3;
   memory.fill(counters, 0, usize(RADIX_MASK + 1) << 2);
   const end = source + (usize(count) << 4);
   for (let entry = source; entry < end; entry += 16) {
-    const counter = counters + (usize((load<u64>(entry) >> shift) & RADIX_MASK) << 2);
+    const counter = counters + (usize((load<u64>(entry + word) >> (shift & 63)) & RADIX_MASK) << 2);
     store<u32>(counter, load<u32>(counter) + 1);
   }
   let position: u32 = 0;
@@ -83,7 +85,7 @@ export function scatterByDigit(source: usize, target: usize, count: u32, shift: 
     position += found;
   }
   for (let entry = source; entry < end; entry += 16) {
-    const counter = counters + (usize((load<u64>(entry) >> shift) & RADIX_MASK) << 2);
+    const counter = counters + (usize((load<u64>(entry + word) >> (shift & 63)) & RADIX_MASK) << 2);
     const at = load<u32>(counter);
     store<u32>(counter, at + 1);
     v128.store(target + (usize(at) << 4), v128.load(entry));

@@ -5,7 +5,7 @@
 
 import { copyPadded } from "./bytes";
 import { GroupTable, Probe, ROW_HEADER_BYTES, rowBytes, rowKey } from "./group-table";
-import { compareInOrder, rankOf, rankValue, RowOrder } from "./order-rows";
+import { compareInOrder, ONLY_RANKS, rankOf, rankValue, RowOrder, selectInOrder } from "./order-rows";
 import { isNull, i64At, Vector } from "./vector";
 
 /** Appends a row for each key at positions [from, end). Returns the position at which the arena filled up, or `end`. */
@@ -32,13 +32,36 @@ export function appendRows(table: GroupTable, probe: Probe, order: RowOrder, fro
   return end;
 }
 
-/** Clears `live` for rows whose first sort key comes after that of the bound. */
-export function dropAfterBound(table: GroupTable, order: RowOrder, column: Vector, live: usize, rows: u32): void {
-  const worst = rankOf(order, table, order.bound);
+/**
+ * Clears `live` for rows whose first sort key comes after that of the bound, or after those of `limit` other rows in the
+ * batch. The latter matters if each batch beats the bound, as for the newest rows of a log. `entries` is scratch space for
+ * a sort entry per row.
+ */
+export function dropAfterBound(
+  table: GroupTable,
+  order: RowOrder,
+  column: Vector,
+  live: usize,
+  rows: u32,
+  limit: u32,
+  entries: usize,
+): void {
+  const bound = order.bound == 0 ? u64.MAX_VALUE : rankOf(order, table, order.bound);
+  let count: u32 = 0;
   for (let row: u32 = 0; row < rows; row++) {
     if (load<u8>(live + row) == 0) continue;
     const rank = rankValue(order, isNull(column, row) != 0, i64At(column, row));
-    store<u8>(live + row, u8(rank <= worst));
+    store<u8>(live + row, u8(rank <= bound));
+    store<u64>(entries + (usize(count) << 4), rank);
+    store<u32>(entries + (usize(count) << 4), row, 8);
+    count += u32(rank <= bound);
+  }
+  if (limit == 0 || count <= limit) return;
+  selectInOrder(changetype<RowOrder>(ONLY_RANKS), table, entries, count, limit);
+  const worst = load<u64>(entries + (usize(limit - 1) << 4));
+  for (let at = limit; at < count; at++) {
+    const entry = entries + (usize(at) << 4);
+    store<u8>(live + load<u32>(entry, 8), u8(load<u64>(entry) == worst));
   }
 }
 
