@@ -1,6 +1,7 @@
 # Values that enable every optional resource, for scripts/release/lint.sh.
 settings: { gone-after: 10m, max-jobs: 50 }
 zone: east
+join: ["logmr.west.example.com:7400"]
 encryption: { secret: logmr-encryption, keys: { age-identity: identity.txt } }
 nodes:
   logs: { containers: /var/log/containers }

@@ -14,6 +14,9 @@ settings: {}
 
 # The zone of all pods, for a cluster that spans data centers. See docs/cluster.md.
 zone: ""
+# The HOST:PORT of nodes outside this release to join, such as those of another zone. They need the same cluster.json,
+# and must be able to reach the pods' IP addresses.
+join: []
 
 # With settings.queue: a Secret whose key "credentials" has NATS credentials, USER:PASSWORD or a token.
 queueCredentialsSecret: ""

@@ -96,6 +96,12 @@ spec:
         - --listen=0.0.0.0:7400
         - --advertise=$(POD_IP)
         - --join={{ include "logmr.name" $root }}-peers:7400
+        {{- if hasKey $root.Values.settings "join" }}
+        {{- fail "settings.join has no effect, because the chart passes --join; list the addresses in the top-level value join" }}
+        {{- end }}
+        {{- range $root.Values.join }}
+        - {{ printf "--join=%s" . | quote }}
+        {{- end }}
         - --trust=/etc/logmr/cluster.json
         - --cache-size={{ .values.cacheSize }}
         {{- with $root.Values.zone }}
