@@ -1,10 +1,11 @@
 /** `journal:` with the real journalctl, locally, in the console and on a node. `npm run check:journal` uses a real journald. */
 
 import { execFileSync } from "node:child_process";
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { startConsole } from "./console-process.js";
+import { MarkerSearch } from "./find-marker.js";
 import { JournalWriter, missingJournalTools } from "./journal-writer.js";
 import { type Finished, Processes, runClient } from "./node-process.js";
 import { TailProcess, until } from "./tail-cluster.js";
@@ -184,6 +185,8 @@ describe.skipIf(MISSING !== "")(`The journal${MISSING}`, () => {
   test("is served by a node, whose results follow appends and vacuuming, and whose tail survives a restart", async () => {
     const { journal, archive } = writeHistory("served");
     const flags = ["--data-dir", path("node"), "--threads", "1", "--logs", `journal=journal:${journal.directory}`];
+    writeFileSync(path("data.key"), "1".repeat(64), { mode: 0o600 });
+    flags.push("--encryption-key-file", path("data.key"));
     const first = await processes.node(flags, "127.0.0.1", variables);
     const node = ["--node", first.grpc];
     takeCalls();
@@ -204,6 +207,8 @@ describe.skipIf(MISSING !== "")(`The journal${MISSING}`, () => {
     await running.until(() => running.records.length === 1);
     journal.write([{ message: "before" }]);
     await running.until(() => running.records.length === 2);
+    const { written, withMarker } = new MarkerSearch("entry-50", realpathSync(path("node"))).search(first.process.pid);
+    expect([written.has("logmr-temporary"), [...withMarker]]).toEqual([true, []]);
     first.process.kill("SIGKILL");
     await first.ended;
     journal.write([{ message: "while down" }]);
