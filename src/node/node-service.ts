@@ -16,6 +16,8 @@ export interface Submitted {
   readonly jobId: JobId;
   /** Number of durable replicas when the job was acknowledged. N replicas survive the loss of N - 1 disks. */
   readonly copies: number;
+  /** Number of zones that have those replicas. Undefined unless the cluster spans zones. */
+  readonly zones?: number | undefined;
 }
 
 /**

@@ -127,6 +127,17 @@ function acknowledged(key: string, changes: Partial<Protocol> = {}): Zones {
   return zones;
 }
 
+test.each([
+  [2, {}],
+  [1, { zoneReplicaMs: 0, acknowledgeCopies: 1 }],
+])("an acknowledgment reports %i confirmed zones", (zones, changes) => {
+  const { time, east } = startZones(4, SHARED, changes);
+  const outcomes: unknown[] = [];
+  east.driver?.submit("a", REQUEST, (outcome) => outcomes.push(outcome));
+  time.runUntil(20_000, () => outcomes.length > 0);
+  expect(outcomes).toMatchObject([{ zones }]);
+});
+
 describe("the loss of a zone", () => {
   test.each(KEYS)("does not lose a job that was just acknowledged: %s", (key) => {
     const zones = acknowledged(key);

@@ -46,12 +46,17 @@ async function runSubmit(
       const plan = await new RemoteQueryClient({ ...options, node: client.address }).explain(query);
       return await printTable(plan, flags.output, standardOutput());
     }
-    const { jobId, copies } = await submitJob(client, await jobRequestOf(client, options, query), options);
+    const { jobId, copies, zones } = await submitJob(client, await jobRequestOf(client, options, query), options);
     if (copies === 0) printNotes([notStoredNote(jobId)]);
+    else if (zones === 1) printNotes([oneZoneNote(jobId)]);
     if (flags.wait) await printResult(await awaitResult(client, jobId, options.observer), client.address, flags);
     else standardOutput().write(`${jobId}\n`);
   });
 }
+
+const oneZoneNote = (jobId: string): string =>
+  `job ${jobId} is stored in only one zone so far, and is lost if that zone fails before replication completes. ` +
+  "If you did not pass --durability 1, check the nodes of the other zones with logmr members";
 
 const notStoredNote = (jobId: string): string =>
   `job ${jobId} is running but is not stored yet, because the disks of its nodes are full, failing or slow. ` +

@@ -92,6 +92,8 @@ const CALL_TIMEOUT_MS = 30_000;
 export interface SubmittedJob {
   readonly jobId: string;
   readonly copies: number;
+  /** Number of zones that have those replicas. Undefined unless the cluster spans zones. */
+  readonly zones?: number | undefined;
 }
 
 export interface SubmitOptions {

@@ -3,7 +3,7 @@
 import type { Digest, JobId, NodeId } from "../../base/ids.js";
 import { isTerminal } from "../../job/status.js";
 import { isEvaluation } from "../../job/submitter.js";
-import { generationOf, type Member, type View } from "../member.js";
+import { generationOf, isRetired, type Member, type View } from "../member.js";
 import { successorsOf } from "../placement/successors.js";
 import type { Protocol } from "../protocol.js";
 import type { Caller, ClientAction } from "./job-events.js";
@@ -174,10 +174,18 @@ function ableNodes(entry: JobEntry, view: View, protocol: Protocol): readonly No
 /** Tests whether losing one zone would lose the current version, and a replica in another zone is still expected. */
 export function awaitsSecondZone(entry: JobEntry, view: View, protocol: Protocol, nowMs: number): boolean {
   if (nowMs - entry.changedAtMs >= protocol.zoneReplicaMs) return false;
-  const spansZones = (nodes: readonly NodeId[]): boolean =>
-    new Set(view.members.filter(({ id }) => nodes.includes(id)).map(({ zone }) => zone)).size > 1;
-  return spansZones(ableNodes(entry, view, protocol)) && !spansZones(confirmedNodes(entry, view));
+  return zoneCount(ableNodes(entry, view, protocol), view) > 1 && zoneCount(confirmedNodes(entry, view), view) <= 1;
 }
+
+/** Returns the number of zones with a durable replica, or undefined if the members that store jobs are all in one zone. */
+export function confirmedZones(entry: JobEntry, view: View): number | undefined {
+  const durable = view.members.filter((member) => member.ephemeral !== true && !isRetired(member));
+  const zones = new Set(durable.map(({ zone }) => zone));
+  return zones.size > 1 ? zoneCount(confirmedNodes(entry, view), view) : undefined;
+}
+
+const zoneCount = (nodes: readonly NodeId[], { members }: View): number =>
+  new Set(members.filter(({ id }) => nodes.includes(id)).map(({ zone }) => zone)).size;
 
 /** Returns the number of successors that should store the record. */
 export const replicaTargets = (entry: JobEntry, protocol: Protocol): number =>

@@ -147,7 +147,7 @@ export interface CoverAnswer {
 
 /** `copies` is the number of durable replicas at the time of the reply. */
 export type SubmitOutcome =
-  | { readonly kind: "acknowledged"; readonly copies: number }
+  | { readonly kind: "acknowledged"; readonly copies: number; readonly zones: number | undefined }
   | { readonly kind: "key-conflict" | "not-joined" | "leaving" }
   /** This node has `jobs` active jobs and allows `limit`. */
   | { readonly kind: "full"; readonly jobs: number; readonly limit: number }

@@ -10,6 +10,7 @@ import type { Protocol } from "../protocol.js";
 import {
   announcementOf,
   awaitsSecondZone,
+  confirmedZones,
   isRunning,
   type JobEntry,
   type PendingSubmit,
@@ -54,14 +55,14 @@ function show(entry: JobEntry, view: View, protocol: Protocol, nowMs: number, ef
 function acknowledge(entry: JobEntry, view: View, protocol: Protocol, nowMs: number, effects: JobEffect[]): void {
   if (entry.submits.length === 0) return;
   if (entry.durability !== 1 && awaitsSecondZone(entry, view, protocol, nowMs)) return;
-  const copies = replicaCount(entry, view);
+  const stored = { copies: replicaCount(entry, view), zones: confirmedZones(entry, view) };
   const needed = requiredReplicas(entry, view, protocol);
   const request = requestDigest(entry.record.manifest.request);
   for (const submit of entry.submits.splice(0)) {
     // Another node may have accepted a different request under the same key, and its manifest may have won.
     const outcome =
       submit.request === request
-        ? outcomeOf(submit, copies, needed, protocol, nowMs)
+        ? outcomeOf(submit, stored, needed, protocol, nowMs)
         : { kind: "key-conflict" as const };
     if (outcome === undefined) entry.submits.push(submit);
     else effects.push({ kind: "submitted", callers: [submit.caller], jobId: entry.id, outcome });
@@ -71,14 +72,14 @@ function acknowledge(entry: JobEntry, view: View, protocol: Protocol, nowMs: num
 /** Returns undefined while the submission waits for more replicas. */
 function outcomeOf(
   { wanted, sinceMs }: PendingSubmit,
-  copies: number,
+  { copies, zones }: { readonly copies: number; readonly zones: number | undefined },
   needed: number,
   protocol: Protocol,
   nowMs: number,
 ): SubmitOutcome | undefined {
   const waitedMs = nowMs - sinceMs;
   const isLate = wanted === undefined && copies >= 1 && waitedMs >= protocol.acknowledgeMs;
-  if (copies >= (wanted ?? needed) || isLate) return { kind: "acknowledged", copies };
+  if (copies >= (wanted ?? needed) || isLate) return { kind: "acknowledged", copies, zones };
   return waitedMs >= protocol.durabilityMs ? { kind: "too-few-copies", copies, wanted: wanted ?? 1 } : undefined;
 }
 

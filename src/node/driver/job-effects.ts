@@ -266,7 +266,7 @@ export const LEAVING: SubmitRefusal = {
 function outcomeOf(outcome: SubmitOutcome, jobId: JobId): Submitted | SubmitRefusal {
   switch (outcome.kind) {
     case "acknowledged":
-      return { jobId, copies: outcome.copies };
+      return { jobId, copies: outcome.copies, zones: outcome.zones };
     case "key-conflict":
       return {
         code: "key-conflict",

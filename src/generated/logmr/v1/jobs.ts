@@ -238,6 +238,8 @@ export interface SubmitResponse {
   jobId: string;
   /** Number of durable replicas. N replicas survive the loss of N - 1 disks. */
   copies: number;
+  /** Number of zones that have those replicas. Absent unless the cluster spans zones. */
+  zones?: number | undefined;
 }
 
 export interface JobStatus {
@@ -956,7 +958,7 @@ export const SubmitRequest: MessageFns<SubmitRequest> = {
 };
 
 function createBaseSubmitResponse(): SubmitResponse {
-  return { jobId: "", copies: 0 };
+  return { jobId: "", copies: 0, zones: undefined };
 }
 
 export const SubmitResponse: MessageFns<SubmitResponse> = {
@@ -966,6 +968,9 @@ export const SubmitResponse: MessageFns<SubmitResponse> = {
     }
     if (message.copies !== 0) {
       writer.uint32(16).int32(message.copies);
+    }
+    if (message.zones !== undefined) {
+      writer.uint32(24).int32(message.zones);
     }
     return writer;
   },
@@ -997,6 +1002,14 @@ export const SubmitResponse: MessageFns<SubmitResponse> = {
             }
 
             message.copies = reader.int32();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.zones = reader.int32();
             continue;
           }
         }

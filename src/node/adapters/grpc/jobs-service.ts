@@ -97,7 +97,7 @@ export function jobsService(node: NodeService, callers: CallerCheck): JobsServer
       };
       const answer = (outcome: Submitted | SubmitRefusal): void => {
         if ("code" in outcome) callback(submitRefusal(outcome));
-        else callback(null, { jobId: outcome.jobId, copies: outcome.copies });
+        else callback(null, { jobId: outcome.jobId, copies: outcome.copies, zones: outcome.zones });
       };
       call.on("cancelled", () => disconnected.abort());
       const request = submitter === undefined ? checked : { ...checked, submitter };
