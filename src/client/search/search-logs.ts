@@ -54,7 +54,13 @@ export async function searchLogs(
   const { readsJournal = options.inputs.some(isJournalName) } = request;
   const hasOlder = async (recent: SearchRequest): Promise<boolean> =>
     (await runSearch({ ...options, observer: undefined }, recent, { onRecords: () => undefined })).cursor !== null;
-  return await runSearch(options, readsJournal ? await withRecentStart(request, hasOlder) : request, events);
+  const recent = readsJournal ? await withRecentStart(request, hasOlder) : request;
+  if (recent.sinceMs === request.sinceMs) return await runSearch(options, request, events);
+  // Counts would cover only the recent period, although the user gave no start time.
+  return await runSearch(options, recent, {
+    onRecords: (records) => events.onRecords(records),
+    onStart: (paths) => events.onStart?.(paths),
+  });
 }
 
 async function runSearch(options: ClientOptions, request: SearchRequest, events: SearchEvents): Promise<SearchSummary> {
