@@ -69,25 +69,33 @@ async function* run(
 ): AsyncGenerator<readonly JournalEntry[], void> {
   for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt += 1) {
     const layout = layoutOf(listJournalFiles(selection));
-    const batches = runOnce(selection, flags, options);
+    const warnings: string[] = [];
+    const batches = runOnce(selection, flags, options.maxEntryBytes, warnings);
+    let isKept = false;
     try {
       const first = await batches.next();
       if (layoutOf(listJournalFiles(selection)) !== layout) continue;
+      isKept = true;
       if (first.done !== true) yield first.value;
       return yield* batches;
     } finally {
       await batches.return();
+      if (isKept) for (const warning of warnings) options.onWarning?.(`journalctl: ${warning}`);
     }
   }
   const name = journalName(selection);
   throw new InputError("changed", name, `"${name}" was rotated each time it was opened. Try again.`);
 }
 
-/** Yields nonempty batches. journalctl is blocked while the consumer is, and is killed if the consumer stops. */
+/**
+ * Yields nonempty batches. journalctl is blocked while the consumer is, and is killed if the consumer stops. However it ends,
+ * the lines of its stderr are appended to `warnings`.
+ */
 async function* runOnce(
   selection: JournalSelection,
   flags: readonly string[],
-  { maxEntryBytes, onWarning }: ReadOptions,
+  maxEntryBytes: number,
+  warnings: string[],
 ): AsyncGenerator<readonly JournalEntry[], void> {
   const name = journalName(selection);
   const child = spawn(
@@ -105,23 +113,27 @@ async function* runOnce(
   child.stderr.on("data", (chunk: Buffer) => {
     stderr = (stderr + chunk).slice(0, MAX_STDERR_CHARACTERS);
   });
+  const stderrLines = (): readonly string[] => stderr.split("\n").filter((line) => line !== "");
   try {
     const parser = new ExportParser(maxEntryBytes);
-    for await (const chunk of child.stdout) {
+    // If the pipe were closed before journalctl is killed, it could report a write error.
+    for await (const chunk of child.stdout.iterator({ destroyOnReturn: false })) {
       const entries = parser.push(chunk);
       if (entries.length > 0) yield entries;
     }
     const status = await exit;
     if (status instanceof Error) throw cannotStart(name, status);
     if (status === 1 && NO_MATCHING_UNIT.test(stderr)) return;
-    const lines = stderr.split("\n").filter((line) => line !== "");
     if (status !== 0 || !parser.isComplete) {
-      const reason = lines.join(" ") || (status === 0 ? "its output is incomplete" : `it exited with ${status}`);
+      const reason =
+        stderrLines().join(" ") || (status === 0 ? "its output is incomplete" : `it exited with ${status}`);
       throw new InputError("unreadable", name, `journalctl cannot read "${name}": ${reason}`);
     }
-    for (const line of lines) onWarning?.(`journalctl: ${line}`);
   } finally {
-    child.kill();
+    child.kill("SIGKILL");
+    child.stdout.destroy();
+    await exit;
+    warnings.push(...stderrLines().filter((line) => !NO_MATCHING_UNIT.test(line)));
   }
 }
 
