@@ -2,7 +2,7 @@
 
 import { confinement } from "../sources/confinement.js";
 import { isSource } from "../sources/is-source.js";
-import { isJournalName, JOURNAL } from "../sources/journal/journal-name.js";
+import { hasJournalPath, isJournalName, JOURNAL } from "../sources/journal/journal-name.js";
 import { displayName } from "../sources/objects/object-url.js";
 import { CommandError, EXIT } from "./exit-codes.js";
 import type { ClientOptions, QueryClient } from "./query-client.js";
@@ -21,7 +21,8 @@ export async function nodeFor(options: ClientOptions, sql?: string): Promise<str
   const names = inputs.length > 0 || sql === undefined ? inputs : await firstFrom(sql);
   let [file, source]: (string | undefined)[] = [];
   for (const name of names) {
-    if (isJournalName(name) ? await hasJournalSource(options) : await isSource(name)) source ??= name;
+    if (isJournalName(name) ? !hasJournalPath(name) && (await hasJournalSource(options)) : await isSource(name))
+      source ??= name;
     else file ??= displayName(name);
   }
   if (file !== undefined && source !== undefined) {
@@ -45,8 +46,13 @@ async function hasJournalSource({ node, observer }: ClientOptions): Promise<bool
     const members = await (await import("./remote/connect.js")).withNode(address, (client) => client.members());
     return members.some(({ sources }) => sources.some(({ name }) => `${name}:` === JOURNAL));
   } catch (error) {
-    if (node !== undefined) throw error;
-    observer?.onNote?.(`the cluster is unavailable, so ${JOURNAL} is this machine's journal`);
+    if (node !== undefined || !(error instanceof CommandError)) throw error;
+    // A user who has chosen a cluster must not get another journal's entries because of an outage.
+    if (process.env.LOGMR_NODE || (await import("./remote/signed-in.js")).allSignedIn().length > 0) {
+      const advice = `To read this machine's journal instead, name its directory, such as ${JOURNAL}/var/log/journal`;
+      throw new CommandError(error.code, `${error.message}\n${advice}`, error);
+    }
+    observer?.onNote?.(`the local node is unavailable, so ${JOURNAL} is this machine's journal`);
     return false;
   }
 }

@@ -24,6 +24,15 @@ const DAY_SUFFIX = /-(\d{4})(\d\d)(\d\d)\.json$/;
 /** An existing file takes precedence. */
 export const isJournalName = (name: string): boolean => name.startsWith(JOURNAL) && !existsSync(name);
 
+/**
+ * Whether a journal input has a path, and so cannot belong to a cluster source named `journal`. That source may be a directory,
+ * so a name such as `journal:web/*.log` counts only if it exists.
+ */
+export function hasJournalPath(name: string): boolean {
+  const [, path] = PATH_AND_UNITS.exec(name.slice(JOURNAL.length)) ?? [];
+  return path !== undefined && (/^\.{0,2}\/|\.journal~?$/.test(path) || existsSync(path));
+}
+
 /** Throws an {@link InputError}. */
 export function parseJournalName(name: string): JournalSelection {
   const text = name.slice(JOURNAL.length);
