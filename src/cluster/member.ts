@@ -23,6 +23,8 @@ export interface SourceOffer {
   readonly isUnlike?: boolean;
   /** True for a bucket or URL. Its holders cannot differ and listing it costs requests, so their lists are not compared. */
   readonly isRemote?: boolean;
+  /** True for a journal. Each glob lists files of its own, so two globs can have the same records under different paths. */
+  readonly isJournal?: boolean;
 }
 
 /** A node's description of itself. A higher incarnation replaces a lower one. */

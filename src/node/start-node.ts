@@ -27,6 +27,7 @@ import { processClock, processRandom } from "../runtime/clock.js";
 import { openFilesWarning } from "../runtime/open-files.js";
 import { type DeclaredSource, NodeCatalog } from "../sources/catalog/node-catalog.js";
 import { sourceTypeOf } from "../sources/catalog/source-types.js";
+import { JOURNAL } from "../sources/journal/journal-name.js";
 import { NodeFeeds } from "../tail/node-feeds.js";
 import { openAdminServer } from "./adapters/grpc/admin-server.js";
 import { adminService } from "./adapters/grpc/admin-service.js";
@@ -314,6 +315,7 @@ const offersOf = (sources: NodeConfig["sources"]): readonly SourceOffer[] =>
     name: source.name,
     shared: source.shared,
     ...("location" in source && sourceTypeOf(source.location)?.isRemote === true && { isRemote: true }),
+    ...("location" in source && source.location.startsWith(JOURNAL) && { isJournal: true }),
   }));
 
 const describeSelf = async (

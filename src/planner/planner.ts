@@ -30,7 +30,7 @@ import { hasDeclaredColumns, widenFormats } from "./query-state.js";
 import { OWN_REVISIONS } from "./revisions/own-revisions.js";
 import { requestRevisions, withAgreeingHolders } from "./revisions/used-revisions.js";
 import { type SourceFinder, sourceNames } from "./source-files.js";
-import { fromTextsOf, type SourceGlob, sourceGlobsOf } from "./source-glob.js";
+import { fromTextsOf, mergeJournalGlobs, type SourceGlob, sourceGlobsOf } from "./source-glob.js";
 
 /** Names of the error classes that indicate a mistake in the query. */
 const QUERY_ERRORS: ReadonlySet<string> = new Set(["QueryError", "PlanError", "ScalarError", "FormatError"]);
@@ -143,11 +143,12 @@ function permittedGlobs({ request, view }: PlanJob): readonly SourceGlob[] | Pla
   }
   const globs = sourceGlobsOf(request, sourceNames(view));
   const { submitter } = request;
-  if ("code" in globs || submitter === undefined) return globs;
-  const forbidden = globs.find(({ source }) => !includesSource(submitter.sources, source));
-  return forbidden === undefined
-    ? globs
-    : { code: "forbidden", message: forbiddenMessage(submitter, forbidden.source) };
+  if ("code" in globs) return globs;
+  const forbidden = submitter && globs.find(({ source }) => !includesSource(submitter.sources, source));
+  if (forbidden !== undefined && submitter !== undefined)
+    return { code: "forbidden", message: forbiddenMessage(submitter, forbidden.source) };
+  // The FROM clauses of a query are separate tables, whereas its inputs form one.
+  return request.inputs === undefined ? globs : mergeJournalGlobs(globs, view);
 }
 
 type Header = Pick<Manifest, "jobId" | "clientKey" | "request" | "semanticsVersion" | "planner">;

@@ -1,6 +1,7 @@
 /** The inputs of a cluster query: each FROM clause names a source and a glob of files in it. */
 
 import type { PlanRefusal } from "../cluster/job/job-events.js";
+import type { View } from "../cluster/member.js";
 import { nearestName } from "../engine/front/display.js";
 import { sourcesOfQuery, tablesOfQuery } from "../engine/front/sql.js";
 import { includesSource, type Submitter } from "../job/submitter.js";
@@ -58,6 +59,18 @@ export function sourceGlobsOf(
     globs.push({ from, source, glob: from.slice(separator + 1) || "**", isJoined });
   }
   return globs;
+}
+
+/** Combines the inputs that name the same journal into one, so that an entry that several of them select is read once. */
+export function mergeJournalGlobs(globs: readonly SourceGlob[], { members }: View): readonly SourceGlob[] {
+  const offers = members.flatMap(({ state, sources }) => (state === "left" ? [] : sources));
+  return globs.flatMap((input) => {
+    const { source } = input;
+    const all = globs.filter((other) => other.source === source);
+    if (all.length === 1 || !offers.some(({ name, isJournal }) => name === source && isJournal)) return input;
+    const glob = `{${all.map((other) => other.glob).join()}}`;
+    return input === all[0] ? { ...input, from: `${source}:${glob}`, glob } : [];
+  });
 }
 
 export const noFilesIn = ({ source, glob }: SourceGlob): PlanRefusal => ({

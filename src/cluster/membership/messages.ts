@@ -205,4 +205,5 @@ const isOffer = (value: unknown): boolean =>
   isText(value.name) &&
   typeof value.shared === "boolean" &&
   isOptionalFlag(value.isUnlike) &&
-  isOptionalFlag(value.isRemote);
+  isOptionalFlag(value.isRemote) &&
+  isOptionalFlag(value.isJournal);
