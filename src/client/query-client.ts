@@ -24,8 +24,11 @@ export interface QueryClient {
   explain(request: QueryRequest): Promise<ResultTable>;
   /** Scans each input file and returns its format and columns. */
   detect(): Promise<readonly DetectedFile[]>;
-  /** Freezes the inputs while `use` runs, so that several queries read the same bytes. `title` labels a cluster's jobs. */
-  snapshot<Output>(title: string, use: (snapshot: Snapshot) => Promise<Output>): Promise<Output>;
+  /**
+   * Freezes the inputs while `use` runs, so that several queries read the same bytes. `title` labels a cluster's jobs. `extent`
+   * overrides the client's.
+   */
+  snapshot<Output>(title: string, use: (snapshot: Snapshot) => Promise<Output>, extent?: Extent): Promise<Output>;
   /** Returns a token that changes when the inputs may have changed. Later snapshots follow log rotation. */
   poll(): Promise<string>;
 }

@@ -4,9 +4,7 @@ import { Command, Option } from "commander";
 import { safeDocument } from "../../base/safe-text.js";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
 import { openClient } from "../../client/open-client.js";
-import { timesOf } from "../../client/time-range.js";
 import { checkCondition } from "../../engine/front/sql.js";
-import { extentOf } from "../../job/extent.js";
 import { GROUP } from "../options/option-groups.js";
 import {
   addInputOptions,
@@ -64,9 +62,7 @@ async function runReport(inputs: readonly string[], flags: ReportFlags): Promise
   if (where !== undefined) checkCondition(where);
   const form = flags.output ?? (o === undefined ? undefined : reportFormatOfFile(o)) ?? "terminal";
   const settings = { ...flags, inputs, form, panels: await readPanels(flags), quiet: flags.quiet || live };
-  // With `--tz log`, the times depend on the log. The end stays open, because an age is evaluated again later.
-  const extent = flags.tz === "log" ? undefined : extentOf({ sinceMs: timesOf(flags).sinceMs });
-  const client = await openClient({ ...clientOptionsOf(inputs, settings), accessLogsOnly: true, extent });
+  const client = await openClient({ ...clientOptionsOf(inputs, settings), accessLogsOnly: true });
   if (live) await (await import("../report/follow-report.js")).followReport(client, settings);
   const text = await reportText(client, settings);
   // The other formats escape control characters wherever they are written.

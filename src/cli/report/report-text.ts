@@ -7,6 +7,7 @@ import { zoneOfLog } from "../../client/log-zone.js";
 import type { QueryClient, Snapshot } from "../../client/query-client.js";
 import { timesOf } from "../../client/time-range.js";
 import { hintsOnConditions } from "../../engine/front/sql.js";
+import { extentOf } from "../../job/extent.js";
 import { buildReport, type PanelQuery } from "../../report/build-report.js";
 import { queryArguments } from "../../report/query-arguments.js";
 import type { Report } from "../../report/report-texts.js";
@@ -33,7 +34,9 @@ export interface ReportSettings extends Omit<QueryFlags, "output"> {
 export async function reportText(client: QueryClient, settings: ReportSettings): Promise<string> {
   const { form, o, top, where, panels, countries, allowIncomplete } = settings;
   const { node } = client;
-  const { report, ...pageData } = await client.snapshot("report", async (snapshot) => {
+  // With `--tz log`, the times depend on the log. The end stays open, because an age is evaluated again later.
+  const extent = settings.tz === "log" ? undefined : extentOf({ sinceMs: timesOf(settings).sinceMs });
+  const build = async (snapshot: Snapshot): ReturnType<typeof buildReport> => {
     if (o !== undefined) checkNotRead(o, snapshot.paths);
     const onNote = (note: string): void => printNotes([note], settings);
     const times = timesOf(settings, settings.tz === "log" ? await zoneOfLog(snapshot.peek, null, onNote) : undefined);
@@ -43,7 +46,7 @@ export async function reportText(client: QueryClient, settings: ReportSettings):
       isAnonymous: settings.anonymize,
       isLive: settings.live,
       allLogs: maySkipLogs(snapshot, settings)
-        ? { ...clientOptionsOf(settings.inputs, settings), observer: undefined }
+        ? { ...clientOptionsOf(settings.inputs, settings), observer: undefined, extent }
         : undefined,
       command: queryArguments({ ...snapshot.equivalent, node, countries, allowIncomplete }, times),
       onFirstResult(result) {
@@ -52,7 +55,8 @@ export async function reportText(client: QueryClient, settings: ReportSettings):
         noteUnparsedLines(result, { ...settings, node });
       },
     });
-  });
+  };
+  const { report, ...pageData } = await client.snapshot("report", build, extent);
   printNotes(notesOnNoMatch(report, settings), settings);
   if (settings.where !== undefined) await noteNetworks(`SELECT 1 WHERE (${settings.where}\n)`, settings);
   const { tone } = report.verdict;

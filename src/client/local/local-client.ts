@@ -51,11 +51,15 @@ export class LocalQueryClient implements QueryClient {
     return await detectFiles(this.#files, this.#options.format);
   }
 
-  async snapshot<Output>(_title: string, use: (snapshot: Snapshot) => Promise<Output>): Promise<Output> {
+  async snapshot<Output>(
+    _title: string,
+    use: (snapshot: Snapshot) => Promise<Output>,
+    extent = this.#options.extent,
+  ): Promise<Output> {
     const { withLocalSnapshot } = await import("./local-snapshot.js");
     // The copy of a journal is replaced when entries are vacuumed, which the cache would not notice.
     const kept = this.#files.some(isJournalName) ? undefined : this.#followed?.kept;
-    const output = await withLocalSnapshot({ ...this.#options, inputs: this.#files }, kept, use);
+    const output = await withLocalSnapshot({ ...this.#options, inputs: this.#files, extent }, kept, use);
     kept?.sweep();
     return output;
   }

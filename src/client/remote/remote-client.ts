@@ -51,9 +51,14 @@ export class RemoteQueryClient implements QueryClient {
     return await withNode(this.node, (client) => detectSources(client, this.#options));
   }
 
-  async snapshot<Output>(title: string, use: (snapshot: Snapshot) => Promise<Output>): Promise<Output> {
+  async snapshot<Output>(
+    title: string,
+    use: (snapshot: Snapshot) => Promise<Output>,
+    extent = this.#options.extent,
+  ): Promise<Output> {
     const { remoteSnapshot } = await import("./remote-snapshot.js");
-    return await withNode(this.node, async (client) => await use(await remoteSnapshot(client, this.#options, title)));
+    const options = { ...this.#options, extent };
+    return await withNode(this.node, async (client) => await use(await remoteSnapshot(client, options, title)));
   }
 
   async poll(): Promise<string> {

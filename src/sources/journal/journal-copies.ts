@@ -58,6 +58,7 @@ export class JournalCopies {
     const { splitsDays } = this.#storage;
     const startMs = splitsDays ? startOfDay(sinceMs) : sinceMs;
     const name = journalName(selection);
+    if (!splitsDays) this.#forgetBefore(name, startMs);
     for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt += 1) {
       const copy = this.#copyFrom(selection, startMs);
       if (!(await this.#update(copy, untilMs))) continue;
@@ -90,6 +91,17 @@ export class JournalCopies {
     this.#isClosed = true;
     clearInterval(this.#timer);
     for (const spool of this.#spools.values()) this.#discard(spool);
+  }
+
+  /**
+   * Forgets the copies of a journal that cover more time before `startMs` than after it, so that the sweep discards their files.
+   * A single file cannot be trimmed, and this way a moving time range reads each entry about twice.
+   */
+  #forgetBefore(name: string, startMs: number): void {
+    for (const [copy, reads] of this.#copies) {
+      const isMostlyOlder = startMs - copy.sinceMs > copy.untilMs - startMs;
+      if (reads === 0 && isMostlyOlder && journalName(copy.selection) === name) this.#copies.delete(copy);
+    }
   }
 
   /** Returns the smallest copy that has the entries at `startMs` or continues with them, or else a new one. */
