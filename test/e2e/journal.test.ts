@@ -4,10 +4,11 @@ import { execFileSync } from "node:child_process";
 import { mkdirSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { EXIT } from "../../src/client/exit-codes.js";
 import { startConsole } from "./console-process.js";
 import { MarkerSearch } from "./find-marker.js";
 import { JournalWriter, missingJournalTools } from "./journal-writer.js";
-import { type Finished, Processes, runClient } from "./node-process.js";
+import { type Finished, freePort, Processes, runClient } from "./node-process.js";
 import { TailProcess, until } from "./tail-cluster.js";
 
 const MISSING = missingJournalTools();
@@ -134,6 +135,31 @@ describe.skipIf(MISSING !== "")(`The journal${MISSING}`, () => {
     expect((await logmr("query", COUNT, `journal:${damaged.directory}`)).stderr).toContain("cut.journal");
     const unknown = await logmr("query", COUNT, `${input}:--rotate*`);
     expect(unknown).toEqual({ code: 0, stdout: '{"n":0}\n', stderr: expect.stringContaining("has no entries") });
+  });
+
+  test("shows no total if a search has read only the recent entries", async () => {
+    const search = ["search", "entry", input, "-n", "2", "--until", "2025-03-04", "--output", "text"];
+    expect((await logmr(...search)).stderr).toContain("Newest 2 matches.");
+    expect((await logmr(...search, "--since", "2025-03-03")).stderr).toContain("Newest 2 of 24 matches.");
+  });
+
+  test("is local despite an unavailable cluster only if it has a path", async () => {
+    const down = { ...variables, LOGMR_NODE: `127.0.0.1:${await freePort()}` };
+    const refused = await runClient(["query", COUNT, "journal:"], down);
+    expect(refused).toEqual({
+      code: EXIT.unreachable,
+      stdout: "",
+      stderr: expect.stringContaining("name its directory"),
+    });
+    expect(await runClient(["query", COUNT, input], down)).toEqual({ code: 0, stdout: '{"n":72}\n', stderr: "" });
+  });
+
+  test("is counted once on a cluster if inputs overlap", async () => {
+    const flags = ["--data-dir", path("overlap"), "--threads", "1", "--logs", `system=${input}`];
+    const node = ["--node", (await processes.node(flags, "127.0.0.1", variables)).grpc];
+    expect(await countOf("system:", "system:nginx", ...node)).toBe(72);
+    expect(await countOf("system:php*", "system:{php1,nginx}", "system:php2.service", ...node)).toBe(72);
+    expect(await countOf("system:php1", "system:nginx", ...node)).toBe(48);
   });
 
   test("is followed through a rotation and a crash of journalctl, and vacuuming unread entries is a gap", async () => {

@@ -3,13 +3,19 @@
 import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { describe, expect, onTestFinished, test } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { parseNodeConfig } from "../../../src/node/settings/config.js";
 import { randomKey, useDataKey } from "../../../src/runtime/encryption.js";
 import { readRange } from "../../../src/sources/files/read-at.js";
 import { ExportParser } from "../../../src/sources/journal/export-parser.js";
+import { JournalCopies } from "../../../src/sources/journal/journal-copies.js";
 import { listJournalFiles, wasOnlyAppended, wasVacuumed } from "../../../src/sources/journal/journal-files.js";
-import { journalName, parseJournalName, selectUnits } from "../../../src/sources/journal/journal-name.js";
+import {
+  hasJournalPath,
+  journalName,
+  parseJournalName,
+  selectUnits,
+} from "../../../src/sources/journal/journal-name.js";
 import { Spool } from "../../../src/sources/journal/spool.js";
 import { withReader } from "../../../src/sources/open-reader.js";
 import { exportField } from "../../e2e/journal-writer.js";
@@ -34,6 +40,11 @@ describe("A journal input", () => {
       expect(() => parseJournalName(name)).toThrow("does not name systemd units");
     },
   );
+
+  test("with a path is distinguished from a glob of a directory source", () => {
+    const paths = ["journal:/none", "journal:./none:ssh", "journal:none.journal", "journal:test/unit"];
+    expect([...paths, "journal:", "journal:ssh", "journal:web/*.log"].filter(hasJournalPath)).toEqual(paths);
+  });
 
   test("on a node cannot reach beyond the declared path and units", () => {
     const declared = parseJournalName("journal:{nginx,ssh}");
@@ -120,6 +131,55 @@ describe("The files of a journal", () => {
     expect(() => listJournalFiles({ path, units: [] })).toThrow(
       /No permission to read ".*system\.journal".*systemd-journal/,
     );
+  });
+});
+
+describe("The copy of a journal", () => {
+  const HOUR_MS = 3_600_000;
+  const entryAt = (timeMs: number, bootId = "a"): string =>
+    `__CURSOR=${timeMs}\n__REALTIME_TIMESTAMP=${timeMs * 1000}\n_BOOT_ID=${bootId}\nMESSAGE=m\n\n`;
+
+  /** Returns a reader of a journal whose journalctl is this shell script. The clock and the sweep's timer are fake. */
+  function journalOf(script: string) {
+    const path = mkdtempSync(join(tmpdir(), "logmr-journal-"));
+    writeFileSync(join(path, "system.journal"), "");
+    writeFileSync(join(path, "journalctl"), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
+    vi.stubEnv("PATH", `${path}:${process.env.PATH}`);
+    vi.useFakeTimers({ toFake: ["Date", "performance", "setInterval", "clearInterval"], now: 10 * HOUR_MS });
+    const copies = new JournalCopies(path, false);
+    onTestFinished(() => {
+      copies.close();
+      vi.useRealTimers();
+      vi.unstubAllEnvs();
+      rmSync(path, { recursive: true });
+    });
+    return { copies, read: (sinceMs: number) => copies.read({ path, units: [] }, { sinceMs }) };
+  }
+
+  test.runIf(process.platform === "linux")(
+    "has journalctl's warnings if it stops at an entry that is too new",
+    async () => {
+      const bootId = readFileSync("/proc/sys/kernel/random/boot_id", "utf8").replace(/[-\n]/g, "");
+      const entries = entryAt(HOUR_MS) + entryAt(10 * HOUR_MS + 500, bootId);
+      const { read } = journalOf(`echo cut.journal is truncated >&2; printf '${entries}'; exec sleep 600`);
+      const copied = read(0);
+      // The clock advances after the read has started, and before any output arrives.
+      await new Promise((resolve) => process.nextTick(resolve));
+      vi.advanceTimersByTime(1000);
+      expect((await copied).note).toBe("journalctl: cut.journal is truncated");
+    },
+  );
+
+  test("is replaced and discarded when a moving time range has left half of it behind", async () => {
+    const { copies, read } = journalOf(`printf '${entryAt(10 * HOUR_MS)}'`);
+    const generations: string[] = [];
+    for (let step = 0; step < 4; step += 1) {
+      generations.push((await read(Date.now() - HOUR_MS)).spools[0]?.[1].generation ?? "");
+      vi.advanceTimersByTime(HOUR_MS / 3);
+    }
+    const [first = "", , , last = ""] = generations;
+    expect(generations).toEqual([first, first, first, last]);
+    expect([copies.find(first), copies.find(last)?.generation]).toEqual([undefined, last]);
   });
 });
 
