@@ -5,6 +5,7 @@ import { durationsOf } from "../analysis/why/fields.js";
 import type { WhyRequest, WhyResult } from "../analysis/why/why-model.js";
 import { offsetOfLog } from "../client/log-zone.js";
 import type { BufferedQuery, ClientOptions, QueryResult, Snapshot, TimeRange } from "../client/query-client.js";
+import { extentOf } from "../job/extent.js";
 import { isAccessLog, mayHaveOtherRecords } from "../planner/access-logs.js";
 import type { QueryRunner, ReportOptions } from "./access-report.js";
 import { collectPage } from "./collect-page.js";
@@ -109,7 +110,7 @@ async function explain(snapshot: Snapshot, why: WhyRequest, allLogs: ClientOptio
   ]);
   const analysis = (run: RunQuery): Promise<WhyResult> => explainWhy(run, why);
   const analyzed = allLogs
-    ? analyzeLogs(allLogs, { title: "report" }, analysis)
+    ? analyzeLogs({ ...allLogs, extent: extentOf(why) }, { title: "report" }, analysis)
     : analyzeSnapshot(snapshot, {}, analysis);
   return (await analyzed).value;
 }

@@ -193,6 +193,14 @@ describe.skipIf(MISSING !== "")(`The journal${MISSING}`, () => {
     ]);
   });
 
+  test("is read only within the time range on the right of a JOIN", async () => {
+    const sql = `${COUNT} FROM '${input}:nginx' AS a JOIN '${input}:php1' AS b USING (PRIORITY)`;
+    // Eight entries of each unit, of which two of nginx have another priority.
+    expect(await rowsOf("query", sql, "--since", "2025-03-03")).toEqual([{ n: 48 }]);
+    expect(takeCalls()).toContain(`--unit=php1 --since=@${START_MS / 1000 + 2 * 86_400}`);
+    expect(await rowsOf("query", sql, "--since", "2026-01-01")).toEqual([{ n: 0 }]);
+  });
+
   test("is read by a console only as far as it was started with, and its records can be opened", async () => {
     const ui = await startConsole(processes, [`${input}:nginx`], variables);
     const eventsOf = async (route: string, body: object) => linesOf(await (await ui.call(route, body)).text());
@@ -203,8 +211,13 @@ describe.skipIf(MISSING !== "")(`The journal${MISSING}`, () => {
     // The journal ended long ago, so the range moves back to its last day.
     const { lines } = (await eventsOf("explore/search", { since: "23h" })).find(({ type }) => type === "lines");
     expect(lines).toHaveLength(8);
-    const { file, offset } = lines[0];
-    expect(JSON.parse((await eventsOf("explore/record", { file, offset }))[0].raw).MESSAGE).toBe("entry-69");
+    const { file, offset, timeMs } = lines[0];
+    for (const position of [
+      { file, offset, timeMs },
+      { file, offset },
+    ]) {
+      expect(JSON.parse((await eventsOf("explore/record", position))[0].raw).MESSAGE).toBe("entry-69");
+    }
     await ui.stop();
   });
 

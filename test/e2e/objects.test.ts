@@ -2,7 +2,8 @@ import { execFileSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
-import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
+import { startConsole } from "./console-process.js";
 import {
   CLIENT_FILE,
   eventually,
@@ -187,6 +188,21 @@ describe("A faulty server", () => {
     });
   });
 
+  test("that presents a prefix as an empty object and cannot list it gives an error or a note", async () => {
+    server.put("logs/marker", "");
+    server.intercept = ({ name }, response) => name === undefined && sendError(response, 400, "InvalidRequest");
+    expect(await logmr("query", "SELECT count(*)", "s3://logs/marker")).toMatchObject({
+      code: 3,
+      stdout: "",
+      stderr: expect.stringContaining("400 InvalidRequest"),
+    });
+    server.intercept = ({ name }, response) => name === undefined && sendError(response, 403, "AccessDenied");
+    expect(await logmr("query", "SELECT count(*)", "s3://logs/marker")).toMatchObject({
+      code: 0,
+      stderr: expect.stringContaining("If it is a prefix, the credentials need s3:ListBucket"),
+    });
+  });
+
   test("that ignores ranges gives the right answer", async () => {
     server.intercept = ({ headers }) => !delete headers.range;
     expect(await rows(SUM, ...LARGE_OBJECTS)).toEqual(sumOf(LARGE_LINES, LARGE_LINES));
@@ -249,6 +265,16 @@ describe("An HTTP URL", () => {
       expect([url.search, headers.authorization]).toEqual(["?sig=hunter3", `Basic ${btoa("ada:hunter2")}`]);
     }
   });
+
+  test.each(["SELECT 1 FROM URL WHERE", "SELECT absent FROM URL", "SELECT 1 FROM URL a JOIN URL b USING (absent)"])(
+    "keeps its password and query out of the error in %s",
+    async (sql) => {
+      const url = `'${server.url.replace("//", "//ada:hunter2@")}/logs/mixed-secret.log?sig=hunter3'`;
+      const { code, stderr } = await logmr("query", sql.replaceAll("URL", url));
+      expect(code).toBe(2);
+      expect(stderr).not.toMatch(/hunter/);
+    },
+  );
 });
 
 test("The console reads only the URLs that it was started with", async () => {
@@ -279,6 +305,31 @@ test("Objects and archives are read only for their own side of a JOIN", async ()
   const sql = `SELECT count(*) AS n FROM ${side("deep/small.gz")} AS a JOIN ${side("packed.tar.gz")} AS b USING (bytes)
     JOIN ${side("utf16.log")} AS c USING (bytes)`;
   expect(await rows(sql)).toEqual([{ n: 2 }]);
+});
+
+test("The console skips date partitions, also for one record", async () => {
+  server.put("logs/AWSLogs/1/alb/2026/03/20/late.gz", gzipSync(accessLog(1, "02")));
+  onTestFinished(() => server.delete("logs/AWSLogs/1/alb/2026/03/20/late.gz"));
+  const ui = await startConsole(processes, ["s3://logs/AWSLogs/"], server.environment);
+  const daysReadBy = async (route: string, body: object): Promise<readonly string[]> => {
+    server.reset();
+    expect(await (await ui.call(`explore/${route}`, body)).text()).toContain("/Mar/2026:10:00:00");
+    return [...new Set(server.downloads.map((name) => name.split("/")[6] ?? ""))].sort();
+  };
+  expect(await daysReadBy("search", { since: "2026-03-09", until: "2026-03-11" })).toEqual(["10"]);
+  // The logs ended long ago, so the range moves back to their end.
+  expect(await daysReadBy("search", { since: "1h" })).toContain("20");
+  const record = { file: "s3://logs/AWSLogs/1/alb/2026/03/10/1.gz", offset: 0 };
+  const timeMs = Date.parse("2026-03-10T10:00Z");
+  for (const route of ["record", "context"]) expect(await daysReadBy(route, { ...record, timeMs })).toEqual(["10"]);
+  expect(await daysReadBy("record", record)).toEqual(["02", "10", "20"]);
+  const late = {
+    file: "s3://logs/AWSLogs/1/alb/2026/03/20/late.gz",
+    offset: 0,
+    timeMs: Date.parse("2026-03-02T10:00Z"),
+  };
+  expect(await daysReadBy("record", late)).toContain("20");
+  await ui.stop();
 });
 
 describe("A cluster", () => {

@@ -2,7 +2,7 @@
 
 import { machineOf } from "../../analysis/why/dimensions.js";
 import { CommandError, EXIT } from "../../client/exit-codes.js";
-import type { Snapshot } from "../../client/query-client.js";
+import type { ClientOptions, Snapshot } from "../../client/query-client.js";
 import { withContext } from "../../client/search/context.js";
 import { MatchQuery } from "../../client/search/match-query.js";
 import { withNeighborTimes } from "../../client/search/neighbor-times.js";
@@ -12,21 +12,27 @@ import { withReachableLogs } from "../../client/search/search-logs.js";
 import { fileCondition, type Match, matchOf, OLDEST_FIRST } from "../../client/search/search-request.js";
 import { plainText } from "../../engine/front/display.js";
 import { compareRecords, fieldTerm, parseSearch, RECORD_COLUMNS, recordOf } from "../../engine/front/search.js";
-import { type Extent, extentOf } from "../../job/extent.js";
+import { extentOf } from "../../job/extent.js";
 import type { ResultTable, Value } from "../../job/result.js";
-import { dayOfFile } from "../../sources/journal/journal-name.js";
 import { type BodyOf, choice, integer, required, SELECTION, text } from "../parameters.js";
 import { type Emit, eventRoute } from "../route.js";
 import { isSearchable } from "./facet-columns.js";
 import { coverageOf, lineMaker, msOf } from "./lines.js";
 import type { LinesEvent, RecordEvent } from "./model.js";
-import { DAY_MS, HOUR_MS } from "./time-grid.js";
+import { HOUR_MS } from "./time-grid.js";
 
+/** The range of a `Date`. */
+const MAX_TIME_MS = 8.64e15;
 const POSITION = {
   inputs: SELECTION.inputs,
   node: text("The node of the record, unless its file is local or shared."),
   file: required(text("The file of the record.")),
   offset: required(integer("The offset of the record in its file.", 0, Number.MAX_SAFE_INTEGER)),
+  timeMs: integer(
+    "The time of the record in Unix milliseconds, which limits how much is read.",
+    -MAX_TIME_MS,
+    MAX_TIME_MS,
+  ),
 };
 const RECORD_COLUMN_COUNT = RECORD_COLUMNS.split(",").length;
 const MAX_TERM_CHARACTERS = 1000;
@@ -34,26 +40,43 @@ const TRACE_FIELDS = [/(?:^|\.)trace[._-]?id$/i, /(?:^|[._-])(?:(?:request|req|c
 /** A W3C trace ID, an nginx request ID, or a UUID. */
 const TRACE_ID = /\b[\da-f]{8}(-?)(?:[\da-f]{4}\1){3}[\da-f]{12}\b/;
 
-/** A day of a journal can be read without the rest. */
-function extentOfFile(file: string, marginMs: number): Extent | undefined {
-  const dayMs = dayOfFile(file);
-  return dayMs === undefined ? undefined : extentOf({ sinceMs: dayMs, untilMs: dayMs + DAY_MS }, marginMs, marginMs);
+type Position = Omit<BodyOf<typeof POSITION>, "inputs">;
+
+interface FoundRecord {
+  readonly row: readonly Value[];
+  readonly columns: ResultTable["columns"];
 }
 
 /** Returns the record's columns, followed by `more`. */
-async function readRecord(
-  snapshot: Snapshot,
-  { node, file, offset }: Omit<BodyOf<typeof POSITION>, "inputs">,
-  more: string,
-): Promise<{ readonly row: readonly Value[]; readonly columns: ResultTable["columns"] }> {
+async function readRecord(snapshot: Snapshot, position: Position, more: string): Promise<FoundRecord | undefined> {
+  const { node, file, offset } = position;
   const condition = `${fileCondition({ node: node ?? null, file })} AND _offset = ${offset}`;
   const { table } = await snapshot.query({ sql: `SELECT ${RECORD_COLUMNS}${more} FROM records() WHERE ${condition}` });
   const [row] = table.rows;
   if (row !== undefined) return { row, columns: table.columns };
   // Where records have no node, `why` names a machine after a part of its files' paths.
-  if (node !== undefined && file.includes(node)) {
-    const found = await readRecord(snapshot, { node: undefined, file, offset }, more);
-    if (recordOf(found.row).node === null) return found;
+  if (node === undefined || !file.includes(node)) return undefined;
+  const found = await readRecord(snapshot, { ...position, node: undefined }, more);
+  return found && recordOf(found.row).node === null ? found : undefined;
+}
+
+/** Calls `use` with the record, and with a snapshot that has at least the hour before and after it. */
+async function withRecord(
+  options: ClientOptions,
+  position: Position,
+  more: string,
+  use: (found: FoundRecord, snapshot: Snapshot) => Promise<void>,
+): Promise<void> {
+  const { file, timeMs } = position;
+  const near = timeMs === undefined ? [] : [extentOf({ sinceMs: timeMs, untilMs: timeMs + 1 }, HOUR_MS, HOUR_MS)];
+  // A record can be far from the date of its partition.
+  for (const extent of [...near, undefined]) {
+    const isFound = await withReachableLogs({ ...options, extent }, "explore", async (snapshot) => {
+      const found = await readRecord(snapshot, position, more);
+      if (found !== undefined) await use(found, snapshot);
+      return found !== undefined;
+    });
+    if (isFound) return;
   }
   throw new CommandError(EXIT.input, `"${file}" was rotated or is unavailable; search again`);
 }
@@ -63,8 +86,7 @@ export const recordRoute = eventRoute({
   summary: "Return a record with its fields.",
   body: POSITION,
   run: (position, { options }, emit: Emit<RecordEvent>) =>
-    withReachableLogs({ ...options, extent: extentOfFile(position.file, 0) }, "explore", async (snapshot) => {
-      const { row, columns } = await readRecord(snapshot, position, ", _pattern, *");
+    withRecord(options, position, ", _pattern, *", async ({ row, columns }) => {
       const record = recordOf(row);
       const termOf = (name: string, value: string): string | null =>
         value.length <= MAX_TERM_CHARACTERS ? fieldTerm(name, value) : null;
@@ -99,25 +121,19 @@ export const contextRoute = eventRoute({
     count: integer("The number of lines on each side. The default is 50.", 1, 2000),
   },
   run: ({ scope = "file", count = 50, ...position }, { options }, emit: Emit<LinesEvent>) =>
-    withReachableLogs(
-      { ...options, extent: extentOfFile(position.file, scope === "file" ? 0 : HOUR_MS) },
-      "explore",
-      async (snapshot) => {
-        const record = recordOf((await readRecord(snapshot, position, "")).row);
-        const [anchor = matchOf(record)] = await withNeighborTimes(snapshot, [record]);
-        const files = [record.file, ...snapshot.paths].map((path) => ({ path, node: record.node }));
-        const search = parseSearch(
-          (scope === "node" && position.node && machineOf(files)?.search(position.node)) || "",
-        );
-        const query = new MatchQuery(snapshot, { search, before: count, after: count });
-        const matches =
-          scope === "file" || anchor.time === null
-            ? (await withContext(snapshot, query.request, [anchor])).flat().map((one) => matchOf(one))
-            : await aroundInTime(query, anchor, count);
-        const lines = matches.map(lineMaker(parseSearch("")));
-        await emit({ type: "lines", lines, cursor: null, coverage: coverageOf(query.coverage) });
-      },
-    ),
+    withRecord(options, position, "", async ({ row }, snapshot) => {
+      const record = recordOf(row);
+      const [anchor = matchOf(record)] = await withNeighborTimes(snapshot, [record]);
+      const files = [record.file, ...snapshot.paths].map((path) => ({ path, node: record.node }));
+      const search = parseSearch((scope === "node" && position.node && machineOf(files)?.search(position.node)) || "");
+      const query = new MatchQuery(snapshot, { search, before: count, after: count });
+      const matches =
+        scope === "file" || anchor.time === null
+          ? (await withContext(snapshot, query.request, [anchor])).flat().map((one) => matchOf(one))
+          : await aroundInTime(query, anchor, count);
+      const lines = matches.map(lineMaker(parseSearch("")));
+      await emit({ type: "lines", lines, cursor: null, coverage: coverageOf(query.coverage) });
+    }),
 });
 
 /** Returns up to `count` matches on each side of the anchor, and none that are more than an hour before it. */

@@ -7,6 +7,7 @@ import { microsOf, sqlTime } from "../../client/search/search-request.js";
 import { type TimeFlags, timesOf } from "../../client/time-range.js";
 import { covers, type Extent, extentOf } from "../../job/extent.js";
 import { isJournalName } from "../../sources/journal/journal-name.js";
+import { isUrl } from "../../sources/objects/object-url.js";
 import { msOf } from "./lines.js";
 import type { StartEvent } from "./model.js";
 import { gridOf, HOUR_MS, MINUTE_MS } from "./time-grid.js";
@@ -23,6 +24,9 @@ export async function withRange<Output>(
   { since = "1h", ...flags }: TimeFlags,
   use: (snapshot: Snapshot, resolved: Resolved) => Promise<Output>,
 ): Promise<Output> {
+  // The margins cover the start of the histogram's first bucket, and an age in `until`, which is evaluated again.
+  const extentFrom = ({ sinceMs, untilMs }: Extent): Extent | undefined =>
+    extentOf({ sinceMs, untilMs: flags.until === undefined ? undefined : untilMs }, HOUR_MS, HOUR_MS);
   const attempt = async (extent: Extent | undefined): Promise<Output> => {
     const outcome = await withReachableLogs({ ...options, extent }, "explore", async (snapshot) => {
       if (extent !== undefined && snapshot.bytes === 0 && flags.until === undefined) return { wider: undefined };
@@ -33,12 +37,9 @@ export async function withRange<Output>(
     return "output" in outcome ? outcome.output : await attempt(outcome.wider);
   };
   // Local files are complete in any case, and would be inspected twice if they ended before the range.
-  const isComplete = options.node === undefined && !options.inputs.some(isJournalName);
+  const isComplete = options.node === undefined && !options.inputs.some((name) => isJournalName(name) || isUrl(name));
   return await attempt(isComplete || since === "all" ? undefined : extentFrom(timesOf({ ...flags, since })));
 }
-
-/** The margin covers the start of the histogram's first bucket. */
-const extentFrom = ({ sinceMs }: Extent): Extent | undefined => extentOf({ sinceMs }, HOUR_MS);
 
 /**
  * `since` is `all`, an age or a time. An age counts back from the current time, or from the newest record if the logs ended

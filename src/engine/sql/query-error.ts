@@ -24,7 +24,7 @@ export class QueryError extends Error {
 
   /** `sql` is the whole query. The message quotes the line around `position` and points at it. */
   constructor(code: QueryErrorCode, sql: string, position: number, problem: string, column?: string) {
-    super(`${problem}\n${pointAt(sql, position)}`);
+    super(`${problem}\n${pointAt(maskUrls(sql), position)}`);
     this.name = "QueryError";
     this.code = code;
     this.source = sql;
@@ -32,6 +32,14 @@ export class QueryError extends Error {
     this.column = column;
   }
 }
+
+/** Masks the user, password and query of each URL that a query reads. The length stays the same. */
+const maskUrls = (sql: string): string =>
+  sql.replace(
+    /\b((?:from|join)\s*['"](?:s3|https?):\/\/)([^'"]*)/gi,
+    (_, start: string, rest: string) =>
+      start + rest.replace(/^[^?]*(?=@)|(?<=\?).*/g, ({ length }) => "*".repeat(length)),
+  );
 
 const SHOWN_BEFORE = 60;
 const SHOWN_AFTER = 40;

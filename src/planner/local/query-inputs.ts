@@ -3,6 +3,7 @@
 import { sourcesOfQuery, tablesOfQuery } from "../../engine/front/sql.js";
 import { hasTime, isLog } from "../../sources/format-fields.js";
 import { InputError } from "../../sources/input-error.js";
+import { isJournalName } from "../../sources/journal/journal-name.js";
 import { type InputFile, type InspectionOptions, inspectInputs } from "../../sources/local/inputs.js";
 import { displayName } from "../../sources/objects/object-url.js";
 import { type FilesByFrom, mergeSelections } from "../query-state.js";
@@ -75,14 +76,15 @@ async function inspectJoined(query: LocalQuery, options: InspectionOptions) {
   const joined: Selection[] = [];
   const tables = new Map<string, readonly InputFile[]>();
   for (const from of also.length === 0 ? tablesOfQuery(sql) : []) {
-    // The files may be a table, to which the time range does not apply.
-    const files = await inspectInputs([from], { ...options, format: undefined, extent: undefined });
+    // Anything but a journal may be a table, to which the time range does not apply.
+    const extent = isJournalName(from) ? options.extent : undefined;
+    const files = await inspectInputs([from], { ...options, format: undefined, extent });
     const bytes = files.reduce((sum, { size = 0, encoding }) => sum + size * (encoding ? COMPRESSION_RATIO : 1), 0);
     const formats = [...new Set(files.flatMap(({ format, isEmpty }) => (isEmpty ? [] : format)))];
     // Only an input gets notes, and keeps bytes that are not UTF-8.
     const needsNote =
       ((sinceMs ?? untilMs) !== undefined && formats.some(hasTime)) || files.some((file) => file.hasInvalidUtf8);
-    if (bytes > MAX_TABLE_BYTES || isLog(formats) || needsNote) joined.push({ from, files });
+    if (bytes > MAX_TABLE_BYTES || isLog(formats) || extent !== undefined || needsNote) joined.push({ from, files });
     else tables.set(from, files);
   }
   return { joined, tables };

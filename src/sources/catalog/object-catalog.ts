@@ -34,7 +34,7 @@ export class ObjectCatalog implements SourceCatalog {
   describe({ source, submitter, ...rest }: DescribeRequest, done: (files: readonly FileDescription[]) => void): void {
     const request = { ...rest, location: this.#location.root, wallMs: this.#wallMs() };
     this.#inspector.call("describeObjects", request, (files) =>
-      done(files ?? [unreadableFile(rest.glob, "one of these objects crashed the thread that describes them")]),
+      done(files ?? [unreadableFile(rest.glob, "sampling an object crashed; narrow the glob to find the object")]),
     );
   }
 

@@ -133,7 +133,7 @@ export class ObjectInspector {
   }
 }
 
-/** The ETag stands for the sampled pages, so that a cached result is found without reading the object. */
+/** The ETag replaces the page digests, so that a cached result is found without reading the object. */
 function descriptionOf(log: InputFile, object: NamedObject, keySampleBytes: number): FileDescription {
   const { path, size: scanSize = 0, encoding } = log;
   const sampled = keySampleBytes > 0 ? sampleKeys(log, log.format, keySampleBytes) : log;

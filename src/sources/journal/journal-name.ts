@@ -18,8 +18,6 @@ export interface JournalSelection {
 const UNIT = /^[\w:.@\\*?[\]!^-]{1,255}$/;
 /** Unit names have no slash, so a path ends at the first colon after its last slash. */
 const PATH_AND_UNITS = /^(.*\/[^/:]*|[^:]*\.journal~?)(?::(.*))?$/s;
-/** Ends the name of the file that has one day of a journal. */
-const DAY_SUFFIX = /-(\d{4})(\d\d)(\d\d)\.json$/;
 
 /** An existing file takes precedence. */
 export const isJournalName = (name: string): boolean => name.startsWith(JOURNAL) && !existsSync(name);
@@ -85,9 +83,3 @@ export const logName = (units: readonly string[]): string => unitsText(units) ||
 /** Names the file with one UTC day of some units like a rotated log, as in `nginx.service-20260302.json`. */
 export const dayFileName = (units: readonly string[], dayMs: number): string =>
   `${logName(units)}-${new Date(dayMs).toISOString().slice(0, 10).replaceAll("-", "")}.json`;
-
-/** Returns the start of the day in a name from {@link dayFileName}, or undefined for any other name. */
-export function dayOfFile(name: string): number | undefined {
-  const [, year, month, day] = DAY_SUFFIX.exec(name) ?? [];
-  return year === undefined ? undefined : Date.UTC(Number(year), Number(month) - 1, Number(day));
-}

@@ -5,6 +5,7 @@ import { builtFile } from "../../base/package-root.js";
 import { FetchError } from "./fetch-error.js";
 import type { FetchOrder, FetchReply, FetchThreadStart } from "./fetch-thread.js";
 import type { RemoteObject } from "./object-url.js";
+import { MIN_WINDOW_BYTES, nextWindow } from "./read-ahead-window.js";
 
 /** Longer than the retries of a request, and shorter than the stall timeout of a scan thread. */
 const TIMEOUT_MS = 100_000;
@@ -12,6 +13,10 @@ const TIMEOUT_MS = 100_000;
 /** Buffers of at least this size are reused, because new memory costs a page fault for every 4 KiB. */
 const MIN_REUSED_BYTES = 1024 * 1024;
 const MAX_SPARE_BUFFERS = 2;
+
+let windowBytes = MIN_WINDOW_BYTES;
+/** Returns how many bytes this thread may request before it needs them. */
+export const readAheadBytes = (): number => windowBytes;
 
 const spareBuffers: ArrayBuffer[] = [];
 let channel: FetchThreadStart | undefined;
@@ -21,15 +26,21 @@ const replies = new Map<number, FetchReply | undefined>();
 
 function startThread(): FetchThreadStart {
   const { port1, port2 } = new MessageChannel();
-  const counter = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
-  const workerData: FetchThreadStart = { port: port2, replies: counter };
+  const progress = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
+  const workerData: FetchThreadStart = { port: port2, progress };
   const thread = new Worker(builtFile("bin/fetcher.js"), { workerData, transferList: [port2] });
   thread.unref();
   // Pending downloads time out, and the next one starts another thread.
   thread.on("error", () => {
     channel = undefined;
   });
-  return { port: port1, replies: counter };
+  return { port: port1, progress };
+}
+
+function waitForProgress(progress: Int32Array, seen: number): void {
+  Atomics.wait(progress, 0, seen, TIMEOUT_MS);
+  if (Atomics.load(progress, 0) === seen)
+    throw new FetchError("transient", `no data arrived for ${TIMEOUT_MS / 1000} s`);
 }
 
 /** A range of an object, which is requested at once. Its bytes are valid until it is released. */
@@ -53,16 +64,17 @@ export class Download {
 
   /** Blocks until the range has arrived. Throws a {@link FetchError}. */
   get bytes(): Uint8Array {
-    const { port, replies: counter } = this.#channel;
+    const { port, progress } = this.#channel;
     for (let reply = replies.get(this.#id); ; reply = replies.get(this.#id)) {
       if (reply !== undefined && "bytes" in reply) return reply.bytes;
       if (reply !== undefined) throw new FetchError(reply.fault, reply.message);
-      const seen = Atomics.load(counter, 0);
+      const seen = Atomics.load(progress, 0);
       const received: FetchReply | undefined = receiveMessageOnPort(port)?.message;
-      if (received === undefined && Atomics.wait(counter, 0, seen, TIMEOUT_MS) === "timed-out") {
-        throw new FetchError("transient", `no download finished in ${TIMEOUT_MS / 1000} s`);
+      if (received === undefined) waitForProgress(progress, seen);
+      else if (replies.has(received.id)) {
+        replies.set(received.id, received);
+        if ("bytes" in received) windowBytes = nextWindow(windowBytes, received.bytes.length, received.elapsedMs);
       }
-      if (received !== undefined && replies.has(received.id)) replies.set(received.id, received);
     }
   }
 

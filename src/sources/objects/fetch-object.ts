@@ -35,12 +35,19 @@ export const probeObject = (url: string): Promise<ListedObject> =>
     return { url, size: size || 0, version: Number.isNaN(size) ? undefined : versionOf(response), mtimeMs };
   });
 
-/** Returns the bytes from `start` up to `end`, in `buffer` or in one of their own. Fails if the object is no longer that version. */
+interface RangeOptions {
+  readonly signal?: AbortSignal;
+  readonly buffer?: ArrayBuffer | undefined;
+  /** Called whenever bytes arrive. */
+  readonly onProgress?: () => void;
+}
+
+/** Returns the bytes from `start` up to `end`, in `buffer` or in a new buffer. Fails if the object is no longer that version. */
 export async function fetchRange(
   { url, size, version }: RemoteObject,
   start: number,
   end: number,
-  { signal, buffer }: { readonly signal?: AbortSignal; readonly buffer?: ArrayBuffer | undefined } = {},
+  { signal, buffer, onProgress }: RangeOptions = {},
 ): Promise<Buffer> {
   const bytes = buffer === undefined ? Buffer.allocUnsafeSlow(end - start) : Buffer.from(buffer, 0, end - start);
   if (start === end) return bytes;
@@ -70,6 +77,7 @@ export async function fetchRange(
     await readBody(response, (part) => {
       if (filled + part.length > bytes.length) throw changedError();
       filled += part.copy(bytes, filled);
+      onProgress?.();
     });
     if (filled < bytes.length) throw new FetchError("transient", "the response ended early");
   });

@@ -7,8 +7,8 @@ import type { RemoteObject } from "./object-url.js";
 
 export interface FetchThreadStart {
   readonly port: MessagePort;
-  /** Incremented after each reply, to wake the reading thread. */
-  readonly replies: Int32Array;
+  /** Incremented whenever bytes arrive, and after each reply. Only a reply wakes the reading thread. */
+  readonly progress: Int32Array;
 }
 
 /** An order without a range cancels the earlier one with its ID. */
@@ -20,25 +20,29 @@ export interface FetchOrder {
 }
 
 export type FetchReply = { readonly id: number } & (
-  | { readonly bytes: Uint8Array }
+  | { readonly bytes: Uint8Array; readonly elapsedMs: number }
   | { readonly fault: FetchFault; readonly message: string }
 );
 
-const { port, replies }: FetchThreadStart = workerData;
+const { port, progress }: FetchThreadStart = workerData;
 const running = new Map<number, AbortController>();
+const onProgress = (): void => void Atomics.add(progress, 0, 1);
 
 port.on("message", async ({ id, range, buffer }: FetchOrder) => {
   if (range === undefined) return running.get(id)?.abort();
   const controller = new AbortController();
   running.set(id, controller);
   try {
-    const bytes = await fetchRange(range.object, range.start, range.end, { signal: controller.signal, buffer });
-    port.postMessage({ id, bytes } satisfies FetchReply, [bytes.buffer as ArrayBuffer]);
+    const startedMs = performance.now();
+    const options = { signal: controller.signal, buffer, onProgress };
+    const bytes = await fetchRange(range.object, range.start, range.end, options);
+    const elapsedMs = performance.now() - startedMs;
+    port.postMessage({ id, bytes, elapsedMs } satisfies FetchReply, [bytes.buffer as ArrayBuffer]);
   } catch (error) {
     const { fault, message } = error instanceof FetchError ? error : new FetchError("refused", String(error));
     port.postMessage({ id, fault, message } satisfies FetchReply);
   }
   running.delete(id);
-  Atomics.add(replies, 0, 1);
-  Atomics.notify(replies, 0);
+  onProgress();
+  Atomics.notify(progress, 0);
 });

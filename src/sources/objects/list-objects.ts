@@ -12,7 +12,7 @@ import { s3Get } from "./s3-get.js";
 
 export interface ObjectListing {
   readonly objects: readonly ListedObject[];
-  /** Says which date partitions were skipped, if any. */
+  /** Names what the listing may have omitted, such as date partitions. */
   readonly note?: string;
 }
 
@@ -40,11 +40,14 @@ export async function listUrl(url: string, extent: Extent): Promise<ObjectListin
   });
   if (!(object instanceof FetchError) && object.size > 0) return { objects: [object] };
   const below = await listBucket(bucket, `${key}/`, "**", extent).catch((error: unknown) => {
-    if (object instanceof FetchError && object.fault === "missing") throw error;
+    const isMissing = object instanceof FetchError && object.fault === "missing";
+    if (isMissing || !(error instanceof FetchError) || error.status !== 403) throw error;
   });
   if (below !== undefined && below.objects.length > 0) return below;
   if (object instanceof FetchError) throw object;
-  return { objects: [object] };
+  if (below !== undefined) return { objects: [object] };
+  const note = `"${url}" was read as an empty object. If it is a prefix, the credentials need s3:ListBucket.`;
+  return { objects: [object], note };
 }
 
 /** Lists the keys under `directory`, which is empty or ends in a slash, whose rest matches `glob`. Throws a {@link FetchError}. */
@@ -93,7 +96,7 @@ export async function listBucket(
     jumpedPast = unneeded ?? jumpedPast;
   }
   const found = preferExactMatch(glob, [...objects], ([key]) => key.slice(directory.length)).map(([, one]) => one);
-  // One object gives an empty result its columns.
+  // Keep one skipped object, so that an empty result has a schema.
   const listing = { objects: found.length === 0 && lastSkipped !== undefined ? [lastSkipped] : found };
   return skipped.size === 0 ? listing : { ...listing, note: noteOnPartitions([...skipped]) };
 }

@@ -3,10 +3,10 @@
 import { assert } from "../../base/assert.js";
 import type { ByteReader } from "../../engine/front/bytes.js";
 import type { Locator } from "../../ports/executor.js";
-import { Download } from "./download.js";
+import { Download, readAheadBytes } from "./download.js";
 import { namingObject } from "./fetch-error.js";
 import type { RemoteObject } from "./object-url.js";
-import { expectedAt, objectOf, READ_AHEAD_BYTES, REQUEST_BYTES } from "./read-ahead.js";
+import { expectedAt, objectOf, REQUEST_BYTES } from "./read-ahead.js";
 
 /** A smaller request takes just as long. */
 const MIN_REQUEST_BYTES = 64 * 1024;
@@ -75,7 +75,7 @@ export class ObjectReader implements ByteReader {
       return download;
     };
     const current = this.#ahead[0] ?? request(position);
-    const wanted = Math.min(this.#object.size, position + Math.min(READ_AHEAD_BYTES, 4 * this.#sequentialBytes));
+    const wanted = Math.min(this.#object.size, position + Math.min(readAheadBytes(), 4 * this.#sequentialBytes));
     for (let end = this.#ahead.at(-1)?.end ?? wanted; end < wanted; ) end = request(end).end;
     return current;
   }

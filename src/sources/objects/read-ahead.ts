@@ -1,11 +1,10 @@
 /** Downloads the chunks that a scan thread will read next, within one object or across many. */
 
 import type { Locator, ScanRange } from "../../ports/executor.js";
-import { Download } from "./download.js";
+import { Download, readAheadBytes } from "./download.js";
 import type { RemoteObject } from "./object-url.js";
 
-/** Limits per thread. At 30 ms per request, they allow 1 GiB or 1,000 small objects per second. */
-export const READ_AHEAD_BYTES = 32 * 1024 * 1024;
+/** Per thread. At 30 ms per request, this allows 1,000 small objects per second. */
 const READ_AHEAD_REQUESTS = 32;
 /** The size of a range request. A larger encoded object is downloaded by its decoder. */
 export const REQUEST_BYTES = 4 * 1024 * 1024;
@@ -23,19 +22,20 @@ export function expectChunks(chunks: readonly ScanRange[], from: number, to: num
   if (expected.size === 0 && chunks[from]?.locator.object === undefined) return;
   const before = expected;
   expected = new Map();
-  // A long record may start in it.
-  const behind = previous && from < to ? before.get(previous) : undefined;
-  if (previous !== undefined && behind !== undefined) expected.set(previous, behind);
+  // A long record may start in the previous chunk.
+  const previousDownload = previous && from < to ? before.get(previous) : undefined;
+  if (previous !== undefined && previousDownload !== undefined) expected.set(previous, previousDownload);
   previous = chunks[from];
-  let bytes = 0;
+  let allowedBytes = readAheadBytes();
   for (const chunk of chunks.slice(from, Math.min(to, from + READ_AHEAD_REQUESTS))) {
     const object = objectOf(chunk.locator);
-    if (object === undefined || chunk.end - chunk.start > REQUEST_BYTES || bytes >= READ_AHEAD_BYTES) continue;
+    if (object === undefined || chunk.end - chunk.start > REQUEST_BYTES) continue;
+    if (allowedBytes <= 0 && !before.has(chunk)) continue;
     const offset = chunk.locator.within?.start ?? 0;
     const start = Math.max(0, offset + chunk.start - MARGIN_BYTES);
     const end = Math.min(object.size, offset + chunk.end + MARGIN_BYTES);
     expected.set(chunk, before.get(chunk) ?? new Download(object, start, end));
-    bytes += end - start;
+    allowedBytes -= end - start;
   }
   for (const [chunk, download] of before) if (!expected.has(chunk)) download.release();
 }

@@ -4,7 +4,7 @@ import type { JSX } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { nameList } from "../../../base/name-list.js";
 import { phraseTerm } from "../../../engine/front/search.js";
-import type { Line, LinePosition, LinesEvent } from "../../explore/model.js";
+import type { Line, LinesEvent } from "../../explore/model.js";
 import { counted, visible } from "../format.js";
 import { setParams } from "../location.js";
 import { status } from "../status.js";
@@ -14,7 +14,7 @@ import { Choice, Pending } from "./parts.js";
 import { numberOf, stampOf } from "./times.js";
 import { useAnswer } from "./use-stream.js";
 import { gapOf } from "./verdict.js";
-import { type ContextScope, go, rangeParams, view } from "./view.js";
+import { type Anchor, type ContextScope, go, rangeParams, view } from "./view.js";
 
 const FIRST_COUNT = 100;
 const MAX_COUNT = 1600;
@@ -27,7 +27,7 @@ function traceSummary(lines: readonly Line[], isCut: boolean): string {
   return `${isCut ? "The newest " : ""}${counted(lines.length, "line")}${where} in ${numberOf(elapsedMs)} ms.`;
 }
 
-export function Around({ anchor, style }: { readonly anchor: LinePosition; readonly style: RowStyle }): JSX.Element {
+export function Around({ anchor, style }: { readonly anchor: Anchor; readonly style: RowStyle }): JSX.Element {
   const { scope, trace, traceRange } = view.value;
   const { inputs } = status.value;
   const [count, setCount] = useState(FIRST_COUNT);

@@ -61,7 +61,8 @@ export function LineRow({ line, isOpen, tabIndex, onClick, nameOfFile, showsDays
 
 export function LineDetail({ line }: { readonly line: Line }): JSX.Element {
   const { node, file, offset, timeMs, marks } = line;
-  const { answer, error } = useAnswer<RecordEvent>("explore/record", { inputs: view.value.inputs, node, file, offset });
+  const { inputs } = view.value;
+  const { answer, error } = useAnswer<RecordEvent>("explore/record", { inputs, node, file, offset, timeMs });
   // After a rotation, another record is at this offset.
   const record = answer?.raw.startsWith(line.raw.replace(/…$/, "")) ? answer : undefined;
   const { raw = line.raw, fields = [], traceId = null, patternTerm = null } = record ?? {};

@@ -43,6 +43,7 @@ function PatternRow({
 }): JSX.Element {
   const { level, lines, firstSeen, counts, first, search } = pattern;
   const [isOpen, setOpen] = useState(false);
+  const timeMs = firstSeen === null ? null : Date.parse(firstSeen);
   const terms = search === null ? undefined : `(${search})`;
   return (
     <li>
@@ -73,7 +74,7 @@ function PatternRow({
             <button type="button" class="btn" onClick={() => go({ q: narrowed(`-${terms}`) })}>
               Hide this pattern
             </button>
-            <button type="button" class="btn" onClick={() => openAround(first)}>
+            <button type="button" class="btn" onClick={() => openAround({ ...first, timeMs })}>
               Lines around the first
             </button>
           </div>

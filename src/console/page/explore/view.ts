@@ -3,7 +3,7 @@
 import { computed } from "@preact/signals";
 import { parseSearch, type Search, withTerm, withValue } from "../../../engine/front/search.js";
 import type { ListedMember } from "../../../node/adapters/grpc/wire-cluster.js";
-import type { Interval, LinePosition } from "../../explore/model.js";
+import type { Interval, Line, LinePosition } from "../../explore/model.js";
 import { params, setParams } from "../location.js";
 import { status } from "../status.js";
 
@@ -15,6 +15,7 @@ const SCOPES = { node: true, file: true, all: true } as const;
 export type Tab = keyof typeof TABS;
 export type Focus = keyof typeof FOCUSES;
 export type ContextScope = keyof typeof SCOPES;
+export type Anchor = LinePosition & Pick<Line, "timeMs">;
 
 const DEFAULT_SINCE = "1h";
 
@@ -35,6 +36,7 @@ export const intervalText = ({ sinceMs, untilMs }: Interval): string => `${isoOf
 export const view = computed(() => {
   const url = params.value;
   const [file, offset] = [url.get("file"), Number(url.get("offset"))];
+  const timeMs = Date.parse(url.get("at") ?? "") || null;
   return {
     // Control characters could act on the terminal into which a command is pasted.
     text: (url.get("q") ?? "").replace(/\p{Cc}/gu, " ").trim(),
@@ -52,7 +54,7 @@ export const view = computed(() => {
     focus: oneOf(FOCUSES, url.get("focus")),
     baseline: oneOf(BASELINES, url.get("baseline")),
     /** The record whose context or trace is open. */
-    anchor: file === null ? undefined : { node: url.get("node"), file, offset },
+    anchor: file === null ? undefined : { node: url.get("node"), file, offset, timeMs },
     scope: oneOf(SCOPES, url.get("scope")) ?? "node",
     trace: url.get("trace")?.split(/\p{Cc}/u)[0],
     traceRange: intervalOf(url.get("during")),
@@ -69,7 +71,7 @@ export function membersOfView(): readonly ListedMember[] {
 type Changes = Readonly<Record<string, string | undefined>>;
 
 const cleared = (...names: readonly string[]): Changes => Object.fromEntries(names.map((name) => [name, undefined]));
-const NO_OVERLAY = cleared("node", "file", "offset", "scope", "trace", "during");
+const NO_OVERLAY = cleared("node", "file", "offset", "at", "scope", "trace", "during");
 const NO_SELECTION = cleared("select", "focus", "baseline");
 
 export const rangeParams = ({ sinceMs, untilMs }: Interval): Readonly<Record<"since" | "until", string>> => ({
@@ -107,8 +109,8 @@ export function toggleLive(): void {
   go(isLive ? { live: undefined } : { ...NO_SELECTION, ...range, live: "1", tab: undefined });
 }
 
-export const openAround = ({ node, file, offset }: LinePosition, changes: Changes = {}): void =>
-  go({ node: node ?? undefined, file, offset: String(offset), ...changes });
+export const openAround = ({ node, file, offset, timeMs }: Anchor, changes: Changes = {}): void =>
+  go({ node: node ?? undefined, file, offset: String(offset), at: timeMs ? isoOf(timeMs) : undefined, ...changes });
 
 /** Returns the search of the view, or an empty one if its text has a mistake. */
 export function currentSearch(): Search {

@@ -131,7 +131,7 @@ function JustBefore({ result, style }: { readonly result: WhyResult; readonly st
           raw: record.message,
           marks: [],
         };
-        return <LineRow key={index} {...style} line={line} onClick={() => openAround(record)} />;
+        return <LineRow key={index} {...style} line={line} onClick={() => openAround(line)} />;
       })}
     </>
   );
@@ -150,7 +150,11 @@ function NextSteps({ result, focus }: { readonly result: WhyResult; readonly foc
   return (
     <>
       {clue !== undefined && (
-        <button type="button" class="btn primary" onClick={() => openAround(clue)}>
+        <button
+          type="button"
+          class="btn primary"
+          onClick={() => openAround({ ...clue, timeMs: Date.parse(clue.time) })}
+        >
           Show {clue.node ?? "the lines"} at {minuteOf(clue.time)}
         </button>
       )}
