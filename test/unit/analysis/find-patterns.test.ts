@@ -49,6 +49,7 @@ test("every line of mixed formats is counted, and found by the search of its pat
   ]);
   const patterns = await patternsOf([app, access]);
   expect(patterns.map(({ pattern, level, lines }) => [pattern, level, lines])).toEqual([
+    ["at <*>", "fatal", 1],
     ["Disk full", "error", 1],
     ["GET <path> 503", "error", 1],
     ["disk full", "error", 1],
@@ -56,9 +57,8 @@ test("every line of mixed formats is counted, and found by the search of its pat
     ["order <*> of <*> was taken", "info", 120],
     ["user <*> left", "info", 2],
     ['it\'s "<*>" <*> /', "info", 1],
-    ["panic: at <*>", null, 1],
   ]);
-  expect(patterns[4]).toMatchObject({
+  expect(patterns[5]).toMatchObject({
     ...{ firstSeen: "2026-03-02T10:00:00Z", lastSeen: "2026-03-02T11:59:00Z", counts: new Array(12).fill(10) },
     first: { node: null, file: app, offset: 0, raw: STEADY[0] },
   });

@@ -95,19 +95,11 @@ function pairsPattern(columns: readonly Column[]): string {
   return `(?:(?:${membersPattern(members, "=")})(?: +|$))+`;
 }
 
-/**
- * If its first input is long, V8 compiles an expression straight to machine code. Otherwise it first produces bytecode,
- * which takes about 5 ms for these patterns. Only speed depends on this.
- */
-const LONG_TEXT = "\n".repeat(2048);
-
 /** Lines are Latin-1 strings. There must be at least one key. */
 export function knownLines(kind: "json" | "logfmt", known: Classes): RegExp {
   // Sorted, because V8 compiles an expression only once for all files that have the same columns.
   const columns = [...known.keys()]
     .sort()
     .map((key) => ({ path: JSON.parse(key) as readonly string[], classes: known.get(key) ?? 0 }));
-  const pattern = new RegExp(`^${kind === "json" ? objectPattern(columns, 0) : pairsPattern(columns)}$`);
-  pattern.test(LONG_TEXT);
-  return pattern;
+  return new RegExp(`^${kind === "json" ? objectPattern(columns, 0) : pairsPattern(columns)}$`);
 }
