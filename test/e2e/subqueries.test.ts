@@ -104,19 +104,19 @@ test("Canceling a job frees the thread that runs its hash join", async () => {
   mkdirSync(logs);
   writeFileSync(join(logs, "a.jsonl"), textOf(200_000, 1));
   const table = join(processes.directory, "numbers.csv");
-  writeFileSync(table, `m\n${Array.from({ length: 100_000 }, (_, m) => `${m}\n`).join("")}`);
+  writeFileSync(table, `m,kind\n${Array.from({ length: 50_000 }, (_, m) => `${m},x\n`).join("")}`);
   const [node] = await clusterOf(1, logs);
   const client = new NodeClient(node?.grpc ?? "");
   const limits = { deadlineMs: DEFAULT_DEADLINE_MS, maxResultBytes: DEFAULT_MAX_RESULT_BYTES };
   const submit = async (key: string, sql: string) =>
     client.submit(key, { sql, allowIncomplete: false, durability: 1, ...limits, ...(await lookupsOf([sql])) });
-  // None of the 20 billion pairs matches.
+  // None of the 10 billion pairs matches.
   const { jobId } = await submit("endless", `SELECT count(*) FROM 'app:*' JOIN '${table}' ON n + m < 0`);
   await eventually(async () => {
     const { coverage } = await client.status(jobId);
     return coverage === 1 ? { found: true, seen: coverage } : { seen: coverage };
   });
-  await client.cancel(jobId);
+  expect(await client.cancel(jobId)).toMatchObject({ state: "CANCELLED" });
   const next = await submit("next", "SELECT count(*) FROM 'app:*'");
   expect((await client.result(next.jobId)).table.rows).toEqual([[200_000n]]);
   client.close();
