@@ -2,7 +2,7 @@
 
 import { nameList } from "../base/name-list.js";
 import { isDetected, shortName } from "../engine/front/formats.js";
-import { showsAllColumns } from "../engine/front/sql.js";
+import { showsAllColumns, tablesOfQuery } from "../engine/front/sql.js";
 import { hasTime } from "../sources/format-fields.js";
 import { canonicalNotes, isCanonicalEnough } from "./canonical-notes.js";
 import { joinedTables } from "./joined-tables.js";
@@ -40,6 +40,7 @@ export function queryNotes(state: QueryState, nameOf: NotedFiles["nameOf"]): rea
   const tables = joinedTables(request.sql, state.filesByFrom, (file) =>
     traitsOf(file).isEmpty ? undefined : state.formats[file],
   );
+  const joined = new Set(tablesOfQuery(request.sql).flatMap((from) => state.filesByFrom?.get(from) ?? []));
   return [
     ...[...offsets].map((minutes) =>
       zoneNote(
@@ -54,6 +55,11 @@ export function queryNotes(state: QueryState, nameOf: NotedFiles["nameOf"]): rea
       namesWhere(state, nameOf, (format, file) => hasTimeRange && tables.has(file) && hasTime(format)),
       (names) =>
         `--since and --until do not apply to ${names}, which is joined as a table rather than a log. To limit its times, compare them in ON.`,
+    ),
+    ...listed(
+      namesWhere(state, nameOf, (_, file) => hasTimeRange && joined.has(file) && !tables.has(file)),
+      (names) =>
+        `--since and --until also apply to the joined log ${names}. To join all of it, put the time range in WHERE instead.`,
     ),
     ...listed(
       sampled,

@@ -260,7 +260,7 @@ const SEVERAL_INPUTS: readonly Scenario[] = [
     sql: "SELECT hour, version FROM '@/a.log' JOIN '@/b.json' ON status = code JOIN '@/deploys.json' ON status = serves",
     flags: ["--since", "2026-03-01T09:30:00Z"],
     rows: [{ hour: "10", version: "v1" }],
-    stderr: /^.*--since and --until do not apply to .*deploys.json.*\n$/,
+    stderr: /^.*--since and --until do not apply to .*deploys.json.*\n.*also apply to the joined log .*b.json.*\n$/,
   },
   {
     name: "a compressed or UTF-16 file is read only for its own FROM clause",

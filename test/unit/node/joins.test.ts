@@ -80,7 +80,8 @@ test.each(["INNER", "LEFT", "RIGHT", "FULL"])("a %s JOIN that spills has the rig
 
 test("WHERE applies after the unmatched rows are added, and --since before", async () => {
   const sql = `SELECT a.n, b.n FROM logs a LEFT JOIN '${appLog}' b USING (id) WHERE a.ms < 50 AND b.ms IS NULL`;
-  const { table } = await query(sql, { sinceMs: START_MS + 1_000_000 });
+  const { table, notes } = await query(sql, { sinceMs: START_MS + 1_000_000 });
+  expect(notes).toContainEqual(expect.stringContaining(`also apply to the joined log ${appLog}`));
   const pairs = expected("LEFT", web.slice(1000), app.slice(1000));
   expect(textOf(table.rows)).toBe(numbersOf(pairs.filter(([a, b]) => (a?.ms ?? 0) < 50 && b === undefined)));
 });
