@@ -49,10 +49,11 @@ export const RULES = { text: "<text>", exceptions: "<exceptions>" } as const;
 
 export const isRule = (shape: string): boolean => shape === RULES.text || shape === RULES.exceptions;
 
-/** The starts of unindented lines in stack traces and in multiline values. */
+/** The starts of unindented lines in stack traces and in multiline values. A literal `d` is written as `?`. */
 export const TRACE_SHAPES: readonly string[] = [
-  ...["}", "]", ")", "#d", "at ", "... ", "Caused by", "goroutine d", "created by ", "[signal ", "--- End of ", "** ("],
-  ...["During handling ", "The above except", "Stack trace:", "stack traceback:", "stack backtrace:", "[stacktrace]"],
+  ...["}", "]", ")", "#d", "at ", "... ", "goroutine d", "create? by ", "[signal ", "--- En? of ", "** ("],
+  ...["Cause? by", "Cause? By", "Suppresse?: ", "Wrappe? by: ", "Require stack:", "Stacktrace:", "Backtrace:"],
+  ...["During han?ling ", "The above except", "Stack trace:", "stack traceback:", "stack backtrace:", "[stacktrace]"],
   // Tables and trees, in ASCII or with the box-drawing characters of UTF-8.
   ...["| ", "+-", "\xe2\x94", "\xe2\x95"],
 ];

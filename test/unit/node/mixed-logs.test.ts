@@ -429,3 +429,48 @@ describe("a line that starts with a level", () => {
 test("appended script output gets a note, even if a line of it is indented", async () => {
   expect((await query([POSTGRES, " done", "server started", POSTGRES])).notes).toMatch(/appended to the previous/);
 });
+
+test.each([
+  "Caused by: java.io.IOException: closed",
+  "Suppressed: java.io.IOException: closed",
+  "Wrapped by: java.io.IOException: closed",
+  "... 6 more",
+  "created by main.serve in goroutine 1",
+  "--- End of stack trace from previous location ---",
+  "During handling of the above exception, another exception occurred:",
+])("%j continues a record", async (line) => {
+  const frame = "\tat shop.Cart.load(Cart.java:17)";
+  const lines = ["10:15:30,123 ERROR [shop] (main) no cart", frame, line, frame, "10:15:31,123 INFO  [shop] (main) ok"];
+  expect((await query(lines, "SELECT _level")).rows).toEqual(["error", "info"]);
+});
+
+test("indented lines after a line without a header get a note, unless they are a stack trace", async () => {
+  const notesOf = async (...start: string[]) =>
+    (await query([...start, ...new Array(4).fill("shop 2026-03-02 10:15:30 cart saved")])).notes;
+  expect(await notesOf("Schema is current", " * Serving the shop")).toMatch(/appended to the previous/);
+  expect(await notesOf("Cannot start", "    at run (a.js:1:2)")).not.toMatch(/appended/);
+});
+
+test("a rare request among other syslog records has the level of its status", async () => {
+  const header = "2026-03-02T10:15:30+00:00 lb1 haproxy[7]:";
+  const lines = new Array(40).fill(`${header} Proxy shop started.`);
+  lines[1] = `${header} 192.0.2.7:4167 [02/Mar/2026:10:15:30.655] in shop/s1 0/0/1/2/3 503 80 - - ---- 1/1/1/1/0 0/0 "GET / HTTP/1.1"`;
+  expect((await query(lines, "SELECT _level WHERE _level IS NOT NULL")).rows).toEqual(["error"]);
+});
+
+test.each(["[7] 02 Mar", "7:M 02 Mar", "7:M 02 Mar 2026"])("Redis has four level marks after %j", async (start) => {
+  const { rows } = await query([..."#*-."].map((mark) => `${start} 10:15:30.123 ${mark} saved`));
+  expect(rows).toEqual(["warn", "info", "debug", "debug"].map((level) => `2026-03-02 10:15|${level}|saved`));
+});
+
+test("a W3C log whose columns change gets a note only if some of them lack a value", async () => {
+  const first = ["#Fields: date time cs-method cs-uri-stem sc-status", "2026-03-02 10:15:30 GET / 200"];
+  const notesOf = async (...rest: string[]) => (await query([...first, ...rest])).notes;
+  expect(await notesOf("#Fields: date time sc-status cs-method", "2026-03-02 10:15:31 500 GET")).toBe("");
+  expect(await notesOf("#Fields: date time cs-method", "2026-03-02 10:15:31 GET")).toMatch(/^_level is NULL/);
+});
+
+test("a message that is an object supplies its own message", async () => {
+  const lines = ['{"level":"info","message":"saved"}', '{"level":"error","message":{"Code":7,"Message":"no cart"}}'];
+  expect((await query(lines, "SELECT _message")).rows).toEqual(["saved", "no cart"]);
+});

@@ -87,10 +87,14 @@ function guessedSources(role: Role, { types, roles }: SampledKeys): readonly Key
   return best === undefined ? [] : [{ key: best, scale: "names" }];
 }
 
+/** A logger that is passed an exception or another object writes the object in place of the message. */
+const isNestedMessage = (key: string): boolean => /^(?:message|msg)\.(?:message|msg)$/i.test(key);
+
 function keySources(role: Role, sampled: SampledKeys, mayGuess: boolean): readonly KeySource[] {
   const known = [
     ...PROFILE_SOURCES[role],
     ...sampled.withSpellings(COMMON_KEYS[role]).map((key) => ({ key })),
+    ...(role === "message" ? [...sampled.types.keys()].filter(isNestedMessage).map((key) => ({ key })) : []),
     ...(role === "level" ? SCALED_LEVELS.map(([key, scale]) => ({ key, scale })) : []),
   ];
   // A number under `time` can be a duration, so it does not rule out another key.

@@ -122,7 +122,7 @@ function* candidateTexts(sample: SampleLines, depth: number): Iterable<string> {
   yield* [...nginxLogsOf(judged), ...accessLogs].map(({ name }) => name);
   const formats = FORMATS.filter(({ name }) => !TRIED_APART.has(name));
   for (const { name, isGeneral } of formats) if (isGeneral !== true) yield name;
-  for (const name of ["klog", "logcat", "redis3"]) yield* listOf(yearlessText(name, referenceMs));
+  for (const name of ["klog", "logcat", "redis3", "redis2"]) yield* listOf(yearlessText(name, referenceMs));
   for (const name of [syslogText(referenceMs), SYSLOG_ISO.name, SYSLOG_5424.name, JOURNAL_FULL.name]) {
     yield* distinctiveText(wrapperByName(name), sample, depth);
   }

@@ -121,9 +121,12 @@ function isRecord(format: Format, line: Uint8Array, { begins }: Format): boolean
 /** Repeatedly chooses the format that finds a time or a level in the most remaining lines. */
 function formatsOf(lines: Lines, referenceMs: number): { readonly formats: readonly string[]; readonly rest: Lines } {
   const formats: string[] = [];
+  // A format is probed on a few lines of each group, so that rare requests are not missed.
+  const isRequest = (line: Uint8Array): boolean => REQUEST.test(latin1Of(line));
+  const groups = [lines.filter(isRequest), lines.filter((line) => !isRequest(line))];
   const candidates = [...new Set(lineFormats(sampleOf(lines, referenceMs)))].flatMap((text) => {
     const format = formatByName(text);
-    const records = recordsAmong(format, lines).filter((line) => foundIn(format, line) > 0);
+    const records = groups.flatMap((group) => recordsAmong(format, group)).filter((line) => foundIn(format, line) > 0);
     return records.length > 0 && canMix(format) ? { text, format, records } : [];
   });
   let rest = lines;

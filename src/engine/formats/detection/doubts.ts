@@ -1,15 +1,18 @@
 /** Checks the canonical columns on a file's sample, so that a query that uses them can say what is missing or guessed. */
 
+import { segmentsOf } from "../../../job/format-segments.js";
 import { canonicalValue, RECORD_TIME } from "../canonical/canonical-fields.js";
+import { canonicalOrigins } from "../canonical/sources.js";
+import type { Format } from "../format.js";
 import { formatByName } from "../formats.js";
 import { readRecord, recordsOfLines } from "../interpreter/join-records.js";
-import type { LogRecord } from "../interpreter/lines.js";
+import { type LogRecord, splitLines } from "../interpreter/lines.js";
 import { supplyOf } from "../mixed-formats.js";
-import { RULES } from "../record-shapes.js";
+import { isException, RULES } from "../record-shapes.js";
 import { latin1Of } from "../records/column-types.js";
 import { edgeTimeMs, headerLeadMs, isYearless, yearLeadMs, yearlessTimesMs } from "./file-times.js";
 import { CLOCK, isIndentedRecord } from "./infer-plain.js";
-import { HEADER_ONLY, OPEN_END } from "./line-roles.js";
+import { HEADER_ONLY, isFrame, OPEN_END } from "./line-roles.js";
 import { type FormatSample, isIndented, linesOf, spread } from "./sample-lines.js";
 
 /**
@@ -54,7 +57,30 @@ function hasStrayLines({ first, text, inner }: LogRecord, hasOwnRule: boolean): 
   return isStray && !OPEN_END.test(latin1Of(first));
 }
 
+/** Without a time, a level or a stack trace, indentation alone is weak evidence that lines belong together. */
+function isJoinedWithoutHeader(format: Format, record: LogRecord): boolean {
+  const lines = splitLines(record.inner?.text ?? record.text).filter(({ length }) => length > 0);
+  const [first, second] = lines;
+  if (first === undefined || second === undefined || !isIndented(second)) return false;
+  const start = latin1Of(first);
+  if (CLOCK.test(start) || OPEN_END.test(start) || lines.some((line) => isFrame(line) || isException(line)))
+    return false;
+  const row = readRecord(format, record, NAMES);
+  return (
+    typeof row !== "string" && [RECORD_TIME, RECORD_LEVEL].every((name) => (row.values.get(name) ?? null) === null)
+  );
+}
+
+/** If the columns change within a file, each directive shows what its records lack. */
+function doubtsOfSegments(text: string): readonly Doubt[] {
+  const origins = segmentsOf(text).map(({ format }) => canonicalOrigins(formatByName(format)));
+  return (["time", "level"] as const)
+    .filter((role) => origins.some((origin) => origin[`_${role}`].length === 0))
+    .map((role) => `no-${role}` as const);
+}
+
 export function doubtsOf(text: string, sample: FormatSample): readonly Doubt[] {
+  if (segmentsOf(text).length > 1) return doubtsOfSegments(text);
   const format = formatByName(text);
   // The time and the status of an access log are required.
   if (supplyOf(format) === "records" && format.required.some(({ kind }) => kind === "clf-time")) return [];
@@ -75,7 +101,11 @@ export function doubtsOf(text: string, sample: FormatSample): readonly Doubt[] {
     zone: format.others !== undefined && Math.abs(headerLeadMs(text, sample) ?? 0) > 20 * MINUTE_MS,
     "container-zone": rows.filter(isInOtherZone).length * 2 > rows.length,
     abbreviation: spread(records, PROBED_RECORDS).some(({ first }) => AMBIGUOUS_ZONE.test(latin1Of(first))),
-    joined: begins !== undefined && records.some((record) => hasStrayLines(record, begins.includes(RULES.text))),
+    joined:
+      begins !== undefined &&
+      records.some(
+        (record) => hasStrayLines(record, begins.includes(RULES.text)) || isJoinedWithoutHeader(format, record),
+      ),
   };
   return (Object.keys(found) as Doubt[]).filter((doubt) => found[doubt]);
 }

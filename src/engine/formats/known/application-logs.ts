@@ -332,7 +332,7 @@ const OTHERS: readonly Format[] = [
     name: "php-error",
     description: "PHP's error log",
     sample: "[02-Mar-2026 10:15:30 UTC] PHP Warning:  Undefined variable $cart in /srv/shop/cart.php on line 12",
-    begins: ["[dd-^??-dddd dd:", "Error: ", "Deprecated: ", "Parse error: "],
+    begins: ["[dd-^??-dddd dd:", "Error: ", "Deprecate?: ", "Parse error: "],
     required: [text("["), written("%d-%b-%Y %T %Z"), text("] ")],
     optional: [{ kind: "between", open: "PHP ", close: ":  ", field: "level" }, MESSAGE],
     // For example, `Fatal error`.

@@ -17,6 +17,7 @@ import {
   word,
   written,
 } from "./message-log.js";
+import { REDIS_MARK, REDIS_MESSAGE, redisShapes } from "./redis-parts.js";
 
 const DATABASES: readonly Format[] = [
   messageLog({
@@ -86,14 +87,9 @@ const DATABASES: readonly Format[] = [
     description: "Redis and Valkey",
     sample: "4711:M 02 Mar 2026 10:15:30.123 * Ready to accept connections",
     // A signal handler writes another layout. Its lines do not parse, but they do not continue a message either.
-    begins: [1, 2, 3, 4, 5, 6, 7].flatMap((digits) => [":^ dd ^", ":signal-"].map((rest) => "d".repeat(digits) + rest)),
-    required: [until(":", "pid"), word(" ", "role"), text(" "), written("%d %b %Y %T"), text(" "), word(" ", "mark")],
-    optional: [text(" "), MESSAGE],
-    derivations: [
-      { kind: "named", from: "mark", field: "level", names: { ".": "debug", "*": "notice", "#": "warning" } },
-    ],
-    parts: ["mark"],
-    unlikely: { pid: /\D/ },
+    begins: redisShapes("", ":^ dd ^", ":signal-"),
+    required: [until(":", "pid"), word(" ", "role"), text(" "), written("%d %b %Y %T"), text(" "), REDIS_MARK],
+    ...REDIS_MESSAGE,
   }),
   messageLog({
     name: "rabbitmq",

@@ -7,6 +7,7 @@
 import type { Format } from "../format.js";
 import { FormatError } from "../format-error.js";
 import { MESSAGE, messageLog, SPACES, skip, text, until, word, written } from "./message-log.js";
+import { REDIS_MARK, REDIS_MESSAGE, redisShapes } from "./redis-parts.js";
 import { oldSyslog, withIndentedLines } from "./syslog.js";
 
 interface YearlessLog {
@@ -90,21 +91,31 @@ const REDIS3: YearlessLog = {
       name,
       description: "Redis up to 3",
       sample: "4711:M 02 Mar 10:15:30.123 * The server is now ready to accept connections on port 6379",
+      begins: redisShapes("", ":^ dd ^", ":signal-"),
       required: [
         ...[until(":", "pid"), word(" ", "role"), text(" "), written("%d %b %T", lastMonth), text(" ")],
-        word(" ", "mark"),
+        REDIS_MARK,
       ],
-      optional: [text(" "), MESSAGE],
-      derivations: [
-        { kind: "named", from: "mark", field: "level", names: { ".": "debug", "*": "notice", "#": "warning" } },
-      ],
-      parts: ["mark"],
-      unlikely: { pid: /\D/ },
+      ...REDIS_MESSAGE,
+    }),
+};
+
+const REDIS2: YearlessLog = {
+  name: "redis2",
+  description: "Redis 2.6 and 2.8; the year is inferred from the file",
+  format: (name, lastMonth) =>
+    messageLog({
+      name,
+      description: "Redis 2.6 and 2.8",
+      sample: "[4711] 02 Mar 10:15:30.123 * The server is now ready to accept connections on port 6379",
+      begins: redisShapes("[", "] dd ^", " | sign"),
+      required: [text("["), until("] ", "pid"), written("%d %b %T", lastMonth), text(" "), REDIS_MARK],
+      ...REDIS_MESSAGE,
     }),
 };
 
 /** In detection order. */
-export const YEARLESS_LOGS: readonly YearlessLog[] = [KLOG, LOGCAT, REDIS3, SYSLOG, JOURNAL, JOURNAL_LOCAL];
+export const YEARLESS_LOGS: readonly YearlessLog[] = [KLOG, LOGCAT, REDIS3, REDIS2, SYSLOG, JOURNAL, JOURNAL_LOCAL];
 
 const DAY_MS = 86_400_000;
 

@@ -203,6 +203,11 @@ export const SYSTEM_SAMPLES: readonly SampleLines[] = [
     },
   },
   {
+    format: "redis2:2026-03",
+    lines: ["[4711] 02 Mar 10:15:30.123 - Accepted 192.0.2.7:4167"],
+    first: { pid: "4711", time: "2026-03-02T10:15:30.123000Z", level: "verbose", message: "Accepted 192.0.2.7:4167" },
+  },
+  {
     format: "redis3:2026-03",
     lines: ["4711:M 02 Mar 10:15:30.123 * The server is now ready to accept connections on port 6379"],
     first: {
