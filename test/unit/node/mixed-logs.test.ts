@@ -418,7 +418,8 @@ describe("a line that starts with a level", () => {
   test("does not continue a record of PHP", async () => {
     const php = "[02-Mar-2026 10:15:30 UTC] PHP Warning:  no cart";
     expect((await query([php, php, "Error: no user"], "SELECT _level")).rows).toEqual(["warn", "warn", "error"]);
-    expect((await query([php, php, "Deprecated: old call"], "SELECT _offset")).rows).toHaveLength(3);
+    const deprecated = await query([php, php, "Deprecated: old call"], "SELECT _message");
+    expect(deprecated).toMatchObject({ rows: ["no cart", "no cart"], unparsed: 1 });
   });
 
   test("keeps its own stack trace", async () => {
