@@ -2,8 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { openClient } from "../../../src/client/open-client.js";
-import { resolveRange } from "../../../src/console/explore/resolve-range.js";
+import { withRange } from "../../../src/console/explore/resolve-range.js";
 
 const MINUTE_MS = 60_000;
 
@@ -18,8 +17,7 @@ test.each([
   const timeOf = (minute: number) => nowMs + minute * MINUTE_MS;
   const lines = minutes.map((minute) => `${JSON.stringify({ time: new Date(timeOf(minute)), message: "up" })}\n`);
   writeFileSync(join(directory, "app.log"), lines.join(""));
-  const client = await openClient({ inputs: [directory] });
-  const { range } = await client.snapshot("test", (snapshot) => resolveRange(snapshot, {}));
+  const { range } = await withRange({ inputs: [directory] }, {}, async (_snapshot, resolved) => resolved);
   const isInRange = (minute: number) =>
     range !== null && range.sinceMs <= timeOf(minute) && timeOf(minute) < range.untilMs;
   expect(minutes.filter(isInRange)).toEqual(expected);
