@@ -13,6 +13,7 @@ import { describeInChromium, downloaded, type Tab, textOf } from "./chromium.js"
 import { checkLooks, copied, startIncidentCluster } from "./console.js";
 
 const HOSTILE = `<img src=x onerror="document.title='hacked'">'$(false)\u202e</script>`;
+const HOSTILE_SHOWN = HOSTILE.replace("\u202e", "\\u{202e}");
 const RULES = JSON.stringify({
   rules: [
     {
@@ -146,12 +147,12 @@ describeInChromium("The console of a cluster", ({ visit }) => {
   it("shows hostile names and values as text", async () => {
     await runQuery(`SELECT *, _file FROM 'odd:*' WHERE _message = '${HOSTILE.replaceAll("'", "''")}'`);
     await result().getByRole("columnheader", { name: "onerror" }).waitFor();
-    expect((await cellsOf(result())).flat()).toContain(HOSTILE.replace("\u202e", "\\u{202e}"));
+    expect((await cellsOf(result())).flat()).toContain(HOSTILE_SHOWN);
     const { stdout } = await ui.run(await copied(page, "Copy command"));
     expect(JSON.parse(stdout)).toMatchObject({ message: HOSTILE });
     await go("Jobs");
     await page.getByRole("button", { name: "onerror" }).first().press("Enter");
-    await page.getByRole("cell", { name: HOSTILE, exact: true }).first().waitFor();
+    await page.getByRole("cell", { name: HOSTILE_SHOWN, exact: true }).first().waitFor();
     expect(await page.locator("img").count()).toBe(0);
     expect(await page.title()).toBe("Jobs - logmr");
     await checkLooks(page, "jobs");
