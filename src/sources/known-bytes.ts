@@ -30,6 +30,8 @@ const DECODED: readonly DecodedType[] = [
 
 const COMPRESSIONS: ReadonlySet<EncodingStep> = new Set<EncodingStep>(["gzip", "zstd", "xz", "bzip2"]);
 
+const JOURNAL_MAGIC = "LPKSHHRH";
+
 const UNSUPPORTED: readonly FileType[] = [
   { magic: "PK\x03\x04", title: "a ZIP archive", tool: "unzip -p" },
   { magic: "PK\x05\x06", title: "an empty ZIP archive", tool: "unzip -p" },
@@ -40,7 +42,6 @@ const UNSUPPORTED: readonly FileType[] = [
   { magic: "LZIP", title: "lzip-compressed", tool: "lzip -dc" },
   { magic: [0x1f, 0x9d], title: "compressed by compress (.Z)", tool: "zcat" },
   { magic: [0x5d, 0x00, 0x00], title: "lzma-compressed", tool: "xzcat --format=lzma" },
-  { magic: "LPKSHHRH", title: "a systemd journal", tool: "journalctl -o json --file" },
   { magic: "ElfFile\0", title: "a Windows event log", tool: "evtx_dump -o jsonl" },
 ];
 
@@ -91,6 +92,10 @@ export const isBinary = (head: Uint8Array): boolean =>
  * type.
  */
 export function stepOf(path: string, head: Uint8Array): EncodingStep | undefined {
+  if (startsWith(head, JOURNAL_MAGIC)) {
+    const name = `journal:${path.includes("/") ? path : `./${path}`}`;
+    throw new InputError("unsupported", path, `"${path}" is a systemd journal. Name it as ${name}`);
+  }
   const unsupported = UNSUPPORTED.find(({ magic }) => startsWith(head, magic));
   if (unsupported !== undefined) {
     const { title, tool } = unsupported;

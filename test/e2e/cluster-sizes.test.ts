@@ -53,7 +53,9 @@ const textOf = (table: ResultTable): string =>
 /** Sets the query's FROM clause to the files, inserting it before the first top-level clause if necessary. */
 function fromFiles(sql: string, files: string): string {
   if (/\bFROM\s+(logs|unparsed\()/i.test(sql)) {
-    return sql.replace(/\bFROM\s+logs/gi, `FROM '${files}'`).replace(/\bunparsed\((logs)?\)/i, `unparsed('${files}')`);
+    return sql
+      .replace(/\b(FROM|JOIN)\s+logs/gi, `$1 '${files}'`)
+      .replace(/\bunparsed\((logs)?\)/i, `unparsed('${files}')`);
   }
   let depth = 0;
   for (const { kind, text, start } of tokenize(sql)) {

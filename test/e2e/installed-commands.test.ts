@@ -5,7 +5,7 @@
 
 import { execFile } from "node:child_process";
 import { once } from "node:events";
-import { mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { gzipSync } from "node:zlib";
@@ -220,6 +220,20 @@ const SCENARIOS: Readonly<Record<string, () => Promise<void>>> = {
     const name = await lostNode();
     await onNode("cluster", "remove", name, ...RECOVERY, "--yes");
     await waitForMember(name, false);
+  },
+  "encryption keygen": async () => {
+    await logmr("encryption", "keygen", "data.key");
+    expect(readFileSync(join(home, "data.key"), "utf8")).toMatch(/^[\da-f]{64}\n$/);
+  },
+  "encryption audit-log": async () => {
+    await logmr("encryption", "keygen", "data.key");
+    writeFileSync(join(home, "audit.log"), '{"user":"forged"}\n');
+    const printed = logmr("encryption", "audit-log", "audit.log", "--key-file", "data.key");
+    await expect(printed).rejects.toMatchObject({
+      code: 3,
+      stdout: "",
+      stderr: expect.stringContaining("1 of 1 lines"),
+    });
   },
   completion: async () => expect(await logmr("completion", "bash")).toContain("complete "),
 };

@@ -10,7 +10,7 @@ import { call } from "./canonical.js";
 import { isLiteral, literalOf, parseInterval, TYPE_NAMES } from "./literals.js";
 import { rangeOfClass } from "./pattern-hints.js";
 import { QueryError } from "./query-error.js";
-import { ambiguousTextHint, contentOf, isFlexible, textAs } from "./text-values.js";
+import { ambiguousTextHint, contentOf, isFlexible, isLongInteger, textAs } from "./text-values.js";
 
 /** An expression and its position in the query. */
 export interface Operand {
@@ -50,8 +50,8 @@ function commonType(operands: readonly Operand[]): ValueType | readonly [Operand
       return [widest, operand];
     }
   }
-  // Numbers in a text column may have fractions.
-  if (type === "i64" && hasTextNumbers) return "f64";
+  // Numbers in a text column may have fractions, but a double would confuse long IDs.
+  if (type === "i64" && hasTextNumbers && !operands.some(({ expression }) => isLongInteger(expression))) return "f64";
   return type ?? operands.find((operand) => operand.expression.type !== "string")?.expression.type ?? "string";
 }
 

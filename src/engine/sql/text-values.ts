@@ -3,11 +3,15 @@
  * `n/a`. A value that does not convert is NULL in such a context.
  */
 
+import { literalValue } from "../functions/literal-value.js";
 import { parseTimestamp } from "../functions/scalar/calendar.js";
 import { isDuration, quantityOf } from "../functions/scalar/quantity.js";
 import { type Expression, retyped, type TextContent, type ValueType } from "../plan.js";
 import { call } from "./canonical.js";
 import { isLiteral, literalOf } from "./literals.js";
+
+/** From this magnitude on, several integers convert to the same double. */
+const MIN_LONG = 2 ** 53;
 
 /** Returns what a text column was inferred to hold, or undefined for any other expression. */
 export const contentOf = (expression: Expression): TextContent | undefined =>
@@ -26,7 +30,21 @@ export function textAs(expression: Expression, type: ValueType): Expression | un
   // A column without values is NULL in any type.
   if (contentOf(expression) === "nothing") return retyped(expression, type);
   if (type === "f64") return call("quantity", "f64", expression);
-  return type === "i64" ? call("cast", "i64", call("quantity", "f64", expression)) : call("cast", type, expression);
+  if (type !== "i64") return call("cast", type, expression);
+  const number = call("quantity", "f64", expression);
+  const isLong = call("ge", "bool", call("abs", "f64", number), literalOf("f64", MIN_LONG));
+  return call("case", "i64", isLong, call("cast", "i64", expression), call("cast", "i64", number));
+}
+
+/** Whether an expression is an integer constant that a double may not represent, such as a 19-digit ID. */
+export const isLongInteger = (expression: Expression): boolean =>
+  isLiteral(expression) && expression.type === "i64" && Math.abs(Number(literalValue(expression))) >= MIN_LONG;
+
+/** Converts a column of numeric strings for a join with integers. A fraction is NULL, so it matches nothing. */
+export function asIntegerKey(expression: Expression): Expression {
+  const number = call("quantity", "f64", expression);
+  const isWhole = call("eq", "bool", number, call("floor", "f64", number));
+  return call("case", "i64", isWhole, textAs(expression, "i64") ?? expression, literalOf("i64", null));
 }
 
 /** Converts a text column to its numbers, timestamps or booleans. Returns any other expression unchanged. */

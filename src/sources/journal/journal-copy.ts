@@ -101,7 +101,7 @@ export class JournalCopy {
 export function noJournal(selection: JournalSelection): InputError {
   const problem =
     selection.path === undefined
-      ? "This machine has no journal files. In a container, mount the host's /var/log/journal, and name it as journal:PATH."
+      ? "This machine has no journal files. In a container, mount the host's /var/log/journal, and name it with a slash, as in journal:/host/journal or journal:./copy."
       : `"${selection.path}" has no journal files. Name a directory with *.journal files, or one of those.`;
   return new InputError("no-match", journalName(selection), problem);
 }

@@ -161,3 +161,19 @@ test("an unqualified name that both logs have means what it did in 0.1", async (
   expect(await rowsOf(`SELECT _file, b._file ${aliased}`)).toBe(`${left},${right}`);
   await expect(rowsOf(`SELECT msg ${aliased}`)).rejects.toThrow('several tables have a column "msg"');
 });
+
+test("long IDs are compared exactly if one side has them as text", async () => {
+  const [numbers, strings] = [join(directory, "numbers.json"), join(directory, "strings.json")];
+  const ids = ["1234567890123456001", "1234567890123456002", "2"];
+  writeFileSync(numbers, ids.map((id) => `{"id":${id}}\n`).join(""));
+  writeFileSync(
+    strings,
+    [...ids, "1.5", "n/a"].map((id) => `{"time":"2026-03-02T10:00:00Z","msg":"m","id":"${id}"}\n`).join(""),
+  );
+  const rowsOf = async (sql: string) =>
+    [...(await runLocalQuery({ sql, files: [], threads: 1 })).table.rows].flat().map(String);
+  expect(await rowsOf(`SELECT a.id FROM '${strings}' a JOIN '${numbers}' b ON a.id = b.id`)).toEqual(ids);
+  expect(await rowsOf(`SELECT b.id FROM '${numbers}' a JOIN '${strings}' b USING (id)`)).toEqual(ids);
+  expect(await rowsOf(`SELECT id FROM '${strings}' WHERE id = ${ids[1]}`)).toEqual([ids[1]]);
+  expect(await rowsOf(`SELECT id FROM '${strings}' WHERE id IN (${ids[0]}, 7)`)).toEqual([ids[0]]);
+});

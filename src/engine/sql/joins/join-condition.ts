@@ -8,6 +8,7 @@ import type { SyntaxExpression, SyntaxJoin } from "../parsing/syntax.js";
 import { type FieldName, FieldNames, type Scope } from "../scope.js";
 import type { StatementContext } from "../selects/bind-select.js";
 import type { Relation } from "../selects/relation.js";
+import { asIntegerKey, contentOf } from "../text-values.js";
 import { tablesOf, unshadowed } from "./join-columns.js";
 
 export type JoinSide = "left" | "right";
@@ -76,10 +77,20 @@ export function bindCondition(
     else others.push(...flattened("and", binder.predicate(node, ON)));
   }
   const keys = equal.flatMap((operands) => {
-    const [leftKey, rightKey] = unify(statement.sql, operands);
+    const [leftKey, rightKey] = unify(statement.sql, withIntegerKeys(operands));
     return leftKey === undefined || rightKey === undefined ? [] : { left: leftKey, right: rightKey };
   });
   return { keys, others: others.filter((condition) => !isBool(condition, true)) };
+}
+
+/** Numeric strings would otherwise be compared with integers as doubles, which confuses long IDs. */
+function withIntegerKeys(operands: readonly Operand[]): readonly Operand[] {
+  if (!operands.some(({ expression }) => expression.type === "i64")) return operands;
+  return operands.map((operand) =>
+    contentOf(operand.expression) === "numbers"
+      ? { ...operand, expression: asIntegerKey(operand.expression) }
+      : operand,
+  );
 }
 
 const conjuncts = (node: SyntaxExpression | null): readonly SyntaxExpression[] =>
