@@ -49,8 +49,8 @@ test("every line of mixed formats is counted, and found by the search of its pat
   ]);
   const patterns = await patternsOf([app, access]);
   expect(patterns.map(({ pattern, level, lines }) => [pattern, level, lines])).toEqual([
-    ["at <*>", "fatal", 1],
     ["Disk full", "error", 1],
+    ["at <*>", "fatal", 1],
     ["GET <path> 503", "error", 1],
     ["disk full", "error", 1],
     ["order <*> of <*> was taken", "warn", 1],
