@@ -59,13 +59,15 @@ export const canMix = ({ required, joins, others }: Format): boolean =>
 export function mixedFormat(name: string, main: Format, others: readonly Format[]): Format {
   const unfit = [main, ...others].find((format) => !canMix(format));
   if (unfit !== undefined) throw new FormatError("bad-text", `or(…) does not support the format "${unfit.name}"`);
-  const supply = supplyOf(main);
+  // Other formats parse the messages of syslog. With `plain` among them, they parse the lines without a header instead.
+  const isInMessages = isSyslog(main) && !others.some(isPlain);
+  const supply = isSyslog(main) && !isInMessages ? "rows" : supplyOf(main);
   // The lines are joined into records once, for all formats.
   const shapes = supply === "rows" ? others.flatMap((other) => other.begins ?? []) : [];
   const isMultiline = main.begins !== undefined || shapes.includes(RULES.text);
   const begins = isMultiline && { begins: [...new Set([...(main.begins ?? []), ...shapes])] };
   const formats = others.map(({ begins: _, ...other }) => ({
-    ...(isSyslog(main) ? wrapFormat(messageWrapper(main), other) : other),
+    ...(isInMessages ? wrapFormat(messageWrapper(main), other) : other),
     ...begins,
   }));
   // A syslog header with a year and a zone is at least as reliable as the timestamp in its message.

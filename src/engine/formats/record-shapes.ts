@@ -54,14 +54,16 @@ export const TRACE_SHAPES: readonly string[] = [
   ...["}", "]", ")", "#d", "at ", "... ", "goroutine d", "create? by ", "[signal ", "--- En? of ", "** ("],
   ...["Cause? by", "Cause? By", "Suppresse?: ", "Wrappe? by: ", "Require stack:", "Stacktrace:", "Backtrace:"],
   ...["During han?ling ", "The above except", "Stack trace:", "stack traceback:", "stack backtrace:", "[stacktrace]"],
+  // The end of a JSON string that holds a stack trace, and a cause in it, as Monolog writes them.
+  ...['"}', "[previous except"],
   // Tables and trees, in ASCII or with the box-drawing characters of UTF-8.
   ...["| ", "+-", "\xe2\x94", "\xe2\x95"],
 ];
 
 /** A function in a Go stack trace, a frame of Ruby, or an opening bracket on a line of its own. */
 const FRAME = /^(?:[a-z][^ (]*\.[^ (]*(?:$|\((?![1-9]))|[{[]$)|\d:in /;
-/** The first line of a stack trace or, in Python, also the last. */
-const EXCEPTION = /^(?:Traceback |[\w.$\\]*(?:Error|Exception)(?:$|:| [[(]))/;
+/** The first line of a stack trace or, in Python, also the last. A class with a package can have any suffix. */
+const EXCEPTION = /^(?:Traceback |[\w.$\\]*(?:Error|Exception)(?:$|:| [[(])|[a-z][\w.$\\]*\.[A-Z][\w$\\]*:)/;
 
 export const isException = (line: Uint8Array): boolean => EXCEPTION.test(startOf(line));
 

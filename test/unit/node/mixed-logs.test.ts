@@ -183,6 +183,47 @@ describe("the output of another program", () => {
     expect(await notesWith(ACCESS.replace("502 80", "502 x"))).toBe("");
   });
 
+  test.each(["shop.errors.OutOfStock: 7", '"} ', "[previous exception] [object] (Gone(code: 7))"])(
+    "is a row, but %j stays in its stack trace",
+    async (last) => {
+      const trace = [...PYTHON.slice(0, 2), last];
+      const rows = await rowsOf([POSTGRES, "worker: shutting down", POSTGRES, ...trace]);
+      expect(rows).toEqual(["info|ready", "null|worker: shutting down", `info|ready\n${trace.join("\n")}`]);
+    },
+  );
+
+  test.each([
+    ["before the frames", ["hint: try another cart", ...PYTHON]],
+    ["before the frames of PHP", ["hint: try another cart", "[stacktrace]", "#0 /shop/Cart.php(17): load()"]],
+    ["after a frame", ["    at load (cart.js:1:2)", "hint: try another cart"]],
+  ])("is not assumed because of text %s", async (_, trace) => {
+    expect(await rowsOf([POSTGRES, ...trace, POSTGRES])).toEqual([`info|ready\n${trace.join("\n")}`, "info|ready"]);
+  });
+
+  test("is a row among syslog records, which keep their columns", async () => {
+    const syslog = "<133>Mar  2 10:15:30 box shop[7]: backend is up";
+    const lines = [syslog, "[WARNING]  (7) : backend is slow", syslog];
+    const rows = ["info|shop", "warn|null", "info|shop"];
+    expect(await query(lines, "SELECT _level, app")).toMatchObject({ rows, unparsed: 0 });
+  });
+
+  test.each(["[INFO] lookup", "2026-03-02 10:15:30 lookup of the"])(
+    "is not a CSV header above lines that start with %j",
+    async (start) => {
+      const line = `${start} shop.example flags aa,rd,17`;
+      expect(await rowsOf(["Resolver 2", "linux/amd64, go1.22.0, abc123", line, line, line])).toHaveLength(5);
+    },
+  );
+
+  test.each([
+    ["Start time,Open carts", "Mon Mar 02 2026 11:15:30 GMT+0100 (Central European Time),7"],
+    ["message,carts", "ERROR the cart is gone,7"],
+  ])("is not assumed for a title above the CSV header %j", async (header, row) => {
+    expect((await query(["Daily report", header, row, row], "SELECT *")).rows).toEqual(
+      new Array(2).fill(expect.stringMatching(/\|7$/)),
+    );
+  });
+
   test("does not turn a log into CSV", async () => {
     const line = "2026-03-02 10:15:30,833 WARN  [shop.Cart] (main) no cart";
     expect(await rowsOf(["Building the cache, please wait.", line, line])).toContain("warn|no cart");

@@ -1,7 +1,7 @@
 /** Finds the formats of the sampled lines that a file's main format does not account for. See mixed-formats.ts. */
 
 import { canonicalValue, RECORD_TIME } from "../canonical/canonical-fields.js";
-import type { Format } from "../format.js";
+import type { Format, OtherFormats } from "../format.js";
 import { rankOf, recordsAmong } from "../format-fit.js";
 import { formatByName, linesInside, shortName } from "../formats.js";
 import { readLine, runFieldProgram } from "../interpreter/field-program.js";
@@ -16,6 +16,7 @@ import { isLabeled, looseLines, startsWithBanner, tracesAsRecords } from "./line
 import { isIndented, type SampleLines, withoutRemarks } from "./sample-lines.js";
 
 type Lines = readonly Uint8Array[];
+type Supply = OtherFormats["supply"];
 
 /** Returns the format string with `or(…)` inside its wrappers, if the sample has records of other formats. */
 export function withOtherFormats(text: string, { judged, referenceMs }: SampleLines, isInSyslog = false): string {
@@ -27,10 +28,17 @@ export function withOtherFormats(text: string, { judged, referenceMs }: SampleLi
   }
   const main = formatByName(text);
   if (!canMix(main) || /^(?:w3c|zeek|vpcflow)$/.test(shortName(text))) return text;
-  const supply = supplyOf(main);
+  const mixed = mixedWith(text, supplyOf(main), sampleOf(judged, referenceMs), isInSyslog);
+  // If syslog messages contain no records, the lines without a syslog header can be rows, as in an application log.
+  return mixed === text && isSyslog(main) ? mixedWith(text, "rows", sampleOf(judged, referenceMs), isInSyslog) : mixed;
+}
+
+/** Returns `text` unchanged if no other format has anything to supply. */
+function mixedWith(text: string, supply: Supply, { judged, referenceMs }: SampleLines, isInSyslog: boolean): string {
+  const main = formatByName(text);
   const hasBanner = supply === "rows" && main.begins !== undefined && startsWithBanner(judged, main.begins);
   const strays = supply === "rows" ? strayLines(main, judged, hasBanner || isInSyslog) : [];
-  const lines = [...new Set([...otherLines(main, judged), ...strays])];
+  const lines = [...new Set([...otherLines(main, supply, judged), ...strays])];
   if (lines.length === 0 && !hasBanner) return text;
   const { formats, rest } = formatsOf(lines, referenceMs);
   if (supply === "details") {
@@ -52,12 +60,13 @@ export function withOtherFormats(text: string, { judged, referenceMs }: SampleLi
 
 /**
  * Returns the lines that a multiline format would append to unrelated records, if the sample shows that another program
- * writes to the file. Returns none if as many lines look the same but do continue a message.
+ * writes to the file. Returns none if as many lines look the same but do continue a message, or if separating them
+ * would split a stack trace.
  */
 function strayLines({ begins }: Format, lines: Lines, isShared: boolean): Lines {
   if (begins === undefined) return [];
-  const { stray, announced } = looseLines(lines, (line) => beginsRecord(line, begins));
-  return (isShared || stray.some(isLabeled)) && stray.length > announced.length ? stray : [];
+  const { stray, announced, isInTrace } = looseLines(lines, (line) => beginsRecord(line, begins));
+  return !isInTrace && (isShared || stray.some(isLabeled)) && stray.length > announced.length ? stray : [];
 }
 
 /** For a format with one line per record, returns shapes that join the stack traces of other programs, if there are any. */
@@ -89,11 +98,11 @@ const HEADER_BYTES = 64;
 const REQUEST = /\[\d\d\/\w{3}\/\d{4}:| HTTP\/[\d.]+" \S/;
 
 /** Returns the texts that may be records of another format. */
-function otherLines(main: Format, lines: Lines): Lines {
-  if (isSyslog(main)) return withoutRemarks(linesInside(main.name, lines));
+function otherLines(main: Format, supply: Supply, lines: Lines): Lines {
+  if (isSyslog(main) && supply === "details") return withoutRemarks(linesInside(main.name, lines));
   const { begins, required } = main;
   const isJson = required[0]?.kind === "json";
-  const isAccessLog = supplyOf(main) === "records";
+  const isAccessLog = supply === "records";
   const areAllIndented = lines.every(isIndented);
   return lines.filter((line) => {
     if ((isIndented(line) && !areAllIndented) || (isJson && line[0] === 0x7b)) return false;

@@ -12,6 +12,8 @@ export const HEADER_ONLY = /^\w{3} \d\d?, \d{4} [\d:]+ [AP]M /;
 /** The name of a program or a level at the start of a line: `entrypoint.sh: `, `[s6-init] `, `SLF4J: `, `WARNING: `, or Lambda's `END RequestId: `. */
 const LABEL =
   /^(?:[a-z/.\d][\w./-]*[a-z\d](?:\[\d+\]|:\d+)?: +\S+ \S|[A-Z]+\d\w*: |\[[A-Za-z][\w.: -]*\] +\S|\(node:\d+\) |npm [A-Za-z!]+ |[A-Z_]+ (?:RequestId|Runtime Version): |(?:DEBUG|INFO|NOTICE|WARN|WARNING|ERROR|FATAL)\b)/;
+/** The frames of PHP start with `#`, so a sample omits them as comments. */
+const BEFORE_PHP_FRAMES = /^(?:\[stacktrace\]|Stack trace:)/;
 
 const textOf = (line: Uint8Array): string => latin1Of(line.subarray(0, 128));
 
@@ -20,26 +22,31 @@ export const isLabeled = (line: Uint8Array): boolean => LABEL.test(textOf(line))
 
 /**
  * Divides the lines that neither start a record nor look like a stack trace. A line is `announced` if it follows an open
- * end or the name of an exception in the same record. The others are `stray`.
+ * end or the name of an exception in the same record. The others are `stray`. `isInTrace` is true if any of these lines
+ * directly follows a frame, or is between the header of a record and its frames.
  */
 export function looseLines(
   lines: Lines,
   isStart: (line: Uint8Array) => boolean,
-): { readonly announced: Lines; readonly stray: Lines } {
+): { readonly announced: Lines; readonly stray: Lines; readonly isInTrace: boolean } {
   const announced: Uint8Array[] = [];
   const stray: Uint8Array[] = [];
-  let isOpen = false;
+  let [isOpen, isInTrace, hasHeader, hasLooseLine] = [false, false, false, false];
   for (const [index, line] of lines.entries()) {
-    if (isStart(line)) isOpen = false;
-    // The message of an exception can span lines, but ends at its first frame.
-    else if (isTrace(line)) isOpen = isException(line) || (isOpen && !isFrame(line) && !/^[\]}]/.test(textOf(line)));
-    else {
-      const previous = latin1Of(lines[index - 1] ?? line.subarray(0, 0));
-      isOpen ||= OPEN_END.test(previous);
-      (isOpen || HEADER_ONLY.test(previous) ? announced : stray).push(line);
+    if (isStart(line)) [isOpen, hasHeader, hasLooseLine] = [false, true, false];
+    else if (isTrace(line)) {
+      // The message of an exception can span lines, but ends at its first frame.
+      isOpen = isException(line) || (isOpen && !isFrame(line) && !/^[\]}]/.test(textOf(line)));
+      isInTrace ||= hasHeader && hasLooseLine && (isFrame(line) || BEFORE_PHP_FRAMES.test(textOf(line)));
+    } else {
+      const previous = lines[index - 1] ?? line.subarray(0, 0);
+      isOpen ||= OPEN_END.test(latin1Of(previous));
+      isInTrace ||= isFrame(previous);
+      hasLooseLine = true;
+      (isOpen || HEADER_ONLY.test(latin1Of(previous)) ? announced : stray).push(line);
     }
   }
-  return { announced, stray };
+  return { announced, stray, isInTrace };
 }
 
 /** Whether a line is a frame of a stack trace in Java, JavaScript, .NET, Python or Go. */

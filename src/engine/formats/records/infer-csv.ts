@@ -53,6 +53,7 @@ export function inferCsv(
     .map((row) => csvTokens(row, delimiter, skipsBlanks) ?? [])
     .filter(({ length }) => length === names.length);
   if (!isRequested && delimiter === "," && lines.slice(1, 100).some(splitsTimestamp)) return undefined;
+  if (!isRequested && !PLAIN_NAMES.test(unicodeOf(header)) && areLogLines(rows)) return undefined;
   const types = new ColumnTypes(names.length);
   for (const key of keys) types.add(key, { kind: "nothing", text: "" });
   for (const row of rows) for (const [index, token] of row.entries()) types.add(keys[index] ?? "", token);
@@ -74,6 +75,16 @@ export function inferCsv(
     columns,
     ...(others.length === 0 ? {} : { above: others }),
   };
+}
+
+/** A level before two more words, or a time of day before four. A time zone such as `GMT+0100 (…)` is not a message. */
+const LOG_TEXT =
+  /(?:\b(?:TRACE|DEBUG|INFO|NOTICE|WARN|WARNING|ERROR|FATAL)\b|\[(?:debug|info|notice|warn|warning|error)\])\S* +\S+ +\S|\d:\d\d:\d\d\S* +(?!GMT)(?:\S+ +){3}\S/;
+
+/** Whether most rows start with log text. Their delimiters are then a part of the message. */
+function areLogLines(rows: readonly (readonly RecordToken[])[]): boolean {
+  const probes = rows.slice(0, 100);
+  return probes.filter(([first]) => LOG_TEXT.test(first?.text.slice(0, 256) ?? "")).length * 2 > probes.length;
 }
 
 /** Whether a comma precedes the milliseconds of a timestamp. After a banner with a comma, such lines resemble rows. */

@@ -61,13 +61,16 @@ function beginsByRule(start: usize, end: usize, shapes: RecordShapes): bool {
 /** See `EXCEPTION` in record-shapes.ts. */
 function isException(start: usize, end: usize): bool {
   let at = start;
+  let lastName = start;
   for (; at < end; at++) {
     const byte = load<u8>(at);
+    if (byte == 0x2e) lastName = at + 1;
     if (!isWordByte(byte) && byte != 0x5f && byte != 0x2e && byte != 0x24 && byte != 0x5c) break;
   }
   const length = at - start;
   const next = at < end ? load<u8>(at) : 0;
   if (length == 9 && next == 0x20 && load<u64>(start) == 0x6361626563617254 && load<u8>(at - 1) == 0x6b) return true; // Traceback
+  if (next == 0x3a && u32(load<u8>(start)) - 0x61 < 26 && u32(load<u8>(lastName)) - 0x41 < 26) return true; // `shop.Gone:`
   const isNamed =
     (length >= 5 && load<u8>(at - 5) == 0x45 && load<u32>(at - 4) == 0x726f7272) || // Error
     (length >= 9 && load<u8>(at - 9) == 0x45 && load<u64>(at - 8) == 0x6e6f697470656378); // Exception
