@@ -44,7 +44,8 @@ test.skipIf(!canConfine)(
     mkdirSync(state);
     mkdirSync(logs);
     writeFileSync(join(logs, "app.log"), "one\ntwo\n", { mode: 0o640 });
-    const group = settingOf("SupplementaryGroups") ?? "";
+    // The first group is for log files. The journal's group exists only where systemd is installed.
+    const [group = ""] = settingOf("SupplementaryGroups")?.split(" ") ?? [];
     expect(run("chgrp", [group, join(logs, "app.log")]).status).toBe(0);
     expect(run("chown", ["nobody", state]).status).toBe(0);
     const listeners = ["listen", "grpc", "http"].map((name) => `${name}: 127.0.0.1:0`);
