@@ -18,8 +18,8 @@ const OWNER_ONLY = 0o600;
 export class SpillFile implements SpillSpace {
   readonly #directory: string;
   readonly #remedy: string;
-  readonly #key = fileKey(KEY_NAME);
-  readonly #readerOf = cachedReaders(this.#key);
+  /** Created on first use, because looking up the key loads a module that most queries do not need. */
+  #readerOf: ReturnType<typeof cachedReaders> | undefined;
   #descriptor: number | undefined;
   #appender: FileAppender | undefined;
 
@@ -41,7 +41,7 @@ export class SpillFile implements SpillSpace {
   append(bytes: Uint8Array): number {
     const position = this.length;
     try {
-      this.#appender ??= new FileAppender(this.#open(), this.#key);
+      this.#appender ??= new FileAppender(this.#open(), fileKey(KEY_NAME));
       this.#appender.append(bytes);
     } catch (error) {
       this.close();
@@ -52,6 +52,7 @@ export class SpillFile implements SpillSpace {
 
   read(handle: SpillHandle, target: Uint8Array, position: number): void {
     try {
+      this.#readerOf ??= cachedReaders(fileKey(KEY_NAME));
       const readAt = this.#readerOf(handle);
       for (let read = 0; read < target.length; ) {
         const count = readAt(target.subarray(read), position + read);
