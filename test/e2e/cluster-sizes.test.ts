@@ -142,6 +142,9 @@ async function startCluster(
   return nodes;
 }
 
+/** A self-join on a column with few values compares almost all pairs of lines, so only the full suite runs it. */
+const QUADRATIC = /ON a\.method = b\.method/;
+
 /** Clusters of these sizes use tiny hash buckets, so that the suite also covers merging by bucket. */
 const IN_PARTS: readonly number[] = [3, 9];
 
@@ -179,7 +182,9 @@ describe("The query suite gives byte-identical results to local queries", () => 
     "on %i nodes, with a shared source and with private files",
     async (size) => {
       const part = sizes.indexOf(size);
-      const queries = isWhole ? QUERIES : QUERIES.filter((_, index) => index % sizes.length === part);
+      const queries = isWhole
+        ? QUERIES
+        : QUERIES.filter((sql, index) => index % sizes.length === part && !QUADRATIC.test(sql));
       const nodes = await startNodes(size);
       expect(await clusterAnswers(nodes, "web:*.log", queries)).toEqual(await localResults(logs, queries));
       const own = gatherOwn(nodes);
