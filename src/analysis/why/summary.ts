@@ -6,7 +6,7 @@ import type { WindowComparison } from "./compare-window.js";
 import { findOnset, type Rise } from "./find-onset.js";
 import { sum } from "./statistics.js";
 import type { Timeline } from "./timeline.js";
-import type { Silence, WhyRequest } from "./why-model.js";
+import type { Finding, Silence, WhyRequest } from "./why-model.js";
 
 /** Formats a time as `14:02`, or with its date if that differs from the date of the last record. */
 export type Clock = (time: number | string, withSeconds?: boolean, withDate?: boolean) => string;
@@ -84,13 +84,13 @@ const TOP_NAMED = 3;
 const COMMON_FIELD = 0.9;
 
 /**
- * Names the values that most matches have, and their most frequent new pattern. The machine, and a value that first appeared
+ * Names the values that most matches have, and their most frequent new pattern. The machine, and values that first appeared
  * before the onset, are named whatever their rank: together they usually identify a deployment.
  */
 export function causeSentence({ leading, patterns, matches, onsetMs }: WindowComparison, clock: Clock): string | null {
-  const change = leading.find(({ firstSeen }) => firstSeen !== null && Date.parse(firstSeen) < onsetMs);
+  const isEarlyChange = ({ firstSeen }: Finding): boolean => firstSeen !== null && Date.parse(firstSeen) < onsetMs;
   const machine = leading.find(({ field }) => field === "node");
-  const named = leading.filter((finding, rank) => rank < TOP_NAMED || finding === change || finding === machine);
+  const named = leading.filter((finding, rank) => rank < TOP_NAMED || isEarlyChange(finding) || finding === machine);
   const phrases = named.map(({ field, value, share, firstSeen }) => {
     return `${field} ${value} (${percentText(share)}${firstSeen === null ? "" : `, first seen at ${clock(firstSeen)}`})`;
   });

@@ -13,10 +13,10 @@ const sentenceOf = (...leading: ReturnType<typeof finding>[]) =>
   );
 
 test("The cause names the machine and the value that appeared before the onset, even at a low rank", () => {
-  const top = [finding("a", "1", { firstSeen: "2026-03-02T14:02:00Z" }), finding("b", "2"), finding("c", "3")];
+  const top = [finding("a", "1", { firstSeen: "2026-03-02T14:01:00Z" }), finding("b", "2"), finding("c", "3")];
   const version = finding("version", "2.1", { firstSeen: "2026-03-02T14:00:00Z" });
   expect(sentenceOf(...top, finding("d", "4"), finding("node", "n3"), version)).toBe(
-    "Most have a 1 (95%, first seen at 14:02), b 2 (95%), c 3 (95%), node n3 (95%) and version 2.1 (95%, first seen at 14:00).",
+    "Most have a 1 (95%, first seen at 14:01), b 2 (95%), c 3 (95%), node n3 (95%) and version 2.1 (95%, first seen at 14:00).",
   );
 });
 
