@@ -262,7 +262,7 @@ export interface TemporaryFile {
 /** Returns a new key for a temporary file, or undefined if this process has no data key. */
 export const temporaryKey = (): Key | undefined => dataKey() && randomKey();
 
-/** On Linux the file is unlinked at once, so nothing is left behind however the process ends. Throws a system error. */
+/** On Linux the file is unlinked at once, so it is removed even if the process crashes. Throws a system error. */
 export function openTemporaryFile(directory: string, key: Key | undefined = temporaryKey()): TemporaryFile {
   const path = join(directory, `${TEMPORARY_PREFIX}${randomUUID()}`);
   const descriptor = openSync(path, "wx+", OWNER_ONLY);
