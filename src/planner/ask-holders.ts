@@ -21,7 +21,10 @@ function queryOrder(view: View, holders: readonly Member[], source: string): rea
   return [...alive, ...placed.filter(({ state }) => state !== "alive")];
 }
 
-/** The first holder of a remote source caches its samples. The order therefore ignores load, and prefers nodes that stay. */
+/**
+ * The first holder of a remote source caches its samples. The order therefore ignores load, and prefers nodes that stay. The
+ * next holder would sample every object again, so it is queried only if the call fails, as it does if the holder is frozen.
+ */
 function remoteOrder(holders: readonly Member[], source: string): readonly Member[] {
   const rankOf = ({ state, ephemeral }: Member): number => 2 * Number(state !== "alive") + Number(ephemeral === true);
   const hashOf = ({ id }: Member): number => ringHash(`${source} ${id}`);
@@ -43,9 +46,6 @@ function mismatchNotes(holders: readonly Member[], source: string): readonly str
 
 /** How long to wait for the others after the first response. A holder may be frozen but not yet suspected. */
 const GRACE_MS = 2_000;
-
-/** How long a holder of a remote source may take before the next one is queried too. */
-const HEDGE_MS = 15_000;
 
 type Describe = (holder: Member, done: (files: readonly FileDescription[] | "unreachable") => void) => void;
 
@@ -101,12 +101,10 @@ function askFirst(
   let haveAllStarted = false;
   let isOver = false;
   let stopWaiting = (): void => undefined;
-  const stopHedging = count === 1 ? clock.setTimer(HEDGE_MS, () => askNext()) : stopWaiting;
   const end = (): void => {
     if (isOver) return;
     isOver = true;
     stopWaiting();
-    stopHedging();
     done(answers);
   };
   const askNext = (): void => {

@@ -103,6 +103,7 @@ const CONTROL: readonly (readonly [number, object])[] = [
   ],
   [2, { kind: "beacon", jobs: [{ jobId: "j", manifestDigest: "d", doneBytes: 1, doneSpans: 1 }] }],
   [2, { kind: "retired", jobId: "j", manifestDigest: "d" }],
+  [9, { scanned: ["a", "b"], split: ["c"] }],
 ];
 
 const ODD: readonly unknown[] = [null, 0, -1, 1.5, 1e300, "", "x", true, [], {}, [null], { a: 1 }, "x".repeat(300)];

@@ -244,6 +244,7 @@ const describeSync = (members: readonly Member[], areBuckets: boolean): string =
 
 /** Returns undefined for probes, which would drown out the rest. */
 function describeControl(control: ControlMessage | undefined, nameOf: (id: string) => string): string | undefined {
+  if (control?.core === "reduction") return `has cached ${control.message.scanned.length} spans`;
   const message = control?.message;
   switch (message?.kind) {
     case "compare":

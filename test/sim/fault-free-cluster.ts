@@ -23,6 +23,8 @@ interface Scan {
 export class FaultFreeCluster {
   readonly time = new SimulatedTime();
   readonly scans: Scan[] = [];
+  /** Includes the scans that were abandoned. */
+  startedScans = 0;
   /** Thread time spent on scans that were abandoned because another node finished first. */
   wastedMs = 0;
   readonly #files: readonly ToyFile[];
@@ -70,6 +72,7 @@ export class FaultFreeCluster {
           scan: (task, events) => {
             const range = task.ranges.map(({ fileName, start }) => `${fileName}@${start}`).join();
             const atMs = this.time.nowMs;
+            this.startedScans += 1;
             const cancel = ports.executor.scan(task, {
               ...events,
               onDone: (partial) => {

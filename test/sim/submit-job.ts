@@ -5,7 +5,7 @@ import type { FinishedJob } from "../../src/node/node-service.js";
 import type { SimulatedNode } from "./simulated-node.js";
 
 /** Submits through a node that stays healthy. The returned function gives the outcome once there is one. */
-export function submitJob(through: SimulatedNode): () => FinishedJob | undefined {
+export function submitJob(through: SimulatedNode, clientKey = "job"): () => FinishedJob | undefined {
   let finished: FinishedJob | undefined;
   const request = {
     sql: "SELECT key, count(*)",
@@ -13,7 +13,7 @@ export function submitJob(through: SimulatedNode): () => FinishedJob | undefined
     deadlineMs: DEFAULT_DEADLINE_MS,
     maxResultBytes: DEFAULT_MAX_RESULT_BYTES,
   };
-  through.driver?.submit("job", request, (outcome) => {
+  through.driver?.submit(clientKey, request, (outcome) => {
     if ("code" in outcome) throw new Error(outcome.message);
     through.driver?.result(outcome.jobId, (job) => {
       finished = job;

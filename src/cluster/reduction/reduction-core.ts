@@ -78,8 +78,8 @@ export class ReductionCore {
   }
 
   get isBusy(): boolean {
-    const { tasks, jobs } = this.#state;
-    return tasks.size > 0 || jobs.size > 0 || this.#fetches.hasOpenPulls || this.#previews.isBusy;
+    const { tasks, jobs, hints } = this.#state;
+    return tasks.size > 0 || jobs.size > 0 || hints.hasUnsent || this.#fetches.hasOpenPulls || this.#previews.isBusy;
   }
 
   #handle(input: ReductionInput): void {
@@ -105,6 +105,12 @@ export class ReductionCore {
         break;
       case "value-lost":
         this.#compute(input);
+        break;
+      case "hint":
+        this.#state.hints.receive(input.from, input.hint);
+        break;
+      case "cache-cleared":
+        this.#state.hints.clear();
         break;
       case "puller-gone":
         this.#tasks.leave((waiter) => waiter.kind === "puller" && waiter.puller === input.puller);
@@ -144,12 +150,17 @@ export class ReductionCore {
         this.#previews.withdraw(input.asker);
         break;
       case "tick":
-        this.#report();
-        this.#slowness.update(this.#state);
-        this.#advanceAll();
-        this.#previews.advance();
+        this.#onTick();
         break;
     }
+  }
+
+  #onTick(): void {
+    this.#report();
+    this.#slowness.update(this.#state);
+    this.#advanceAll();
+    this.#previews.advance();
+    this.#state.sendHints();
   }
 
   #onWork({ manifest, root, isNew }: Input<"work">): void {
@@ -253,7 +264,8 @@ export class ReductionCore {
     if (own.length === 0 || options.firstRowsOf(manifest) !== undefined) return;
     for (const span of own) {
       const key: VertexKey = job.context.keyOf(span);
-      if (tasks.has(key) || options.hasValue(key)) continue;
+      const isCachedElsewhere = (this.#state.cachedAt(key) ?? view.self) !== view.self;
+      if (tasks.has(key) || options.hasValue(key) || isCachedElsewhere) continue;
       this.#tasks.join(job.context, span, { kind: "own", jobId });
     }
   }

@@ -5,6 +5,7 @@ import type { FinishedVertex, HashBucket } from "../../job/hash-bucket.js";
 import type { Manifest } from "../../job/manifest.js";
 import type { Vertex } from "../../job/tree.js";
 import type { View } from "../member.js";
+import type { CacheHint } from "./cache-hints.js";
 import type { VertexWant } from "./vertex-want.js";
 
 /** The driver's ID for an incoming pull. */
@@ -59,6 +60,8 @@ export type ReductionInput =
       readonly vertex: Vertex;
       readonly want: VertexWant;
     }
+  | { readonly kind: "hint"; readonly from: NodeId; readonly hint: CacheHint }
+  | { readonly kind: "cache-cleared" }
   | { readonly kind: "puller-gone"; readonly puller: Puller }
   | { readonly kind: "task-progress"; readonly key: VertexKey; readonly doneBytes: number }
   | { readonly kind: "task-done"; readonly key: VertexKey }
@@ -163,6 +166,7 @@ export type ReductionEffect =
   | { readonly kind: "lend"; readonly key: VertexKey }
   /** Cache a locally computed value. */
   | { readonly kind: "keep"; readonly key: VertexKey }
+  | { readonly kind: "send-hint"; readonly to: readonly NodeId[]; readonly hint: CacheHint }
   /** `isFound`: the value was cached. */
   | {
       readonly kind: "serve";

@@ -7,6 +7,7 @@ import type { PartialSize, TopKOrder } from "../../job/hash-bucket.js";
 import { type Manifest, manifestDigest } from "../../job/manifest.js";
 import type { View } from "../member.js";
 import type { Protocol } from "../protocol.js";
+import { CacheHints, SPLIT } from "./cache-hints.js";
 import type { VertexTask } from "./computing/vertex-task.js";
 import type { AttemptContext } from "./fetching/attempt.js";
 import { FileRefusals } from "./fetching/file-refusals.js";
@@ -52,12 +53,14 @@ export class ReductionState implements AttemptContext {
   readonly jobs = new Map<JobId, RunningJob>();
   readonly tasks = new Map<VertexKey, VertexTask>();
   readonly held = new HeldValues();
+  readonly hints = new CacheHints();
   readonly loads = new MemberLoads();
   readonly rates = new ScanRates();
   readonly refusals: FileRefusals;
   /** Total bytes scanned on this node. Requesters of queued spans treat its growth as progress. */
   scannedBytes = 0;
   #nextPull = 1;
+  #hintDueMs = 0;
   #view: View;
   /** Members that are known to be alive. */
   alive: ReadonlySet<NodeId>;
@@ -98,6 +101,20 @@ export class ReductionState implements AttemptContext {
     const known = this.jobs.get(manifest.jobId)?.context;
     const isSame = known !== undefined && manifestDigest(known.manifest) === manifestDigest(manifest);
     return isSame ? known : new JobContext(manifest);
+  }
+
+  /** Returns the live node that has cached a span, according to the hints. */
+  cachedAt(span: VertexKey): NodeId | typeof SPLIT | undefined {
+    const location = this.hints.locationOf(span);
+    return location === SPLIT || (location !== undefined && this.alive.has(location)) ? location : undefined;
+  }
+
+  /** Sends the hints when this node has no more spans to scan, and otherwise only at intervals. */
+  sendHints(): void {
+    if (!this.hints.hasUnsent) return;
+    if (this.nowMs < this.#hintDueMs && [...this.tasks.values()].some((task) => task.isSpan)) return;
+    this.#hintDueMs = this.nowMs + this.protocol.cacheHintMs;
+    this.emit({ kind: "send-hint", ...this.hints.takeUnsent(this.view) });
   }
 
   nextPull(): Pull {

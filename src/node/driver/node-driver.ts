@@ -219,6 +219,11 @@ export class NodeDriver implements NodeService {
     this.#inbox.job({ kind: "delete-finished" });
   }
 
+  /** Forgets which nodes have cached which spans. */
+  clearCacheHints(): void {
+    this.#inbox.reduction({ kind: "cache-cleared" });
+  }
+
   jobs(): readonly JobStatus[] {
     return this.#jobs.statuses();
   }

@@ -12,6 +12,7 @@ export const peerHandlers = (inbox: Inbox, reach: ReachCalls): PeerNetworkHandle
   onMessage: (from, bytes) => {
     const control = decodeControl(bytes);
     if (control?.core === "hello") inbox.membership({ kind: "hello", from, hello: control.message });
+    if (control?.core === "reduction") inbox.reduction({ kind: "hint", from, hint: control.message });
     if (control?.core === "reach") reach.take({ kind: "message", from, message: control.message });
     if (control?.core === "job") inbox.job({ kind: "message", from, message: control.message });
     if (control?.core === "membership") inbox.membership({ kind: "message", from, message: control.message });

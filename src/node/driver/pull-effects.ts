@@ -134,6 +134,11 @@ export class PullEffects {
     this.#ports.peerNetwork?.send(member.id, encodeControl({ core: "job", message: announcementFor(jobId, record) }));
   }
 
+  sendHint({ to, hint }: Extract<ReductionEffect, { kind: "send-hint" }>): void {
+    const bytes = encodeControl({ core: "reduction", message: hint });
+    for (const peer of to) this.#ports.peerNetwork?.send(peer, bytes);
+  }
+
   cancel(pull: Pull): void {
     this.#pulls.get(pull)?.();
     this.#pulls.delete(pull);

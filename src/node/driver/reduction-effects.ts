@@ -85,6 +85,9 @@ export class ReductionEffects {
       case "forget":
         this.#worker.values[effect.kind](effect.key);
         break;
+      case "send-hint":
+        this.#pulls.sendHint(effect);
+        break;
       case "cancel-task":
         this.#worker.cancel(effect.key);
         break;
@@ -111,12 +114,10 @@ export class ReductionEffects {
         this.#serveSlices(effect);
         break;
       case "serve-places":
-        this.responders.get(effect.puller)?.places(effect.finished, effect.isFound);
-        this.responders.delete(effect.puller);
+        this.#takeResponder(effect.puller)?.places(effect.finished, effect.isFound);
         break;
       case "refuse":
-        this.responders.get(effect.puller)?.fail(effect.failure, effect.detail);
-        this.responders.delete(effect.puller);
+        this.#takeResponder(effect.puller)?.fail(effect.failure, effect.detail);
         return;
       case "progress":
         this.responders.get(effect.puller)?.progress(effect.progress);
@@ -221,8 +222,13 @@ export class ReductionEffects {
   }
 
   #failPull(puller: Puller, detail: string): void {
-    this.responders.get(puller)?.fail("failed", detail);
+    this.#takeResponder(puller)?.fail("failed", detail);
+  }
+
+  #takeResponder(puller: Puller): PullResponder | undefined {
+    const responder = this.responders.get(puller);
     this.responders.delete(puller);
+    return responder;
   }
 
   /** Turns a merged partial into a result and reports it to the job core. `isWhole` is true if nothing is missing. */

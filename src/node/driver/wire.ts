@@ -1,5 +1,6 @@
 /** Multiplexes the control messages of all cores over the peer network. The first byte identifies the core. */
 
+import { encodeJson } from "../../base/json-bytes.js";
 import { decodeHello, encodeHello, type Hello } from "../../cluster/identity/hello.js";
 import { decodeJobMessage, encodeJobMessage, type JobMessage } from "../../cluster/job/job-messages.js";
 import {
@@ -12,6 +13,7 @@ import {
   encodeReachMessage,
   type ReachMessage,
 } from "../../cluster/reachability/reach-messages.js";
+import { type CacheHint, decodeCacheHint } from "../../cluster/reduction/cache-hints.js";
 
 const MEMBERSHIP = 1;
 const JOB = 2;
@@ -19,12 +21,14 @@ const JOB = 2;
 const REACH = 3;
 const HELLO = 4;
 // src/node/side-channel.ts uses 5 to 8.
+const REDUCTION = 9;
 
 export type ControlMessage =
   | { readonly core: "membership"; readonly message: MembershipMessage }
   | { readonly core: "job"; readonly message: JobMessage }
   | { readonly core: "reach"; readonly message: ReachMessage }
-  | { readonly core: "hello"; readonly message: Hello };
+  | { readonly core: "hello"; readonly message: Hello }
+  | { readonly core: "reduction"; readonly message: CacheHint };
 
 export function encodeControl(control: ControlMessage): Uint8Array {
   switch (control.core) {
@@ -36,6 +40,8 @@ export function encodeControl(control: ControlMessage): Uint8Array {
       return withFirstByte(REACH, encodeReachMessage(control.message));
     case "hello":
       return withFirstByte(HELLO, encodeHello(control.message));
+    case "reduction":
+      return withFirstByte(REDUCTION, encodeJson(control.message));
   }
 }
 
@@ -65,6 +71,10 @@ export function decodeControl(bytes: Uint8Array): ControlMessage | undefined {
     case HELLO: {
       const message = decodeHello(body);
       return message && { core: "hello", message };
+    }
+    case REDUCTION: {
+      const message = decodeCacheHint(body);
+      return message && { core: "reduction", message };
     }
     default:
       return undefined;

@@ -251,8 +251,9 @@ export class VertexTasks {
   }
 
   #scannedWhole(task: VertexTask): void {
-    const { rates, view, nowMs } = this.#state;
+    const { rates, hints, view, nowMs } = this.#state;
     this.#scanned(task, task.bytes);
+    hints.add("scanned", task, view);
     rates.record(task.context.workOf(task.vertex), view.self, task.bytes / Math.max(1, nowMs - task.startedAtMs));
   }
 

@@ -54,6 +54,8 @@ export class VertexFetch {
   source: NodeId | undefined;
   /** A node that is known to have the value. */
   readonly #holder: NodeId | undefined;
+  /** The node that has cached the span, and how long no other node is tried. */
+  #cached: { readonly node: NodeId; readonly untilMs: number } | undefined;
   /** Bytes scanned by attempts that lost the race. */
   #wastedBytes = 0;
   #spans: number | undefined;
@@ -92,6 +94,26 @@ export class VertexFetch {
   /** Returns a fresh fetch of the same vertex. */
   fresh(): VertexFetch {
     return new VertexFetch(this.context, this.vertex, this.parent, this.want, this.#holder);
+  }
+
+  /** Whether no node has been tried yet. */
+  get isNew(): boolean {
+    return this.#round === 0 && this.#tried.size === 0;
+  }
+
+  /** Tries this peer first, and waits longer for it, because any other node would have to scan the span. */
+  expectCachedAt(node: NodeId, { nowMs, view, protocol }: AttemptContext): void {
+    if (node === view.self || !this.candidates(view).includes(node)) return;
+    this.#cached = { node, untilMs: nowMs + protocol.pullStallMs };
+  }
+
+  /** Returns that peer, unless it has started to scan or has failed. It may still be fetching the job's record. */
+  #awaitedCache({ nowMs, alive }: AttemptContext): NodeId | undefined {
+    if (this.#cached === undefined) return undefined;
+    const { node, untilMs } = this.#cached;
+    const hasFailed = (this.#failures.get(node)?.failure ?? "unknown-job") !== "unknown-job";
+    const isScanning = this.attempts.some(({ progress }) => progress !== undefined);
+    return nowMs < untilMs && alive.has(node) && !hasFailed && !isScanning ? node : undefined;
   }
 
   /** Number of spans at or below the vertex. */
@@ -216,6 +238,8 @@ export class VertexFetch {
   next(context: AttemptContext, { slow, fast }: SpeedClasses, refusals: FileRefusals): NodeId | undefined {
     const { nowMs, view, protocol } = context;
     if (this.isDone || nowMs < this.#pauseUntilMs) return undefined;
+    const cache = this.#awaitedCache(context);
+    if (cache !== undefined) return this.attempts.length === 0 ? cache : undefined;
     if (this.shouldCheckLocally(view)) return view.self;
     if (this.#isHolderFirst(view, slow)) return this.#holder;
     // Slices send no heartbeats, and another node would have to recompute the whole vertex, so wait longer.

@@ -4,6 +4,8 @@
 
 import type { NodeId } from "../../../base/ids.js";
 import type { FinishedVertex } from "../../../job/hash-bucket.js";
+import { isDivisible } from "../../../job/tree.js";
+import { SPLIT } from "../cache-hints.js";
 import type { VertexTask } from "../computing/vertex-task.js";
 import { digestMismatchMessage, VertexTasks } from "../computing/vertex-tasks.js";
 import type { Pull, VertexFailure, VertexProgress } from "../reduction-events.js";
@@ -35,7 +37,10 @@ export class VertexFetches {
         this.#close(fetch, from);
         this.#request(fetch, to, false);
       },
-      split: (fetch) => this.#split(fetch),
+      split: (fetch) => {
+        state.hints.add("split", fetch, state.view);
+        this.#split(fetch);
+      },
     });
     this.#state = state;
     this.#outcomes = outcomes;
@@ -54,6 +59,12 @@ export class VertexFetches {
       return;
     }
     const { nowMs, view, options, loads, refusals } = this.#state;
+    const cachedAt = fetch.isSpan && fetch.isNew ? this.#state.cachedAt(fetch.key) : undefined;
+    if (cachedAt === SPLIT && isDivisible(fetch.context.shape, fetch.vertex) && !options.hasValue(fetch.key)) {
+      this.#split(fetch);
+      return;
+    }
+    if (cachedAt !== SPLIT && cachedAt !== undefined) fetch.expectCachedAt(cachedAt, this.#state);
     const node = fetch.next(this.#state, loads.speedClasses(view, nowMs), refusals);
     // A local value is usable even if no node could compute it.
     const isWanted = node !== undefined || fetch.candidates(view).length === 0;

@@ -13,7 +13,7 @@ import { channelSecurity } from "./secure-channel.js";
 const FORWARD_TIMEOUT_MS = 20_000;
 
 export function clearCacheHandler(
-  node: Pick<NodeDriver, "view" | "deleteFinishedJobs">,
+  node: Pick<NodeDriver, "view" | "deleteFinishedJobs" | "clearCacheHints">,
   store: { clearVertices(): void },
   trust: Trust | undefined,
   log: Log,
@@ -21,6 +21,7 @@ export function clearCacheHandler(
   const clearOwn = (results: boolean): void => {
     if (results) node.deleteFinishedJobs();
     store.clearVertices();
+    node.clearCacheHints();
     log.info({ results }, "Cache cleared");
   };
   return async ({ request: { results, thisNodeOnly } }, callback) => {
