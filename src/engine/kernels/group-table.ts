@@ -16,8 +16,8 @@ const GROWTH_BITS = 1;
 const MAX_LOAD = 5 / 8;
 /** Load factor for the final inserts, where growing would cost more than the longer probes. */
 const MAX_FINAL_LOAD = 7 / 8;
-/** A table with capacity for fewer new rows than this, a few batches' worth, is about to grow. */
-const BATCH_GROWTH_ROWS = 8 * BATCH_ROWS;
+/** A table with capacity for fewer new rows than this, two batches' worth, is about to grow. */
+const BATCH_GROWTH_ROWS = 2 * BATCH_ROWS;
 /** Rows are passed to other threads in blocks of this size. Only an oversized row gets a larger block. */
 const ARENA_BLOCK_BYTES = 512 * 1024;
 

@@ -1,13 +1,12 @@
 /** Memory layouts and limits shared between the host and the kernels in assembly/. All integers are little-endian. */
 
-/** Maximum number of lines in a batch. */
-export const BATCH_ROWS = 2048;
-/** Target text size of a batch. It stays in the L2 cache while the columns are computed; 32 KiB is 5% slower. */
-export const BATCH_TEXT_BYTES = 256 * 1024;
+/** Maximum number of lines in a batch. Keep in sync with assembly/join-texts.ts. */
+export const BATCH_ROWS = 8192;
 /**
- * Target text size when several plans share a scan. Larger batches keep each plan's rows and memos in the cache longer.
+ * Target text size of a batch: one read, plus the incomplete line before it. Batches of 256 KiB fit in the L2 cache, but
+ * cost more in JavaScript between the kernels. See docs/decisions/0136-a-batch-is-one-read.md.
  */
-export const SHARED_BATCH_TEXT_BYTES = 1024 * 1024;
+export const BATCH_TEXT_BYTES = (1024 + 64) * 1024;
 /** Kernels may read up to this many bytes past the end of a buffer's contents. */
 export const LOAD_SLACK_BYTES = 192;
 

@@ -9,7 +9,7 @@ import type { Format } from "../formats/format.js";
 import { fieldOf } from "../formats/formats.js";
 import { RECORD_REACH_BYTES } from "../formats/record-shapes.js";
 import type { Address } from "../kernels/kernel-exports.js";
-import { BATCH_ROWS, SHARED_BATCH_TEXT_BYTES } from "../kernels/layout.js";
+import { BATCH_ROWS } from "../kernels/layout.js";
 import type { PlanGroups } from "../partial/plan-groups.js";
 import { inputOrderLimit, POSITION_FILE_BYTES } from "../plan.js";
 import { timeFieldOf } from "../plan-time.js";
@@ -54,7 +54,6 @@ export class BatchProgram {
   /** Undefined if every line is its own record. */
   readonly records: RecordRule | undefined;
   readonly csv: RowKind["csv"];
-  readonly batchTextBytes: RowKind["batchTextBytes"];
   readonly joiner: RowKind["joiner"];
   /**
    * Whether a batch may mix lines from several files of one node. Requires single-line records and a plan that reads
@@ -71,7 +70,6 @@ export class BatchProgram {
     const { plan } = first;
     const names = new Set(groupings.flatMap((grouping) => [...fieldsRead(grouping.plan, grouping.schema)]));
     this.#batch = batch;
-    this.batchTextBytes = groupings.length > 1 ? SHARED_BATCH_TEXT_BYTES : undefined;
     const needles = groupings.length > 1 ? undefined : prefilterOf(plan, format);
     this.needle = needles && storeNeedles(batch, needles);
     this.records =

@@ -18,8 +18,6 @@ export interface LineRange {
 
 /** How text is split into rows. The default is one row per line. */
 export interface RowKind {
-  /** Target text size of a batch. Defaults to {@link BATCH_TEXT_BYTES}. */
-  readonly batchTextBytes?: number | undefined;
   /** The prefilter's `NeedleSet` (assembly/needles.ts). Records that contain no needle are only counted. */
   readonly needle?: Address | undefined;
   readonly records?: RecordRule | undefined;
@@ -219,13 +217,13 @@ export class LineSplitter {
     text.lastLine = this.#word(LINE_SPLIT.lastLine);
   }
 
-  #nextRows({ needle, records, csv, batchTextBytes = BATCH_TEXT_BYTES }: RowKind): number {
+  #nextRows({ needle, records, csv }: RowKind): number {
     const { call } = this.#kernels;
     const buffers = [this.#split, this.#lines, this.#records] as const;
     let rows: number;
     if (csv !== undefined) rows = call.splitCsv(...buffers, BATCH_ROWS, BATCH_TEXT_BYTES, csv.delimiter, csv.columns);
     else if (records !== undefined) rows = call.splitRecords(...buffers, BATCH_ROWS, BATCH_TEXT_BYTES, records.shapes);
-    else if (needle === undefined) return call.splitLines(this.#split, this.#lines, BATCH_ROWS, batchTextBytes);
+    else if (needle === undefined) return call.splitLines(this.#split, this.#lines, BATCH_ROWS, BATCH_TEXT_BYTES);
     else return call.prefilterLines(this.#split, this.#lines, BATCH_ROWS, BATCH_TEXT_BYTES, needle);
     return needle === undefined ? rows : call.prefilterRecords(...buffers, rows, needle);
   }

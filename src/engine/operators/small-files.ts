@@ -47,13 +47,9 @@ export class SmallFiles {
   }
 
   /** Reads files with the given sizes, each at most {@link SMALL_FILE_BYTES}, and emits their lines in order. */
-  read(
-    sizes: readonly number[],
-    { needle, batchTextBytes = BATCH_TEXT_BYTES }: RowKind,
-    events: SmallFileEvents,
-  ): void {
+  read(sizes: readonly number[], { needle }: RowKind, events: SmallFileEvents): void {
     // With a prefilter, most text produces no rows, so a batch can cover more of it.
-    const maxBytes = needle === undefined ? batchTextBytes : BUFFER_BYTES;
+    const maxBytes = needle === undefined ? BATCH_TEXT_BYTES : BUFFER_BYTES;
     const { address: bufferStart, sizeBytes } = this.#buffer;
     const bufferEnd = bufferStart + sizeBytes - LOAD_SLACK_BYTES;
     let [rows, textBytes, skipped, end] = [0, 0, 0, bufferStart];

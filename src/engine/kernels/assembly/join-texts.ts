@@ -8,7 +8,8 @@ import { beginsRecord, RecordShapes } from "./join-records";
 import { isNull, i64At, spanAddress, spanLength, spanOf, Vector } from "./vector";
 
 const FAILED: u32 = 0xffffffff;
-const MAX_ROWS = 2048;
+/** `BATCH_ROWS` in layout.ts. */
+const MAX_ROWS = 8192;
 const MAX_STREAMS: u32 = 64;
 const MAX_KEYS: u32 = 4;
 /** Maximum lines per record. A batch must hold a whole record, including interleaved lines from other streams. */

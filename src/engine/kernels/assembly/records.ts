@@ -22,8 +22,8 @@ export const NESTED: u32 = 6;
 
 export const NONE: u32 = 0xffffffff;
 
-/** Must match layout.ts. */
-const BATCH_ROWS: u32 = 2048;
+/** Number of rows in the batch that is being parsed. */
+let batchRows: u32 = 0;
 
 /** Output for one needed key: a span and a token kind per row. */
 @unmanaged
@@ -87,11 +87,12 @@ function clearSlot(slot: Slot, rows: u32): void {
 function useSlot(program: RecordProgram, slot: Slot): void {
   slot.isUsed = 1;
   store<u32>(program.usedSlots + (usize(program.usedCount++) << 2), u32(changetype<usize>(slot)));
-  clearSlot(slot, BATCH_ROWS);
+  clearSlot(slot, batchRows);
 }
 
-/** Clears the used slots for the first `rows` rows. */
+/** Begins a batch of `rows` rows by clearing the used slots. */
 export function clearSlots(program: RecordProgram, rows: u32): void {
+  batchRows = rows;
   for (let index: u32 = 0; index < program.usedCount; index++) clearSlot(usedSlotAt(program, index), rows);
 }
 

@@ -3,7 +3,7 @@
 import type { CountryTable } from "../../countries/country-table.js";
 import { countryOf, countryTable } from "../../functions/scalar/countries.js";
 import type { Address } from "../../kernels/kernel-exports.js";
-import { BATCH_ROWS, SPAN_BYTES, VECTOR } from "../../kernels/layout.js";
+import { SPAN_BYTES, VECTOR } from "../../kernels/layout.js";
 import type { CallExpression } from "../../plan.js";
 import type { Batch, Column } from "../batch.js";
 import { literalText } from "../literals.js";
@@ -51,7 +51,7 @@ function compileCountry(compiler: Compilation, call: CallExpression): Column {
   const table = countryTable(tableArgument === undefined ? undefined : literalText(tableArgument, call.function));
   const { address, codes } = storeTable(batch, table);
   const out = { ...batch.newColumn("string"), isInterned: true };
-  const fallback = batch.storeWords(new Array<number>(BATCH_ROWS).fill(0));
+  const fallback = batch.newList();
   compiler.addStep((rows) => {
     const count = batch.kernels.call.findCountries(addresses.vector, address, out.vector, fallback, rows);
     for (let index = 0; index < count; index += 1)

@@ -1,7 +1,7 @@
 /** Compiles `regexp_matches` (also written `~`), `regexp_extract` and `regexp_replace`. */
 
 import { checkStringLength } from "../../functions/scalar-error.js";
-import { BATCH_ROWS, VECTOR } from "../../kernels/layout.js";
+import { VECTOR } from "../../kernels/layout.js";
 import type { CallExpression } from "../../plan.js";
 import { buildAutomaton } from "../../regex/automaton.js";
 import { buildBitNfa } from "../../regex/bit-nfa.js";
@@ -62,7 +62,7 @@ const matchesInvalidUtf8 = ({ instructions }: PatternProgram): boolean =>
 
 /** Rechecks unmatched strings with invalid UTF-8 in JavaScript, because the DFA handles only valid UTF-8. */
 function invalidUtf8Step(batch: Batch, pattern: string, text: Column, out: Column): Step {
-  const list = batch.storeWords(Array.from({ length: BATCH_ROWS }, () => 0));
+  const list = batch.newList();
   return (rows) => {
     const { call, memory } = batch.kernels;
     const count = call.listIllFormed(text.vector, out.vector, rows, list);

@@ -1,7 +1,7 @@
 /** Compiles URL functions and string hashes. */
 
 import type { Address } from "../../kernels/kernel-exports.js";
-import { BATCH_ROWS, LOAD_SLACK_BYTES, SPAN_BYTES, VECTOR } from "../../kernels/layout.js";
+import { LOAD_SLACK_BYTES, SPAN_BYTES, VECTOR } from "../../kernels/layout.js";
 import type { CallExpression } from "../../plan.js";
 import type { Batch, Column } from "../batch.js";
 import { ScratchBuffer } from "../scratch-buffer.js";
@@ -58,7 +58,7 @@ function compileHost(compiler: Compilation, call: CallExpression): Column {
   const url = compiler.compile(argumentOf(call, 0));
   const out = batch.newColumn("string");
   const [buffer, lowered] = [new ScratchBuffer(batch), new ScratchBuffer(batch)];
-  const fallback = batch.storeWords(new Array<number>(BATCH_ROWS).fill(0));
+  const fallback = batch.newList();
   compiler.addStep((rows) => {
     const target = buffer.take(Number(batch.kernels.call.stringBytes(url.vector, rows)));
     const count = batch.kernels.call.urlHosts(url.vector, target, out.vector, fallback, rows);
