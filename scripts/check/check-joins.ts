@@ -1,30 +1,36 @@
 /**
  * Joins two logs on a request ID, at one size and at ten times that size. Compares the results with DuckDB's, and checks that
- * time grows in proportion and that memory stays within `--memory`.
+ * time grows in proportion and that memory stays within `--memory`. Then runs one join of the larger logs on a cluster.
  *
  *     npm run check:joins -- --requests 100000
  */
 
-import { appendFileSync, mkdtempSync, rmSync } from "node:fs";
+import { appendFileSync, linkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { formatByteSize } from "../../src/base/byte-size.js";
 import { builtFile } from "../../src/base/package-root.js";
+import { peakBytesOfNode, WarmCluster } from "../bench/cluster/warm-cluster.js";
 import { runOnce } from "../bench/local/measure.js";
 import { PEAK_HOOK, peakBytesOf } from "../bench/local/peak-memory.js";
 import { installEngines } from "../bench/local/peers.js";
 import { textTable } from "../bench/local/text-table.js";
 import { byteSize, readFlags, run, ScriptError, wholeNumber } from "../command-line.js";
+import { runLogmr } from "../demo/lib/commands.js";
+import { Workspace } from "../demo/lib/workspace.js";
 
 const HELP = `Usage: npm run check:joins -- [options]
 
   --requests N   requests in the smaller logs (default 400000); the second log has two records for each
   --memory SIZE  value of --memory (default 256MiB)
+  --nodes N      nodes of the cluster, or 0 for none (default 3); needs Linux
 `;
 
 const GROWTH = 10;
 /** Sorting and spilling may add to linear time, but a quadratic step would exceed this by far. */
 const MAX_TIME_RATIO = 2 * GROWTH;
+/** What docs/operations.md allows a node in addition to `--memory`. */
+const PROCESS_BYTES = 200e6;
 const REQUESTS_PER_WRITE = 10_000;
 
 const QUERIES: Readonly<Record<string, string>> = {
@@ -53,6 +59,27 @@ function writeLogs(web: string, app: string, requests: number): void {
   }
 }
 
+const answerOf = (csv: string): string =>
+  csv
+    .slice(csv.indexOf("\n") + 1)
+    .replaceAll(",", " ")
+    .replaceAll("\r", "");
+
+/** Runs the inner join on new nodes. Returns its answer and the peak memory of each node. */
+async function measureCluster(workspace: Workspace, logs: readonly string[], nodes: number, memory: string) {
+  const cluster = new WarmCluster(workspace, "node", 2);
+  try {
+    for (const [index, log] of logs.entries()) linkSync(log, join(cluster.logs, `${index}.json`));
+    for (let index = 0; index < nodes; index += 1) await cluster.start(index, ["--memory", memory]);
+    await cluster.settle();
+    const sql = (QUERIES.inner ?? "").replace("WEB", "'web:0.json'").replace("APP", "'web:1.json'");
+    const csv = await runLogmr(["query", sql, "--node", cluster.nodes[0]?.grpc ?? "", "--output", "csv"]);
+    return { answer: answerOf(csv), peaksBytes: cluster.nodes.map(peakBytesOfNode) };
+  } finally {
+    await cluster.kill();
+  }
+}
+
 function measure(name: string, [web, app]: readonly string[], memory: string, duckdb: string) {
   const sqlOf = (table: (path?: string) => string): string =>
     (QUERIES[name] ?? "").replace("WEB", table(web)).replace("APP", table(app));
@@ -61,11 +88,7 @@ function measure(name: string, [web, app]: readonly string[], memory: string, du
     name: "logmr",
     command: process.execPath,
     args: ["--import", PEAK_HOOK, builtFile("bin/logmr.js"), "query", sqlOf((path) => `'${path}'`), ...flags],
-    answerOf: (csv) =>
-      csv
-        .slice(csv.indexOf("\n") + 1)
-        .replaceAll(",", " ")
-        .replaceAll("\r", ""),
+    answerOf,
   });
   const args = [duckdb, sqlOf((path) => `read_ndjson('${path}')`), "2"];
   const theirs = runOnce({ name: "DuckDB", command: process.execPath, args, answerOf: (text) => text });
@@ -78,14 +101,20 @@ await run("check:joins", async () => {
   const flags = readFlags(HELP, {
     requests: { type: "string", default: "400000" },
     memory: { type: "string", default: "256MiB" },
+    nodes: { type: "string", default: "3" },
   });
   const [requests, memoryBytes] = [wholeNumber("--requests", flags.requests, 1), byteSize("--memory", flags.memory)];
+  const nodes = wholeNumber("--nodes", flags.nodes, 0);
   const duckdb = installEngines((text) => process.stderr.write(`${text}\n`)).get("duckdb");
   if (duckdb === undefined) throw new ScriptError("this check needs DuckDB");
-  const directory = mkdtempSync(join(tmpdir(), "logmr-joins-"));
+  const workspace = new Workspace(tmpdir());
+  const logsOf = (count: number): readonly [string, string] => [
+    join(workspace.directory, `web-${count}.json`),
+    join(workspace.directory, `app-${count}.json`),
+  ];
   try {
     const [small = [], large = []] = [requests, requests * GROWTH].map((count) => {
-      const [web, app] = [join(directory, `web-${count}.json`), join(directory, `app-${count}.json`)];
+      const [web, app] = logsOf(count);
       writeLogs(web, app, count);
       return Object.keys(QUERIES).map((name) => ({ count, ...measure(name, [web, app], flags.memory, duckdb) }));
     });
@@ -100,7 +129,12 @@ await run("check:joins", async () => {
       const ratio = ours.cpuSeconds / (small[index]?.ours.cpuSeconds ?? 0);
       if (ratio > MAX_TIME_RATIO) throw new ScriptError(`${name} took ${ratio.toFixed(0)} times the CPU time`);
     }
+    if (nodes === 0) return;
+    const { answer, peaksBytes } = await measureCluster(workspace, logsOf(requests * GROWTH), nodes, flags.memory);
+    process.stdout.write(`peaks of ${nodes} nodes: ${peaksBytes.map((bytes) => formatByteSize(bytes)).join(", ")}\n`);
+    if (answer !== large[0]?.theirs.answer) throw new ScriptError(`the cluster has a different result:\n${answer}`);
+    if (Math.max(...peaksBytes) > PROCESS_BYTES + memoryBytes) throw new ScriptError("a node exceeded --memory");
   } finally {
-    rmSync(directory, { recursive: true, force: true });
+    workspace.clear();
   }
 });

@@ -61,7 +61,9 @@ export interface MergeAccumulator {
   readonly isDivisible: boolean;
   /** Merges a sealed partial. Throws a `PartialError`, before changing anything, if the partial is invalid. */
   absorb(partial: Uint8Array, share?: GroupBucket): void;
-  /** Like `absorb`, for a partial in a file. The caller verifies the checksum, and discards the groups if it is wrong. */
+  /** Makes the checks of `absorb` on a partial in a file, without merging it. Throws a `PartialError`. */
+  validate(partial: RowSource): void;
+  /** Like `absorb`, for a valid partial in a file. The caller verifies the checksum, and discards the groups if it is wrong. */
   absorbFrom(partial: RowSource, shares?: readonly GroupBucket[]): void;
   /** Yields all rows, unordered, as views of at most 512 KiB or one row. The views are valid until the accumulator changes. */
   rowBlocks(): Iterable<RowBlock>;

@@ -18,7 +18,7 @@ import type { UnparsedLine } from "./operators/first-unparsed.js";
 import type { FedRows } from "./operators/row-feeder.js";
 import { ALL_GROUPS, type GroupBucket } from "./partial/group-bucket.js";
 import type { GroupRow, GroupRows } from "./partial/group-rows.js";
-import { openEnds, openPartial } from "./partial/partial-format.js";
+import { openEnds, openPartial, verifyChecksum } from "./partial/partial-format.js";
 import type { SpilledRuns } from "./partial/partial-spill.js";
 import {
   DEFAULT_SLOT_SEED,
@@ -28,7 +28,7 @@ import {
   type TablePlace,
 } from "./partial/plan-groups.js";
 import type { RowSchema } from "./partial/row-schema.js";
-import type { RowSource } from "./partial/row-source.js";
+import { type RowSource, rangeOf, sourceOf } from "./partial/row-source.js";
 import { type PartialHead, PendingPartial } from "./partial/seal-partial.js";
 import { type FinishPlan, inputOrderLimit, type MapPlan, mapPlanDigest, type RowColumn } from "./plan.js";
 import { RangeScanner, type VertexRange } from "./range-scanner.js";
@@ -150,13 +150,21 @@ export class VertexAccumulator implements Accumulator {
 
   absorb(partial: Uint8Array, share = ALL_GROUPS): void {
     const opened = openPartial(partial, this.#planDigest, this.#schemas);
-    for (const [index, rows] of opened.tables.entries()) {
-      const { grouping, table } = this.#placeOf(index);
-      grouping.tables[table]?.merger.check(rows);
-    }
+    for (const [table, { rows, rowCount }] of opened.tables.entries()) this.#checkRows(table, sourceOf(rows), rowCount);
     for (const grouping of this.#groupings) grouping.enableSlots();
     for (const [table, { rows }] of opened.tables.entries()) this.#merge({ table, rows }, share);
     if (share.index === 0) this.addCounters(opened.counters, opened.coverageBytes);
+  }
+
+  validate(partial: RowSource): void {
+    const { tables } = openEnds(partial, this.#planDigest, this.#schemas);
+    verifyChecksum(partial);
+    for (const [table, place] of tables.entries()) this.#checkRows(table, rangeOf(partial, place), place.rowCount);
+  }
+
+  #checkRows(index: number, rows: RowSource, rowCount: number): void {
+    const { grouping, table } = this.#placeOf(index);
+    grouping.tables[table]?.merger.check(rows, rowCount);
   }
 
   absorbFrom(partial: RowSource, shares: readonly GroupBucket[] = [ALL_GROUPS]): void {
@@ -167,11 +175,8 @@ export class VertexAccumulator implements Accumulator {
       const { grouping, table } = this.#placeOf(index);
       // Skip before calling `rowsOf`, because the source verifies that every requested range is read.
       if (this.#derived.has(grouping)) continue;
-      for (const share of shares) {
-        const { start, length } = partial.rowsOf?.(index, share) ?? whole;
-        const copyTo = (target: Uint8Array, offset: number): void => partial.copyTo(target, start + offset);
-        grouping.mergeFrom(table, { length, copyTo }, share);
-      }
+      for (const share of shares)
+        grouping.mergeFrom(table, rangeOf(partial, partial.rowsOf?.(index, share) ?? whole), share);
     }
     if (shares.some(({ index }) => index === 0)) this.addCounters(opened.counters, opened.coverageBytes);
   }

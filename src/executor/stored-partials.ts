@@ -1,6 +1,6 @@
 /** Reads and writes partial files on worker threads. `runtime/sealed-file.ts` describes their format. */
 
-import { closeSync, openSync, rmSync } from "node:fs";
+import { closeSync, openSync } from "node:fs";
 import { crc32 } from "node:zlib";
 import type { VertexKey } from "../base/ids.js";
 import { CHECKSUM_BYTES } from "../base/sealed-value.js";
@@ -23,26 +23,15 @@ import type { MapPlan } from "../engine/plan.js";
 import { ALL_BUCKETS, type HashBucket, MAX_BUCKET_BITS } from "../job/hash-bucket.js";
 import type { PartialHandle } from "../ports/executor.js";
 import {
+  lengthOf,
   type PartialDraft,
   type PartialSource,
   PartialsLostError,
   type StoredPartial,
   type WrittenPartial,
 } from "../ports/stored-partial.js";
-import {
-  type ContentReader,
-  contentReader,
-  DecryptionError,
-  FileAppender,
-  fileKey,
-  writeAt,
-} from "../runtime/private-file.js";
-import { readSealedFile } from "../runtime/sealed-file.js";
-
-/** Smaller partials are sent in a message instead. */
-const MIN_WRITTEN_BYTES = 256 * 1024;
-
-const OWNER_ONLY = 0o600;
+import { type ContentReader, contentReader, DecryptionError, fileKey } from "../runtime/private-file.js";
+import { isSealedFile, MIN_FILE_BYTES, readSealedFile, SealedFileWriter } from "../runtime/sealed-file.js";
 
 /** Writes a partial to a draft file. Returns undefined, and leaves no file, if the partial is small or there is no space for it. */
 export function writePartial(
@@ -51,27 +40,17 @@ export function writePartial(
   map: MapPlan,
   { key, path, maxBytes, leading }: PartialDraft,
 ): WrittenPartial | undefined {
-  if (pending.bytes < MIN_WRITTEN_BYTES || pending.bytes > maxBytes) return undefined;
+  if (pending.bytes < MIN_FILE_BYTES || pending.bytes > maxBytes) return undefined;
   const { counters } = accumulator;
   const candidates = leading === undefined ? undefined : topKCandidatesOf(accumulator, map, leading);
+  const writer = new SealedFileWriter(key, path);
   try {
-    const file = openSync(path, "wx", OWNER_ONLY);
-    try {
-      const encryptionKey = fileKey(key);
-      const appender = new FileAppender(file, encryptionKey);
-      const checksum = Buffer.alloc(CHECKSUM_BYTES);
-      appender.write(checksum);
-      const { sum, size, marks } = pending.appendTo((part) => appender.write(part));
-      appender.flush();
-      checksum.writeUInt32LE(crc32(key, sum));
-      if (encryptionKey === undefined) writeAt(file, checksum, 0);
-      const reported = candidates === undefined ? size : { ...size, candidates };
-      return { key, path, bytes: appender.length - CHECKSUM_BYTES, scanned: counters, size: reported, marks };
-    } finally {
-      closeSync(file);
-    }
+    const { sum, size, marks } = pending.appendTo((part) => writer.write(part));
+    writer.finish(sum);
+    const reported = candidates === undefined ? size : { ...size, candidates };
+    return { key, path, bytes: size.bytes, scanned: counters, size: reported, marks };
   } catch (error) {
-    rmSync(path, { force: true });
+    writer.discard();
     if (isSystemError(error)) return undefined;
     throw error;
   }
@@ -104,7 +83,7 @@ export function peekAt<Result>(partial: PartialSource, read: (bytes: PartialByte
 }
 
 export const bytesOf = (partials: readonly PartialSource[]): number =>
-  partials.reduce((sum, partial) => sum + (partial instanceof Uint8Array ? partial.length : partial.bytes), 0);
+  partials.reduce((sum, partial) => sum + lengthOf(partial), 0);
 
 /**
  * Merges partials of the accumulator's plan, optionally only one hash bucket. Throws a {@link PartialsLostError} that
@@ -166,9 +145,12 @@ function absorbStored(
   try {
     file = openSync(partial.path, "r");
     const source = new SummedFile(file, partial, isChecked);
+    if (partial.isReceived) accumulator.validate(source);
     accumulator.absorbFrom(source, shares);
     return source.isIntact(partial.key);
   } catch (error) {
+    // If the file is intact, the peer sent an invalid partial, and would send it again.
+    if (error instanceof PartialError && partial.isReceived && isSealedFile(partial.key, partial.path)) throw error;
     if (error instanceof PartialError || isSystemError(error)) return false;
     throw error;
   } finally {

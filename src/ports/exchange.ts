@@ -12,6 +12,7 @@ import type { FinishedVertex } from "../job/hash-bucket.js";
 import type { SkippedRange } from "../job/skipped.js";
 import type { Cancel } from "./clock.js";
 import type { DescribeRequest, FileDescription } from "./source-catalog.js";
+import type { PartialDraft, PartialSource } from "./stored-partial.js";
 
 export interface PullRequest {
   readonly jobId: JobId;
@@ -58,8 +59,10 @@ export interface PartialOrigin {
 /** At most one of `onPartial`, `onLocations` and `onFailure` is called, and nothing is called after it. */
 export interface PullEvents {
   onProgress(progress: PullProgress): void;
-  /** Receives the complete sealed partial, with its checksum verified. */
-  onPartial(partial: Uint8Array, origin: PartialOrigin): void;
+  /** Returns a file to which a large partial may be written as it arrives. Without one, it is collected in memory. */
+  readonly newDraft?: (() => PartialDraft | undefined) | undefined;
+  /** Receives the complete sealed partial, with its checksum verified. The receiver must commit or discard a draft. */
+  onPartial(partial: PartialSource, origin: PartialOrigin): void;
   /** Receives the locations of the pieces of a partial that exceeds the inline limit. */
   onLocations?(finished: readonly FinishedVertex[], isFound: boolean): void;
   onFailure(failure: PullFailure, detail: string): void;
@@ -68,7 +71,11 @@ export interface PullEvents {
 /** The serving side of a pull. Calls are ignored once the puller has disconnected. */
 export interface PullResponder {
   progress(progress: PullProgress): void;
-  partial(partial: Uint8Array, origin: PartialOrigin): void;
+  /**
+   * Sends a partial. A file is opened at once, so it need not stay pinned. If it is missing or damaged, `onLost` is called
+   * and the pull fails.
+   */
+  partial(partial: PartialSource, origin: PartialOrigin, onLost?: () => void): void;
   places(finished: readonly FinishedVertex[], isFound: boolean): void;
   fail(failure: PullFailure, detail: string): void;
 }

@@ -16,6 +16,8 @@ export interface StoredPartial {
   readonly bytes: number;
   /** Row marks of each table, if they are still known. */
   readonly marks?: readonly RowMarks[];
+  /** Set if the partial came from a peer, so that its rows must be validated before they are merged. */
+  readonly isReceived?: true;
 }
 
 /** A file to which a thread may write a partial. It becomes a vertex only through {@link VertexFiles.keep}. */
@@ -34,8 +36,11 @@ export interface WrittenPartial extends StoredPartial {
   readonly size: PartialSize;
 }
 
-/** An input partial, in memory or in a file. */
+/** A partial, in memory or in a file. */
 export type PartialSource = Uint8Array | StoredPartial;
+
+export const lengthOf = (partial: PartialSource): number =>
+  partial instanceof Uint8Array ? partial.length : partial.bytes;
 
 const PARTIALS_LOST = "partials-lost";
 
@@ -62,6 +67,11 @@ export const lostKeysOf = (error: Error): readonly VertexKey[] | undefined =>
 export interface VertexFiles {
   /** Reserves a draft for a vertex's next value. */
   draft(key: VertexKey): PartialDraft;
+  /**
+   * Reserves a draft, with a key of its own, for a partial from a peer. It counts toward the store's size like a vertex,
+   * but is deleted by its last `release`.
+   */
+  receive(): PartialDraft;
   /**
    * Commits a draft and pins it like {@link hold}. Returns undefined, leaving the draft in place, if the store is full.
    */

@@ -142,7 +142,7 @@ export class ClusterWatch implements Watcher {
             const right = isPart
               ? this.oracle.part(manifestDigest, names, want.part)
               : this.oracle.vertex(manifestDigest, vertex);
-            if (right === undefined || !isEqual(partial, right)) {
+            if (right === undefined || !(partial instanceof Uint8Array) || !isEqual(partial, right)) {
               throw new InvariantError(`${self} accepts a wrong value of ${vertex} from ${from.id}`);
             }
             this.#tally.add("vertices");

@@ -24,6 +24,12 @@ export function bytesReadBy({ pid }: Pick<LocalNode, "pid">): number {
   return Number(found?.[1] ?? Number.NaN);
 }
 
+/** Returns the peak resident memory of a process, in bytes. */
+export function peakBytesOfNode({ pid }: Pick<LocalNode, "pid">): number {
+  const found = /^VmHWM:\s*(\d+) kB$/m.exec(readFileSync(`/proc/${pid}/status`, "utf8"));
+  return Number(found?.[1] ?? Number.NaN) * 1024;
+}
+
 /** Returns the input bytes that a node reports having scanned since it started. */
 export async function bytesScannedBy({ http }: Pick<LocalNode, "http">): Promise<number> {
   const metrics = await (await fetch(`http://${http}/metrics`)).text();
@@ -48,11 +54,11 @@ export class WarmCluster {
   }
 
   /** Starts a node. Passing the index of an earlier node restarts that node. */
-  async start(index = this.nodes.length): Promise<LocalNode> {
+  async start(index = this.nodes.length, flags: readonly string[] = []): Promise<LocalNode> {
     const [first] = this.nodes;
     const joins = first === undefined || index === 0 ? {} : { join: first.listen };
     const name = `${this.#name}-${index}`;
-    const node = await startNode(this.#workspace, { name, logs: this.logs, threads: this.#threads, ...joins });
+    const node = await startNode(this.#workspace, { name, logs: this.logs, threads: this.#threads, flags, ...joins });
     this.nodes[index] = node;
     return node;
   }

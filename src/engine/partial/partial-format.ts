@@ -14,6 +14,7 @@ import type { RowSource } from "./row-source.js";
 const PARTIAL_VERSION = 3;
 /** The trailer holds the checksum and the length of the findings that precede it. */
 const TRAILER_BYTES = 8;
+const VERIFIED_BYTES = 256 * 1024;
 /** `LGMP` in memory order. */
 const MAGIC = 0x504d474c;
 
@@ -42,7 +43,7 @@ export interface PartialContents {
 }
 
 /** The rows of a table, in canonical order. */
-export interface OpenedRows {
+interface OpenedRows {
   readonly rowCount: number;
   /** The length fields inside the rows have not been validated yet. */
   readonly rows: Uint8Array;
@@ -180,17 +181,26 @@ export function singleHeaderOf(partial: PartialBytes): {
 export function openPartial(partial: Uint8Array, planDigest: Digest, schemas: readonly RowSchema[]): OpenedPartial {
   checkKind(partial, partial.length);
   const end = partial.length - TRAILER_BYTES;
-  if (viewOf(partial).getUint32(end, true) !== crc32(partial.subarray(0, end))) {
-    throw new PartialError(
-      "checksum",
-      `A partial of ${partial.length} bytes has a wrong checksum; run the query again`,
-    );
-  }
+  if (viewOf(partial).getUint32(end, true) !== crc32(partial.subarray(0, end))) throw wrongChecksum(partial.length);
   const { tables, ...contents } = readEnds(partial, partial.subarray(rowsEndOf(partial)), planDigest, schemas);
   const rowsOf = ({ rowCount, start, length }: RowsPlace): OpenedRows => {
     return { rowCount, rows: partial.subarray(start, start + length) };
   };
   return { ...contents, tables: tables.map(rowsOf) };
+}
+
+/** Verifies the checksum of a partial that {@link openEnds} has accepted. Throws a {@link PartialError}. */
+export function verifyChecksum(partial: RowSource): void {
+  const end = partial.length - TRAILER_BYTES;
+  const block = new Uint8Array(VERIFIED_BYTES);
+  let sum = 0;
+  for (let offset = 0; offset < end; offset += block.length) {
+    const bytes = block.subarray(0, end - offset);
+    partial.copyTo(bytes, offset);
+    sum = crc32(bytes, sum);
+  }
+  partial.copyTo(block.subarray(0, TRAILER_BYTES), end);
+  if (viewOf(block).getUint32(0, true) !== sum) throw wrongChecksum(partial.length);
 }
 
 /** The location of a table's rows in a partial. */
@@ -286,6 +296,9 @@ function placesOf(view: DataView, schemas: readonly RowSchema[], end: number): r
  */
 const rowsEndOf = (partial: Uint8Array): number =>
   partial.length - TRAILER_BYTES - viewOf(partial).getUint32(partial.length - 4, true);
+
+const wrongChecksum = (bytes: number): PartialError =>
+  new PartialError("checksum", `A partial of ${bytes} bytes has a wrong checksum; run the query again`);
 
 const wrongLength = (): PartialError =>
   new PartialError("malformed", "The length of a partial does not match its header; run the query again");

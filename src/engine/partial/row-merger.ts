@@ -10,18 +10,12 @@ import type { Region } from "../kernels/linear-memory.js";
 import type { Batch } from "../operators/batch.js";
 import { ALL_GROUPS, type GroupBucket } from "./group-bucket.js";
 import { PartialError } from "./partial-error.js";
-import type { OpenedRows } from "./partial-format.js";
 import { PartitionBucket } from "./partition-bucket.js";
 import type { RowSchema } from "./row-schema.js";
-import type { RowSource } from "./row-source.js";
+import { type RowSource, sourceOf } from "./row-source.js";
 import type { GroupKeyArguments, SideRowGroups } from "./side-row-groups.js";
 
 const COPY_BYTES = 512 * 1024;
-
-const sourceOf = (rows: Uint8Array): RowSource => ({
-  length: rows.length,
-  copyTo: (target, offset) => target.set(rows.subarray(offset, offset + target.length)),
-});
 
 export class RowMerger {
   readonly #kernels: Kernels;
@@ -73,8 +67,7 @@ export class RowMerger {
   /**
    * Validates every row in one table of a partial, without merging. Throws a {@link PartialError} if a row is invalid.
    */
-  check({ rows: bytes, rowCount }: OpenedRows): void {
-    const rows = sourceOf(bytes);
+  check(rows: RowSource, rowCount: number): void {
     let offset = 0;
     let counted = 0;
     // Each copy starts with the last row of the previous one, so that the order is also checked across copies.

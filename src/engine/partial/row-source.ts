@@ -11,3 +11,16 @@ export interface RowSource {
    */
   rowsOf?(table: number, share: GroupBucket): { readonly start: number; readonly length: number } | undefined;
 }
+
+export const sourceOf = (rows: Uint8Array): RowSource => ({
+  length: rows.length,
+  copyTo: (target, offset) => target.set(rows.subarray(offset, offset + target.length)),
+});
+
+export const rangeOf = (
+  source: RowSource,
+  { start, length }: { readonly start: number; readonly length: number },
+): RowSource => ({
+  length,
+  copyTo: (target, offset) => source.copyTo(target, start + offset),
+});

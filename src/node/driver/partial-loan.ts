@@ -1,7 +1,7 @@
 /** The input partials of a task. Their files are pinned until the loan is returned. */
 
 import type { VertexKey } from "../../base/ids.js";
-import type { PartialSource, VertexFiles } from "../../ports/stored-partial.js";
+import { lengthOf, type PartialSource, type VertexFiles } from "../../ports/stored-partial.js";
 
 export class PartialLoan {
   readonly sources: PartialSource[] = [];
@@ -20,7 +20,7 @@ export class PartialLoan {
   }
 
   get bytes(): number {
-    return this.sources.reduce((sum, source) => sum + (source instanceof Uint8Array ? source.length : source.bytes), 0);
+    return this.sources.reduce((sum, source) => sum + lengthOf(source), 0);
   }
 
   /** Pins the file of one of a vertex's partials. Returns false if it does not exist. */

@@ -63,6 +63,7 @@ export class PreviewEffects {
     };
     const cancel = this.#ports.exchange.pull(member, request, {
       onProgress: () => undefined,
+      newDraft: this.#worker.values.newDraft,
       onPartial: (partial, { coveredBytes = 0, skipped = NOTHING_SKIPPED }) => {
         this.#worker.receive(key, manifest, partial, skipped);
         answered(key, coveredBytes);
@@ -133,9 +134,8 @@ export class PreviewEffects {
   }
 
   #send(responder: PullResponder, key: VertexKey, doneBytes: number): void {
-    const bytes = this.#worker.values.bytesOf(key);
-    if (bytes === undefined) responder.fail("failed", "the preview was lost");
-    else responder.partial(bytes, { isFound: true, coveredBytes: doneBytes });
+    const isSent = this.#worker.values.send(key, responder, { isFound: true, coveredBytes: doneBytes });
+    if (!isSent) responder.fail("failed", "the preview was lost");
   }
 }
 

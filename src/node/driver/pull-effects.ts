@@ -64,6 +64,8 @@ export class PullEffects {
     };
     const cancel = this.#pullWithRetry(member, request, UNKNOWN_JOB_RETRIES, {
       onProgress: (progress) => this.#inbox.reduction({ kind: "pull-progress", pull, progress }),
+      // A merge of shortlisted groups would read a file once per hash prefix.
+      newDraft: "part" in want && want.part.only !== undefined ? undefined : this.#worker.values.newDraft,
       onPartial: (partial, { isFound, skipped = NOTHING_SKIPPED }) => {
         if (!end()) return;
         this.#worker.receive(key, manifest, partial, skipped);
@@ -112,6 +114,7 @@ export class PullEffects {
     let cancel: Cancel = () => undefined;
     const stop = this.#ports.exchange.pull(from, request, {
       onProgress: (progress) => events.onProgress(progress),
+      newDraft: events.newDraft,
       onPartial: (...partial) => events.onPartial(...partial),
       onLocations: (...places) => events.onLocations?.(...places),
       onFailure: (failure, detail) => {

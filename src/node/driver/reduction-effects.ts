@@ -179,13 +179,10 @@ export class ReductionEffects {
       this.#cutSlices({ puller, manifest, keys: [key], part: want.part }, isFound, onLost);
       return;
     }
-    const bytes = this.#worker.values.bytesOf(key);
-    if (bytes === undefined) {
-      onLost();
-      return;
-    }
-    this.responders.delete(puller);
-    responder.partial(bytes, { isFound, skipped: this.#worker.values.skippedOf(key, manifest) });
+    const { values } = this.#worker;
+    const isSent = values.send(key, responder, { isFound, skipped: values.skippedOf(key, manifest) });
+    if (isSent) this.responders.delete(puller);
+    else onLost();
   }
 
   #serveSlices(slices: Omit<Extract<ReductionEffect, { kind: "serve-slices" }>, "kind">): void {

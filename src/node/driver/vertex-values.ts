@@ -3,6 +3,7 @@
 import type { VertexKey } from "../../base/ids.js";
 import type { Manifest } from "../../job/manifest.js";
 import { NOTHING_SKIPPED, renumberSkipped, type SkippedRange } from "../../job/skipped.js";
+import type { PartialOrigin, PullResponder } from "../../ports/exchange.js";
 import type { PartialHandle } from "../../ports/executor.js";
 import type { Store } from "../../ports/store.js";
 import type { PartialDraft, PartialSource, StoredPartial } from "../../ports/stored-partial.js";
@@ -22,7 +23,7 @@ const isStored = (value: Value): value is StoredPartial => "path" in value;
 export class VertexValues {
   readonly #store: Store;
   readonly #isDurable: boolean;
-  /** Values in files are pinned. */
+  /** Values in files are pinned. The file of a received value has a key of its own. */
   readonly #values = new Map<VertexKey, Value>();
   /** The ranges missing from each incomplete value. */
   readonly #skipped = new Map<VertexKey, SkippedOf>();
@@ -41,9 +42,25 @@ export class VertexValues {
     const value = this.#values.get(key);
     if (value instanceof PartialLoan) return undefined;
     if (value !== undefined && !isStored(value)) return value instanceof Uint8Array ? value : value.encoded();
-    const bytes = this.#store.getVertex(key);
+    const bytes = this.#store.getVertex(value?.key ?? key);
     if (bytes === undefined) this.forget(key);
     return bytes;
+  }
+
+  /** Replies to a pull without loading a file. Returns false if the value was lost or is not merged yet. */
+  send(key: VertexKey, responder: PullResponder, origin: PartialOrigin): boolean {
+    if (this.isUnmerged(key)) return false;
+    const loan = this.borrow([key]);
+    const [partial] = loan.sources;
+    if (partial instanceof Uint8Array) responder.partial(partial, origin);
+    else if (partial !== undefined) responder.partial(partial, origin, () => this.#drop(key, partial));
+    loan.release();
+    return partial !== undefined;
+  }
+
+  #drop(key: VertexKey, file: StoredPartial): void {
+    this.forget(key);
+    this.#store.files?.drop(file.key);
   }
 
   /** Returns the handle of a value in memory, without encoding it. */
@@ -71,7 +88,7 @@ export class VertexValues {
         return true;
       });
     }
-    if ((value === undefined || isStored(value)) && loan.addFile(key)) return true;
+    if ((value === undefined || isStored(value)) && loan.addFile(key, value?.key)) return true;
     const bytes = this.bytesOf(key);
     if (bytes !== undefined) loan.sources.push(bytes);
     return bytes !== undefined;
@@ -87,7 +104,17 @@ export class VertexValues {
     return this.#isDurable ? this.#store.files?.draft(key) : undefined;
   }
 
-  set(key: VertexKey, value: PartialHandle | Uint8Array | PartialLoan, skipped?: SkippedOf): void {
+  /** Returns a file that a peer's partial may be written to. */
+  readonly newDraft = (): PartialDraft | undefined => (this.#isDurable ? this.#store.files?.receive() : undefined);
+
+  /** Sets a value from a peer. If its draft cannot be committed, the key stays unset and the merge reports the loss. */
+  receive(key: VertexKey, partial: PartialSource, skipped: SkippedOf): void {
+    const value = partial instanceof Uint8Array ? partial : this.#store.files?.keep(partial);
+    if (value !== undefined) this.set(key, value, skipped);
+    else if (isStored(partial)) this.#store.files?.discard(partial);
+  }
+
+  set(key: VertexKey, value: Value, skipped?: SkippedOf): void {
     const isIncomplete = skipped !== undefined && skipped.ranges.length > 0;
     this.forget(key);
     this.#values.set(key, "encoded" in value ? this.#commit(value, isIncomplete) : value);
@@ -149,7 +176,7 @@ export class VertexValues {
   #release(key: VertexKey): void {
     const value = this.#values.get(key);
     if (value instanceof PartialLoan) value.release();
-    else if (value !== undefined && isStored(value)) this.#store.files?.release(key);
+    else if (value !== undefined && isStored(value)) this.#store.files?.release(value.key);
   }
 
   isWhole(key: VertexKey): boolean {

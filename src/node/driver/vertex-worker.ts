@@ -4,19 +4,16 @@ import type { JobId, VertexKey } from "../../base/ids.js";
 import type { HashBucket, PartialSize } from "../../job/hash-bucket.js";
 import type { Manifest } from "../../job/manifest.js";
 import type { LazyResultTable } from "../../job/result.js";
-import { joinSkipped, NOTHING_SKIPPED, type SkippedRange } from "../../job/skipped.js";
+import { joinSkipped, type SkippedRange } from "../../job/skipped.js";
 import type { Vertex } from "../../job/tree.js";
-import type { PartialHandle, ScanRange, TaskEvents } from "../../ports/executor.js";
+import type { PartialHandle, TaskEvents } from "../../ports/executor.js";
 import { lostKeysOf, type PartialDraft, type PartialSource } from "../../ports/stored-partial.js";
 import type { DriverConfig, DriverPorts } from "./driver-config.js";
-import { FileCheckSchedule } from "./file-check-schedule.js";
 import { JobPlans } from "./job-plans.js";
-import { bytesIn, neededRanges } from "./needed-ranges.js";
 import type { PartialLoan } from "./partial-loan.js";
-import { VertexFiles } from "./vertex-files.js";
 import { type CutEvents, type FinishEvents, type MergeEvents, VertexRun, type WorkEvents } from "./vertex-run.js";
+import { VertexScanner } from "./vertex-scanner.js";
 import { type SkippedOf, VertexValues } from "./vertex-values.js";
-import { ZoneMaps } from "./zone-maps.js";
 
 interface BorrowEvents<Result> extends TaskEvents<Result> {
   onLost(): void;
@@ -41,7 +38,7 @@ export type MergeKind = "whole" | HashBucket | { readonly slice: HashBucket } | 
 /** Maximum number of partials in a deferred merge: the spans of 4 GiB. */
 const MAX_UNMERGED = 256;
 
-/** Maximum size of those that are in memory, having come from other nodes. */
+/** Maximum size of those that are in memory, because they are small or the disk is full. */
 const MAX_UNMERGED_BYTES = 256 * 1024 * 1024;
 
 const MIN_UNMERGED_BYTES = 1024 * 1024;
@@ -57,13 +54,11 @@ export class VertexWorker {
   readonly #config: DriverConfig;
   readonly values: VertexValues;
   readonly plans: JobPlans;
-  readonly #files: VertexFiles;
+  readonly #scanner: VertexScanner;
   /** Cached metadata of local values. Every slice request needs it, and reading the value each time would be slow. */
   readonly #sizes = new Map<VertexKey, PartialSize>();
   readonly #running = new Map<VertexKey, VertexRun>();
   readonly #finishing = new Set<Finishing>();
-  readonly #zoneMaps: ZoneMaps | undefined;
-  #scannedBytes = 0;
   readonly #hasPeers: () => boolean;
 
   constructor(ports: DriverPorts, config: DriverConfig, hasPeers: () => boolean) {
@@ -72,13 +67,17 @@ export class VertexWorker {
     this.#hasPeers = hasPeers;
     this.values = new VertexValues(ports.store, config.isDurable);
     this.plans = new JobPlans(ports, config);
-    this.#files = new VertexFiles(ports.catalog, config.self.name);
-    this.#zoneMaps = config.isDurable ? new ZoneMaps(ports.store) : undefined;
+    const { plans, values } = this;
+    this.#scanner = new VertexScanner(ports, config, {
+      plans,
+      values,
+      draftFor: (key, manifest) => this.#draftFor(key, manifest),
+    });
   }
 
   /** Total bytes scanned on this node, including those of abandoned scans. */
   get scannedBytes(): number {
-    return this.#scannedBytes;
+    return this.#scanner.scannedBytes;
   }
 
   /** Returns a lower bound on a value's contribution to the result size. */
@@ -102,8 +101,9 @@ export class VertexWorker {
   }
 
   /** Stores a value received from a peer. */
-  receive(key: VertexKey, manifest: Manifest, partial: Uint8Array, skipped: readonly SkippedRange[]): void {
-    this.#set(key, partial, { manifest, ranges: skipped });
+  receive(key: VertexKey, manifest: Manifest, partial: PartialSource, skipped: readonly SkippedRange[]): void {
+    this.values.receive(key, partial, { manifest, ranges: skipped });
+    this.#sizes.delete(key);
   }
 
   /** See `ReductionOptions`. */
@@ -183,83 +183,14 @@ export class VertexWorker {
     }
   }
 
-  #set(key: VertexKey, value: PartialHandle | Uint8Array | PartialLoan, skipped?: SkippedOf): void {
+  #set(key: VertexKey, value: PartialHandle | PartialLoan, skipped?: SkippedOf): void {
     this.values.set(key, value, skipped);
     this.#sizes.delete(key);
     if ("encoded" in value && value.written !== undefined) this.#sizes.set(key, value.written.size);
   }
 
   scan(key: VertexKey, manifest: Manifest, vertex: Vertex, events: WorkEvents): void {
-    const run = this.#begin(key, manifest, events);
-    this.#files.open(manifest, vertex, (opened) => {
-      if (run.isOver) return;
-      if ("failure" in opened) {
-        run.fail(opened.failure, opened.detail);
-        return;
-      }
-      const { map } = this.plans.planOf(manifest);
-      const count = this.#scanCounter();
-      const checks = new FileCheckSchedule(this.#ports.clock);
-      const all = { ranges: opened, passedOver: undefined };
-      const { ranges, passedOver } =
-        neededRanges(manifest, map, opened) ?? this.#zoneMaps?.prune(manifest, map, vertex, opened) ?? all;
-      // With many files the ranges are large, so the callbacks must not capture them.
-      const scannedBytes = bytesIn(ranges);
-      const name = onlyFileOf(opened);
-      run.cancel = this.#ports.executor.scan(
-        {
-          ...{ work: key, map, ranges },
-          ...(passedOver === undefined ? {} : { passedOver }),
-          ...this.#draftFor(key, manifest),
-        },
-        {
-          onProgress: (doneBytes) => {
-            count(doneBytes);
-            run.progress(doneBytes);
-            if (checks.isDue()) this.#abortIfChanged(run, manifest, vertex);
-          },
-          onDone: (handle) => {
-            count(scannedBytes);
-            // The result is valid only if the files still match the manifest.
-            this.#files.check(manifest, vertex, (problem) => {
-              if (problem !== undefined) {
-                this.values.discard(handle);
-                run.fail(problem.failure, problem.detail);
-                return;
-              }
-              this.#zoneMaps?.record(manifest, map, vertex, handle.seen ?? []);
-              this.#done(run, handle, handle.skipped ?? NOTHING_SKIPPED);
-            });
-          },
-          onFailed: (error) => {
-            // If a file was truncated or replaced, report that as the cause of the failure.
-            this.#files.check(manifest, vertex, (problem) => {
-              if (problem !== undefined) run.fail(problem.failure, problem.detail);
-              else run.fail("failed", namingFile(error.message, name));
-            });
-          },
-        },
-      );
-    });
-  }
-
-  /** Aborts a scan whose files no longer match the manifest. */
-  #abortIfChanged(run: VertexRun, manifest: Manifest, vertex: Vertex): void {
-    this.#files.check(manifest, vertex, (problem) => {
-      if (problem === undefined || run.isOver) return;
-      run.cancel();
-      run.fail(problem.failure, problem.detail);
-    });
-  }
-
-  /** Returns a callback that adds one scan's cumulative progress to the node's total. */
-  #scanCounter(): (doneBytes: number) => void {
-    let countedBytes = 0;
-    return (doneBytes) => {
-      const newBytes = Math.max(0, doneBytes - countedBytes);
-      countedBytes += newBytes;
-      this.#scannedBytes += newBytes;
-    };
+    this.#scanner.scan(this.#begin(key, manifest, events), key, manifest, vertex);
   }
 
   /** Merges values. If the store has lost any of them, calls `onLost` instead. */
@@ -291,7 +222,7 @@ export class VertexWorker {
     }
     const run = this.#begin(key, manifest, events, () => loan.release());
     const ended = {
-      onDone: (handle: PartialHandle) => this.#done(run, handle, skipped),
+      onDone: (handle: PartialHandle) => (run.isOver ? this.values.discard(handle) : run.done(handle, skipped)),
       onFailed: (error: Error) => {
         const lost = lostKeysOf(error);
         if (lost === undefined) return run.fail("failed", error.message);
@@ -330,11 +261,6 @@ export class VertexWorker {
         },
       });
     }
-  }
-
-  #done(run: VertexRun, handle: PartialHandle, skipped: readonly SkippedRange[]): void {
-    if (run.isOver) this.values.discard(handle);
-    else run.done(handle, skipped);
   }
 
   #draftFor(key: VertexKey, manifest: Manifest): { readonly draft?: PartialDraft } {
@@ -393,13 +319,3 @@ export class VertexWorker {
     return run;
   }
 }
-
-/** Returns the name of the ranges' file, or undefined if there are several files. */
-function onlyFileOf(ranges: readonly ScanRange[]): string | undefined {
-  const name = ranges[0]?.fileName;
-  return ranges.every((range) => range.fileName === name) ? name : undefined;
-}
-
-/** Prefixes an error message with the file name, unless it is unknown or already included. */
-const namingFile = (message: string, name: string | undefined): string =>
-  name === undefined || message.includes(name) ? message : `${name}: ${message}`;

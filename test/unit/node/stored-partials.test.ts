@@ -1,12 +1,13 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { crc32 } from "node:zlib";
 import { afterAll, describe, expect, test } from "vitest";
 import { DEFAULT_LOG_OPTIONS, generateLog } from "../../../scripts/generate/log/log-generator.js";
 import type { VertexKey } from "../../../src/base/ids.js";
 import { COMBINED } from "../../../src/engine/formats/known/access-log.js";
 import { Kernels } from "../../../src/engine/kernels/kernels.js";
-import type { GroupBucket } from "../../../src/engine/partial/group-bucket.js";
+import { ALL_GROUPS, type GroupBucket } from "../../../src/engine/partial/group-bucket.js";
 import { hasSideTables, isSliceable } from "../../../src/engine/partial/partial-size.js";
 import { combinePlans, type MapPlan } from "../../../src/engine/plan.js";
 import { compileQuery } from "../../../src/engine/sql/compile-query.js";
@@ -14,6 +15,7 @@ import { VertexAccumulator } from "../../../src/engine/vertex-accumulator.js";
 import { absorbAll, absorbBucket, writePartial } from "../../../src/executor/stored-partials.js";
 import { ALL_BUCKETS } from "../../../src/job/hash-bucket.js";
 import type { WrittenPartial } from "../../../src/ports/stored-partial.js";
+import { SealedFileWriter } from "../../../src/runtime/sealed-file.js";
 import { aggregate, BYTES, field, memoryReader, plan, STATUS, wholeRange } from "../engine/plans.js";
 
 const directory = mkdtempSync(join(tmpdir(), "logmr-stored-"));
@@ -66,6 +68,22 @@ describe.each(PLANS)("A partial of %s in a file", (name, map) => {
     absorbAll(accumulator, [partial], share, isInTurn);
     return accumulator.seal();
   };
+
+  test("from a peer is validated like one in memory", () => {
+    const received = (name: string, bytes: Uint8Array): WrittenPartial => {
+      const path = join(directory, `${key}-${name}`);
+      const writer = new SealedFileWriter(key, path);
+      writer.write(bytes);
+      writer.finish(crc32(bytes));
+      const { marks: _, ...file } = written;
+      return { ...file, path, isReceived: true };
+    };
+    expect(Buffer.compare(merged(ALL_GROUPS, received("valid", inMemory)), inMemory)).toBe(0);
+    const invalid = Buffer.from(inMemory).fill(0xff, 1000, 1200);
+    expect(() => merged(ALL_GROUPS, received("checksum", invalid))).toThrow("has a wrong checksum");
+    invalid.writeUInt32LE(crc32(invalid.subarray(0, -8)), invalid.length - 8);
+    expect(() => merged(ALL_GROUPS, received("rows", invalid))).toThrow("has an invalid row");
+  });
 
   test.each(SHARES)("gives the same bucket $index of $of as in memory, with and without marks", (share) => {
     const expected = merged(share, inMemory);

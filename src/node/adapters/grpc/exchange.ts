@@ -16,7 +16,7 @@ import { CHANNEL_OPTIONS } from "./channel.js";
 import { exchangeServer } from "./exchange-server.js";
 import { DescriptionJoiner } from "./file-descriptions.js";
 import { FrameJoiner, framesOf, MAX_RECORD_BYTES, writeAll } from "./frames.js";
-import { startPull } from "./pull-client.js";
+import { startPull, type TransferEvents } from "./pull-client.js";
 import { readStream } from "./read-stream.js";
 import { channelSecurity } from "./secure-channel.js";
 import { SharedPulls } from "./shared-pulls.js";
@@ -57,7 +57,21 @@ export class GrpcExchange implements Exchange {
     this.#handlers = handlers;
   }
 
+  /** A node with a full disk must keep answering, so a partial that does not fit in its draft is pulled again into memory. */
   pull(from: Member, request: PullRequest, events: PullEvents): Cancel {
+    const start = (newDraft: PullEvents["newDraft"]): Cancel =>
+      this.#transfer(from, request, {
+        ...events,
+        newDraft,
+        onNoSpace: () => {
+          cancel = start(undefined);
+        },
+      });
+    let cancel = start(events.newDraft);
+    return () => cancel();
+  }
+
+  #transfer(from: Member, request: PullRequest, events: TransferEvents): Cancel {
     const { client, values, slices } = this.#channel(from);
     const { want } = request;
     if (want?.kind === "slice" || want?.kind === "slices") return slices.start(request, events);

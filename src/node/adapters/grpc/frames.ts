@@ -3,7 +3,7 @@
 /** A quarter of the message size limit, which leaves ample room for other fields. */
 export const FRAME_BYTES = 1024 * 1024;
 
-/** Maximum size of a partial or job record. A peer that sends more is broken or malicious. */
+/** Maximum size of a job record, or of a partial in memory. A peer that sends more is broken or malicious. */
 export const MAX_RECORD_BYTES = 1024 * 1024 * 1024;
 
 /** The writable side of a client or server stream. */

@@ -1,6 +1,5 @@
 /** The client side of a pull. Reports progress, followed by either the verified partial or one failure. */
 
-import { crc32 } from "node:zlib";
 import { type ServiceError, status } from "@grpc/grpc-js";
 import {
   type ExchangeClient,
@@ -12,7 +11,8 @@ import {
 import type { FinishedVertex } from "../../../job/hash-bucket.js";
 import type { Cancel } from "../../../ports/clock.js";
 import type { PullEvents, PullFailure, PullProgress, PullRequest } from "../../../ports/exchange.js";
-import { FRAME_BYTES, FrameJoiner, MAX_RECORD_BYTES } from "./frames.js";
+import { FRAME_BYTES, MAX_RECORD_BYTES } from "./frames.js";
+import { IncomingPartial, type ReceiveProblem } from "./incoming-partial.js";
 import { pullFailureOf } from "./pull-codes.js";
 import { pullResponseFromBytes } from "./pull-messages.js";
 import { readStream } from "./read-stream.js";
@@ -26,7 +26,12 @@ export const pullToWire = (request: PullRequest): WirePull => ({
   previewMs: Math.ceil(request.previewMs ?? 0),
 });
 
-export function startPull(channel: ExchangeClient, request: PullRequest, events: PullEvents): Cancel {
+export interface TransferEvents extends PullEvents {
+  /** The pull has ended without an outcome, because the draft could not be written. */
+  onNoSpace(): void;
+}
+
+export function startPull(channel: ExchangeClient, request: PullRequest, events: TransferEvents): Cancel {
   const pull = new Pull(events);
   const { path, requestSerialize } = ExchangeService.pull;
   const call = channel.makeServerStreamRequest(path, requestSerialize, pullResponseFromBytes, pullToWire(request));
@@ -45,14 +50,14 @@ export function startPull(channel: ExchangeClient, request: PullRequest, events:
 
 /** Assembles the messages of one pull into its outcome. */
 export class Pull {
-  readonly #events: PullEvents;
-  readonly #joiner = new FrameJoiner(MAX_RECORD_BYTES);
-  #checksum = 0;
+  readonly #events: TransferEvents;
+  readonly #partial: IncomingPartial;
   #isDone = false;
   #progress: PullProgress = { doneBytes: 0, queuedBytes: 0, isWaiting: false, activity: 0 };
 
-  constructor(events: PullEvents) {
+  constructor(events: TransferEvents) {
     this.#events = events;
+    this.#partial = new IncomingPartial(events.newDraft);
   }
 
   /** Whether the pull has completed, failed or been withdrawn. */
@@ -62,6 +67,7 @@ export class Pull {
 
   withdraw(): void {
     this.#isDone = true;
+    this.#partial.discard();
   }
 
   /** Handles a message. Returns false if the stream should be canceled. */
@@ -77,13 +83,7 @@ export class Pull {
         });
         return true;
       case "chunk":
-        this.#checksum = crc32(event.value.data, this.#checksum);
-        if (!this.#joiner.push(event.value.data)) {
-          this.#fail("failed", `the partial exceeds ${MAX_RECORD_BYTES} bytes`);
-        } else if (event.value.data.length >= FRAME_BYTES) {
-          // A long transfer must not look like silence, or more nodes would send the same partial over a slow link.
-          this.#report({ ...this.#progress, isWaiting: false, activity: this.#progress.activity + FRAME_BYTES });
-        }
+        this.#receive(event.value.data);
         return !this.#isDone;
       case "end":
         this.#deliver(event.value);
@@ -112,26 +112,45 @@ export class Pull {
     this.#events.onProgress(progress);
   }
 
+  #receive(chunk: Uint8Array): void {
+    const problem = this.#partial.push(chunk);
+    if (problem !== undefined) this.#abort(problem);
+    // A long transfer must not look like silence, or more nodes would send the same partial over a slow link.
+    else if (chunk.length >= FRAME_BYTES)
+      this.#report({ ...this.#progress, isWaiting: false, activity: this.#progress.activity + FRAME_BYTES });
+  }
+
+  #abort(problem: ReceiveProblem): void {
+    this.withdraw();
+    if (problem === "no-space") this.#events.onNoSpace();
+    else this.#events.onFailure("failed", `the partial exceeds ${MAX_RECORD_BYTES} bytes`);
+  }
+
   #deliver(end: PartialEnd): void {
-    if (Number(end.length) !== this.#joiner.lengthBytes || end.crc32 !== this.#checksum) {
+    if (Number(end.length) !== this.#partial.lengthBytes || end.crc32 !== this.#partial.checksum) {
       this.#fail("failed", "the partial was corrupted in transit");
+      return;
+    }
+    const partial = this.#partial.finish();
+    if (partial === "no-space") {
+      this.#abort(partial);
       return;
     }
     this.#isDone = true;
     const { found: isFound, coveredBytes } = end;
     const preview = coveredBytes > 0n ? { coveredBytes: Number(coveredBytes) } : {};
     const skipped = end.skipped.map(skippedFromWire);
-    this.#events.onPartial(this.#joiner.join(), { isFound, skipped, ...preview });
+    this.#events.onPartial(partial, { isFound, skipped, ...preview });
   }
 
   #places(finished: readonly FinishedVertex[], isFound: boolean): void {
-    this.#isDone = true;
+    this.withdraw();
     this.#events.onLocations?.(finished, isFound);
   }
 
   #fail(failure: PullFailure, detail: string): void {
     if (this.#isDone) return;
-    this.#isDone = true;
+    this.withdraw();
     this.#events.onFailure(failure, detail);
   }
 }

@@ -25,19 +25,29 @@ function serve(handlers: ExchangeHandlers, wire: PullRequest, sink: ResponseSink
   const task = taskFromWire(wire);
   if (task === undefined) return undefined;
   const preview = previewMs > 0 ? { previewMs } : {};
-  return handlers.onPull({ jobId: jobId as JobId, manifestDigest, ...task, ...preview }, new StreamResponder(sink));
+  const responder = new StreamResponder(sink);
+  const withdraw = handlers.onPull({ jobId: jobId as JobId, manifestDigest, ...task, ...preview }, responder);
+  return () => {
+    responder.close();
+    withdraw();
+  };
 }
 
 /** Writes `end` as a separate message. */
-function writeSeparately({ response, end }: Answer, write: (response: PullResponse) => boolean): boolean {
-  const isReady = write(response);
+function writeSeparately(
+  { response, end }: Answer,
+  onWritten: (() => void) | undefined,
+  write: (response: PullResponse, onWritten?: () => void) => boolean,
+): boolean {
+  const isReady = write(response, onWritten);
   return end === undefined ? isReady : write({ event: { $case: "end", value: end } });
 }
 
 export function servePull(handlers: ExchangeHandlers, call: ServerWritableStream<PullRequest, PullResponse>): void {
   const withdraw = serve(handlers, call.request, {
+    peer: call.getPeer(),
     chunkBytes: FRAME_BYTES,
-    write: (answer) => writeSeparately(answer, (response) => call.write(response)),
+    write: (answer, onWritten) => writeSeparately(answer, onWritten, (response, done) => call.write(response, done)),
     once: (event, listener) => call.once(event, listener),
     isOpen: () => !call.cancelled,
     end: () => call.end(),
@@ -122,8 +132,9 @@ class MultiplexedPulls {
     // The pull may complete synchronously, before `serve` returns its cancel function.
     this.#open.set(number, () => undefined);
     const withdraw = serve(this.#handlers, pull, {
+      peer: this.#call.getPeer(),
       chunkBytes: pull.task?.$case === "slice" || pull.task?.$case === "slices" ? FRAME_BYTES : SHARED_CHUNK_BYTES,
-      write: (answer) => this.#write(number, answer),
+      write: (answer, onWritten) => this.#write(number, answer, onWritten),
       once: (event, listener) => this.#call.once(event, listener),
       isOpen: () => this.#open.has(number),
       end: () => {
@@ -135,9 +146,10 @@ class MultiplexedPulls {
     else if (this.#open.has(number)) this.#open.set(number, withdraw);
   }
 
-  #write(number: number, answer: Answer): boolean {
-    if (this.#takesEnd) return this.#call.write({ number, response: answer.response, end: answer.end });
-    return writeSeparately(answer, (response) => this.#call.write({ number, response, end: undefined }));
+  #write(number: number, answer: Answer, onWritten?: () => void): boolean {
+    const write = (response: PullResponse, done?: () => void, end?: Answer["end"]): boolean =>
+      this.#call.write({ number, response, end }, done);
+    return this.#takesEnd ? write(answer.response, onWritten, answer.end) : writeSeparately(answer, onWritten, write);
   }
 
   #endIfServed(): void {

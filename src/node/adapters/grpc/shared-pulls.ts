@@ -11,8 +11,8 @@ import {
   type PullManyResponse,
 } from "../../../generated/logmr/v1/exchange.js";
 import type { Cancel } from "../../../ports/clock.js";
-import type { PullEvents, PullRequest } from "../../../ports/exchange.js";
-import { Pull, pullToWire } from "./pull-client.js";
+import type { PullRequest } from "../../../ports/exchange.js";
+import { Pull, pullToWire, type TransferEvents } from "./pull-client.js";
 import { pullManyResponseFromBytes } from "./pull-messages.js";
 import { readStream } from "./read-stream.js";
 
@@ -35,7 +35,7 @@ export class SharedPulls {
     this.#channel = channel;
   }
 
-  start(request: PullRequest, events: PullEvents): Cancel {
+  start(request: PullRequest, events: TransferEvents): Cancel {
     this.#call ??= this.#open();
     const call = this.#call;
     call.isUsed = true;

@@ -12,7 +12,7 @@ import { removeFile } from "../../../runtime/replace-file.js";
 import type { DiskUse } from "./disk.js";
 import { type Environment, readSealed, type Table } from "./environment.js";
 import type { Preallocator } from "./preallocator.js";
-import type { VertexFiles } from "./vertex-files.js";
+import { isReceived, type VertexFiles } from "./vertex-files.js";
 
 /** LMDB's map size grows automatically, so it does not limit the cache. */
 const DEFAULT_QUOTA_BYTES = 16 * 1024 ** 3;
@@ -113,9 +113,14 @@ export class VertexCache implements VertexFilesPort {
     }
   }
 
+  receive(): PartialDraft {
+    return this.draft(this.#files.draftKey("received"));
+  }
+
   keep(draft: StoredPartial): StoredPartial | undefined {
     try {
-      if (!this.#evictFor(draft.bytes)) return undefined;
+      // A received file may exceed the quota until it is merged, because it would otherwise have to be held in memory.
+      if (!this.#evictFor(draft.bytes) && !isReceived(draft.key)) return undefined;
       this.#currentDiskBudget().bytes -= draft.bytes;
       this.#files.put(draft);
     } catch {
@@ -161,7 +166,7 @@ export class VertexCache implements VertexFilesPort {
   /** Marks a vertex as most recently used, or removes it from the list if it is missing. */
   #touch(key: VertexKey, exists: boolean): void {
     this.#used.delete(key);
-    if (!exists) return;
+    if (!exists || isReceived(key)) return;
     this.#used.add(copyOf(key));
     for (const oldest of this.#used) {
       if (this.#used.size <= this.#lruSize) return;

@@ -13,6 +13,9 @@ import { isSealedFile, readSealedFile, sealedFileBytes } from "../../../runtime/
 
 const DRAFT = ".draft";
 
+/** A received file keeps the name of a draft, so it does not survive a restart. */
+export const isReceived = (key: VertexKey): boolean => key.endsWith(DRAFT);
+
 export class VertexFiles {
   readonly #directory: string;
   /** The size of each partial. */
@@ -25,7 +28,7 @@ export class VertexFiles {
   readonly #holds = new Map<VertexKey, number>();
   totalBytes = 0;
   heldBytes = 0;
-  #nextDraft = 1;
+  #nextDraft = 0;
 
   /** Creates the directory if necessary. Throws on I/O errors. */
   constructor(directory: string) {
@@ -58,9 +61,13 @@ export class VertexFiles {
 
   /** Returns a unique path, because an abandoned thread may still be writing an earlier draft. */
   draftPath(key: VertexKey): string {
-    const path = join(this.#directory, `${key}.${this.#nextDraft}${DRAFT}`);
+    return this.#pathOf(this.draftKey(key));
+  }
+
+  /** Returns a unique key whose file is deleted by its last {@link release}. */
+  draftKey(prefix: string): VertexKey {
     this.#nextDraft += 1;
-    return path;
+    return `${prefix}.${this.#nextDraft}${DRAFT}` as VertexKey;
   }
 
   /** Throws on I/O errors. */
@@ -78,13 +85,15 @@ export class VertexFiles {
     if (holds === 0) this.heldBytes += bytes;
     this.#holds.set(key, holds + 1);
     const marks = this.#marks.get(key);
-    return { key, path: this.#pathOf(key), bytes, ...(marks === undefined ? {} : { marks }) };
+    const file = { key, path: this.#pathOf(key), bytes };
+    return isReceived(key) ? { ...file, isReceived: true } : { ...file, ...(marks === undefined ? {} : { marks }) };
   }
 
   release(key: VertexKey): void {
     const holds = this.#holds.get(key) ?? 0;
     if (holds > 1) this.#holds.set(key, holds - 1);
     else if (this.#holds.delete(key)) this.heldBytes -= this.#bytes.get(key) ?? 0;
+    if (holds === 1 && isReceived(key)) this.remove(key);
   }
 
   /** Returns undefined, and removes the entry, if the file is missing or damaged. */

@@ -5,6 +5,7 @@ import type { Member } from "../../../cluster/member.js";
 import type { Cancel } from "../../../ports/clock.js";
 import type { Exchange, ExchangeHandlers, PullEvents, PullRequest } from "../../../ports/exchange.js";
 import type { DescribeRequest, FileDescription } from "../../../ports/source-catalog.js";
+import { readSealedFile } from "../../../runtime/sealed-file.js";
 
 interface MemoryNode {
   readonly handlers: ExchangeHandlers;
@@ -64,7 +65,12 @@ class MemoryExchange implements Exchange {
         progress: (progress) => {
           if (!isDone) events.onProgress(progress);
         },
-        partial: (partial, origin) => end(() => events.onPartial(partial, origin)),
+        partial: (partial, origin, onLost) => {
+          const bytes = partial instanceof Uint8Array ? partial : readSealedFile(partial.key, partial.path);
+          if (bytes !== undefined) return end(() => events.onPartial(bytes, origin));
+          onLost?.();
+          end(() => events.onFailure("failed", "the partial's file is missing or damaged"));
+        },
         places: (finished, isFound) => end(() => events.onLocations?.(finished, isFound)),
         fail: (failure, detail) => end(() => events.onFailure(failure, detail)),
       });

@@ -3,6 +3,7 @@
 import { scannedLinesOf } from "../../../engine/front/partials.js";
 import type { Exchange, ExchangeHandlers, PullEvents, PullResponder } from "../../../ports/exchange.js";
 import type { Executor, TaskEvents } from "../../../ports/executor.js";
+import { lengthOf } from "../../../ports/stored-partial.js";
 import type { NodeMetrics, PullOutcome, Work } from "./node-metrics.js";
 
 export function meteredExecutor(pool: Executor, metrics: NodeMetrics): Executor {
@@ -58,9 +59,10 @@ function meteredPull(events: PullEvents, metrics: NodeMetrics): PullEvents {
   const { onLocations } = events;
   return {
     onProgress: (progress) => events.onProgress(progress),
+    newDraft: events.newDraft,
     onPartial: (partial, origin) => {
       ended("partial");
-      metrics.receivedBytes.inc(partial.length);
+      metrics.receivedBytes.inc(lengthOf(partial));
       events.onPartial(partial, origin);
     },
     ...(onLocations === undefined
@@ -88,10 +90,10 @@ const meteredHandlers = (handlers: ExchangeHandlers, metrics: NodeMetrics): Exch
 
 const meteredResponder = (responder: PullResponder, metrics: NodeMetrics): PullResponder => ({
   progress: (progress) => responder.progress(progress),
-  partial: (partial, origin) => {
+  partial: (partial, origin, onLost) => {
     metrics.pullsServed.inc({ outcome: origin.isFound ? "found" : "computed" });
-    metrics.sentBytes.inc(partial.length);
-    responder.partial(partial, origin);
+    metrics.sentBytes.inc(lengthOf(partial));
+    responder.partial(partial, origin, onLost);
   },
   places: (finished, isFound) => {
     metrics.pullsServed.inc({ outcome: "places" });

@@ -1,0 +1,121 @@
+/** Scans spans on the executor. Skips the ranges that a job does not need, and checks that the files match the manifest. */
+
+import type { VertexKey } from "../../base/ids.js";
+import type { Manifest } from "../../job/manifest.js";
+import { NOTHING_SKIPPED } from "../../job/skipped.js";
+import type { Vertex } from "../../job/tree.js";
+import type { ScanRange, ScanTask } from "../../ports/executor.js";
+import type { DriverConfig, DriverPorts } from "./driver-config.js";
+import { FileCheckSchedule } from "./file-check-schedule.js";
+import type { JobPlans } from "./job-plans.js";
+import { bytesIn, neededRanges } from "./needed-ranges.js";
+import { VertexFiles } from "./vertex-files.js";
+import type { VertexRun } from "./vertex-run.js";
+import type { VertexValues } from "./vertex-values.js";
+import { ZoneMaps } from "./zone-maps.js";
+
+interface ScanContext {
+  readonly plans: JobPlans;
+  readonly values: VertexValues;
+  draftFor(key: VertexKey, manifest: Manifest): Pick<ScanTask, "draft">;
+}
+
+export class VertexScanner {
+  /** Total bytes scanned on this node, including those of abandoned scans. */
+  scannedBytes = 0;
+  readonly #ports: DriverPorts;
+  readonly #context: ScanContext;
+  readonly #files: VertexFiles;
+  readonly #zoneMaps: ZoneMaps | undefined;
+
+  constructor(ports: DriverPorts, config: DriverConfig, context: ScanContext) {
+    this.#ports = ports;
+    this.#context = context;
+    this.#files = new VertexFiles(ports.catalog, config.self.name);
+    this.#zoneMaps = config.isDurable ? new ZoneMaps(ports.store) : undefined;
+  }
+
+  /** Ends `run` with the partial of the vertex, or with a failure. */
+  scan(run: VertexRun, key: VertexKey, manifest: Manifest, vertex: Vertex): void {
+    this.#files.open(manifest, vertex, (opened) => {
+      if (run.isOver) return;
+      if ("failure" in opened) {
+        run.fail(opened.failure, opened.detail);
+        return;
+      }
+      const { map } = this.#context.plans.planOf(manifest);
+      const count = this.#scanCounter();
+      const checks = new FileCheckSchedule(this.#ports.clock);
+      const all = { ranges: opened, passedOver: undefined };
+      const { ranges, passedOver } =
+        neededRanges(manifest, map, opened) ?? this.#zoneMaps?.prune(manifest, map, vertex, opened) ?? all;
+      // With many files the ranges are large, so the callbacks must not capture them.
+      const scannedBytes = bytesIn(ranges);
+      const name = onlyFileOf(opened);
+      run.cancel = this.#ports.executor.scan(
+        {
+          ...{ work: key, map, ranges },
+          ...(passedOver === undefined ? {} : { passedOver }),
+          ...this.#context.draftFor(key, manifest),
+        },
+        {
+          onProgress: (doneBytes) => {
+            count(doneBytes);
+            run.progress(doneBytes);
+            if (checks.isDue()) this.#abortIfChanged(run, manifest, vertex);
+          },
+          onDone: (handle) => {
+            count(scannedBytes);
+            // The result is valid only if the files still match the manifest.
+            this.#files.check(manifest, vertex, (problem) => {
+              if (problem !== undefined) {
+                this.#context.values.discard(handle);
+                run.fail(problem.failure, problem.detail);
+                return;
+              }
+              this.#zoneMaps?.record(manifest, map, vertex, handle.seen ?? []);
+              if (run.isOver) this.#context.values.discard(handle);
+              else run.done(handle, handle.skipped ?? NOTHING_SKIPPED);
+            });
+          },
+          onFailed: (error) => {
+            // If a file was truncated or replaced, report that as the cause of the failure.
+            this.#files.check(manifest, vertex, (problem) => {
+              if (problem !== undefined) run.fail(problem.failure, problem.detail);
+              else run.fail("failed", namingFile(error.message, name));
+            });
+          },
+        },
+      );
+    });
+  }
+
+  /** Aborts a scan whose files no longer match the manifest. */
+  #abortIfChanged(run: VertexRun, manifest: Manifest, vertex: Vertex): void {
+    this.#files.check(manifest, vertex, (problem) => {
+      if (problem === undefined || run.isOver) return;
+      run.cancel();
+      run.fail(problem.failure, problem.detail);
+    });
+  }
+
+  /** Returns a callback that adds one scan's cumulative progress to the node's total. */
+  #scanCounter(): (doneBytes: number) => void {
+    let countedBytes = 0;
+    return (doneBytes) => {
+      const newBytes = Math.max(0, doneBytes - countedBytes);
+      countedBytes += newBytes;
+      this.scannedBytes += newBytes;
+    };
+  }
+}
+
+/** Returns the name of the ranges' file, or undefined if there are several files. */
+function onlyFileOf(ranges: readonly ScanRange[]): string | undefined {
+  const name = ranges[0]?.fileName;
+  return ranges.every((range) => range.fileName === name) ? name : undefined;
+}
+
+/** Prefixes an error message with the file name, unless it is unknown or already included. */
+const namingFile = (message: string, name: string | undefined): string =>
+  name === undefined || message.includes(name) ? message : `${name}: ${message}`;
