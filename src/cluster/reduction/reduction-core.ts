@@ -9,33 +9,26 @@
  */
 
 import type { JobId, NodeId, VertexKey } from "../../base/ids.js";
-import { ALL_BUCKETS, type FinishedVertex, hashBuckets } from "../../job/hash-bucket.js";
 import { type Manifest, manifestDigest } from "../../job/manifest.js";
 import type { View } from "../member.js";
 import type { Waiter } from "./computing/vertex-task.js";
 import type { VertexTasks } from "./computing/vertex-tasks.js";
-import { Cover } from "./cover.js";
-import { VertexFetch } from "./fetching/vertex-fetch.js";
-import { VertexFetches } from "./fetching/vertex-fetches.js";
+import type { VertexFetches } from "./fetching/vertex-fetches.js";
 import { JobContext } from "./job-context.js";
-import { lostDetail } from "./lost-values.js";
+import { JobRoots } from "./job-roots.js";
 import { Previews } from "./previews.js";
-import type { PulledWant, ReductionEffect, ReductionInput, VertexFailure } from "./reduction-events.js";
+import type { PulledWant, ReductionEffect, ReductionInput } from "./reduction-events.js";
 import { type ReductionOptions, ReductionState } from "./reduction-state.js";
-import { bucketBitsFor, RootBuckets } from "./root-buckets.js";
-import { doneByNode, doneBytesOf, doneSpansOf, queuedBytesOf } from "./root-progress.js";
+import { doneByNode, queuedBytesOf } from "./root-progress.js";
 import { type RunningJob, runningJob } from "./running-job.js";
-import { shortlistOf } from "./shortlist.js";
 import { OwnSlowness } from "./stragglers/own-slowness.js";
-import { keyOfWant, type VertexWant, WHOLE } from "./vertex-want.js";
-
-/** After this many failed bucketed merges, the root is merged whole. */
-const MAX_BUCKET_FAILURES = 2;
+import { keyOfWant, type VertexWant } from "./vertex-want.js";
 
 type Input<Kind extends ReductionInput["kind"]> = Extract<ReductionInput, { kind: Kind }>;
 
 export class ReductionCore {
   readonly #state: ReductionState;
+  readonly #roots: JobRoots;
   readonly #fetches: VertexFetches;
   readonly #tasks: VertexTasks;
   readonly #previews: Previews;
@@ -43,10 +36,8 @@ export class ReductionCore {
 
   constructor(view: View, options: ReductionOptions) {
     this.#state = new ReductionState(view, options);
-    this.#fetches = new VertexFetches(this.#state, {
-      delivered: (fetch) => this.#delivered(fetch),
-      failed: (fetch, failure, detail) => this.#fetchFailed(fetch, failure, detail),
-    });
+    this.#roots = new JobRoots(this.#state);
+    this.#fetches = this.#roots.fetches;
     this.#tasks = this.#fetches.tasks;
     this.#previews = new Previews(this.#state);
   }
@@ -92,10 +83,10 @@ export class ReductionCore {
         this.#onWork(input);
         break;
       case "cover":
-        this.#onCover(input.jobId);
+        this.#roots.cover(input.jobId);
         break;
       case "cover-lost":
-        this.#onCoverLost(input);
+        this.#roots.coverLost(input.jobId, input.keys);
         break;
       case "rest":
         this.#onRest(input.jobId);
@@ -128,7 +119,7 @@ export class ReductionCore {
         this.#tasks.failed(input.key, input.failure, input.detail);
         break;
       case "candidates-failed":
-        this.#onCandidatesFailed(input.jobId);
+        this.#roots.candidatesFailed(input.jobId);
         break;
       case "pull-progress":
         this.#fetches.pullProgressed(input.pull, input.progress);
@@ -170,85 +161,8 @@ export class ReductionCore {
     if (known !== undefined && known.digest !== digest) this.#onRest(manifest.jobId);
     const job = jobs.get(manifest.jobId) ?? runningJob(new JobContext(manifest), digest);
     jobs.set(manifest.jobId, job);
-    if (root && job.root === undefined) this.#fetchRoot(job);
+    if (root && job.root === undefined) this.#roots.start(job);
     if (isNew && !job.hasSpeculated) this.#startOwnSpans(job);
-  }
-
-  #fetchRoot(job: RunningJob): void {
-    const { context } = job;
-    job.root = new VertexFetch(context, context.root, undefined, this.#wantOfRoot(job));
-    this.#fetches.advance(job.root);
-  }
-
-  /**
-   * Chooses what to request for the root:
-   *
-   * - `first`, for a query with LIMIT and no ORDER BY.
-   * - The whole value, if a bucketed merge is impossible or has failed.
-   * - `answer`, if an earlier job left it in the store.
-   * - Otherwise the value, or its locations if it is large.
-   */
-  #wantOfRoot({ context, bucketFailures }: RunningJob): VertexWant {
-    const { options } = this.#state;
-    const rows = options.firstRowsOf(context.manifest);
-    if (rows !== undefined && !context.isSpan(context.root)) return { kind: "first", rows };
-    const finish = options.finishOf(context.manifest);
-    if (finish === undefined || bucketFailures >= MAX_BUCKET_FAILURES) return WHOLE;
-    const answer: VertexWant = { kind: "answer", finish };
-    if (options.hasValue(keyOfWant(context.keyOf(context.root), answer))) return answer;
-    return { kind: "value", inlineBytes: options.protocol.inlineBytes };
-  }
-
-  /** Merges a root that is too large for one node, from top-k candidates or by hash bucket. */
-  #onLocated(job: RunningJob, finished: readonly FinishedVertex[]): void {
-    const { context } = job;
-    const { options } = this.#state;
-    const finish = options.finishOf(context.manifest);
-    if (finish === undefined) {
-      this.#abandonBuckets(job, MAX_BUCKET_FAILURES);
-      return;
-    }
-    const parts = hashBuckets(bucketBitsFor(finished, options.bucketBytesOf(context.manifest)));
-    const order = parts.length > 1 && job.bucketFailures === 0 ? options.topKOrderOf(context.manifest) : undefined;
-    const shortlist = order && shortlistOf(finished, order);
-    if (shortlist?.partials !== undefined) {
-      const { partials, threshold } = shortlist;
-      const key = keyOfWant(context.keyOf(context.root), { kind: "answer", finish });
-      this.#state.emit({ kind: "candidates-ready", manifest: context.manifest, key, partials, threshold });
-      return;
-    }
-    const few = shortlist && [{ ...ALL_BUCKETS, only: shortlist.only, threshold: shortlist.threshold }];
-    job.buckets = new RootBuckets(context, finished, few ?? parts, finish);
-    this.#advanceBuckets(job);
-  }
-
-  /** The top-k candidates did not contain the whole result. */
-  #onCandidatesFailed(jobId: JobId): void {
-    const job = this.#state.jobs.get(jobId);
-    if (job?.root !== undefined) this.#abandonBuckets(job, job.bucketFailures + 1);
-  }
-
-  #advanceBuckets({ buckets }: RunningJob): void {
-    if (buckets === undefined || buckets.isOver) return;
-    const { view, options } = this.#state;
-    for (const fetch of buckets.wanted(view.members.length, options.protocol)) this.#fetches.advance(fetch);
-    if (buckets.isOver || !buckets.isComplete) return;
-    buckets.isOver = true;
-    const keys = buckets.fetches.map((fetch) => fetch.key);
-    this.#state.emit({ kind: "parts-ready", manifest: buckets.context.manifest, key: buckets.key, parts: keys });
-  }
-
-  /** Restarts the root. After {@link MAX_BUCKET_FAILURES}, it is merged whole, which needs more local memory. */
-  #abandonBuckets(job: RunningJob, failures: number): void {
-    job.bucketFailures = failures;
-    this.#endRoot(job);
-    this.#fetchRoot(job);
-  }
-
-  #endRoot(job: RunningJob): void {
-    if (job.root !== undefined) this.#fetches.abandon(job.root);
-    for (const fetch of job.buckets?.fetches ?? []) this.#fetches.abandon(fetch);
-    job.buckets = undefined;
   }
 
   /**
@@ -270,44 +184,11 @@ export class ReductionCore {
     }
   }
 
-  #onCover(jobId: JobId): void {
-    const job = this.#state.jobs.get(jobId);
-    if (job === undefined || job.cover !== undefined) return;
-    job.cover = new Cover(job.context, this.#state);
-    this.#advanceCover(job.cover);
-  }
-
-  #onCoverLost({ jobId, keys }: Input<"cover-lost">): void {
-    const cover = this.#state.jobs.get(jobId)?.cover;
-    if (cover === undefined) return;
-    const { manifest } = cover.context;
-    const lost = cover.refetch(keys);
-    if (lost === "too-often") {
-      this.#state.emit({ kind: "root-failed", manifest, failure: "failed", detail: lostDetail(keys) });
-      return;
-    }
-    for (const fetch of lost) this.#fetches.abandon(fetch);
-    this.#advanceCover(cover);
-  }
-
-  #advanceCover(cover: Cover): void {
-    if (cover.isOver) return;
-    for (const late of cover.replaceLate()) this.#fetches.abandon(late);
-    for (const fetch of cover.fetches) this.#fetches.advance(fetch);
-    if (cover.isOver || !cover.isComplete) return;
-    cover.isOver = true;
-    const keys = cover.fetches.map((fetch) => fetch.key);
-    const { doneBytes, missingFiles: missing } = cover;
-    this.#state.emit({ kind: "cover-ready", manifest: cover.context.manifest, keys, doneBytes, missing });
-  }
-
   #onRest(jobId: JobId): void {
     const job = this.#state.jobs.get(jobId);
     if (job === undefined) return;
     this.#state.jobs.delete(jobId);
-    this.#endRoot(job);
-    this.#state.unpinAll(job);
-    for (const fetch of job.cover?.fetches ?? []) this.#fetches.abandon(fetch);
+    this.#roots.stop(job);
     this.#tasks.leave((waiter) => waiter.kind === "own" && waiter.jobId === jobId);
   }
 
@@ -352,32 +233,8 @@ export class ReductionCore {
   }
 
   #advanceAll(): void {
-    for (const job of this.#state.jobs.values()) {
-      if (job.root !== undefined) this.#fetches.advance(job.root);
-      this.#advanceBuckets(job);
-      if (job.cover !== undefined) this.#advanceCover(job.cover);
-    }
+    for (const job of this.#state.jobs.values()) this.#roots.advance(job);
     this.#fetches.advanceChildren();
-  }
-
-  /** Handles the arrival of a root, a bucket or a vertex of a cover. */
-  #delivered(fetch: VertexFetch): void {
-    const { manifest } = fetch.context;
-    const job = this.#state.jobs.get(manifest.jobId);
-    if (job?.cover?.fetches.includes(fetch)) this.#advanceCover(job.cover);
-    if (job?.buckets?.fetches.includes(fetch)) this.#advanceBuckets(job);
-    if (job?.root !== fetch) return;
-    this.#reportRoot(job);
-    if (fetch.finished === undefined) this.#state.emit({ kind: "root-ready", manifest, key: fetch.key });
-    else this.#onLocated(job, fetch.finished);
-  }
-
-  #fetchFailed(fetch: VertexFetch, failure: VertexFailure, detail: string): void {
-    const { manifest } = fetch.context;
-    const job = this.#state.jobs.get(manifest.jobId);
-    if (job?.buckets?.fetches.includes(fetch)) this.#abandonBuckets(job, job.bucketFailures + 1);
-    if (job?.root !== fetch) return;
-    this.#state.emit({ kind: "root-failed", manifest, failure, detail });
   }
 
   /** Sends heartbeats to pullers, and the progress of local roots to the job core. */
@@ -399,17 +256,6 @@ export class ReductionCore {
         this.#state.emit({ kind: "progress", puller: waiter.puller, progress });
       }
     }
-    for (const job of this.#state.jobs.values()) this.#reportRoot(job);
-  }
-
-  #reportRoot(job: RunningJob): void {
-    if (job.root === undefined) return;
-    const { tasks } = this.#state;
-    const doneBytes = doneBytesOf(job.root, tasks);
-    const doneSpans = doneSpansOf(job.root, tasks);
-    const progress = `${doneBytes}:${doneSpans}`;
-    if (progress === job.lastReported) return;
-    job.lastReported = progress;
-    this.#state.emit({ kind: "root-progress", jobId: job.context.manifest.jobId, doneBytes, doneSpans });
+    for (const job of this.#state.jobs.values()) this.#roots.report(job);
   }
 }
