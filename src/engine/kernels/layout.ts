@@ -141,12 +141,10 @@ export const MATCH_MODE = { starts_with: 0, ends_with: 1, contains: 2 } as const
 
 /** Marks a missing slot, entry or node in a record program. */
 export const RECORD_NONE = 0xffff_ffff;
-/** `ShapeTable` in assembly/json-steps.ts: four words, then eight shapes of 64 steps with 64 bytes each. */
-export const SHAPES = { sizeBytes: 16 + 8 * (16 + 64 * 64) } as const;
+/** `KeyGraph` in assembly/key-graph.ts, with the space for its states and edges. */
+export const KEY_GRAPH = { headerBytes: 64, sizeBytes: 64 * 1024 } as const;
 /** The aggregates that assembly/side-values.ts finalizes. */
 export const SIDE_VALUE = { rowCount: 0, quantile: 1, median: 2 } as const;
-/** `KeyCache` in assembly/key-cache.ts: a header, 1024 entries and a spare one, with 64 bytes each. */
-export const KEY_CACHE = { kinds: 8, spans: 12, slot: 16, child: 20, sizeBytes: 1026 * 64 } as const;
 /** Layouts of `parseTime` in assembly/time-layouts.ts. */
 export const TIME_LAYOUT = {
   clf: 0,

@@ -5,7 +5,7 @@ import type { RecordField, RecordOperation } from "../formats/format.js";
 import { recordFieldsOf } from "../formats/format.js";
 import { hasBlanks, pathKey } from "../formats/interpreter/records.js";
 import type { Address } from "../kernels/kernel-exports.js";
-import { BATCH_ROWS, KEY_CACHE, RECORD_NONE, SHAPES } from "../kernels/layout.js";
+import { KEY_GRAPH, RECORD_NONE } from "../kernels/layout.js";
 import type { Column } from "./batch.js";
 import { conversionStep } from "./conversion-step.js";
 import { asciiCodes, type FieldContext } from "./field-context.js";
@@ -59,7 +59,7 @@ function recordKernel(
   const { batch } = context;
   const { call } = batch.kernels;
   const { slots, paths, keys } = withPickedKeys(context, operation, fieldSlots);
-  const program = storeProgram(context, slots, paths, operation.kind === "json" ? storeShapes(context) : NO_SHAPES);
+  const program = storeProgram(context, slots, paths, operation.kind === "csv" ? NO_GRAPH : storeKeyGraph(context));
   const firstSlot = batch.kernels.memory.view.getUint32(program + PROGRAM_SLOTS_OFFSET, true);
   for (const [key, index] of keys) {
     const usedFlag = firstSlot + index * SLOT_BYTES + SLOT_USED_OFFSET;
@@ -83,7 +83,7 @@ function recordKernel(
   return (rows) => take(batch.lines, rows, program);
 }
 
-const NO_SHAPES = 0;
+const NO_GRAPH = 0;
 /** Keep in sync with `RecordProgram` and `Slot` in assembly/records.ts. */
 const PROGRAM_SLOTS_OFFSET = 8;
 const SLOT_BYTES = 12;
@@ -91,39 +91,12 @@ const SLOT_USED_OFFSET = 8;
 /** Keep in sync with assembly/csv.ts. */
 const CSV_WITH_BLANKS = 0x100;
 
-/** Allocates an empty `ShapeTable` (assembly/json-steps.ts). */
-function storeShapes({ batch }: FieldContext): Address {
-  const { memory } = batch.kernels;
-  const rowLists = [0, 1, 2].map(() => memory.allocate(BATCH_ROWS * 4).address);
-  const table = memory.allocate(SHAPES.sizeBytes).address;
-  memory.bytes.fill(0, table, table + SHAPES.sizeBytes);
-  for (const [index, list] of rowLists.entries()) memory.view.setUint32(table + index * 4, list, true);
-  return table;
-}
-
-/** Allocates an empty `KeyCache` (assembly/key-cache.ts). */
-function storeKeyCache(context: FieldContext): Address {
-  const { batch } = context;
+/** Allocates an empty `KeyGraph` (assembly/key-graph.ts). */
+function storeKeyGraph({ batch }: FieldContext): Address {
   const { call, memory } = batch.kernels;
-  const [kinds, spans] = [context.allocateKinds(), batch.allocateSpans()];
-  const cache = memory.allocate(KEY_CACHE.sizeBytes).address;
-  call.clearMemory(cache, KEY_CACHE.sizeBytes);
-  memory.view.setUint32(cache + KEY_CACHE.kinds, kinds, true);
-  memory.view.setUint32(cache + KEY_CACHE.spans, spans, true);
-  memory.view.setUint32(cache + KEY_CACHE.slot, RECORD_NONE, true);
-  memory.view.setUint32(cache + KEY_CACHE.child, RECORD_NONE, true);
-  return cache;
-}
-
-/** Stores the table that `mayBeNeeded` in assembly/key-cache.ts reads. */
-function storeKeyFilter({ batch }: FieldContext, paths: readonly NeededPath[]): Address {
-  const filter = new Uint8Array(32 * 32);
-  for (const key of new Set(paths.flatMap(({ path }) => path))) {
-    const bytes = Buffer.from(key);
-    // The first byte of an empty key is its closing quote.
-    filter[((bytes[0] ?? 0x22) % 32) * 32 + (bytes.length % 32)] = 1;
-  }
-  return batch.storeBytes(filter);
+  const { address } = memory.allocate(KEY_GRAPH.sizeBytes);
+  call.clearMemory(address, KEY_GRAPH.headerBytes);
+  return address;
 }
 
 interface NeededPath {
@@ -176,7 +149,7 @@ function storeProgram(
   context: FieldContext,
   slots: readonly Slot[],
   paths: readonly NeededPath[],
-  shapes: Address,
+  graph: Address,
 ): Address {
   const { batch } = context;
   const root: KeyNode = { keys: new Map() };
@@ -210,15 +183,5 @@ function storeProgram(
   // The slots of fields come first and start out used. The kernel overwrites the rest of the list as keys appear.
   const used = batch.storeWords(slots.map((_, index) => stored + index * SLOT_BYTES));
   const usedCount = slots.filter(({ field }) => field !== undefined).length;
-  const keyCache = batch.shared("key cache", () => storeKeyCache(context));
-  return batch.storeWords([
-    batch.storeWords(nodeWords),
-    batch.storeWords(entryWords),
-    stored,
-    used,
-    usedCount,
-    shapes,
-    keyCache,
-    storeKeyFilter(context, paths),
-  ]);
+  return batch.storeWords([batch.storeWords(nodeWords), batch.storeWords(entryWords), stored, used, usedCount, graph]);
 }

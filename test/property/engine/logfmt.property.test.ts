@@ -5,7 +5,7 @@ import { VertexAccumulator } from "../../../src/engine/vertex-accumulator.js";
 import { aggregate, field, memoryReader, plan, tableOf, wholeRange } from "../../unit/engine/plans.js";
 import { naiveTable } from "./naive-map.js";
 
-// A key is cached if it fits in 32 bytes with its `=`.
+// An edge of the key graph holds up to 32 bytes.
 const KEYS = ["level", "levels", "a", "key_of_16_bytes_", "k".repeat(31), "k".repeat(32)];
 const FORMAT = `logfmt:${JSON.stringify(KEYS.map((key) => [key, "string"]))}`;
 

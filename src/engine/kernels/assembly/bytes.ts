@@ -24,31 +24,22 @@ export function equalBytes(left: usize, right: usize, length: u32): bool {
   return partialWord(left, length) == partialWord(right, length);
 }
 
-/**
- * Variant of {@link equalBytes} for loops where most keys have 8 to 64 bytes. It avoids branching on the number of
- * 16-byte blocks, which is often mispredicted.
- */
+/** Variant of {@link equalBytes} that does not branch on lengths up to 64, because such branches are often mispredicted. */
 @inline
 export function equalKeys(left: usize, right: usize, length: u32): bool {
-  if (length - 16 <= 48) {
-    const last = length - 16;
-    const second = last < 16 ? last : 16;
-    const third = last < 32 ? last : 32;
-    const front = v128.or(
-      v128.xor(v128.load(left), v128.load(right)),
-      v128.xor(v128.load(left + second), v128.load(right + second)),
-    );
-    const back = v128.or(
-      v128.xor(v128.load(left + third), v128.load(right + third)),
-      v128.xor(v128.load(left + last), v128.load(right + last)),
-    );
-    return !v128.any_true(v128.or(front, back));
-  }
-  if (length - 8 <= 8) {
-    const last = length - 8;
-    return ((load<u64>(left) ^ load<u64>(right)) | (load<u64>(left + last) ^ load<u64>(right + last))) == 0;
-  }
-  return equalBytes(left, right, length);
+  if (length > 64) return equalBytes(left, right, length);
+  const last = max(length, 16) - 16;
+  const second = min(last, 16);
+  const third = min(last, 32);
+  const front = v128.or(
+    v128.xor(v128.load(left), v128.load(right)),
+    v128.xor(v128.load(left + second), v128.load(right + second)),
+  );
+  const back = v128.or(
+    v128.xor(v128.load(left + third), v128.load(right + third)),
+    v128.xor(v128.load(left + last), v128.load(right + last)),
+  );
+  return !v128.any_true(v128.and(v128.or(front, back), v128.load(MASKS + 16 - (length - last))));
 }
 
 /** Compares lexicographically and returns a negative number, 0 or a positive number. A prefix sorts first. */

@@ -73,22 +73,32 @@ export function compareBools(operator: u32, left: Vector, right: Vector, out: Ve
 
 /** Compares bytewise, which for UTF-8 equals code point order. */
 export function compareStrings(operator: u32, left: Vector, right: Vector, out: Vector, rows: u32): void {
+  if (operator <= NOT_EQUAL) compareForEquality(operator, left, right, out.values, rows);
+  else {
+    for (let row: u32 = 0; row < rows; row++) {
+      if ((isNull(left, row) | isNull(right, row)) != 0) {
+        setBool(out, row, 0);
+        continue;
+      }
+      const a = u64(i64At(left, row));
+      const b = u64(i64At(right, row));
+      setBool(out, row, matchesOrder(operator, compareBytes(spanAddress(a), spanLength(a), spanAddress(b), spanLength(b))));
+    }
+  }
+  joinNulls(left, right, out, rows);
+}
+
+/** Branches only for long strings that start alike. */
+function compareForEquality(operator: u32, left: Vector, right: Vector, out: usize, rows: u32): void {
   for (let row: u32 = 0; row < rows; row++) {
     const missing = isNull(left, row) | isNull(right, row);
-    const a = u64(i64At(left, row));
-    const b = u64(i64At(right, row));
-    let result: u32 = 0;
-    if (missing == 0) {
-      if (operator <= NOT_EQUAL) {
-        const equal =
-          spanLength(a) == spanLength(b) && equalBytes(spanAddress(a), spanAddress(b), spanLength(a));
-        result = u32(equal) ^ operator;
-      } else {
-        result = matchesOrder(operator, compareBytes(spanAddress(a), spanLength(a), spanAddress(b), spanLength(b)));
-      }
-    }
-    setBool(out, row, result);
-    setNull(out, row, missing);
+    const a = select<u64>(0, i64At(left, row), missing);
+    const b = select<u64>(0, i64At(right, row), missing);
+    const length = spanLength(a);
+    const same = u32(ctz(~i8x16.bitmask(i8x16.eq(v128.load(spanAddress(a)), v128.load(spanAddress(b))))));
+    let isEqual = u32(length == spanLength(b)) & u32(same >= min(length, 16));
+    if (length * isEqual > 16) isEqual = u32(equalBytes(spanAddress(a), spanAddress(b), length));
+    store<u8>(out + row, u8((isEqual ^ operator) & (missing ^ 1)));
   }
 }
 

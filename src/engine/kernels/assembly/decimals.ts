@@ -1,6 +1,6 @@
 /** Parses short decimal numbers with SIMD, all digits at once. */
 
-import { Vector } from "./vector";
+import { spanOf, Vector } from "./vector";
 
 /** Longer numbers are parsed digit by digit. */
 const MAX_DECIMAL_BYTES: u32 = 16;
@@ -34,8 +34,8 @@ const AFTER_POINT = memory.data<i8>([
 /**
  * Converts tokens starting at row `from`, and returns the first row that is not a short number of type T. A short
  * number has an optional minus sign followed by at most 16 bytes: up to 15 digits and, for doubles, at most one decimal
- * point. Only rows whose byte in `flags` equals `flag` qualify. The loop makes no calls, so its variables stay in
- * registers.
+ * point. Only rows whose byte in `flags` equals `flag` qualify, and those with `nullFlag` become NULL. The loop makes no
+ * calls, so its variables stay in registers.
  *
  * The digits are right-aligned in a vector without the point, and then combined into groups of two, four and eight.
  */
@@ -44,6 +44,7 @@ export function takeDecimals<T>(
   flags: usize,
   flagStride: usize,
   flag: u32,
+  nullFlag: u32,
   divisor: f64,
   out: Vector,
   from: u32,
@@ -64,12 +65,14 @@ export function takeDecimals<T>(
   const tenThousands = v128.load(TEN_THOUSANDS);
   let row = from;
   for (; row < rows; row++) {
-    const span = load<u64>(spans + row * spanStride);
+    const rowFlag = u32(load<u8>(flags + row * flagStride));
+    // A missing value is converted as "0", because a branch would be mispredicted for optional keys.
+    const span = select<u64>(spanOf(ZEROS, 1), load<u64>(spans + row * spanStride), rowFlag == nullFlag);
     const token = usize(u32(span));
     const isNegative = u32(load<u8>(token) == 0x2d);
     const length = u32(span >> 32) - isNegative;
     // Also rejects a lone minus sign, whose length is 0.
-    if (u32(load<u8>(flags + row * flagStride)) != flag || length - 1 >= MAX_DECIMAL_BYTES) break;
+    if ((rowFlag - flag) * (rowFlag - nullFlag) != 0 || length - 1 >= MAX_DECIMAL_BYTES) break;
     const bytes = v128.load(token + isNegative);
     const within: u32 = (1 << length) - 1;
     const digits = i8x16.sub(bytes, zeros);
@@ -84,7 +87,7 @@ export function takeDecimals<T>(
       fraction = u32(max(i32(length) - 1 - i32(ctz(points)), 0));
     } else if (isDigit != within) break;
     // A leading zero usually indicates a code rather than a number; see `isIrregularNumber` in values.ts.
-    if (count > MAX_DIGITS || ((isDigit & 2) != 0 && load<u8>(token + isNegative) == 0x30)) break;
+    if (count > MAX_DIGITS || (u32(load<u8>(token + isNegative) == 0x30) & (isDigit >> 1)) != 0) break;
     const shuffle = i8x16.sub(v128.load(SHUFFLE + count), v128.load(AFTER_POINT + fraction));
     const right = i8x16.swizzle(digits, shuffle);
     const pairs = i16x8.add(i16x8.mul(v128.and(right, lowBytes), tens), i16x8.shr_u(right, 8));
@@ -98,7 +101,7 @@ export function takeDecimals<T>(
     } else {
       store<i64>(values + row * valueStride, isNegative != 0 ? 0 - magnitude : magnitude);
     }
-    store<u8>(nulls + row * nullStride, 0);
+    store<u8>(nulls + row * nullStride, u8(rowFlag == nullFlag));
   }
   return row;
 }

@@ -142,14 +142,14 @@ export function composedBytes(columns: usize, columnCount: u32, selection: usize
     const column = changetype<Vector>(usize(load<u32>(entry)));
     for (let at: u32 = 0; at < count; at++) {
       const row = load<u32>(selection + (at << 2));
-      if (isNull(column, row) == 0) total += spanLength(u64(i64At(column, row)));
+      total += select<u32>(0, spanLength(u64(i64At(column, row))), isNull(column, row));
     }
   }
   return total;
 }
 
 /**
- * Writes composite keys to `scratch`, and may overwrite up to 15 more bytes. `columns` must list fixed-width columns
+ * Writes composite keys to `scratch`, and may overwrite up to 16 more bytes. `columns` must list fixed-width columns
  * before strings.
  */
 export function composeKeys(
@@ -173,7 +173,7 @@ export function composeKeys(
       const missing = isNull(column, row);
       const value = load<u32>(entry, 4) == KIND_BOOL ? i64(boolAt(column, row)) : i64At(column, row);
       nullMask |= missing << load<u32>(entry, 8);
-      store<i64>(top, missing != 0 ? 0 : value);
+      store<i64>(top, select<i64>(0, value, missing));
       top += 8;
     }
     let lengthAt = top;
@@ -182,18 +182,26 @@ export function composeKeys(
       const entry = columns + index * 12;
       const column = changetype<Vector>(usize(load<u32>(entry)));
       const missing = isNull(column, row);
-      const span = missing != 0 ? 0 : u64(i64At(column, row));
+      const span = select<u64>(0, i64At(column, row), missing);
       nullMask |= missing << load<u32>(entry, 8);
       if (index + 1 < columnCount) {
         store<u32>(lengthAt, spanLength(span));
         lengthAt += 4;
       }
-      copyRun(top, spanAddress(span), spanLength(span));
+      v128.store(top, v128.load(spanAddress(span)));
+      if (spanLength(span) > 16) copyRun(top + 16, spanAddress(span) + 16, spanLength(span) - 16);
       top += spanLength(span);
     }
     store<u64>(probe.keys + (at << 3), u64(key) | (u64(top - key) << 32));
     store<u32>(probe.nullMasks + (at << 2), nullMask);
-    store<u64>(probe.hashes + (at << 3), hashOf(key, u32(top - key), nullMask));
+  }
+  // Reading a key right after its parts were written would stall, so hashing is a separate pass.
+  const keys = probe.keys;
+  const nullMasks = probe.nullMasks;
+  const hashes = probe.hashes;
+  for (let at: u32 = 0; at < count; at++) {
+    const key = load<u64>(keys + (at << 3));
+    store<u64>(hashes + (at << 3), hashOf(spanAddress(key), spanLength(key), load<u32>(nullMasks + (at << 2))));
   }
 }
 

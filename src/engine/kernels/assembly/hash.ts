@@ -16,12 +16,13 @@ function mix(word: u64, multiplier: u64): u64 {
   return product ^ (product >> 32);
 }
 
-/** Loads the first `count` (0 to 8) bytes at `at` as a word. The following bytes are read but masked off. */
+/** A load at offset 8 - n yields a mask of the first n bytes. */
+const WORD_MASKS = memory.data<u64>([0xffffffffffffffff, 0]);
+
+/** Loads the first `count` bytes at `at`, up to 8, as a word. The following bytes are read but masked off. */
 @inline
 export function partialWord(at: usize, count: u32): u64 {
-  if (count >= 8) return load<u64>(at);
-  if (count == 0) return 0;
-  return load<u64>(at) & (~(<u64>0) >> (64 - (u64(count) << 3)));
+  return load<u64>(at) & load<u64>(WORD_MASKS + 8 - min(count, 8));
 }
 
 export function hashKey(key: usize, length: u32, nullMask: u32): u64 {
@@ -51,16 +52,8 @@ export function hashOf(key: usize, length: u32, nullMask: u32): u64 {
       remaining -= 16;
     }
   }
-  const end = key + length;
-  if (length >= 16) {
-    left = mix(left ^ load<u64>(end - 16), FIRST);
-    right = mix(right ^ load<u64>(end - 8), SECOND);
-  } else if (length >= 8) {
-    left = mix(left ^ load<u64>(key), FIRST);
-    right = mix(right ^ load<u64>(end - 8), SECOND);
-  } else {
-    left = mix(left ^ partialWord(key, length), FIRST);
-    right = mix(right, SECOND);
-  }
+  // No branches here either. A key of fewer than 8 bytes has no second word.
+  left = mix(left ^ partialWord(key + max(length, 16) - 16, length), FIRST);
+  right = mix(right ^ (load<u64>(key + max(length, 8) - 8) & (u64(length < 8) - 1)), SECOND);
   return mix(mix(left ^ rotl(right, 31), THIRD), FIRST);
 }

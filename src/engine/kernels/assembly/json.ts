@@ -4,177 +4,115 @@
  * unescaping, and the last duplicate wins.
  */
 
-import {
-  beginLearning,
-  beginShape,
-  endShape,
-  listLines,
-  recordClosing,
-  recordOpening,
-  recordValue,
-  Shape,
-  shapeToRecord,
-  tryNewShape,
-  tryShapes,
-} from "./json-shapes";
-import { BACKSLASHES, QUOTES } from "./json-step";
-import { ShapeTable } from "./json-steps";
-import { endOfString, hasEscape, takeValue } from "./json-values";
-import { CachedKey, findKey, keysOf, mayBeNeeded, ownerOf, resolveKey, setValue } from "./key-cache";
-import { BARE, clearRow, clearSlots, ESCAPED, NESTED, RecordProgram, setSlot, TEXT } from "./records";
-import { quotesAt } from "./tokenizer";
+import { hashKey } from "./hash";
+import { CLOSE, isRecording, OPEN, recordMark, recordValue, SCALAR, STRING } from "./key-graph";
+import { parseLines } from "./key-graph-walk";
+import { endOfString, takeJsonValue } from "./record-values";
+import { findEntry, NESTED, NONE, RecordProgram, setSlot } from "./records";
 
-const FAILED: u32 = 0xffffffff;
-const COMMA_AND_QUOTE: u16 = 0x222c;
 /** Maximum object nesting. Deeper lines are unparsed. */
 const MAX_DEPTH: u32 = 64;
-/** A frame is {u32 node, u32 slot, u32 start}, one per open object. */
-const FRAME_BYTES: usize = 12;
-const frames = memory.data(768);
-/** `0`, the distance from there to `9`, and `.`. Loaded from memory, because V8 rebuilds a v128 constant at each use. */
-const MARKS = memory.data<u8>([0x30, 9, 0x2e]);
 
-/** Parses each line as a JSON object. */
+/** A nested object that is open. */
+@unmanaged
+class Frame {
+  /** The node of the enclosing object, or NONE. */
+  node: u32;
+  /** The slot that receives the whole object, or NONE. */
+  slot: u32;
+  start: usize;
+  /** A hash of the keys that lead to the enclosing object. */
+  pathHash: u32;
+}
+const FRAMES = memory.data(MAX_DEPTH * offsetof<Frame>());
+
+@inline
+function frameAt(depth: u32): Frame {
+  return changetype<Frame>(FRAMES + usize(depth) * offsetof<Frame>());
+}
+
+/** Parses each line as a JSON object, and returns the number that fail. */
 export function takeJson(lines: usize, rows: u32, program: RecordProgram): u32 {
-  const table = changetype<ShapeTable>(program.shapes);
-  clearSlots(program, rows);
-  let left = tryShapes(table, lines, listLines(table, lines, rows), program);
-  let failed: u32 = 0;
-  let learned = beginLearning(table);
-  while (left > 0) {
-    left--;
-    const row = load<u32>(table.active + (usize(left) << 2));
-    const shape = shapeToRecord(table, learned);
-    if (shape == 0) {
-      failed += u32(!parseLine(lines, program, row));
-      continue;
-    }
-    learned++;
-    beginShape(changetype<Shape>(shape), load<u32>(lines + (usize(row) << 3)));
-    const isRow = parseLine(lines, program, row);
-    failed += u32(!isRow);
-    if (endShape(isRow, load<u32>(lines + (usize(row) << 3), 4))) left = tryNewShape(table, shape, lines, left, program);
-  }
-  return failed;
+  return parseLines(lines, rows, program, parseObject);
 }
 
-function parseLine(lines: usize, program: RecordProgram, row: u32): bool {
-  const line = lines + (usize(row) << 3);
-  const start = load<u32>(line);
-  const end = load<u32>(line, 4);
-  clearRow(program, row);
-  const isRow = parseObject(skipWhitespace(start, end), end, program, row);
-  store<u32>(line, isRow ? end : FAILED);
-  return isRow;
-}
-
-function parseObject(from: usize, end: usize, program: RecordProgram, row: u32): bool {
-  if (from >= end || load<u8>(from) != 0x7b) return false;
-  const keys = keysOf(program);
+function parseObject(start: usize, end: usize, program: RecordProgram, row: u32): bool {
+  let at = skipWhitespace(start, end);
+  if (!isAt(at, end, 0x7b)) return false;
   let depth: u32 = 0;
   let node: u32 = 0;
-  let at = skipWhitespace(from + 1, end);
-  let isClosing = at < end && load<u8>(at) == 0x7d;
+  let pathHash: u32 = 0;
+  at = skipWhitespace(at + 1, end);
+  let isEmpty = isAt(at, end, 0x7d);
   while (true) {
-    if (!isClosing) {
-      if (load<u8>(at) != 0x22 || at >= end) return false;
-      const name = at + 1;
-      // One search usually finds the ends of both the key and the value.
-      let marks = quotesAt(name, v128.load(QUOTES), v128.load(BACKSLASHES));
-      at = name + usize(ctz(marks)) + 1;
-      let key = changetype<CachedKey>(program.keyCache);
-      const isUnusual = u32(marks == 0) | (u32(load<u8>(at - 1)) ^ 0x22);
-      if ((isUnusual | mayBeNeeded(program, name, u32(ctz(marks)))) != 0) {
-        key = changetype<CachedKey>(findKey(keys, ownerOf(program, node), name, u32(at - name)));
-      }
-      if (changetype<usize>(key) == 0) {
-        at = endOfString(name, end) + 1;
-        if (at > end) return false;
-        key = changetype<CachedKey>(resolveKey(program, node, name, u32(at - 1 - name), !hasEscape));
-        marks = 0;
-      }
-      if (load<u8>(at) != 0x3a) {
-        at = skipWhitespace(at, end);
-        if (load<u8>(at) != 0x3a) return false;
-      }
+    if (!isEmpty) {
+      if (!isAt(at, end, 0x22)) return false;
+      const key = at + 1;
+      const keyEnd = endOfString(key, end);
+      at = skipWhitespace(keyEnd + 1, end);
+      if (!isAt(at, end, 0x3a)) return false;
       at = skipWhitespace(at + 1, end);
       if (at >= end) return false;
-      const first = u32(load<u8>(at));
-      const slot = key.slot;
-      let valueEnd: usize = 0;
-      if (first == 0x22) {
-        // Skip the key's closing quote and the value's opening quote.
-        marks &= marks - 1;
-        marks &= marks - 1;
-        let close = name + usize(ctz(marks));
-        let kind = TEXT;
-        if (marks == 0 || load<u8>(close) != 0x22) {
-          close = endOfString(at + 1, end);
-          if (hasEscape) kind = ESCAPED;
-        }
-        if (close >= end) return false;
-        setValue(key, row, kind, at + 1, close);
-        valueEnd = close + 1;
-      } else if (first - 0x30 < 10) {
-        valueEnd = at + decimalLength(at);
-        const next = load<u8>(valueEnd);
-        if (valueEnd < end && (next == 0x2c || next == 0x7d)) setValue(key, row, BARE, at, valueEnd);
-        else valueEnd = 0;
-      }
-      if (first == 0x7b) {
+      const entry = findEntry(program, node, key, u32(keyEnd - key));
+      const keyHash = isRecording() ? u32(hashKey(key, u32(keyEnd - key), pathHash)) : 0;
+      if (load<u8>(at) == 0x7b) {
         if (depth == MAX_DEPTH) return false;
-        recordOpening(slot, at);
-        const frame = frames + usize(depth) * FRAME_BYTES;
-        store<u32>(frame, node);
-        store<u32>(frame, slot, 4);
-        store<u32>(frame, u32(at), 8);
-        depth++;
-        node = key.child;
+        const frame = frameAt(depth++);
+        frame.node = node;
+        frame.slot = entry.slot;
+        frame.start = at;
+        frame.pathHash = pathHash;
+        if (entry.slot != NONE) recordMark(OPEN, entry.slot, at + 1);
+        node = entry.child;
+        pathHash = keyHash;
         at = skipWhitespace(at + 1, end);
-        if (at >= end || load<u8>(at) != 0x7d) continue;
+        if (!isAt(at, end, 0x7d)) continue;
       } else {
-        if (valueEnd == 0) valueEnd = takeValue(at, end, program, slot, row);
+        const valueEnd = takeJsonValue(at, end, program, entry.slot, row);
         if (valueEnd == 0) return false;
-        recordValue(slot, at, valueEnd);
-        at = valueEnd;
-        if (load<u16>(at) == COMMA_AND_QUOTE) {
-          at++;
-          continue;
+        if (isRecording()) {
+          const isString = load<u8>(at) == 0x22;
+          recordValue(isString ? STRING : SCALAR, entry.slot, at + usize(isString), valueEnd, contextOf(node, depth), keyHash);
         }
+        at = valueEnd;
       }
     }
-    isClosing = false;
-    while (true) {
-      if (at >= end) return false;
-      const byte = load<u8>(at);
-      at++;
-      if (byte == 0x2c) break;
-      if (byte == 0x20 || byte == 0x09) continue;
-      if (byte != 0x7d) return false;
+    isEmpty = false;
+    for (at = skipWhitespace(at, end); !isAt(at, end, 0x2c); at = skipWhitespace(at, end)) {
+      if (!isAt(at++, end, 0x7d)) return false;
       if (depth == 0) return skipWhitespace(at, end) == end;
-      depth--;
-      const frame = frames + usize(depth) * FRAME_BYTES;
-      node = load<u32>(frame);
-      const slot = load<u32>(frame, 4);
-      setSlot(program, slot, row, NESTED, load<u32>(frame, 8), at);
-      recordClosing(slot, at);
+      const frame = frameAt(--depth);
+      node = frame.node;
+      pathHash = frame.pathHash;
+      setSlot(program, frame.slot, row, NESTED, frame.start, at);
+      if (frame.slot != NONE) recordMark(CLOSE, frame.slot, at);
     }
-    at = skipWhitespace(at, end);
+    at = skipWhitespace(at + 1, end);
   }
 }
 
-/** Returns the number of digits and dots at `at`, up to 16. */
+/**
+ * Identifies the open objects for the key graph. A node implies all objects around it. Within an object that has no node,
+ * only that object's slot and the depth matter.
+ */
+function contextOf(node: u32, depth: u32): u64 {
+  let slot = NONE;
+  for (let level = depth; node == NONE; level--) {
+    node = frameAt(level - 1).node;
+    slot = frameAt(level - 1).slot;
+  }
+  return (u64(slot) << 32) | (u64(node) << 8) | u64(depth + 1);
+}
+
 @inline
-function decimalLength(at: usize): usize {
-  const bytes = v128.load(at);
-  const isDigit = i8x16.le_u(i8x16.sub(bytes, v128.load_splat<u8>(MARKS)), v128.load_splat<u8>(MARKS, 1));
-  return usize(ctz(~u32(i8x16.bitmask(v128.or(isDigit, i8x16.eq(bytes, v128.load_splat<u8>(MARKS, 2)))))));
+function isAt(at: usize, end: usize, byte: u8): bool {
+  return at < end && load<u8>(at) == byte;
 }
 
 @inline
 function skipWhitespace(start: usize, end: usize): usize {
   if (load<u8>(start) > 0x20) return start;
   let at = start;
-  while (at < end && (load<u8>(at) == 0x20 || load<u8>(at) == 0x09)) at++;
+  while (isAt(at, end, 0x20) || isAt(at, end, 0x09)) at++;
   return at;
 }

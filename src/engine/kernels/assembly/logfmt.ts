@@ -2,83 +2,46 @@
  * Parses logfmt: space-separated `key=value` pairs. A value may be enclosed in double quotes, with backslash escapes.
  */
 
-import { bitsOf, bitsOfEither } from "./bytes";
-import { endOfString, hasEscape } from "./json-values";
-import { CachedKey, findKey, keysOf, ownerOf, resolveKey, setValue } from "./key-cache";
-import { BARE, clearSlots, ESCAPED, NULL_VALUE, RecordProgram, TEXT } from "./records";
+import { hashKey } from "./hash";
+import { isRecording, recordValue, stopRecording, STRING, WORD } from "./key-graph";
+import { parseLines } from "./key-graph-walk";
+import { isWhitespace, takeLogfmtValue } from "./record-values";
+import { findEntry, NULL_VALUE, RecordProgram, setSlot } from "./records";
 
-const FAILED: u32 = 0xffffffff;
 const EQUALS: u8 = 0x3d;
 const QUOTE: u8 = 0x22;
-// Loaded from memory, because V8 rebuilds a v128 constant on every loop iteration.
-const MARKS = memory.data<u8>([0x20, 0x09, 0x3d]);
+/** For the key graph: the parser is in the same state after every value. */
+const AFTER_VALUE: u64 = 1;
 
-/** Parses each line into pairs. A line must start with a pair. Later words without `=` are keys with no value. */
+/** Parses each line into pairs, and returns the number that fail. */
 export function takeLogfmt(lines: usize, rows: u32, program: RecordProgram): u32 {
-  const keys = keysOf(program);
-  const owner = ownerOf(program, 0);
-  clearSlots(program, rows);
-  let failed: u32 = 0;
-  for (let row: u32 = 0; row < rows; row++) {
-    const line = lines + (usize(row) << 3);
-    const end = usize(load<u32>(line, 4));
-    let at = usize(load<u32>(line));
-    if (at == FAILED) continue;
-    let isRow = false;
-    while (at < end) {
-      const length = ctz(bitsOf(at, v128.load_splat<u8>(MARKS, 2))) + 1;
-      let start = at + length;
-      let key = findKey(keys, owner, at, length);
-      if (key == 0 || start > end) {
-        if (isWhitespace(load<u8>(at))) {
-          at++;
-          continue;
-        }
-        const keyEnd = endOfKey(at, end);
-        const hasValue = keyEnd < end && load<u8>(keyEnd) == EQUALS;
-        isRow = keyEnd > at && (hasValue || (isRow && (keyEnd == end || load<u8>(keyEnd) != QUOTE)));
-        if (!isRow) break;
-        key = resolveKey(program, 0, at, u32(keyEnd - at), hasValue);
-        start = keyEnd + usize(hasValue);
-      }
-      isRow = true;
-      if (load<u8>(start) == QUOTE && start < end) {
-        const close = endOfString(start + 1, end);
-        isRow = close + 1 == end || (close < end && isWhitespace(load<u8>(close, 1)));
-        if (!isRow) break;
-        setValue(changetype<CachedKey>(key), row, hasEscape ? ESCAPED : TEXT, start + 1, close);
-        at = close + 2;
-        continue;
-      }
-      // A key has no whitespace. Searching from its start lets this search overlap with the one above.
-      let hits = whitespaceAt(at);
-      while (hits == 0 && at < end) {
-        at += 32;
-        hits = whitespaceAt(at);
-      }
-      const valueEnd = min(at + usize(ctz(hits)), end);
-      setValue(changetype<CachedKey>(key), row, valueEnd > start ? BARE : NULL_VALUE, start, valueEnd);
-      at += usize(ctz(hits)) + 1;
+  return parseLines(lines, rows, program, parsePairs);
+}
+
+/** A line must start with a pair. Later words without `=` are keys with no value. */
+function parsePairs(start: usize, end: usize, program: RecordProgram, row: u32): bool {
+  let hasPair = false;
+  let at = start;
+  while (true) {
+    while (at < end && isWhitespace(load<u8>(at))) at++;
+    if (at == end) return hasPair;
+    const key = at;
+    while (at < end && load<u8>(at) != EQUALS && load<u8>(at) != QUOTE && !isWhitespace(load<u8>(at))) at++;
+    const next = at < end ? load<u8>(at) : 0;
+    if (at == key || next == QUOTE || (next != EQUALS && !hasPair)) return false;
+    const keyLength = u32(at - key);
+    const slot = findEntry(program, 0, key, keyLength).slot;
+    if (next != EQUALS) {
+      setSlot(program, slot, row, NULL_VALUE, at, at);
+      stopRecording();
+      continue;
     }
-    store<u32>(line, isRow ? u32(end) : FAILED);
-    failed += u32(!isRow);
+    const value = at + 1;
+    at = takeLogfmtValue(value, end, program, slot, row);
+    if (at == 0) return false;
+    hasPair = true;
+    if (!isRecording()) continue;
+    const isQuoted = at > value && load<u8>(value) == QUOTE;
+    recordValue(isQuoted ? STRING : WORD, slot, value + usize(isQuoted), at, AFTER_VALUE, u32(hashKey(key, keyLength, 0)));
   }
-  return failed;
-}
-
-function endOfKey(key: usize, end: usize): usize {
-  let at = key;
-  while (at < end && load<u8>(at) != EQUALS && load<u8>(at) != QUOTE && !isWhitespace(load<u8>(at))) at++;
-  return at;
-}
-
-/** Returns a bitmask of the spaces and tabs in the next 32 bytes. */
-@inline
-function whitespaceAt(at: usize): u32 {
-  return bitsOfEither(at, v128.load_splat<u8>(MARKS), v128.load_splat<u8>(MARKS, 1));
-}
-
-@inline
-function isWhitespace(byte: u8): bool {
-  return byte == 0x20 || byte == 0x09;
 }

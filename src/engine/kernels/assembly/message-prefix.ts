@@ -21,6 +21,16 @@ function isDigit(byte: u32): bool {
   return byte - 0x30 < 10;
 }
 
+/** The first byte of a range, and the distance to its last. */
+const LOWER_CASE = memory.data<u8>([0x61, 25]);
+const UPPER_CASE = memory.data<u8>([0x41, 25]);
+const DIGITS = memory.data<u8>([0x30, 9]);
+
+@inline
+function bitsInRange(bytes: v128, range: usize): u32 {
+  return i8x16.bitmask(i8x16.le_u(i8x16.sub(bytes, v128.load_splat<u8>(range)), v128.load_splat<u8>(range, 1)));
+}
+
 /** Consumes a level: one of `count` lowercase name spans in any case, or 3 to 12 capital letters and digits. */
 export function takeLevel(lines: usize, rows: u32, names: usize, count: u32, isOptional: u32, out: usize): u32 {
   let failed: u32 = 0;
@@ -28,16 +38,13 @@ export function takeLevel(lines: usize, rows: u32, names: usize, count: u32, isO
     const line = lines + (row << 3);
     const start = usize(load<u32>(line));
     const end = usize(load<u32>(line, 4));
-    let at = start;
-    let isUpper = true;
-    while (at < end) {
-      const byte = u32(load<u8>(at));
-      const isLower = byte - 0x61 < 26;
-      if (!isLower && byte - 0x41 >= 26 && (at == start || !isDigit(byte))) break;
-      if (isLower) isUpper = false;
-      at++;
-    }
-    const length = u32(at - start);
+    const bytes = v128.load(start < end ? start : 0);
+    const lower = bitsInRange(bytes, LOWER_CASE);
+    // A word starts with a letter. One of 16 bytes or more is no level.
+    const word = lower | bitsInRange(bytes, UPPER_CASE) | (bitsInRange(bytes, DIGITS) & ~1);
+    const length = min(ctz(~word), u32(end - start));
+    const isUpper = ctz(lower) >= length;
+    const at = start + length;
     const isLevel = start < end && ((isUpper && length > 2 && length < 13) || isLevelName(start, length, names, count));
     if (isLevel) take(line, row, start, at, at, out);
     else failed += failLine(line, row, isOptional, out);

@@ -235,6 +235,9 @@ export const ONLY_RANKS = memory.data(i32(offsetof<RowOrder>()));
 
 /** Sorts entries by their first word, without reading rows. */
 export function sortByRank(entries: usize, count: u32, scratch: usize): void {
+  let sorted: u32 = 1;
+  while (sorted < count && load<u64>(entries + (usize(sorted - 1) << 4)) <= load<u64>(entries + (usize(sorted) << 4))) sorted++;
+  if (sorted >= count) return;
   if (count >= MIN_RADIX_ROWS) sortByDigits(entries, count, scratch, 0);
   else sortEntries(changetype<RowOrder>(ONLY_RANKS), changetype<GroupTable>(0), entries, count, scratch);
 }
@@ -265,6 +268,10 @@ function sortEqual(order: RowOrder, table: GroupTable, entries: usize, count: u3
   const rank = load<u64>(entries);
   const isString = load<u32>(order.keys) == STRING_KEY;
   const end = entries + (usize(count) << 4);
+  // These loads are independent, so their cache misses overlap.
+  let touched: u32 = 0;
+  for (let entry = entries; entry < end; entry += 16) touched += load<u32>(rowKey(table, usize(load<u64>(entry, 8))));
+  table.touched = touched;
   let missing: u32 = 0;
   // The lowest and highest ranks also represent NULL and sums that exceed 64 bits.
   const isExtreme = part == 0 && (rank == 0 || rank == LAST_RANK);

@@ -61,12 +61,8 @@ export class RecordProgram {
   /** The addresses of the used slots. */
   usedSlots: usize;
   usedCount: u32;
-  /** The `ShapeTable` for JSON (see json-shapes.ts), or 0 for other formats. */
-  shapes: usize;
-  /** The `KeyCache` (see key-cache.ts). */
-  keyCache: usize;
-  /** A byte for each combination of a key's first byte and length, which is 1 if a needed key has it. See `mayBeNeeded`. */
-  keyFilter: usize;
+  /** The `KeyGraph` (see key-graph.ts), or 0 for CSV. */
+  graph: usize;
 }
 
 @inline
@@ -112,9 +108,11 @@ export function setSlot(program: RecordProgram, slot: u32, row: u32, kind: u32, 
   setI64(slotAt(program, slot).spans, row, spanOf(start, u32(end - start)));
 }
 
-/** Returns a node's entry for a key, or 0 if the key is not needed. */
-export function findEntry(program: RecordProgram, nodeIndex: u32, key: usize, length: u32): usize {
-  if (nodeIndex == NONE) return 0;
+const UNNEEDED = memory.data<u32>([0, 0, NONE, NONE]);
+
+/** Returns a node's entry for a key. If the key is not needed, the entry has neither a slot nor a child. */
+export function findEntry(program: RecordProgram, nodeIndex: u32, key: usize, length: u32): Entry {
+  if (nodeIndex == NONE) return changetype<Entry>(UNNEEDED);
   const node = changetype<Node>(program.nodes + usize(nodeIndex) * offsetof<Node>());
   let index = node.hint;
   for (let tried: u32 = 0; tried < node.count; tried++) {
@@ -124,8 +122,8 @@ export function findEntry(program: RecordProgram, nodeIndex: u32, key: usize, le
     if (entry.keyLength == length && equalBytes(entry.key, key, length)) {
       node.hint = index;
       if (entry.slot != NONE && slotAt(program, entry.slot).isUsed == 0) useSlot(program, slotAt(program, entry.slot));
-      return changetype<usize>(entry);
+      return entry;
     }
   }
-  return 0;
+  return changetype<Entry>(UNNEEDED);
 }

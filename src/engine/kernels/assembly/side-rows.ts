@@ -3,9 +3,9 @@
  * address of the group row and then by the extra key.
  */
 
-import { copyBytes, equalBytes } from "./bytes";
+import { copyBytes, equalKeys } from "./bytes";
 import { GroupTable, Probe, rowBytes, rowKey } from "./group-table";
-import { hashKey } from "./hash";
+import { hashKey, hashOf } from "./hash";
 import { sortByDigits, sortByRank } from "./order-rows";
 import { compareRows } from "./sort-rows";
 import { spanAddress, spanLength, spanOf } from "./vector";
@@ -13,10 +13,11 @@ import { spanAddress, spanLength, spanOf } from "./vector";
 const SIGN_BIT: u64 = 0x8000000000000000;
 /** Offset of the group row's address in an entry. */
 const ENTRY_GROUP: u32 = 12;
+const LINK_BATCH: usize = 256;
 
 /**
  * Appends an entry for each row in [from, end) whose group is in the hash bucket, and returns the address after the last
- * entry. Its group row is 0 if there is none.
+ * entry. Its group row is 0 if there is none. `entries` must have space for all rows.
  *
  * The group key has `fixedCount` fixed-width columns and `stringCount` strings. The side table's extra key is its last
  * string if `isString` is set, and otherwise its last fixed-width column. `scratch` must hold the longest key.
@@ -36,17 +37,36 @@ export function linkEntries(
 ): usize {
   const nullMask: u32 = (<u32>1 << (fixedCount + stringCount)) - 1;
   let entry = entries;
-  for (let row = from; row < end; row += rowBytes(side, load<u32>(row, 8))) {
-    const key = groupKeyOf(side, row, fixedCount, stringCount, isString, scratch);
-    const nulls = load<u32>(row, 12) & nullMask;
-    const hash = hashKey(spanAddress(key), spanLength(key), nulls);
-    if (u32(((hash >> 32) * u64(bucketCount)) >> 32) != bucket) continue;
-    store<u64>(entry, load<u64>(rowKey(side, row) + (fixedCount << 3)) ^ SIGN_BIT);
-    store<u32>(entry, u32(row), 8);
-    store<u32>(entry, u32(findRow(groups, hash, spanAddress(key), spanLength(key), nulls)), ENTRY_GROUP);
-    entry += 16;
+  for (let row = from; row < end; ) {
+    // List a few entries with their hashes first, so that the cache misses of their lookups overlap.
+    const first = entry;
+    for (; row < end && entry < first + LINK_BATCH * 16; row += rowBytes(side, load<u32>(row, 8))) {
+      const key = groupKeyOf(side, row, fixedCount, stringCount, isString, scratch);
+      const hash = hashOf(spanAddress(key), spanLength(key), load<u32>(row, 12) & nullMask);
+      store<u64>(entry, hash);
+      store<u32>(entry, u32(row), 8);
+      entry += usize(u32(((hash >> 32) * u64(bucketCount)) >> 32) == bucket) << 4;
+    }
+    prefetchGroups(groups, first, entry);
+    for (let at = first; at < entry; at += 16) {
+      const sideRow = usize(load<u32>(at, 8));
+      const key = groupKeyOf(side, sideRow, fixedCount, stringCount, isString, scratch);
+      const group = findRow(groups, load<u64>(at), spanAddress(key), spanLength(key), load<u32>(sideRow, 12) & nullMask);
+      store<u64>(at, load<u64>(rowKey(side, sideRow) + (fixedCount << 3)) ^ SIGN_BIT);
+      store<u32>(at, u32(group), ENTRY_GROUP);
+    }
   }
   return entry;
+}
+
+/** Prefetches the first slot for the hash in each entry of [from, end), and the row in that slot. */
+function prefetchGroups(groups: GroupTable, from: usize, end: usize): void {
+  let touched: u32 = 0;
+  for (let at = from; at < end; at += 16) {
+    const index = u32((load<u64>(at) * groups.seed) >> 32) >> groups.slotShift;
+    touched += load<u32>(usize(load<u32>(groups.slots + (index << 3))));
+  }
+  groups.touched = touched;
 }
 
 /** Sorts entries by group and, if `byValue` is set, by their fixed-width extra key. `scratch` must be as large as the entries. */
@@ -299,7 +319,7 @@ function findRow(table: GroupTable, hash: u64, key: usize, length: u32, nullMask
       load<u64>(row) == hash &&
       load<u32>(row, 8) == length &&
       load<u32>(row, 12) == nullMask &&
-      equalBytes(rowKey(table, row), key, length);
+      equalKeys(rowKey(table, row), key, length);
     if (isFound) return row;
     index = (index + 1) & (table.slotCount - 1);
   }

@@ -237,17 +237,18 @@ function takeFraction(end: usize): i64 {
   const point = load<u8>(at);
   if ((point != 0x2e && point != 0x2c) || u32(load<u8>(at, 1)) - 0x30 > 9) return 0;
   at++;
-  let micros: i64 = 0;
-  let unit: i64 = 100000;
-  while (at < end) {
-    const digit = u32(load<u8>(at)) - 0x30;
-    if (digit > 9) break;
-    micros += i64(digit) * unit;
-    unit /= 10;
-    at++;
-  }
+  // Eight bytes at once. The first six digits become a number with two leading zeros, in steps of 2, 4 and 8 digits.
+  const digits = load<u64>(at) ^ 0x3030303030303030;
+  const others = ((digits + 0x7676767676767676) | digits) & 0x8080808080808080;
+  const count = min(u32(ctz(others)) >> 3, u32(end - at));
+  let micros = (digits & lowBytes(min(count, 6))) << 16;
+  micros = (micros * 10 + (micros >> 8)) & 0x00ff00ff00ff00ff;
+  micros = (micros * 100 + (micros >> 16)) & 0x0000ffff0000ffff;
+  micros = (micros * 10000 + (micros >> 32)) & 0xffffffff;
+  at += count;
+  while (count == 8 && at < end && u32(load<u8>(at)) - 0x30 < 10) at++;
   timeEnd = at;
-  return micros;
+  return i64(micros);
 }
 
 /**

@@ -78,8 +78,8 @@ export function convertIntegers(tokens: Vector, kinds: usize, live: usize, out: 
 @inline
 function convertFast<T>(tokens: Vector, kinds: usize, divisor: f64, out: Vector, from: u32, rows: u32): u32 {
   return kinds != 0
-    ? takeDecimals<T>(tokens, kinds, 1, BARE, divisor, out, from, rows)
-    : takeDecimals<T>(tokens, tokens.nulls, tokens.nullStride, 0, divisor, out, from, rows);
+    ? takeDecimals<T>(tokens, kinds, 1, BARE, ABSENT, divisor, out, from, rows)
+    : takeDecimals<T>(tokens, tokens.nulls, tokens.nullStride, 0, 1, divisor, out, from, rows);
 }
 
 /**
@@ -223,6 +223,12 @@ function unescapeCsv(start: usize, end: usize, target: usize): usize {
 
 /** Loaded from memory, because V8 rebuilds a v128 constant on every loop iteration. */
 const BACKSLASH = memory.data<u8>([0x5c]);
+/** For each byte from `"` to `t`, the byte that it denotes after a backslash, or 0. A last 0 stands for all others. */
+const UNESCAPED = memory.data<u8>([
+  0x22, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0x2f, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0,
+  0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0x5c, 0, 0, 0, 0, 0, 0x08, 0, 0, 0, 0x0c, 0, 0, 0, 0, 0, 0, 0, 0x0a, 0,
+  0, 0, 0x0d, 0, 0x09, 0,
+]);
 
 /**
  * Unescapes a JSON string, leaving invalid escapes unchanged. Returns the address after the output, and may overwrite
@@ -233,22 +239,29 @@ function unescapeJson(start: usize, end: usize, target: usize): usize {
   let out = target;
   let at = start;
   while (at < end) {
-    v128.store(out, v128.load(at));
-    v128.store(out, v128.load(at, 16), 16);
-    v128.store(out, v128.load(at, 32), 32);
-    v128.store(out, v128.load(at, 48), 48);
-    const plain = min(usize(ctz(u64(bitsOf(at, backslash)) | (u64(bitsOf(at + 32, backslash)) << 32))), end - at);
-    at += plain;
-    out += plain;
-    if (plain == 64 || at == end) continue;
-    const letter = at + 1 < end ? load<u8>(at, 1) : 0;
-    const unescaped = unescapedByte(letter);
-    if (unescaped != 0) {
+    const block = at;
+    const blockEnd = min(block + 64, end);
+    let hits = u64(bitsOf(block, backslash)) | (u64(bitsOf(block + 32, backslash)) << 32);
+    // Each round copies the text before the next backslash, and unescapes one byte.
+    while (true) {
+      v128.store(out, v128.load(at));
+      v128.store(out, v128.load(at, 16), 16);
+      v128.store(out, v128.load(at, 32), 32);
+      v128.store(out, v128.load(at, 48), 48);
+      const next = max(min(block + usize(ctz(hits)), blockEnd), at);
+      out += next - at;
+      at = next;
+      if (at >= blockEnd) break;
+      const unescaped = load<u8>(UNESCAPED + min(u32(load<u8>(at, 1)) - 0x22, 0x75 - 0x22));
+      if (unescaped == 0 || at + 1 == end) break;
       store<u8>(out++, unescaped);
       at += 2;
-      continue;
+      // Also skips a backslash that is itself escaped.
+      const lowest = hits & (0 - hits);
+      hits &= ~(lowest | (lowest << 1));
     }
-    const point = letter == 0x75 ? codePointAt(at, end) : 0xffffffff;
+    if (at >= blockEnd) continue;
+    const point = load<u8>(at, 1) == 0x75 ? codePointAt(at, end) : 0xffffffff;
     if (point == 0xffffffff) {
       // The backslash is already copied, and the next byte is not another one.
       at++;
@@ -259,16 +272,6 @@ function unescapeJson(start: usize, end: usize, target: usize): usize {
     }
   }
   return out;
-}
-
-/** The bytes that `\a` to `\t` denote, or 0. */
-const CONTROLS = memory.data<u8>([0, 0x08, 0, 0, 0, 0x0c, 0, 0, 0, 0, 0, 0, 0, 0x0a, 0, 0, 0, 0x0d, 0, 0x09]);
-
-/** Returns 0 unless a backslash and `letter` denote one byte. */
-@inline
-function unescapedByte(letter: u8): u8 {
-  if (letter == 0x22 || letter == 0x5c || letter == 0x2f) return letter;
-  return u32(letter) - 0x61 < 20 ? load<u8>(CONTROLS + letter - 0x61) : 0;
 }
 
 /** Decodes a `\u` escape or a surrogate pair. Returns 0xffffffff unless four hexadecimal digits follow. */

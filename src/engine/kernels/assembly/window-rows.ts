@@ -3,6 +3,7 @@
  * rows, and running aggregates. `rows` holds u32 row addresses in sort order.
  */
 
+import { copyBytes } from "./bytes";
 import { GroupTable, rowKey } from "./group-table";
 import { compareInOrder, RowOrder, stringOf } from "./order-rows";
 import { spanOf, spanLength } from "./vector";
@@ -142,7 +143,7 @@ export function readKeys(
       const text = missing ? 0 : stringOf(order, table, row, keyIndex);
       const length = spanLength(text);
       store<u64>(values + (index << 3), spanOf(base + (top - texts), length));
-      memory.copy(top, usize(u32(text)), length);
+      copyBytes(top, usize(u32(text)), length);
       top += length;
       continue;
     }

@@ -114,7 +114,7 @@ function scanned(accumulator: VertexAccumulator, map: ReturnType<typeof plan>, t
   return { table: tableOf(accumulator, map), counters: accumulator.counters };
 }
 
-describe("shapes of JSON lines", () => {
+describe("JSON lines in the key graph", () => {
   it("match the reference implementation in every token and row, regardless of earlier shapes", () => {
     const maps = FIELDS.map((key) => plan({ keys: [key], aggregates: [aggregate("count")] }));
     for (const map of maps) {
@@ -132,7 +132,7 @@ describe("shapes of JSON lines", () => {
     }
   });
 
-  it("work across batches with more shapes than are cached", () => {
+  it("work across batches with many combinations of keys", () => {
     const map = plan({ keys: FIELDS, aggregates: [aggregate("count")] });
     const accumulator = new VertexAccumulator(kernels, map);
     const keysOf = (bits: number): string[] => KEYS.slice(0, 4).filter((_, index) => (bits >> index) % 2 === 1);
@@ -177,7 +177,7 @@ describe("shapes of JSON lines", () => {
     );
   });
 
-  it("are not needed for lines with more keys than are cached, and with escapes at every offset", () => {
+  it("may have IDs as keys, and escapes at every offset", () => {
     const map = plan({ keys: FIELDS.slice(0, 2), aggregates: [aggregate("count")] });
     const escapes = ['\\"', "\\\\", '\\\\\\"', "\\\\\\\\", "\\u00e9", "\\q", "\\", "\\n"];
     const lines = Array.from({ length: 200 * escapes.length }, (_, index) => {
@@ -189,5 +189,74 @@ describe("shapes of JSON lines", () => {
     const expected = naiveTable(text, map, FORMAT);
     expect(table).toEqual(expected.table);
     expect(counters).toMatchObject({ lines: expected.lines, unparsed: expected.unparsed });
+  });
+});
+
+describe("the key graph", () => {
+  const next = (() => {
+    const numbers = fc.sample(fc.nat(), { numRuns: 10_007, seed: 1 });
+    let index = 0;
+    return (limit: number): number => (numbers[index++ % numbers.length] ?? 0) % limit;
+  })();
+  const shuffled = (members: readonly string[]): string[] =>
+    members
+      .map((member) => ({ member, order: next(1000) }))
+      .sort((a, b) => a.order - b.order)
+      .map(({ member }) => member);
+  const LOGFMT = 'logfmt:[["level","string"],["took","f64"]]';
+  const syntaxes = {
+    JSON: {
+      format: FORMAT,
+      pair: (key: string, value: string) => `"${key}":${value}`,
+      join: (members: string[]) => `{${members.join(",")}}`,
+      odd: ['{"level":"inner"}', "x", "null", '"a\\"b"'],
+    },
+    logfmt: {
+      format: LOGFMT,
+      pair: (key: string, value: string) => `${key}=${value}`,
+      join: (members: string[]) => members.join(" "),
+      odd: ["", '"open', "a level", '"a\\"b"'],
+    },
+  };
+
+  // Each phase outlasts a review, so the graph ignores the order of keys, and is then suspended.
+  it.each(Object.entries(syntaxes))(
+    "stays exact while %s goes from ordered to shuffled to unique keys",
+    (_, syntax) => {
+      const lines = Array.from({ length: 42_000 }, (_, index) => {
+        const members = [..."abcdef", "level", "took"]
+          .filter(() => next(8) > 0)
+          .map((key) => syntax.pair(key, next(60) === 0 ? (syntax.odd[next(4)] ?? "") : String(next(3))));
+        if (index >= 24_000) members.unshift(syntax.pair(`id${index}`, "1"));
+        return syntax.join(index < 2000 ? members : shuffled(members));
+      });
+      const map = plan({ keys: FIELDS.slice(0, 2), aggregates: [aggregate("count")] });
+      const text = new Uint8Array(Buffer.from(lines.join("\n")));
+      const accumulator = new VertexAccumulator(kernels, map);
+      accumulator.scan(memoryReader(text), wholeRange(text, syntax.format));
+      const expected = naiveTable(text, map, syntax.format);
+      expect(tableOf(accumulator, map)).toEqual(expected.table);
+      expect(accumulator.counters).toMatchObject({ lines: expected.lines, unparsed: expected.unparsed });
+    },
+  );
+
+  it("tells apart equal keys in different objects", () => {
+    const object = (depth: number): string => {
+      const members = Array.from({ length: next(4) }, () => {
+        const key = ["http", "status", "level", "other"][next(4)];
+        return `"${key}":${depth < 3 && next(3) === 0 ? object(depth + 1) : next(3)}`;
+      });
+      return `{${members.join(",")}}`;
+    };
+    // One line in ten loses or gains a closing brace.
+    const lines = Array.from({ length: 3000 }, () => (next(20) === 0 ? object(0).slice(0, -1) : object(0)));
+    const text = new Uint8Array(Buffer.from(lines.map((line, index) => (index % 20 ? line : `${line}}`)).join("\n")));
+    for (const keys of [FIELDS.slice(0, 1), FIELDS.slice(2, 3), FIELDS.slice(3, 4), FIELDS]) {
+      const map = plan({ keys, aggregates: [aggregate("count")] });
+      const { table, counters } = scanned(new VertexAccumulator(kernels, map), map, text);
+      const expected = naiveTable(text, map, FORMAT);
+      expect(table).toEqual(expected.table);
+      expect(counters).toMatchObject({ lines: expected.lines, unparsed: expected.unparsed });
+    }
   });
 });

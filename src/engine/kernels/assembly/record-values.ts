@@ -1,18 +1,46 @@
-/** Scans JSON values other than objects. */
+/** Scans the values of JSON and logfmt, except for JSON objects. */
 
-import { bitsOf } from "./bytes";
-import { BACKSLASHES, QUOTES } from "./json-step";
+import { bitsOf, bitsOfEither } from "./bytes";
 import { BARE, ESCAPED, NESTED, NULL_VALUE, RecordProgram, setSlot, TEXT, BOOLEAN } from "./records";
 
-/** Consumes a string, array, number or keyword. Returns the address after it, or 0 if it is invalid. */
-export function takeValue(start: usize, end: usize, program: RecordProgram, slot: u32, row: u32): usize {
-  const byte = load<u8>(start);
-  if (byte == 0x22) {
-    const close = endOfString(start + 1, end);
-    if (close >= end) return 0;
-    setSlot(program, slot, row, hasEscape ? ESCAPED : TEXT, start + 1, close);
-    return close + 1;
+// Loaded from memory, because V8 rebuilds a v128 constant on every loop iteration.
+/** The quote and the backslash. */
+export const STRING_ENDS = memory.data<u8>([0x22, 0x5c]);
+/** The space and the tab. */
+export const WORD_ENDS = memory.data<u8>([0x20, 0x09]);
+
+/** Consumes a string after its opening quote. Returns the address after the closing quote, or 0 if there is none. */
+export function takeString(start: usize, end: usize, program: RecordProgram, slot: u32, row: u32): usize {
+  const close = endOfString(start, end);
+  if (close >= end) return 0;
+  setSlot(program, slot, row, hasEscape ? ESCAPED : TEXT, start, close);
+  return close + 1;
+}
+
+/** Consumes a quoted string or a word, which may be empty. Returns the address after it, or 0 if it is invalid. */
+export function takeLogfmtValue(start: usize, end: usize, program: RecordProgram, slot: u32, row: u32): usize {
+  if (start < end && load<u8>(start) == 0x22) {
+    const after = takeString(start + 1, end, program, slot, row);
+    return after == end || isWhitespace(load<u8>(after)) ? after : 0;
   }
+  let at = start;
+  for (let length: u32 = 32; length == 32 && at < end; at += length) {
+    length = ctz(bitsOfEither(at, v128.load_splat<u8>(WORD_ENDS), v128.load_splat<u8>(WORD_ENDS, 1)));
+  }
+  at = min(at, end);
+  setSlot(program, slot, row, at > start ? BARE : NULL_VALUE, start, at);
+  return at;
+}
+
+@inline
+export function isWhitespace(byte: u8): bool {
+  return byte == 0x20 || byte == 0x09;
+}
+
+/** Consumes a string, array, number or keyword. Returns the address after it, or 0 if it is invalid. */
+export function takeJsonValue(start: usize, end: usize, program: RecordProgram, slot: u32, row: u32): usize {
+  const byte = load<u8>(start);
+  if (byte == 0x22) return takeString(start + 1, end, program, slot, row);
   if (byte == 0x5b) {
     const valueEnd = endOfArray(start, end);
     if (valueEnd != 0) setSlot(program, slot, row, NESTED, start, valueEnd);
@@ -59,15 +87,18 @@ function isNumberByte(byte: u8): bool {
 }
 
 /** Whether the last string scanned by {@link endOfString} contains a backslash. */
-export let hasEscape: bool = false;
+let hasEscape: bool = false;
 
 /**
  * `start` follows an opening quote. Returns the address of the closing quote, or an address at or after `end` if there
  * is none.
  */
 export function endOfString(start: usize, end: usize): usize {
-  const quote = v128.load(QUOTES);
-  const backslash = v128.load(BACKSLASHES);
+  const quote = v128.load_splat<u8>(STRING_ENDS);
+  const backslash = v128.load_splat<u8>(STRING_ENDS, 1);
+  const first = start + usize(ctz(bitsOfEither(start, quote, backslash)));
+  hasEscape = false;
+  if (load<u8>(first) == 0x22) return first;
   let escapes: u64 = 0;
   for (let at = start; at < end; at += 64) {
     const backslashes = u64(bitsOf(at, backslash)) | (u64(bitsOf(at + 32, backslash)) << 32);
@@ -76,9 +107,9 @@ export function endOfString(start: usize, end: usize): usize {
     let candidates = quotes & ~((backslashes << 1) & ~((backslashes << 2) | 2));
     for (; candidates != 0; candidates &= candidates - 1) {
       const close = at + usize(ctz(candidates));
-      let first = close;
-      while (load<u8>(first - 1) == 0x5c) first--;
-      if (((close - first) & 1) != 0) continue;
+      let run = close;
+      while (load<u8>(run - 1) == 0x5c) run--;
+      if (((close - run) & 1) != 0) continue;
       hasEscape = (escapes | (backslashes & (candidates ^ (candidates - 1)))) != 0;
       return close;
     }
