@@ -18,13 +18,19 @@ const TIME_DOUBTS: readonly (readonly [Doubt, (names: string) => string])[] = [
       `The timestamps in ${names} have no year. It was guessed from the modification time; to change that, run touch -d DATE FILE.`,
   ],
   [
-    "zone",
+    "misread",
     (names) =>
-      `The syslog timestamps in ${names} differ by hours from those in the messages. Pass their zone with --log-tz.`,
+      `_time differs from the timestamp in some lines of ${names}. Pass their zone with --log-tz, or describe them with --format 're:…'.`,
   ],
   [
-    "container-zone",
-    (names) => `The timestamps in ${names} differ by hours from the container's. Pass their zone with --log-tz.`,
+    "date-order",
+    (names) =>
+      `The order of day, month and year in ${names} is a guess. If it is wrong, describe the dates with --format 're:…'.`,
+  ],
+  [
+    "zone",
+    (names) =>
+      `The timestamps in ${names} differ by hours from others in the same lines. Pass their zone with --log-tz.`,
   ],
   [
     "abbreviation",
@@ -32,6 +38,23 @@ const TIME_DOUBTS: readonly (readonly [Doubt, (names: string) => string])[] = [
       `The time zone in ${names} is ambiguous. CST is read as US Central (-06:00), not China, and IST as India (+05:30). ` +
       "For another zone, shift the times with an INTERVAL.",
   ],
+];
+
+/** The notes on which lines form a row. */
+const ROW_DOUBTS: typeof TIME_DOUBTS = [
+  [
+    "joined",
+    (names) =>
+      `Some lines in ${names} were appended to the previous record, but may be unrelated to it. ` +
+      "To read each line as a row, pass --format plain.",
+  ],
+  [
+    "split",
+    (names) =>
+      `Some lines in ${names} are rows of their own, but may belong to the previous record. ` +
+      "To see them in context, run logmr search with -C.",
+  ],
+  ["title", (names) => `The lines above the CSV header of ${names} were skipped. To read them, pass --format plain.`],
 ];
 
 /** Whether {@link canonicalNotes} may report doubts for a request. If not, the samples need not be checked for them. */
@@ -74,21 +97,28 @@ export function canonicalNotes({ request, traitsOf, formats }: QueryState, names
     ...note(
       usesTime,
       (format, file) => has("no-time", file) && !lacks("_time", format),
-      (names) => `${effect}: many records in ${names} have none in a known layout. ${DESCRIBE}`,
+      (names) => `${effect}: some records in ${names} have none in a known layout. ${DESCRIBE}`,
     ),
     ...TIME_DOUBTS.flatMap(([doubt, text]) => note(usesTime, (_, file) => has(doubt, file), text)),
     ...note(
       usesLevel,
       (format, file) => has("no-level", file) || lacks("_level", format),
       (names) =>
-        `_level is NULL for lines without a level: many records in ${names} have none that is known. ${DESCRIBE}`,
+        `_level is NULL for lines without a level: some records in ${names} have none that is known. ${DESCRIBE}`,
     ),
     ...note(
-      usesTime || usesLevel || uses("_message"),
-      (_, file) => has("joined", file),
+      usesLevel,
+      (_, file) => has("two-levels", file),
       (names) =>
-        `Some lines in ${names} were appended to the previous record, but may be unrelated to it. ` +
-        "To read each line as a row, pass --format plain.",
+        `Some lines in ${names} have two levels, and _level is the first. To use the other, pass --format 're:…'.`,
+    ),
+    ...note(
+      uses("_message"),
+      (_, file) => has("cut", file),
+      (names) => `_message has only a part of the text of some lines in ${names}. The whole line is in _raw.`,
+    ),
+    ...ROW_DOUBTS.flatMap(([doubt, text]) =>
+      note(usesTime || usesLevel || uses("_message"), (_, file) => has(doubt, file), text),
     ),
     ...note(
       usesLevel || uses("_message"),

@@ -16,6 +16,7 @@ import {
   startOf,
   withoutRemarks,
 } from "./detection/sample-lines.js";
+import { unparsedZone } from "./detection/written-times.js";
 import { FormatError } from "./format-error.js";
 import { fitOf } from "./format-fit.js";
 import { formatByName, linesInside, SAMPLED_FORMATS } from "./formats.js";
@@ -54,11 +55,9 @@ export function detectFormat(sample: FormatSample): DetectedFormat {
   const cleanup = cleanupOf(partsOf(sample));
   const lines = linesOf(sample, cleanup);
   const { format, parsed, reason } = detectLines(lines);
+  const dated = withYearOfSample(withOtherFormats(format, startOf(lines)), sample);
   return {
-    format: cleanedText(
-      withYearOfSample(withOtherFormats(format, startOf(lines)), sample),
-      neededCleanup(format, sample, cleanup),
-    ),
+    format: zonedText(cleanedText(dated, neededCleanup(format, sample, cleanup)), unparsedZone(dated, lines.judged)),
     lines: lines.judged.length,
     parsed,
     reason,
@@ -74,8 +73,8 @@ function neededCleanup(format: string, sample: FormatSample, cleanup: readonly C
   return isData ? others : cleanup;
 }
 
-/** Markers of Docker and Caddy logs and of CRLF line endings, which need full detection. */
-const UNUSUAL_JSON = ['"stream":', '"uri"', "\r"];
+/** Markers of Docker and Caddy logs, of PHP's dates and of CRLF line endings, which need full detection. */
+const UNUSUAL_JSON = ['"stream":', '"uri"', '"timezone_type"', "\r"];
 
 /** Recognizes the two most common formats without splitting lines, which matters for thousands of small files. */
 function commonFormatOf(sample: FormatSample): string | undefined {
@@ -112,7 +111,8 @@ export function resolveFormat(
   const common = custom?.length === 0 ? commonFormatOf(sample) : undefined;
   if (common !== undefined) return { format: zonedText(common, zone), reason: () => detectFormat(sample).reason() };
   const { format, reason } = custom === undefined ? givenFormat(text, sample) : detectAmong(custom, sample);
-  return { format: zonedText(format, zone), reason };
+  // A zone that the timestamps name takes precedence, as it does in every format.
+  return { format: zonedText(format, splitZone(format).zone === undefined ? zone : undefined), reason };
 }
 
 function detectAmong(custom: readonly string[], sample: FormatSample): Pick<DetectedFormat, "format" | "reason"> {

@@ -184,7 +184,7 @@ export type Derivation =
       readonly after: string;
       readonly whole: "before" | "after";
     }
-  /** Joins a path and a query with `separator`, which defaults to `?`. */
+  /** Joins a path and a query with `separator` (1 to 8 ASCII characters), which defaults to `?`. */
   | {
       readonly kind: "join-url";
       readonly from: string;
@@ -349,7 +349,7 @@ export function neededOptional(format: Format, needed: ReadonlySet<string>): num
 }
 
 /** Returns the fields that a derivation reads. */
-function inputsOf(derivation: Derivation): readonly string[] {
+export function inputsOf(derivation: Derivation): readonly string[] {
   if (derivation.kind === "pick")
     return derivation.sources.flatMap((source) => ("field" in source ? source.field : []));
   if (derivation.kind === "either") return [derivation.from, derivation.other];

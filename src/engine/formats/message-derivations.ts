@@ -14,7 +14,7 @@ export type MessageDerivation =
   | { readonly kind: "level-within"; readonly from: string; readonly search?: LevelSearch; readonly field: string }
   /**
    * The text after the level and the timestamp, without the separator that follows them. Either one is left in place if
-   * it is part of a sentence or follows a subject. NULL if nothing is removed or nothing remains.
+   * it is part of a sentence or follows a subject, and so is a label such as `DETAIL`. NULL if nothing is removed or nothing remains.
    */
   | {
       readonly kind: "after-header";

@@ -36,7 +36,8 @@ export interface PlainSpec {
   readonly begins?: readonly string[];
 }
 
-export const STATUS_AFTER_REQUEST = String.raw` HTTP/[\d.]+"? ([1-5]\d\d)`;
+/** As in `GET / HTTP/1.1" 200`, `GET /cart 200 12 ms` and `Completed /cart 200 OK`. */
+export const STATUS_AFTER_REQUEST = String.raw`(?: HTTP/[\d.]+"?|(?:GET|HEAD|POST|PUT|PATCH|DELETE|OPTIONS|Completed) /[^ \n]*) ([1-5]\d\d)(?:[^\d.]|$)`;
 
 export const PLAIN_PREFIX = "plain:";
 const NAMED_LAYOUTS = ["iso", "clf", "clf-local", "ctime", "any"] as const;

@@ -51,9 +51,10 @@ export const isRule = (shape: string): boolean => shape === RULES.text || shape 
 
 /** The starts of unindented lines in stack traces and in multiline values. A literal `d` is written as `?`. */
 export const TRACE_SHAPES: readonly string[] = [
-  ...["}", "]", ")", "#d", "at ", "... ", "goroutine d", "create? by ", "[signal ", "--- En? of ", "** ("],
+  ...["}", "]", ")", "#d", "at ", 'File "', "... ", "goroutine d", "create? by ", "[signal ", "--- En? of ", "** ("],
   ...["Cause? by", "Cause? By", "Suppresse?: ", "Wrappe? by: ", "Require stack:", "Stacktrace:", "Backtrace:"],
   ...["During han?ling ", "The above except", "Stack trace:", "stack traceback:", "stack backtrace:", "[stacktrace]"],
+  ...["Keyboar?Interrup", "SystemExit", "Cause?: ", "Also:   "],
   // The end of a JSON string that holds a stack trace, and a cause in it, as Monolog writes them.
   ...['"}', "[previous except"],
   // Tables and trees, in ASCII or with the box-drawing characters of UTF-8.

@@ -12,7 +12,8 @@ export const hasKeys = ({ required }: Format): boolean =>
  * timestamps of text formats often lack a year or a zone.
  */
 export function supplies({ supply, columns }: OtherFormats, other: Format, name: string): boolean {
-  const isSyslogText =
-    supply === "details" && other.fields.some((field) => field.name === "facility") && !hasKeys(other);
+  const isInSyslog =
+    other.fields.some((field) => field.name === "facility") && other.required.some(({ kind }) => kind === "enter");
+  const isSyslogText = supply === "details" && isInSyslog && !hasKeys(other);
   return (isSyslogText ? EXCEPT_TIME : columns).test(name);
 }

@@ -41,6 +41,20 @@ export function w3cText(lines: readonly Uint8Array[]): string | undefined {
   return undefined;
 }
 
+/** The default fields of IIS 8.5 and later, and a row of them. Earlier versions lack the referer. */
+const IIS_FIELDS =
+  "date time s-ip cs-method cs-uri-stem cs-uri-query s-port cs-username c-ip cs(User-Agent) cs(Referer) sc-status sc-substatus sc-win32-status time-taken";
+const IIS_ROW =
+  /^[\d-]{10} [\d:]{8} \S+ [A-Z_]+ \S+ \S+ \d+ \S+ [\da-f.:%]+ \S+ (-|\S*:\S*)? ?[1-5]\d\d \d+ \d+ \d+\s*$/;
+
+/** Returns the format string for an excerpt of an IIS log that has the default fields, but no `#Fields:` line. */
+export function iisText(lines: readonly Uint8Array[]): string | undefined {
+  const rowOf = (line: Uint8Array): RegExpExecArray | null => IIS_ROW.exec(Buffer.from(line).toString("latin1"));
+  const first = lines[0] && rowOf(lines[0]);
+  if (!first || !lines.every(rowOf)) return undefined;
+  return `w3c:${first[1] === undefined ? IIS_FIELDS.replace(" cs(Referer)", "") : IIS_FIELDS}`;
+}
+
 /** Returns the format after a later `#Fields:` line, keeping the layout. Returns undefined if it lists no columns. */
 export function nextW3cText(before: string, directive: string): string | undefined {
   const columns = columnsIn(directive);

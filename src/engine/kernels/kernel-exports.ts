@@ -46,7 +46,7 @@ export interface KernelExports {
   takeCsv(lines: number, rows: number, delimiter: number, columns: number, slots: number, program: number): number;
   splitLast(text: number, delimiter: number, wholeIsAfter: number, before: number, after: number, rows: number): void;
   splitPriority(priority: number, severities: number, facilities: number, severity: number, facility: number, rows: number): void;
-  joinUrls(path: number, query: number, separator: number, target: number, out: number, rows: number): void;
+  joinUrls(path: number, query: number, separator: bigint, target: number, out: number, rows: number): void;
   addDurations(parts: number, count: number, out: number, rows: number): void;
   firstOfArrays(text: number, out: number, kinds: number, rows: number): void;
   markEscaped(text: number, kinds: number, rows: number): void;

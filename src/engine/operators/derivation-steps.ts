@@ -4,7 +4,7 @@ import type { Derivation } from "../formats/format.js";
 import { FACILITIES, SEVERITIES } from "../formats/syslog-names.js";
 import type { Column } from "./batch.js";
 import { conversionStep } from "./conversion-step.js";
-import { asciiCodes, type FieldContext, layoutArguments } from "./field-context.js";
+import { asciiCodes, type FieldContext, layoutArguments, wordOf } from "./field-context.js";
 import { maskStep } from "./mask-step.js";
 import { messageStep } from "./message-prefix-steps.js";
 import { pickStep } from "./pick-steps.js";
@@ -65,16 +65,8 @@ export function derivationStep(context: FieldContext, derivation: Derivation): S
       const wholeIsAfter = derivation.whole === "after" ? 1 : 0;
       return (rows) => call.splitLast(from.vector, delimiter, wholeIsAfter, before, after, rows);
     }
-    case "join-url": {
-      const query = context.columnOf(derivation.query);
-      const [separator = 0] = asciiCodes(derivation.separator ?? "?");
-      const url = context.outOf(derivation.url, "string");
-      const buffer = context.newBuffer();
-      return (rows) => {
-        const strings = call.stringBytes(from.vector, rows) + call.stringBytes(query.vector, rows);
-        call.joinUrls(from.vector, query.vector, separator, buffer.take(Number(strings) + rows), url, rows);
-      };
-    }
+    case "join-url":
+      return joinStep(context, derivation);
     case "priority": {
       const severity = context.newColumn(derivation.severity, "string").vector;
       const facility = context.newColumn(derivation.facility, "string").vector;
@@ -122,4 +114,18 @@ export function derivationStep(context: FieldContext, derivation: Derivation): S
     default:
       return textDerivationStep(context, derivation);
   }
+}
+
+function joinStep(context: FieldContext, derivation: Extract<Derivation, { kind: "join-url" }>): Step {
+  const { call } = context.batch.kernels;
+  const { separator = "?" } = derivation;
+  const path = context.columnOf(derivation.from).vector;
+  const query = context.columnOf(derivation.query).vector;
+  const word = wordOf(separator);
+  const url = context.outOf(derivation.url, "string");
+  const buffer = context.newBuffer();
+  return (rows) => {
+    const bytes = Number(call.stringBytes(path, rows) + call.stringBytes(query, rows)) + rows * separator.length;
+    call.joinUrls(path, query, word, buffer.take(bytes), url, rows);
+  };
 }

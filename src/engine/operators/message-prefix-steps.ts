@@ -1,7 +1,7 @@
 /** Compiles the operations for fields that precede a log message to kernel calls. */
 
 import { unreachable } from "../../base/assert.js";
-import { CLEAR_LEVELS, COMMON_LEVELS, LEVEL_NAMES } from "../formats/canonical/levels.js";
+import { CLEAR_LEVELS, COMMON_LEVELS, DETAILS, LEVEL_NAMES } from "../formats/canonical/levels.js";
 import { LEVEL_SEARCHES, type MessageDerivation } from "../formats/message-derivations.js";
 import type { WordOperation } from "../formats/word-operations.js";
 import type { Address } from "../kernels/kernel-exports.js";
@@ -46,7 +46,7 @@ export function messageStep(context: FieldContext, derivation: MessageDerivation
   const from = context.columnOf(derivation.from).vector;
   const out = context.newColumn(derivation.field, "string").vector;
   if (derivation.kind !== "named") {
-    const counts = [COMMON_LEVELS, CLEAR_LEVELS, LEVEL_NAMES].map(({ length }) => length);
+    const counts = [COMMON_LEVELS.length, CLEAR_LEVELS.length, LEVEL_NAMES.length - DETAILS.length, LEVEL_NAMES.length];
     const search = batch.storeWords([
       levelSpans(batch),
       ...counts,

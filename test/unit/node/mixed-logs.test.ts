@@ -232,7 +232,7 @@ test.each(["févr. 02", "Feb 02", "фев 02", "2月 02", "helmi 02"])("a journa
 test("local times in a container's log get a note", async () => {
   const notesAt = async (hour: string) =>
     (await query([`2026-03-02T${hour}:15:30.5Z stdout F 2026-03-02 10:15:30 INFO ready`])).notes;
-  expect(await notesAt("17")).toMatch(/differ by hours from the container's.* --log-tz/);
+  expect(await notesAt("17")).toMatch(/differ by hours from others in the same lines.* --log-tz/);
   expect(await notesAt("10")).toBe("");
 });
 

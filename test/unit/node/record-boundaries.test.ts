@@ -162,8 +162,8 @@ test("an audit record has a time", async () => {
 test.each([
   ["SELECT _time", ["16:24:23 box systemd[1]: Stopped."], /_time is NULL .* no time column .* --format/],
   ["SELECT _time", ["[Nest] 7 - 03/02/2026, 10:15:30 pm LOG started"], /_time is NULL/],
-  ["SELECT _time", ["kiosk 22.03.2026 10:15:30 open", "kiosk closed"], /_time is NULL .* many records/],
-  ["SELECT _level", [PINO, '{"level":"loud","msg":"hello"}'], /_level is NULL .* many records/],
+  ["SELECT _time", ["kiosk 22.03.2026 10:15:30 open", "kiosk closed"], /_time is NULL .* some records/],
+  ["SELECT _level", [PINO, '{"level":"loud","msg":"hello"}'], /_level is NULL .* some records/],
   ["SELECT msg", [PINO, '{"level":"loud","msg":"hello"}'], /^$/],
   ["SELECT _time, _level", [PINO], /^$/],
 ])("%s over %j has the note %s", async (sql, lines, note) => {
@@ -229,7 +229,7 @@ test.each([
 test("indented lines after a line without a header get a note, unless they are a stack trace", async () => {
   const notesOf = async (...start: string[]) =>
     (await query([...start, ...new Array(4).fill("shop 2026-03-02 10:15:30 cart saved")])).notes;
-  expect(await notesOf("Schema is current", " * Serving the shop")).toMatch(/appended to the previous/);
+  expect(await notesOf("Schema is current", " Serving the shop")).toMatch(/appended to the previous/);
   expect(await notesOf("Cannot start", "    at run (a.js:1:2)")).not.toMatch(/appended/);
 });
 

@@ -9,7 +9,14 @@ import { type Derivation, type FieldSpec, type Format, fieldNamed } from "../for
 import type { MessageDerivation } from "../message-derivations.js";
 import { resolveField } from "../synonyms.js";
 import { withClientAddress } from "./client-address.js";
-import { CONTAINER_TEXT, DATE_AND_TIME, LEVEL_IN_MESSAGE, type PickDerivation, RECORD_TEXT } from "./pick.js";
+import {
+  AUDIT_TIME,
+  CONTAINER_TEXT,
+  DATE_AND_TIME,
+  LEVEL_IN_MESSAGE,
+  type PickDerivation,
+  RECORD_TEXT,
+} from "./pick.js";
 import { type RequestFields, requestFieldsOf, requestValue } from "./request-fields.js";
 import { recordOperationOf, SampledKeys } from "./sampled-keys.js";
 import { type Sources, sourcesOf } from "./sources.js";
@@ -73,8 +80,9 @@ export function extendLike(format: Format, sampled: Format): Format {
   const header = afterHeaderOf(sampled, sources);
   const derivations: Derivation[] = [
     ...dateAndTimeOf(keys),
+    ...(keys?.isAudit === true ? TIME_OF_AUDIT : []),
     ...header,
-    ...levelInMessage(sources),
+    ...levelInMessage(sources, keys?.roles.levelWithin),
     { kind: "pick", as: "time", sources: sources.time, field: RECORD_TIME },
     { kind: "pick", as: "level", sources: sources.level, field: canonicalValue("_level") },
     {
@@ -137,10 +145,20 @@ function afterHeaderOf({ derivations }: Format, { message: [source] }: Sources):
   return [{ kind: "after-header", from: source.field, search, ...(time && { time }), field: "after header" }];
 }
 
-const levelInMessage = ({ level }: Sources): readonly MessageDerivation[] =>
-  level.some((source) => "field" in source && source.field === LEVEL_IN_MESSAGE)
-    ? [{ kind: "level-within", from: "message", search: "strict", field: LEVEL_IN_MESSAGE }]
-    : [];
+function levelInMessage({ level }: Sources, key: string | undefined): readonly Derivation[] {
+  if (!level.some((source) => "field" in source && source.field === LEVEL_IN_MESSAGE)) return [];
+  const search = { kind: "level-within", search: "strict", field: LEVEL_IN_MESSAGE } as const;
+  if (key === undefined) return [{ ...search, from: "message" }];
+  return [
+    { kind: "pick", as: "text", sources: [{ key }], field: "text with a level" },
+    { ...search, from: "text with a level" },
+  ];
+}
+
+const TIME_OF_AUDIT: readonly Derivation[] = [
+  { kind: "pick", as: "text", sources: [{ field: RECORD_TEXT }], field: "audit text" },
+  { kind: "match", from: "audit text", pattern: String.raw`.*?audit\(([\d.]+):`, field: AUDIT_TIME },
+];
 
 /** Joins a separate date and time of day with a space. */
 function dateAndTimeOf(keys: SampledKeys | undefined): readonly Derivation[] {

@@ -21,8 +21,8 @@ export type LevelScale = "common" | "names" | "syslog" | "python" | "otlp" | "go
  */
 const NAMES: Readonly<Record<Level, string>> = {
   info: "info notice information | inf informational noti notic note " + "| log system success audit config | http i",
-  warn: "warn warning | wrn wrng warni | | w",
-  error: "error | err erro eror errr severe | fail | failure exception e",
+  warn: "warn warning | wrn wrng warni | | deprecated w",
+  error: "error | err erro eror errr severe | fail | failure exception crash e",
   debug: "debug | dbg dbug debu debg | fine | timing d",
   trace: "trace | trc trce trac finest finer verbose vrb | verb | silly t v",
   fatal:
@@ -34,7 +34,7 @@ const groupOf = (index: number): readonly string[] =>
   Object.values(NAMES).flatMap((names) => wordsOf(names.split("|")[index]));
 
 /** PostgreSQL writes these in place of a level on the lines that follow a message of any level. */
-const DETAILS = wordsOf("statement detail hint context query location");
+export const DETAILS = wordsOf("statement detail hint context query location");
 
 export const COMMON_LEVELS = groupOf(0);
 export const CLEAR_LEVELS = [...COMMON_LEVELS, ...groupOf(1)];
@@ -144,5 +144,7 @@ export function levelOfText(text: string, scale: LevelScale): Level | null {
     return BY_NAME.get(word.split('"').find((tag) => CLEAR_LEVELS.includes(tag)) ?? "") ?? null;
   // In winston, NestJS and Redis, `verbose` ranks above debug. In Serilog and Android, which capitalize it, it is below.
   if (word === "verbose") return "debug";
+  // The levels of PHP.
+  if (/^(?:Fatal|Parse|\w+ fatal) error$/.test(word)) return word === "Fatal error" ? "fatal" : "error";
   return BY_NAME.get(NAME.exec(word.toLowerCase())?.[1] ?? "") ?? null;
 }

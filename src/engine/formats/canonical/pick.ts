@@ -4,8 +4,8 @@ import type { Level, LevelScale } from "./levels.js";
 
 export type Role = "time" | "level" | "message";
 
-/** The keys whose sampled values showed their role, although their names did not. */
-export type Roles = Readonly<Partial<Record<Role, string>>>;
+/** The keys whose sampled values showed their role, although their names did not. `levelWithin` has a level in its text. */
+export type Roles = Readonly<Partial<Record<Role | "levelWithin", string>>>;
 
 /** A key of a JSON, logfmt or CSV record. It is looked up in every record, whether or not the file's sample had it. */
 export interface KeySource {
@@ -47,7 +47,10 @@ export const RECORD_TEXT = "record text";
 /** An intermediate value of a log that has separate keys for the date and the time of day. */
 export const DATE_AND_TIME = "date and time";
 
-/** An intermediate value of syslog formats, whose files rarely have severities. */
+/** An intermediate value of Linux audit records. */
+export const AUDIT_TIME = "audit time";
+
+/** An intermediate value of syslog formats, whose files rarely have severities, and of records with `levelWithin`. */
 export const LEVEL_IN_MESSAGE = "a level in the message";
 
 /** An intermediate value of a plain file that has requests. */

@@ -191,6 +191,7 @@ const APPLICATION_LOGS: readonly Profile[] = [
   { name: "ECS", signature: "ecs.version", time: "@timestamp", level: "log.level", message: "message" },
   { name: "logstash-logback", signature: "@version", time: "@timestamp", message: "message" },
   { name: "Monolog", signature: "level_name", time: "datetime", level: "level_name", message: "message" },
+  { name: "a name and a number", signature: "levelName", level: "levelName" },
   { name: "python-json-logger", signature: "levelname", level: "levelname", message: "message" },
   { name: "Loguru", signature: "record.level.name", time: "record.time.timestamp", level: "record.level.name", message: "record.message" },
   { name: "Rust tracing", signature: "fields.message", time: "timestamp", message: "fields.message" },

@@ -42,6 +42,11 @@ export class SampledKeys {
     return date === undefined || time === undefined ? undefined : [date, time];
   }
 
+  /** In a Linux audit record, `msg` holds the timestamp, and a second `msg` may hold more pairs. */
+  get isAudit(): boolean {
+    return this.hasAll(["type", "msg"]) && this.hasAny(["auid", "syscall", "scontext", "proctitle"]);
+  }
+
   hasAll(keys: readonly string[]): boolean {
     return keys.every((key) => this.types.has(key));
   }

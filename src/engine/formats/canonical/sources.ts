@@ -12,6 +12,7 @@
 import type { GuessedType } from "../../plan.js";
 import { type Format, namesIn, recordFieldsOf } from "../format.js";
 import {
+  AUDIT_TIME,
   DATE_AND_TIME,
   type FieldSource,
   type KeySource,
@@ -101,8 +102,7 @@ function keySources(role: Role, sampled: SampledKeys, mayGuess: boolean): readon
   const isCertain = (source: KeySource): boolean =>
     isSampled(source, role, sampled) && (source.key !== "time" || sampled.types.get("time") === "timestamp");
   const guessed = mayGuess && !known.some(isCertain) ? guessedSources(role, sampled) : [];
-  const usable = role === "message" ? known.filter(({ key }) => key !== sampled.roles.time) : known;
-  return [...usable, ...guessed, ...(role === "level" ? statusSources(sampled) : [])];
+  return [...known, ...guessed, ...(role === "level" ? statusSources(sampled) : [])];
 }
 
 /** `wrapFormat` appends ` in front` to the name of a wrapper's field that an inner field shadows. */
@@ -141,6 +141,7 @@ export function sourcesOf(format: Format): Sources {
   const isMapped = (role: Role): boolean =>
     format.derivations.some((step) => "field" in step && step.field === role && "from" in step && keyed.has(step.from));
   return byRole((role) => {
+    if (sampled?.isAudit === true && role === "message") return [];
     const own =
       sampled === undefined ? textFormatSources(format, role, names) : isMapped(role) ? [{ field: role }] : [];
     const outer = WRAPPER_FIELDS[role].filter((field) => names.has(field) && field !== own[0]?.field);
@@ -150,10 +151,13 @@ export function sourcesOf(format: Format): Sources {
       ...(role === "level" && names.has(STATUS_IN_MESSAGE)
         ? [{ field: STATUS_IN_MESSAGE, scale: "status" } as const]
         : []),
+      ...(role === "time" && sampled?.isAudit === true ? [{ field: AUDIT_TIME }] : []),
       ...(role === "time" && sampled?.dateAndTime !== undefined ? [{ field: DATE_AND_TIME }] : []),
       ...(sampled === undefined ? [] : keySources(role, sampled, own.length + outer.length === 0)),
       ...outer.map((field) => ({ field })),
-      ...(role === "level" && own[0]?.field === "severity" && isSyslog ? [{ field: LEVEL_IN_MESSAGE }] : []),
+      ...(role === "level" && ((own[0]?.field === "severity" && isSyslog) || sampled?.roles.levelWithin)
+        ? [{ field: LEVEL_IN_MESSAGE }]
+        : []),
     ];
   });
 }

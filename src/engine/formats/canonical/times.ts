@@ -6,8 +6,6 @@ import { fromLogZone } from "../interpreter/log-zone.js";
 import { parseTime } from "../interpreter/time-layouts.js";
 
 const NUMBER = /^(\d+)(?:\.(\d+))?(?:[eE]\+?(\d+))?$/;
-/** The timestamp and serial number of a Linux audit record. */
-const AUDIT = /^audit\((.*):\d+\):$/;
 /** Digits of a Unix time in seconds, milliseconds, microseconds and nanoseconds. */
 const EPOCH_DIGITS: readonly number[] = [10, 13, 16, 19];
 const MICROSECOND_DIGITS = 16;
@@ -26,7 +24,7 @@ const ZONE_SUFFIX = /(?<=[+-]\d\d:?\d\d|Z)(?: [A-Z]{3,5}(?: m=\S+)?|\[[\w/+-]+\]
  */
 export function timeOfText(text: string): bigint | null {
   if (text.length < MIN_LENGTH) return null;
-  const [, whole, fraction = "", exponent = "0"] = NUMBER.exec(text.replace(AUDIT, "$1")) ?? [];
+  const [, whole, fraction = "", exponent = "0"] = NUMBER.exec(text) ?? [];
   if (whole !== undefined) {
     if (!/^[1-4]/.test(whole) || !EPOCH_DIGITS.includes(whole.length + Number(exponent))) return null;
     return BigInt((whole + fraction).slice(0, MICROSECOND_DIGITS).padEnd(MICROSECOND_DIGITS, "0"));

@@ -24,7 +24,7 @@ import { csvDelimiters } from "../records/csv-head.js";
 import { inferCsv } from "../records/infer-csv.js";
 import { inferJson, inferLogfmt } from "../records/infer-records.js";
 import { type RecordSpec, recordText } from "../records/record-formats.js";
-import { W3C_DIRECTIVE, w3cText } from "../w3c.js";
+import { iisText, W3C_DIRECTIVE, w3cText } from "../w3c.js";
 import { countWrapped, MAX_WRAPPERS, unwrapLines, type Wrapper, wrappedText } from "../wrappers.js";
 import { inferPlain } from "./infer-plain.js";
 import { inferTemplate } from "./infer-template.js";
@@ -164,7 +164,7 @@ const keyedText = (infer: typeof inferJson, { head, judged }: SampleLines): read
 function declaredText(head: readonly Uint8Array[], depth: number): string | undefined {
   const text = head.some((line) => line[0] === 0x23) ? w3cText(head) : undefined;
   if (text !== undefined) return depth === 0 ? withChanges(text, head) : text;
-  return zeekText(head) ?? flowText(head);
+  return zeekText(head) ?? flowText(head) ?? iisText(withoutRemarks(head.slice(0, JUDGED_LINES)));
 }
 
 /**

@@ -1,74 +1,104 @@
-/** Checks the canonical columns on a file's sample, so that a query that uses them can say what is missing or guessed. */
+/**
+ * Compares what a format makes of a file's sample with what its lines visibly contain, so that a query can say what is
+ * missing or guessed. The checks do not depend on the format.
+ */
 
 import { segmentsOf } from "../../../job/format-segments.js";
 import { canonicalValue, RECORD_TIME } from "../canonical/canonical-fields.js";
+import { levelOfText } from "../canonical/levels.js";
 import { canonicalOrigins } from "../canonical/sources.js";
 import type { Format } from "../format.js";
 import { formatByName } from "../formats.js";
+import { runFieldProgram } from "../interpreter/field-program.js";
 import { readRecord, recordsOfLines } from "../interpreter/join-records.js";
-import { type LogRecord, splitLines } from "../interpreter/lines.js";
+import type { LogRecord } from "../interpreter/lines.js";
 import { supplyOf } from "../mixed-formats.js";
-import { isException, RULES } from "../record-shapes.js";
 import { latin1Of } from "../records/column-types.js";
-import { edgeTimeMs, headerLeadMs, isYearless, yearLeadMs, yearlessTimesMs } from "./file-times.js";
-import { CLOCK, isIndentedRecord } from "./infer-plain.js";
-import { HEADER_ONLY, isFrame, OPEN_END } from "./line-roles.js";
+import { boundaryDoubts } from "./doubtful-boundaries.js";
+import { edgeTimeMs, isYearless, yearLeadMs, yearlessTimesMs } from "./file-times.js";
 import { type FormatSample, isIndented, linesOf, spread } from "./sample-lines.js";
+import { isMisread, lacksZone, showsLocalTime } from "./written-times.js";
 
 /**
- * - `no-time`, `no-level`: many records have none.
+ * - `no-time`, `no-level`: many records have none, or one that shows it has none.
+ * - `misread`: `_time` is none of the times in its line, for example because a zone was ignored.
  * - `year`: the timestamps have no year, and the modification time is too far from them to be evidence of one.
- * - `zone`: syslog headers, which have no zone, differ from the timestamps in their messages.
- * - `container-zone`: the timestamps of the records differ from their container's by the offset of a zone.
+ * - `date-order`: the dates are also valid in another order of day, month and year.
+ * - `zone`: timestamps without a zone differ from those of their container or syslog header by the offset of a zone.
  * - `abbreviation`: the timestamps name a zone that means different offsets in different countries.
+ * - `two-levels`: the level was searched for, and another one follows it.
+ * - `cut`: `_message` ends in the middle of a sentence, as for `msg=not quoted`.
  * - `joined`: a record continues with lines that may be unrelated to it.
+ * - `split`: a row may be the rest of the previous record.
+ * - `title`: the lines above the header of a CSV file are skipped.
  */
-export type Doubt = "no-time" | "no-level" | "year" | "zone" | "container-zone" | "abbreviation" | "joined";
+export type Doubt =
+  | "no-time"
+  | "no-level"
+  | "misread"
+  | "year"
+  | "date-order"
+  | "zone"
+  | "abbreviation"
+  | "two-levels"
+  | "cut"
+  | "joined"
+  | "split"
+  | "title";
+
+/** The canonical columns of a record. */
+interface Row {
+  readonly line: Uint8Array;
+  /** The start of `line`. */
+  readonly header: string;
+  readonly time: bigint | undefined;
+  readonly containerTime: bigint | undefined;
+  readonly level: string;
+  readonly message: string;
+}
 
 const RECORD_LEVEL = canonicalValue("_level");
-const NAMES = new Set([RECORD_TIME, RECORD_LEVEL, "container_time"]);
+const RECORD_MESSAGE = canonicalValue("_message");
+const NAMES = new Set([RECORD_TIME, RECORD_LEVEL, RECORD_MESSAGE, "container_time"]);
 const PROBED_RECORDS = 20;
-/** The share of records without a value that is worth a note. */
+const FEW_RECORDS = 50;
+const HEADER_BYTES = 200;
+/** The share of records without a value that is worth a note, even if they show none. */
 const NOTABLE_SHARE = 0.1;
-const MAX_LINES_PER_SIGN = 3;
 const MINUTE_MS = 60_000;
 const MAX_OFFSET_MINUTES = 14 * 60;
 const DAY_MS = 86_400_000;
 const MONTH_MS = 31 * DAY_MS;
 
 const AMBIGUOUS_ZONE = /^.{0,60}\d:\d\d(?:[.,]\d+)? [CI]ST\b/;
+const VISIBLE_TIME = /^.{0,60}(?:\d:\d\d:\d\d|\b1\d{9}\b)/;
+const LEVEL = "(DEBUG|INFO|NOTICE|WARN|WARNING|ERROR|SEVERE|CRITICAL|FATAL)";
+const VISIBLE_LEVEL = new RegExp(String.raw`\b${LEVEL}\b|[[<"=|]${LEVEL.toLowerCase()}[\]>"| ](?!:)|" [1-5]\d\d `);
+const LEADING_LEVEL = new RegExp(String.raw`^\[?${LEVEL}(?![\w:])`);
 
-/** Signs of a stack trace or of structured text: an indented line, an exception, a frame, or a closing bracket. */
-const CONTINUATION =
-  /^(?:[ \t]+\S|[\]})]|#\d+ |at |goroutine |Traceback|\[stacktrace|Caused by|[\w.$\\]+(?:Exception|Error)\b)/;
-
-const isTimedRecord = (line: string): boolean => isIndentedRecord(line) && CLOCK.test(line);
-
-/** With `hasOwnRule`, unindented lines are appended only if they belong to a stack trace. */
-function hasStrayLines({ first, text, inner }: LogRecord, hasOwnRule: boolean): boolean {
-  const lines = latin1Of(inner?.text ?? text)
-    .trimEnd()
-    .split("\n")
-    .slice(HEADER_ONLY.test(latin1Of(inner?.text ?? text)) ? 2 : 1);
-  // A trace is indented by more than one space, and a few of its unindented lines are not recognizable.
-  const signs = lines.filter((line) => CONTINUATION.test(line) && !/^ (?!at )\w/.test(line)).length;
-  const others = lines.filter((line) => /^\S/.test(line) && !CONTINUATION.test(line)).length;
-  const isStray = (hasOwnRule ? 0 : others) > signs * MAX_LINES_PER_SIGN || lines.some(isTimedRecord);
-  return isStray && !OPEN_END.test(latin1Of(first));
+function rowOf(format: Format, record: LogRecord): Row | undefined {
+  const row = readRecord(format, record, NAMES);
+  if (typeof row === "string") return undefined;
+  const [time, containerTime] = [RECORD_TIME, "container_time"].map((name) => {
+    const value = row.values.get(name);
+    return typeof value === "bigint" ? value : undefined;
+  });
+  const [level = "", message = "", header = ""] = [
+    row.values.get(RECORD_LEVEL),
+    row.values.get(RECORD_MESSAGE),
+    record.first,
+  ].map((value) => (value instanceof Uint8Array ? latin1Of(value.subarray(0, HEADER_BYTES)) : ""));
+  return { line: record.first, header, time, containerTime, level, message };
 }
 
-/** Without a time, a level or a stack trace, indentation alone is weak evidence that lines belong together. */
-function isJoinedWithoutHeader(format: Format, record: LogRecord): boolean {
-  const lines = splitLines(record.inner?.text ?? record.text).filter(({ length }) => length > 0);
-  const [first, second] = lines;
-  if (first === undefined || second === undefined || !isIndented(second)) return false;
-  const start = latin1Of(first);
-  if (CLOCK.test(start) || OPEN_END.test(start) || lines.some((line) => isFrame(line) || isException(line)))
-    return false;
-  const row = readRecord(format, record, NAMES);
-  return (
-    typeof row !== "string" && [RECORD_TIME, RECORD_LEVEL].every((name) => (row.values.get(name) ?? null) === null)
-  );
+/** Of many records, returns one for each kind of start, such as `0-0-0 0:0:0 [a]`. Parsing all would slow down queries. */
+function oneOfEachKind(records: readonly LogRecord[]): readonly LogRecord[] {
+  if (records.length <= FEW_RECORDS) return records;
+  const kindOf = ({ first }: LogRecord): string =>
+    latin1Of(first.subarray(0, 48))
+      .replace(/\d+/g, "0")
+      .replace(/[a-z]+/g, "a");
+  return [...new Map(records.map((record) => [kindOf(record), record])).values()];
 }
 
 /** If the columns change within a file, each directive shows what its records lack. */
@@ -84,37 +114,74 @@ export function doubtsOf(text: string, sample: FormatSample): readonly Doubt[] {
   const format = formatByName(text);
   // The time and the status of an access log are required.
   if (supplyOf(format) === "records" && format.required.some(({ kind }) => kind === "clf-time")) return [];
-  const all = recordsOfLines(format, linesOf(sample).judged);
-  const records = all.every(({ first }) => isIndented(first)) ? all : all.filter(({ first }) => !isIndented(first));
-  const rows = spread(records, PROBED_RECORDS).flatMap((record) => {
-    const row = readRecord(format, record, NAMES);
-    return typeof row === "string" ? [] : row.values;
-  });
-  const lacks = (name: string): boolean =>
-    rows.filter((row) => (row.get(name) ?? null) === null).length > rows.length * NOTABLE_SHARE;
-  const begins = format.begins ?? format.joins?.begins;
+  const { judged } = linesOf(sample, format.cleanup);
+  const records = recordsOfLines(format, judged);
+  const known = new Map<LogRecord, Row | undefined>();
+  const rowsOf = (some: readonly LogRecord[]): readonly Row[] =>
+    some.flatMap((record) => {
+      if (!known.has(record)) known.set(record, rowOf(format, record));
+      return known.get(record) ?? [];
+    });
+  const starts = records.filter(({ first }) => !isIndented(first));
+  const typical = rowsOf(spread(starts.length > 0 ? starts : records, PROBED_RECORDS));
+  const rows = [...new Set([...typical, ...rowsOf(oneOfEachKind(records))])];
+  const lacks = (isMissing: (row: Row) => boolean, visible: RegExp): boolean =>
+    typical.filter(isMissing).length > typical.length * NOTABLE_SHARE ||
+    rows.some((row) => isMissing(row) && visible.test(row.header));
+  // With a zone, the format converts the times, and they cannot be compared as they are written.
+  const someTime = (test: (line: Uint8Array, micros: bigint) => boolean): boolean =>
+    format.zone === undefined && rows.some(({ line, time }) => time !== undefined && test(line, time));
+  // A line that does not parse is counted, so it needs no second note.
+  const hasHeader = (record: LogRecord): boolean =>
+    rowsOf([record]).every(({ time, containerTime, level }) => time !== containerTime || level !== "");
+  const [first] = format.required;
   const found: Readonly<Record<Doubt, boolean>> = {
-    "no-time": lacks(RECORD_TIME),
-    "no-level": lacks(RECORD_LEVEL),
+    "no-time": lacks(({ time }) => time === undefined, VISIBLE_TIME),
+    "no-level": lacks(({ level }) => level === "", VISIBLE_LEVEL),
+    misread: someTime(isMisread),
     year: isYearGuessed(text, sample),
-    // Unless the file is mixed, every record has the time of its message.
-    zone: format.others !== undefined && Math.abs(headerLeadMs(text, sample) ?? 0) > 20 * MINUTE_MS,
-    "container-zone": rows.filter(isInOtherZone).length * 2 > rows.length,
-    abbreviation: spread(records, PROBED_RECORDS).some(({ first }) => AMBIGUOUS_ZONE.test(latin1Of(first))),
-    joined:
-      begins !== undefined &&
-      records.some(
-        (record) => hasStrayLines(record, begins.includes(RULES.text)) || isJoinedWithoutHeader(format, record),
-      ),
+    "date-order": isOrderGuessed(text, rows, sample.referenceMs),
+    zone:
+      (rows.some(({ line }) => showsLocalTime(line)) && someTime(lacksZone)) ||
+      typical.filter(isInOtherZone).length * 2 > typical.length,
+    abbreviation: rows.some(({ header }) => AMBIGUOUS_ZONE.test(header)),
+    "two-levels": format.derivations.some(({ kind }) => kind === "level-within") && rows.some(hasSecondLevel),
+    cut: rows.some(isCut),
+    ...boundaryDoubts(format, records, hasHeader),
+    title: first?.kind === "csv" && (first.others ?? []).some((line) => /\w/.test(line) && !/^"?sep=/i.test(line)),
   };
   return (Object.keys(found) as Doubt[]).filter((doubt) => found[doubt]);
 }
 
-function isInOtherZone(row: ReadonlyMap<string, unknown>): boolean {
-  const [own, containers] = [row.get(RECORD_TIME), row.get("container_time")];
-  if (typeof own !== "bigint" || typeof containers !== "bigint") return false;
-  const minutes = Math.abs(Math.round(Number((own - containers) / 1000n) / MINUTE_MS));
+function hasSecondLevel({ level, message }: Row): boolean {
+  const [, second] = LEADING_LEVEL.exec(message) ?? [];
+  return second !== undefined && levelOfText(second, "names") !== level;
+}
+
+function isCut({ line, message }: Row): boolean {
+  const text = latin1Of(line);
+  const start = message === "" || message.length === HEADER_BYTES ? -1 : text.lastIndexOf(message);
+  return start >= 0 && /^ [A-Za-z]+(?: |$)/.test(text.slice(start + message.length));
+}
+
+function isInOtherZone({ time, containerTime }: Row): boolean {
+  if (time === undefined || containerTime === undefined) return false;
+  const minutes = Math.abs(Math.round(Number((time - containerTime) / 1000n) / MINUTE_MS));
   return minutes > 0 && minutes <= MAX_OFFSET_MINUTES && minutes % 15 === 0;
+}
+
+/** An inferred layout that starts with a day, a month or a short year. With dots, the day is always first. */
+const NUMERIC_DATE = /(?<="time\\*":\\*")%([dmy])([-/])%([dm])\2%([dyY])/;
+
+/** A modification time close to the last timestamp confirms the order. */
+function isOrderGuessed(text: string, rows: readonly Row[], referenceMs: number): boolean {
+  const swapped = text.replace(NUMERIC_DATE, (_, first, mark, second, third) =>
+    (first === "y" ? [third, second, first] : [second, first, third]).map((letter) => `%${letter}`).join(mark),
+  );
+  const timed = swapped === text ? [] : rows.filter(({ time }) => time !== undefined);
+  if (timed.some(({ time = 0n }) => Math.abs(referenceMs - Number(time / 1000n)) < 2 * DAY_MS)) return false;
+  const others = timed.map(({ line }) => runFieldProgram(formatByName(swapped), line, NAMES)?.values.get(RECORD_TIME));
+  return others.every((time) => typeof time === "bigint") && others.some((time, index) => time !== timed[index]?.time);
 }
 
 /** A log is modified when its last line is written. A later modification time is that of a copy. */

@@ -71,7 +71,7 @@ function latestMonth(format: Format, sample: FormatSample): number | undefined {
 
 /** Returns how far the timestamps without a year are ahead of those with one, or undefined if there is no evidence. */
 export const yearLeadMs = (text: string, sample: FormatSample): number | undefined =>
-  headerLeadMs(text, sample, true) ?? neighborLeadMs(text, sample);
+  headerLeadMs(text, sample) ?? neighborLeadMs(text, sample);
 
 const DATED = /^.{0,120}?(\d{4}[-/]\d\d[-/]\d\d[T ]\d\d:.*|\d\d\/\w{3}\/\d{4}:.*)/;
 const PROBED_LINES = 10;
@@ -106,16 +106,16 @@ function neighborLeadMs(text: string, sample: FormatSample): number | undefined 
 
 /**
  * Returns how far a syslog header is ahead of a timestamp in its own message, if both denote the same moment apart from
- * the year and the zone. Returns undefined if no message has such a timestamp. With `needsYear`, it must have a year.
+ * the year and the zone. Returns undefined if no message has such a timestamp with a year.
  */
-export function headerLeadMs(text: string, sample: FormatSample, needsYear = false): number | undefined {
+function headerLeadMs(text: string, sample: FormatSample): number | undefined {
   const [header] = /(?<=^|:)(?:syslog|journal):\d{4}-\d\d(?=:|$)/.exec(text) ?? [];
   if (header === undefined || header === text) return undefined;
   const format = formatByName(text);
   const inZone = (one: Format): Format => (format.zone === undefined ? one : { ...one, zone: format.zone });
   const outer = inZone(formatByName(header));
   const inner = (format.others?.supply === "details" ? format.others.formats.map(inZone) : [format]).filter(
-    ({ name }) => !needsYear || !isYearless(name.replace(header, "").replace(/or\(.*?\):/, "")),
+    ({ name }) => !isYearless(name.replace(header, "").replace(/or\(.*?\):/, "")),
   );
   for (const line of linesOf(sample).judged) {
     const timeBy = (one: Format): unknown => runFieldProgram(one, line, TIME)?.values.get(RECORD_TIME);

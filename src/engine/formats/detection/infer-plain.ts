@@ -5,11 +5,11 @@ import { deriveMessagePart, hasProse } from "../interpreter/message-derivations.
 import { findTime } from "../interpreter/time-layouts.js";
 import { monthOf } from "../known/yearless-logs.js";
 import { layoutOf, type PlainSpec, plainText, STATUS_AFTER_REQUEST } from "../plain.js";
-import { beginsRecord, isException, isTrace, RULES } from "../record-shapes.js";
+import { beginsRecord, isException, isTrace } from "../record-shapes.js";
 import { latin1Of } from "../records/column-types.js";
 import type { TimeLayout } from "../time-layout.js";
 import { hasNoYear, layoutsIn } from "./guess-layouts.js";
-import { isFrame, tracesAsRecords } from "./line-roles.js";
+import { isFrame, textShapes, tracesAsRecords } from "./line-roles.js";
 import { isIndented, type SampleLines, spread } from "./sample-lines.js";
 
 /** A time must start within this many bytes. */
@@ -60,7 +60,7 @@ function beginsOf({ head, judged }: SampleLines, { time, level }: PlainSpec): re
   if (!hasRecords && !judged.some(isFrame)) return undefined;
   // Without timestamps, or among lines such as `Info: …`, a line that starts with `Error: ` is a record.
   const isAfterHeader = time !== undefined && !starts.some((text) => /^[A-Z][a-z]+:/.test(text) && CLOCK.test(text));
-  const begins = isAfterHeader ? [RULES.text] : tracesAsRecords(judged);
+  const begins = isAfterHeader ? textShapes(judged) : tracesAsRecords(judged);
   const joined = judged.filter((line) => !beginsRecord(line, begins));
   const isNeeded = joined.length > 0 || head.some((line) => line.length === 0 || isIndented(line));
   const hidesRecord = (line: Uint8Array): boolean =>
@@ -106,15 +106,19 @@ function levelNameOf(lines: readonly string[], hasTime: boolean): PlainSpec {
   const share = (isBare: boolean): number =>
     lines.filter((line) => hasLevel(line, isBare)).length / Math.max(1, lines.length);
   const marked = share(false);
-  if (marked < 0.5 && share(true) >= 0.8) return { level: "bare" };
+  // Some logs capitalize only some of their levels.
+  const isBare = marked < 0.5 ? share(true) >= 0.8 : marked < 1 && share(true) === 1 && lines.every(hasOneLevel);
+  if (isBare) return { level: "bare" };
   return marked >= 0.1 || (hasTime && marked > 0) ? { level: "marked" } : {};
 }
 
+const levelIn = (line: string, isBare: boolean): string | null =>
+  deriveMessagePart({ kind: "level-within", from: "", search: isBare ? "bare" : "marked", field: "" }, line);
+
+const hasOneLevel = (line: string): boolean => [null, levelIn(line, true)].includes(levelIn(line, false));
+
 function hasLevel(line: string, isBare: boolean): boolean {
-  const level = deriveMessagePart(
-    { kind: "level-within", from: "", search: isBare ? "bare" : "marked", field: "" },
-    line,
-  );
+  const level = levelIn(line, isBare);
   // NestJS writes `LOG` for most lines.
   return (
     level !== null &&
@@ -188,7 +192,7 @@ function timeAtClock(text: string, layout: TimeLayout): Candidate["found"][numbe
 
 /**
  * `03/02/2026` is ambiguous if no sampled day is above 12. Uppercase AM or PM then implies the US order. Otherwise the file's
- * modification time must single out one order: a wrong date is worse than none.
+ * modification time must single out one order, except that `26-03-02` starts with the year. A guess gets a note; see doubts.ts.
  */
 function disambiguate(
   best: Candidate,
@@ -208,5 +212,6 @@ function disambiguate(
   const past = [best, ...rivals].filter((candidate) => ageMs(candidate) > -2 * DAY_MS);
   const recent = past.filter((candidate) => ageMs(candidate) < 2 * DAY_MS);
   if (recent.length === 1) return recent[0];
-  return isAmerican && best.layout.includes("%p") ? best : past.length === 1 ? past[0] : undefined;
+  if (isAmerican && best.layout.includes("%p")) return best;
+  return past.length === 1 ? past[0] : past.find(({ layout }) => layout.startsWith("%y-"));
 }

@@ -3,7 +3,7 @@
 import { withCanonicalFields } from "../canonical/canonical-fields.js";
 import { RECORD_TEXT } from "../canonical/pick.js";
 import { cleanText } from "../cleanup.js";
-import { type Format, outputsOf } from "../format.js";
+import { type Format, inputsOf, outputsOf } from "../format.js";
 import { beginsRecord, RECORD_REACH_BYTES } from "../record-shapes.js";
 import { derive } from "./derivations.js";
 import { type ParsedLine, readLine } from "./field-program.js";
@@ -73,7 +73,7 @@ export function readRecord(
   values.set(RECORD_TEXT, all);
   for (const derivation of withCanonicalFields(format).derivations) {
     if (derivation.kind !== "pick") {
-      if (!changed.has(derivation.from)) continue;
+      if (!inputsOf(derivation).some((name) => changed.has(name))) continue;
       inLogZone(format.zone, () => derive(derivation, values));
       for (const name of outputsOf(derivation)) changed.add(name);
     } else if (values.has(derivation.field)) {

@@ -1,6 +1,6 @@
 /** Reference implementation of the derivations for application logs. Strings are Latin-1, one character per byte. */
 
-import { CLEAR_LEVELS, COMMON_LEVELS, LEVEL_NAMES } from "../canonical/levels.js";
+import { CLEAR_LEVELS, COMMON_LEVELS, DETAILS, LEVEL_NAMES } from "../canonical/levels.js";
 import { LEVEL_REACH, type LevelSearch, type MessageDerivation } from "../message-derivations.js";
 import { findTime } from "./time-layouts.js";
 
@@ -90,7 +90,8 @@ function afterHeader(
     const startsSentence = level.word.length > 4 && /^ [A-Za-z]/.test(text.slice(end));
     // In `health: error: no route`, the text before the level is the subject.
     const hasSubject = /[a-z]/.test(level.word) && /[^\]]: $/.test(text.slice(at, level.start));
-    if (!hasSubject && (level.isMarked || !startsSentence)) at = end;
+    const isLabel = DETAILS.includes(level.word.toLowerCase());
+    if (!hasSubject && !isLabel && (level.isMarked || !startsSentence)) at = end;
     if (at === end && level.word.length === 1 && text[end] === "/") at += 1;
   }
   // Without a header, `>` is a prompt.

@@ -19,7 +19,7 @@ const FRACTION = String.raw`(?:[.,](\d+))?`;
 const ISO = new RegExp(String.raw`^(\d{4})([-/])(\d\d)\2(\d\d)[Tt \t]${CLOCK}${FRACTION}`);
 const ZONE = /^ ?([+-])([01]\d|2[0-3])(?::?([0-5]\d)|(?![A-Za-z0-9:]))/;
 /** Most other words after a timestamp, such as levels, do not end like a zone name. */
-const ZONE_NAME = /^ ([A-Z]{2,4}[CT])(?![A-Za-z0-9])/;
+const ZONE_NAME = /^ ([A-Z]{2,4}[BCKTZ])(?![A-Za-z0-9])/;
 const CLF_LOCAL = new RegExp(String.raw`^(\d\d)/([A-Z][a-z]{2})/(\d{4}):${CLOCK}${FRACTION}`);
 const CTIME = new RegExp(String.raw`^[\s\S]{3} ([A-Z][a-z]{2}) (\d\d| \d) ${CLOCK}${FRACTION} (\d{4})`);
 const SYSLOG = new RegExp(String.raw`^([A-Z][a-z]{2}) (\d\d| ?\d) ${CLOCK}${FRACTION}`);

@@ -96,7 +96,8 @@ const JAVA: readonly Format[] = [
     description: "Hadoop, HBase and Hive",
     sample: "2026-03-02 10:15:30,123 INFO org.apache.hadoop.hdfs.server.namenode.NameNode: createNameNode []",
     required: [TIME, SPACES, LEVEL, SPACES, optionalBracketed("thread"), until(": ", "logger")],
-    unlikely: { logger: HAS_BLANK },
+    // PostgreSQL has two spaces after its level, and no logger.
+    unlikely: { logger: HAS_BLANK, _raw: /^[^a-z]* [A-Z]+: {2}/ },
   }),
   messageLog({
     name: "spark",
@@ -269,6 +270,13 @@ const PYTHON: readonly Format[] = [
   }),
 ];
 
+const PHP_ERROR: Partial<MessageLog> = {
+  begins: ["[dd-^??-dddd dd:", "Error: ", "Deprecate?: ", "Parse error: "],
+  optional: [{ kind: "between", open: "PHP ", close: ":  ", field: "level" }, MESSAGE],
+  // For example, `Fatal error`.
+  unlikely: { level: /^$/ },
+};
+
 const OTHERS: readonly Format[] = [
   messageLog({
     name: "hclog",
@@ -329,14 +337,19 @@ const OTHERS: readonly Format[] = [
     unlikely: { logger: HAS_BLANK },
   }),
   messageLog({
+    ...PHP_ERROR,
     name: "php-error",
     description: "PHP's error log",
     sample: "[02-Mar-2026 10:15:30 UTC] PHP Warning:  Undefined variable $cart in /srv/shop/cart.php on line 12",
-    begins: ["[dd-^??-dddd dd:", "Error: ", "Deprecate?: ", "Parse error: "],
     required: [text("["), written("%d-%b-%Y %T %Z"), text("] ")],
-    optional: [{ kind: "between", open: "PHP ", close: ":  ", field: "level" }, MESSAGE],
-    // For example, `Fatal error`.
-    unlikely: { level: /^$/ },
+  }),
+  messageLog({
+    ...PHP_ERROR,
+    name: "php-error-local",
+    description: "PHP's error log with the name of a region; with --format, pass that name to --log-tz",
+    sample: "[02-Mar-2026 10:15:30 Europe/Berlin] PHP Warning:  Undefined variable $cart",
+    required: [text("["), written("%d-%b-%Y %T"), text(" "), until("/", null), until("] ", null)],
+    unlikely: { ...PHP_ERROR.unlikely, _raw: /^(?!\S+ \S+ \w+\/)/ },
   }),
   messageLog({
     name: "kafka",

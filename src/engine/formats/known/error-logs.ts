@@ -1,9 +1,16 @@
 /** Error logs of nginx and Apache. The request details that follow the message become separate fields. */
 
+import { WHOLE_MESSAGE } from "../canonical/pick.js";
 import { type Derivation, type Format, fieldsNamed } from "../format.js";
 import { REQUEST_PARTS } from "./access-log.js";
 
 const labeled = (label: string, field: string): Derivation => ({ kind: "labelled", from: "details", label, field });
+
+/** Unless `details` matches `known`, some of its text is in no field. It then stays in `_message`, after `separator`. */
+const keepUnknown = (separator: string, known: string): readonly Derivation[] => [
+  { kind: "match", from: "details", pattern: `${known}$|(.+)`, field: "unknown details" },
+  { kind: "join-url", from: "message", query: "unknown details", separator, url: WHOLE_MESSAGE },
+];
 
 export const NGINX_ERROR: Format = {
   name: "nginx-error",
@@ -31,6 +38,7 @@ export const NGINX_ERROR: Format = {
     labeled(", host: ", "host"),
     labeled(", referrer: ", "referer"),
     ...REQUEST_PARTS,
+    ...keepUnknown(", client", ': [^,]*(?:, server: [^,]*)?(?:, (?:request|upstream|host|referrer): "[^"]*")*'),
   ],
   fields: fieldsNamed(
     ...["time", "severity", "pid", "thread", "message", "connection", "remote_addr", "server", "method", "url", "path"],
@@ -72,6 +80,7 @@ export const APACHE_ERROR: Format = {
     { kind: "either", from: "client address", other: "later client", field: "any client" },
     { kind: "address", from: "any client", field: "client" },
     labeled("r: ", "referer"),
+    ...keepUnknown(", refere", "r: .*"),
   ],
   fields: fieldsNamed("time", "severity", "module", "pid", "thread", "client", "message", "referer"),
 };

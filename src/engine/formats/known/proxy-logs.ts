@@ -57,6 +57,8 @@ export const SQUID: Format = {
     ...["time", "remote_addr", "remote_user", "method", "url", "path", "query", "status", "bytes", "request_time"],
     ...["cache_status", "mime_type", "hierarchy", "server_addr"],
   ),
+  // The year of a date would be read as a Unix time.
+  unlikely: { _raw: /^(?!\d{9})/ },
 };
 
 const SYSLOG_HEADER: FieldOperation = { kind: "until", delimiter: "]: ", field: null };

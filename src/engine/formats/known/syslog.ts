@@ -1,5 +1,6 @@
 /** Syslog formats: RFC 3164, whose timestamps have no year (see yearless-logs.ts), and RFC 5424. */
 
+import { CLEAR_LEVELS } from "../canonical/levels.js";
 import { type FieldOperation, type Format, fieldsNamed, type TimeLayout } from "../format.js";
 
 const PRIORITY: FieldOperation = { kind: "between", open: "<", close: ">", field: "priority" };
@@ -40,7 +41,7 @@ export function oldSyslog(name: string, description: string, layout: TimeLayout)
 /**
  * What application logs have after a timestamp instead of a host: nothing, a date, a level, brackets, or a name with a colon.
  */
-const NO_HOST = /^$|[[\](){}"=]|:$|^\d{4}-\d\d-\d\d|^(?:trace|debug|info|notice|warn|warning|error|fatal|critical)$/i;
+const NO_HOST = new RegExp(String.raw`^$|[[\](){}"=]|:$|^\d{4}-\d\d-\d\d|^(?:${CLEAR_LEVELS.join("|")})$`, "i");
 
 /** A sentence after a timestamp, as from `docker logs --timestamps`: no colon ends a program name among its first words. */
 const NO_TAG = /^\S+ (?!(?:\S+ ){0,3}\S*:)/;

@@ -1,7 +1,8 @@
 /** Logs of databases, operating systems and other services. */
 
+import { DETAILS } from "../canonical/levels.js";
 import { WHOLE_MESSAGE } from "../canonical/pick.js";
-import type { Format } from "../format.js";
+import type { Derivation, Format } from "../format.js";
 import {
   bracketed,
   LEVEL,
@@ -19,6 +20,14 @@ import {
 } from "./message-log.js";
 import { REDIS_MARK, REDIS_MESSAGE, redisShapes } from "./redis-parts.js";
 
+/** A label such as `STATEMENT` is not a level, so it stays in `_message`. */
+const POSTGRES_LABEL: readonly Derivation[] = [
+  { kind: "match", from: "level", pattern: `(${DETAILS.join("|").toUpperCase()})`, field: "label" },
+  { kind: "join-url", from: "label", query: "message", separator: ":  ", url: "labeled" },
+  { kind: "either", from: "labeled", other: "message", field: WHOLE_MESSAGE },
+];
+const LABEL_PARTS = ["label", "labeled", WHOLE_MESSAGE];
+
 const DATABASES: readonly Format[] = [
   messageLog({
     name: "postgresql",
@@ -27,8 +36,9 @@ const DATABASES: readonly Format[] = [
     required: [TIME, text(" ["), word("]-", "pid"), until("]", null), skip(":"), SPACES, until(":  ", "head")],
     derivations: [
       { kind: "split-last", from: "head", delimiter: " ", before: "session", after: "level", whole: "after" },
+      ...POSTGRES_LABEL,
     ],
-    parts: ["head"],
+    parts: ["head", ...LABEL_PARTS],
   }),
   messageLog({
     name: "postgresql-rds",
@@ -38,6 +48,8 @@ const DATABASES: readonly Format[] = [
       ...[TIME, text(":"), until(":", "client"), until(":", "session"), text("["), until("]:", "pid")],
       ...[LEVEL, text(":  ")],
     ],
+    derivations: POSTGRES_LABEL,
+    parts: LABEL_PARTS,
   }),
   messageLog({
     name: "mysql",
@@ -95,7 +107,15 @@ const DATABASES: readonly Format[] = [
     name: "rabbitmq",
     description: "RabbitMQ",
     sample: "2026-03-02 10:15:30.123456+00:00 [info] <0.229.0> accepting AMQP connection",
-    required: [TIME, text(" ["), LEVEL, text("] <"), until("> ", "process")],
+    required: [TIME, text(" ["), LEVEL, text("] <"), until(">", "process"), skip(" ")],
+  }),
+  messageLog({
+    name: "erlang",
+    description: "the reports of Erlang, as written by RabbitMQ up to 3.6; the message starts on the second line",
+    sample: "=ERROR REPORT==== 2-Mar-2026::10:15:30 ===",
+    begins: ["=^^^^"],
+    required: [text("="), until(" REPORT=", "level"), text("=== "), written("%d-%b-%Y::%T"), text(" ===")],
+    unlikely: { level: /[^A-Z]/ },
   }),
   messageLog({
     name: "elasticsearch",
@@ -165,6 +185,8 @@ const SYSTEMS: readonly Format[] = [
     required: [text("["), SPACES, until("] ", "seconds")],
     derivations: [{ kind: "convert", from: "seconds", field: "uptime", conversion: { type: "f64" }, isRequired: true }],
     parts: ["seconds"],
+    // A whole number is a process ID.
+    unlikely: { seconds: /^\d+$/ },
   }),
   messageLog({
     name: "dmesg-t",
@@ -212,6 +234,7 @@ export const ANY_TIMED: Format = messageLog({
   begins: ["dddd?dd?dd?dd:dd", "[dddd?dd?dd?dd:d"],
   required: [skip("["), TIME, skip("]"), SPACES],
   derivations: [{ kind: "level-within", from: "message", field: "level" }],
-  unlikely: { message: MERIDIEM },
+  // The rest of a timestamp: AM or PM, or a fraction after a colon.
+  unlikely: { message: new RegExp(String.raw`${MERIDIEM.source}|^:\d{3}`, "i") },
   isGeneral: true,
 });

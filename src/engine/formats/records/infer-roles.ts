@@ -5,6 +5,7 @@ import type { Role, Roles } from "../canonical/pick.js";
 import { COMMON_KEYS, listOf, PROFILES, SCALED_LEVELS } from "../canonical/profiles.js";
 import { normalizedName } from "../canonical/sampled-keys.js";
 import { timeOfText } from "../canonical/times.js";
+import { deriveMessagePart } from "../interpreter/message-derivations.js";
 import { pathKey, type RecordTokens } from "../interpreter/records.js";
 import { columnName, type RecordColumn } from "./record-formats.js";
 
@@ -39,6 +40,9 @@ function areTimes(values: readonly string[]): boolean {
 
 const isLevel = (value: string): boolean => levelOfText(value, "names") !== null && !UNCLEAR_LEVEL.test(value);
 
+const hasLevelWithin = (value: string): boolean =>
+  deriveMessagePart({ kind: "level-within", from: "", search: "strict", field: "" }, value) !== null;
+
 /** `tokenize` parses one of the Latin-1 `lines`. Returns undefined if no role was found. */
 export function inferRoles(
   columns: readonly RecordColumn[],
@@ -56,7 +60,7 @@ export function inferRoles(
   });
   const time = lacks("time")
     ? candidates.find(
-        ({ name, values }) => !NOT_A_TIME.test(name) && /^[\d.]+$|^audit/.test(values[0] ?? "") && areTimes(values),
+        ({ name, values }) => !NOT_A_TIME.test(name) && /^[\d.]+$/.test(values[0] ?? "") && areTimes(values),
       )
     : undefined;
   const level = lacks("level") ? candidates.find(({ values }) => values.every(isLevel)) : undefined;
@@ -70,7 +74,12 @@ export function inferRoles(
     }))
     .filter(({ name, words, count }) => words >= count / 2 && !NOT_A_MESSAGE.test(name))
     .sort((left, right) => right.words - left.words);
+  // A collector such as Fluent Bit puts a whole line of text under one key.
+  const text = candidates.find(({ name }) => KNOWN_NAMES.message.has(normalizedName(name)));
+  const isLevelInText =
+    lacks("level") && text !== undefined && text.values.filter(hasLevelWithin).length * 2 >= text.values.length;
   const roles = {
+    ...(isLevelInText && { levelWithin: text.name }),
     ...(time && { time: time.name }),
     ...(level && { level: level.name }),
     ...(message && { message: message.name }),

@@ -67,7 +67,7 @@ export function recordSpecOf(text: string): RecordSpec | undefined {
 
 const isText = (value: unknown): value is string => typeof value === "string";
 
-const ROLE = /^_(time|level|message)$/;
+const ROLE = /^_(time|level|message|levelWithin)$/;
 
 function keyedColumnsOf(value: unknown): Pick<RecordSpec, "columns" | "roles"> {
   const isRole = (entry: unknown): entry is readonly [string, string] =>

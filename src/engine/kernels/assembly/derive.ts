@@ -61,8 +61,9 @@ export function splitPriority(
   }
 }
 
-/** Writes the path, the separator and the query to `target`. A path without a query is not copied. */
-export function joinUrls(path: Vector, query: Vector, separator: u32, target: usize, out: Vector, rows: u32): void {
+/** Writes the path, the separator of up to 8 bytes and the query to `target`. A path without a query is not copied. */
+export function joinUrls(path: Vector, query: Vector, separator: u64, target: usize, out: Vector, rows: u32): void {
+  const separatorBytes = usize((71 - clz(separator)) >> 3);
   let top = target;
   for (let row: u32 = 0; row < rows; row++) {
     const missing = isNull(path, row);
@@ -72,9 +73,9 @@ export function joinUrls(path: Vector, query: Vector, separator: u32, target: us
       const start = top;
       copyBytes(top, spanAddress(span), spanLength(span));
       top += spanLength(span);
-      store<u8>(top, u8(separator));
-      copyBytes(top + 1, spanAddress(tail), spanLength(tail));
-      top += 1 + spanLength(tail);
+      for (let index: usize = 0; index < separatorBytes; index++) store<u8>(top++, u8(separator >> (u64(index) << 3)));
+      copyBytes(top, spanAddress(tail), spanLength(tail));
+      top += spanLength(tail);
       span = spanOf(start, u32(top - start));
     }
     setI64(out, row, missing != 0 ? 0 : i64(span));

@@ -28,10 +28,12 @@ export function expandLetters(text: Vector, names: usize, out: Vector, rows: u32
 /** See `LevelSearch` in formats/message-derivations.ts. */
 @unmanaged
 class LevelSearch {
-  /** Spans of lowercase names. The common ones come first, and ordinary words last. */
+  /** Spans of lowercase names. The common ones come first, then ordinary words, and labels such as `detail` last. */
   names: u32;
   commonCount: u32;
   clearCount: u32;
+  /** Excludes the labels. */
+  levelCount: u32;
   count: u32;
   mode: u32;
 }
@@ -177,7 +179,7 @@ export function skipHeaders(
     if (findTime(start, end, layout, parameter, reach) != i64.MIN_VALUE && !hasProse(start, timeStart)) at = timeEnd;
     const level = findLevel(start, end, changetype<LevelSearch>(search));
     const isInHeader = level >= at && level != 0 && !hasProse(at, level) && !hasSubject(at, level);
-    if (isInHeader && (isLevelMarked || !startsSentence(level, end))) at = levelEnd;
+    if (isInHeader && (isLevelMarked || !startsSentence(level, end)) && !isDetailLabel(level, changetype<LevelSearch>(search))) at = levelEnd;
     if (level != 0 && at == levelEnd && at == level + 1 && byteAt(at, start, end) == 0x2f) at++;
     const from = at == start ? afterSeparator(at, end) : afterClosers(isInBracket(start, at) ? afterBracket(at, end) : at, end);
     // Without a header, `>` is a prompt.
@@ -185,6 +187,10 @@ export function skipHeaders(
     if (from > start && from < end && !isPrompt) setToken(out, row, from, end);
     else setNoToken(out, row);
   }
+}
+
+function isDetailLabel(level: usize, search: LevelSearch): bool {
+  return isLevelName(level, u32(levelEnd - level), search.names + (search.levelCount << 3), search.count - search.levelCount);
 }
 
 /** Whether the text has a capitalized word or two lowercase words. Words are delimited by spaces. */

@@ -286,7 +286,7 @@ function takeZone(time: i64, end: usize): i64 {
 }
 
 /**
- * Accepts `Z`, or three to five capital letters ending in T or C. This quickly rejects most other words after a timestamp, such
+ * Accepts `Z`, or three to five capital letters ending in B, C, K, T or Z. This quickly rejects most other words after a timestamp, such
  * as levels.
  */
 function takeZoneName(time: i64, start: usize, end: usize): i64 {
@@ -298,7 +298,8 @@ function takeZoneName(time: i64, start: usize, end: usize): i64 {
   }
   const last = load<u8>(at - 1);
   const isZulu = name == 0x5a;
-  if (!isZulu && (at - start < 3 || (last != 0x54 && last != 0x43))) return time;
+  const endsLikeZone = last == 0x54 || last == 0x43 || last == 0x42 || last == 0x4b || last == 0x5a;
+  if (!isZulu && (at - start < 3 || !endsLikeZone)) return time;
   if (at < end && isWordByte(load<u8>(at))) return time;
   const offset = isZulu ? 0 : offsetOfZone(name);
   if (offset == NO_TIME) return time;

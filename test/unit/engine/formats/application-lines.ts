@@ -248,6 +248,11 @@ export const APPLICATION_SAMPLES: readonly SampleLines[] = [
     },
   },
   {
+    format: "php-error-local",
+    lines: ["[02-Mar-2026 10:15:30 Africa/Abidjan] PHP Notice:  no cart"],
+    first: { time: "2026-03-02T10:15:30.000000Z", level: "Notice", message: "no cart" },
+  },
+  {
     format: "django",
     lines: ["[2026-03-02 10:15:30,123] WARNING django.request: Not Found: /cart"],
     first: {

@@ -2,6 +2,7 @@ import { describe, expect, test } from "vitest";
 import { detectFormat } from "../../../../src/engine/formats/detect-format.js";
 import { FORMATS, fieldOf, formatByName, shortName } from "../../../../src/engine/formats/formats.js";
 import { TRAEFIK_JSON } from "../../../../src/engine/formats/known/proxy-logs.js";
+import { splitZone } from "../../../../src/engine/formats/modifiers.js";
 import type { Value } from "../../../../src/job/result.js";
 import { bytesOf, field, plan, run } from "../plans.js";
 import { SAMPLES } from "./sample-lines.js";
@@ -33,7 +34,7 @@ test.each(DETECTED.map((format) => [format.name, format.sample] as const))(
   "the sample of %s is detected as that format",
   (name, sample) => {
     const { format, parsed } = detectFormat({ bytes: bytesOf(`${sample}\n`), referenceMs: Date.UTC(2026, 2, 30) });
-    expect({ format, parsed }).toEqual({ format: name, parsed: 1 });
+    expect({ format: splitZone(format).format, parsed }).toEqual({ format: name, parsed: 1 });
   },
 );
 

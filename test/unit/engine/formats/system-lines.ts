@@ -88,6 +88,11 @@ export const SYSTEM_SAMPLES: readonly SampleLines[] = [
     },
   },
   {
+    format: "erlang",
+    lines: ["=ERROR REPORT==== 2-Mar-2026::10:15:30 === queue is gone"],
+    first: { time: "2026-03-02T10:15:30.000000Z", level: "ERROR", message: " queue is gone" },
+  },
+  {
     format: "elasticsearch",
     lines: ["[2026-03-02T10:15:30,123][INFO ][o.e.n.Node               ] [node-1] started"],
     first: {

@@ -1,0 +1,70 @@
+/** Finds the places in a sample where lines were joined or separated although the text suggests otherwise. */
+
+import type { Format } from "../format.js";
+import { innerTexts } from "../interpreter/join-texts.js";
+import { type LogRecord, splitLines } from "../interpreter/lines.js";
+import { isException, isTrace } from "../record-shapes.js";
+import { latin1Of } from "../records/column-types.js";
+import { CLOCK, isIndentedRecord } from "./infer-plain.js";
+import { BEFORE_PHP_FRAMES, HEADER_ONLY, isFrame, isStatusLine, OPEN_END } from "./line-roles.js";
+import { isIndented } from "./sample-lines.js";
+
+interface Entry {
+  /** The nonempty lines of a record, inside any wrappers. */
+  readonly lines: readonly Uint8Array[];
+  /** Whether the record has a time or a level. This parses it, so it is tested last. */
+  readonly hasHeader: () => boolean;
+}
+
+/** See `joined` and `split` in doubts.ts. */
+export function boundaryDoubts(
+  { required: [operation], joins }: Format,
+  records: readonly LogRecord[],
+  hasHeader: (record: LogRecord) => boolean,
+): { readonly joined: boolean; readonly split: boolean } {
+  // In CSV, quotes mark the boundaries.
+  const entries = (operation?.kind === "csv" ? [] : records).map((record): Entry => {
+    const [text = record.text] = record.inner ? [record.inner.text] : joins ? innerTexts(joins, [record.text]) : [];
+    return { lines: splitLines(text).filter(({ length }) => length > 0), hasHeader: () => hasHeader(record) };
+  });
+  return {
+    joined: entries.some(hasUnmarkedLine),
+    split: entries.some((entry, index) => continuesPrevious(entries[index - 1], entry)),
+  };
+}
+
+const startOf = (line: Uint8Array): string => latin1Of(line.subarray(0, 256));
+const endsOpen = (line: Uint8Array): boolean => OPEN_END.test(latin1Of(line.subarray(-64)));
+
+/**
+ * Whether a record has a line that nothing marks as a continuation. A line is marked if it looks like a part of a stack
+ * trace or of XML, is indented, follows an open end, or is between an exception and its frames.
+ */
+function hasUnmarkedLine({ lines: [first, ...rest], hasHeader }: Entry): boolean {
+  const [second] = rest;
+  if (first === undefined || second === undefined) return false;
+  const lastFrame = rest.findLastIndex((line) => isFrame(line) || BEFORE_PHP_FRAMES.test(startOf(line)));
+  let isOpen = endsOpen(first);
+  let isInException = lastFrame >= 0 && /Error|Exception/.test(latin1Of(first));
+  // Indentation alone is weak evidence after a line that has no header.
+  const isOnlyIndented = isIndented(second) && !isOpen && lastFrame < 0 && ![first, ...rest].some(isException);
+  if (isOnlyIndented && !CLOCK.test(startOf(first)) && !hasHeader()) return true;
+  for (const [index, line] of rest.entries()) {
+    if (isIndentedRecord(startOf(line)) && CLOCK.test(startOf(line))) return true;
+    const isMarked = isOpen || isInException || isTrace(line) || /^<\/?[a-z]/i.test(startOf(line));
+    if (!isMarked && !(index === 0 && HEADER_ONLY.test(startOf(first)))) return true;
+    isOpen = endsOpen(line) || (isOpen && !isTrace(line));
+    isInException = index < lastFrame && !isFrame(line) && (isInException || isException(line));
+  }
+  return false;
+}
+
+/** Whether a record without a header is a stack frame, or looks like the rest of the previous record. */
+function continuesPrevious(previous: Entry | undefined, { lines: [first], hasHeader }: Entry): boolean {
+  const last = previous?.lines.at(-1);
+  if (previous === undefined || first === undefined || last === undefined) return false;
+  const isMarked = endsOpen(last) || (isTrace(first) && !isStatusLine(first));
+  return (
+    isMarked && !CLOCK.test(startOf(first).slice(0, 32)) && !hasHeader() && (isFrame(first) || previous.hasHeader())
+  );
+}

@@ -1,0 +1,127 @@
+/** Each way in which a canonical column can be wrong is either prevented or gets a note. */
+
+import { describe, expect, test } from "vitest";
+import { KLOG, POSTGRES, query } from "./query-lines.js";
+
+const STARTED = "2026-03-02 10:15:30 INFO started";
+const FAILED = "2026-03-02 10:15:30 ERROR no cart";
+const FRAME = "\tat shop.Cart.load(Cart.java:17)";
+const many = (line: string): string[] => new Array(70).fill(line);
+
+describe("a zone in the timestamps", () => {
+  test.each([
+    "2026-03-02 13:15:30.123 MSK [7] ERROR:  no cart",
+    "2026/03/02 18:15:30 +08:00 [ERROR] no cart",
+    "Mon Mar  2 06:45:30 2026 -0330 ERROR no cart",
+    "[2026-03-02 12:15:30 (UTC+2)] ERROR no cart",
+    "[02-Mar-2026 11:15:30 Europe/Berlin] PHP Parse error:  no cart",
+    '{"message":"no cart","level":400,"datetime":{"date":"2026-03-02 19:15:30.5","timezone_type":3,"timezone":"Asia\\/Tokyo"}}',
+  ])("applies in %s", async (line) => {
+    const { rows, notes } = await query([line, line]);
+    expect(rows).toEqual(new Array(2).fill("2026-03-02 10:15|error|no cart"));
+    expect(notes).not.toMatch(/_time|timestamps/);
+  });
+
+  test("is not the month of a second timestamp", async () => {
+    const line = "2026/03/02 10:15:30 2026-03-02T10:15:30Z ERROR no cart";
+    expect(await query([line])).toMatchObject({ rows: ["2026-03-02 10:15|error|no cart"], notes: "" });
+  });
+});
+
+test.each([
+  ["an unknown zone", ["2026-03-02 10:15:30 ICT ERROR no cart"], /_time differs .* --log-tz/],
+  ["zones that change", ["+01:00", "+02:00"].map((zone) => `2026/03/02 10:15:30 ${zone} [INFO] up`), /_time differs/],
+  ["a second time in another zone", ["2026-03-02 12:15:30 [2026-03-02 10:15:30] INFO up"], /differ by hours/],
+  ["a guessed date", ["21-02-03 10:15:30 INFO up"], /order of day, month and year .* guess/],
+  ["one missed time", [...many("a 22.03.2026 10:15:30 INFO up"), "10:15:31 INFO up"], /_time is NULL/],
+  ["one missed level", [...many(STARTED), `2026-03-02 10:15:30 [${"a".repeat(100)}] ERROR down`], /_level is NULL/],
+  ["two levels", ["2026-03-02 10:15:30 | TRACE | WARN | slow"], /two levels/],
+  ["an unquoted message", ["time=2026-03-02T10:15:30Z level=info msg=cart is gone"], /only a part of the text/],
+  ["a line after a stack trace", [FAILED, "shop.GoneException: 7", FRAME, FRAME, "Shutting down"], /appended/],
+  [
+    "a line after a traceback",
+    [FAILED, "Traceback (most recent call last):", '  File "a.py"', "KeyError: 7", "Bye now"],
+    /appended/,
+  ],
+  [
+    "the rest of a message",
+    ["a 22.03.2026 10:15:30 INFO options:", "fast", "a 22.03.2026 10:15:31 INFO up"],
+    /may belong to the previous/,
+  ],
+  [
+    "the title of a CSV file",
+    ["Export of March", "time,level,message", "2026-03-02T10:15:30Z,info,up"],
+    /above the CSV header/,
+  ],
+])("%s gets a note", async (_, lines, note) => {
+  expect((await query(lines)).notes).toMatch(note);
+});
+
+test.each([
+  ["a host that starts like AM", ["2026-03-02 18:15:30 amber [INFO] up"]],
+  ["a later time in a sentence", ["2026-03-02 10:15:30 INFO the token expires at 2026-03-02T11:15:30Z"]],
+  ["a duration next to a Unix time", ['{"time":1772446530,"level":"info","msg":"took 00:00:07"}']],
+  ["an exception with a long message", [FAILED, "shop.GoneException: 7", "Query was empty", FRAME]],
+  ["an announced value", ["2026-03-02 10:15:30 INFO options:", "fast", "safe", STARTED]],
+  [
+    "a traceback without indentation",
+    [FAILED, "Traceback (most recent call last):", 'File "a.py"', "KeyboardInterrupt"],
+  ],
+])("%s gets no note", async (_, lines) => {
+  expect((await query(lines)).notes).toBe("");
+});
+
+test.each([
+  [
+    '2026/03/02 10:15:30 [info] 7#7: *1 denied, client: 192.0.2.7, server: a, login: "ada"',
+    'denied, client: 192.0.2.7, server: a, login: "ada"',
+  ],
+  ['2026/03/02 10:15:30 [info] 7#7: *1 denied, client: 192.0.2.7, server: a, host: "a"', "denied"],
+  ["2026/03/02 10:15:30 [info] 7#7: *1 timeout, client is gone", "timeout, client is gone"],
+  ["[Mon Mar 02 10:15:30.5 2026] [core:error] [pid 7] no file, referenced by a", "no file, referenced by a"],
+  ["2026-03-02 10:15:30.123 UTC [7] STATEMENT:  SELECT 1", "STATEMENT:  SELECT 1"],
+  ["2026-03-02 10:15:30 UTC DETAIL:  Key exists.", "DETAIL:  Key exists."],
+])("_message keeps the text of %s that has no column", async (line, message) => {
+  expect((await query([line], "SELECT _message")).rows).toEqual([message]);
+});
+
+test("a labeled line of PostgreSQL keeps its columns and its continuation", async () => {
+  const lines = [POSTGRES, "2026-03-02 10:15:30.123 UTC [7] STATEMENT:  SELECT", "\t1"];
+  expect((await query(lines, "SELECT level, message, _message")).rows).toEqual([
+    "LOG|ready|ready",
+    "STATEMENT|SELECT\n\t1|STATEMENT:  SELECT\n\t1",
+  ]);
+});
+
+test.each([
+  ["[02-Mar-2026 10:15:30 UTC] PHP Fatal error:  no cart", "fatal"],
+  ["2026-03-02T10:15:30Z ERR cart.go:17 > no cart", "error"],
+  ["=WARNING REPORT==== 2-Mar-2026::10:15:30 ===\nno cart", "warn"],
+  ['{"time":"2026-03-02T10:15:30Z","level":4,"levelName":"ERROR","message":"no cart"}', "error"],
+  ['{"timestamp":1772446530123,"message":"[ERROR] no cart"}', "error"],
+  ["[shop] 2026-03-02 10:15:30: Completed /cart 502 Bad Gateway", "error"],
+  ["2026-03-02 10:15:30 192.0.2.1 GET /cart - 80 - 192.0.2.7 curl/8.5.0 - 404 0 2 15", "warn"],
+  ["2026-03-02 10:15:30 192.0.2.1 GET /cart - 80 - 192.0.2.7 curl/8.5.0 503 0 2 15", "error"],
+  ["type=USER_LOGIN msg=audit(1772446530.579:29): pid=7 auid=0 msg='op=login res=failed'", "null"],
+])("%j has a time and the level %s", async (line, level) => {
+  const { rows } = await query([line], "SELECT epoch(date_trunc('second', _time)), _level");
+  expect(rows).toEqual([`1772446530|${level}`]);
+});
+
+test("a syslog line in a plain file has a time", async () => {
+  const lines = ["one", "two", "three", "Mar  2 10:15:30 box cron[1]: done"];
+  expect((await query(lines)).rows.at(-1)).toBe("2026-03-02 10:15|null|done");
+});
+
+test.each([
+  [["===> Launching the shop", KLOG, KLOG]],
+
+  [[STARTED, " * Restarting with stat", STARTED]],
+])("the lines of other programs in %j are rows", async (lines) => {
+  expect((await query(lines, "SELECT _raw")).rows).toEqual(lines);
+});
+
+test("a traceback continues an error that has no time", async () => {
+  const lines = ["[ERROR] no cart", "Traceback (most recent call last):", '  File "a.py"', "[INFO] ready"];
+  expect((await query(lines, "SELECT _level")).rows).toEqual(["error", "info"]);
+});
