@@ -8,7 +8,7 @@ const NEXT_CHUNK = 0;
 const CANCELLED = 1;
 const SCANNED_MIB = 2;
 const THREAD_COUNT = 3;
-const TAKES_RUNS = 4;
+const MIN_RUN = 4;
 const THREADS = 5;
 /**
  * Per-thread slots: the current chunk (1-based), the progress counter, and a flag that is 1 once the thread has
@@ -53,8 +53,9 @@ export class ChunkLedger {
   #next(thread: number): number {
     const run = this.#runs.get(thread);
     if (run !== undefined && run.next < run.end) return run.next++;
+    const minRun = Atomics.load(this.shared, MIN_RUN);
     const left = this.#chunks - Atomics.load(this.shared, NEXT_CHUNK);
-    const length = this.shared[TAKES_RUNS] === 0 ? 1 : Math.max(1, Math.floor(left / (2 * this.#threads)));
+    const length = minRun === 0 ? 1 : Math.max(minRun, Math.floor(left / (2 * this.#threads)));
     const first = Atomics.add(this.shared, NEXT_CHUNK, length);
     this.#runs.set(thread, { next: first + 1, end: first + length });
     return first;
@@ -135,11 +136,11 @@ export class ChunkLedger {
   }
 }
 
-/** Allocates a ledger. With `takesRuns`, each thread claims runs of adjacent chunks. */
-export function newLedger(chunks: number, threads: number, takesRuns = false): ChunkLedger {
+/** Allocates a ledger. With `minRun`, each thread claims runs of at least that many adjacent chunks. */
+export function newLedger(chunks: number, threads: number, minRun = 0): ChunkLedger {
   const slots = THREADS + threads * THREAD_SLOTS + chunks;
   const shared = new Int32Array(new SharedArrayBuffer(slots * Int32Array.BYTES_PER_ELEMENT));
   shared[THREAD_COUNT] = threads;
-  shared[TAKES_RUNS] = Number(takesRuns);
+  shared[MIN_RUN] = minRun;
   return new ChunkLedger(shared);
 }

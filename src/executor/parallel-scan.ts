@@ -36,6 +36,9 @@ const BYTES_PER_STALL_TIMEOUT = 32 * MIB;
  * much longer.
  */
 const SOON_MS = 20;
+/** In chunks. Each end of a run within an object costs an unaligned request. A run is shorter only in a small job. */
+const MIN_OBJECT_RUN = 4;
+
 export interface ParallelScanContext extends ThreadGroupsContext {
   readonly stallTimeoutMs: number;
   readonly takeHelper: () => HelperThread;
@@ -110,8 +113,9 @@ export class ParallelScan {
     // Streams vary too much in size to be claimed in runs.
     // A thread can only download ahead what it has claimed.
     const readsAhead = chunks.some((chunk) => chunk.locator.object !== undefined && bytesOf(chunk) <= REQUEST_BYTES);
-    const takesRuns = readsAhead || (this.#task.map.also !== undefined && !chunks.some(isStream));
-    this.#ledger = newLedger(chunks.length, threads, takesRuns);
+    const takesRuns = this.#task.map.also !== undefined && !chunks.some(isStream);
+    const minObjectRun = Math.min(MIN_OBJECT_RUN, Math.ceil(chunks.length / (threads * 8)));
+    this.#ledger = newLedger(chunks.length, threads, readsAhead ? minObjectRun : Number(takesRuns));
     if (this.#isCancelled) this.#ledger.cancel();
     return makeQuota(chunks.length);
   }

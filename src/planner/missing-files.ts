@@ -89,7 +89,7 @@ function missingMessage({ source, found }: FoundInput, unknown: number, allowInc
     found.unreachable.filter((holder) => holder.why === why).flatMap((holder) => describeHolder(source, holder));
   const silent = holdersThatAre("silent");
   const incompatible = holdersThatAre("version");
-  const unreadable = found.files.filter(isMissing).map(describeUnreadable);
+  const unreadable = noteOnUnreadable(found.files);
   const absent = found.unreachable.find(({ why }) => why === "silent")?.members[0]?.name;
   const unavailable = (holders: readonly string[], singular: string, plural: string): string =>
     holders.length === 1
@@ -105,7 +105,7 @@ function missingMessage({ source, found }: FoundInput, unknown: number, allowInc
   const problems = [
     silent.length > 0 && unavailable(silent, "is not responding", "are not responding"),
     incompatible.length > 0 && unavailable(incompatible, `does not support ${version}`, `do not support ${version}`),
-    unreadable.length > 0 && `cannot read ${nameList(unreadable)}`,
+    ...unreadable,
     unknown > 0 && `expected ${found.holders + unknown} holders of "${source}", but found ${found.holders}`,
   ].filter((problem) => problem !== false);
   const remedies = [
@@ -113,7 +113,10 @@ function missingMessage({ source, found }: FoundInput, unknown: number, allowInc
       (refusesCode ? "start every node with --allow-code" : "run the same version of logmr on all nodes"),
     (silent.length > 0 || unknown > 0) &&
       (silent.length === 1 && problems.length === 1 ? "start it" : "start the missing nodes"),
-    unreadable.length > 0 && "make the files readable by the nodes",
+    unreadable.length > 0 &&
+      (found.files.some(isRemote)
+        ? "check the source's URL and the nodes' credentials"
+        : "make the files readable by the nodes"),
     !allowIncomplete && "pass --allow-incomplete",
     absent !== undefined && `run: logmr members retire ${absent}`,
   ].filter((remedy) => remedy !== false);
@@ -130,6 +133,15 @@ function describeHolder(source: string, holder: UnreachableHolder): readonly str
     const ports = blocked.map((port) => `, its ${port.port} port is blocked: ${port.why}`).join("");
     return `${name} (${grpc}${version}${ports}${files === "" ? "" : `, last seen with ${files}`})`;
   });
+}
+
+const isRemote = ({ source, holders }: SourceFile): boolean =>
+  holders.some(({ sources }) => sources.some((offer) => offer.name === source && offer.isRemote));
+
+/** Returns a note that names the files that a query would fail on, if there are any. */
+export function noteOnUnreadable(files: readonly SourceFile[]): readonly string[] {
+  const unreadable = files.filter(isMissing).map(describeUnreadable);
+  return unreadable.length === 0 ? [] : [`cannot read ${nameList(unreadable)}`];
 }
 
 function describeUnreadable({ source, holders, description }: SourceFile): string {

@@ -30,7 +30,7 @@ import { hasDeclaredColumns, widenFormats } from "./query-state.js";
 import { OWN_REVISIONS } from "./revisions/own-revisions.js";
 import { requestRevisions, withAgreeingHolders } from "./revisions/used-revisions.js";
 import { type SourceFinder, sourceNames } from "./source-files.js";
-import { fromTextsOf, mergeJournalGlobs, type SourceGlob, sourceGlobsOf } from "./source-glob.js";
+import { fromTextsOf, isJournalSource, mergeJournalGlobs, type SourceGlob, sourceGlobsOf } from "./source-glob.js";
 
 /** Names of the error classes that indicate a mistake in the query. */
 const QUERY_ERRORS: ReadonlySet<string> = new Set(["QueryError", "PlanError", "ScalarError", "FormatError"]);
@@ -113,6 +113,8 @@ export class SourcePlanner implements Planner {
     const inputs: FoundInput[] = [];
     let pending = globs.length;
     for (const [index, input] of globs.entries()) {
+      // The time range does not apply to a table.
+      const mayBeTable = input.isJoined === true && !isJournalSource(input.source, view);
       const question: DescribeRequest = {
         source: input.source,
         glob: input.glob,
@@ -120,7 +122,7 @@ export class SourcePlanner implements Planner {
         ...(format !== undefined && input.isJoined !== true && { format }),
         ...(samplesKeys && { samplesKeys }),
         ...(seek?.sinceMs !== undefined && { seekMs: seek.sinceMs }),
-        ...(extent && input.isJoined !== true && { extent }),
+        ...(extent && !mayBeTable && { extent }),
         ...(submitter && { submitter }),
       };
       const collect = (found: FoundInput["found"]): void => {

@@ -61,13 +61,17 @@ export function sourceGlobsOf(
   return globs;
 }
 
+export const isJournalSource = (source: string, { members }: View): boolean =>
+  members.some(
+    ({ state, sources }) => state !== "left" && sources.some(({ name, isJournal }) => name === source && isJournal),
+  );
+
 /** Combines the inputs that name the same journal into one, so that an entry that several of them select is read once. */
-export function mergeJournalGlobs(globs: readonly SourceGlob[], { members }: View): readonly SourceGlob[] {
-  const offers = members.flatMap(({ state, sources }) => (state === "left" ? [] : sources));
+export function mergeJournalGlobs(globs: readonly SourceGlob[], view: View): readonly SourceGlob[] {
   return globs.flatMap((input) => {
     const { source } = input;
     const all = globs.filter((other) => other.source === source);
-    if (all.length === 1 || !offers.some(({ name, isJournal }) => name === source && isJournal)) return input;
+    if (all.length === 1 || !isJournalSource(source, view)) return input;
     const glob = `{${all.map((other) => other.glob).join()}}`;
     return input === all[0] ? { ...input, from: `${source}:${glob}`, glob } : [];
   });

@@ -154,9 +154,13 @@ describe.skipIf(MISSING !== "")(`The journal${MISSING}`, () => {
     expect(await runClient(["query", COUNT, input], down)).toEqual({ code: 0, stdout: '{"n":72}\n', stderr: "" });
   });
 
-  test("is counted once on a cluster if inputs overlap", async () => {
+  test("is counted once on a cluster if inputs overlap, and is joined only within the time range", async () => {
     const flags = ["--data-dir", path("overlap"), "--threads", "1", "--logs", `system=${input}`];
     const node = ["--node", (await processes.node(flags, "127.0.0.1", variables)).grpc];
+    const sql = `${COUNT} FROM 'system:nginx' AS a JOIN 'system:php1' AS b USING (PRIORITY)`;
+    expect(await rowsOf("query", sql, "--since", "2025-03-03", ...node)).toEqual([{ n: 48 }]);
+    expect(takeCalls()).toContain(`--unit=php1 --since=@${START_MS / 1000 + 2 * 86_400}`);
+    expect(await rowsOf("query", sql, "--since", "2026-01-01", ...node)).toEqual([{ n: 0 }]);
     expect(await countOf("system:", "system:nginx", ...node)).toBe(72);
     expect(await countOf("system:php*", "system:{php1,nginx}", "system:php2.service", ...node)).toBe(72);
     expect(await countOf("system:php1", "system:nginx", ...node)).toBe(48);

@@ -85,6 +85,16 @@ describe("A local query", () => {
     expect(server.downloads.filter((name) => name.endsWith("small.gz"))).toHaveLength(1);
   });
 
+  test("downloads adjacent chunks in requests that end at multiples of 8 MiB", async () => {
+    server.put("logs/long.log", LARGE.repeat(3));
+    expect(await rows(SUM, "s3://logs/long.log", "--threads", "1")).toEqual(
+      sumOf(LARGE_LINES, LARGE_LINES, LARGE_LINES),
+    );
+    const ranges = server.requests.map(({ headers }) => headers.range);
+    expect(ranges).toContain(`bytes=${2 ** 24}-${3 * 2 ** 23 - 1}`);
+    server.delete("logs/long.log");
+  });
+
   test("matches globs, names the object in _file, and converts CloudTrail's documents", async () => {
     server.put("logs/trail/a.json.gz", gzipSync(JSON.stringify({ Records: [{ eventName: "a" }, { eventName: "b" }] })));
     expect(await rows("SELECT _file, count(eventName) AS n FROM 's3://logs/tr*/*.gz' GROUP BY 1")).toEqual([
@@ -128,6 +138,7 @@ describe("A local query", () => {
 
   test.each([
     ["s3://logs/absent.log", 3, "404 NoSuchKey"],
+    ["s3://logs/mixed/lar", 3, "To read the keys that start with this text, append *"],
     ["s3://logs/*.absent", 3, "matches no object"],
     ["s3://key:hunter2/x@logs/a.log", 2, '"s3://logs/a.log" must not contain credentials'],
   ])("refuses %s", async (input, code, message) => {
@@ -213,12 +224,14 @@ describe("A faulty server", () => {
     const save = (key: string): void =>
       writeFileSync(credentials, `[ops]\naws_access_key_id=${key}\naws_secret_access_key=s\n`);
     save("old");
+    let isRenewed = false;
     server.intercept = ({ name, headers: { authorization = "" } }, response) => {
       if (!authorization.includes("/eu-west-1/s3/")) {
         return sendError(response.setHeader("x-amz-bucket-region", "eu-west-1"), 301, "PermanentRedirect");
       }
       if (name === undefined || authorization.includes("Credential=new/")) return false;
-      if (server.downloads.length === 1) save("new");
+      if (!isRenewed) save("new");
+      isRenewed = true;
       return sendError(response, 400, "ExpiredToken");
     };
     const variables = { ...awsEnvironment(server.url), AWS_SHARED_CREDENTIALS_FILE: credentials, AWS_PROFILE: "ops" };
@@ -248,6 +261,18 @@ describe("An HTTP URL", () => {
     };
     const inputs = ["moved", "stream?a", "stream?b", "logs/mixed/empty.log"].map((path) => `${server.url}/${path}`);
     expect(await rows(SUM, ...inputs)).toEqual(sumOf(LARGE_LINES, 8, 8));
+  });
+
+  test.each([
+    ["logs/mixed/*.log", 3, "404 NoSuchKey. HTTP servers cannot be listed"],
+    ["index/", 3, "it is a directory index"],
+    ["index", 0, "is served as HTML"],
+  ])("that is not a log gets a hint: %s", async (path, code, message) => {
+    server.intercept = ({ url }, response) =>
+      url.pathname.startsWith("/index") &&
+      response.writeHead(200, { "content-type": "text/html" }).end("<html>\n").headersSent;
+    const finished = await logmr("query", "SELECT count(*)", `${server.url}/${path}`);
+    expect(finished).toMatchObject({ code, stderr: expect.stringContaining(message) });
   });
 
   test.each([
@@ -353,7 +378,7 @@ describe("A cluster", () => {
 
   test("reads a bucket, downloads nothing for the same query again, and then only what was replaced", async () => {
     expect(await rows(SUM, "web:", ...on(0))).toEqual(sumOf(...MIXED));
-    // With two holders, load can move a span to the one that has not cached it.
+    // With two holders, a node that is suspected under load loses its spans. The simulator covers that case.
     expect(await rows(SUM, "solo:", ...on(0))).toEqual(sumOf(...MIXED));
     server.reset();
     expect(await rows(SUM, "solo:", ...on(1))).toEqual(sumOf(...MIXED));
@@ -378,6 +403,14 @@ describe("A cluster", () => {
     };
     const { code, stderr } = await logmr("query", SUM, "web:gone/*", ...on(0));
     expect({ code, stderr }).toEqual({ code: 5, stderr: expect.stringMatching(/gone\/a\.log.*deleted/) });
+  });
+
+  test("says why a bucket cannot be listed", async () => {
+    server.intercept = ({ name }, response) => name === undefined && sendError(response, 403, "AccessDenied");
+    expect((await logmr("sources", ...on(0))).stderr).toMatch(/cannot read web:\*\* on .*403 AccessDenied/);
+    expect((await logmr("query", SUM, "web:", ...on(0))).stderr).toContain(
+      "Check the source's URL and the nodes' credentials",
+    );
   });
 
   test("requests nothing outside its sources", async () => {

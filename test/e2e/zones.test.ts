@@ -69,7 +69,9 @@ test("zone: selects records in a search and in a tail", async () => {
       .split("\n")
       .map((line) => JSON.parse(line).node),
   ).toEqual(["c", "d"]);
-  expect(found.stderr).not.toContain("not a field");
+  expect(found.stderr).not.toMatch(/not a field|none of the zones/);
+  const misspelled = await runClient(["search", "zone:wset", "web:", "--node", address()]);
+  expect(misspelled.stderr).toMatch(/zone:wset matches none of the zones with recent records: east.* west/);
   for (const name of ["a", "c"]) writeFileSync(pathOf(name, "live.log"), "");
   const tail = new TailProcess(["zone:west OR last", "web:live.log", "--node", address()]);
   processes.adopt(tail.process);

@@ -1,12 +1,35 @@
 /** Points out records that a field test cannot match, because they would otherwise be missing silently. */
 
-import { fieldTestsOf, type Search } from "../../engine/front/search.js";
+import { nameList } from "../../base/name-list.js";
+import { fieldTestsOf, type Search, searchPredicate, ZONE } from "../../engine/front/search.js";
 import type { Snapshot } from "../query-client.js";
 
 /** How much of the end of each file is checked. Checking everything would take longer than the search. */
 const SAMPLE_BYTES = 1024 * 1024;
 
-export async function fieldNotes(snapshot: Snapshot, { root }: Search): Promise<readonly string[]> {
+export const fieldNotes = async (snapshot: Snapshot, search: Search): Promise<readonly string[]> => [
+  ...(await zoneNotes(snapshot, search)),
+  ...(await recordNotes(snapshot, search)),
+];
+
+/** Names the zone tests that match no zone of the inputs. */
+async function zoneNotes(snapshot: Snapshot, search: Search): Promise<readonly string[]> {
+  const isZone = (name: string): boolean => name === "_zone" || (name === ZONE && !snapshot.fields.has(ZONE));
+  const tests = fieldTestsOf(search.root).filter(({ name }) => isZone(name));
+  if (tests.length === 0 || !snapshot.fields.has("_node")) return [];
+  const counts = tests.map(
+    (test) => `count(*) FILTER (WHERE ${searchPredicate({ ...search, root: { ...test, name: "_zone" } })})`,
+  );
+  const sql = `SELECT _zone, ${counts.join(", ")} FROM records() WHERE _zone IS NOT NULL GROUP BY 1 ORDER BY 1`;
+  const { table } = await snapshot.query({ sql, seek: { newestBytes: SAMPLE_BYTES } });
+  const rows = [...table.rows];
+  const zones = nameList(rows.map(([zone]) => String(zone)));
+  return tests
+    .filter((_, index) => rows.length > 0 && rows.every((row) => Number(row[1 + index]) === 0))
+    .map(({ asText }) => `${asText.text} matches none of the zones with recent records: ${zones}`);
+}
+
+async function recordNotes(snapshot: Snapshot, { root }: Search): Promise<readonly string[]> {
   const tests = fieldTestsOf(root).filter(({ name }) => name !== "node" && name !== "_file");
   if (tests.length === 0) return [];
   const sql = "SELECT count(*), count(_level) FROM logs";

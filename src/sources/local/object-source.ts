@@ -18,6 +18,8 @@ import { holdTemporaryFiles } from "./file-source.js";
 export interface ObjectSourceOptions {
   /** The value of `--format`. */
   readonly format?: string | undefined;
+  /** See `DescribeOptions`. */
+  readonly findsDoubts?: boolean;
   readonly extent?: Extent | undefined;
   /** Samples only a few objects, and assumes that the others have the same format. */
   readonly estimates?: boolean | undefined;
@@ -68,11 +70,16 @@ export class ObjectSource implements Source<InputFile> {
   }
 
   async #describeAll(objects: readonly NamedObject[]): Promise<ReadonlyMap<string, Logs>> {
-    const { format, estimates = false } = this.#options;
+    const { format, findsDoubts = true, estimates = false } = this.#options;
     holdTemporaryFiles();
     const spool = new Spool();
     const describe = (object: NamedObject): Promise<Logs> =>
-      describeObject(object, object.path, { format, spool, openArchive: (file) => openArchive(file, tmpdir()) });
+      describeObject(object, object.path, {
+        format,
+        findsDoubts,
+        spool,
+        openArchive: (file) => openArchive(file, tmpdir()),
+      });
     const results = await describeEach(objects, estimates ? estimating(describe) : describe);
     return new Map(objects.map(({ path }, index) => [path, results[index] ?? []]));
   }

@@ -1,6 +1,7 @@
 /** Samples objects, many at a time. Their bytes then go through the same detection as those of files. */
 
 import { extname } from "node:path";
+import type { ByteWindow } from "../../ports/executor.js";
 import type { OpenArchive } from "../archives/open-archive.js";
 import { describeStored, type StoredBytes } from "../describe-file.js";
 import { COMPRESSED_NAME, originalNamesOf } from "../duplicates/find-duplicates.js";
@@ -9,8 +10,8 @@ import { InputError } from "../input-error.js";
 import { objectLocator } from "../open-reader.js";
 import { laterSamplesOf, SAMPLE_BYTES } from "../sample.js";
 import type { InputFile } from "../source.js";
+import { Download } from "./download.js";
 import { FetchError, namingObject } from "./fetch-error.js";
-import { fetchRange } from "./fetch-object.js";
 import { ObjectReader, type Piece } from "./object-reader.js";
 import { displayName, type ListedObject, type RemoteObject } from "./object-url.js";
 import { REQUEST_BYTES } from "./read-ahead.js";
@@ -24,6 +25,8 @@ const MAX_ESTIMATED_TYPES = 8;
 export interface ObjectOptions {
   /** The value of `--format`. */
   readonly format: string | undefined;
+  /** See `DescribeOptions`. */
+  readonly findsDoubts?: boolean;
   /** Without it, an object must be readable in ranges. */
   readonly spool?: Spool | undefined;
   readonly openArchive: (archive: OpenFile) => Promise<OpenArchive>;
@@ -37,7 +40,7 @@ export async function describeObject(listed: ListedObject, path: string, options
   try {
     stored = await fetchSample(listed, options.spool);
     const file = { ...stored, path, mtimeMs: listed.mtimeMs, version: undefined };
-    return await describeStored(file, { format: options.format, openArchive: () => options.openArchive(file) });
+    return await describeStored(file, { ...options, openArchive: () => options.openArchive(file) });
   } catch (error) {
     throw namingObject(error, path);
   } finally {
@@ -54,9 +57,7 @@ async function fetchSample({ url, size, version }: ListedObject, spool: Spool | 
     const object = { url, size, version };
     const isSpooled = spool?.reserve(size) === true;
     const ranges = isSpooled ? [{ start: 0, end: size }] : sampledRanges(object);
-    const pieces = await Promise.all(
-      ranges.map(async ({ start, end }): Promise<Piece> => ({ start, bytes: await fetchRange(object, start, end) })),
-    );
+    const pieces = await Promise.all(ranges.map((range) => fetchPiece(object, range)));
     const reader = new ObjectReader(object, pieces);
     const copy = isSpooled && pieces[0] !== undefined ? spool.add(pieces[0].bytes) : undefined;
     return { size, read: reader.read, locator: copy ?? objectLocator(object), close: () => reader.close() };
@@ -66,7 +67,17 @@ async function fetchSample({ url, size, version }: ListedObject, spool: Spool | 
   }
 }
 
-function sampledRanges({ url, size }: Omit<RemoteObject, "version">): readonly { start: number; end: number }[] {
+async function fetchPiece(object: RemoteObject, { start, end }: ByteWindow): Promise<Piece> {
+  const download = new Download(object, start, end);
+  await download.arrival();
+  try {
+    return { start, bytes: Buffer.from(download.bytes) };
+  } finally {
+    download.release();
+  }
+}
+
+function sampledRanges({ url, size }: Omit<RemoteObject, "version">): readonly ByteWindow[] {
   if (size <= 2 * SAMPLE_BYTES) return [{ start: 0, end: size }];
   const isCompressed = COMPRESSED_NAME.test(displayName(url).replace(/\?.*/, ""));
   return [{ start: 0, end: SAMPLE_BYTES }, ...(isCompressed ? [] : laterSamplesOf(size))];

@@ -1,4 +1,4 @@
-/** Downloads for threads that read synchronously. Each such thread starts one `fetch-thread.ts`, and blocks until a range arrives. */
+/** Each thread that reads objects starts one `fetch-thread.ts`, so that HTTP and TLS overlap with its own work. */
 
 import { MessageChannel, receiveMessageOnPort, Worker } from "node:worker_threads";
 import { builtFile } from "../../base/package-root.js";
@@ -23,6 +23,8 @@ let channel: FetchThreadStart | undefined;
 let nextId = 0;
 /** The downloads that are not canceled, by ID, with their replies once those arrive. */
 const replies = new Map<number, FetchReply | undefined>();
+/** The callers of {@link Download.arrival}, by ID. They keep the process alive. */
+const waiters = new Map<number, () => void>();
 
 function startThread(): FetchThreadStart {
   const { port1, port2 } = new MessageChannel();
@@ -30,11 +32,20 @@ function startThread(): FetchThreadStart {
   const workerData: FetchThreadStart = { port: port2, progress };
   const thread = new Worker(builtFile("bin/fetcher.js"), { workerData, transferList: [port2] });
   thread.unref();
-  // Pending downloads time out, and the next one starts another thread.
-  thread.on("error", () => {
+  port1.on("message", receive).unref();
+  // The next download starts another thread.
+  thread.on("error", ({ message }) => {
     channel = undefined;
+    for (const [id, reply] of replies) if (reply === undefined) receive({ id, fault: "refused", message });
   });
   return { port: port1, progress };
+}
+
+function receive(reply: FetchReply): void {
+  if (!replies.has(reply.id)) return;
+  replies.set(reply.id, reply);
+  if ("bytes" in reply) windowBytes = nextWindow(windowBytes, reply.bytes.length, reply.elapsedMs);
+  waiters.get(reply.id)?.();
 }
 
 function waitForProgress(progress: Int32Array, seen: number): void {
@@ -45,12 +56,14 @@ function waitForProgress(progress: Int32Array, seen: number): void {
 
 /** A range of an object, which is requested at once. Its bytes are valid until it is released. */
 export class Download {
+  readonly object: RemoteObject;
   readonly start: number;
   readonly end: number;
   readonly #id = nextId++;
   readonly #channel: FetchThreadStart;
 
   constructor(object: RemoteObject, start: number, end: number) {
+    this.object = object;
     this.start = start;
     this.end = end;
     channel ??= startThread();
@@ -71,11 +84,18 @@ export class Download {
       const seen = Atomics.load(progress, 0);
       const received: FetchReply | undefined = receiveMessageOnPort(port)?.message;
       if (received === undefined) waitForProgress(progress, seen);
-      else if (replies.has(received.id)) {
-        replies.set(received.id, received);
-        if ("bytes" in received) windowBytes = nextWindow(windowBytes, received.bytes.length, received.elapsedMs);
-      }
+      else receive(received);
     }
+  }
+
+  /** Resolves when {@link bytes} no longer blocks. */
+  async arrival(): Promise<void> {
+    if (replies.get(this.#id) !== undefined) return;
+    const { port } = this.#channel;
+    port.ref();
+    await new Promise<void>((resolve) => waiters.set(this.#id, resolve));
+    waiters.delete(this.#id);
+    if (waiters.size === 0) port.unref();
   }
 
   release(): void {

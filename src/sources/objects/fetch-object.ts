@@ -21,7 +21,7 @@ const REDIRECTS = [301, 302, 303, 307, 308];
 const READABLE_ENCODINGS = /^(?:(?:identity|(?:x-)?gzip|zstd|aws-chunked|utf-?8)?(?:, *|$))+$/i;
 
 /** Returns the size and version of an object. Does not use HEAD, which a presigned URL does not permit. */
-export const probeObject = (url: string): Promise<ListedObject> =>
+export const probeObject = (url: string): Promise<ListedObject & { readonly isHtml: boolean }> =>
   withRetries(async () => {
     // No range of an empty object is valid.
     const response = await get(url, { range: "bytes=0-0" }).catch((error: unknown) => {
@@ -32,11 +32,12 @@ export const probeObject = (url: string): Promise<ListedObject> =>
     if (response.statusCode === 206) await readBody(response, () => undefined);
     else response.destroy();
     const mtimeMs = Date.parse(response.headers["last-modified"] ?? "") || Date.now();
-    return { url, size: size || 0, version: Number.isNaN(size) ? undefined : versionOf(response), mtimeMs };
+    const isHtml = /^text\/html\b/i.test(response.headers["content-type"] ?? "");
+    return { url, size: size || 0, version: Number.isNaN(size) ? undefined : versionOf(response), mtimeMs, isHtml };
   });
 
 interface RangeOptions {
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
   readonly buffer?: ArrayBuffer | undefined;
   /** Called whenever bytes arrive. */
   readonly onProgress?: () => void;

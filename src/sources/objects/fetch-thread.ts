@@ -24,17 +24,20 @@ export type FetchReply = { readonly id: number } & (
   | { readonly fault: FetchFault; readonly message: string }
 );
 
+/** A shorter download finishes even if it is canceled, which is cheaper than a new connection. */
+const MIN_CANCELED_BYTES = 64 * 1024;
+
 const { port, progress }: FetchThreadStart = workerData;
 const running = new Map<number, AbortController>();
 const onProgress = (): void => void Atomics.add(progress, 0, 1);
 
 port.on("message", async ({ id, range, buffer }: FetchOrder) => {
   if (range === undefined) return running.get(id)?.abort();
-  const controller = new AbortController();
-  running.set(id, controller);
+  const controller = range.end - range.start < MIN_CANCELED_BYTES ? undefined : new AbortController();
+  if (controller !== undefined) running.set(id, controller);
   try {
     const startedMs = performance.now();
-    const options = { signal: controller.signal, buffer, onProgress };
+    const options = { signal: controller?.signal, buffer, onProgress };
     const bytes = await fetchRange(range.object, range.start, range.end, options);
     const elapsedMs = performance.now() - startedMs;
     port.postMessage({ id, bytes, elapsedMs } satisfies FetchReply, [bytes.buffer as ArrayBuffer]);

@@ -7,7 +7,7 @@ import { partitionOutside } from "./date-partitions.js";
 import { FetchError } from "./fetch-error.js";
 import { probeObject, quotedEtag } from "./fetch-object.js";
 import { readText, withRetries } from "./http-get.js";
-import { isS3Url, type ListedObject, splitS3Url } from "./object-url.js";
+import { displayName, isS3Url, type ListedObject, splitS3Url } from "./object-url.js";
 import { s3Get } from "./s3-get.js";
 
 export interface ObjectListing {
@@ -26,7 +26,7 @@ const WILDCARD = /[*?[{]/;
 
 /** Lists an input of a local query. Throws a {@link FetchError}. */
 export async function listUrl(url: string, extent: Extent): Promise<ObjectListing> {
-  if (!isS3Url(url)) return { objects: [await probeObject(url)] };
+  if (!isS3Url(url)) return await listHttp(url);
   const { bucket, key } = splitS3Url(url);
   if (WILDCARD.test(key)) {
     const { directory, below } = splitGlob(key);
@@ -44,9 +44,28 @@ export async function listUrl(url: string, extent: Extent): Promise<ObjectListin
     if (isMissing || !(error instanceof FetchError) || error.status !== 403) throw error;
   });
   if (below !== undefined && below.objects.length > 0) return below;
-  if (object instanceof FetchError) throw object;
+  if (object instanceof FetchError) {
+    const advice = `No keys are under "${key}/" either. To read the keys that start with this text, append *`;
+    throw object.fault === "missing" ? new FetchError("missing", `${object.message}. ${advice}`) : object;
+  }
   if (below !== undefined) return { objects: [object] };
   const note = `"${url}" was read as an empty object. If it is a prefix, the credentials need s3:ListBucket.`;
+  return { objects: [object], note };
+}
+
+const NAME_EACH_FILE = "HTTP servers cannot be listed, so pass the URL of each file";
+
+async function listHttp(url: string): Promise<ObjectListing> {
+  const { pathname } = new URL(url);
+  const object = await probeObject(url).catch((error: unknown) => {
+    const hasWildcard = /[*[]|%7B/.test(pathname);
+    if (!(error instanceof FetchError) || error.status === undefined || error.fault === "transient") throw error;
+    if (!hasWildcard && !pathname.endsWith("/")) throw error;
+    throw new FetchError(error.fault, `${error.message}. ${NAME_EACH_FILE}`);
+  });
+  if (!object.isHtml) return { objects: [object] };
+  if (pathname.endsWith("/")) throw new FetchError("refused", `it is a directory index. ${NAME_EACH_FILE}`);
+  const note = `"${displayName(url)}" is served as HTML. It may be a directory index or a sign-in page instead of a log.`;
   return { objects: [object], note };
 }
 

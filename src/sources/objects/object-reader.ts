@@ -6,7 +6,7 @@ import type { Locator } from "../../ports/executor.js";
 import { Download, readAheadBytes } from "./download.js";
 import { namingObject } from "./fetch-error.js";
 import type { RemoteObject } from "./object-url.js";
-import { expectedAt, objectOf, REQUEST_BYTES } from "./read-ahead.js";
+import { alignedEnd, expectedAt, objectOf } from "./read-ahead.js";
 
 /** A smaller request takes just as long. */
 const MIN_REQUEST_BYTES = 64 * 1024;
@@ -68,9 +68,13 @@ export class ObjectReader implements ByteReader {
     if (!isSequential) this.close();
     while (this.#ahead[0] !== undefined && this.#ahead[0].end <= position) this.#ahead.shift()?.release();
     this.#sequentialBytes = isSequential ? this.#sequentialBytes + length : 0;
-    const requestBytes = Math.min(REQUEST_BYTES, Math.max(MIN_REQUEST_BYTES, length, this.#sequentialBytes));
+    const requestBytes = Math.max(MIN_REQUEST_BYTES, length, Math.min(readAheadBytes(), this.#sequentialBytes));
     const request = (start: number): Download => {
-      const download = new Download(this.#object, start, Math.min(this.#object.size, start + requestBytes));
+      const download = new Download(
+        this.#object,
+        start,
+        Math.min(this.#object.size, start + requestBytes, alignedEnd(start)),
+      );
       this.#ahead.push(download);
       return download;
     };

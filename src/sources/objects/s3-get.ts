@@ -17,6 +17,9 @@ export interface S3Request {
 /** The regions that servers have reported, by bucket. */
 const regions = new Map<string, string>();
 
+/** The SHA-256 digest of no bytes, which the signer would compute for every request. */
+const EMPTY_BODY = { "x-amz-content-sha256": "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855" };
+
 /** One for a change of region, and one for new credentials. */
 const MAX_CORRECTIONS = 2;
 const CREDENTIAL_ERRORS =
@@ -37,8 +40,9 @@ export async function s3Get(request: S3Request): Promise<Response> {
     const region = regions.get(bucket) ?? (process.env.AWS_REGION || process.env.AWS_DEFAULT_REGION || "us-east-1");
     const { origin, path } = addressOf(request, region);
     const { keys } = credentials;
-    const signed = keys && aws4.sign({ service: "s3", region, host: origin.host, path, headers }, keys).headers;
-    const response = await httpGet(origin, path, { ...headers, ...(signed as Headers | undefined) }, signal);
+    const unsigned = { service: "s3", region, host: origin.host, path, headers: { ...headers, ...EMPTY_BODY } };
+    const signed = keys === undefined ? headers : (aws4.sign(unsigned, keys).headers as Headers);
+    const response = await httpGet(origin, path, signed, signal);
     const { statusCode: status = 0 } = response;
     if (status < 300) return response;
     const code = await errorCodeOf(response);
@@ -76,11 +80,18 @@ export function addressOf(
   const custom = environment.AWS_ENDPOINT_URL_S3 || environment.AWS_ENDPOINT_URL;
   const host = `s3.${region}.amazonaws.com${region.startsWith("cn-") ? ".cn" : ""}`;
   // Amazon's wildcard certificate does not cover a name with dots.
-  if (!custom && /^[a-z0-9-]+$/.test(bucket)) return { origin: new URL(`https://${bucket}.${host}`), path: rest };
-  const endpoint = custom || `https://${host}`;
-  if (!/^https?:\/\//.test(endpoint) || !URL.canParse(endpoint)) {
+  if (!custom && /^[a-z0-9-]+$/.test(bucket)) return { origin: parseEndpoint(`https://${bucket}.${host}`), path: rest };
+  const origin = parseEndpoint(custom || `https://${host}`);
+  return { origin, path: `${origin.pathname.replace(/\/$/, "")}/${bucket}${rest}` };
+}
+
+let lastEndpoint: { readonly text: string; readonly url: URL } | undefined;
+
+function parseEndpoint(text: string): URL {
+  if (lastEndpoint?.text === text) return lastEndpoint.url;
+  if (!/^https?:\/\//.test(text) || !URL.canParse(text)) {
     throw new FetchError("refused", "AWS_ENDPOINT_URL or AWS_ENDPOINT_URL_S3 is not a URL such as http://host:9000");
   }
-  const origin = new URL(endpoint);
-  return { origin, path: `${origin.pathname.replace(/\/$/, "")}/${bucket}${rest}` };
+  lastEndpoint = { text, url: new URL(text) };
+  return lastEndpoint.url;
 }

@@ -6,6 +6,7 @@ import { isRetired, type Member } from "../../../cluster/member.js";
 import { type ClusterServer, SourceFile as WireFile } from "../../../generated/logmr/v1/cluster.js";
 import { compareFiles } from "../../../job/manifest.js";
 import { fileNotes } from "../../../planner/file-notes.js";
+import { noteOnUnreadable } from "../../../planner/missing-files.js";
 import { type FoundFiles, type SourceFile, type SourceFinder, sourceNames } from "../../../planner/source-files.js";
 import type { ClockSkew } from "../../clock-skew.js";
 import type { NodeService } from "../../node-service.js";
@@ -111,7 +112,10 @@ export function clusterService(
           ({ description }) => description.problem === undefined || description.note === undefined,
         );
         const files = fitInMessage(listed.map(sourceFileToWire), (file) => WireFile.encode(file).finish().length);
-        const notes = [...found.flatMap((answer) => answer.notes), ...fileNotes(all)];
+        const notes = [
+          ...found.flatMap((answer) => [...answer.notes, ...noteOnUnreadable(answer.files)]),
+          ...fileNotes(all),
+        ];
         const unreachable = names.filter((_, index) => (found[index]?.unreachable.length ?? 0) > 0);
         callback(null, { files, unreachable, omitted: listed.length - files.length, notes });
       });
