@@ -195,7 +195,9 @@ export interface KernelExports {
   takePattern(lines: number, rows: number, dfa: number): number;
   takeMatch(lines: number, rows: number, dfa: number, isOptional: number, out: number): number;
   matchTokens(text: number, dfa: number, out: number, rows: number): void;
-  extractGroups(text: number, dfa: number, out: number, rows: number): void;
+  checkpointBytes(text: number, search: number, rows: number): number;
+  findMatches(text: number, search: number, checkpoints: number, out: number, rows: number): void;
+  extractGroups(text: number, search: number, checkpoints: number, out: number, rows: number): void;
   matchBitNfa(text: number, nfa: number, out: number, rows: number): void;
   listIllFormed(text: number, matches: number, rows: number, list: number): number;
   rankRows(table: number, from: number, end: number, offset: number, kind: number, rows: number, values: number): number;
@@ -207,7 +209,7 @@ export interface KernelExports {
   ignoreMatchingLines(lines: number, rows: number, text: number, out: number): void;
   listUncomputed(groups: number, count: number, list: number): number;
   loadMemoizedResults(groups: number, offset: number, selection: number, count: number, isBool: number, out: number, rows: number): number;
-  replaceMatches(text: number, dfa: number, replacement: number, target: number, limit: number, out: number, rows: number): number;
+  replaceMatches(text: number, search: number, checkpoints: number, replacement: number, target: number, limit: number, out: number, rows: number): number;
   splitRequests(request: number, live: number, method: number, url: number, protocol: number, rows: number): number;
   splitRequestsFast(request: number, method: number, url: number, protocol: number, from: number, rows: number): number;
   splitRequestSlow(request: number, live: number, method: number, url: number, protocol: number, row: number): number;

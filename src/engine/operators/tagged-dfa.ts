@@ -9,18 +9,13 @@ const FLAG_NEXT_IS_REST = 1;
 /** A move source that means the current text position rather than a register. */
 const CURRENT_POSITION = -1;
 
-/**
- * `groups` lists the capture groups to track, and `outs` their output columns, if any. For an unanchored pattern,
- * `prefix` is a literal that starts every match.
- */
+/** `groups` lists the capture groups to track, and `outs` their output columns, if any. */
 export function storeTaggedDfa(
   batch: Batch,
   automaton: TaggedAutomaton,
   groups: readonly number[],
   outs: readonly Column[],
-  prefix = "",
 ): Address {
-  const literal = new TextEncoder().encode(prefix);
   const slots = groups.flatMap((index) => [2 * index, 2 * index + 1]);
   const writer = new MoveWriter(batch, slots, automaton.maxThreads);
   const columns = automaton.states[START]?.steps.length ?? 0;
@@ -38,8 +33,6 @@ export function storeTaggedDfa(
     writer.registers,
     slots.length,
     batch.storeWords(outs.map(({ vector }) => vector)),
-    batch.storeBytes(literal),
-    literal.length,
   ]);
 }
 

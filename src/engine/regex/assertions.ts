@@ -30,7 +30,7 @@ export interface Surroundings {
   readonly after: number | undefined;
 }
 
-const isContinuation = (byte: number): boolean => byte >= FIRST_CONTINUATION_BYTE && byte < FIRST_LEADING_BYTE;
+export const isContinuation = (byte: number): boolean => byte >= FIRST_CONTINUATION_BYTE && byte < FIRST_LEADING_BYTE;
 
 export function holdsAt(assertion: AssertionKind, { before, after }: Surroundings): boolean {
   if (assertion === "text-start") return before === undefined;

@@ -1,6 +1,6 @@
 /**
  * Builds a tagged DFA (Laurikari), which finds capture groups. A state is a list of threads in priority order. A step
- * says which threads continue and which capture slots they set. Matches are anchored at the start of the text. The
+ * says which threads continue and which capture slots they set. A match starts where the DFA starts. The
  * kernels run the table with one lookup per byte.
  */
 
@@ -8,12 +8,13 @@ import {
   FIRST_CONTINUATION_BYTE,
   FIRST_LEADING_BYTE,
   hasBoundaries,
+  isContinuation,
   NON_WORD_BYTE,
   representativeOf,
   type Surroundings,
 } from "./assertions.js";
 import type { Instruction, PatternProgram } from "./pattern-program.js";
-import { type CaptureSource, closureOf, type Thread } from "./thread-closure.js";
+import { type CaptureSource, type Closure, closureOf, type Thread } from "./thread-closure.js";
 
 export interface TaggedStep {
   /** The index of the next state. */
@@ -23,7 +24,16 @@ export interface TaggedStep {
   readonly match: CaptureSource | undefined;
 }
 
-export interface TaggedState {
+interface OpenState {
+  /** The instructions that threads have reached, before assertions are evaluated. */
+  readonly entered: readonly number[];
+  /** Whether a match has been found on the way to this state. */
+  readonly isFound: boolean;
+  /** A representative of the previous byte, or undefined at the start of the text. */
+  readonly before: number | undefined;
+}
+
+export interface TaggedState extends OpenState {
   /** Indexed by byte class. The last step is for the end of the text. */
   readonly steps: readonly TaggedStep[];
   /** Whether every byte loops to this state without effect, so that the kernel can skip to the end of the text. */
@@ -35,6 +45,8 @@ export interface TaggedAutomaton {
   readonly classes: Uint8Array;
   /** The first two states have no threads: no match, and {@link MATCHED}. The third is the start state. */
   readonly states: readonly TaggedState[];
+  /** The start state for a position other than the start of the text, indexed by the class of the preceding byte. */
+  readonly laterStarts: readonly number[];
   /** The largest number of threads in any state. */
   readonly maxThreads: number;
 }
@@ -51,14 +63,6 @@ const BYTES = 256;
 /** Returns undefined if the DFA would be too large, as for `(.*a){20}`. */
 export function buildTaggedAutomaton(program: PatternProgram): TaggedAutomaton | undefined {
   return new TaggedBuilder(program).build();
-}
-
-interface OpenState {
-  /** The instructions that threads have reached, before assertions are evaluated. */
-  readonly entered: readonly number[];
-  readonly isFound: boolean;
-  /** A representative of the previous byte, or undefined at the start of the text. */
-  readonly before: number | undefined;
 }
 
 class TaggedBuilder {
@@ -81,28 +85,39 @@ class TaggedBuilder {
     const states: TaggedState[] = [];
     for (const isFound of [false, true]) this.#numberOf({ entered: [], isFound, before: NON_WORD_BYTE });
     this.#numberOf({ entered: [this.#start], isFound: false, before: undefined });
+    const laterStarts = samples.map((byte) =>
+      this.#numberOf({ entered: [this.#start], isFound: false, before: this.#contextOf(byte) }),
+    );
     let maxThreads = 0;
     for (let number = 0; number < this.#open.length; number += 1) {
       const state = this.#open[number];
       const isTooLarge = this.#open.length > MAX_STATES || this.#open.length * samples.length > MAX_STEPS;
       if (state === undefined || isTooLarge || this.#work > MAX_WORK) return undefined;
-      const steps = samples.map((byte) => this.#step(state, byte));
+      const closures = new Map<number | undefined, Closure>();
+      const steps = samples.map((byte) => this.#step(state, byte, closures));
       states.push({
-        steps: [...steps, this.#step(state, undefined)],
+        ...state,
+        steps: [...steps, this.#step(state, undefined, closures)],
         isRest: steps.every(
           ({ next, match, threads: [only] }) => next === number && !match && only?.slots.length === 0,
         ),
       });
       maxThreads = Math.max(maxThreads, state.entered.length);
     }
-    return { classes, states, maxThreads };
+    return { classes, states, laterStarts, maxThreads };
   }
 
-  #step(state: OpenState, after: number | undefined): TaggedStep {
+  /** `closures` caches the state's closures, which are equal for all bytes that no assertion distinguishes. */
+  #step(state: OpenState, after: number | undefined, closures: Map<number | undefined, Closure>): TaggedStep {
+    const kind =
+      after === undefined ? undefined : isContinuation(after) ? FIRST_CONTINUATION_BYTE : this.#contextOf(after);
+    const closure = closures.get(kind) ?? this.#closure(state, { before: state.before, after });
+    closures.set(kind, closure);
+    this.#work += closure.visited;
     const threads: Thread[] = [];
     let match: CaptureSource | undefined;
     const seen = new Set<number>();
-    for (const thread of this.#closure(state, { before: state.before, after })) {
+    for (const thread of closure.active) {
       const instruction = this.#instructions[thread.at];
       if (instruction?.kind === "match") {
         match = thread;
@@ -119,17 +134,19 @@ class TaggedBuilder {
     const next = {
       entered: threads.map(({ at }) => at),
       isFound: state.isFound || match !== undefined,
-      before: this.#hasBoundaries && after !== undefined ? representativeOf(after) : NON_WORD_BYTE,
+      before: this.#contextOf(after ?? NON_WORD_BYTE),
     };
     return { next: this.#numberOf(next), threads, match };
   }
 
-  /** Returns the threads that consume a byte or match, in priority order, with each instruction once. */
-  #closure({ entered }: OpenState, around: Surroundings): readonly Thread[] {
+  /** Returns a representative of a byte for the pattern's assertions. */
+  #contextOf(byte: number): number {
+    return this.#hasBoundaries ? representativeOf(byte) : NON_WORD_BYTE;
+  }
+
+  #closure({ entered }: OpenState, around: Surroundings): Closure {
     const threads = entered.map((at, source) => ({ at, source, slots: [] }));
-    const { active, visited } = closureOf(this.#instructions, threads, around);
-    this.#work += visited;
-    return active;
+    return closureOf(this.#instructions, threads, around);
   }
 
   /** Returns whether an instruction loops on every byte and matches at the end of the text, like a trailing `.*`. */
@@ -138,11 +155,11 @@ class TaggedBuilder {
     if (cached !== undefined) return cached;
     const state: OpenState = { entered: [index], isFound: false, before: NON_WORD_BYTE };
     const ranges = this.#closure(state, { before: NON_WORD_BYTE, after: NON_WORD_BYTE })
-      .map(({ at }) => this.#instructions[at])
+      .active.map(({ at }) => this.#instructions[at])
       .flatMap((entry) => (entry?.kind === "byte" && entry.next === index ? [entry.range] : []))
       .sort((left, right) => left[0] - right[0]);
     const covered = ranges.reduce((next, [first, last]) => (first <= next ? Math.max(next, last + 1) : next), 0);
-    const atEnd = this.#closure(state, { before: NON_WORD_BYTE, after: undefined });
+    const atEnd = this.#closure(state, { before: NON_WORD_BYTE, after: undefined }).active;
     const matchesRest =
       !this.#hasBoundaries && covered === BYTES && atEnd.some(({ at }) => this.#instructions[at]?.kind === "match");
     this.#matchesRestCache.set(index, matchesRest);
@@ -177,22 +194,4 @@ class TaggedBuilder {
     }
     return { classes, samples };
   }
-}
-
-/**
- * Returns whether a search can read arbitrarily far past its last match, as `a*b|a` does in a run of `a`. Restarting such a
- * search after each match would take quadratic time.
- */
-export function readsFarPastMatches({ states }: TaggedAutomaton): boolean {
-  const onPath = new Set<number>();
-  const visited = new Set<number>();
-  const reachesCycle = (state: number): boolean => {
-    if (state < START || visited.has(state)) return onPath.has(state);
-    visited.add(state);
-    onPath.add(state);
-    const isFound = states[state]?.steps.some(({ match, next }) => match === undefined && reachesCycle(next));
-    onPath.delete(state);
-    return isFound === true;
-  };
-  return states.some(({ steps }) => steps.some(({ match, next }) => match !== undefined && reachesCycle(next)));
 }

@@ -16,15 +16,18 @@ export interface Thread extends CaptureSource {
   readonly at: number;
 }
 
-/**
- * Returns the threads that consume a byte or match, in priority order with each instruction once, and the number
- * visited.
- */
+export interface Closure {
+  /** The threads that consume a byte or match, in priority order, with each instruction once. */
+  readonly active: readonly Thread[];
+  /** The number of instructions visited. */
+  readonly visited: number;
+}
+
 export function closureOf(
   instructions: readonly Instruction[],
   entered: readonly Thread[],
   around: Surroundings,
-): { readonly active: readonly Thread[]; readonly visited: number } {
+): Closure {
   const seen = new Set<number>();
   const active: Thread[] = [];
   const pending = entered.toReversed();

@@ -189,8 +189,9 @@ describe("the kernel", () => {
 
   test.each([
     ["as positions", "a.{14}b.{14}c"],
-    ["by the simulation, with more positions than there are bits", "a.{60}b.{60}a.{20}"],
-    ["by the simulation, with word boundaries", "a.{14}b.{14}c\\b"],
+    ["by a search, with more positions than there are bits", "a.{60}b.{60}a.{20}"],
+    ["by a search, with word boundaries", "a.{14}b.{14}c\\b"],
+    ["by the simulation", "[ab]*a[abc]{14}b[abc]{14}c\\b"],
   ])("matches a pattern with too many states %s", (_how, written) => {
     for (const line of [`${"ab".repeat(20)}${"c".repeat(20)}`, "ab".repeat(200), "cb".repeat(200)]) {
       expect(matched(bytesOf(line), written)).toEqual([[new RegExp(written).test(line), 1n]]);

@@ -37,6 +37,8 @@ describe("an explanation", () => {
     ["SELECT bytes // 1000, round(avg(bytes / 3), 1) WHERE date_diff('second', time, now()) > 0 GROUP BY 1", []],
     ["SELECT sum(bytes) OVER (PARTITION BY url ORDER BY time)", []],
     ["SELECT regexp_replace(url, '\\b[0-9]+\\b', 'N', 'g'), count(*) GROUP BY 1", []],
+    ["SELECT regexp_replace(url, '[0-9a-f]{8}-[0-9a-f-]{27}|[0-9]+', 'N', 'g'), count(*) GROUP BY 1", []],
+    ["SELECT count(*) WHERE url ~ '\\b[0-9a-f]{8}-[0-9a-f-]{27}.{9}\\b'", []],
     ["SELECT ua_os(user_agent), count(*) GROUP BY 1", ["once per distinct value: ua_os(user_agent)"]],
     ["SELECT count(*) WHERE url LIKE referer", ["once per distinct value: (url LIKE referer)"]],
     ["SELECT max(root) FROM (SELECT sha1(url) AS root LIMIT 9)", ["for every row: sha1(url)"]],

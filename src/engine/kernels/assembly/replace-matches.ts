@@ -1,10 +1,8 @@
-/**
- * The kernel of `regexp_replace`. It restarts the DFA after each match, so the host only uses it for patterns that read
- * a bounded distance past a match.
- */
+/** The kernel of `regexp_replace`. */
 
 import { copyBytes } from "./bytes";
-import { findMatch, TaggedDfa } from "./tagged-dfa";
+import { findFirst, findNext, PatternSearch } from "./find-match";
+import { TaggedDfa } from "./tagged-dfa";
 import { copyNulls, i64At, isNull, setI64, spanAddress, spanLength, spanOf, Vector } from "./vector";
 
 @unmanaged
@@ -20,8 +18,6 @@ class Replacement {
   groupCount: u32;
   /** 1 to replace all matches, or 0 to replace only the first. */
   isGlobal: u32;
-  /** For a pattern with `^` or `\b`, a DFA that finds later matches after reading the byte before them. Otherwise 0. */
-  resumed: usize;
 }
 
 const GROUP: u32 = 0xffffffff;
@@ -32,7 +28,8 @@ const GROUP: u32 = 0xffffffff;
  */
 export function replaceMatches(
   text: Vector,
-  dfa: TaggedDfa,
+  search: PatternSearch,
+  checkpoints: usize,
   replacement: Replacement,
   target: usize,
   limit: usize,
@@ -48,7 +45,7 @@ export function replaceMatches(
     const length = u64(spanLength(span));
     const maxMatches = replacement.isGlobal != 0 ? length + 1 : 1;
     if (u64(limit - top) < length * (1 + replacement.groupCount) + maxMatches * replacement.textBytes) return row;
-    const end = replaceIn(spanAddress(span), spanAddress(span) + spanLength(span), dfa, replacement, top);
+    const end = replaceIn(span, search, checkpoints, replacement, top);
     if (end == 0) continue;
     setI64(out, row, spanOf(top, u32(end - top)));
     top = end;
@@ -57,31 +54,27 @@ export function replaceMatches(
 }
 
 /** Returns the address after the output, or 0 if there is no match. */
-function replaceIn(start: usize, end: usize, initial: TaggedDfa, replacement: Replacement, target: usize): usize {
+function replaceIn(span: u64, search: PatternSearch, checkpoints: usize, replacement: Replacement, target: usize): usize {
+  const start = spanAddress(span);
+  const end = start + spanLength(span);
+  const dfa = search.dfa;
+  if (!findFirst(span, search, checkpoints)) return 0;
   let top = target;
   let copied = start;
-  let lastEnd: usize = 0;
-  let isFound = false;
-  for (let from = start; from <= end; ) {
-    const isResumed = from > start && replacement.resumed != 0;
-    const dfa = isResumed ? changetype<TaggedDfa>(replacement.resumed) : initial;
-    if (!findMatch(from - usize(isResumed), end, dfa)) break;
+  let isFirst = true;
+  while (true) {
     const first = usize(load<u32>(dfa.registers));
     const matchEnd = usize(load<u32>(dfa.registers, 4));
     // As in RE2, an empty match cannot start where the previous match ended.
-    if (first == matchEnd && first == lastEnd) {
-      from = nextCharacter(from, end);
-      continue;
+    if (isFirst || matchEnd != copied) {
+      copyBytes(top, copied, u32(first - copied));
+      top = writeReplacement(dfa, replacement, top + (first - copied));
+      copied = matchEnd;
     }
-    isFound = true;
-    copyBytes(top, copied, u32(first - copied));
-    top = writeReplacement(dfa, replacement, top + (first - copied));
-    copied = matchEnd;
-    if (replacement.isGlobal == 0) break;
-    lastEnd = matchEnd;
-    from = first == matchEnd ? nextCharacter(matchEnd, end) : matchEnd;
+    isFirst = false;
+    const from = first == matchEnd ? nextCharacter(matchEnd, end) : matchEnd;
+    if (replacement.isGlobal == 0 || from > end || !findNext(start, from, end, search, checkpoints)) break;
   }
-  if (!isFound) return 0;
   copyBytes(top, copied, u32(end - copied));
   return top + (end - copied);
 }

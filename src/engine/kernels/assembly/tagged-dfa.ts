@@ -3,9 +3,8 @@
  * record text positions in registers, so no byte is read twice, whatever the pattern.
  */
 
-import { findBytes } from "./strings";
 import { failLine } from "./tokens";
-import { copyNulls, i64At, isNull, setI64, setNoToken, setToken, spanAddress, spanLength, spanOf, Vector } from "./vector";
+import { i64At, isNull, setNoToken, setToken, spanAddress, spanLength, Vector } from "./vector";
 
 const FAILED: u32 = 0xffffffff;
 
@@ -31,9 +30,6 @@ export class TaggedDfa {
   slotCount: u32;
   /** Output column of each group. */
   outs: usize;
-  /** A literal prefix of every match, if the preceding text is irrelevant. Otherwise its length is 0. */
-  literal: usize;
-  literalLength: u32;
 }
 
 /**
@@ -103,52 +99,50 @@ export function matchTokens(text: Vector, dfa: TaggedDfa, out: Vector, rows: u32
   }
 }
 
-/**
- * Extracts the DFA's single group. The result is empty if the pattern does not match or the group does not participate.
- */
-export function extractGroups(text: Vector, dfa: TaggedDfa, out: Vector, rows: u32): void {
-  copyNulls(text, out, rows);
-  for (let row: u32 = 0; row < rows; row++) {
-    if (isNull(text, row) != 0) continue;
-    const span = u64(i64At(text, row));
-    const isMatch = findMatch(spanAddress(span), spanAddress(span) + spanLength(span), dfa);
-    const from = load<u32>(dfa.registers);
-    setI64(out, row, isMatch && from != 0 ? spanOf(from, load<u32>(dfa.registers, 4) - from) : 0);
-  }
-}
-
-/** Like {@link matches}, for an unanchored pattern. Skips ahead to the literal prefix with a SIMD search. */
-export function findMatch(start: usize, end: usize, dfa: TaggedDfa): bool {
-  const from = dfa.literalLength == 0 ? start : findBytes(start, end, dfa.literal, dfa.literalLength);
-  return from != 0 && matches(from, end, dfa);
-}
-
-/** Whether the pattern matches. On success, the registers hold the bounds of the groups. */
+/** Whether the pattern matches at `start`. On success, the registers hold the bounds of the groups. */
 export function matches(start: usize, end: usize, dfa: TaggedDfa): bool {
+  clearCaptures(dfa);
+  const state = advance(dfa.start, start, end, end, dfa);
+  return (isFinal(state, dfa) ? state : finish(state, end, dfa)) != 0;
+}
+
+/** Clears the first thread's registers, because a group may not participate. */
+@inline
+export function clearCaptures(dfa: TaggedDfa): void {
+  const slots = usize(dfa.slotCount) << 2;
+  const first = dfa.registers + slots;
+  for (let at = first; at < first + slots; at += 8) store<u64>(at, 0);
+}
+
+/** Whether a state has no threads. Such a state is 0 unless a match was found. */
+@inline
+export function isFinal(state: u32, dfa: TaggedDfa): bool {
+  return state <= dfa.classCount;
+}
+
+/** Returns the state after the bytes in [from, to), or the final state if it is reached first. The text ends at `end`. */
+@inline
+export function advance(start: u32, from: usize, to: usize, end: usize, dfa: TaggedDfa): u32 {
   const classes = dfa.classes;
   const steps = dfa.steps;
-  const lastClass = dfa.classCount - 1;
-  // Clear the first thread's registers, because a group may not participate.
-  const slots = usize(dfa.slotCount) << 2;
-  memory.fill(dfa.registers + slots, 0, slots);
-  let state = dfa.start;
-  let at = start;
-  while (at < end) {
+  let state = start;
+  for (let at = from; at < to; at++) {
     const step = steps + (usize(state + load<u8>(classes + load<u8>(at))) << 3);
     state = load<u32>(step);
     const moves = usize(load<u32>(step, 4));
-    if (moves != 0) {
-      applyMoves(moves, at);
-      if (state <= dfa.classCount) return state != 0;
-      if (load<u32>(moves) == NEXT_IS_REST) {
-        at = end;
-        break;
-      }
-    }
-    at++;
+    if (moves == 0) continue;
+    applyMoves(moves, at);
+    if (isFinal(state, dfa)) break;
+    if (load<u32>(moves) == NEXT_IS_REST) return finish(state, end, dfa);
   }
-  const step = steps + (usize(state + lastClass) << 3);
+  return state;
+}
+
+/** Takes the step for the end of the text, and returns the final state. */
+@inline
+export function finish(state: u32, end: usize, dfa: TaggedDfa): u32 {
+  const step = dfa.steps + (usize(state + dfa.classCount - 1) << 3);
   const moves = usize(load<u32>(step, 4));
-  if (moves != 0) applyMoves(moves, at);
-  return load<u32>(step) != 0;
+  if (moves != 0) applyMoves(moves, end);
+  return load<u32>(step);
 }

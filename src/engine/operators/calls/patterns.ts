@@ -6,27 +6,32 @@ import type { CallExpression } from "../../plan.js";
 import { buildAutomaton } from "../../regex/automaton.js";
 import { buildBitNfa } from "../../regex/bit-nfa.js";
 import { REPLACEMENT } from "../../regex/code-sets.js";
-import { compilePattern, matchesPattern, partsOfReplacement } from "../../regex/compiled-pattern.js";
+import {
+  type CompiledPattern,
+  compilePattern,
+  matchesPattern,
+  partsOfReplacement,
+} from "../../regex/compiled-pattern.js";
 import { needlesOfPattern } from "../../regex/needles.js";
 import { compileProgram, type PatternProgram } from "../../regex/pattern-program.js";
-import { literalPrefixOf, requiredLiteral } from "../../regex/required-literal.js";
-import { buildTaggedAutomaton, readsFarPastMatches } from "../../regex/tagged-automaton.js";
+import { requiredLiteral } from "../../regex/required-literal.js";
 import type { Batch, Column } from "../batch.js";
 import { literalText } from "../literals.js";
 import { ScratchBuffer } from "../scratch-buffer.js";
 import type { Step } from "../step.js";
-import { storeTaggedDfa } from "../tagged-dfa.js";
 import { argumentOf, type CallCompiler, type Compilation } from "./call-compiler.js";
 import { compileMemoized } from "./memoized.js";
+import { storeSearch } from "./pattern-search.js";
 import { storeBitNfa, storeDfa } from "./stored-patterns.js";
 import { candidates, repaired } from "./text-columns.js";
 
 const MIN_LITERAL_LENGTH = 3;
 
-/** Uses a DFA if it is small enough, then a bit-parallel NFA, and finally memoized evaluation. */
+/** Uses a DFA if it is small enough, then a bit-parallel NFA, then a search with a tagged DFA, and finally memoized evaluation. */
 function compileMatch(compiler: Compilation, call: CallExpression): Column {
   const pattern = literalText(argumentOf(call, 1), "regexp_matches");
-  const { node, groups, program } = compilePattern(pattern);
+  const compiled = compilePattern(pattern);
+  const { node, groups, program } = compiled;
   const literal = requiredLiteral(node);
   const { batch } = compiler;
   const { matchDfa, matchBitNfa } = batch.kernels.call;
@@ -43,7 +48,10 @@ function compileMatch(compiler: Compilation, call: CallExpression): Column {
     return out;
   }
   const nfa = buildBitNfa(compileProgram(node, groups, "point"));
-  if (nfa === undefined) return compileMemoized(compiler, call, [candidates(compiler, input, needlesOfPattern(node))]);
+  if (nfa === undefined) {
+    const text = candidates(compiler, input, needlesOfPattern(node));
+    return compileSearch(compiler, compiled, text) ?? compileMemoized(compiler, call, [text]);
+  }
   const stored = storeBitNfa(batch, nfa, literal);
   const text = candidates(compiler, input, needles);
   const out = batch.newColumn("bool");
@@ -79,26 +87,31 @@ function invalidUtf8Step(batch: Batch, pattern: string, text: Column, out: Colum
   };
 }
 
-/**
- * Compiles `regexp_extract(text, pattern, group)`. The tagged DFA is anchored, so the pattern gets a lazy prefix that
- * matches any bytes.
- */
+/** Extracts a group or, without one, tests for a match. Returns undefined if the tagged DFA would be too large. */
+function compileSearch(
+  compiler: Compilation,
+  pattern: CompiledPattern,
+  input: Column,
+  group?: number,
+): Column | undefined {
+  const { batch } = compiler;
+  const search = storeSearch(batch, pattern, group === undefined ? [] : [group]);
+  if (search === undefined) return undefined;
+  const text = matchesInvalidUtf8(pattern.program) ? repaired(compiler, input) : input;
+  const out = batch.newColumn(group === undefined ? "bool" : "string");
+  const kernel = group === undefined ? batch.kernels.call.findMatches : batch.kernels.call.extractGroups;
+  compiler.addStep((rows) => kernel(text.vector, search.address, search.checkpoints(text, rows), out.vector, rows));
+  return out;
+}
+
+/** Compiles `regexp_extract(text, pattern, group)`. */
 function compileExtract(compiler: Compilation, call: CallExpression): Column {
   const [, source, group] = call.arguments;
   if (source?.kind !== "literal" || source.value === null) return compileMemoized(compiler, call);
   if (group !== undefined && (group.kind !== "literal" || group.value === null)) return compileMemoized(compiler, call);
-  const pattern = literalText(source, call.function);
-  const { node, program } = compilePattern(pattern);
-  const automaton = buildTaggedAutomaton(unanchored(program));
-  if (automaton === undefined) return compileMemoized(compiler, call);
-  const { batch } = compiler;
-  const index = Number(group?.value ?? 0);
-  const table = storeTaggedDfa(batch, automaton, [index], [], literalPrefixOf(node));
-  const input = compiler.compile(argumentOf(call, 0));
-  const text = matchesInvalidUtf8(program) ? repaired(compiler, input) : input;
-  const out = batch.newColumn("string");
-  compiler.addStep((rows) => batch.kernels.call.extractGroups(text.vector, table, out.vector, rows));
-  return out;
+  const pattern = compilePattern(literalText(source, call.function));
+  const text = compiler.compile(argumentOf(call, 0));
+  return compileSearch(compiler, pattern, text, Number(group?.value ?? 0)) ?? compileMemoized(compiler, call, [text]);
 }
 
 const PART_GROUP = 0xffffffff;
@@ -115,20 +128,11 @@ function compileReplacement(compiler: Compilation, call: CallExpression): Column
   if (pattern === undefined || replacement === undefined || options === undefined) {
     return compileMemoized(compiler, call);
   }
-  const { node, program } = compilePattern(pattern);
-  const isGlobal = options.includes("g");
-  // Anchors and word boundaries depend on the byte before the place where the search resumes after a match.
-  const needsLeftContext = program.instructions.some(
-    (entry) => entry.kind === "assert" && entry.assertion !== "text-end",
-  );
-  const automaton = buildTaggedAutomaton(unanchored(program));
-  const resumed = isGlobal && needsLeftContext ? buildTaggedAutomaton(unanchored(program, true)) : automaton;
-  if (automaton === undefined || resumed === undefined || (isGlobal && readsFarPastMatches(resumed))) {
-    return compileMemoized(compiler, call);
-  }
   const { batch } = compiler;
   const parts = partsOfReplacement(replacement);
   const groups = [...new Set([0, ...parts.filter((part) => typeof part === "number")])];
+  const search = storeSearch(batch, compilePattern(pattern), groups);
+  if (search === undefined) return compileMemoized(compiler, call);
   const texts = parts.map((part) => (typeof part === "number" ? undefined : new TextEncoder().encode(part)));
   const stored = batch.storeWords([
     batch.storeWords(
@@ -140,10 +144,8 @@ function compileReplacement(compiler: Compilation, call: CallExpression): Column
     parts.length,
     texts.reduce((total, text) => total + (text?.length ?? 0), 0),
     texts.filter((text) => text === undefined).length,
-    isGlobal ? 1 : 0,
-    resumed === automaton ? 0 : storeTaggedDfa(batch, resumed, groups, []),
+    options.includes("g") ? 1 : 0,
   ]);
-  const table = storeTaggedDfa(batch, automaton, groups, [], literalPrefixOf(node));
   const text = repaired(compiler, compiler.compile(argumentOf(call, 0)));
   const out = batch.newColumn("string");
   const buffer = new ScratchBuffer(batch);
@@ -151,7 +153,8 @@ function compileReplacement(compiler: Compilation, call: CallExpression): Column
   const { replaceMatches } = batch.kernels.call;
   const isDone = (rows: number): boolean => {
     const target = buffer.take(bufferBytes);
-    return replaceMatches(text.vector, table, stored, target, target + bufferBytes, out.vector, rows) === rows;
+    const input = [text.vector, search.address, search.checkpoints(text, rows), stored] as const;
+    return replaceMatches(...input, target, target + bufferBytes, out.vector, rows) === rows;
   };
   compiler.addStep((rows) => {
     while (!isDone(rows)) {
@@ -161,17 +164,6 @@ function compileReplacement(compiler: Compilation, call: CallExpression): Column
     checkStringLength("regexp_replace", Number(batch.kernels.call.stringBytes(out.vector, rows)));
   });
   return out;
-}
-
-/** Lets a match start anywhere or, with `skipsFirstByte`, anywhere after the first byte. */
-function unanchored({ instructions, start, slots }: PatternProgram, skipsFirstByte = false): PatternProgram {
-  const fork = instructions.length;
-  const any = { kind: "byte", range: [0, 0xff], next: fork } as const;
-  return {
-    instructions: [...instructions, { kind: "fork", targets: [start, fork + 1] }, any],
-    start: skipsFirstByte ? fork + 1 : fork,
-    slots,
-  };
 }
 
 export const PATTERNS: Readonly<Record<string, CallCompiler>> = {
