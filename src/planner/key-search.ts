@@ -62,15 +62,17 @@ function exactSearch(key: string): QueryPlan {
   return { ...plan, map: { ...plan.map, recordKeys: [field] } };
 }
 
-/** Adds `key` to the formats that can parse `record` and find the key in it. Returns `state.formats` itself if none can. */
+/**
+ * Adds `key` to the formats that can parse `record` and find the key in it. Returns `state.formats` itself if none can. The
+ * record's other keys are added too if the query quotes their names, which saves a search for each.
+ */
 export function formatsWithKey(state: QueryState, from: string | null, key: string, record: string): readonly string[] {
   const lines = splitLines(Buffer.from(record));
   const withKey = (format: string): string => {
     const columns = columnsInLines(format, lines, Number.POSITIVE_INFINITY);
-    return withColumns(
-      format,
-      columns.filter((column) => isSameKey(columnName(column), key)),
-    );
+    const found = columns.filter((column) => isSameKey(columnName(column), key));
+    const quoted = columns.filter((column) => state.request.sql.includes(`"${columnName(column)}"`));
+    return found.length === 0 ? format : withColumns(format, [...new Set([...found, ...quoted])]);
   };
   const formats = replaceFormats(state.formats, [...filesOf(state, from)], (distinct) => distinct.map(withKey));
   return formats === state.formats ? formats : unifyFormats({ ...state, formats });

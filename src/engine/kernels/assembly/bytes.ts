@@ -44,18 +44,12 @@ export function equalKeys(left: usize, right: usize, length: u32): bool {
 
 /** Compares lexicographically and returns a negative number, 0 or a positive number. A prefix sorts first. */
 export function compareBytes(left: usize, leftLength: u32, right: usize, rightLength: u32): i32 {
-  const shared = leftLength < rightLength ? leftLength : rightLength;
-  let offset: u32 = 0;
-  while (offset + 8 <= shared) {
-    if (load<u64>(left + offset) != load<u64>(right + offset)) break;
-    offset += 8;
+  const shared = min(leftLength, rightLength);
+  for (let offset: u32 = 0; offset < shared; offset += 16) {
+    const same = offset + ctz(~i8x16.bitmask(i8x16.eq(v128.load(left + offset), v128.load(right + offset))));
+    if (same < min(offset + 16, shared)) return i32(load<u8>(left + same)) - i32(load<u8>(right + same));
   }
-  while (offset < shared) {
-    const difference = i32(load<u8>(left + offset)) - i32(load<u8>(right + offset));
-    if (difference != 0) return difference;
-    offset++;
-  }
-  return leftLength < rightLength ? -1 : leftLength > rightLength ? 1 : 0;
+  return i32(leftLength > rightLength) - i32(leftLength < rightLength);
 }
 
 /** Copies `length` bytes and pads with zeros to a multiple of 8. */
