@@ -6,7 +6,7 @@
 import type { GroupTable } from "../kernels/group-table.js";
 import type { Address } from "../kernels/kernel-exports.js";
 import type { Kernels } from "../kernels/kernels.js";
-import { BATCH_ROWS, FRAME, FRAME_END, FRAME_OPERATOR, OUTPUT_TYPE } from "../kernels/layout.js";
+import { FRAME, FRAME_END, FRAME_OPERATOR, OUTPUT_TYPE } from "../kernels/layout.js";
 import type { Region } from "../kernels/linear-memory.js";
 import type { ReadColumn, RowBatches } from "../operators/row-batches.js";
 import { GroupColumns } from "./group-columns.js";
@@ -15,7 +15,9 @@ import { storeOrder } from "./kernel-order.js";
 import type { PartialSchema } from "./partial-schema.js";
 
 /** Size of one array of numbers for a batch, including a leading slot for the previous row. */
-const NUMBERS_BYTES = (BATCH_ROWS + 1) * 8;
+/** Rows per step. They are scattered, and more would leave the caches before all of their columns are read. */
+const STEP_ROWS = 1024;
+const NUMBERS_BYTES = (STEP_ROWS + 1) * 8;
 const NUMBERED = { number: 0, rank: 1, group: 2 } as const;
 const FARTHEST = 2 ** 31 - 1;
 
@@ -63,17 +65,17 @@ export class RowsInOrder implements RowBatches {
     };
     this.#rows = allocate(rows.length * 4);
     this.#numbers = allocate(3 * NUMBERS_BYTES);
-    this.#noNulls = allocate(BATCH_ROWS);
-    memory.bytes.fill(0, this.#noNulls, this.#noNulls + BATCH_ROWS);
+    this.#noNulls = allocate(STEP_ROWS);
+    memory.bytes.fill(0, this.#noNulls, this.#noNulls + STEP_ROWS);
     this.#groupColumns = new GroupColumns(kernels, schema, table);
     for (const column of columns) {
       if (column?.kind === "frame") {
-        const frame = allocate(FRAME.sizeBytes + BATCH_ROWS * 9);
+        const frame = allocate(FRAME.sizeBytes + STEP_ROWS * 9);
         new Uint32Array(memory.bytes.buffer, frame, FRAME.sizeBytes / 4).fill(0).set(frameWords(column, schema));
         this.#frames.set(column, frame);
       }
       if (column === undefined || !("distance" in column) || column.distance === 0) continue;
-      if (!this.#aside.has(column.distance)) this.#aside.set(column.distance, allocate(BATCH_ROWS * 4));
+      if (!this.#aside.has(column.distance)) this.#aside.set(column.distance, allocate(STEP_ROWS * 4));
     }
     new Uint32Array(memory.bytes.buffer, this.#rows, rows.length).set(rows);
   }
@@ -102,7 +104,7 @@ export class RowsInOrder implements RowBatches {
       memory.bytes.copyWithin(at, at + this.#count * 8, at + this.#count * 8 + 8);
     }
     this.#from += this.#count;
-    this.#count = Math.min(BATCH_ROWS, this.#total - this.#from);
+    this.#count = Math.min(STEP_ROWS, this.#total - this.#from);
     if (this.#count === 0) {
       this.#release();
       return { rows: 0, textBytes: 0 };
@@ -149,7 +151,7 @@ export class RowsInOrder implements RowBatches {
     const [partition, order, table, rows] = [this.#partition, this.#order, this.#table, this.#rows];
     const [from, count, total, numbers] = [this.#from, this.#count, this.#total, this.#numbers];
     const values = frame + FRAME.sizeBytes;
-    const nulls = values + BATCH_ROWS * 8;
+    const nulls = values + STEP_ROWS * 8;
     const done = call.aggregateFrames(frame, partition, order, table, rows, from, count, total, numbers, values, nulls);
     const { view, bytes } = memory;
     const column = { values: bytes.subarray(values, values + count * 8), nulls: bytes.subarray(nulls, nulls + count) };
