@@ -1,6 +1,7 @@
 /** Name resolution, and the state that is collected while the expressions of a SELECT are bound. */
 
 import type { Value } from "../../job/result.js";
+import { CANONICAL_FIELDS } from "../formats/canonical/canonical-fields.js";
 import { synonymsOf } from "../formats/synonyms.js";
 import type { TimeZone } from "../functions/scalar/time-zone.js";
 import type { AggregateCall, Expression, SortKey, TextContent, ValueType, WindowFrame } from "../plan.js";
@@ -54,14 +55,19 @@ export class FieldNames {
     return this.#tables.get(qualifier.toLowerCase()) ?? this;
   }
 
-  /** Returns the tables of a JOIN that have this column, if there are several. A hidden column counts only in the first. */
+  /**
+   * Returns the tables of a JOIN that have this column, if there are several. A hidden column counts only in the first, as in
+   * 0.1. That version had no canonical columns, so those count wherever the first is hidden too.
+   */
   tablesWith(name: string): readonly string[] {
     if (this.get(name)?.isShared === true) return [];
     const found = [...this.#tables].flatMap(([table, fields]) => {
       const field = fields.#byLowerCase.get(name.toLowerCase());
       return field === undefined ? [] : [{ table, field }];
     });
-    const rivals = found.filter(({ field }) => field.isHidden !== true || field === found[0]?.field);
+    const first = found[0]?.field;
+    const isCanonical = first?.isHidden === true && CANONICAL_FIELDS.some((field) => field.name === first.name);
+    const rivals = found.filter(({ field }) => isCanonical || field.isHidden !== true || field === first);
     // A table's last name is its alias.
     const tables = new Map(rivals.map(({ table, field }) => [field, table]));
     return tables.size < 2 ? [] : [...tables.values()];

@@ -31,9 +31,28 @@ export function textAs(expression: Expression, type: ValueType): Expression | un
   if (contentOf(expression) === "nothing") return retyped(expression, type);
   if (type === "f64") return call("quantity", "f64", expression);
   if (type !== "i64") return call("cast", type, expression);
-  const number = call("quantity", "f64", expression);
-  const isLong = call("ge", "bool", call("abs", "f64", number), literalOf("f64", MIN_LONG));
-  return call("case", "i64", isLong, call("cast", "i64", expression), call("cast", "i64", number));
+  return longIntegerOr(expression, call("cast", "i64", call("quantity", "f64", expression)));
+}
+
+/** Converts the numeric strings that a double may not represent to integers. The others become `otherwise`. */
+function longIntegerOr(text: Expression, otherwise: Expression): Expression {
+  const isLong = call("ge", "bool", call("abs", "f64", call("quantity", "f64", text)), literalOf("f64", MIN_LONG));
+  return call("case", "i64", isLong, call("cast", "i64", text), otherwise);
+}
+
+/**
+ * Applies the comparison `name` to numeric strings and an integer column, in either order. Neither type fits all values:
+ * doubles confuse long IDs, and integers lose fractions. Returns undefined for other operands.
+ */
+export function comparedExactly(name: string, operands: readonly Expression[]): Expression | undefined {
+  const text = operands.find((operand) => contentOf(operand) === "numbers");
+  const integer = operands.find((operand) => operand.type === "i64" && !isLiteral(operand));
+  if (text === undefined || integer === undefined) return undefined;
+  const compared = (ofText: Expression, ofInteger: Expression): Expression =>
+    call(name, "bool", ...operands.map((operand) => (operand === text ? ofText : ofInteger)));
+  const long = longIntegerOr(text, literalOf("i64", null));
+  const asDoubles = compared(call("quantity", "f64", text), call("cast", "f64", integer));
+  return call("case", "bool", call("is_null", "bool", long), asDoubles, compared(long, integer));
 }
 
 /** Whether an expression is an integer constant that a double may not represent, such as a 19-digit ID. */

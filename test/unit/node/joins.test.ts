@@ -162,6 +162,52 @@ test("an unqualified name that both logs have means what it did in 0.1", async (
   await expect(rowsOf(`SELECT msg ${aliased}`)).rejects.toThrow('several tables have a column "msg"');
 });
 
+test("a canonical column needs a qualifier if both sides are logs", async () => {
+  const [left, right] = [small("left", "id", "x"), small("right", "id", "y", "x")];
+  const codes = write("ids.csv", ["id,name", "x,first"]);
+  for (const name of ["_time", "_LEVEL", "_message"]) {
+    const hint = `several tables have a column "${name}"; write a.${name} or b.${name}`;
+    await expect(rowsOf(`SELECT ${name} FROM '${left}' a JOIN '${right}' b USING (id)`)).rejects.toThrow(hint);
+  }
+  const inCondition = `SELECT count(*) FROM '${webLog}' JOIN '${appLog}' b ON logs.id = b.id AND _level = 'info'`;
+  await expect(rowsOf(inCondition)).rejects.toThrow("write logs._level or b._level");
+  expect(await rowsOf(`SELECT a._message, b._message FROM '${left}' a JOIN '${right}' b USING (id)`)).toBe(
+    "left 0,right 1",
+  );
+  expect(await rowsOf(`SELECT b.id FROM '${left}' a JOIN '${right}' b USING (_time) WHERE _time IS NOT NULL`)).toBe(
+    "y",
+  );
+  expect(await rowsOf(`SELECT _message, name FROM '${left}' a JOIN '${codes}' b USING (id)`)).toBe("left 0,first");
+});
+
+test.each([
+  ["text = id", "same small"],
+  ["id <> text", "above fraction negative"],
+  ["text > id", "above"],
+  ["id > text", "fraction negative"],
+  ["text BETWEEN id AND id", "same small"],
+  ["text IN (id, 99)", "same small"],
+  ["id NOT IN (text, 2)", "above negative"],
+  ["text IS DISTINCT FROM id", "above fraction negative word"],
+  ["nullif(id, text) IS NULL", "same small"],
+  ["CASE text WHEN id THEN true END", "same small"],
+  ["text IN (1234567890123456002, 2)", "above small"],
+])("numeric strings and integers are compared exactly in %s", async (condition, names) => {
+  const rows = [
+    ["same", "1234567890123456001", "1234567890123456001"],
+    ["above", "1234567890123456002", "1234567890123456001"],
+    ["small", "2", "2"],
+    ["fraction", "1.6", "2"],
+    ["negative", "-1234567890123456002", "-1234567890123456001"],
+    ["word", "n/a", "3"],
+  ];
+  const log = write(
+    "ids.json",
+    rows.map(([name, text, id]) => `{"name":"${name}","text":"${text}","id":${id}}`),
+  );
+  expect(await rowsOf(`SELECT name FROM '${log}' WHERE ${condition}`)).toBe(names.replaceAll(" ", "\n"));
+});
+
 test("long IDs are compared exactly if one side has them as text", async () => {
   const [numbers, strings] = [join(directory, "numbers.json"), join(directory, "strings.json")];
   const ids = ["1234567890123456001", "1234567890123456002", "2"];

@@ -17,6 +17,7 @@ import { valuesOf } from "../text-values.js";
 import { formOf } from "../time-forms.js";
 import { bindAggregate } from "./bind-aggregate.js";
 import { constantArgument } from "./bind-constants.js";
+import { compared } from "./bind-predicates.js";
 import { plainPatternCall } from "./bind-regexp.js";
 import { bindWindow } from "./bind-window.js";
 import { bindTimeZone } from "./bind-zone.js";
@@ -164,7 +165,7 @@ function bindNullIf(binder: Binder, node: CallNode, scope: Scope): Expression {
   expectCount(binder, node, "nullif", 2, 2);
   const operands = node.call.arguments.map((argument) => binder.operand(argument, scope));
   const unified = unify(binder.context.sql, operands);
-  const isEqual = binder.invoke("eq", "bool", unified, node);
+  const isEqual = compared(binder, "eq", operands, node);
   // An integer keeps its type whatever it is compared with. A constant takes the type of the other operand.
   const [original] = operands.map(({ expression }) => expression);
   const first = original === undefined || isLiteral(original) ? unified[0] : original;

@@ -13,7 +13,7 @@ import { isLiteral, isNull, literalOf, TYPE_NAMES } from "../literals.js";
 import type { BinaryOperator, SyntaxExpression, SyntaxNode, TextRange } from "../parsing/syntax.js";
 import { likeAlternative } from "../pattern-hints.js";
 import type { Scope } from "../scope.js";
-import { comparedValues, contentOf } from "../text-values.js";
+import { comparedExactly, comparedValues, contentOf, isLongInteger } from "../text-values.js";
 import { unifyTimeForms } from "./bind-zone.js";
 import type { Binder } from "./binder.js";
 
@@ -44,7 +44,17 @@ export function bindComparison(
   const [first, second] = unified;
   const decided = beyondIntegers(name, first, second) ?? beyondIntegers(SWAPPED.get(name) ?? name, second, first);
   if (decided !== undefined) return binder.invoke(decided.name, "bool", decided.operands, range);
-  return binder.invoke(name, "bool", unify(binder.context.sql, unified), range);
+  return compared(binder, name, unified, range);
+}
+
+/** Applies the comparison `name` to two operands, which may have different types. */
+export function compared(binder: Binder, name: string, operands: readonly Operand[], range: TextRange): Expression {
+  const exact = comparedExactly(
+    name,
+    operands.map(({ expression }) => expression),
+  );
+  if (exact?.kind === "call") return binder.invoke(exact.function, "bool", exact.arguments, range);
+  return binder.invoke(name, "bool", unify(binder.context.sql, operands), range);
 }
 
 /** Rejects comparisons that would be wrong as text: `3,5` sorts after `12,75`, and `14/03/2026` before `2026-01-01`. */
@@ -135,7 +145,20 @@ function withoutLongList(expression: Expression): Expression {
   return call("case", "bool", call("is_null", "bool", subject), literalOf("bool", null), isFound);
 }
 
+/** Numeric strings have no common type with all integers, so the list is divided where it would need one. */
 function bindMembership(binder: Binder, node: TextRange, wanted: Operand, all: readonly Operand[]): Expression {
+  const tests: Expression[] = [];
+  const [long, others]: [Operand[], Operand[]] = [[], []];
+  for (const entry of all) {
+    const exact = comparedExactly("eq", [wanted.expression, entry.expression]);
+    if (exact !== undefined) tests.push(compared(binder, "eq", [wanted, entry], node));
+    else (contentOf(wanted.expression) === "numbers" && isLongInteger(entry.expression) ? long : others).push(entry);
+  }
+  const lists = [long, others].filter(({ length }) => length > 0);
+  return connected("or", [...tests, ...lists.map((list) => bindList(binder, node, wanted, list))]);
+}
+
+function bindList(binder: Binder, node: TextRange, wanted: Operand, all: readonly Operand[]): Expression {
   const listed = all.map((entry) => integerIfExact(entry, wanted));
   // Drops the doubles that no integer can equal. Keeping one would make the whole list compare as doubles.
   const possible = isIntegers(wanted) ? listed.filter((entry) => Number.isNaN(doubleOf(entry))) : listed;
@@ -188,7 +211,7 @@ export function bindIsBoolean(binder: Binder, node: SyntaxNode<"is-boolean">, sc
 /** Binds `a IS DISTINCT FROM b`, which is like `<>` but treats NULL as an ordinary value. */
 export function bindIsDistinct(binder: Binder, node: SyntaxNode<"is-distinct">, scope: Scope): Expression {
   const operands = [binder.operand(node.left, scope), binder.operand(node.right, scope)];
-  return binder.invoke("is_distinct", "bool", unify(binder.context.sql, operands), node);
+  return compared(binder, "is_distinct", operands, node);
 }
 
 /** Turns a constant such as `1e3` into an integer next to an integer column, so that the column needs no conversion. */
