@@ -154,8 +154,8 @@ export class RowFeeder implements FieldSource {
       this.#textEnd += length;
       view.setUint32(at, address, true);
       view.setUint32(at + 4, length, true);
-    } else if (typeof value === "boolean") {
-      bytes[at] = value ? 1 : 0;
+    } else if (column.type === "bool") {
+      bytes[at] = value === true ? 1 : 0;
     } else if (column.type === "f64") {
       view.setFloat64(at, Number(value ?? 0), true);
     } else {
