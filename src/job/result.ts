@@ -39,6 +39,11 @@ export interface LazyResultTable {
 /** Can be iterated more than once. */
 export interface RowSequence extends Iterable<readonly Value[]> {
   readonly length: number;
+  /**
+   * If present, copies the rows without converting their values, which is much faster than iterating. Returns undefined if they
+   * take more than `maxBytes`, at 8 bytes per value plus the strings, or if a string is not UTF-8.
+   */
+  readonly copy?: (maxBytes: number) => RowSequence | undefined;
 }
 
 /** A result that is fully materialized in memory. */

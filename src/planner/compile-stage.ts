@@ -10,7 +10,7 @@ import {
   withUserCode,
 } from "../engine/front/sql.js";
 import { combinePlans, fromClausesOf, hasJoin, type MapPlan, type QueryPlan } from "../engine/plan.js";
-import { type LazyResultTable, NO_COUNTERS, type Value } from "../job/result.js";
+import { inMemory, type LazyResultTable, NO_COUNTERS, type RowSequence, type Value } from "../job/result.js";
 import { fieldsOfFiles } from "../sources/format-fields.js";
 import { formatsWithKey, planKeySearch } from "./key-search.js";
 import { withRecordKeys } from "./named-keys.js";
@@ -56,15 +56,15 @@ function withInputs(state: QueryState, plan: QueryPlan): QueryPlan {
 /** How a query continues: from the start with new formats, or with one more entry in `QueryState.results`. */
 export type Resumption = { readonly formats: readonly string[] } | { readonly result: LazyResultTable };
 
-/** Takes the result of a stage whose plan has a `part`. */
+/** Takes the result of a stage whose plan has a `part`. The returned rows stay valid after that scan has ended. */
 export function resumeAfter(state: QueryState, { plan, searchedKey }: Stage, result: LazyResultTable): Resumption {
   if (plan.maxPartRows !== undefined) return { result: asConstants(result, plan.maxPartRows) };
-  if (searchedKey === undefined) return { result };
+  if (searchedKey === undefined) return { result: inMemory(result) };
   const [[record] = []] = result.rows;
-  if (typeof record !== "string") return { result };
+  if (typeof record !== "string") return { result: inMemory(result) };
   const formats = formatsWithKey(state, plan.from, searchedKey, record);
   // The next search only needs to know that there was a match, and the record can be large.
-  return formats === state.formats ? { result: { ...result, rows: [[""]] } } : { formats };
+  return formats === state.formats ? { result: inMemory({ ...result, rows: [[""]] }) } : { formats };
 }
 
 /** Limit on the right side of a JOIN as constants, of which every thread and node holds a copy. */
@@ -79,17 +79,24 @@ export const tooLarge = ({ columns }: LazyResultTable): LazyResultTable => ({
 });
 
 function asConstants(result: LazyResultTable, maxRows: number): LazyResultTable {
-  if (result.rows.length > maxRows) return tooLarge(result);
+  const { columns, counters, rows: all } = result;
+  const copy = all.copy ?? ((maxBytes) => copyValues(all, maxBytes));
+  const rows = all.length > maxRows ? undefined : copy(MAX_CONSTANT_BYTES);
+  return rows === undefined ? tooLarge(result) : { columns, counters, rows };
+}
+
+/** Like `RowSequence.copy`, for any rows. */
+function copyValues(all: RowSequence, maxBytes: number): RowSequence | undefined {
   const rows: (readonly Value[])[] = [];
   let bytes = 0;
-  for (const row of result.rows) {
+  for (const row of all) {
     for (const value of row) bytes += VALUE_BYTES + (typeof value === "string" ? value.length : 0);
     // Bytes that are not UTF-8 have been replaced, so the constant would no longer equal them.
     const isAltered = row.some((value) => typeof value === "string" && value.includes("\ufffd"));
-    if (bytes > MAX_CONSTANT_BYTES || isAltered) return tooLarge(result);
+    if (bytes > maxBytes || isAltered) return undefined;
     rows.push(row);
   }
-  return { columns: result.columns, counters: result.counters, rows };
+  return rows;
 }
 
 /** Returns the columns that a query can name in the files of one FROM clause. */

@@ -109,13 +109,15 @@ export async function readLookups(
   files: readonly string[],
   inputs?: QueryInputs,
 ): Promise<LookupTables> {
-  const tables = new Map<string, ResultTable>();
+  const tables = new Map<string, LazyResultTable>();
   const countries = ownCountries(queries);
   if (countries !== undefined) tables.set(CUSTOM_COUNTRIES, countries);
   for (const path of files.filter((from) => inputs?.sources?.has(from) !== true)) {
     const sql = `SELECT * FROM '${path.replaceAll("'", "''")}'`;
-    const { table } = await runLocalQuery({ sql, files: [], ...definedOnly({ inputs: inputs?.tables?.get(path) }) });
-    tables.set(path, table);
+    const options = { sql, files: [], ...definedOnly({ inputs: inputs?.tables?.get(path) }) };
+    await streamLocalQuery(options, async ({ table: { columns, counters, rows } }) => {
+      tables.set(path, { columns, counters, rows: rows.copy?.(Number.POSITIVE_INFINITY) ?? [...rows] });
+    });
   }
   return tables;
 }

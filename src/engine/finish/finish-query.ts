@@ -13,6 +13,7 @@ import {
   type ScanCounters,
   type Value,
 } from "../../job/result.js";
+import { ConstantTable } from "../constant-table.js";
 import { isCounting } from "../functions/aggregates/aggregates.js";
 import type { GroupReader, GroupRow, GroupRows, RankedRows, RankOrder } from "../partial/group-rows.js";
 import type { Expression, QueryPlan, SortKey } from "../plan.js";
@@ -48,7 +49,19 @@ export function resultOfGroups(
   counters: ScanCounters,
 ): LazyResultTable {
   const shown = outputRows(plan, groups, rows?.length ?? groups.count, () => rows ?? allRows(groups));
-  return { columns: outputColumns(plan), rows: shown, counters };
+  return { columns: outputColumns(plan), rows: { ...shown, ...copier(plan, { groups, rows }) }, counters };
+}
+
+/** Returns `RowSequence.copy` if the kernels can read all output columns. */
+function copier({ finish }: Pick<QueryPlan, "finish">, { groups, rows }: OutputGroups): Pick<RowSequence, "copy"> {
+  const keys = finish.columns.flatMap(({ expression }) => (expression.kind === "key" ? [expression] : []));
+  if (rows === undefined || keys.length < finish.columns.length) return {};
+  const open = (column: number) => {
+    const columns = [{ kind: "key", index: keys[column]?.index ?? 0, distance: 0 }] as const;
+    return groups.inOrder(rows, { partition: [], order: [], columns });
+  };
+  const types = keys.map(({ type }) => type);
+  return { copy: (maxBytes) => ConstantTable.copy(rows.length, types, open, maxBytes) };
 }
 
 export const outputColumns = (plan: Pick<QueryPlan, "finish">): readonly ResultColumn[] =>

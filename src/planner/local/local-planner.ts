@@ -12,7 +12,7 @@ import { fieldsOfMap, QueryError, showsAllColumns } from "../../engine/front/sql
 import { fromClausesOf, type QueryPlan, type UserCode } from "../../engine/plan.js";
 import { type Finding, malformedNotes } from "../../job/findings.js";
 import { combineScans, type Manifest, manifestDigest, SEMANTICS_VERSION } from "../../job/manifest.js";
-import { inMemory, type LazyResultTable, type ResultTable, type ScanCounters } from "../../job/result.js";
+import type { LazyResultTable, ScanCounters } from "../../job/result.js";
 import { wholeJobSpan } from "../../job/tree.js";
 import type { PlanJob, Planner } from "../../ports/planner.js";
 import { formatThroughout } from "../../sources/find-directives.js";
@@ -35,7 +35,7 @@ import { GivenFile } from "./given-files.js";
 let planCount = 0;
 
 /** Small tables, by the text of their FROM clause. */
-export type LookupTables = ReadonlyMap<string, ResultTable>;
+export type LookupTables = ReadonlyMap<string, LazyResultTable>;
 
 type LocalRequest = Pick<QueryParameters, "sql" | "sinceMs" | "untilMs" | "timeZone"> & {
   readonly code?: UserCode | undefined;
@@ -152,7 +152,7 @@ export class LocalPlanner implements Planner {
       this.#setFormats(next.formats);
       return;
     }
-    this.#state = { ...this.#state, results: new Map(this.#state.results).set(part, inMemory(next.result)) };
+    this.#state = { ...this.#state, results: new Map(this.#state.results).set(part, next.result) };
     this.#scans = [...this.#scans, { from: this.#currentFrom, counters: next.result.counters }];
     this.#firstUnparsed ??= firstUnparsed;
     this.#stage = undefined;

@@ -3,7 +3,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { afterAll, describe, expect, test } from "vitest";
 import { runLocalQuery } from "../../../src/client/local/local-query.js";
 import type { Value } from "../../../src/job/result.js";
 import { RandomStream } from "../../sim/random-stream.js";
@@ -160,6 +160,39 @@ test("an unqualified name that both logs have means what it did in 0.1", async (
   const aliased = `FROM '${left}' a JOIN '${right}' b USING (id)`;
   expect(await rowsOf(`SELECT _file, b._file ${aliased}`)).toBe(`${left},${right}`);
   await expect(rowsOf(`SELECT msg ${aliased}`)).rejects.toThrow('several tables have a column "msg"');
+});
+
+describe("a lookup", () => {
+  /** More than one batch, with NULLs, negative doubles, and strings that are empty or not ASCII. */
+  const rows = Array.from({ length: 9000 }, (_, n) => ({
+    part: n % 3,
+    name: n === 1 ? "" : `größe-${Math.floor(n / 3)}`,
+    ratio: n % 7 === 0 ? null : (n - 4500) / 4,
+    odd: n % 5 === 0 ? null : n % 2 === 1,
+    at: timeOf(n),
+  }));
+  const table = write(
+    "table.json",
+    rows.map((row) => JSON.stringify(row)),
+  );
+  const values = "ratio, odd, at, name";
+
+  test.each([
+    ["file", `'${table}'`],
+    ["subquery", `(SELECT * FROM '${table}' LIMIT 10000)`],
+    ["subquery that computes its columns in JavaScript", `(SELECT *, ln(part + 1) AS x FROM '${table}' LIMIT 10000)`],
+  ])("in a %s has values of every type, by keys of every type", async (_kind, right) => {
+    const joined = (on: string) =>
+      rowsOf(`SELECT b.ratio, b.odd, b.at, b.name FROM (SELECT * FROM '${table}') a JOIN ${right} b ON ${on}`);
+    const where = (condition: string) => rowsOf(`SELECT ${values} FROM '${table}' WHERE ${condition}`);
+    expect(await joined("a.part = b.part AND a.name = b.name")).toBe(await where("true"));
+    expect(await joined("a.ratio = b.ratio")).toBe(await where("ratio IS NOT NULL"));
+    expect(await joined("a.at = b.at AND a.odd = b.odd AND b.part = 1")).toBe(
+      await where("odd IS NOT NULL AND part = 1"),
+    );
+    const repeated = `SELECT count(*) FROM (SELECT * FROM '${table}') a JOIN ${right} b USING (name)`;
+    expect(await rowsOf(repeated)).toBe(String(2999 * 9 + 4 + 1));
+  });
 });
 
 test("a canonical column needs a qualifier if both sides are logs", async () => {

@@ -8,53 +8,44 @@
  *
  *   u64 row count | an i64 cell for each value, row by row | a byte for each value, 1 for NULL | the strings in UTF-8
  *
- * The cell of a string is {u32 offset from the first cell, u32 length}. Doubles are stored like group keys.
+ * The cell of a string is {u32 offset from the first cell, u32 length}. Doubles are stored like group keys. `lookup`
+ * ignores a row whose first value is NULL.
  */
 
 import { CONTENT_DIGEST } from "../../../base/canonical-json.js";
 import { digestOf } from "../../../base/digest.js";
 import type { Value } from "../../../job/result.js";
-import { doubleOfOrdered, orderedOfDouble } from "../../kernels/layout.js";
+import { CELL_BYTES, type ConstantColumn } from "../../constant-table.js";
+import { doubleOfOrdered } from "../../kernels/layout.js";
 import type { LiteralExpression, ValueType } from "../../plan.js";
 import type { ScalarFunction } from "../scalar-function.js";
 
 export const LOOKUP_HEADER_BYTES = 8;
-export const LOOKUP_CELL_BYTES = 8;
-/** Beyond this many distinct strings, looking for repeated ones costs more than it saves. */
-const MAX_SHARED_STRINGS = 4096;
-/** Maximum UTF-8 size of one UTF-16 code unit. */
-const MAX_CHARACTER_BYTES = 3;
 
-/** Returns the constant for a table, given its values row by row. */
-export function lookupTable(values: readonly Value[], columnCount = 1): LiteralExpression {
-  const nulls = LOOKUP_HEADER_BYTES + values.length * LOOKUP_CELL_BYTES;
-  const characters = values.reduce<number>((sum, value) => sum + (typeof value === "string" ? value.length : 0), 0);
-  let end = nulls + values.length;
-  const bytes = Buffer.alloc(end + characters * MAX_CHARACTER_BYTES);
-  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
-  view.setUint32(0, values.length / columnCount, true);
-  /** The first cell of each string, so that a column with few distinct values stays in the CPU's caches. */
-  const known = new Map<string, number>();
-  for (let index = 0; index < values.length; index += 1) {
-    const value = values[index] ?? null;
-    const cell = LOOKUP_HEADER_BYTES + index * LOOKUP_CELL_BYTES;
-    if (value === null) bytes[nulls + index] = 1;
-    else if (typeof value === "string") {
-      const same = known.size < MAX_SHARED_STRINGS ? known.get(value) : undefined;
-      const length = same === undefined ? bytes.write(value, end) : view.getUint32(same + 4, true);
-      view.setUint32(cell, same === undefined ? end - LOOKUP_HEADER_BYTES : view.getUint32(same, true), true);
-      view.setUint32(cell + 4, length, true);
-      if (same !== undefined) continue;
-      if (known.size < MAX_SHARED_STRINGS) known.set(value, cell);
-      end += length;
-    } else view.setBigInt64(cell, typeof value === "number" ? orderedOfDouble(value) : BigInt(value), true);
+/** Returns the constant for columns of equal length. A row is NULL in all columns if its byte in `skipped` is 1. */
+export function lookupTable(columns: readonly ConstantColumn[], skipped?: Uint8Array): LiteralExpression {
+  const rowCount = columns[0]?.nulls.length ?? 0;
+  const count = rowCount * columns.length;
+  let end = count * (CELL_BYTES + 1);
+  const bytes = Buffer.alloc(columns.reduce((sum, { texts }) => sum + texts.length, LOOKUP_HEADER_BYTES + end));
+  bytes.writeUInt32LE(rowCount);
+  const allCells = new Int32Array(bytes.buffer, bytes.byteOffset + LOOKUP_HEADER_BYTES, 2 * count);
+  const allNulls = bytes.subarray(LOOKUP_HEADER_BYTES + count * CELL_BYTES);
+  for (const [column, { type, cells, nulls, texts }] of columns.entries()) {
+    const offset = type === "string" ? end : 0;
+    const missing = skipped ?? nulls;
+    for (let row = 0, index = column; row < rowCount; row += 1, index += columns.length) {
+      allCells[2 * index] = (cells[2 * row] ?? 0) + offset;
+      allCells[2 * index + 1] = cells[2 * row + 1] ?? 0;
+      allNulls[index] = missing[row] ?? 0;
+    }
+    end += texts.copy(bytes, LOOKUP_HEADER_BYTES + end);
   }
-  const value = bytes.toString("base64", 0, end);
-  return { kind: "literal", type: "string", value, [CONTENT_DIGEST]: digestOf(bytes.subarray(0, end)) };
+  return { kind: "literal", type: "string", value: bytes.toString("base64"), [CONTENT_DIGEST]: digestOf(bytes) };
 }
 
 /** Returns a value by which a Map or Set finds equal keys. */
-export const keyOfLookup = (keys: readonly Value[]): Value =>
+const keyOfLookup = (keys: readonly Value[]): Value =>
   keys.length === 1 ? (keys[0] ?? null) : JSON.stringify(keys.map(String));
 
 /** A table as JavaScript reads it, in the finish phase. */
@@ -69,19 +60,20 @@ class DecodedTable {
   }
 
   find(keys: readonly Value[], types: readonly ValueType[]): bigint | null {
-    this.#numbers ??= new Map(
-      Array.from({ length: this.#rowCount }, (_, row) => {
+    if (this.#numbers === undefined) {
+      this.#numbers = new Map();
+      for (let row = 0; row < this.#rowCount; row += 1) {
         const values = types.map((type, column) => this.value(row * types.length + column, type, types.length));
-        return [keyOfLookup(values), BigInt(row)];
-      }),
-    );
+        if (values[0] !== null) this.#numbers.set(keyOfLookup(values), BigInt(row));
+      }
+    }
     return this.#numbers.get(keyOfLookup(keys)) ?? null;
   }
 
   value(index: number, type: ValueType, columnCount = 1): Value {
     const bytes = this.#bytes;
-    if (bytes[LOOKUP_HEADER_BYTES + this.#rowCount * columnCount * LOOKUP_CELL_BYTES + index] === 1) return null;
-    const cell = LOOKUP_HEADER_BYTES + index * LOOKUP_CELL_BYTES;
+    if (bytes[LOOKUP_HEADER_BYTES + this.#rowCount * columnCount * CELL_BYTES + index] === 1) return null;
+    const cell = LOOKUP_HEADER_BYTES + index * CELL_BYTES;
     if (type === "string") {
       const start = LOOKUP_HEADER_BYTES + bytes.readUInt32LE(cell);
       return bytes.toString("utf8", start, start + bytes.readUInt32LE(cell + 4));

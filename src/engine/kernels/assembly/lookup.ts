@@ -56,9 +56,10 @@ function keyAt(keys: usize, column: u32): Vector {
   return changetype<Vector>(usize(load<u32>(keys + (usize(column) << 2))));
 }
 
-/** Inserts all rows into the slots, which must be empty. The rows must be distinct, and have no NULL. */
+/** Inserts the rows whose first value is not NULL into the slots, which must be empty. They must be distinct, and have no NULL. */
 export function indexLookup(table: LookupTable): void {
   for (let row: u32 = 0; row < table.rowCount; row++) {
+    if (load<u8>(table.nulls + usize(row * table.columnCount)) != 0) continue;
     let hash: u64 = 0;
     for (let column: u32 = 0; column < table.columnCount; column++) {
       hash = withKey(hash, table, column, cellOf(table, row, column));

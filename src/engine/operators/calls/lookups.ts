@@ -1,6 +1,7 @@
 /** Compiles `lookup` and `lookup_value`. Their tables are stored in kernel memory, once for the programs of all formats. */
 
-import { LOOKUP_CELL_BYTES, LOOKUP_HEADER_BYTES } from "../../functions/scalar/lookup.js";
+import { CELL_BYTES } from "../../constant-table.js";
+import { LOOKUP_HEADER_BYTES } from "../../functions/scalar/lookup.js";
 import type { Address } from "../../kernels/kernel-exports.js";
 import { OUTPUT_TYPE } from "../../kernels/layout.js";
 import type { CallExpression, ValueType } from "../../plan.js";
@@ -22,7 +23,7 @@ function storeTable(batch: Batch, call: CallExpression, types: readonly ValueTyp
   const bytes = Buffer.from(text, "base64");
   const rowCount = bytes.readUInt32LE(0);
   const cells = batch.storeBytes(bytes) + LOOKUP_HEADER_BYTES;
-  const nulls = cells + rowCount * types.length * LOOKUP_CELL_BYTES;
+  const nulls = cells + rowCount * types.length * CELL_BYTES;
   const slotCount = call.function === "lookup" ? 2 ** Math.ceil(Math.log2(1 + rowCount * SLOTS_PER_ROW)) : 0;
   const slots = memory.allocate(slotCount * 4).address;
   memory.bytes.fill(0, slots, slots + slotCount * 4);

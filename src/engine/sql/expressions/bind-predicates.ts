@@ -1,6 +1,7 @@
 /** Binds comparisons, IN, LIKE and IS TRUE. */
 
 import { canonicalJson } from "../../../base/canonical-json.js";
+import { columnOfValues } from "../../constant-table.js";
 import { literalValue } from "../../functions/literal-value.js";
 import { parseTimestamp } from "../../functions/scalar/calendar.js";
 import { compareValues } from "../../functions/scalar/compare-values.js";
@@ -140,7 +141,7 @@ function withoutLongList(expression: Expression): Expression {
   if (expression.function !== "in" || subject === undefined || constants.length <= MAX_COMPARED) return expression;
   const keys = new Set(constants.filter(isLiteral).map(literalValue));
   keys.delete(null);
-  const table = lookupTable([...keys]);
+  const table = lookupTable([columnOfValues(subject.type, [...keys])]);
   const isFound = negated(call("is_null", "bool", call("lookup", "i64", table, subject)));
   return call("case", "bool", call("is_null", "bool", subject), literalOf("bool", null), isFound);
 }

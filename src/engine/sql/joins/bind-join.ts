@@ -4,7 +4,8 @@
  * hash join (docs/decisions/0124-joins.md).
  */
 
-import type { Value } from "../../../job/result.js";
+import type { RowSequence } from "../../../job/result.js";
+import { ConstantTable } from "../../constant-table.js";
 import { synonymsOf } from "../../formats/synonyms.js";
 import type { MapPlan, QueryPlan, RowStage } from "../../plan.js";
 import { TRUE } from "../canonical.js";
@@ -23,7 +24,7 @@ import { Lookup } from "./lookup-join.js";
 export interface JoinedTable {
   readonly relation: Relation;
   /** All rows, if they are few. `relation` then reads these instead of the logs. */
-  readonly rows?: readonly (readonly Value[])[];
+  readonly rows?: RowSequence;
 }
 
 /** Limits on the rows of a lookup. That for log records is lower, because they can be long, and each thread collects that many. */
@@ -37,7 +38,13 @@ export function bindJoin(statement: StatementContext, join: SyntaxJoin, left: Re
   const { relation: right, rows } = table;
   const condition = bindCondition(statement, join, left, right);
   if (rows === undefined) return hashJoinRelation(join, { left, right }, condition);
-  const lookup = new Lookup(condition, rows);
+  const lookup = new Lookup(
+    condition,
+    ConstantTable.of(
+      rows,
+      right.columns.map(({ type }) => type),
+    ),
+  );
   const { keeps } = join;
   if (lookup.isUnique && (keeps === "matches" || keeps === "left")) {
     return { ...lookup.joined(join, left, right.columns), areColumnsOpen: left.areColumnsOpen || right.areColumnsOpen };

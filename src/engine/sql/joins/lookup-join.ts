@@ -4,8 +4,9 @@
  */
 
 import type { Value } from "../../../job/result.js";
+import { type ConstantColumn, type ConstantTable, columnOfValues, valueAt } from "../../constant-table.js";
 import { exactReader } from "../../finish/evaluate.js";
-import { keyOfLookup, lookupTable } from "../../functions/scalar/lookup.js";
+import { lookupTable } from "../../functions/scalar/lookup.js";
 import { type Expression, withFields } from "../../plan.js";
 import { call, connected, negated, TRUE } from "../canonical.js";
 import { literalOf } from "../literals.js";
@@ -13,66 +14,57 @@ import type { SyntaxJoin } from "../parsing/syntax.js";
 import type { FieldName } from "../scope.js";
 import { constantOf } from "../selects/constant-of.js";
 import { filtered, type Relation } from "../selects/relation.js";
+import { skipRepeatedKeys } from "./distinct-keys.js";
 import { columnsOf, tablesOf } from "./join-columns.js";
 import { type JoinCondition, rightIndexOf, sideOf } from "./join-condition.js";
 
-type Row = readonly Value[];
-
 /** The rows of a small table that can match, indexed by their join keys. */
 export class Lookup {
-  /** One row for each distinct key. */
-  readonly #rows: Row[] = [];
+  /** Whether a left row matches at most one row. */
+  readonly isUnique: boolean;
+  readonly #table: ConstantTable;
+  /** The first row that can match, or -1. */
+  readonly #firstRow: number;
   /** The number of the row that has the keys of a left row, or NULL. */
   readonly #found: Expression;
   /** The conditions that the index does not cover. */
   readonly #others: readonly Expression[];
   readonly #hasKeys: boolean;
-  /** The table of the keys, by the index of their column, if they are just that column. */
-  readonly #tables = new Map<number | undefined, Expression>();
-  #hasDuplicates = false;
+  /** The constant of the keys, by their column, if they are just that column. */
+  readonly #constants = new Map<ConstantColumn | undefined, Expression>();
 
-  constructor({ keys, others }: JoinCondition, rows: readonly Row[]) {
+  constructor({ keys, others }: JoinCondition, rows: ConstantTable) {
     const pairs = keys.length > 0 ? keys : [{ left: TRUE, right: TRUE }];
     const own = others.filter((condition) => sideOf(condition) === "right");
-    const passes = readerOf(connected("and", own), rows);
-    const readers = pairs.map(({ right }) => readerOf(right, rows));
-    const seen = new Set<Value>();
-    const values: Value[] = [];
-    const key: Value[] = [];
-    rows.forEach((row, index) => {
-      if (passes(index) !== true) return;
-      for (let column = 0; column < readers.length; column += 1) key[column] = readers[column]?.(index) ?? null;
-      if (key.includes(null)) return;
-      if (seen.add(keyOfLookup(key)).size === this.#rows.length) this.#hasDuplicates = true;
-      else {
-        this.#rows.push(row);
-        for (const value of key) values.push(value);
-      }
+    const skipped = new Uint8Array(rows.length);
+    if (own.length > 0) skipped.set(valuesOf(connected("and", own), rows).map((passes) => Number(passes !== true)));
+    const columns = pairs.map(({ right }) => {
+      const stored = right.kind === "field" ? rows.columns[rightIndexOf(right) ?? -1] : undefined;
+      return stored?.type === right.type ? stored : columnOfValues(right.type, valuesOf(right, rows, skipped));
     });
-    const table = lookupTable(values, pairs.length);
-    const [only] = pairs.length === 1 ? pairs : [];
-    if (only?.right.kind === "field") this.#tables.set(rightIndexOf(only.right), table);
+    this.isUnique = !skipRepeatedKeys(columns, skipped);
+    this.#table = rows;
+    this.#firstRow = skipped.indexOf(0);
+    const table = lookupTable(columns, skipped);
+    if (columns.length === 1) this.#constants.set(columns[0], table);
     this.#found = call("lookup", "i64", table, ...pairs.map(({ left }) => left));
     this.#others = others.filter((condition) => !own.includes(condition));
     this.#hasKeys = keys.length > 0;
   }
 
-  /** Whether a left row matches at most one row. */
-  get isUnique(): boolean {
-    return !this.#hasDuplicates;
-  }
-
   /** Whether the table has a row with the keys of a left row. */
   get isFound(): Expression {
-    return this.#hasKeys ? negated(call("is_null", "bool", this.#found)) : literalOf("bool", this.#rows.length > 0);
+    return this.#hasKeys ? negated(call("is_null", "bool", this.#found)) : literalOf("bool", this.#firstRow >= 0);
   }
 
   /** Returns the result of an inner or left join, if the keys are unique. `columns` describe the table. */
   joined(join: SyntaxJoin, left: Relation, columns: readonly FieldName[]): Relation {
     // Without keys, the only row is a constant, which a query may use outside its aggregates.
     const values = columns.map((column, index): Expression => {
-      if (!this.#hasKeys) return constantOf(column, this.#rows[0]?.[index] ?? null);
-      const table = this.#tables.get(index) ?? lookupTable(this.#rows.map((row) => row[index] ?? null));
+      // The table lacks the columns that the statement does not name.
+      const stored = this.#table.columns[index];
+      if (!this.#hasKeys) return constantOf(column, stored === undefined ? null : valueAt(stored, this.#firstRow));
+      const table = this.#constants.get(stored) ?? lookupTable(stored === undefined ? [] : [stored]);
       return call("lookup_value", column.type, table, this.#found);
     });
     const holds = connected(
@@ -93,12 +85,15 @@ export class Lookup {
   }
 }
 
-/** Compiles an expression over the right side into a function of a row's index. */
-function readerOf(expression: Expression, rows: readonly Row[]): (row: number) => Value {
+/** Evaluates an expression over the right side for each row. The value is NULL for the rows that are `skipped`. */
+function valuesOf(expression: Expression, { columns, length }: ConstantTable, skipped?: Uint8Array): readonly Value[] {
   const overKeys = withFields(expression, (field) => ({
     kind: "key",
     type: field.type,
     index: rightIndexOf(field) ?? 0,
   }));
-  return exactReader(overKeys, { keyValue: (row, key) => rows[row]?.[key] ?? null, aggregateValue: () => null });
+  const keyValue = (row: number, key: number): Value =>
+    columns[key] === undefined ? null : valueAt(columns[key], row);
+  const read = exactReader(overKeys, { keyValue, aggregateValue: () => null });
+  return Array.from({ length }, (_, row) => (skipped?.[row] === 1 ? null : read(row)));
 }

@@ -3,7 +3,7 @@
  * logs, all but one run first as separate queries, and their results are embedded in the plans that follow.
  */
 
-import type { Value } from "../../../job/result.js";
+import type { RowSequence, Value } from "../../../job/result.js";
 import { type TimeZone, timeZoneNamed } from "../../functions/scalar/time-zone.js";
 import type { Expression, QueryPlan } from "../../plan.js";
 import { innerName } from "../../plan.js";
@@ -53,9 +53,13 @@ const JOIN_PARTS = 2 ** 24;
 
 type Row = readonly Value[];
 
-/** The result of a subquery. `rows` is undefined until it has run. */
-interface SubqueryResult {
+/** A table that is embedded in the plan. `rows` is undefined until its query has run. */
+interface Constants {
   readonly columns: readonly FieldName[];
+  readonly rows: RowSequence | undefined;
+}
+
+interface SubqueryResult extends Constants {
   readonly rows: readonly Row[] | undefined;
 }
 
@@ -168,8 +172,9 @@ export class QueryBinder implements Subqueries {
     const part = JOIN_PARTS + source.start;
     const table = this.#options.parts?.get(part);
     if (table === undefined) this.pending ??= { ...startOf(whole, read, (from) => this.#isLog(from)), part };
-    const rows = [...(table?.rows ?? [])];
-    if (rows[0]?.length === 0) return { relation: { ...whole, columns } };
+    const rows = table?.rows ?? [];
+    const [first] = rows;
+    if (first?.length === 0) return { relation: { ...whole, columns } };
     // The columns that the statement does not name are never read. They remain for hints about misspelled names.
     const stored = [...read, ...columns.filter((column) => !read.includes(column))];
     return {
@@ -188,11 +193,11 @@ export class QueryBinder implements Subqueries {
     return this.#options.lookups?.has(source.from) === true || !this.#isLog(source.from);
   }
 
-  #lookupOf({ from, start }: SyntaxLogs): SubqueryResult | undefined {
+  #lookupOf({ from, start }: SyntaxLogs): Constants | undefined {
     if (from === null || !this.#statement.lookups.includes(from)) return undefined;
     if (this.#options.fieldsOf?.has(from) === true) return undefined;
     const table = this.#options.lookups?.get(from);
-    if (table !== undefined) return { columns: table.columns, rows: [...table.rows] };
+    if (table !== undefined) return { columns: table.columns, rows: table.rows };
     const problem = `the file "${from}" of this JOIN was not sent with the query; upgrade the client`;
     throw this.#failure("unknown-table", start, problem);
   }
@@ -250,11 +255,11 @@ export class QueryBinder implements Subqueries {
   }
 
   /** Wraps materialized rows in a relation that scans no logs. */
-  #tableOf({ columns, rows = [] }: SubqueryResult, names: readonly string[]): Relation {
+  #tableOf({ columns, rows }: Constants, names: readonly string[]): Relation {
     const finish = { columns: [], having: null, orderBy: [], limit: 0, offset: 0 };
     const from = this.#statement.logs[0]?.from ?? null;
     const nothing = { ...rowPlans(null, new RowKeys(), finish), from };
-    return queryRelation({ plan: nothing, columns }, names, rows);
+    return queryRelation({ plan: nothing, columns }, names, rows ?? []);
   }
 
   #unionOf({ arms, start }: SyntaxUnion): Relation {

@@ -3,6 +3,7 @@
  * only projects and filters is inlined. Any other subquery produces rows for the next stage of the plan.
  */
 
+import type { RowSequence } from "../../../job/result.js";
 import {
   CANONICAL_FIELDS,
   canonicalValue,
@@ -145,7 +146,7 @@ export const isCommon = (name: string): boolean => COMMON_FIELDS.some((common) =
 export function queryRelation(
   { plan, columns, view }: BoundQuery,
   names: readonly string[],
-  before: NonNullable<RowStage["before"]> = [],
+  before: RowSequence = [],
 ): Relation {
   const renamed = (known: readonly FieldName[]): readonly FieldName[] =>
     known.map((column, index) => ({ ...column, name: names[index] ?? column.name }));
@@ -157,7 +158,7 @@ export function queryRelation(
     plan: ({ map, finish }) => {
       const known = plan.steps ?? [];
       const step = { columns: renamed(columns).map(({ name, type }) => ({ name, type })), map, finish };
-      if (before.length > 0) return { ...plan, steps: [...known, { ...step, before }] };
+      if (before.length > 0) return { ...plan, steps: [...known, { ...step, before: [...before] }] };
       const last = known.at(-1);
       const joined = last && fuseStages(last, step);
       return { ...plan, steps: joined === undefined ? [...known, step] : [...known.slice(0, -1), joined] };
