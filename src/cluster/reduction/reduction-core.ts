@@ -221,7 +221,7 @@ export class ReductionCore {
     // Send the first report on the next tick, so that the requester learns about a queue early.
     const progressAtMs = nowMs - options.protocol.pullProgressMs;
     const context = this.#state.contextOf(manifest);
-    const waiter = { kind: "puller" as const, puller, context, vertex, want, progressAtMs, sawQueued: false };
+    const waiter = { kind: "puller" as const, puller, context, vertex, want, progressAtMs, awaitsStart: true };
     this.#tasks.join(context, vertex, waiter);
   }
 
@@ -252,7 +252,7 @@ export class ReductionCore {
         if (waiter.kind === "fetch") this.#fetches.reportProgress(waiter.fetch, waiter.attempt, progress);
         if (waiter.kind !== "puller") continue;
         waiter.progressAtMs = nowMs;
-        waiter.sawQueued = progress.isWaiting;
+        waiter.awaitsStart = progress.isWaiting;
         this.#state.emit({ kind: "progress", puller: waiter.puller, progress });
       }
     }

@@ -30,7 +30,8 @@ export type Waiter =
       readonly vertex: Vertex;
       readonly want: VertexWant;
       progressAtMs: number;
-      sawQueued: boolean;
+      /** The puller has not been told that the scan has started. */
+      awaitsStart: boolean;
     }
   | { readonly kind: "fetch"; readonly fetch: VertexFetch; readonly attempt: Attempt }
   | { readonly kind: "own"; readonly jobId: JobId };

@@ -155,14 +155,14 @@ export class VertexTasks {
     }
   }
 
-  /** Notifies waiters that last saw the span queued, so that they do not move it to another node. */
+  /** Notifies the waiters at once, so that they do not move the span to another node, or leave it queued on one. */
   #notifyStarted(task: VertexTask): void {
     const { tasks, scannedBytes } = this.#state;
     const progress = task.progress(queuedBytesOf(tasks), scannedBytes);
     for (const waiter of [...task.waiters]) {
       if (waiter.kind === "fetch") this.#fetches.reportProgress(waiter.fetch, waiter.attempt, progress);
-      if (waiter.kind !== "puller" || !waiter.sawQueued) continue;
-      waiter.sawQueued = false;
+      if (waiter.kind !== "puller" || !waiter.awaitsStart) continue;
+      waiter.awaitsStart = false;
       this.#state.emit({ kind: "progress", puller: waiter.puller, progress });
     }
   }
