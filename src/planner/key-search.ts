@@ -57,22 +57,25 @@ function textSearch(key: string, kinds: ReadonlySet<string>): QueryPlan {
 /** Finds the first record that has a value for exactly this key. An object does not count: its members are the columns. */
 function exactSearch(key: string): QueryPlan {
   const field = { name: key, type: "string" } as const;
-  const sql = `SELECT _raw WHERE "${key.replaceAll('"', '""')}" NOT LIKE '{"%' LIMIT 1`;
+  const sql = String.raw`SELECT _raw WHERE NOT regexp_matches("${key.replaceAll('"', '""')}", '^\{\s*["}]') LIMIT 1`;
   const plan = compileQuery(sql, { nowMs: 0, fields: [...COMMON_FIELDS, field] });
   return { ...plan, map: { ...plan.map, recordKeys: [field] } };
 }
 
 /**
- * Adds `key` to the formats that can parse `record` and find the key in it. Returns `state.formats` itself if none can. The
- * record's other keys are added too if the query quotes their names, which saves a search for each.
+ * Adds `key` to the formats that can parse `record` and find the key in it. Returns `state.formats` itself if none can. Other
+ * members of the same nested object are added too if the query names them, which saves a search for each.
  */
 export function formatsWithKey(state: QueryState, from: string | null, key: string, record: string): readonly string[] {
   const lines = splitLines(Buffer.from(record));
+  const sql = state.request.sql.toLowerCase();
+  const object = key.slice(0, key.lastIndexOf(".") + 1).toLowerCase();
+  const isWanted = (name: string): boolean =>
+    isSameKey(name, key) || (object !== "" && name.startsWith(object) && sql.includes(`"${name}"`));
   const withKey = (format: string): string => {
     const columns = columnsInLines(format, lines, Number.POSITIVE_INFINITY);
-    const found = columns.filter((column) => isSameKey(columnName(column), key));
-    const quoted = columns.filter((column) => state.request.sql.includes(`"${columnName(column)}"`));
-    return found.length === 0 ? format : withColumns(format, [...new Set([...found, ...quoted])]);
+    const wanted = columns.filter((column) => isWanted(columnName(column).toLowerCase()));
+    return wanted.some((column) => isSameKey(columnName(column), key)) ? withColumns(format, wanted) : format;
   };
   const formats = replaceFormats(state.formats, [...filesOf(state, from)], (distinct) => distinct.map(withKey));
   return formats === state.formats ? formats : unifyFormats({ ...state, formats });

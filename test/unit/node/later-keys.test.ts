@@ -61,3 +61,28 @@ describe.each([
     await expect(rowsOf('SELECT "cpu.free"')).rejects.toMatchObject({ code: "unknown-column" });
   });
 });
+
+describe("a record outside the sample", () => {
+  const rowsWith = async (sql: string, ...records: readonly string[]): Promise<readonly unknown[]> => {
+    const path = join(directory, "between.json");
+    const filler = textOf((n) => `{"n":${n},"text":"${"x".repeat(40)}"}`);
+    writeFileSync(path, `${filler}${records.join("\n")}\n${filler.repeat(2)}`);
+    const { rows } = await explainLocalQuery({ sql, files: [path] });
+    expect(rows.map(([step]) => step)).toContain("search");
+    return (await runLocalQuery({ sql, files: [path], threads: 1 })).table.rows;
+  };
+
+  test("supplies all members of an object that the query names, in any case", async () => {
+    const sql = `SELECT max("disk.free"), max("disk.id"), max("disk.ID")`;
+    expect(await rowsWith(sql, '{"disk":{"free":3,"id":1,"ID":2}}')).toEqual([[3n, 1n, 2n]]);
+  });
+
+  test("does not supply a key that the query only uses as an alias", async () => {
+    const sql = `SELECT lower(a) AS "b", count(*) WHERE a IS NOT NULL GROUP BY "b"`;
+    expect(await rowsWith(sql, '{"a":"X","b":"other"}')).toEqual([["x", 1n]]);
+  });
+
+  test("supplies a key that first holds an empty object", async () => {
+    expect(await rowsWith("SELECT count(*) WHERE d = '7'", '{"d":{}}', '{"d":7}')).toEqual([[1n]]);
+  });
+});

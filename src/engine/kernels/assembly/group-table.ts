@@ -17,7 +17,7 @@ export const ROW_HEADER_BYTES: u32 = 16;
 /** Up to this many slots fit in the L2 cache together with a batch. */
 const CACHED_SLOTS: u32 = 1 << 15;
 /** The slots and rows of this many keys stay in the caches and the TLB from one pass to the next. */
-const PASS_KEYS: u32 = 512;
+const CHUNK_KEYS: u32 = 512;
 
 @unmanaged
 export class GroupTable {
@@ -123,15 +123,15 @@ function findFrom(table: GroupTable, from: u32, hash: u64, key: usize, keyLength
 
 /** Finds or inserts the keys at positions [from, end). Returns the position at which the table filled up, or `end`. */
 export function lookupGroups(table: GroupTable, probe: Probe, from: u32, end: u32): u32 {
-  for (let first = from; first < end; first += PASS_KEYS) {
-    const passEnd = min(first + PASS_KEYS, end);
-    const done = lookUpInPasses(table, probe, first, passEnd);
-    if (done < passEnd) return done;
+  for (let first = from; first < end; first += CHUNK_KEYS) {
+    const chunkEnd = min(first + CHUNK_KEYS, end);
+    const done = lookUpChunk(table, probe, first, chunkEnd);
+    if (done < chunkEnd) return done;
   }
   return end;
 }
 
-function lookUpInPasses(table: GroupTable, probe: Probe, from: u32, end: u32): u32 {
+function lookUpChunk(table: GroupTable, probe: Probe, from: u32, end: u32): u32 {
   if (table.slotCount > CACHED_SLOTS) prefetchSlots(table, probe, from, end);
   findCandidates(table, probe, from, end);
   prefetchCandidates(table, probe, from, end);

@@ -127,6 +127,7 @@ function takeValues(edge: Edge, lines: u64, kind: u32, isNeeded: bool, endBytes:
 @inline
 function takeWithin(window: u32, edge: Edge, lines: u64, kind: u32, isNeeded: bool, endBytes: usize): u64 {
   const textLength = usize(edge.textLength);
+  // The operands of `endsAt`: two bytes that end the value or, for a number, the three of NUMBER_RANGE.
   const first = v128.load_splat<u8>(endBytes);
   const second = v128.load_splat<u8>(endBytes, 1);
   const third = v128.load_splat<u8>(endBytes, 2);

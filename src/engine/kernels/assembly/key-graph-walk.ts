@@ -12,6 +12,8 @@ const EDGE_COST: u32 = 16;
 /** The general parser's cost for one key and its value. */
 const PARSER_COST: u32 = 16;
 
+/** Lines that repeat keys could otherwise need a pass over all states for each key. */
+const MAX_PASSES: u32 = 32;
 /** Number of lines after which the graph's benefit is reviewed. */
 const REVIEW_LINES: u32 = 8192;
 const PAUSE_BLOCKS: u32 = 4096;
@@ -54,7 +56,7 @@ function walkGraph(program: RecordProgram, lines: usize, first: u32, count: u32)
   start.lines = all;
   let unmatched: u64 = 0;
   // An edge to an earlier state needs another pass.
-  for (let isDone = false; !isDone; ) {
+  for (let pass: u32 = 0, isDone = false; !isDone; pass++) {
     isDone = true;
     let state: State | null = start;
     while (state != null) {
@@ -62,7 +64,8 @@ function walkGraph(program: RecordProgram, lines: usize, first: u32, count: u32)
         state = state.next;
         continue;
       }
-      unmatched |= leaveState(graph, state);
+      unmatched |= pass < MAX_PASSES ? leaveState(graph, state) : state.lines;
+      if (pass >= MAX_PASSES) state.lines = 0;
       isDone = false;
     }
   }

@@ -3,8 +3,8 @@
  * in a line, such as "after the value of `http.status`". An edge is a literal text that can come next, such as
  * `,"bytes":`, followed by a value. Lines with different sets of keys share the states of their common keys.
  *
- * A line that follows edges to its end yields the same tokens as the general parser, because a state fixes all that the
- * parser knows at that place. key-graph-walk.ts moves lines through the graph.
+ * A line that follows edges to its end yields the same tokens as the general parser, because a state determines the
+ * parser's own state. key-graph-walk.ts moves lines through the graph.
  */
 
 import { equalBytes } from "./bytes";
@@ -35,7 +35,7 @@ const MAX_EDGES_PER_STATE: u32 = 32;
 
 @unmanaged
 export class State {
-  /** What the parser knows here, or 0 if only one edge leads here. */
+  /** The parser's state here, or 0 if only one edge leads here. */
   context: u64;
   /** The lines that are in this state. */
   lines: u64;
@@ -58,7 +58,7 @@ export class Edge {
   matches: u32;
   /** Number of bytes that are searched at once for the end of the value: 16, 32 or 64. */
   window: u16;
-  /** Whether several lines failed to match last time. */
+  /** Whether over an eighth of the lines failed to match last time. */
   isSelective: bool;
   /** Rises with values that exceed the window, and falls with those that fit. */
   overflow: i32;

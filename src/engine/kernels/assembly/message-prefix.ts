@@ -40,7 +40,7 @@ export function takeLevel(lines: usize, rows: u32, names: usize, count: u32, isO
     const end = usize(load<u32>(line, 4));
     const bytes = v128.load(start < end ? start : 0);
     const lower = bitsInRange(bytes, LOWER_CASE);
-    // A word starts with a letter. One of 16 bytes or more is no level.
+    // A word starts with a letter. One of 16 bytes or more is not a level.
     const word = lower | bitsInRange(bytes, UPPER_CASE) | (bitsInRange(bytes, DIGITS) & ~1);
     const length = min(ctz(~word), u32(end - start));
     const isUpper = ctz(lower) >= length;
