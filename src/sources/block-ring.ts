@@ -139,22 +139,25 @@ export class RingReader extends RingSide {
   }
 
   /**
-   * Reads up to `target.length` bytes, waiting for at least one. Returns 0 at the end, and throws the producer's error.
+   * Fills `target` if possible, because each read is scanned as one batch. Returns 0 at the end, and throws the producer's error.
+   * A read ends early before anything that may fail, so that the text up to there can be used.
    */
   read(target: Uint8Array): number {
-    while (true) {
+    let count = 0;
+    while (count < target.length) {
       const seen = Atomics.load(this.control, EVENTS);
       // Reading the state first guarantees that all blocks written before the end are visible.
       const state = Atomics.load(this.control, STATE);
       if (Atomics.load(this.control, WRITTEN) > this.#taken) {
-        const count = this.#take(target);
-        if (count > 0) return count;
+        if (count > 0 && this.#get(HAS_CHECK) !== NO_CHECK) break;
+        count += this.#take(target.subarray(count));
         continue;
       }
-      if (state === ENDED) return 0;
+      if (state === ENDED || (state === FAILED && count > 0)) break;
       if (state === FAILED) throw new Error(this.#message());
       if (!this.wait(seen)) throw new Error("the decoder thread is not responding");
     }
+    return count;
   }
 
   /** Makes the producer stop at its next block. */

@@ -38,8 +38,13 @@ let kernels: Kernels | undefined;
 
 const WHOLE: ByteWindow = { start: 0, end: Number.POSITIVE_INFINITY };
 
-/** {@link BLOCKS} blocks of this size fit in the shared memory. */
+/** {@link BLOCKS} blocks of this size, each with a word of padding, fit in the shared memory. */
 const BLOCK_BYTES = 256 * 1024;
+/**
+ * A copy within shared memory is six times slower unless both addresses are equal modulo this size. The scan reads each byte to
+ * an address that matches its position in the text, so the blocks do the same.
+ */
+const WORD_BYTES = 8;
 
 /** Decodes one file, and reports success or failure through the ring. */
 async function decode(start: DecoderStart): Promise<void> {
@@ -99,20 +104,22 @@ function inflate(readAt: ReadAt, { ring, within = WHOLE }: DecoderStart, writer:
 
 async function decodeAny({ read, descriptor }: Input, task: DecoderStart, writer: RingWriter): Promise<void> {
   const { encoding, within, ring, memoryBytes } = task;
-  const memory = new Uint8Array(ring.memory.buffer);
   // The blocks overwrite the kernels' data.
   kernels = undefined;
   const mtimeMs = descriptor === undefined ? 0 : fstatSync(descriptor).mtimeMs;
   const options = { isBeingWritten: isBeingWritten(mtimeMs, Date.now()), memoryBytes };
   let blocks = 0;
+  let position = 0;
   const reread = (): Parts => partsFrom(read, within);
   for await (const text of decodedText(encoding, reread(), { ...options, reread, reusesParts: true })) {
     for (let at = 0; at < text.length; at += BLOCK_BYTES) {
       const part = text.subarray(at, at + BLOCK_BYTES);
       writer.waitForSpace();
-      const start = (blocks % BLOCKS) * BLOCK_BYTES;
+      const start = (blocks % BLOCKS) * (BLOCK_BYTES + WORD_BYTES) + (position % WORD_BYTES);
       blocks += 1;
-      memory.set(part, start);
+      position += part.length;
+      // Unlike `set`, `fill` copies into shared memory at full speed from any address.
+      Buffer.from(ring.memory.buffer, start, part.length).fill(part);
       writer.take({ start, bytes: part.length });
     }
   }
