@@ -1,7 +1,9 @@
 /** Escapes log text for a terminal, so that it cannot move the cursor, change colors or reorder the output. */
 
+import { lazy } from "./lazy.js";
+
 /** Control characters (including ESC), invisible format characters and bidirectional marks. */
-const UNSAFE = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Cs}]/gu;
+const unsafe = lazy(() => /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Cs}]/gu);
 
 const SHORT: ReadonlyMap<string, string> = new Map([
   ["\n", "\\n"],
@@ -11,14 +13,14 @@ const SHORT: ReadonlyMap<string, string> = new Map([
 
 /** Replaces each nonprinting character with an escape such as `\n` or `\u{1b}`. */
 export const safeText = (text: string): string =>
-  text.replace(UNSAFE, (found) => SHORT.get(found) ?? `\\u{${(found.codePointAt(0) ?? 0).toString(16)}}`);
+  text.replace(unsafe(), (found) => SHORT.get(found) ?? `\\u{${(found.codePointAt(0) ?? 0).toString(16)}}`);
 
 /** Like {@link safeText}, but keeps line breaks. */
 export const safeLines = (text: string): string => text.split("\n").map(safeText).join("\n");
 
 /** Escapes nonprinting characters in one line of JSON without changing its value. */
 export const safeJson = (json: string): string =>
-  json.replace(UNSAFE, (found) =>
+  json.replace(unsafe(), (found) =>
     found.replace(/[\s\S]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`),
   );
 
@@ -29,12 +31,12 @@ export const safeDocument = (text: string, isJson: boolean): string =>
     .map(isJson ? safeJson : safeText)
     .join("\n");
 
-const COMBINING = /\p{Mn}|\p{Me}/u;
+const combining = lazy(() => /\p{Mn}|\p{Me}/u);
 const WIDE =
   /[\u1100-\u115f\u2e80-\u303e\u3041-\u33ff\u3400-\u4dbf\u4e00-\u9fff\ua000-\ua4cf\uac00-\ud7a3\uf900-\ufaff\ufe30-\ufe4f\uff00-\uff60\uffe0-\uffe6\u{1f300}-\u{1f64f}\u{1f680}-\u{1f6ff}\u{1f900}-\u{1f9ff}\u{20000}-\u{3fffd}]/u;
 
 /** Returns the number of terminal columns that a character occupies. */
-const characterWidth = (character: string): number => (COMBINING.test(character) ? 0 : WIDE.test(character) ? 2 : 1);
+const characterWidth = (character: string): number => (combining().test(character) ? 0 : WIDE.test(character) ? 2 : 1);
 
 const PRINTABLE_ASCII = /^[ -~]*$/;
 

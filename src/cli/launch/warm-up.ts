@@ -10,7 +10,7 @@ import { MessageChannel } from "node:worker_threads";
 import { replaceFile } from "../../runtime/replace-file.js";
 import { codeCacheOf, compileBundle, loadBundle } from "./code-cache.js";
 
-/** The line that each log repeats. */
+/** The line that each log repeats. The number 7 varies, so that there are groups to sort. */
 const LOGS = {
   "access.log":
     '192.0.2.7 - - [02/Mar/2026:10:00:00 +0000] "GET /cart?id=7 HTTP/1.1" 200 512 "https://shop.example/" "Mozilla/5.0"',
@@ -35,6 +35,8 @@ const QUERIES = [
   ["java.log", "SELECT regexp_extract(message, '[a-z]+') AS word, count(*) WHERE level = 'ERROR' GROUP BY word"],
 ] as const;
 
+const OUTPUTS = ["table", "json", "csv", "ndjson"] as const;
+
 const SEARCHES = [
   ["access.log", "cart status:200", "--since", "2026-03-02", "--quiet"],
   ["app.log", "/ca.t/", "-n", "1", "--output", "text", "--quiet"],
@@ -42,7 +44,8 @@ const SEARCHES = [
 
 async function warmClient(directory: string): Promise<void> {
   const script = compileBundle("client");
-  const commands = [...QUERIES.map((query) => ["query", ...query]), ...SEARCHES.map((search) => ["search", ...search])];
+  const queries = QUERIES.map((query, index) => ["query", ...query, `--output=${OUTPUTS[index % OUTPUTS.length]}`]);
+  const commands = [...queries, ...SEARCHES.map((search) => ["search", ...search])];
   for (const [command = "", file = "", ...rest] of commands) {
     process.argv.splice(2, Number.POSITIVE_INFINITY, command, ...rest, join(directory, file));
     await loadBundle("client", script).runCommand();
@@ -66,7 +69,10 @@ async function warmScanThread(directory: string): Promise<void> {
 async function main(): Promise<void> {
   const directory = mkdtempSync(join(tmpdir(), "logmr-warm-up-"));
   try {
-    for (const [name, line] of Object.entries(LOGS)) writeFileSync(join(directory, name), `${line}\n`.repeat(LINES));
+    for (const [name, line] of Object.entries(LOGS)) {
+      const lines = Array.from({ length: LINES }, (_, index) => `${line.replaceAll("7", String(index % 200))}\n`);
+      writeFileSync(join(directory, name), lines.join(""));
+    }
     await warmClient(directory);
     await warmScanThread(directory);
   } finally {

@@ -31,8 +31,8 @@ export const LINE_SPLIT = {
   sizeBytes: 32,
 } as const;
 
-/** `RecordShapes` in assembly/join-records.ts: two words, then {v128 lowest, v128 width, u32 length} per shape. */
-export const RECORD_SHAPES = { first: 16, shapeBytes: 48 } as const;
+/** `RecordShapes` in assembly/join-records.ts: four words, a u32 per first byte, then {v128 lowest, v128 width, u32 length} per shape. */
+export const RECORD_SHAPES = { counts: 16, first: 16 + 256 * 4, shapeBytes: 48 } as const;
 
 /** `TextJoin` in assembly/join-texts.ts. */
 export const TEXT_JOIN = {

@@ -14,9 +14,13 @@ export function recordRule({ memory }: Kernels, own: readonly string[], reachByt
   memory.view.setUint32(address + 4, reachBytes, true);
   memory.view.setUint32(address + 8, TRACE_SHAPES.length, true);
   memory.view.setUint32(address + 12, rules, true);
+  const counts = new Uint32Array(memory.bytes.buffer, address + RECORD_SHAPES.counts, 256).fill(0);
   for (const [index, shape] of shapes.entries()) {
     const at = address + RECORD_SHAPES.first + index * RECORD_SHAPES.shapeBytes;
     const classes = classesOf(shape);
+    const [first] = classes;
+    if (first !== undefined && index < starts.length)
+      counts.fill(index + 1, first.lowest, first.lowest + first.width + 1);
     memory.bytes.set(
       Uint8Array.from(classes, ({ lowest }) => lowest),
       at,

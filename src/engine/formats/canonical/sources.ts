@@ -9,6 +9,7 @@
  * 5. the fields of a wrapper, such as a container's timestamp.
  */
 
+import { lazy } from "../../../base/lazy.js";
 import type { GuessedType } from "../../plan.js";
 import { type Format, namesIn, recordFieldsOf } from "../format.js";
 import {
@@ -46,7 +47,7 @@ function sourcesOfProfile(profile: Profile, role: Role): readonly KeySource[] {
   ];
 }
 
-const PROFILE_SOURCES = byRole((role) => PROFILES.flatMap((profile) => sourcesOfProfile(profile, role)));
+const profileSources = lazy(() => byRole((role) => PROFILES.flatMap((profile) => sourcesOfProfile(profile, role))));
 
 /** Without a level, a record that has a status and a method is a request. */
 function statusSources(sampled: SampledKeys): readonly KeySource[] {
@@ -93,7 +94,7 @@ const isNestedMessage = (key: string): boolean => /^(?:message|msg)\.(?:message|
 
 function keySources(role: Role, sampled: SampledKeys, mayGuess: boolean): readonly KeySource[] {
   const known = [
-    ...PROFILE_SOURCES[role],
+    ...profileSources()[role],
     ...sampled.withSpellings(COMMON_KEYS[role]).map((key) => ({ key })),
     ...(role === "message" ? [...sampled.types.keys()].filter(isNestedMessage).map((key) => ({ key })) : []),
     ...(role === "level" ? SCALED_LEVELS.map(([key, scale]) => ({ key, scale })) : []),

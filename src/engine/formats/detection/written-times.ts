@@ -114,6 +114,8 @@ const TIME = new Set([RECORD_TIME]);
  * `10:15:30 Europe/Berlin` and `10:15:30 2026 +0100`.
  */
 export function unparsedZone(text: string, lines: readonly Uint8Array[]): string | undefined {
+  // Such a timestamp parses only with its offset.
+  if (formatByName(text).required.some(({ kind }) => kind === "clf-time")) return undefined;
   const zoneOf = (line: Uint8Array): readonly (string | undefined)[] => {
     const clocks = clocksIn(textOf(line));
     if (minutesEast(clocks[0]?.zone) === 0) return clocks.length === 0 ? [] : [undefined];

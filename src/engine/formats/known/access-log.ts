@@ -124,7 +124,8 @@ export function arePlainCombined(lines: readonly Uint8Array[]): { readonly areAl
   let valid = 0;
   for (const line of lines) {
     const text = Buffer.from(line.buffer, line.byteOffset, line.length).toString("latin1");
-    if (VALID_LINE.test(text)) valid += 1;
+    NEXT_VALID_LINE.lastIndex = 0;
+    if (NEXT_VALID_LINE.test(text) && !text.endsWith("\r")) valid += 1;
     else if (!PLAIN_COMBINED_LINE.test(text)) return { areAll: false, valid };
   }
   return { areAll: true, valid };
@@ -140,7 +141,6 @@ const VALID = `[\\w.:-]+ [^ \n]+ [^ [|\n][^ \n]* \\[(?:${[
 ].join(
   "|",
 )})/[12]\\d{3}:(?:[01]\\d|2[0-3]):[0-5]\\d:[0-5]\\d [+-][01]\\d[0-5]\\d\\] "[^"\\\\\n]*" \\d{1,15} (?:\\d{1,15}|-) ${QUOTED} ${QUOTED}`;
-const VALID_LINE = new RegExp(`^${VALID}$`);
 const NEXT_VALID_LINE = new RegExp(`${VALID}\r?(?:\n|$)`, "y");
 
 /** 100 lines rarely exceed this size. */

@@ -1,5 +1,6 @@
 /** Finds the time, the level and the message of a JSON or logfmt log by their values, if no key has a known name. */
 
+import { lazy } from "../../../base/lazy.js";
 import { levelOfText } from "../canonical/levels.js";
 import type { Role, Roles } from "../canonical/pick.js";
 import { COMMON_KEYS, listOf, PROFILES, SCALED_LEVELS } from "../canonical/profiles.js";
@@ -17,11 +18,11 @@ function knownNames(role: Role, ...others: readonly string[]): ReadonlySet<strin
   return new Set(lists.flatMap((keys) => listOf(keys).map(normalizedName)));
 }
 
-const KNOWN_NAMES = {
+const namesByRole = lazy(() => ({
   time: knownNames("time"),
   level: knownNames("level", ...SCALED_LEVELS.map(([key]) => key)),
   message: knownNames("message"),
-};
+}));
 
 const NOT_A_TIME = /id$|size|bytes|count|total|seq|num|offset|phone|expir/i;
 const NOT_A_MESSAGE = /agent|request|stack|trace|sql|query|name/i;
@@ -50,7 +51,7 @@ export function inferRoles(
   tokenize: (line: string) => RecordTokens | undefined,
 ): Roles | undefined {
   const names = columns.map((column) => normalizedName(columnName(column)));
-  const lacks = (role: Role): boolean => !names.some((name) => KNOWN_NAMES[role].has(name));
+  const lacks = (role: Role): boolean => !names.some((name) => namesByRole()[role].has(name));
   if (!lacks("time") && !lacks("level") && !lacks("message")) return undefined;
   const records = lines.slice(0, EXAMINED_RECORDS).flatMap((line) => tokenize(line) ?? []);
   // A key qualifies only if nearly every record has it.
@@ -75,7 +76,7 @@ export function inferRoles(
     .filter(({ name, words, count }) => words >= count / 2 && !NOT_A_MESSAGE.test(name))
     .sort((left, right) => right.words - left.words);
   // A collector such as Fluent Bit puts a whole line of text under one key.
-  const text = candidates.find(({ name }) => KNOWN_NAMES.message.has(normalizedName(name)));
+  const text = candidates.find(({ name }) => namesByRole().message.has(normalizedName(name)));
   const isLevelInText =
     lacks("level") && text !== undefined && text.values.filter(hasLevelWithin).length * 2 >= text.values.length;
   const roles = {

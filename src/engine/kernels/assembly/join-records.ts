@@ -14,8 +14,10 @@ import { monthOf } from "./timestamps";
 import { isWordByte, lowBytes, Vector } from "./vector";
 
 /**
- * Patterns for lines that start a record. Followed by `count` shapes of {v128 lowest, v128 width, u32 length}, aligned
- * to 16 bytes, and then by `traceCount` shapes of lines in stack traces.
+ * Patterns for lines that start a record. Followed by:
+ * - a u32 for each first byte of a line: the number of shapes up to the last one that allows it;
+ * - `count` shapes of {v128 lowest, v128 width, u32 length}, aligned to 16 bytes;
+ * - `traceCount` shapes of lines in stack traces.
  */
 @unmanaged
 export class RecordShapes {
@@ -28,7 +30,8 @@ export class RecordShapes {
 
 const TEXT_BEGINS: u32 = 1;
 const EXCEPTIONS_BEGIN: u32 = 2;
-const SHAPES_AT: usize = 16;
+const COUNTS_AT: usize = 16;
+const SHAPES_AT: usize = COUNTS_AT + 256 * 4;
 const SHAPE_BYTES: usize = 48;
 const NO_END: usize = 0xffffffff;
 /** Only this many bytes of a line determine whether it starts a record. Keep in sync with record-shapes.ts. */
@@ -121,7 +124,8 @@ function isAccessTime(at: usize, end: usize): bool {
 
 @inline
 function hasShape(start: usize, end: usize, shapes: RecordShapes): bool {
-  return matchesAny(start, end, changetype<usize>(shapes) + SHAPES_AT, shapes.count);
+  const count = load<u32>(changetype<usize>(shapes) + (usize(load<u8>(start)) << 2), COUNTS_AT);
+  return matchesAny(start, end, changetype<usize>(shapes) + SHAPES_AT, count);
 }
 
 /**

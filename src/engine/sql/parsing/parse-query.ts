@@ -28,8 +28,16 @@ export interface SyntaxStatement {
   readonly hasStages: boolean;
 }
 
+/** A command asks for several properties of its query before it compiles the query. */
+let last: { readonly sql: string; readonly statement: SyntaxStatement } | undefined;
+
 /** Parses one statement. Throws a QueryError. */
 export function parseStatement(sql: string): SyntaxStatement {
+  if (last?.sql !== sql) last = { sql, statement: readStatement(sql) };
+  return last.statement;
+}
+
+function readStatement(sql: string): SyntaxStatement {
   const reader = new StatementReader();
   const cursor = new TokenCursor(sql, reader);
   refuseOthers(cursor);
